@@ -13,11 +13,13 @@ pub(super) fn source_path(path: &str) -> PathBuf {
     PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default()).join(path)
 }
 
-/// Returns the sorted file names in a source folder. Cargo reruns this script when the folder changes.
+/// Returns the sorted file names in a source folder. Cargo reruns this script when the folder
+/// changes.
 pub(super) fn names(folder: &str) -> Vec<String> {
     println!("cargo::rerun-if-changed={folder}");
     let entries = fs::read_dir(source_path(folder)).into_iter().flatten().flatten();
-    let mut names: Vec<String> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+    let mut names: Vec<String> =
+        entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
     names.sort();
     names
 }

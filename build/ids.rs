@@ -5,16 +5,23 @@ use std::collections::BTreeSet;
 use super::files::write;
 
 /// Writes the constants. `signs` is in the order of the table, because a sign's id is its index.
-pub(super) fn compile<'c>(messages: &BTreeSet<String>, signs: &[String], codes: impl Iterator<Item = &'c str>) {
-    let messages = messages.iter().map(|id| definition(id, "MessageId", &format!("MessageId({id:?})")));
+pub(super) fn compile<'c>(
+    messages: &BTreeSet<String>,
+    signs: &[String],
+    codes: impl Iterator<Item = &'c str>,
+) {
+    let messages =
+        messages.iter().map(|id| definition(id, "MessageId", &format!("MessageId({id:?})")));
     write("message_ids.rs", &messages.collect::<String>());
 
-    // A sign with a dot belongs to one row's `texts`. Only that row refers to it, and its constant could clash with another.
+    // A sign with a dot belongs to one row's `texts`. Only that row refers to it, and its constant
+    // could clash with another.
     let signs = signs.iter().enumerate().filter(|(_, name)| !name.contains('.'));
     let signs = signs.map(|(index, name)| definition(name, "SignId", &index.to_string()));
     write("sign_ids.rs", &signs.collect::<String>());
 
-    let codes: String = codes.map(|code| definition(code, "Code", &format!("Code({code:?})"))).collect();
+    let codes: String =
+        codes.map(|code| definition(code, "Code", &format!("Code({code:?})"))).collect();
     write("codes.rs", &format!("impl Code {{\n{codes}}}\n"));
 }
 

@@ -1,4 +1,5 @@
-//! Generates the `Metric` enum and each metric's names from `src/parse/metrics.txt`, which documents its format.
+//! Generates the `Metric` enum and each metric's names from `src/parse/metrics.txt`, which
+//! documents its format.
 
 use super::{
     files::{fail_build, read, write},
@@ -28,7 +29,10 @@ fn name(Entry { name, text, .. }: &Entry<'_>) -> String {
         fail_build(&format!("{FILE}: `{name}` needs a type and releases"));
         return String::new();
     };
-    let (since, until) = releases.split_once('-').map_or((releases, None), |(since, until)| (since, Some(until)));
+    let (since, until) =
+        releases.split_once('-').map_or((releases, None), |(since, until)| (since, Some(until)));
     let since: Vec<&str> = since.split(',').collect();
-    format!("MetricName {{ name: {name:?}, since: &{since:?}, until: {until:?}, kind: Kind::{kind} }},\n")
+    format!(
+        "MetricName {{ name: {name:?}, since: &{since:?}, until: {until:?}, kind: Kind::{kind} }},\n"
+    )
 }

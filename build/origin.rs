@@ -20,7 +20,11 @@ pub(super) fn emit() {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
     // Only in release builds: during development every commit would trigger a full rebuild.
     let is_release = env::var("PROFILE").is_ok_and(|profile| profile == "release");
-    let commit = if is_release { packed(&root).or_else(|| checked_out(&root)) } else { Some("development build".to_owned()) };
+    let commit = if is_release {
+        packed(&root).or_else(|| checked_out(&root))
+    } else {
+        Some("development build".to_owned())
+    };
     let target = env::var("TARGET").unwrap_or_default();
     let commit = commit.unwrap_or_else(|| "unknown commit".to_owned());
     println!("cargo::rustc-env=ETCD_TRIAGE_ORIGIN={commit}, {target}");
@@ -38,8 +42,9 @@ fn packed(root: &Path) -> Option<String> {
     short(rest.trim_start_matches([':', ' ', '"']))
 }
 
-/// The commit that is checked out in this folder. It is read from git's files because running git has three problems: it may not be installed, it
-/// refuses folders of other users, and in an unpacked archive it finds the repository of a parent folder.
+/// The commit that is checked out in this folder. It is read from git's files because running git
+/// has three problems: it may not be installed, it refuses folders of other users, and in an
+/// unpacked archive it finds the repository of a parent folder.
 fn checked_out(root: &Path) -> Option<String> {
     let git = root.join(".git");
     // In a linked worktree `.git` is a file that names the folder.
@@ -47,7 +52,8 @@ fn checked_out(root: &Path) -> Option<String> {
         Some(link) => root.join(link.strip_prefix("gitdir:")?.trim()),
         None => git,
     };
-    let common = read(&own.join("commondir")).map_or_else(|| own.clone(), |path| own.join(path.trim()));
+    let common =
+        read(&own.join("commondir")).map_or_else(|| own.clone(), |path| own.join(path.trim()));
     let head = read(&own.join("HEAD"))?;
     let Some(name) = head.strip_prefix("ref:").map(str::trim) else { return short(&head) };
     if let Some(commit) = read(&common.join(name)) {

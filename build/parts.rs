@@ -15,7 +15,8 @@
 //!
 //! A text that starts or ends with a space is put in quotation marks.
 
-/// A header such as `[text: TextWords] The text report.` and its entries. The entries of `all` get no struct of their own.
+/// A header such as `[text: TextWords] The text report.` and its entries. The entries of `all` get
+/// no struct of their own.
 pub(super) struct Part<'t> {
     pub(super) name: &'t str,
     /// The name of the struct, given only where the part is defined.
@@ -44,12 +45,18 @@ pub(super) fn parts(text: &str) -> Vec<Part<'_>> {
         let row = line.strip_prefix("  ").and_then(|row| row.split_once(": "));
         if let Some(about) = line.strip_prefix("# ") {
             comment = about;
-        } else if let (Some(item), Some(list)) = (line.strip_prefix("- "), part.entries.last_mut()) {
+        } else if let (Some(item), Some(list)) = (line.strip_prefix("- "), part.entries.last_mut())
+        {
             list.rows.push(vec![unquoted(item)]);
         } else if let (Some((key, words)), Some(table)) = (row, part.entries.last_mut()) {
             table.rows.push(std::iter::once(key).chain(words.split(" | ")).collect());
         } else if let Some((name, text)) = line.split_once(':') {
-            part.entries.push(Entry { about: std::mem::take(&mut comment), name, text: text.trim(), rows: Vec::new() });
+            part.entries.push(Entry {
+                about: std::mem::take(&mut comment),
+                name,
+                text: text.trim(),
+                rows: Vec::new(),
+            });
         }
     }
     parts

@@ -1,4 +1,5 @@
-//! Generates the platform constants from `src/platform/*.txt`. `kubernetes.txt` documents the format.
+//! Generates the platform constants from `src/platform/*.txt`. `kubernetes.txt` documents the
+//! format.
 
 use super::{
     files::{fail_build, read, write},
@@ -33,8 +34,15 @@ fn platform(Part { name: id, of_type, about: name, entries }: &Part<'_>) -> Stri
             String::new()
         }
     };
-    let signs: String = entries.iter().flat_map(|entry| &entry.rows).flatten().map(|sign| format!("{sign:?}, ")).collect();
-    let own = commands(entries, |name| Some(name).filter(|name| !name.starts_with("offline ") && *name != "signs"));
+    let signs: String = entries
+        .iter()
+        .flat_map(|entry| &entry.rows)
+        .flatten()
+        .map(|sign| format!("{sign:?}, "))
+        .collect();
+    let own = commands(entries, |name| {
+        Some(name).filter(|name| !name.starts_with("offline ") && *name != "signs")
+    });
     let offline = commands(entries, |name| name.strip_prefix("offline "));
     format!(
         "Platform {{ id: {id:?}, name: {name:?}, kind: Kind::{kind},\nsigns: &[{signs}],\nown: &[{own}],\noffline: &[{offline}] }},\n"
@@ -43,6 +51,7 @@ fn platform(Part { name: id, of_type, about: name, entries }: &Part<'_>) -> Stri
 
 /// Formats the entries that `wanted` selects, under the names that it returns.
 fn commands<'t>(entries: &[Entry<'t>], wanted: fn(&'t str) -> Option<&'t str>) -> String {
-    let wanted = entries.iter().filter_map(|entry| Some((wanted(entry.name)?, unquoted(entry.text))));
+    let wanted =
+        entries.iter().filter_map(|entry| Some((wanted(entry.name)?, unquoted(entry.text))));
     wanted.map(|command| format!("{command:?}, ")).collect()
 }

@@ -1,4 +1,5 @@
-//! Generates constants from `src/catalog/signs/texts.tsv` and `classifier.tsv`, with the parsers that also read site tables at run time.
+//! Generates constants from `src/catalog/signs/texts.tsv` and `classifier.tsv`, with the parsers
+//! that also read site tables at run time.
 
 #![expect(dead_code, unreachable_pub, reason = "the program uses the rest of its code")]
 
@@ -28,10 +29,11 @@ const CLASSIFIER: &str = "src/heuristics/classifier/classifier.tsv";
 pub(super) fn compile(rows: &Rows, generated: Vec<SignText<'_>>) -> Vec<String> {
     let read = |name: &str| read(&format!("{FOLDER}/{name}"));
     write("signs.toml", &rows.signs());
-    let kinds = definition::read("signs.toml", &(read("signs.toml") + &rows.signs())).unwrap_or_else(|error| {
-        fail_build(&format!("{FOLDER}/{error}"));
-        Vec::new()
-    });
+    let kinds = definition::read("signs.toml", &(read("signs.toml") + &rows.signs()))
+        .unwrap_or_else(|error| {
+            fail_build(&format!("{FOLDER}/{error}"));
+            Vec::new()
+        });
     match constants(&kinds, &read("texts.tsv"), generated, rows) {
         Ok(code) => write("texts.rs", &code),
         Err(error) => fail_build(&error),
@@ -45,10 +47,15 @@ pub(super) fn compile(rows: &Rows, generated: Vec<SignText<'_>>) -> Vec<String> 
 
 fn classifier_constant(Classifier { names, features, weights, causes }: &Classifier) -> String {
     let feature = |Feature { name_end, weights_end, rarity }: &Feature| {
-        format!("Feature {{ name_end: {name_end}, weights_end: {weights_end}, rarity: {rarity} }},\n")
+        format!(
+            "Feature {{ name_end: {name_end}, weights_end: {weights_end}, rarity: {rarity} }},\n"
+        )
     };
     let features: String = features.iter().map(feature).collect();
-    let causes: String = causes.iter().map(|(code, common)| format!("(Cow::Borrowed({code:?}), {common}), ")).collect();
+    let causes: String = causes
+        .iter()
+        .map(|(code, common)| format!("(Cow::Borrowed({code:?}), {common}), "))
+        .collect();
     format!(
         "Classifier {{ names: Cow::Borrowed({names:?}), features: Cow::Borrowed(&[\n{features}]), weights: Cow::Borrowed(&{weights:?}), \
          causes: Cow::Borrowed(&[{causes}]) }}\n"
@@ -56,7 +63,11 @@ fn classifier_constant(Classifier { names, features, weights, causes }: &Classif
 }
 
 /// The rows of `texts.tsv`, with the rows generated from messages merged in.
-fn merged<'t>(path: &'t str, text: &str, mut generated: Vec<SignText<'t>>) -> Result<Vec<SignText<'t>>, table::TableError> {
+fn merged<'t>(
+    path: &'t str,
+    text: &str,
+    mut generated: Vec<SignText<'t>>,
+) -> Result<Vec<SignText<'t>>, table::TableError> {
     let columns = table::columns(text);
     let mut all = Vec::new();
     for row in table::rows(path, text, &columns) {
@@ -70,33 +81,50 @@ fn merged<'t>(path: &'t str, text: &str, mut generated: Vec<SignText<'t>>) -> Re
     for row in generated {
         if let Some(copy) = all.iter().find(|known| known.cells == row.cells) {
             let place = table::Place { file: copy.path, line: copy.line };
-            return Err(place.mistake(format!("{}:{} generates this row: remove it here", row.path, row.line)));
+            return Err(place
+                .mistake(format!("{}:{} generates this row: remove it here", row.path, row.line)));
         }
         all.insert(position(&all, &row), row);
     }
     Ok(all)
 }
 
-/// Where a generated row goes: in alphabetical order among the rows of its sign, or among all rows if the sign has none.
+/// Where a generated row goes: in alphabetical order among the rows of its sign, or among all rows
+/// if the sign has none.
 ///
-/// The signs of a line are recorded in table order, which can affect their counts and times in a long log. Sorting keeps that
-/// order independent of the order of the messages.
+/// The signs of a line are recorded in table order, which can affect their counts and times in a
+/// long log. Sorting keeps that order independent of the order of the messages.
 fn position(all: &[SignText<'_>], row: &SignText<'_>) -> usize {
     let has_same_sign = |known: &SignText<'_>| known.cells.first() == row.cells.first();
     match all.iter().rposition(has_same_sign) {
-        Some(last) => all.iter().position(|known| has_same_sign(known) && known.cells > row.cells).unwrap_or(last + 1),
+        Some(last) => all
+            .iter()
+            .position(|known| has_same_sign(known) && known.cells > row.cells)
+            .unwrap_or(last + 1),
         None => all.iter().position(|known| known.cells > row.cells).unwrap_or(all.len()),
     }
 }
 
-fn constants(kinds: &[Kind], texts: &str, generated: Vec<SignText<'_>>, rows: &Rows) -> Result<String, String> {
+fn constants(
+    kinds: &[Kind],
+    texts: &str,
+    generated: Vec<SignText<'_>>,
+    rows: &Rows,
+) -> Result<String, String> {
     let signs = definition::names(kinds);
     let path = format!("{FOLDER}/texts.tsv");
     let read_row = |row: &SignText<'_>| {
         let [sign, degree, _, text] = &row.cells;
-        pattern::read_row(sign, degree, text, &signs, table::Place { file: row.path, line: row.line })
+        pattern::read_row(
+            sign,
+            degree,
+            text,
+            &signs,
+            table::Place { file: row.path, line: row.line },
+        )
     };
-    let texts = merged(&path, texts, generated).and_then(|all| all.iter().map(read_row).collect::<Result<Vec<_>, _>>());
+    let texts = merged(&path, texts, generated)
+        .and_then(|all| all.iter().map(read_row).collect::<Result<Vec<_>, _>>());
     let mut texts = texts.map_err(|error| error.to_string())?;
     index::choose_words(&mut texts);
     let own = rows.texts().map(|(file, line, sign, words)| {
@@ -117,8 +145,9 @@ fn constants(kinds: &[Kind], texts: &str, generated: Vec<SignText<'_>>, rows: &R
 
 fn constant(text: &Text) -> String {
     let Text { sign, degree, pieces, longest, size, is_fixed, has_limit, found_by } = text;
-    let pieces =
-        pieces.iter().map(|Piece { text, limit }| format!("Piece {{ text: Cow::Borrowed({text:?}), limit: {limit:?} }}, "));
+    let pieces = pieces.iter().map(|Piece { text, limit }| {
+        format!("Piece {{ text: Cow::Borrowed({text:?}), limit: {limit:?} }}, ")
+    });
     let pieces: String = pieces.collect();
     format!(
         "Text {{ sign: {sign}, degree: Strength::{degree:?}, pieces: Cow::Borrowed(&[{pieces}]), longest: {longest}, size: {size}, \

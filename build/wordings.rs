@@ -9,7 +9,8 @@
 //!                > 2026-11-26 01:30:53.109970 I | etcdserver: repaired WAL error (unexpected EOF)
 //! ```
 //!
-//! A `sign` line above the wordings makes each of them a text of that sign. Below a wording, it applies to that one alone.
+//! A `sign` line above the wordings makes each of them a text of that sign. Below a wording, it
+//! applies to that one alone.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +30,8 @@ const CLASSES: &[(&str, &str)] = &[
 /// Programs other than etcd that have messages in the catalog. Their wordings have no versions.
 const PROGRAMS: &[&str] = &["chrony", "k3s", "kernel", "kubelet", "ntpd", "systemd"];
 
-/// Minimum length in bytes of a wording's longest literal piece. A shorter one would match almost any text.
+/// Minimum length in bytes of a wording's longest literal piece. A shorter one would match almost
+/// any text.
 const MIN_LITERAL_LEN: usize = 6;
 
 /// A line number and an error message.
@@ -69,24 +71,35 @@ pub(crate) struct SignText<'t> {
     pub(crate) cells: [String; 4],
 }
 
-/// The rows that the `sign` lines of these files stand for. Messages with errors are skipped; [`constants`] reports them.
+/// The rows that the `sign` lines of these files stand for. Messages with errors are skipped;
+/// [`constants`] reports them.
 pub(crate) fn sign_texts(files: &[(String, String)]) -> Vec<SignText<'_>> {
     let mut rows = Vec::new();
     for (path, text) in files {
         let messages = blocks(text).into_iter().filter_map(|block| message(&block).ok());
         for wording in messages.flat_map(|message| message.wordings) {
             let program = if PROGRAMS.contains(&wording.since) { wording.since } else { "etcd" };
-            let pieces = wording.words.split('{').skip(1).map(|piece| piece.split_once('}').unwrap_or_default().1);
-            let text = wording.words.split('{').take(1).chain(pieces).collect::<Vec<_>>().join("{}");
+            let pieces = wording
+                .words
+                .split('{')
+                .skip(1)
+                .map(|piece| piece.split_once('}').unwrap_or_default().1);
+            let text =
+                wording.words.split('{').take(1).chain(pieces).collect::<Vec<_>>().join("{}");
             for (sign, degree) in wording.signs {
-                rows.push(SignText { path, line: wording.line, cells: [sign, degree, program, &text].map(str::to_owned) });
+                rows.push(SignText {
+                    path,
+                    line: wording.line,
+                    cells: [sign, degree, program, &text].map(str::to_owned),
+                });
             }
         }
     }
     rows
 }
 
-/// Generates Rust constants from `files`, given as path and text. Also returns the errors, each with path and line.
+/// Generates Rust constants from `files`, given as path and text. Also returns the errors, each
+/// with path and line.
 pub(crate) fn constants(files: &[(String, String)]) -> (String, Vec<String>) {
     let (mut code, mut errors) = (String::from("&[\n"), Vec::new());
     let (mut ids, mut wordings) = (BTreeMap::new(), BTreeMap::new());
@@ -104,7 +117,9 @@ pub(crate) fn constants(files: &[(String, String)]) -> (String, Vec<String>) {
                 errors.push(format!("{path}:{first}: `{}` is the name of {other} too", message.id));
             }
             for Wording { line, form, words, needs, .. } in &message.wordings {
-                if let Some(other) = wordings.insert((*form, *words, needs.clone()), format!("{path}:{line}")) {
+                if let Some(other) =
+                    wordings.insert((*form, *words, needs.clone()), format!("{path}:{line}"))
+                {
                     errors.push(format!("{path}:{line}: {other} has the same words"));
                 }
             }
@@ -159,31 +174,44 @@ fn message<'t>(block: &[Line<'t>]) -> Result<Message<'t>, LineError> {
     let class = CLASSES.iter().find(|(written, _)| *written == kind).map(|(_, class)| *class);
     let class = class.ok_or_else(|| {
         let known: Vec<&str> = CLASSES.iter().map(|(written, _)| *written).collect();
-        wrong(format!("`{kind}` is no class: take one of {}, and add `, fatal` if the process ends", known.join(", ")))
+        wrong(format!(
+            "`{kind}` is no class: take one of {}, and add `, fatal` if the process ends",
+            known.join(", ")
+        ))
     })?;
     let means = lines.next().map(|(_, line)| line).filter(|line| line.ends_with('.'));
-    let means = means.ok_or_else(|| wrong(format!("the line below `[{id}]` says what it means, in a sentence")))?;
+    let means = means.ok_or_else(|| {
+        wrong(format!("the line below `[{id}]` says what it means, in a sentence"))
+    })?;
     let mut wordings: Vec<Wording<'t>> = Vec::new();
     let mut default_signs = Vec::new();
     let mut has_sign_line = false;
     for (line, text) in lines {
         if let Some(list) = text.strip_prefix("sign ") {
             if std::mem::replace(&mut has_sign_line, true) {
-                return Err((line, "a second `sign` line: separate several signs with commas".into()));
+                return Err((
+                    line,
+                    "a second `sign` line: separate several signs with commas".into(),
+                ));
             }
             let signs = signs(list).map_err(|what| (line, what))?;
             match wordings.last_mut() {
                 None => default_signs = signs,
                 Some(above) if above.needs.is_empty() => above.signs = signs,
                 Some(_) => {
-                    return Err((line, "a wording with a condition has no sign: give its words a row in texts.tsv".into()));
+                    return Err((
+                        line,
+                        "a wording with a condition has no sign: give its words a row in texts.tsv"
+                            .into(),
+                    ));
                 }
             }
             continue;
         }
         let Some(sample) = text.strip_prefix("> ") else {
             let mut wording = wording(line, text).map_err(|what| (line, what))?;
-            // The search for signs cannot check a field, and the words alone may be those of another message.
+            // The search for signs cannot check a field, and the words alone may be those of
+            // another message.
             if wording.needs.is_empty() {
                 wording.signs.clone_from(&default_signs);
             }
@@ -192,7 +220,9 @@ fn message<'t>(block: &[Line<'t>]) -> Result<Message<'t>, LineError> {
             continue;
         };
         let above = wordings.last_mut().filter(|wording| wording.sample.is_empty());
-        above.ok_or_else(|| (line, "a sample stands below its wording, one for each".into()))?.sample = sample;
+        above
+            .ok_or_else(|| (line, "a sample stands below its wording, one for each".into()))?
+            .sample = sample;
     }
     if wordings.is_empty() {
         return Err(wrong(format!("`{id}` has no wording")));
@@ -200,7 +230,8 @@ fn message<'t>(block: &[Line<'t>]) -> Result<Message<'t>, LineError> {
     Ok(Message { id, class, is_fatal, means, wordings })
 }
 
-/// Reads `wal-torn proves, crash points` or `none`. The reader of `texts.tsv` checks the names and degrees.
+/// Reads `wal-torn proves, crash points` or `none`. The reader of `texts.tsv` checks the names and
+/// degrees.
 fn signs(list: &str) -> Result<Vec<(&str, &str)>, String> {
     if list.trim() == "none" {
         return Ok(Vec::new());
@@ -210,8 +241,11 @@ fn signs(list: &str) -> Result<Vec<(&str, &str)>, String> {
 }
 
 fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
-    let parts = text.split_once(' ').and_then(|(form, rest)| Some((form, rest.trim_start().split_once(' ')?)));
-    let (form, (versions, words)) = parts.ok_or("a wording is `text` or `zap`, its versions, and its words")?;
+    let parts = text
+        .split_once(' ')
+        .and_then(|(form, rest)| Some((form, rest.trim_start().split_once(' ')?)));
+    let (form, (versions, words)) =
+        parts.ok_or("a wording is `text` or `zap`, its versions, and its words")?;
     let (since, until) = version_range(versions)?;
     // Only zap has fields. In a text wording, ` | ` is literal.
     let (form, mut parts) = match form {
@@ -222,19 +256,28 @@ fn wording(line: usize, text: &str) -> Result<Wording<'_>, String> {
     let words = parts.next().unwrap_or_default().trim_end();
     let (mut needs, mut fields) = (Vec::new(), Vec::new());
     for part in parts.map(str::trim) {
-        let need = part.split_once(" has \"").and_then(|(field, text)| Some((field, text.strip_suffix('"')?)));
-        let field = part.split_once("={").and_then(|(field, name)| Some((name.strip_suffix('}')?, field)));
+        let need = part
+            .split_once(" has \"")
+            .and_then(|(field, text)| Some((field, text.strip_suffix('"')?)));
+        let field =
+            part.split_once("={").and_then(|(field, name)| Some((name.strip_suffix('}')?, field)));
         match (need, field) {
             (Some(need), _) => needs.push(need),
             (None, Some(field)) => fields.push(field),
-            (None, None) => return Err(format!("`{part}` is neither `field={{name}}` nor `field has \"text\"`")),
+            (None, None) => {
+                return Err(format!(
+                    "`{part}` is neither `field={{name}}` nor `field has \"text\"`"
+                ));
+            }
         }
     }
     let mut names = placeholders(words)?;
     names.extend(fields.iter().map(|(name, _)| *name));
     for (place, name) in names.iter().enumerate() {
         if !is_name(name) {
-            return Err(format!("`{{{name}}}` is no name: it has small letters, digits and hyphens"));
+            return Err(format!(
+                "`{{{name}}}` is no name: it has small letters, digits and hyphens"
+            ));
         }
         if names.iter().take(place).any(|other| other == name) {
             return Err(format!("`{{{name}}}` stands there twice"));
@@ -271,7 +314,8 @@ fn placeholders(words: &str) -> Result<Vec<&str>, String> {
     let before = pieces.next().unwrap_or_default();
     let (mut names, mut longest) = (Vec::new(), before.len());
     for piece in pieces {
-        let (name, behind) = piece.split_once('}').ok_or_else(|| format!("`{{{piece}` is not closed"))?;
+        let (name, behind) =
+            piece.split_once('}').ok_or_else(|| format!("`{{{piece}` is not closed"))?;
         if !name.is_empty() {
             names.push(name);
         }
@@ -287,5 +331,8 @@ fn placeholders(words: &str) -> Result<Vec<&str>, String> {
 }
 
 fn is_name(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
+    !text.is_empty()
+        && text
+            .bytes()
+            .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
 }

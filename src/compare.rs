@@ -1,4 +1,5 @@
-//! Compares diagnoses by meaning, such as a fixture's expected diagnosis with the one that this release makes.
+//! Compares diagnoses by meaning, such as a fixture's expected diagnosis with the one that this
+//! release makes.
 
 use serde_json::{Map, Value, json};
 
@@ -7,7 +8,8 @@ use crate::{
     text::escape,
 };
 
-/// Returns the content of a fixture's `expected.json`: the id and the data that it is computed from. It has no prose, versions or paths.
+/// Returns the content of a fixture's `expected.json`: the id and the data that it is computed
+/// from. It has no prose, versions or paths.
 pub fn expectation(diagnosis: &Diagnosis) -> Value {
     let covered = meaning(&diagnosis.verdict, &diagnosis.findings, &diagnosis.undecided);
     let mut out = Map::new();
@@ -34,26 +36,41 @@ pub struct Difference {
 pub fn differences(expected: &Value, got: &Value) -> Vec<Difference> {
     let mut out = Vec::new();
     walk("", Some(expected), Some(got), &mut out);
-    // The id changes with any other difference, so report it only when it differs alone: then the way it is computed has changed.
+    // The id changes with any other difference, so report it only when it differs alone: then the
+    // way it is computed has changed.
     if out.len() > 1 {
         out.retain(|difference| difference.at != "id");
     }
     out
 }
 
-/// Whether `got` still reaches the conclusion of `expected`. A later release may add notes, count differently, and settle open questions.
+/// Whether `got` still reaches the conclusion of `expected`. A later release may add notes, count
+/// differently, and settle open questions.
 ///
-/// Counts and measured numbers only support a finding: one that crosses a threshold changes the finding too, and that is a difference.
+/// Counts and measured numbers only support a finding: one that crosses a threshold changes the
+/// finding too, and that is a difference.
 pub fn is_same_conclusion(expected: &Value, got: &Value) -> bool {
     let list = |of: &Value, name: &str| of.get(name).and_then(Value::as_array).cloned();
-    let (Some(before), Some(now)) = (list(expected, "findings"), list(got, "findings")) else { return false };
-    let (Some(was_open), Some(is_open)) = (list(expected, "undecided"), list(got, "undecided")) else { return false };
+    let (Some(before), Some(now)) = (list(expected, "findings"), list(got, "findings")) else {
+        return false;
+    };
+    let (Some(was_open), Some(is_open)) = (list(expected, "undecided"), list(got, "undecided"))
+    else {
+        return false;
+    };
     // Without a verdict the open questions are the whole answer, so none of them may go.
     let has_verdict = got.get("primary").is_some_and(|primary| !primary.is_null());
     agree_in(&["primary", "also", "impact"], expected, got)
         && faults(&before) == faults(&now)
-        && before.iter().filter(|row| is_note(row)).all(|note| now.iter().any(|row| includes_note(row, note)))
-        && if has_verdict { is_open.iter().all(|code| was_open.contains(code)) } else { is_open == was_open }
+        && before
+            .iter()
+            .filter(|row| is_note(row))
+            .all(|note| now.iter().any(|row| includes_note(row, note)))
+        && if has_verdict {
+            is_open.iter().all(|code| was_open.contains(code))
+        } else {
+            is_open == was_open
+        }
 }
 
 fn agree_in(fields: &[&str], a: &Value, b: &Value) -> bool {
@@ -66,14 +83,18 @@ fn is_note(finding: &Value) -> bool {
 
 /// Returns the warnings and critical findings without their numbers, sorted.
 fn faults(findings: &[Value]) -> Vec<String> {
-    let conclusion =
-        |row: &Value| json!(["code", "members", "severity", "state", "impact"].map(|field| row.get(field))).to_string();
-    let mut faults: Vec<String> = findings.iter().filter(|row| !is_note(row)).map(conclusion).collect();
+    let conclusion = |row: &Value| {
+        json!(["code", "members", "severity", "state", "impact"].map(|field| row.get(field)))
+            .to_string()
+    };
+    let mut faults: Vec<String> =
+        findings.iter().filter(|row| !is_note(row)).map(conclusion).collect();
     faults.sort();
     faults
 }
 
-/// Whether `finding` matches `note`. It may name more members, since a newly published defect can affect further versions.
+/// Whether `finding` matches `note`. It may name more members, since a newly published defect can
+/// affect further versions.
 fn includes_note(finding: &Value, note: &Value) -> bool {
     agree_in(&["code", "severity", "state", "impact"], finding, note)
         && members(note).all(|member| members(finding).any(|other| other == member))
@@ -97,8 +118,16 @@ fn walk(at: &str, expected: Option<&Value>, got: Option<&Value>, out: &mut Vec<D
                 walk(&at, a.get(key), b.get(key), out);
             }
         }
-        (Some(Value::Array(a)), Some(Value::Array(b))) if a.iter().chain(b).any(Value::is_object) => walk_findings(at, a, b, out),
-        _ => out.push(Difference { at: at.to_owned(), expected: expected.map(shown), got: got.map(shown) }),
+        (Some(Value::Array(a)), Some(Value::Array(b)))
+            if a.iter().chain(b).any(Value::is_object) =>
+        {
+            walk_findings(at, a, b, out)
+        }
+        _ => out.push(Difference {
+            at: at.to_owned(),
+            expected: expected.map(shown),
+            got: got.map(shown),
+        }),
     }
 }
 
@@ -108,7 +137,9 @@ fn walk_findings(at: &str, expected: &[Value], got: &[Value], out: &mut Vec<Diff
     names.sort();
     names.dedup();
     for name in names {
-        let with_name = |list: &[Value]| -> Vec<Value> { list.iter().filter(|row| name_of(row) == name).cloned().collect() };
+        let with_name = |list: &[Value]| -> Vec<Value> {
+            list.iter().filter(|row| name_of(row) == name).cloned().collect()
+        };
         let (a, b) = (with_name(expected), with_name(got));
         for n in 0..a.len().max(b.len()) {
             walk(&format!("{at}[{name}]"), a.get(n), b.get(n), out);
@@ -118,7 +149,11 @@ fn walk_findings(at: &str, expected: &[Value], got: &[Value], out: &mut Vec<Diff
 
 fn name_of(row: &Value) -> String {
     let code = row.get("code").and_then(Value::as_str).unwrap_or_default();
-    std::iter::once(code).chain(members(row)).map(|word| escape(word).to_string()).collect::<Vec<_>>().join(" ")
+    std::iter::once(code)
+        .chain(members(row))
+        .map(|word| escape(word).to_string())
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn shown(value: &Value) -> String {
@@ -136,14 +171,16 @@ mod tests {
         let found = differences(&expected, &got);
         assert_eq!(found.len(), 1);
         assert_eq!(found[0].at, "findings[wal.missing a].state");
-        assert_eq!((found[0].expected.as_deref(), found[0].got.as_deref()), (Some("\"active\""), Some("\"recovered\"")));
+        assert_eq!(
+            (found[0].expected.as_deref(), found[0].got.as_deref()),
+            (Some("\"active\""), Some("\"recovered\""))
+        );
         assert!(differences(&got, &got).is_empty());
     }
 
     #[test]
     fn removed_and_new_findings_are_both_reported() {
-        let with =
-            |codes: &[&str]| json!({"findings": codes.iter().map(|c| json!({"code": c, "members": []})).collect::<Vec<_>>()});
+        let with = |codes: &[&str]| json!({"findings": codes.iter().map(|c| json!({"code": c, "members": []})).collect::<Vec<_>>()});
         let found = differences(&with(&["a.b"]), &with(&["c.d"]));
         assert_eq!(found.len(), 2);
         assert!(found[0].got.is_none() && found[1].expected.is_none());
@@ -154,7 +191,10 @@ mod tests {
     }
 
     fn stored() -> Value {
-        let findings = [finding("disk.slow-fsync", "warning", &["a"]), finding("version.known-bug", "info", &["a"])];
+        let findings = [
+            finding("disk.slow-fsync", "warning", &["a"]),
+            finding("version.known-bug", "info", &["a"]),
+        ];
         json!({"id": "1", "primary": "disk.slow-fsync", "also": [], "impact": "none", "findings": findings, "undecided": ["net.slow"]})
     }
 

@@ -1,7 +1,8 @@
-//! etcd-triage reads the logs and bundles of a misbehaving etcd cluster and names the cause, citing the lines that show it.
+//! etcd-triage reads the logs and bundles of a misbehaving etcd cluster and names the cause, citing
+//! the lines that show it.
 //!
-//! The rooms of this house and the order between them are drawn in `docs/architecture.md`; `tests/daily/project/architecture/mod.rs`
-//! holds the code to that drawing.
+//! The rooms of this house and the order between them are drawn in `docs/architecture.md`;
+//! `tests/daily/project/architecture/mod.rs` holds the code to that drawing.
 
 pub mod address;
 pub mod analyze;

@@ -1,6 +1,8 @@
 //! Untrusted text from a bundle, which can be compared and escaped but not printed raw.
 //!
-//! A log line can contain terminal escape sequences, C1 controls and bidirectional overrides, injected by anyone who can make etcd log a string. [`Untrusted`] does not implement `Display`, so such text reaches an output only through [`Untrusted::escaped`].
+//! A log line can contain terminal escape sequences, C1 controls and bidirectional overrides,
+//! injected by anyone who can make etcd log a string. [`Untrusted`] does not implement `Display`,
+//! so such text reaches an output only through [`Untrusted::escaped`].
 
 use std::{fmt, io, path::Path};
 
@@ -19,7 +21,8 @@ impl Untrusted {
         &self.0
     }
 
-    /// Returns the text with escapes for all characters that could control a terminal, break a table or mislead a reader.
+    /// Returns the text with escapes for all characters that could control a terminal, break a
+    /// table or mislead a reader.
     pub fn escaped(&self) -> Escaped<'_> {
         Escaped(&self.0)
     }
@@ -121,12 +124,16 @@ impl fmt::Debug for Escaped<'_> {
     }
 }
 
-/// Whether a name or address was masked before it was sent: `x.x.x.x`, `10.x.45.251`, `<redacted>`, `***`.
+/// Whether a name or address was masked before it was sent: `x.x.x.x`, `10.x.45.251`, `<redacted>`,
+/// `***`.
 pub fn is_masked(word: &str) -> bool {
-    let is_hidden = |part: &str| !part.is_empty() && part.bytes().all(|b| matches!(b, b'x' | b'X' | b'*'));
-    let host = word.rsplit("//").next().unwrap_or(word).split(['/', ':']).next().unwrap_or_default();
+    let is_hidden =
+        |part: &str| !part.is_empty() && part.bytes().all(|b| matches!(b, b'x' | b'X' | b'*'));
+    let host =
+        word.rsplit("//").next().unwrap_or(word).split(['/', ':']).next().unwrap_or_default();
     let parts: Vec<&str> = host.split('.').collect();
-    let is_address = parts.len() == 4 && parts.iter().all(|part| is_hidden(part) || is_number(part));
+    let is_address =
+        parts.len() == 4 && parts.iter().all(|part| is_hidden(part) || is_number(part));
     let lower = word.to_ascii_lowercase();
     is_address && parts.iter().any(|part| is_hidden(part))
         || word.contains("***")
@@ -138,7 +145,9 @@ pub fn is_harmless(text: &str) -> bool {
     text.bytes().all(|b| matches!(b, b' '..=b'~')) || !text.chars().any(is_hostile)
 }
 
-/// Whether a character can control a terminal or hide text from a reader: C0 and C1 controls, DEL, line and paragraph separators, bidirectional controls (Unicode Annex 9), zero-width characters, the byte order mark and tag characters.
+/// Whether a character can control a terminal or hide text from a reader: C0 and C1 controls, DEL,
+/// line and paragraph separators, bidirectional controls (Unicode Annex 9), zero-width characters,
+/// the byte order mark and tag characters.
 pub fn is_hostile(c: char) -> bool {
     c.is_control()
         || matches!(
@@ -182,10 +191,19 @@ mod tests {
 
     #[test]
     fn masked_values_are_distinguished_from_real_names() {
-        for masked in ["x.x.x.x", "https://10.x.45.251:2379", "<redacted>", "10.xxx.45.222:2379", "https://***:2379", "XXXX"] {
+        for masked in [
+            "x.x.x.x",
+            "https://10.x.45.251:2379",
+            "<redacted>",
+            "10.xxx.45.222:2379",
+            "https://***:2379",
+            "XXXX",
+        ] {
             assert!(is_masked(masked), "{masked}");
         }
-        for name in ["10.0.0.1:2379", "xen-1.example.org", "x.example.org", "db-x", "/var/lib/x.x", ""] {
+        for name in
+            ["10.0.0.1:2379", "xen-1.example.org", "x.example.org", "db-x", "/var/lib/x.x", ""]
+        {
             assert!(!is_masked(name), "{name}");
         }
     }

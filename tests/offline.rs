@@ -1,6 +1,9 @@
 //! Checks from the program's system calls that the analysis opens no socket and needs no network.
 
-#![expect(clippy::disallowed_methods, reason = "this test runs the program under strace and unshare")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this test runs the program under strace and unshare"
+)]
 
 use std::{
     fs,
@@ -19,7 +22,8 @@ fn evidence() -> PathBuf {
 }
 
 fn run(program: &str, arguments: &[&str]) -> Output {
-    let missing = format!("{program} cannot be started: run tests/run, which installs what the tests need");
+    let missing =
+        format!("{program} cannot be started: run tests/run, which installs what the tests need");
     Command::new(program).args(arguments).output().expect(&missing)
 }
 
@@ -43,7 +47,10 @@ fn traced_for(kinds: &str, command: &[&str]) -> String {
     let at = TempDir::new().expect("a folder for the trace can be made");
     let file = at.path().join("trace");
     let file = file.to_string_lossy();
-    let output = run("strace", &[&["-f", "-qq", "-e", &format!("trace={kinds}"), "-o", &file, "--"], command].concat());
+    let output = run(
+        "strace",
+        &[&["-f", "-qq", "-e", &format!("trace={kinds}"), "-o", &file, "--"], command].concat(),
+    );
     printed(&output);
     fs::read_to_string(&*file).expect("strace wrote its trace")
 }
@@ -81,12 +88,20 @@ fn no_command_makes_a_call_that_concerns_the_network() {
     }
 }
 
-/// Returns the line indexes of the last call that confines the process and the first call that opens the evidence.
+/// Returns the line indexes of the last call that confines the process and the first call that
+/// opens the evidence.
 fn confined_and_read(trace: &str, evidence: &str) -> (Option<usize>, Option<usize>) {
-    let is_confining = |line: &str| line.contains("landlock_restrict_self(") || line.contains("seccomp(SECCOMP_SET_MODE_FILTER");
-    let is_reading = |line: &str| line.contains("openat(") && line.contains(evidence) && !line.contains("O_PATH");
+    let is_confining = |line: &str| {
+        line.contains("landlock_restrict_self(") || line.contains("seccomp(SECCOMP_SET_MODE_FILTER")
+    };
+    let is_reading = |line: &str| {
+        line.contains("openat(") && line.contains(evidence) && !line.contains("O_PATH")
+    };
     let lines: Vec<&str> = trace.lines().collect();
-    (lines.iter().rposition(|line| is_confining(line)), lines.iter().position(|line| is_reading(line)))
+    (
+        lines.iter().rposition(|line| is_confining(line)),
+        lines.iter().position(|line| is_reading(line)),
+    )
 }
 
 #[test]
@@ -95,14 +110,24 @@ fn the_process_is_confined_before_it_reads_any_evidence() {
     let evidence = evidence();
     let evidence = &*evidence.to_string_lossy();
     for command in ["analyze", "inspect", "verify"] {
-        let trace = traced_for("openat,open,landlock_restrict_self,seccomp", &[PROGRAM, command, evidence]);
+        let trace =
+            traced_for("openat,open,landlock_restrict_self,seccomp", &[PROGRAM, command, evidence]);
         let (confined, read) = confined_and_read(&trace, evidence);
-        assert!(confined.is_some() && read.is_some() && confined < read, "{command}: {confined:?} {read:?}\n{trace}");
+        assert!(
+            confined.is_some() && read.is_some() && confined < read,
+            "{command}: {confined:?} {read:?}\n{trace}"
+        );
         assert_eq!(trace.matches("landlock_restrict_self(").count(), 1, "{command}");
         assert_eq!(trace.matches("seccomp(SECCOMP_SET_MODE_FILTER").count(), 2, "{command}");
     }
-    let early = format!("openat(AT_FDCWD, \"{evidence}\", O_RDONLY) = 3\nlandlock_restrict_self(3, 0) = 0\n");
-    assert_eq!(confined_and_read(&early, evidence), (Some(1), Some(0)), "a program that reads first is seen");
+    let early = format!(
+        "openat(AT_FDCWD, \"{evidence}\", O_RDONLY) = 3\nlandlock_restrict_self(3, 0) = 0\n"
+    );
+    assert_eq!(
+        confined_and_read(&early, evidence),
+        (Some(1), Some(0)),
+        "a program that reads first is seen"
+    );
 }
 
 #[test]
@@ -114,7 +139,12 @@ fn where_the_kernel_cannot_confine_it_reads_all_the_same_and_says_so_or_refuses_
     let old = |arguments: &[&str]| {
         run(
             "strace",
-            &[&["-f", "-qq", "-o", "/dev/null", "-e", inject, "--", PROGRAM, "analyze"], arguments, &[evidence]].concat(),
+            &[
+                &["-f", "-qq", "-o", "/dev/null", "-e", inject, "--", PROGRAM, "analyze"],
+                arguments,
+                &[evidence],
+            ]
+            .concat(),
         )
     };
     let with = run(PROGRAM, &["analyze", evidence]);
@@ -122,7 +152,10 @@ fn where_the_kernel_cannot_confine_it_reads_all_the_same_and_says_so_or_refuses_
     assert_eq!(printed(&without), printed(&with));
     assert!(without.stderr.is_empty(), "{}", String::from_utf8_lossy(&without.stderr));
     let told = String::from_utf8_lossy(&old(&["-v"]).stderr).into_owned();
-    assert!(told.contains("not confined: no other file can be opened") && told.contains("no network"), "{told}");
+    assert!(
+        told.contains("not confined: no other file can be opened") && told.contains("no network"),
+        "{told}"
+    );
     let strict = old(&["--require-sandbox"]);
     assert_eq!(strict.status.code(), Some(2));
     assert!(strict.stdout.is_empty());
@@ -133,8 +166,12 @@ fn where_the_kernel_cannot_confine_it_reads_all_the_same_and_says_so_or_refuses_
 #[test]
 #[ignore = "needs strace and unshare; tests/run runs it"]
 fn a_program_that_opens_a_socket_is_seen() {
-    let trace = traced(&["bash", "-c", "echo said; (exec 3<>/dev/udp/127.0.0.1/9) 2>/dev/null; true"]);
-    assert!(calls(&trace).iter().any(|line| line.contains("socket(")), "strace did not see the socket of bash: {trace:?}");
+    let trace =
+        traced(&["bash", "-c", "echo said; (exec 3<>/dev/udp/127.0.0.1/9) 2>/dev/null; true"]);
+    assert!(
+        calls(&trace).iter().any(|line| line.contains("socket(")),
+        "strace did not see the socket of bash: {trace:?}"
+    );
 }
 
 #[test]
@@ -146,7 +183,12 @@ fn without_any_network_the_same_bytes_come_out() {
         let arguments = ["analyze", "--format", format, &*evidence];
         let with = run(PROGRAM, &arguments);
         let without = run("unshare", &[&["-rn", "--", PROGRAM][..], &arguments].concat());
-        assert_eq!(printed(&without), printed(&with), "{}", String::from_utf8_lossy(&without.stderr));
+        assert_eq!(
+            printed(&without),
+            printed(&with),
+            "{}",
+            String::from_utf8_lossy(&without.stderr)
+        );
         assert_eq!(without.status.code(), with.status.code());
     }
 }

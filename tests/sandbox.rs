@@ -1,4 +1,5 @@
-//! Checks from inside the sandbox that the inputs can be read and nothing else is allowed. Each test confines its own thread.
+//! Checks from inside the sandbox that the inputs can be read and nothing else is allowed. Each
+//! test confines its own thread.
 
 #![expect(clippy::disallowed_methods, reason = "these tests try what the program never does")]
 
@@ -33,7 +34,9 @@ fn site() -> Site {
 
 /// Runs `what` in a thread that may read only the `readable` paths.
 fn confined<T: Send>(readable: &[PathBuf], what: impl FnOnce(Confinement) -> T + Send) -> T {
-    thread::scope(|scope| scope.spawn(|| what(confine(readable))).join().expect("the thread comes back"))
+    thread::scope(|scope| {
+        scope.spawn(|| what(confine(readable))).join().expect("the thread comes back")
+    })
 }
 
 fn refused<T>(what: &str, result: io::Result<T>) {
@@ -45,7 +48,11 @@ fn refused<T>(what: &str, result: io::Result<T>) {
 #[test]
 fn this_kernel_confines_in_full() {
     let lacks = confined(&[], |confinement| confinement.unavailable);
-    assert_eq!(lacks, Vec::<String>::new(), "the tests of the sandbox need a kernel with Landlock (5.13) and seccomp");
+    assert_eq!(
+        lacks,
+        Vec::<String>::new(),
+        "the tests of the sandbox need a kernel with Landlock (5.13) and seccomp"
+    );
 }
 
 #[test]
@@ -79,7 +86,10 @@ fn nothing_can_be_made_changed_or_taken_away() {
         refused("making a link", symlink("/etc/passwd", given.join("another")));
         refused("taking a file away", fs::remove_file(&file));
         refused("renaming a file", fs::rename(&file, given.join("renamed")));
-        refused("changing who may read", fs::set_permissions(&file, std::os::unix::fs::PermissionsExt::from_mode(0o777)));
+        refused(
+            "changing who may read",
+            fs::set_permissions(&file, std::os::unix::fs::PermissionsExt::from_mode(0o777)),
+        );
         refused("changing an owner", std::os::unix::fs::chown(&file, Some(0), Some(0)));
         refused("leaving the root", std::os::unix::fs::chroot(given));
     });
@@ -95,10 +105,15 @@ fn there_is_no_network_and_no_other_program() {
         refused("asking a socket of this host", UnixStream::connect("/run/nobody.sock"));
         refused("two sockets of its own", UnixStream::pair());
         refused("starting a program", Command::new("/bin/true").status());
-        refused("a signal", rustix::process::kill_process(signalled, rustix::process::Signal::CONT).map_err(io::Error::from));
+        refused(
+            "a signal",
+            rustix::process::kill_process(signalled, rustix::process::Signal::CONT)
+                .map_err(io::Error::from),
+        );
         refused(
             "loosening a limit",
-            rustix::process::setrlimit(rustix::process::Resource::Core, unlimited()).map_err(io::Error::from),
+            rustix::process::setrlimit(rustix::process::Resource::Core, unlimited())
+                .map_err(io::Error::from),
         );
     });
 }
@@ -123,7 +138,10 @@ fn threads_start_read_and_end_as_before() {
                 })
             })
             .collect();
-        threads.into_iter().map(|thread| thread.expect("a thread can be started").join().expect("it ends")).sum::<usize>()
+        threads
+            .into_iter()
+            .map(|thread| thread.expect("a thread can be started").join().expect("it ends"))
+            .sum::<usize>()
     });
     assert_eq!(read, 8 * ((32 << 20) + "evidence".len()));
 }
@@ -148,7 +166,12 @@ fn the_program_reports_its_confinement_and_a_required_sandbox_changes_no_output(
     let strict = run(&["analyze", "--format", "json", "--require-sandbox", "-v"]);
     assert_eq!(plain.stdout, strict.stdout);
     let told = String::from_utf8_lossy(&strict.stderr);
-    assert!(told.starts_with("confined: ") && told.contains("no network") && !told.contains("not confined"), "{told}");
+    assert!(
+        told.starts_with("confined: ")
+            && told.contains("no network")
+            && !told.contains("not confined"),
+        "{told}"
+    );
     for command in ["inspect", "verify"] {
         assert_eq!(run(&[command, "--require-sandbox"]).status.code(), Some(0), "{command}");
     }
@@ -161,7 +184,11 @@ fn a_missing_input_neither_overwrites_nor_creates_the_output() {
     fs::write(&old, "an older report").expect("a file can be written");
     for output in [&old, &new] {
         let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-triage"));
-        let output = command.args(["analyze", "/nonexistent", "-o"]).arg(output).output().expect("the program can be started");
+        let output = command
+            .args(["analyze", "/nonexistent", "-o"])
+            .arg(output)
+            .output()
+            .expect("the program can be started");
         assert_eq!(output.status.code(), Some(2));
     }
     assert_eq!(fs::read_to_string(&old).expect("it is there"), "an older report");

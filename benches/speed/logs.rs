@@ -1,6 +1,9 @@
 //! Generates synthetic etcd logs in every log format and wrapper. The same seed gives the same log.
 
-#![expect(clippy::disallowed_methods, reason = "a program of its own, which has arguments and writes to standard output")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "a program of its own, which has arguments and writes to standard output"
+)]
 
 use std::io::{self, Write};
 
@@ -46,7 +49,8 @@ enum Style {
     Docker,
 }
 
-const STYLES: [Style; 6] = [Style::Capnslog, Style::Journal, Style::Zap, Style::ZapJournal, Style::Cri, Style::Docker];
+const STYLES: [Style; 6] =
+    [Style::Capnslog, Style::Journal, Style::Zap, Style::ZapJournal, Style::Cri, Style::Docker];
 
 impl Style {
     fn name(self) -> &'static str {
@@ -65,7 +69,16 @@ impl Style {
 const OWN: &str = "8e9e05c52164694d";
 const PEERS: [&str; 2] = ["2c2b493165507658", "fcadb635a762105e"];
 
-const KINDS: [&str; 8] = ["pods", "leases", "events", "services/endpoints", "configmaps", "secrets", "apps/deployments", "nodes"];
+const KINDS: [&str; 8] = [
+    "pods",
+    "leases",
+    "events",
+    "services/endpoints",
+    "configmaps",
+    "secrets",
+    "apps/deployments",
+    "nodes",
+];
 
 /// One log event: level letter, caller, capnslog's package and text, and zap's message and fields.
 struct LogEvent {
@@ -91,7 +104,14 @@ fn random_event(dice: &mut Dice, revision: &mut u64) -> LogEvent {
     }
 }
 
-fn log_event(level: char, caller: &'static str, package: &'static str, text: String, msg: &str, fields: String) -> LogEvent {
+fn log_event(
+    level: char,
+    caller: &'static str,
+    package: &'static str,
+    text: String,
+    msg: &str,
+    fields: String,
+) -> LogEvent {
     LogEvent { level, caller, package, text, msg: msg.to_owned(), fields }
 }
 
@@ -101,7 +121,8 @@ fn request(dice: &mut Dice, share: u64, at: u64) -> LogEvent {
     match share {
         0..=44 => {
             let took = duration(dice, 100, 900);
-            let key = format!("/registry/{kind}/ns-{}/{kind}-{:05}", dice.below(40), dice.below(4000));
+            let key =
+                format!("/registry/{kind}/ns-{}/{kind}-{:05}", dice.below(40), dice.below(4000));
             let (count, size) = (dice.below(3), dice.below(9000));
             let request = format!("key:\"{key}\" ");
             let json = format!("key:\\\"{key}\\\" ");
@@ -208,9 +229,15 @@ fn peer(dice: &mut Dice, share: u64) -> LogEvent {
                 'I',
                 "embed/config_logging.go:169",
                 "embed",
-                format!("rejected connection from \"10.0.0.{}:{port}\" (error \"EOF\", ServerName \"\")", dice.below(8) + 1),
+                format!(
+                    "rejected connection from \"10.0.0.{}:{port}\" (error \"EOF\", ServerName \"\")",
+                    dice.below(8) + 1
+                ),
                 "rejected connection",
-                format!(r#","remote-addr":"10.0.0.{}:{port}","server-name":"","error":"EOF""#, dice.below(8) + 1),
+                format!(
+                    r#","remote-addr":"10.0.0.{}:{port}","server-name":"","error":"EOF""#,
+                    dice.below(8) + 1
+                ),
             )
         }
         86..=89 => {
@@ -220,9 +247,13 @@ fn peer(dice: &mut Dice, share: u64) -> LogEvent {
                 'W',
                 "etcdserver/raft.go:390",
                 "etcdserver",
-                format!("failed to send out heartbeat on time (exceeded the 100ms timeout for {over}, to {to})"),
+                format!(
+                    "failed to send out heartbeat on time (exceeded the 100ms timeout for {over}, to {to})"
+                ),
                 "leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk",
-                format!(r#","to":"{to}","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"{over}""#),
+                format!(
+                    r#","to":"{to}","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"{over}""#
+                ),
             )
         }
         98 => {
@@ -231,7 +262,9 @@ fn peer(dice: &mut Dice, share: u64) -> LogEvent {
                 'W',
                 "rafthttp/stream.go:421",
                 "rafthttp",
-                format!("lost the TCP streaming connection with peer {peer} (stream Message reader)"),
+                format!(
+                    "lost the TCP streaming connection with peer {peer} (stream Message reader)"
+                ),
                 "lost TCP streaming connection with remote peer",
                 format!(
                     r#","stream-reader-type":"stream Message","local-member-id":"{}","remote-peer-id":"{peer}","error":"EOF""#,
@@ -245,9 +278,14 @@ fn peer(dice: &mut Dice, share: u64) -> LogEvent {
                 'I',
                 "rafthttp/stream.go:412",
                 "rafthttp",
-                format!("established a TCP streaming connection with peer {peer} (stream Message reader)"),
+                format!(
+                    "established a TCP streaming connection with peer {peer} (stream Message reader)"
+                ),
                 "established TCP streaming connection with remote peer",
-                format!(r#","stream-reader-type":"stream Message","local-member-id":"{}","remote-peer-id":"{peer}""#, OWN),
+                format!(
+                    r#","stream-reader-type":"stream Message","local-member-id":"{}","remote-peer-id":"{peer}""#,
+                    OWN
+                ),
             )
         }
     }
@@ -273,7 +311,8 @@ fn write(out: &mut dyn Write, style: Style, bytes: u64, seed: u64) -> io::Result
 
 fn record(line: &mut String, style: Style, clock: u64, said: &LogEvent) {
     let (seconds, micros) = (clock / 1_000_000, clock % 1_000_000);
-    let (day, hour, minute, second) = (1 + seconds / 86_400 % 28, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60);
+    let (day, hour, minute, second) =
+        (1 + seconds / 86_400 % 28, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60);
     let iso = format!("2026-11-{day:02}T{hour:02}:{minute:02}:{second:02}");
     let level = if said.level == 'W' { "warn" } else { "info" };
     let zap = || {
@@ -289,13 +328,23 @@ fn record(line: &mut String, style: Style, clock: u64, said: &LogEvent) {
                 said.level, said.package, said.text
             )
         }
-        Style::Journal => *line += &format!("Nov {day:2} {hour:02}:{minute:02}:{second:02} etcd-a etcd[812]: {}", said.text),
+        Style::Journal => {
+            *line += &format!(
+                "Nov {day:2} {hour:02}:{minute:02}:{second:02} etcd-a etcd[812]: {}",
+                said.text
+            )
+        }
         Style::Zap => *line += &zap(),
         Style::ZapJournal => *line += &format!("{iso}+0000 etcd-a etcd[812]: {}", zap()),
-        Style::Cri => *line += &format!("{iso}.{micros:06}{:03}Z stderr F {}", micros % 1000, zap()),
+        Style::Cri => {
+            *line += &format!("{iso}.{micros:06}{:03}Z stderr F {}", micros % 1000, zap())
+        }
         Style::Docker => {
             let quoted = zap().replace('\\', "\\\\").replace('"', "\\\"");
-            *line += &format!(r#"{{"log":"{quoted}\n","stream":"stderr","time":"{iso}.{micros:06}{:03}Z"}}"#, micros % 1000);
+            *line += &format!(
+                r#"{{"log":"{quoted}\n","stream":"stderr","time":"{iso}.{micros:06}{:03}Z"}}"#,
+                micros % 1000
+            );
         }
     }
 }
@@ -304,9 +353,16 @@ fn record(line: &mut String, style: Style, clock: u64, said: &LogEvent) {
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let words: Vec<String> = std::env::args().skip(1).filter(|word| word != "--bench").collect();
     let [style, bytes, seed] = words.as_slice() else {
-        return Err(format!("give STYLE BYTES SEED; a style is one of {}", STYLES.map(Style::name).join(", ")).into());
+        return Err(format!(
+            "give STYLE BYTES SEED; a style is one of {}",
+            STYLES.map(Style::name).join(", ")
+        )
+        .into());
     };
-    let style = STYLES.into_iter().find(|known| known.name() == *style).ok_or_else(|| format!("{style} is no style"))?;
+    let style = STYLES
+        .into_iter()
+        .find(|known| known.name() == *style)
+        .ok_or_else(|| format!("{style} is no style"))?;
     let mut out = io::BufWriter::with_capacity(1 << 20, io::stdout().lock());
     write(&mut out, style, bytes.parse()?, seed.parse()?)?;
     out.flush()?;

@@ -10,10 +10,13 @@ pub(super) fn rules(rows: &Rows, signs: &[String], pages: &Path) -> String {
     let mut by_name: Vec<&Row> = rows.all.iter().collect();
     by_name.sort_by_key(|row| &row.code);
     let all: String = by_name.iter().map(|row| rule(row, rows, signs, pages)).collect();
-    let places = rows.all.iter().filter_map(|row| by_name.iter().position(|other| other.code == row.code));
+    let places =
+        rows.all.iter().filter_map(|row| by_name.iter().position(|other| other.code == row.code));
     let commoner: String = places.map(|at| format!("&BY_NAME[{at}], ")).collect();
     let count = by_name.len();
-    format!("static BY_NAME: [Rule; {count}] = [\n{all}];\nstatic COMMONER_FIRST: [&Rule; {count}] = [{commoner}];\n")
+    format!(
+        "static BY_NAME: [Rule; {count}] = [\n{all}];\nstatic COMMONER_FIRST: [&Rule; {count}] = [{commoner}];\n"
+    )
 }
 
 fn rule(row: &Row, rows: &Rows, signs: &[String], folder: &Path) -> String {
@@ -21,7 +24,11 @@ fn rule(row: &Row, rows: &Rows, signs: &[String], folder: &Path) -> String {
     let severity = row.severity.map_or("Info".to_owned(), |severity| format!("{severity:?}"));
     let reads = row.reads.clone().unwrap_or_else(|| vec!["etcd log".to_owned()]);
     let messages = message_paths(&[row.proofs(), row.measures_in.clone()].concat());
-    let codes = |codes: &[String]| rows.expand(codes).map(|code| format!("Code::{}, ", constant_name(code))).collect::<String>();
+    let codes = |codes: &[String]| {
+        rows.expand(codes)
+            .map(|code| format!("Code::{}, ", constant_name(code)))
+            .collect::<String>()
+    };
     let (explains, rivals) = (codes(&row.explains), codes(&row.rivals));
     let traits: String = row.is.iter().map(|is| format!("Trait::{is:?}, ")).collect();
     let harm = harm(row, "Untold");
@@ -52,7 +59,10 @@ fn harm(row: &Row, usual: &str) -> String {
     row.harm.map_or(format!("Harm::{usual}"), |harm| format!("Harm::{harm:?}"))
 }
 
-fn refusal(Refusal { reason, fewest, code, methods, unless, more }: &Refusal, messages: &str) -> String {
+fn refusal(
+    Refusal { reason, fewest, code, methods, unless, more }: &Refusal,
+    messages: &str,
+) -> String {
     let (fewest, more) = (fewest.unwrap_or(1), function("client_refusals", more.as_deref()));
     format!(
         "Refusal {{ messages: {messages}, reason: Reason::{reason}, fewest: {fewest}, code: {code:?}, methods: &{methods:?}, \
@@ -68,21 +78,27 @@ fn sentence(Sentence { variant, text, sign, values }: &Sentence, signs: &[String
     let sign = signs.iter().position(|name| Some(name) == sign.as_ref()).unwrap_or_default();
     let shown_by = text.as_ref().map_or(format!("Sign({sign})"), |text| format!("Text({text:?})"));
     let values: Vec<_> = values.iter().collect();
-    format!("Sentence {{ variant: {variant:?}, shown_by: ShownBy::{shown_by}, values: &{values:?} }},\n")
+    format!(
+        "Sentence {{ variant: {variant:?}, shown_by: ShownBy::{shown_by}, values: &{values:?} }},\n"
+    )
 }
 
 /// Generates the row's `Signs`, in which each list holds sorted sign ids.
 fn signs_of(row: &Row, rows: &Rows, signs: &[String]) -> String {
     let places = |names: &mut dyn Iterator<Item = &str>| {
-        let places: BTreeSet<usize> = names.filter_map(|name| signs.iter().position(|sign| sign == name)).collect();
+        let places: BTreeSet<usize> =
+            names.filter_map(|name| signs.iter().position(|sign| sign == name)).collect();
         format!("&{:?}", Vec::from_iter(places))
     };
     let [proved_by, suggested_by, against, given] =
-        [&row.proving_signs(), &row.suggested_by, &row.against, &row.given].map(|names| places(&mut rows.expand(names)));
+        [&row.proving_signs(), &row.suggested_by, &row.against, &row.given]
+            .map(|names| places(&mut rows.expand(names)));
     let mut all = BTreeSet::new();
     collect_consequences(row, rows, &mut BTreeSet::new(), &mut all);
     let accounts_for = places(&mut all.iter().map(String::as_str));
-    let directly = places(&mut row.consequences().iter().map(String::as_str).filter(|name| rows.row(name).is_none()));
+    let directly = places(
+        &mut row.consequences().iter().map(String::as_str).filter(|name| rows.row(name).is_none()),
+    );
     let slows = row.consequences().iter().any(|name| name == SLOWNESS);
     format!(
         "Signs {{ proved_by: {proved_by}, suggested_by: {suggested_by}, against: {against}, given: {given}, \
@@ -90,10 +106,20 @@ fn signs_of(row: &Row, rows: &Rows, signs: &[String]) -> String {
     )
 }
 
-/// Collects the signs that follow from a diagnosis, including its own and those of the diagnoses that it causes.
-fn collect_consequences<'r>(row: &'r Row, rows: &'r Rows, seen: &mut BTreeSet<&'r str>, out: &mut BTreeSet<String>) {
+/// Collects the signs that follow from a diagnosis, including its own and those of the diagnoses
+/// that it causes.
+fn collect_consequences<'r>(
+    row: &'r Row,
+    rows: &'r Rows,
+    seen: &mut BTreeSet<&'r str>,
+    out: &mut BTreeSet<String>,
+) {
     if seen.insert(&row.code) {
-        out.extend(rows.expand(&row.proving_signs()).chain(rows.expand(&row.suggested_by)).map(str::to_owned));
+        out.extend(
+            rows.expand(&row.proving_signs())
+                .chain(rows.expand(&row.suggested_by))
+                .map(str::to_owned),
+        );
         for name in rows.expand(row.consequences()) {
             match rows.row(name) {
                 Some(other) => collect_consequences(other, rows, seen, out),
@@ -108,12 +134,21 @@ pub(super) fn lines(rows: &Rows) -> String {
     let constant = |row: &Row| {
         let worded: String = row.lines.iter().map(|one| line(one, rows)).collect();
         let is_of_etcd = row.prints.is_some() && !row.anybodys;
-        let of_etcd = if is_of_etcd { format!("Some({})", message_path(&row.message())) } else { "None".to_owned() };
+        let of_etcd = if is_of_etcd {
+            format!("Some({})", message_path(&row.message()))
+        } else {
+            "None".to_owned()
+        };
         let course = match row.course {
-            Course::RunsOn => format!("RunsOn {{ fewest: {}, minutes: {} }}", row.fewest.unwrap_or(1), row.minutes()),
+            Course::RunsOn => format!(
+                "RunsOn {{ fewest: {}, minutes: {} }}",
+                row.fewest.unwrap_or(1),
+                row.minutes()
+            ),
             other => format!("{other:?}"),
         };
-        let [listing, unless] = [&row.listing, &row.unless].map(|name| function("conditions", name.as_deref()));
+        let [listing, unless] =
+            [&row.listing, &row.unless].map(|name| function("conditions", name.as_deref()));
         format!(
             "pub(in crate::rules) const {}: Lines = Lines {{ messages: {}, worded: &[\n{worded}], course: Course::{course}, \
              of_etcd: {of_etcd}, harm: {}, is_beside: {}, listing: {listing}, unless: {unless} }};\n",
@@ -128,9 +163,11 @@ pub(super) fn lines(rows: &Rows) -> String {
 
 fn line(line: &Line, rows: &Rows) -> String {
     let [messages, says, but, until, without] =
-        [&line.messages, &line.says, &line.but, &line.until, &line.without].map(|names| Vec::from_iter(rows.expand(names)));
+        [&line.messages, &line.says, &line.but, &line.until, &line.without]
+            .map(|names| Vec::from_iter(rows.expand(names)));
     let [messages, until, without] = [messages, until, without].map(|ids| message_paths(&ids));
-    let (Line { or_nothing, listed, .. }, only) = (line, function("conditions", line.only.as_deref()));
+    let (Line { or_nothing, listed, .. }, only) =
+        (line, function("conditions", line.only.as_deref()));
     format!(
         "Line {{ messages: {messages}, says: &{says:?}, or_nothing: {or_nothing}, but: &{but:?}, until: {until}, \
          without: {without}, is_listed: {listed}, only: {only}, variant: {:?} }},\n",

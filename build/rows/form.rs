@@ -1,4 +1,5 @@
-//! The schema of a row, and the entries that rows add to other tables. The header of `src/rules/rows.toml` documents the keys.
+//! The schema of a row, and the entries that rows add to other tables. The header of
+//! `src/rules/rows.toml` documents the keys.
 
 use std::collections::BTreeMap;
 
@@ -156,8 +157,13 @@ impl Rows {
     /// Returns a message with the line number for invalid TOML or an unknown key.
     pub(crate) fn read(text: &str, pages: BTreeMap<String, String>) -> Result<Self, String> {
         let line_of = |at: usize| text.get(..at).unwrap_or_default().matches('\n').count() + 1;
-        let format_error =
-            |error: toml::de::Error| format!("{FILE}:{}: {}", line_of(error.span().unwrap_or_default().start), error.message());
+        let format_error = |error: toml::de::Error| {
+            format!(
+                "{FILE}:{}: {}",
+                line_of(error.span().unwrap_or_default().start),
+                error.message()
+            )
+        };
         let mut rows = Self { pages, ..Self::default() };
         for (code, table) in toml::de::DeTable::parse(text).map_err(format_error)?.into_inner() {
             let table = toml::de::ValueDeserializer::from(table);
@@ -167,11 +173,18 @@ impl Rows {
             }
             if !code.get_ref().contains('.') {
                 let line = line_of(code.span().start);
-                return Err(format!("{FILE}:{line}: a row begins with its code in quotation marks: `[\"family.name\"]`"));
+                return Err(format!(
+                    "{FILE}:{line}: a row begins with its code in quotation marks: `[\"family.name\"]`"
+                ));
             }
             let row = Row::deserialize(table).map_err(format_error)?;
             let prints_line = row.prints.as_ref().map_or(0, |prints| line_of(prints.span().start));
-            rows.all.push(Row { line: line_of(code.span().start), code: code.into_inner().into_owned(), prints_line, ..row });
+            rows.all.push(Row {
+                line: line_of(code.span().start),
+                code: code.into_inner().into_owned(),
+                prints_line,
+                ..row
+            });
         }
         rows.all.sort_by_key(|row| row.line);
         Ok(rows)
@@ -196,34 +209,54 @@ impl Rows {
     }
 
     /// Returns a sentence of a row's page. `language` is `None` for English.
-    pub(super) fn sentence(&self, row: &Row, language: Option<&str>, variant: &str) -> Option<&str> {
+    pub(super) fn sentence(
+        &self,
+        row: &Row,
+        language: Option<&str>,
+        variant: &str,
+    ) -> Option<&str> {
         let (_, says) = self.pages.get(&row.page(language))?.split_once("\n## Says\n")?;
         let mut lines = says.lines().take_while(|line| !line.starts_with("## "));
         lines.find_map(|line| line.strip_prefix("- ")?.strip_prefix(variant)?.strip_prefix(": "))
     }
 
-    /// Returns each message that a row defines as a catalog file, padded so that its line numbers match those in the table.
+    /// Returns each message that a row defines as a catalog file, padded so that its line numbers
+    /// match those in the table.
     pub(crate) fn messages(&self) -> impl Iterator<Item = (String, String)> {
         self.all.iter().filter_map(|row| {
-            let (prints, above) = (row.prints.as_ref()?.get_ref(), "\n".repeat(row.prints_line.saturating_sub(2)));
+            let (prints, above) =
+                (row.prints.as_ref()?.get_ref(), "\n".repeat(row.prints_line.saturating_sub(2)));
             let class = if row.course == Course::RunsOn { "symptom" } else { "fault, fatal" };
             // A missing sentence is reported separately.
-            let means = self.sentence(row, None, MEANING).filter(|means| means.ends_with('.')).unwrap_or("Unknown.");
-            Some((FILE.to_owned(), format!("{above}[{}] {class}\n{means}\n{prints}", row.message())))
+            let means = self
+                .sentence(row, None, MEANING)
+                .filter(|means| means.ends_with('.'))
+                .unwrap_or("Unknown.");
+            Some((
+                FILE.to_owned(),
+                format!("{above}[{}] {class}\n{means}\n{prints}", row.message()),
+            ))
         })
     }
 
     /// Returns the meanings of the rows' messages in `language`, as rows of its translation table.
     pub(crate) fn meanings(&self, language: &str) -> String {
-        let meaning = |row: &Row| Some(format!("{}\t{}\n", row.message(), self.sentence(row, Some(language), MEANING)?));
+        let meaning = |row: &Row| {
+            Some(format!("{}\t{}\n", row.message(), self.sentence(row, Some(language), MEANING)?))
+        };
         self.all.iter().filter(|row| row.prints.is_some()).filter_map(meaning).collect()
     }
 
-    /// Returns the signs for the rows' own texts, as sections of `signs.toml`. Each sign ends under the same condition as its row's lines.
+    /// Returns the signs for the rows' own texts, as sections of `signs.toml`. Each sign ends under
+    /// the same condition as its row's lines.
     pub(crate) fn signs(&self) -> String {
         let sign = |row: &Row| {
             let end = match row.course {
-                Course::RunsOn => format!("repeats = {}\nleast = {}\n", row.minutes() * 60, row.fewest.unwrap_or(1)),
+                Course::RunsOn => format!(
+                    "repeats = {}\nleast = {}\n",
+                    row.minutes() * 60,
+                    row.fewest.unwrap_or(1)
+                ),
                 Course::Stops => "over_by = [\"member-serves\"]\n".to_owned(),
                 Course::StopsLater => String::new(),
             };
@@ -235,14 +268,19 @@ impl Rows {
 
     /// Returns the rows' own texts as file, line number of the row, sign name and text.
     pub(crate) fn texts(&self) -> impl Iterator<Item = (&'static str, usize, &str, &str)> {
-        self.all.iter().flat_map(|row| row.texts.iter().map(|text| (FILE, row.line, row.code.as_str(), text.as_str())))
+        self.all.iter().flat_map(|row| {
+            row.texts.iter().map(|text| (FILE, row.line, row.code.as_str(), text.as_str()))
+        })
     }
 }
 
 impl Row {
     /// Returns the file name of the row's page.
     pub(super) fn page(&self, language: Option<&str>) -> String {
-        language.map_or_else(|| format!("{}.md", self.code), |language| format!("{}.{language}.md", self.code))
+        language.map_or_else(
+            || format!("{}.md", self.code),
+            |language| format!("{}.{language}.md", self.code),
+        )
     }
 
     /// Returns the name of the row's module, used if it has code.
@@ -262,7 +300,11 @@ impl Row {
 
     /// Returns the signs that prove the diagnosis, including the row's own.
     pub(super) fn proving_signs(&self) -> Vec<String> {
-        self.proved_by.iter().cloned().chain((!self.texts.is_empty()).then(|| self.code.clone())).collect()
+        self.proved_by
+            .iter()
+            .cloned()
+            .chain((!self.texts.is_empty()).then(|| self.code.clone()))
+            .collect()
     }
 
     pub(super) fn has_lines(&self) -> bool {
@@ -278,7 +320,8 @@ impl Row {
         self.accounts_for.as_deref().unwrap_or(if self.has_signs() { &self.explains } else { &[] })
     }
 
-    /// Returns the minutes without a matching line after which the problem is over (`docs/contracts.md`, "recovered").
+    /// Returns the minutes without a matching line after which the problem is over
+    /// (`docs/contracts.md`, "recovered").
     pub(super) fn minutes(&self) -> u32 {
         self.minutes.unwrap_or(10)
     }

@@ -1,4 +1,5 @@
-//! Generates the diagnosis constants from `src/rules/rows.toml` and the pages in `src/rules/pages/`.
+//! Generates the diagnosis constants from `src/rules/rows.toml` and the pages in
+//! `src/rules/pages/`.
 
 mod check;
 mod constants;
@@ -13,14 +14,18 @@ use super::files::{fail_build, names, read, source_path, write};
 
 /// Reads the rows and their pages. On an error, fails the build and returns no rows.
 pub(super) fn load() -> Rows {
-    let pages = names(PAGES).into_iter().map(|name| (name.clone(), read(&format!("{PAGES}/{name}")))).collect();
+    let pages = names(PAGES)
+        .into_iter()
+        .map(|name| (name.clone(), read(&format!("{PAGES}/{name}"))))
+        .collect();
     Rows::read(&read(FILE), pages).unwrap_or_else(|error| {
         fail_build(&error);
         Rows::default()
     })
 }
 
-/// Validates the rows and writes their constants. `messages` and `signs` are the names that rows can use; `signs` is in id order.
+/// Validates the rows and writes their constants. `messages` and `signs` are the names that rows
+/// can use; `signs` is in id order.
 pub(super) fn compile(rows: &Rows, messages: &BTreeSet<String>, signs: &[String]) {
     let known = check::Known { messages, signs, measures: &names("src/rules/checks") };
     check::errors(rows, &known).iter().for_each(|error| fail_build(error));

@@ -1,4 +1,5 @@
-//! Fuzzes the analysis and every report format. The input is split into files at 0xff, which never occurs in UTF-8.
+//! Fuzzes the analysis and every report format. The input is split into files at 0xff, which never
+//! occurs in UTF-8.
 
 #![no_main]
 

@@ -12,7 +12,8 @@ fuzz_target!(|bytes: &[u8]| {
     if fs::write(&file, bytes).is_err() {
         return;
     }
-    // Small limits, so that a decompression bomb is stopped early and both ways of reading a nested zip are exercised.
+    // Small limits, so that a decompression bomb is stopped early and both ways of reading a nested
+    // zip are exercised.
     let limits = Limits { total_bytes: 32 << 20, free_bytes: 1 << 20, held_bytes: 4 << 10, ..Limits::default() };
     let _ = Input::Path(file).read(&limits, &mut |lines| while lines.next_line().is_some() {});
 });

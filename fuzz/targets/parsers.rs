@@ -1,4 +1,5 @@
-//! Fuzzes the parsers. The first byte selects the file name, because a few parsers are chosen by name; the others are chosen by content.
+//! Fuzzes the parsers. The first byte selects the file name, because a few parsers are chosen by
+//! name; the others are chosen by content.
 
 #![no_main]
 

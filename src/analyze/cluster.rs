@@ -8,9 +8,12 @@ use crate::{
     text::{Untrusted, escape},
 };
 
-/// Returns the cluster summary, if the membership is known or the logs report elections, lost links or clock drift.
+/// Returns the cluster summary, if the membership is known or the logs report elections, lost links
+/// or clock drift.
 pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
-    let is_learner = |at: MemberIndex| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
+    let is_learner = |at: MemberIndex| {
+        facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value)
+    };
     let voters: Vec<MemberIndex> = facts.expected().filter(|at| !is_learner(*at)).collect();
     let (elections, links, clocks) = (elections(facts), links(facts), clocks(facts));
     if voters.is_empty() && elections.is_empty() && links.is_empty() && clocks.is_empty() {
@@ -19,10 +22,15 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
     let was_asked = voters.iter().any(|at| facts.answers_of(*at).next().is_some());
     let healthy = voters.iter().filter(|at| facts.serves(**at)).count();
     let quorum = if voters.is_empty() { 0 } else { voters.len() / 2 + 1 };
-    let margin = i64::try_from(healthy).ok().zip(i64::try_from(quorum).ok()).map(|(healthy, quorum)| healthy - quorum);
+    let margin = i64::try_from(healthy)
+        .ok()
+        .zip(i64::try_from(quorum).ok())
+        .map(|(healthy, quorum)| healthy - quorum);
     // A member at its open-file limit accepts no new clients but still talks to its peers.
     let votes = |at: MemberIndex| {
-        facts.member(at).is_some_and(|m| m.runs.is_some()) && facts.halted(at).is_none() && facts.takes_part(at)
+        facts.member(at).is_some_and(|m| m.runs.is_some())
+            && facts.halted(at).is_none()
+            && facts.takes_part(at)
     };
     let voting = voters.iter().filter(|at| !facts.serves(**at) && votes(**at)).count();
     Some(ClusterRow {
@@ -41,7 +49,11 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
         links,
         clocks,
         reach: facts.progress().iter().map(|progress| reach(facts, progress)).collect(),
-        reach_unknown: voters.iter().filter(|at| facts.progress_of(**at).is_none()).map(|at| facts.key(*at)).collect(),
+        reach_unknown: voters
+            .iter()
+            .filter(|at| facts.progress_of(**at).is_none())
+            .map(|at| facts.key(*at))
+            .collect(),
         furthest: facts.furthest(&voters).map(|progress| facts.key(progress.member)),
     })
 }
@@ -52,7 +64,8 @@ fn path_and_line(mark: &Mark) -> (String, u64) {
 }
 
 fn time(mark: &Mark) -> Option<Untrusted> {
-    let instant = mark.when.and_then(|when| when.instant()).map(|at| Untrusted::from(at.to_string()));
+    let instant =
+        mark.when.and_then(|when| when.instant()).map(|at| Untrusted::from(at.to_string()));
     instant.or_else(|| mark.as_read.clone())
 }
 
@@ -94,7 +107,13 @@ fn links(facts: &Facts) -> Vec<LinkRow> {
 fn clocks(facts: &Facts) -> Vec<ClockRow> {
     let row = |clock: crate::facts::ClockBehind| {
         let (path, line) = path_and_line(&clock.mark);
-        ClockRow { by: facts.key(clock.observer), behind: facts.key(clock.peer), most_us: clock.max_us, path, line }
+        ClockRow {
+            by: facts.key(clock.observer),
+            behind: facts.key(clock.peer),
+            most_us: clock.max_us,
+            path,
+            line,
+        }
     };
     facts.clocks_behind().into_iter().map(row).collect()
 }

@@ -56,9 +56,18 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
         Unread::Partial => words.coverage.partial_metrics,
     };
     let facts = &evidence.facts;
-    let is_measured = || facts.measured.iter().any(|measured| measured.samples.iter().any(Exposition::has_etcd_metrics));
-    // Report client metrics only if there is no evidence from etcd itself; otherwise they cannot be mistaken for etcd's.
-    let of_client = facts.client_metrics.iter().filter(|_| !facts.has_answers() && !facts.has_logs() && !is_measured());
+    let is_measured = || {
+        facts
+            .measured
+            .iter()
+            .any(|measured| measured.samples.iter().any(Exposition::has_etcd_metrics))
+    };
+    // Report client metrics only if there is no evidence from etcd itself; otherwise they cannot be
+    // mistaken for etcd's.
+    let of_client = facts
+        .client_metrics
+        .iter()
+        .filter(|_| !facts.has_answers() && !facts.has_logs() && !is_measured());
     let of_client = of_client.map(|quote| (words.coverage.client_metrics, quote));
     let metrics = facts.unread_metrics.iter().map(|(why, quote)| (sentence(why), quote));
     let metrics = metrics.chain(of_client).take(MAX_LISTED_PATHS).map(|(sentence, quote)| {
@@ -75,9 +84,13 @@ fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
     // Correct for clocks that are known to be off.
     let offsets = facts.clock_offsets();
     let by_clock = |log: &MemberLog| {
-        let offset = SignedDuration::from_micros(log.member.and_then(|at| offsets.get(&at).copied()).unwrap_or_default());
-        let instants =
-            [&log.log.first, &log.log.last].into_iter().flatten().filter_map(|m| m.when.as_ref().and_then(When::instant));
+        let offset = SignedDuration::from_micros(
+            log.member.and_then(|at| offsets.get(&at).copied()).unwrap_or_default(),
+        );
+        let instants = [&log.log.first, &log.log.last]
+            .into_iter()
+            .flatten()
+            .filter_map(|m| m.when.as_ref().and_then(When::instant));
         instants.map(|at| at.checked_sub(offset).unwrap_or(at)).collect::<Vec<_>>()
     };
     let instants: Vec<_> = facts.logs.iter().flat_map(by_clock).collect();
@@ -102,25 +115,37 @@ fn collection_gaps(collection: &Collection, words: &Words) -> Vec<String> {
     if !collection.missing.is_empty() {
         out.push(fill(
             words.coverage.not_obtained,
-            &Values::from([host(), ("rows", by_reason(collection, words).join(words.marks.clause))]),
+            &Values::from([
+                host(),
+                ("rows", by_reason(collection, words).join(words.marks.clause)),
+            ]),
         ));
     }
     out
 }
 
-/// Describes the missing rows, one phrase per reason. A failed command's output is evidence itself, so details are added only for not found, denied and timed out.
+/// Describes the missing rows, one phrase per reason. A failed command's output is evidence itself,
+/// so details are added only for not found, denied and timed out.
 fn by_reason(collection: &Collection, words: &Words) -> Vec<String> {
     let mut reasons: Vec<(RowState, Option<&Untrusted>, &Untrusted, usize)> = Vec::new();
     for (path, state, why) in &collection.missing {
-        let why = why.as_ref().filter(|_| matches!(state, RowState::NotFound | RowState::Denied | RowState::TimedOut));
+        let why = why.as_ref().filter(|_| {
+            matches!(state, RowState::NotFound | RowState::Denied | RowState::TimedOut)
+        });
         match reasons.iter_mut().find(|(s, w, ..)| s == state && *w == why) {
             Some((.., more)) => *more += 1,
             None => reasons.push((*state, why, path, 0)),
         }
     }
     let describe = |(state, why, path, more): (RowState, Option<&Untrusted>, &Untrusted, usize)| {
-        let more = if more > 0 { fill(words.collect.and_more, &Values::from([("n", more.to_string())])) } else { String::new() };
-        let why = why.map(|why| format!("{}{}", words.marks.colon, words.translate(&why.escaped().to_string())));
+        let more = if more > 0 {
+            fill(words.collect.and_more, &Values::from([("n", more.to_string())]))
+        } else {
+            String::new()
+        };
+        let why = why.map(|why| {
+            format!("{}{}", words.marks.colon, words.translate(&why.escaped().to_string()))
+        });
         let reason = format!("{}{}", words.translate(state.as_str()), why.unwrap_or_default());
         format!("{}{more}{}", path.escaped(), words.marks.aside(&reason))
     };
@@ -143,7 +168,8 @@ fn format_gaps(form: &BundleFormat, evidence: &Evidence, words: &Words) -> Optio
         }
     };
     let lacks = form.lacks.iter().filter(|lack| !has(**lack));
-    let phrases = lacks.filter_map(|lack| words.coverage.lacks.iter().find(|(name, ..)| *name == lack.as_str()));
+    let phrases = lacks
+        .filter_map(|lack| words.coverage.lacks.iter().find(|(name, ..)| *name == lack.as_str()));
     let (what, asks): (Vec<&str>, Vec<&str>) = phrases.map(|(_, what, ask)| (*what, *ask)).unzip();
     let values = || {
         Values::from([
@@ -163,9 +189,17 @@ fn empty_kubespray_outputs(evidence: &Evidence, words: &Words) -> Option<String>
             *hosts.entry(host).or_insert(true) &= entry.length == 0;
         }
     }
-    let silent: Vec<String> =
-        hosts.into_iter().filter(|(_, is_silent)| *is_silent).map(|(host, _)| escape(host).to_string()).collect();
-    (!silent.is_empty()).then(|| fill(words.coverage.empty_answers, &Values::from([("hosts", silent.join(words.marks.item))])))
+    let silent: Vec<String> = hosts
+        .into_iter()
+        .filter(|(_, is_silent)| *is_silent)
+        .map(|(host, _)| escape(host).to_string())
+        .collect();
+    (!silent.is_empty()).then(|| {
+        fill(
+            words.coverage.empty_answers,
+            &Values::from([("hosts", silent.join(words.marks.item))]),
+        )
+    })
 }
 
 /// Maximum number of paths listed in one sentence.
@@ -192,7 +226,9 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
             out.push(gap);
         }
     }
-    let counted = |n: u64, sentence: &str| (n > 0).then(|| fill(sentence, &Values::from([("n", n.to_string())])));
+    let counted = |n: u64, sentence: &str| {
+        (n > 0).then(|| fill(sentence, &Values::from([("n", n.to_string())])))
+    };
     out.extend(counted(facts.dropped, words.trouble.dropped));
     out.extend(counted(facts.torn_metrics.0, words.coverage.mended));
     out.extend(counted(facts.torn_metrics.1, words.coverage.broken));
@@ -207,13 +243,22 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
         out.push(fill(words.coverage.unknown_lines, &values));
     }
     let strange_logs: Vec<String> = facts.foreign_logs.values().cloned().collect();
-    for (paths, sentence) in
-        [(&strange_logs, words.coverage.strange_logs), (&facts.not_understood, words.coverage.not_understood)]
-    {
+    for (paths, sentence) in [
+        (&strange_logs, words.coverage.strange_logs),
+        (&facts.not_understood, words.coverage.not_understood),
+    ] {
         if !paths.is_empty() {
-            let shown: Vec<String> = paths.iter().take(MAX_LISTED_PATHS).map(|path| escape(path).to_string()).collect();
-            let more = if paths.len() > MAX_LISTED_PATHS { format!("{}…", words.marks.item) } else { String::new() };
-            let values = Values::from([("n", paths.len().to_string()), ("paths", shown.join(words.marks.item) + &more)]);
+            let shown: Vec<String> =
+                paths.iter().take(MAX_LISTED_PATHS).map(|path| escape(path).to_string()).collect();
+            let more = if paths.len() > MAX_LISTED_PATHS {
+                format!("{}…", words.marks.item)
+            } else {
+                String::new()
+            };
+            let values = Values::from([
+                ("n", paths.len().to_string()),
+                ("paths", shown.join(words.marks.item) + &more),
+            ]);
             out.push(fill(sentence, &values));
         }
     }

@@ -25,7 +25,9 @@ pub(super) fn gather(texts: &[Text]) -> Vec<Earlier> {
     let mut times = collection_rounds(texts);
     times.pop();
     let analyze_round = |time: CollectionRound<'_>| {
-        let own = texts.iter().filter(|(path, ..)| time.folders.iter().any(|folder| is_below(path, folder)));
+        let own = texts
+            .iter()
+            .filter(|(path, ..)| time.folders.iter().any(|folder| is_below(path, folder)));
         Earlier { until: time.until, facts: FactsBuilder::gather(own.cloned().collect()) }
     };
     times.into_iter().map(analyze_round).collect()

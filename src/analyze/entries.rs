@@ -44,7 +44,8 @@ impl EntryRow {
         let extract = &entry.content.extract;
         let hosts = extract.passages.iter().filter_map(|passage| passage.host.clone());
         let written = || extract.logbook.logs();
-        let mut owners: BTreeSet<Untrusted> = node.map(Untrusted::from).into_iter().chain(hosts).collect();
+        let mut owners: BTreeSet<Untrusted> =
+            node.map(Untrusted::from).into_iter().chain(hosts).collect();
         owners.extend(written().filter_map(|(writer, _)| writer.host.clone()));
         if owners.is_empty() {
             owners.extend(written().flat_map(|(_, log)| log.names.iter().cloned()));
@@ -53,7 +54,8 @@ impl EntryRow {
             owners.extend(written().flat_map(|(_, log)| log.ids.iter().cloned()));
         }
         // Dates of one kind can be compared, and one text rarely has two kinds.
-        let mut marks: Vec<&Mark> = written().flat_map(|(_, log)| [&log.first, &log.last]).flatten().collect();
+        let mut marks: Vec<&Mark> =
+            written().flat_map(|(_, log)| [&log.first, &log.last]).flatten().collect();
         let key = When::sort_key_among(&mut marks.iter().filter_map(|mark| mark.when));
         marks.sort_by_key(|mark| mark.when.map(key));
         let read = |mark: Option<&&Mark>| mark.and_then(|mark| mark.as_read.clone());

@@ -1,10 +1,13 @@
-//! Checks a bundle against its manifest for truncated and altered files, and computes the digest from the manifest's checksums.
+//! Checks a bundle against its manifest for truncated and altered files, and computes the digest
+//! from the manifest's checksums.
 
 use std::collections::BTreeMap;
 
 use super::Text;
 use crate::{
-    bundle::{Checksum, Contents, Digest, Entry, ManifestError, OpenError, STDERR, SidecarFile, Unread},
+    bundle::{
+        Checksum, Contents, Digest, Entry, ManifestError, OpenError, STDERR, SidecarFile, Unread,
+    },
     layout::folder_of,
     text::escape,
 };
@@ -12,7 +15,10 @@ use crate::{
 /// Describes how an entry differs from its manifest row, if it does.
 fn difference(entry: &Entry<Text>, planned: &SidecarFile) -> Option<String> {
     if planned.bytes != entry.length {
-        return Some(format!("{} bytes, and {} by the manifest: it was cut off or altered", entry.length, planned.bytes));
+        return Some(format!(
+            "{} bytes, and {} by the manifest: it was cut off or altered",
+            entry.length, planned.bytes
+        ));
     }
     let is_other = entry.sha256.as_ref().is_some_and(|sha256| *sha256 != planned.sha256);
     is_other.then(|| "its SHA-256 is not the manifest's: it was altered".to_owned())
@@ -29,7 +35,10 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
         let path = entry.source.path();
         match &entry.content.refused {
             Some(error @ ManifestError::Newer { .. }) => {
-                return Err(OpenError::Format { path: escape(path).to_string(), why: error.to_string() });
+                return Err(OpenError::Format {
+                    path: escape(path).to_string(),
+                    why: error.to_string(),
+                });
             }
             Some(error) => unread.push(Unread::new(path, error.to_string())),
             None => {}
@@ -37,9 +46,14 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
         let Some(planned) = &entry.content.extract.planned else { continue };
         let folder = folder_of(path);
         for row in &planned.manifest.rows {
-            let main = row.bytes.zip(row.sha256.clone()).map(|(bytes, sha256)| SidecarFile { bytes, sha256 });
+            let main = row
+                .bytes
+                .zip(row.sha256.clone())
+                .map(|(bytes, sha256)| SidecarFile { bytes, sha256 });
             sums.extend(main.map(|sum| (format!("{folder}{}", row.path), sum)));
-            sums.extend(row.stderr.clone().map(|sum| (format!("{folder}{}{STDERR}", row.path), sum)));
+            sums.extend(
+                row.stderr.clone().map(|sum| (format!("{folder}{}{STDERR}", row.path), sum)),
+            );
         }
     }
     if sums.is_empty() {
@@ -57,12 +71,19 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
     }
     let is_listed = |path: &str, all: &[Unread]| all.iter().any(|unread| unread.path == *path);
     for path in missing.into_keys().filter(|path| !is_listed(path, &contents.unread)) {
-        unread.push(Unread::new(path, "in the manifest, and not in what was sent: the bundle was cut off or altered"));
+        unread.push(Unread::new(
+            path,
+            "in the manifest, and not in what was sent: the bundle was cut off or altered",
+        ));
     }
     contents.digest = Digest::of_entries(contents.entries.iter().map(|entry| {
         let path = entry.source.path();
         let sum = sums.get(path).filter(|sum| sum.bytes == entry.length && sum.sha256.len() == 64);
-        (path, entry.length, sum.map_or(Checksum::Crc32(entry.crc32), |sum| Checksum::Sha256(&sum.sha256)))
+        (
+            path,
+            entry.length,
+            sum.map_or(Checksum::Crc32(entry.crc32), |sum| Checksum::Sha256(&sum.sha256)),
+        )
     }));
     contents.unread.extend(unread);
     contents.unread.sort();

@@ -1,4 +1,5 @@
-//! Renders the manual page of a diagnosis for `explain` with evidence. Its steps match those of the report.
+//! Renders the manual page of a diagnosis for `explain` with evidence. Its steps match those of the
+//! report.
 
 use super::{Evidence, commands, judge};
 use crate::{
@@ -13,12 +14,18 @@ use crate::{
 /// Returns the manual page of a rule, filled in for the members of its finding.
 pub fn manual(rule: &Rule, evidence: &Evidence, words: &Words) -> String {
     let (diagnosis, facts) = (judge(evidence, words), &evidence.facts);
-    let finding =
-        diagnosis.findings.iter().find(|finding: &&Finding| finding.state == State::Active && finding.code == rule.code);
+    let finding = diagnosis
+        .findings
+        .iter()
+        .find(|finding: &&Finding| finding.state == State::Active && finding.code == rule.code);
     let members = finding.map(|finding| finding.members.as_slice()).unwrap_or_default();
-    let members: Vec<usize> = (0..facts.members.len()).filter(|at| members.contains(&facts.key(*at))).collect();
-    let read =
-        PageEvidence { facts, members: &members, is_outage: finding.is_some_and(|finding| finding.impact == Impact::Outage) };
+    let members: Vec<usize> =
+        (0..facts.members.len()).filter(|at| members.contains(&facts.key(*at))).collect();
+    let read = PageEvidence {
+        facts,
+        members: &members,
+        is_outage: finding.is_some_and(|finding| finding.impact == Impact::Outage),
+    };
     let steps = finding.map(|finding| finding.steps.clone()).unwrap_or_else(|| {
         let mut steps = rule.steps_for(read, words);
         commands::prepare_steps(&mut steps, &mut [], facts, read.is_outage, None, words);
@@ -27,10 +34,14 @@ pub fn manual(rule: &Rule, evidence: &Evidence, words: &Words) -> String {
     let page = rule.manual_of(read, &steps, words);
     // Procedures for the whole cluster are among the steps already.
     let is_referred_to = |procedure: &&Procedure| {
-        let mut referred_to = steps.iter().filter_map(|step| Procedure::referred_to_by(step.command.as_deref()?));
-        procedure.subject != Subject::Cluster && referred_to.any(|other| other.name == procedure.name)
+        let mut referred_to =
+            steps.iter().filter_map(|step| Procedure::referred_to_by(step.command.as_deref()?));
+        procedure.subject != Subject::Cluster
+            && referred_to.any(|other| other.name == procedure.name)
     };
     let procedure = rule.procedure().filter(is_referred_to);
-    let below = procedure.and_then(|procedure| super::procedure(procedure, Some(evidence), Default::default(), words).ok());
+    let below = procedure.and_then(|procedure| {
+        super::procedure(procedure, Some(evidence), Default::default(), words).ok()
+    });
     below.map_or_else(|| page.clone(), |below| format!("{page}\n{below}"))
 }

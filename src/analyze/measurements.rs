@@ -1,4 +1,5 @@
-//! Builds the report's measurements from the facts: disk latency histograms and peer round-trip times.
+//! Builds the report's measurements from the facts: disk latency histograms and peer round-trip
+//! times.
 
 use crate::{
     diagnosis::{Bucket, Measurement, Quantile, RoundTrip, Within},
@@ -11,14 +12,21 @@ use crate::{
 pub(super) fn measurements(facts: &Facts) -> Vec<Measurement> {
     let mut out = Vec::new();
     for measured in &facts.measured {
-        for (metric, name) in [(Metric::WalFsync, "wal_fsync"), (Metric::BackendCommit, "backend_commit")] {
+        for (metric, name) in
+            [(Metric::WalFsync, "wal_fsync"), (Metric::BackendCommit, "backend_commit")]
+        {
             for window in [Window::SinceStart, Window::BetweenSamples] {
                 let histogram = match (metric, window) {
                     (Metric::WalFsync, Window::BetweenSamples) => measured.recent_syncs(),
                     _ => measured.histogram(metric, window),
                 };
                 let Some(histogram) = histogram.filter(|h| h.count() > 0) else { continue };
-                out.push(measurement(measured.member.map(|at| facts.key(at)), name, window, &histogram));
+                out.push(measurement(
+                    measured.member.map(|at| facts.key(at)),
+                    name,
+                    window,
+                    &histogram,
+                ));
             }
         }
     }
@@ -26,12 +34,20 @@ pub(super) fn measurements(facts: &Facts) -> Vec<Measurement> {
     out
 }
 
-/// The bucket bounds to report, in seconds. etcd's FAQ recommends 10 ms for WAL fsyncs and 25 ms for commits, and 8 and 32 ms are the nearest buckets; 128 and 512 ms bracket the mixin's alerts.
+/// The bucket bounds to report, in seconds. etcd's FAQ recommends 10 ms for WAL fsyncs and 25 ms
+/// for commits, and 8 and 32 ms are the nearest buckets; 128 and 512 ms bracket the mixin's alerts.
 const REPORTED_BOUNDS_SECS: [f64; 5] = [0.001, 0.008, 0.032, 0.128, 0.512];
 
-fn measurement(member: Option<Untrusted>, name: &'static str, window: Window, histogram: &Histogram) -> Measurement {
-    let within =
-        REPORTED_BOUNDS_SECS.iter().filter_map(|le| histogram.within(*le).map(|(n, of)| Within { le: *le, n, of })).collect();
+fn measurement(
+    member: Option<Untrusted>,
+    name: &'static str,
+    window: Window,
+    histogram: &Histogram,
+) -> Measurement {
+    let within = REPORTED_BOUNDS_SECS
+        .iter()
+        .filter_map(|le| histogram.within(*le).map(|(n, of)| Within { le: *le, n, of }))
+        .collect();
     Measurement {
         member,
         name,
@@ -40,7 +56,11 @@ fn measurement(member: Option<Untrusted>, name: &'static str, window: Window, hi
         p50: quantile(histogram, 0.5),
         p99: quantile(histogram, 0.99),
         within,
-        buckets: histogram.buckets().iter().map(|bucket| Bucket { le: bucket.le, n: bucket.count }).collect(),
+        buckets: histogram
+            .buckets()
+            .iter()
+            .map(|bucket| Bucket { le: bucket.le, n: bucket.count })
+            .collect(),
         place: None,
     }
 }
@@ -53,7 +73,8 @@ fn quantile(histogram: &Histogram, q: f64) -> Option<Quantile> {
 /// Maximum number of peers reported per member; large clusters have seven members.
 const MAX_PEERS: usize = 32;
 
-/// Returns the round-trip times since each measuring member started. With one probe every 30 s, the difference of two samples has too few.
+/// Returns the round-trip times since each measuring member started. With one probe every 30 s, the
+/// difference of two samples has too few.
 pub(super) fn round_trips(facts: &Facts) -> Vec<RoundTrip> {
     let mut out = Vec::new();
     for measured in &facts.measured {

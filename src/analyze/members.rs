@@ -6,26 +6,36 @@ use crate::{
     parse::metrics::Metric,
 };
 
-/// Returns a row for each member. Omits a removed member without role, health or version, unless a finding names it.
+/// Returns a row for each member. Omits a removed member without role, health or version, unless a
+/// finding names it.
 pub(super) fn members(facts: &Facts, findings: &[Finding]) -> Vec<MemberRow> {
-    let is_shown = |row: &MemberRow| row.role.is_some() || row.health.is_some() || row.version.is_some();
-    let is_named = |row: &MemberRow| findings.iter().any(|finding| finding.members.contains(&row.key));
+    let is_shown =
+        |row: &MemberRow| row.role.is_some() || row.health.is_some() || row.version.is_some();
+    let is_named =
+        |row: &MemberRow| findings.iter().any(|finding| finding.members.contains(&row.key));
     let rows = facts.members.iter().enumerate().map(|(at, member)| {
         let mut row = row(facts, at, member);
-        let is_rejected =
-            |f: &Finding| f.state == State::Active && f.code == Code::MEMBER_MISMATCH && f.members.contains(&row.key);
+        let is_rejected = |f: &Finding| {
+            f.state == State::Active
+                && f.code == Code::MEMBER_MISMATCH
+                && f.members.contains(&row.key)
+        };
         if row.state == Some("running") && findings.iter().any(is_rejected) {
             row.state = Some("rejected");
         }
         (row, facts.is_removed(member))
     });
-    rows.filter(|(row, is_removed)| !is_removed || is_shown(row) || is_named(row)).map(|(row, _)| row).collect()
+    rows.filter(|(row, is_removed)| !is_removed || is_shown(row) || is_named(row))
+        .map(|(row, _)| row)
+        .collect()
 }
 
 fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
     // A member's raft index never decreases, so the highest is the newest status.
-    let statuses = facts.statuses.iter().filter(|(of, _)| *of == at).map(|(_, status)| &status.value);
-    let status = statuses.max_by_key(|status| (status.index, status.term, status.db_size.map(|size| size.bytes)));
+    let statuses =
+        facts.statuses.iter().filter(|(of, _)| *of == at).map(|(_, status)| &status.value);
+    let status = statuses
+        .max_by_key(|status| (status.index, status.term, status.db_size.map(|size| size.bytes)));
     let is = |known: &Option<crate::facts::Known<bool>>| known.as_ref().map(|k| k.value);
     let role = match (is(&member.started), is(&member.learner), is(&member.leader)) {
         (Some(false), ..) => Some("unstarted"),
@@ -41,9 +51,16 @@ fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
         Health::Unreachable => "unreachable",
     });
     let state = state(facts, at, member);
-    let gauge =
-        |metric| facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(metric)).map(|bytes| bytes as u64);
-    let size = |metric, from_status: Option<u64>| gauge(metric).or(from_status).filter(|bytes| *bytes > 0);
+    let gauge = |metric| {
+        facts
+            .measured
+            .iter()
+            .find(|m| m.member == Some(at))
+            .and_then(|m| m.gauge(metric))
+            .map(|bytes| bytes as u64)
+    };
+    let size =
+        |metric, from_status: Option<u64>| gauge(metric).or(from_status).filter(|bytes| *bytes > 0);
     MemberRow {
         key: member.key.clone(),
         name: member.name.clone(),
@@ -57,14 +74,21 @@ fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
         health,
         state,
         db_bytes: size(Metric::DbTotalSize, status.and_then(|s| s.db_size).map(|size| size.bytes)),
-        db_in_use_bytes: size(Metric::DbInUse, status.and_then(|s| s.in_use).map(|size| size.bytes)),
-        db_quota_bytes: size(Metric::QuotaBackendBytes, status.and_then(|s| s.quota).map(|size| size.bytes)),
+        db_in_use_bytes: size(
+            Metric::DbInUse,
+            status.and_then(|s| s.in_use).map(|size| size.bytes),
+        ),
+        db_quota_bytes: size(
+            Metric::QuotaBackendBytes,
+            status.and_then(|s| s.quota).map(|size| size.bytes),
+        ),
         term: status.and_then(|s| s.term),
         index: status.and_then(|s| s.index),
     }
 }
 
-/// Returns the state of a member that does not serve clients. Evidence from its own host takes precedence over health checks.
+/// Returns the state of a member that does not serve clients. Evidence from its own host takes
+/// precedence over health checks.
 fn state(facts: &Facts, at: MemberIndex, member: &Member) -> Option<&'static str> {
     let answers = || facts.answers_of(at);
     let is_leaderless = || answers().any(HealthAnswer::has_no_leader);

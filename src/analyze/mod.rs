@@ -1,4 +1,5 @@
-//! The pipeline: inputs → texts → records → facts → rules → diagnosis. A pure function of the evidence.
+//! The pipeline: inputs → texts → records → facts → rules → diagnosis. A pure function of the
+//! evidence.
 
 mod cluster;
 mod commands;
@@ -97,7 +98,8 @@ impl Evidence {
         }
     }
 
-    /// Returns the possibly relevant files that were not read at all. Excludes files that are only noted as damaged or duplicated.
+    /// Returns the possibly relevant files that were not read at all. Excludes files that are only
+    /// noted as damaged or duplicated.
     fn lost(&self) -> BTreeSet<&Untrusted> {
         let mut lost: BTreeSet<&Untrusted> = self
             .unread
@@ -107,7 +109,8 @@ impl Evidence {
             .collect();
         if !lost.is_empty() {
             let read: BTreeSet<&str> = self.entries.iter().map(EntryRow::path).collect();
-            let archives: BTreeSet<&str> = self.archives.iter().map(|archive| archive.path.raw()).collect();
+            let archives: BTreeSet<&str> =
+                self.archives.iter().map(|archive| archive.path.raw()).collect();
             lost.retain(|path| !read.contains(path.raw()) && !archives.contains(path.raw()));
         }
         lost
@@ -126,7 +129,11 @@ pub fn read(inputs: &[Input], limits: &Limits) -> Result<Evidence, OpenError> {
 ///
 /// # Errors
 /// When an input cannot be opened at all.
-pub fn read_with(inputs: &[Input], limits: &Limits, knowledge: &Arc<Knowledge>) -> Result<Evidence, OpenError> {
+pub fn read_with(
+    inputs: &[Input],
+    limits: &Limits,
+    knowledge: &Arc<Knowledge>,
+) -> Result<Evidence, OpenError> {
     let parts = read_parts(inputs, limits, knowledge)?;
     let is_one_cluster = parts.check_one_cluster(inputs)?;
     Ok(evidence_of(parts, is_one_cluster, knowledge))
@@ -150,7 +157,10 @@ pub fn look(inputs: &[Input], limits: &Limits) -> Result<Vec<Share>, OpenError> 
     let shares = match read_parts(inputs, limits, &knowledge)?.by_cluster() {
         Ok(clusters) => clusters,
         Err((parts, is_one_cluster)) => {
-            return Ok(vec![Share { ids: Vec::new(), evidence: evidence_of(parts, is_one_cluster, &knowledge) }]);
+            return Ok(vec![Share {
+                ids: Vec::new(),
+                evidence: evidence_of(parts, is_one_cluster, &knowledge),
+            }]);
         }
     };
     let share = |ClusterParts { ids, parts }| {
@@ -160,9 +170,15 @@ pub fn look(inputs: &[Input], limits: &Limits) -> Result<Vec<Share>, OpenError> 
     Ok(shares.into_iter().map(share).collect())
 }
 
-fn read_parts(inputs: &[Input], limits: &Limits, knowledge: &Knowledge) -> Result<Parts, OpenError> {
-    let all =
-        inputs.iter().map(|input| input.read_at_once(limits, &|lines| read_text(lines, knowledge))).collect::<Result<_, _>>()?;
+fn read_parts(
+    inputs: &[Input],
+    limits: &Limits,
+    knowledge: &Knowledge,
+) -> Result<Parts, OpenError> {
+    let all = inputs
+        .iter()
+        .map(|input| input.read_at_once(limits, &|lines| read_text(lines, knowledge)))
+        .collect::<Result<_, _>>()?;
     Parts::from_inputs(all)
 }
 
@@ -177,7 +193,8 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let mut names = names::names(extracts().map(|(_, extract)| extract));
     let in_paths = names_in_paths::names(extracts());
     // Prefer the node name from a listing to the pod name.
-    let is_known = |name: &String| name.strip_prefix("etcd-").is_some_and(|node| names.contains(node));
+    let is_known =
+        |name: &String| name.strip_prefix("etcd-").is_some_and(|node| names.contains(node));
     let in_paths: Vec<String> = in_paths.into_iter().filter(|name| !is_known(name)).collect();
     names.extend(in_paths);
     let reports = Reports::from_texts(entries());
@@ -193,7 +210,12 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         let of_report = || reports.host_of(&path);
         let of_run = || runs.member_of(&path);
         let by_name = || named_in(&path, names.iter().map(String::as_str));
-        let node = node_of(&path).or_else(of_pod).or_else(of_report).or_else(by_name).or_else(of_run).map(str::to_owned);
+        let node = node_of(&path)
+            .or_else(of_pod)
+            .or_else(of_report)
+            .or_else(by_name)
+            .or_else(of_run)
+            .map(str::to_owned);
         entries.push(EntryRow::from_entry(&entry, node.as_deref()));
         if let Some(observations) = entry.content.observations {
             signs_by_path.push((path.clone(), observations.signs));
@@ -209,7 +231,14 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let platform = mentions.resolve(gathered.platform.clone());
     let is_headless = observed.lacks_majority();
     let defects = observed.defects(&knowledge);
-    let mut facts = Facts { defects, platform, refused_program, data_root, is_quorum_loss_reported: is_headless, ..gathered };
+    let mut facts = Facts {
+        defects,
+        platform,
+        refused_program,
+        data_root,
+        is_quorum_loss_reported: is_headless,
+        ..gathered
+    };
     facts.detect_missing_systemd();
     container_runs::extend_previous_logs(&mut facts.logs);
     Evidence {
@@ -232,8 +261,19 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
 /// Applies the rules and heuristics to the evidence and returns the diagnosis.
 pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     let facts = &evidence.facts;
-    let Decision { ranked, mut undecided, grounds, mut signs, counts, trouble, is_slowed, can_wait: is_calm, is_unsure } =
-        evidence.case().decide(|present| earlier::findings(&evidence.earlier, present, words), words);
+    let Decision {
+        ranked,
+        mut undecided,
+        grounds,
+        mut signs,
+        counts,
+        trouble,
+        is_slowed,
+        can_wait: is_calm,
+        is_unsure,
+    } = evidence
+        .case()
+        .decide(|present| earlier::findings(&evidence.earlier, present, words), words);
     let headline = headline::headline(&ranked, evidence, trouble.as_deref(), is_unsure, words);
     quoted_lines::complete(signs.iter_mut(), evidence);
     let verdict = Verdict {
@@ -256,9 +296,15 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     quoted_lines::complete(findings.iter_mut().flat_map(|finding| &mut finding.evidence), evidence);
     // If the watch alert appears beside a real fault, point out that they are unrelated.
     if evidence.heard.has_alert_of_watches()
-        && let Some(cause) = findings.iter_mut().find(|finding| Some(finding.code) == verdict.primary)
+        && let Some(cause) =
+            findings.iter_mut().find(|finding| Some(finding.code) == verdict.primary)
     {
-        cause.steps.push(Step { step: words.alert_of_watches.to_owned(), command: None, risk: Risk::None, is_setup: false });
+        cause.steps.push(Step {
+            step: words.alert_of_watches.to_owned(),
+            command: None,
+            risk: Risk::None,
+            is_setup: false,
+        });
     }
     commands::prepare(&mut findings, &mut undecided, facts, words);
     Diagnosis {
@@ -268,7 +314,11 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         input: InputFacts {
             layout: evidence.layout.as_str(),
             digest: evidence.digest.as_str().to_owned(),
-            collected_at: facts.collected.as_ref().and_then(|(when, _)| when.instant()).map(|at| at.to_string()),
+            collected_at: facts
+                .collected
+                .as_ref()
+                .and_then(|(when, _)| when.instant())
+                .map(|at| at.to_string()),
             hosts: quoted_lines::hosts(evidence),
         },
         members: members::members(facts, &findings),

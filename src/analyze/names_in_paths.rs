@@ -1,4 +1,6 @@
-//! Infers member names from paths. If files differ in one word and their logs overlap in time, that word is the member: `etcd-main-0.log` and `etcd-main-1.log`, or `etcd-0/log.txt` and `etcd-1/log.txt`.
+//! Infers member names from paths. If files differ in one word and their logs overlap in time, that
+//! word is the member: `etcd-main-0.log` and `etcd-main-1.log`, or `etcd-0/log.txt` and
+//! `etcd-1/log.txt`.
 
 use std::{
     cmp::Ordering,
@@ -23,7 +25,8 @@ const MAX_EXCERPT_LINES: u64 = 20;
 
 /// Returns the words in which the paths differ.
 pub(super) fn names<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)>) -> BTreeSet<String> {
-    let texts: Vec<(&str, Span)> = texts.filter_map(|(path, extract)| Some((path, span(extract)?))).collect();
+    let texts: Vec<(&str, Span)> =
+        texts.filter_map(|(path, extract)| Some((path, span(extract)?))).collect();
     // Maps a path with one word removed to the removed words and the time ranges of their logs.
     let mut alike: BTreeMap<String, BTreeMap<&str, &Span>> = BTreeMap::new();
     for (path, span) in &texts {
@@ -40,12 +43,21 @@ pub(super) fn names<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)>) -> 
             let is_before = |x: &When, y: &When| x.order_within(y).is_some_and(Ordering::is_lt);
             is_before(&a.from, &b.to) && is_before(&b.from, &a.to)
         };
-        let are_pods = || spans.iter().all(|span| span.is_excerpt) && are_of_one_set(files.keys().copied());
+        let are_pods =
+            || spans.iter().all(|span| span.is_excerpt) && are_of_one_set(files.keys().copied());
         files.len() > 1
             && files.keys().all(|word| word.chars().any(|c| c.is_ascii_alphabetic()))
-            && (are_pods() || spans.iter().enumerate().all(|(n, a)| spans.iter().skip(n + 1).all(|b| overlap(a, b))))
+            && (are_pods()
+                || spans
+                    .iter()
+                    .enumerate()
+                    .all(|(n, a)| spans.iter().skip(n + 1).all(|b| overlap(a, b))))
     };
-    alike.values().filter(are_members).flat_map(|files| files.keys().map(|word| (*word).to_owned())).collect()
+    alike
+        .values()
+        .filter(are_members)
+        .flat_map(|files| files.keys().map(|word| (*word).to_owned()))
+        .collect()
 }
 
 /// Whether the names are etcd pods of one set: `etcd-main-0` and `etcd-main-2`.
@@ -61,10 +73,14 @@ fn are_of_one_set<'w>(mut names: impl Iterator<Item = &'w str>) -> bool {
 /// File extensions, which are not part of a name.
 const ENDINGS: &[&str] = &[".log", ".txt", ".gz", ".json", ".out"];
 
-/// Returns the ranges of a path's words: the text between `/`, `_`, spaces and the like, without extensions.
+/// Returns the ranges of a path's words: the text between `/`, `_`, spaces and the like, without
+/// extensions.
 fn words(path: &str) -> impl Iterator<Item = std::ops::Range<usize>> {
     let is_edge = |c: char| !(c.is_ascii_alphanumeric() || c == '-' || c == '.');
-    let edges = path.match_indices(is_edge).map(|(at, edge)| (at, at + edge.len())).chain([(path.len(), path.len())]);
+    let edges = path
+        .match_indices(is_edge)
+        .map(|(at, edge)| (at, at + edge.len()))
+        .chain([(path.len(), path.len())]);
     let mut from = 0;
     edges.filter_map(move |(at, next)| {
         let mut word = path.get(from..at).unwrap_or_default();
@@ -76,11 +92,13 @@ fn words(path: &str) -> impl Iterator<Item = std::ops::Range<usize>> {
     })
 }
 
-/// Returns the time range of a text's only etcd log. Returns `None` if the log has a host or member name, which is more reliable than the path.
+/// Returns the time range of a text's only etcd log. Returns `None` if the log has a host or member
+/// name, which is more reliable than the path.
 fn span(extract: &Extract) -> Option<Span> {
     let mut logs = extract.logbook.logs().filter(|(_, log)| log.understood > 0);
     let (writer, log) = logs.next().filter(|_| logs.next().is_none())?;
-    let when = |mark: &Option<crate::parse::logbook::Mark>| mark.as_ref().and_then(|mark| mark.when);
+    let when =
+        |mark: &Option<crate::parse::logbook::Mark>| mark.as_ref().and_then(|mark| mark.when);
     let (from, to) = (when(&log.first)?, when(&log.last)?);
     // Client messages alone do not make a member's log.
     let is_of_client = |id: &str| id.starts_with("client-") || id.starts_with("grpc-");
@@ -96,14 +114,21 @@ mod tests {
     #[test]
     fn pods_of_one_set_are_called_alike_but_for_their_number() {
         assert!(are_of_one_set(["etcd-main-0", "etcd-main-2"].into_iter()));
-        for others in [["etcd-main-0", "etcd-events-0"], ["log-1", "log-2"], ["etcd", "etcd-1"], ["before", "after"]] {
+        for others in [
+            ["etcd-main-0", "etcd-events-0"],
+            ["log-1", "log-2"],
+            ["etcd", "etcd-1"],
+            ["before", "after"],
+        ] {
             assert!(!are_of_one_set(others.into_iter()), "{others:?}");
         }
     }
 
     #[test]
     fn paths_are_split_at_separators_and_lose_their_extensions() {
-        let split = |path: &'static str| words(path).map(|place| path.get(place).unwrap()).collect::<Vec<_>>();
+        let split = |path: &'static str| {
+            words(path).map(|place| path.get(place).unwrap()).collect::<Vec<_>>()
+        };
         assert_eq!(split("kubectl_logs_etcd-master-1.txt"), ["kubectl", "logs", "etcd-master-1"]);
         assert_eq!(split("日志/10.0.0.2 (1).log.gz"), ["10.0.0.2", "1"]);
     }

@@ -1,4 +1,5 @@
-//! Excludes this program's own reports from the evidence: `analyze DIR -o DIR/report.txt` leaves one where the next run reads it.
+//! Excludes this program's own reports from the evidence: `analyze DIR -o DIR/report.txt` leaves
+//! one where the next run reads it.
 
 use super::Text;
 use crate::{
@@ -7,27 +8,38 @@ use crate::{
 };
 
 /// The schema field of a JSON report, with and without a space.
-const JSON: [&str; 2] = ["\"schema\": \"etcd-triage/diagnosis/", "\"schema\":\"etcd-triage/diagnosis/"];
+const JSON: [&str; 2] =
+    ["\"schema\": \"etcd-triage/diagnosis/", "\"schema\":\"etcd-triage/diagnosis/"];
 
 /// The number of leading bytes that [`is_report`] needs.
 pub const BEGINNING: usize = 1024;
 
-/// Whether a text is a report of this program. HTML and JSON reports contain its name; the others are recognized by their first lines.
+/// Whether a text is a report of this program. HTML and JSON reports contain its name; the others
+/// are recognized by their first lines.
 pub fn is_report(beginning: &str) -> bool {
-    let is_page = || beginning.starts_with("<!DOCTYPE html>") && beginning.contains(" · etcd-triage ");
-    JSON.iter().any(|schema| beginning.contains(schema)) || is_page() || begins_like_text_report(beginning)
+    let is_page =
+        || beginning.starts_with("<!DOCTYPE html>") && beginning.contains(" · etcd-triage ");
+    JSON.iter().any(|schema| beginning.contains(schema))
+        || is_page()
+        || begins_like_text_report(beginning)
 }
 
-/// Whether a text starts with `DEGRADED: …` or another state, soon followed by `Impact: …`. In Markdown these are a heading and a list item.
+/// Whether a text starts with `DEGRADED: …` or another state, soon followed by `Impact: …`. In
+/// Markdown these are a heading and a list item.
 fn begins_like_text_report(beginning: &str) -> bool {
     let bare = |line: &str| line.trim_start_matches(['#', '-', '*', ' ']).to_owned();
     let mut lines = beginning.lines().map(bare).filter(|line| !line.is_empty());
     let Some(first) = lines.next() else { return false };
-    let label = |words: &'static str| words.split("{says}").next().unwrap_or(words).trim_end_matches([' ', ':', '：']);
+    let label = |words: &'static str| {
+        words.split("{says}").next().unwrap_or(words).trim_end_matches([' ', ':', '：'])
+    };
     LANGUAGES.iter().any(|(_, words)| {
-        let is_state = |(_, state): &(&str, &str)| first.strip_prefix(state).is_some_and(|rest| rest.starts_with([':', '：']));
+        let is_state = |(_, state): &(&str, &str)| {
+            first.strip_prefix(state).is_some_and(|rest| rest.starts_with([':', '：']))
+        };
         let impact = label(words.answer.impact);
-        words.answer.states.iter().any(is_state) && lines.clone().take(6).any(|line| line.starts_with(impact))
+        words.answer.states.iter().any(is_state)
+            && lines.clone().take(6).any(|line| line.starts_with(impact))
     })
 }
 
@@ -37,14 +49,19 @@ pub(super) fn leave_out(contents: &mut Contents<Text>) {
     if reports == 0 || reports == contents.entries.len() {
         return;
     }
-    let (left, kept) = std::mem::take(&mut contents.entries).into_iter().partition(|entry| entry.content.is_report);
+    let (left, kept) = std::mem::take(&mut contents.entries)
+        .into_iter()
+        .partition(|entry| entry.content.is_report);
     contents.entries = kept;
     let unread = |path: &str| Unread::new(path, "it is a report of etcd-triage, and no evidence");
     let left: Vec<crate::bundle::Entry<Text>> = left;
     contents.unread.extend(left.iter().map(|entry| unread(entry.source.path())));
     contents.unread.sort();
     contents.digest = Digest::of_entries(
-        contents.entries.iter().map(|entry| (entry.source.path(), entry.length, Checksum::Crc32(entry.crc32))),
+        contents
+            .entries
+            .iter()
+            .map(|entry| (entry.source.path(), entry.length, Checksum::Crc32(entry.crc32))),
     );
 }
 
@@ -58,6 +75,8 @@ fn a_report_is_known_by_its_beginning_and_a_ticket_that_speaks_of_one_is_none() 
     ] {
         assert!(is_report(report), "{report}");
     }
-    assert!(!is_report("Hello, it says\nDEGRADED: The disk of db-1 is full.\n\nImpact: Writes succeed.\n"));
+    assert!(!is_report(
+        "Hello, it says\nDEGRADED: The disk of db-1 is full.\n\nImpact: Writes succeed.\n"
+    ));
     assert!(!is_report("PROBLEM: etcd is slow\nsince yesterday"));
 }

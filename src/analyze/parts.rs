@@ -1,4 +1,5 @@
-//! Splits the inputs into parts: each input, and each nested archive, which is treated like a separate input.
+//! Splits the inputs into parts: each input, and each nested archive, which is treated like a
+//! separate input.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,7 +46,8 @@ pub(super) struct Parts {
     pub(super) all: Vec<Part>,
     /// The number of inputs.
     inputs: usize,
-    /// Notes on unread files from inputs that hold only archives and from skipped archives, with the input's index.
+    /// Notes on unread files from inputs that hold only archives and from skipped archives, with
+    /// the input's index.
     unread: Vec<(usize, Vec<Unread>)>,
     /// The original input numbers, if these parts are one cluster out of several.
     numbered: Option<Vec<Option<usize>>>,
@@ -64,13 +66,18 @@ impl Parts {
     /// # Errors
     /// When a manifest is of a newer major format.
     pub(super) fn from_inputs(inputs: Vec<Contents<Text>>) -> Result<Self, OpenError> {
-        let mut parts = Self { all: Vec::new(), inputs: inputs.len(), unread: Vec::new(), numbered: None };
+        let mut parts =
+            Self { all: Vec::new(), inputs: inputs.len(), unread: Vec::new(), numbered: None };
         for (given, mut contents) in inputs.into_iter().enumerate() {
             let within = std::mem::take(&mut contents.nested);
-            let archive_paths: BTreeSet<String> = within.iter().map(|within| within.path.clone()).collect();
+            let archive_paths: BTreeSet<String> =
+                within.iter().map(|within| within.path.clone()).collect();
             let has_archives = |path: &str| {
                 let below = format!("{path}/");
-                archive_paths.range(below.clone()..).next().is_some_and(|way| way.starts_with(&below))
+                archive_paths
+                    .range(below.clone()..)
+                    .next()
+                    .is_some_and(|way| way.starts_with(&below))
             };
             // An input that holds only archives is not a part itself.
             if contents.entries.is_empty() && !archive_paths.is_empty() {
@@ -83,16 +90,29 @@ impl Parts {
                     contents.prefix_with_archive(&path);
                     parts.unread.push((given, contents.unread));
                 } else {
-                    parts.all.push(Part { contents, input_index: given, archive: Some(path), node: None });
+                    parts.all.push(Part {
+                        contents,
+                        input_index: given,
+                        archive: Some(path),
+                        node: None,
+                    });
                 }
             }
         }
         for part in &mut parts.all {
-            manifest_check::reconcile(&mut part.contents).map_err(|error| part.with_archive_path(error))?;
+            manifest_check::reconcile(&mut part.contents)
+                .map_err(|error| part.with_archive_path(error))?;
             own_reports::leave_out(&mut part.contents);
         }
         parts.name_nodes();
-        let order = |part: &Part| (part.contents.digest.clone(), part.input_index, part.node.clone(), part.archive.clone());
+        let order = |part: &Part| {
+            (
+                part.contents.digest.clone(),
+                part.input_index,
+                part.node.clone(),
+                part.archive.clone(),
+            )
+        };
         parts.all.sort_by_cached_key(order);
         parts.leave_out_copies();
         Ok(parts)
@@ -107,13 +127,15 @@ impl Parts {
             .filter(|_| has_archives)
             .map(|part| ((part.input_index, part.archive.as_deref()), part.form().0))
             .collect();
-        let nodes: Vec<Option<String>> = self.all.iter().map(|part| node_of(part, &layouts).map(str::to_owned)).collect();
+        let nodes: Vec<Option<String>> =
+            self.all.iter().map(|part| node_of(part, &layouts).map(str::to_owned)).collect();
         for (part, node) in self.all.iter_mut().zip(nodes) {
             part.node = node;
         }
     }
 
-    /// Keeps only the first of identical archives within one input. Unread files of the duplicates are still reported.
+    /// Keeps only the first of identical archives within one input. Unread files of the duplicates
+    /// are still reported.
     fn leave_out_copies(&mut self) {
         let mut kept: Vec<Part> = Vec::with_capacity(self.all.len());
         for part in std::mem::take(&mut self.all) {
@@ -123,7 +145,9 @@ impl Parts {
                     && before.node == part.node
             };
             let first = kept.last().filter(is_same).and_then(|before| before.archive.as_deref());
-            if let (Some(first), Some(archive), false) = (first, &part.archive, part.contents.entries.is_empty()) {
+            if let (Some(first), Some(archive), false) =
+                (first, &part.archive, part.contents.entries.is_empty())
+            {
                 let why = format!("it holds the same as {}, and was read once", escape(first));
                 let archive = archive.clone();
                 let mut contents = part.contents;
@@ -142,12 +166,15 @@ impl Parts {
         Digest::of_inputs(self.all.iter().map(|part| &part.contents.digest))
     }
 
-    /// Groups the parts if they certainly come from several clusters. Otherwise returns them all as `Err`, with whether IDs prove a single cluster.
+    /// Groups the parts if they certainly come from several clusters. Otherwise returns them all as
+    /// `Err`, with whether IDs prove a single cluster.
     pub(super) fn by_cluster(self) -> Result<Vec<ClusterParts>, (Self, bool)> {
         let (mut part_indices, clusters) = {
             let (indices, all) = self.cluster_identities();
             let Some(clusters) = clusters(&all) else {
-                let is_one = all.split_first().is_none_or(|(one, others)| others.iter().all(|other| one.is_same(other)));
+                let is_one = all
+                    .split_first()
+                    .is_none_or(|(one, others)| others.iter().all(|other| one.is_same(other)));
                 return Err((self, is_one));
             };
             // Maps the indices in `clusters` to indices of parts.
@@ -160,15 +187,20 @@ impl Parts {
         let mut group = |ids: BTreeSet<u64>, places: Vec<usize>, parts: &mut Vec<Option<Part>>| {
             let mut places = places;
             places.sort_unstable();
-            let all: Vec<Part> = places.iter().filter_map(|at| parts.get_mut(*at)?.take()).collect();
+            let all: Vec<Part> =
+                places.iter().filter_map(|at| parts.get_mut(*at)?.take()).collect();
             if !all.is_empty() {
                 let unread = std::mem::take(&mut unread);
                 let numbered = Some(numbered.clone());
-                out.push(ClusterParts { ids, parts: Self { all, inputs: self.inputs, unread, numbered } });
+                out.push(ClusterParts {
+                    ids,
+                    parts: Self { all, inputs: self.inputs, unread, numbered },
+                });
             }
         };
         for (ids, members) in clusters {
-            let places = members.iter().filter_map(|member| part_indices.get(*member).copied()).collect();
+            let places =
+                members.iter().filter_map(|member| part_indices.get(*member).copied()).collect();
             group(ids, places, &mut parts);
         }
         // The remaining parts, such as those that mention two clusters, get a group without IDs.
@@ -176,30 +208,41 @@ impl Parts {
         Ok(out)
     }
 
-    /// Returns the index and cluster identifiers of each part, ordered by input and then by archive path.
+    /// Returns the index and cluster identifiers of each part, ordered by input and then by archive
+    /// path.
     fn cluster_identities(&self) -> (Vec<usize>, Vec<ClusterIdentity>) {
-        let identity_of =
-            |part: &Part| ClusterIdentity::from_extracts(part.contents.entries.iter().map(|entry| &*entry.content.extract));
+        let identity_of = |part: &Part| {
+            ClusterIdentity::from_extracts(
+                part.contents.entries.iter().map(|entry| &*entry.content.extract),
+            )
+        };
         let mut sorted: Vec<(usize, &Part)> = self.all.iter().enumerate().collect();
-        sorted.sort_by(|(_, a), (_, b)| (a.input_index, &a.archive).cmp(&(b.input_index, &b.archive)));
+        sorted.sort_by(|(_, a), (_, b)| {
+            (a.input_index, &a.archive).cmp(&(b.input_index, &b.archive))
+        });
         sorted.into_iter().map(|(at, part)| (at, identity_of(part))).unzip()
     }
 
-    /// Returns whether IDs prove that all parts come from one cluster. Fails if they certainly come from several.
+    /// Returns whether IDs prove that all parts come from one cluster. Fails if they certainly come
+    /// from several.
     pub(super) fn check_one_cluster(&self, inputs: &[Input]) -> Result<bool, OpenError> {
         let (part_indices, all) = self.cluster_identities();
         let parts: Vec<&Part> = part_indices.iter().filter_map(|at| self.all.get(*at)).collect();
         if let Some(clusters) = clusters(&all) {
             let list_names = |members: &[usize]| {
-                let names: Vec<String> = members.iter().filter_map(|at| Some(parts.get(*at)?.name(inputs))).collect();
+                let names: Vec<String> =
+                    members.iter().filter_map(|at| Some(parts.get(*at)?.name(inputs))).collect();
                 let more = names.len().saturating_sub(MAX_LISTED_NAMES);
                 let shown = names.get(..MAX_LISTED_NAMES).unwrap_or(&names).join(", ");
                 if more > 0 { format!("{shown}, and {more} more") } else { shown }
             };
             let lines = clusters.iter().map(|(ids, members)| {
                 let ids: Vec<String> = ids.iter().map(|id| format!("{id:x}")).collect();
-                let label =
-                    if ids.is_empty() { "of none that shows".to_owned() } else { format!("cluster {}", ids.join(" or ")) };
+                let label = if ids.is_empty() {
+                    "of none that shows".to_owned()
+                } else {
+                    format!("cluster {}", ids.join(" or "))
+                };
                 format!("  {label}: {}\n", list_names(members))
             });
             let hint = match parts.iter().any(|part| part.archive.is_some()) {
@@ -222,7 +265,9 @@ impl Parts {
         form_of_all(entries.map(|entry| (entry.source.path(), &entry.content)), is_lone)
     }
 
-    /// Returns all entries, each with the path used to attribute it to a node. With several parts, the path starts with the part's number. An archive's name is ignored unless the bundle format names it after a node.
+    /// Returns all entries, each with the path used to attribute it to a node. With several parts,
+    /// the path starts with the part's number. An archive's name is ignored unless the bundle
+    /// format names it after a node.
     pub(super) fn entries(&self) -> Vec<(String, &Entry<Text>)> {
         self.attribution_paths()
             .into_iter()
@@ -240,22 +285,33 @@ impl Parts {
         };
         let place = |(at, part): (usize, &Part)| {
             let below = below(at, part);
-            part.contents.entries.iter().map(|entry| format!("{below}{}", entry.source.path())).collect()
+            part.contents
+                .entries
+                .iter()
+                .map(|entry| format!("{below}{}", entry.source.path()))
+                .collect()
         };
         self.all.iter().enumerate().map(place).collect()
     }
 
-    /// Prefixes all entries and notes with their citation path: the input's number, if there are several, and the path to the archive. Returns the entries, as [`Parts::entries`] does, and the unread files, ordered by input and then by archive path.
+    /// Prefixes all entries and notes with their citation path: the input's number, if there are
+    /// several, and the path to the archive. Returns the entries, as [`Parts::entries`] does, and
+    /// the unread files, ordered by input and then by archive path.
     pub(super) fn cited(self) -> (Vec<(String, Entry<Text>)>, Vec<Unread>) {
         let numbers = self.numbers();
         let number = |given: usize| numbers.get(given).copied().flatten();
         let folder = |given: usize| number(given).map(|n| format!("{n}/")).unwrap_or_default();
         let places = self.attribution_paths();
         let mut parts: Vec<(Part, Vec<String>)> = self.all.into_iter().zip(places).collect();
-        parts.sort_by(|(a, _), (b, _)| (number(a.input_index), &a.archive).cmp(&(number(b.input_index), &b.archive)));
+        parts.sort_by(|(a, _), (b, _)| {
+            (number(a.input_index), &a.archive).cmp(&(number(b.input_index), &b.archive))
+        });
         let (mut entries, mut unread) = (Vec::new(), Vec::new());
         for (given, notes) in self.unread {
-            let below = |note: Unread| Unread { path: format!("{}{}", folder(given), note.path.raw()).into(), ..note };
+            let below = |note: Unread| Unread {
+                path: format!("{}{}", folder(given), note.path.raw()).into(),
+                ..note
+            };
             unread.extend(notes.into_iter().map(|note| (number(given), below(note))));
         }
         for (Part { mut contents, input_index: given, archive, .. }, places) in parts {
@@ -278,10 +334,19 @@ impl Parts {
             let archive = part.archive.as_ref()?;
             let number = numbers.get(part.input_index).copied().flatten();
             let (layout, form) = part.form();
-            let entries = part.contents.entries.iter().map(|entry| (entry.source.path(), &entry.content));
+            let entries =
+                part.contents.entries.iter().map(|entry| (entry.source.path(), &entry.content));
             let writer = form.and_then(|form| host_reports::version(form, entries));
             let path = number.map(|n| format!("{n}/")).unwrap_or_default() + archive;
-            Some((number, ArchiveRow { path: path.into(), layout, writer, entries: part.contents.entries.len() }))
+            Some((
+                number,
+                ArchiveRow {
+                    path: path.into(),
+                    layout,
+                    writer,
+                    entries: part.contents.entries.len(),
+                },
+            ))
         };
         let mut rows: Vec<_> = self.all.iter().filter_map(row).collect();
         rows.sort_by(|(a, one), (b, other)| (a, &one.path).cmp(&(b, &other.path)));
@@ -312,10 +377,16 @@ impl Parts {
     }
 }
 
-/// Returns the node that an archive is named after, using the layout of the enclosing input or archive.
-fn node_of<'p>(part: &'p Part, layouts: &BTreeMap<(usize, Option<&str>), Layout>) -> Option<&'p str> {
+/// Returns the node that an archive is named after, using the layout of the enclosing input or
+/// archive.
+fn node_of<'p>(
+    part: &'p Part,
+    layouts: &BTreeMap<(usize, Option<&str>), Layout>,
+) -> Option<&'p str> {
     let archive = part.archive.as_deref()?;
-    let around = archive.match_indices('/').filter_map(|(at, _)| Some((Some(archive.get(..at)?), archive.get(at + 1..)?)));
+    let around = archive
+        .match_indices('/')
+        .filter_map(|(at, _)| Some((Some(archive.get(..at)?), archive.get(at + 1..)?)));
     std::iter::once((None, archive))
         .chain(around)
         .find_map(|(around, way)| node_of_archive(*layouts.get(&(part.input_index, around))?, way))
@@ -330,15 +401,24 @@ fn form_of_all<'a>(
     let is_report = texts.clone().any(|(_, text)| text.extract.is_etcd_diagnosis);
     // Our own bundle never counts as another project's, whatever paths it has.
     let form = if is_bundle { None } else { detect_format(texts.clone().map(|(path, _)| path)) };
-    let form = form.or_else(|| BundleFormat::for_layout(Layout::EtcdDiagnosis).filter(|_| is_report));
-    let layout = Layout::detect(is_bundle, form.map(|form| form.layout), is_lone, texts.map(|(_, text)| text.prompts).sum());
+    let form =
+        form.or_else(|| BundleFormat::for_layout(Layout::EtcdDiagnosis).filter(|_| is_report));
+    let layout = Layout::detect(
+        is_bundle,
+        form.map(|form| form.layout),
+        is_lone,
+        texts.map(|(_, text)| text.prompts).sum(),
+    );
     (layout, form.filter(|form| form.layout == layout))
 }
 
 impl Part {
     /// Returns the layout, and the bundle format if it is another project's.
     fn form(&self) -> (Layout, Option<&'static BundleFormat>) {
-        form_of_all(self.contents.entries.iter().map(|entry| (entry.source.path(), &entry.content)), false)
+        form_of_all(
+            self.contents.entries.iter().map(|entry| (entry.source.path(), &entry.content)),
+            false,
+        )
     }
 
     /// Returns the name as the user gave it, for messages.

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::Evidence as Read;
-use crate::{bundle::Quote, diagnosis::Evidence, facts::Facts, line::metric::is_metric_with_value, text::Untrusted};
+use crate::{
+    bundle::Quote, diagnosis::Evidence, facts::Facts, line::metric::is_metric_with_value,
+    text::Untrusted,
+};
 
 /// Fills in the kind and member of each quoted line.
 pub(super) fn complete<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, read: &Read) {
@@ -20,14 +23,17 @@ fn owner(quote: &Quote, read: &Read) -> Option<Untrusted> {
     let path = quote.citation().path();
     let entry = read.entries.iter().find(|entry| entry.path() == path)?;
     match entry.whose.as_slice() {
-        [one] if path.split('/').any(|folder| folder == one.raw()) => Some(key_of(&read.facts, one)),
+        [one] if path.split('/').any(|folder| folder == one.raw()) => {
+            Some(key_of(&read.facts, one))
+        }
         _ => None,
     }
 }
 
 fn key_of(facts: &Facts, name: &Untrusted) -> Untrusted {
     let has_name = |of: &Option<Untrusted>| of.as_ref() == Some(name);
-    // Match names before hosts: a second etcd on a host has its own name, while the host shares the first one's.
+    // Match names before hosts: a second etcd on a host has its own name, while the host shares the
+    // first one's.
     let by_name = facts.members.iter().find(|member| member.key == *name || has_name(&member.name));
     let member = by_name.or_else(|| facts.members.iter().find(|member| has_name(&member.host)));
     // A log may name its host only by address, which several members on one machine share.
@@ -58,11 +64,18 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
     if is_metric_with_value(words) {
         return "metrics";
     }
-    let kinds =
-        read.entries.iter().find(|entry| entry.path() == shown.quote.citation().path()).map_or(&[][..], |entry| &entry.kinds);
+    let kinds = read
+        .entries
+        .iter()
+        .find(|entry| entry.path() == shown.quote.citation().path())
+        .map_or(&[][..], |entry| &entry.kinds);
     let has = |kind: &str| kinds.contains(&kind);
     match shown.when {
-        Some(_) if words.contains("kernel:") || words.contains("systemd[") || !has("log of etcd") && has("log of the system") => {
+        Some(_)
+            if words.contains("kernel:")
+                || words.contains("systemd[")
+                || !has("log of etcd") && has("log of the system") =>
+        {
             "system-log"
         }
         Some(_) => "log",

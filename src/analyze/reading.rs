@@ -8,8 +8,9 @@ use crate::{
     facts::PlatformHints,
     heuristics::{Knowledge, ObservedSigns, SignScanner},
     layout::{
-        LineRole, PASTE_PROBE_BYTES, Piece, Transcript, has_no_chat_header, is_collected, is_hostname_file, is_manifest,
-        is_package_log, is_unrelated_component, is_version_file, looks_pasted, repair_paste,
+        LineRole, PASTE_PROBE_BYTES, Piece, Transcript, has_no_chat_header, is_collected,
+        is_hostname_file, is_manifest, is_package_log, is_unrelated_component, is_version_file,
+        looks_pasted, repair_paste,
     },
     parse::{
         extract::Extract,
@@ -33,7 +34,8 @@ pub(crate) struct Text {
     pub is_report: bool,
     /// The lines of a short file that identifies the host or the bundle's tool.
     pub identity_lines: Vec<Untrusted>,
-    /// The observations, if the text has any lines. An archive can hold a hundred thousand empty files.
+    /// The observations, if the text has any lines. An archive can hold a hundred thousand empty
+    /// files.
     pub observations: Option<Box<Observations>>,
 }
 
@@ -51,7 +53,8 @@ pub(super) fn read_text(lines: &mut Lines<'_>, knowledge: &Knowledge) -> Text {
     read_with(lines, true, knowledge)
 }
 
-/// Reads a text. `use_fast_path` lets lines that resemble earlier ones skip the full parse; it affects only speed.
+/// Reads a text. `use_fast_path` lets lines that resemble earlier ones skip the full parse; it
+/// affects only speed.
 fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) -> Text {
     if is_manifest(lines.source().path()) {
         return read_manifest(lines);
@@ -61,7 +64,8 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
     }
     let is_report = lines.number() == 0 && is_report(&lines.peek_text(BEGINNING));
     let reader = if use_fast_path { start_reader(lines) } else { Reader::without_fast_paths() };
-    let (mut transcript, mut reader, mut identity_lines) = (Transcript::default(), reader, Vec::new());
+    let (mut transcript, mut reader, mut identity_lines) =
+        (Transcript::default(), reader, Vec::new());
     let (mut observers, mut pods) = (LineObservers::new(knowledge), Pods::default());
     if lines.number() == 0 && looks_pasted(&lines.peek_text(PASTE_PROBE_BYTES)) {
         read_paste(lines, &mut transcript, &mut reader, &mut observers, &mut pods);
@@ -87,15 +91,24 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
     pods.finish();
     flush_pods(&mut reader, &mut observers, &mut pods);
     // The stderr of a collected command is about the collection, not about etcd.
-    let is_unrelated = lines.source().path().ends_with(STDERR) || is_package_log(lines.source().path());
+    let is_unrelated =
+        lines.source().path().ends_with(STDERR) || is_package_log(lines.source().path());
     let extract = Box::new(reader.finish());
-    // For collected files we know what is missing, so the classifier, trained on users' reports, does not apply.
+    // For collected files we know what is missing, so the classifier, trained on users' reports,
+    // does not apply.
     let is_compared = !is_collected(lines.source().path());
     let observations = (extract.lines > 0 && !is_unrelated).then(|| {
         let signs = observers.scanner.finish(lines.source(), is_compared, &extract.measured);
         Box::new(Observations { signs, mentions: observers.mentions })
     });
-    Text { extract, prompts: transcript.prompts(), refused: None, identity_lines, observations, is_report }
+    Text {
+        extract,
+        prompts: transcript.prompts(),
+        refused: None,
+        identity_lines,
+        observations,
+        is_report,
+    }
 }
 
 /// The scanners that see each line in addition to the parsers.
@@ -113,7 +126,11 @@ const MAX_SEEN_LINES: usize = 4096;
 
 impl<'k> LineObservers<'k> {
     fn new(knowledge: &'k Knowledge) -> Self {
-        Self { scanner: SignScanner::new(knowledge), mentions: PlatformHints::default(), seen: BTreeSet::new() }
+        Self {
+            scanner: SignScanner::new(knowledge),
+            mentions: PlatformHints::default(),
+            seen: BTreeSet::new(),
+        }
     }
 
     fn line(&mut self, line: Line<'_>) {
@@ -129,8 +146,14 @@ impl<'k> LineObservers<'k> {
     }
 }
 
-/// Passes a line to the observers. Returns false if it belongs to a pod description, which only the pod parser reads.
-fn observe(line: Line<'_>, reader: &mut Reader, observers: &mut LineObservers<'_>, pods: &mut Pods) -> bool {
+/// Passes a line to the observers. Returns false if it belongs to a pod description, which only the
+/// pod parser reads.
+fn observe(
+    line: Line<'_>,
+    reader: &mut Reader,
+    observers: &mut LineObservers<'_>,
+    pods: &mut Pods,
+) -> bool {
     let is_shared = offer_to_pods(line, reader, observers, pods);
     if is_shared {
         observers.line(line);
@@ -139,7 +162,12 @@ fn observe(line: Line<'_>, reader: &mut Reader, observers: &mut LineObservers<'_
 }
 
 /// Offers a line to the pod parser. Returns whether the other parsers should read it too.
-fn offer_to_pods(line: Line<'_>, reader: &mut Reader, observers: &mut LineObservers<'_>, pods: &mut Pods) -> bool {
+fn offer_to_pods(
+    line: Line<'_>,
+    reader: &mut Reader,
+    observers: &mut LineObservers<'_>,
+    pods: &mut Pods,
+) -> bool {
     let share = pods.line(line);
     if share == Visibility::Pod {
         observers.mentions.line(line);
@@ -157,7 +185,8 @@ fn flush_pods(reader: &mut Reader, observers: &mut LineObservers<'_>, pods: &mut
     }
 }
 
-/// Consumes the buffered lines up to one that needs special handling, using the fast path where possible.
+/// Consumes the buffered lines up to one that needs special handling, using the fast path where
+/// possible.
 fn take_ahead(
     lines: &mut Lines<'_>,
     transcript: &mut Transcript,
@@ -190,15 +219,17 @@ fn take_ahead(
     }
 }
 
-/// Returns a reader that has consumed the first part of a text, if that is only metrics or rows of kernel files and therefore not a paste. Otherwise returns a fresh reader.
+/// Returns a reader that has consumed the first part of a text, if that is only metrics or rows of
+/// kernel files and therefore not a paste. Otherwise returns a fresh reader.
 fn start_reader(lines: &mut Lines<'_>) -> Reader {
     let path = lines.source().path();
     if is_hostname_file(path) || is_version_file(path) {
         return Reader::default();
     }
     let mut reader = Reader::default();
-    let taken =
-        lines.first_block(PASTE_PROBE_BYTES).and_then(|block| reader.begin(&block).filter(|_| has_no_chat_header(block.text)));
+    let taken = lines
+        .first_block(PASTE_PROBE_BYTES)
+        .and_then(|block| reader.begin(&block).filter(|_| has_no_chat_header(block.text)));
     match taken {
         Some(taken) => lines.advance(taken.bytes, taken.lines),
         None => reader = Reader::default(),
@@ -258,7 +289,8 @@ fn take(line: Line<'_>, transcript: &mut Transcript, reader: &mut Reader) {
 /// Counts the lines of a text that is unrelated to etcd.
 fn skip_text(lines: &mut Lines<'_>) -> Text {
     while lines.next_line().is_some() {}
-    let extract = Extract { lines: lines.number(), understood: lines.number(), ..Extract::default() };
+    let extract =
+        Extract { lines: lines.number(), understood: lines.number(), ..Extract::default() };
     Text { extract: Box::new(extract), ..Text::default() }
 }
 
@@ -268,7 +300,12 @@ fn read_manifest(lines: &mut Lines<'_>) -> Text {
         Err(error) => (None, Some(error)),
     };
     let understood = if planned.is_some() { lines.number() } else { 0 };
-    let extract = Extract { lines: lines.number(), understood, planned: planned.map(Box::new), ..Extract::default() };
+    let extract = Extract {
+        lines: lines.number(),
+        understood,
+        planned: planned.map(Box::new),
+        ..Extract::default()
+    };
     Text { extract: Box::new(extract), refused, ..Text::default() }
 }
 

@@ -36,8 +36,10 @@ impl ClusterIdentity {
             for (_, log) in extract.logbook.logs() {
                 all.clusters.extend(log.clusters.iter().filter_map(|id| hex_id(id.raw())));
                 all.members.extend(log.ids.iter().filter_map(|id| hex_id(id.raw())));
-                let listed = log.start.initial_cluster.iter().flat_map(|(list, _)| list.raw().split(','));
-                let urls: Vec<Untrusted> = listed.filter_map(|pair| Some(pair.split_once('=')?.1.into())).collect();
+                let listed =
+                    log.start.initial_cluster.iter().flat_map(|(list, _)| list.raw().split(','));
+                let urls: Vec<Untrusted> =
+                    listed.filter_map(|pair| Some(pair.split_once('=')?.1.into())).collect();
                 all.add_addresses(urls.iter());
             }
         }
@@ -50,7 +52,8 @@ impl ClusterIdentity {
                 self.clusters.extend(status.cluster_id);
                 self.members.extend(status.member_id);
             }
-            Answer::Hash { cluster_id, member_id, .. } | Answer::Cluster { cluster_id, member_id, .. } => {
+            Answer::Hash { cluster_id, member_id, .. }
+            | Answer::Cluster { cluster_id, member_id, .. } => {
                 self.clusters.extend(cluster_id);
                 self.members.extend(member_id);
             }
@@ -67,7 +70,9 @@ impl ClusterIdentity {
         self.addresses.extend(addresses.map(str::to_owned));
     }
 
-    /// Whether two inputs certainly come from different clusters: they share no cluster ID, member or address. A member that was bootstrapped again by mistake has a new cluster ID but the same addresses; that is a fault to diagnose, not a wrong file.
+    /// Whether two inputs certainly come from different clusters: they share no cluster ID, member
+    /// or address. A member that was bootstrapped again by mistake has a new cluster ID but the
+    /// same addresses; that is a fault to diagnose, not a wrong file.
     fn differs(&self, other: &Self) -> bool {
         let is_known = |one: &Self| !one.clusters.is_empty() && !one.addresses.is_empty();
         is_known(self) && is_known(other) && !self.is_related(other)
@@ -97,14 +102,20 @@ impl ClusterIdentity {
 /// A cluster's IDs and the indices of its inputs.
 type Cluster = (BTreeSet<u64>, Vec<usize>);
 
-/// Groups the inputs by cluster, if any two certainly differ. Inputs without a cluster ID form a last group.
+/// Groups the inputs by cluster, if any two certainly differ. Inputs without a cluster ID form a
+/// last group.
 pub(super) fn clusters(all: &[ClusterIdentity]) -> Option<Vec<Cluster>> {
-    let pairs =
-        || all.iter().enumerate().flat_map(|(at, one)| all.iter().enumerate().skip(at + 1).map(move |other| ((at, one), other)));
-    let ((first, one), (second, other)) = pairs().find(|((_, one), (_, other))| one.differs(other))?;
+    let pairs = || {
+        all.iter().enumerate().flat_map(|(at, one)| {
+            all.iter().enumerate().skip(at + 1).map(move |other| ((at, one), other))
+        })
+    };
+    let ((first, one), (second, other)) =
+        pairs().find(|((_, one), (_, other))| one.differs(other))?;
     let mut groups: Vec<(ClusterIdentity, Vec<usize>)> = Vec::new();
     for (at, belonging) in all.iter().enumerate() {
-        let (related, mut rest): (Vec<_>, Vec<_>) = groups.into_iter().partition(|(of, _)| of.is_related(belonging));
+        let (related, mut rest): (Vec<_>, Vec<_>) =
+            groups.into_iter().partition(|(of, _)| of.is_related(belonging));
         let mut joined = (belonging.clone(), vec![at]);
         for (of, places) in related {
             joined.0.merge(of);
@@ -114,12 +125,17 @@ pub(super) fn clusters(all: &[ClusterIdentity]) -> Option<Vec<Cluster>> {
         rest.push(joined);
         groups = rest;
     }
-    let (mut named, unknown): (Vec<_>, Vec<_>) = groups.into_iter().partition(|(of, _)| !of.clusters.is_empty());
+    let (mut named, unknown): (Vec<_>, Vec<_>) =
+        groups.into_iter().partition(|(of, _)| !of.clusters.is_empty());
     named.sort_by(|(_, a), (_, b)| a.cmp(b));
-    let mut out: Vec<Cluster> = named.into_iter().map(|(of, places)| (of.clusters, places)).collect();
+    let mut out: Vec<Cluster> =
+        named.into_iter().map(|(of, places)| (of.clusters, places)).collect();
     if out.len() < 2 {
         // An input that mentions both clusters joined them into one group.
-        return Some(vec![(one.clusters.clone(), vec![first]), (other.clusters.clone(), vec![second])]);
+        return Some(vec![
+            (one.clusters.clone(), vec![first]),
+            (other.clusters.clone(), vec![second]),
+        ]);
     }
     let mut unknown: Vec<usize> = unknown.into_iter().flat_map(|(_, places)| places).collect();
     unknown.sort_unstable();
@@ -133,7 +149,11 @@ mod tests {
 
     fn cluster_identity(clusters: &[u64], places: &[&str]) -> ClusterIdentity {
         let places = places.iter().map(|place| (*place).to_owned()).collect();
-        ClusterIdentity { clusters: clusters.iter().copied().collect(), addresses: places, ..ClusterIdentity::default() }
+        ClusterIdentity {
+            clusters: clusters.iter().copied().collect(),
+            addresses: places,
+            ..ClusterIdentity::default()
+        }
     }
 
     #[test]
@@ -150,14 +170,20 @@ mod tests {
         assert_eq!(groups, expected.map(|(ids, places)| (ids.into_iter().collect(), places)));
         assert_eq!(clusters(&all[2..]), None);
         // A member that was bootstrapped again by mistake: another ID, the same addresses.
-        assert_eq!(clusters(&[cluster_identity(&[1], &["a", "b"]), cluster_identity(&[2], &["b"])]), None);
+        assert_eq!(
+            clusters(&[cluster_identity(&[1], &["a", "b"]), cluster_identity(&[2], &["b"])]),
+            None
+        );
     }
 
     #[test]
     fn an_input_that_names_both_clusters_does_not_hide_the_two_that_differ() {
-        let groups =
-            clusters(&[cluster_identity(&[1], &["a"]), cluster_identity(&[1, 2], &["a", "b"]), cluster_identity(&[2], &["b"])])
-                .unwrap();
+        let groups = clusters(&[
+            cluster_identity(&[1], &["a"]),
+            cluster_identity(&[1, 2], &["a", "b"]),
+            cluster_identity(&[2], &["b"]),
+        ])
+        .unwrap();
         assert_eq!(groups, [(BTreeSet::from([1]), vec![0]), (BTreeSet::from([2]), vec![2])]);
     }
 }

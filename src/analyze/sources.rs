@@ -11,7 +11,11 @@ struct Source {
     kinds: &'static [&'static str],
 }
 
-const fn source(name: &'static str, reads: &'static [&'static str], kinds: &'static [&'static str]) -> Source {
+const fn source(
+    name: &'static str,
+    reads: &'static [&'static str],
+    kinds: &'static [&'static str],
+) -> Source {
     Source { name, reads, kinds }
 }
 
@@ -19,13 +23,25 @@ const fn source(name: &'static str, reads: &'static [&'static str], kinds: &'sta
 const SOURCES: &[Source] = &[
     source("log", &["etcd log", "a client's log"], &["log of etcd", "log"]),
     source("metrics", &["metrics", "/metrics"], &["metrics"]),
-    source("answers", &["etcdctl", "/health", "what a restore printed"], &["etcdctl", "etcd's HTTP"]),
+    source(
+        "answers",
+        &["etcdctl", "/health", "what a restore printed"],
+        &["etcdctl", "etcd's HTTP"],
+    ),
     source("system-log", &["kernel log", "dmesg", "systemd's log"], &["log of the system"]),
     source("disk-space", &["df"], &["df"]),
     source("disk-test", &["fio"], &["disks"]),
-    source("data-directory", &["listing of the data directory"], &["listing of the data directory"]),
+    source(
+        "data-directory",
+        &["listing of the data directory"],
+        &["listing of the data directory"],
+    ),
     source("processes", &["ps"], &["ps"]),
-    source("cpu", &["cpu.stat", "/proc/stat", "/proc/pressure", "/proc/loadavg"], &["counters of the kernel", "load and CPU"]),
+    source(
+        "cpu",
+        &["cpu.stat", "/proc/stat", "/proc/pressure", "/proc/loadavg"],
+        &["counters of the kernel", "load and CPU"],
+    ),
     source("network-counters", &["netstat -s", "/proc/net/snmp"], &["counters of the kernel"]),
     source("ports", &["ss", "netstat"], &["sockets"]),
     source("ping", &["ping"], &["ping"]),
@@ -41,11 +57,21 @@ fn of_name(read: &str) -> Option<&'static Source> {
 }
 
 /// Returns the kinds of evidence that a rule reads, split into present and missing.
-pub(super) fn present_and_missing(rule: &Rule, evidence: &Evidence) -> (Vec<&'static str>, Vec<&'static str>) {
-    let read =
-        |source: &Source| rule.reads.iter().filter_map(|read| of_name(read)).any(|rule_source| rule_source.name == source.name);
-    let is_there = |source: &Source| evidence.entries.iter().any(|e| e.kinds.iter().any(|kind| source.kinds.contains(kind)));
-    let (there, missing): (Vec<&Source>, Vec<&Source>) = SOURCES.iter().filter(|source| read(source)).partition(|s| is_there(s));
+pub(super) fn present_and_missing(
+    rule: &Rule,
+    evidence: &Evidence,
+) -> (Vec<&'static str>, Vec<&'static str>) {
+    let read = |source: &Source| {
+        rule.reads
+            .iter()
+            .filter_map(|read| of_name(read))
+            .any(|rule_source| rule_source.name == source.name)
+    };
+    let is_there = |source: &Source| {
+        evidence.entries.iter().any(|e| e.kinds.iter().any(|kind| source.kinds.contains(kind)))
+    };
+    let (there, missing): (Vec<&Source>, Vec<&Source>) =
+        SOURCES.iter().filter(|source| read(source)).partition(|s| is_there(s));
     let names = |sources: Vec<&Source>| sources.into_iter().map(|source| source.name).collect();
     (names(there), names(missing))
 }

@@ -1,11 +1,13 @@
-//! Explains a verdict: the rules' results for the other causes, and why the primary cause ranks above them.
+//! Explains a verdict: the rules' results for the other causes, and why the primary cause ranks
+//! above them.
 
 use std::cmp::Reverse;
 
 use super::{Evidence, sources};
 use crate::{
     diagnosis::{
-        Against, Code, Diagnosis, Finding, Gap, Kinship, Lead, Looked, Other, Outcome, Severity, State, Why, measure, tree,
+        Against, Code, Diagnosis, Finding, Gap, Kinship, Lead, Looked, Other, Outcome, Severity,
+        State, Why, measure, tree,
     },
     heuristics::{CauseSupport, weigh},
     rules::{CAUSES, Rule, RuleRelations},
@@ -38,7 +40,12 @@ pub fn why(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> Why {
     let mut others = explainer.found();
     others.extend(explainer.not_found());
     others.truncate(MAX_OTHER_CAUSES);
-    Why { tree: tree(&diagnosis.findings), others, leads: explainer.leads(), looked_at: explainer.looked_at() }
+    Why {
+        tree: tree(&diagnosis.findings),
+        others,
+        leads: explainer.leads(),
+        looked_at: explainer.looked_at(),
+    }
 }
 
 impl Explainer<'_> {
@@ -53,11 +60,18 @@ impl Explainer<'_> {
         let first = self.primary();
         let against = |f: &Finding| match (f.explained_by, f.state) {
             (Some(from), _) => Some(Against::Follows { from }),
-            (None, State::Recovered) => Some(Against::Over { last: f.last_seen.as_ref().map(Into::into) }),
-            (None, State::Active) => first.map(|first| Against::Behind { by: measure(first, f, &RuleRelations) }),
+            (None, State::Recovered) => {
+                Some(Against::Over { last: f.last_seen.as_ref().map(Into::into) })
+            }
+            (None, State::Active) => {
+                first.map(|first| Against::Behind { by: measure(first, f, &RuleRelations) })
+            }
         };
         // Skip findings that are only symptoms of another one.
-        let is_cause = |f: &&Finding| f.severity > Severity::Info && (f.explained_by.is_none() || RuleRelations.says_why(f.code));
+        let is_cause = |f: &&Finding| {
+            f.severity > Severity::Info
+                && (f.explained_by.is_none() || RuleRelations.says_why(f.code))
+        };
         let is_other = |f: &&Finding| first.is_none_or(|first| first.code != f.code);
         let mut out: Vec<Other> = Vec::new();
         for f in self.diagnosis.findings.iter().filter(is_cause).filter(is_other) {
@@ -68,11 +82,14 @@ impl Explainer<'_> {
         out
     }
 
-    /// Returns similar causes that were not found, most similar first. For a healthy cluster, returns the causes that could not be checked.
+    /// Returns similar causes that were not found, most similar first. For a healthy cluster,
+    /// returns the causes that could not be checked.
     fn not_found(&self) -> Vec<Other> {
         let is_open = |code: Code| self.diagnosis.undecided.iter().any(|gap| gap.code == code);
-        let is_known = |code: Code| self.diagnosis.findings.iter().any(|f| f.code == code) || is_open(code);
-        let mut rivals: Vec<_> = self.outcomes.iter().filter(|(rule, _)| !is_known(rule.code)).collect();
+        let is_known =
+            |code: Code| self.diagnosis.findings.iter().any(|f| f.code == code) || is_open(code);
+        let mut rivals: Vec<_> =
+            self.outcomes.iter().filter(|(rule, _)| !is_known(rule.code)).collect();
         if self.diagnosis.verdict.primary.is_some_and(Code::is_healthy) {
             rivals.retain(|(_, outcome)| matches!(outcome, Outcome::Unknown(_)));
         } else {
@@ -82,13 +99,19 @@ impl Explainer<'_> {
         rivals.into_iter().filter_map(|(rule, outcome)| self.other(rule, outcome)).collect()
     }
 
-    /// Rates a cause's similarity to the primary one: by the findings it would explain, then by shared symptoms, then by whether it has signs. Without a primary cause, only signs count.
+    /// Rates a cause's similarity to the primary one: by the findings it would explain, then by
+    /// shared symptoms, then by whether it has signs. Without a primary cause, only signs count.
     fn similarity(&self, rule: &Rule) -> (usize, usize, usize) {
         let signs = self.signs_of(rule.code);
         let Some(first) = self.primary() else { return (0, 0, signs) };
         let explains = |code: &Code| rule.explains.contains(code);
-        let shown = self.diagnosis.findings.iter().filter(|f| f.code == first.code || f.explained_by == Some(first.code));
-        let shared = RuleRelations.explains(first.code).iter().filter(|code| explains(code)).count();
+        let shown = self
+            .diagnosis
+            .findings
+            .iter()
+            .filter(|f| f.code == first.code || f.explained_by == Some(first.code));
+        let shared =
+            RuleRelations.explains(first.code).iter().filter(|code| explains(code)).count();
         (shown.filter(|f| explains(&f.code)).count(), shared, signs.min(1))
     }
 
@@ -98,7 +121,8 @@ impl Explainer<'_> {
 
     fn other(&self, rule: &Rule, outcome: &Outcome) -> Option<Other> {
         let (looked_at, missing) = sources::present_and_missing(rule, self.evidence);
-        // If some evidence is present, only the rule knows what is missing, and its command asks for that.
+        // If some evidence is present, only the rule knows what is missing, and its command asks
+        // for that.
         let missing = if looked_at.is_empty() { missing } else { Vec::new() };
         let ask = |gap: &Option<Gap>| match gap {
             Some(gap) => Some(gap.ask.clone()),
@@ -117,24 +141,46 @@ impl Explainer<'_> {
         if self.diagnosis.verdict.primary.is_some() {
             return Vec::new();
         }
-        let is_open = self.outcomes.iter().any(|(_, outcome)| matches!(outcome, Outcome::Unknown(Some(_))));
+        let is_open =
+            self.outcomes.iter().any(|(_, outcome)| matches!(outcome, Outcome::Unknown(Some(_))));
         let chances = self.evidence.case().probabilities(is_open);
         let lead = |gap: &Gap| {
             let weighed = self.weighed.iter().find(|weighed| weighed.code == gap.code);
-            let percent = chances.iter().find(|(code, _)| *code == gap.code).map(|(_, chance)| (chance * 100.0).round() as u8);
+            let percent = chances
+                .iter()
+                .find(|(code, _)| *code == gap.code)
+                .map(|(_, chance)| (chance * 100.0).round() as u8);
             let evidence = weighed.map(|weighed| weighed.evidence.clone()).unwrap_or_default();
-            let (signs, of) = weighed.map_or((0, 0), |weighed| (weighed.signs, weighed.total_signs));
-            (signs > 0 || percent.is_some()).then_some(Lead { code: gap.code, signs, of, percent, evidence })
+            let (signs, of) =
+                weighed.map_or((0, 0), |weighed| (weighed.signs, weighed.total_signs));
+            (signs > 0 || percent.is_some()).then_some(Lead {
+                code: gap.code,
+                signs,
+                of,
+                percent,
+                evidence,
+            })
         };
-        self.diagnosis.undecided.iter().filter(|gap| !gap.code.is_healthy()).filter_map(lead).collect()
+        self.diagnosis
+            .undecided
+            .iter()
+            .filter(|gap| !gap.code.is_healthy())
+            .filter_map(lead)
+            .collect()
     }
 
-    /// Returns the kinds of evidence that are present, each with the causes that it would have shown.
+    /// Returns the kinds of evidence that are present, each with the causes that it would have
+    /// shown.
     fn looked_at(&self) -> Vec<Looked> {
         let mut out: Vec<Looked> = Vec::new();
         let is_cause = |rule: &Rule| rule.severity > Severity::Info;
-        let passed = self.outcomes.iter().filter(|(rule, outcome)| *outcome == Outcome::Pass && is_cause(rule));
-        for (rule, kinds) in passed.map(|(rule, _)| (rule, sources::present_and_missing(rule, self.evidence).0)) {
+        let passed = self
+            .outcomes
+            .iter()
+            .filter(|(rule, outcome)| *outcome == Outcome::Pass && is_cause(rule));
+        for (rule, kinds) in
+            passed.map(|(rule, _)| (rule, sources::present_and_missing(rule, self.evidence).0))
+        {
             for kind in kinds {
                 match out.iter_mut().find(|looked| looked.kind == kind) {
                     Some(looked) => looked.codes.push(rule.code),

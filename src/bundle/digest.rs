@@ -4,7 +4,8 @@ use sha2::{Digest as _, Sha256};
 
 use crate::text::hex;
 
-/// A hash over the sorted paths, lengths and checksums of an input's entries. The name of the input itself is not included.
+/// A hash over the sorted paths, lengths and checksums of an input's entries. The name of the input
+/// itself is not included.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Digest(String);
 
@@ -61,8 +62,14 @@ mod tests {
     #[test]
     fn the_order_of_entries_does_not_matter_and_their_content_does() {
         let a = Digest::of_entries([("a", 1, Checksum::Crc32(7)), ("b", 2, Checksum::Crc32(8))]);
-        assert_eq!(a, Digest::of_entries([("b", 2, Checksum::Crc32(8)), ("a", 1, Checksum::Crc32(7))]));
-        assert_ne!(a, Digest::of_entries([("b", 2, Checksum::Crc32(8)), ("a", 1, Checksum::Crc32(9))]));
+        assert_eq!(
+            a,
+            Digest::of_entries([("b", 2, Checksum::Crc32(8)), ("a", 1, Checksum::Crc32(7))])
+        );
+        assert_ne!(
+            a,
+            Digest::of_entries([("b", 2, Checksum::Crc32(8)), ("a", 1, Checksum::Crc32(9))])
+        );
         assert_eq!(a.as_str().len(), 64);
     }
 }

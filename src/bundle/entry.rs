@@ -6,7 +6,9 @@ use encoding_rs::Encoding;
 use sha2::Digest as _;
 
 use super::{
-    archive::{compression::Compression, tarball::read_tar, zip_file::read_zip, zip_stream::read_stream},
+    archive::{
+        compression::Compression, tarball::read_tar, zip_file::read_zip, zip_stream::read_stream,
+    },
     decode::{
         encoding::{Utf16Reader, detect_utf16},
         file_type::{Archive, Content, detect_content, detect_content_after_hole},
@@ -27,7 +29,8 @@ use super::{
 use crate::text::{escape, hex};
 
 /// The message for an entry that fails its checksum.
-pub(super) const CHECKSUM_MISMATCH: &str = "its checksum is not the one that the archive gives: it was altered or damaged";
+pub(super) const CHECKSUM_MISMATCH: &str =
+    "its checksum is not the one that the archive gives: it was altered or damaged";
 
 /// The length and checksum that an archive declares for an entry. They are verified, not trusted.
 #[derive(Clone, Copy, Debug)]
@@ -40,7 +43,8 @@ pub(super) struct Declared {
 pub(super) struct EntryInput<'r> {
     pub(super) declared: Option<Declared>,
     pub(super) from: &'r mut dyn Read,
-    /// Random access to the entry's bytes, if they are stored uncompressed. Lets a nested zip archive be read by seeking.
+    /// Random access to the entry's bytes, if they are stored uncompressed. Lets a nested zip
+    /// archive be read by seeking.
     pub(super) bytes: Option<Bytes>,
 }
 
@@ -96,12 +100,18 @@ pub(super) fn read_entry<T>(
         // The note already reports where reading stopped.
         (Some(_), ..) | (_, Err(_), _) if has_note => None,
         (Some(why), ..) => Some(format!("read in part: {why}")),
-        (None, Err(error), _) => Some(format!("cut off after {length} bytes: {}", escape(&error.to_string()))),
-        (None, Ok(_), Some(claim)) if claim.length > length => Some(format!("cut off after {length} of {} bytes", claim.length)),
+        (None, Err(error), _) => {
+            Some(format!("cut off after {length} bytes: {}", escape(&error.to_string())))
+        }
+        (None, Ok(_), Some(claim)) if claim.length > length => {
+            Some(format!("cut off after {length} of {} bytes", claim.length))
+        }
         (None, Ok(_), Some(claim)) if claim.length < length => {
             Some(format!("it has {length} bytes, and {} by the archive's directory", claim.length))
         }
-        (None, Ok(_), Some(claim)) if claim.crc32.is_some_and(|sum| sum != crc32) => Some(CHECKSUM_MISMATCH.to_owned()),
+        (None, Ok(_), Some(claim)) if claim.crc32.is_some_and(|sum| sum != crc32) => {
+            Some(CHECKSUM_MISMATCH.to_owned())
+        }
         _ => None,
     };
     let mut cuts: Vec<String> = problem.into_iter().collect();
@@ -109,16 +119,25 @@ pub(super) fn read_entry<T>(
         Ok((content, note)) => {
             cuts.extend(note);
             let sha256 = sha.map(|sha| hex(&sha.finalize()));
-            Outcome { entry: Some(Entry { source, length, crc32, sha256, content }), truncations: cuts, refusal: None }
+            Outcome {
+                entry: Some(Entry { source, length, crc32, sha256, content }),
+                truncations: cuts,
+                refusal: None,
+            }
         }
         Err(why) => Outcome { entry: None, truncations: cuts, refusal: Some(why) },
     }
 }
 
-/// Reads the first bytes of an entry, skipping a leading hole of NULs, and detects the file type from them.
+/// Reads the first bytes of an entry, skipping a leading hole of NULs, and detects the file type
+/// from them.
 fn sniff(from: &mut impl Read) -> (Head, Content) {
     let (head, is_behind_hole) = Head::read_after_hole(from);
-    let kind = if is_behind_hole { detect_content_after_hole(&head.bytes) } else { detect_content(&head.bytes) };
+    let kind = if is_behind_hole {
+        detect_content_after_hole(&head.bytes)
+    } else {
+        detect_content(&head.bytes)
+    };
     (head, kind)
 }
 
@@ -131,10 +150,16 @@ struct Reader<'r> {
 
 impl Reader<'_> {
     /// Reads an entry as text, as a mail, as compressed data (one layer) or as a nested archive.
-    fn read<T>(&self, counted: &mut Counted<'_>, bytes: Option<Bytes>, each: ParseFn<'_, T>) -> ReadResult<T> {
+    fn read<T>(
+        &self,
+        counted: &mut Counted<'_>,
+        bytes: Option<Bytes>,
+        each: ParseFn<'_, T>,
+    ) -> ReadResult<T> {
         let (head, kind) = sniff(counted);
         let encoding = detect_utf16(&head.bytes);
-        // A tar archive's bytes are counted when its entries are read, so do not count them here too.
+        // A tar archive's bytes are counted when its entries are read, so do not count them here
+        // too.
         counted.set_counted_downstream(matches!(kind, Content::Archive(Archive::Tar)));
         let mut rest = head.chain(&mut *counted);
         let read = match kind {
@@ -149,28 +174,49 @@ impl Reader<'_> {
         read
     }
 
-    fn read_compressed<T>(&self, packing: Compression, from: &mut dyn Read, each: ParseFn<'_, T>) -> ReadResult<T> {
+    fn read_compressed<T>(
+        &self,
+        packing: Compression,
+        from: &mut dyn Read,
+        each: ParseFn<'_, T>,
+    ) -> ReadResult<T> {
         let (head, mut rest) = peek(packing.decompress(from));
         let name = packing.name();
-        match if head.starts_with(&[0; MIN_HOLE_BYTES]) { Content::Text } else { detect_content(&head) } {
+        match if head.starts_with(&[0; MIN_HOLE_BYTES]) {
+            Content::Text
+        } else {
+            detect_content(&head)
+        } {
             Content::Text => {
                 // Count the decompressed bytes too: a small file can contain a very long text.
                 let mut inner = Counted::new(&mut rest, self.tally, self.limits, false);
                 match sniff(&mut inner) {
-                    (head, Content::Text) => Ok(self.lines(detect_utf16(&head.bytes), &mut head.chain(inner), each)),
-                    _ => Err(format!("binary data within {name} is not read; give it as an input of its own")),
+                    (head, Content::Text) => {
+                        Ok(self.lines(detect_utf16(&head.bytes), &mut head.chain(inner), each))
+                    }
+                    _ => Err(format!(
+                        "binary data within {name} is not read; give it as an input of its own"
+                    )),
                 }
             }
-            Content::Mail => self.mail(&mut Counted::new(&mut rest, self.tally, self.limits, false), each),
-            Content::Compressed(inner) => Err(format!("{} within {name} is not read; unpack it once", inner.name())),
-            Content::Archive(Archive::Tar) => self.archive(Archive::Tar, Some(packing), &mut rest, None, each),
+            Content::Mail => {
+                self.mail(&mut Counted::new(&mut rest, self.tally, self.limits, false), each)
+            }
+            Content::Compressed(inner) => {
+                Err(format!("{} within {name} is not read; unpack it once", inner.name()))
+            }
+            Content::Archive(Archive::Tar) => {
+                self.archive(Archive::Tar, Some(packing), &mut rest, None, each)
+            }
             Content::Archive(Archive::Zip) => {
                 let mut inner = Counted::new(&mut rest, self.tally, self.limits, false);
                 self.archive(Archive::Zip, Some(packing), &mut inner, None, each)
             }
             Content::Other(what) => {
                 let short_description = what.split([':', ',']).next().unwrap_or(what);
-                Err(format!("{short_description} within {name} is not read; give it as an input of its own"))
+                Err(format!(
+                    "{short_description} within {name} is not read; give it as an input of its own"
+                ))
             }
         }
     }
@@ -193,14 +239,20 @@ impl Reader<'_> {
         if buffer.len() as u64 > mail::MAX_MAIL_BYTES {
             return Err("a very large mail: save what is attached to it, and give that".to_owned());
         }
-        let note = error.map(|error| format!("cut off after {} bytes: {}", buffer.len(), escape(&error.to_string())));
+        let note = error.map(|error| {
+            format!("cut off after {} bytes: {}", buffer.len(), escape(&error.to_string()))
+        });
         mail::normalize_line_endings(&mut buffer);
         let Some(mails) = Mails::read(&buffer) else {
             let (found, cut) = self.lines(None, &mut buffer.as_slice(), each);
             return Ok((found, note.or(cut)));
         };
         self.check_depth("a mail with attachments")?;
-        let mut walk = Walk::with_tally(self.limits, self.tally.for_nested_archive(), EntryParser::Sequential(each));
+        let mut walk = Walk::with_tally(
+            self.limits,
+            self.tally.for_nested_archive(),
+            EntryParser::Sequential(each),
+        );
         mails.for_each_part(&mut |name, mut bytes| walk.entry(name.as_bytes(), None, &mut bytes));
         Ok((EntryContent::Archive(walk.finish(false)), note))
     }
@@ -214,9 +266,14 @@ impl Reader<'_> {
         bytes: Option<Bytes>,
         each: ParseFn<'_, T>,
     ) -> ReadResult<T> {
-        let packed = packing.map(|packing| format!(" within {}", packing.name())).unwrap_or_default();
+        let packed =
+            packing.map(|packing| format!(" within {}", packing.name())).unwrap_or_default();
         self.check_depth(&format!("{}{packed}", archive.name()))?;
-        let mut walk = Walk::with_tally(self.limits, self.tally.for_nested_archive(), EntryParser::Sequential(each));
+        let mut walk = Walk::with_tally(
+            self.limits,
+            self.tally.for_nested_archive(),
+            EntryParser::Sequential(each),
+        );
         let note = match archive {
             Archive::Tar => {
                 read_tar(from, &mut walk);
@@ -227,21 +284,34 @@ impl Reader<'_> {
         Ok((EntryContent::Archive(walk.finish(false)), note))
     }
 
-    /// Reads a zip archive through its central directory if it is seekable or fits in memory; otherwise reads it sequentially.
-    fn zip<T>(&self, from: &mut dyn Read, bytes: Option<Bytes>, walk: &mut Walk<'_, T>) -> Result<Option<String>, String> {
+    /// Reads a zip archive through its central directory if it is seekable or fits in memory;
+    /// otherwise reads it sequentially.
+    fn zip<T>(
+        &self,
+        from: &mut dyn Read,
+        bytes: Option<Bytes>,
+        walk: &mut Walk<'_, T>,
+    ) -> Result<Option<String>, String> {
         let refused = |why: String| format!("a zip archive that cannot be read: {why}");
         if let Some(bytes) = bytes {
-            // Drain the stream to compute its checksum. The caller detects and reports any problem with it.
+            // Drain the stream to compute its checksum. The caller detects and reports any problem
+            // with it.
             let _ = io::copy(from, &mut io::sink());
             return read_zip(&bytes, walk).map(|()| None).map_err(refused);
         }
         let mut buffer = Vec::new();
-        let error = from.take(self.limits.held_bytes.saturating_add(1)).read_to_end(&mut buffer).err();
+        let error =
+            from.take(self.limits.held_bytes.saturating_add(1)).read_to_end(&mut buffer).err();
         if error.is_none() && buffer.len() as u64 > self.limits.held_bytes {
-            return read_stream(io::Cursor::new(buffer).chain(from), walk).map(|()| None).map_err(refused);
+            return read_stream(io::Cursor::new(buffer).chain(from), walk)
+                .map(|()| None)
+                .map_err(refused);
         }
-        let note = error.map(|error| format!("cut off after {} bytes: {}", buffer.len(), escape(&error.to_string())));
-        read_zip(&Bytes::of_memory(buffer), walk).map_err(|why| refused(note.clone().unwrap_or(why)))?;
+        let note = error.map(|error| {
+            format!("cut off after {} bytes: {}", buffer.len(), escape(&error.to_string()))
+        });
+        read_zip(&Bytes::of_memory(buffer), walk)
+            .map_err(|why| refused(note.clone().unwrap_or(why)))?;
         Ok(note)
     }
 
@@ -260,7 +330,8 @@ impl Reader<'_> {
             None => from,
         };
         let (head, shown) = peek(from);
-        let mut shown: Box<dyn Read + '_> = if is_html(&head) { Box::new(HtmlReader::new(shown)) } else { Box::new(shown) };
+        let mut shown: Box<dyn Read + '_> =
+            if is_html(&head) { Box::new(HtmlReader::new(shown)) } else { Box::new(shown) };
         let (head, mut text) = peek(&mut shown);
         let mut records;
         let from: &mut dyn Read = if may_be_sheet(&head) {
@@ -274,10 +345,16 @@ impl Reader<'_> {
         let content = each(&mut lines);
         while lines.next_line().is_some() {}
         let note = match (lines.take_error(), lines.truncated_lines()) {
-            (Some(error), _) => Some(format!("cut off in line {}: {}", lines.number(), escape(&error.to_string()))),
+            (Some(error), _) => {
+                Some(format!("cut off in line {}: {}", lines.number(), escape(&error.to_string())))
+            }
             (None, 0) => None,
-            (None, 1) => Some(format!("a line is longer than {max_line_bytes} bytes and was read up to there")),
-            (None, n) => Some(format!("{n} lines are longer than {max_line_bytes} bytes and were read up to there")),
+            (None, 1) => Some(format!(
+                "a line is longer than {max_line_bytes} bytes and was read up to there"
+            )),
+            (None, n) => Some(format!(
+                "{n} lines are longer than {max_line_bytes} bytes and were read up to there"
+            )),
         };
         (EntryContent::Text(content), note)
     }

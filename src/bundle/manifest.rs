@@ -1,4 +1,5 @@
-//! The manifest of a bundle: the planned items, their results and the cost of collecting them. Used for both writing and reading.
+//! The manifest of a bundle: the planned items, their results and the cost of collecting them. Used
+//! for both writing and reading.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +8,8 @@ use serde::{Deserialize, Serialize};
 /// The file's name, at the top of a bundle.
 pub const MANIFEST: &str = "manifest.json";
 
-/// The format that this program writes. A newer minor version can be read, a newer major version cannot.
+/// The format that this program writes. A newer minor version can be read, a newer major version
+/// cannot.
 pub const FORMAT: &str = "etcd-triage/bundle/1.0";
 
 /// The suffix of the file that stores a command's standard error, next to its output.
@@ -243,7 +245,9 @@ impl RowState {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ManifestError {
     /// The manifest has a newer major version.
-    #[error("is of the bundle format {found}, and this version reads up to {MAJOR}: it takes an etcd-triage that writes {found}")]
+    #[error(
+        "is of the bundle format {found}, and this version reads up to {MAJOR}: it takes an etcd-triage that writes {found}"
+    )]
     Newer {
         /// The format's number, like `2.0`.
         found: String,
@@ -257,7 +261,8 @@ pub enum ManifestError {
 }
 
 impl Manifest {
-    /// Parses a manifest. Returns `None` for an unrelated file, since many archives contain a `manifest.json`.
+    /// Parses a manifest. Returns `None` for an unrelated file, since many archives contain a
+    /// `manifest.json`.
     ///
     /// # Errors
     /// Fails if the manifest is damaged or has a newer major version.
@@ -266,22 +271,34 @@ impl Manifest {
         if !head.contains(FORMAT_PREFIX) {
             return Ok(None);
         }
-        let number = head.split(FORMAT_PREFIX).nth(1).and_then(|rest| rest.split('"').next()).unwrap_or_default();
+        let number = head
+            .split(FORMAT_PREFIX)
+            .nth(1)
+            .and_then(|rest| rest.split('"').next())
+            .unwrap_or_default();
         let major = number.split('.').next().and_then(|major| major.parse::<u32>().ok());
         if major.is_some_and(|major| major > MAJOR) {
             return Err(ManifestError::Newer { found: number.chars().take(20).collect() });
         }
-        serde_json::from_str(text).map(Some).map_err(|error| ManifestError::Damaged { why: error.to_string() })
+        serde_json::from_str(text)
+            .map(Some)
+            .map_err(|error| ManifestError::Damaged { why: error.to_string() })
     }
 
-    /// Serializes the manifest with one line per header field and one per row, so that it is readable and a report can cite a row.
+    /// Serializes the manifest with one line per header field and one per row, so that it is
+    /// readable and a report can cite a row.
     ///
     /// # Errors
     /// None is known: all the types can be represented in JSON.
     pub fn to_text(&self) -> Result<String, serde_json::Error> {
         let head = serde_json::to_string_pretty(&Self { rows: Vec::new(), ..self.clone() })?;
-        let rows: Vec<String> = self.rows.iter().map(serde_json::to_string).collect::<Result<_, _>>()?;
-        let list = if rows.is_empty() { "[]".to_owned() } else { format!("[\n    {}\n  ]", rows.join(",\n    ")) };
+        let rows: Vec<String> =
+            self.rows.iter().map(serde_json::to_string).collect::<Result<_, _>>()?;
+        let list = if rows.is_empty() {
+            "[]".to_owned()
+        } else {
+            format!("[\n    {}\n  ]", rows.join(",\n    "))
+        };
         // The rows are the last field, and empty in the head.
         let head = head.strip_suffix("[]\n}").unwrap_or(&head);
         Ok(format!("{head}{list}\n}}\n"))
@@ -303,7 +320,10 @@ mod tests {
         Manifest {
             format: FORMAT.into(),
             host: "db-1".into(),
-            rows: vec![row("nodes/db-1/etcdctl/member-list.json", RowState::Collected), row("b", RowState::TimedOut)],
+            rows: vec![
+                row("nodes/db-1/etcdctl/member-list.json", RowState::Collected),
+                row("b", RowState::TimedOut),
+            ],
             ..Manifest::default()
         }
     }
@@ -323,7 +343,9 @@ mod tests {
     fn a_newer_minor_format_is_read_and_a_newer_major_one_names_the_version_that_is_needed() {
         let newer = |format: &str, extra: &str| {
             let text = example().to_text().unwrap().replace(FORMAT, format);
-            Manifest::read(&text.replacen('{', &format!("{{{extra}"), 1).replace("timed out", "postponed"))
+            Manifest::read(
+                &text.replacen('{', &format!("{{{extra}"), 1).replace("timed out", "postponed"),
+            )
         };
         let read = newer("etcd-triage/bundle/1.7", "\"moon\":\"full\",").unwrap().unwrap();
         assert_eq!(read.rows[1].state, Some(RowState::Other));
@@ -335,12 +357,18 @@ mod tests {
     fn a_file_of_that_name_from_elsewhere_is_no_manifest_and_a_cut_one_is_damaged() {
         assert_eq!(Manifest::read("{\"manifest_version\": 3}"), Ok(None));
         let text = example().to_text().unwrap();
-        assert!(matches!(Manifest::read(&text[..text.len() / 2]), Err(ManifestError::Damaged { .. })));
+        assert!(matches!(
+            Manifest::read(&text[..text.len() / 2]),
+            Err(ManifestError::Damaged { .. })
+        ));
     }
 
     #[test]
     fn a_command_is_shown_as_a_shell_would_take_it() {
-        let row = Row { argv: vec!["journalctl".into(), "--since".into(), "24 hours ago".into()], ..Row::default() };
+        let row = Row {
+            argv: vec!["journalctl".into(), "--since".into(), "24 hours ago".into()],
+            ..Row::default()
+        };
         assert_eq!(row.command_line(), "journalctl --since '24 hours ago'");
     }
 }

@@ -1,4 +1,5 @@
-//! Reads and writes bundles: their entries, citations of their lines, and the limits that apply while reading.
+//! Reads and writes bundles: their entries, citations of their lines, and the limits that apply
+//! while reading.
 
 mod archive;
 mod decode;
@@ -18,7 +19,10 @@ mod walk;
 pub use decode::lines::{Block, Lines};
 pub use digest::{Checksum, Digest};
 pub use limits::Limits;
-pub use manifest::{Cost, EndedBy, FORMAT, MANIFEST, Manifest, ManifestError, Row, RowState, STDERR, SidecarFile, Writer};
+pub use manifest::{
+    Cost, EndedBy, FORMAT, MANIFEST, Manifest, ManifestError, Row, RowState, STDERR, SidecarFile,
+    Writer,
+};
 pub use open::{Input, OpenError};
 pub use seal::{ArchiveFormat, FileToSeal, seal};
 pub use source::{Citation, Line, OwnedLine, Quote, Source};

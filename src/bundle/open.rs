@@ -1,6 +1,10 @@
-//! Opens the inputs: folders, `.tar` (plain or compressed), `.zip`, single files and standard input.
+//! Opens the inputs: folders, `.tar` (plain or compressed), `.zip`, single files and standard
+//! input.
 
-#![expect(clippy::disallowed_methods, reason = "this is the door: files and standard input are opened here")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this is the door: files and standard input are opened here"
+)]
 
 use std::{
     collections::BTreeMap,
@@ -54,7 +58,9 @@ pub enum OpenError {
         why: String,
     },
     /// The path is neither a file nor a folder.
-    #[error("{path} is neither a file nor a folder: give a folder, an archive (.tar.gz, .tar.xz, .tar, .zip) or a text file")]
+    #[error(
+        "{path} is neither a file nor a folder: give a folder, an archive (.tar.gz, .tar.xz, .tar, .zip) or a text file"
+    )]
     Kind {
         /// The path as the user gave it.
         path: String,
@@ -78,7 +84,9 @@ pub enum OpenError {
         why: String,
     },
     /// The inputs belong to more than one cluster.
-    #[error("what was given is of several clusters, and a report is of one: analyse them apart\n{clusters}{hint}")]
+    #[error(
+        "what was given is of several clusters, and a report is of one: analyse them apart\n{clusters}{hint}"
+    )]
     Clusters {
         /// One line per cluster, listing its inputs as the user gave them.
         clusters: String,
@@ -96,11 +104,17 @@ pub enum OpenError {
 }
 
 impl Input {
-    /// Reads all entries in one pass, calling `each` with the lines of every text entry and collecting its results.
+    /// Reads all entries in one pass, calling `each` with the lines of every text entry and
+    /// collecting its results.
     ///
     /// # Errors
-    /// Fails if the input cannot be opened. Unreadable entries are listed in [`Contents::unread`] instead.
-    pub fn read<T>(&self, limits: &Limits, each: &mut dyn FnMut(&mut Lines<'_>) -> T) -> Result<Contents<T>, OpenError> {
+    /// Fails if the input cannot be opened. Unreadable entries are listed in [`Contents::unread`]
+    /// instead.
+    pub fn read<T>(
+        &self,
+        limits: &Limits,
+        each: &mut dyn FnMut(&mut Lines<'_>) -> T,
+    ) -> Result<Contents<T>, OpenError> {
         self.walk(Walk::new(limits, EntryParser::Sequential(each)))
     }
 
@@ -119,7 +133,11 @@ impl Input {
     fn walk<T>(&self, walk: Walk<'_, T>) -> Result<Contents<T>, OpenError> {
         match self {
             Input::Memory(entries) => Ok(read_memory(entries, walk)),
-            Input::Stdin => read_stream("standard input", walk.limits.meter.wrap(FusedReader::new(io::stdin())), walk),
+            Input::Stdin => read_stream(
+                "standard input",
+                walk.limits.meter.wrap(FusedReader::new(io::stdin())),
+                walk,
+            ),
             Input::Path(path) => read_path(path, walk),
         }
     }
@@ -142,7 +160,8 @@ impl Input {
     }
 }
 
-/// Returns the size of a file, or of all files below a folder. Skips symbolic links, which are not read either.
+/// Returns the size of a file, or of all files below a folder. Skips symbolic links, which are not
+/// read either.
 fn size_on_disk(path: &Path) -> u64 {
     match fs::metadata(path) {
         Ok(kind) if kind.is_file() => kind.len(),
@@ -157,7 +176,8 @@ fn size_on_disk(path: &Path) -> u64 {
     }
 }
 
-/// A reader that keeps returning EOF after the first EOF. Otherwise a terminal would wait for more input, and the user would have to press Ctrl-D twice.
+/// A reader that keeps returning EOF after the first EOF. Otherwise a terminal would wait for more
+/// input, and the user would have to press Ctrl-D twice.
 struct FusedReader<R> {
     stream: R,
     at_eof: bool,
@@ -188,7 +208,8 @@ fn read_memory<T>(entries: &[(String, Vec<u8>)], mut walk: Walk<'_, T>) -> Conte
 }
 
 fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenError> {
-    let open_error = |e: io::Error| OpenError::Path { path: escape_path(path), why: with_advice(&e) };
+    let open_error =
+        |e: io::Error| OpenError::Path { path: escape_path(path), why: with_advice(&e) };
     let kind = fs::metadata(path).map_err(open_error)?;
     if kind.is_dir() {
         if let Some(inner) = fixture_input(path) {
@@ -211,7 +232,9 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
     let mut magic = Vec::new();
     file.by_ref().take(1024).read_to_end(&mut magic).map_err(open_error)?;
     let is_other = is_tar(&magic) || Compression::detect(&magic).is_some();
-    let is_zip = magic.starts_with(b"PK\x03\x04") || magic.starts_with(b"PK\x05\x06") || !is_other && ends_as_zip(&mut file);
+    let is_zip = magic.starts_with(b"PK\x03\x04")
+        || magic.starts_with(b"PK\x05\x06")
+        || !is_other && ends_as_zip(&mut file);
     file.rewind().map_err(open_error)?;
     if detect_office_document(&magic).is_some() {
         let file = walk.tally.meter_file(walk.limits, file);
@@ -219,44 +242,57 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
     }
     if is_zip {
         let file = Bytes::of_file(file).map_err(open_error)?;
-        read_zip(&file, &mut walk).map_err(|why| OpenError::Archive { path: escape_path(path), why })?;
+        read_zip(&file, &mut walk)
+            .map_err(|why| OpenError::Archive { path: escape_path(path), why })?;
         return Ok(walk.finish(false));
     }
     let file = walk.limits.meter.wrap(file);
     read_stream(&escape_path(path), file, walk)
 }
 
-/// The permission error as [`without_errno`] formats it. It is common because etcd's own files are usually readable only by root.
+/// The permission error as [`without_errno`] formats it. It is common because etcd's own files are
+/// usually readable only by root.
 const DENIED: &str = "Permission denied";
 
 /// The permission error with advice, for a file and for a folder.
-const DENIED_FILE: &str = "Permission denied: run this as root (sudo), or get a copy that you may read";
+const DENIED_FILE: &str =
+    "Permission denied: run this as root (sudo), or get a copy that you may read";
 const DENIED_FOLDER: &str = "Permission denied for all of its files: run this as root (sudo), or get a copy that you may read";
 
 fn with_advice(error: &io::Error) -> String {
-    if error.kind() == io::ErrorKind::PermissionDenied { DENIED_FILE.to_owned() } else { without_errno(error) }
+    if error.kind() == io::ErrorKind::PermissionDenied {
+        DENIED_FILE.to_owned()
+    } else {
+        without_errno(error)
+    }
 }
 
 /// Whether nothing was read and at least one file was denied to this user.
 fn is_denied<T>(contents: &Contents<T>) -> bool {
-    contents.entries.is_empty() && contents.nested.is_empty() && contents.unread.iter().any(|unread| unread.why == DENIED)
+    contents.entries.is_empty()
+        && contents.nested.is_empty()
+        && contents.unread.iter().any(|unread| unread.why == DENIED)
 }
 
-/// Whether a file ends like a zip archive without a comment, regardless of any data prepended to it.
+/// Whether a file ends like a zip archive without a comment, regardless of any data prepended to
+/// it.
 fn ends_as_zip(file: &mut File) -> bool {
     let mut end = [0; 22];
     let is_read = file.seek(SeekFrom::End(-22)).is_ok() && file.read_exact(&mut end).is_ok();
     is_read && end.starts_with(b"PK\x05\x06") && end.ends_with(&[0, 0])
 }
 
-/// Returns the input of a stored fixture: a folder with `provenance.md` or `expected.json` next to its `input`, `input.tar.gz` or `input.txt`. The fixture's other files are never evidence.
+/// Returns the input of a stored fixture: a folder with `provenance.md` or `expected.json` next to
+/// its `input`, `input.tar.gz` or `input.txt`. The fixture's other files are never evidence.
 fn fixture_input(folder: &Path) -> Option<PathBuf> {
-    let is_fixture = ["expected.json", "provenance.md"].iter().any(|name| folder.join(name).is_file());
+    let is_fixture =
+        ["expected.json", "provenance.md"].iter().any(|name| folder.join(name).is_file());
     let inputs = ["input", "input.tar.gz", "input.txt", "input.tar", "input.zip"];
     inputs.iter().map(|name| folder.join(name)).find(|path| is_fixture && path.exists())
 }
 
-/// Reads a folder in name order. Symbolic links are not followed: a bundle unpacked from an untrusted archive may link to anything.
+/// Reads a folder in name order. Symbolic links are not followed: a bundle unpacked from an
+/// untrusted archive may link to anything.
 fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
     let (children, more) = match children(folder, walk.limits.entries) {
         Ok(children) => children,
@@ -273,9 +309,13 @@ fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
             Ok(kind) if kind.is_file() => {
                 let length = fs::symlink_metadata(&child).map_or(0, |file| file.len());
                 walk.parallel_entry(path.as_bytes(), None, length, move |tally, limits| {
-                    let bytes =
-                        open_file(&child).and_then(Bytes::of_file).map_err(|error| io::Error::other(without_errno(&error)))?;
-                    Ok(Opened { stream: Box::new(tally.meter_file(limits, bytes.reader_to_the_end())), bytes: Some(bytes) })
+                    let bytes = open_file(&child)
+                        .and_then(Bytes::of_file)
+                        .map_err(|error| io::Error::other(without_errno(&error)))?;
+                    Ok(Opened {
+                        stream: Box::new(tally.meter_file(limits, bytes.reader_to_the_end())),
+                        bytes: Some(bytes),
+                    })
                 });
             }
             Ok(kind) => walk.unread(&path, describe_special_file(kind)),
@@ -287,8 +327,12 @@ fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
     }
 }
 
-/// Returns the first `max_entries` children of a folder in name order, and the number of children left out.
-fn children(folder: &Path, max_entries: usize) -> io::Result<(BTreeMap<OsString, io::Result<FileType>>, u64)> {
+/// Returns the first `max_entries` children of a folder in name order, and the number of children
+/// left out.
+fn children(
+    folder: &Path,
+    max_entries: usize,
+) -> io::Result<(BTreeMap<OsString, io::Result<FileType>>, u64)> {
     let (mut first, mut more) = (BTreeMap::new(), 0);
     for child in fs::read_dir(folder)? {
         let child = child?;
@@ -305,7 +349,11 @@ fn children(folder: &Path, max_entries: usize) -> io::Result<(BTreeMap<OsString,
 fn open_file(path: &Path) -> io::Result<File> {
     let flags = OFlags::NOFOLLOW | OFlags::NONBLOCK;
     let file = File::options().read(true).custom_flags(flags.bits().cast_signed()).open(path)?;
-    if file.metadata()?.is_file() { Ok(file) } else { Err(io::Error::other("it is no file any more")) }
+    if file.metadata()?.is_file() {
+        Ok(file)
+    } else {
+        Err(io::Error::other("it is no file any more"))
+    }
 }
 
 fn describe_special_file(kind: FileType) -> &'static str {
@@ -320,8 +368,13 @@ fn describe_special_file(kind: FileType) -> &'static str {
     }
 }
 
-fn read_stream<T>(name: &str, from: impl Read + Send + 'static, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenError> {
-    // Bytes read ahead are counted only when consumed. Otherwise the point at which a limit cuts the input would depend on timing.
+fn read_stream<T>(
+    name: &str,
+    from: impl Read + Send + 'static,
+    mut walk: Walk<'_, T>,
+) -> Result<Contents<T>, OpenError> {
+    // Bytes read ahead are counted only when consumed. Otherwise the point at which a limit cuts
+    // the input would depend on timing.
     let read = Meter::default();
     let (head, stream) = peek(read.wrap(from));
     if let Some(error) = unsupported_format_error(name, &head) {
@@ -334,7 +387,8 @@ fn read_stream<T>(name: &str, from: impl Read + Send + 'static, mut walk: Walk<'
     }
     if let Some(packing) = Compression::detect(&head) {
         let unpack = if walk.limits.threads > 1 { read_in_background } else { read_inline };
-        let (inner, stream) = peek(unpack(Box::new(packing.decompress(stream)), read, walk.tally.meter()));
+        let (inner, stream) =
+            peek(unpack(Box::new(packing.decompress(stream)), read, walk.tally.meter()));
         if is_tar(&inner) || is_empty_tar(name, &inner) {
             read_tar(stream, &mut walk);
             return Ok(walk.finish(false));
@@ -365,8 +419,12 @@ fn read_single_file<T>(stream: impl Read, mut walk: Walk<'_, T>) -> Contents<T> 
 
 fn unsupported_format_error(name: &str, head: &[u8]) -> Option<OpenError> {
     let (what, hint) = match head {
-        [b'P', b'K', 3 | 5, 4 | 6, ..] => ("a zip archive on a stream", "give it as a file: a zip is read from its end"),
-        [b'7', b'z', 0xbc, 0xaf, ..] | [b'R', b'a', b'r', b'!', ..] => ("a 7z or rar archive", "unpack it and give the folder"),
+        [b'P', b'K', 3 | 5, 4 | 6, ..] => {
+            ("a zip archive on a stream", "give it as a file: a zip is read from its end")
+        }
+        [b'7', b'z', 0xbc, 0xaf, ..] | [b'R', b'a', b'r', b'!', ..] => {
+            ("a 7z or rar archive", "unpack it and give the folder")
+        }
         _ => return None,
     };
     Some(OpenError::Form { path: name.to_owned(), what, hint })

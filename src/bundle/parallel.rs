@@ -37,7 +37,12 @@ pub(super) struct ParallelEntry {
 
 impl ParallelEntry {
     /// Opens and reads the entry.
-    pub(super) fn read<T>(&self, tally: &Tally, limits: &Limits, each: &mut dyn FnMut(&mut Lines<'_>) -> T) -> Outcome<T> {
+    pub(super) fn read<T>(
+        &self,
+        tally: &Tally,
+        limits: &Limits,
+        each: &mut dyn FnMut(&mut Lines<'_>) -> T,
+    ) -> Outcome<T> {
         match (self.open)(tally, limits) {
             Ok(Opened { mut stream, bytes }) => {
                 let given = EntryInput { declared: self.declared, from: &mut stream, bytes };
@@ -50,7 +55,9 @@ impl ParallelEntry {
 
 /// Reads entries on several threads and returns their outcomes in the original order.
 ///
-/// Returns `None` if a limit of the whole input may have been reached, because only a sequential read cuts the input at the same point in every run. To detect this, the compression ratio is checked per entry: if no entry exceeds it, the total cannot either.
+/// Returns `None` if a limit of the whole input may have been reached, because only a sequential
+/// read cuts the input at the same point in every run. To detect this, the compression ratio is
+/// checked per entry: if no entry exceeds it, the total cannot either.
 pub(super) fn read_parallel<T: Send>(
     entries: &[ParallelEntry],
     tally: &Tally,
@@ -63,7 +70,9 @@ pub(super) fn read_parallel<T: Send>(
     let next = AtomicUsize::new(0);
     let work = || {
         let mut read = Vec::new();
-        while let Some(at) = order.get(next.fetch_add(1, Ordering::Relaxed)).filter(|_| !all.may_exceed_limit()) {
+        while let Some(at) =
+            order.get(next.fetch_add(1, Ordering::Relaxed)).filter(|_| !all.may_exceed_limit())
+        {
             if let Some(entry) = entries.get(*at) {
                 read.push((*at, entry.read(&all.for_entry(), limits, &mut |lines| each(lines))));
             }
@@ -73,8 +82,11 @@ pub(super) fn read_parallel<T: Send>(
     let mut read = thread::scope(|scope| {
         let others = 1..limits.threads.min(entries.len());
         // If a thread cannot be spawned, the remaining threads do its work.
-        let others: Vec<_> =
-            others.map_while(|_| thread::Builder::new().name("read".into()).spawn_scoped(scope, work).ok()).collect();
+        let others: Vec<_> = others
+            .map_while(|_| {
+                thread::Builder::new().name("read".into()).spawn_scoped(scope, work).ok()
+            })
+            .collect();
         let mut read = work();
         for other in others {
             match other.join() {

@@ -1,4 +1,5 @@
-//! Normalizes the paths inside a bundle: relative, separated by `/`, and without the common top folder.
+//! Normalizes the paths inside a bundle: relative, separated by `/`, and without the common top
+//! folder.
 
 use super::limits::Limits;
 use crate::text::escape;
@@ -41,7 +42,8 @@ pub(super) fn normalise(raw: &[u8], limits: &Limits) -> Result<String, &'static 
     if path.is_empty() { Err("its path is empty") } else { Ok(path) }
 }
 
-/// Returns the top folder shared by all paths, unless it is `nodes`, which is part of the bundle layout.
+/// Returns the top folder shared by all paths, unless it is `nodes`, which is part of the bundle
+/// layout.
 pub(super) fn common_top<'a>(mut paths: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let (top, _) = paths.next()?.split_once('/')?;
     let shared = paths.all(|path| path.split_once('/').is_some_and(|(first, _)| first == top));

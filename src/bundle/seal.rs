@@ -1,16 +1,19 @@
 //! Seals a bundle: packs a folder of evidence into one archive that standard tools can open.
 //!
-//! In a `.tar.gz`, each entry is a separate gzip member with its length in the header, so a reader can skip entries without decompressing. The tar is reproducible: the manifest comes first, then the entries by path; owner, mode and times are fixed.
+//! In a `.tar.gz`, each entry is a separate gzip member with its length in the header, so a reader
+//! can skip entries without decompressing. The tar is reproducible: the manifest comes first, then
+//! the entries by path; owner, mode and times are fixed.
 
 use std::io::{self, Read, Seek, SeekFrom, Write};
 
 use flate2::{Compression, GzBuilder};
 
-/// Identifies our subfield among the extra fields of a gzip header (RFC 1952, 2.3.1.1): `E`, `T`, then eight bytes, little-endian: the length of
-/// the whole member.
+/// Identifies our subfield among the extra fields of a gzip header (RFC 1952, 2.3.1.1): `E`, `T`,
+/// then eight bytes, little-endian: the length of the whole member.
 const SUBFIELD: [u8; 4] = [b'E', b'T', 8, 0];
 
-/// The offset of the subfield's value in a member: ten bytes of header, two for the extra field's length, four for [`SUBFIELD`].
+/// The offset of the subfield's value in a member: ten bytes of header, two for the extra field's
+/// length, four for [`SUBFIELD`].
 const LENGTH_OFFSET: u64 = 16;
 
 /// The mode of every entry: only the owner may access a bundle's files.
@@ -45,11 +48,18 @@ pub struct FileToSeal<'a> {
     pub open: &'a dyn Fn() -> io::Result<Box<dyn Read>>,
 }
 
-/// Writes an archive with the entries in the given order, below the folder `top`, dated `at` (seconds since 1970).
+/// Writes an archive with the entries in the given order, below the folder `top`, dated `at`
+/// (seconds since 1970).
 ///
 /// # Errors
 /// Fails if writing the output or reading a file fails, typically because the disk is full.
-pub fn seal<W: Write + Seek>(form: ArchiveFormat, top: &str, at: u64, entries: &[FileToSeal<'_>], mut out: W) -> io::Result<W> {
+pub fn seal<W: Write + Seek>(
+    form: ArchiveFormat,
+    top: &str,
+    at: u64,
+    entries: &[FileToSeal<'_>],
+    mut out: W,
+) -> io::Result<W> {
     match form {
         ArchiveFormat::TarGz => tar_gz(top, at, entries, &mut out)?,
         ArchiveFormat::Zip => zip(top, entries, &mut out)?,
@@ -58,7 +68,12 @@ pub fn seal<W: Write + Seek>(form: ArchiveFormat, top: &str, at: u64, entries: &
     Ok(out)
 }
 
-fn tar_gz<W: Write + Seek>(top: &str, at: u64, entries: &[FileToSeal<'_>], out: &mut W) -> io::Result<()> {
+fn tar_gz<W: Write + Seek>(
+    top: &str,
+    at: u64,
+    entries: &[FileToSeal<'_>],
+    out: &mut W,
+) -> io::Result<()> {
     for entry in entries {
         member(out, |gzip| {
             let mut header = tar::Header::new_gnu();
@@ -73,7 +88,8 @@ fn tar_gz<W: Write + Seek>(top: &str, at: u64, entries: &[FileToSeal<'_>], out: 
     member(out, |gzip| gzip.write_all(&[0; TAR_TRAILER_BYTES]))
 }
 
-/// Returns the content, padded or truncated to the declared length. A file that shrank would otherwise shift all later entries.
+/// Returns the content, padded or truncated to the declared length. A file that shrank would
+/// otherwise shift all later entries.
 fn content(entry: &FileToSeal<'_>) -> io::Result<impl Read> {
     Ok((entry.open)()?.chain(io::repeat(0)).take(entry.length))
 }
@@ -97,7 +113,8 @@ fn member<W: Write + Seek>(
 /// The number of zero bytes that end a tar archive.
 const TAR_TRAILER_BYTES: usize = 1024;
 
-/// A writer that drops the trailer written by `tar::Builder`, because the archive continues in the next gzip member.
+/// A writer that drops the trailer written by `tar::Builder`, because the archive continues in the
+/// next gzip member.
 struct WithoutTrailer<W> {
     to: W,
     held: Vec<u8>,
@@ -153,7 +170,11 @@ mod tests {
         let entries: Vec<FileToSeal<'_>> = files
             .iter()
             .zip(&opens)
-            .map(|((path, text), open)| FileToSeal { path, length: text.len() as u64, open: &**open })
+            .map(|((path, text), open)| FileToSeal {
+                path,
+                length: text.len() as u64,
+                open: &**open,
+            })
             .collect();
         seal(form, "top", 1_535_448_961, &entries, Cursor::new(Vec::new())).unwrap().into_inner()
     }
@@ -161,7 +182,8 @@ mod tests {
     #[test]
     fn an_ordinary_reader_finds_every_entry_and_equal_content_gives_equal_bytes() {
         let long = format!("nodes/{}/etcdctl/member-list.json", "h".repeat(200));
-        let files = [("manifest.json", "{}"), ("nodes/a/etcdctl/x.json", "[1]"), (long.as_str(), "")];
+        let files =
+            [("manifest.json", "{}"), ("nodes/a/etcdctl/x.json", "[1]"), (long.as_str(), "")];
         let bytes = sealed(ArchiveFormat::TarGz, &files);
         assert_eq!(bytes, sealed(ArchiveFormat::TarGz, &files));
         let mut archive = tar::Archive::new(MultiGzDecoder::new(&bytes[..]));
@@ -175,13 +197,17 @@ mod tests {
                 (entry.path().unwrap().to_string_lossy().into_owned(), text)
             })
             .collect();
-        let expected: Vec<(String, String)> = files.iter().map(|(p, t)| (format!("top/{p}"), (*t).to_owned())).collect();
+        let expected: Vec<(String, String)> =
+            files.iter().map(|(p, t)| (format!("top/{p}"), (*t).to_owned())).collect();
         assert_eq!(read, expected);
     }
 
     #[test]
     fn from_the_length_in_its_header_each_member_leads_to_the_next_one() {
-        let bytes = sealed(ArchiveFormat::TarGz, &[("manifest.json", "{}"), ("a", "first"), ("b", "second")]);
+        let bytes = sealed(
+            ArchiveFormat::TarGz,
+            &[("manifest.json", "{}"), ("a", "first"), ("b", "second")],
+        );
         let (mut at, mut texts) = (0, Vec::new());
         while at < bytes.len() {
             assert_eq!(&bytes[at..at + 2], b"\x1f\x8b");
@@ -190,7 +216,11 @@ mod tests {
             let mut tar = Vec::new();
             GzDecoder::new(&bytes[at..at + length]).read_to_end(&mut tar).unwrap();
             assert_eq!(tar.len() % 512, 0);
-            texts.push(String::from_utf8_lossy(tar.get(512..).unwrap_or_default()).trim_end_matches('\0').to_owned());
+            texts.push(
+                String::from_utf8_lossy(tar.get(512..).unwrap_or_default())
+                    .trim_end_matches('\0')
+                    .to_owned(),
+            );
             at += length;
         }
         assert_eq!(texts, ["{}", "first", "second", ""]);
@@ -199,10 +229,16 @@ mod tests {
     #[test]
     fn a_file_that_shrank_after_it_was_measured_shifts_nothing() {
         let open = || Ok(Box::new(Cursor::new(b"ab".to_vec())) as Box<dyn Read>);
-        let entries = [FileToSeal { path: "a", length: 600, open: &open }, FileToSeal { path: "b", length: 1, open: &open }];
-        let out = seal(ArchiveFormat::TarGz, "top", 0, &entries, Cursor::new(Vec::new())).unwrap().into_inner();
+        let entries = [
+            FileToSeal { path: "a", length: 600, open: &open },
+            FileToSeal { path: "b", length: 1, open: &open },
+        ];
+        let out = seal(ArchiveFormat::TarGz, "top", 0, &entries, Cursor::new(Vec::new()))
+            .unwrap()
+            .into_inner();
         let mut archive = tar::Archive::new(MultiGzDecoder::new(&out[..]));
-        let sizes: Vec<u64> = archive.entries().unwrap().map(|entry| entry.unwrap().size()).collect();
+        let sizes: Vec<u64> =
+            archive.entries().unwrap().map(|entry| entry.unwrap().size()).collect();
         assert_eq!(sizes, [600, 1]);
     }
 
@@ -210,7 +246,8 @@ mod tests {
     fn a_zip_holds_the_same_entries() {
         let bytes = sealed(ArchiveFormat::Zip, &[("manifest.json", "{}"), ("nodes/a/x", "text")]);
         let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).unwrap();
-        let names: Vec<String> = archive.file_names().map(|name| name.unwrap().into_owned()).collect();
+        let names: Vec<String> =
+            archive.file_names().map(|name| name.unwrap().into_owned()).collect();
         assert_eq!(names, ["top/manifest.json", "top/nodes/a/x"]);
         let mut text = String::new();
         archive.by_index(1).unwrap().read_to_string(&mut text).unwrap();

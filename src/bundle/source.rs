@@ -1,4 +1,5 @@
-//! Lines of an entry, and the citations that point to them. A citation can only be created from a line that was read.
+//! Lines of an entry, and the citations that point to them. A citation can only be created from a
+//! line that was read.
 
 use std::{
     cmp::Ordering,
@@ -10,7 +11,8 @@ use crate::text::{Untrusted, escape};
 /// Maximum number of characters that a quote keeps; the rest is replaced by `…`.
 const EXCERPT_CHARS: usize = 480;
 
-/// An entry's path, which is final only after the whole input was read. Only then are the top folder, the input's number and the path of the enclosing archive known.
+/// An entry's path, which is final only after the whole input was read. Only then are the top
+/// folder, the input's number and the path of the enclosing archive known.
 #[derive(Debug)]
 struct Path {
     original: Box<str>,
@@ -26,7 +28,8 @@ impl Path {
     }
 }
 
-/// Identifies one entry of an input. Only the readers in this module create sources, and only a source's lines create citations.
+/// Identifies one entry of an input. Only the readers in this module create sources, and only a
+/// source's lines create citations.
 #[derive(Clone, Debug)]
 pub struct Source {
     path: Arc<Path>,
@@ -35,7 +38,13 @@ pub struct Source {
 impl Source {
     /// Creates a source from the entry's path as it was read.
     pub(crate) fn new(path: &str) -> Self {
-        Self { path: Arc::new(Path { original: path.into(), below_top: OnceLock::new(), full_path: OnceLock::new() }) }
+        Self {
+            path: Arc::new(Path {
+                original: path.into(),
+                below_top: OnceLock::new(),
+                full_path: OnceLock::new(),
+            }),
+        }
     }
 
     /// The path, relative to the top of the input.
@@ -43,13 +52,15 @@ impl Source {
         self.path.get()
     }
 
-    /// Strips the top folder, `top` bytes long, from the path of this entry and of all its citations. Call once, when all paths are known.
+    /// Strips the top folder, `top` bytes long, from the path of this entry and of all its
+    /// citations. Call once, when all paths are known.
     pub(super) fn strip_top(&self, top: usize) {
         // A second call would change nothing.
         let _ = self.path.below_top.set(top);
     }
 
-    /// Sets the final path, which includes the input's number (if there are several) and the enclosing archive. Call once, after all inputs were read.
+    /// Sets the final path, which includes the input's number (if there are several) and the
+    /// enclosing archive. Call once, after all inputs were read.
     pub(super) fn set_full_path(&self, path: &str) {
         let _ = self.path.full_path.set(path.into());
     }
@@ -60,7 +71,8 @@ impl Source {
     }
 }
 
-/// One line of an entry without its line ending, or a record that copy and paste split over several lines.
+/// One line of an entry without its line ending, or a record that copy and paste split over several
+/// lines.
 #[derive(Clone, Copy, Debug)]
 pub struct Line<'a> {
     source: &'a Source,
@@ -72,7 +84,8 @@ pub struct Line<'a> {
 }
 
 impl<'a> Line<'a> {
-    /// The text, without line ending and byte order mark. It is untrusted input: wrap anything you keep in [`Untrusted`].
+    /// The text, without line ending and byte order mark. It is untrusted input: wrap anything you
+    /// keep in [`Untrusted`].
     pub fn text(&self) -> &'a str {
         self.text
     }
@@ -87,16 +100,24 @@ impl<'a> Line<'a> {
         self.source.path()
     }
 
-    /// Returns the line with different text, such as a substring or the text without terminal artifacts.
+    /// Returns the line with different text, such as a substring or the text without terminal
+    /// artifacts.
     pub fn with_text(self, text: &'a str) -> Line<'a> {
         Line { text, ..self }
     }
 
-    /// Returns an owned copy, for lines that can only be interpreted together with their neighbours.
+    /// Returns an owned copy, for lines that can only be interpreted together with their
+    /// neighbours.
     pub fn to_owned_line(&self) -> OwnedLine {
         let shown = self.raw.map(|_| self.text.to_owned());
         let raw = self.raw.unwrap_or(self.text).into();
-        OwnedLine { source: self.source.clone(), number: self.number, end: self.end, raw, cleaned: shown }
+        OwnedLine {
+            source: self.source.clone(),
+            number: self.number,
+            end: self.end,
+            raw,
+            cleaned: shown,
+        }
     }
 
     /// Quotes the line as it appears in the file, even if it was cleaned up for parsing.
@@ -110,13 +131,15 @@ impl<'a> Line<'a> {
     }
 }
 
-/// An owned line. Its text may differ from the file's: cleaned up, or joined with its continuation lines.
+/// An owned line. Its text may differ from the file's: cleaned up, or joined with its continuation
+/// lines.
 #[derive(Clone, Debug)]
 pub struct OwnedLine {
     source: Source,
     number: u64,
     end: u64,
-    /// Shared by the pieces of a line. Otherwise a line with a thousand run-together records would be copied a thousand times.
+    /// Shared by the pieces of a line. Otherwise a line with a thousand run-together records would
+    /// be copied a thousand times.
     raw: Arc<str>,
     cleaned: Option<String>,
 }
@@ -132,7 +155,8 @@ impl OwnedLine {
         self.cleaned = (text != *self.raw).then_some(text);
     }
 
-    /// Merges the lines up to `last` into one record with the given text. Quotes show the first line.
+    /// Merges the lines up to `last` into one record with the given text. Quotes show the first
+    /// line.
     pub fn join(&mut self, last: &Self, text: String) {
         self.end = self.end.max(last.end);
         self.cleaned = Some(text);
@@ -152,7 +176,11 @@ fn excerpt_of(text: &str) -> Untrusted {
     }
     // Fast path: most lines are ASCII.
     let is_ascii = text.as_bytes().get(..EXCERPT_CHARS).is_some_and(<[u8]>::is_ascii);
-    let cut = if is_ascii { Some(EXCERPT_CHARS) } else { text.char_indices().nth(EXCERPT_CHARS).map(|(cut, _)| cut) };
+    let cut = if is_ascii {
+        Some(EXCERPT_CHARS)
+    } else {
+        text.char_indices().nth(EXCERPT_CHARS).map(|(cut, _)| cut)
+    };
     match cut.and_then(|cut| text.get(..cut)) {
         None => text.into(),
         Some(begin) => [begin, "…"].concat().into(),
@@ -255,7 +283,10 @@ mod tests {
         held.join(&source.line(4, "> ord").to_owned_line(), "a record".into());
         let line = held.line();
         let quote = line.with_text("record").quote();
-        assert_eq!((quote.citation().line(), quote.citation().end_line(), quote.excerpt().raw()), (3, 4, "> a rec"));
+        assert_eq!(
+            (quote.citation().line(), quote.citation().end_line(), quote.excerpt().raw()),
+            (3, 4, "> a rec")
+        );
     }
 
     #[test]
@@ -263,7 +294,10 @@ mod tests {
         let source = Source::new("nodes/a/etcd.log");
         let long = "é".repeat(1000);
         let quote = source.line(7, &long).quote();
-        assert_eq!((quote.citation().path(), quote.citation().line(), quote.citation().end_line()), ("nodes/a/etcd.log", 7, 7));
+        assert_eq!(
+            (quote.citation().path(), quote.citation().line(), quote.citation().end_line()),
+            ("nodes/a/etcd.log", 7, 7)
+        );
         assert_eq!(quote.excerpt().raw(), format!("{}…", "é".repeat(EXCERPT_CHARS)));
     }
 }

@@ -19,7 +19,8 @@ use super::{
 #[derive(Debug, Default)]
 pub(super) struct Tally {
     counts: Arc<Counts>,
-    /// Bytes read from the input. Overlapping archive entries are read more than once, so this is capped at [`Tally::input_len`].
+    /// Bytes read from the input. Overlapping archive entries are read more than once, so this is
+    /// capped at [`Tally::input_len`].
     consumed: Meter,
     /// The length of the input, if known.
     input_len: Option<u64>,
@@ -57,7 +58,10 @@ impl Counts {
         if get(&self.entries) > limits.entries as u64 {
             Some(format!("more than {} entries", limits.entries))
         } else if get(&self.paths) > limits.paths_bytes as u64 {
-            Some(format!("the paths of its entries are longer than {} bytes together", limits.paths_bytes))
+            Some(format!(
+                "the paths of its entries are longer than {} bytes together",
+                limits.paths_bytes
+            ))
         } else {
             None
         }
@@ -65,7 +69,8 @@ impl Counts {
 }
 
 impl Tally {
-    /// Creates the shared tally for a parallel read, starting from the entries and paths counted so far.
+    /// Creates the shared tally for a parallel read, starting from the entries and paths counted so
+    /// far.
     pub(super) fn for_parallel_read(&self) -> Self {
         let counts = Counts::default();
         counts.entries.store(get(&self.counts.entries), Ordering::Relaxed);
@@ -79,7 +84,8 @@ impl Tally {
         Self { shared: self.shared.clone(), depth: self.depth, ..Self::default() }
     }
 
-    /// Creates the tally for a nested archive. It shares the input's counters, which already include the archive's own bytes.
+    /// Creates the tally for a nested archive. It shares the input's counters, which already
+    /// include the archive's own bytes.
     pub(super) fn for_nested_archive(&self) -> Self {
         Self {
             counts: Arc::clone(&self.counts),
@@ -100,7 +106,8 @@ impl Tally {
         self.shared.as_ref().is_some_and(|all| all.may_exceed_limit.load(Ordering::Relaxed))
     }
 
-    /// Records the length of the input. Ignored for a nested archive, which is only a part of the input.
+    /// Records the length of the input. Ignored for a nested archive, which is only a part of the
+    /// input.
     pub(super) fn set_input_len(&mut self, length: u64) {
         if self.depth == 0 {
             self.input_len = Some(length);
@@ -167,14 +174,22 @@ impl Tally {
         if out >= limits.total_bytes {
             Some(format!("more than {} bytes come out of the input", limits.total_bytes))
         } else if within > 0 && out > limits.free_bytes && out / limits.ratio > within {
-            Some(format!("the input unpacks to more than {} times its size, as no logs do", limits.ratio))
+            Some(format!(
+                "the input unpacks to more than {} times its size, as no logs do",
+                limits.ratio
+            ))
         } else {
             None
         }
     }
 
-    /// Checks the byte limits for one entry of a parallel read. The check is conservative: one entry may exceed the ratio although the whole input does not.
-    fn exceeded_byte_limit_in_parallel(&self, all: &SharedCounts, limits: &Limits) -> Option<String> {
+    /// Checks the byte limits for one entry of a parallel read. The check is conservative: one
+    /// entry may exceed the ratio although the whole input does not.
+    fn exceeded_byte_limit_in_parallel(
+        &self,
+        all: &SharedCounts,
+        limits: &Limits,
+    ) -> Option<String> {
         let (out, within) = (get(&self.counts.out), self.consumed.bytes());
         let grows = within > 0 && out / limits.ratio > within;
         if grows || get(&all.counts.out) >= limits.total_bytes {
@@ -198,7 +213,12 @@ pub(super) struct Counted<'r> {
 }
 
 impl<'r> Counted<'r> {
-    pub(super) fn new(from: &'r mut dyn Read, tally: &'r Tally, limits: &'r Limits, sha256: bool) -> Self {
+    pub(super) fn new(
+        from: &'r mut dyn Read,
+        tally: &'r Tally,
+        limits: &'r Limits,
+        sha256: bool,
+    ) -> Self {
         let sha = sha256.then(Sha256::new);
         Self {
             from,
@@ -212,7 +232,8 @@ impl<'r> Counted<'r> {
         }
     }
 
-    /// Sets whether a downstream reader, such as an archive reader, adds these bytes to the tally instead.
+    /// Sets whether a downstream reader, such as an archive reader, adds these bytes to the tally
+    /// instead.
     pub(super) fn set_counted_downstream(&mut self, is_counted: bool) {
         self.is_counted_downstream = is_counted;
     }
@@ -234,7 +255,8 @@ impl<'r> Counted<'r> {
         self.exceeded_limit
     }
 
-    /// Reads to the end. Usually nothing is left, so a small read is tried before setting up a large buffer.
+    /// Reads to the end. Usually nothing is left, so a small read is tried before setting up a
+    /// large buffer.
     pub(super) fn skip(&mut self) -> io::Result<()> {
         loop {
             match self.read(&mut [0; 64]) {

@@ -1,4 +1,5 @@
-//! Walks the entries of an input in one pass: counts each, detects its type and passes its lines to a callback.
+//! Walks the entries of an input in one pass: counts each, detects its type and passes its lines to
+//! a callback.
 
 use std::{
     collections::BTreeSet,
@@ -56,15 +57,19 @@ impl Unread {
         Self { path: path.into(), why: why.into(), is_cut: false }
     }
 
-    /// Creates a note on an entry that was not read to its end. An empty path means the archive itself.
+    /// Creates a note on an entry that was not read to its end. An empty path means the archive
+    /// itself.
     pub fn cut(path: impl Into<Untrusted>, why: impl Into<String>) -> Self {
         Self { is_cut: true, ..Self::new(path, why) }
     }
 
-    /// Whether the entry might contain evidence. etcd's binary data, programs, special files and empty files contain none that can be read.
+    /// Whether the entry might contain evidence. etcd's binary data, programs, special files and
+    /// empty files contain none that can be read.
     pub fn may_contain_evidence(&self) -> bool {
-        const NO_FILES: [&str; 5] = ["a symbolic link", "a named pipe", "a socket", "a device", "it is empty"];
-        !NO_FILES.iter().any(|what| self.why.starts_with(what)) && !is_type_without_evidence(&self.why)
+        const NO_FILES: [&str; 5] =
+            ["a symbolic link", "a named pipe", "a socket", "a device", "it is empty"];
+        !NO_FILES.iter().any(|what| self.why.starts_with(what))
+            && !is_type_without_evidence(&self.why)
     }
 }
 
@@ -93,10 +98,13 @@ pub struct NestedArchive<T> {
 }
 
 impl<T> Contents<T> {
-    /// Prefixes all paths with the path of their archive. Notes on the whole archive get the archive's own path.
+    /// Prefixes all paths with the path of their archive. Notes on the whole archive get the
+    /// archive's own path.
     pub fn prefix_with_archive(&mut self, archive: &str) {
         self.prefix_paths(&format!("{archive}/"));
-        for note in self.unread.iter_mut().filter(|note| note.path.raw().strip_suffix('/') == Some(archive)) {
+        for note in
+            self.unread.iter_mut().filter(|note| note.path.raw().strip_suffix('/') == Some(archive))
+        {
             note.path = archive.into();
         }
     }
@@ -127,8 +135,10 @@ pub(super) enum EntryParser<'a, T> {
 /// A parsing callback that several threads can share.
 pub(super) type SharedParseFn<'a, T> = &'a (dyn Fn(&mut Lines<'_>) -> T + Sync);
 
-/// The type of [`read_parallel`](super::parallel::read_parallel), which is only available if `T` is `Send`.
-type ReadParallel<T> = fn(&[ParallelEntry], &Tally, &Limits, SharedParseFn<'_, T>) -> Option<Vec<Outcome<T>>>;
+/// The type of [`read_parallel`](super::parallel::read_parallel), which is only available if `T` is
+/// `Send`.
+type ReadParallel<T> =
+    fn(&[ParallelEntry], &Tally, &Limits, SharedParseFn<'_, T>) -> Option<Vec<Outcome<T>>>;
 
 impl<T> EntryParser<'_, T> {
     fn parse(&mut self, lines: &mut Lines<'_>) -> T {
@@ -195,7 +205,9 @@ impl<'a, T> Walk<'a, T> {
     fn note(&mut self, path: &str, why: String, is_cut: bool) {
         match normalise(path.as_bytes(), self.limits) {
             Err(_) if !path.is_empty() => self.refuse(path, why),
-            path if self.try_reserve_note() => self.unread.push(Unread { path: path.unwrap_or_default().into(), why, is_cut }),
+            path if self.try_reserve_note() => {
+                self.unread.push(Unread { path: path.unwrap_or_default().into(), why, is_cut })
+            }
             _ => {}
         }
     }
@@ -213,7 +225,8 @@ impl<'a, T> Walk<'a, T> {
         has_room
     }
 
-    /// Counts an entry, whether or not it is read. Returns true if the input has exceeded a limit on entries or bytes.
+    /// Counts an entry, whether or not it is read. Returns true if the input has exceeded a limit
+    /// on entries or bytes.
     pub(super) fn is_full(&mut self) -> bool {
         self.tally.count_entry();
         let why = self.tally.exceeded_limit(self.limits);
@@ -243,14 +256,21 @@ impl<'a, T> Walk<'a, T> {
     }
 
     /// Reads one entry and checks it against the length and checksum that the archive declares.
-    pub(super) fn entry(&mut self, raw_path: &[u8], declared: Option<Declared>, from: &mut dyn Read) {
+    pub(super) fn entry(
+        &mut self,
+        raw_path: &[u8],
+        declared: Option<Declared>,
+        from: &mut dyn Read,
+    ) {
         let Some(path) = self.accept_path(raw_path) else { return };
         let given = EntryInput { declared, from, bytes: None };
-        let outcome = read_entry(&path, given, &self.tally, self.limits, &mut |lines| self.each.parse(lines));
+        let outcome =
+            read_entry(&path, given, &self.tally, self.limits, &mut |lines| self.each.parse(lines));
         self.record_outcome(path, outcome);
     }
 
-    /// Queues an entry that can be read independently, after all have been listed. `open` may be called twice.
+    /// Queues an entry that can be read independently, after all have been listed. `open` may be
+    /// called twice.
     pub(super) fn parallel_entry(
         &mut self,
         raw_path: &[u8],
@@ -262,7 +282,8 @@ impl<'a, T> Walk<'a, T> {
         self.parallel.push(ParallelEntry { path, declared, work, open: Box::new(open) });
     }
 
-    /// Normalizes and counts an entry's path. Records a note and returns `None` if the path is rejected.
+    /// Normalizes and counts an entry's path. Records a note and returns `None` if the path is
+    /// rejected.
     fn accept_path(&mut self, raw_path: &[u8]) -> Option<String> {
         match normalise(raw_path, self.limits) {
             Ok(path) => {
@@ -307,7 +328,8 @@ impl<T> Walk<'_, T> {
         // Reset the meter so that bytes read again are counted once.
         self.limits.meter.set(read_before);
         for entry in parallel {
-            // These entries were counted when they were listed; a nested archive counts its own entries.
+            // These entries were counted when they were listed; a nested archive counts its own
+            // entries.
             let why = self.tally.exceeded_byte_limit(self.limits);
             if self.stop_if(why) {
                 return;
@@ -317,12 +339,18 @@ impl<T> Walk<'_, T> {
         }
     }
 
-    /// Finishes the walk: drops duplicates, strips the top folder from the paths and sorts the entries.
+    /// Finishes the walk: drops duplicates, strips the top folder from the paths and sorts the
+    /// entries.
     pub(super) fn finish(mut self, is_single_file: bool) -> Contents<T> {
         self.read_parallel();
-        self.entries.sort_by(|(a, one), (b, other)| (a, one.crc32, one.length).cmp(&(b, other.crc32, other.length)));
-        let named: Vec<EntrySummary<'_>> =
-            self.entries.iter().map(|(path, entry)| EntrySummary { path, length: entry.length, crc32: entry.crc32 }).collect();
+        self.entries.sort_by(|(a, one), (b, other)| {
+            (a, one.crc32, one.length).cmp(&(b, other.crc32, other.length))
+        });
+        let named: Vec<EntrySummary<'_>> = self
+            .entries
+            .iter()
+            .map(|(path, entry)| EntrySummary { path, length: entry.length, crc32: entry.crc32 })
+            .collect();
         let (notes, copies) = find_name_conflicts(&named, &self.folders);
         for note in notes {
             if self.try_reserve_note() {
@@ -330,14 +358,18 @@ impl<T> Walk<'_, T> {
             }
         }
         let paths = || self.entries.iter().map(|(path, _)| path.as_str());
-        let top = common_top(paths().chain(self.unread.iter().map(|u| u.path.raw()).filter(|p| !p.is_empty())));
+        let top = common_top(
+            paths().chain(self.unread.iter().map(|u| u.path.raw()).filter(|p| !p.is_empty())),
+        );
         let cut = top.map_or(0, |top| top.len() + 1);
         for unread in &mut self.unread {
             unread.path = unread.path.raw().get(cut..).unwrap_or_default().into();
         }
         self.unread.append(&mut self.refused);
         let (mut entries, mut within) = (Vec::new(), Vec::new());
-        for (at, (path, Entry { source, length, crc32, sha256, content })) in self.entries.into_iter().enumerate() {
+        for (at, (path, Entry { source, length, crc32, sha256, content })) in
+            self.entries.into_iter().enumerate()
+        {
             let below = path.get(cut..).unwrap_or_default();
             match content {
                 _ if copies.contains(&at) => {}
@@ -347,7 +379,10 @@ impl<T> Walk<'_, T> {
                 }
                 EntryContent::Archive(mut contents) => {
                     let deeper = std::mem::take(&mut contents.nested);
-                    let way = |inner: NestedArchive<T>| NestedArchive { path: format!("{below}/{}", inner.path), ..inner };
+                    let way = |inner: NestedArchive<T>| NestedArchive {
+                        path: format!("{below}/{}", inner.path),
+                        ..inner
+                    };
                     within.push(NestedArchive { path: below.to_owned(), contents });
                     within.extend(deeper.into_iter().map(way));
                 }
@@ -364,9 +399,14 @@ impl<T> Walk<'_, T> {
         entries.sort_by(|a, b| a.source.path().cmp(b.source.path()).then(a.crc32.cmp(&b.crc32)));
         self.unread.sort();
         if self.omitted_notes > 0 {
-            self.unread.push(Unread::cut("", format!("{} more entries were not read", self.omitted_notes)));
+            self.unread.push(Unread::cut(
+                "",
+                format!("{} more entries were not read", self.omitted_notes),
+            ));
         }
-        let digest = Digest::of_entries(entries.iter().map(|e| (e.source.path(), e.length, Checksum::Crc32(e.crc32))));
+        let digest = Digest::of_entries(
+            entries.iter().map(|e| (e.source.path(), e.length, Checksum::Crc32(e.crc32))),
+        );
         Contents { entries, unread: self.unread, digest, is_single_file, nested: within }
     }
 }

@@ -1,4 +1,5 @@
-//! Published etcd defects: the affected releases, preconditions, log texts, effect and remedy of each.
+//! Published etcd defects: the affected releases, preconditions, log texts, effect and remedy of
+//! each.
 
 use super::table::{self, Place, Row, TableError};
 
@@ -65,7 +66,8 @@ pub enum Need {
     Flag(Box<str>),
     /// A condition that evidence never shows, so only the defect's own sign reveals it.
     Rare,
-    /// An event that can happen to any cluster. Evidence of it is required only if the sign is not unique to the defect.
+    /// An event that can happen to any cluster. Evidence of it is required only if the sign is not
+    /// unique to the defect.
     Event(Event),
 }
 
@@ -168,10 +170,12 @@ pub(crate) struct DefectRow<'t> {
 }
 
 impl Defect {
-    /// Whether `release` has the defect: it is at or after the first affected release of its series, and before the fix.
+    /// Whether `release` has the defect: it is at or after the first affected release of its
+    /// series, and before the fix.
     pub fn affects(&self, release: Release) -> bool {
         let since = self.since.iter().find(|since| is_same_series(**since, release));
-        since.is_some_and(|since| release >= *since) && self.fixed_in(release).is_none_or(|fixed| release < fixed)
+        since.is_some_and(|since| release >= *since)
+            && self.fixed_in(release).is_none_or(|fixed| release < fixed)
     }
 
     /// Returns the first fixed release in the series of `release`.
@@ -213,7 +217,11 @@ pub(crate) fn is_table(text: &str) -> bool {
 }
 
 /// Parses the rows of a defect table that has the given columns.
-pub(crate) fn read<'t>(file: &'t str, text: &'t str, columns: &'t [&'t str]) -> Result<Vec<DefectRow<'t>>, TableError> {
+pub(crate) fn read<'t>(
+    file: &'t str,
+    text: &'t str,
+    columns: &'t [&'t str],
+) -> Result<Vec<DefectRow<'t>>, TableError> {
     table::rows(file, text, columns).map(|row| defect(&row?)).collect()
 }
 
@@ -225,42 +233,76 @@ fn defect<'t>(row: &Row<'t>) -> Result<DefectRow<'t>, TableError> {
     };
     let releases = |name: &str| {
         let words = row.get(name).split(',').map(str::trim).filter(|word| !word.is_empty());
-        let read = |word: &str| release(word).ok_or_else(|| place.mistake(format!("`{word}` is no release such as 3.5.1")));
+        let read = |word: &str| {
+            release(word)
+                .ok_or_else(|| place.mistake(format!("`{word}` is no release such as 3.5.1")))
+        };
         words.map(read).collect::<Result<Vec<Release>, TableError>>()
     };
     let (since, fixed) = (releases("since")?, releases("fixed")?);
     if since.is_empty() {
         return Err(place.mistake("the column `since` is empty"));
     }
-    if let Some(wrong) = since.iter().find(|since| fixed.iter().any(|fixed| is_same_series(*fixed, **since) && fixed <= *since)) {
-        return Err(place.mistake(format!("it is mended in {} or before, where it begins", format_release(*wrong))));
+    if let Some(wrong) = since
+        .iter()
+        .find(|since| fixed.iter().any(|fixed| is_same_series(*fixed, **since) && fixed <= *since))
+    {
+        return Err(place.mistake(format!(
+            "it is mended in {} or before, where it begins",
+            format_release(*wrong)
+        )));
     }
     let harms = one_of(HARMS, required("kind")?, "kind", place)?;
     let need = |word: &str| match word.strip_prefix("flag:") {
         Some(flag) => Ok(Need::Flag(flag.trim_start_matches('-').into())),
         None => one_of(NEEDS, word, "need", place),
     };
-    let needs = row.get("needs").split(',').map(str::trim).filter(|word| !word.is_empty()).map(need).collect::<Result<_, _>>()?;
+    let needs = row
+        .get("needs")
+        .split(',')
+        .map(str::trim)
+        .filter(|word| !word.is_empty())
+        .map(need)
+        .collect::<Result<_, _>>()?;
     let (mut state, mut sign_name) = (None, None);
     let mut defect_texts = Vec::new();
     for (column, is_unique_column) in [("signs", true), ("hints", false)] {
         for text in row.get(column).split(";;").map(str::trim).filter(|text| !text.is_empty()) {
             if text.starts_with('(') {
                 state = Some(one_of(STATES, text, "state", place)?);
-            } else if let Some(sign) = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')) {
+            } else if let Some(sign) =
+                text.strip_prefix('[').and_then(|text| text.strip_suffix(']'))
+            {
                 sign_name = Some(sign.into());
             } else {
                 defect_texts.push(DefectText { text, is_unique: is_unique_column });
             }
         }
     }
-    let (id, harm, cure) = (required("id")?.into(), required("harm")?.into(), required("cure")?.into());
+    let (id, harm, cure) =
+        (required("id")?.into(), required("harm")?.into(), required("cure")?.into());
     let source = row.get("source").into();
-    let defect = Defect { id, since, fixed, harms, needs, state, reported_sign: sign_name, harm, cure, source };
+    let defect = Defect {
+        id,
+        since,
+        fixed,
+        harms,
+        needs,
+        state,
+        reported_sign: sign_name,
+        harm,
+        cure,
+        source,
+    };
     Ok(DefectRow { defect, texts: defect_texts, place })
 }
 
-fn one_of<T: Clone>(all: &[(&str, T)], word: &str, what: &str, place: Place<'_>) -> Result<T, TableError> {
+fn one_of<T: Clone>(
+    all: &[(&str, T)],
+    word: &str,
+    what: &str,
+    place: Place<'_>,
+) -> Result<T, TableError> {
     let found = all.iter().find(|(name, _)| *name == word).map(|(_, value)| value.clone());
     let names = || all.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
     found.ok_or_else(|| place.mistake(format!("the {what} `{word}` is none of {}", names())))
@@ -289,7 +331,9 @@ mod tests {
 
     fn one(row: &str) -> Result<Defect, String> {
         let table = format!("{HEAD}{row}");
-        read("site.tsv", &table, &table::columns(&table)).map(|mut rows| rows.remove(0).defect).map_err(|error| error.to_string())
+        read("site.tsv", &table, &table::columns(&table))
+            .map(|mut rows| rows.remove(0).defect)
+            .map_err(|error| error.to_string())
     }
 
     #[test]
@@ -305,7 +349,10 @@ mod tests {
     fn an_error_is_reported_with_its_line_number() {
         for (row, what) in [
             ("a\t3.5\t\tstart\t\t\t\tx\ty", "`3.5` is no release such as 3.5.1"),
-            ("a\t3.5.1\t3.5.1\tstart\t\t\t\tx\ty", "it is mended in 3.5.1 or before, where it begins"),
+            (
+                "a\t3.5.1\t3.5.1\tstart\t\t\t\tx\ty",
+                "it is mended in 3.5.1 or before, where it begins",
+            ),
             ("a\t3.5.1\t\tstart\tluck\t\t\tx\ty", "the need `luck` is none of auth"),
             ("a\t3.5.1\t\tstart\t\t(moody)\t\tx\ty", "the state `(moody)` is none of (differ)"),
             ("a\t3.5.1\t\tstart\t\t\t\t\ty", "the column `harm` is empty"),

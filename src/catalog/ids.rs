@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-/// The name of a message, like `wal-open-failed`. All values are in [`msg`], so an id always names a message.
+/// The name of a message, like `wal-open-failed`. All values are in [`msg`], so an id always names
+/// a message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MessageId(&'static str);
 

@@ -1,4 +1,5 @@
-//! Tables about etcd and related programs: log messages, signs, published defects and removed flags.
+//! Tables about etcd and related programs: log messages, signs, published defects and removed
+//! flags.
 
 pub(crate) mod defects;
 mod flags;

@@ -1,20 +1,36 @@
-//! Decides whether a line is about etcd. All programs write to a host's journal, and they share the error texts of Go and the kernel.
+//! Decides whether a line is about etcd. All programs write to a host's journal, and they share the
+//! error texts of Go and the kernel.
 
-/// gRPC's error for a failed TLS handshake with a server. Among a cluster's services, only etcd is contacted this way.
+/// gRPC's error for a failed TLS handshake with a server. Among a cluster's services, only etcd is
+/// contacted this way.
 pub const HANDSHAKE: &str = "transport: authentication handshake failed";
 
-/// The start of etcd's message about a rejected connection, also when etcd is embedded in another program.
+/// The start of etcd's message about a rejected connection, also when etcd is embedded in another
+/// program.
 pub const REJECTS: &str = "rejected connection from";
 
 /// Whether a normalized line mentions etcd, or a program that stores its data in etcd.
 pub fn is_about_etcd(line: &str) -> bool {
-    const NAMES: [&str; 12] =
-        ["etcd", ":2379", ":2380", ":4001", ":7001", "/registry/", "raft", "k3s", "rke2", "k0s", HANDSHAKE, REJECTS];
+    const NAMES: [&str; 12] = [
+        "etcd",
+        ":2379",
+        ":2380",
+        ":4001",
+        ":7001",
+        "/registry/",
+        "raft",
+        "k3s",
+        "rke2",
+        "k0s",
+        HANDSHAKE,
+        REJECTS,
+    ];
     let words = after_host_name(line).unwrap_or(line);
     NAMES.iter().any(|name| words.contains(name))
 }
 
-/// Strips the time and host name from a journal line. Hosts have names like `etcd-1` and `k3s-server` whichever program logs.
+/// Strips the time and host name from a journal line. Hosts have names like `etcd-1` and
+/// `k3s-server` whichever program logs.
 fn after_host_name(line: &str) -> Option<&str> {
     let mut words = line.splitn(5, ' ');
     // `aug 28 09:36:01` or `2026-08-28t09:36:01+0000`

@@ -1,4 +1,5 @@
-//! Parses table files: rows with named columns, and sections with `key = value`. Errors include the file and line.
+//! Parses table files: rows with named columns, and sections with `key = value`. Errors include the
+//! file and line.
 
 use std::fmt;
 
@@ -70,7 +71,11 @@ pub(crate) fn rows<'t>(
     lines.map(move |(line, text)| {
         let (place, cells) = (Place { file, line }, text.split('\t').collect::<Vec<_>>());
         if cells.len() > columns.len() {
-            return Err(place.mistake(format!("{} cells, and there are {} columns", cells.len(), columns.len())));
+            return Err(place.mistake(format!(
+                "{} cells, and there are {} columns",
+                cells.len(),
+                columns.len()
+            )));
         }
         Ok(Row { place, columns, cells })
     })
@@ -114,7 +119,10 @@ pub(crate) struct Entry<'t> {
 }
 
 /// Returns all entries. Each section starts with an entry that has no key.
-pub(crate) fn entries<'t>(file: &'t str, text: &'t str) -> impl Iterator<Item = Result<Entry<'t>, TableError>> {
+pub(crate) fn entries<'t>(
+    file: &'t str,
+    text: &'t str,
+) -> impl Iterator<Item = Result<Entry<'t>, TableError>> {
     let mut section = "";
     (1..).zip(text.lines()).filter(|(_, line)| is_row(line)).map(move |(line, text)| {
         let place = Place { file, line };
@@ -123,8 +131,11 @@ pub(crate) fn entries<'t>(file: &'t str, text: &'t str) -> impl Iterator<Item = 
             section = quoted(name).unwrap_or(name);
             return Ok(Entry { place, section, key: "", value: Value::Flag(true) });
         }
-        let known = text.split_once(" = ").and_then(|(key, value)| Some((key.trim(), Value::read(value.trim())?)));
-        let (key, value) = known.ok_or_else(|| place.mistake("neither `[section]` nor `key = value` on one line"))?;
+        let known = text
+            .split_once(" = ")
+            .and_then(|(key, value)| Some((key.trim(), Value::read(value.trim())?)));
+        let (key, value) = known
+            .ok_or_else(|| place.mistake("neither `[section]` nor `key = value` on one line"))?;
         Ok(Entry { place, section, key, value })
     })
 }

@@ -1,4 +1,5 @@
-//! Advice on how to get evidence that a collection missed. It is given once per reason, with commands to paste.
+//! Advice on how to get evidence that a collection missed. It is given once per reason, with
+//! commands to paste.
 
 use std::collections::BTreeSet;
 
@@ -34,10 +35,15 @@ const WRONG_LOGIN: &str = "authentication failed, invalid user ID or password";
 
 /// Returns the advice for the rows of a manifest, most useful first.
 pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
-    let asked_by_ssh: BTreeSet<&str> = rows.iter().filter(|row| row.kind == "ssh").map(node_of).collect();
+    let asked_by_ssh: BTreeSet<&str> =
+        rows.iter().filter(|row| row.kind == "ssh").map(node_of).collect();
     let missing: Vec<&Row> = rows.iter().filter(|row| !row.is_obtained()).collect();
     let mut all = Vec::new();
-    let unreached: Vec<&Row> = missing.iter().copied().filter(|row| row.kind == "ssh" && row.exit_code == Some(255)).collect();
+    let unreached: Vec<&Row> = missing
+        .iter()
+        .copied()
+        .filter(|row| row.kind == "ssh" && row.exit_code == Some(255))
+        .collect();
     if !unreached.is_empty() {
         // Take the host as the user typed it: in the ssh command it follows `--`.
         let host = |row: &&Row| {
@@ -45,14 +51,24 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
             let port = value_after("-p").map(|port| format!("-p {port} ")).unwrap_or_default();
             value_after("--").map(|host| format!("ssh {port}{host} true"))
         };
-        all.push(Advice { text: words.unreached.to_owned(), commands: unreached.iter().filter_map(host).collect() });
+        all.push(Advice {
+            text: words.unreached.to_owned(),
+            commands: unreached.iter().filter_map(host).collect(),
+        });
     }
     if missing.iter().any(|row| wants_login(row)) {
-        let is_wrong = missing.iter().any(|row| row.why.as_deref().is_some_and(|why| why.contains(WRONG_LOGIN)));
+        let is_wrong = missing
+            .iter()
+            .any(|row| row.why.as_deref().is_some_and(|why| why.contains(WRONG_LOGIN)));
         let sentence = if is_wrong { words.wrong_login } else { words.wants_login };
         all.push(Advice { text: sentence.to_owned(), commands: Vec::new() });
     }
-    let denied = || missing.iter().copied().filter(|row| row.state == Some(RowState::Denied) && !wants_login(row));
+    let denied = || {
+        missing
+            .iter()
+            .copied()
+            .filter(|row| row.state == Some(RowState::Denied) && !wants_login(row))
+    };
     let without_sudo = |node: &&str| {
         let mut ssh_rows = rows.iter().filter(|row| row.kind == "ssh" && node_of(row) == *node);
         ssh_rows.any(|row| row.why.as_deref().is_some_and(|why| why.contains(WITHOUT_SUDO)))
@@ -62,7 +78,10 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
     for (nodes, sentence) in [(no_rights, words.rights_there), (no_sudo, words.no_sudo)] {
         if !nodes.is_empty() {
             let nodes = nodes.into_iter().collect::<Vec<_>>().join(", ");
-            all.push(Advice { text: fill(sentence, &Values::from([("nodes", nodes)])), commands: Vec::new() });
+            all.push(Advice {
+                text: fill(sentence, &Values::from([("nodes", nodes)])),
+                commands: Vec::new(),
+            });
         }
     }
     let commands = sudo_commands(denied().filter(|row| !asked_by_ssh.contains(node_of(row))));
@@ -70,17 +89,24 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
         all.push(Advice { text: words.rights.to_owned(), commands });
         all.push(Advice { text: words.rights_after.to_owned(), commands: Vec::new() });
     }
-    if asked_by_ssh.is_empty() && rows.iter().any(|row| row.bytes.is_some()) && !rows.iter().any(is_log) {
+    if asked_by_ssh.is_empty()
+        && rows.iter().any(|row| row.bytes.is_some())
+        && !rows.iter().any(is_log)
+    {
         let sentence = if has_no_data(rows) { words.no_etcd } else { words.no_log };
         all.push(Advice { text: sentence.to_owned(), commands: Vec::new() });
     }
     all
 }
 
-/// Whether no data directory was found. If there is no log either, etcd apparently never ran on this host.
+/// Whether no data directory was found. If there is no log either, etcd apparently never ran on
+/// this host.
 fn has_no_data(rows: &[Row]) -> bool {
-    rows.iter()
-        .any(|row| row.path.ends_with("/host/data-dir.txt") && row.state == Some(RowState::NotFound) && row.argv.is_empty())
+    rows.iter().any(|row| {
+        row.path.ends_with("/host/data-dir.txt")
+            && row.state == Some(RowState::NotFound)
+            && row.argv.is_empty()
+    })
 }
 
 fn wants_login(row: &Row) -> bool {
@@ -94,19 +120,25 @@ fn node_of(row: &Row) -> &str {
 /// Whether a row contains lines of etcd's own log, or is such a log that was denied or withheld.
 fn is_log(row: &Row) -> bool {
     let name = row.path.splitn(3, '/').nth(2).unwrap_or_default();
-    let is_other_program =
-        ["journal/kernel", "journal/kube", "journal/rke2", "logs/kube"].iter().any(|other| name.starts_with(other));
-    let has_lines = row.bytes.is_some() && !matches!(row.state, Some(RowState::Empty | RowState::NotFound | RowState::Skipped));
+    let is_other_program = ["journal/kernel", "journal/kube", "journal/rke2", "logs/kube"]
+        .iter()
+        .any(|other| name.starts_with(other));
+    let has_lines = row.bytes.is_some()
+        && !matches!(row.state, Some(RowState::Empty | RowState::NotFound | RowState::Skipped));
     let is_kept_back = matches!(row.state, Some(RowState::Denied | RowState::Withheld));
-    matches!(row.kind.as_str(), "journal" | "log") && !is_other_program && (has_lines || is_kept_back)
+    matches!(row.kind.as_str(), "journal" | "log")
+        && !is_other_program
+        && (has_lines || is_kept_back)
 }
 
-/// Returns the commands of the denied rows with `sudo` in front, without duplicates. An administrator is asked to run nothing else.
+/// Returns the commands of the denied rows with `sudo` in front, without duplicates. An
+/// administrator is asked to run nothing else.
 fn sudo_commands<'r>(denied: impl Iterator<Item = &'r Row>) -> Vec<String> {
     let mut commands: Vec<String> = Vec::new();
     for row in denied {
         let command = if row.argv.is_empty() {
-            let show = if row.reads.iter().any(|file| file.ends_with(".gz")) { "zcat -f" } else { "cat" };
+            let show =
+                if row.reads.iter().any(|file| file.ends_with(".gz")) { "zcat -f" } else { "cat" };
             format!("sudo {show} {}", row.reads.join(" "))
         } else {
             format!("sudo {}", row.command_line())
@@ -145,37 +177,68 @@ mod tests {
         let rows = [
             row("a/journal/etcd.log", RowState::Denied, &journal, ""),
             row("a/journal/etcd.log", RowState::Denied, &journal, ""),
-            row("a/http/health.json", RowState::Failed, &["curl", "http://127.0.0.1:2379/health"], ""),
+            row(
+                "a/http/health.json",
+                RowState::Failed,
+                &["curl", "http://127.0.0.1:2379/health"],
+                "",
+            ),
             files,
         ];
         let commands = for_rows(&rows, &EN.collect).remove(0).commands;
         assert_eq!(
             commands,
-            ["sudo journalctl -u etcd '--since=24 hours ago'", "sudo zcat -f /var/log/messages-1.gz /var/log/messages"]
+            [
+                "sudo journalctl -u etcd '--since=24 hours ago'",
+                "sudo zcat -f /var/log/messages-1.gz /var/log/messages"
+            ]
         );
     }
 
     #[test]
     fn unreachable_hosts_and_missing_permissions_get_separate_advice() {
-        let lost =
-            row("db-2/ssh", RowState::Failed, &["ssh", "-T", "--", "ops@db-2", "sh -s"], "ended with 255: Permission denied");
+        let lost = row(
+            "db-2/ssh",
+            RowState::Failed,
+            &["ssh", "-T", "--", "ops@db-2", "sh -s"],
+            "ended with 255: Permission denied",
+        );
         let rows = [
             Row { exit_code: Some(255), ..lost },
             row("db-3/ssh", RowState::Collected, &["ssh", "--", "db-3", "sh -s"], ""),
-            row("db-3/host/data-dir.txt", RowState::Denied, &["ls", "/var/lib/etcd"], "Permission denied"),
-            row("db-3/etcdctl/member-list.json", RowState::Failed, &["etcdctl"], "Error: etcdserver: user name is empty"),
+            row(
+                "db-3/host/data-dir.txt",
+                RowState::Denied,
+                &["ls", "/var/lib/etcd"],
+                "Permission denied",
+            ),
+            row(
+                "db-3/etcdctl/member-list.json",
+                RowState::Failed,
+                &["etcdctl"],
+                "Error: etcdserver: user name is empty",
+            ),
         ];
         let all = for_rows(&rows, &EN.collect);
         assert_eq!(all[0].commands, ["ssh ops@db-2 true"]);
         assert!(all[1].text.contains("--password-file"), "{all:?}");
-        assert!(all[2].text.contains("--ssh-sudo") && all[2].text.contains("db-3") && all[2].commands.is_empty(), "{all:?}");
+        assert!(
+            all[2].text.contains("--ssh-sudo")
+                && all[2].text.contains("db-3")
+                && all[2].commands.is_empty(),
+            "{all:?}"
+        );
         assert_eq!(all.len(), 3, "{all:?}");
     }
 
     #[test]
     fn a_wrong_password_is_not_reported_as_a_missing_one() {
-        let why = "ended with 2: Error: etcdserver: authentication failed, invalid user ID or password";
-        let all = for_rows(&[row("db-1/etcdctl/endpoint-status.json", RowState::Failed, &["etcdctl"], why)], &EN.collect);
+        let why =
+            "ended with 2: Error: etcdserver: authentication failed, invalid user ID or password";
+        let all = for_rows(
+            &[row("db-1/etcdctl/endpoint-status.json", RowState::Failed, &["etcdctl"], why)],
+            &EN.collect,
+        );
         assert_eq!(all[0].text, EN.collect.wrong_login);
     }
 
@@ -183,15 +246,31 @@ mod tests {
     fn ssh_sudo_is_not_suggested_after_sudo_failed() {
         let rows = [
             row("db-3/ssh", RowState::Collected, &["ssh", "--", "db-3", "sh -s"], WITHOUT_SUDO),
-            row("db-3/host/data-dir.txt", RowState::Denied, &["ls", "/var/lib/etcd"], "Permission denied"),
+            row(
+                "db-3/host/data-dir.txt",
+                RowState::Denied,
+                &["ls", "/var/lib/etcd"],
+                "Permission denied",
+            ),
         ];
         let all = for_rows(&rows, &EN.collect);
-        assert!(all.len() == 1 && !all[0].text.contains("--ssh-sudo") && all[0].text.contains("root@"), "{all:?}");
+        assert!(
+            all.len() == 1 && !all[0].text.contains("--ssh-sudo") && all[0].text.contains("root@"),
+            "{all:?}"
+        );
     }
 
     #[test]
     fn the_command_for_a_host_has_its_port() {
-        let lost = row("db-2/ssh", RowState::Failed, &["ssh", "-T", "-p", "2222", "--", "db-2", "sh -s"], "");
-        assert_eq!(for_rows(&[Row { exit_code: Some(255), ..lost }], &EN.collect)[0].commands, ["ssh -p 2222 db-2 true"]);
+        let lost = row(
+            "db-2/ssh",
+            RowState::Failed,
+            &["ssh", "-T", "-p", "2222", "--", "db-2", "sh -s"],
+            "",
+        );
+        assert_eq!(
+            for_rows(&[Row { exit_code: Some(255), ..lost }], &EN.collect)[0].commands,
+            ["ssh -p 2222 db-2 true"]
+        );
     }
 }

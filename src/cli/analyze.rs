@@ -22,7 +22,8 @@ use crate::{
 /// What to analyse, and how to tell it.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Folders, archives (.tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2, .zip) or text files of one cluster; - for standard input
+    /// Folders, archives (.tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2, .zip) or text files of one
+    /// cluster; - for standard input
     #[arg(required = true, value_name = "INPUT")]
     inputs: Vec<PathBuf>,
     /// Analyse each input on its own, and print one line of JSON for each
@@ -34,13 +35,15 @@ pub(super) struct Arguments {
     /// Write the report to this file
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
-    /// Print everything: all findings and evidence, the timeline, measurements, missing files (text only)
+    /// Print everything: all findings and evidence, the timeline, measurements, missing files (text
+    /// only)
     #[arg(short, long)]
     verbose: bool,
     /// Print only the answer (text only)
     #[arg(short, long, conflicts_with = "verbose")]
     quiet: bool,
-    /// Print the reasons: what shows the cause, what follows from it, what speaks against others (Markdown, HTML: folded; JSON: `why`)
+    /// Print the reasons: what shows the cause, what follows from it, what speaks against others
+    /// (Markdown, HTML: folded; JSON: `why`)
     #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "upgrade_to"])]
     why: bool,
     /// Width of the text [default: that of the terminal, or 100]
@@ -49,8 +52,8 @@ pub(super) struct Arguments {
     /// Table with texts of your own programs, or with defects of etcd (docs/knowledge.md)
     #[arg(long, value_name = "FILE")]
     knowledge: Option<PathBuf>,
-    /// Answer whether the cluster may be upgraded to this minor release, such as 3.6: ends with 0 if it may, with 1 if something has to be
-    /// done first, with 3 if the evidence does not tell
+    /// Answer whether the cluster may be upgraded to this minor release, such as 3.6: ends with 0
+    /// if it may, with 1 if something has to be done first, with 3 if the evidence does not tell
     #[arg(long, value_name = "RELEASE", value_parser = release, conflicts_with_all = ["each", "verbose", "quiet", "fail_on"])]
     upgrade_to: Option<Release>,
     /// End with exit code 1 for active findings of this severity or higher
@@ -99,11 +102,16 @@ impl FailOn {
 /// Parses a minor release for which upgrade checks exist.
 fn release(text: &str) -> Result<Release, String> {
     let is_known = |release: &Release| upgrade::is_known(*release);
-    Release::read(text).filter(is_known).ok_or_else(|| format!("known are {}", upgrade::known_series()))
+    Release::read(text)
+        .filter(is_known)
+        .ok_or_else(|| format!("known are {}", upgrade::known_series()))
 }
 
 pub(super) fn inputs(paths: &[PathBuf]) -> Vec<Input> {
-    paths.iter().map(|path| if path.as_os_str() == "-" { Input::Stdin } else { Input::Path(path.clone()) }).collect()
+    paths
+        .iter()
+        .map(|path| if path.as_os_str() == "-" { Input::Stdin } else { Input::Path(path.clone()) })
+        .collect()
 }
 
 /// Returns the built-in knowledge, extended by the table given with `--knowledge`.
@@ -111,7 +119,8 @@ pub(super) fn inputs(paths: &[PathBuf]) -> Vec<Input> {
 fn knowledge(file: Option<&Path>) -> Result<Arc<Knowledge>, String> {
     let Some(file) = file else { return Ok(Knowledge::built_in()) };
     let name = escape_path(file);
-    let table = std::fs::read_to_string(file).map_err(|error| format!("cannot read {name}: {error}"))?;
+    let table =
+        std::fs::read_to_string(file).map_err(|error| format!("cannot read {name}: {error}"))?;
     let known = Knowledge::built_in().with(&name, &table).map_err(|error| error.to_string())?;
     Ok(Arc::new(known))
 }
@@ -121,14 +130,19 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     if inputs.iter().filter(|input| matches!(input, Input::Stdin)).count() > 1 {
         return Err(output.usage_error("standard input (-) can be used only once"));
     }
-    let knowledge = knowledge(arguments.knowledge.as_deref()).map_err(|error| output.usage_error(error))?;
-    // Create no output file if an input is missing. With `--each`, a missing input still gets its line.
-    let will_write_report = arguments.each || arguments.inputs.iter().all(|path| path.as_os_str() == "-" || path.exists());
-    let read: Vec<&Path> = arguments.inputs.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
+    let knowledge =
+        knowledge(arguments.knowledge.as_deref()).map_err(|error| output.usage_error(error))?;
+    // Create no output file if an input is missing. With `--each`, a missing input still gets its
+    // line.
+    let will_write_report = arguments.each
+        || arguments.inputs.iter().all(|path| path.as_os_str() == "-" || path.exists());
+    let read: Vec<&Path> =
+        arguments.inputs.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
     let to = output.open(arguments.output.as_deref().filter(|_| will_write_report), &read)?;
     arguments.confined.enter(&arguments.inputs, arguments.verbose, output)?;
     // With `--each`, the inputs are read in parallel, so each gets a share of the processors.
-    let threads = if arguments.each { (processors() / inputs.len().max(1)).max(1) } else { processors() };
+    let threads =
+        if arguments.each { (processors() / inputs.len().max(1)).max(1) } else { processors() };
     let limits = Limits { threads, ..Limits::default() };
     if arguments.each {
         let mut exit = Exit::Ok;
@@ -144,7 +158,9 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let report_words = if matches!(format, Format::Json) { &EN } else { words };
     let judge = |evidence: analyze::Evidence| {
         let mut diagnosis = analyze::judge(&evidence, report_words);
-        diagnosis.upgrade = arguments.upgrade_to.and_then(|to| upgrade::check(&evidence.facts, &diagnosis, to, report_words));
+        diagnosis.upgrade = arguments
+            .upgrade_to
+            .and_then(|to| upgrade::check(&evidence.facts, &diagnosis, to, report_words));
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
         // Readers of other formats or of a saved report may not have the input files.
         if matches!(format, Format::Text) && arguments.output.is_none() {
@@ -157,34 +173,53 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     });
     let diagnosis = read.map_err(|error| output.usage_error(error))?;
     let upgrade = diagnosis.upgrade.as_ref();
-    let width = arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);
+    let width =
+        arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);
     output.data_to(to, |out| match (format, upgrade) {
         (Format::Text, Some(upgrade)) => render::upgrade::text(upgrade, &words.upgrade, width, out),
-        (Format::Markdown, Some(upgrade)) => render::upgrade::markdown(upgrade, &words.upgrade, out),
+        (Format::Markdown, Some(upgrade)) => {
+            render::upgrade::markdown(upgrade, &words.upgrade, out)
+        }
         (Format::Json, _) => render::json::write(&diagnosis, out),
         (Format::Markdown, None) => render::markdown::write(&diagnosis, words, out),
         (Format::Html, _) => render::html::write(&diagnosis, words, out),
-        (Format::Text, None) if arguments.quiet => render::text::write_verdict(&diagnosis, words, width, out),
-        (Format::Text, None) if arguments.why => render::text::write_why(&diagnosis, words, width, out),
-        (Format::Text, None) if arguments.verbose => render::text::write_all(&diagnosis, words, width, out),
+        (Format::Text, None) if arguments.quiet => {
+            render::text::write_verdict(&diagnosis, words, width, out)
+        }
+        (Format::Text, None) if arguments.why => {
+            render::text::write_why(&diagnosis, words, width, out)
+        }
+        (Format::Text, None) if arguments.verbose => {
+            render::text::write_all(&diagnosis, words, width, out)
+        }
         (Format::Text, None) => render::text::write(&diagnosis, words, width, out),
     })?;
     if let (None, Some(path)) = (arguments.format, &arguments.output) {
         warn_if_extension_differs(path, output);
     }
-    Ok(upgrade.map_or_else(|| exit(&diagnosis, arguments.fail_on), |upgrade| upgrade_exit(upgrade.answer)))
+    Ok(upgrade.map_or_else(
+        || exit(&diagnosis, arguments.fail_on),
+        |upgrade| upgrade_exit(upgrade.answer),
+    ))
 }
 
 /// Warns if plain text was written to a file whose extension suggests another format.
 fn warn_if_extension_differs(path: &Path, output: &Output) {
-    let ending = path.extension().and_then(|ending| ending.to_str()).unwrap_or_default().to_ascii_lowercase();
+    let ending = path
+        .extension()
+        .and_then(|ending| ending.to_str())
+        .unwrap_or_default()
+        .to_ascii_lowercase();
     let format = match ending.as_str() {
         "json" => "json",
         "html" | "htm" => "html",
         "md" | "markdown" => "markdown",
         _ => return,
     };
-    output.print_error(&format!("{} has plain text: for another format, add --format {format}", escape_path(path)));
+    output.print_error(&format!(
+        "{} has plain text: for another format, add --format {format}",
+        escape_path(path)
+    ));
 }
 
 /// Returns the exit code for the result of an upgrade check.
@@ -200,7 +235,8 @@ fn upgrade_exit(answer: Readiness) -> Exit {
 pub(super) fn exit(diagnosis: &Diagnosis, fail_on: FailOn) -> Exit {
     if fail_on.is_met(diagnosis) {
         Exit::Found
-    } else if diagnosis.verdict.primary.is_none() || diagnosis.verdict.confidence == Confidence::Low {
+    } else if diagnosis.verdict.primary.is_none() || diagnosis.verdict.confidence == Confidence::Low
+    {
         Exit::Unsure
     } else {
         Exit::Ok

@@ -1,6 +1,10 @@
-//! Prints the summary after a collection: the bundle's diagnosis, any missing evidence and how to get it, and the next steps.
+//! Prints the summary after a collection: the bundle's diagnosis, any missing evidence and how to
+//! get it, and the next steps.
 
-#![expect(clippy::disallowed_methods, reason = "a bundle that went to standard output is removed from its folder here")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "a bundle that went to standard output is removed from its folder here"
+)]
 
 use std::{
     collections::BTreeSet,
@@ -9,7 +13,10 @@ use std::{
     path::Path,
 };
 
-use super::{Exit, advice, analyze::FailOn, collect::row_name, output::Output, processors::processors, sharing};
+use super::{
+    Exit, advice, analyze::FailOn, collect::row_name, output::Output, processors::processors,
+    sharing,
+};
 use crate::{
     analyze,
     bundle::{EndedBy, Input, Limits, Row, RowState},
@@ -19,11 +26,19 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// Analyses the finished bundle and prints the summary. With `to_stdout`, the bundle is copied to stdout and the summary goes to stderr.
-pub(super) fn close(collected: &Collected, fail_on: Option<FailOn>, to_stdout: bool, words: &Words, output: &Output) -> Exit {
+/// Analyses the finished bundle and prints the summary. With `to_stdout`, the bundle is copied to
+/// stdout and the summary goes to stderr.
+pub(super) fn close(
+    collected: &Collected,
+    fail_on: Option<FailOn>,
+    to_stdout: bool,
+    words: &Words,
+    output: &Output,
+) -> Exit {
     if to_stdout {
         let sent = output.copy_file(&collected.path);
-        let exit = sent.err().unwrap_or_else(|| print_summary(collected, fail_on, None, words, output));
+        let exit =
+            sent.err().unwrap_or_else(|| print_summary(collected, fail_on, None, words, output));
         // The bundle was built in a temporary folder and is no longer needed.
         let _ = fs::remove_file(&collected.path);
         return exit;
@@ -31,8 +46,15 @@ pub(super) fn close(collected: &Collected, fail_on: Option<FailOn>, to_stdout: b
     print_summary(collected, fail_on, Some(&collected.path), words, output)
 }
 
-/// Prints the diagnosis and the missing evidence. `kept` is the bundle's path, unless it went to stdout.
-fn print_summary(collected: &Collected, fail_on: Option<FailOn>, kept: Option<&Path>, words: &Words, output: &Output) -> Exit {
+/// Prints the diagnosis and the missing evidence. `kept` is the bundle's path, unless it went to
+/// stdout.
+fn print_summary(
+    collected: &Collected,
+    fail_on: Option<FailOn>,
+    kept: Option<&Path>,
+    words: &Words,
+    output: &Output,
+) -> Exit {
     let diagnosis = match analyze::analyze(
         &[Input::Path(collected.path.clone())],
         &Limits { threads: processors(), ..Limits::default() },
@@ -72,16 +94,19 @@ fn write_bundle_summary(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let manifest = &collected.manifest;
-    // If the whole collection ended early, report that once rather than per row. Otherwise a remote node may still have been cut short.
+    // If the whole collection ended early, report that once rather than per row. Otherwise a remote
+    // node may still have been cut short.
     let is_cut_short = |row: &&Row| manifest.ended_by.is_none() && was_cut_short(row);
-    let missing: Vec<&Row> = manifest.rows.iter().filter(|row| !row.is_obtained() || is_cut_short(row)).collect();
+    let missing: Vec<&Row> =
+        manifest.rows.iter().filter(|row| !row.is_obtained() || is_cut_short(row)).collect();
     writeln!(out)?;
     match manifest.ended_by {
         Some(EndedBy::Signal) => wrap::item(out, width, "", words.collect.by_signal)?,
         Some(_) => wrap::item(out, width, "", words.collect.by_deadline)?,
         None => {}
     }
-    let count = |n: usize| Values::from([("n", n.to_string()), ("of", manifest.rows.len().to_string())]);
+    let count =
+        |n: usize| Values::from([("n", n.to_string()), ("of", manifest.rows.len().to_string())]);
     if !missing.is_empty() {
         wrap::item(out, width, "", &fill(words.collect.missing, &count(missing.len())))?;
     } else if manifest.ended_by.is_none() {
@@ -115,7 +140,8 @@ fn write_bundle_summary(
     wrap::item(out, width, "", words.collect.send)
 }
 
-/// Lists the missing files with one line per reason, so that seven rows that lack etcdctl are reported once.
+/// Lists the missing files with one line per reason, so that seven rows that lack etcdctl are
+/// reported once.
 fn by_reason(missing: &[&Row], words: &Words) -> Vec<String> {
     // Include the node's name if files of several nodes are missing.
     let node = |row: &&Row| row.path.split('/').nth(1).map(str::to_owned);
@@ -133,9 +159,22 @@ fn by_reason(missing: &[&Row], words: &Words) -> Vec<String> {
         }
     }
     let line = |(row, more): (&Row, usize)| {
-        let more = if more > 0 { fill(words.collect.and_more, &Values::from([("n", more.to_string())])) } else { String::new() };
-        let why = row.why.as_deref().map(|why| format!("{}{}", words.marks.colon, words.translate(why))).unwrap_or_default();
-        format!("{}{more}{}{}{why}", name(row), words.marks.colon, words.translate(row.state.map_or("", RowState::as_str)))
+        let more = if more > 0 {
+            fill(words.collect.and_more, &Values::from([("n", more.to_string())]))
+        } else {
+            String::new()
+        };
+        let why = row
+            .why
+            .as_deref()
+            .map(|why| format!("{}{}", words.marks.colon, words.translate(why)))
+            .unwrap_or_default();
+        format!(
+            "{}{more}{}{}{why}",
+            name(row),
+            words.marks.colon,
+            words.translate(row.state.map_or("", RowState::as_str))
+        )
     };
     reasons.into_iter().map(line).collect()
 }

@@ -8,14 +8,21 @@ use crate::sandbox::confine;
 /// Whether the sandbox must hold.
 #[derive(Debug, clap::Args)]
 pub(super) struct Confined {
-    /// Refuse to read (exit code 2) unless the kernel can block all access to networks, programs and other files
+    /// Refuse to read (exit code 2) unless the kernel can block all access to networks, programs
+    /// and other files
     #[arg(long)]
     require_sandbox: bool,
 }
 
 impl Confined {
-    /// Confines the process. Afterwards it can read only the given paths and files that are already open.
-    pub(super) fn enter(&self, readable: &[PathBuf], is_verbose: bool, output: &Output) -> Result<(), Exit> {
+    /// Confines the process. Afterwards it can read only the given paths and files that are already
+    /// open.
+    pub(super) fn enter(
+        &self,
+        readable: &[PathBuf],
+        is_verbose: bool,
+        output: &Output,
+    ) -> Result<(), Exit> {
         let confinement = confine(readable);
         if is_verbose {
             if !confinement.enforced.is_empty() {

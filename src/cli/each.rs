@@ -1,4 +1,5 @@
-//! `analyze --each`: analyses unrelated inputs separately and in parallel. Prints one line of JSON for each, in the order given.
+//! `analyze --each`: analyses unrelated inputs separately and in parallel. Prints one line of JSON
+//! for each, in the order given.
 
 use std::{
     collections::BTreeMap,
@@ -18,7 +19,8 @@ use crate::{
     words::Words,
 };
 
-/// Maximum number of inputs, per worker, that may be taken ahead of a slow one. Their lines wait in memory.
+/// Maximum number of inputs, per worker, that may be taken ahead of a slow one. Their lines wait in
+/// memory.
 const MAX_AHEAD_PER_WORKER: usize = 32;
 
 /// The output line of one input.
@@ -61,9 +63,23 @@ struct Work<'a> {
 ///
 /// # Errors
 /// When the output cannot be written.
-pub(super) fn run(inputs: &[Input], fail_on: FailOn, limits: &Limits, words: &Words, out: &mut dyn Write) -> io::Result<Exit> {
+pub(super) fn run(
+    inputs: &[Input],
+    fail_on: FailOn,
+    limits: &Limits,
+    words: &Words,
+    out: &mut dyn Write,
+) -> io::Result<Exit> {
     let workers = processors().min(inputs.len());
-    let work = Work { inputs, fail_on, words, limits, workers, state: Mutex::new(State::default()), changed: Condvar::new() };
+    let work = Work {
+        inputs,
+        fail_on,
+        words,
+        limits,
+        workers,
+        state: Mutex::new(State::default()),
+        changed: Condvar::new(),
+    };
     thread::scope(|scope| {
         for _ in 0..workers {
             scope.spawn(|| while work.analyze_next().is_some() {});
@@ -75,7 +91,8 @@ pub(super) fn run(inputs: &[Input], fail_on: FailOn, limits: &Limits, words: &Wo
     })
 }
 
-/// Returns the more important of two exit codes. A finding outranks an unreadable input, which outranks an undecided verdict.
+/// Returns the more important of two exit codes. A finding outranks an unreadable input, which
+/// outranks an undecided verdict.
 fn worst(a: Exit, b: Exit) -> Exit {
     let rank = |exit| match exit {
         Exit::Stopped => 5,
@@ -97,9 +114,13 @@ impl Work<'_> {
     /// Takes the next input and analyses it. Returns `None` if none is left.
     fn analyze_next(&self) -> Option<()> {
         let (at, input) = {
-            let is_too_far =
-                |state: &mut State| !state.is_over && state.next >= state.written + MAX_AHEAD_PER_WORKER * self.workers;
-            let mut state = self.changed.wait_while(self.lock(), is_too_far).unwrap_or_else(PoisonError::into_inner);
+            let is_too_far = |state: &mut State| {
+                !state.is_over && state.next >= state.written + MAX_AHEAD_PER_WORKER * self.workers
+            };
+            let mut state = self
+                .changed
+                .wait_while(self.lock(), is_too_far)
+                .unwrap_or_else(PoisonError::into_inner);
             let at = state.next;
             let input = self.inputs.get(at).filter(|_| !state.is_over)?;
             state.next += 1;
@@ -112,13 +133,19 @@ impl Work<'_> {
     }
 
     fn line(&self, input: &Input) -> (Vec<u8>, Exit) {
-        let (exit, diagnosis, error) = match analyze::analyze(std::slice::from_ref(input), self.limits, self.words) {
-            Ok(diagnosis) => (super::analyze::exit(&diagnosis, self.fail_on), Some(diagnosis), None),
-            Err(error) => (Exit::Usage, None, Some(error.to_string())),
-        };
+        let (exit, diagnosis, error) =
+            match analyze::analyze(std::slice::from_ref(input), self.limits, self.words) {
+                Ok(diagnosis) => {
+                    (super::analyze::exit(&diagnosis, self.fail_on), Some(diagnosis), None)
+                }
+                Err(error) => (Exit::Usage, None, Some(error.to_string())),
+            };
         let mut line = Vec::new();
         // Writing into memory does not fail.
-        let _ = json::write_line(&Row { given: input.name(), exit: exit.code(), diagnosis, error }, &mut line);
+        let _ = json::write_line(
+            &Row { given: input.name(), exit: exit.code(), diagnosis, error },
+            &mut line,
+        );
         (line, exit)
     }
 
@@ -128,7 +155,10 @@ impl Work<'_> {
         for at in 0..self.inputs.len() {
             let line = {
                 let is_missing = |state: &mut State| !state.done.contains_key(&at);
-                let mut state = self.changed.wait_while(self.lock(), is_missing).unwrap_or_else(PoisonError::into_inner);
+                let mut state = self
+                    .changed
+                    .wait_while(self.lock(), is_missing)
+                    .unwrap_or_else(PoisonError::into_inner);
                 state.written = at + 1;
                 state.done.remove(&at)
             };
@@ -153,12 +183,17 @@ mod tests {
     #[test]
     fn lines_are_in_input_order_and_an_unreadable_input_does_not_stop_the_others() {
         let bad = Input::Path("/nowhere/at all".into());
-        let inputs: Vec<Input> = (0..200).map(|n| if n % 7 == 3 { bad.clone() } else { input(&"x\n".repeat(n)) }).collect();
+        let inputs: Vec<Input> = (0..200)
+            .map(|n| if n % 7 == 3 { bad.clone() } else { input(&"x\n".repeat(n)) })
+            .collect();
         let mut out = Vec::new();
         let exit = run(&inputs, FailOn::Never, &Limits::default(), &EN, &mut out).unwrap();
         assert_eq!(exit, Exit::Usage);
-        let lines: Vec<serde_json::Value> =
-            String::from_utf8(out).unwrap().lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        let lines: Vec<serde_json::Value> = String::from_utf8(out)
+            .unwrap()
+            .lines()
+            .map(|line| serde_json::from_str(line).unwrap())
+            .collect();
         assert_eq!(lines.len(), 200);
         for (n, line) in lines.iter().enumerate() {
             let is_bad = n % 7 == 3;
@@ -170,7 +205,10 @@ mod tests {
             let alone = analyze::analyze(&[input(text)], &Limits::default(), &EN).unwrap();
             alone.input.digest
         };
-        assert_eq!(lines[151]["diagnosis"]["input"]["digest"].as_str(), Some(digest(&"x\n".repeat(151)).as_str()));
+        assert_eq!(
+            lines[151]["diagnosis"]["input"]["digest"].as_str(),
+            Some(digest(&"x\n".repeat(151)).as_str())
+        );
     }
 
     #[test]
@@ -194,7 +232,10 @@ mod tests {
         let ends = [Exit::Ok, Exit::Unsure, Exit::Usage, Exit::Found];
         for (at, lesser) in ends.iter().enumerate() {
             for greater in &ends[at..] {
-                assert_eq!((worst(*lesser, *greater), worst(*greater, *lesser)), (*greater, *greater));
+                assert_eq!(
+                    (worst(*lesser, *greater), worst(*greater, *lesser)),
+                    (*greater, *greater)
+                );
             }
         }
     }

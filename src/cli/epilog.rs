@@ -35,7 +35,10 @@ const EPILOGS: &[Epilog] = &[
             "the evidence is not enough for an answer",
             "the output cannot be written",
         ],
-        examples: ["etcd-triage analyze node1/ node2/ extra.log", "journalctl -u etcd | etcd-triage analyze -"],
+        examples: [
+            "etcd-triage analyze node1/ node2/ extra.log",
+            "journalctl -u etcd | etcd-triage analyze -",
+        ],
     },
     Epilog {
         command: "collect",
@@ -50,24 +53,33 @@ const EPILOGS: &[Epilog] = &[
     },
 ];
 
-/// Adds the exit codes and examples to the help of each command that has them, translated if `words` is given.
+/// Adds the exit codes and examples to the help of each command that has them, translated if
+/// `words` is given.
 pub(super) fn add_to(program: Command, words: Option<&HelpWords>) -> Command {
-    let with_epilog = |command: Command, name: &str| match EPILOGS.iter().find(|epilog| epilog.command == name) {
-        Some(epilog) => command.after_long_help(epilog.text(words)),
-        None => command,
-    };
+    let with_epilog =
+        |command: Command, name: &str| match EPILOGS.iter().find(|epilog| epilog.command == name) {
+            Some(epilog) => command.after_long_help(epilog.text(words)),
+            None => command,
+        };
     with_epilog(program, "etcd-triage").mut_subcommands(|command| {
         let name = command.get_name().to_owned();
         with_epilog(command, &name)
     })
 }
 
-/// Returns a command's exit codes and examples as manual page sections, or an empty string if it has none.
+/// Returns a command's exit codes and examples as manual page sections, or an empty string if it
+/// has none.
 pub(super) fn roff(command: &str) -> String {
-    let Some(epilog) = EPILOGS.iter().find(|epilog| epilog.command == command) else { return String::new() };
-    let exits = (0..).zip(epilog.exits).map(|(code, means)| format!(".TP\n{code}\n{}\n", escaped(means)));
+    let Some(epilog) = EPILOGS.iter().find(|epilog| epilog.command == command) else {
+        return String::new();
+    };
+    let exits =
+        (0..).zip(epilog.exits).map(|(code, means)| format!(".TP\n{code}\n{}\n", escaped(means)));
     let examples = epilog.examples.map(escaped).join("\n");
-    format!(".SH \"EXIT STATUS\"\n{}.SH EXAMPLES\n.nf\n{examples}\n.fi\n", exits.collect::<String>())
+    format!(
+        ".SH \"EXIT STATUS\"\n{}.SH EXAMPLES\n.nf\n{examples}\n.fi\n",
+        exits.collect::<String>()
+    )
 }
 
 /// Escapes hyphens, which roff would otherwise print as typographic ones that no shell accepts.
@@ -77,10 +89,13 @@ fn escaped(text: &str) -> String {
 
 impl Epilog {
     fn text(&self, words: Option<&HelpWords>) -> String {
-        let [exit_codes, examples] = words.map_or(["Exit codes:", "Examples:"], |words| words.epilog);
-        let known = words.and_then(|words| words.exits.iter().find(|(command, ..)| *command == self.command));
+        let [exit_codes, examples] =
+            words.map_or(["Exit codes:", "Examples:"], |words| words.epilog);
+        let known = words
+            .and_then(|words| words.exits.iter().find(|(command, ..)| *command == self.command));
         let exits = known.map_or(self.exits, |&(_, a, b, c, d, e)| [a, b, c, d, e]);
-        let exits: String = (0..).zip(exits).map(|(code, means)| format!("\n  {code}  {means}")).collect();
+        let exits: String =
+            (0..).zip(exits).map(|(code, means)| format!("\n  {code}  {means}")).collect();
         format!("{exit_codes}{exits}\n\n{examples}\n  {}", self.examples.join("\n  "))
     }
 }

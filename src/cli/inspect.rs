@@ -32,17 +32,26 @@ pub(super) struct Arguments {
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
     arguments.confined.enter(&arguments.inputs, false, output)?;
     let limits = Limits { sha256: arguments.hashes, threads: processors(), ..Limits::default() };
-    let shares = analyze::look(&inputs(&arguments.inputs), &limits).map_err(|error| output.usage_error(error))?;
+    let shares = analyze::look(&inputs(&arguments.inputs), &limits)
+        .map_err(|error| output.usage_error(error))?;
     output.data(|out| print_all(&shares, arguments, output.width(), out))?;
     Ok(Exit::Ok)
 }
 
 /// Prints the evidence of each cluster in turn, with a heading if there are several.
-fn print_all(shares: &[Share], arguments: &Arguments, width: usize, out: &mut dyn Write) -> io::Result<()> {
+fn print_all(
+    shares: &[Share],
+    arguments: &Arguments,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     for (at, Share { ids, evidence }) in shares.iter().enumerate() {
         if shares.len() > 1 {
-            let cluster_label =
-                if ids.is_empty() { "unknown cluster".to_owned() } else { format!("cluster {}", ids.join(" or ")) };
+            let cluster_label = if ids.is_empty() {
+                "unknown cluster".to_owned()
+            } else {
+                format!("cluster {}", ids.join(" or "))
+            };
             let before = if at > 0 { "\n" } else { "" };
             writeln!(out, "{before}{} of {}: {cluster_label}", at + 1, shares.len())?;
         }
@@ -51,7 +60,12 @@ fn print_all(shares: &[Share], arguments: &Arguments, width: usize, out: &mut dy
     Ok(())
 }
 
-fn print(evidence: &Evidence, arguments: &Arguments, width: usize, out: &mut dyn Write) -> io::Result<()> {
+fn print(
+    evidence: &Evidence,
+    arguments: &Arguments,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     writeln!(
         out,
         "layout {}{}, {} entries, digest {}",
@@ -65,7 +79,12 @@ fn print(evidence: &Evidence, arguments: &Arguments, width: usize, out: &mut dyn
     }
     for archive in &evidence.archives {
         let layout = format!("{}{}", archive.layout.as_str(), version(archive.writer.as_ref()));
-        item(out, width, "  ", &format!("{}: layout {layout}, {} entries", archive.path.escaped(), archive.entries))?;
+        item(
+            out,
+            width,
+            "  ",
+            &format!("{}: layout {layout}, {} entries", archive.path.escaped(), archive.entries),
+        )?;
     }
     writeln!(out, "\nentries")?;
     for entry in &evidence.entries {
@@ -75,7 +94,11 @@ fn print(evidence: &Evidence, arguments: &Arguments, width: usize, out: &mut dyn
         writeln!(out, "\nnot read")?;
     }
     for unread in &evidence.unread {
-        let name = if unread.path.is_empty() { String::new() } else { format!("{}: ", unread.path.escaped()) };
+        let name = if unread.path.is_empty() {
+            String::new()
+        } else {
+            format!("{}: ", unread.path.escaped())
+        };
         item(out, width, "  ", &format!("{name}{}", unread.why))?;
     }
     print_collections(evidence, out)?;
@@ -90,13 +113,19 @@ fn version(writer: Option<&Untrusted>) -> String {
 /// Maximum number of hosts listed for an entry.
 const MAX_HOSTS: usize = 4;
 
-fn print_entry(entry: &EntryRow, hashes: bool, width: usize, out: &mut dyn Write) -> io::Result<()> {
+fn print_entry(
+    entry: &EntryRow,
+    hashes: bool,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     writeln!(out, "  {}", escape(entry.path()))?;
     if hashes {
         let sha256 = entry.sha256.as_deref().unwrap_or("-");
         writeln!(out, "    {} bytes  crc32 {:08x}  sha256 {sha256}", entry.length, entry.crc32)?;
     }
-    let hosts: Vec<String> = entry.whose.iter().take(MAX_HOSTS).map(|host| host.escaped().to_string()).collect();
+    let hosts: Vec<String> =
+        entry.whose.iter().take(MAX_HOSTS).map(|host| host.escaped().to_string()).collect();
     let more = if entry.whose.len() > MAX_HOSTS { ", …" } else { "" };
     // `[]` and `{}` are valid but empty answers, for example from etcdctl.
     let kinds = match (entry.kinds.is_empty(), entry.understood) {
@@ -104,7 +133,8 @@ fn print_entry(entry: &EntryRow, hashes: bool, width: usize, out: &mut dyn Write
         (true, _) => "an empty answer".to_owned(),
         (false, _) => entry.kinds.join(", "),
     };
-    let hosts_suffix = if hosts.is_empty() { String::new() } else { format!(" · {}{more}", hosts.join(", ")) };
+    let hosts_suffix =
+        if hosts.is_empty() { String::new() } else { format!(" · {}{more}", hosts.join(", ")) };
     item(out, width, "    ", &format!("{kinds}{hosts_suffix}"))?;
     if let Some((first, last)) = &entry.window {
         writeln!(out, "    {} to {}", first.escaped(), last.escaped())?;
@@ -122,7 +152,12 @@ fn print_entry(entry: &EntryRow, hashes: bool, width: usize, out: &mut dyn Write
 fn print_collections(evidence: &Evidence, out: &mut dyn Write) -> io::Result<()> {
     for collection in &evidence.facts.collections {
         let end = if collection.finished { "" } else { ", not finished" };
-        writeln!(out, "\ncollected on {}{end}; missing: {}", collection.host.escaped(), collection.missing.len())?;
+        writeln!(
+            out,
+            "\ncollected on {}{end}; missing: {}",
+            collection.host.escaped(),
+            collection.missing.len()
+        )?;
         for (path, state, why) in &collection.missing {
             let why = why.as_ref().map(|why| format!(": {}", why.escaped())).unwrap_or_default();
             writeln!(out, "  {}  {}{why}", path.escaped(), state.as_str())?;
@@ -131,14 +166,23 @@ fn print_collections(evidence: &Evidence, out: &mut dyn Write) -> io::Result<()>
     Ok(())
 }
 
-fn print_facts(evidence: &Evidence, messages: bool, width: usize, out: &mut dyn Write) -> io::Result<()> {
+fn print_facts(
+    evidence: &Evidence,
+    messages: bool,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let facts = &evidence.facts;
     if !facts.members.is_empty() {
         writeln!(out, "\nmembers and hosts")?;
     }
     for member in &facts.members {
         let id = member.id.map(|id| format!("  id {id:x}")).unwrap_or_default();
-        let host = member.host.as_ref().map(|host| format!("  host {}", host.escaped())).unwrap_or_default();
+        let host = member
+            .host
+            .as_ref()
+            .map(|host| format!("  host {}", host.escaped()))
+            .unwrap_or_default();
         let listed = if member.expected { "  in the member list" } else { "" };
         writeln!(out, "  {}{id}{host}{listed}", member.key.escaped())?;
     }
@@ -154,18 +198,40 @@ fn print_facts(evidence: &Evidence, messages: bool, width: usize, out: &mut dyn 
     });
     for log in logs {
         let read = |mark: &Option<crate::parse::logbook::Mark>| {
-            mark.as_ref().and_then(|m| m.as_read.as_ref()).map_or_else(|| "-".to_owned(), |t| t.escaped().to_string())
+            mark.as_ref()
+                .and_then(|m| m.as_read.as_ref())
+                .map_or_else(|| "-".to_owned(), |t| t.escaped().to_string())
         };
-        let host = log.writer.host.as_ref().map_or_else(|| "-".to_owned(), |h| h.escaped().to_string());
-        let process = log.writer.process.as_ref().map_or_else(|| "-".to_owned(), |p| p.escaped().to_string());
-        writeln!(out, "  {host} {process}: {} lines, {} to {}", log.log.lines, read(&log.log.first), read(&log.log.last))?;
+        let host =
+            log.writer.host.as_ref().map_or_else(|| "-".to_owned(), |h| h.escaped().to_string());
+        let process =
+            log.writer.process.as_ref().map_or_else(|| "-".to_owned(), |p| p.escaped().to_string());
+        writeln!(
+            out,
+            "  {host} {process}: {} lines, {} to {}",
+            log.log.lines,
+            read(&log.log.first),
+            read(&log.log.last)
+        )?;
         if messages && log.log.sightings().next().is_none() {
             writeln!(out, "    no known message")?;
         }
         for sighting in log.log.sightings().filter(|_| messages) {
-            let error = sighting.error.as_ref().map(|error| format!(", error: {}", error.escaped())).unwrap_or_default();
+            let error = sighting
+                .error
+                .as_ref()
+                .map(|error| format!(", error: {}", error.escaped()))
+                .unwrap_or_default();
             let line = sighting.last.quote.citation().line();
-            item(out, width, "    ", &format!("{}: {}×, last in line {line}{error}", sighting.message.id, sighting.count))?;
+            item(
+                out,
+                width,
+                "    ",
+                &format!(
+                    "{}: {}×, last in line {line}{error}",
+                    sighting.message.id, sighting.count
+                ),
+            )?;
         }
     }
     if !facts.typed_commands.is_empty() {

@@ -13,13 +13,15 @@ use crate::words::{EN, LANGUAGES, Words};
 
 /// Returns the texts of the language named by `--lang`, or else of the locale's language.
 pub(super) fn words_for(lang: Option<&str>) -> &'static Words {
-    let by_name = |name: &str| LANGUAGES.iter().find(|(known, _)| *known == name).map(|(_, words)| *words);
+    let by_name =
+        |name: &str| LANGUAGES.iter().find(|(known, _)| *known == name).map(|(_, words)| *words);
     lang.and_then(by_name).or_else(|| by_name(&locale_language(&variable)?)).unwrap_or(&EN)
 }
 
 /// Selects the language from the raw arguments, because clap prints `--help` while it parses them.
 pub(super) fn words_for_help() -> &'static Words {
-    let arguments: Vec<String> = env::args_os().map(|argument| argument.to_string_lossy().into_owned()).collect();
+    let arguments: Vec<String> =
+        env::args_os().map(|argument| argument.to_string_lossy().into_owned()).collect();
     words_for(lang_flag(&arguments))
 }
 
@@ -34,17 +36,21 @@ fn variable(name: &str) -> Option<String> {
 
 fn lang_flag(arguments: &[String]) -> Option<&str> {
     let joined = arguments.iter().find_map(|argument| argument.strip_prefix("--lang="));
-    joined.or_else(|| arguments.iter().skip_while(|argument| *argument != "--lang").nth(1).map(String::as_str))
+    joined.or_else(|| {
+        arguments.iter().skip_while(|argument| *argument != "--lang").nth(1).map(String::as_str)
+    })
 }
 
-/// Returns the locale's language, such as `zh` for `zh_CN.UTF-8`. Returns `None` unless the charset is UTF-8, because scripts in such locales rely on English output.
+/// Returns the locale's language, such as `zh` for `zh_CN.UTF-8`. Returns `None` unless the charset
+/// is UTF-8, because scripts in such locales rely on English output.
 fn locale_language(variable: &dyn Fn(&str) -> Option<String>) -> Option<String> {
     let locale = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().find_map(variable)?;
     let language = locale.split(['_', '.', '@']).next()?.to_owned();
     (locale_charset(variable) == Some(UTF_8)).then_some(language)
 }
 
-/// Returns the locale's charset, such as GBK for `zh_CN.GBK`. Returns `None` for `C` and `zh_CN`, which name none.
+/// Returns the locale's charset, such as GBK for `zh_CN.GBK`. Returns `None` for `C` and `zh_CN`,
+/// which name none.
 fn locale_charset(variable: &dyn Fn(&str) -> Option<String>) -> Option<&'static Encoding> {
     let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(variable)?;
     let charset = locale.split_once('.')?.1.split('@').next()?;
@@ -69,7 +75,9 @@ mod tests {
     use super::*;
 
     fn locale(variables: &'static [(&str, &str)]) -> impl Fn(&str) -> Option<String> {
-        |name| variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned())
+        |name| {
+            variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned())
+        }
     }
 
     #[test]
@@ -77,8 +85,14 @@ mod tests {
         let language = |variables| locale_language(&locale(variables));
         assert_eq!(language(&[("LANG", "zh_CN.UTF-8")]).as_deref(), Some("zh"));
         assert_eq!(language(&[("LANG", "zh_CN.utf8")]).as_deref(), Some("zh"));
-        assert_eq!(language(&[("LANG", "zh_CN.UTF-8"), ("LC_ALL", "C.UTF-8")]).as_deref(), Some("C"));
-        assert_eq!(language(&[("LANG", "zh_CN.UTF-8"), ("LC_MESSAGES", "en_US.UTF-8")]).as_deref(), Some("en"));
+        assert_eq!(
+            language(&[("LANG", "zh_CN.UTF-8"), ("LC_ALL", "C.UTF-8")]).as_deref(),
+            Some("C")
+        );
+        assert_eq!(
+            language(&[("LANG", "zh_CN.UTF-8"), ("LC_MESSAGES", "en_US.UTF-8")]).as_deref(),
+            Some("en")
+        );
         for other in [&[("LANG", "zh_CN.GBK")], &[("LANG", "zh_CN")], &[("LANG", "C")]] {
             assert_eq!(language(other), None);
         }
@@ -88,13 +102,18 @@ mod tests {
     #[test]
     fn text_is_encoded_in_a_legacy_charset_with_question_marks_for_missing_characters() {
         let charset = locale_charset(&locale(&[("LANG", "zh_CN.GB2312")])).unwrap();
-        assert_eq!(encoded("集群 · 8 µs 🦀", charset), [&b"\xbc\xaf\xc8\xba \xa1\xa4 8 \xa6\xccs ?"[..]].concat());
+        assert_eq!(
+            encoded("集群 · 8 µs 🦀", charset),
+            [&b"\xbc\xaf\xc8\xba \xa1\xa4 8 \xa6\xccs ?"[..]].concat()
+        );
         assert_eq!(locale_charset(&locale(&[("LC_ALL", "POSIX"), ("LANG", "zh_CN.GBK")])), None);
     }
 
     #[test]
     fn the_flag_is_found_in_both_of_its_forms() {
-        let lang_in = |line: &str| lang_flag(&line.split(' ').map(str::to_owned).collect::<Vec<_>>()).map(str::to_owned);
+        let lang_in = |line: &str| {
+            lang_flag(&line.split(' ').map(str::to_owned).collect::<Vec<_>>()).map(str::to_owned)
+        };
         assert_eq!(lang_in("etcd-triage --lang zh analyze x").as_deref(), Some("zh"));
         assert_eq!(lang_in("etcd-triage analyze x --lang=en").as_deref(), Some("en"));
         assert_eq!(lang_in("etcd-triage analyze x"), None);

@@ -1,4 +1,5 @@
-//! `man`: generates manual pages for the program and its commands from the same definition as `--help`.
+//! `man`: generates manual pages for the program and its commands from the same definition as
+//! `--help`.
 
 use std::{io, path::PathBuf};
 
@@ -21,7 +22,10 @@ pub(super) struct Arguments {
 
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
     let pages = pages();
-    let name = arguments.command.as_ref().map_or_else(|| "etcd-triage".to_owned(), |command| format!("etcd-triage-{command}"));
+    let name = arguments
+        .command
+        .as_ref()
+        .map_or_else(|| "etcd-triage".to_owned(), |command| format!("etcd-triage-{command}"));
     let Some(folder) = &arguments.output else {
         let Some((_, page)) = pages.iter().find(|(called, _)| *called == name) else {
             let command = escape(arguments.command.as_deref().unwrap_or_default());
@@ -48,7 +52,8 @@ fn pages() -> Vec<(String, io::Result<Vec<u8>>)> {
     // Without commit and target, so that the pages are the same in every package.
     let mut program = super::Arguments::command().version(env!("CARGO_PKG_VERSION"));
     program.build();
-    let commands: Vec<Command> = program.get_subcommands().filter(|command| command.get_name() != "help").cloned().collect();
+    let commands: Vec<Command> =
+        program.get_subcommands().filter(|command| command.get_name() != "help").cloned().collect();
     let mut all = vec![("etcd-triage".to_owned(), page(program, "etcd-triage"))];
     for command in commands {
         let command_name = command.get_name().to_owned();

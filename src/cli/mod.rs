@@ -1,4 +1,5 @@
-//! The command line, with one file for each subcommand. No other module uses stdout, the terminal or the environment.
+//! The command line, with one file for each subcommand. No other module uses stdout, the terminal
+//! or the environment.
 
 mod advice;
 mod analyze;
@@ -28,7 +29,9 @@ mod version;
 
 use std::process::ExitCode;
 
-use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand, builder::PossibleValuesParser};
+use clap::{
+    ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand, builder::PossibleValuesParser,
+};
 
 use crate::words::{EN, LANGUAGES};
 
@@ -69,7 +72,8 @@ impl From<Exit> for ExitCode {
     }
 }
 
-/// Finds out why an etcd cluster misbehaves, from logs, metrics, etcdctl output, a pasted terminal or a support bundle
+/// Finds out why an etcd cluster misbehaves, from logs, metrics, etcdctl output, a pasted terminal
+/// or a support bundle
 #[derive(Debug, Parser)]
 #[command(name = "etcd-triage", version = version::VERSION, max_term_width = 100, arg_required_else_help = true)]
 struct Arguments {
@@ -78,7 +82,8 @@ struct Arguments {
     /// When to use colours
     #[arg(long, global = true, value_enum, default_value = "auto")]
     color: ColorChoice,
-    /// Language of reports, pages and help [default: that of the locale where its charset is UTF-8, else en]
+    /// Language of reports, pages and help [default: that of the locale where its charset is UTF-8,
+    /// else en]
     #[arg(long, global = true, value_parser = PossibleValuesParser::new(LANGUAGES.iter().map(|(name, _)| *name)))]
     lang: Option<String>,
 }
@@ -87,11 +92,14 @@ struct Arguments {
 enum Command {
     /// Diagnose a cluster from folders, archives, files, or - for standard input
     // The second usage line shows users who pipe their input that they need the `-`.
-    #[command(override_usage = "etcd-triage analyze [OPTIONS] <INPUT>...\n       COMMAND | etcd-triage analyze -")]
+    #[command(
+        override_usage = "etcd-triage analyze [OPTIONS] <INPUT>...\n       COMMAND | etcd-triage analyze -"
+    )]
     Analyze(analyze::Arguments),
     /// Collect the evidence of this host into one file, and diagnose it
     Collect(Box<collect::Arguments>),
-    /// Explain a diagnosis or an alert: what it means, how to confirm it, what to do, when it can be wrong
+    /// Explain a diagnosis or an alert: what it means, how to confirm it, what to do, when it can
+    /// be wrong
     Explain(explain::Arguments),
     /// List all diagnoses with the evidence that they need
     Rules(rules::Arguments),
@@ -107,10 +115,15 @@ enum Command {
     Man(man::Arguments),
 }
 
-/// Parses the arguments, with clap's help in the selected language. As a kubectl plugin, the program shows `kubectl etcd-triage` in its help, and `collect` reads from the cluster's pods.
+/// Parses the arguments, with clap's help in the selected language. As a kubectl plugin, the
+/// program shows `kubectl etcd-triage` in its help, and `collect` reads from the cluster's pods.
 fn parse_arguments() -> Result<Arguments, clap::Error> {
     let is_plugin = version::is_plugin();
-    let command = if is_plugin { Arguments::command().bin_name("kubectl etcd-triage") } else { Arguments::command() };
+    let command = if is_plugin {
+        Arguments::command().bin_name("kubectl etcd-triage")
+    } else {
+        Arguments::command()
+    };
     let help = language::words_for_help().help;
     let command = epilog::add_to(command, help);
     let command = match help {
@@ -137,7 +150,9 @@ pub fn main() -> ExitCode {
                 Some(message) => output.usage_error(message),
                 None => output.print_clap_message(&error),
             };
-            usage::missing_command_hint(&error, words).iter().for_each(|hint| output.progress(hint));
+            usage::missing_command_hint(&error, words)
+                .iter()
+                .for_each(|hint| output.progress(hint));
             return exit.into();
         }
     };

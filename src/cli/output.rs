@@ -45,14 +45,17 @@ impl Output {
 
     /// Prints clap's help, version or usage error.
     pub(super) fn print_clap_message(&self, error: &clap::Error) -> Exit {
-        let localized = |help: String| self.words.help.map_or(help.clone(), |words| with_wide_colons(&help, words));
+        let localized = |help: String| {
+            self.words.help.map_or(help.clone(), |words| with_wide_colons(&help, words))
+        };
         // Nothing can be done about a closed output.
         if self.charset.is_none() && self.words.help.is_none() {
             let _ = error.print();
         } else if error.use_stderr() {
             self.write_stderr(&localized(error.render().to_string()));
         } else {
-            let _ = self.data(|out| write!(out, "{}", localized(error.render().ansi().to_string())));
+            let _ =
+                self.data(|out| write!(out, "{}", localized(error.render().ansi().to_string())));
         }
         if error.use_stderr() { Exit::Usage } else { Exit::Ok }
     }
@@ -62,7 +65,8 @@ impl Output {
         io::stdout().is_terminal()
     }
 
-    /// Returns the terminal's width in columns. Pipes and files get a fixed width, so that their output is the same everywhere.
+    /// Returns the terminal's width in columns. Pipes and files get a fixed width, so that their
+    /// output is the same everywhere.
     pub(super) fn width(&self) -> usize {
         let columns = || env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
         if !io::stdout().is_terminal() {
@@ -76,14 +80,17 @@ impl Output {
         if file.is_some() { PIPE_COLUMNS } else { self.width() }
     }
 
-    /// Opens the destination before any input is read. An existing file keeps its content until data is written. Refuses a file that is among the inputs in `read`.
+    /// Opens the destination before any input is read. An existing file keeps its content until
+    /// data is written. Refuses a file that is among the inputs in `read`.
     pub(super) fn open(&self, to: Option<&Path>, read: &[&Path]) -> Result<Destination, Exit> {
-        let Some(path) = to else { return Ok(Destination { file: None, name: "standard output".to_owned() }) };
+        let Some(path) = to else {
+            return Ok(Destination { file: None, name: "standard output".to_owned() });
+        };
         let name = escape_path(path);
         if overwrite::is_input(path, read) {
-            return Err(
-                self.usage_error(format!("{name} is read as an input, and would be overwritten: name another file with -o"))
-            );
+            return Err(self.usage_error(format!(
+                "{name} is read as an input, and would be overwritten: name another file with -o"
+            )));
         }
         match File::options().write(true).create(true).truncate(false).open(path) {
             Ok(file) => Ok(Destination { file: Some(file), name }),
@@ -92,18 +99,27 @@ impl Output {
     }
 
     /// Writes data to stdout.
-    pub(super) fn data(&self, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Exit> {
+    pub(super) fn data(
+        &self,
+        write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+    ) -> Result<(), Exit> {
         self.data_to(Destination { file: None, name: "standard output".to_owned() }, write)
     }
 
     /// Writes data to stdout or a file. A pipe closed by its reader is not an error.
-    pub(super) fn data_to(&self, to: Destination, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Exit> {
+    pub(super) fn data_to(
+        &self,
+        to: Destination,
+        write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+    ) -> Result<(), Exit> {
         let result = match to.file {
             Some(file) => to_file(file, write),
             None => self.to_stdout(write),
         };
         match result {
-            Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(self.report_write_error(&to.name, &error)),
+            Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
+                Err(self.report_write_error(&to.name, &error))
+            }
             _ => Ok(()),
         }
     }
@@ -125,19 +141,26 @@ impl Output {
             let text = String::from_utf8_lossy(&text.into_inner()).into_owned();
             return io::stdout().lock().write_all(&language::encoded(&text, charset));
         }
-        let mut out = AutoStream::new(Box::new(io::BufWriter::new(io::stdout().lock())) as Box<dyn Write>, choice);
+        let mut out = AutoStream::new(
+            Box::new(io::BufWriter::new(io::stdout().lock())) as Box<dyn Write>,
+            choice,
+        );
         write(&mut out)?;
         out.flush()
     }
 
     /// Copies a file to stdout, byte for byte.
     pub(super) fn copy_file(&self, path: &Path) -> Result<(), Exit> {
-        let copied = File::open(path).and_then(|mut file| io::copy(&mut file, &mut io::stdout().lock()));
+        let copied =
+            File::open(path).and_then(|mut file| io::copy(&mut file, &mut io::stdout().lock()));
         copied.map(|_| ()).map_err(|error| self.report_write_error("standard output", &error))
     }
 
     /// Writes data to stderr, without colours. Used when stdout carries other data.
-    pub(super) fn data_to_stderr(&self, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Exit> {
+    pub(super) fn data_to_stderr(
+        &self,
+        write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+    ) -> Result<(), Exit> {
         let mut out = anstream::StripStream::new(Vec::new());
         let _ = write(&mut out);
         self.write_stderr(&String::from_utf8_lossy(&out.into_inner()));
@@ -156,7 +179,8 @@ impl Output {
 
     /// Translates English messages and joins them into a list.
     pub(super) fn listed(&self, all: &[impl AsRef<str>]) -> String {
-        let all: Vec<String> = all.iter().map(|words| self.words.translate(words.as_ref())).collect();
+        let all: Vec<String> =
+            all.iter().map(|words| self.words.translate(words.as_ref())).collect();
         all.join(self.words.marks.clause)
     }
 

@@ -1,4 +1,5 @@
-//! Detects an output file that would overwrite an input, which is often the only copy of the evidence.
+//! Detects an output file that would overwrite an input, which is often the only copy of the
+//! evidence.
 
 #![expect(
     clippy::disallowed_methods,
@@ -36,13 +37,16 @@ pub(super) fn is_input(output: &Path, read: &[&Path]) -> bool {
         return false;
     }
     let file = Identity::from_metadata(&file);
-    read.iter().any(|path| if *path == Path::new("-") { stdin() == Some(file) } else { contains_file(path, file) })
+    read.iter().any(|path| {
+        if *path == Path::new("-") { stdin() == Some(file) } else { contains_file(path, file) }
+    })
 }
 
 /// Whether a file begins like a report of this program.
 fn is_earlier_report(output: &Path) -> bool {
     let mut beginning = Vec::new();
-    let read = fs::File::open(output).and_then(|file| file.take(BEGINNING as u64).read_to_end(&mut beginning));
+    let read = fs::File::open(output)
+        .and_then(|file| file.take(BEGINNING as u64).read_to_end(&mut beginning));
     read.is_ok() && is_report(&String::from_utf8_lossy(&beginning))
 }
 
@@ -52,7 +56,8 @@ fn stdin() -> Option<Identity> {
     Some(Identity { device: file.st_dev, inode: file.st_ino })
 }
 
-/// Whether `path` is `file`, or a folder that contains it at any depth. Symlinks inside folders are not followed, because the analysis does not follow them.
+/// Whether `path` is `file`, or a folder that contains it at any depth. Symlinks inside folders are
+/// not followed, because the analysis does not follow them.
 fn contains_file(path: &Path, file: Identity) -> bool {
     let Ok(top) = fs::metadata(path) else { return false };
     if !top.is_dir() {
@@ -63,7 +68,8 @@ fn contains_file(path: &Path, file: Identity) -> bool {
         for child in fs::read_dir(folder).into_iter().flatten().flatten() {
             let Ok(kind) = child.file_type() else { continue };
             // Look up the device only if the inode matches.
-            let is_same_file = || child.metadata().is_ok_and(|found| Identity::from_metadata(&found) == file);
+            let is_same_file =
+                || child.metadata().is_ok_and(|found| Identity::from_metadata(&found) == file);
             if kind.is_dir() {
                 folders.push(child.path());
             } else if kind.is_file() && child.ino() == file.inode && is_same_file() {
@@ -100,7 +106,12 @@ mod tests {
             ("beside.log", &whole, false),
             ("in/new.txt", &whole, false),
         ] {
-            assert_eq!(is_input(&at(output), &[Path::new("/nowhere"), read]), expected, "{output} {}", read.display());
+            assert_eq!(
+                is_input(&at(output), &[Path::new("/nowhere"), read]),
+                expected,
+                "{output} {}",
+                read.display()
+            );
         }
         fs::write(at("in/report.txt"), "OUTAGE: No quorum.\n\nImpact: All writes fail.\n").unwrap();
         assert!(!is_input(&at("in/report.txt"), &[&whole]), "an earlier report may be replaced");

@@ -1,6 +1,10 @@
-//! Chooses where to write a bundle: the given folder or file, stdout for `-`, or else the first folder with free space.
+//! Chooses where to write a bundle: the given folder or file, stdout for `-`, or else the first
+//! folder with free space.
 
-#![expect(clippy::disallowed_methods, reason = "folders for the bundle are looked at here, and TMPDIR is read")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "folders for the bundle are looked at here, and TMPDIR is read"
+)]
 
 use std::{
     env,
@@ -16,7 +20,8 @@ use crate::{
 
 /// The location of the bundle and the space available there.
 pub(super) struct Place {
-    /// The archive's location. For a bundle sent to stdout, this is the temporary file in which it is built.
+    /// The archive's location. For a bundle sent to stdout, this is the temporary file in which it
+    /// is built.
     pub target: Target,
     /// The limit on how much may be written there.
     pub room: ByteBudget,
@@ -35,8 +40,7 @@ pub(super) enum PlaceError {
 }
 
 /// Advice for when no disk has enough free space.
-const NO_SPACE_HINT: &str =
-    "name another place with -o, or let the bundle go elsewhere as it is: etcd-triage collect -o - >/mnt/usb/bundle.tar.gz";
+const NO_SPACE_HINT: &str = "name another place with -o, or let the bundle go elsewhere as it is: etcd-triage collect -o - >/mnt/usb/bundle.tar.gz";
 
 /// Chooses the location for the bundle of `host`, given the value of `--output`.
 pub(super) fn choose(output: Option<&Path>, host: &str) -> Result<Place, PlaceError> {
@@ -49,9 +53,15 @@ pub(super) fn choose(output: Option<&Path>, host: &str) -> Result<Place, PlaceEr
                 ));
             }
             let folders = temporary_folders().chain([PathBuf::from("/dev/shm")]);
-            first_with_free_space(folders, &name).map(|place| Place { to_stdout: true, note: None, ..place })
+            first_with_free_space(folders, &name).map(|place| Place {
+                to_stdout: true,
+                note: None,
+                ..place
+            })
         }
-        Some(path) if path.is_dir() => in_folder(Target::with_unused_name(path, &name, ArchiveFormat::TarGz)),
+        Some(path) if path.is_dir() => {
+            in_folder(Target::with_unused_name(path, &name, ArchiveFormat::TarGz))
+        }
         Some(path) => in_folder(target_for_file(path).map_err(PlaceError::Usage)?),
         None => {
             let here = [PathBuf::from(".")].into_iter().chain(temporary_folders());
@@ -78,11 +88,21 @@ fn in_folder(target: Target) -> Result<Place, PlaceError> {
     }
 }
 
-fn first_with_free_space(folders: impl Iterator<Item = PathBuf>, name: &str) -> Result<Place, PlaceError> {
-    let mut usable = folders.filter(|folder| folder.is_dir() && rustix::fs::access(folder, rustix::fs::Access::WRITE_OK).is_ok());
+fn first_with_free_space(
+    folders: impl Iterator<Item = PathBuf>,
+    name: &str,
+) -> Result<Place, PlaceError> {
+    let mut usable = folders.filter(|folder| {
+        folder.is_dir() && rustix::fs::access(folder, rustix::fs::Access::WRITE_OK).is_ok()
+    });
     let place = usable.find_map(|folder| {
         let room = ByteBudget::in_folder(&folder)?;
-        Some(Place { target: Target::with_unused_name(&folder, name, ArchiveFormat::TarGz), room, to_stdout: false, note: None })
+        Some(Place {
+            target: Target::with_unused_name(&folder, name, ArchiveFormat::TarGz),
+            room,
+            to_stdout: false,
+            note: None,
+        })
     });
     place.ok_or_else(|| {
         PlaceError::NoSpace(format!(
@@ -97,16 +117,21 @@ fn temporary_folders() -> impl Iterator<Item = PathBuf> {
     tmpdir.into_iter().chain(["/var/tmp", "/tmp"].map(PathBuf::from))
 }
 
-/// Returns the target for an explicit file name. The file must be new, have an archive extension and be in an existing folder.
+/// Returns the target for an explicit file name. The file must be new, have an archive extension
+/// and be in an existing folder.
 fn target_for_file(output: &Path) -> Result<Target, String> {
     let name = output.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let form = [ArchiveFormat::TarGz, ArchiveFormat::Zip]
         .into_iter()
         .find(|form| name.ends_with(form.extension()) && name.len() > form.extension().len());
     let Some(form) = form else {
-        return Err(format!("{} is no folder, and does not end with .tar.gz or .zip", escape_path(output)));
+        return Err(format!(
+            "{} is no folder, and does not end with .tar.gz or .zip",
+            escape_path(output)
+        ));
     };
-    let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let folder =
+        output.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     if !folder.is_dir() {
         return Err(format!("there is no folder {}", escape_path(folder)));
     }
@@ -127,7 +152,10 @@ mod tests {
         let path = folder.path().join("c.tar.gz");
         assert!(target_for_file(&path).is_ok());
         std::fs::write(&path, "evidence").unwrap();
-        assert!(target_for_file(&path).is_err_and(|why| why.ends_with("c.tar.gz exists already: name another file")));
+        assert!(
+            target_for_file(&path)
+                .is_err_and(|why| why.ends_with("c.tar.gz exists already: name another file"))
+        );
         let Ok(place) = choose(Some(folder.path()), "db-1") else { panic!("the folder has room") };
         assert!(!place.target.path().exists());
     }

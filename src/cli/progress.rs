@@ -1,6 +1,10 @@
-//! Shows reading progress on a terminal for inputs that take over a second, and prompts for input from the keyboard.
+//! Shows reading progress on a terminal for inputs that take over a second, and prompts for input
+//! from the keyboard.
 
-#![expect(clippy::disallowed_methods, reason = "how fast it goes is told to who waits; no diagnosis sees a clock")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "how fast it goes is told to who waits; no diagnosis sees a clock"
+)]
 
 use std::{
     io::{self, IsTerminal},
@@ -27,15 +31,23 @@ const ERASE: &str = "\r\u{1b}[K";
 
 /// If an input is the keyboard, prints how to end the input and returns true.
 pub(super) fn prompt_for_paste(inputs: &[Input], output: &Output, words: &ShellWords) -> bool {
-    let is_typed = inputs.iter().any(|input| matches!(input, Input::Stdin)) && io::stdin().is_terminal();
+    let is_typed =
+        inputs.iter().any(|input| matches!(input, Input::Stdin)) && io::stdin().is_terminal();
     if is_typed {
         output.progress(words.paste);
     }
     is_typed
 }
 
-/// Runs `work`, showing its progress on stderr if that is a terminal. The progress line is erased at the end.
-pub(super) fn watch<T>(meter: &Meter, inputs: &[Input], output: &Output, words: &ShellWords, work: impl FnOnce() -> T) -> T {
+/// Runs `work`, showing its progress on stderr if that is a terminal. The progress line is erased
+/// at the end.
+pub(super) fn watch<T>(
+    meter: &Meter,
+    inputs: &[Input],
+    output: &Output,
+    words: &ShellWords,
+    work: impl FnOnce() -> T,
+) -> T {
     // A progress line would be mixed with the text that the user types.
     if prompt_for_paste(inputs, output, words) || !io::stderr().is_terminal() {
         return work();
@@ -47,7 +59,9 @@ pub(super) fn watch<T>(meter: &Meter, inputs: &[Input], output: &Output, words: 
         scope.spawn(move || {
             let mut is_shown = false;
             while wait.recv_timeout(REFRESH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                let Some(line) = line(meter.bytes(), total, start.elapsed(), words) else { continue };
+                let Some(line) = line(meter.bytes(), total, start.elapsed(), words) else {
+                    continue;
+                };
                 output.write_stderr(&format!("{ERASE}{line}"));
                 is_shown = true;
             }
@@ -66,7 +80,8 @@ fn line(done: u64, total: Option<u64>, elapsed: Duration, words: &ShellWords) ->
     if elapsed < INITIAL_DELAY {
         return None;
     }
-    let rate = u64::try_from(u128::from(done) * 1000 / elapsed.as_millis().max(1)).unwrap_or(u64::MAX);
+    let rate =
+        u64::try_from(u128::from(done) * 1000 / elapsed.as_millis().max(1)).unwrap_or(u64::MAX);
     let mut values = Values::from([("done", bytes(done)), ("rate", bytes(rate))]);
     match total.filter(|total| *total >= done && rate > 0) {
         Some(total) => {
@@ -85,7 +100,8 @@ mod tests {
 
     #[test]
     fn rate_and_remaining_time_are_shown_only_after_a_second() {
-        let line_at = |done, total, seconds| line(done, total, Duration::from_secs(seconds), &EN.shell);
+        let line_at =
+            |done, total, seconds| line(done, total, Duration::from_secs(seconds), &EN.shell);
         assert_eq!(line_at(0, Some(100), 0), None);
         assert_eq!(
             line_at(50_000_000, Some(150_000_000), 2).as_deref(),

@@ -5,8 +5,8 @@ use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 use super::{Exit, output::Output};
 use crate::{
     collect::{
-        ByteBudget, Job, Login, Nodes, Options, Plan, Pods, Secret, Site, Stop, is_host, is_kubernetes_name, name_of_host,
-        script, with_login,
+        ByteBudget, Job, Login, Nodes, Options, Plan, Pods, Secret, Site, Stop, is_host,
+        is_kubernetes_name, name_of_host, script, with_login,
     },
     text::escape,
 };
@@ -14,16 +14,17 @@ use crate::{
 /// Flags for evidence from elsewhere.
 #[derive(Debug, clap::Args)]
 pub(super) struct RemoteArguments {
-    /// Also ask these nodes, separated by commas, by the system's ssh as it is set up here, with the same plan as a shell script: HOST, USER@HOST,
-    /// HOST:PORT, or a name of ssh's configuration. No password is asked for. Files named by other flags are theirs. This host is left out where no etcd
-    /// runs on it
+    /// Also ask these nodes, separated by commas, by the system's ssh as it is set up here, with
+    /// the same plan as a shell script: HOST, USER@HOST, HOST:PORT, or a name of ssh's
+    /// configuration. No password is asked for. Files named by other flags are theirs. This host is
+    /// left out where no etcd runs on it
     #[arg(long, value_name = "HOSTS", value_delimiter = ',', value_parser = host, help_heading = "Elsewhere")]
     pub ssh: Vec<String>,
     /// Run the script there by sudo; where that is missing or asks for a password, without it
     #[arg(long, requires = "ssh", help_heading = "Elsewhere")]
     pub ssh_sudo: bool,
-    /// Ask the pods in which etcd runs by kubectl, as it is set up here: their logs, descriptions and events, and etcd through them. This host is left
-    /// out where no etcd runs on it
+    /// Ask the pods in which etcd runs by kubectl, as it is set up here: their logs, descriptions
+    /// and events, and etcd through them. This host is left out where no etcd runs on it
     #[arg(long, conflicts_with = "print_script", help_heading = "Elsewhere")]
     pub kubectl: bool,
     /// The pods' namespace [default: kube-system, then openshift-etcd]
@@ -32,10 +33,12 @@ pub(super) struct RemoteArguments {
     /// The pods' labels [default: component=etcd, in openshift-etcd app=etcd]
     #[arg(long, value_name = "LABELS", requires = "kubectl", help_heading = "Elsewhere")]
     pub kubectl_selector: Option<String>,
-    /// Print the same plan as a POSIX shell script, for a host that allows no foreign binary; what is given by other flags stands in it
+    /// Print the same plan as a POSIX shell script, for a host that allows no foreign binary; what
+    /// is given by other flags stands in it
     #[arg(long, conflicts_with = "ssh", help_heading = "Elsewhere")]
     pub print_script: bool,
-    /// Gather nothing: pack a bundle again that the script wrote, with pseudonyms for what it cut, and diagnose it
+    /// Gather nothing: pack a bundle again that the script wrote, with pseudonyms for what it cut,
+    /// and diagnose it
     #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["ssh", "kubectl", "print_script", "dry_run"], help_heading = "Elsewhere")]
     pub from: Option<PathBuf>,
 }
@@ -50,7 +53,11 @@ fn host(text: &str) -> Result<String, String> {
 }
 
 fn name(text: &str) -> Result<String, String> {
-    if is_kubernetes_name(text) { Ok(text.to_owned()) } else { Err("that is no name of Kubernetes".to_owned()) }
+    if is_kubernetes_name(text) {
+        Ok(text.to_owned())
+    } else {
+        Err("that is no name of Kubernetes".to_owned())
+    }
 }
 
 /// Maximum time subtracted from the deadline of remote nodes, so that their bundles arrive in time.
@@ -62,7 +69,8 @@ impl RemoteArguments {
         self.kubectl || !self.ssh.is_empty()
     }
 
-    /// Whether local collection is skipped: either this host is reached by ssh like the others, or it was not named and runs no etcd.
+    /// Whether local collection is skipped: either this host is reached by ssh like the others, or
+    /// it was not named and runs no etcd.
     pub(super) fn skips_local_host(&self, site: &Site, options: &Options, nodes: &Nodes) -> bool {
         let is_named = self.ssh.iter().any(|host| is_local_host(host, site));
         nodes.hosts.iter().any(|host| is_local_host(host, site))
@@ -71,10 +79,15 @@ impl RemoteArguments {
 
     /// Returns the names of the user's environment variables that kubectl needs.
     pub(super) fn variables(&self) -> &'static [&'static str] {
-        if self.kubectl { &["KUBECONFIG", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy"] } else { &[] }
+        if self.kubectl {
+            &["KUBECONFIG", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy"]
+        } else {
+            &[]
+        }
     }
 
-    /// Returns the nodes to reach by ssh and the script to run on them. `variable` reads the environment.
+    /// Returns the nodes to reach by ssh and the script to run on them. `variable` reads the
+    /// environment.
     pub(super) fn nodes(
         &self,
         site: &Site,
@@ -90,10 +103,15 @@ impl RemoteArguments {
         let margin = (deadline / 5).min(MAX_TRANSFER_MARGIN);
         let text = script(options, deadline.saturating_sub(margin), room);
         let text = login.map_or_else(|| text.clone(), |login| with_login(&text, login));
-        let env = ["SSH_AUTH_SOCK", "KRB5CCNAME"].iter().filter_map(|name| Some(((*name).to_owned(), variable(name)?)));
-        // The local host needs no ssh, unless the login may have more permissions than this process.
+        let env = ["SSH_AUTH_SOCK", "KRB5CCNAME"]
+            .iter()
+            .filter_map(|name| Some(((*name).to_owned(), variable(name)?)));
+        // The local host needs no ssh, unless the login may have more permissions than this
+        // process.
         let is_root = rustix::process::geteuid().is_root();
-        let is_covered = |host: &str| is_local_host(host, site) && (is_root || !self.ssh_sudo && !host.contains('@'));
+        let is_covered = |host: &str| {
+            is_local_host(host, site) && (is_root || !self.ssh_sudo && !host.contains('@'))
+        };
         Nodes {
             hosts: self.ssh.iter().filter(|host| !is_covered(host)).cloned().collect(),
             sudo: self.ssh_sudo,
@@ -113,7 +131,8 @@ fn is_local_host(host: &str, site: &Site) -> bool {
     !is_address && (short(name) == short(&site.host) || name == "localhost")
 }
 
-/// Adds the pods that kubectl finds to the plan. A dry run does not run kubectl and adds one example pod.
+/// Adds the pods that kubectl finds to the plan. A dry run does not run kubectl and adds one
+/// example pod.
 pub(super) fn with_pods(
     mut plan: Plan,
     elsewhere: &RemoteArguments,
@@ -124,15 +143,27 @@ pub(super) fn with_pods(
     if !elsewhere.kubectl {
         return plan;
     }
-    let pods = Pods { namespace: elsewhere.kubectl_namespace.clone(), selector: elsewhere.kubectl_selector.clone() };
+    let pods = Pods {
+        namespace: elsewhere.kubectl_namespace.clone(),
+        selector: elsewhere.kubectl_selector.clone(),
+    };
     let (found, description) = if dry_run {
-        let searches: Vec<String> = pods.searches("kubectl").iter().map(|argv| argv.join(" ")).collect();
+        let searches: Vec<String> =
+            pods.searches("kubectl").iter().map(|argv| argv.join(" ")).collect();
         (
             pods.example(),
-            format!("pods of etcd are looked for by {}; for each POD on its NODE as below", searches.join(", then ")),
+            format!(
+                "pods of etcd are looked for by {}; for each POD on its NODE as below",
+                searches.join(", then ")
+            ),
         )
     } else {
-        let env = job.env.iter().chain(&job.env_of_kubectl).map(|(name, value)| (name.clone(), value.clone())).collect();
+        let env = job
+            .env
+            .iter()
+            .chain(&job.env_of_kubectl)
+            .map(|(name, value)| (name.clone(), value.clone()))
+            .collect();
         pods.find(site, &env, stop)
     };
     plan.add_pods(site, &found, description, options);
@@ -140,7 +171,11 @@ pub(super) fn with_pods(
 }
 
 /// Prints the collection plan as a shell script.
-pub(super) fn print_script(options: &Options, deadline: Duration, output: &Output) -> Result<Exit, Exit> {
+pub(super) fn print_script(
+    options: &Options,
+    deadline: Duration,
+    output: &Output,
+) -> Result<Exit, Exit> {
     let text = script(options, deadline, ByteBudget::default());
     output.data(|out| out.write_all(text.as_bytes()))?;
     Ok(Exit::Ok)

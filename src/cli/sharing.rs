@@ -1,6 +1,10 @@
-//! Controls which collected data leaves the site: the flags, the preview before packing, and the related part of the summary.
+//! Controls which collected data leaves the site: the flags, the preview before packing, and the
+//! related part of the summary.
 
-#![expect(clippy::disallowed_methods, reason = "the map is read here, and the operator's answer from the terminal")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the map is read here, and the operator's answer from the terminal"
+)]
 
 use std::{
     fs,
@@ -23,10 +27,18 @@ use crate::{
 /// What may be shared, and under which names.
 #[derive(Debug, clap::Args)]
 pub(super) struct SharingArguments {
-    /// Replace these by pseudonyms that keep what belongs together; the map is written beside the bundle
-    #[arg(long, value_name = "WHAT", value_enum, value_delimiter = ',', help_heading = "What is shared")]
+    /// Replace these by pseudonyms that keep what belongs together; the map is written beside the
+    /// bundle
+    #[arg(
+        long,
+        value_name = "WHAT",
+        value_enum,
+        value_delimiter = ',',
+        help_heading = "What is shared"
+    )]
     redact: Vec<RedactKind>,
-    /// Go on with this map of pseudonyms, so that several bundles have the same ones; it is made if it is not there
+    /// Go on with this map of pseudonyms, so that several bundles have the same ones; it is made if
+    /// it is not there
     #[arg(long, value_name = "FILE", requires = "redact", help_heading = "What is shared")]
     map: Option<PathBuf>,
     /// Leave a file out, by its path below the node's folder, like "journal/*"; can be given again
@@ -64,7 +76,8 @@ impl SharingArguments {
         !self.redact.is_empty() || !self.drop.is_empty() || self.preview
     }
 
-    /// Builds the sharing settings, loading the pseudonym map if it exists. The error is a message for the user.
+    /// Builds the sharing settings, loading the pseudonym map if it exists. The error is a message
+    /// for the user.
     pub(super) fn read(&self, to_stdout: bool) -> Result<Sharing, String> {
         if to_stdout && !self.redact.is_empty() && self.map.is_none() {
             return Err(
@@ -75,7 +88,10 @@ impl SharingArguments {
         let known = match &self.map {
             Some(file) if file.exists() => Some(read_map(file)?.hiding(hides())),
             Some(file) => {
-                let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+                let folder = file
+                    .parent()
+                    .filter(|folder| !folder.as_os_str().is_empty())
+                    .unwrap_or(Path::new("."));
                 if !folder.is_dir() {
                     return Err(format!("there is no folder {}", escape_path(folder)));
                 }
@@ -90,11 +106,14 @@ impl SharingArguments {
 
 /// Reads a map of pseudonyms.
 pub(super) fn read_map(file: &Path) -> Result<Masks, String> {
-    let text = fs::read_to_string(file).map_err(|error| format!("cannot read {}: {error}", escape_path(file)))?;
-    Masks::read(&text).map_err(|error| format!("{} {}", escape_path(file), escape(&error.to_string())))
+    let text = fs::read_to_string(file)
+        .map_err(|error| format!("cannot read {}: {error}", escape_path(file)))?;
+    Masks::read(&text)
+        .map_err(|error| format!("{} {}", escape_path(file), escape(&error.to_string())))
 }
 
-/// Lists the files that would be shared. On a terminal, asks the user which to leave out; otherwise returns immediately.
+/// Lists the files that would be shared. On a terminal, asks the user which to leave out; otherwise
+/// returns immediately.
 pub(super) fn ask(files: &[PreviewFile], stop: &Stop, words: &Words, output: &Output) -> Choice {
     output.progress(words.sharing.preview);
     for (number, file) in files.iter().enumerate() {
@@ -111,7 +130,9 @@ pub(super) fn ask(files: &[PreviewFile], stop: &Stop, words: &Words, output: &Ou
             return Choice::Cancel;
         };
         match parse_choice(&line, files) {
-            Some(Choice::Drop(numbers)) if numbers.contains(&0) => output.progress(words.sharing.not_dropped),
+            Some(Choice::Drop(numbers)) if numbers.contains(&0) => {
+                output.progress(words.sharing.not_dropped)
+            }
             Some(choice) => return choice,
             None => output.progress(words.sharing.not_understood),
         }
@@ -122,30 +143,45 @@ fn list(number: usize, file: &PreviewFile, words: &Words, output: &Output) {
     let bytes = file.bytes.map_or_else(|| "-".to_owned(), units::bytes);
     output.progress(&format!("{:4} {bytes:>9}  {}", number + 1, escape(&file.path)));
     if !file.redactions.is_empty() && file.bytes.is_some() {
-        let kinds: Vec<String> =
-            file.redactions.iter().map(|(kind, count)| format!("{count} {}", words.translate_redaction(kind))).collect();
-        output.progress(&format!("{:16}{}", "", fill(words.sharing.taken, &Values::from([("kinds", kinds.join(", "))]))));
+        let kinds: Vec<String> = file
+            .redactions
+            .iter()
+            .map(|(kind, count)| format!("{count} {}", words.translate_redaction(kind)))
+            .collect();
+        output.progress(&format!(
+            "{:16}{}",
+            "",
+            fill(words.sharing.taken, &Values::from([("kinds", kinds.join(", "))]))
+        ));
     }
     if let Some(why) = &file.why {
         let why = escape(&words.translate(why)).to_string();
-        output.progress(&format!("{:16}{}", "", fill(words.sharing.withheld, &Values::from([("why", why)]))));
+        output.progress(&format!(
+            "{:16}{}",
+            "",
+            fill(words.sharing.withheld, &Values::from([("why", why)]))
+        ));
     }
 }
 
 /// Parses the user's answer. Numbers refer to the printed list, which starts at 1.
 fn parse_choice(line: &str, files: &[PreviewFile]) -> Option<Choice> {
-    let words: Vec<&str> = line.split([' ', ',', '\t', '\n', '\r']).filter(|word| !word.is_empty()).collect();
+    let words: Vec<&str> =
+        line.split([' ', ',', '\t', '\n', '\r']).filter(|word| !word.is_empty()).collect();
     match *words {
         [] => Some(Choice::Seal),
         ["q" | "Q" | "quit"] => Some(Choice::Cancel),
         _ => {
-            let number = |word: &&str| word.parse::<usize>().ok()?.checked_sub(1).filter(|number| *number < files.len());
+            let number = |word: &&str| {
+                word.parse::<usize>().ok()?.checked_sub(1).filter(|number| *number < files.len())
+            };
             words.iter().map(number).collect::<Option<Vec<_>>>().map(Choice::Drop)
         }
     }
 }
 
-/// Reads a line from the terminal. Returns `None` at end of input or on a signal, neither of which counts as consent.
+/// Reads a line from the terminal. Returns `None` at end of input or on a signal, neither of which
+/// counts as consent.
 fn read_answer(stop: &Stop) -> Option<String> {
     let stdin = io::stdin();
     loop {
@@ -163,17 +199,33 @@ fn read_answer(stop: &Stop) -> Option<String> {
 }
 
 /// Writes the list of withheld files, and explains how to use the pseudonym map.
-pub(super) fn write_summary(collected: &Collected, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
+pub(super) fn write_summary(
+    collected: &Collected,
+    words: &Words,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let is_withheld = |row: &&Row| {
-        row.state == Some(RowState::Withheld) || row.why.as_deref().is_some_and(|why| why.starts_with(".stderr withheld"))
+        row.state == Some(RowState::Withheld)
+            || row.why.as_deref().is_some_and(|why| why.starts_with(".stderr withheld"))
     };
     let withheld: Vec<&Row> = collected.manifest.rows.iter().filter(is_withheld).collect();
     let mut write_item = |mark: &str, text: &str| wrap::item(out, width, mark, text);
     if !withheld.is_empty() {
-        write_item("", &fill(words.sharing.kept_back, &Values::from([("n", withheld.len().to_string())])))?;
+        write_item(
+            "",
+            &fill(words.sharing.kept_back, &Values::from([("n", withheld.len().to_string())])),
+        )?;
     }
     for row in withheld {
-        write_item("  - ", &format!("{}: {}", row_name(row), words.translate(row.why.as_deref().unwrap_or_default())))?;
+        write_item(
+            "  - ",
+            &format!(
+                "{}: {}",
+                row_name(row),
+                words.translate(row.why.as_deref().unwrap_or_default())
+            ),
+        )?;
     }
     if let Some(map) = &collected.map {
         let values = Values::from([("path", map.to_string_lossy().into_owned())]);
@@ -189,7 +241,12 @@ mod tests {
 
     #[test]
     fn an_answer_is_numbers_of_the_list_or_nothing_or_q() {
-        let file = || PreviewFile { path: "x".into(), bytes: Some(1), redactions: Default::default(), why: None };
+        let file = || PreviewFile {
+            path: "x".into(),
+            bytes: Some(1),
+            redactions: Default::default(),
+            why: None,
+        };
         let files = [file(), file(), file()];
         for (line, means) in [
             ("\n", Some(Choice::Seal)),

@@ -1,4 +1,5 @@
-//! `unmask`: restores the real names in a report with pseudonyms. It runs at the site that holds the map.
+//! `unmask`: restores the real names in a report with pseudonyms. It runs at the site that holds
+//! the map.
 
 #![expect(
     clippy::disallowed_methods,
@@ -32,10 +33,12 @@ pub(super) struct Arguments {
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
     let masks = sharing::read_map(&arguments.map).map_err(|words| output.usage_error(words))?;
-    let mut report = open(&arguments.report)
-        .map_err(|error| output.usage_error(format!("cannot read {}: {error}", escape_path(&arguments.report))))?;
+    let mut report = open(&arguments.report).map_err(|error| {
+        output.usage_error(format!("cannot read {}: {error}", escape_path(&arguments.report)))
+    })?;
     let to = output.open(arguments.output.as_deref(), &[&arguments.report, &arguments.map])?;
-    // No paths need to stay readable: the report is already open, and the map, a trusted local file, is loaded.
+    // No paths need to stay readable: the report is already open, and the map, a trusted local
+    // file, is loaded.
     arguments.confined.enter(&[], false, output)?;
     if arguments.report == Path::new("-") {
         progress::prompt_for_paste(&[Input::Stdin], output, &words.shell);

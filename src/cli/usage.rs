@@ -15,35 +15,51 @@ use crate::{
 
 const NO_COMMAND: &str = "To diagnose {file}, write: etcd-triage analyze {file}";
 
-/// Returns the translated error with the usage line. Returns `None` if there is no translation, or if the user asked for help.
+/// Returns the translated error with the usage line. Returns `None` if there is no translation, or
+/// if the user asked for help.
 pub(super) fn translated_error(error: &Error, words: &Words) -> Option<String> {
     let help = words.help?;
     let all = |kind| context_values(error, kind).join(words.marks.item);
-    let (command, other, value) =
-        (all(ContextKind::InvalidSubcommand), all(ContextKind::PriorArg), all(ContextKind::InvalidValue));
+    let (command, other, value) = (
+        all(ContextKind::InvalidSubcommand),
+        all(ContextKind::PriorArg),
+        all(ContextKind::InvalidValue),
+    );
     let arg = if command.is_empty() { all(ContextKind::InvalidArg) } else { command };
     let sentence = match error.kind() {
         ErrorKind::UnknownArgument => help.wrong_argument,
         ErrorKind::InvalidSubcommand => help.wrong_command,
         ErrorKind::MissingRequiredArgument => help.wrong_missing,
         ErrorKind::InvalidValue if value.is_empty() => help.wrong_no_value,
-        ErrorKind::InvalidValue | ErrorKind::ValueValidation | ErrorKind::TooManyValues => help.wrong_value,
+        ErrorKind::InvalidValue | ErrorKind::ValueValidation | ErrorKind::TooManyValues => {
+            help.wrong_value
+        }
         ErrorKind::ArgumentConflict if other == arg => help.wrong_twice,
         ErrorKind::ArgumentConflict if !other.is_empty() => help.wrong_conflict,
         _ => return None,
     };
     let mut values = Values::from([("arg", arg), ("other", other), ("value", value)]);
-    values.extend(error.source().map(|why| ("why", words.translate_flag_error(&escape(&why.to_string()).to_string()))));
+    values.extend(
+        error
+            .source()
+            .map(|why| ("why", words.translate_flag_error(&escape(&why.to_string()).to_string()))),
+    );
     let mut lines = vec![fill(sentence, &values)];
     let mut add = |template: &str, name: &'static str, value: String| {
         lines.extend((!value.is_empty()).then(|| fill(template, &Values::from([(name, value)]))));
     };
     add(help.values, "values", all(ContextKind::ValidValue));
-    for kind in [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand, ContextKind::SuggestedValue] {
+    for kind in
+        [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand, ContextKind::SuggestedValue]
+    {
         add(help.wrong_similar, "similar", all(kind));
     }
     let usage = all(ContextKind::Usage);
-    add(&format!("\n{}", help.usage), "usage", usage.trim_start_matches("Usage:").trim().to_owned());
+    add(
+        &format!("\n{}", help.usage),
+        "usage",
+        usage.trim_start_matches("Usage:").trim().to_owned(),
+    );
     lines.push(format!("\n{}", help.wrong_more));
     Some(lines.join("\n"))
 }
@@ -55,7 +71,11 @@ pub(super) fn missing_command_hint(error: &Error, words: &Words) -> Option<Strin
         _ => return None,
     };
     let sentence = words.help.map_or(NO_COMMAND, |help| help.wrong_no_command);
-    let file = if given == "-" { given.clone() } else { shell_quote(given).filter(|_| Path::new(given).exists())? };
+    let file = if given == "-" {
+        given.clone()
+    } else {
+        shell_quote(given).filter(|_| Path::new(given).exists())?
+    };
     Some(format!("\n{}", fill(sentence, &Values::from([("file", file)]))))
 }
 
@@ -95,27 +115,46 @@ mod tests {
                 "etcd-triage analyze --fromat json x",
                 "无法识别的参数：--fromat\n是不是想输入 --format？\n\n用法：etcd-triage analyze",
             ),
-            ("etcd-triage analyse x", "没有这个命令：analyse\n是不是想输入 analyze？\n\n用法：etcd-triage"),
+            (
+                "etcd-triage analyse x",
+                "没有这个命令：analyse\n是不是想输入 analyze？\n\n用法：etcd-triage",
+            ),
             ("etcd-triage analyze", "缺少参数：<INPUT>...\n\n用法：etcd-triage analyze"),
-            ("etcd-triage analyze --format xml x", "--format <FORMAT> 的值无效：xml\n可选值：text、json、markdown、html\n"),
+            (
+                "etcd-triage analyze --format xml x",
+                "--format <FORMAT> 的值无效：xml\n可选值：text、json、markdown、html\n",
+            ),
             ("etcd-triage analyze x --format", "--format <FORMAT> 后面缺少值\n可选值：text、"),
-            ("etcd-triage analyze --width 9 x", "--width <COLUMNS> 的值无效：9。9 不在 40..=1000 之内\n"),
-            ("etcd-triage collect --interval 5x", "--interval <TIME> 的值无效：5x。请写成 15s、500ms 或 2m\n"),
+            (
+                "etcd-triage analyze --width 9 x",
+                "--width <COLUMNS> 的值无效：9。9 不在 40..=1000 之内\n",
+            ),
+            (
+                "etcd-triage collect --interval 5x",
+                "--interval <TIME> 的值无效：5x。请写成 15s、500ms 或 2m\n",
+            ),
             ("etcd-triage analyze -v -q x", "--verbose 不能与 --quiet 同时使用\n"),
             ("etcd-triage analyze -v -v x", "--verbose 只能指定一次\n"),
         ] {
             let message = chinese_error(line);
-            assert!(message.starts_with(expected) && message.ends_with("\n\n用 --help 查看详细说明。"), "{line}:\n{message}");
+            assert!(
+                message.starts_with(expected) && message.ends_with("\n\n用 --help 查看详细说明。"),
+                "{line}:\n{message}"
+            );
         }
     }
 
     #[test]
     fn a_file_without_a_command_gets_a_hint() {
         let hint = |given: &str| {
-            let error = Arguments::command().try_get_matches_from(["etcd-triage", given]).unwrap_err();
+            let error =
+                Arguments::command().try_get_matches_from(["etcd-triage", given]).unwrap_err();
             missing_command_hint(&error, &EN)
         };
-        assert_eq!(hint("Cargo.toml").as_deref(), Some("\nTo diagnose Cargo.toml, write: etcd-triage analyze Cargo.toml"));
+        assert_eq!(
+            hint("Cargo.toml").as_deref(),
+            Some("\nTo diagnose Cargo.toml, write: etcd-triage analyze Cargo.toml")
+        );
         assert!(hint("-").is_some_and(|hint| hint.ends_with("etcd-triage analyze -")));
         assert_eq!([hint("analyse"), hint("--nothing")], [None, None]);
     }

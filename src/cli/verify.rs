@@ -61,7 +61,9 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let mut fixtures = Vec::new();
     for folder in &arguments.folders {
         let found = find(folder, &mut fixtures);
-        found.map_err(|error| output.usage_error(format!("cannot look into {}: {error}", escape_path(folder))))?;
+        found.map_err(|error| {
+            output.usage_error(format!("cannot look into {}: {error}", escape_path(folder)))
+        })?;
     }
     if fixtures.is_empty() {
         let message = "no fixture found: a fixture is a folder with expected.json beside its input, input.tar.gz or input.txt";
@@ -72,7 +74,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         let mut written = Ok(());
         verify_all(&fixtures, words, arguments, |fixture, result| {
             let lines = count.record(fixture, &result, arguments.bless);
-            // Print each result as it arrives. If the output is closed, carry on: the exit code covers all fixtures.
+            // Print each result as it arrives. If the output is closed, carry on: the exit code
+            // covers all fixtures.
             if written.is_ok() {
                 written = out.write_all(lines.as_bytes()).and_then(|()| out.flush());
             }
@@ -113,12 +116,20 @@ impl Count {
             FixtureResult::Details(found) => {
                 self.same += 1;
                 self.details += 1;
-                format!("same     {}\n{}", escape_path(fixture), found.iter().map(format_difference).collect::<String>())
+                format!(
+                    "same     {}\n{}",
+                    escape_path(fixture),
+                    found.iter().map(format_difference).collect::<String>()
+                )
             }
             FixtureResult::Differs(found) => {
                 self.differ += 1;
                 let word = if bless { "blessed " } else { "DIFFERS " };
-                format!("{word} {}\n{}", escape_path(fixture), found.iter().map(format_difference).collect::<String>())
+                format!(
+                    "{word} {}\n{}",
+                    escape_path(fixture),
+                    found.iter().map(format_difference).collect::<String>()
+                )
             }
             FixtureResult::Unreadable(why) => {
                 self.broken += 1;
@@ -144,15 +155,23 @@ fn find(folder: &Path, fixtures: &mut Vec<PathBuf>) -> io::Result<()> {
     Ok(())
 }
 
-/// Verifies the fixtures in parallel, since they are independent. Calls `on_result` in fixture order, as soon as all earlier ones are done.
-fn verify_all(fixtures: &[PathBuf], words: &Words, arguments: &Arguments, mut on_result: impl FnMut(&Path, FixtureResult)) {
+/// Verifies the fixtures in parallel, since they are independent. Calls `on_result` in fixture
+/// order, as soon as all earlier ones are done.
+fn verify_all(
+    fixtures: &[PathBuf],
+    words: &Words,
+    arguments: &Arguments,
+    mut on_result: impl FnMut(&Path, FixtureResult),
+) {
     let next = AtomicUsize::new(0);
     let (done, results) = mpsc::channel();
     thread::scope(|scope| {
         for _ in 0..processors() {
             let (done, next) = (done.clone(), &next);
             scope.spawn(move || {
-                while let Some((at, fixture)) = fixtures.iter().enumerate().nth(next.fetch_add(1, Ordering::Relaxed)) {
+                while let Some((at, fixture)) =
+                    fixtures.iter().enumerate().nth(next.fetch_add(1, Ordering::Relaxed))
+                {
                     if done.send((at, verify(fixture, words, arguments))).is_err() {
                         return;
                     }
@@ -164,7 +183,9 @@ fn verify_all(fixtures: &[PathBuf], words: &Words, arguments: &Arguments, mut on
         let mut rest = fixtures.iter().enumerate().peekable();
         for (at, result) in results {
             waiting.insert(at, result);
-            while let Some((fixture, result)) = rest.peek().and_then(|(at, fixture)| Some((*fixture, waiting.remove(at)?))) {
+            while let Some((fixture, result)) =
+                rest.peek().and_then(|(at, fixture)| Some((*fixture, waiting.remove(at)?)))
+            {
                 rest.next();
                 on_result(fixture, result);
             }
@@ -174,10 +195,11 @@ fn verify_all(fixtures: &[PathBuf], words: &Words, arguments: &Arguments, mut on
 
 fn verify(fixture: &Path, words: &Words, arguments: &Arguments) -> FixtureResult {
     let Arguments { bless, strict, .. } = *arguments;
-    let diagnosis = match analyze::analyze(&[Input::Path(fixture.to_owned())], &Limits::default(), words) {
-        Ok(diagnosis) => diagnosis,
-        Err(error) => return FixtureResult::Unreadable(error.to_string()),
-    };
+    let diagnosis =
+        match analyze::analyze(&[Input::Path(fixture.to_owned())], &Limits::default(), words) {
+            Ok(diagnosis) => diagnosis,
+            Err(error) => return FixtureResult::Unreadable(error.to_string()),
+        };
     let got = expectation(&diagnosis);
     let file = fixture.join("expected.json");
     let expected = match fs::read_to_string(&file) {
@@ -186,7 +208,11 @@ fn verify(fixture: &Path, words: &Words, arguments: &Arguments) -> FixtureResult
             Err(error) => return FixtureResult::Unreadable(format!("expected.json: {error}")),
         },
         Err(error) if error.kind() == io::ErrorKind::NotFound && bless => Value::Null,
-        Err(error) => return FixtureResult::Unreadable(format!("expected.json: {error} (--bless writes it)")),
+        Err(error) => {
+            return FixtureResult::Unreadable(format!(
+                "expected.json: {error} (--bless writes it)"
+            ));
+        }
     };
     let found = differences(&expected, &got);
     if found.is_empty() {
@@ -197,7 +223,8 @@ fn verify(fixture: &Path, words: &Words, arguments: &Arguments) -> FixtureResult
     }
     if bless {
         let mut text = Vec::new();
-        if let Err(error) = json::write_value(&got, &mut text).and_then(|()| fs::write(&file, text)) {
+        if let Err(error) = json::write_value(&got, &mut text).and_then(|()| fs::write(&file, text))
+        {
             return FixtureResult::Unreadable(format!("expected.json cannot be written: {error}"));
         }
     }
@@ -207,5 +234,9 @@ fn verify(fixture: &Path, words: &Words, arguments: &Arguments) -> FixtureResult
 fn format_difference(difference: &Difference) -> String {
     let or_nothing = |value: &Option<String>| value.clone().unwrap_or_else(|| "nothing".to_owned());
     let at = if difference.at.is_empty() { "all" } else { &difference.at };
-    format!("           {at}: expected {}, got {}\n", or_nothing(&difference.expected), or_nothing(&difference.got))
+    format!(
+        "           {at}: expected {}, got {}\n",
+        or_nothing(&difference.expected),
+        or_nothing(&difference.got)
+    )
 }

@@ -47,17 +47,22 @@ impl ByteBudget {
         (self.all, self.journal)
     }
 
-    /// Returns the budget that the disk of `folder` allows, or `None` if it has too little space. Uses the default if `statvfs` fails.
+    /// Returns the budget that the disk of `folder` allows, or `None` if it has too little space.
+    /// Uses the default if `statvfs` fails.
     pub fn in_folder(folder: &Path) -> Option<Self> {
         match rustix::fs::statvfs(folder) {
-            Ok(disk) => Self::for_disk(disk.f_bavail.saturating_mul(disk.f_frsize), disk.f_blocks.saturating_mul(disk.f_frsize)),
+            Ok(disk) => Self::for_disk(
+                disk.f_bavail.saturating_mul(disk.f_frsize),
+                disk.f_blocks.saturating_mul(disk.f_frsize),
+            ),
             Err(_) => Some(Self::default()),
         }
     }
 
     /// Returns the budget for a disk of `size` bytes with `available` bytes free.
     fn for_disk(available: u64, size: u64) -> Option<Self> {
-        let all = (available.saturating_sub(RESERVED_BYTES.min(size / RESERVED_DIVISOR)) / COPIES).min(MAX_TOTAL_BYTES);
+        let all = (available.saturating_sub(RESERVED_BYTES.min(size / RESERVED_DIVISOR)) / COPIES)
+            .min(MAX_TOTAL_BYTES);
         (all >= MIN_BUDGET_BYTES).then(|| Self { all, journal: MAX_JOURNAL_BYTES.min(all / 2) })
     }
 
@@ -86,7 +91,10 @@ mod tests {
     #[test]
     fn a_disk_keeps_something_free_and_holds_folder_and_archive() {
         assert_eq!(ByteBudget::for_disk(100 << 30, 200 << 30), Some(ByteBudget::default()));
-        assert_eq!(ByteBudget::for_disk(200 * MIB, 20 << 30), Some(ByteBudget { all: 50 * MIB, journal: 25 * MIB }));
+        assert_eq!(
+            ByteBudget::for_disk(200 * MIB, 20 << 30),
+            Some(ByteBudget { all: 50 * MIB, journal: 25 * MIB })
+        );
         assert_eq!(ByteBudget::for_disk(104 * MIB, 20 << 30), None);
         assert_eq!(
             ByteBudget::for_disk(30 * MIB, 64 * MIB).map(|room| room.all / MIB),
@@ -98,10 +106,17 @@ mod tests {
     #[test]
     fn a_small_budget_truncates_logs_and_leaves_space_for_other_rows() {
         let mut room = ByteBudget::for_disk(200 * MIB, 20 << 30).unwrap();
-        assert_eq!(room.keep("journal", Keep::Tail(25 * MIB)).map(|keep| keep.cap() / MIB), Some(16));
+        assert_eq!(
+            room.keep("journal", Keep::Tail(25 * MIB)).map(|keep| keep.cap() / MIB),
+            Some(16)
+        );
         assert_eq!(room.keep("host", Keep::Head(MIB)), Some(Keep::Head(MIB)));
         room.spend("journal", 25 * MIB);
-        assert_eq!(room.keep("journal", Keep::Tail(25 * MIB)), None, "the journal has had its part");
+        assert_eq!(
+            room.keep("journal", Keep::Tail(25 * MIB)),
+            None,
+            "the journal has had its part"
+        );
         assert!(room.keep("metrics", Keep::Head(MIB)).is_some());
     }
 }

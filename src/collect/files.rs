@@ -1,6 +1,9 @@
 //! Reads the host files that the plan lists: small files and logs, including compressed logs.
 
-#![expect(clippy::disallowed_methods, reason = "this is the door: files of the host that the plan names are read here")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this is the door: files of the host that the plan names are read here"
+)]
 
 use std::{
     fs::File,
@@ -19,11 +22,13 @@ pub(super) enum Part {
     Bytes(Vec<u8>),
     /// Older content was skipped because of the size limit.
     OlderLeftOut,
-    /// A file could not be read completely. The string is a message prefix: `NAME: ` for a log, otherwise empty.
+    /// A file could not be read completely. The string is a message prefix: `NAME: ` for a log,
+    /// otherwise empty.
     Failed(String, io::Error),
 }
 
-/// Reads files on a separate thread. A read can hang forever, for example on a dead NFS server; the thread is then abandoned.
+/// Reads files on a separate thread. A read can hang forever, for example on a dead NFS server; the
+/// thread is then abandoned.
 pub(super) struct BackgroundReader {
     parts: Receiver<Part>,
 }
@@ -44,9 +49,13 @@ fn select_tails(files: Vec<String>, max_bytes: u64, length: impl Fn(&str) -> u64
         }
         let size = length(&file);
         let is_packed = file.ends_with(".gz");
-        // Logs compress to a tenth or less. The lower ratio errs on the side of reading one file too many.
-        let (bytes, from) =
-            if is_packed { (size.saturating_mul(MIN_COMPRESSION_RATIO), 0) } else { (size, size.saturating_sub(left)) };
+        // Logs compress to a tenth or less. The lower ratio errs on the side of reading one file
+        // too many.
+        let (bytes, from) = if is_packed {
+            (size.saturating_mul(MIN_COMPRESSION_RATIO), 0)
+        } else {
+            (size, size.saturating_sub(left))
+        };
         left = left.saturating_sub(bytes);
         stretches.push(FileTail { file, from });
     }
@@ -74,10 +83,13 @@ impl BackgroundReader {
     pub(super) fn logs(files: Vec<String>, last: Option<u64>) -> Self {
         let (send, parts) = sync_channel(MAX_QUEUED_BLOCKS);
         std::thread::spawn(move || {
-            let length = |file: &str| std::fs::metadata(file).map(|metadata| metadata.len()).unwrap_or_default();
+            let length = |file: &str| {
+                std::fs::metadata(file).map(|metadata| metadata.len()).unwrap_or_default()
+            };
             let count = files.len();
             let stretches = select_tails(files, last.unwrap_or(u64::MAX), length);
-            let is_cut = stretches.len() < count || stretches.iter().any(|stretch| stretch.from > 0);
+            let is_cut =
+                stretches.len() < count || stretches.iter().any(|stretch| stretch.from > 0);
             if is_cut && send.send(Part::OlderLeftOut).is_err() {
                 return;
             }
@@ -105,7 +117,8 @@ impl BackgroundReader {
     }
 }
 
-/// Returns the concatenated contents of `files`, with name headers if there are several, and the first error.
+/// Returns the concatenated contents of `files`, with name headers if there are several, and the
+/// first error.
 pub(super) fn contents(files: &[String], cap: u64) -> (Vec<u8>, Option<io::Error>) {
     let (mut text, mut failed) = (Vec::new(), None);
     for file in files {
@@ -129,7 +142,8 @@ pub(super) fn contents(files: &[String], cap: u64) -> (Vec<u8>, Option<io::Error
     (text, failed)
 }
 
-/// Reads a file from the start or, if `from` is not 0, from the first line break after that offset. Returns false once `take` does. Adds a missing final newline, because another file may follow.
+/// Reads a file from the start or, if `from` is not 0, from the first line break after that offset.
+/// Returns false once `take` does. Adds a missing final newline, because another file may follow.
 fn read(file: &str, from: u64, take: &mut dyn FnMut(Vec<u8>) -> bool) -> io::Result<bool> {
     let mut open = File::open(file)?;
     if !open.metadata()?.is_file() {
@@ -151,7 +165,9 @@ fn read(file: &str, from: u64, take: &mut dyn FnMut(Vec<u8>) -> bool) -> io::Res
         };
         block.truncate(length);
         if is_in_line {
-            let Some(at) = memchr::memchr(b'\n', &block) else { if length == 0 { break } else { continue } };
+            let Some(at) = memchr::memchr(b'\n', &block) else {
+                if length == 0 { break } else { continue }
+            };
             block.drain(..=at);
             is_in_line = false;
             if block.is_empty() {
@@ -176,7 +192,10 @@ mod tests {
         let length = |file: &str| if file.ends_with(".gz") { 10 } else { 100 };
         let selected = |most| {
             let files = ["a.gz", "b.gz", "c", "d"].map(str::to_owned).to_vec();
-            select_tails(files, most, length).into_iter().map(|s| format!("{} {}", s.file, s.from)).collect::<Vec<_>>()
+            select_tails(files, most, length)
+                .into_iter()
+                .map(|s| format!("{} {}", s.file, s.from))
+                .collect::<Vec<_>>()
         };
         assert_eq!(selected(30), ["d 70"]);
         assert_eq!(selected(130), ["c 70", "d 0"]);

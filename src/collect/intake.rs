@@ -1,4 +1,5 @@
-//! Imports a bundle written by the script, here or on another node. Its content is untrusted, so it goes through the same redaction and size limits as locally collected evidence.
+//! Imports a bundle written by the script, here or on another node. Its content is untrusted, so it
+//! goes through the same redaction and size limits as locally collected evidence.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -41,7 +42,8 @@ pub(super) struct ImportedBundle {
 /// Imports a bundle into the spool. `rename` maps a node's name in the bundle to its folder name.
 ///
 /// # Errors
-/// The inner error explains why the input is not a bundle. The outer error is a failure to write the output.
+/// The inner error explains why the input is not a bundle. The outer error is a failure to write
+/// the output.
 pub(super) fn import_bundle(
     input: &Input,
     max_bytes: u64,
@@ -49,9 +51,22 @@ pub(super) fn import_bundle(
     rename: &dyn Fn(&str) -> String,
 ) -> io::Result<Result<ImportedBundle, String>> {
     // Nested archives are not opened: their files could pass for rows of the bundle.
-    let limits =
-        Limits { entries: 2 * MAX_ROWS, path_bytes: 512, total_bytes: max_bytes, layers: 0, sha256: true, ..Limits::default() };
-    let mut intake = Intake { runner, rename, manifest: None, manifest_error: None, written: BTreeMap::new(), write_error: None };
+    let limits = Limits {
+        entries: 2 * MAX_ROWS,
+        path_bytes: 512,
+        total_bytes: max_bytes,
+        layers: 0,
+        sha256: true,
+        ..Limits::default()
+    };
+    let mut intake = Intake {
+        runner,
+        rename,
+        manifest: None,
+        manifest_error: None,
+        written: BTreeMap::new(),
+        write_error: None,
+    };
     let read = input.read(&limits, &mut |lines| intake.entry(lines));
     if let Some(error) = intake.write_error {
         return Err(error);
@@ -61,16 +76,19 @@ pub(super) fn import_bundle(
         Err(error) => return Ok(Err(error.to_string())),
     };
     let Some(mut manifest) = intake.manifest else {
-        return Ok(Err(intake
-            .manifest_error
-            .unwrap_or_else(|| "it has no manifest: it is no bundle, or its beginning is missing".to_owned())));
+        return Ok(Err(intake.manifest_error.unwrap_or_else(|| {
+            "it has no manifest: it is no bundle, or its beginning is missing".to_owned()
+        })));
     };
     let sums: BTreeMap<String, String> = contents
         .entries
         .iter()
-        .filter_map(|entry| Some((spool_path_of(entry.source.path(), rename)?, entry.sha256.clone()?)))
+        .filter_map(|entry| {
+            Some((spool_path_of(entry.source.path(), rename)?, entry.sha256.clone()?))
+        })
         .collect();
-    let broken = contents.unread.iter().map(|unread| unread.why.clone()).find(|why| why.contains("cut off"));
+    let broken =
+        contents.unread.iter().map(|unread| unread.why.clone()).find(|why| why.contains("cut off"));
     for row in &mut manifest.rows {
         update_row(row, &mut intake.written, &sums, broken.is_some());
     }
@@ -92,14 +110,19 @@ impl Intake<'_, '_> {
             return;
         }
         let path = lines.source().path().to_owned();
-        if path == MANIFEST || path.ends_with(&format!("/{MANIFEST}")) && path.matches('/').count() == 1 {
+        if path == MANIFEST
+            || path.ends_with(&format!("/{MANIFEST}")) && path.matches('/').count() == 1
+        {
             if self.manifest.is_none() {
                 self.read_manifest(lines);
             }
             return;
         }
         // The manifest comes first. Files that it does not list are ignored.
-        let (Some(place), Some(manifest)) = (spool_path_of(&path, self.rename), &self.manifest) else { return };
+        let (Some(place), Some(manifest)) = (spool_path_of(&path, self.rename), &self.manifest)
+        else {
+            return;
+        };
         let body = place.strip_suffix(STDERR).unwrap_or(&place);
         if self.written.contains_key(&place) || !manifest.rows.iter().any(|row| row.path == body) {
             return;
@@ -110,7 +133,11 @@ impl Intake<'_, '_> {
         }
     }
 
-    fn record(&self, place: &str, lines: &mut Lines<'_>) -> io::Result<(Recorded, BTreeMap<String, u64>)> {
+    fn record(
+        &self,
+        place: &str,
+        lines: &mut Lines<'_>,
+    ) -> io::Result<(Recorded, BTreeMap<String, u64>)> {
         let file = self.runner.spool.prepare_path(place)?;
         let mut out = Recorder::new(file, Keep::Head(MAX_FILE_BYTES), self.runner.redactor, None);
         while let Some(line) = lines.next_line() {
@@ -144,7 +171,10 @@ impl Intake<'_, '_> {
     /// Redacts the manifest and limits its size. Drops rows with an invalid or duplicate path.
     fn cleaned(&self, mut manifest: Manifest) -> Manifest {
         let word = |text: &str| {
-            let end = (0..=MAX_STRING_BYTES.min(text.len())).rev().find(|at| text.is_char_boundary(*at)).unwrap_or_default();
+            let end = (0..=MAX_STRING_BYTES.min(text.len()))
+                .rev()
+                .find(|at| text.is_char_boundary(*at))
+                .unwrap_or_default();
             redact_text(self.runner.redactor, text.get(..end).unwrap_or_default())
         };
         let words = |all: &[String]| all.iter().map(|text| word(text)).collect::<Vec<_>>();
@@ -168,16 +198,20 @@ impl Intake<'_, '_> {
             });
         }
         manifest.rows = rows;
-        manifest.found = words(manifest.found.get(..MAX_ROWS.min(manifest.found.len())).unwrap_or_default());
+        manifest.found =
+            words(manifest.found.get(..MAX_ROWS.min(manifest.found.len())).unwrap_or_default());
         (manifest.host, manifest.started) = (word(&manifest.host), word(&manifest.started));
-        (manifest.tool.name, manifest.tool.version) = (word(&manifest.tool.name), word(&manifest.tool.version));
+        (manifest.tool.name, manifest.tool.version) =
+            (word(&manifest.tool.name), word(&manifest.tool.version));
         manifest
     }
 }
 
 /// Returns the spool path of an entry: its node's folder followed by the sanitized path components.
 fn spool_path_of(path: &str, rename: &dyn Fn(&str) -> String) -> Option<String> {
-    let at = path.find(NODES).filter(|at| *at == 0 || path.get(..*at).is_some_and(|top| top.ends_with('/')))?;
+    let at = path
+        .find(NODES)
+        .filter(|at| *at == 0 || path.get(..*at).is_some_and(|top| top.ends_with('/')))?;
     let mut parts = path.get(at + NODES.len()..)?.split('/');
     let node = rename(parts.next()?);
     let rest: Vec<String> = parts.map(file_name).collect();
@@ -193,19 +227,22 @@ fn update_row(
     is_cut: bool,
 ) {
     let stderr_path = format!("{}{STDERR}", row.path);
-    row.stderr = written.remove(&stderr_path).filter(|(out, _)| out.bytes > 0).map(|(out, counts)| {
-        row.redactions.extend(counts);
-        SidecarFile { bytes: out.bytes, sha256: out.sha256 }
-    });
+    row.stderr =
+        written.remove(&stderr_path).filter(|(out, _)| out.bytes > 0).map(|(out, counts)| {
+            row.redactions.extend(counts);
+            SidecarFile { bytes: out.bytes, sha256: out.sha256 }
+        });
     let was_there = row.bytes.take().is_some_and(|bytes| bytes > 0);
     let listed_sha256 = row.sha256.take();
     match written.remove(&row.path).filter(|(out, _)| out.bytes > 0) {
         Some((out, counts)) => {
-            let checksum_differs = listed_sha256.is_some_and(|was| sums.get(&row.path).is_some_and(|sum| *sum != was));
+            let checksum_differs =
+                listed_sha256.is_some_and(|was| sums.get(&row.path).is_some_and(|sum| *sum != was));
             row.redactions.extend(counts);
             row.bytes = Some(out.bytes);
             row.sha256 = Some(out.sha256);
-            let not_whole = checksum_differs.then(|| "it is not as it was written: it came damaged, or in part".to_owned());
+            let not_whole = checksum_differs
+                .then(|| "it is not as it was written: it came damaged, or in part".to_owned());
             let cut = not_whole.or(out.truncated);
             if cut.is_some() && row.state == Some(RowState::Collected) {
                 row.state = Some(RowState::Truncated);
@@ -213,8 +250,10 @@ fn update_row(
             row.truncated = cut.or(row.truncated.take());
         }
         None if was_there => {
-            let why = if is_cut { "the bundle broke off before it" } else { "it is not in the bundle" };
-            (row.state, row.why, row.truncated) = (Some(RowState::Failed), Some(why.to_owned()), None);
+            let why =
+                if is_cut { "the bundle broke off before it" } else { "it is not in the bundle" };
+            (row.state, row.why, row.truncated) =
+                (Some(RowState::Failed), Some(why.to_owned()), None);
         }
         None => {}
     }
@@ -227,9 +266,18 @@ mod tests {
     #[test]
     fn an_entry_path_is_sanitized_or_rejected() {
         let place = |path: &str| spool_path_of(path, &|node| file_name(node));
-        assert_eq!(place("top/nodes/db-1/etcdctl/a.json").as_deref(), Some("nodes/db-1/etcdctl/a.json"));
+        assert_eq!(
+            place("top/nodes/db-1/etcdctl/a.json").as_deref(),
+            Some("nodes/db-1/etcdctl/a.json")
+        );
         assert_eq!(place("nodes/db 1/host/a\u{1b}[1m").as_deref(), Some("nodes/db_1/host/a__1m"));
-        for path in ["manifest.json", "nodes/db-1/a", "nodes/db-1/a/b/c", "other/db-1/a/b", "xnodes/db-1/a/b"] {
+        for path in [
+            "manifest.json",
+            "nodes/db-1/a",
+            "nodes/db-1/a/b/c",
+            "other/db-1/a/b",
+            "xnodes/db-1/a/b",
+        ] {
             assert_eq!(place(path), None, "{path}");
         }
     }

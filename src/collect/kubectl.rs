@@ -1,4 +1,5 @@
-//! Collects from etcd pods through kubectl, using its existing configuration. All commands are read-only.
+//! Collects from etcd pods through kubectl, using its existing configuration. All commands are
+//! read-only.
 
 use std::{collections::BTreeMap, path::Path, time::Duration};
 
@@ -11,7 +12,8 @@ use super::{
 };
 
 /// The namespace and label selector of etcd pods in kubeadm and in OpenShift.
-const DEFAULT_SELECTORS: &[(&str, &str)] = &[("kube-system", "component=etcd"), ("openshift-etcd", "app=etcd")];
+const DEFAULT_SELECTORS: &[(&str, &str)] =
+    &[("kube-system", "component=etcd"), ("openshift-etcd", "app=etcd")];
 
 /// Limits the request that lists pods, because the API server may depend on the failing etcd.
 const REQUEST_TIMEOUT_FLAG: &str = "--request-timeout=10s";
@@ -24,7 +26,8 @@ const MAX_POD_LIST_BYTES: usize = 16 << 20;
 /// The maximum number of pods to query. An etcd cluster has about five.
 const MAX_PODS: usize = 20;
 
-/// The directory under which RKE2 keeps etcd's configuration file. Its pods have no flag other than `--config-file`.
+/// The directory under which RKE2 keeps etcd's configuration file. Its pods have no flag other than
+/// `--config-file`.
 const RKE2_DIR: &str = "/var/lib/rancher/rke2/";
 
 /// The settings that RKE2 writes into etcd's configuration file on every host.
@@ -80,16 +83,26 @@ const NO_POD: &str = "no pod of etcd was found: name it with --kubectl-namespace
 
 impl Pods {
     fn places(&self) -> Vec<(String, String)> {
-        let default_selectors =
-            || DEFAULT_SELECTORS.iter().map(|(namespace, selector)| ((*namespace).to_owned(), (*selector).to_owned()));
+        let default_selectors = || {
+            DEFAULT_SELECTORS
+                .iter()
+                .map(|(namespace, selector)| ((*namespace).to_owned(), (*selector).to_owned()))
+        };
         match (&self.namespace, &self.selector) {
             (None, None) => default_selectors().collect(),
-            (Some(own), None) => match default_selectors().find(|(namespace, _)| namespace == own) {
-                Some(place) => vec![place],
-                None => default_selectors().map(|(_, selector)| (own.clone(), selector)).collect(),
-            },
+            (Some(own), None) => {
+                match default_selectors().find(|(namespace, _)| namespace == own) {
+                    Some(place) => vec![place],
+                    None => {
+                        default_selectors().map(|(_, selector)| (own.clone(), selector)).collect()
+                    }
+                }
+            }
             (namespace, Some(selector)) => {
-                vec![(namespace.clone().unwrap_or_else(|| "kube-system".to_owned()), selector.clone())]
+                vec![(
+                    namespace.clone().unwrap_or_else(|| "kube-system".to_owned()),
+                    selector.clone(),
+                )]
             }
         }
     }
@@ -97,9 +110,20 @@ impl Pods {
     /// Returns the commands that search for pods. They are tried in order until one finds some.
     pub fn searches(&self, program: &str) -> Vec<Vec<String>> {
         let search = |(namespace, selector): (String, String)| {
-            [program, "-n", &namespace, "get", "pods", "-l", &selector, "-o", "json", REQUEST_TIMEOUT_FLAG]
-                .map(str::to_owned)
-                .to_vec()
+            [
+                program,
+                "-n",
+                &namespace,
+                "get",
+                "pods",
+                "-l",
+                &selector,
+                "-o",
+                "json",
+                REQUEST_TIMEOUT_FLAG,
+            ]
+            .map(str::to_owned)
+            .to_vec()
         };
         self.places().into_iter().map(search).collect()
     }
@@ -124,8 +148,14 @@ impl Pods {
         }]
     }
 
-    /// Searches for pods. Returns them with a message that lists them or explains why there are none.
-    pub fn find(&self, site: &Site, env: &BTreeMap<String, String>, stop: &Stop) -> (Vec<Pod>, String) {
+    /// Searches for pods. Returns them with a message that lists them or explains why there are
+    /// none.
+    pub fn find(
+        &self,
+        site: &Site,
+        env: &BTreeMap<String, String>,
+        stop: &Stop,
+    ) -> (Vec<Pod>, String) {
         let name = tool(site);
         let Some(file) = site.program(name) else {
             return (Vec::new(), "there is no kubectl in PATH or the usual folders".to_owned());
@@ -137,11 +167,19 @@ impl Pods {
                 Ok(list) => {
                     let pods = parse_pod_list(&list, &namespace);
                     if !pods.is_empty() {
-                        let names: Vec<String> = pods.iter().map(|pod| format!("{} on {}", pod.name, pod.node)).collect();
-                        return (pods, format!("pods of etcd in {namespace}: {}", names.join(", ")));
+                        let names: Vec<String> = pods
+                            .iter()
+                            .map(|pod| format!("{} on {}", pod.name, pod.node))
+                            .collect();
+                        return (
+                            pods,
+                            format!("pods of etcd in {namespace}: {}", names.join(", ")),
+                        );
                     }
                 }
-                Err(why) if API_DOWN.iter().any(|words| why.to_ascii_lowercase().contains(words)) => {
+                Err(why)
+                    if API_DOWN.iter().any(|words| why.to_ascii_lowercase().contains(words)) =>
+                {
                     return (Vec::new(), format!("{ASK_HOSTS} ({why})"));
                 }
                 Err(why) => message = format!("pods in {namespace} cannot be listed: {why}"),
@@ -157,20 +195,42 @@ fn tool(site: &Site) -> &'static str {
 }
 
 /// Converts a time in this host's zone to Unix seconds, using the system's `date`.
-pub fn local_time_to_unix_seconds(moment: &str, site: &Site, env: &BTreeMap<String, String>, stop: &Stop) -> Option<i64> {
+pub fn local_time_to_unix_seconds(
+    moment: &str,
+    site: &Site,
+    env: &BTreeMap<String, String>,
+    stop: &Stop,
+) -> Option<i64> {
     let argv = ["date", "-d", moment, "+%s"].map(str::to_owned);
     let output = run_for_output(&site.program("date")?, &argv, env, stop).ok()?;
     String::from_utf8_lossy(&output).trim().parse().ok()
 }
 
-fn run_for_output(file: &Path, argv: &[String], env: &BTreeMap<String, String>, stop: &Stop) -> Result<Vec<u8>, String> {
-    let program =
-        Program { file, args: argv.get(1..).unwrap_or_default(), env, merge_stderr: false, input: None, stop_message: None };
+fn run_for_output(
+    file: &Path,
+    argv: &[String],
+    env: &BTreeMap<String, String>,
+    stop: &Stop,
+) -> Result<Vec<u8>, String> {
+    let program = Program {
+        file,
+        args: argv.get(1..).unwrap_or_default(),
+        env,
+        merge_stderr: false,
+        input: None,
+        stop_message: None,
+    };
     let (mut out, mut err) = (CappedBuffer::default(), CappedBuffer::default());
-    let ended = run(&program, stop.deadline(KUBECTL_TIMEOUT), stop, &mut out, &mut err).map_err(|error| error.to_string())?;
+    let ended = run(&program, stop.deadline(KUBECTL_TIMEOUT), stop, &mut out, &mut err)
+        .map_err(|error| error.to_string())?;
     // Use the last line: the client library's log lines (`E1221 02:30:00.123456 …`) come first.
-    let last_error_line =
-        String::from_utf8_lossy(&err.0).lines().next_back().unwrap_or_default().chars().take(200).collect::<String>();
+    let last_error_line = String::from_utf8_lossy(&err.0)
+        .lines()
+        .next_back()
+        .unwrap_or_default()
+        .chars()
+        .take(200)
+        .collect::<String>();
     match ended {
         Ended::Exited(status) if status.success() => Ok(out.0),
         Ended::Exited(_) => Err(last_error_line),
@@ -239,37 +299,71 @@ struct ContainerStatus {
     restart_count: u64,
 }
 
-/// Parses kubectl's JSON list of pods. Pods with invalid names are skipped, because the names are used in command lines.
+/// Parses kubectl's JSON list of pods. Pods with invalid names are skipped, because the names are
+/// used in command lines.
 fn parse_pod_list(list: &[u8], namespace: &str) -> Vec<Pod> {
     let list: List = serde_json::from_slice(list).unwrap_or_default();
-    let pods = list.items.into_iter().filter(|item| is_kubernetes_name(&item.metadata.name)).filter_map(|item| {
-        let runs_etcd =
-            |it: &&ContainerSpec| it.name == "etcd" || it.command.first().is_some_and(|program| program.ends_with("etcd"));
-        let container = item.spec.containers.iter().find(runs_etcd).or_else(|| item.spec.containers.first())?;
-        // A command may be a single string for a shell.
-        let words = container.command.iter().chain(&container.args).flat_map(|word| word.split_whitespace());
-        // Shell variables cannot be resolved here. In a list of URLs, keep those without variables.
-        let known = |value: &str| value.split(',').filter(|part| !part.contains('$')).collect::<Vec<_>>().join(",");
-        let flags = words.filter_map(|word| word.strip_prefix("--")?.split_once('=')).map(|(name, value)| (name, known(value)));
-        let mut flags: BTreeMap<String, String> =
-            flags.filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value)).collect();
-        if flags.get("config-file").is_some_and(|file| file.starts_with(RKE2_DIR)) {
-            flags.extend(RKE2_SETTINGS.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
-        }
-        let has_etcdctl = item.spec.containers.iter().any(|it| it.name == "etcdctl");
-        let node =
-            if is_kubernetes_name(&item.spec.node_name) { item.spec.node_name.clone() } else { item.metadata.name.clone() };
-        let restarted = item.status.container_statuses.iter().any(|ran| ran.name == container.name && ran.restart_count > 0);
-        Some(Pod {
-            namespace: namespace.to_owned(),
-            name: item.metadata.name,
-            node,
-            container: Some(container.name.clone()).filter(|name| is_kubernetes_name(name))?,
-            etcdctl_container: has_etcdctl.then(|| "etcdctl".to_owned()),
-            flags,
-            was_restarted: restarted,
-        })
-    });
+    let pods = list
+        .items
+        .into_iter()
+        .filter(|item| is_kubernetes_name(&item.metadata.name))
+        .filter_map(|item| {
+            let runs_etcd = |it: &&ContainerSpec| {
+                it.name == "etcd"
+                    || it.command.first().is_some_and(|program| program.ends_with("etcd"))
+            };
+            let container = item
+                .spec
+                .containers
+                .iter()
+                .find(runs_etcd)
+                .or_else(|| item.spec.containers.first())?;
+            // A command may be a single string for a shell.
+            let words = container
+                .command
+                .iter()
+                .chain(&container.args)
+                .flat_map(|word| word.split_whitespace());
+            // Shell variables cannot be resolved here. In a list of URLs, keep those without
+            // variables.
+            let known = |value: &str| {
+                value.split(',').filter(|part| !part.contains('$')).collect::<Vec<_>>().join(",")
+            };
+            let flags = words
+                .filter_map(|word| word.strip_prefix("--")?.split_once('='))
+                .map(|(name, value)| (name, known(value)));
+            let mut flags: BTreeMap<String, String> = flags
+                .filter(|(_, value)| !value.is_empty())
+                .map(|(name, value)| (name.to_owned(), value))
+                .collect();
+            if flags.get("config-file").is_some_and(|file| file.starts_with(RKE2_DIR)) {
+                flags.extend(
+                    RKE2_SETTINGS
+                        .iter()
+                        .map(|(name, value)| ((*name).to_owned(), (*value).to_owned())),
+                );
+            }
+            let has_etcdctl = item.spec.containers.iter().any(|it| it.name == "etcdctl");
+            let node = if is_kubernetes_name(&item.spec.node_name) {
+                item.spec.node_name.clone()
+            } else {
+                item.metadata.name.clone()
+            };
+            let restarted = item
+                .status
+                .container_statuses
+                .iter()
+                .any(|ran| ran.name == container.name && ran.restart_count > 0);
+            Some(Pod {
+                namespace: namespace.to_owned(),
+                name: item.metadata.name,
+                node,
+                container: Some(container.name.clone()).filter(|name| is_kubernetes_name(name))?,
+                etcdctl_container: has_etcdctl.then(|| "etcdctl".to_owned()),
+                flags,
+                was_restarted: restarted,
+            })
+        });
     pods.take(MAX_PODS).collect()
 }
 
@@ -281,37 +375,66 @@ pub fn is_kubernetes_name(name: &str) -> bool {
 
 impl Pod {
     fn exec(&self, program: &str, container: &str, words: &[String]) -> Vec<String> {
-        let exec = [program, "-n", &self.namespace, "exec", &self.name, "-c", container, "--"].map(str::to_owned);
+        let exec = [program, "-n", &self.namespace, "exec", &self.name, "-c", container, "--"]
+            .map(str::to_owned);
         exec.into_iter().chain(words.iter().cloned()).collect()
     }
 
-    /// Returns the client URL to use inside the pod, preferring loopback. Returns `None` if the settings are in a configuration file: etcd could reject a guess and would log that.
+    /// Returns the client URL to use inside the pod, preferring loopback. Returns `None` if the
+    /// settings are in a configuration file: etcd could reject a guess and would log that.
     fn url(&self) -> Option<String> {
-        let urls = self.flags.get("listen-client-urls").or_else(|| self.flags.get("advertise-client-urls"));
-        let urls =
-            urls.map(|urls| urls.split(',').filter(|url| !url.contains("unix")).map(wildcard_to_loopback).collect::<Vec<_>>());
+        let urls = self
+            .flags
+            .get("listen-client-urls")
+            .or_else(|| self.flags.get("advertise-client-urls"));
+        let urls = urls.map(|urls| {
+            urls.split(',')
+                .filter(|url| !url.contains("unix"))
+                .map(wildcard_to_loopback)
+                .collect::<Vec<_>>()
+        });
         let urls = urls.unwrap_or_default();
         let here = urls.iter().find(|url| url.contains("//127.0.0.1:")).or_else(|| urls.first());
-        here.cloned().or_else(|| (!self.flags.contains_key("config-file")).then(|| "http://127.0.0.1:2379".to_owned()))
+        here.cloned().or_else(|| {
+            (!self.flags.contains_key("config-file")).then(|| "http://127.0.0.1:2379".to_owned())
+        })
     }
 
     fn tls(&self, names: [&str; 3]) -> Vec<(String, String)> {
         let files = ["trusted-ca-file", "cert-file", "key-file"];
-        names.iter().zip(files).filter_map(|(flag, file)| Some(((*flag).to_owned(), self.flags.get(file)?.clone()))).collect()
+        names
+            .iter()
+            .zip(files)
+            .filter_map(|(flag, file)| Some(((*flag).to_owned(), self.flags.get(file)?.clone())))
+            .collect()
     }
 
-    /// Returns the command that runs etcdctl in the pod. An etcdctl sidecar finds etcd through its own environment.
-    fn etcdctl(&self, program: &str, options: &Options, question: &[String]) -> Option<Vec<String>> {
+    /// Returns the command that runs etcdctl in the pod. An etcdctl sidecar finds etcd through its
+    /// own environment.
+    fn etcdctl(
+        &self,
+        program: &str,
+        options: &Options,
+        question: &[String],
+    ) -> Option<Vec<String>> {
         let mut words = vec!["etcdctl".to_owned()];
         if self.etcdctl_container.is_none() {
             let url = self.url()?;
-            let tls = if url.starts_with("https://") { self.tls(["--cacert", "--cert", "--key"]) } else { Vec::new() };
+            let tls = if url.starts_with("https://") {
+                self.tls(["--cacert", "--cert", "--key"])
+            } else {
+                Vec::new()
+            };
             words.push(format!("--endpoints={url}"));
             words.extend(tls.into_iter().map(|(flag, file)| format!("{flag}={file}")));
         }
         words.push(format!("--command-timeout={}ms", options.command_timeout.as_millis()));
         words.extend(question.iter().cloned());
-        Some(self.exec(program, self.etcdctl_container.as_deref().unwrap_or(&self.container), &words))
+        Some(self.exec(
+            program,
+            self.etcdctl_container.as_deref().unwrap_or(&self.container),
+            &words,
+        ))
     }
 
     /// Returns the command that runs curl in the pod. Most images lack curl.
@@ -319,29 +442,48 @@ impl Pod {
         let base = self.metrics_url().filter(|_| path == "/metrics").or_else(|| self.http_url())?;
         let mut words = curl(options);
         if base.starts_with("https://") {
-            words.extend(self.tls(["--cacert", "--cert", "--key"]).into_iter().flat_map(|(flag, file)| [flag, file]));
+            words.extend(
+                self.tls(["--cacert", "--cert", "--key"])
+                    .into_iter()
+                    .flat_map(|(flag, file)| [flag, file]),
+            );
         }
         words.push(format!("{}{path}", base.trim_end_matches('/')));
         Some(self.exec(program, &self.container, &words))
     }
 
-    /// Returns the URL that serves `/health`. With `--listen-client-http-urls` the client URL serves only gRPC. RKE2 sets that in a file which is not visible from here, and its metrics URL serves `/health` in every release.
+    /// Returns the URL that serves `/health`. With `--listen-client-http-urls` the client URL
+    /// serves only gRPC. RKE2 sets that in a file which is not visible from here, and its metrics
+    /// URL serves `/health` in every release.
     fn http_url(&self) -> Option<String> {
-        let apart =
-            self.flags.get("listen-client-http-urls").and_then(|urls| urls.split(',').find(|url| url.starts_with("http")));
+        let apart = self
+            .flags
+            .get("listen-client-http-urls")
+            .and_then(|urls| urls.split(',').find(|url| url.starts_with("http")));
         let of_file = || self.metrics_url().filter(|_| self.flags.contains_key("config-file"));
         apart.map(wildcard_to_loopback).or_else(of_file).or_else(|| self.url())
     }
 
     fn metrics_url(&self) -> Option<String> {
-        self.flags.get("listen-metrics-urls").and_then(|urls| urls.split(',').next()).map(wildcard_to_loopback)
+        self.flags
+            .get("listen-metrics-urls")
+            .and_then(|urls| urls.split(',').next())
+            .map(wildcard_to_loopback)
     }
 
-    /// Returns a command that fetches metrics from a separate metrics port through `kubectl port-forward` and this host's curl, for images without curl. kubectl exits with the shell.
+    /// Returns a command that fetches metrics from a separate metrics port through
+    /// `kubectl port-forward` and this host's curl, for images without curl. kubectl exits with the
+    /// shell.
     fn forwarded(&self, program: &str, options: &Options) -> Option<Vec<String>> {
-        let url = self.metrics_url().filter(|url| url.starts_with("http://") && self.etcdctl_container.is_none())?;
-        let port =
-            url.trim_end_matches('/').rsplit(':').next().filter(|port| port.bytes().all(|b| b.is_ascii_digit()))?.to_owned();
+        let url = self
+            .metrics_url()
+            .filter(|url| url.starts_with("http://") && self.etcdctl_container.is_none())?;
+        let port = url
+            .trim_end_matches('/')
+            .rsplit(':')
+            .next()
+            .filter(|port| port.bytes().all(|b| b.is_ascii_digit()))?
+            .to_owned();
         let curl = curl(options).join(" ");
         let words = format!(
             "trap : TERM; {program} -n {} port-forward --address 127.0.0.1 pod/{} :{port} 2>&1 | {{ trap : TERM; read -r said; \
@@ -360,7 +502,8 @@ fn curl(options: &Options) -> Vec<String> {
 }
 
 /// The reason recorded in place of a query to a pod with unknown settings.
-const UNKNOWN_SETTINGS_REASON: &str = "where this etcd listens stands in a file of its host: ask that with --ssh";
+const UNKNOWN_SETTINGS_REASON: &str =
+    "where this etcd listens stands in a file of its host: ask that with --ssh";
 
 /// The values of the plan table for pods.
 struct PodValues<'a> {
@@ -374,17 +517,26 @@ struct PodValues<'a> {
 
 impl PlanValues for PodValues<'_> {
     fn values(&self, name: &str, item: &str) -> Vec<String> {
-        let names =
-            |wanted: &dyn Fn(&Pod) -> bool| self.pods.iter().filter(|pod| wanted(pod)).map(|pod| pod.name.clone()).collect();
+        let names = |wanted: &dyn Fn(&Pod) -> bool| {
+            self.pods.iter().filter(|pod| wanted(pod)).map(|pod| pod.name.clone()).collect()
+        };
         match name {
             // The manifest gets a row even when no pod was queried.
-            "no_pod" if self.pods.is_empty() => vec![if self.found.is_empty() { NO_POD } else { self.found }.to_owned()],
+            "no_pod" if self.pods.is_empty() => {
+                vec![if self.found.is_empty() { NO_POD } else { self.found }.to_owned()]
+            }
             "pod" => names(&|_| true),
             "first_pod" => self.pods.iter().take(1).map(|pod| pod.name.clone()).collect(),
             "restarted_pod" => names(&|pod| pod.was_restarted),
-            "container" => self.pods.iter().filter(|pod| pod.name == item).map(|pod| pod.container.clone()).collect(),
+            "container" => self
+                .pods
+                .iter()
+                .filter(|pod| pod.name == item)
+                .map(|pod| pod.container.clone())
+                .collect(),
             "since" => {
-                let since = self.options.window.since_time().map(|time| format!("--since-time={time}"));
+                let since =
+                    self.options.window.since_time().map(|time| format!("--since-time={time}"));
                 vec![since.unwrap_or_else(|| "--since=24h".to_owned())]
             }
             _ => Vec::new(),
@@ -419,7 +571,8 @@ impl Plan {
     pub fn add_pods(&mut self, site: &Site, pods: &[Pod], found: String, options: &Options) {
         let asked = PodValues { pods, found: &found, program: tool(site), site, options };
         self.steps.extend(plan::table::steps(options, &asked));
-        // Move all second samples to the end. Otherwise those of the pods would directly follow their first samples.
+        // Move all second samples to the end. Otherwise those of the pods would directly follow
+        // their first samples.
         self.steps.sort_by_key(|step| step.when == When::AfterInterval);
         self.found.push(found);
     }
@@ -455,10 +608,17 @@ mod tests {
                 .ends_with("-- curl -q -sS --max-time 5 http://127.0.0.1:2381/metrics")
         );
         assert_eq!(
-            pods[1].etcdctl("oc", &options, &["member", "list"].map(str::to_owned)).unwrap().join(" "),
+            pods[1]
+                .etcdctl("oc", &options, &["member", "list"].map(str::to_owned))
+                .unwrap()
+                .join(" "),
             "oc -n kube-system exec etcd-db-2 -c etcdctl -- etcdctl --command-timeout=5000ms member list"
         );
-        assert_eq!(pods[1].flags.keys().map(String::as_str).collect::<Vec<_>>(), ["cert-file"], "a variable is no value");
+        assert_eq!(
+            pods[1].flags.keys().map(String::as_str).collect::<Vec<_>>(),
+            ["cert-file"],
+            "a variable is no value"
+        );
         assert_eq!(parse_pod_list(b"not json", "x"), []);
     }
 
@@ -478,7 +638,12 @@ mod tests {
             "exec etcd --cert-file=/c/a.crt --key-file=/c/a.key --trusted-ca-file=/c/ca.crt --listen-client-urls=https://0.0.0.0:2379,unixs://${NODE_a_IP}:0 --listen-metrics-urls=https://0.0.0.0:9978",
         );
         let asked = openshift.fetch("oc", &options, "/metrics").unwrap().join(" ");
-        assert!(asked.ends_with("--cacert /c/ca.crt --cert /c/a.crt --key /c/a.key https://127.0.0.1:9978/metrics"), "{asked}");
+        assert!(
+            asked.ends_with(
+                "--cacert /c/ca.crt --cert /c/a.crt --key /c/a.key https://127.0.0.1:9978/metrics"
+            ),
+            "{asked}"
+        );
         assert_eq!(openshift.url().as_deref(), Some("https://127.0.0.1:2379"));
         let rke2 = pod("etcd --config-file=/var/lib/rancher/rke2/server/db/etcd/config");
         let asked = rke2.etcdctl("kubectl", &options, &[]).unwrap().join(" ");
@@ -493,18 +658,25 @@ mod tests {
 
     #[test]
     fn http_is_not_asked_at_a_port_that_serves_grpc_alone() {
-        let asked = |command: &str, path: &str| pod(command).fetch("kubectl", &Options::default(), path).unwrap().pop().unwrap();
+        let asked = |command: &str, path: &str| {
+            pod(command).fetch("kubectl", &Options::default(), path).unwrap().pop().unwrap()
+        };
         let apart = "etcd --listen-client-urls=https://0.0.0.0:2379 --listen-client-http-urls=https://0.0.0.0:2381";
         assert_eq!(asked(apart, "/health"), "https://127.0.0.1:2381/health");
         assert_eq!(asked(apart, "/metrics"), "https://127.0.0.1:2381/metrics");
         let rke2 = "etcd --config-file=/var/lib/rancher/rke2/server/db/etcd/config";
         assert_eq!(asked(rke2, "/health"), "http://127.0.0.1:2381/health");
-        assert_eq!(asked("etcd --listen-client-urls=https://0.0.0.0:2379", "/health"), "https://127.0.0.1:2379/health");
+        assert_eq!(
+            asked("etcd --listen-client-urls=https://0.0.0.0:2379", "/health"),
+            "https://127.0.0.1:2379/health"
+        );
     }
 
     #[test]
     fn pods_are_searched_by_default_or_given_namespace_and_selector() {
-        let commands = |pods: &Pods| pods.searches("kubectl").iter().map(|argv| argv.join(" ")).collect::<Vec<_>>();
+        let commands = |pods: &Pods| {
+            pods.searches("kubectl").iter().map(|argv| argv.join(" ")).collect::<Vec<_>>()
+        };
         assert_eq!(
             commands(&Pods::default()),
             [
@@ -512,9 +684,16 @@ mod tests {
                 "kubectl -n openshift-etcd get pods -l app=etcd -o json --request-timeout=10s"
             ]
         );
-        let given = Pods { namespace: Some("tenant-a".into()), selector: Some("app=etcd-a".into()) };
-        assert_eq!(commands(&given), ["kubectl -n tenant-a get pods -l app=etcd-a -o json --request-timeout=10s"]);
+        let given =
+            Pods { namespace: Some("tenant-a".into()), selector: Some("app=etcd-a".into()) };
+        assert_eq!(
+            commands(&given),
+            ["kubectl -n tenant-a get pods -l app=etcd-a -o json --request-timeout=10s"]
+        );
         let given = Pods { namespace: Some("openshift-etcd".into()), selector: None };
-        assert_eq!(commands(&given), ["kubectl -n openshift-etcd get pods -l app=etcd -o json --request-timeout=10s"]);
+        assert_eq!(
+            commands(&given),
+            ["kubectl -n openshift-etcd get pods -l app=etcd -o json --request-timeout=10s"]
+        );
     }
 }

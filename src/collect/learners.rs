@@ -1,6 +1,7 @@
 //! Handles learners, which report their status but refuse every other request of the plan.
 
-/// The reason recorded for requests skipped on a learner. It would refuse them, and `etcdctl` retries a refused request 100 times (`defaultUnaryMaxRetries`).
+/// The reason recorded for requests skipped on a learner. It would refuse them, and `etcdctl`
+/// retries a refused request 100 times (`defaultUnaryMaxRetries`).
 pub(super) const LEARNER: &str = "this member is a learner, which answers nothing but its status";
 
 /// Whether all members in the output of `endpoint status -w json` are learners.
@@ -11,18 +12,25 @@ pub(super) fn are_learners(status: &str) -> bool {
 
 const IS_LEARNER: &str = "\"isLearner\":true";
 
-/// Returns the client URLs of the voting members in the output of `member list -w json`, if the cluster also has learners.
+/// Returns the client URLs of the voting members in the output of `member list -w json`, if the
+/// cluster also has learners.
 pub(super) fn voters(list: &str) -> Option<String> {
     let members = || list.split("{\"ID\":").skip(1);
-    let urls = |member: &str| Some(member.split_once("\"clientURLs\":[\"")?.1.split_once("\"]")?.0.replace("\",\"", ","));
-    let voters: Vec<_> = members().filter(|member| !member.contains(IS_LEARNER)).filter_map(urls).collect();
-    (voters.len() < members().count() && list.contains(IS_LEARNER) && !voters.is_empty()).then(|| voters.join(","))
+    let urls = |member: &str| {
+        Some(member.split_once("\"clientURLs\":[\"")?.1.split_once("\"]")?.0.replace("\",\"", ","))
+    };
+    let voters: Vec<_> =
+        members().filter(|member| !member.contains(IS_LEARNER)).filter_map(urls).collect();
+    (voters.len() < members().count() && list.contains(IS_LEARNER) && !voters.is_empty())
+        .then(|| voters.join(","))
 }
 
 /// Replaces `--cluster` in an etcdctl command with explicit endpoints.
 pub(super) fn restrict_to_endpoints(endpoints: &str, argv: &mut Vec<String>) {
     argv.retain(|word| !word.starts_with("--endpoints="));
-    argv.iter_mut().filter(|word| *word == "--cluster").for_each(|word| *word = format!("--endpoints={endpoints}"));
+    argv.iter_mut()
+        .filter(|word| *word == "--cluster")
+        .for_each(|word| *word = format!("--endpoints={endpoints}"));
 }
 
 #[test]
@@ -32,7 +40,9 @@ fn learners_are_distinguished_from_voters() {
     let list = r#"{"header":{},"members":[{"ID":1,"name":"a","clientURLs":["http://a:2379","http://a:4001"]},{"ID":2,"clientURLs":["http://b:2379"],"isLearner":true}]}"#;
     assert_eq!(voters(list).as_deref(), Some("http://a:2379,http://a:4001"));
     assert_eq!(voters(&list.replace(",\"isLearner\":true", "")), None);
-    let mut argv = ["etcdctl", "--endpoints=http://b:2379", "endpoint", "health", "--cluster"].map(str::to_owned).to_vec();
+    let mut argv = ["etcdctl", "--endpoints=http://b:2379", "endpoint", "health", "--cluster"]
+        .map(str::to_owned)
+        .to_vec();
     restrict_to_endpoints("http://a:2379", &mut argv);
     assert_eq!(argv, ["etcdctl", "endpoint", "health", "--endpoints=http://a:2379"]);
 }

@@ -1,4 +1,5 @@
-//! Collects evidence on a host: runs a plan within deadlines and size limits and writes one archive, however broken the cluster is.
+//! Collects evidence on a host: runs a plan within deadlines and size limits and writes one
+//! archive, however broken the cluster is.
 //!
 //! This module makes no diagnosis. The archive is analysed like any other input.
 
@@ -86,7 +87,8 @@ pub struct Job {
     pub login: Option<Login>,
     /// How much may be written.
     pub room: ByteBudget,
-    /// The path of `ionice`, if installed. It lowers the I/O priority of this process and its children.
+    /// The path of `ionice`, if installed. It lowers the I/O priority of this process and its
+    /// children.
     pub ionice: Option<PathBuf>,
     /// Time between the two samples.
     pub interval: Duration,
@@ -164,14 +166,17 @@ impl Collected {
         self.manifest.rows.iter().any(|row| row.bytes.is_some())
     }
 
-    /// Marks the archive as final, so that it is kept even if a second signal ends the program before the analysis.
+    /// Marks the archive as final, so that it is kept even if a second signal ends the program
+    /// before the analysis.
     pub fn keep(&self, stop: &Stop) {
         stop.keep_archive(self.path.clone());
     }
 
-    /// Whether every planned row is there or does not apply, and nothing ended the collection early.
+    /// Whether every planned row is there or does not apply, and nothing ended the collection
+    /// early.
     pub fn is_complete(&self) -> bool {
-        self.manifest.ended_by.is_none() && self.manifest.rows.iter().all(|row| row.is_obtained() && !was_cut_short(row))
+        self.manifest.ended_by.is_none()
+            && self.manifest.rows.iter().all(|row| row.is_obtained() && !was_cut_short(row))
     }
 }
 
@@ -192,7 +197,10 @@ pub fn bundle_name(host: &str) -> String {
 }
 
 /// Returns the current time by the host's clock.
-#[expect(clippy::disallowed_methods, reason = "this is the door: a collection is dated by the clock of its host")]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "this is the door: a collection is dated by the clock of its host"
+)]
 pub fn now() -> jiff::Timestamp {
     jiff::Timestamp::now()
 }
@@ -205,7 +213,12 @@ fn timestamp() -> String {
 ///
 /// # Errors
 /// Fails if the archive cannot be written. No file is left under its name in that case.
-pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) -> Result<Collected, CollectError> {
+pub fn collect(
+    plan: &Plan,
+    job: &Job,
+    stop: &Stop,
+    watch: &mut dyn FnMut(Event<'_>),
+) -> Result<Collected, CollectError> {
     let target = &job.target;
     let unwritable = |path: &Path, why| CollectError { path: path.to_owned(), why };
     // If this is refused, the collection runs at normal priority.
@@ -236,14 +249,19 @@ pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<
         let known = row.argv.iter().filter(|word| *word != plan::table::AT_REVISION);
         row.argv = known.map(|word| redact_text(&redactor, word)).collect();
     }
-    // The landmarks are built from constants, so this does not fail; without them only the history would be missing.
+    // The landmarks are built from constants, so this does not fail; without them only the history
+    // would be missing.
     let landmarks = Landmarks::new().ok();
-    let runner = Runner { job, spool: &spool, stop, redactor: &redactor, landmarks: landmarks.as_ref() };
+    let runner =
+        Runner { job, spool: &spool, stop, redactor: &redactor, landmarks: landmarks.as_ref() };
     let gathered =
-        ssh::gather(&job.nodes, &runner, &mut manifest, &node, watch, |manifest, watch| run(plan, &runner, manifest, watch));
+        ssh::gather(&job.nodes, &runner, &mut manifest, &node, watch, |manifest, watch| {
+            run(plan, &runner, manifest, watch)
+        });
     let written = gathered.and_then(|waited| {
         // A signal may have interrupted the last row or the transfer from a remote node.
-        manifest.ended_by = manifest.ended_by.or_else(|| stop.is_requested().then_some(EndedBy::Signal));
+        manifest.ended_by =
+            manifest.ended_by.or_else(|| stop.is_requested().then_some(EndedBy::Signal));
         let shared = share::share(job, &spool, &mut manifest, watch)?;
         watch(Event::Sealing);
         manifest.finished = Some(timestamp());
@@ -252,7 +270,9 @@ pub fn collect(plan: &Plan, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<
         Ok((path, shared))
     });
     match written {
-        Ok((path, shared)) => Ok(Collected { path, manifest, map: shared.map, masks: shared.masks }),
+        Ok((path, shared)) => {
+            Ok(Collected { path, manifest, map: shared.map, masks: shared.masks })
+        }
         Err(why) => Err(unwritable(&target.path(), why)),
     }
 }
@@ -272,7 +292,12 @@ pub enum RepackError {
 ///
 /// # Errors
 /// Fails if the input is not a bundle or the new archive cannot be written.
-pub fn repack(input: &Input, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) -> Result<Collected, RepackError> {
+pub fn repack(
+    input: &Input,
+    job: &Job,
+    stop: &Stop,
+    watch: &mut dyn FnMut(Event<'_>),
+) -> Result<Collected, RepackError> {
     let target = &job.target;
     let unwritable = |why| CollectError { path: target.path(), why };
     stop.remove_on_abort([target.spool()]);
@@ -281,12 +306,18 @@ pub fn repack(input: &Input, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event
     let redactor = RefCell::new(Redactor::new(&row::random_bytes(32)));
     let runner = Runner { job, spool: &spool, stop, redactor: &redactor, landmarks: None };
     let max_bytes = Limits::default().total_bytes;
-    let taken = intake::import_bundle(input, max_bytes, &runner, &|node| plan::file_name(node)).map_err(unwritable)?;
+    let taken = intake::import_bundle(input, max_bytes, &runner, &|node| plan::file_name(node))
+        .map_err(unwritable)?;
     let taken = taken.map_err(RepackError::InvalidBundle)?;
     let mut manifest = taken.manifest;
-    let by = format!("gathered by {} {}, packed again by this", manifest.tool.name, manifest.tool.version);
+    let by = format!(
+        "gathered by {} {}, packed again by this",
+        manifest.tool.name, manifest.tool.version
+    );
     manifest.found.push(by);
-    manifest.found.extend(taken.broken.map(|why| format!("what was packed again did not come whole: {why}")));
+    manifest
+        .found
+        .extend(taken.broken.map(|why| format!("what was packed again did not come whole: {why}")));
     manifest.format = FORMAT.to_owned();
     manifest.tool = writer();
     let shared = share::share(job, &spool, &mut manifest, watch).map_err(unwritable)?;
@@ -295,8 +326,16 @@ pub fn repack(input: &Input, job: &Job, stop: &Stop, watch: &mut dyn FnMut(Event
     Ok(Collected { path, manifest, map: shared.map, masks: shared.masks })
 }
 
-/// Writes the archive. If the program has to exit immediately meanwhile, the partial output is removed.
-fn seal(spool: &Spool, manifest: &Manifest, shared: &Shared, job: &Job, stop: &Stop, at: u64) -> io::Result<PathBuf> {
+/// Writes the archive. If the program has to exit immediately meanwhile, the partial output is
+/// removed.
+fn seal(
+    spool: &Spool,
+    manifest: &Manifest,
+    shared: &Shared,
+    job: &Job,
+    stop: &Stop,
+    at: u64,
+) -> io::Result<PathBuf> {
     let target = &shared.target;
     stop.remove_on_abort([target.partial(), target.path()]);
     // A map file that the operator named may predate this run and be needed by other bundles.
@@ -305,7 +344,10 @@ fn seal(spool: &Spool, manifest: &Manifest, shared: &Shared, job: &Job, stop: &S
 }
 
 fn writer() -> Writer {
-    Writer { name: env!("CARGO_PKG_NAME").to_owned(), version: env!("CARGO_PKG_VERSION").to_owned() }
+    Writer {
+        name: env!("CARGO_PKG_NAME").to_owned(),
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+    }
 }
 
 fn redact_text(redactor: &RefCell<Redactor>, text: &str) -> String {
@@ -316,11 +358,17 @@ fn redact_text(redactor: &RefCell<Redactor>, text: &str) -> String {
 }
 
 /// Runs the plan row by row. Returns the time spent backing off because etcd was slow.
-fn run(plan: &Plan, runner: &Runner<'_>, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'_>)) -> io::Result<Duration> {
+fn run(
+    plan: &Plan,
+    runner: &Runner<'_>,
+    manifest: &mut Manifest,
+    watch: &mut dyn FnMut(Event<'_>),
+) -> io::Result<Duration> {
     let mut steps = plan.steps.clone();
     let first_sample = clock();
     let mut conditions = Conditions::default();
-    let (mut room, mut pace, mut silence) = (runner.job.room, Pace::default(), FailedRequests::default());
+    let (mut room, mut pace, mut silence) =
+        (runner.job.room, Pace::default(), FailedRequests::default());
     for at in 0.. {
         expand_member_steps(at, &mut steps, &mut conditions, &plan.others, runner, manifest);
         let (Some(step), total) = (steps.get(at), steps.len()) else { break };
@@ -348,12 +396,19 @@ fn run(plan: &Plan, runner: &Runner<'_>, manifest: &mut Manifest, watch: &mut dy
             continue;
         }
         let step = conditions.resolve_step(step, row);
-        let heavy =
-            matches!(step.when, When::SmallDatabase | When::AnyDatabase).then(|| pace.reason_to_skip_full_read()).flatten();
+        let heavy = matches!(step.when, When::SmallDatabase | When::AnyDatabase)
+            .then(|| pace.reason_to_skip_full_read())
+            .flatten();
         match (room.keep(step.kind, step.keep), heavy) {
             (_, Some(why)) => row::set_state(row, RowState::Skipped, why),
-            (None, _) => row::set_state(row, RowState::Skipped, "the collection has written as much as it may".to_owned()),
-            (Some(keep), None) => runner.gather(&Step { keep, ..step.clone() }, &mut conditions, row)?,
+            (None, _) => row::set_state(
+                row,
+                RowState::Skipped,
+                "the collection has written as much as it may".to_owned(),
+            ),
+            (Some(keep), None) => {
+                runner.gather(&Step { keep, ..step.clone() }, &mut conditions, row)?
+            }
         }
         room.spend(step.kind, row.bytes.unwrap_or_default());
         silence.record(row, runner.spool);
@@ -363,7 +418,8 @@ fn run(plan: &Plan, runner: &Runner<'_>, manifest: &mut Manifest, watch: &mut dy
     Ok(pace.waited)
 }
 
-/// Replaces a placeholder step for the other members, and its row, with steps and rows for the members that were found.
+/// Replaces a placeholder step for the other members, and its row, with steps and rows for the
+/// members that were found.
 fn expand_member_steps(
     at: usize,
     steps: &mut Vec<Step>,
@@ -379,13 +435,18 @@ fn expand_member_steps(
     }
     let node = plan::file_name(&runner.job.host);
     let mut rows: Vec<Row> = named.iter().map(|step| row::planned(step, &node)).collect();
-    rows.iter_mut().flat_map(|row| &mut row.argv).for_each(|word| *word = redact_text(runner.redactor, word));
+    rows.iter_mut()
+        .flat_map(|row| &mut row.argv)
+        .for_each(|word| *word = redact_text(runner.redactor, word));
     manifest.rows.splice(at..=at, rows);
     row::make_paths_unique(&mut manifest.rows);
     steps.splice(at..=at, named);
 }
 
-#[expect(clippy::disallowed_methods, reason = "the second sample is taken an interval after the first one")]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the second sample is taken an interval after the first one"
+)]
 fn clock() -> Instant {
     Instant::now()
 }
@@ -403,16 +464,21 @@ fn await_sample(at: Instant, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) {
     }
 }
 
-/// The reason recorded, by both the program and the script, for a row skipped because of the deadline.
+/// The reason recorded, by both the program and the script, for a row skipped because of the
+/// deadline.
 const DEADLINE_REASON: &str = "the deadline of the collection came before";
 
 /// The reasons recorded for rows that applied but were skipped because the collection ended early.
-const CUT_SHORT_REASONS: &[&str] =
-    &["the collection was told to stop before", "the collection was told to stop while it ran", DEADLINE_REASON];
+const CUT_SHORT_REASONS: &[&str] = &[
+    "the collection was told to stop before",
+    "the collection was told to stop while it ran",
+    DEADLINE_REASON,
+];
 
 /// Whether the end of the collection came before a row was obtained.
 pub fn was_cut_short(row: &Row) -> bool {
-    row.state == Some(RowState::Skipped) && row.why.as_deref().is_some_and(|why| CUT_SHORT_REASONS.contains(&why))
+    row.state == Some(RowState::Skipped)
+        && row.why.as_deref().is_some_and(|why| CUT_SHORT_REASONS.contains(&why))
 }
 
 fn skip_rest(manifest: &mut Manifest, from: usize, reason: EndedBy) {

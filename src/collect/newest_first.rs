@@ -1,6 +1,8 @@
-//! Buffers output that runs from the newest entry to the oldest, so that it can be written in chronological order.
+//! Buffers output that runs from the newest entry to the oldest, so that it can be written in
+//! chronological order.
 //!
-//! The lines are buffered unredacted: redacting a line can depend on the preceding line, which arrives later.
+//! The lines are buffered unredacted: redacting a line can depend on the preceding line, which
+//! arrives later.
 
 const BLOCK_BYTES: usize = 1 << 20;
 
@@ -22,7 +24,9 @@ impl NewestFirst {
     /// Adds a line, given without its newline.
     pub(super) fn push(&mut self, line: &[u8]) {
         self.bytes += line.len() as u64 + 1;
-        if self.blocks.is_empty() && (line.starts_with(b"-- Logs begin") || line.starts_with(b"-- Journal begins")) {
+        if self.blocks.is_empty()
+            && (line.starts_with(b"-- Logs begin") || line.starts_with(b"-- Journal begins"))
+        {
             self.heading.push(line.to_vec());
             return;
         }
@@ -40,15 +44,24 @@ impl NewestFirst {
     pub(super) fn drop_partial_pem(&mut self) {
         const MAX_PEM_LINES: usize = 200;
         let has = |line: &[u8], mark: &[u8]| memchr::memmem::find(line, mark).is_some();
-        let lines =
-            self.blocks.iter().rev().flat_map(|block| block.rsplit(|byte| *byte == b'\n')).filter(|line| !line.is_empty());
-        let first =
-            lines.take(MAX_PEM_LINES).take_while(|line| !has(line, b"-----BEGIN ")).position(|line| has(line, b"-----END "));
+        let lines = self
+            .blocks
+            .iter()
+            .rev()
+            .flat_map(|block| block.rsplit(|byte| *byte == b'\n'))
+            .filter(|line| !line.is_empty());
+        let first = lines
+            .take(MAX_PEM_LINES)
+            .take_while(|line| !has(line, b"-----BEGIN "))
+            .position(|line| has(line, b"-----END "));
         let Some(last) = first else { return };
         for _ in 0..=last {
             let Some(block) = self.blocks.last_mut() else { return };
             let end = block.len().saturating_sub(1);
-            let start = block.get(..end).and_then(|block| memchr::memrchr(b'\n', block)).map_or(0, |at| at + 1);
+            let start = block
+                .get(..end)
+                .and_then(|block| memchr::memrchr(b'\n', block))
+                .map_or(0, |at| at + 1);
             self.bytes -= (block.len() - start) as u64;
             block.truncate(start);
             if block.is_empty() {
@@ -57,10 +70,15 @@ impl NewestFirst {
         }
     }
 
-    /// Calls `take` with each line, oldest entry first. The indented continuation lines of an entry keep their order.
-    pub(super) fn for_each_oldest_first<E>(mut self, mut take: impl FnMut(&[u8]) -> Result<(), E>) -> Result<(), E> {
+    /// Calls `take` with each line, oldest entry first. The indented continuation lines of an entry
+    /// keep their order.
+    pub(super) fn for_each_oldest_first<E>(
+        mut self,
+        mut take: impl FnMut(&[u8]) -> Result<(), E>,
+    ) -> Result<(), E> {
         self.heading.iter().try_for_each(|line| take(line))?;
-        // Continuation lines, in reverse order, of an entry whose first line has not been reached yet.
+        // Continuation lines, in reverse order, of an entry whose first line has not been reached
+        // yet.
         let mut rest: Vec<Vec<u8>> = Vec::new();
         // Each block is freed as soon as it has been processed.
         while let Some(block) = self.blocks.pop() {
@@ -95,10 +113,26 @@ mod tests {
 
     #[test]
     fn entries_are_reversed_but_continuation_lines_are_not() {
-        let lines = ["-- Logs begin at x, end at y. --", "3 panic:", "    goroutine 1", "    main", "2", "", "1"];
+        let lines = [
+            "-- Logs begin at x, end at y. --",
+            "3 panic:",
+            "    goroutine 1",
+            "    main",
+            "2",
+            "",
+            "1",
+        ];
         assert_eq!(
             reversed(lines.iter().map(|line| (*line).to_owned())),
-            ["-- Logs begin at x, end at y. --", "1", "", "2", "3 panic:", "    goroutine 1", "    main"]
+            [
+                "-- Logs begin at x, end at y. --",
+                "1",
+                "",
+                "2",
+                "3 panic:",
+                "    goroutine 1",
+                "    main"
+            ]
         );
         // The first line of the oldest entry was not kept.
         assert_eq!(reversed(["2".to_owned(), "1".to_owned()].into_iter()), ["1", "2"]);
@@ -127,7 +161,8 @@ mod tests {
 
     #[test]
     fn entries_are_reversed_across_block_boundaries() {
-        let lines: Vec<String> = (0..50_000).map(|n| format!("{n} {}", "x".repeat(n % 90))).collect();
+        let lines: Vec<String> =
+            (0..50_000).map(|n| format!("{n} {}", "x".repeat(n % 90))).collect();
         let mut wanted = lines.clone();
         wanted.reverse();
         assert_eq!(reversed(lines.into_iter()), wanted);

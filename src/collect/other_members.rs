@@ -1,4 +1,5 @@
-//! Finds the other members of the cluster from this host's settings and logs. If the local member is dead, they show whether the cluster still serves requests.
+//! Finds the other members of the cluster from this host's settings and logs. If the local member
+//! is dead, they show whether the cluster still serves requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +9,16 @@ use crate::text::is_number;
 /// The maximum number of other members to query.
 pub(super) const MAX_MEMBERS: usize = 8;
 
-/// The output of `/health` and etcdctl for a healthy member, which implies that the cluster has a leader and a quorum.
+/// The output of `/health` and etcdctl for a healthy member, which implies that the cluster has a
+/// leader and a quorum.
 pub(super) const HEALTHY: &[&str] = &["\"health\":\"true\"", "\"health\": \"true\"", " is healthy"];
 
 /// The reason recorded when other members are skipped because a queried member is healthy.
 pub(super) const HEALTHY_MEMBER_REASON: &str = "a member that was asked is healthy";
 
 /// The reason recorded when no other member is known.
-pub(super) const NO_OTHER_MEMBERS_REASON: &str = "no file, setting or log of this host names another member";
+pub(super) const NO_OTHER_MEMBERS_REASON: &str =
+    "no file, setting or log of this host names another member";
 
 /// The information about other members that is available before the logs are read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,7 +29,8 @@ pub struct OtherMembers {
     initial: Vec<String>,
     /// The names and addresses of this host.
     local_hosts: BTreeSet<String>,
-    /// The scheme and port of the local client URL. They are needed for sources that list only peer URLs.
+    /// The scheme and port of the local client URL. They are needed for sources that list only peer
+    /// URLs.
     scheme: String,
     port: String,
     /// Whether the scheme and port are guessed, as for a dead member that was started by hand.
@@ -35,10 +39,16 @@ pub struct OtherMembers {
 
 impl OtherMembers {
     pub(super) fn new(site: &Site, endpoints: &[String], is_guessed: bool) -> Self {
-        let (scheme, at) = endpoints.first().and_then(|url| url.split_once("://")).unwrap_or_default();
-        let url_settings = ["initial-advertise-peer-urls", "advertise-client-urls", "listen-client-urls"];
-        let url_lists: Vec<String> = url_settings.iter().filter_map(|name| Some(site.setting(name)?.value)).collect();
-        let own = url_lists.iter().flat_map(|list| list.split(',')).chain(endpoints.iter().map(String::as_str));
+        let (scheme, at) =
+            endpoints.first().and_then(|url| url.split_once("://")).unwrap_or_default();
+        let url_settings =
+            ["initial-advertise-peer-urls", "advertise-client-urls", "listen-client-urls"];
+        let url_lists: Vec<String> =
+            url_settings.iter().filter_map(|name| Some(site.setting(name)?.value)).collect();
+        let own = url_lists
+            .iter()
+            .flat_map(|list| list.split(','))
+            .chain(endpoints.iter().map(String::as_str));
         Self {
             clients: site
                 .client_setting("endpoints")
@@ -46,7 +56,10 @@ impl OtherMembers {
                 .into_iter()
                 .chain(site.api_server_etcd_urls())
                 .collect(),
-            initial: site.setting("initial-cluster").map(|found| peers(&found.value)).unwrap_or_default(),
+            initial: site
+                .setting("initial-cluster")
+                .map(|found| peers(&found.value))
+                .unwrap_or_default(),
             local_hosts: own.map(|url| host_of(url).to_owned()).chain(site.addresses()).collect(),
             scheme: scheme.to_owned(),
             port: port_of(at).unwrap_or_default().to_owned(),
@@ -54,27 +67,42 @@ impl OtherMembers {
         }
     }
 
-    /// Returns the client URLs of the other members from the first source that lists any. Later sources may list removed members.
+    /// Returns the client URLs of the other members from the first source that lists any. Later
+    /// sources may list removed members.
     pub(super) fn client_urls(&self, logged: &Membership) -> Vec<String> {
         let at_client_port = |peers: &[String]| {
             let urls = peers
                 .iter()
                 // A member with peer TLS rejects plain HTTP from clients and logs that as an error.
-                .filter(|url| !(self.port.is_empty() || self.is_guessed && url.starts_with("https:")))
+                .filter(|url| {
+                    !(self.port.is_empty() || self.is_guessed && url.starts_with("https:"))
+                })
                 .map(|url| format!("{}://{}:{}", self.scheme, host_of(url), self.port));
             urls.collect::<Vec<_>>().join(",")
         };
-        let lists = self.clients.iter().cloned().chain([at_client_port(&logged.peers()), at_client_port(&self.initial)]);
+        let lists = self
+            .clients
+            .iter()
+            .cloned()
+            .chain([at_client_port(&logged.peers()), at_client_port(&self.initial)]);
         lists.map(|list| self.remote_urls(&list)).find(|urls| !urls.is_empty()).unwrap_or_default()
     }
 
     /// Returns the URLs in `list` that do not point to this host's etcd.
     fn remote_urls(&self, list: &str) -> Vec<String> {
-        let urls = list.split(',').map(|url| url.trim().trim_end_matches('/')).filter(|url| !url.is_empty());
-        let urls = urls.map(|url| if url.contains("://") { url.to_owned() } else { format!("{}://{url}", self.scheme) });
+        let urls = list
+            .split(',')
+            .map(|url| url.trim().trim_end_matches('/'))
+            .filter(|url| !url.is_empty());
+        let urls = urls.map(|url| {
+            if url.contains("://") { url.to_owned() } else { format!("{}://{url}", self.scheme) }
+        });
         let is_other = |url: &String| {
             let host = host_of(url);
-            let is_here = host == "localhost" || host.starts_with("127.") || host == "[::1]" || self.local_hosts.contains(host);
+            let is_here = host == "localhost"
+                || host.starts_with("127.")
+                || host == "[::1]"
+                || self.local_hosts.contains(host);
             !is_here || !url.ends_with(&format!(":{}", self.port))
         };
         urls.filter(is_other).collect::<BTreeSet<_>>().into_iter().take(MAX_MEMBERS).collect()
@@ -83,7 +111,10 @@ impl OtherMembers {
 
 /// Returns the URLs in a value like `a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`.
 fn peers(initial_cluster: &str) -> Vec<String> {
-    initial_cluster.split(',').filter_map(|member| Some(member.split_once('=')?.1.to_owned())).collect()
+    initial_cluster
+        .split(',')
+        .filter_map(|member| Some(member.split_once('=')?.1.to_owned()))
+        .collect()
 }
 
 /// Returns the host of a URL without credentials: `10.0.0.1`, `db-1.example.com`, `[fd00::1]`.
@@ -98,7 +129,8 @@ pub(super) fn port_of(url: &str) -> Option<&str> {
     url.rsplit_once(':').map(|(_, port)| port).filter(|port| is_number(port))
 }
 
-/// The members that etcd's log reports as added and removed. IDs are never reused, so the order of lines does not matter.
+/// The members that etcd's log reports as added and removed. IDs are never reused, so the order of
+/// lines does not matter.
 #[derive(Debug, Default)]
 pub(super) struct Membership {
     peers: BTreeMap<String, Vec<String>>,
@@ -106,7 +138,8 @@ pub(super) struct Membership {
 }
 
 impl Membership {
-    /// Records a removed member, or an added one: `added member ID [URLS] to cluster …` or `"msg":"added member",…"added-peer-id":"ID","added-peer-peer-urls":["URL"]`.
+    /// Records a removed member, or an added one: `added member ID [URLS] to cluster …` or
+    /// `"msg":"added member",…"added-peer-id":"ID","added-peer-peer-urls":["URL"]`.
     pub(super) fn observe_line(&mut self, line: &[u8]) {
         let has = |words: &[u8]| memchr::memmem::find(line, words).is_some();
         let is_removed = has(b"removed member");
@@ -114,22 +147,32 @@ impl Membership {
             return;
         }
         let text = String::from_utf8_lossy(line);
-        let words: Vec<&str> = text.split(['"', '\\', ',', ' ']).filter(|word| !word.is_empty()).collect();
+        let words: Vec<&str> =
+            text.split(['"', '\\', ',', ' ']).filter(|word| !word.is_empty()).collect();
         let is_id = |word: &&&str| word.bytes().all(|byte| byte.is_ascii_hexdigit());
-        let word_after = |name: fn(&str) -> bool, far: usize| words.get(words.iter().position(|word| name(word))? + far);
-        let id = word_after(|word| word.ends_with("-peer-id"), 2).or_else(|| word_after(|word| word == "member", 1));
+        let word_after = |name: fn(&str) -> bool, far: usize| {
+            words.get(words.iter().position(|word| name(word))? + far)
+        };
+        let id = word_after(|word| word.ends_with("-peer-id"), 2)
+            .or_else(|| word_after(|word| word == "member", 1));
         let Some(id) = id.filter(is_id) else { return };
         if is_removed {
             self.removed.insert((*id).to_owned());
             return;
         }
-        let urls =
-            words.iter().filter(|word| word.contains("://")).map(|word| word.trim_start_matches('[').trim_end_matches(']'));
+        let urls = words
+            .iter()
+            .filter(|word| word.contains("://"))
+            .map(|word| word.trim_start_matches('[').trim_end_matches(']'));
         self.peers.insert((*id).to_owned(), urls.map(str::to_owned).collect());
     }
 
     fn peers(&self) -> Vec<String> {
-        self.peers.iter().filter(|(id, _)| !self.removed.contains(*id)).flat_map(|(_, urls)| urls.clone()).collect()
+        self.peers
+            .iter()
+            .filter(|(id, _)| !self.removed.contains(*id))
+            .flat_map(|(_, urls)| urls.clone())
+            .collect()
     }
 }
 
@@ -154,7 +197,11 @@ mod tests {
         let own = "https://10.0.0.1:2379".to_owned();
         let mut logged = Membership::default();
         log.iter().for_each(|line| logged.observe_line(line.as_bytes()));
-        assert_eq!(OtherMembers::new(&Site::inspect_root(root.path(), None), &[own], false).client_urls(&logged), expected);
+        assert_eq!(
+            OtherMembers::new(&Site::inspect_root(root.path(), None), &[own], false)
+                .client_urls(&logged),
+            expected
+        );
     }
 
     #[test]
@@ -170,15 +217,20 @@ mod tests {
             let own = ["http://127.0.0.1:2379".to_owned()];
             let mut logged = Membership::default();
             logged.observe_line(format!("added member 3c [{urls}] to cluster 7f53").as_bytes());
-            OtherMembers::new(&Site::inspect_root(root.path(), None), &own, true).client_urls(&logged)
+            OtherMembers::new(&Site::inspect_root(root.path(), None), &own, true)
+                .client_urls(&logged)
         };
         assert_eq!(named("http://10.0.0.3:2380"), ["http://10.0.0.3:2379"]);
         assert!(named("https://10.0.0.3:2380").is_empty());
     }
 
     #[test]
-    fn other_members_are_those_that_a_client_an_api_server_the_log_or_the_settings_name_and_no_further_ones() {
-        let initial = ("/etc/etcd.env", "ETCD_INITIAL_CLUSTER=a=https://10.0.0.1:2380,b=https://10.0.0.9:2380\n");
+    fn other_members_are_those_that_a_client_an_api_server_the_log_or_the_settings_name_and_no_further_ones()
+     {
+        let initial = (
+            "/etc/etcd.env",
+            "ETCD_INITIAL_CLUSTER=a=https://10.0.0.1:2380,b=https://10.0.0.9:2380\n",
+        );
         let server = "    - --etcd-servers=https://127.0.0.1:2379,https://db-2:4001\n    - --etcd-servers-overrides=/events#https://10.0.0.8:2379\n";
         let manifest = ("/etc/kubernetes/manifests/kube-apiserver.yaml", server);
         let client = ("/etc/default/etcd", "ETCDCTL_ENDPOINTS=10.0.0.1:2379,10.0.0.7:2379\n");

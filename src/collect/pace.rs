@@ -1,4 +1,5 @@
-//! Backs off when etcd becomes slower than it was at first: delays the next request and skips the most expensive ones.
+//! Backs off when etcd becomes slower than it was at first: delays the next request and skips the
+//! most expensive ones.
 
 use std::time::Duration;
 
@@ -17,7 +18,8 @@ pub(super) struct Pace {
     quickest: std::collections::BTreeMap<String, u64>,
     /// If the last response was slow: its duration and the fastest earlier one, in milliseconds.
     slow: Option<(u64, u64)>,
-    /// Whether the last request got a response. Waiting does not help a member that does not respond at all.
+    /// Whether the last request got a response. Waiting does not help a member that does not
+    /// respond at all.
     responded: bool,
     /// The total time spent waiting.
     pub(super) waited: Duration,
@@ -42,7 +44,8 @@ impl Pace {
 
     /// Returns the reason, if any, to skip requests that make a member read its whole database.
     pub(super) fn reason_to_skip_full_read(&self) -> Option<String> {
-        self.slow.map(|(ms, quickest)| format!("etcd answers slowly: {ms} ms, and {quickest} ms before"))
+        self.slow
+            .map(|(ms, quickest)| format!("etcd answers slowly: {ms} ms, and {quickest} ms before"))
     }
 }
 

@@ -1,6 +1,10 @@
-//! Runs one external program in its own process group, with a deadline, while draining both output pipes.
+//! Runs one external program in its own process group, with a deadline, while draining both output
+//! pipes.
 
-#![expect(clippy::disallowed_methods, reason = "this is the door: programs are started here, and their time is measured")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this is the door: programs are started here, and their time is measured"
+)]
 
 use std::{
     collections::BTreeMap,
@@ -25,13 +29,16 @@ use super::stop::Stop;
 /// How long a program may take to end after SIGTERM before it gets SIGKILL.
 const GRACE: Duration = Duration::from_secs(1);
 
-/// How long to wait for a program after SIGKILL. A process in uninterruptible sleep, for example on a dead NFS server, does not exit and is left behind.
+/// How long to wait for a program after SIGKILL. A process in uninterruptible sleep, for example on
+/// a dead NFS server, does not exit and is left behind.
 const KILL_WAIT: Duration = Duration::from_secs(1);
 
-/// How long a pipe may stay open after the program has exited, since one of its children may hold it.
+/// How long a pipe may stay open after the program has exited, since one of its children may hold
+/// it.
 const PIPE_LINGER: Duration = Duration::from_millis(500);
 
-/// The longest sleep between checks for signals. A signal interrupts the sleep; this bounds the delay for one that arrives just before it.
+/// The longest sleep between checks for signals. A signal interrupts the sleep; this bounds the
+/// delay for one that arrives just before it.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A program to run, with its arguments, environment and input.
@@ -47,7 +54,8 @@ pub(super) struct Program<'a> {
     pub merge_stderr: bool,
     /// The data for standard input. Without it, standard input is `/dev/null`.
     pub input: Option<&'a [u8]>,
-    /// The message written to standard input at the deadline or on a stop request, and the time the program then gets to exit.
+    /// The message written to standard input at the deadline or on a stop request, and the time the
+    /// program then gets to exit.
     pub stop_message: Option<(&'a [u8], Duration)>,
 }
 
@@ -66,7 +74,8 @@ pub(super) enum Ended {
 
 /// Receives the output of a program.
 pub(super) trait Sink {
-    /// Consumes a chunk of output. An error means that it could not be written, and terminates the program.
+    /// Consumes a chunk of output. An error means that it could not be written, and terminates the
+    /// program.
     fn take(&mut self, bytes: &[u8]) -> io::Result<()>;
     /// Whether the sink accepts no more output. The program is then terminated.
     fn is_full(&self) -> bool {
@@ -91,7 +100,9 @@ pub(super) fn run(
 ) -> io::Result<Ended> {
     let mut command = Command::new(program.file);
     command.args(program.args).env_clear().envs(program.env);
-    command.stdin(if program.input.is_some() { Stdio::piped() } else { Stdio::null() }).process_group(0);
+    command
+        .stdin(if program.input.is_some() { Stdio::piped() } else { Stdio::null() })
+        .process_group(0);
     let (mut child, pipes) = match start(command, program.merge_stderr) {
         Ok(started) => started,
         Err(error) => return Ok(Ended::NotStarted(error)),
@@ -99,7 +110,8 @@ pub(super) fn run(
     let (sender, receiver) = mpsc::channel::<Vec<u8>>();
     if let (Some(mut pipe), Some(input)) = (child.stdin.take(), program.input) {
         let input = input.to_vec();
-        // Write from a separate thread, because the program may print before it has read its input. The thread ends when the program has read everything or has exited.
+        // Write from a separate thread, because the program may print before it has read its input.
+        // The thread ends when the program has read everything or has exited.
         std::thread::spawn(move || {
             let mut words = Ok(input);
             while words.is_ok_and(|words| pipe.write_all(&words).is_ok()) {
@@ -108,7 +120,8 @@ pub(super) fn run(
             }
         });
     }
-    let stop_message = program.stop_message.map(|(words, grace)| StopMessage { sender, words, grace });
+    let stop_message =
+        program.stop_message.map(|(words, grace)| StopMessage { sender, words, grace });
     let result = supervise(&mut child, pipes, deadline, stop_message, stop, [out, err]);
     if !matches!(result, Ok(Ended::Exited(_))) {
         terminate(&mut child, stop);
@@ -116,12 +129,18 @@ pub(super) fn run(
     result
 }
 
-/// Puts this process and its children in the idle I/O class with `ionice`. If that fails, they keep their normal priority.
+/// Puts this process and its children in the idle I/O class with `ionice`. If that fails, they keep
+/// their normal priority.
 pub(super) fn lower_io_priority(ionice: Option<&std::path::Path>, env: &BTreeMap<String, String>) {
     let Some(ionice) = ionice else { return };
     let mut command = Command::new(ionice);
     command.args(["-c", "3", "-p", &std::process::id().to_string()]).env_clear().envs(env);
-    let started = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0).spawn();
+    let started = command
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .process_group(0)
+        .spawn();
     let Ok(mut child) = started else { return };
     let begun = Instant::now();
     while !has_ended(&child) && begun.elapsed() < GRACE {
@@ -134,7 +153,8 @@ pub(super) fn lower_io_priority(ionice: Option<&std::path::Path>, env: &BTreeMap
 /// The standard output and standard error of a program.
 type Pipes = [Option<File>; 2];
 
-/// Starts a program. Consumes the command, because it holds the write end of the pipe when both streams share one.
+/// Starts a program. Consumes the command, because it holds the write end of the pipe when both
+/// streams share one.
 fn start(mut command: Command, joined: bool) -> io::Result<(Child, Pipes)> {
     if joined {
         let (reader, writer) = io::pipe()?;
@@ -195,7 +215,8 @@ fn supervise(
         if now >= deadline {
             return Ok(if stop.is_requested() { Ended::Stopped } else { Ended::TimedOut });
         }
-        let slice = if are_closed { Duration::from_millis(5) } else { POLL_INTERVAL }.min(deadline.duration_since(now));
+        let slice = if are_closed { Duration::from_millis(5) } else { POLL_INTERVAL }
+            .min(deadline.duration_since(now));
         wait_for(&out_pipe, &err_pipe, slice);
         drain(&mut out_pipe, out, &mut block)?;
         drain(&mut err_pipe, err, &mut block)?;
@@ -217,7 +238,11 @@ fn wait_for(out: &Option<impl AsFd>, err: &Option<impl AsFd>, slice: Duration) {
 }
 
 /// Reads one block from a pipe without blocking. Closes the pipe at end of file.
-fn drain(pipe: &mut Option<impl Read + AsFd>, sink: &mut dyn Sink, block: &mut [u8]) -> io::Result<()> {
+fn drain(
+    pipe: &mut Option<impl Read + AsFd>,
+    sink: &mut dyn Sink,
+    block: &mut [u8],
+) -> io::Result<()> {
     let Some(open) = pipe.as_mut() else { return Ok(()) };
     let mut fds = [PollFd::new(open, PollFlags::IN)];
     let now = Timespec { tv_sec: 0, tv_nsec: 0 };
@@ -250,7 +275,8 @@ fn kill_group(child: &Child) {
     }
 }
 
-/// Terminates a program and its children with SIGTERM, then SIGKILL. A process that survives both is left behind.
+/// Terminates a program and its children with SIGTERM, then SIGKILL. A process that survives both
+/// is left behind.
 fn terminate(child: &mut Child, stop: &Stop) {
     let asked = Instant::now();
     if let Some(group) = pid_of(child) {
@@ -262,7 +288,11 @@ fn terminate(child: &mut Child, stop: &Stop) {
             kill_group(child);
             is_killed = true;
         }
-        wait_for(&None::<std::process::ChildStdout>, &None::<std::process::ChildStdout>, Duration::from_millis(5));
+        wait_for(
+            &None::<std::process::ChildStdout>,
+            &None::<std::process::ChildStdout>,
+            Duration::from_millis(5),
+        );
     }
     kill_group(child);
     let _ = child.try_wait();

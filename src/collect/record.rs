@@ -1,6 +1,10 @@
-//! Writes a program's output to a file of the bundle, line by line, redacted and within a size limit.
+//! Writes a program's output to a file of the bundle, line by line, redacted and within a size
+//! limit.
 
-#![expect(clippy::disallowed_methods, reason = "this is the door: evidence is written into the collection's own folder")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this is the door: evidence is written into the collection's own folder"
+)]
 
 use std::{
     borrow::Cow,
@@ -31,7 +35,8 @@ pub enum Keep {
     Tail(u64),
     /// The newest lines of a newest-first output, stored in chronological order.
     Newest(u64),
-    /// The newest lines about starts, stops and exits in a newest-first output, stored in chronological order.
+    /// The newest lines about starts, stops and exits in a newest-first output, stored in
+    /// chronological order.
     Landmarks(u64),
 }
 
@@ -68,7 +73,8 @@ pub(super) struct Recorder<'a> {
     /// The number of bytes dropped from the current line.
     dropped_bytes: u64,
     file: Option<BufWriter<File>>,
-    /// The size of the current file. For `Keep::Tail`, `previous_bytes` is the size of the rotated file.
+    /// The size of the current file. For `Keep::Tail`, `previous_bytes` is the size of the rotated
+    /// file.
     current_bytes: u64,
     previous_bytes: Option<u64>,
     /// The total size, after redaction, of the lines that passed the filter.
@@ -135,7 +141,10 @@ impl<'a> Recorder<'a> {
         let mut line = std::mem::take(&mut self.line);
         if self.dropped_bytes > 0 {
             self.cut_lines += 1;
-            line.extend_from_slice(format!("… [{} more bytes of this line were not kept]", self.dropped_bytes).as_bytes());
+            line.extend_from_slice(
+                format!("… [{} more bytes of this line were not kept]", self.dropped_bytes)
+                    .as_bytes(),
+            );
             self.dropped_bytes = 0;
         }
         let result = if matches!(self.keep, Keep::Newest(_) | Keep::Landmarks(_)) {
@@ -143,7 +152,8 @@ impl<'a> Recorder<'a> {
             Ok(())
         } else {
             let mut redactor = self.redactor.borrow_mut();
-            let known = self.config.as_mut().map_or(Cow::Borrowed(&*line), |config| config.line(&line));
+            let known =
+                self.config.as_mut().map_or(Cow::Borrowed(&*line), |config| config.line(&line));
             let clean = redactor.line(&known);
             self.keep_line(&clean, newline)
         };
@@ -156,8 +166,10 @@ impl<'a> Recorder<'a> {
     fn is_wanted(&self, line: &[u8]) -> bool {
         // Keep journalctl's own `-- ` lines: they show the time range of its entries.
         let is_sought = self.only.is_empty() || line.starts_with(b"-- ");
-        let has_word = || self.only.iter().any(|word| memchr::memmem::find(line, word.as_bytes()).is_some());
-        let is_landmark = || self.landmarks.is_some_and(|landmarks| landmarks.may_be_landmark(line));
+        let has_word =
+            || self.only.iter().any(|word| memchr::memmem::find(line, word.as_bytes()).is_some());
+        let is_landmark =
+            || self.landmarks.is_some_and(|landmarks| landmarks.may_be_landmark(line));
         (is_sought || has_word()) && (!matches!(self.keep, Keep::Landmarks(_)) || is_landmark())
     }
 
@@ -251,7 +263,8 @@ impl<'a> Recorder<'a> {
             self.write(&clean, true)
         })?;
         self.redactor.borrow_mut().start_file();
-        // The limit applies to the unredacted size, and a redaction marker can be shorter or longer than the secret.
+        // The limit applies to the unredacted size, and a redaction marker can be shorter or longer
+        // than the secret.
         if bytes > 0 {
             self.matched_bytes = self.current_bytes + u64::from(self.full);
         }
@@ -263,13 +276,15 @@ impl<'a> Recorder<'a> {
         }
         let head = String::from_utf8_lossy(&self.head).into_owned();
         let bytes = self.current_bytes;
-        let (sha256, lines) = if bytes > 0 { (sha256_of(&self.path)?, self.cut_lines) } else { (String::new(), 0) };
+        let (sha256, lines) =
+            if bytes > 0 { (sha256_of(&self.path)?, self.cut_lines) } else { (String::new(), 0) };
         let cut = (bytes < self.matched_bytes).then(|| match self.keep {
             Keep::Head(_) => format!("the first {bytes} bytes were kept"),
             Keep::Tail(_) => format!("the last {bytes} of {} bytes were kept", self.matched_bytes),
             Keep::Newest(_) | Keep::Landmarks(_) => format!("the newest {bytes} bytes were kept"),
         });
-        let long = (lines > 0).then(|| format!("{lines} lines were cut after {MAX_LINE_BYTES} bytes"));
+        let long =
+            (lines > 0).then(|| format!("{lines} lines were cut after {MAX_LINE_BYTES} bytes"));
         let truncated = match (cut, long) {
             (Some(cut), Some(long)) => Some(format!("{cut}; {long}")),
             (cut, long) => cut.or(long),

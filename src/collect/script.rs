@@ -1,6 +1,8 @@
-//! Generates the plan as a POSIX shell script, for remote nodes and for sites that allow no third-party binary. The templates are filled from the plan's own constants.
+//! Generates the plan as a POSIX shell script, for remote nodes and for sites that allow no
+//! third-party binary. The templates are filled from the plan's own constants.
 //!
-//! The script finds etcd by itself and collects the same rows as the program. This is checked by this module's tests, on fake hosts, and by `tests/collect/script.rs`, which runs both.
+//! The script finds etcd by itself and collects the same rows as the program. This is checked by
+//! this module's tests, on fake hosts, and by `tests/collect/script.rs`, which runs both.
 
 use std::time::Duration;
 
@@ -17,7 +19,8 @@ use crate::{
     redact::{COMMANDS, SETTINGS},
 };
 
-/// The parts of the script: header, redaction, small helpers, running and recording rows, finding etcd, and the plan.
+/// The parts of the script: header, redaction, small helpers, running and recording rows, finding
+/// etcd, and the plan.
 const TEMPLATES: &[&str] = &[
     include_str!("script/head.sh"),
     include_str!("script/secrets.sh"),
@@ -30,7 +33,8 @@ const TEMPLATES: &[&str] = &[
 /// The line width for word lists in the script.
 const WIDTH: usize = 125;
 
-/// Returns the script with `options` built in; it detects everything else by itself. The script ends within `deadline` and keeps no more than `room` allows.
+/// Returns the script with `options` built in; it detects everything else by itself. The script
+/// ends within `deadline` and keeps no more than `room` allows.
 pub fn script(options: &Options, deadline: Duration, room: ByteBudget) -> String {
     let mut text = TEMPLATES.concat();
     for (name, value) in values(options, deadline, room) {
@@ -83,7 +87,8 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
 
 /// Returns the template values for the caller's options.
 fn given(options: &Options, deadline: Duration) -> Vec<(&'static str, String)> {
-    let found = |found: &Option<super::Found>| quoted(found.as_ref().map_or("", |found| &found.value));
+    let found =
+        |found: &Option<super::Found>| quoted(found.as_ref().map_or("", |found| &found.value));
     let text = |text: &Option<String>| quoted(text.as_deref().unwrap_or_default());
     let is = |is: bool| quoted(if is { "yes" } else { "" });
     let [since, until, moment] = options.window.parts();
@@ -142,7 +147,14 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
         ("OF_CLIENTS", site::CLIENT_SETTING_MARKER.to_owned()),
         ("NO_MEMBERS", site::NON_MEMBER_SUBCOMMANDS.join(" | ")),
         ("ON_DISKS", site::LOCAL_FILE_SYSTEMS.join(" ")),
-        ("TOPS", site::SEARCH_ROOTS.iter().map(|top| top.trim_end_matches('/')).collect::<Vec<_>>().join(" ")),
+        (
+            "TOPS",
+            site::SEARCH_ROOTS
+                .iter()
+                .map(|top| top.trim_end_matches('/'))
+                .collect::<Vec<_>>()
+                .join(" "),
+        ),
         ("LOG_SAYS", patterns(site::ETCD_LOG_MARKERS)),
         ("UNIT_FOLDERS", places::UNIT_FOLDERS.join(" ")),
         ("VARIABLES", places::ENV_FILES.join(" ")),
@@ -151,7 +163,12 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
         ("API_SERVERS", places::API_SERVER_ENV_FILES.join(" ")),
         ("PATRONI", places::PATRONI.join(" ")),
         ("CLIENT_FILES", lines(places::CLIENT_FILES.iter().map(|files| files.join(" ")).collect())),
-        ("SUPERVISORS", lines(site::SUPERVISORS.iter().map(|(folder, unit)| format!("{folder} {unit}")).collect())),
+        (
+            "SUPERVISORS",
+            lines(
+                site::SUPERVISORS.iter().map(|(folder, unit)| format!("{folder} {unit}")).collect(),
+            ),
+        ),
         ("DATA_DIRS", site::DATA_DIRS.join(" ")),
         ("CLIENTS", plan::CLIENTS.join(" ")),
         ("RKE2_CRICTL", connection::RKE2_CRICTL.to_owned()),
@@ -162,9 +179,14 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
     ]
 }
 
-/// Prepends an etcdctl login to the script. The result must only be piped to a shell, never written to a file.
+/// Prepends an etcdctl login to the script. The result must only be piped to a shell, never written
+/// to a file.
 pub fn with_login(script: &str, login: &Login) -> String {
-    format!("ETCDCTL_USER={}\nETCDCTL_PASSWORD={}\n{script}", quoted(&login.user), quoted(&login.password))
+    format!(
+        "ETCDCTL_USER={}\nETCDCTL_PASSWORD={}\n{script}",
+        quoted(&login.user),
+        quoted(&login.password)
+    )
 }
 
 /// Quotes any string for a POSIX shell.
@@ -177,7 +199,8 @@ fn patterns(words: &[&str]) -> String {
     words.iter().map(|word| format!("-e {}", quoted(word))).collect::<Vec<_>>().join(" ")
 }
 
-/// Packs words into long lines, each word followed by `~`, which none contains. One word per line would bury the script under hundreds of lines.
+/// Packs words into long lines, each word followed by `~`, which none contains. One word per line
+/// would bury the script under hundreds of lines.
 fn pack_words(words: &[&str]) -> String {
     let mut lines = vec![String::new()];
     for word in words {

@@ -1,4 +1,5 @@
-//! Prepares a collection for sharing: removes the files that the operator drops, masks names, and withholds files that still contain a secret.
+//! Prepares a collection for sharing: removes the files that the operator drops, masks names, and
+//! withholds files that still contain a secret.
 
 use std::{
     collections::BTreeMap,
@@ -66,11 +67,20 @@ pub(super) struct Shared {
     pub masks: Option<Masks>,
 }
 
-/// Drops, masks and scans the collected files. Fails if the output cannot be written or the operator cancels the preview.
-pub(super) fn share(job: &Job, spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'_>)) -> io::Result<Shared> {
+/// Drops, masks and scans the collected files. Fails if the output cannot be written or the
+/// operator cancels the preview.
+pub(super) fn share(
+    job: &Job,
+    spool: &Spool,
+    manifest: &mut Manifest,
+    watch: &mut dyn FnMut(Event<'_>),
+) -> io::Result<Shared> {
     for row in &mut manifest.rows {
         let files = [row.path.clone(), stderr_path(&row.path)];
-        for path in files.iter().filter(|path| job.sharing.drop.iter().any(|pattern| matches_path(pattern, path))) {
+        for path in files
+            .iter()
+            .filter(|path| job.sharing.drop.iter().any(|pattern| matches_path(pattern, path)))
+        {
             withhold(spool, row, path, DROPPED)?;
         }
     }
@@ -81,7 +91,8 @@ pub(super) fn share(job: &Job, spool: &Spool, manifest: &mut Manifest, watch: &m
         mask(masks, spool, manifest)?;
         // A file name that the operator chose is kept. A name derived from the host name is masked.
         let host = super::plan::file_name(&job.host);
-        let made = target.name.strip_prefix(spool::PREFIX).and_then(|rest| rest.strip_prefix(&*host));
+        let made =
+            target.name.strip_prefix(spool::PREFIX).and_then(|rest| rest.strip_prefix(&*host));
         top = match made {
             Some(rest) => format!("{}{}{rest}", spool::PREFIX, masks.host(&host)),
             None => mask_text(masks, &top),
@@ -99,7 +110,8 @@ pub(super) fn share(job: &Job, spool: &Spool, manifest: &mut Manifest, watch: &m
     Ok(Shared { target, top, map, masks })
 }
 
-/// Learns all names before any is replaced, because a name recognised late may also occur in earlier files.
+/// Learns all names before any is replaced, because a name recognised late may also occur in
+/// earlier files.
 fn masks(job: &Job, spool: &Spool, manifest: &Manifest) -> io::Result<Option<Masks>> {
     let Some(mut masks) = job.sharing.masks.clone() else { return Ok(None) };
     masks.learn_host(&job.host);
@@ -129,7 +141,8 @@ fn stderr_path(path: &str) -> String {
     format!("{path}{STDERR}")
 }
 
-/// Calls `with` on each string of the manifest that may contain site data, and replaces the string if it returns one.
+/// Calls `with` on each string of the manifest that may contain site data, and replaces the string
+/// if it returns one.
 fn replace_texts(manifest: &mut Manifest, mut with: impl FnMut(&str) -> Option<String>) {
     let found = manifest.found.iter_mut();
     let rows = manifest.rows.iter_mut().flat_map(|row| {
@@ -167,11 +180,15 @@ fn mask(masks: &Masks, spool: &Spool, manifest: &mut Manifest) -> io::Result<()>
         let from = std::mem::replace(&mut row.path, to);
         let counts = &mut row.redactions;
         if row.bytes.is_some() {
-            let (bytes, sha256) = spool.rewrite(&from, &row.path, |line| masks.mask(line, counts))?;
+            let (bytes, sha256) =
+                spool.rewrite(&from, &row.path, |line| masks.mask(line, counts))?;
             (row.bytes, row.sha256) = (Some(bytes), Some(sha256));
         }
         if row.stderr.is_some() {
-            let (bytes, sha256) = spool.rewrite(&stderr_path(&from), &stderr_path(&row.path), |line| masks.mask(line, counts))?;
+            let (bytes, sha256) =
+                spool.rewrite(&stderr_path(&from), &stderr_path(&row.path), |line| {
+                    masks.mask(line, counts)
+                })?;
             row.stderr = Some(SidecarFile { bytes, sha256 });
         }
     }
@@ -189,15 +206,23 @@ fn scan(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
                 if found.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
             })?;
             if let Some(detector) = found {
-                withhold(spool, row, &path, &format!("a secret was recognised in line {number}: {detector}"))?;
+                withhold(
+                    spool,
+                    row,
+                    &path,
+                    &format!("a secret was recognised in line {number}: {detector}"),
+                )?;
             }
         }
     }
-    replace_texts(manifest, |text| detect_secret(text.as_bytes()).map(|detector| format!("[withheld: {detector}]")));
+    replace_texts(manifest, |text| {
+        detect_secret(text.as_bytes()).map(|detector| format!("[withheld: {detector}]"))
+    });
     Ok(())
 }
 
-/// Removes a file from the collection and records the reason in its row. Removing the standard error file keeps the output.
+/// Removes a file from the collection and records the reason in its row. Removing the standard
+/// error file keeps the output.
 fn withhold(spool: &Spool, row: &mut Row, path: &str, why: &str) -> io::Result<()> {
     let is_output = path == row.path;
     if is_output && row.bytes.take().is_some() {
@@ -216,18 +241,25 @@ fn withhold(spool: &Spool, row: &mut Row, path: &str, why: &str) -> io::Result<(
 }
 
 /// Shows the preview repeatedly until the operator has nothing more to drop.
-fn preview(spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'_>)) -> io::Result<()> {
+fn preview(
+    spool: &Spool,
+    manifest: &mut Manifest,
+    watch: &mut dyn FnMut(Event<'_>),
+) -> io::Result<()> {
     loop {
         let shown = preview_files(manifest)?;
         let mut choice = Choice::default();
         watch(Event::Preview(&shown, &mut choice));
         let numbers = match choice {
             Choice::Seal => return Ok(()),
-            Choice::Cancel => return Err(io::Error::new(io::ErrorKind::Interrupted, "nothing was shared")),
+            Choice::Cancel => {
+                return Err(io::Error::new(io::ErrorKind::Interrupted, "nothing was shared"));
+            }
             Choice::Drop(numbers) => numbers,
         };
         for path in numbers.iter().filter_map(|number| shown.get(*number)).map(|file| &file.path) {
-            let is_row_of_file = |row: &&mut Row| row.path == *path || stderr_path(&row.path) == *path;
+            let is_row_of_file =
+                |row: &&mut Row| row.path == *path || stderr_path(&row.path) == *path;
             if let Some(row) = manifest.rows.iter_mut().find(is_row_of_file) {
                 withhold(spool, row, path, DROPPED)?;
             }
@@ -237,17 +269,31 @@ fn preview(spool: &Spool, manifest: &mut Manifest, watch: &mut dyn FnMut(Event<'
 
 fn preview_files(manifest: &Manifest) -> io::Result<Vec<PreviewFile>> {
     let text = manifest.to_text()?;
-    let mut all =
-        vec![PreviewFile { path: MANIFEST.to_owned(), bytes: Some(text.len() as u64), redactions: BTreeMap::new(), why: None }];
+    let mut all = vec![PreviewFile {
+        path: MANIFEST.to_owned(),
+        bytes: Some(text.len() as u64),
+        redactions: BTreeMap::new(),
+        why: None,
+    }];
     for row in &manifest.rows {
         let is_withheld = row.state == Some(RowState::Withheld);
         if row.bytes.is_some() || is_withheld {
             let why = row.why.clone().filter(|_| is_withheld);
-            all.push(PreviewFile { path: row.path.clone(), bytes: row.bytes, redactions: row.redactions.clone(), why });
+            all.push(PreviewFile {
+                path: row.path.clone(),
+                bytes: row.bytes,
+                redactions: row.redactions.clone(),
+                why,
+            });
         }
         if let Some(stderr) = &row.stderr {
             let path = stderr_path(&row.path);
-            all.push(PreviewFile { path, bytes: Some(stderr.bytes), redactions: BTreeMap::new(), why: None });
+            all.push(PreviewFile {
+                path,
+                bytes: Some(stderr.bytes),
+                redactions: BTreeMap::new(),
+                why: None,
+            });
         }
     }
     Ok(all)
@@ -261,7 +307,8 @@ fn write_map(job: &Job, target: &Target, masks: &Masks) -> io::Result<PathBuf> {
     Ok(path)
 }
 
-/// Whether a pattern matches a bundle path: in full, relative to its node's folder, or by file name.
+/// Whether a pattern matches a bundle path: in full, relative to its node's folder, or by file
+/// name.
 fn matches_path(pattern: &str, path: &str) -> bool {
     let below = path.splitn(3, '/').nth(2).unwrap_or(path);
     let last = Path::new(path).file_name().unwrap_or_default().to_string_lossy();
@@ -292,7 +339,9 @@ mod tests {
     #[test]
     fn a_pattern_matches_a_full_path_a_relative_path_or_a_file_name() {
         let path = "nodes/db-1/journal/etcd.log";
-        for pattern in ["journal/etcd.log", "etcd.log", "journal/*", "*.log", path, "nodes/*", "e?cd.l*g"] {
+        for pattern in
+            ["journal/etcd.log", "etcd.log", "journal/*", "*.log", path, "nodes/*", "e?cd.l*g"]
+        {
             assert!(matches_path(pattern, path), "{pattern}");
         }
         for pattern in ["etcd", "journal", "", "*.logs", "host/*", "etcd.log.stderr"] {

@@ -1,4 +1,6 @@
-//! Skips requests that are certain to fail. Members that timed out are not queried again, which keeps a collection short when members are dead. A rejected certificate or password is not retried, because etcd logs each attempt and the next diagnosis would read those lines.
+//! Skips requests that are certain to fail. Members that timed out are not queried again, which
+//! keeps a collection short when members are dead. A rejected certificate or password is not
+//! retried, because etcd logs each attempt and the next diagnosis would read those lines.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +14,8 @@ use crate::bundle::{Row, RowState, STDERR};
 /// Text that etcdctl prints for an endpoint that responded, even if others did not.
 pub(super) const ANSWERS: &[&str] = &["\"Endpoint\"", " is healthy"];
 
-/// Error messages of a certificate mismatch, in lower case. Expiry is not listed: it is a fault of the cluster, so every request is still made.
+/// Error messages of a certificate mismatch, in lower case. Expiry is not listed: it is a fault of
+/// the cluster, so every request is still made.
 pub(super) const CERTIFICATE_REFUSED: &[&str] = &[
     "alert bad certificate",
     "certificate required",
@@ -27,14 +30,16 @@ pub(super) const CERTIFICATE_REFUSED: &[&str] = &[
 /// etcd's error for a wrong user name or password.
 pub(super) const LOGIN_REFUSED: &[&str] = &["authentication failed"];
 
-/// etcd's errors for a client certificate that matches no user. Versions 3.3 to 3.5 return the second for hash requests.
+/// etcd's errors for a client certificate that matches no user. Versions 3.3 to 3.5 return the
+/// second for hash requests.
 pub(super) const NO_USER: &[&str] = &["user name not found", "auth: user not found"];
 
 /// Tracks the rows that got no response and the credentials that were rejected.
 #[derive(Debug, Default)]
 pub(super) struct FailedRequests {
     rows: BTreeSet<String>,
-    /// The number of endpoints queried for their version; `refused` counts those that rejected the certificate.
+    /// The number of endpoints queried for their version; `refused` counts those that rejected the
+    /// certificate.
     asked: usize,
     refused: usize,
     /// Whether etcd rejected the user name and password.
@@ -44,7 +49,8 @@ pub(super) struct FailedRequests {
 }
 
 impl FailedRequests {
-    /// Records a row that was run. A quick failure is cheap to retry, so it does not count as a missing response.
+    /// Records a row that was run. A quick failure is cheap to retry, so it does not count as a
+    /// missing response.
     pub(super) fn record(&mut self, row: &Row, spool: &Spool) {
         let is_version = is_version(&row.path);
         self.asked += usize::from(is_version);
@@ -52,9 +58,13 @@ impl FailedRequests {
         if !is_of_login && !matches!(row.state, Some(RowState::Failed | RowState::TimedOut)) {
             return;
         }
-        let outputs = [row.path.clone(), format!("{}{STDERR}", row.path)].map(|path| spool.read(&path).unwrap_or_default());
-        let contains_any =
-            |words: &[&str]| words.iter().any(|words| outputs.iter().any(|output| output.to_ascii_lowercase().contains(words)));
+        let outputs = [row.path.clone(), format!("{}{STDERR}", row.path)]
+            .map(|path| spool.read(&path).unwrap_or_default());
+        let contains_any = |words: &[&str]| {
+            words.iter().any(|words| {
+                outputs.iter().any(|output| output.to_ascii_lowercase().contains(words))
+            })
+        };
         self.refused += usize::from(is_version && contains_any(CERTIFICATE_REFUSED));
         self.is_login_required |= is_of_login && contains_any(NO_USER);
         self.is_login_refused |= row.kind == "etcdctl" && contains_any(LOGIN_REFUSED);
@@ -65,7 +75,8 @@ impl FailedRequests {
         }
     }
 
-    /// Returns the state and the reason to record for a row that is certain to fail, or `None` if it should run.
+    /// Returns the state and the reason to record for a row that is certain to fail, or `None` if
+    /// it should run.
     pub(super) fn reason_to_skip(&mut self, step: &Step, row: &Row) -> Option<(RowState, String)> {
         if let StepAction::Run { argv, login, .. } = &step.action {
             let has_tls = || argv.iter().any(|word| word.contains("https://"));
@@ -76,7 +87,10 @@ impl FailedRequests {
                 return Some((RowState::Failed, LOGIN_WHY.to_owned()));
             }
             // A health check reads a key, and etcd logs the refusal as an error.
-            if step.node.is_none() && self.is_login_required && argv.iter().any(|word| word == "health") {
+            if step.node.is_none()
+                && self.is_login_required
+                && argv.iter().any(|word| word == "health")
+            {
                 return Some((RowState::Failed, NO_USER_WHY.to_owned()));
             }
         }
@@ -85,7 +99,8 @@ impl FailedRequests {
             let mut rows = self.rows.iter().filter_map(|row| row.strip_prefix(node));
             rows.find(|row| row.contains(&format!("/{need}."))).map(str::to_owned)
         };
-        let needs: Vec<String> = step.option_values("needs").into_iter().map(silent).collect::<Option<_>>()?;
+        let needs: Vec<String> =
+            step.option_values("needs").into_iter().map(silent).collect::<Option<_>>()?;
         if needs.is_empty() {
             return None;
         }
@@ -97,17 +112,19 @@ impl FailedRequests {
 }
 
 /// The reason recorded for rows skipped after the certificate was rejected.
-pub(super) const CERTIFICATE_WHY: &str =
-    "not asked again, because etcd does not accept this certificate: choose another one with --cacert, --cert and --key";
+pub(super) const CERTIFICATE_WHY: &str = "not asked again, because etcd does not accept this certificate: choose another one with --cacert, --cert and --key";
 
 /// The reason recorded for rows skipped after the login was rejected.
-pub(super) const LOGIN_WHY: &str = "not asked again, because etcd refused this user name and password";
+pub(super) const LOGIN_WHY: &str =
+    "not asked again, because etcd refused this user name and password";
 
 /// The reason recorded for health checks skipped for lack of a login.
-pub(super) const NO_USER_WHY: &str = "not asked, because etcd requires a login and would log the refusal as an error";
+pub(super) const NO_USER_WHY: &str =
+    "not asked, because etcd requires a login and would log the refusal as an error";
 
 /// Whether `path` is a `/version` row, the first request to an endpoint.
 fn is_version(path: &str) -> bool {
     let name = path.rsplit('/').next().unwrap_or_default();
-    path.ends_with("/http/version.json") || path.contains("/http/version-") && name.ends_with(".json")
+    path.ends_with("/http/version.json")
+        || path.contains("/http/version-") && name.ends_with(".json")
 }

@@ -1,6 +1,10 @@
-//! The private folder that holds a collection until it is packed, next to the final archive. If left behind, it is an unfinished bundle.
+//! The private folder that holds a collection until it is packed, next to the final archive. If
+//! left behind, it is an unfinished bundle.
 
-#![expect(clippy::disallowed_methods, reason = "this is the door: the collection's own folder is made, packed and removed here")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this is the door: the collection's own folder is made, packed and removed here"
+)]
 
 use std::{
     borrow::Cow,
@@ -32,7 +36,8 @@ pub(super) const PREFIX: &str = "etcd-triage_";
 #[derive(Debug)]
 pub(super) struct Spool {
     folder: PathBuf,
-    /// Held while the collection runs, so that another run does not mistake this folder for a leftover.
+    /// Held while the collection runs, so that another run does not mistake this folder for a
+    /// leftover.
     _lock: Option<File>,
 }
 
@@ -48,14 +53,23 @@ pub struct Target {
 }
 
 impl Target {
-    /// Returns a target in `folder` with an unused name. A second collection in the same second gets the suffix `-2`.
+    /// Returns a target in `folder` with an unused name. A second collection in the same second
+    /// gets the suffix `-2`.
     pub fn with_unused_name(folder: &Path, name: &str, form: ArchiveFormat) -> Self {
         let numbered = (2..).map(|n| format!("{name}-{n}"));
-        let targets = std::iter::once(name.to_owned()).chain(numbered).map(|name| Self { folder: folder.to_owned(), name, form });
+        let targets = std::iter::once(name.to_owned()).chain(numbered).map(|name| Self {
+            folder: folder.to_owned(),
+            name,
+            form,
+        });
         let is_free = |target: &Self| !target.path().exists() && !target.spool().exists();
         let mut targets = targets.skip_while(|target| !is_free(target));
         // The sequence is endless, so an unused name is always found.
-        targets.next().unwrap_or_else(|| Self { folder: folder.to_owned(), name: name.to_owned(), form })
+        targets.next().unwrap_or_else(|| Self {
+            folder: folder.to_owned(),
+            name: name.to_owned(),
+            form,
+        })
     }
 
     /// Returns the path of the spool folder.
@@ -80,7 +94,10 @@ pub(super) fn leftovers(folder: &Path) -> Vec<PathBuf> {
     let is_leftover = |path: &PathBuf| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let is_ours = name.starts_with(PREFIX) && name.ends_with(UNFINISHED);
-        is_ours && File::open(path).is_ok_and(|folder| flock(&folder, FlockOperation::NonBlockingLockExclusive).is_ok())
+        is_ours
+            && File::open(path).is_ok_and(|folder| {
+                flock(&folder, FlockOperation::NonBlockingLockExclusive).is_ok()
+            })
     };
     let mut found: Vec<PathBuf> = entries.map(|entry| entry.path()).filter(is_leftover).collect();
     found.sort();
@@ -92,7 +109,9 @@ impl Spool {
     pub(super) fn new(target: &Target) -> io::Result<Self> {
         let folder = target.spool();
         DirBuilder::new().mode(0o700).create(&folder)?;
-        let lock = File::open(&folder).ok().filter(|file| flock(file, FlockOperation::NonBlockingLockExclusive).is_ok());
+        let lock = File::open(&folder)
+            .ok()
+            .filter(|file| flock(file, FlockOperation::NonBlockingLockExclusive).is_ok());
         Ok(Self { folder, _lock: lock })
     }
 
@@ -123,7 +142,11 @@ impl Spool {
     }
 
     /// Calls `take` with each line of an entry, without the newline, until it breaks.
-    pub(super) fn lines(&self, path: &str, mut take: impl FnMut(&[u8]) -> ControlFlow<()>) -> io::Result<()> {
+    pub(super) fn lines(
+        &self,
+        path: &str,
+        mut take: impl FnMut(&[u8]) -> ControlFlow<()>,
+    ) -> io::Result<()> {
         let mut file = BufReader::new(File::open(self.folder.join(path))?);
         let mut line = Vec::new();
         while file.read_until(b'\n', &mut line)? > 0 {
@@ -135,7 +158,8 @@ impl Spool {
         Ok(())
     }
 
-    /// Rewrites an entry line by line to the path `to`, which may be its own. Returns the new length and SHA-256.
+    /// Rewrites an entry line by line to the path `to`, which may be its own. Returns the new
+    /// length and SHA-256.
     pub(super) fn rewrite(
         &self,
         path: &str,
@@ -148,7 +172,8 @@ impl Spool {
         let mut file = BufReader::new(File::open(self.folder.join(path))?);
         let mut line = Vec::new();
         while file.read_until(b'\n', &mut line)? > 0 {
-            let (text, end) = line.strip_suffix(b"\n").map_or((&line[..], &b""[..]), |text| (text, b"\n"));
+            let (text, end) =
+                line.strip_suffix(b"\n").map_or((&line[..], &b""[..]), |text| (text, b"\n"));
             let text = with(text);
             out.write_all(&text)?;
             out.write_all(end)?;
@@ -167,15 +192,24 @@ impl Spool {
         fs::remove_file(self.folder.join(path))
     }
 
-    /// Packs the folder into an archive with the top folder `top`. The final name appears only once the archive is complete.
-    pub(super) fn seal(&self, manifest: &Manifest, target: &Target, top: &str, at: u64) -> io::Result<PathBuf> {
+    /// Packs the folder into an archive with the top folder `top`. The final name appears only once
+    /// the archive is complete.
+    pub(super) fn seal(
+        &self,
+        manifest: &Manifest,
+        target: &Target,
+        top: &str,
+        at: u64,
+    ) -> io::Result<PathBuf> {
         self.write_manifest(manifest)?;
         let mut paths: Vec<String> = manifest.rows.iter().flat_map(files).collect();
         paths.sort();
         paths.insert(0, MANIFEST.to_owned());
         let (path, partial) = (target.path(), target.partial());
         let _ = fs::remove_file(&partial);
-        let packed = self.pack(&paths, target.form, top, at, &partial).and_then(|()| fs::rename(&partial, &path));
+        let packed = self
+            .pack(&paths, target.form, top, at, &partial)
+            .and_then(|()| fs::rename(&partial, &path));
         if packed.is_err() {
             // A partial archive is useless, and the disk may be full.
             let _ = fs::remove_file(&partial);
@@ -183,7 +217,14 @@ impl Spool {
         packed.map(|()| path)
     }
 
-    fn pack(&self, paths: &[String], form: ArchiveFormat, top: &str, at: u64, partial: &Path) -> io::Result<()> {
+    fn pack(
+        &self,
+        paths: &[String],
+        form: ArchiveFormat,
+        top: &str,
+        at: u64,
+        partial: &Path,
+    ) -> io::Result<()> {
         type Opener = Box<dyn Fn() -> io::Result<Box<dyn Read>>>;
         let mut openers: Vec<(&str, u64, Opener)> = Vec::new();
         for path in paths {
@@ -192,8 +233,10 @@ impl Spool {
             let open = move || Ok(Box::new(BufReader::new(File::open(&file)?)) as Box<dyn Read>);
             openers.push((path, length, Box::new(open)));
         }
-        let entries: Vec<FileToSeal<'_>> =
-            openers.iter().map(|(path, length, open)| FileToSeal { path, length: *length, open: &**open }).collect();
+        let entries: Vec<FileToSeal<'_>> = openers
+            .iter()
+            .map(|(path, length, open)| FileToSeal { path, length: *length, open: &**open })
+            .collect();
         let out = seal(form, top, at, &entries, BufWriter::new(create(partial)?))?;
         let file = out.into_inner().map_err(io::IntoInnerError::into_error)?;
         // Only a successful fsync proves that everything was written.

@@ -1,4 +1,6 @@
-//! Collects from other nodes with the system's ssh and the operator's ssh configuration. The script is piped in and its bundle is streamed back. There is no password prompt, and a dead host does not delay the others. A node that is asked to stop still sends its partial bundle.
+//! Collects from other nodes with the system's ssh and the operator's ssh configuration. The script
+//! is piped in and its bundle is streamed back. There is no password prompt, and a dead host does
+//! not delay the others. A node that is asked to stop still sends its partial bundle.
 
 #![expect(
     clippy::disallowed_methods,
@@ -35,7 +37,8 @@ use crate::{
 
 const MAX_PARALLEL_HOSTS: usize = 8;
 
-/// The connection timeout. It is lowered to a third of a short deadline, so that ssh itself reports why it could not connect.
+/// The connection timeout. It is lowered to a third of a short deadline, so that ssh itself reports
+/// why it could not connect.
 const CONNECT_SECONDS: u64 = 10;
 
 /// The limit on the standard error kept from ssh.
@@ -55,7 +58,8 @@ pub struct Nodes {
     pub deadline: Duration,
     /// The path of ssh, if installed.
     pub program: Option<PathBuf>,
-    /// The script, including the etcdctl login if there is one. It is sent only over standard input.
+    /// The script, including the etcdctl login if there is one. It is sent only over standard
+    /// input.
     pub script: Secret,
     /// Additional environment for ssh: the socket of its agent.
     pub env: BTreeMap<String, String>,
@@ -83,7 +87,8 @@ const STOP: &[u8] = b"stop\n";
 /// The time that the script gets to send its bundle after `STOP`.
 const GRACE: Duration = Duration::from_secs(20);
 
-/// The prefix of the progress line that the script prints after each row, followed by the row's number and path.
+/// The prefix of the progress line that the script prints after each row, followed by the row's
+/// number and path.
 const PROGRESS_PREFIX: &str = "etcd-triage: ";
 
 /// The minimum time between two progress events of a node.
@@ -92,13 +97,16 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 /// The note recorded for a node on which sudo was requested but could not be used.
 pub const WITHOUT_SUDO: &str = "without sudo, which is missing there or asks for a password";
 
-/// The error of ssh when its configuration sets `RemoteCommand` for the host. The override is passed only on a retry, because older versions do not know the option.
+/// The error of ssh when its configuration sets `RemoteCommand` for the host. The override is
+/// passed only on a retry, because older versions do not know the option.
 const REMOTE_COMMAND_ERROR: &str = "Cannot execute command-line and remote command";
 
 /// Splits a destination into the host, without `ssh://`, and the optional port.
 fn destination(host: &str) -> (&str, Option<&str>) {
     let host = host.strip_prefix("ssh://").unwrap_or(host);
-    let parts = host.rsplit_once(':').filter(|(name, port)| (name.ends_with(']') || !name.contains(':')) && is_number(port));
+    let parts = host
+        .rsplit_once(':')
+        .filter(|(name, port)| (name.ends_with(']') || !name.contains(':')) && is_number(port));
     parts.map_or((host, None), |(name, port)| (name, Some(port)))
 }
 
@@ -116,7 +124,8 @@ impl Nodes {
             "sh -c 'if sudo -n true </dev/null 2>/dev/null; then exec sudo -n {script}; fi; echo \"{WITHOUT_SUDO}\" >&2; exec {script}'"
         );
         let remote = if self.sudo { &by_sudo } else { script };
-        let timeout = format!("ConnectTimeout={}", (self.deadline.as_secs() / 3).clamp(1, CONNECT_SECONDS));
+        let timeout =
+            format!("ConnectTimeout={}", (self.deadline.as_secs() / 3).clamp(1, CONNECT_SECONDS));
         let options = ["BatchMode=yes", &timeout, "ServerAliveInterval=10"];
         let (host, port) = destination(host);
         let mut argv = vec!["ssh".to_owned(), "-T".to_owned()];
@@ -126,13 +135,17 @@ impl Nodes {
         argv
     }
 
-    /// Returns each host's folder in the bundle: its name without the user, with a number appended if another host or the local one has the same name.
+    /// Returns each host's folder in the bundle: its name without the user, with a number appended
+    /// if another host or the local one has the same name.
     fn folders(&self, local_node: &str) -> Vec<String> {
         let mut taken = BTreeSet::from([local_node.to_owned()]);
         let mut folder = |host: &String| {
             let name = file_name(name_of_host(host));
             let numbered = (2..).map(|n| format!("{name}-{n}"));
-            let free = std::iter::once(name.clone()).chain(numbered).find(|name| !taken.contains(name)).unwrap_or(name);
+            let free = std::iter::once(name.clone())
+                .chain(numbered)
+                .find(|name| !taken.contains(name))
+                .unwrap_or(name);
             taken.insert(free.clone());
             free
         };
@@ -154,7 +167,8 @@ struct HostResult {
 /// A node's folder name and its progress.
 type NodeProgress = (String, Progress);
 
-/// Runs the script on all hosts in parallel while `meanwhile` runs on this thread, then imports their bundles.
+/// Runs the script on all hosts in parallel while `meanwhile` runs on this thread, then imports
+/// their bundles.
 pub(super) fn gather<T>(
     nodes: &Nodes,
     runner: &Runner<'_>,
@@ -164,21 +178,28 @@ pub(super) fn gather<T>(
     meanwhile: impl FnOnce(&mut Manifest, &mut dyn FnMut(Event<'_>)) -> io::Result<T>,
 ) -> io::Result<T> {
     let folders = nodes.folders(local_node);
-    let places: Vec<PathBuf> =
-        (0..folders.len()).map(|at| runner.spool.prepare_path(&format!("incoming/{at}.tar.gz"))).collect::<io::Result<_>>()?;
+    let places: Vec<PathBuf> = (0..folders.len())
+        .map(|at| runner.spool.prepare_path(&format!("incoming/{at}.tar.gz")))
+        .collect::<io::Result<_>>()?;
     let (next, answers) = (Mutex::new(0..folders.len()), Mutex::new(BTreeMap::new()));
     let (job_env, stop) = (&runner.job.env, runner.stop);
     let (sender, news) = mpsc::channel::<NodeProgress>();
     let work = |sender: mpsc::Sender<NodeProgress>| {
         while let Some(at) = next.lock().ok().and_then(|mut next| next.next()) {
-            let (Some(host), Some(folder), Some(place)) = (nodes.hosts.get(at), folders.get(at), places.get(at)) else { break };
-            let answer = HostSession { nodes, host, folder, env: job_env, stop, sender: &sender }.collect(place);
+            let (Some(host), Some(folder), Some(place)) =
+                (nodes.hosts.get(at), folders.get(at), places.get(at))
+            else {
+                break;
+            };
+            let answer = HostSession { nodes, host, folder, env: job_env, stop, sender: &sender }
+                .collect(place);
             if let Ok(mut answers) = answers.lock() {
                 answers.insert(at, answer);
             }
         }
     };
-    let report = |news: NodeProgress, watch: &mut dyn FnMut(Event<'_>)| watch(Event::Node(&news.0, &news.1));
+    let report =
+        |news: NodeProgress, watch: &mut dyn FnMut(Event<'_>)| watch(Event::Node(&news.0, &news.1));
     let done = std::thread::scope(|scope| {
         let work = &work;
         (0..MAX_PARALLEL_HOSTS.min(folders.len())).for_each(|_| {
@@ -221,13 +242,18 @@ impl HostSession<'_> {
         let mut answer = self.run(argv.clone(), place)?;
         if !answer.has_output && answer.stderr.contains(REMOTE_COMMAND_ERROR) {
             let own = ["-o".to_owned(), "RemoteCommand=none".to_owned()];
-            let argv = argv.iter().take(2).chain(&own).chain(argv.iter().skip(2)).cloned().collect();
+            let argv =
+                argv.iter().take(2).chain(&own).chain(argv.iter().skip(2)).cloned().collect();
             std::fs::remove_file(place)?;
             answer = self.run(argv, place)?;
         }
         let row = &answer.row;
         let progress = match (row.state, &row.why) {
-            (Some(state), why) => Progress::Failed(format!("{}: {}", state.as_str(), why.as_deref().unwrap_or_default())),
+            (Some(state), why) => Progress::Failed(format!(
+                "{}: {}",
+                state.as_str(),
+                why.as_deref().unwrap_or_default()
+            )),
             (None, _) => Progress::Done { bytes: answer.bytes, ms: row.ms.unwrap_or_default() },
         };
         // The receiver is gone if the collection has failed.
@@ -245,7 +271,11 @@ impl HostSession<'_> {
         };
         let Some(program) = &self.nodes.program else {
             row.started = None;
-            set_state(&mut row, RowState::NotFound, "there is no ssh in PATH or the usual folders".to_owned());
+            set_state(
+                &mut row,
+                RowState::NotFound,
+                "there is no ssh in PATH or the usual folders".to_owned(),
+            );
             return Ok(HostResult {
                 row,
                 file: place.to_owned(),
@@ -259,24 +289,48 @@ impl HostSession<'_> {
         env.extend(self.nodes.env.clone());
         let args = argv.get(1..).unwrap_or_default();
         let input = Some(self.nodes.script.0.as_bytes());
-        let program = Program { file: program, args, env: &env, merge_stderr: false, input, stop_message: Some((STOP, GRACE)) };
+        let program = Program {
+            file: program,
+            args,
+            env: &env,
+            merge_stderr: false,
+            input,
+            stop_message: Some((STOP, GRACE)),
+        };
         let begun = Instant::now();
         let mut out = Stream::new(create(place)?);
-        let mut stderr = StderrSink { text: Vec::new(), line: Vec::new(), rows: 0, last_report: None, session: self };
+        let mut stderr = StderrSink {
+            text: Vec::new(),
+            line: Vec::new(),
+            rows: 0,
+            last_report: None,
+            session: self,
+        };
         // The script has its own, earlier deadline. A host that was slow to connect is sent `STOP`.
-        let ended = run(&program, self.stop.wind_down_deadline(GRACE), self.stop, &mut out, &mut stderr)?;
+        let ended =
+            run(&program, self.stop.wind_down_deadline(GRACE), self.stop, &mut out, &mut stderr)?;
         let noise = out.finish()?;
         row.ms = Some(u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX));
         let stderr = stderr.finish();
-        // A script that is stopped before its bundle is complete exits by itself with an arbitrary status.
-        let is_whole = matches!(&ended, Ended::Exited(status) if matches!(status.code(), Some(0 | 3))) && out.bytes > 0;
+        // A script that is stopped before its bundle is complete exits by itself with an arbitrary
+        // status.
+        let is_whole = matches!(&ended, Ended::Exited(status) if matches!(status.code(), Some(0 | 3)))
+            && out.bytes > 0;
         let ended = if self.stop.is_requested() && !is_whole { Ended::Stopped } else { ended };
         record_outcome(&mut row, &ended, out.bytes, &reason(&stderr));
-        Ok(HostResult { row, file: place.to_owned(), has_output: out.bytes > 0, bytes: out.bytes, stderr, noise })
+        Ok(HostResult {
+            row,
+            file: place.to_owned(),
+            has_output: out.bytes > 0,
+            bytes: out.bytes,
+            stderr,
+            noise,
+        })
     }
 }
 
-/// Records how ssh ended. Leaves the state unset if a bundle arrived, because it has yet to be read.
+/// Records how ssh ended. Leaves the state unset if a bundle arrived, because it has yet to be
+/// read.
 fn record_outcome(row: &mut Row, ended: &Ended, bytes: u64, words: &str) {
     match ended {
         Ended::Exited(status) => {
@@ -286,13 +340,25 @@ fn record_outcome(row: &mut Row, ended: &Ended, bytes: u64, words: &str) {
                 set_state(row, RowState::Failed, failure(*status, words));
             }
         }
-        Ended::TimedOut => set_state(row, RowState::TimedOut, "did not end before the deadline of the collection".to_owned()),
-        Ended::Stopped => set_state(row, RowState::Skipped, "the collection was told to stop while it ran".to_owned()),
-        Ended::NotStarted(error) => set_state(row, RowState::Failed, format!("could not be started: {error}")),
+        Ended::TimedOut => set_state(
+            row,
+            RowState::TimedOut,
+            "did not end before the deadline of the collection".to_owned(),
+        ),
+        Ended::Stopped => set_state(
+            row,
+            RowState::Skipped,
+            "the collection was told to stop while it ran".to_owned(),
+        ),
+        Ended::NotStarted(error) => {
+            set_state(row, RowState::Failed, format!("could not be started: {error}"))
+        }
     }
 }
 
-/// Returns the reason why ssh failed: the last line of its standard error, since the host's banner and the box of `@` come first. "Host key verification failed." is passed over, because the line before it may give the cause.
+/// Returns the reason why ssh failed: the last line of its standard error, since the host's banner
+/// and the box of `@` come first. "Host key verification failed." is passed over, because the line
+/// before it may give the cause.
 fn reason(stderr: &str) -> String {
     let of_key = "Host key verification failed.";
     let lines = || stderr.lines().map(str::trim).filter(|line| !line.is_empty());
@@ -301,20 +367,33 @@ fn reason(stderr: &str) -> String {
 }
 
 /// Imports a host's bundle and adds its rows to the manifest.
-fn import_host_result(answer: HostResult, folder: &str, runner: &Runner<'_>, manifest: &mut Manifest) -> io::Result<()> {
+fn import_host_result(
+    answer: HostResult,
+    folder: &str,
+    runner: &Runner<'_>,
+    manifest: &mut Manifest,
+) -> io::Result<()> {
     let mut row = answer.row;
     row.why = row.why.map(|why| redact_text(runner.redactor, &why));
     let mut rows = Vec::new();
     if answer.has_output {
         // The files go into the folder of the requested host, whatever name the node reports.
-        match import_bundle(&Input::Path(answer.file.clone()), MAX_UNPACKED_BYTES, runner, &|_| folder.to_owned())? {
+        match import_bundle(&Input::Path(answer.file.clone()), MAX_UNPACKED_BYTES, runner, &|_| {
+            folder.to_owned()
+        })? {
             Ok(taken) => {
                 let name = &taken.manifest.host;
-                manifest.found.push(format!("{folder}: answered by ssh as {name}, with {}", taken.manifest.tool.name));
-                manifest.found.extend(taken.manifest.found.iter().map(|found| format!("{folder}: {found}")));
+                manifest.found.push(format!(
+                    "{folder}: answered by ssh as {name}, with {}",
+                    taken.manifest.tool.name
+                ));
+                manifest
+                    .found
+                    .extend(taken.manifest.found.iter().map(|found| format!("{folder}: {found}")));
                 match taken.broken {
                     Some(why) => {
-                        let why = row.why.take().map_or(why.clone(), |before| format!("{before}; {why}"));
+                        let why =
+                            row.why.take().map_or(why.clone(), |before| format!("{before}; {why}"));
                         set_state(&mut row, RowState::Truncated, why);
                     }
                     None if row.state.is_none() => row.state = Some(RowState::Collected),
@@ -326,14 +405,25 @@ fn import_host_result(answer: HostResult, folder: &str, runner: &Runner<'_>, man
                 rows = taken.manifest.rows;
                 if !runner.stop.is_requested() {
                     // No signal came, so the node was stopped because of the deadline.
-                    rows.iter_mut().filter(|row| was_cut_short(row)).for_each(|row| row.why = Some(DEADLINE_REASON.to_owned()));
+                    rows.iter_mut()
+                        .filter(|row| was_cut_short(row))
+                        .for_each(|row| row.why = Some(DEADLINE_REASON.to_owned()));
                 }
             }
             Err(why) => {
-                let detail = if answer.noise.is_empty() { reason(&answer.stderr) } else { answer.noise };
-                let more = if detail.is_empty() { detail } else { format!(" ({})", redact_text(runner.redactor, &detail)) };
+                let detail =
+                    if answer.noise.is_empty() { reason(&answer.stderr) } else { answer.noise };
+                let more = if detail.is_empty() {
+                    detail
+                } else {
+                    format!(" ({})", redact_text(runner.redactor, &detail))
+                };
                 if row.state.is_none() {
-                    set_state(&mut row, RowState::Failed, format!("what came back is no bundle: {}{more}", without_path(&why)));
+                    set_state(
+                        &mut row,
+                        RowState::Failed,
+                        format!("what came back is no bundle: {}{more}", without_path(&why)),
+                    );
                 }
             }
         }
@@ -373,7 +463,10 @@ impl StderrSink<'_> {
             self.last_report = Some(Instant::now());
             let path = path.chars().take(80).collect();
             // The receiver is gone if the collection has failed.
-            let _ = self.session.sender.send((self.session.folder.to_owned(), Progress::Row { rows: self.rows, path }));
+            let _ = self
+                .session
+                .sender
+                .send((self.session.folder.to_owned(), Progress::Row { rows: self.rows, path }));
         }
     }
 
@@ -419,7 +512,10 @@ mod tests {
     fn the_failure_reason_excludes_the_banner() {
         let greeting = "Welcome to db-2.\r\nAll use is logged.\r\n";
         for (stderr, expected) in [
-            ("root@db-2: Permission denied (publickey).\r\n", "root@db-2: Permission denied (publickey)."),
+            (
+                "root@db-2: Permission denied (publickey).\r\n",
+                "root@db-2: Permission denied (publickey).",
+            ),
             (
                 "@@@@@@@@\r\n@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @\r\nHost key for db-2 has changed and you have requested strict checking.\r\nHost key verification failed.\r\n",
                 "Host key for db-2 has changed and you have requested strict checking.",

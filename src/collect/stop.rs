@@ -24,7 +24,8 @@ const INTERRUPTED: i32 = 130;
 /// The time allowed for writing the archive after a second signal.
 const FINAL_GRACE: Duration = Duration::from_secs(1);
 
-/// Signals within this time count as one: `timeout` sends its signal twice, to the program and to its group.
+/// Signals within this time count as one: `timeout` sends its signal twice, to the program and to
+/// its group.
 const SIGNAL_DEBOUNCE: Duration = Duration::from_millis(300);
 
 const SIGNAL_POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -64,11 +65,19 @@ pub struct Stop {
 const MIN_WIND_DOWN: Duration = Duration::from_secs(3);
 
 impl Stop {
-    /// Starts the clock for a collection that must end within `whole`. Part of that time is reserved for packing and analysis.
+    /// Starts the clock for a collection that must end within `whole`. Part of that time is
+    /// reserved for packing and analysis.
     pub fn within(whole: Duration) -> Self {
         let began = Instant::now();
         let [signal, at_once, is_ending] = [(); 3].map(|()| Arc::new(AtomicBool::new(false)));
-        Self { signal, at_once, is_ending, created: Arc::default(), began, work_deadline: began + Self::time_for_commands(whole) }
+        Self {
+            signal,
+            at_once,
+            is_ending,
+            created: Arc::default(),
+            began,
+            work_deadline: began + Self::time_for_commands(whole),
+        }
     }
 
     /// Returns the part of the total time that is available for commands.
@@ -76,14 +85,20 @@ impl Stop {
         whole.saturating_sub((whole / 5).min(Duration::from_secs(10)))
     }
 
-    /// Installs handlers for Ctrl-C, SIGTERM and SIGHUP. The first signal requests a stop. A second one requests an immediate stop, and ends the program if that takes more than a second. `notify` is called with the notices for the user.
+    /// Installs handlers for Ctrl-C, SIGTERM and SIGHUP. The first signal requests a stop. A second
+    /// one requests an immediate stop, and ends the program if that takes more than a second.
+    /// `notify` is called with the notices for the user.
     ///
     /// # Errors
     /// Fails if the handlers cannot be installed.
     pub fn handle_signals(&self, notify: impl Fn(&StopNotice) + Send + 'static) -> io::Result<()> {
         let [came, is_late] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
         for signal in [SIGINT, SIGTERM, SIGHUP] {
-            signal_hook::flag::register_conditional_shutdown(signal, INTERRUPTED, Arc::clone(&is_late))?;
+            signal_hook::flag::register_conditional_shutdown(
+                signal,
+                INTERRUPTED,
+                Arc::clone(&is_late),
+            )?;
             signal_hook::flag::register(signal, Arc::clone(&self.signal))?;
             signal_hook::flag::register(signal, Arc::clone(&came))?;
         }
@@ -114,7 +129,8 @@ impl Stop {
         self.at_once.load(Ordering::Relaxed)
     }
 
-    /// Removes unfinished files before the program exits on a second signal, and returns the notice for the user. Never returns if another thread is already doing so.
+    /// Removes unfinished files before the program exits on a second signal, and returns the notice
+    /// for the user. Never returns if another thread is already doing so.
     pub fn clean_up(&self) -> StopNotice {
         while self.is_ending.swap(true, Ordering::Relaxed) {
             thread::park();
@@ -150,12 +166,14 @@ impl Stop {
         }
     }
 
-    /// Returns the deadline for a task with the timeout `longest`, no later than the deadline for all commands.
+    /// Returns the deadline for a task with the timeout `longest`, no later than the deadline for
+    /// all commands.
     pub(super) fn deadline(&self, longest: Duration) -> Instant {
         (Instant::now() + longest).min(self.work_deadline)
     }
 
-    /// Returns the time at which a task must start to wind down. Part of the remaining time, at most `longest`, is reserved for that.
+    /// Returns the time at which a task must start to wind down. Part of the remaining time, at
+    /// most `longest`, is reserved for that.
     pub(super) fn wind_down_deadline(&self, longest: Duration) -> Instant {
         let left = self.work_deadline.saturating_duration_since(Instant::now());
         self.work_deadline - (left / 4).max(MIN_WIND_DOWN.min(left / 2)).min(longest)

@@ -17,18 +17,26 @@ pub struct Window {
 }
 
 impl Window {
-    /// Creates a window from bounds in journalctl's syntax. If both are missing, it covers the 24 hours before `now`.
+    /// Creates a window from bounds in journalctl's syntax. If both are missing, it covers the 24
+    /// hours before `now`.
     pub fn between(since: Option<String>, until: Option<String>, now: Timestamp) -> Self {
         // systemd accepts RFC 3339 only since version 253.
-        let plain = |time: String| time.trim().parse::<Timestamp>().map_or(time, |at| format!("@{}", at.as_second()));
+        let plain = |time: String| {
+            time.trim().parse::<Timestamp>().map_or(time, |at| format!("@{}", at.as_second()))
+        };
         match (since.map(plain), until.map(plain)) {
-            // Not `-24h`: the lines before the window are requested later and must end exactly where the window starts.
-            (None, None) => Self { since: Some(format!("@{}", now.as_second() - SECONDS_PER_DAY)), ..Self::default() },
+            // Not `-24h`: the lines before the window are requested later and must end exactly
+            // where the window starts.
+            (None, None) => Self {
+                since: Some(format!("@{}", now.as_second() - SECONDS_PER_DAY)),
+                ..Self::default()
+            },
             (since, until) => Self { since, until, moment: None },
         }
     }
 
-    /// Creates a window from an hour before to an hour after `moment`: `2018-08-28 09:36:01` in the host's zone, or RFC 3339 with an offset.
+    /// Creates a window from an hour before to an hour after `moment`: `2018-08-28 09:36:01` in the
+    /// host's zone, or RFC 3339 with an offset.
     ///
     /// # Errors
     /// Fails with a message that shows the accepted formats if `moment` cannot be parsed.
@@ -37,26 +45,42 @@ impl Window {
         let hours = SignedDuration::from_hours(AROUND_HOURS);
         if let Ok(at) = moment.parse::<Timestamp>() {
             // Every version of journalctl reads Unix seconds the same way in every zone.
-            let edge = |at: Result<Timestamp, jiff::Error>| at.ok().map(|at| format!("@{}", at.as_second()));
-            return Ok(Self { since: edge(at.checked_sub(hours)), until: edge(at.checked_add(hours)), moment: edge(Ok(at)) });
+            let edge = |at: Result<Timestamp, jiff::Error>| {
+                at.ok().map(|at| format!("@{}", at.as_second()))
+            };
+            return Ok(Self {
+                since: edge(at.checked_sub(hours)),
+                until: edge(at.checked_add(hours)),
+                moment: edge(Ok(at)),
+            });
         }
         let civil = moment.parse::<civil::DateTime>().map_err(|_| {
             format!("{moment:?} is no moment: give it like \"2018-08-28 09:36:01\" in this host's zone, or like 2018-08-28T09:36:01+08:00")
         })?;
-        let edge = |at: Result<civil::DateTime, jiff::Error>| at.ok().map(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string());
+        let edge = |at: Result<civil::DateTime, jiff::Error>| {
+            at.ok().map(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string())
+        };
         let hours = Span::new().hours(AROUND_HOURS);
-        Ok(Self { since: edge(civil.checked_sub(hours)), until: edge(civil.checked_add(hours)), moment: edge(Ok(civil)) })
+        Ok(Self {
+            since: edge(civil.checked_sub(hours)),
+            until: edge(civil.checked_add(hours)),
+            moment: edge(Ok(civil)),
+        })
     }
 
-    /// Converts local dates and times to Unix seconds with `seconds_of`, for use on hosts in other zones. Relative times like `-2h` are unchanged.
+    /// Converts local dates and times to Unix seconds with `seconds_of`, for use on hosts in other
+    /// zones. Relative times like `-2h` are unchanged.
     #[must_use]
     pub fn zone_independent(self, seconds_of: &dyn Fn(&str) -> Option<i64>) -> Self {
         let is_of_day = |part: &str| {
-            part.parse::<civil::DateTime>().is_ok() || part.parse::<civil::Date>().is_ok() || part.parse::<civil::Time>().is_ok()
+            part.parse::<civil::DateTime>().is_ok()
+                || part.parse::<civil::Date>().is_ok()
+                || part.parse::<civil::Time>().is_ok()
         };
         let fixed = |part: Option<String>| {
             let seconds = part.as_deref().and_then(|part| match part {
-                // For journalctl these words mean midnight; for `date` they mean the current time on that day.
+                // For journalctl these words mean midnight; for `date` they mean the current time
+                // on that day.
                 "today" | "yesterday" => seconds_of(&format!("{part} 00:00:00")),
                 _ if is_of_day(part) => seconds_of(part),
                 _ => None,
@@ -68,7 +92,9 @@ impl Window {
 
     /// Returns the `--since` and `--until` flags for journalctl.
     pub(super) fn flags(&self) -> Vec<String> {
-        let flag = |name: &str, value: &Option<String>| value.as_ref().map(|value| format!("--{name}={value}"));
+        let flag = |name: &str, value: &Option<String>| {
+            value.as_ref().map(|value| format!("--{name}={value}"))
+        };
         [flag("since", &self.since), flag("until", &self.until)].into_iter().flatten().collect()
     }
 
@@ -103,19 +129,23 @@ mod tests {
 
     #[test]
     fn local_times_become_unix_seconds_for_hosts_in_other_zones() {
-        let tokyo = |text: &str| text.parse::<civil::DateTime>().ok()?.to_zoned(jiff::tz::TimeZone::UTC).ok();
+        let tokyo = |text: &str| {
+            text.parse::<civil::DateTime>().ok()?.to_zoned(jiff::tz::TimeZone::UTC).ok()
+        };
         let seconds = |text: &str| Some(tokyo(text)?.timestamp().as_second() - 9 * 3600);
         let around = Window::around("2018-08-28 18:36:01").unwrap().zone_independent(&seconds);
         assert_eq!(flags(around), "--since=@1535445361 --until=@1535452561");
         let now = Timestamp::UNIX_EPOCH;
-        let hours = Window::between(Some("-2h".into()), Some("@7".into()), now).zone_independent(&seconds);
+        let hours =
+            Window::between(Some("-2h".into()), Some("@7".into()), now).zone_independent(&seconds);
         assert_eq!(flags(hours), "--since=-2h --until=@7");
         let asked = std::cell::RefCell::new(Vec::new());
         let note = |text: &str| {
             asked.borrow_mut().push(text.to_owned());
             Some(7)
         };
-        let named = Window::between(Some("yesterday".into()), Some("11:30".into()), now).zone_independent(&note);
+        let named = Window::between(Some("yesterday".into()), Some("11:30".into()), now)
+            .zone_independent(&note);
         assert_eq!(flags(named), "--since=@7 --until=@7");
         assert_eq!(*asked.borrow(), ["yesterday 00:00:00", "11:30"]);
     }

@@ -1,4 +1,5 @@
-//! The state of the whole cluster: quorum, elections, broken links, clock differences, and the extent of each member's raft log.
+//! The state of the whole cluster: quorum, elections, broken links, clock differences, and the
+//! extent of each member's raft log.
 
 use serde::Serialize;
 
@@ -14,10 +15,12 @@ pub struct ClusterRow {
     /// The number of voters that reported healthy; `None` if none was asked.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub healthy: Option<u64>,
-    /// The number of healthy voters beyond the quorum; negative if that many are missing for a quorum.
+    /// The number of healthy voters beyond the quorum; negative if that many are missing for a
+    /// quorum.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub margin: Option<i64>,
-    /// The number of voters that answered no client but still vote, since their peers receive their messages.
+    /// The number of voters that answered no client but still vote, since their peers receive their
+    /// messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub voting: Option<u64>,
     /// The platform that runs etcd, if the evidence shows it.
@@ -38,13 +41,15 @@ pub struct ClusterRow {
     /// Voters for which the extent of the raft log is unknown.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub reach_unknown: Vec<Untrusted>,
-    /// The member with the most recent raft log, if the logs of all voters are known and one is ahead.
+    /// The member with the most recent raft log, if the logs of all voters are known and one is
+    /// ahead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub furthest: Option<Untrusted>,
 }
 
 impl ClusterRow {
-    /// Returns how many more voters can fail, counting those in `voting` as available. Negative if that many are missing for a quorum.
+    /// Returns how many more voters can fail, counting those in `voting` as available. Negative if
+    /// that many are missing for a quorum.
     pub fn spare(&self) -> Option<i64> {
         Some(self.margin?.saturating_add_unsigned(self.voting.unwrap_or_default()))
     }
@@ -68,7 +73,8 @@ pub struct ElectionRow {
     pub term: u64,
     /// The leader's key, or its id if the key is unknown.
     pub leader: Untrusted,
-    /// The time of the election: RFC 3339 UTC if year and zone are known, otherwise as written in the evidence.
+    /// The time of the election: RFC 3339 UTC if year and zone are known, otherwise as written in
+    /// the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time: Option<Untrusted>,
     /// The file that records the election.
@@ -89,7 +95,8 @@ pub struct LinkRow {
     pub reasons: Vec<&'static str>,
     /// The number of log lines about the failure.
     pub count: u64,
-    /// The time of the first line: RFC 3339 UTC if year and zone are known, otherwise as written in the evidence.
+    /// The time of the first line: RFC 3339 UTC if year and zone are known, otherwise as written in
+    /// the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first: Option<Untrusted>,
     /// The time of the last line.
@@ -135,7 +142,8 @@ pub struct ReachRow {
     pub revision: Option<i64>,
     /// The source of the index: `status`, `start`, `snapshot name` or `wal name`.
     pub told_by: &'static str,
-    /// Whether the evidence shows that the log ends at this index. Otherwise more entries may follow.
+    /// Whether the evidence shows that the log ends at this index. Otherwise more entries may
+    /// follow.
     pub is_end: bool,
     /// The file that shows the index.
     pub path: String,

@@ -35,7 +35,8 @@ impl Code {
         self == Self::MEMBER_DOWN || self == Self::QUORUM_LOST
     }
 
-    /// Whether the code reports a rejected client, which may be the one that collected the evidence.
+    /// Whether the code reports a rejected client, which may be the one that collected the
+    /// evidence.
     pub fn is_refusal(self) -> bool {
         self == Self::BAD_CERT || self == Self::CLIENT_AUTH
     }

@@ -33,7 +33,8 @@ pub struct Evidence {
     pub note: Option<String>,
     /// The kind of evidence: `log`, `system-log`, `metrics`, `answers`, `host` or `text`.
     pub kind: Option<&'static str>,
-    /// Whether the line proves nothing by itself and is quoted only because similar reports contain such lines.
+    /// Whether the line proves nothing by itself and is quoted only because similar reports contain
+    /// such lines.
     pub is_alike: bool,
 }
 
@@ -171,7 +172,8 @@ pub struct Finding {
     /// The number of occurrences.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub count: Option<u64>,
-    /// Measured values, as integers in base units: microseconds (`_us`), bytes (`_bytes`) or counts.
+    /// Measured values, as integers in base units: microseconds (`_us`), bytes (`_bytes`) or
+    /// counts.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub numbers: BTreeMap<&'static str, i64>,
     /// The published etcd defects that apply, worst first.
@@ -194,7 +196,8 @@ pub struct DefectRow {
     pub source: String,
 }
 
-/// Whether there is no instant to serialize. JSON times are always instants; the original text appears with the quoted line.
+/// Whether there is no instant to serialize. JSON times are always instants; the original text
+/// appears with the quoted line.
 fn no_instant(moment: &Option<Moment>) -> bool {
     moment.as_ref().is_none_or(|m| m.at.is_none())
 }

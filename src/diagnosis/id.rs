@@ -1,4 +1,5 @@
-//! The short id of a diagnosis. It is the same on site and at the support desk, and in every release that reaches the same conclusion.
+//! The short id of a diagnosis. It is the same on site and at the support desk, and in every
+//! release that reaches the same conclusion.
 
 use serde_json::{Map, Value, json};
 use sha2::{Digest as _, Sha256};
@@ -7,7 +8,8 @@ use super::{finding::Finding, outcome::Gap, report::Verdict};
 
 /// Returns the data that the id is computed from, which a fixture's `expected.json` also holds.
 ///
-/// It contains codes, members and numbers, but no prose, paths or versions, so rewording a sentence does not change the id.
+/// It contains codes, members and numbers, but no prose, paths or versions, so rewording a sentence
+/// does not change the id.
 pub fn meaning(verdict: &Verdict, findings: &[Finding], undecided: &[Gap]) -> Value {
     let mut rows: Vec<_> = findings.iter().collect();
     rows.sort_by(|a, b| (a.code, &a.members, a.state).cmp(&(b.code, &b.members, b.state)));
@@ -34,7 +36,8 @@ fn finding(f: &Finding) -> Value {
     Value::Object(row)
 }
 
-/// Returns the first 12 hex digits of the SHA-256 of `meaning` as compact JSON. `serde_json` keeps object keys sorted.
+/// Returns the first 12 hex digits of the SHA-256 of `meaning` as compact JSON. `serde_json` keeps
+/// object keys sorted.
 pub fn id(meaning: &Value) -> String {
     let digest = Sha256::digest(meaning.to_string());
     digest.iter().take(6).map(|b| format!("{b:02x}")).collect()

@@ -1,4 +1,5 @@
-//! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the ranking of causes.
+//! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the
+//! ranking of causes.
 
 mod cluster;
 mod code;
@@ -19,8 +20,8 @@ pub use id::{id, meaning};
 pub use outcome::{Gap, Outcome};
 pub use ranking::{Kinship, Measure, Ranked, measure, rank};
 pub use report::{
-    Bucket, Coverage, Diagnosis, Event, Ground, InputFacts, Measurement, MemberRow, Quantile, RoundTrip, RuleCounts, SCHEMA,
-    Tool, Unreadable, Verdict, Wellbeing, Within,
+    Bucket, Coverage, Diagnosis, Event, Ground, InputFacts, Measurement, MemberRow, Quantile,
+    RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
 pub use scale::{Confidence, Impact, Risk, Severity, State, Weight};
 pub use tree::{Branch, tree};

@@ -20,7 +20,8 @@ pub struct Gap {
     /// The line that raised the question, if any.
     #[serde(skip)]
     pub shown: Option<Quote>,
-    /// Whether `why` names a possible cause, as opposed to trouble that was observed or evidence that is missing.
+    /// Whether `why` names a possible cause, as opposed to trouble that was observed or evidence
+    /// that is missing.
     #[serde(skip)]
     pub is_possible_cause: bool,
 }

@@ -1,6 +1,8 @@
-//! Ranks causes before symptoms: decides which finding explains which, and which one the verdict names.
+//! Ranks causes before symptoms: decides which finding explains which, and which one the verdict
+//! names.
 //!
-//! The order of the criteria is a contract (`docs/contracts.md`): impact, reasons before symptoms, severity, confidence, number of findings explained, earliest start, code.
+//! The order of the criteria is a contract (`docs/contracts.md`): impact, reasons before symptoms,
+//! severity, confidence, number of findings explained, earliest start, code.
 
 use std::cmp::{Ordering, Reverse};
 
@@ -39,7 +41,8 @@ pub trait Kinship {
     fn says_why(&self, code: Code) -> bool;
     /// Whether the code concerns the whole cluster rather than single members.
     fn concerns_all(&self, code: Code) -> bool;
-    /// Whether the code stands for planned work, which does not make a verdict `healthy.transient`. No built-in rule does; users of the library may.
+    /// Whether the code stands for planned work, which does not make a verdict `healthy.transient`.
+    /// No built-in rule does; users of the library may.
     fn is_planned(&self, _code: Code) -> bool {
         false
     }
@@ -52,7 +55,8 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
     let impact = impact_of(&findings, wellbeing);
     let causes: Vec<&Finding> = findings.iter().filter(|f| f.is_cause()).collect();
     if let Some(first) = causes.first() {
-        // If the primary cause is a warning without impact, also list a past outage: users will ask about it.
+        // If the primary cause is a warning without impact, also list a past outage: users will ask
+        // about it.
         let is_past_outage = |f: &&Finding| {
             f.state == State::Recovered
                 && f.severity == Severity::Critical
@@ -61,15 +65,24 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
         };
         let is_minor = first.impact == Impact::None && first.severity == Severity::Warning;
         let past = findings.iter().filter(|f| is_minor && is_past_outage(f)).map(|f| f.code);
-        let also = distinct(causes.iter().skip(1).map(|f| f.code).chain(past).filter(|code| *code != first.code));
-        let because =
-            distinct(findings.iter().filter(|f| f.code == first.code || f.explained_by == Some(first.code)).map(|f| f.code));
+        let also = distinct(
+            causes.iter().skip(1).map(|f| f.code).chain(past).filter(|code| *code != first.code),
+        );
+        let because = distinct(
+            findings
+                .iter()
+                .filter(|f| f.code == first.code || f.explained_by == Some(first.code))
+                .map(|f| f.code),
+        );
         let (primary, confidence) = (Some(first.code), first.confidence);
         return Ranked { primary, confidence, also, impact, because, findings };
     }
-    let is_past_fault = |f: &&Finding| f.state == State::Recovered && f.severity >= Severity::Warning && !kin.is_planned(f.code);
+    let is_past_fault = |f: &&Finding| {
+        f.state == State::Recovered && f.severity >= Severity::Warning && !kin.is_planned(f.code)
+    };
     let past = distinct(findings.iter().filter(is_past_fault).map(|f| f.code));
-    let primary = wellbeing.healthy.map(|_| if past.is_empty() { Code::HEALTHY } else { Code::TRANSIENT });
+    let primary =
+        wellbeing.healthy.map(|_| if past.is_empty() { Code::HEALTHY } else { Code::TRANSIENT });
     let confidence = wellbeing.healthy.unwrap_or(Confidence::Low);
     let because = if primary.is_some() { past } else { Vec::new() };
     Ranked { primary, confidence, also: Vec::new(), impact, because, findings }
@@ -78,16 +91,20 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
 impl Finding {
     /// Whether the finding is active, at least a warning, and not explained by another finding.
     pub fn is_cause(&self) -> bool {
-        self.state == State::Active && self.severity >= Severity::Warning && self.explained_by.is_none()
+        self.state == State::Active
+            && self.severity >= Severity::Warning
+            && self.explained_by.is_none()
     }
 }
 
-/// Sets `explained_by` and `explains`. A cause must be able to explain the symptom, concern the same members, and not begin later.
+/// Sets `explained_by` and `explains`. A cause must be able to explain the symptom, concern the
+/// same members, and not begin later.
 fn link_causes(findings: &mut [Finding], kin: &dyn Kinship) {
     let explained_by: Vec<Option<Code>> = findings
         .iter()
         .map(|symptom| {
-            let mut causes: Vec<&Finding> = findings.iter().filter(|cause| accounts_for(cause, symptom, kin)).collect();
+            let mut causes: Vec<&Finding> =
+                findings.iter().filter(|cause| accounts_for(cause, symptom, kin)).collect();
             causes.sort_by(|a, b| order(a, b, kin));
             causes.first().map(|cause| cause.code)
         })
@@ -96,22 +113,30 @@ fn link_causes(findings: &mut [Finding], kin: &dyn Kinship) {
         finding.explained_by = by;
     }
     unlink_unexplained_members(findings, kin);
-    let pairs: Vec<(Code, Code)> = findings.iter().filter_map(|f| f.explained_by.map(|by| (by, f.code))).collect();
+    let pairs: Vec<(Code, Code)> =
+        findings.iter().filter_map(|f| f.explained_by.map(|by| (by, f.code))).collect();
     for finding in findings {
-        finding.explains = distinct(pairs.iter().filter(|(by, _)| *by == finding.code).map(|(_, code)| *code));
+        finding.explains =
+            distinct(pairs.iter().filter(|(by, _)| *by == finding.code).map(|(_, code)| *code));
     }
 }
 
-/// Unlinks members from a lost quorum that is explained by a fault of another member. That fault does not explain why they are down, and restoring them would bring back the quorum just as well.
+/// Unlinks members from a lost quorum that is explained by a fault of another member. That fault
+/// does not explain why they are down, and restoring them would bring back the quorum just as well.
 fn unlink_unexplained_members(findings: &mut [Finding], kin: &dyn Kinship) {
-    let reason_of = |code: Code| findings.iter().find(|f| f.code == code && f.impact == Impact::Outage)?.explained_by;
+    let reason_of = |code: Code| {
+        findings.iter().find(|f| f.code == code && f.impact == Impact::Outage)?.explained_by
+    };
     let is_apart = |finding: &Finding| {
         let reason = finding.explained_by.filter(|by| kin.concerns_all(*by)).and_then(reason_of);
         // A member that has a fault of its own is already explained by it.
         let has_own_fault = |reason: Code| {
-            let others =
-                findings.iter().filter(|f| f.code != finding.code && !f.members.is_empty() && f.severity >= Severity::Warning);
-            others.into_iter().any(|f| (f.code == reason || !kin.concerns_all(f.code)) && share_members(f, finding))
+            let others = findings.iter().filter(|f| {
+                f.code != finding.code && !f.members.is_empty() && f.severity >= Severity::Warning
+            });
+            others.into_iter().any(|f| {
+                (f.code == reason || !kin.concerns_all(f.code)) && share_members(f, finding)
+            })
         };
         reason.is_some_and(|reason| !kin.concerns_all(reason) && !has_own_fault(reason))
     };
@@ -129,19 +154,23 @@ fn accounts_for(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
         && cause.state >= symptom.state
         && (share_members(cause, symptom) || kin.concerns_all(symptom.code) || kin.concerns_all(cause.code))
         && !is_unrelated_to_outage(cause, symptom, kin)
-        // Quorum loss begins after its members stop, so an active symptom of a cluster-wide cause may be older than the cause.
+        // Quorum loss begins after its members stop, so an active symptom of a cluster-wide cause
+        // may be older than the cause.
         && (symptom.state == State::Active && kin.concerns_all(cause.code)
             || !is_later(cause.first_seen.as_ref(), symptom.last_seen.as_ref()))
 }
 
-/// Whether `cause` is unrelated to the outage in `symptom`. Only the missing members explain a lost quorum, not a harmless finding or a fault of a surviving member.
+/// Whether `cause` is unrelated to the outage in `symptom`. Only the missing members explain a lost
+/// quorum, not a harmless finding or a fault of a surviving member.
 fn is_unrelated_to_outage(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
-    // A past outage has no impact any more, but an active finding without impact still cannot have caused it.
+    // A past outage has no impact any more, but an active finding without impact still cannot have
+    // caused it.
     let is_over = kin.concerns_all(symptom.code) && symptom.state < State::Active;
     if is_over && cause.state == State::Active && cause.impact == Impact::None {
         return true;
     }
-    symptom.impact == Impact::Outage && (cause.impact == Impact::None || !share_members(cause, symptom))
+    symptom.impact == Impact::Outage
+        && (cause.impact == Impact::None || !share_members(cause, symptom))
 }
 
 /// Whether two findings have a member in common. A finding without members may concern any member.
@@ -149,12 +178,16 @@ fn share_members(a: &Finding, b: &Finding) -> bool {
     a.members.is_empty() || b.members.is_empty() || a.members.iter().any(|m| b.members.contains(m))
 }
 
-/// Timestamps of one host that are closer than this do not show the order of events. Many have whole seconds only, the kernel's clock drifts (`dmesg(1)`: "the timestamp could be inaccurate"), and a unit's exit has been seen a second before the kernel's line about it.
+/// Timestamps of one host that are closer than this do not show the order of events. Many have
+/// whole seconds only, the kernel's clock drifts (`dmesg(1)`: "the timestamp could be inaccurate"),
+/// and a unit's exit has been seen a second before the kernel's line about it.
 const TIMESTAMP_TOLERANCE: SignedDuration = SignedDuration::from_secs(5);
 
 fn is_later(cause: Option<&Moment>, symptom: Option<&Moment>) -> bool {
     let at = |moment: Option<&Moment>| moment.and_then(|m| m.at);
-    at(cause).zip(at(symptom)).is_some_and(|(cause, symptom)| cause.duration_since(symptom) > TIMESTAMP_TOLERANCE)
+    at(cause)
+        .zip(at(symptom))
+        .is_some_and(|(cause, symptom)| cause.duration_since(symptom) > TIMESTAMP_TOLERANCE)
 }
 
 /// A criterion by which one cause ranks above another. The first one in which they differ decides.
@@ -177,29 +210,51 @@ pub enum Measure {
     Name,
 }
 
-/// The criteria in which the greater value wins, in order; time and name break ties. Before these, `order` puts causes first, then active findings, then warnings before notes.
-const MEASURES: [Measure; 5] = [Measure::Impact, Measure::Reason, Measure::Severity, Measure::Confidence, Measure::Consequences];
+/// The criteria in which the greater value wins, in order; time and name break ties. Before these,
+/// `order` puts causes first, then active findings, then warnings before notes.
+const MEASURES: [Measure; 5] = [
+    Measure::Impact,
+    Measure::Reason,
+    Measure::Severity,
+    Measure::Confidence,
+    Measure::Consequences,
+];
 
 fn measures(f: &Finding, kin: &dyn Kinship) -> [usize; MEASURES.len()] {
-    [weight(f), usize::from(kin.says_why(f.code)), f.severity as usize, f.confidence as usize, f.explains.len()]
+    [
+        weight(f),
+        usize::from(kin.says_why(f.code)),
+        f.severity as usize,
+        f.confidence as usize,
+        f.explains.len(),
+    ]
 }
 
 fn order(a: &Finding, b: &Finding, kin: &dyn Kinship) -> Ordering {
-    let key = |f: &Finding| Reverse((f.is_cause(), f.state, f.severity > Severity::Info, measures(f, kin)));
-    key(a).cmp(&key(b)).then_with(|| earliest(a, b)).then_with(|| (a.code, &a.members).cmp(&(b.code, &b.members)))
+    let key = |f: &Finding| {
+        Reverse((f.is_cause(), f.state, f.severity > Severity::Info, measures(f, kin)))
+    };
+    key(a)
+        .cmp(&key(b))
+        .then_with(|| earliest(a, b))
+        .then_with(|| (a.code, &a.members).cmp(&(b.code, &b.members)))
 }
 
 /// Returns the criterion by which `first` ranks above `other`.
 pub fn measure(first: &Finding, other: &Finding, kin: &dyn Kinship) -> Measure {
     let (first_has, other_has) = (measures(first, kin), measures(other, kin));
-    let differs = MEASURES.into_iter().zip(first_has.iter().zip(&other_has)).find(|(_, (a, b))| a != b);
+    let differs =
+        MEASURES.into_iter().zip(first_has.iter().zip(&other_has)).find(|(_, (a, b))| a != b);
     let by_time = if earliest(first, other).is_eq() { Measure::Name } else { Measure::Time };
     differs.map_or(by_time, |(measure, _)| measure)
 }
 
-/// Returns the urgency of a finding. A critical finding with unknown impact counts as degraded, so that it does not rank below a slowdown merely because the other members were not asked. A member that cannot start costs at least fault tolerance.
+/// Returns the urgency of a finding. A critical finding with unknown impact counts as degraded, so
+/// that it does not rank below a slowdown merely because the other members were not asked. A member
+/// that cannot start costs at least fault tolerance.
 fn weight(f: &Finding) -> usize {
-    let is_critical_with_unknown_impact = f.impact == Impact::Unknown && f.severity == Severity::Critical;
+    let is_critical_with_unknown_impact =
+        f.impact == Impact::Unknown && f.severity == Severity::Critical;
     urgency(if is_critical_with_unknown_impact { Impact::Degraded } else { f.impact })
 }
 
@@ -223,7 +278,11 @@ fn earliest(a: &Finding, b: &Finding) -> Ordering {
 }
 
 fn impact_of(findings: &[Finding], wellbeing: &Wellbeing) -> Impact {
-    let worst = findings.iter().filter(|f| f.state == State::Active).map(|f| f.impact).max_by_key(|i| urgency(*i));
+    let worst = findings
+        .iter()
+        .filter(|f| f.state == State::Active)
+        .map(|f| f.impact)
+        .max_by_key(|i| urgency(*i));
     match worst {
         // The impact can be none only if some member served a request.
         Some(Impact::None) | None if !wellbeing.is_answered => Impact::Unknown,
@@ -305,7 +364,12 @@ pub(super) mod tests {
     }
 
     fn wellbeing(healthy: Option<Confidence>) -> Wellbeing {
-        Wellbeing { healthy, all_known: healthy.is_some_and(|c| c > Confidence::Low), is_answered: true, ..Wellbeing::default() }
+        Wellbeing {
+            healthy,
+            all_known: healthy.is_some_and(|c| c > Confidence::Low),
+            is_answered: true,
+            ..Wellbeing::default()
+        }
     }
 
     #[test]
@@ -321,7 +385,8 @@ pub(super) mod tests {
         );
         assert_eq!((ranked.primary, ranked.impact), (Some(FULL), Impact::Outage));
         assert!(ranked.also.is_empty());
-        let by = |code| ranked.findings.iter().find(|f| f.code == code).and_then(|f| f.explained_by);
+        let by =
+            |code| ranked.findings.iter().find(|f| f.code == code).and_then(|f| f.explained_by);
         assert_eq!((by(FULL), by(LOST), by(DOWN)), (None, Some(FULL), Some(LOST)));
     }
 
@@ -337,19 +402,27 @@ pub(super) mod tests {
             &wellbeing(None),
             &Kin,
         );
-        assert_eq!((ranked.primary, ranked.also, ranked.impact), (Some(FULL), vec![DOWN], Impact::Outage));
+        assert_eq!(
+            (ranked.primary, ranked.also, ranked.impact),
+            (Some(FULL), vec![DOWN], Impact::Outage)
+        );
     }
 
     #[test]
     fn without_a_reason_the_lost_quorum_is_the_verdict_and_not_the_dead_members() {
-        let ranked =
-            rank(vec![finding(DOWN, Impact::Degraded, &["a"]), finding(LOST, Impact::Outage, &["a"])], &wellbeing(None), &Kin);
+        let ranked = rank(
+            vec![finding(DOWN, Impact::Degraded, &["a"]), finding(LOST, Impact::Outage, &["a"])],
+            &wellbeing(None),
+            &Kin,
+        );
         assert_eq!((ranked.primary, ranked.also.len()), (Some(LOST), 0));
     }
 
     #[test]
-    fn a_cause_seen_a_second_after_its_symptom_accounts_for_it_and_one_seen_a_minute_after_does_not() {
-        let moment = |at: &str| Some(Moment { at: Some(at.parse().expect("a time")), as_read: at.into() });
+    fn a_cause_seen_a_second_after_its_symptom_accounts_for_it_and_one_seen_a_minute_after_does_not()
+     {
+        let moment =
+            |at: &str| Some(Moment { at: Some(at.parse().expect("a time")), as_read: at.into() });
         let by = |first_seen: &str| {
             let mut full = finding(FULL, Impact::Degraded, &["a"]);
             full.first_seen = moment(first_seen);
@@ -368,7 +441,10 @@ pub(super) mod tests {
         slow.severity = Severity::Warning;
         let primary = |findings| rank(findings, &wellbeing(None), &Kin).primary;
         assert_eq!(primary(vec![slow.clone(), missing.clone()]), Some(FULL));
-        assert_eq!(primary(vec![Finding { severity: Severity::Warning, ..missing }, slow.clone()]), Some(slow.code));
+        assert_eq!(
+            primary(vec![Finding { severity: Severity::Warning, ..missing }, slow.clone()]),
+            Some(slow.code)
+        );
     }
 
     #[test]
@@ -377,16 +453,23 @@ pub(super) mod tests {
         let by = |other: &Finding| measure(&full, other, &Kin);
         assert_eq!(by(&finding(DOWN, Impact::None, &["b"])), Measure::Impact);
         assert_eq!(by(&finding(DOWN, Impact::Degraded, &["b"])), Measure::Reason);
-        assert_eq!(by(&Finding { confidence: Confidence::Low, ..full.clone() }), Measure::Confidence);
+        assert_eq!(
+            by(&Finding { confidence: Confidence::Low, ..full.clone() }),
+            Measure::Confidence
+        );
         assert_eq!(by(&Finding { members: vec!["b".into()], ..full.clone() }), Measure::Name);
     }
 
     #[test]
     fn a_harmless_finding_or_a_fault_of_the_survivor_does_not_explain_a_lost_quorum() {
         let lost = || finding(LOST, Impact::Outage, &["a", "b"]);
-        for unrelated in [finding(FULL, Impact::None, &[]), finding(FULL, Impact::Degraded, &["c"])] {
+        for unrelated in [finding(FULL, Impact::None, &[]), finding(FULL, Impact::Degraded, &["c"])]
+        {
             let ranked = rank(vec![unrelated, lost()], &wellbeing(None), &Kin);
-            assert_eq!((ranked.primary, ranked.also, ranked.impact), (Some(LOST), vec![FULL], Impact::Outage));
+            assert_eq!(
+                (ranked.primary, ranked.also, ranked.impact),
+                (Some(LOST), vec![FULL], Impact::Outage)
+            );
         }
     }
 
@@ -399,8 +482,11 @@ pub(super) mod tests {
 
     #[test]
     fn a_cause_on_another_member_accounts_for_nothing() {
-        let ranked =
-            rank(vec![finding(FULL, Impact::Degraded, &["a"]), finding(DOWN, Impact::Degraded, &["b"])], &wellbeing(None), &Kin);
+        let ranked = rank(
+            vec![finding(FULL, Impact::Degraded, &["a"]), finding(DOWN, Impact::Degraded, &["b"])],
+            &wellbeing(None),
+            &Kin,
+        );
         assert_eq!((ranked.primary, ranked.also), (Some(FULL), vec![DOWN]));
     }
 
@@ -408,14 +494,24 @@ pub(super) mod tests {
     fn notes_never_become_the_verdict_and_past_faults_make_it_transient() {
         let mut past = finding(FULL, Impact::Degraded, &["a"]);
         past.state = State::Recovered;
-        let ranked = rank(vec![finding(NOTE, Impact::None, &[]), past.clone()], &wellbeing(Some(Confidence::Medium)), &Kin);
-        assert_eq!((ranked.primary, ranked.impact, ranked.because), (Some(Code::TRANSIENT), Impact::None, vec![FULL]));
+        let ranked = rank(
+            vec![finding(NOTE, Impact::None, &[]), past.clone()],
+            &wellbeing(Some(Confidence::Medium)),
+            &Kin,
+        );
+        assert_eq!(
+            (ranked.primary, ranked.impact, ranked.because),
+            (Some(Code::TRANSIENT), Impact::None, vec![FULL])
+        );
         let ranked = rank(vec![past], &wellbeing(None), &Kin);
         assert_eq!((ranked.primary, ranked.impact), (None, Impact::Unknown));
         let ranked = rank(vec![], &Wellbeing { is_short: true, ..wellbeing(None) }, &Kin);
         assert_eq!((ranked.primary, ranked.impact), (None, Impact::Degraded));
         let ranked = rank(vec![], &wellbeing(Some(Confidence::Low)), &Kin);
-        assert_eq!((ranked.primary, ranked.impact, ranked.confidence), (Some(Code::HEALTHY), Impact::Unknown, Confidence::Low));
+        assert_eq!(
+            (ranked.primary, ranked.impact, ranked.confidence),
+            (Some(Code::HEALTHY), Impact::Unknown, Confidence::Low)
+        );
         assert!(Weight::Support < Weight::Proof);
     }
 }

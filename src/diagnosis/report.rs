@@ -74,7 +74,8 @@ pub struct Tool {
 /// A description of the analysed input.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct InputFacts {
-    /// The bundle's layout, which identifies the tool that wrote it. This is not the archive format.
+    /// The bundle's layout, which identifies the tool that wrote it. This is not the archive
+    /// format.
     pub layout: &'static str,
     /// A hash of the content.
     pub digest: String,
@@ -97,7 +98,8 @@ pub struct Verdict {
     pub impact: Impact,
     /// The certainty of the verdict.
     pub confidence: Confidence,
-    /// Whether a healthy verdict is uncertain only because of a few slow WAL fsyncs, with no evidence missing.
+    /// Whether a healthy verdict is uncertain only because of a few slow WAL fsyncs, with no
+    /// evidence missing.
     #[serde(skip)]
     pub is_slowed: bool,
     /// Whether the named cause is not urgent.
@@ -147,9 +149,11 @@ pub struct Wellbeing {
     pub is_short: bool,
     /// Whether there are signs of trouble that no finding explains.
     pub is_troubled: bool,
-    /// Whether those signs go beyond log lines: contradictory answers, or measurements out of bounds.
+    /// Whether those signs go beyond log lines: contradictory answers, or measurements out of
+    /// bounds.
     pub is_contradicted: bool,
-    /// Whether an unexplained event happened recently, which lowers the confidence of a healthy verdict.
+    /// Whether an unexplained event happened recently, which lowers the confidence of a healthy
+    /// verdict.
     pub is_shaken: bool,
     /// The reasons to consider the cluster healthy.
     pub grounds: Vec<Ground>,
@@ -191,7 +195,9 @@ pub struct MemberRow {
     /// `healthy`, `unhealthy`, `unreachable`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub health: Option<&'static str>,
-    /// The condition of a member that is not serving, if known: `removed`, `stopped`, `paused` (by a signal), `no-leader`, `rejected` (by its peers), `running` (but not answering), or `refusing` (nothing listens on its port).
+    /// The condition of a member that is not serving, if known: `removed`, `stopped`, `paused` (by
+    /// a signal), `no-leader`, `rejected` (by its peers), `running` (but not answering), or
+    /// `refusing` (nothing listens on its port).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<&'static str>,
     /// Size of the backend file, in bytes.
@@ -233,9 +239,11 @@ pub struct Within {
 }
 
 impl Within {
-    /// Formats the share as a percentage such as `99.95`. Truncates, so that less than all never shows as 100.
+    /// Formats the share as a percentage such as `99.95`. Truncates, so that less than all never
+    /// shows as 100.
     pub(crate) fn percent(&self) -> String {
-        let hundredths = (u128::from(self.n) * 10_000).checked_div(u128::from(self.of)).unwrap_or_default();
+        let hundredths =
+            (u128::from(self.n) * 10_000).checked_div(u128::from(self.of)).unwrap_or_default();
         format!("{}.{:02}", hundredths / 100, hundredths % 100)
     }
 }
@@ -314,12 +322,14 @@ pub struct Event {
     /// The code of the related finding.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<Code>,
-    /// The offset of the member's clock as measured by the others, in microseconds; positive if it is ahead. The timeline's order is corrected for it, but the time is not.
+    /// The offset of the member's clock as measured by the others, in microseconds; positive if it
+    /// is ahead. The timeline's order is corrected for it, but the time is not.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clock_offset_us: Option<i64>,
     /// The kind of event: `start`, `stop`, `fault`, `symptom` or `peer-down`.
     pub kind: &'static str,
-    /// Microseconds since the first event. `None` if the date cannot be compared with those of most other events.
+    /// Microseconds since the first event. `None` if the date cannot be compared with those of most
+    /// other events.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub elapsed_us: Option<u64>,
     /// For a repeated event, the time from the first to the last occurrence, in microseconds.
@@ -354,7 +364,8 @@ pub struct Unreadable {
     /// Whether the unread part may contain evidence about the cluster.
     #[serde(skip)]
     pub is_lost: bool,
-    /// Whether reading stopped early or skipped a part, because of a truncated stream, damage or a limit.
+    /// Whether reading stopped early or skipped a part, because of a truncated stream, damage or a
+    /// limit.
     #[serde(skip)]
     pub is_cut: bool,
 }

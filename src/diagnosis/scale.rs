@@ -18,7 +18,8 @@ pub enum Severity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum State {
-    /// A later sign of normal operation, which the fault would have prevented, shows that it has ended.
+    /// A later sign of normal operation, which the fault would have prevented, shows that it has
+    /// ended.
     Recovered,
     /// The fault is still present at the end of the evidence.
     Active,
@@ -68,7 +69,8 @@ pub enum Risk {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Weight {
-    /// Consistent with health, but no proof: an excerpt can show that something happened, never that it did not.
+    /// Consistent with health, but no proof: an excerpt can show that something happened, never
+    /// that it did not.
     Support,
     /// Strong enough to base the verdict on.
     Proof,

@@ -37,11 +37,17 @@ impl Branch {
     }
 }
 
-/// Builds the tree of findings, keeping their order. Notes (severity `Info`) only warn of future problems, so they are always roots.
+/// Builds the tree of findings, keeping their order. Notes (severity `Info`) only warn of future
+/// problems, so they are always roots.
 pub fn tree(findings: &[Finding]) -> Vec<Branch> {
-    let above: Vec<Option<usize>> = findings.iter().map(|finding| parent_index(finding, findings)).collect();
+    let above: Vec<Option<usize>> =
+        findings.iter().map(|finding| parent_index(finding, findings)).collect();
     // Findings that explain each other in a cycle all become roots.
-    let by = above.iter().enumerate().map(|(at, by)| by.filter(|_| !is_in_cycle(at, &above))).collect::<Vec<_>>();
+    let by = above
+        .iter()
+        .enumerate()
+        .map(|(at, by)| by.filter(|_| !is_in_cycle(at, &above)))
+        .collect::<Vec<_>>();
     branches(None, &by, findings)
 }
 
@@ -62,11 +68,18 @@ fn branches(below: Option<usize>, above: &[Option<usize>], findings: &[Finding])
     children.map(|(found, _)| branch(found)).collect()
 }
 
-/// Returns the index of the finding that explains this one. Among several with that code, prefers one that shares a member.
+/// Returns the index of the finding that explains this one. Among several with that code, prefers
+/// one that shares a member.
 fn parent_index(finding: &Finding, findings: &[Finding]) -> Option<usize> {
     let by = finding.explained_by.filter(|_| finding.severity > Severity::Info)?;
-    let is_near = |other: &Finding| other.members.iter().any(|member| finding.members.contains(member));
-    let of_code = || findings.iter().enumerate().filter(|(_, other)| other.code == by && other.severity > Severity::Info);
+    let is_near =
+        |other: &Finding| other.members.iter().any(|member| finding.members.contains(member));
+    let of_code = || {
+        findings
+            .iter()
+            .enumerate()
+            .filter(|(_, other)| other.code == by && other.severity > Severity::Info)
+    };
     of_code().find(|(_, other)| is_near(other)).or_else(|| of_code().next()).map(|(at, _)| at)
 }
 
@@ -119,6 +132,9 @@ mod tests {
             explained(FULL, &[], Some(DOWN)),
             explained(NOTE, &[], Some(NOTE)),
         ];
-        assert_eq!(shown(&tree(&findings)), "quorum.lost [], member.down [disk.full []], cluster.fragile []");
+        assert_eq!(
+            shown(&tree(&findings)),
+            "quorum.lost [], member.down [disk.full []], cluster.fragile []"
+        );
     }
 }

@@ -19,7 +19,8 @@ pub enum Readiness {
 /// One requirement of an upgrade.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Requirement {
-    /// The requirement's name, such as `version`, `health`, `flags`, `learners`, `v2-data` or `space`.
+    /// The requirement's name, such as `version`, `health`, `flags`, `learners`, `v2-data` or
+    /// `space`.
     pub name: &'static str,
     /// Whether the requirement is met.
     pub state: Readiness,
@@ -47,6 +48,7 @@ pub struct Upgrade {
     pub headline: String,
     /// The requirements that were checked, unmet ones first.
     pub requirements: Vec<Requirement>,
-    /// The steps to take, in order, once all requirements are met. For a downgrade, the steps to the nearest reachable release.
+    /// The steps to take, in order, once all requirements are met. For a downgrade, the steps to
+    /// the nearest reachable release.
     pub steps: Vec<String>,
 }

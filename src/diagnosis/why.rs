@@ -1,4 +1,5 @@
-//! The reasoning behind a verdict: causes and consequences, the case against other causes, and the evidence checked.
+//! The reasoning behind a verdict: causes and consequences, the case against other causes, and the
+//! evidence checked.
 
 use serde::Serialize;
 
@@ -12,7 +13,8 @@ pub struct Why {
     pub tree: Vec<Branch>,
     /// The alternative causes, most likely first, each with the reason why it was not chosen.
     pub others: Vec<Other>,
-    /// If no cause is named, the support for each possible cause, in the order of the open questions.
+    /// If no cause is named, the support for each possible cause, in the order of the open
+    /// questions.
     pub leads: Vec<Lead>,
     /// The kinds of evidence present, each with the causes that it would have shown but did not.
     pub looked_at: Vec<Looked>,
@@ -44,7 +46,8 @@ pub enum Against {
     },
     /// The fault has ended.
     Over {
-        /// The time of its last sign: RFC 3339 UTC if year and zone are known, otherwise as written in the evidence.
+        /// The time of its last sign: RFC 3339 UTC if year and zone are known, otherwise as written
+        /// in the evidence.
         #[serde(skip_serializing_if = "Option::is_none")]
         last: Option<Untrusted>,
     },

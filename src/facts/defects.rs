@@ -40,9 +40,12 @@ pub struct Defects {
 const REPLAY_WINDOW: SignedDuration = SignedDuration::from_secs(30);
 
 impl Facts {
-    /// Returns the members (learners or voters) that are still listed but not healthy after another member ran `--force-new-cluster`, each with its row in the member list.
+    /// Returns the members (learners or voters) that are still listed but not healthy after another
+    /// member ran `--force-new-cluster`, each with its row in the member list.
     pub fn left_by_force(&self, learners: bool) -> Vec<(MemberIndex, &Quote)> {
-        let Some((log, forced)) = self.sightings(msg::MEMBER_FORCED_RESTART).last() else { return Vec::new() };
+        let Some((log, forced)) = self.sightings(msg::MEMBER_FORCED_RESTART).last() else {
+            return Vec::new();
+        };
         // Members added later belong to the new cluster.
         let is_grown = self
             .sightings(msg::MEMBER_ADDED)
@@ -59,19 +62,23 @@ impl Facts {
         self.expected().filter_map(left).collect()
     }
 
-    /// Returns the release and member of each log in the file that contains `line`, as of its latest start.
+    /// Returns the release and member of each log in the file that contains `line`, as of its
+    /// latest start.
     pub fn releases_at(&self, line: &Quote) -> Vec<(Release, Option<MemberIndex>)> {
         let is_same_file = |path: &str| path == line.citation().path();
-        let logs =
-            self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_same_file(mark.quote.citation().path())));
-        logs.filter_map(|log| Some((release(log.log.start.version.as_ref()?.raw())?, log.member))).collect()
+        let logs = self.logs.iter().filter(|log| {
+            log.log.first.as_ref().is_some_and(|mark| is_same_file(mark.quote.citation().path()))
+        });
+        logs.filter_map(|log| Some((release(log.log.start.version.as_ref()?.raw())?, log.member)))
+            .collect()
     }
 
     /// Returns the member that wrote the file containing `line`, if there is exactly one.
     pub fn writer_of(&self, line: &Quote) -> Option<MemberIndex> {
         let is_same_file = |path: &str| path == line.citation().path();
-        let logs =
-            self.logs.iter().filter(|log| log.log.first.as_ref().is_some_and(|mark| is_same_file(mark.quote.citation().path())));
+        let logs = self.logs.iter().filter(|log| {
+            log.log.first.as_ref().is_some_and(|mark| is_same_file(mark.quote.citation().path()))
+        });
         let mut members = logs.filter_map(|log| log.member);
         let first = members.next()?;
         members.all(|other| other == first).then_some(first)

@@ -1,4 +1,5 @@
-//! Combines the extracts of all texts into facts about the cluster. The result does not depend on the input order.
+//! Combines the extracts of all texts into facts about the cluster. The result does not depend on
+//! the input order.
 
 mod answers;
 mod close;
@@ -20,8 +21,8 @@ use other_clusters::ListedMembers;
 use present::QueryTimes;
 
 use super::{
-    AlarmSeen, BareHash, ClientError, ClientWarning, Collection, Facts, HealthAnswer, KeyspaceHash, Known, MemberList,
-    MemberSetup, OptionSource, TypedCommand,
+    AlarmSeen, BareHash, ClientError, ClientWarning, Collection, Facts, HealthAnswer, KeyspaceHash,
+    Known, MemberList, MemberSetup, OptionSource, TypedCommand,
     host::{
         machine::Readings,
         platform::{BestHint, HintSource},
@@ -59,7 +60,8 @@ use crate::{
 pub struct FactsBuilder {
     registry: Registry,
     facts: Facts,
-    /// Members by the evidence that names them, the strongest first: member lists, health checks of all members, a member's log, `--initial-cluster`.
+    /// Members by the evidence that names them, the strongest first: member lists, health checks of
+    /// all members, a member's log, `--initial-cluster`.
     listed: [Vec<(MemberRef, Quote)>; 4],
     /// The queried endpoints, and whether `--cluster` took them from the member list.
     endpoints_asked: Vec<(MemberRef, Quote, bool)>,
@@ -87,7 +89,8 @@ pub struct FactsBuilder {
     /// Command lines of etcd.
     flags: Vec<(Option<MemberRef>, Known<EtcdFlags>)>,
     times: QueryTimes,
-    /// Peer ids from logs, with the addresses that could not be dialled. They are entered last, so that a member's own log takes precedence.
+    /// Peer ids from logs, with the addresses that could not be dialled. They are entered last, so
+    /// that a member's own log takes precedence.
     peers: BTreeSet<(u64, Option<Untrusted>)>,
     /// Hosts where etcd is not running, with the evidence and its time.
     without_etcd: Vec<(Untrusted, Quote, Option<When>)>,
@@ -143,7 +146,8 @@ impl PassageContext {
     fn hashes_at(&self) -> Option<i64> {
         let (_, question) = self.command.as_ref()?.raw().split_once("hashkv")?;
         let (_, revision) = question.split_once("--rev")?;
-        let digits = revision.trim_start_matches(['=', ' ']).split(|c: char| !c.is_ascii_digit()).next()?;
+        let digits =
+            revision.trim_start_matches(['=', ' ']).split(|c: char| !c.is_ascii_digit()).next()?;
         digits.parse().ok().filter(|revision| *revision > 0)
     }
 
@@ -154,7 +158,8 @@ impl PassageContext {
 }
 
 impl FactsBuilder {
-    /// Builds the facts from each text's path, node and extract. If texts disagree the first one wins, so they are sorted by content rather than by folder: see [`put_in_order`].
+    /// Builds the facts from each text's path, node and extract. If texts disagree the first one
+    /// wins, so they are sorted by content rather than by folder: see [`put_in_order`].
     pub fn gather(mut texts: Vec<(String, Option<String>, Box<Extract>)>) -> Facts {
         put_in_order(&mut texts);
         let mut all = Self::default();
@@ -179,14 +184,21 @@ impl FactsBuilder {
             }
             all.registry.allow_local(&logged_members::identifying_loopback_urls(extract));
         }
-        // A URL that several members advertise, such as `localhost` from a copied example, identifies none of them.
-        all.registry.allow_local(listed.iter().filter(|(_, members)| members.len() == 1).map(|(url, _)| *url));
+        // A URL that several members advertise, such as `localhost` from a copied example,
+        // identifies none of them.
+        all.registry.allow_local(
+            listed.iter().filter(|(_, members)| members.len() == 1).map(|(url, _)| *url),
+        );
         for (path, node, extract) in texts {
             all.enter(&path, node.as_deref(), *extract);
         }
         all.join_other_clusters();
         for (id, dialled) in std::mem::take(&mut all.peers) {
-            all.registry.claim(Claim { id: Some(id), peers: dialled.into_iter().collect(), ..Claim::default() });
+            all.registry.claim(Claim {
+                id: Some(id),
+                peers: dialled.into_iter().collect(),
+                ..Claim::default()
+            });
         }
         all.join_ended_pod();
         all.join_hosts();
@@ -206,7 +218,9 @@ impl FactsBuilder {
             let path = row.path.splitn(3, '/').nth(2).unwrap_or(&row.path);
             Some((path.into(), row.state?, row.why.as_deref().map(Untrusted::from)))
         });
-        let has_reason = |words: &str| manifest.rows.iter().any(|row| row.why.as_ref().is_some_and(|why| why.contains(words)));
+        let has_reason = |words: &str| {
+            manifest.rows.iter().any(|row| row.why.as_ref().is_some_and(|why| why.contains(words)))
+        };
         self.facts.collections.push(Collection {
             host: manifest.host.as_str().into(),
             missing: missing.collect(),
@@ -214,7 +228,8 @@ impl FactsBuilder {
             ended_by: manifest.ended_by,
             log_files: log_files(&manifest.rows),
             has_no_journal: has_reason(NO_JOURNAL),
-            // Inside a container, `systemctl` reports this even if the host has systemd; a journal shows that it does.
+            // Inside a container, `systemctl` reports this even if the host has systemd; a journal
+            // shows that it does.
             has_no_systemd: has_reason(NO_SYSTEMD) && with_journal(&manifest.rows).next().is_none(),
         });
     }
@@ -224,10 +239,15 @@ impl FactsBuilder {
         for row in rows {
             // A manifest names files in folders below its own.
             let (below, name) = row.file.raw().rsplit_once('/').unwrap_or(("", row.file.raw()));
-            let folder = [top, below].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("/");
-            self.facts
-                .connection
-                .take_command(&row.command, if row.exit_code == Some(0) { OptionSource::Answered } else { OptionSource::Tried });
+            let folder = [top, below]
+                .into_iter()
+                .filter(|part| !part.is_empty())
+                .collect::<Vec<_>>()
+                .join("/");
+            self.facts.connection.take_command(
+                &row.command,
+                if row.exit_code == Some(0) { OptionSource::Answered } else { OptionSource::Tried },
+            );
             // The shell exits with 126 or 127 if the program is not executable or not found.
             if row.exit_code.is_some_and(|code| !matches!(code, 126 | 127)) {
                 self.facts.connection.take_program(&row.command);
@@ -238,7 +258,9 @@ impl FactsBuilder {
             }
             let started = row.started.clone();
             if started.as_ref().is_some_and(|(at, _)| {
-                self.facts.collected.as_ref().is_none_or(|(old, _)| old.order_within(at).is_some_and(std::cmp::Ordering::is_lt))
+                self.facts.collected.as_ref().is_none_or(|(old, _)| {
+                    old.order_within(at).is_some_and(std::cmp::Ordering::is_lt)
+                })
             }) {
                 self.facts.collected = started;
             }
@@ -253,7 +275,8 @@ impl FactsBuilder {
         self.facts.understood += extract.understood;
         let is_known = self.known.contains(path) || path.ends_with(STDERR);
         if extract.lines > 0 && extract.understood == 0 && !is_known {
-            // Use the cited path: for a file in an archive, the path that identifies its node does not locate it.
+            // Use the cited path: for a file in an archive, the path that identifies its node does
+            // not locate it.
             let shown = extract.missed.first().map_or(path, |quote| quote.citation().path());
             self.facts.not_understood.push(shown.to_owned());
         }
@@ -269,9 +292,11 @@ impl FactsBuilder {
             started: row.as_ref().and_then(|row| row.started.as_ref()).map(|(at, _)| *at),
             local_member: None,
         };
-        if let Some(row) =
-            row.filter(|row| row.exit_code == Some(0) && row.command.raw().contains("alarm list") && extract.lines == 0)
-        {
+        if let Some(row) = row.filter(|row| {
+            row.exit_code == Some(0)
+                && row.command.raw().contains("alarm list")
+                && extract.lines == 0
+        }) {
             self.facts.no_alarms.get_or_insert(row.quote);
         }
         // A log pasted next to etcdctl answers belongs to the same cluster.
@@ -279,7 +304,9 @@ impl FactsBuilder {
         // Events describe the past, not the current state.
         let is_history = name.starts_with("events");
         for mut passage in extract.passages {
-            passage.http.retain(|body| !is_history || !matches!(body.value, Body::UnavailableMember { .. }));
+            passage.http.retain(|body| {
+                !is_history || !matches!(body.value, Body::UnavailableMember { .. })
+            });
             let mut setting = row_setting.clone();
             if passage.host.is_some() {
                 setting.host.clone_from(&passage.host);
@@ -287,19 +314,24 @@ impl FactsBuilder {
             if passage.typed.is_some() {
                 setting.command.clone_from(&passage.typed);
             }
-            setting.local_member = logged_members::local_member(&passage.answers).filter(|_| setting.host.is_none());
+            setting.local_member =
+                logged_members::local_member(&passage.answers).filter(|_| setting.host.is_none());
             self.enter_passage(passage, &setting);
         }
         self.quoted.extend(extract.prose.quoted().cloned());
         let mut logs: Vec<_> = extract.logbook.into_logs().collect();
         other_programs::drop_generic_errors(&mut logs, extract.lines);
         let mut of_etcd = logs.iter().filter(|(writer, _)| is_etcd(writer)).peekable();
-        let is_strange = is_log_alone && of_etcd.peek().is_some() && of_etcd.all(|(_, log)| self.members.is_foreign(node, log));
+        let is_strange = is_log_alone
+            && of_etcd.peek().is_some()
+            && of_etcd.all(|(_, log)| self.members.is_foreign(node, log));
         for (mut writer, log) in logs {
             if let Some(first) = log.first.as_ref().filter(|_| is_strange && is_etcd(&writer)) {
                 // The foreign log still shows how etcd is run on this host.
                 self.signs.take(HintSource::Log, first.quote.excerpt().raw(), &first.quote);
-                self.facts.foreign_logs.insert(path.to_owned(), first.quote.citation().path().to_owned());
+                self.facts
+                    .foreign_logs
+                    .insert(path.to_owned(), first.quote.citation().path().to_owned());
                 continue;
             }
             writer.host = writer.host.or_else(|| node.map(Untrusted::from));
@@ -310,14 +342,20 @@ impl FactsBuilder {
     fn enter_log(&mut self, writer: Writer, log: Log) {
         let mut member = None;
         if is_etcd(&writer) && log.understood > 0 {
-            let one = |set: &std::collections::BTreeSet<Untrusted>| if set.len() == 1 { set.first().cloned() } else { None };
+            let one = |set: &std::collections::BTreeSet<Untrusted>| {
+                if set.len() == 1 { set.first().cloned() } else { None }
+            };
             // Several members can write to one text without marking their lines.
             let is_of_many = log.ids.len() > 1 && log.peer_urls.len() > 1;
-            // Only claim the host for a log that is identifiably etcd's, by program name or content.
+            // Only claim the host for a log that is identifiably etcd's, by program name or
+            // content.
             let claim = Claim {
                 name: one(&log.names),
-                // If peers address the writer by another id, it may run on copied data, and the logged id is the original's.
-                id: one(&log.ids).filter(|id| !peers_expect_other_id(&log, id)).and_then(|id| hex_id(id.raw())),
+                // If peers address the writer by another id, it may run on copied data, and the
+                // logged id is the original's.
+                id: one(&log.ids)
+                    .filter(|id| !peers_expect_other_id(&log, id))
+                    .and_then(|id| hex_id(id.raw())),
                 host: writer.host.clone(),
                 peers: log.peer_urls.iter().filter(|_| !is_of_many).cloned().collect(),
                 ..Claim::default()
@@ -328,20 +366,33 @@ impl FactsBuilder {
             }
             if let Some((cluster, quote)) = &log.start.initial_cluster {
                 let pairs = cluster.raw().split(',').filter_map(|pair| pair.split_once('='));
-                let pairs: Vec<_> = pairs.map(|(name, url)| (Untrusted::from(name), Untrusted::from(url))).collect();
+                let pairs: Vec<_> = pairs
+                    .map(|(name, url)| (Untrusted::from(name), Untrusted::from(url)))
+                    .collect();
                 let known = self.listed[3].len();
                 self.enter_initial_cluster(&pairs, quote);
-                // The only member of the initial cluster is the writer, even with the placeholder name `default`.
+                // The only member of the initial cluster is the writer, even with the placeholder
+                // name `default`.
                 let is_alone = pairs.len() == 1 && self.listed[3].len() == known;
-                self.listed[3].extend(member.filter(|_| is_alone).map(|member| (member, quote.clone())));
+                self.listed[3]
+                    .extend(member.filter(|_| is_alone).map(|member| (member, quote.clone())));
             }
         }
         for sighting in log.sightings() {
-            self.signs.take(HintSource::Log, sighting.first.quote.excerpt().raw(), &sighting.first.quote);
+            self.signs.take(
+                HintSource::Log,
+                sighting.first.quote.excerpt().raw(),
+                &sighting.first.quote,
+            );
             if let Some(id) = sighting.peer_id() {
                 // The address that could not be dialled belongs to the peer.
-                let dialled = sighting.error.as_ref().filter(|_| sighting.message.class == Class::PeerDown).and_then(dialled);
-                self.peers.insert((id, dialled.filter(|url| self.registry.identifies_member(url.raw()))));
+                let dialled = sighting
+                    .error
+                    .as_ref()
+                    .filter(|_| sighting.message.class == Class::PeerDown)
+                    .and_then(dialled);
+                self.peers
+                    .insert((id, dialled.filter(|url| self.registry.identifies_member(url.raw()))));
             }
         }
         self.enter_setup(member, writer.host.clone(), true, log.start.setup.clone());
@@ -356,13 +407,25 @@ impl FactsBuilder {
                 self.facts.connection.take_program(&command);
             }
             self.signs.take(HintSource::Command, command.raw(), &quote);
-            self.facts.typed_commands.push(TypedCommand { command, host, output_lines: passage.output_lines, quote });
+            self.facts.typed_commands.push(TypedCommand {
+                command,
+                host,
+                output_lines: passage.output_lines,
+                quote,
+            });
         }
-        let is_about_alarms = setting.command_contains("alarm list") || setting.command_contains("alarm disarm");
-        if is_about_alarms && passage.output_lines == 0 && passage.is_closed && !setting.is_filtered() {
+        let is_about_alarms =
+            setting.command_contains("alarm list") || setting.command_contains("alarm disarm");
+        if is_about_alarms
+            && passage.output_lines == 0
+            && passage.is_closed
+            && !setting.is_filtered()
+        {
             self.facts.no_alarms = passage.command.clone().or(self.facts.no_alarms.take());
         }
-        self.facts.lists.extend(MemberList::of(&passage.answers, setting.started).filter(|_| !setting.is_filtered()));
+        self.facts.lists.extend(
+            MemberList::of(&passage.answers, setting.started).filter(|_| !setting.is_filtered()),
+        );
         let shown_endpoints = answers::shown_endpoints(&passage.answers);
         for answer in passage.answers {
             self.enter_answer(answer, setting);
@@ -371,8 +434,13 @@ impl FactsBuilder {
         for body in passage.http {
             self.enter_body(body, setting);
         }
-        let shows_no_etcd = passage.ps.shows_no_etcd(passage.typed.as_ref()) && !setting.is_filtered();
-        self.enter_processes(&passage.ps.etcd, passage.ps.header.clone().filter(|_| shows_no_etcd), setting);
+        let shows_no_etcd =
+            passage.ps.shows_no_etcd(passage.typed.as_ref()) && !setting.is_filtered();
+        self.enter_processes(
+            &passage.ps.etcd,
+            passage.ps.header.clone().filter(|_| shows_no_etcd),
+            setting,
+        );
         for quoted_flags in &passage.flags {
             self.enter_flags(quoted_flags, setting);
         }
@@ -386,17 +454,36 @@ impl FactsBuilder {
         if !passage.listing.is_empty() {
             self.facts.listings.push((setting.host.clone(), passage.listing));
         }
-        self.facts.file_systems.extend(passage.df.rows.into_iter().map(|row| (setting.host.clone(), row)));
-        self.facts.pings.extend(passage.pings.targets.into_iter().map(|ping| (setting.host.clone(), ping)));
+        self.facts
+            .file_systems
+            .extend(passage.df.rows.into_iter().map(|row| (setting.host.clone(), row)));
+        self.facts
+            .pings
+            .extend(passage.pings.targets.into_iter().map(|ping| (setting.host.clone(), ping)));
         self.enter_settings(&passage.settings, setting);
-        self.readings.push(setting.host.clone(), setting.started, setting.command.clone(), passage.kernel);
+        self.readings.push(
+            setting.host.clone(),
+            setting.started,
+            setting.command.clone(),
+            passage.kernel,
+        );
         self.facts.unread_metrics.extend(passage.metrics.unread().cloned());
-        self.facts.client_metrics = self.facts.client_metrics.take().or_else(|| passage.metrics.apiserver_sample().cloned());
+        self.facts.client_metrics = self
+            .facts
+            .client_metrics
+            .take()
+            .or_else(|| passage.metrics.apiserver_sample().cloned());
         self.enter_metrics(passage.metrics, passage.instance.as_ref(), passage.measured, setting);
         self.note_times(setting.started);
     }
 
-    fn enter_metrics(&mut self, metrics: Exposition, instance: Option<&Instance>, taken: Option<When>, setting: &PassageContext) {
+    fn enter_metrics(
+        &mut self,
+        metrics: Exposition,
+        instance: Option<&Instance>,
+        taken: Option<When>,
+        setting: &PassageContext,
+    ) {
         self.facts.torn_metrics.0 += metrics.repaired();
         self.facts.torn_metrics.1 += metrics.broken_count();
         self.facts.dropped += metrics.dropped();
@@ -416,7 +503,10 @@ impl FactsBuilder {
                 self.about.push((member, MemberFact::Version(version.clone())));
             }
             if let Some((leads, quote)) = metrics.gauge(Metric::IsLeader) {
-                self.about.push((member, MemberFact::Leader(Known { value: leads > 0.0, quote: quote.clone() })));
+                self.about.push((
+                    member,
+                    MemberFact::Leader(Known { value: leads > 0.0, quote: quote.clone() }),
+                ));
             }
         }
         self.samples.push((member, taken.or(setting.started), metrics));
@@ -435,10 +525,14 @@ fn with_journal(rows: &[Row]) -> impl Iterator<Item = &str> {
     kept.filter_map(|row| row.path.split_once("/journal/etcd").map(|(node, _)| node))
 }
 
-/// Maps bundle paths to the host files read as etcd's log, for nodes without etcd lines in the journal.
+/// Maps bundle paths to the host files read as etcd's log, for nodes without etcd lines in the
+/// journal.
 fn log_files(rows: &[Row]) -> BTreeMap<String, Untrusted> {
-    let is_alone =
-        |row: &&Row| row.path.split_once("/logs/etcd").is_some_and(|(of, _)| with_journal(rows).all(|node| node != of));
+    let is_alone = |row: &&Row| {
+        row.path
+            .split_once("/logs/etcd")
+            .is_some_and(|(of, _)| with_journal(rows).all(|node| node != of))
+    };
     let files = rows.iter().filter(is_alone);
     files.filter_map(|row| Some((row.path.clone(), row.reads.last()?.as_str().into()))).collect()
 }

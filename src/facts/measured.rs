@@ -12,7 +12,8 @@ use crate::parse::{
     },
 };
 
-/// Minimum number of operations between two samples for them to describe the present (`docs/contracts.md`).
+/// Minimum number of operations between two samples for them to describe the present
+/// (`docs/contracts.md`).
 const MIN_RECENT_OPERATIONS: u64 = 100;
 
 /// As few as this many fsyncs between two samples count if their median exceeds `SLOW_MEDIAN_SECS`.
@@ -60,7 +61,9 @@ impl SampledMetrics {
     /// Whether the two sampling periods overlap.
     pub fn overlaps(&self, other: &Self) -> bool {
         let apart = self.until.zip(other.until).and_then(|(own, theirs)| own.difference(&theirs));
-        let (Some(apart), Some(own), Some(theirs)) = (apart, self.between, other.between) else { return false };
+        let (Some(apart), Some(own), Some(theirs)) = (apart, self.between, other.between) else {
+            return false;
+        };
         if apart.is_negative() { apart.abs() < theirs } else { apart < own }
     }
 
@@ -69,9 +72,11 @@ impl SampledMetrics {
         self.samples.iter().rev().find_map(|s| s.gauge(metric)).map(|(value, _)| value)
     }
 
-    /// Returns a counter's increase from the first sample to the last, summed over the series that match `passes`. Returns `None` if the process restarted or the counter decreased.
+    /// Returns a counter's increase from the first sample to the last, summed over the series that
+    /// match `passes`. Returns `None` if the process restarted or the counter decreased.
     pub fn rise(&self, metric: Metric, passes: &dyn Fn(&Sample) -> bool) -> Option<f64> {
-        let (first, last) = (self.samples.first().filter(|_| self.samples.len() > 1)?, self.last()?);
+        let (first, last) =
+            (self.samples.first().filter(|_| self.samples.len() > 1)?, self.last()?);
         let start = |s: &Exposition| s.gauge(Metric::ProcessStartTime).map(|(value, _)| value);
         if start(first) != start(last) || last.labelled(metric).is_empty() {
             return None;
@@ -86,25 +91,31 @@ impl SampledMetrics {
         Some(total(last, metric, passes))
     }
 
-    /// Returns a histogram over a window. Between samples, this requires the same process and at least 100 operations.
+    /// Returns a histogram over a window. Between samples, this requires the same process and at
+    /// least 100 operations.
     pub fn histogram(&self, metric: Metric, window: Window) -> Option<Histogram> {
         let last = self.last()?.histogram(metric, &[])?;
         match window {
             Window::SinceStart => Some(last),
-            Window::BetweenSamples => self.difference(metric).filter(|recent| recent.count() >= MIN_RECENT_OPERATIONS),
+            Window::BetweenSamples => {
+                self.difference(metric).filter(|recent| recent.count() >= MIN_RECENT_OPERATIONS)
+            }
         }
     }
 
-    /// Returns the WAL fsyncs between samples. A few are enough if they are slow, since a slow disk completes few.
+    /// Returns the WAL fsyncs between samples. A few are enough if they are slow, since a slow disk
+    /// completes few.
     pub fn recent_syncs(&self) -> Option<Histogram> {
         let are_slow = |recent: &Histogram| {
-            recent.count() >= MIN_SLOW_FSYNCS && recent.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_MEDIAN_SECS)
+            recent.count() >= MIN_SLOW_FSYNCS
+                && recent.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_MEDIAN_SECS)
         };
         let recent = self.histogram(Metric::WalFsync, Window::BetweenSamples);
         recent.or_else(|| self.difference(Metric::WalFsync).filter(are_slow))
     }
 
-    /// Returns the observations between samples, however few. A slow disk, for example, completes few fsyncs.
+    /// Returns the observations between samples, however few. A slow disk, for example, completes
+    /// few fsyncs.
     pub fn difference(&self, metric: Metric) -> Option<Histogram> {
         match self.last()?.histogram(metric, &[])?.since(&self.before(metric)?) {
             Difference::Histogram(recent) => Some(recent),
@@ -120,38 +131,58 @@ impl SampledMetrics {
     }
 }
 
-/// Sums the series of a counter. If a text was pasted twice, only the last line of each series counts.
+/// Sums the series of a counter. If a text was pasted twice, only the last line of each series
+/// counts.
 fn total(sample: &Exposition, metric: Metric, passes: &dyn Fn(&Sample) -> bool) -> f64 {
     let rows = sample.labelled(metric);
-    let is_last = |at: usize, row: &Sample| !rows.iter().skip(at + 1).any(|later| later.labels().eq(row.labels()));
-    rows.iter().enumerate().filter(|(at, row)| passes(row) && is_last(*at, row)).map(|(_, row)| row.value()).sum()
+    let is_last = |at: usize, row: &Sample| {
+        !rows.iter().skip(at + 1).any(|later| later.labels().eq(row.labels()))
+    };
+    rows.iter()
+        .enumerate()
+        .filter(|(at, row)| passes(row) && is_last(*at, row))
+        .map(|(_, row)| row.value())
+        .sum()
 }
 
-/// Minimum time between samples for counting peers by their stream heartbeats: one every 1.7 s on each of two streams (`ConnReadTimeout`, `rafthttp` of 2.1 to 3.7).
+/// Minimum time between samples for counting peers by their stream heartbeats: one every 1.7 s on
+/// each of two streams (`ConnReadTimeout`, `rafthttp` of 2.1 to 3.7).
 const MIN_HEARTBEAT_WINDOW: SignedDuration = SignedDuration::from_secs(10);
 
-/// The share of expected heartbeats that shows every peer is sending. With seven members, one silent peer removes a sixth.
+/// The share of expected heartbeats that shows every peer is sending. With seven members, one
+/// silent peer removes a sixth.
 const MIN_HEARTBEAT_SHARE: f64 = 0.9;
 
 /// Whether a member receives traffic from all its peers, including `id`.
 ///
-/// Streams carry heartbeats at a fixed rate, counted under `From="0"`, and followers exchange nothing else. So all peers are sending if the bytes received per peer match the bytes sent to `id`. `etcd_network_active_peers` cannot show this, because streams to a hung process stay open.
+/// Streams carry heartbeats at a fixed rate, counted under `From="0"`, and followers exchange
+/// nothing else. So all peers are sending if the bytes received per peer match the bytes sent to
+/// `id`. `etcd_network_active_peers` cannot show this, because streams to a hung process stay open.
 fn receives_from_all_peers(measured: &SampledMetrics, id: u64) -> bool {
-    let is = |sample: &Sample, label: &str, id: u64| sample.label(label).and_then(|word| hex_id(word.raw())) == Some(id);
-    let peers = measured.last().map_or(0, |last| last.label_values(Metric::PeerSentBytes, "To").len());
-    let sent = measured.rise(Metric::PeerSentBytes, &|sample| is(sample, "To", id)).filter(|sent| *sent > 0.0);
+    let is = |sample: &Sample, label: &str, id: u64| {
+        sample.label(label).and_then(|word| hex_id(word.raw())) == Some(id)
+    };
+    let peers =
+        measured.last().map_or(0, |last| last.label_values(Metric::PeerSentBytes, "To").len());
+    let sent = measured
+        .rise(Metric::PeerSentBytes, &|sample| is(sample, "To", id))
+        .filter(|sent| *sent > 0.0);
     let received = measured.rise(Metric::PeerReceivedBytes, &|sample| is(sample, "From", 0));
     let is_long = measured.between.is_some_and(|between| between >= MIN_HEARTBEAT_WINDOW);
     // A member that died in between was sent less than each of the others sent.
-    let is_equal = |sent: f64, received: f64| received >= sent * MIN_HEARTBEAT_SHARE && sent >= received * MIN_HEARTBEAT_SHARE;
+    let is_equal = |sent: f64, received: f64| {
+        received >= sent * MIN_HEARTBEAT_SHARE && sent >= received * MIN_HEARTBEAT_SHARE
+    };
     is_long && sent.zip(received).is_some_and(|(sent, heard)| is_equal(sent * peers as f64, heard))
 }
 
 impl Facts {
-    /// Whether a member is taking part in raft: another member received its messages between two samples. Followers send each other almost nothing, so stream heartbeats count too.
+    /// Whether a member is taking part in raft: another member received its messages between two
+    /// samples. Followers send each other almost nothing, so stream heartbeats count too.
     pub fn takes_part(&self, at: MemberIndex) -> bool {
         let Some(id) = self.member(at).and_then(|member| member.id) else { return false };
-        let is_it = |sample: &Sample| sample.label("From").and_then(|from| hex_id(from.raw())) == Some(id);
+        let is_it =
+            |sample: &Sample| sample.label("From").and_then(|from| hex_id(from.raw())) == Some(id);
         let mut others = self.measured.iter().filter(|measured| measured.member != Some(at));
         others.any(|measured| {
             measured.rise(Metric::PeerReceivedBytes, &is_it).is_some_and(|rise| rise > 0.0)
@@ -173,7 +204,12 @@ mod tests {
             }
             sample
         };
-        SampledMetrics { member: None, samples: texts.iter().map(read).collect(), between: None, until: None }
+        SampledMetrics {
+            member: None,
+            samples: texts.iter().map(read).collect(),
+            between: None,
+            until: None,
+        }
     }
 
     #[test]
@@ -182,8 +218,15 @@ mod tests {
             "process_start_time_seconds 5\netcd_mvcc_put_total 100",
             "process_start_time_seconds 5\netcd_mvcc_put_total 130",
         ]);
-        assert_eq!((both.rise(Metric::Puts, &|_| true), both.since_start(Metric::Puts, &|_| true)), (Some(30.0), Some(130.0)));
-        assert_eq!(measured(&["etcd_mvcc_put_total 100"]).rise(Metric::Puts, &|_| true), None, "one sample");
+        assert_eq!(
+            (both.rise(Metric::Puts, &|_| true), both.since_start(Metric::Puts, &|_| true)),
+            (Some(30.0), Some(130.0))
+        );
+        assert_eq!(
+            measured(&["etcd_mvcc_put_total 100"]).rise(Metric::Puts, &|_| true),
+            None,
+            "one sample"
+        );
         assert_eq!(both.rise(Metric::Txns, &|_| true), None, "absent is not zero");
     }
 
@@ -200,11 +243,14 @@ mod tests {
 
     #[test]
     fn series_are_added_up_and_those_that_were_pasted_twice_count_once() {
-        let row = |method: &str, n: u32| format!("grpc_server_handled_total{{grpc_method=\"{method}\"}} {n}\n");
+        let row = |method: &str, n: u32| {
+            format!("grpc_server_handled_total{{grpc_method=\"{method}\"}} {n}\n")
+        };
         let text = row("Put", 3) + &row("Txn", 4) + &row("Put", 5);
         let one = measured(&[&text]);
         assert_eq!(one.since_start(Metric::GrpcHandled, &|_| true), Some(9.0));
-        let is_put = |row: &Sample| row.label("grpc_method").is_some_and(|method| method.raw() == "Put");
+        let is_put =
+            |row: &Sample| row.label("grpc_method").is_some_and(|method| method.raw() == "Put");
         assert_eq!(one.since_start(Metric::GrpcHandled, &is_put), Some(5.0));
     }
 }

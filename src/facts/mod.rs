@@ -81,7 +81,8 @@ pub struct KeyspaceHash {
     pub hash: u32,
     /// The revision up to which it was computed.
     pub revision: i64,
-    /// Whether the revision is exact: the command named it, or the answer does (since 3.6). Otherwise it comes from the response header, which is read after hashing.
+    /// Whether the revision is exact: the command named it, or the answer does (since 3.6).
+    /// Otherwise it comes from the response header, which is read after hashing.
     pub is_exact: bool,
     /// The member's compact revision.
     pub compact_revision: Option<i64>,
@@ -120,7 +121,8 @@ pub struct MemberLog {
     pub writer: Writer,
     /// The parsed content.
     pub log: Log,
-    /// The end of all logs of this member, across texts. The log of a container's previous run ends where the next one begins.
+    /// The end of all logs of this member, across texts. The log of a container's previous run ends
+    /// where the next one begins.
     pub until: Option<When>,
     /// Whether these are messages quoted in prose rather than a real log.
     pub is_prose: bool,
@@ -219,7 +221,8 @@ pub struct Facts {
     pub lists: Vec<MemberList>,
     /// Answers about health.
     pub health: Vec<HealthAnswer>,
-    /// Failed health checks that a later success replaced, or that used TLS against a plaintext endpoint.
+    /// Failed health checks that a later success replaced, or that used TLS against a plaintext
+    /// endpoint.
     pub outdated: Vec<HealthAnswer>,
     /// The first answer, if etcdctl ran without certificates and etcd closed every connection.
     pub asked_without_certs: Option<Quote>,
@@ -297,7 +300,8 @@ pub struct Facts {
     pub defects: Defects,
     /// Entries in which nothing was understood.
     pub not_understood: Vec<String>,
-    /// Ignored logs from another cluster. Maps the path that identifies their node to the cited path.
+    /// Ignored logs from another cluster. Maps the path that identifies their node to the cited
+    /// path.
     pub foreign_logs: BTreeMap<String, String>,
     /// Entries that were read.
     pub entries: u64,
@@ -324,7 +328,10 @@ impl Facts {
         let of_id = || self.members.iter().position(|m| m.id == Some(id));
         let is_own = |log: &&MemberLog| log.log.ids.iter().any(|own| hex_id(own.raw()) == Some(id));
         let by_log = || self.logs.iter().filter(is_own).find_map(|log| log.member);
-        of_id().filter(|at| self.member(*at).is_some_and(|m| m.expected)).or_else(by_log).or_else(of_id)
+        of_id()
+            .filter(|at| self.member(*at).is_some_and(|m| m.expected))
+            .or_else(by_log)
+            .or_else(of_id)
     }
 
     /// A member's key.
@@ -335,7 +342,10 @@ impl Facts {
     /// Returns the member that runs on a host or is named after it.
     pub fn member_on(&self, host: &Untrusted) -> Option<MemberIndex> {
         let is = |name: &Option<Untrusted>| name.as_ref() == Some(host);
-        self.members.iter().position(|m| is(&m.host)).or_else(|| self.members.iter().position(|m| is(&m.name)))
+        self.members
+            .iter()
+            .position(|m| is(&m.host))
+            .or_else(|| self.members.iter().position(|m| is(&m.name)))
     }
 
     /// Yields the indexes of the cluster's members, or nothing if the membership is unknown.
@@ -345,11 +355,16 @@ impl Facts {
 
     /// Number of voting members, where it is known.
     pub fn voters(&self) -> Option<usize> {
-        let voters = self.members.iter().filter(|m| m.expected && !m.learner.as_ref().is_some_and(|l| l.value)).count();
+        let voters = self
+            .members
+            .iter()
+            .filter(|m| m.expected && !m.learner.as_ref().is_some_and(|l| l.value))
+            .count();
         (voters > 0).then_some(voters)
     }
 
-    /// Returns the line showing that a member's process was stopped by a signal, unless it has a healthy answer.
+    /// Returns the line showing that a member's process was stopped by a signal, unless it has a
+    /// healthy answer.
     pub fn halted(&self, at: MemberIndex) -> Option<&Quote> {
         self.member(at)?.halted.as_ref().filter(|_| self.healthy_answer(at).is_none())
     }
@@ -357,14 +372,18 @@ impl Facts {
     /// Whether a member's host shows its process, or the member answered a request for its status.
     pub fn is_running(&self, at: MemberIndex) -> bool {
         let member = self.member(at).filter(|member| member.not_running.is_none());
-        member.is_some_and(|member| member.runs.is_some() || self.statuses.iter().any(|(of, _)| *of == at))
+        member.is_some_and(|member| {
+            member.runs.is_some() || self.statuses.iter().any(|(of, _)| *of == at)
+        })
     }
 
     /// The members at the host of an address.
     pub fn members_at<'a>(&'a self, address: &str) -> impl Iterator<Item = &'a Member> + use<'a> {
         let host = host_of(address_of(address)).to_owned();
         let is_at = move |url: &Untrusted| host_of(address_of(url.raw())) == host;
-        self.members.iter().filter(move |member| member.endpoints.iter().chain(&member.peers).any(&is_at))
+        self.members
+            .iter()
+            .filter(move |member| member.endpoints.iter().chain(&member.peers).any(&is_at))
     }
 
     /// Returns evidence from the host at `address` that its member is running.
@@ -379,15 +398,23 @@ impl Facts {
 
     /// Yields the sightings of a message, each with its log.
     pub fn sightings(&self, id: MessageId) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
-        self.logs.iter().flat_map(|log| log.log.sightings().map(move |s| (log, s))).filter(move |(_, s)| s.message.id == id)
+        self.logs
+            .iter()
+            .flat_map(|log| log.log.sightings().map(move |s| (log, s)))
+            .filter(move |(_, s)| s.message.id == id)
     }
 
-    /// Whether a log shows that a member was removed, matched by id or peer URL, and it is no longer in the membership.
+    /// Whether a log shows that a member was removed, matched by id or peer URL, and it is no
+    /// longer in the membership.
     pub fn is_removed(&self, member: &Member) -> bool {
         let is_it = |log: &MemberLog| {
             let membership = &log.log.membership;
-            let is_at = |id: &Untrusted| membership.urls_of(id).iter().any(|url| member.peers.contains(url));
-            membership.removed().any(|(id, _)| hex_id(id.raw()).is_some_and(|id| Some(id) == member.id) || is_at(id))
+            let is_at = |id: &Untrusted| {
+                membership.urls_of(id).iter().any(|url| member.peers.contains(url))
+            };
+            membership.removed().any(|(id, _)| {
+                hex_id(id.raw()).is_some_and(|id| Some(id) == member.id) || is_at(id)
+            })
         };
         !member.expected && self.logs.iter().any(is_it)
     }

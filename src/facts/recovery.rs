@@ -21,28 +21,38 @@ impl Facts {
     ///
     /// Command output is assumed to be later than log lines, unless timestamps show otherwise.
     pub fn recovery_after(&self, log: &MemberLog, fault: &Mark) -> Option<Recovery> {
-        let own =
-            log.member.and_then(|at| self.answers_of(at).find(|a| a.health == super::Health::Healthy && !is_before(a, fault)));
+        let own = log.member.and_then(|at| {
+            self.answers_of(at).find(|a| a.health == super::Health::Healthy && !is_before(a, fault))
+        });
         if let Some(answer) = own {
             return Some(Recovery::Healthy(answer.quote.clone()));
         }
         if let Some(mark) = self.serving_after(log, fault) {
             return Some(Recovery::Serving(mark));
         }
-        // Only applies to a writer that may be one of the members, not to one with its own name and id.
-        let is_apart = log.member.is_none_or(|at| self.member(at).is_none_or(|m| !m.possible_matches.is_empty()));
-        let all = self.all_healthy().filter(|answers| is_apart && answers.iter().all(|a| !is_before(a, fault)))?;
+        // Only applies to a writer that may be one of the members, not to one with its own name and
+        // id.
+        let is_apart = log
+            .member
+            .is_none_or(|at| self.member(at).is_none_or(|m| !m.possible_matches.is_empty()));
+        let all = self
+            .all_healthy()
+            .filter(|answers| is_apart && answers.iter().all(|a| !is_before(a, fault)))?;
         let mut quotes: Vec<Quote> = all.into_iter().map(|a| a.quote.clone()).collect();
         quotes.sort();
         Some(Recovery::AllHealthy(quotes))
     }
 
-    /// The first line of the member's own logs, after a fault, that it could only write once it had read its data.
+    /// The first line of the member's own logs, after a fault, that it could only write once it had
+    /// read its data.
     fn serving_after(&self, log: &MemberLog, fault: &Mark) -> Option<Mark> {
-        let own = |other: &&MemberLog| std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member);
+        let own = |other: &&MemberLog| {
+            std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member)
+        };
         let sightings = self.logs.iter().filter(own).flat_map(|own| own.log.sightings());
         let serving = sightings.filter(|s| s.message.class == Class::Serving);
-        let marks = serving.filter_map(|s| [&s.first, &s.last].into_iter().find(|mark| fault.is_before(mark)));
+        let marks = serving
+            .filter_map(|s| [&s.first, &s.last].into_iter().find(|mark| fault.is_before(mark)));
         marks.reduce(|first, mark| if mark.is_before(first) { mark } else { first }).cloned()
     }
 }

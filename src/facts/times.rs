@@ -6,7 +6,8 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::parse::extract::Extract;
 
-/// The gap after which a collection belongs to a new round. Collecting by hand on each member takes minutes.
+/// The gap after which a collection belongs to a new round. Collecting by hand on each member takes
+/// minutes.
 pub(super) const MIN_ROUND_GAP: SignedDuration = SignedDuration::from_mins(5);
 
 /// A group of collections made at about the same time.
@@ -23,17 +24,26 @@ pub struct CollectionRound<'t> {
 /// A text with its path and its node.
 pub type Text = (String, Option<String>, Box<Extract>);
 
-/// Groups the collections into rounds, oldest first. Collecting from the same node again starts a new round, however soon.
+/// Groups the collections into rounds, oldest first. Collecting from the same node again starts a
+/// new round, however soon.
 pub fn collection_rounds(texts: &[Text]) -> Vec<CollectionRound<'_>> {
     let nodes_of = |folder: &str| -> BTreeSet<&str> {
-        texts.iter().filter(|(path, ..)| is_below(path, folder)).filter_map(|(_, node, _)| node.as_deref()).collect()
+        texts
+            .iter()
+            .filter(|(path, ..)| is_below(path, folder))
+            .filter_map(|(_, node, _)| node.as_deref())
+            .collect()
     };
     let mut made: Vec<(Timestamp, Timestamp, &str)> = texts
         .iter()
         .filter_map(|(path, _, extract)| {
             let manifest = &extract.planned.as_ref()?.manifest;
             let started: Timestamp = manifest.started.parse().ok()?;
-            let finished = manifest.finished.as_ref().and_then(|finished| finished.parse().ok()).unwrap_or(started);
+            let finished = manifest
+                .finished
+                .as_ref()
+                .and_then(|finished| finished.parse().ok())
+                .unwrap_or(started);
             Some((started, finished, path.rsplit_once('/').map_or("", |(folder, _)| folder)))
         })
         .collect();
@@ -42,8 +52,10 @@ pub fn collection_rounds(texts: &[Text]) -> Vec<CollectionRound<'_>> {
     for (began, until, folder) in made {
         let nodes = nodes_of(folder);
         let is_same = |(time, known): &&mut (CollectionRound<'_>, BTreeSet<&str>)| {
-            // Overlapping collections of one node are a single round that reached it under two names.
-            began.duration_since(time.until) < MIN_ROUND_GAP && (began < time.until || known.is_disjoint(&nodes))
+            // Overlapping collections of one node are a single round that reached it under two
+            // names.
+            began.duration_since(time.until) < MIN_ROUND_GAP
+                && (began < time.until || known.is_disjoint(&nodes))
         };
         match times.last_mut().filter(is_same) {
             Some((time, known)) => {

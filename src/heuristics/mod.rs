@@ -1,6 +1,8 @@
-//! The second engine. Where the rules name no cause, it looks for signs in every line and sentence, and ranks the causes that have them.
+//! The second engine. Where the rules name no cause, it looks for signs in every line and sentence,
+//! and ranks the causes that have them.
 //!
-//! A rule knows one diagnosis and reads facts. Signs come from every line, by the tables of `catalog`, and all causes are weighed against each other.
+//! A rule knows one diagnosis and reads facts. Signs come from every line, by the tables of
+//! `catalog`, and all causes are weighed against each other.
 
 mod classifier;
 mod knowledge;
@@ -60,13 +62,29 @@ pub struct Health {
 }
 
 /// Runs the heuristics on the observed signs and the facts.
-pub fn judge(observed: &ObservedSigns, facts: &Facts, knowledge: &Knowledge, words: &Words) -> Judgement {
+pub fn judge(
+    observed: &ObservedSigns,
+    facts: &Facts,
+    knowledge: &Knowledge,
+    words: &Words,
+) -> Judgement {
     let signs = signs::signs(observed, facts, knowledge);
-    let harmless = signs.values().filter(|state| !state.kind.why.is_empty()).map(|standing| harmless(standing, words)).collect();
+    let harmless = signs
+        .values()
+        .filter(|state| !state.kind.why.is_empty())
+        .map(|standing| harmless(standing, words))
+        .collect();
     let mut out = Judgement { harmless, ..Judgement::default() };
-    let lead = |cause: &Rule| cause.question(&lines(cause.signs.own().chain(cause.signs.accounts_for), &signs), facts, words);
+    let lead = |cause: &Rule| {
+        cause.question(
+            &lines(cause.signs.own().chain(cause.signs.accounts_for), &signs),
+            facts,
+            words,
+        )
+    };
     let leads = |causes: &[&Rule]| causes.iter().filter_map(|cause| lead(cause)).collect();
-    let is_user_side = [sign::ASKS_AT_HOME, sign::OLD_COMMAND].iter().any(|at| signs.contains_key(at));
+    let is_user_side =
+        [sign::ASKS_AT_HOME, sign::OLD_COMMAND].iter().any(|at| signs.contains_key(at));
     let is_answer = signs.values().any(|state| state.kind.is_question);
     match rank::judge(&signs) {
         Opinion::Named { cause, degree, leads: others } => {
@@ -76,10 +94,20 @@ pub fn judge(observed: &ObservedSigns, facts: &Facts, knowledge: &Knowledge, wor
         }
         Opinion::Open { leads: others } => out.leads = leads(&others),
         Opinion::Recovered => {
-            out.health = Some(Health { code: Code::TRANSIENT, is_shown: true, is_answer: false, is_client_problem: is_user_side })
+            out.health = Some(Health {
+                code: Code::TRANSIENT,
+                is_shown: true,
+                is_answer: false,
+                is_client_problem: is_user_side,
+            })
         }
         Opinion::Healthy { is_shown } => {
-            out.health = Some(Health { code: Code::HEALTHY, is_shown, is_answer, is_client_problem: is_user_side })
+            out.health = Some(Health {
+                code: Code::HEALTHY,
+                is_shown,
+                is_answer,
+                is_client_problem: is_user_side,
+            })
         }
         Opinion::NoSigns => {}
     }
@@ -105,18 +133,31 @@ pub fn weigh(observed: &ObservedSigns, facts: &Facts, knowledge: &Knowledge) -> 
     let (of, causes) = rank::weigh(&signs);
     let weighed = |(cause, sign_ids): (&Rule, BTreeSet<SignId>)| {
         let quotes = sign_ids.iter().filter_map(|at| signs.get(at)?.sign.quotes.first().cloned());
-        CauseSupport { code: cause.code, signs: sign_ids.len(), total_signs: of, evidence: quotes.map(Evidence::of).collect() }
+        CauseSupport {
+            code: cause.code,
+            signs: sign_ids.len(),
+            total_signs: of,
+            evidence: quotes.map(Evidence::of).collect(),
+        }
     };
     causes.into_iter().map(weighed).collect()
 }
 
 fn harmless(state: &SignState<'_>, words: &Words) -> Ground {
     let evidence = state.sign.quotes.iter().cloned().map(Evidence::of).collect();
-    Ground { says: words.translate(&state.kind.why), weight: Weight::Support, evidence, is_excuse: true }
+    Ground {
+        says: words.translate(&state.kind.why),
+        weight: Weight::Support,
+        evidence,
+        is_excuse: true,
+    }
 }
 
 /// Filters `ids` to the signs of ongoing problems.
-fn active<'s, 'k>(ids: impl Iterator<Item = &'s SignId>, signs: &'s Signs<'k>) -> impl Iterator<Item = &'s SignState<'k>> {
+fn active<'s, 'k>(
+    ids: impl Iterator<Item = &'s SignId>,
+    signs: &'s Signs<'k>,
+) -> impl Iterator<Item = &'s SignState<'k>> {
     ids.filter_map(|at| signs.get(at)).filter(|state| state.is_active())
 }
 
@@ -127,7 +168,9 @@ const MAX_EVIDENCE_LINES: usize = 6;
 fn lines<'s>(ids: impl Iterator<Item = &'s SignId>, signs: &'s Signs<'_>) -> Vec<Evidence> {
     let mut lines: Vec<Evidence> = Vec::new();
     for quote in active(ids, signs).flat_map(|state| &state.sign.quotes) {
-        if lines.len() < MAX_EVIDENCE_LINES && lines.iter().all(|shown| shown.quote.excerpt() != quote.excerpt()) {
+        if lines.len() < MAX_EVIDENCE_LINES
+            && lines.iter().all(|shown| shown.quote.excerpt() != quote.excerpt())
+        {
             lines.push(Evidence::of(quote.clone()));
         }
     }
@@ -135,14 +178,21 @@ fn lines<'s>(ids: impl Iterator<Item = &'s SignId>, signs: &'s Signs<'_>) -> Vec
 }
 
 /// Builds the finding for a cause, with its evidence.
-fn finding(cause: &Rule, degree: Strength, signs: &Signs<'_>, facts: &Facts, words: &Words) -> Option<Finding> {
+fn finding(
+    cause: &Rule,
+    degree: Strength,
+    signs: &Signs<'_>,
+    facts: &Facts,
+    words: &Words,
+) -> Option<Finding> {
     let all = || cause.signs.own().chain(cause.signs.accounts_for);
     let is_only_prose = active(all(), signs).all(|state| state.sign.is_from_prose);
     let (shown, every) = (lines(cause.signs.own(), signs), lines(all(), signs));
     // A state seen in only one line may be momentary, as during an election.
     let is_once = cause.has_trait(Trait::State) && every.len() == 1;
     let sure = confidence(degree, is_only_prose || is_once);
-    let sign = cause.signs.own().copied().find(|at| signs.get(at).is_some_and(SignState::is_active));
+    let sign =
+        cause.signs.own().copied().find(|at| signs.get(at).is_some_and(SignState::is_active));
     // Show the consequences only if the cause has no lines of its own.
     cause.likely(
         if shown.is_empty() { every } else { shown },
@@ -153,7 +203,8 @@ fn finding(cause: &Rule, degree: Strength, signs: &Signs<'_>, facts: &Facts, wor
     )
 }
 
-/// Returns the confidence in a cause named by signs. A line unique to the cause gives medium confidence; shared wording, prose or a momentary state gives low.
+/// Returns the confidence in a cause named by signs. A line unique to the cause gives medium
+/// confidence; shared wording, prose or a momentary state gives low.
 fn confidence(degree: Strength, is_weak: bool) -> Confidence {
     if degree == Strength::Proves && !is_weak { Confidence::Medium } else { Confidence::Low }
 }
@@ -169,7 +220,8 @@ fn observed_impact(signs: &Signs<'_>) -> Impact {
     }
 }
 
-/// Returns the client impact of a cause named by single lines. One client's own problem does not affect the others.
+/// Returns the client impact of a cause named by single lines. One client's own problem does not
+/// affect the others.
 fn impact(cause: &Rule, sure: Confidence, felt: Impact) -> Impact {
     match cause.impact() {
         Some(impact) if impact == Impact::None || sure > Confidence::Low => impact,

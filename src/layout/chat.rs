@@ -29,24 +29,30 @@ const DAYS: &[&str] = &[
     "saturday",
     "sunday",
 ];
-/// The start and end of the line that mail programs put above a quoted mail: `On 23 Dec 2026, Ann wrote:`.
-const ATTRIBUTIONS: &[(&str, &str)] = &[("On ", " wrote:"), ("Am ", " schrieb:"), ("Le ", " a écrit :"), ("在", "写道:")];
+/// The start and end of the line that mail programs put above a quoted mail:
+/// `On 23 Dec 2026, Ann wrote:`.
+const ATTRIBUTIONS: &[(&str, &str)] =
+    &[("On ", " wrote:"), ("Am ", " schrieb:"), ("Le ", " a écrit :"), ("在", "写道:")];
 
 /// Whether a line introduces a quoted mail. It must contain a digit, from the mail's date.
 fn is_mail_attribution(text: &str) -> bool {
-    let is_framed = ATTRIBUTIONS.iter().any(|(begin, end)| text.starts_with(begin) && text.ends_with(end));
+    let is_framed =
+        ATTRIBUTIONS.iter().any(|(begin, end)| text.starts_with(begin) && text.ends_with(end));
     is_framed && text.len() <= 3 * MAX_HEADER_LEN && text.contains(|c: char| c.is_ascii_digit())
 }
 
-const MONTHS: &[&str] = &["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+const MONTHS: &[&str] =
+    &["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
 /// Parses a chat header and returns the message that follows it on the same line.
 pub(super) fn header(text: &str) -> Option<&str> {
     let text = text.trim();
     if let Some((time, rest)) = text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         let (name, message) = rest.split_once([':', '：'])?;
-        let is_header = time.len() <= MAX_HEADER_LEN && strip_trailing_time(time)?.is_empty() && is_name(name);
-        // Some tools print a bracketed time before their lower-case name; that is not a chat message.
+        let is_header =
+            time.len() <= MAX_HEADER_LEN && strip_trailing_time(time)?.is_empty() && is_name(name);
+        // Some tools print a bracketed time before their lower-case name; that is not a chat
+        // message.
         let is_person = !name.trim().starts_with(|c: char| c.is_ascii_lowercase());
         return (is_header && (message.trim().is_empty() || is_person)).then(|| message.trim());
     }
@@ -61,7 +67,8 @@ pub(super) fn header(text: &str) -> Option<&str> {
     is_name(name.trim_end_matches(['(', '[', ',', ' '])).then_some("")
 }
 
-/// Whether a line ends like an unbracketed header: with a time, optionally followed by a closing bracket or a colon.
+/// Whether a line ends like an unbracketed header: with a time, optionally followed by a closing
+/// bracket or a colon.
 pub(super) fn may_be_header(text: &str) -> bool {
     text.ends_with(|c: char| c.is_ascii_digit() || "Mm:)]".contains(c))
 }
@@ -75,7 +82,9 @@ fn strip_trailing_time(text: &str) -> Option<&str> {
     if !is_clock(word) {
         return None;
     }
-    while let Some((before, _)) = last_word(rest).filter(|(before, word)| is_date_part(before, word)) {
+    while let Some((before, _)) =
+        last_word(rest).filter(|(before, word)| is_date_part(before, word))
+    {
         rest = before;
     }
     Some(rest.trim())
@@ -92,17 +101,26 @@ fn is_clock(word: &str) -> bool {
     let word = PARTS_OF_DAY.iter().find_map(|part| word.strip_prefix(part)).unwrap_or(word);
     let word = word.strip_suffix("AM").or_else(|| word.strip_suffix("PM")).unwrap_or(word);
     let parts: Vec<&str> = word.split(':').collect();
-    (2..=3).contains(&parts.len()) && parts.iter().all(|part| (1..=2).contains(&part.len()) && is_number(part))
+    (2..=3).contains(&parts.len())
+        && parts.iter().all(|part| (1..=2).contains(&part.len()) && is_number(part))
 }
 
 /// Whether a word is part of a date. A bare number counts only after a month's name.
 fn is_date_part(before: &str, word: &str) -> bool {
     let lower = word.trim_end_matches('.').to_lowercase();
-    let is_month = |word: &str| MONTHS.iter().any(|month| word.to_lowercase().starts_with(month) && word.len() <= 9);
-    let is_date = |separator: char| (2..=3).contains(&word.split(separator).count()) && word.split(separator).all(is_number);
-    let beside_month = || before.split([' ', ',']).rev().filter(|word| !word.is_empty()).take(2).any(is_month);
+    let is_month = |word: &str| {
+        MONTHS.iter().any(|month| word.to_lowercase().starts_with(month) && word.len() <= 9)
+    };
+    let is_date = |separator: char| {
+        (2..=3).contains(&word.split(separator).count()) && word.split(separator).all(is_number)
+    };
+    let beside_month =
+        || before.split([' ', ',']).rev().filter(|word| !word.is_empty()).take(2).any(is_month);
     lower == "at"
-        || DAYS.iter().any(|day| lower == *day || (!day.is_ascii() && lower.starts_with(day) && lower.chars().count() <= 3))
+        || DAYS.iter().any(|day| {
+            lower == *day
+                || (!day.is_ascii() && lower.starts_with(day) && lower.chars().count() <= 3)
+        })
         || PARTS_OF_DAY.contains(&word)
         || ['/', '-', '.'].into_iter().any(is_date)
         || (word.ends_with('日') && word.contains('月'))
@@ -117,7 +135,10 @@ fn is_name(name: &str) -> bool {
         word.starts_with(|c: char| c.is_alphabetic() || "(（@".contains(c))
             && !word.contains(|c: char| "{}[]\"=|/:<>#$;%*\\".contains(c))
     };
-    let is_dated = MONTHS.iter().chain(DAYS).any(|day| name.split([' ', ',']).any(|word| word.eq_ignore_ascii_case(day)));
+    let is_dated = MONTHS
+        .iter()
+        .chain(DAYS)
+        .any(|day| name.split([' ', ',']).any(|word| word.eq_ignore_ascii_case(day)));
     !name.starts_with(|c: char| c.is_ascii_lowercase())
         && !name.is_empty()
         && name.chars().count() <= 40

@@ -15,7 +15,9 @@ pub(super) fn heading(text: &str) -> Option<&str> {
     // The first and last characters rule out most lines.
     match text.as_bytes().first()? {
         b'[' => pssh_heading(text),
-        b'=' | b'-' | b'*' | b'#' | b'>' | b'+' | b'~' => tail_heading(text).or_else(|| banner_heading(text)),
+        b'=' | b'-' | b'*' | b'#' | b'>' | b'+' | b'~' => {
+            tail_heading(text).or_else(|| banner_heading(text))
+        }
         _ if memchr::memchr(b'|', text.as_bytes()).is_some() => ansible_heading(text),
         _ => None,
     }
@@ -39,17 +41,26 @@ fn tail_heading(text: &str) -> Option<&str> {
     let stem = name.split_once('.').map_or(name, |(stem, _)| stem);
     let is_dated = stem.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() > 3);
     let by_name = || Some(stem).filter(|stem| looks_like_host(stem) && !is_dated);
-    // `db-1/etcd.log`, from `tail */etcd.log`. Deeper paths are ignored, because ordinary folders on a host also have numbers in their names.
-    let by_folder =
-        || path.trim_start_matches("./").split_once('/').filter(|(folder, rest)| *rest == name && looks_like_host(folder));
+    // `db-1/etcd.log`, from `tail */etcd.log`. Deeper paths are ignored, because ordinary folders
+    // on a host also have numbers in their names.
+    let by_folder = || {
+        path.trim_start_matches("./")
+            .split_once('/')
+            .filter(|(folder, rest)| *rest == name && looks_like_host(folder))
+    };
     let by_folder = || by_folder().map(|(folder, _)| folder);
-    node_by_pod(path.trim_start_matches('/')).or_else(|| node_of(path)).or_else(by_name).or_else(by_folder)
+    node_by_pod(path.trim_start_matches('/'))
+        .or_else(|| node_of(path))
+        .or_else(by_name)
+        .or_else(by_folder)
 }
 
 /// Parses Ansible's `db-1 | CHANGED | rc=0 >>` and `db-1 | SUCCESS => {`.
 fn ansible_heading(text: &str) -> Option<&str> {
     let (host, rest) = text.split_once(" | ")?;
-    let is_status = ["CHANGED", "SUCCESS", "FAILED", "UNREACHABLE!"].iter().any(|status| rest.starts_with(status));
+    let is_status = ["CHANGED", "SUCCESS", "FAILED", "UNREACHABLE!"]
+        .iter()
+        .any(|status| rest.starts_with(status));
     let is_open = rest.ends_with(">>") || rest.ends_with("=> {") || rest.contains("rc=");
     (is_status && is_open && is_host(host)).then_some(host)
 }
@@ -58,12 +69,17 @@ fn ansible_heading(text: &str) -> Option<&str> {
 fn pssh_heading(text: &str) -> Option<&str> {
     let (_, rest) = text.strip_prefix('[')?.split_once("] ")?;
     let (_, rest) = rest.split_once(' ')?;
-    let host = rest.strip_prefix("[SUCCESS] ").or_else(|| rest.strip_prefix("[FAILURE] "))?.split(' ').next()?;
+    let host = rest
+        .strip_prefix("[SUCCESS] ")
+        .or_else(|| rest.strip_prefix("[FAILURE] "))?
+        .split(' ')
+        .next()?;
     let host = host.rsplit('@').next().unwrap_or(host);
     is_host(host).then_some(host)
 }
 
-/// Parses handwritten headings such as `节点 10.0.0.1 日志如下：`, `【master1】` and `node-2 logs:`. Only one name and known label words are allowed.
+/// Parses handwritten headings such as `节点 10.0.0.1 日志如下：`, `【master1】` and `node-2 logs:`. Only
+/// one name and known label words are allowed.
 fn handwritten_heading(text: &str) -> Option<&str> {
     const MAX_LABEL_LEN: usize = 80;
     if text.len() > MAX_LABEL_LEN {
@@ -72,24 +88,36 @@ fn handwritten_heading(text: &str) -> Option<&str> {
     let inner = text.strip_prefix('【').and_then(|text| text.strip_suffix('】'));
     let inner = inner.or_else(|| text.strip_suffix([':', '：']))?;
     let mut name = None;
-    for part in inner.split(|c: char| c.is_whitespace() || !c.is_ascii()).filter(|part| !part.is_empty()) {
+    for part in
+        inner.split(|c: char| c.is_whitespace() || !c.is_ascii()).filter(|part| !part.is_empty())
+    {
         let is_label = LABELS.iter().any(|label| part.eq_ignore_ascii_case(label));
         if !is_label && name.replace(part).is_some() {
             return None;
         }
     }
     let is_other_non_ascii = |c: char| !c.is_ascii() && !CHINESE_LABEL_CHARS.contains(&c);
-    name.filter(|name| !inner.contains(is_other_non_ascii) && (name.parse::<Ipv4Addr>().is_ok() || has_node_prefix(name)))
+    name.filter(|name| {
+        !inner.contains(is_other_non_ascii)
+            && (name.parse::<Ipv4Addr>().is_ok() || has_node_prefix(name))
+    })
 }
 
 /// Words that may accompany the name in a handwritten heading.
-const LABELS: &[&str] = &["log", "logs", "output", "node", "host", "server", "machine", "member", "on", "of", "from", "etcd"];
+const LABELS: &[&str] = &[
+    "log", "logs", "output", "node", "host", "server", "machine", "member", "on", "of", "from",
+    "etcd",
+];
 
-/// The characters of the Chinese label words `节点`, `主机`, `服务器`, `机器`, `成员`, `日志`, `输出`, `结果`, `如下`, `的`, `上`, `在`.
-const CHINESE_LABEL_CHARS: &[char] =
-    &['节', '点', '主', '机', '服', '务', '器', '成', '员', '日', '志', '输', '出', '结', '果', '如', '下', '的', '上', '在'];
+/// The characters of the Chinese label words `节点`, `主机`, `服务器`, `机器`, `成员`, `日志`, `输出`, `结果`, `如下`,
+/// `的`, `上`, `在`.
+const CHINESE_LABEL_CHARS: &[char] = &[
+    '节', '点', '主', '机', '服', '务', '器', '成', '员', '日', '志', '输', '出', '结', '果', '如',
+    '下', '的', '上', '在',
+];
 
-/// Whether a host-like name has a prefix that is typical of nodes. YAML keys, disks and protocols also have numbers in their names.
+/// Whether a host-like name has a prefix that is typical of nodes. YAML keys, disks and protocols
+/// also have numbers in their names.
 fn has_node_prefix(word: &str) -> bool {
     const PREFIXES: &[&str] = &[
         "control",
@@ -112,11 +140,16 @@ fn has_node_prefix(word: &str) -> bool {
         "vm",
         "worker",
     ];
-    let letters = word.split(|c: char| !c.is_ascii_alphabetic()).next().unwrap_or_default().to_ascii_lowercase();
+    let letters = word
+        .split(|c: char| !c.is_ascii_alphabetic())
+        .next()
+        .unwrap_or_default()
+        .to_ascii_lowercase();
     looks_like_host(word) && PREFIXES.contains(&letters.as_str())
 }
 
-/// Parses `=== db-1 ===`, `--- node 10.0.0.1 ---` and `#### db-1`, as printed by shell loops over hosts.
+/// Parses `=== db-1 ===`, `--- node 10.0.0.1 ---` and `#### db-1`, as printed by shell loops over
+/// hosts.
 fn banner_heading(text: &str) -> Option<&str> {
     const MIN_BANNER_CHARS: usize = 2;
     let rule = text.chars().next().filter(|c| "=-*#>+~".contains(*c))?;
@@ -127,7 +160,13 @@ fn banner_heading(text: &str) -> Option<&str> {
     let mut words = named.trim().trim_end_matches(':').split(' ');
     let (first, second, third) = (words.next()?, words.next(), words.next());
     let name = match second {
-        Some(name) if HOST_WORDS.iter().any(|word| first.trim_end_matches(':').eq_ignore_ascii_case(word)) => name,
+        Some(name)
+            if HOST_WORDS
+                .iter()
+                .any(|word| first.trim_end_matches(':').eq_ignore_ascii_case(word)) =>
+        {
+            name
+        }
         Some(_) => return None,
         None => first,
     };
@@ -168,14 +207,21 @@ const NUMBERED_NON_HOSTS: &[&str] = &[
     "v",
 ];
 
-/// Whether a word looks like one of several hosts: an address, or a name that contains a digit or ends in a single letter.
+/// Whether a word looks like one of several hosts: an address, or a name that contains a digit or
+/// ends in a single letter.
 fn looks_like_host(word: &str) -> bool {
-    let letters = word.split(|c: char| !c.is_ascii_alphabetic()).next().unwrap_or_default().to_ascii_lowercase();
+    let letters = word
+        .split(|c: char| !c.is_ascii_alphabetic())
+        .next()
+        .unwrap_or_default()
+        .to_ascii_lowercase();
     let is_lettered = word.rsplit_once('-').is_some_and(|(_, last)| last.len() == 1);
     let is_one_of_many = is_lettered || word.bytes().any(|b| b.is_ascii_digit());
-    let is_name = !letters.is_empty() && is_one_of_many && !NUMBERED_NON_HOSTS.contains(&letters.as_str());
+    let is_name =
+        !letters.is_empty() && is_one_of_many && !NUMBERED_NON_HOSTS.contains(&letters.as_str());
     // `etcd3` and `k8s` are programs.
-    let is_program = ["etcd2", "etcd3", "k8s", "k3s", "rke2", "k0s", "etcd-v2", "etcd-v3"].contains(&word);
+    let is_program =
+        ["etcd2", "etcd3", "k8s", "k3s", "rke2", "k0s", "etcd-v2", "etcd-v3"].contains(&word);
     word.len() > 1 && is_host(word) && (word.parse::<Ipv4Addr>().is_ok() || is_name && !is_program)
 }
 

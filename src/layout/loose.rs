@@ -14,27 +14,36 @@ pub fn node_of(path: &str) -> Option<&str> {
     parts.next().map(|_| node)
 }
 
-/// Returns the member or host that a file belongs to, if its path contains exactly one of the known names: `etcd-b.log`, `日志/10.0.0.2 (1).txt`.
+/// Returns the member or host that a file belongs to, if its path contains exactly one of the known
+/// names: `etcd-b.log`, `日志/10.0.0.2 (1).txt`.
 pub fn named_in<'n>(path: &str, names: impl IntoIterator<Item = &'n str>) -> Option<&'n str> {
-    let found: Vec<(&str, Vec<Range<usize>>)> = names.into_iter().map(|name| (name, whole_word_matches(path, name))).collect();
+    let found: Vec<(&str, Vec<Range<usize>>)> =
+        names.into_iter().map(|name| (name, whole_word_matches(path, name))).collect();
     // Ignore a match inside the match of a longer name, such as `etcd` in `etcd-b.log`.
     let within = |place: &Range<usize>| {
-        let longer = found.iter().flat_map(|(_, places)| places).filter(|other| other.len() > place.len());
+        let longer =
+            found.iter().flat_map(|(_, places)| places).filter(|other| other.len() > place.len());
         longer.clone().any(|other| other.start <= place.start && place.end <= other.end)
     };
     let mut named = found.iter().filter(|(_, places)| places.iter().any(|place| !within(place)));
     named.next().filter(|_| named.next().is_none()).map(|(name, _)| *name)
 }
 
-/// Returns the ranges in which a name occurs in a path as a whole word: `etcd-1` does not match `etcd-10.log`.
+/// Returns the ranges in which a name occurs in a path as a whole word: `etcd-1` does not match
+/// `etcd-10.log`.
 fn whole_word_matches(path: &str, name: &str) -> Vec<Range<usize>> {
     let is_edge = |c: Option<char>| !c.is_some_and(|c| c.is_ascii_alphanumeric());
     let is_whole_word = |at: usize| {
         let (before, behind) = (path.get(..at), path.get(at + name.len()..));
-        is_edge(before.and_then(|text| text.chars().next_back())) && is_edge(behind.and_then(|text| text.chars().next()))
+        is_edge(before.and_then(|text| text.chars().next_back()))
+            && is_edge(behind.and_then(|text| text.chars().next()))
     };
     let all = path.match_indices(name).map(|(at, _)| at);
-    if name.len() < 2 { Vec::new() } else { all.filter(|at| is_whole_word(*at)).map(|at| at..at + name.len()).collect() }
+    if name.len() < 2 {
+        Vec::new()
+    } else {
+        all.filter(|at| is_whole_word(*at)).map(|at| at..at + name.len()).collect()
+    }
 }
 
 #[cfg(test)]

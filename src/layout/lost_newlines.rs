@@ -1,4 +1,5 @@
-//! Splits records that ran together because a web page or mail program dropped their newlines and inserted its own.
+//! Splits records that ran together because a web page or mail program dropped their newlines and
+//! inserted its own.
 
 use std::sync::LazyLock;
 
@@ -18,18 +19,28 @@ const HEALTH_RESULTS: &[&str] = &[" is healthy: ", " is unhealthy: "];
 
 /// Splits health check results that ran together, before each endpoint.
 pub(super) fn split_health_results(text: &str) -> Option<Vec<&str>> {
-    let mut ends: Vec<usize> = HEALTH_RESULTS.iter().flat_map(|words| memmem::find_iter(text.as_bytes(), words)).collect();
+    let mut ends: Vec<usize> =
+        HEALTH_RESULTS.iter().flat_map(|words| memmem::find_iter(text.as_bytes(), words)).collect();
     ends.sort_unstable();
-    let start = |end: &usize| text.get(..*end).and_then(|before| before.rfind(' ')).map(|blank| blank + 1);
+    let start =
+        |end: &usize| text.get(..*end).and_then(|before| before.rfind(' ')).map(|blank| blank + 1);
     // Any text before the first result stays with it.
     let starts: Vec<usize> = ends.iter().skip(1).filter_map(start).collect();
-    let is_endpoint =
-        |at: &usize| text.get(*at..).is_some_and(|rest| rest.split(' ').next().is_some_and(|word| word.contains(':')));
+    let is_endpoint = |at: &usize| {
+        text.get(*at..)
+            .is_some_and(|rest| rest.split(' ').next().is_some_and(|word| word.contains(':')))
+    };
     if starts.is_empty() || !starts.iter().all(is_endpoint) {
         return None;
     }
     let edges = || std::iter::once(0).chain(starts.iter().copied()).chain([text.len()]);
-    Some(edges().zip(edges().skip(1)).filter_map(|(from, to)| text.get(from..to)).map(str::trim).collect())
+    Some(
+        edges()
+            .zip(edges().skip(1))
+            .filter_map(|(from, to)| text.get(from..to))
+            .map(str::trim)
+            .collect(),
+    )
 }
 
 /// Whether a record begins in the middle of a line, directly after the previous one.
@@ -37,7 +48,8 @@ pub(super) fn has_glued_records(text: &str) -> bool {
     unsorted_beginnings(text).any(|at| follows_another_record(text, at))
 }
 
-/// Splits passages of run-together records at the start of each record. Other passages are unchanged.
+/// Splits passages of run-together records at the start of each record. Other passages are
+/// unchanged.
 pub(super) fn split_glued_records(lines: Vec<OwnedLine>) -> Vec<OwnedLine> {
     let mut out = Vec::with_capacity(lines.len());
     let mut passage: Vec<OwnedLine> = Vec::new();
@@ -72,7 +84,8 @@ fn records(passage: Vec<OwnedLine>) -> Vec<OwnedLine> {
     if glued < MIN_GLUED_RECORDS || text.len() > MAX_PASSAGE_BYTES {
         return passage;
     }
-    let cuts: Vec<usize> = std::iter::once(0).chain(beginnings(&text).filter(|at| *at > 0)).collect();
+    let cuts: Vec<usize> =
+        std::iter::once(0).chain(beginnings(&text).filter(|at| *at > 0)).collect();
     let line_at = |at: usize| starts.partition_point(|start| *start <= at).saturating_sub(1);
     let ends = cuts.iter().skip(1).copied().chain([text.len()]);
     let mut out = Vec::with_capacity(cuts.len());
@@ -87,7 +100,8 @@ fn records(passage: Vec<OwnedLine>) -> Vec<OwnedLine> {
     out
 }
 
-/// Returns the sorted offsets at which records begin: `2018-12-08 06:57:11.726065 W | `, `{"level":"`.
+/// Returns the sorted offsets at which records begin: `2018-12-08 06:57:11.726065 W | `,
+/// `{"level":"`.
 fn beginnings(text: &str) -> impl Iterator<Item = usize> {
     let mut all: Vec<usize> = unsorted_beginnings(text).collect();
     all.sort_unstable();
@@ -101,14 +115,20 @@ fn unsorted_beginnings(text: &str) -> impl Iterator<Item = usize> {
     bars.chain(RECORD.find_iter(text.as_bytes()))
 }
 
-/// Returns the offset of the timestamp before `W | `. Digits may directly precede it: `at term 102018-12-08 …`.
+/// Returns the offset of the timestamp before `W | `. Digits may directly precede it:
+/// `at term 102018-12-08 …`.
 fn stamp_before(text: &str, bar: usize) -> Option<usize> {
     let (date, level) = text.get(..bar)?.rsplit_once(' ')?;
     let is_level = level.len() == 1 && level.bytes().all(|b| b.is_ascii_uppercase());
     let (date, fraction) = date.rsplit_once('.').filter(|_| is_level)?;
     let at = date.len().checked_sub(DATE.len())?;
-    let is_date = date.get(at..)?.bytes().zip(DATE.bytes()).all(|(b, p)| if p == b'0' { b.is_ascii_digit() } else { b == p });
-    (is_date && (3..=9).contains(&fraction.len()) && fraction.bytes().all(|b| b.is_ascii_digit())).then_some(at)
+    let is_date = date
+        .get(at..)?
+        .bytes()
+        .zip(DATE.bytes())
+        .all(|(b, p)| if p == b'0' { b.is_ascii_digit() } else { b == p });
+    (is_date && (3..=9).contains(&fraction.len()) && fraction.bytes().all(|b| b.is_ascii_digit()))
+        .then_some(at)
 }
 
 /// The pattern of a capnslog timestamp without its fraction.
@@ -117,12 +137,18 @@ const DATE: &str = "0000-00-00 00:00:00";
 /// Maximum length of an ANSI colour sequence, in bytes.
 const MAX_COLOUR_SEQUENCE_LEN: usize = 12;
 
-/// Whether a record's start directly follows the end of another record, rather than a space, a bar or a quote as in Docker's JSON.
+/// Whether a record's start directly follows the end of another record, rather than a space, a bar
+/// or a quote as in Docker's JSON.
 fn follows_another_record(text: &str, at: usize) -> bool {
     let before = text.get(..at).unwrap_or_default();
     // The end of a terminal's colour: `ESC [ 0 m`.
-    let is_colour = before.ends_with('m') && before.rfind('\u{1b}').is_some_and(|escape| at - escape <= MAX_COLOUR_SEQUENCE_LEN);
-    !is_colour && before.chars().next_back().is_some_and(|c| c.is_alphanumeric() || matches!(c, ')' | ']' | '}' | '.' | '!'))
+    let is_colour = before.ends_with('m')
+        && before.rfind('\u{1b}').is_some_and(|escape| at - escape <= MAX_COLOUR_SEQUENCE_LEN);
+    !is_colour
+        && before
+            .chars()
+            .next_back()
+            .is_some_and(|c| c.is_alphanumeric() || matches!(c, ')' | ']' | '}' | '.' | '!'))
 }
 
 #[cfg(test)]
@@ -132,7 +158,11 @@ mod tests {
 
     fn cut_up(text: &str) -> Vec<String> {
         let source = Source::new("mail.txt");
-        let held = text.lines().zip(1..).map(|(line, number)| source.line(number, line).to_owned_line()).collect();
+        let held = text
+            .lines()
+            .zip(1..)
+            .map(|(line, number)| source.line(number, line).to_owned_line())
+            .collect();
         let say = |line: &OwnedLine| {
             let place = line.line().quote();
             format!("{}-{} {}", place.citation().line(), place.citation().end_line(), line.text())
@@ -154,17 +184,26 @@ mod tests {
                 "2-3 2018-12-08 06:59:03.397005 I | raft: a",
             ]
         );
-        let page = r#"{"level":"warn","msg":"a"}{"level":"warn","msg":"b"}{"level":"info","msg":"c"}"#;
+        let page =
+            r#"{"level":"warn","msg":"a"}{"level":"warn","msg":"b"}{"level":"info","msg":"c"}"#;
         assert_eq!(cut_up(page).len(), 3);
     }
 
     #[test]
     fn health_results_on_one_line_are_split() {
         let text = "http://a:1 is healthy: took = 4ms http://b:1 is unhealthy: failed to commit Error: unhealthy cluster";
-        let apart = ["http://a:1 is healthy: took = 4ms", "http://b:1 is unhealthy: failed to commit Error: unhealthy cluster"];
+        let apart = [
+            "http://a:1 is healthy: took = 4ms",
+            "http://b:1 is unhealthy: failed to commit Error: unhealthy cluster",
+        ];
         assert_eq!(split_health_results(text).unwrap(), apart);
         assert!(split_health_results("http://a:1 is healthy: took = 4ms").is_none());
-        assert!(split_health_results("one is healthy: it answers, and the other is unhealthy: it does not").is_none());
+        assert!(
+            split_health_results(
+                "one is healthy: it answers, and the other is unhealthy: it does not"
+            )
+            .is_none()
+        );
     }
 
     #[test]

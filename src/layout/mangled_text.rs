@@ -23,7 +23,10 @@ const REPAIRS: &[fn(&str) -> Option<String>] = &[
 pub(super) fn unmangle(text: &str) -> Cow<'_, str> {
     let mut plain = Cow::Borrowed(text);
     // Fast path for most lines, to which no repair applies.
-    if text.is_ascii() && memchr3(b'&', b'\x1b', b'\\', text.as_bytes()).is_none() && end_of_unit(text).is_none() {
+    if text.is_ascii()
+        && memchr3(b'&', b'\x1b', b'\\', text.as_bytes()).is_none()
+        && end_of_unit(text).is_none()
+    {
         return plain;
     }
     for layer in REPAIRS {
@@ -34,7 +37,8 @@ pub(super) fn unmangle(text: &str) -> Cow<'_, str> {
     plain
 }
 
-/// Extracts the log record from a quoted CSV row, such as `"a","{""level"":""warn""}"`. Without doubled quotes, takes the longest field if it is a sentence.
+/// Extracts the log record from a quoted CSV row, such as `"a","{""level"":""warn""}"`. Without
+/// doubled quotes, takes the longest field if it is a sentence.
 pub(super) fn record_from_csv_row(text: &str) -> Option<String> {
     let row = text.trim().strip_prefix('"')?.strip_suffix('"')?;
     // A header row with one column per metric series: all of its fields matter.
@@ -43,24 +47,37 @@ pub(super) fn record_from_csv_row(text: &str) -> Option<String> {
     }
     if !row.contains("\"\"") {
         let longest = row.split("\",\"").max_by_key(|field| field.len())?;
-        let is_sentence = longest.len() < row.len() && longest.split(' ').count() > 3 && !row.replace("\",\"", "").contains('"');
+        let is_sentence = longest.len() < row.len()
+            && longest.split(' ').count() > 3
+            && !row.replace("\",\"", "").contains('"');
         return is_sentence.then(|| longest.to_owned());
     }
     // Hide the doubled quotes; the remaining ones delimit fields.
-    let fields: Vec<String> = row.replace("\"\"", "\u{0}").split("\",\"").map(|field| field.replace('\u{0}', "\"")).collect();
+    let fields: Vec<String> = row
+        .replace("\"\"", "\u{0}")
+        .split("\",\"")
+        .map(|field| field.replace('\u{0}', "\""))
+        .collect();
     let is_whole = row.replace("\"\"", "").replace("\",\"", "").bytes().all(|b| b != b'"');
     fields.into_iter().max_by_key(String::len).filter(|_| is_whole)
 }
 
 /// HTML tags that mark a line break in a web page or chat export.
-const TAGS: &[&str] = &["<br>", "<br/>", "<br />", "<p>", "</p>", "<pre>", "</pre>", "<code>", "</code>", "<div>", "</div>"];
+const TAGS: &[&str] = &[
+    "<br>", "<br/>", "<br />", "<p>", "</p>", "<pre>", "</pre>", "<code>", "</code>", "<div>",
+    "</div>",
+];
 
 /// Splits a line at line-breaking tags. Returns `None` if it has none.
 pub(super) fn cut_at_tags(text: &str) -> Option<Vec<&str>> {
     let mut pieces = Vec::new();
     let (mut rest, mut from) = (text, 0);
-    while let Some(at) = rest.as_bytes().get(from..).and_then(|rest| memchr(b'<', rest)).map(|at| at + from) {
-        let tag = TAGS.iter().find(|tag| rest.get(at..at + tag.len()).is_some_and(|found| found.eq_ignore_ascii_case(tag)));
+    while let Some(at) =
+        rest.as_bytes().get(from..).and_then(|rest| memchr(b'<', rest)).map(|at| at + from)
+    {
+        let tag = TAGS.iter().find(|tag| {
+            rest.get(at..at + tag.len()).is_some_and(|found| found.eq_ignore_ascii_case(tag))
+        });
         match tag {
             Some(tag) => {
                 pieces.push(rest.get(..at).unwrap_or_default());
@@ -77,14 +94,16 @@ pub(super) fn cut_at_tags(text: &str) -> Option<Vec<&str>> {
     Some(pieces)
 }
 
-/// Removes ANSI colour and erase sequences (`ESC [ … m`, `K`), which are common in recorded sessions.
+/// Removes ANSI colour and erase sequences (`ESC [ … m`, `K`), which are common in recorded
+/// sessions.
 fn strip_colours(text: &str) -> Option<String> {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
     while let Some((before, tail)) = rest.split_once("\u{1b}[") {
         let end = tail.find(|c: char| !(c.is_ascii_digit() || matches!(c, ';' | ':' | '?')));
         out.push_str(before);
-        rest = match end.and_then(|end| tail.get(end..)).filter(|tail| tail.starts_with(['m', 'K'])) {
+        rest = match end.and_then(|end| tail.get(end..)).filter(|tail| tail.starts_with(['m', 'K']))
+        {
             Some(tail) => tail.get(1..).unwrap_or_default(),
             None => {
                 out.push_str("\u{1b}[");
@@ -96,10 +115,11 @@ fn strip_colours(text: &str) -> Option<String> {
     (out != text).then_some(out)
 }
 
-/// Unescapes JSON or a log line that was copied out of a string, if every quote is escaped: `{\"level\":\"warn\"}`.
+/// Unescapes JSON or a log line that was copied out of a string, if every quote is escaped:
+/// `{\"level\":\"warn\"}`.
 fn unescape_quotes(text: &str) -> Option<String> {
-    let is_escaped =
-        (text.contains("{\\\"") || (text.contains("\\\"") && is_log(text))) && !text.replace("\\\"", "").contains('"');
+    let is_escaped = (text.contains("{\\\"") || (text.contains("\\\"") && is_log(text)))
+        && !text.replace("\\\"", "").contains('"');
     is_escaped.then(|| text.replace("\\\\", "\u{0}").replace("\\\"", "\"").replace('\u{0}', "\\"))
 }
 
@@ -138,10 +158,12 @@ const ENTITIES: &[(&str, char)] = &[
     ("&amp;", '&'),
 ];
 
-/// Decodes HTML entities, unless the line also has raw `<`, `>` or `"`: an escaper would have replaced all of them.
+/// Decodes HTML entities, unless the line also has raw `<`, `>` or `"`: an escaper would have
+/// replaced all of them.
 fn decode_entities(text: &str) -> Option<String> {
     let has_raw_chars = text.trim_start_matches(['>', ' ']).contains(['<', '>', '"']);
-    if has_raw_chars || !text.contains('&') || !ENTITIES.iter().any(|(name, _)| text.contains(name)) {
+    if has_raw_chars || !text.contains('&') || !ENTITIES.iter().any(|(name, _)| text.contains(name))
+    {
         return None;
     }
     let decoded_once = decode(text);
@@ -174,7 +196,8 @@ fn decode(text: &str) -> String {
     out
 }
 
-/// Converts full-width characters next to Latin text to ASCII. Between ideographs, they are ordinary punctuation and are kept.
+/// Converts full-width characters next to Latin text to ASCII. Between ideographs, they are
+/// ordinary punctuation and are kept.
 fn narrow_full_width_chars(text: &str) -> Option<String> {
     let is_wide = |c: char| ('\u{ff01}'..='\u{ff5e}').contains(&c);
     if text.is_ascii() || !text.contains(is_wide) {
@@ -217,12 +240,14 @@ fn is_log(text: &str) -> bool {
     LOG_MARKERS.iter().any(|sign| text.contains(sign))
 }
 
-/// Replaces typographic double quotes if the line has no plain ones. coreutils really prints `‘file’`, so that is kept.
+/// Replaces typographic double quotes if the line has no plain ones. coreutils really prints
+/// `‘file’`, so that is kept.
 fn straighten_quotes(text: &str) -> Option<String> {
     let is_curly = |c| matches!(c, '“' | '”' | '„' | '‟');
     let is_sure = !text.is_ascii()
         && !text.contains('"')
-        && (CURLY_QUOTE_CONTEXTS.iter().any(|pair| text.contains(pair)) || (text.contains(is_curly) && is_log(text)));
+        && (CURLY_QUOTE_CONTEXTS.iter().any(|pair| text.contains(pair))
+            || (text.contains(is_curly) && is_log(text)));
     is_sure.then(|| text.replace(is_curly, "\""))
 }
 
@@ -233,26 +258,41 @@ fn straighten_apostrophes(text: &str) -> Option<String> {
         .then(|| text.replace(is_curly, "'"))
 }
 
-/// Restores a journal line that was copied from a table: `Jul 23 11:26:15⇥db-1⇥etcd[181]⇥…`, or with spaces instead of tabs.
+/// Restores a journal line that was copied from a table: `Jul 23 11:26:15⇥db-1⇥etcd[181]⇥…`, or
+/// with spaces instead of tabs.
 fn join_journal_columns(text: &str) -> Option<String> {
     let (before, message) = text.split_at_checked(end_of_unit(text)?)?;
-    Some(format!("{}: {}", before.split_whitespace().collect::<Vec<_>>().join(" "), message.trim_start()))
+    Some(format!(
+        "{}: {}",
+        before.split_whitespace().collect::<Vec<_>>().join(" "),
+        message.trim_start()
+    ))
 }
 
-/// Returns the end of `etcd[181]` if it is the fifth word of a timestamped line and is followed by a column gap instead of a colon.
+/// Returns the end of `etcd[181]` if it is the fifth word of a timestamped line and is followed by
+/// a column gap instead of a colon.
 fn end_of_unit(text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     let end = memchr(b']', bytes)? + 1;
     let is_column = matches!(bytes.get(end..)?, [b'\t', ..] | [b' ', b' ', ..]);
     let before = text.get(..end).filter(|_| is_column && is_dated(text))?;
-    let is_unit = |word: &str| word.split_once('[').is_some_and(|(name, id)| !name.is_empty() && id.len() > 1);
-    before.split_whitespace().nth(4).filter(|word| before.ends_with(word) && is_unit(word)).map(|_| end)
+    let is_unit = |word: &str| {
+        word.split_once('[').is_some_and(|(name, id)| !name.is_empty() && id.len() > 1)
+    };
+    before
+        .split_whitespace()
+        .nth(4)
+        .filter(|word| before.ends_with(word) && is_unit(word))
+        .map(|_| end)
 }
 
 /// Restores the hyphens before a flag that a word processor turned into dashes.
 fn restore_hyphens(text: &str) -> Option<String> {
     let is_dash = |c: char| matches!(c, '–' | '—' | '−');
-    if text.is_ascii() || !text.contains(is_dash) || !["ctl ", "curl ", "etcd "].iter().any(|program| text.contains(program)) {
+    if text.is_ascii()
+        || !text.contains(is_dash)
+        || !["ctl ", "curl ", "etcd "].iter().any(|program| text.contains(program))
+    {
         return None;
     }
     let mut out = String::with_capacity(text.len());
@@ -289,14 +329,35 @@ mod tests {
             ("is healthy：got http：／／10.0.0.1：2379", "is healthy: got http://10.0.0.1:2379"),
             ("etcd_x_bucket{le=“0.001”} 3", "etcd_x_bucket{le=\"0.001\"} 3"),
             ("{“level”:”warn”}", "{\"level\":\"warn\"}"),
-            ("2018-12-08 06:57:11.7 W | a: request “key” took", "2018-12-08 06:57:11.7 W | a: request \"key\" took"),
-            (r#"2018-12-08 06:57:11.7 W | a: request \"key\" took"#, r#"2018-12-08 06:57:11.7 W | a: request "key" took"#),
-            ("\u{1b}[36metcd1  | \u{1b}[0mW | etcdserver: a\u{1b}[0;1;31m b\u{1b}[K", "etcd1  | W | etcdserver: a b"),
-            (r#"{\"level\":\"warn\",\"msg\":\"a \\\"b\\\"\"}"#, r#"{"level":"warn","msg":"a \"b\""}"#),
-            ("Jul 23 11:26:15\tdb-1\tetcd[181]\ta [b]\tc", "Jul 23 11:26:15 db-1 etcd[181]: a [b]\tc"),
+            (
+                "2018-12-08 06:57:11.7 W | a: request “key” took",
+                "2018-12-08 06:57:11.7 W | a: request \"key\" took",
+            ),
+            (
+                r#"2018-12-08 06:57:11.7 W | a: request \"key\" took"#,
+                r#"2018-12-08 06:57:11.7 W | a: request "key" took"#,
+            ),
+            (
+                "\u{1b}[36metcd1  | \u{1b}[0mW | etcdserver: a\u{1b}[0;1;31m b\u{1b}[K",
+                "etcd1  | W | etcdserver: a b",
+            ),
+            (
+                r#"{\"level\":\"warn\",\"msg\":\"a \\\"b\\\"\"}"#,
+                r#"{"level":"warn","msg":"a \"b\""}"#,
+            ),
+            (
+                "Jul 23 11:26:15\tdb-1\tetcd[181]\ta [b]\tc",
+                "Jul 23 11:26:15 db-1 etcd[181]: a [b]\tc",
+            ),
             ("Jul  3 11:26:15 db-1   etcd[181]   a b", "Jul 3 11:26:15 db-1 etcd[181]: a b"),
-            ("2018-12-08 06:57:11.7 W | a: the pipeline’s buffer", "2018-12-08 06:57:11.7 W | a: the pipeline's buffer"),
-            ("$ etcdctl —endpoints=a –w json ––cluster", "$ etcdctl --endpoints=a -w json --cluster"),
+            (
+                "2018-12-08 06:57:11.7 W | a: the pipeline’s buffer",
+                "2018-12-08 06:57:11.7 W | a: the pipeline's buffer",
+            ),
+            (
+                "$ etcdctl —endpoints=a –w json ––cluster",
+                "$ etcdctl --endpoints=a -w json --cluster",
+            ),
         ] {
             assert_eq!(unmangle(disguised), expected);
         }
@@ -329,15 +390,23 @@ mod tests {
             record_from_csv_row(r#""a journal: W | b: ""c"" with ""d""""#).as_deref(),
             Some(r#"a journal: W | b: "c" with "d""#)
         );
-        assert_eq!(record_from_csv_row(r#""1","{""level"":""warn""}""#).as_deref(), Some(r#"{"level":"warn"}"#));
+        assert_eq!(
+            record_from_csv_row(r#""1","{""level"":""warn""}""#).as_deref(),
+            Some(r#"{"level":"warn"}"#)
+        );
         let row = r#""2026-11-26T02:31:37Z","db-1","Nov 26 02:31:37 db-1 etcd[53]: peer 1d88db970d2006ec became active""#;
         assert_eq!(
             record_from_csv_row(row).as_deref(),
             Some("Nov 26 02:31:37 db-1 etcd[53]: peer 1d88db970d2006ec became active")
         );
-        for text in
-            [r#""a": """#, r#""a""#, r#"a ""b"""#, r#"{"a":""}"#, r#""a one","b two""#, r#""level":"warn","msg":"a b c d e""#]
-        {
+        for text in [
+            r#""a": """#,
+            r#""a""#,
+            r#"a ""b"""#,
+            r#"{"a":""}"#,
+            r#""a one","b two""#,
+            r#""level":"warn","msg":"a b c d e""#,
+        ] {
             assert_eq!(record_from_csv_row(text), None, "{text}");
         }
     }

@@ -1,6 +1,8 @@
-//! Detects the layout of an input: which tool wrote it, which node each file belongs to, and which command produced each output.
+//! Detects the layout of an input: which tool wrote it, which node each file belongs to, and which
+//! command produced each output.
 //!
-//! A layout is a table from path patterns to nodes, not code in a parser. Evidence is recognized by its content; a layout only adds information that the content lacks.
+//! A layout is a table from path patterns to nodes, not code in a parser. Evidence is recognized by
+//! its content; a layout only adds information that the content lacks.
 
 mod chat;
 mod foreign;
@@ -23,8 +25,8 @@ mod unrelated;
 mod wrapped;
 
 pub use foreign::{
-    BUNDLE_FORMATS, BundleFormat, MissingEvidence, detect_format, host_of_report, host_report_root, is_hostname_file,
-    is_version_file, kubespray_host, node_of_archive,
+    BUNDLE_FORMATS, BundleFormat, MissingEvidence, detect_format, host_of_report, host_report_root,
+    is_hostname_file, is_version_file, kubespray_host, node_of_archive,
 };
 pub use loose::{named_in, node_of};
 pub use native::{folder_of, is_collected, is_manifest};
@@ -66,8 +68,15 @@ pub enum Layout {
 }
 
 impl Layout {
-    /// Determines the layout from whether the input has an etcd-triage manifest, the format detected from its paths, whether it is a single file or standard input, and its number of prompts.
-    pub fn detect(is_bundle: bool, form: Option<Self>, is_single_file: bool, prompts: usize) -> Self {
+    /// Determines the layout from whether the input has an etcd-triage manifest, the format
+    /// detected from its paths, whether it is a single file or standard input, and its number of
+    /// prompts.
+    pub fn detect(
+        is_bundle: bool,
+        form: Option<Self>,
+        is_single_file: bool,
+        prompts: usize,
+    ) -> Self {
         match (is_single_file, prompts) {
             _ if is_bundle => Self::Bundle,
             (false, _) if form.is_some() => form.unwrap_or(Self::Loose),
@@ -79,7 +88,8 @@ impl Layout {
         }
     }
 
-    /// Whether a person selected the evidence by hand. For a collector's output, it is known which evidence is missing.
+    /// Whether a person selected the evidence by hand. For a collector's output, it is known which
+    /// evidence is missing.
     pub fn is_hand_picked(self) -> bool {
         matches!(self, Self::Loose | Self::Terminal | Self::Text)
     }

@@ -1,4 +1,5 @@
-//! The layout of etcd-triage's own bundles: a folder with the manifest at its top and `nodes/NODE/…` below. An input may contain several.
+//! The layout of etcd-triage's own bundles: a folder with the manifest at its top and
+//! `nodes/NODE/…` below. An input may contain several.
 
 use crate::bundle::MANIFEST;
 
@@ -14,7 +15,10 @@ pub fn folder_of(manifest: &str) -> &str {
 
 /// Whether a path has the form that only `collect` writes: `nodes/NODE/KIND/FILE`.
 pub fn is_collected(path: &str) -> bool {
-    let below = path.rsplit_once("nodes/").filter(|(top, _)| top.is_empty() || top.ends_with('/')).map(|(_, below)| below);
+    let below = path
+        .rsplit_once("nodes/")
+        .filter(|(top, _)| top.is_empty() || top.ends_with('/'))
+        .map(|(_, below)| below);
     below.is_some_and(|below| below.matches('/').count() >= 2)
 }
 
@@ -24,8 +28,15 @@ mod tests {
 
     #[test]
     fn collected_files_are_nested_deeper_than_hand_placed_ones() {
-        assert!(is_collected("etcd-triage_a/nodes/a/etcdctl/version.txt") && is_collected("nodes/a/journal/etcd.log"));
-        assert!(!is_collected("nodes/a/etcd.log") && !is_collected("my-nodes/a/b/c.log") && !is_collected("etcd.log"));
+        assert!(
+            is_collected("etcd-triage_a/nodes/a/etcdctl/version.txt")
+                && is_collected("nodes/a/journal/etcd.log")
+        );
+        assert!(
+            !is_collected("nodes/a/etcd.log")
+                && !is_collected("my-nodes/a/b/c.log")
+                && !is_collected("etcd.log")
+        );
     }
 
     #[test]

@@ -61,12 +61,16 @@ fn begins(text: &str, words: &str) -> bool {
 
 /// Whether a line can be the beginning of what goes on in the next.
 pub(super) fn can_go_on(text: &str) -> bool {
-    !text.trim().is_empty() && !text.starts_with(['|', '+']) && (is_opening(text) || has_syslog_date(text))
+    !text.trim().is_empty()
+        && !text.starts_with(['|', '+'])
+        && (is_opening(text) || has_syslog_date(text))
 }
 
-/// `member 2c2b493165507658 is …`, `2c2b493165507658, started, …`, `2c2b493165507658: name=…`, `http://10.0.0.1:2379 is …`.
+/// `member 2c2b493165507658 is …`, `2c2b493165507658, started, …`, `2c2b493165507658: name=…`,
+/// `http://10.0.0.1:2379 is …`.
 fn is_answer(text: &str) -> bool {
-    let is_id = |word: &str| (8..=16).contains(&word.len()) && word.bytes().all(|b| b.is_ascii_hexdigit());
+    let is_id =
+        |word: &str| (8..=16).contains(&word.len()) && word.bytes().all(|b| b.is_ascii_hexdigit());
     let (first, rest) = text.split_at(text.find([' ', ',', ':', '[']).unwrap_or(text.len()));
     (first == "member" && rest.get(1..).and_then(|rest| rest.split(' ').next()).is_some_and(is_id))
         // In JSON that broke within a number `74366996,"peerURLs"` may begin a line.
@@ -78,8 +82,10 @@ fn is_answer(text: &str) -> bool {
 
 /// `0.796 @[1780999700]`, as `promtool query range` writes each value below its series.
 fn is_value(text: &str) -> bool {
-    let is_time = |time: &str| time.strip_suffix(']').is_some_and(|time| time.parse::<f64>().is_ok());
-    text.split_once(" @[").is_some_and(|(value, time)| value.parse::<f64>().is_ok() && is_time(time))
+    let is_time =
+        |time: &str| time.strip_suffix(']').is_some_and(|time| time.parse::<f64>().is_ok());
+    text.split_once(" @[")
+        .is_some_and(|(value, time)| value.parse::<f64>().is_ok() && is_time(time))
 }
 
 #[cfg(test)]
@@ -88,7 +94,9 @@ mod tests {
 
     #[test]
     fn a_number_of_json_that_was_broken_begins_nothing() {
-        assert!(!is_opening("74366996,\"peerURLs\":[\"http://10.0.0.1:2380\"]},{\"ID\":9160012389481971595"));
+        assert!(!is_opening(
+            "74366996,\"peerURLs\":[\"http://10.0.0.1:2380\"]},{\"ID\":9160012389481971595"
+        ));
     }
 
     #[test]
@@ -117,9 +125,14 @@ mod tests {
 
     #[test]
     fn what_a_wrap_leaves_begins_nothing() {
-        for text in
-            ["79", "http://10.0.0.2:2379", "0.001\"} 291808", "healthy result from x", "(error \"EOF\")", "_seconds_sum 12.5 x"]
-        {
+        for text in [
+            "79",
+            "http://10.0.0.2:2379",
+            "0.001\"} 291808",
+            "healthy result from x",
+            "(error \"EOF\")",
+            "_seconds_sum 12.5 x",
+        ] {
             assert!(!is_opening(text), "{text}");
         }
     }

@@ -1,4 +1,5 @@
-//! Repairs pasted text before parsing: removes markup from its lines, joins broken records and turns chat headers into boundaries.
+//! Repairs pasted text before parsing: removes markup from its lines, joins broken records and
+//! turns chat headers into boundaries.
 
 use std::sync::LazyLock;
 
@@ -6,7 +7,9 @@ use memchr::{memchr, memchr2, memchr3, memmem::Finder};
 
 use super::{
     chat, lost_newlines, mangled_text,
-    marks::{is_quoted, split_file_prefixes, strip_line_numbers, without_list_mark, without_quote_mark},
+    marks::{
+        is_quoted, split_file_prefixes, strip_line_numbers, without_list_mark, without_quote_mark,
+    },
     opening::is_opening,
     prompt::prompt,
     tables, task,
@@ -29,14 +32,16 @@ pub enum Piece {
 /// The number of leading bytes used to decide whether a text is a paste.
 pub const PASTE_PROBE_BYTES: usize = 64 * 1024;
 
-/// Whether the beginning of a text looks like a paste. An ordinary log does not, and is parsed without repairs.
+/// Whether the beginning of a text looks like a paste. An ordinary log does not, and is parsed
+/// without repairs.
 pub fn looks_pasted(text: &str) -> bool {
     if is_only_metrics(text) {
         return false;
     }
     let lines: Vec<&str> = text.lines().collect();
     let is_broken = |first: &str, next: &str| {
-        let is_open = first.starts_with(['{', '[']) && !first.ends_with(['}', ']']) && first.len() > 2;
+        let is_open =
+            first.starts_with(['{', '[']) && !first.ends_with(['}', ']']) && first.len() > 2;
         (is_open || is_dated(first)) && !is_opening(next) || starts_pretty_record(first, next)
     };
     split_file_prefixes(&lines).is_some()
@@ -47,7 +52,8 @@ pub fn looks_pasted(text: &str) -> bool {
         || tables::is_any_broken(&lines)
 }
 
-/// Whether a line lacks every character that paste markup needs: those of prompts, quoting, tags, bars, entities and clock times.
+/// Whether a line lacks every character that paste markup needs: those of prompts, quoting, tags,
+/// bars, entities and clock times.
 fn has_no_markup_chars(text: &str) -> bool {
     let bytes = text.as_bytes();
     text.starts_with(|c: char| c.is_ascii_lowercase())
@@ -61,7 +67,8 @@ fn has_no_markup_chars(text: &str) -> bool {
 /// Finds the start of a JSON record.
 static RECORD: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("{\""));
 
-/// Whether a text consists only of Prometheus metrics, as most of a bundle does. Such a text has no markup and no wrapped lines. Checks for markup characters in the whole text at once.
+/// Whether a text consists only of Prometheus metrics, as most of a bundle does. Such a text has no
+/// markup and no wrapped lines. Checks for markup characters in the whole text at once.
 fn is_only_metrics(text: &str) -> bool {
     let bytes = text.as_bytes();
     let begins = text.starts_with("# HELP ") || text.starts_with("# TYPE ");
@@ -72,7 +79,8 @@ fn is_only_metrics(text: &str) -> bool {
             && RECORD.find(bytes).is_none()
     };
     let is_lower = |text: &str| text.starts_with(|c: char| c.is_ascii_lowercase());
-    // A metric's comment must not be a root prompt with a command, or a chat header, which ends with a time.
+    // A metric's comment must not be a root prompt with a command, or a chat header, which ends
+    // with a time.
     let is_comment = |rest: &str| {
         let may_have_clock = chat::may_be_header(rest) && memchr(b':', rest.as_bytes()).is_some();
         is_lower(rest) && memchr(b'#', rest.as_bytes()).is_none() && !may_have_clock
@@ -89,7 +97,8 @@ fn is_only_metrics(text: &str) -> bool {
         if !is_lower(line) || memchr2(b'#', b':', line.as_bytes()).is_some() {
             return false;
         }
-        if !last.is_empty() && line.strip_prefix(last).is_some_and(|labels| labels.starts_with('{')) {
+        if !last.is_empty() && line.strip_prefix(last).is_some_and(|labels| labels.starts_with('{'))
+        {
             return true;
         }
         last = line.split_once('{').map_or("", |(name, _)| name);
@@ -97,12 +106,19 @@ fn is_only_metrics(text: &str) -> bool {
     })
 }
 
-/// Whether no line could be a chat header, which ends with a time. For metrics and kernel files, only such a header indicates a paste.
+/// Whether no line could be a chat header, which ends with a time. For metrics and kernel files,
+/// only such a header indicates a paste.
 pub fn has_no_chat_header(text: &str) -> bool {
     let bytes = text.as_bytes();
     memchr::memchr_iter(b':', bytes).all(|colon| {
-        let begin = bytes.get(..colon).and_then(|before| memchr::memrchr(b'\n', before)).map_or(0, |end| end + 1);
-        let end = bytes.get(colon..).and_then(|rest| memchr(b'\n', rest)).map_or(bytes.len(), |length| colon + length);
+        let begin = bytes
+            .get(..colon)
+            .and_then(|before| memchr::memrchr(b'\n', before))
+            .map_or(0, |end| end + 1);
+        let end = bytes
+            .get(colon..)
+            .and_then(|rest| memchr(b'\n', rest))
+            .map_or(bytes.len(), |length| colon + length);
         text.get(begin..end).is_some_and(|line| chat::header(line).is_none())
     })
 }
@@ -131,26 +147,41 @@ fn has_paste_markup(text: &str) -> bool {
 pub fn repair_paste(pasted: Vec<OwnedLine>) -> Vec<Piece> {
     let mut lines = unmangle_lines(file_prefixes_to_headings(pasted));
     let quoted = strip_layer(&mut lines, |texts| {
-        (0..texts.len()).filter_map(|at| without_quote_mark(texts, at).map(|text| (at, text.to_owned()))).collect()
+        (0..texts.len())
+            .filter_map(|at| without_quote_mark(texts, at).map(|text| (at, text.to_owned())))
+            .collect()
     });
     let is_quoted = quoted * 2 > lines.len();
-    strip_layer(&mut lines, |texts| strip_line_numbers(texts).into_iter().map(|(at, text)| (at, text.to_owned())).collect());
     strip_layer(&mut lines, |texts| {
-        texts.iter().enumerate().filter_map(|(at, text)| Some((at, without_list_mark(text)?.to_owned()))).collect()
+        strip_line_numbers(texts).into_iter().map(|(at, text)| (at, text.to_owned())).collect()
     });
     strip_layer(&mut lines, |texts| {
-        texts.iter().enumerate().filter_map(|(at, text)| Some((at, mangled_text::record_from_csv_row(text)?))).collect()
+        texts
+            .iter()
+            .enumerate()
+            .filter_map(|(at, text)| Some((at, without_list_mark(text)?.to_owned())))
+            .collect()
+    });
+    strip_layer(&mut lines, |texts| {
+        texts
+            .iter()
+            .enumerate()
+            .filter_map(|(at, text)| Some((at, mangled_text::record_from_csv_row(text)?)))
+            .collect()
     });
     let lines = lost_newlines::split_glued_records(lines);
     // A mail can also quote what was copied out of a terminal.
-    let is_quoted = is_quoted && !Wraps::detect(&lines.iter().map(OwnedLine::text).collect::<Vec<_>>()).is_terminal_wrap();
+    let is_quoted = is_quoted
+        && !Wraps::detect(&lines.iter().map(OwnedLine::text).collect::<Vec<_>>())
+            .is_terminal_wrap();
     let pieces = |fragment: Option<Vec<OwnedLine>>| {
         fragment.map_or_else(|| vec![Piece::Boundary], |lines| join_wrapped_lines(lines, is_quoted))
     };
     cut_at_headers(lines).into_iter().flat_map(pieces).collect()
 }
 
-/// Converts lines prefixed with file names, as `grep` prints them, to one heading per file, as `tail` prints them.
+/// Converts lines prefixed with file names, as `grep` prints them, to one heading per file, as
+/// `tail` prints them.
 fn file_prefixes_to_headings(pasted: Vec<OwnedLine>) -> Vec<OwnedLine> {
     let texts: Vec<&str> = pasted.iter().map(OwnedLine::text).collect();
     let Some(named) = split_file_prefixes(&texts) else { return pasted };
@@ -284,12 +315,19 @@ fn join_continued_commands(lines: Vec<OwnedLine>) -> Vec<OwnedLine> {
                 let text = line.text().trim();
                 // Strip the shell's continuation prompt.
                 let text = text.strip_prefix("> ").unwrap_or(text);
-                let whole = format!("{} {text}", command.text().trim_end().trim_end_matches('\\').trim_end());
+                let whole = format!(
+                    "{} {text}",
+                    command.text().trim_end().trim_end_matches('\\').trim_end()
+                );
                 command.join(&line, whole);
                 lines_left -= 1;
             }
             None => {
-                lines_left = if is_open(&line) && prompt(line.text()).is_some() { MAX_COMMAND_LINES } else { 0 };
+                lines_left = if is_open(&line) && prompt(line.text()).is_some() {
+                    MAX_COMMAND_LINES
+                } else {
+                    0
+                };
                 out.push(line);
             }
         }
@@ -304,12 +342,21 @@ mod tests {
 
     fn repaired(text: &str) -> Vec<String> {
         let source = Source::new("paste.txt");
-        let held = text.lines().zip(1..).map(|(line, number)| source.line(number, line).to_owned_line()).collect();
+        let held = text
+            .lines()
+            .zip(1..)
+            .map(|(line, number)| source.line(number, line).to_owned_line())
+            .collect();
         let say = |piece: &Piece| match piece {
             Piece::Boundary => "(edge)".to_owned(),
             Piece::Line(line) => {
                 let place = line.line().quote();
-                format!("{}-{} {}", place.citation().line(), place.citation().end_line(), line.text())
+                format!(
+                    "{}-{} {}",
+                    place.citation().line(),
+                    place.citation().end_line(),
+                    line.text()
+                )
             }
         };
         repair_paste(held).iter().map(say).collect()
@@ -336,8 +383,14 @@ mod tests {
     fn the_names_of_files_before_all_lines_become_headings() {
         let found = "df.txt:Filesystem a\ndf.txt:/dev/sda1 b\nb/etcd.log:panic: a\nb/etcd.log:";
         assert!(looks_pasted(found));
-        let read =
-            ["1-1 ==> df.txt <==", "1-1 Filesystem a", "2-2 /dev/sda1 b", "3-3 ==> b/etcd.log <==", "3-3 panic: a", "4-4 "];
+        let read = [
+            "1-1 ==> df.txt <==",
+            "1-1 Filesystem a",
+            "2-2 /dev/sda1 b",
+            "3-3 ==> b/etcd.log <==",
+            "3-3 panic: a",
+            "4-4 ",
+        ];
         assert_eq!(repaired(found), read);
         assert!(!looks_pasted(&found.replace("b/etcd.log", "10.0.0.1")));
     }
@@ -351,7 +404,14 @@ mod tests {
         for line in metrics.lines() {
             assert!(!needs_repair(line), "{line}");
         }
-        for line in ["# etcdctl member list", "> etcd_server_has_leader 1", "Bob 14:03", "a sentence.", "", "db-1:~ # df"] {
+        for line in [
+            "# etcdctl member list",
+            "> etcd_server_has_leader 1",
+            "Bob 14:03",
+            "a sentence.",
+            "",
+            "db-1:~ # df",
+        ] {
             assert!(!is_only_metrics(&format!("{metrics}{line}\n{metrics}")), "{line}");
             assert!(!is_only_metrics(&format!("{line}\n{metrics}")), "{line}");
         }
@@ -383,14 +443,17 @@ mod tests {
             "a &quot;b&quot;",
             "etcd “quoted”",
         ] {
-            let cuts = line.char_indices().flat_map(|(at, _)| [line.get(at..), line.get(..at)]).flatten();
+            let cuts =
+                line.char_indices().flat_map(|(at, _)| [line.get(at..), line.get(..at)]).flatten();
             for text in cuts.map(str::trim) {
                 disguised += u32::from(has_paste_markup(text));
                 assert!(!has_no_markup_chars(text) || !has_paste_markup(text), "{text}");
             }
         }
         assert!(disguised > 60, "{disguised}");
-        assert!(has_no_markup_chars("etcd_network_peer_round_trip_time_seconds_bucket{To=\"fcadb635a762105e\",le=\"+Inf\"} 5"));
+        assert!(has_no_markup_chars(
+            "etcd_network_peer_round_trip_time_seconds_bucket{To=\"fcadb635a762105e\",le=\"+Inf\"} 5"
+        ));
     }
 
     #[test]

@@ -1,6 +1,8 @@
-//! Matches the path patterns used in the layout tables, such as `namespaces/{space}/pods/{pod}/etcd/…`.
+//! Matches the path patterns used in the layout tables, such as
+//! `namespaces/{space}/pods/{pod}/etcd/…`.
 //!
-//! A pattern matches from the start of a path or after a `/`. `{name}` captures a part of one path component, `*` matches one without capturing it, and a final `…` matches everything below.
+//! A pattern matches from the start of a path or after a `/`. `{name}` captures a part of one path
+//! component, `*` matches one without capturing it, and a final `…` matches everything below.
 
 /// A successful match, with the captured placeholders.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -46,7 +48,8 @@ fn component_matches<'p>(wanted: &str, part: &'p str, fit: &mut PathMatch<'p>) -
     let (fixed, wanted) = wanted.split_at(placeholder.unwrap_or(wanted.len()));
     let Some(part) = part.strip_prefix(fixed) else { return false };
     let Some((name, behind)) = split_placeholder(wanted) else { return part.is_empty() };
-    // Take the shortest capture that lets the rest match: in `{space}_{pod}_*`, neither a namespace nor a pod contains `_`.
+    // Take the shortest capture that lets the rest match: in `{space}_{pod}_*`, neither a namespace
+    // nor a pod contains `_`.
     let ends = part.char_indices().skip(1).map(|(at, _)| at).chain([part.len()]);
     for end in ends {
         let (taken, rest) = part.split_at(end);
@@ -79,7 +82,10 @@ mod tests {
     fn placeholders_match_within_a_component_and_the_ellipsis_matches_the_rest() {
         let pod = |shape, path| match_path(shape, path).map(|fit| (fit.space, fit.pod));
         let log_path = "top/namespaces/db/pods/etcd-1/etcd/etcd/logs/current.log";
-        assert_eq!(pod("namespaces/{space}/pods/{pod}/etcd/…", log_path), Some((Some("db"), Some("etcd-1"))));
+        assert_eq!(
+            pod("namespaces/{space}/pods/{pod}/etcd/…", log_path),
+            Some((Some("db"), Some("etcd-1")))
+        );
         assert_eq!(
             pod("pods/{space}_{pod}_*/etcd/…", "var/log/pods/db_etcd-1_0f-6b/etcd/0.log"),
             Some((Some("db"), Some("etcd-1")))
@@ -95,6 +101,9 @@ mod tests {
             assert_eq!(match_path(shape, path), None, "{shape} {path}");
         }
         assert_eq!(match_path("sos_commands/…", "2/x/sos_commands/y").map(|fit| fit.at), Some(4));
-        assert_eq!(match_path("a-{node}-previous", "a-b-c-previous").and_then(|fit| fit.node), Some("b-c"));
+        assert_eq!(
+            match_path("a-{node}-previous", "a-b-c-previous").and_then(|fit| fit.node),
+            Some("b-c")
+        );
     }
 }

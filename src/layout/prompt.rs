@@ -9,7 +9,8 @@ pub struct Prompt<'a> {
     pub command: &'a str,
 }
 
-/// Programs that print evidence. After a bare `$` or `#`, only these count as a command: `# heading` and `$ 5` are prose.
+/// Programs that print evidence. After a bare `$` or `#`, only these count as a command:
+/// `# heading` and `$ 5` are prose.
 const PROGRAMS: &[&str] = &[
     "cat",
     "chronyc",
@@ -55,14 +56,26 @@ const PROGRAMS: &[&str] = &[
 const WRAPPER_COMMANDS: &[&str] = &["sudo", "env", "time", "nohup", "exec", "command"];
 
 /// Styles of prompts, tried in this order.
-const STYLES: &[for<'a> fn(&'a str) -> Option<Prompt<'a>>] =
-    &[bracketed, user_at_host, nameless, host_and_path, path_alone, shell_and_version, windows, arrow, bare, host_and_folder];
+const STYLES: &[for<'a> fn(&'a str) -> Option<Prompt<'a>>] = &[
+    bracketed,
+    user_at_host,
+    nameless,
+    host_and_path,
+    path_alone,
+    shell_and_version,
+    windows,
+    arrow,
+    bare,
+    host_and_folder,
+];
 
 /// Parses a line as a prompt with its command.
 pub(super) fn prompt(text: &str) -> Option<Prompt<'_>> {
     let text = without_environment(text.trim());
     // Every style contains one of these characters, or begins with `%` or a non-ASCII symbol.
-    if memchr::memchr3(b'#', b'$', b'>', text.as_bytes()).is_none() && text.starts_with(|c: char| c.is_ascii() && c != '%') {
+    if memchr::memchr3(b'#', b'$', b'>', text.as_bytes()).is_none()
+        && text.starts_with(|c: char| c.is_ascii() && c != '%')
+    {
         return None;
     }
     // Check the first character, to reject long log lines cheaply.
@@ -78,9 +91,15 @@ pub(super) fn prompt(text: &str) -> Option<Prompt<'_>> {
 /// Strips a tag before the prompt, such as Python's `(venv) ` or a site's `[prod] `.
 fn without_environment(text: &str) -> &str {
     let inner = text.strip_prefix('(').and_then(|rest| rest.split_once(')'));
-    let site = || text.strip_prefix('[')?.split_once(']').filter(|(_, rest)| user_at_host(rest.trim_start()).is_some());
+    let site = || {
+        text.strip_prefix('[')?
+            .split_once(']')
+            .filter(|(_, rest)| user_at_host(rest.trim_start()).is_some())
+    };
     match inner.or_else(site) {
-        Some((name, rest)) if name.len() <= 32 && is_host(name) && rest.starts_with(' ') => rest.trim_start(),
+        Some((name, rest)) if name.len() <= 32 && is_host(name) && rest.starts_with(' ') => {
+            rest.trim_start()
+        }
         _ => text,
     }
 }
@@ -93,10 +112,12 @@ fn bracketed(text: &str) -> Option<Prompt<'_>> {
     is_host(host).then(|| Prompt { host: Some(host), command: command.trim() })
 }
 
-/// Parses Debian's `user@host:~$ command`, as well as `user@host ~ $ command` and SUSE's `user@host:~>`.
+/// Parses Debian's `user@host:~$ command`, as well as `user@host ~ $ command` and SUSE's
+/// `user@host:~>`.
 fn user_at_host(text: &str) -> Option<Prompt<'_>> {
     let (user, rest) = text.split_once('@')?;
-    let is_user = user.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b)) || user == NAMELESS;
+    let is_user =
+        user.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b)) || user == NAMELESS;
     let end = rest.find([':', ' ', '$', '#'])?;
     let (host, rest) = rest.split_at_checked(end)?;
     let end = rest.find(['$', '#', '>'])?;
@@ -107,7 +128,8 @@ fn user_at_host(text: &str) -> Option<Prompt<'_>> {
     let command = behind.get(1..)?;
     let is_place = place.len() < 200 && (place.is_empty() || place.starts_with([':', ' ']));
     let is_typed = command.is_empty() || command.starts_with(' ');
-    (is_user && is_host(host) && is_place && is_typed).then(|| Prompt { host: Some(host), command: command.trim() })
+    (is_user && is_host(host) && is_place && is_typed)
+        .then(|| Prompt { host: Some(host), command: command.trim() })
 }
 
 /// The name that bash shows for a user without an entry in `/etc/passwd`, as in many containers.
@@ -127,7 +149,8 @@ fn host_and_path(text: &str) -> Option<Prompt<'_>> {
     let is_typed = command.is_empty() || command.starts_with(' ');
     // A log's `etcd: # …` has no path, and a drive is not a host.
     let is_path = path.starts_with(['~', '/']) && !path.starts_with("//");
-    (host.len() > 1 && is_host(host) && is_path && is_typed).then(|| Prompt { host: Some(host), command: command.trim() })
+    (host.len() > 1 && is_host(host) && is_path && is_typed)
+        .then(|| Prompt { host: Some(host), command: command.trim() })
 }
 
 /// Parses busybox's `/ # command`.
@@ -135,7 +158,8 @@ fn path_alone(text: &str) -> Option<Prompt<'_>> {
     let end = text.find(' ')?;
     let (path, rest) = text.split_at_checked(end)?;
     let command = rest.trim_start().strip_prefix(['#', '$'])?.trim();
-    (path.starts_with(['~', '/']) && runs_known_program(command)).then_some(Prompt { host: None, command })
+    (path.starts_with(['~', '/']) && runs_known_program(command))
+        .then_some(Prompt { host: None, command })
 }
 
 /// `bash-5.1# command`, `sh-4.4$ command`.
@@ -144,7 +168,8 @@ fn shell_and_version(text: &str) -> Option<Prompt<'_>> {
     let end = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;
     let (version, rest) = rest.split_at_checked(end)?;
     let command = rest.strip_prefix(['#', '$'])?;
-    let is_shell = ["ash", "bash", "dash", "ksh", "sh", "zsh"].contains(&shell) && version.contains('.');
+    let is_shell =
+        ["ash", "bash", "dash", "ksh", "sh", "zsh"].contains(&shell) && version.contains('.');
     is_shell.then(|| Prompt { host: None, command: command.trim() })
 }
 
@@ -156,7 +181,8 @@ fn windows(text: &str) -> Option<Prompt<'_>> {
         return None;
     }
     let (path, command) = rest.split_once('>')?;
-    (path.len() < 200 && !path.contains('"')).then(|| Prompt { host: None, command: command.trim() })
+    (path.len() < 200 && !path.contains('"'))
+        .then(|| Prompt { host: None, command: command.trim() })
 }
 
 /// Parses oh-my-zsh's `➜  ~ command` and `➜  folder git:(main) ✗ command`, and `❯ command`.
@@ -168,7 +194,11 @@ fn arrow(text: &str) -> Option<Prompt<'_>> {
     let (_, mut rest) = rest.split_once(' ').unwrap_or((rest, ""));
     rest = rest.trim_start();
     if rest.starts_with("git:(") {
-        rest = rest.split_once(')').map_or("", |(_, behind)| behind).trim_start().trim_start_matches('✗');
+        rest = rest
+            .split_once(')')
+            .map_or("", |(_, behind)| behind)
+            .trim_start()
+            .trim_start_matches('✗');
     }
     Some(Prompt { host: None, command: rest.trim() })
 }
@@ -179,16 +209,19 @@ fn bare(text: &str) -> Option<Prompt<'_>> {
     runs_known_program(command).then_some(Prompt { host: None, command })
 }
 
-/// Parses `host folder # command`, the style of Gentoo and Container Linux, but only with a known program.
+/// Parses `host folder # command`, the style of Gentoo and Container Linux, but only with a known
+/// program.
 fn host_and_folder(text: &str) -> Option<Prompt<'_>> {
     let (host, rest) = text.split_once(' ')?;
     let (folder, rest) = rest.split_once(' ')?;
     let command = rest.strip_prefix("# ").or_else(|| rest.strip_prefix("$ "))?.trim();
     // A machine's name has a number in it more often than a word of prose does.
-    let is_machine =
-        host == "localhost" || host.contains(|c: char| c.is_ascii_digit() || c == '-') || folder.starts_with(['~', '/']);
+    let is_machine = host == "localhost"
+        || host.contains(|c: char| c.is_ascii_digit() || c == '-')
+        || folder.starts_with(['~', '/']);
     let is_folder = !folder.is_empty() && !folder.contains([':', '=', '"']);
-    (is_host(host) && is_machine && is_folder && runs_known_program(command)).then_some(Prompt { host: Some(host), command })
+    (is_host(host) && is_machine && is_folder && runs_known_program(command))
+        .then_some(Prompt { host: Some(host), command })
 }
 
 /// Whether a command line runs one of the programs that print evidence.
@@ -196,14 +229,18 @@ pub(super) fn runs_known_program(command: &str) -> bool {
     program(command).is_some_and(|program| PROGRAMS.contains(&program))
 }
 
-/// Returns the base name of the program that a command line runs, skipping `sudo`, its flags and variable assignments.
+/// Returns the base name of the program that a command line runs, skipping `sudo`, its flags and
+/// variable assignments.
 fn program(command: &str) -> Option<&str> {
     let mut is_started = false;
     for word in command.split_whitespace() {
         if WRAPPER_COMMANDS.contains(&word) {
             is_started = true;
         } else if !is_variable(word) && (!is_started || !word.starts_with('-')) {
-            return word.rsplit(['/', '\\']).next().map(|name| name.strip_suffix(".exe").unwrap_or(name));
+            return word
+                .rsplit(['/', '\\'])
+                .next()
+                .map(|name| name.strip_suffix(".exe").unwrap_or(name));
         }
     }
     None
@@ -215,7 +252,9 @@ fn is_variable(word: &str) -> bool {
 }
 
 pub(super) fn is_host(host: &str) -> bool {
-    !host.is_empty() && host.len() <= 253 && host.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b))
+    !host.is_empty()
+        && host.len() <= 253
+        && host.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b))
 }
 
 #[cfg(test)]
@@ -241,7 +280,11 @@ mod tests {
             ("ops@host:~> df -h", Some("host"), "df -h"),
             ("host:~ # df", Some("host"), "df"),
             ("etcd-0:/# etcdctl alarm list", Some("etcd-0"), "etcdctl alarm list"),
-            ("I have no name!@etcd-0:/$ etcdctl member list", Some("etcd-0"), "etcdctl member list"),
+            (
+                "I have no name!@etcd-0:/$ etcdctl member list",
+                Some("etcd-0"),
+                "etcdctl member list",
+            ),
             ("core-3 snap # ls", Some("core-3"), "ls"),
             ("/ # etcdctl version", None, "etcdctl version"),
             ("bash-5.1# df", None, "df"),

@@ -30,7 +30,9 @@ pub(super) fn host_of<'a>(command: &'a str, prompt: Option<&'a str>) -> Option<&
             let mut words = positional_args(words);
             match words.next() {
                 // With a label selector, the pod is unknown.
-                Some("exec" | "logs") => words.next().map(|pod| pod.rsplit('/').next().unwrap_or(pod)),
+                Some("exec" | "logs") => {
+                    words.next().map(|pod| pod.rsplit('/').next().unwrap_or(pod))
+                }
                 _ => prompt,
             }
         }
@@ -60,7 +62,10 @@ mod tests {
     #[test]
     fn kubectl_and_ssh_output_belongs_to_the_remote_host() {
         for (command, host) in [
-            ("kubectl -n kube-system exec -it etcd-node1 -- etcdctl endpoint health", Some("etcd-node1")),
+            (
+                "kubectl -n kube-system exec -it etcd-node1 -- etcdctl endpoint health",
+                Some("etcd-node1"),
+            ),
             ("kubectl logs -n kube-system pod/etcd-node3 --tail=5 | grep x", Some("etcd-node3")),
             ("kubectl logs -n kube-system -l component=etcd", None),
             ("kubectl get pods", Some("jump")),

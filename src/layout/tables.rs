@@ -1,11 +1,14 @@
-//! Rejoins etcdctl tables that a terminal or chat wrapped. A row is complete when it has as many bars as the border has corners.
+//! Rejoins etcdctl tables that a terminal or chat wrapped. A row is complete when it has as many
+//! bars as the border has corners.
 
 use unicode_width::UnicodeWidthStr;
 
-/// Maximum number of lines that one table line is wrapped into: `endpoint status` in 3.6 is about 270 columns wide.
+/// Maximum number of lines that one table line is wrapped into: `endpoint status` in 3.6 is about
+/// 270 columns wide.
 const MAX_PIECES: usize = 12;
 
-/// Minimum number of corners and of columns in a border. Anything smaller matches too much other text.
+/// Minimum number of corners and of columns in a border. Anything smaller matches too much other
+/// text.
 const MIN_CORNERS: usize = 3;
 const MIN_BORDER_COLUMNS: usize = 40;
 
@@ -77,11 +80,15 @@ fn border_at(lines: &[&str], before: Option<Border>) -> Option<Border> {
     if !first.starts_with(is_corner) || !is_border_piece(first) {
         return None;
     }
-    // A corner never follows a corner, so such lines are the borders of two tables, not one wrapped border.
+    // A corner never follows a corner, so such lines are the borders of two tables, not one wrapped
+    // border.
     let mut pieces = 1;
     let max_pieces = before.map_or(MAX_PIECES, |frame| frame.pieces);
     while pieces < max_pieces {
-        let (last, next) = (lines.get(pieces - 1)?.trim_end(), lines.get(pieces).map_or("", |next| next.trim_end()));
+        let (last, next) = (
+            lines.get(pieces - 1)?.trim_end(),
+            lines.get(pieces).map_or("", |next| next.trim_end()),
+        );
         if !is_border_piece(next) || (last.ends_with(is_corner) && next.starts_with(is_corner)) {
             break;
         }
@@ -89,7 +96,8 @@ fn border_at(lines: &[&str], before: Option<Border>) -> Option<Border> {
     }
     let whole = glue(lines, pieces, None);
     let bars = whole.chars().filter(|c| is_corner(*c)).count();
-    let is_frame = bars >= MIN_CORNERS && whole.ends_with(is_corner) && whole.width() >= MIN_BORDER_COLUMNS;
+    let is_frame =
+        bars >= MIN_CORNERS && whole.ends_with(is_corner) && whole.width() >= MIN_BORDER_COLUMNS;
     is_frame.then(|| Border { pieces, width: (pieces > 1).then(|| first.width()), bars })
 }
 
@@ -100,7 +108,9 @@ fn row_line_count(lines: &[&str], frame: Border) -> Option<usize> {
     }
     let mut bars = 0;
     for (line, count) in lines.iter().zip(1..=MAX_PIECES) {
-        if line.trim().is_empty() || (count > 1 && border_at(lines.get(count - 1..)?, None).is_some()) {
+        if line.trim().is_empty()
+            || (count > 1 && border_at(lines.get(count - 1..)?, None).is_some())
+        {
             return None;
         }
         bars += line.chars().filter(|c| is_bar(*c)).count();
@@ -114,7 +124,8 @@ fn row_line_count(lines: &[&str], frame: Border) -> Option<usize> {
     None
 }
 
-/// Concatenates pieces. After a hard wrap, restores the trailing spaces that copying lost; otherwise inserts one space, except within a border.
+/// Concatenates pieces. After a hard wrap, restores the trailing spaces that copying lost;
+/// otherwise inserts one space, except within a border.
 fn glue(lines: &[&str], count: usize, width: Option<usize>) -> String {
     let mut out = String::new();
     for (at, line) in lines.iter().take(count).enumerate() {
@@ -161,8 +172,13 @@ mod tests {
     }
 
     fn hard(text: &str, width: usize) -> String {
-        let cut =
-            |line: &str| line.chars().collect::<Vec<_>>().chunks(width).map(|c| c.iter().collect::<String>()).collect::<Vec<_>>();
+        let cut = |line: &str| {
+            line.chars()
+                .collect::<Vec<_>>()
+                .chunks(width)
+                .map(|c| c.iter().collect::<String>())
+                .collect::<Vec<_>>()
+        };
         text.lines().flat_map(cut).collect::<Vec<_>>().join("\n")
     }
 
@@ -182,13 +198,23 @@ mod tests {
         let soft = TABLE.replace("|   25 MB |", "|\n25 MB |");
         let joined = rejoined(&soft);
         assert_eq!(joined.len(), 6);
-        assert!(joined[3].ends_with("|     false |      false |         2 |") && joined[3].contains("| 25 MB |"), "{joined:?}");
+        assert!(
+            joined[3].ends_with("|     false |      false |         2 |")
+                && joined[3].contains("| 25 MB |"),
+            "{joined:?}"
+        );
     }
 
     #[test]
     fn whole_tables_two_of_them_and_torn_ones_stay_as_they_are() {
         let two = format!("{TABLE}\n{TABLE}");
-        for text in [TABLE, two.as_str(), "+-+\n| a |\n", "+---\n| a\n", &TABLE.replace("false |         2 |", "false |")] {
+        for text in [
+            TABLE,
+            two.as_str(),
+            "+-+\n| a |\n",
+            "+---\n| a\n",
+            &TABLE.replace("false |         2 |", "false |"),
+        ] {
             assert_eq!(rejoined(text), text.lines().collect::<Vec<_>>());
         }
     }

@@ -1,4 +1,5 @@
-//! Converts an Ansible task result to a terminal transcript. Handles Ansible's one-line format and the JSON objects that its callbacks and other runners log.
+//! Converts an Ansible task result to a terminal transcript. Handles Ansible's one-line format and
+//! the JSON objects that its callbacks and other runners log.
 
 use serde_json::Value;
 
@@ -12,7 +13,9 @@ const STATES: &[&str] = &["fatal: [", "failed: [", "ok: [", "changed: ["];
 
 /// Whether a line is the result of a task.
 pub(super) fn is_result(text: &str) -> bool {
-    text.ends_with('}') && (text.contains(ARROW) && STATES.iter().any(|state| text.contains(state)) || is_object(text))
+    text.ends_with('}')
+        && (text.contains(ARROW) && STATES.iter().any(|state| text.contains(state))
+            || is_object(text))
 }
 
 /// Whether a line is a JSON object with a command's output.
@@ -43,14 +46,18 @@ pub(super) fn to_transcript(text: &str) -> Option<Vec<String>> {
 fn command_of(result: &Value) -> Option<String> {
     match result.get("cmd")? {
         Value::String(command) => Some(command.replace('\n', " ")),
-        Value::Array(words) => Some(words.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(" ")),
+        Value::Array(words) => {
+            Some(words.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(" "))
+        }
         _ => None,
     }
 }
 
 fn lines_of(result: &Value, host: Option<&str>, command: &str) -> Vec<String> {
     let host = host.filter(|host| is_host(host));
-    let mut lines = vec![host.map_or_else(|| format!("$ {command}"), |host| format!("[root@{host} ~]# {command}"))];
+    let mut lines = vec![
+        host.map_or_else(|| format!("$ {command}"), |host| format!("[root@{host} ~]# {command}")),
+    ];
     for stream in ["stdout", "stderr"] {
         let printed = result.get(stream).and_then(Value::as_str).unwrap_or_default();
         lines.extend(printed.lines().filter(|line| !line.trim().is_empty()).map(str::to_owned));
@@ -65,15 +72,22 @@ mod tests {
     #[test]
     fn a_result_is_the_command_and_what_it_printed() {
         let text = r#"fatal: [db-1 -> 10.0.0.2]: FAILED! => {"cmd": "etcdctl cluster-health", "rc": 1, "stderr": "Error: a \"b\"\n\nc", "stdout": "d"}"#;
-        assert_eq!(to_transcript(text).unwrap(), ["[root@10.0.0.2 ~]# etcdctl cluster-health", "d", "Error: a \"b\"", "c"]);
-        let text = r#"vagrant: changed: [db-1] => {"cmd": ["etcdctl", "member", "list"], "stdout": ""}"#;
+        assert_eq!(
+            to_transcript(text).unwrap(),
+            ["[root@10.0.0.2 ~]# etcdctl cluster-health", "d", "Error: a \"b\"", "c"]
+        );
+        let text =
+            r#"vagrant: changed: [db-1] => {"cmd": ["etcdctl", "member", "list"], "stdout": ""}"#;
         assert_eq!(to_transcript(text).unwrap(), ["[root@db-1 ~]# etcdctl member list"]);
     }
 
     #[test]
     fn a_json_object_with_stdout_is_a_result() {
         let text = r#"{"host":"db-1","rc":0,"stdout":"a is healthy\nb is unhealthy: x"}"#;
-        assert_eq!(to_transcript(text).unwrap(), ["[root@db-1 ~]# ", "a is healthy", "b is unhealthy: x"]);
+        assert_eq!(
+            to_transcript(text).unwrap(),
+            ["[root@db-1 ~]# ", "a is healthy", "b is unhealthy: x"]
+        );
     }
 
     #[test]

@@ -1,4 +1,5 @@
-//! Classifies the lines of a pasted terminal session: prompts with commands, host headings and code fences.
+//! Classifies the lines of a pasted terminal session: prompts with commands, host headings and code
+//! fences.
 
 use super::{
     heading::{dshbak_host, heading, is_dshbak_separator},
@@ -43,8 +44,11 @@ impl Transcript {
         if let Some(name) = minikube_section(text) {
             return LineRole::Container(name);
         }
-        let after_separator = std::mem::replace(&mut self.after_separator, is_dshbak_separator(text));
-        if let Some(host) = heading(text).or_else(|| if after_separator { dshbak_host(text) } else { None }) {
+        let after_separator =
+            std::mem::replace(&mut self.after_separator, is_dshbak_separator(text));
+        if let Some(host) =
+            heading(text).or_else(|| if after_separator { dshbak_host(text) } else { None })
+        {
             return LineRole::Host(host);
         }
         match prompt(text) {
@@ -62,9 +66,11 @@ impl Transcript {
     }
 }
 
-/// Parses the lines that `kubectl cluster-info dump` puts around each container's log. For the start of etcd's log, also returns the node.
+/// Parses the lines that `kubectl cluster-info dump` puts around each container's log. For the
+/// start of etcd's log, also returns the node.
 fn dump_boundary(text: &str) -> Option<Option<&str>> {
-    let (edge, container) = text.strip_prefix("==== ")?.strip_suffix(" ====")?.split_once(" logs for container ")?;
+    let (edge, container) =
+        text.strip_prefix("==== ")?.strip_suffix(" ====")?.split_once(" logs for container ")?;
     let node = || {
         let (space, pod) = container.strip_prefix("etcd of pod ")?.split_once('/')?;
         node_of_pod(space, pod)
@@ -72,7 +78,8 @@ fn dump_boundary(text: &str) -> Option<Option<&str>> {
     ["START", "END"].contains(&edge).then(|| if edge == "START" { node() } else { None })
 }
 
-/// Parses a section heading of `minikube logs`: `==> etcd [0e1ad4837972] <==`, with a leading star in older releases. Each run of a container has its own section, ordered by container id.
+/// Parses a section heading of `minikube logs`: `==> etcd [0e1ad4837972] <==`, with a leading star
+/// in older releases. Each run of a container has its own section, ordered by container id.
 fn minikube_section(text: &str) -> Option<&str> {
     const OTHERS: &[&str] = &[
         "Audit",
@@ -86,9 +93,13 @@ fn minikube_section(text: &str) -> Option<&str> {
         "kernel",
         "kubelet",
     ];
-    let name = text.strip_prefix("* ").unwrap_or(text).strip_prefix("==> ")?.strip_suffix(" <==")?;
+    let name =
+        text.strip_prefix("* ").unwrap_or(text).strip_prefix("==> ")?.strip_suffix(" <==")?;
     let is_run = |id: &str| id.len() >= 12 && id.bytes().all(|byte| byte.is_ascii_hexdigit());
-    let is_container = name.strip_suffix(']').and_then(|name| name.split_once(" [")).is_some_and(|(_, id)| is_run(id));
+    let is_container = name
+        .strip_suffix(']')
+        .and_then(|name| name.split_once(" ["))
+        .is_some_and(|(_, id)| is_run(id));
     (is_container || OTHERS.contains(&name)).then_some(name)
 }
 
@@ -105,20 +116,32 @@ mod tests {
         ));
         assert_eq!(transcript.classify("/dev/vda1 10 1 9 10% /"), LineRole::Text);
         assert_eq!(transcript.classify("```bash"), LineRole::Boundary);
-        assert_eq!(transcript.classify("==== END logs for container etcd of pod kube-system/etcd-a ===="), LineRole::Boundary);
-        assert_eq!(transcript.classify("==== START logs for container etcd of pod kube-system/etcd-a ===="), LineRole::Host("a"));
         assert_eq!(
-            transcript.classify("==== START logs for container proxy of pod kube-system/proxy-a ===="),
+            transcript.classify("==== END logs for container etcd of pod kube-system/etcd-a ===="),
+            LineRole::Boundary
+        );
+        assert_eq!(
+            transcript
+                .classify("==== START logs for container etcd of pod kube-system/etcd-a ===="),
+            LineRole::Host("a")
+        );
+        assert_eq!(
+            transcript
+                .classify("==== START logs for container proxy of pod kube-system/proxy-a ===="),
             LineRole::Boundary
         );
         assert_eq!(transcript.classify("==== END ===="), LineRole::Text);
-        assert_eq!(transcript.classify("* ==> etcd [0e1ad4837972] <=="), LineRole::Container("etcd [0e1ad4837972]"));
+        assert_eq!(
+            transcript.classify("* ==> etcd [0e1ad4837972] <=="),
+            LineRole::Container("etcd [0e1ad4837972]")
+        );
         assert_eq!(transcript.classify("==> dmesg <=="), LineRole::Container("dmesg"));
         assert_eq!(transcript.classify("==> etcd-1.log <=="), LineRole::Host("etcd-1"));
         assert_eq!(transcript.classify("==== db-2 ===="), LineRole::Host("db-2"));
         assert_eq!(transcript.classify("db-3"), LineRole::Text);
         // As dshbak prints it.
-        let parts = ["----------------", "db-3", "----------------"].map(|line| transcript.classify(line));
+        let parts =
+            ["----------------", "db-3", "----------------"].map(|line| transcript.classify(line));
         assert_eq!(parts, [LineRole::Text, LineRole::Host("db-3"), LineRole::Text]);
         assert_eq!(transcript.prompts(), 1);
     }

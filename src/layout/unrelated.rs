@@ -1,35 +1,52 @@
-//! Recognizes routine files that are unrelated to etcd but contain words that resemble etcd problems.
+//! Recognizes routine files that are unrelated to etcd but contain words that resemble etcd
+//! problems.
 
 use super::path_pattern::match_path;
 
-/// Logs of package managers. They come with any copy of `/var/log`, and have alarming words such as `half-configured` and `existing cache`.
-const PACKAGE_LOGS: &[&str] =
-    &["dpkg.log", "alternatives.log", "fontconfig.log", "apt/history.log", "apt/term.log", "yum.log", "dnf.log", "dnf.rpm.log"];
+/// Logs of package managers. They come with any copy of `/var/log`, and have alarming words such as
+/// `half-configured` and `existing cache`.
+const PACKAGE_LOGS: &[&str] = &[
+    "dpkg.log",
+    "alternatives.log",
+    "fontconfig.log",
+    "apt/history.log",
+    "apt/term.log",
+    "yum.log",
+    "dnf.log",
+    "dnf.rpm.log",
+];
 
 /// Whether a file is a package manager's log, possibly rotated: `dpkg.log.1`.
 pub fn is_package_log(path: &str) -> bool {
     PACKAGE_LOGS.iter().any(|name| {
-        let around_name =
-            path.rfind(name).map(|at| (path.get(..at).unwrap_or_default(), path.get(at + name.len()..).unwrap_or_default()));
+        let around_name = path.rfind(name).map(|at| {
+            (path.get(..at).unwrap_or_default(), path.get(at + name.len()..).unwrap_or_default())
+        });
         around_name.is_some_and(|(before, behind)| {
-            (before.is_empty() || before.ends_with('/')) && (behind.is_empty() || behind.starts_with('.'))
+            (before.is_empty() || before.ends_with('/'))
+                && (behind.is_empty() || behind.starts_with('.'))
         })
     })
 }
 
-/// OpenShift components that run etcd, use it or show its dependencies. `oc adm inspect` writes a folder for each of about sixty components.
+/// OpenShift components that run etcd, use it or show its dependencies. `oc adm inspect` writes a
+/// folder for each of about sixty components.
 const RELATED_COMPONENTS: &[&str] = &["etcd", "apiserver", "machine-config"];
 
 /// Cluster-scoped OpenShift resources that describe etcd or its nodes.
-const RELATED_RESOURCES: &[&str] = &["nodes", "etcds", "etcds.yaml", "clusteroperators", "clusterversions", "machineconfigpools"];
+const RELATED_RESOURCES: &[&str] =
+    &["nodes", "etcds", "etcds.yaml", "clusteroperators", "clusterversions", "machineconfigpools"];
 
-/// Whether a must-gather file belongs to an OpenShift component unrelated to etcd. Such files are nine tenths of a must-gather, and their settings and alerts mention all kinds of problems.
+/// Whether a must-gather file belongs to an OpenShift component unrelated to etcd. Such files are
+/// nine tenths of a must-gather, and their settings and alerts mention all kinds of problems.
 pub fn is_unrelated_component(path: &str) -> bool {
     if let Some(found) = match_path("namespaces/{space}/…", path) {
         let part = found.space.and_then(|space| space.strip_prefix("openshift-"));
         return part.is_some_and(|part| !RELATED_COMPONENTS.iter().any(|near| part.contains(near)));
     }
-    let Some((_, object)) = path.split_once("cluster-scoped-resources/") else { return path.ends_with("/event-filter.html") };
+    let Some((_, object)) = path.split_once("cluster-scoped-resources/") else {
+        return path.ends_with("/event-filter.html");
+    };
     !object.split('/').any(|part| RELATED_RESOURCES.contains(&part))
 }
 

@@ -26,7 +26,8 @@ const MAX_HAND_SPLIT_LINES: usize = 12;
 const MIN_TERMINAL_COLUMNS: usize = 40;
 const MAX_TERMINAL_COLUMNS: usize = 400;
 
-/// Lines are not split by hand beyond this column, so two wider lines of equal length indicate a window's width.
+/// Lines are not split by hand beyond this column, so two wider lines of equal length indicate a
+/// window's width.
 const MAX_HAND_SPLIT_COLUMNS: usize = 180;
 
 /// The width from which a line break is attributed to a terminal.
@@ -55,15 +56,19 @@ pub(super) struct Joined {
 }
 
 impl Wraps {
-    /// Detects wrap widths: widths shared by several lines that are the widest in their paragraph and are not followed by a new record.
+    /// Detects wrap widths: widths shared by several lines that are the widest in their paragraph
+    /// and are not followed by a new record.
     pub(super) fn detect(lines: &[&str]) -> Self {
         let mut votes: BTreeMap<usize, usize> = BTreeMap::new();
-        // A command repeated for each member has the same length every time; its output is not a continuation of it.
+        // A command repeated for each member has the same length every time; its output is not a
+        // continuation of it.
         let mut commands: BTreeSet<String> = BTreeSet::new();
         for block in lines.split(|line| line.trim().is_empty()) {
             let widths: Vec<usize> = block.iter().map(|line| width(line)).collect();
             let Some(widest) =
-                widths.iter().max().copied().filter(|widest| (MIN_TERMINAL_COLUMNS..=MAX_TERMINAL_COLUMNS).contains(widest))
+                widths.iter().max().copied().filter(|widest| {
+                    (MIN_TERMINAL_COLUMNS..=MAX_TERMINAL_COLUMNS).contains(widest)
+                })
             else {
                 continue;
             };
@@ -75,13 +80,19 @@ impl Wraps {
                     continue;
                 }
                 begun = if is_opening(line) { can_go_on(line) } else { begun || can_go_on(line) };
-                let mut is_again = || prompt(line).is_some() && !commands.insert(line.replace(|c: char| c.is_ascii_digit(), ""));
+                let mut is_again = || {
+                    prompt(line).is_some()
+                        && !commands.insert(line.replace(|c: char| c.is_ascii_digit(), ""))
+                };
                 if begun && !is_opening(next) && !is_again() {
                     *votes.entry(widest).or_default() += 1;
                 }
             }
         }
-        votes.retain(|width, votes| *votes >= 3 || (*votes == 2 && (is_usual_width(*width) || *width > MAX_HAND_SPLIT_COLUMNS)));
+        votes.retain(|width, votes| {
+            *votes >= 3
+                || (*votes == 2 && (is_usual_width(*width) || *width > MAX_HAND_SPLIT_COLUMNS))
+        });
         Self {
             widths: votes.into_keys().collect(),
             word_wrap_width: detect_word_wrap_width(lines),
@@ -89,10 +100,15 @@ impl Wraps {
         }
     }
 
-    /// Detects the wrapping of a quoted mail. Mail programs wrap between words, so that no line with a space exceeds 80 columns.
+    /// Detects the wrapping of a quoted mail. Mail programs wrap between words, so that no line
+    /// with a space exceeds 80 columns.
     pub(super) fn detect_in_mail(lines: &[&str]) -> Self {
-        let widest =
-            lines.iter().filter(|line| line.trim().contains(' ')).map(|line| width(line.trim_end())).max().unwrap_or_default();
+        let widest = lines
+            .iter()
+            .filter(|line| line.trim().contains(' '))
+            .map(|line| width(line.trim_end()))
+            .max()
+            .unwrap_or_default();
         if widest > STANDARD_COLUMNS {
             return Self::detect(lines);
         }
@@ -101,7 +117,8 @@ impl Wraps {
 
     /// Whether a terminal wrapped the lines, at one of the usual widths.
     pub(super) fn is_terminal_wrap(&self) -> bool {
-        self.widths.iter().any(|width| is_usual_width(*width)) || matches!(self.whole_text, Some(WrapStyle::Hard(_)))
+        self.widths.iter().any(|width| is_usual_width(*width))
+            || matches!(self.whole_text, Some(WrapStyle::Hard(_)))
     }
 
     /// Whether any width was found.
@@ -109,7 +126,8 @@ impl Wraps {
         !self.widths.is_empty() || self.word_wrap_width.is_some() || self.whole_text.is_some()
     }
 
-    /// Joins the record that starts at the first line. Returns `None` if it does not continue on the next line.
+    /// Joins the record that starts at the first line. Returns `None` if it does not continue on
+    /// the next line.
     pub(super) fn join(&self, lines: &[&str]) -> Option<Joined> {
         let (first, next) = (lines.first()?, lines.get(1)?);
         if pretty_json::starts_pretty_record(first, next) {
@@ -124,14 +142,19 @@ impl Wraps {
         if let Some(joined) = self.join_word_wrapped(lines) {
             return Some(joined);
         }
-        self.join_json(lines).or_else(|| self.join_hard_wrapped(lines)).or_else(|| self.join_hand_split(lines))
+        self.join_json(lines)
+            .or_else(|| self.join_hard_wrapped(lines))
+            .or_else(|| self.join_hand_split(lines))
     }
 
     /// Joins a timestamped line that was wrapped between words.
     fn join_word_wrapped(&self, lines: &[&str]) -> Option<Joined> {
-        let wide = self.word_wrap_width.filter(|_| lines.first().is_some_and(|first| is_dated(first)))?;
+        let wide =
+            self.word_wrap_width.filter(|_| lines.first().is_some_and(|first| is_dated(first)))?;
         let pairs = lines.iter().zip(lines.iter().skip(1)).take(MAX_HAND_SPLIT_LINES);
-        let count = 1 + pairs.take_while(|(line, next)| may_follow(line, next) && overflows(line, next, wide)).count();
+        let count = 1 + pairs
+            .take_while(|(line, next)| may_follow(line, next) && overflows(line, next, wide))
+            .count();
         (count > 1).then(|| glue(lines, count, None))
     }
 
@@ -157,17 +180,24 @@ impl Wraps {
         Some(glue(lines, count, self.hard_width(lines, count)))
     }
 
-    /// Joins a JSON record that was wrapped mid-word and has lost its end, while the next lines look like JSON. Applies only to long lines, as from a terminal; people split records at spaces.
+    /// Joins a JSON record that was wrapped mid-word and has lost its end, while the next lines
+    /// look like JSON. Applies only to long lines, as from a terminal; people split records at
+    /// spaces.
     fn join_truncated_json(lines: &[&str], open: Nesting) -> Option<Joined> {
-        let first =
-            lines.first().filter(|line| open.in_quotes && (STANDARD_COLUMNS..=MAX_TERMINAL_COLUMNS).contains(&width(line)))?;
-        let is_inside = |line: &str| width(line) == width(first) || JSON_MARKERS.iter().any(|sign| line.contains(sign));
-        let goes_on = |line: &&&str| !line.trim().is_empty() && !is_opening(line) && is_inside(line);
+        let first = lines.first().filter(|line| {
+            open.in_quotes && (STANDARD_COLUMNS..=MAX_TERMINAL_COLUMNS).contains(&width(line))
+        })?;
+        let is_inside = |line: &str| {
+            width(line) == width(first) || JSON_MARKERS.iter().any(|sign| line.contains(sign))
+        };
+        let goes_on =
+            |line: &&&str| !line.trim().is_empty() && !is_opening(line) && is_inside(line);
         let count = 1 + lines.iter().skip(1).take(MAX_HAND_SPLIT_LINES).take_while(goes_on).count();
         (count > 1).then(|| glue(lines, count, Some(width(first))))
     }
 
-    /// Joins an etcd record that was split by hand at a space: its brackets and quotes close on a later line, or the next line begins with a parenthesized reason.
+    /// Joins an etcd record that was split by hand at a space: its brackets and quotes close on a
+    /// later line, or the next line begins with a parenthesized reason.
     fn join_hand_split(&self, lines: &[&str]) -> Option<Joined> {
         let (first, next) = (lines.first()?, lines.get(1)?);
         if !is_dated(first) {
@@ -198,24 +228,33 @@ impl Wraps {
 
     fn join_hard_wrapped(&self, lines: &[&str]) -> Option<Joined> {
         let wide = self.widths.iter().copied().find(|wide| is_full(lines, 0, *wide))?;
-        let more = (1..lines.len().min(MAX_RECORD_LINES))
-            .take_while(|at| is_full(lines, at - 1, wide) && lines.get(*at).is_some_and(|line| !is_opening(line)));
+        let more = (1..lines.len().min(MAX_RECORD_LINES)).take_while(|at| {
+            is_full(lines, at - 1, wide) && lines.get(*at).is_some_and(|line| !is_opening(line))
+        });
         let count = 1 + more.count();
         (count > 1).then(|| glue(lines, count, Some(wide)))
     }
 }
 
-/// Whether `next` may continue `line`. A certificate error contains timestamps, so its continuation can look like a new record.
+/// Whether `next` may continue `line`. A certificate error contains timestamps, so its continuation
+/// can look like a new record.
 fn may_follow(line: &str, next: &str) -> bool {
-    !is_opening(next) || ["current time", "is before", "is after", "tls:"].iter().any(|words| line.trim_end().ends_with(words))
+    !is_opening(next)
+        || ["current time", "is before", "is after", "tls:"]
+            .iter()
+            .any(|words| line.trim_end().ends_with(words))
 }
 
 /// Whether the first word of the next line would not have fitted on this one.
 fn overflows(line: &str, next: &str, wide: usize) -> bool {
-    next.split_whitespace().next().is_some_and(|word| width(line.trim_end()) + 1 + width(word) > wide)
+    next.split_whitespace()
+        .next()
+        .is_some_and(|word| width(line.trim_end()) + 1 + width(word) > wide)
 }
 
-/// Detects the width at which timestamped lines were wrapped between words: no line is longer, and the first word of each continuation did not fit. Unlike with a terminal, the lines end in different columns.
+/// Detects the width at which timestamped lines were wrapped between words: no line is longer, and
+/// the first word of each continuation did not fit. Unlike with a terminal, the lines end in
+/// different columns.
 fn detect_word_wrap_width(lines: &[&str]) -> Option<usize> {
     let (mut breaks, mut wide, mut begun) = (Vec::new(), 0, false);
     for (line, next) in lines.iter().zip(lines.iter().skip(1).chain([&""])) {
@@ -234,7 +273,8 @@ fn detect_word_wrap_width(lines: &[&str]) -> Option<usize> {
     (is_sure && (MIN_TERMINAL_COLUMNS..=STANDARD_COLUMNS * 2).contains(&wide)).then_some(wide)
 }
 
-/// Whether a line fills the width. It may be one column short if a space was trimmed or a wide character did not fit.
+/// Whether a line fills the width. It may be one column short if a space was trimmed or a wide
+/// character did not fit.
 fn is_full(lines: &[&str], at: usize, wide: usize) -> bool {
     let Some(line) = lines.get(at) else { return false };
     let next = lines.get(at + 1).copied().unwrap_or_default();
@@ -260,7 +300,11 @@ fn glue(lines: &[&str], count: usize, wide: Option<usize>) -> Joined {
         }
         match wide {
             // A space in the last column is lost in most copies.
-            Some(wide) if lines.get(at + 1).is_some_and(|next| next.starts_with(|c: char| c.is_ascii())) => {
+            Some(wide)
+                if lines
+                    .get(at + 1)
+                    .is_some_and(|next| next.starts_with(|c: char| c.is_ascii())) =>
+            {
                 text.extend(std::iter::repeat_n(' ', wide.saturating_sub(width(line)).min(1)));
             }
             Some(_) => {}
@@ -322,7 +366,9 @@ mod tests {
         let wraps = Wraps::detect(&lines);
         let (mut at, mut out) = (0, Vec::new());
         while at < lines.len() {
-            let found = wraps.join(&lines[at..]).unwrap_or_else(|| Joined { lines: 1, text: lines[at].to_owned() });
+            let found = wraps
+                .join(&lines[at..])
+                .unwrap_or_else(|| Joined { lines: 1, text: lines[at].to_owned() });
             at += found.lines;
             out.push(found.text);
         }
@@ -330,7 +376,12 @@ mod tests {
     }
 
     fn wrapped(text: &str, width: usize) -> String {
-        let cut = |line: &str| line.as_bytes().chunks(width).map(|c| String::from_utf8_lossy(c).into_owned()).collect::<Vec<_>>();
+        let cut = |line: &str| {
+            line.as_bytes()
+                .chunks(width)
+                .map(|c| String::from_utf8_lossy(c).into_owned())
+                .collect::<Vec<_>>()
+        };
         text.lines().flat_map(cut).collect::<Vec<_>>().join("\n")
     }
 
@@ -410,8 +461,16 @@ What can we do about it? We have tried to restart the first one, which did not h
 
     #[test]
     fn answers_about_several_members_stay_apart() {
-        let health = |n| format!("http://127.0.0.1:{n}2379 is healthy: successfully committed proposal: took = 2.1ms\n");
-        let member = |n| format!("{n}d05e4, started, a, http://127.0.0.1:{n}2380, http://127.0.0.1:{n}2379, false\n");
+        let health = |n| {
+            format!(
+                "http://127.0.0.1:{n}2379 is healthy: successfully committed proposal: took = 2.1ms\n"
+            )
+        };
+        let member = |n| {
+            format!(
+                "{n}d05e4, started, a, http://127.0.0.1:{n}2380, http://127.0.0.1:{n}2379, false\n"
+            )
+        };
         let text: String = (1..4).map(health).chain((1..4).map(member)).collect();
         assert_eq!(joined(&text), text.lines().collect::<Vec<_>>());
     }
@@ -423,7 +482,10 @@ What can we do about it? We have tried to restart the first one, which did not h
             "connection\",\"error\":\"EOF\"}",
         ];
         assert_eq!(Wraps::detect_in_mail(&lines).join(&lines).unwrap().text, lines.join(" "));
-        let lines = ["./etcdctl  get a b                               #    Error:  etcdserver:", "permission denied"];
+        let lines = [
+            "./etcdctl  get a b                               #    Error:  etcdserver:",
+            "permission denied",
+        ];
         assert_eq!(Wraps::detect_in_mail(&lines).join(&lines).unwrap().text, lines.join(" "));
         let lines = ["etcd does not start since this morning.", "What can we do?"];
         assert!(Wraps::detect_in_mail(&lines).join(&lines).is_none());

@@ -1,4 +1,5 @@
-//! Parses dates: ISO, capnslog, Go's log, syslog in several languages, klog, the kernel's, and zap's epochs.
+//! Parses dates: ISO, capnslog, Go's log, syslog in several languages, klog, the kernel's, and
+//! zap's epochs.
 //!
 //! Most parsers read the start of a text, and return the date and the rest of the text.
 
@@ -14,7 +15,8 @@ use crate::line::{
 
 /// Parses a date such as `2021-03-01T10:15:02.123Z`.
 ///
-/// Also accepts a space for `T`, the slashes of Go's log, `+0100`, `+01:00` or no zone, and any number of digits after `.` or `,`.
+/// Also accepts a space for `T`, the slashes of Go's log, `+0100`, `+01:00` or no zone, and any
+/// number of digits after `.` or `,`.
 pub(crate) fn iso(text: &str) -> Option<(Stamp<'_>, &str)> {
     let mut cursor = Cursor::new(text);
     let year = cursor.number(4)?;
@@ -25,7 +27,13 @@ pub(crate) fn iso(text: &str) -> Option<(Stamp<'_>, &str)> {
     cursor.one_of(b"T t")?;
     let time = cursor.time_of_day()?;
     let offset = cursor.offset();
-    cursor.stamp(When::new(Some(i16::try_from(year).ok()?), to_i8(month)?, to_i8(day)?, time, offset)?)
+    cursor.stamp(When::new(
+        Some(i16::try_from(year).ok()?),
+        to_i8(month)?,
+        to_i8(day)?,
+        time,
+        offset,
+    )?)
 }
 
 /// Parses a date without a year, as syslog and `journalctl -o short` print it in the host's locale.
@@ -39,7 +47,8 @@ pub(crate) fn syslog(text: &str) -> Option<(Stamp<'_>, &str)> {
     cursor.stamp(When::new(None, month, to_i8(day)?, time, None)?)
 }
 
-/// Parses journald's long format, `Sun 2026-11-22 22:18:20.000022 UTC`. Its weekdays are English in every locale.
+/// Parses journald's long format, `Sun 2026-11-22 22:18:20.000022 UTC`. Its weekdays are English in
+/// every locale.
 pub fn full(text: &str) -> Option<(Stamp<'_>, &str)> {
     const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
     let (day, date) = text.split_once(' ').filter(|(day, _)| DAYS.contains(day))?;
@@ -48,7 +57,12 @@ pub fn full(text: &str) -> Option<(Stamp<'_>, &str)> {
     let offset = match zone {
         "UTC" => Some(Offset::UTC),
         _ if zone.starts_with(['+', '-']) => Cursor::new(zone).offset(),
-        _ if !zone.is_empty() && zone.len() <= 6 && zone.bytes().all(|b| b.is_ascii_alphabetic()) => None,
+        _ if !zone.is_empty()
+            && zone.len() <= 6
+            && zone.bytes().all(|b| b.is_ascii_alphabetic()) =>
+        {
+            None
+        }
         _ => return None,
     };
     let end = day.len() + 1 + stamp.as_read().len() + 1 + zone.len();
@@ -68,7 +82,8 @@ pub(crate) fn klog(text: &str) -> Option<(Stamp<'_>, &str)> {
     cursor.stamp(When::new(None, to_i8(month)?, to_i8(day)?, time, None)?)
 }
 
-/// Parses zap's `ts`: an ISO date, or an epoch in seconds with a fraction or in milli-, micro- or nanoseconds.
+/// Parses zap's `ts`: an ISO date, or an epoch in seconds with a fraction or in milli-, micro- or
+/// nanoseconds.
 pub(crate) fn zap(value: &str) -> Option<Stamp<'_>> {
     if let Some((stamp, "")) = iso(value) {
         return Some(stamp);
@@ -76,14 +91,16 @@ pub(crate) fn zap(value: &str) -> Option<Stamp<'_>> {
     let (whole, fraction) = value.split_once('.').unwrap_or((value, ""));
     let instant = if whole.len() >= 9 && value.bytes().all(|b| b.is_ascii_digit() || b == b'.') {
         let whole: i128 = whole.parse().ok()?;
-        // A current epoch has 10 digits in seconds, 13 in milli-, 16 in micro- and 19 in nanoseconds.
+        // A current epoch has 10 digits in seconds, 13 in milli-, 16 in micro- and 19 in
+        // nanoseconds.
         let unit = match whole.checked_ilog10().unwrap_or_default() {
             ..=10 => 1_000_000_000,
             11..=13 => 1_000_000,
             14..=16 => 1_000,
             _ => 1,
         };
-        let nanos = if unit == 1_000_000_000 { i128::from(fraction_nanos(fraction.as_bytes())) } else { 0 };
+        let nanos =
+            if unit == 1_000_000_000 { i128::from(fraction_nanos(fraction.as_bytes())) } else { 0 };
         Timestamp::from_nanosecond(whole * unit + nanos).ok()?
     } else if value.contains(['e', 'E']) {
         // Go prints large floats with an exponent: 1.6123456781e+09.
@@ -95,7 +112,8 @@ pub(crate) fn zap(value: &str) -> Option<Stamp<'_>> {
     Some(Stamp::new(value, When::from_instant(instant)))
 }
 
-/// Adds the seconds (two digits and an optional fraction) at the start of `text` to the start of a minute.
+/// Adds the seconds (two digits and an optional fraction) at the start of `text` to the start of a
+/// minute.
 #[inline]
 pub(crate) fn within_minute(minute: &When, text: &[u8]) -> Option<When> {
     let [tens @ b'0'..=b'9', ones @ b'0'..=b'9', rest @ ..] = text else { return None };
@@ -124,7 +142,10 @@ fn fraction_nanos(digits: &[u8]) -> i32 {
         // Digits beyond nanoseconds are ignored.
         _ => leading_number(digits.get(..PLACES).unwrap_or_default()).unwrap_or_default(),
     };
-    POWERS.get(PLACES - length).and_then(|power| i32::try_from(number * power).ok()).unwrap_or_default()
+    POWERS
+        .get(PLACES - length)
+        .and_then(|power| i32::try_from(number * power).ok())
+        .unwrap_or_default()
 }
 
 struct Cursor<'a> {
@@ -215,7 +236,8 @@ impl<'a> Cursor<'a> {
         };
         let hours = self.number(2)?;
         let _ = self.one_of(b":");
-        let minutes = if self.peek().is_some_and(|b| b.is_ascii_digit()) { self.number(2)? } else { 0 };
+        let minutes =
+            if self.peek().is_some_and(|b| b.is_ascii_digit()) { self.number(2)? } else { 0 };
         Offset::from_seconds(sign * i32::try_from(hours * 3600 + minutes * 60).ok()?).ok()
     }
 
@@ -254,19 +276,37 @@ mod tests {
             ("1612345678123456789", "2021-02-03T09:47:58.123456789Z"),
             ("1.612345678e+09", "2021-02-03T09:47:58Z"),
         ] {
-            assert_eq!(zap(text).and_then(|s| s.instant()).map(|t| t.to_string()).as_deref(), Some(instant), "{text}");
+            assert_eq!(
+                zap(text).and_then(|s| s.instant()).map(|t| t.to_string()).as_deref(),
+                Some(instant),
+                "{text}"
+            );
         }
-        for text in ["", "yesterday", "12", "2023-13-04T10:15:02Z", "2023-05-04T25:15:02Z", "1e400", "99999999999999999999999999"]
-        {
+        for text in [
+            "",
+            "yesterday",
+            "12",
+            "2023-13-04T10:15:02Z",
+            "2023-05-04T25:15:02Z",
+            "1e400",
+            "99999999999999999999999999",
+        ] {
             assert_eq!(zap(text), None, "{text}");
         }
     }
 
     #[test]
     fn month_names_of_other_locales_are_parsed() {
-        for (name, number) in
-            [("Mar", 3), ("3月", 3), ("12月", 12), ("Mär", 3), ("août", 8), ("févr.", 2), ("Okt", 10), ("дек", 12)]
-        {
+        for (name, number) in [
+            ("Mar", 3),
+            ("3月", 3),
+            ("12月", 12),
+            ("Mär", 3),
+            ("août", 8),
+            ("févr.", 2),
+            ("Okt", 10),
+            ("дек", 12),
+        ] {
             assert_eq!(month(name), Some(number), "{name}");
         }
         for name in ["13月", "Foo", "", "0월"] {

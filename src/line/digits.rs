@@ -1,10 +1,12 @@
-//! Parses the digits at the start of a text eight at a time, because every date, duration and number of a log needs this.
+//! Parses the digits at the start of a text eight at a time, because every date, duration and
+//! number of a log needs this.
 
 const ZEROS: u64 = 0x3030_3030_3030_3030;
 const HIGH_BITS: u64 = 0x8080_8080_8080_8080;
 
 /// Powers of ten, up to the nine digits of nanoseconds.
-pub(crate) const POWERS: [u64; 10] = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000];
+pub(crate) const POWERS: [u64; 10] =
+    [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000];
 
 /// Counts the leading digits among eight bytes, each of which was XORed with `0`.
 #[inline]
@@ -30,7 +32,8 @@ pub(crate) fn leading_digits(text: &[u8]) -> usize {
     length + text.as_chunks::<8>().1.iter().take_while(|byte| byte.is_ascii_digit()).count()
 }
 
-/// Returns the number at the start of `text` and its length: `(0, 0)` without a digit, `None` for more than 18 digits.
+/// Returns the number at the start of `text` and its length: `(0, 0)` without a digit, `None` for
+/// more than 18 digits.
 #[inline]
 pub(crate) fn leading_number(text: &[u8]) -> Option<(u64, usize)> {
     const MAX_DIGITS: usize = 18;
@@ -54,7 +57,8 @@ pub(crate) fn leading_number(text: &[u8]) -> Option<(u64, usize)> {
     }
     for digit in text.as_chunks::<8>().1.iter().take_while(|byte| byte.is_ascii_digit()) {
         length += 1;
-        number = if length > MAX_DIGITS { return None } else { number * 10 + u64::from(digit - b'0') };
+        number =
+            if length > MAX_DIGITS { return None } else { number * 10 + u64::from(digit - b'0') };
     }
     Some((number, length))
 }
@@ -67,14 +71,23 @@ mod tests {
     fn digits_are_parsed_up_to_the_first_other_byte() {
         for length in 0..28 {
             let digits: String = "9012345678".chars().cycle().take(length).collect();
-            let number = if length == 0 { Some(0) } else { digits.parse().ok().filter(|_| length <= 18) };
+            let number =
+                if length == 0 { Some(0) } else { digits.parse().ok().filter(|_| length <= 18) };
             assert_eq!(leading_digits(digits.as_bytes()), length);
-            assert_eq!(leading_number(digits.as_bytes()), number.map(|number| (number, length)), "{digits}");
+            assert_eq!(
+                leading_number(digits.as_bytes()),
+                number.map(|number| (number, length)),
+                "{digits}"
+            );
             for other in (0..=u8::MAX).filter(|byte| !byte.is_ascii_digit()) {
                 for suffix in [&b""[..], b"7", b"12345678"] {
                     let text = [digits.as_bytes(), &[other], suffix].concat();
                     assert_eq!(leading_digits(&text), length, "{length} {other}");
-                    assert_eq!(leading_number(&text), number.map(|number| (number, length)), "{digits} {other}");
+                    assert_eq!(
+                        leading_number(&text),
+                        number.map(|number| (number, length)),
+                        "{digits} {other}"
+                    );
                 }
             }
         }

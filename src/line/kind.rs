@@ -3,7 +3,10 @@
 //! A normalized line is lowercase and has single spaces, as `catalog::plain` returns it.
 
 use super::{
-    date_prefix::{starts_like, starts_with_iso_date, starts_with_klog_date, starts_with_klog_day, starts_with_syslog_date},
+    date_prefix::{
+        starts_like, starts_with_iso_date, starts_with_klog_date, starts_with_klog_day,
+        starts_with_syslog_date,
+    },
     level::starts_with_level,
 };
 use crate::text::is_number;
@@ -14,7 +17,11 @@ pub(super) const HEADER_SEARCH_LEN: usize = 64;
 /// Whether a normalized line starts like a log record: with a time, a level or a JSON object.
 pub(crate) fn is_log_record(line: &str) -> bool {
     let bytes = line.as_bytes();
-    let start = bytes.iter().take(4).position(|byte| byte.is_ascii_alphanumeric() || *byte == b'{').unwrap_or(4);
+    let start = bytes
+        .iter()
+        .take(4)
+        .position(|byte| byte.is_ascii_alphanumeric() || *byte == b'{')
+        .unwrap_or(4);
     // A JSON record may follow a few punctuation marks.
     if (0..=start.min(4)).any(|at| line.get(at..).is_some_and(|rest| rest.starts_with("{\""))) {
         return true;
@@ -24,9 +31,14 @@ pub(crate) fn is_log_record(line: &str) -> bool {
     }
     let trimmed = line.get(start..).unwrap_or_default();
     // Docker Compose prints `container | ` before each line. A table row has more bars.
-    let is_container =
-        |name: &str| name.contains(['-', '_']) && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
-    if trimmed.split_once(" | ").is_some_and(|(name, words)| is_container(name) && !words.contains(" | ")) {
+    let is_container = |name: &str| {
+        name.contains(['-', '_'])
+            && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b))
+    };
+    if trimmed
+        .split_once(" | ")
+        .is_some_and(|(name, words)| is_container(name) && !words.contains(" | "))
+    {
         return true;
     }
     const PREFIXES: [&str; 5] = ["time=", "level=", "goroutine", "trace[", "etrace["];
@@ -45,11 +57,15 @@ pub(crate) fn is_log_record(line: &str) -> bool {
     }
     (0..bytes.len().min(HEADER_SEARCH_LEN)).any(|at| {
         let rest = bytes.get(at..).unwrap_or_default();
-        let starts_word =
-            !at.checked_sub(1).and_then(|before| bytes.get(before)).is_some_and(|b| b.is_ascii_alphanumeric() || *b == b'_');
+        let starts_word = !at
+            .checked_sub(1)
+            .and_then(|before| bytes.get(before))
+            .is_some_and(|b| b.is_ascii_alphanumeric() || *b == b'_');
         match rest.first() {
             Some(b'0'..=b'9') => starts_with_iso_date(rest),
-            Some(b'i' | b'w' | b'e' | b'f' | b'd') if starts_word => starts_with_klog_date(rest) || starts_with_level(rest),
+            Some(b'i' | b'w' | b'e' | b'f' | b'd') if starts_word => {
+                starts_with_klog_date(rest) || starts_with_level(rest)
+            }
             _ => false,
         }
     })
@@ -57,12 +73,17 @@ pub(crate) fn is_log_record(line: &str) -> bool {
 
 /// Whether a line starts with the kernel's uptime: `[ +0.253773] `, `[12345.678901] `.
 fn starts_with_uptime(line: &str) -> bool {
-    let Some((time, _)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) else { return false };
+    let Some((time, _)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) else {
+        return false;
+    };
     let parts = time.trim_start_matches([' ', '+']).split_once('.');
-    parts.is_some_and(|(seconds, micros)| is_number(seconds) && is_number(micros) && micros.len() == 6)
+    parts.is_some_and(|(seconds, micros)| {
+        is_number(seconds) && is_number(micros) && micros.len() == 6
+    })
 }
 
-/// Whether a normalized line reports a counter of etcd or gRPC in any format, and is neither prose nor a log record.
+/// Whether a normalized line reports a counter of etcd or gRPC in any format, and is neither prose
+/// nor a log record.
 ///
 /// The errors in the name and labels of a counter need not have happened.
 pub(crate) fn is_counter(line: &str) -> bool {
@@ -76,9 +97,12 @@ pub(crate) fn is_counter(line: &str) -> bool {
     }
     let mut names = line.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
     let is_metric_name = |name: &str| {
-        name == LABEL || NAMES.iter().any(|start| name.starts_with(start)) && SUFFIXES.iter().any(|end| name.ends_with(end))
+        name == LABEL
+            || NAMES.iter().any(|start| name.starts_with(start))
+                && SUFFIXES.iter().any(|end| name.ends_with(end))
     };
-    let is_record = || line.starts_with(['{', '[']) && !MESSAGE_KEYS.iter().any(|key| line.contains(key));
+    let is_record =
+        || line.starts_with(['{', '[']) && !MESSAGE_KEYS.iter().any(|key| line.contains(key));
     names.any(is_metric_name) && (is_record() || !is_log_record(line) && !is_prose(line))
 }
 
@@ -104,7 +128,8 @@ pub(crate) fn is_prose(line: &str) -> bool {
     };
     let (all, words) = (line.split(' ').count(), line.split(' ').filter(is_word).count());
     // Only non-ASCII letters count, because etcdctl's tables can have non-ASCII borders.
-    line.chars().any(|c| !c.is_ascii() && c.is_alphabetic()) || all > 2 && words * 10 > all * 6 && !starts_with_prompt(line)
+    line.chars().any(|c| !c.is_ascii() && c.is_alphabetic())
+        || all > 2 && words * 10 > all * 6 && !starts_with_prompt(line)
 }
 
 #[cfg(test)]
@@ -137,9 +162,17 @@ mod tests {
         ] {
             assert!(is_counter(line), "{line}");
         }
-        assert!(!is_counter("our grpc_server_handled_total shows that clients are unauthenticated"));
-        assert!(!is_counter("{\"level\":\"warn\",\"msg\":\"grpc_server_handled_total: unauthenticated\"}"));
-        assert!(!is_counter("rpc error: code = unauthenticated desc = etcdserver: invalid auth token"));
-        assert!(is_log_record("milvus-minio | warning: x") && !is_log_record("db-1 | 3.5.16 | true"));
+        assert!(!is_counter(
+            "our grpc_server_handled_total shows that clients are unauthenticated"
+        ));
+        assert!(!is_counter(
+            "{\"level\":\"warn\",\"msg\":\"grpc_server_handled_total: unauthenticated\"}"
+        ));
+        assert!(!is_counter(
+            "rpc error: code = unauthenticated desc = etcdserver: invalid auth token"
+        ));
+        assert!(
+            is_log_record("milvus-minio | warning: x") && !is_log_record("db-1 | 3.5.16 | true")
+        );
     }
 }

@@ -72,7 +72,8 @@ pub(crate) fn capnslog_level(letter: u8) -> Option<Level> {
 pub(crate) fn starts_with_level(text: &[u8]) -> bool {
     const LEVELS: [&[u8]; 5] = [b"info", b"warn", b"debu", b"erro", b"fata"];
     let rest = text.get(4..).unwrap_or_default();
-    LEVELS.iter().any(|level| text.starts_with(level)) && ["]", ":", " ==", "[0"].iter().any(|pattern| starts_like(rest, pattern))
+    LEVELS.iter().any(|level| text.starts_with(level))
+        && ["]", ":", " ==", "[0"].iter().any(|pattern| starts_like(rest, pattern))
 }
 
 /// Whether a normalized line has the level error or worse, in any log format.
@@ -98,17 +99,29 @@ pub(crate) fn has_error_level(line: &str) -> bool {
     const PREFIXES: [&str; 3] = ["panic", "fatal", "error"];
     let is_klog = || {
         (0..line.len().min(HEADER_SEARCH_LEN)).any(|at| {
-            line.as_bytes().get(at..).is_some_and(|rest| matches!(rest, [b'e' | b'f', ..]) && starts_with_klog_date(rest))
+            line.as_bytes().get(at..).is_some_and(|rest| {
+                matches!(rest, [b'e' | b'f', ..]) && starts_with_klog_date(rest)
+            })
         })
     };
-    PREFIXES.iter().any(|word| line.starts_with(word)) || MARKERS.iter().any(|mark| line.contains(mark)) || is_klog()
+    PREFIXES.iter().any(|word| line.starts_with(word))
+        || MARKERS.iter().any(|mark| line.contains(mark))
+        || is_klog()
 }
 
 /// Whether a normalized line has the level notice, info or debug, in any log format.
 pub(crate) fn has_info_level(line: &str) -> bool {
-    const MARKERS: [&str; 7] =
-        ["\"level\":\"info\"", "\"level\":\"debug\"", "level=info", "level=debug", " i | ", " n | ", " d | "];
+    const MARKERS: [&str; 7] = [
+        "\"level\":\"info\"",
+        "\"level\":\"debug\"",
+        "level=info",
+        "level=debug",
+        " i | ",
+        " n | ",
+        " d | ",
+    ];
     let words = || line.split(|c: char| !c.is_ascii_alphanumeric()).take(24);
     let is_klog = |word: &str| word.len() == 5 && starts_like(word.as_bytes(), "i0000");
-    MARKERS.iter().any(|mark| line.contains(mark)) || words().any(|word| word == "info" || is_klog(word))
+    MARKERS.iter().any(|mark| line.contains(mark))
+        || words().any(|word| word == "info" || is_klog(word))
 }

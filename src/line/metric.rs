@@ -1,12 +1,18 @@
 //! Recognizes lines of Prometheus metrics.
 
-/// Splits a line after its leading metric name, which starts with a lowercase letter and has an underscore.
+/// Splits a line after its leading metric name, which starts with a lowercase letter and has an
+/// underscore.
 ///
-/// Without the underscore, `exitcode: 137` and `term 5` would be metrics. Prometheus' own `up` is the one exception.
+/// Without the underscore, `exitcode: 137` and `term 5` would be metrics. Prometheus' own `up` is
+/// the one exception.
 fn split_name(line: &str) -> Option<(&str, &str)> {
-    let len = line.bytes().take_while(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b':')).count();
+    let len = line
+        .bytes()
+        .take_while(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b':'))
+        .count();
     let (name, rest) = line.split_at_checked(len)?;
-    let is_name = name.starts_with(|c: char| c.is_ascii_lowercase()) && (name.contains('_') || name == "up");
+    let is_name =
+        name.starts_with(|c: char| c.is_ascii_lowercase()) && (name.contains('_') || name == "up");
     (is_name && rest.starts_with(['{', ' '])).then_some((name, rest))
 }
 
@@ -15,21 +21,30 @@ fn is_value(word: &str) -> bool {
     word.parse::<f64>().is_ok()
 }
 
-/// Whether a line starts like a sample, which may be truncated or wrapped: `etcd_name{le="1`, `go_goroutines 50`.
+/// Whether a line starts like a sample, which may be truncated or wrapped: `etcd_name{le="1`,
+/// `go_goroutines 50`.
 pub(crate) fn starts_like_metric(line: &str) -> bool {
-    let starts_with_value = |rest: &str| rest.trim_start().starts_with(|c: char| c.is_ascii_digit() || "+-N".contains(c));
+    let starts_with_value = |rest: &str| {
+        rest.trim_start().starts_with(|c: char| c.is_ascii_digit() || "+-N".contains(c))
+    };
     // In wrapped prose, a line may well start with "up 3 times".
-    split_name(line).is_some_and(|(name, rest)| rest.starts_with('{') || name != "up" && starts_with_value(rest))
+    split_name(line).is_some_and(|(name, rest)| {
+        rest.starts_with('{') || name != "up" && starts_with_value(rest)
+    })
 }
 
-/// Whether a line starts with a metric name and ends with a value. Labels or the columns of a table may come between them.
+/// Whether a line starts with a metric name and ends with a value. Labels or the columns of a table
+/// may come between them.
 pub(crate) fn is_metric_with_value(line: &str) -> bool {
-    split_name(line).is_some_and(|(name, rest)| !name.ends_with(':') && rest.rsplit(' ').next().is_some_and(is_value))
+    split_name(line).is_some_and(|(name, rest)| {
+        !name.ends_with(':') && rest.rsplit(' ').next().is_some_and(is_value)
+    })
 }
 
 /// Whether a normalized line is a complete sample, or a `# HELP` or `# TYPE` comment.
 pub(crate) fn is_metric(line: &str) -> bool {
-    /// A comment must lie within this many bytes, which leaves room for a prefix such as a file name.
+    /// A comment must lie within this many bytes, which leaves room for a prefix such as a file
+    /// name.
     const COMMENT_SEARCH_LEN: usize = 39;
     let start = line.get(..COMMENT_SEARCH_LEN).unwrap_or(line);
     if start.contains("# help ") || start.contains("# type ") {
@@ -46,15 +61,28 @@ mod tests {
 
     #[test]
     fn a_complete_sample_passes_every_check() {
-        for line in ["etcd_server_has_leader 0", "a_b{le=\"0.008\"} 4.1e+06", "etcd_v2_watchers 3", "up{job=\"etcd\"} 1"] {
-            assert!(starts_like_metric(line) && is_metric_with_value(line) && is_metric(line), "{line}");
+        for line in [
+            "etcd_server_has_leader 0",
+            "a_b{le=\"0.008\"} 4.1e+06",
+            "etcd_v2_watchers 3",
+            "up{job=\"etcd\"} 1",
+        ] {
+            assert!(
+                starts_like_metric(line) && is_metric_with_value(line) && is_metric(line),
+                "{line}"
+            );
         }
     }
 
     #[test]
     fn a_word_and_a_number_are_not_a_metric() {
-        for line in ["exitcode: 137", "term 5", "Max open files 1024", "etcd is 3 years old", "sync took 3"] {
-            assert!(!starts_like_metric(line) && !is_metric_with_value(line) && !is_metric(line), "{line}");
+        for line in
+            ["exitcode: 137", "term 5", "Max open files 1024", "etcd is 3 years old", "sync took 3"]
+        {
+            assert!(
+                !starts_like_metric(line) && !is_metric_with_value(line) && !is_metric(line),
+                "{line}"
+            );
         }
     }
 

@@ -1,4 +1,5 @@
-//! Reads the time, the level and the kind of a single line, for the layout, the parsers and the heuristics alike.
+//! Reads the time, the level and the kind of a single line, for the layout, the parsers and the
+//! heuristics alike.
 
 pub(crate) mod date;
 pub(crate) mod date_prefix;

@@ -1,9 +1,11 @@
 //! Month names in the locales of journald, and the limits for dates without a year.
 
-/// Two dates without a year that are at least this many seconds apart may be on different sides of New Year.
+/// Two dates without a year that are at least this many seconds apart may be on different sides of
+/// New Year.
 pub const HALF_A_YEAR: i64 = 183 * 86_400;
 
-/// Two dates without a year are taken to cross New Year if that puts them at most this many seconds apart.
+/// Two dates without a year are taken to cross New Year if that puts them at most this many seconds
+/// apart.
 ///
 /// The limit is low because journals that run from January to December are common too.
 pub const ACROSS_NEW_YEAR: i64 = 7 * 86_400;
@@ -13,7 +15,8 @@ pub(super) const MAX_MONTH_LEN: usize = 12;
 
 /// Returns the number (1 to 12) of a month, given its short name in one of the common locales.
 pub fn month(name: &str) -> Option<i8> {
-    const ENGLISH: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+    const ENGLISH: [&str; 12] =
+        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
     if let Some(found) = ENGLISH.iter().position(|&month| month == name) {
         return i8::try_from(found + 1).ok();
     }

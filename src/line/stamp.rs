@@ -31,8 +31,10 @@ struct Clock {
 
 impl Clock {
     fn from_civil(civil: DateTime) -> Self {
-        let day = DateTime::from_parts(civil.date(), Time::midnight()).duration_since(EPOCH).as_secs();
-        let (hour, minute, second) = (i64::from(civil.hour()), i64::from(civil.minute()), i64::from(civil.second()));
+        let day =
+            DateTime::from_parts(civil.date(), Time::midnight()).duration_since(EPOCH).as_secs();
+        let (hour, minute, second) =
+            (i64::from(civil.hour()), i64::from(civil.minute()), i64::from(civil.second()));
         Self { seconds: day + (hour * 60 + minute) * 60 + second, nanos: civil.subsec_nanosecond() }
     }
 
@@ -75,7 +77,8 @@ impl When {
         self.civil().map(DateTime::year)
     }
 
-    /// Returns the year, if the line had one, and the date and time. Without a year, the year of the date is a placeholder.
+    /// Returns the year, if the line had one, and the date and time. Without a year, the year of
+    /// the date is a placeholder.
     pub(super) fn year_and_date_time(&self) -> (Option<i16>, DateTime) {
         let date_time = self.clock.civil();
         (self.has_year.then(|| date_time.year()), date_time)
@@ -102,16 +105,18 @@ impl When {
         Offset::UTC.to_timestamp(self.in_utc()?.civil()).ok()
     }
 
-    /// Compares two dates of the same kind: two instants, two with a year but no zone, or two without a year.
+    /// Compares two dates of the same kind: two instants, two with a year but no zone, or two
+    /// without a year.
     ///
-    /// Dates without a year that are half a year or more apart may be on different sides of New Year.
-    /// They are compared only if they are within a week of each other across it.
+    /// Dates without a year that are half a year or more apart may be on different sides of New
+    /// Year. They are compared only if they are within a week of each other across it.
     pub fn order_within(&self, other: &Self) -> Option<Ordering> {
         let (a, b) = self.comparable(other)?;
         Some(a.cmp(&b))
     }
 
-    /// Whether this is later than `other`, even if `other` was truncated to whole seconds, as some lines of a log are.
+    /// Whether this is later than `other`, even if `other` was truncated to whole seconds, as some
+    /// lines of a log are.
     pub fn is_surely_after(&self, other: &Self) -> bool {
         let is_truncated = other.clock.nanos == 0;
         let is_close = self.difference(other).is_some_and(|gap| gap < SignedDuration::from_secs(1));
@@ -136,7 +141,8 @@ impl When {
         self.difference(other).or_else(|| undated(self)?.difference(&undated(other)?))
     }
 
-    /// Whether two dates are at most `nanos` nanoseconds apart. False if their difference is unknown.
+    /// Whether two dates are at most `nanos` nanoseconds apart. False if their difference is
+    /// unknown.
     #[inline]
     pub(crate) fn is_within(&self, nanos: i64, other: &Self) -> bool {
         self.measurable(other).is_some_and(|(a, b)| {
@@ -157,12 +163,14 @@ impl When {
         if let (Some(a), Some(b)) = (self.in_utc(), other.in_utc()) {
             return Some((a, b));
         }
-        let is_same_kind = self.has_year == other.has_year && self.offset.is_none() && other.offset.is_none();
+        let is_same_kind =
+            self.has_year == other.has_year && self.offset.is_none() && other.offset.is_none();
         let apart = (self.clock.seconds - other.clock.seconds).abs();
         if self.has_year || apart < HALF_A_YEAR {
             return is_same_kind.then_some((self.clock, other.clock));
         }
-        (is_same_kind && YEAR - apart <= ACROSS_NEW_YEAR).then(|| (self.clock.before_new_year(), other.clock.before_new_year()))
+        (is_same_kind && YEAR - apart <= ACROSS_NEW_YEAR)
+            .then(|| (self.clock.before_new_year(), other.clock.before_new_year()))
     }
 
     /// Returns the clock in UTC, if both year and time zone are known.
@@ -173,14 +181,30 @@ impl When {
     }
 
     /// Creates a date, or returns `None` if the day does not exist.
-    pub(crate) fn new(year: Option<i16>, month: i8, day: i8, time: Time, offset: Option<Offset>) -> Option<Self> {
+    pub(crate) fn new(
+        year: Option<i16>,
+        month: i8,
+        day: i8,
+        time: Time,
+        offset: Option<Offset>,
+    ) -> Option<Self> {
         let date = Date::new(year.unwrap_or(PLACEHOLDER_YEAR), month, day).ok()?;
-        Some(Self { clock: Clock::from_civil(DateTime::from_parts(date, time)), has_year: year.is_some(), offset })
+        Some(Self {
+            clock: Clock::from_civil(DateTime::from_parts(date, time)),
+            has_year: year.is_some(),
+            offset,
+        })
     }
 
     /// Rounds down to a multiple of `seconds`, such as the start of the minute or the hour.
     pub(crate) fn round_down(&self, seconds: i64) -> Self {
-        Self { clock: Clock { seconds: self.clock.seconds - self.clock.seconds.rem_euclid(seconds), nanos: 0 }, ..*self }
+        Self {
+            clock: Clock {
+                seconds: self.clock.seconds - self.clock.seconds.rem_euclid(seconds),
+                nanos: 0,
+            },
+            ..*self
+        }
     }
 
     /// Adds `seconds` and `nanos` to a date without a fraction. `nanos` must be less than a second.
@@ -191,7 +215,11 @@ impl When {
 
     /// Creates a date in UTC from an instant.
     pub(crate) fn from_instant(instant: Timestamp) -> Self {
-        Self { clock: Clock::from_civil(Offset::UTC.to_datetime(instant)), has_year: true, offset: Some(Offset::UTC) }
+        Self {
+            clock: Clock::from_civil(Offset::UTC.to_datetime(instant)),
+            has_year: true,
+            offset: Some(Offset::UTC),
+        }
     }
 
     /// Sets the time zone, if the date has a year but no zone.
@@ -201,19 +229,25 @@ impl When {
 
     /// Returns a key that orders all dates: the most complete ones first, then by time.
     ///
-    /// To find out which of two dates is later, use [`When::order_within`], which is not a total order.
+    /// To find out which of two dates is later, use [`When::order_within`], which is not a total
+    /// order.
     pub fn sort_key(&self) -> (u8, DateTime) {
         let civil = self.in_utc().unwrap_or(self.clock).civil();
         (2 - self.completeness().min(2), civil)
     }
 
-    /// Returns [`When::sort_key`] adapted to one list. If its dates without a year cross New Year, December sorts before January.
-    pub fn sort_key_among(all: &mut dyn Iterator<Item = Self>) -> impl Fn(Self) -> (u8, DateTime) + Copy + use<> {
-        let seconds: Vec<i64> = all.filter(|when| !when.has_year).map(|when| when.clock.seconds).collect();
+    /// Returns [`When::sort_key`] adapted to one list. If its dates without a year cross New Year,
+    /// December sorts before January.
+    pub fn sort_key_among(
+        all: &mut dyn Iterator<Item = Self>,
+    ) -> impl Fn(Self) -> (u8, DateTime) + Copy + use<> {
+        let seconds: Vec<i64> =
+            all.filter(|when| !when.has_year).map(|when| when.clock.seconds).collect();
         let ends = seconds.iter().min().zip(seconds.iter().max());
         let crosses = ends.is_some_and(|(first, last)| YEAR - (last - first) <= ACROSS_NEW_YEAR);
         move |when| {
-            let clock = if crosses && !when.has_year { when.clock.before_new_year() } else { when.clock };
+            let clock =
+                if crosses && !when.has_year { when.clock.before_new_year() } else { when.clock };
             Self { clock, ..when }.sort_key()
         }
     }
@@ -267,7 +301,12 @@ mod tests {
 
     #[test]
     fn an_instant_is_never_invented() {
-        for text in ["2021-03-01 10:15:02.123456", "2021/03/01 10:15:02", "Mar  1 10:15:02", "3月 01 10:15:02"] {
+        for text in [
+            "2021-03-01 10:15:02.123456",
+            "2021/03/01 10:15:02",
+            "Mar  1 10:15:02",
+            "3月 01 10:15:02",
+        ] {
             assert_eq!(at(text).instant(), None, "{text}");
         }
         assert_eq!(at("Mar  1 10:15:02").year(), None);

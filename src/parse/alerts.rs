@@ -1,4 +1,5 @@
-//! Finds lines that mention a problem without reporting one: alert rule definitions, resolved alerts and passed disk tests.
+//! Finds lines that mention a problem without reporting one: alert rule definitions, resolved
+//! alerts and passed disk tests.
 
 use std::ops::RangeInclusive;
 
@@ -29,7 +30,8 @@ const MAX_DEPTH: usize = 16;
 /// The kind of block that the previous line belongs to.
 #[derive(Clone, Copy, Debug)]
 enum Block {
-    /// An alert name at this indentation. It starts a rule if a rule key follows; otherwise the user is reporting an alert.
+    /// An alert name at this indentation. It starts a rule if a rule key follows; otherwise the
+    /// user is reporting an alert.
     Name(usize),
     /// A rule whose name has this indentation.
     Rule(usize),
@@ -52,7 +54,9 @@ impl Alerts {
     /// Inspects a line without consuming it, so other parsers still see it.
     pub(super) fn line(&mut self, line: Line<'_>) {
         let before = self.open.take().filter(|_| self.last + 1 >= line.number());
-        self.open = before.and_then(|open| continue_block(open, line.text())).or_else(|| begin(line.text()));
+        self.open = before
+            .and_then(|open| continue_block(open, line.text()))
+            .or_else(|| begin(line.text()));
         let Some(open) = self.open else { return };
         let is_named = matches!((before, open), (Some(Block::Name(_)), Block::Rule(_)));
         let first = if is_named { self.last } else { line.number() };
@@ -83,7 +87,8 @@ fn begin(text: &str) -> Option<Block> {
     if has_passed(text) {
         return Some(Block::Passed);
     }
-    // `[RESOLVED] etcdNoLeader (etcd 10.0.0.1:2379 critical)`, in a chat message or an email subject.
+    // `[RESOLVED] etcdNoLeader (etcd 10.0.0.1:2379 critical)`, in a chat message or an email
+    // subject.
     let (_, name) = text.split_once("[RESOLVED")?.1.split_once("] ")?;
     is_name(name.split(' ').next()?).then_some(Block::Resolved)
 }
@@ -100,23 +105,29 @@ fn continue_block(open: Block, text: &str) -> Option<Block> {
     }
 }
 
-/// Whether a line reports a passed test: `99th percentile of fsync is 5865472 ns`, or the sentence after it. The test requires less than 20 ms, or less than 10 ms up to 2022.
+/// Whether a line reports a passed test: `99th percentile of fsync is 5865472 ns`, or the sentence
+/// after it. The test requires less than 20 ms, or less than 10 ms up to 2022.
 fn has_passed(text: &str) -> bool {
     const MAX_FSYNC_NANOS: u64 = 10_000_000;
     let Some((_, words)) = text.split_once("99th percentile of ") else { return false };
-    let ns = words.strip_prefix("fsync is ").and_then(|words| words.split_once(" ns")?.0.parse().ok());
+    let ns =
+        words.strip_prefix("fsync is ").and_then(|words| words.split_once(" ns")?.0.parse().ok());
     words.starts_with("the fsync is within the ") || ns.is_some_and(|ns: u64| ns < MAX_FSYNC_NANOS)
 }
 
-/// Whether a word looks like an alert name, a single mixed-case word such as `etcdHighFsyncDurations` or `KubeAPIDown`.
+/// Whether a word looks like an alert name, a single mixed-case word such as
+/// `etcdHighFsyncDurations` or `KubeAPIDown`.
 fn is_name(word: &str) -> bool {
-    let has = |is_it: fn(&u8) -> bool| word.as_bytes().get(1..).is_some_and(|rest| rest.iter().any(is_it));
+    let has = |is_it: fn(&u8) -> bool| {
+        word.as_bytes().get(1..).is_some_and(|rest| rest.iter().any(is_it))
+    };
     word.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-'))
         && has(u8::is_ascii_uppercase)
         && has(u8::is_ascii_lowercase)
 }
 
-/// Whether JSON describes alerts of which none is firing: rules as listed by Prometheus or stored in Kubernetes, or notifications of resolved alerts.
+/// Whether JSON describes alerts of which none is firing: rules as listed by Prometheus or stored
+/// in Kubernetes, or notifications of resolved alerts.
 pub(super) fn has_only_inactive_alerts(text: &str) -> bool {
     let has = |words: &str| memchr::memmem::find(text.as_bytes(), words.as_bytes()).is_some();
     if !has("\"alertname\"") && !has("\"alerting\"") && !has("\"alert\"") {
@@ -139,10 +150,13 @@ fn visit_alerts(value: &Value, depth: usize, any_inactive: &mut bool, any_firing
             for state in ["state", "status"].iter().filter_map(|key| object.get(*key)?.as_str()) {
                 *any_inactive |= matches!(state, "inactive" | "resolved");
                 // A silenced alert is still firing.
-                *any_firing |= matches!(state, "firing" | "active" | "pending" | "suppressed" | "unprocessed");
+                *any_firing |=
+                    matches!(state, "firing" | "active" | "pending" | "suppressed" | "unprocessed");
             }
             *any_inactive |= object.contains_key("alert") && object.contains_key("expr");
-            object.values().for_each(|value| visit_alerts(value, depth + 1, any_inactive, any_firing));
+            object
+                .values()
+                .for_each(|value| visit_alerts(value, depth + 1, any_inactive, any_firing));
         }
         _ => {}
     }
@@ -164,9 +178,11 @@ mod tests {
     fn rules_and_resolved_alerts_are_found() {
         let rule = "rules:\n  - alert: etcdNoLeader\n    annotations:\n      summary: etcd cluster has no leader.\n    expr: |\n      a\n\n      > 1\nend\n";
         assert_eq!(places(rule), [2..=8]);
-        assert_eq!(places("alert: etcdNoLeader\nexpr: etcd_server_has_leader == 0\nfor: 1m\nwhat now?"), [1..=3]);
-        let over =
-            "[RESOLVED] etcdNoLeader (etcd critical)\netcd cluster has no leader.\n[FIRING:1] etcdNoLeader (etcd)\nno leader";
+        assert_eq!(
+            places("alert: etcdNoLeader\nexpr: etcd_server_has_leader == 0\nfor: 1m\nwhat now?"),
+            [1..=3]
+        );
+        let over = "[RESOLVED] etcdNoLeader (etcd critical)\netcd cluster has no leader.\n[FIRING:1] etcdNoLeader (etcd)\nno leader";
         assert_eq!(places(over), [1..=2]);
         let test = "99th percentile of fsync is 5865472 ns\n99th percentile of the fsync is within the recommended threshold - 10 ms, the disk can be used";
         assert_eq!(places(test), [1..=2]);
@@ -187,15 +203,22 @@ mod tests {
 
     #[test]
     fn json_is_inactive_if_no_alert_in_it_fires() {
-        let rule =
-            |state: &str| format!("{{\"rules\":[{{\"name\":\"etcdNoLeader\",\"type\":\"alerting\",\"state\":\"{state}\"}}]}}");
+        let rule = |state: &str| {
+            format!(
+                "{{\"rules\":[{{\"name\":\"etcdNoLeader\",\"type\":\"alerting\",\"state\":\"{state}\"}}]}}"
+            )
+        };
         assert!(
             has_only_inactive_alerts(&rule("inactive"))
                 && !has_only_inactive_alerts(&rule("firing"))
                 && !has_only_inactive_alerts(&rule("pending"))
         );
-        assert!(has_only_inactive_alerts("{\"alert\":\"etcdNoLeader\",\"expr\":\"etcd_server_has_leader == 0\"}"));
-        let alert = |state: &str| format!("[{{\"labels\":{{\"alertname\":\"etcdNoLeader\"}},\"status\":\"{state}\"}}]");
+        assert!(has_only_inactive_alerts(
+            "{\"alert\":\"etcdNoLeader\",\"expr\":\"etcd_server_has_leader == 0\"}"
+        ));
+        let alert = |state: &str| {
+            format!("[{{\"labels\":{{\"alertname\":\"etcdNoLeader\"}},\"status\":\"{state}\"}}]")
+        };
         assert!(
             has_only_inactive_alerts(&alert("resolved"))
                 && !has_only_inactive_alerts(&alert("firing"))

@@ -1,4 +1,5 @@
-//! Parses the command table that collection scripts write next to their output: file, command, exit code and start time.
+//! Parses the command table that collection scripts write next to their output: file, command, exit
+//! code and start time.
 
 use super::log::When;
 use crate::{
@@ -54,12 +55,16 @@ impl Table {
             let at = self.columns.iter().position(|column| names.contains(&column.as_str()))?;
             cells.get(at).copied().filter(|cell| !cell.is_empty())
         };
-        let (Some(file), Some(command)) = (cell(&["file"]), cell(&["command"])) else { return false };
+        let (Some(file), Some(command)) = (cell(&["file"]), cell(&["command"])) else {
+            return false;
+        };
         let row = Row {
             file: file.into(),
             command: command.into(),
-            exit_code: cell(&["rc", "exit", "exit_code", "code", "status"]).and_then(|code| code.parse().ok()),
-            started: cell(&["start", "started", "time"]).and_then(|text| Some((When::read(text)?, text.into()))),
+            exit_code: cell(&["rc", "exit", "exit_code", "code", "status"])
+                .and_then(|code| code.parse().ok()),
+            started: cell(&["start", "started", "time"])
+                .and_then(|text| Some((When::read(text)?, text.into()))),
             quote: line.quote(),
         };
         self.rows.push(row);
@@ -82,11 +87,17 @@ mod tests {
         let source = Source::new("nodes/a/commands.tsv");
         let mut table = Table::default();
         assert!(table.line(source.line(1, "file\tcommand\trc\tstart\tseconds")));
-        assert!(table.line(source.line(2, "health.txt\tcurl -sS http://10.0.0.1:2379/health\t7\t2026-11-22T15:47:30.390Z\t0.4")));
+        assert!(table.line(source.line(
+            2,
+            "health.txt\tcurl -sS http://10.0.0.1:2379/health\t7\t2026-11-22T15:47:30.390Z\t0.4"
+        )));
         assert!(!table.line(source.line(3, "prose")));
         let row = &table.rows()[0];
         assert_eq!((row.file.raw(), row.exit_code), ("health.txt", Some(7)));
-        assert_eq!(row.started.as_ref().unwrap().0.instant().unwrap().to_string(), "2026-11-22T15:47:30.39Z");
+        assert_eq!(
+            row.started.as_ref().unwrap().0.instant().unwrap().to_string(),
+            "2026-11-22T15:47:30.39Z"
+        );
         assert!(!Table::default().line(source.line(1, "file not found: command")));
     }
 }

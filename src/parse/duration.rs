@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use crate::line::digits::{POWERS, leading_number};
 
-/// Nanoseconds of each unit. Go prints the micro sign U+00B5; keyboards and web pages also give the Greek letter U+03BC.
+/// Nanoseconds of each unit. Go prints the micro sign U+00B5; keyboards and web pages also give the
+/// Greek letter U+03BC.
 const UNITS: [(&str, u128); 8] = [
     ("ns", 1),
     ("us", 1_000),
@@ -19,7 +20,9 @@ const UNITS: [(&str, u128); 8] = [
 /// Maximum number of fraction digits used. Further digits are below a nanosecond, even for hours.
 const FRACTION_DIGITS: usize = 18;
 
-/// Parses a Go duration, as `time.Duration.String` prints and `time.ParseDuration` accepts it, truncated to nanoseconds. Rejects negative values, values without a unit (except `0`), and values beyond Go's limit of about 292 years.
+/// Parses a Go duration, as `time.Duration.String` prints and `time.ParseDuration` accepts it,
+/// truncated to nanoseconds. Rejects negative values, values without a unit (except `0`), and
+/// values beyond Go's limit of about 292 years.
 pub fn go_duration(text: &str) -> Option<Duration> {
     parse_short(text).or_else(|| parse_general(text))
 }
@@ -45,10 +48,13 @@ fn parse_general(text: &str) -> Option<Duration> {
 
 /// The fast path of [`go_duration`], for a text that [`leading_duration`] accepts in full.
 fn parse_short(text: &str) -> Option<Duration> {
-    leading_duration(text.as_bytes()).filter(|(_, length)| *length == text.len()).map(|(duration, _)| duration)
+    leading_duration(text.as_bytes())
+        .filter(|(_, length)| *length == text.len())
+        .map(|(duration, _)| duration)
 }
 
-/// Parses a leading short duration and returns it with its length. Short means a single unit of at most a second, with up to nine digits on each side of the point, as in most of etcd's logs.
+/// Parses a leading short duration and returns it with its length. Short means a single unit of at
+/// most a second, with up to nine digits on each side of the point, as in most of etcd's logs.
 #[inline]
 pub(super) fn leading_duration(text: &[u8]) -> Option<(Duration, usize)> {
     const MAX_DIGITS: usize = 9;
@@ -75,7 +81,10 @@ pub(super) fn leading_duration(text: &[u8]) -> Option<(Duration, usize)> {
         Some(power) if digits <= places => fraction * power,
         _ => fraction / POWERS.get(digits - places)?,
     };
-    Some((Duration::from_nanos(whole * POWERS.get(places)? + fraction), text.len() - unit.len() + name))
+    Some((
+        Duration::from_nanos(whole * POWERS.get(places)? + fraction),
+        text.len() - unit.len() + name,
+    ))
 }
 
 /// Parses one number with its unit. Returns the nanoseconds and the rest.
@@ -144,7 +153,9 @@ mod tests {
         let mut short_ones = 0;
         for whole in ["", "0", "7", "007", "999999999", "1234567890"] {
             for fraction in ["", ".", ".5", ".000001", ".999999999", ".1234567891"] {
-                for unit in ["ns", "us", "\u{b5}s", "\u{3bc}s", "ms", "s", "m", "h", "", "sec", "s1ms"] {
+                for unit in
+                    ["ns", "us", "\u{b5}s", "\u{3bc}s", "ms", "s", "m", "h", "", "sec", "s1ms"]
+                {
                     let text = format!("{whole}{fraction}{unit}");
                     if let Some(duration) = parse_short(&text) {
                         short_ones += 1;

@@ -1,4 +1,5 @@
-//! Parses the response bodies of etcd's HTTP endpoints `/health`, `/version`, `/livez`, `/readyz` and `/v2/stats/self`, and curl's errors.
+//! Parses the response bodies of etcd's HTTP endpoints `/health`, `/version`, `/livez`, `/readyz`
+//! and `/v2/stats/self`, and curl's errors.
 
 use std::time::Duration;
 
@@ -17,7 +18,8 @@ pub enum Body {
     Health {
         /// Whether the member is healthy.
         healthy: bool,
-        /// The reason for being unhealthy (3.5 on): `ALARM NOSPACE`, `RAFT NO LEADER`, `RANGE ERROR:…`.
+        /// The reason for being unhealthy (3.5 on): `ALARM NOSPACE`, `RAFT NO LEADER`,
+        /// `RANGE ERROR:…`.
         reason: Option<Untrusted>,
     },
     /// `/version`.
@@ -29,7 +31,8 @@ pub enum Body {
         /// The version of the stored data (3.6 on), or `unknown`.
         storage: Option<Untrusted>,
     },
-    /// A line of `/livez` or `/readyz` (3.4.29, 3.5.11, 3.6 on): `[+]serializable_read ok`. A bare `ok` is ignored, since any program may print it.
+    /// A line of `/livez` or `/readyz` (3.4.29, 3.5.11, 3.6 on): `[+]serializable_read ok`. A bare
+    /// `ok` is ignored, since any program may print it.
     Check {
         /// The name of the check.
         name: Untrusted,
@@ -51,7 +54,8 @@ pub enum Body {
         /// How long this member has known the current leader.
         leader_uptime: Option<Duration>,
     },
-    /// A row of `kubectl get componentstatuses`, which shows the API server's result for `/health`: `etcd-0  Unhealthy  Get https://10.0.0.1:2379/health: …`.
+    /// A row of `kubectl get componentstatuses`, which shows the API server's result for `/health`:
+    /// `etcd-0  Unhealthy  Get https://10.0.0.1:2379/health: …`.
     Component {
         /// The requested URL, if the message contains it.
         endpoint: Option<Untrusted>,
@@ -60,7 +64,8 @@ pub enum Body {
         /// The error, as printed.
         error: Option<Untrusted>,
     },
-    /// One unavailable member in a condition of OpenShift's etcd operator: `2 of 3 members are available, NAME is unhealthy`.
+    /// One unavailable member in a condition of OpenShift's etcd operator:
+    /// `2 of 3 members are available, NAME is unhealthy`.
     UnavailableMember {
         /// The member's name.
         name: Untrusted,
@@ -69,7 +74,8 @@ pub enum Body {
     },
     /// `curl: (7) Failed to connect to …`.
     Curl {
-        /// curl's exit code: 6 not resolved, 7 not connected, 28 timed out, 35 and 60 TLS, 52 empty reply, 56 reset.
+        /// curl's exit code: 6 not resolved, 7 not connected, 28 timed out, 35 and 60 TLS, 52 empty
+        /// reply, 56 reset.
         code: u8,
         /// The host, if the message contains it.
         host: Option<Untrusted>,
@@ -80,10 +86,12 @@ pub enum Body {
     },
 }
 
-/// The maximum number of bytes before a condition's message, enough for the columns of `oc get clusteroperators`.
+/// The maximum number of bytes before a condition's message, enough for the columns of
+/// `oc get clusteroperators`.
 const MAX_CONDITION_PREFIX_LEN: usize = 200;
 
-/// Parses a line. A body has no trailing newline, so one line may contain several bodies followed by a prompt.
+/// Parses a line. A body has no trailing newline, so one line may contain several bodies followed
+/// by a prompt.
 pub fn bodies(line: Line<'_>) -> Vec<Quoted<Body>> {
     let text = line.text().trim();
     let line = line.with_text(text);
@@ -92,7 +100,11 @@ pub fn bodies(line: Line<'_>) -> Vec<Quoted<Body>> {
     }
     let mut found = Vec::new();
     if !text.starts_with("{\"") {
-        found.extend(unavailable_members(text).into_iter().map(|what| Quoted { value: what, quote: line.quote() }));
+        found.extend(
+            unavailable_members(text)
+                .into_iter()
+                .map(|what| Quoted { value: what, quote: line.quote() }),
+        );
         return found;
     }
     let mut values = serde_json::Deserializer::from_str(text).into_iter::<Value>();
@@ -108,18 +120,30 @@ pub fn bodies(line: Line<'_>) -> Vec<Quoted<Body>> {
 }
 
 fn body(object: &Map<String, Value>) -> Option<Body> {
-    let words = |key: &str| object.get(key).and_then(Value::as_str).filter(|w| !w.is_empty()).map(Untrusted::from);
+    let words = |key: &str| {
+        object.get(key).and_then(Value::as_str).filter(|w| !w.is_empty()).map(Untrusted::from)
+    };
     // etcdctl's JSON also has a key `health`, next to an endpoint.
-    if object.contains_key("health") && object.keys().all(|k| matches!(k.as_str(), "health" | "reason")) {
-        return Some(Body::Health { healthy: health_value(object.get("health")?)?, reason: words("reason") });
+    if object.contains_key("health")
+        && object.keys().all(|k| matches!(k.as_str(), "health" | "reason"))
+    {
+        return Some(Body::Health {
+            healthy: health_value(object.get("health")?)?,
+            reason: words("reason"),
+        });
     }
     if object.contains_key("etcdserver") {
-        return Some(Body::Version { server: words("etcdserver"), cluster: words("etcdcluster"), storage: words("storage") });
+        return Some(Body::Version {
+            server: words("etcdserver"),
+            cluster: words("etcdcluster"),
+            storage: words("storage"),
+        });
     }
     self_stats(object)
 }
 
-/// Parses the `health` value: a string from 2.1 on, or a boolean if a proxy in front of etcd converted it.
+/// Parses the `health` value: a string from 2.1 on, or a boolean if a proxy in front of etcd
+/// converted it.
 fn health_value(value: &Value) -> Option<bool> {
     match value {
         Value::Bool(truth) => Some(*truth),
@@ -150,14 +174,20 @@ fn check(text: &str) -> Option<Body> {
     let (name, outcome) = rest.split_once(' ')?;
     let error = match (passed, outcome) {
         (true, "ok") => None,
-        (false, _) => Some(outcome.strip_prefix("failed")?.trim_start_matches(':').trim()).filter(|e| !e.is_empty()),
+        (false, _) => Some(outcome.strip_prefix("failed")?.trim_start_matches(':').trim())
+            .filter(|e| !e.is_empty()),
         _ => return None,
     };
     let named = !name.is_empty() && name.bytes().all(|b| b.is_ascii_lowercase() || b == b'_');
-    if named { Some(Body::Check { name: name.into(), passed, error: error.map(Untrusted::from) }) } else { None }
+    if named {
+        Some(Body::Check { name: name.into(), passed, error: error.map(Untrusted::from) })
+    } else {
+        None
+    }
 }
 
-/// Parses `etcd-0               Unhealthy   Get https://127.0.0.1:4001/health: x509: …`. Later releases quote the URL.
+/// Parses `etcd-0               Unhealthy   Get https://127.0.0.1:4001/health: x509: …`. Later
+/// releases quote the URL.
 fn component(text: &str) -> Option<Body> {
     let (name, rest) = text.split_once(' ')?;
     let number = name.strip_prefix("etcd-")?;
@@ -172,7 +202,9 @@ fn component(text: &str) -> Option<Body> {
     }
     let message = message.trim();
     let url = message.strip_prefix("Get ").map(|rest| rest.trim_start_matches(['"', '\\']));
-    let endpoint = url.and_then(|url| url.split("/health").next()).filter(|url| url.contains("://") && !url.contains(' '));
+    let endpoint = url
+        .and_then(|url| url.split("/health").next())
+        .filter(|url| url.contains("://") && !url.contains(' '));
     Some(Body::Component {
         endpoint: endpoint.map(Untrusted::from),
         healthy,
@@ -180,21 +212,31 @@ fn component(text: &str) -> Option<Body> {
     })
 }
 
-/// Returns the members that OpenShift's operator reports as unavailable (`pkg/etcdcli/health.go` in its source). Only the current condition counts, not earlier ones in its log.
+/// Returns the members that OpenShift's operator reports as unavailable (`pkg/etcdcli/health.go` in
+/// its source). Only the current condition counts, not earlier ones in its log.
 fn unavailable_members(text: &str) -> Vec<Body> {
     // `oc adm upgrade status` prints one line per condition, starting with the separating comma.
     let text = text.trim_start_matches(", ");
     let is_condition = text.starts_with(|c: char| c.is_ascii_digit())
         || ["EtcdMembers", "message: ", "etcd "].iter().any(|start| text.starts_with(start));
-    let Some((before, rest)) = text.split_once(" members are available, ").filter(|_| is_condition) else { return Vec::new() };
+    let Some((before, rest)) = text.split_once(" members are available, ").filter(|_| is_condition)
+    else {
+        return Vec::new();
+    };
     // An event quotes a past state of the condition, and YAML wraps it over several lines.
-    if before.contains(" changed ") || before.len() > MAX_CONDITION_PREFIX_LEN || rest.trim_end().ends_with("\"'") {
+    if before.contains(" changed ")
+        || before.len() > MAX_CONDITION_PREFIX_LEN
+        || rest.trim_end().ends_with("\"'")
+    {
         return Vec::new();
     }
     let members = rest.split(", ").map_while(|part| {
         let (name, words) = part.split_once(' ')?;
         let is_missed = words.starts_with("is unhealthy") || words.starts_with("has not started");
-        is_missed.then(|| Body::UnavailableMember { name: name.into(), error: part.trim_end_matches('.').into() })
+        is_missed.then(|| Body::UnavailableMember {
+            name: name.into(),
+            error: part.trim_end_matches('.').into(),
+        })
     });
     members.collect()
 }
@@ -202,7 +244,12 @@ fn unavailable_members(text: &str) -> Vec<Body> {
 fn curl(text: &str) -> Option<Body> {
     let (code, error) = text.strip_prefix("curl: (")?.split_once(") ")?;
     let (host, port) = address(error).unwrap_or((None, None));
-    Some(Body::Curl { code: code.parse().ok()?, host: host.map(Untrusted::from), port, error: error.into() })
+    Some(Body::Curl {
+        code: code.parse().ok()?,
+        host: host.map(Untrusted::from),
+        port,
+        error: error.into(),
+    })
 }
 
 /// Extracts the host and port from curl's message, whose wording depends on the version.
@@ -212,12 +259,14 @@ fn address(error: &str) -> Option<(Option<&str>, Option<u16>)> {
     }
     if let Some(rest) = error.strip_prefix("Failed to connect to ") {
         let mut words = rest.split(' ');
-        let (host, port) = (words.next(), words.nth(1).and_then(|p| p.trim_end_matches(':').parse().ok()));
+        let (host, port) =
+            (words.next(), words.nth(1).and_then(|p| p.trim_end_matches(':').parse().ok()));
         return Some((host, port));
     }
     // curl 7.29 of CentOS 7: `Failed connect to 10.0.0.1:2379; Connection refused`.
     // OpenSSL: `… in connection to db01:2379`.
-    let at = ["Failed connect to ", "in connection to "].iter().find_map(|s| error.split_once(s))?.1;
+    let at =
+        ["Failed connect to ", "in connection to "].iter().find_map(|s| error.split_once(s))?.1;
     let (host, port) = at.split([';', ' ']).next()?.rsplit_once(':')?;
     Some((Some(host), port.parse().ok()))
 }
@@ -245,16 +294,24 @@ mod tests {
             (r#"{"health":"false","reason":"RAFT NO LEADER"}"#, false, Some("RAFT NO LEADER")),
             (r#"{"health":true}"#, true, None),
         ] {
-            assert_eq!(read(text), [Body::Health { healthy, reason: reason.map(Untrusted::from) }], "{text}");
+            assert_eq!(
+                read(text),
+                [Body::Health { healthy, reason: reason.map(Untrusted::from) }],
+                "{text}"
+            );
         }
     }
 
     #[test]
     fn several_bodies_and_a_prompt_can_share_one_line() {
-        let parsed =
-            read(r#"{"health":"true"}{"etcdserver":"3.6.5","etcdcluster":"not_decided","storage":"unknown"}[root@db01 ~]#"#);
-        let version =
-            Body::Version { server: Some("3.6.5".into()), cluster: Some("not_decided".into()), storage: Some("unknown".into()) };
+        let parsed = read(
+            r#"{"health":"true"}{"etcdserver":"3.6.5","etcdcluster":"not_decided","storage":"unknown"}[root@db01 ~]#"#,
+        );
+        let version = Body::Version {
+            server: Some("3.6.5".into()),
+            cluster: Some("not_decided".into()),
+            storage: Some("unknown".into()),
+        };
         assert_eq!(parsed, [Body::Health { healthy: true, reason: None }, version]);
     }
 
@@ -282,10 +339,30 @@ mod tests {
                 Some("10.0.0.1"),
                 Some(2379),
             ),
-            ("curl: (7) Failed to connect to 10.0.0.1 port 2379: Connection refused", 7, Some("10.0.0.1"), Some(2379)),
-            ("curl: (7) Failed connect to 10.0.0.1:2379; Connection refused", 7, Some("10.0.0.1"), Some(2379)),
-            ("curl: (6) Could not resolve host: db01.etcd.internal", 6, Some("db01.etcd.internal"), None),
-            ("curl: (28) Operation timed out after 15001 milliseconds with 0 bytes received", 28, None, None),
+            (
+                "curl: (7) Failed to connect to 10.0.0.1 port 2379: Connection refused",
+                7,
+                Some("10.0.0.1"),
+                Some(2379),
+            ),
+            (
+                "curl: (7) Failed connect to 10.0.0.1:2379; Connection refused",
+                7,
+                Some("10.0.0.1"),
+                Some(2379),
+            ),
+            (
+                "curl: (6) Could not resolve host: db01.etcd.internal",
+                6,
+                Some("db01.etcd.internal"),
+                None,
+            ),
+            (
+                "curl: (28) Operation timed out after 15001 milliseconds with 0 bytes received",
+                28,
+                None,
+                None,
+            ),
             (
                 "curl: (35) OpenSSL SSL_connect: Connection reset by peer in connection to db01:2379 ",
                 35,
@@ -295,7 +372,8 @@ mod tests {
             ("curl: (52) Empty reply from server", 52, None, None),
         ] {
             let (_, error) = text.trim().split_once(") ").unwrap();
-            let expected = Body::Curl { code, host: host.map(Untrusted::from), port, error: error.into() };
+            let expected =
+                Body::Curl { code, host: host.map(Untrusted::from), port, error: error.into() };
             assert_eq!(read(text), [expected], "{text}");
         }
     }
@@ -307,7 +385,13 @@ mod tests {
         let id = Some(0x246e_dddd_49fd_e9ee);
         assert_eq!(
             read(text),
-            [Body::SelfStats { name: "etcd-b".into(), id, is_leader: false, leader: Some(0x1f), leader_uptime }]
+            [Body::SelfStats {
+                name: "etcd-b".into(),
+                id,
+                is_leader: false,
+                leader: Some(0x1f),
+                leader_uptime
+            }]
         );
     }
 
@@ -334,11 +418,19 @@ mod tests {
         let parsed = read(
             "EtcdMembersDegraded: 1 of 3 members are available, ip-10-0-7-1.local is unhealthy, ip-10-0-7-2.local has not started...",
         );
-        let names: Vec<_> =
-            parsed.iter().map(|body| if let Body::UnavailableMember { name, .. } = body { name.raw() } else { "" }).collect();
+        let names: Vec<_> = parsed
+            .iter()
+            .map(
+                |body| {
+                    if let Body::UnavailableMember { name, .. } = body { name.raw() } else { "" }
+                },
+            )
+            .collect();
         assert_eq!(names, ["ip-10-0-7-1.local", "ip-10-0-7-2.local"]);
         assert_eq!(read(", EtcdMembersDegraded: 2 of 3 members are available, ip-10-0-7-1.local is unhealthy").len(), 1);
         assert!(read("3 members are available").is_empty());
-        assert!(read(r#"2 of 3 members are available, ip-10-0-7-1.local is unhealthy"'"#).is_empty());
+        assert!(
+            read(r#"2 of 3 members are available, ip-10-0-7-1.local is unhealthy"'"#).is_empty()
+        );
     }
 }

@@ -9,14 +9,18 @@ use super::{
 /// Returns the kinds of evidence in a text, each once, in a fixed order.
 pub fn kinds(extract: &Extract) -> Vec<&'static str> {
     let has = |predicate: &dyn Fn(&Passage) -> bool| extract.passages.iter().any(predicate);
-    let screen =
-        |predicate: fn(&ToolOutput) -> bool| has(&|passage| passage.screens.iter().any(|output| predicate(&output.value)));
+    let screen = |predicate: fn(&ToolOutput) -> bool| {
+        has(&|passage| passage.screens.iter().any(|output| predicate(&output.value)))
+    };
     // A log without any known message could be from any program.
     let logs = || extract.logbook.logs();
     let all = [
         ("manifest", extract.planned.is_some()),
         ("table of commands", !extract.commands.is_empty()),
-        ("log of etcd", logs().any(|(writer, log)| is_etcd(writer) && log.sightings().next().is_some())),
+        (
+            "log of etcd",
+            logs().any(|(writer, log)| is_etcd(writer) && log.sightings().next().is_some()),
+        ),
         ("log", logs().any(|(writer, log)| is_etcd(writer) && log.sightings().next().is_none())),
         ("log of the system", logs().any(|(writer, _)| !is_etcd(writer))),
         ("etcdctl", has(&|p| !p.answers.is_empty())),
@@ -30,7 +34,10 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
         ("ping", has(&|p| !p.pings.targets.is_empty())),
         ("listing of the data directory", has(&|p| !p.listing.is_empty())),
         ("states of services", has(&|p| !p.services.states.is_empty())),
-        ("load and CPU", screen(|s| matches!(s, ToolOutput::Load(_) | ToolOutput::Cpu(_) | ToolOutput::Cpus(_)))),
+        (
+            "load and CPU",
+            screen(|s| matches!(s, ToolOutput::Load(_) | ToolOutput::Cpu(_) | ToolOutput::Cpus(_))),
+        ),
         ("memory", screen(|s| matches!(s, ToolOutput::Memory(_)))),
         ("disks", screen(|s| matches!(s, ToolOutput::Device | ToolOutput::Sync(_)))),
         ("check perf", screen(|s| matches!(s, ToolOutput::Perf(_)))),

@@ -1,4 +1,5 @@
-//! Reads a bundle's manifest as evidence: which commands ran where and when, their outcome, and the line that records each.
+//! Reads a bundle's manifest as evidence: which commands ran where and when, their outcome, and the
+//! line that records each.
 
 use super::{commands, log::When};
 use crate::{
@@ -14,11 +15,13 @@ const MAX_MANIFEST_BYTES: usize = 16 << 20;
 pub struct ParsedManifest {
     /// The contents of the manifest.
     pub manifest: Manifest,
-    /// The manifest's rows as rows of a command table: one for each output file and one for each stderr file.
+    /// The manifest's rows as rows of a command table: one for each output file and one for each
+    /// stderr file.
     pub commands: Vec<commands::Row>,
 }
 
-/// Parses a file that is named like a manifest. Returns `None` if it is not an etcd-triage manifest.
+/// Parses a file that is named like a manifest. Returns `None` if it is not an etcd-triage
+/// manifest.
 ///
 /// # Errors
 /// Fails if the manifest is damaged or has a newer major format version.
@@ -30,7 +33,9 @@ pub fn read(lines: &mut Lines<'_>) -> Result<Option<ParsedManifest>, ManifestErr
             quotes.push(line.quote());
         }
         if text.len() + line.text().len() > MAX_MANIFEST_BYTES {
-            return Err(ManifestError::Damaged { why: format!("it is longer than {MAX_MANIFEST_BYTES} bytes") });
+            return Err(ManifestError::Damaged {
+                why: format!("it is longer than {MAX_MANIFEST_BYTES} bytes"),
+            });
         }
         text.push_str(line.text());
         text.push('\n');
@@ -50,8 +55,15 @@ pub fn read(lines: &mut Lines<'_>) -> Result<Option<ParsedManifest>, ManifestErr
 
 fn command(row: &Row, file: &str, quote: Quote) -> commands::Row {
     let started = row.started.as_deref().and_then(|text| Some((When::read(text)?, text.into())));
-    // A command that timed out or was killed has no exit code. Its output is incomplete too, so treat it as failed.
+    // A command that timed out or was killed has no exit code. Its output is incomplete too, so
+    // treat it as failed.
     let failed = matches!(row.state, Some(RowState::TimedOut | RowState::Failed)).then_some(-1);
     let exit_code = row.exit_code.map(i64::from).or(failed);
-    commands::Row { file: file.into(), command: Untrusted::from(row.command_line()), exit_code, started, quote }
+    commands::Row {
+        file: file.into(),
+        command: Untrusted::from(row.command_line()),
+        exit_code,
+        started,
+        quote,
+    }
 }

@@ -1,6 +1,8 @@
-//! Parses one `/metrics` text, intact or garbled, and looks up the few metrics this program uses under every name they have had.
+//! Parses one `/metrics` text, intact or garbled, and looks up the few metrics this program uses
+//! under every name they have had.
 //!
-//! The parser is custom because the available ones either reject a whole text for one garbled line or drop such lines silently.
+//! The parser is custom because the available ones either reject a whole text for one garbled line
+//! or drop such lines silently.
 
 mod agents;
 mod cache;
@@ -37,10 +39,13 @@ pub use stored::{Instance, MemberMetrics};
 pub use super::metrics::exposition::{is_progress_meter, json_behind_meter};
 pub use super::metrics::names::{Kind, Metric, MetricName};
 
-/// The maximum number of samples kept from one text. A busy etcd 3.5 has about 150 samples of the metrics that are used.
+/// The maximum number of samples kept from one text. A busy etcd 3.5 has about 150 samples of the
+/// metrics that are used.
 const MAX_SAMPLES: usize = 20_000;
 
-/// gRPC's response counter, which has a row for every method and code from startup, about 750 in all. A zero row adds no information, so it is kept only if it is the first row, which shows that the process responded.
+/// gRPC's response counter, which has a row for every method and code from startup, about 750 in
+/// all. A zero row adds no information, so it is kept only if it is the first row, which shows that
+/// the process responded.
 const GRPC_HANDLED_TOTAL: &str = "grpc_server_handled_total";
 
 /// The maximum number of broken lines that are cited. All are counted.
@@ -57,7 +62,8 @@ const MAX_RANGES: usize = 4096;
 pub enum Reading {
     /// An intact sample or `# HELP`/`# TYPE` comment.
     Intact,
-    /// A sample or comment that was read after removing progress meter fragments before or after it.
+    /// A sample or comment that was read after removing progress meter fragments before or after
+    /// it.
     Repaired,
     /// Clearly a metric line, but unusable: without a value, truncated or garbled.
     Broken,
@@ -75,7 +81,8 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// The metric's name, including a histogram's `_bucket`, `_sum` or `_count` suffix. Always a plain identifier.
+    /// The metric's name, including a histogram's `_bucket`, `_sum` or `_count` suffix. Always a
+    /// plain identifier.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -122,7 +129,8 @@ fn is_part(label: &str) -> bool {
     matches!(label, "le" | "quantile")
 }
 
-/// The metrics of one text, parsed line by line. Only names with etcd's prefixes count as metrics, because an exposition can be part of a pasted terminal session.
+/// The metrics of one text, parsed line by line. Only names with etcd's prefixes count as metrics,
+/// because an exposition can be part of a pasted terminal session.
 #[derive(Clone, Debug, Default)]
 pub struct Exposition {
     families: BTreeMap<Arc<str>, Vec<Sample>>,
@@ -137,7 +145,8 @@ pub struct Exposition {
     has_grpc_handled: bool,
     /// The last name that was looked up, and whether that metric is used.
     last_lookup: (String, bool),
-    /// The previous sample, so that the parts that the next one shares with it are not parsed again.
+    /// The previous sample, so that the parts that the next one shares with it are not parsed
+    /// again.
     previous: PreviousSample,
     histogram_cache: HistogramCache,
     /// Samples from a time series database, or collected from several members.
@@ -146,7 +155,8 @@ pub struct Exposition {
     columns: Option<Columns>,
     /// The series whose values follow, one per line.
     range_series: Option<(String, Labels)>,
-    /// The line number and name of the last histogram that was mentioned, for a following table of buckets.
+    /// The line number and name of the last histogram that was mentioned, for a following table of
+    /// buckets.
     title: Option<(u64, Box<str>)>,
     in_bucket_table: bool,
     /// The influx shell table that is being read.
@@ -168,11 +178,13 @@ impl Exposition {
         self.take(parsed, line)
     }
 
-    /// A fast path for [`Self::line`], with the same result, for samples and comments exactly as etcd writes them. Returns `None` and ignores any other line.
+    /// A fast path for [`Self::line`], with the same result, for samples and comments exactly as
+    /// etcd writes them. Returns `None` and ignores any other line.
     pub fn plain_line(&mut self, line: Line<'_>) -> Option<()> {
         let (plain, is_same) = exposition::plain(line.text(), &mut self.previous)?;
         if let Plain::Sample(sample) = plain {
-            let is_used = if is_same { self.last_lookup.1 } else { self.is_used_metric(sample.name) };
+            let is_used =
+                if is_same { self.last_lookup.1 } else { self.is_used_metric(sample.name) };
             if is_used {
                 self.keep_used(sample.name, || sample.labels(), sample.value()?, || line.quote());
             } else {
@@ -199,7 +211,9 @@ impl Exposition {
 
     /// Records lines that contain metrics, so that metric names are not mistaken for messages.
     fn record_metric_lines(&mut self, lines: RangeInclusive<u64>) {
-        let is_next = |last: &&mut RangeInclusive<u64>| last.start() <= lines.start() && *lines.start() <= *last.end() + 1;
+        let is_next = |last: &&mut RangeInclusive<u64>| {
+            last.start() <= lines.start() && *lines.start() <= *last.end() + 1
+        };
         if let Some(last) = self.metric_ranges.last_mut().filter(is_next) {
             *last = *last.start()..=*lines.end().max(last.end());
         } else if self.metric_ranges.len() < MAX_RANGES {
@@ -212,9 +226,17 @@ impl Exposition {
         std::mem::take(&mut self.metric_ranges)
     }
 
-    fn keep(&mut self, name: &str, labels: Labels, value: f64, at: Option<i64>, quote: impl FnOnce() -> Quote) {
+    fn keep(
+        &mut self,
+        name: &str,
+        labels: Labels,
+        value: f64,
+        at: Option<i64>,
+        quote: impl FnOnce() -> Quote,
+    ) {
         self.previous.clear();
-        // Metrics that no rule uses are parsed but not kept: etcd writes about 1,300 samples, and only a tenth are ever used.
+        // Metrics that no rule uses are parsed but not kept: etcd writes about 1,300 samples, and
+        // only a tenth are ever used.
         if !self.is_used_metric(name) {
             return self.skip_unused(name, quote);
         }
@@ -232,7 +254,13 @@ impl Exposition {
         }
     }
 
-    fn keep_used(&mut self, name: &str, labels: impl FnOnce() -> Labels, value: f64, quote: impl FnOnce() -> Quote) {
+    fn keep_used(
+        &mut self,
+        name: &str,
+        labels: impl FnOnce() -> Labels,
+        value: f64,
+        quote: impl FnOnce() -> Quote,
+    ) {
         let is_grpc_handled = name == GRPC_HANDLED_TOTAL;
         if is_grpc_handled && value == 0.0 && self.has_grpc_handled {
             return;
@@ -247,7 +275,8 @@ impl Exposition {
         let sample = |name| Sample { name, labels: labels(), value, quote: quote() };
         match self.families.get_mut(name) {
             Some(family) => {
-                let name = family.first().map_or_else(|| name.into(), |first| Arc::clone(&first.name));
+                let name =
+                    family.first().map_or_else(|| name.into(), |first| Arc::clone(&first.name));
                 family.push(sample(name));
             }
             None => {
@@ -257,7 +286,8 @@ impl Exposition {
         }
     }
 
-    /// Whether a sample belongs to a metric that is used. The last result is cached, since samples of one name are consecutive.
+    /// Whether a sample belongs to a metric that is used. The last result is cached, since samples
+    /// of one name are consecutive.
     fn is_used_metric(&mut self, name: &str) -> bool {
         if *self.last_lookup.0 != *name {
             name.clone_into(&mut self.last_lookup.0);
@@ -299,7 +329,8 @@ impl Exposition {
         self.unread.as_ref().filter(|(why, _)| *why != Unread::Unknown || self.is_empty())
     }
 
-    /// Returns a sample of the Kubernetes API server's metrics about etcd, if etcd's own metrics are missing.
+    /// Returns a sample of the Kubernetes API server's metrics about etcd, if etcd's own metrics
+    /// are missing.
     pub fn apiserver_sample(&self) -> Option<&Quote> {
         self.apiserver_sample.as_ref().filter(|_| !self.has_etcd_metrics())
     }
@@ -349,10 +380,15 @@ impl Exposition {
         self.families.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns all samples of a gauge or counter, under the newest name that is present. Values are not converted; see [`Sample::value`].
+    /// Returns all samples of a gauge or counter, under the newest name that is present. Values are
+    /// not converted; see [`Sample::value`].
     pub fn labelled(&self, metric: Metric) -> &[Sample] {
-        let names = metric.names().iter().filter(|name| matches!(name.kind, Kind::Gauge | Kind::Counter));
-        names.map(|name| self.family(name.name)).find(|samples| !samples.is_empty()).unwrap_or_default()
+        let names =
+            metric.names().iter().filter(|name| matches!(name.kind, Kind::Gauge | Kind::Counter));
+        names
+            .map(|name| self.family(name.name))
+            .find(|samples| !samples.is_empty())
+            .unwrap_or_default()
     }
 
     /// Returns a label's value from the last nonzero sample of an info metric.
@@ -362,11 +398,16 @@ impl Exposition {
         Some((sample.label(label)?, &sample.quote))
     }
 
-    /// Returns the value of a gauge or counter, under the newest name that is present. If it was pasted more than once, the last value wins. Returns `None` if there are several series, as in a federation of several members.
+    /// Returns the value of a gauge or counter, under the newest name that is present. If it was
+    /// pasted more than once, the last value wins. Returns `None` if there are several series, as
+    /// in a federation of several members.
     pub fn gauge(&self, metric: Metric) -> Option<(f64, &Quote)> {
         let samples = self.labelled(metric);
         let last = samples.last()?;
-        samples.iter().all(|sample| sample.is_same_series(last)).then_some((last.value, &last.quote))
+        samples
+            .iter()
+            .all(|sample| sample.is_same_series(last))
+            .then_some((last.value, &last.quote))
     }
 
     /// Quotes the first sample in the text, as evidence that the process responded.
@@ -376,7 +417,9 @@ impl Exposition {
 
     /// Quotes the bucket with this upper bound; the last one if it was pasted more than once.
     pub fn bucket_quote(&self, metric: Metric, le: f64) -> Option<Quote> {
-        let is_bound = |sample: &&Sample| sample.part_label().and_then(|text| exposition::parse_number(text.raw())) == Some(le);
+        let is_bound = |sample: &&Sample| {
+            sample.part_label().and_then(|text| exposition::parse_number(text.raw())) == Some(le)
+        };
         let names = metric.names().iter().filter(|name| name.kind == Kind::Histogram);
         names
             .filter_map(|name| self.family(&format!("{}_bucket", name.name)).iter().rfind(is_bound))
@@ -387,25 +430,38 @@ impl Exposition {
     /// Quotes a histogram's `_sum` line, or else its `_count` line.
     pub fn total_quote(&self, metric: Metric) -> Option<Quote> {
         let names = metric.names().iter().filter(|name| name.kind == Kind::Histogram);
-        let mut totals = names.flat_map(|name| ["_sum", "_count"].map(|part| self.family(&format!("{}{part}", name.name))));
+        let mut totals = names.flat_map(|name| {
+            ["_sum", "_count"].map(|part| self.family(&format!("{}{part}", name.name)))
+        });
         totals.find_map(|samples| samples.last()).map(|sample| sample.quote.clone())
     }
 
     /// Quotes one bucket of the series selected by a label.
-    pub fn labelled_bucket(&self, metric: Metric, le: f64, (label, value): (&str, &str)) -> Option<Quote> {
+    pub fn labelled_bucket(
+        &self,
+        metric: Metric,
+        le: f64,
+        (label, value): (&str, &str),
+    ) -> Option<Quote> {
         let is_bound = |sample: &&Sample| {
-            sample.label("le").is_some_and(|bound| bound.raw().parse::<f64>().is_ok_and(|bound| (bound - le).abs() < 1e-9))
-                && sample.label(label).is_some_and(|found| found.raw() == value)
+            sample.label("le").is_some_and(|bound| {
+                bound.raw().parse::<f64>().is_ok_and(|bound| (bound - le).abs() < 1e-9)
+            }) && sample.label(label).is_some_and(|found| found.raw() == value)
         };
         let mut names = metric.names().iter();
-        names.find_map(|name| self.family(&format!("{}_bucket", name.name)).iter().rfind(is_bound)).map(|s| s.quote().clone())
+        names
+            .find_map(|name| self.family(&format!("{}_bucket", name.name)).iter().rfind(is_bound))
+            .map(|s| s.quote().clone())
     }
 
-    /// Returns a histogram, under the newest name that has one. If it was pasted more than once, the last one wins. Returns `None` if the labels match more than one series.
+    /// Returns a histogram, under the newest name that has one. If it was pasted more than once,
+    /// the last one wins. Returns `None` if the labels match more than one series.
     pub fn histogram(&self, metric: Metric, labels: &[(&str, &str)]) -> Option<Histogram> {
         let make = || {
             let names = metric.names().iter().filter(|name| name.kind == Kind::Histogram);
-            let runs = names.map(|name| self.runs(name, "_bucket", labels)).find(|runs| !runs.is_empty())?;
+            let runs = names
+                .map(|name| self.runs(name, "_bucket", labels))
+                .find(|runs| !runs.is_empty())?;
             // Prefer the last complete histogram to a truncated one.
             let made = || runs.iter().rev().filter_map(|run| histogram_of(run));
             made().find(|histogram| !histogram.is_truncated()).or_else(|| made().next())
@@ -413,20 +469,27 @@ impl Exposition {
         self.histogram_cache.get_or_insert_with(metric, labels, make)
     }
 
-    /// Returns the sorted values of a label across all series of a metric, such as the peers of the round-trip times.
+    /// Returns the sorted values of a label across all series of a metric, such as the peers of the
+    /// round-trip times.
     pub fn label_values(&self, metric: Metric, label: &str) -> Vec<&Untrusted> {
-        let suffixed = |name: &MetricName| ["", "_bucket", "_count"].map(|suffix| self.family(&format!("{}{suffix}", name.name)));
+        let suffixed = |name: &MetricName| {
+            ["", "_bucket", "_count"].map(|suffix| self.family(&format!("{}{suffix}", name.name)))
+        };
         let samples = metric.names().iter().flat_map(suffixed).flatten();
-        let mut values: Vec<&Untrusted> = samples.filter_map(|sample| sample.label(label)).collect();
+        let mut values: Vec<&Untrusted> =
+            samples.filter_map(|sample| sample.label(label)).collect();
         values.sort();
         values.dedup();
         values
     }
 
-    /// Returns the samples of one series, split into runs at each repeated line, where the same command was pasted again.
+    /// Returns the samples of one series, split into runs at each repeated line, where the same
+    /// command was pasted again.
     fn runs(&self, name: &MetricName, main: &str, filter: &[(&str, &str)]) -> Vec<Vec<&Sample>> {
-        let families = [main, "_sum", "_count"].map(|suffix| self.family(&format!("{}{suffix}", name.name)));
-        let mut samples: Vec<&Sample> = families.into_iter().flatten().filter(|sample| sample.has(filter)).collect();
+        let families =
+            [main, "_sum", "_count"].map(|suffix| self.family(&format!("{}{suffix}", name.name)));
+        let mut samples: Vec<&Sample> =
+            families.into_iter().flatten().filter(|sample| sample.has(filter)).collect();
         samples.sort_by(|a, b| a.quote.citation().cmp(b.quote.citation()));
         let Some(first) = samples.first() else { return Vec::new() };
         if !samples.iter().all(|sample| sample.is_same_series(first)) {
@@ -438,8 +501,9 @@ impl Exposition {
 
 /// Whether a sample belongs to a metric that is used, under any of its names.
 fn is_used_metric(name: &str) -> bool {
-    static NAMES: LazyLock<BTreeSet<&str>> =
-        LazyLock::new(|| Metric::ALL.iter().flat_map(|metric| metric.names()).map(|known| known.name).collect());
+    static NAMES: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
+        Metric::ALL.iter().flat_map(|metric| metric.names()).map(|known| known.name).collect()
+    });
     let family = ["_bucket", "_count", "_sum"].iter().find_map(|suffix| name.strip_suffix(suffix));
     NAMES.contains(name) || family.is_some_and(|family| NAMES.contains(family))
 }
@@ -472,7 +536,9 @@ fn histogram_of(run: &[&Sample]) -> Option<Histogram> {
     let mut parts = Parts::default();
     for sample in run {
         match sample.part_label() {
-            Some(le) => parts.buckets.extend(exposition::parse_number(le.raw()).map(|le| (le, sample.value as u64))),
+            Some(le) => parts
+                .buckets
+                .extend(exposition::parse_number(le.raw()).map(|le| (le, sample.value as u64))),
             None if sample.name.ends_with("_sum") => parts.sum = Some(sample.value),
             None if sample.name.ends_with("_count") => parts.count = Some(sample.value as u64),
             None => {}

@@ -6,7 +6,8 @@ use crate::{
     catalog::messages::{find_quoted, is_guide},
 };
 
-/// The number of distinct messages from which a text counts as a list of them, such as a runbook or changelog.
+/// The number of distinct messages from which a text counts as a list of them, such as a runbook or
+/// changelog.
 const MIN_MESSAGES_IN_LIST: usize = 3;
 
 /// The prose of a text.
@@ -58,13 +59,24 @@ mod tests {
         let source = Source::new("issue.md");
         let mut prose = Prose::default();
         (1..).zip(text.lines()).for_each(|(number, text)| prose.line(source.line(number, text)));
-        prose.quoted().into_iter().flat_map(Log::sightings).map(|sighting| sighting.message.id.as_str()).collect()
+        prose
+            .quoted()
+            .into_iter()
+            .flat_map(Log::sightings)
+            .map(|sighting| sighting.message.id.as_str())
+            .collect()
     }
 
     #[test]
     fn messages_quoted_in_reports_are_kept_but_not_those_in_guides() {
-        assert_eq!(quoted("Hi all,\nsince today we get etcdserver: request is too large"), ["client-request-too-large"]);
-        assert_eq!(quoted("I am not sure if it matters.\nError: etcdserver: request is too large"), ["client-request-too-large"]);
+        assert_eq!(
+            quoted("Hi all,\nsince today we get etcdserver: request is too large"),
+            ["client-request-too-large"]
+        );
+        assert_eq!(
+            quoted("I am not sure if it matters.\nError: etcdserver: request is too large"),
+            ["client-request-too-large"]
+        );
         for text in [
             "# Runbook etcd\n\nError: etcdserver: mvcc: database space exceeded\n",
             "When the quota is reached, clients are told:\nError: etcdserver: mvcc: database space exceeded",

@@ -1,4 +1,5 @@
-//! Reads one text line by line. Each line goes to the parser that accepts it, and output stays linked to the command that printed it.
+//! Reads one text line by line. Each line goes to the parser that accepts it, and output stays
+//! linked to the command that printed it.
 
 mod flags;
 mod run;
@@ -21,16 +22,21 @@ use super::{
         container_runtime::{Unwrapped, Unwrapper},
         stack_trace::is_stack,
     },
-    metrics::{MemberMetrics, diagnosis_report::ReportMetrics, is_progress_meter, json_behind_meter},
+    metrics::{
+        MemberMetrics, diagnosis_report::ReportMetrics, is_progress_meter, json_behind_meter,
+    },
     repeated::RepeatedLines,
     tool_output::{Pod, ToolOutputParser},
 };
 use crate::{bundle::Line, text::Untrusted};
 
-/// Whether a line is one of journalctl's own notes: `-- No entries --`, `-- Logs begin at … --`, `-- Reboot --`.
+/// Whether a line is one of journalctl's own notes: `-- No entries --`, `-- Logs begin at … --`,
+/// `-- Reboot --`.
 fn is_remark(text: &str) -> bool {
     let text = text.trim();
-    let is_known = ["No entries", "Logs begin", "Journal begins", "Reboot", "Boot "].iter().any(|words| text.contains(words));
+    let is_known = ["No entries", "Logs begin", "Journal begins", "Reboot", "Boot "]
+        .iter()
+        .any(|words| text.contains(words));
     text.starts_with("-- ") && text.ends_with(" --") && is_known
 }
 
@@ -58,7 +64,8 @@ pub struct Reader {
     spread: GrpcErrorJoiner,
     blocks: journal::Blocks,
     repeated: RepeatedLines,
-    /// The logged arguments behind the passage's newest command line. Most starts have the same ones, so they are not parsed again.
+    /// The logged arguments behind the passage's newest command line. Most starts have the same
+    /// ones, so they are not parsed again.
     args: Option<Box<str>>,
     /// The numbers and byte ranges of the last run's lines that the heuristics scan.
     to_scan: Vec<(u64, Range<usize>)>,
@@ -160,7 +167,14 @@ impl Reader {
         self.extract.measured.extend(passage.metrics.take_metric_ranges());
         for MemberMetrics { instance, taken, metrics } in passage.metrics.take_stored() {
             let (host, typed) = (passage.host.clone(), passage.typed.clone());
-            self.keep(Passage { host, typed, metrics, instance, measured: taken, ..Passage::default() });
+            self.keep(Passage {
+                host,
+                typed,
+                metrics,
+                instance,
+                measured: taken,
+                ..Passage::default()
+            });
         }
         passage.screens = std::mem::take(&mut self.screens).finish();
         passage.setups = std::mem::take(&mut self.setups).finish();
@@ -230,7 +244,8 @@ impl Reader {
             self.extract.lines += u64::from(!line.text().trim().is_empty());
             self.extract.understood += u64::from(!line.text().trim().is_empty());
         } else if line.text().contains('\r') && line.text().split('\r').any(is_dated) {
-            // In a recorded console, a program overwrote its own line and a log line came in between.
+            // In a recorded console, a program overwrote its own line and a log line came in
+            // between.
             line.text().split('\r').for_each(|piece| self.parse_single_line(line.with_text(piece)));
         } else {
             self.parse_single_line(line);
@@ -275,7 +290,9 @@ impl Reader {
             Unwrapped::Bare => match self.spread.line(line.text()) {
                 Part::None => self.take(line),
                 Part::Piece => true,
-                Part::Whole(text) => LogLine::read(&text).is_some_and(|read| self.keep_log(line, &read)),
+                Part::Whole(text) => {
+                    LogLine::read(&text).is_some_and(|read| self.keep_log(line, &read))
+                }
             },
             Unwrapped::Piece => true,
             // Quote the original line, with its wrapper.
@@ -315,7 +332,8 @@ impl Reader {
         self.context = LineContext::default();
     }
 
-    /// Adds a pod as a separate passage of its node, with the last lines that its containers logged.
+    /// Adds a pod as a separate passage of its node, with the last lines that its containers
+    /// logged.
     pub fn pod(&mut self, pod: Pod) {
         let (host, typed) = (self.passage.host.clone(), self.passage.typed.clone());
         let (lines, understood) = (self.extract.lines, self.extract.understood);

@@ -32,7 +32,9 @@ impl Kind {
     /// Returns the value of a placeholder in this kind's commands.
     pub fn placeholder_value(self, name: &str) -> Option<&'static str> {
         match (self, name) {
-            (Self::Service(word), "unit") | (Self::StaticPod(word), "manifest") | (Self::Container(word), "docker") => Some(word),
+            (Self::Service(word), "unit")
+            | (Self::StaticPod(word), "manifest")
+            | (Self::Container(word), "docker") => Some(word),
             _ => None,
         }
     }

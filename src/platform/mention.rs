@@ -1,4 +1,5 @@
-//! Detects hints of the platform in any line of text: etcd's static pod, a platform-specific component or a platform's name.
+//! Detects hints of the platform in any line of text: etcd's static pod, a platform-specific
+//! component or a platform's name.
 
 use std::sync::LazyLock;
 
@@ -7,7 +8,8 @@ use aho_corasick::{AhoCorasick, MatchKind};
 use super::{Kind, Platform, platforms};
 use crate::text::is_number;
 
-/// Lower-case names of platforms, each with its platform id. An empty id marks a program that brings its own etcd: a text that names it next to a platform is not about that platform's etcd.
+/// Lower-case names of platforms, each with its platform id. An empty id marks a program that
+/// brings its own etcd: a text that names it next to a platform is not about that platform's etcd.
 const NAMES: &[(&str, &str)] = &[
     ("k3s", "k3s"),
     ("rke2", "rke2"),
@@ -51,41 +53,63 @@ const NAMES: &[(&str, &str)] = &[
 /// The longest match wins: `OKD 1.5` is a different platform than `OKD`.
 static FINDER: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
     let names = NAMES.iter().map(|(name, _)| name);
-    AhoCorasick::builder().ascii_case_insensitive(true).match_kind(MatchKind::LeftmostLongest).build(names).ok()
+    AhoCorasick::builder()
+        .ascii_case_insensitive(true)
+        .match_kind(MatchKind::LeftmostLongest)
+        .build(names)
+        .ok()
 });
 
 /// Name prefixes (after `etcd-`) of pods that are not members, or that are named by a controller.
 const OTHER_PODS: &[&str] = &[
-    "operator", "manager", "druid", "quorum", "snapshot", "backup", "defrag", "main-", "events-", "headless", "client", "metrics",
+    "operator", "manager", "druid", "quorum", "snapshot", "backup", "defrag", "main-", "events-",
+    "headless", "client", "metrics",
 ];
 
 /// Substrings that are common in the names of control plane nodes.
 const NODE_NAME_PARTS: &[&str] = &["master", "control", "cp", "node", "server", "k8s", "kube"];
 
 impl Platform {
-    /// Returns the ids of the platforms that a line names. An empty id means a program that brings its own etcd.
+    /// Returns the ids of the platforms that a line names. An empty id means a program that brings
+    /// its own etcd.
     pub fn named_in(text: &str) -> Vec<&'static str> {
         let is_word = |from: usize, to: usize| {
-            let before = text.get(..from).is_none_or(|before| !before.ends_with(|c: char| c.is_ascii_alphanumeric()));
-            before && text.get(to..).is_none_or(|behind| !behind.starts_with(|c: char| c.is_ascii_alphanumeric()))
+            let before = text
+                .get(..from)
+                .is_none_or(|before| !before.ends_with(|c: char| c.is_ascii_alphanumeric()));
+            before
+                && text
+                    .get(to..)
+                    .is_none_or(|behind| !behind.starts_with(|c: char| c.is_ascii_alphanumeric()))
         };
-        let found = FINDER.iter().flat_map(|finder| finder.find_iter(text)).filter(|found| is_word(found.start(), found.end()));
+        let found = FINDER
+            .iter()
+            .flat_map(|finder| finder.find_iter(text))
+            .filter(|found| is_word(found.start(), found.end()));
         found.filter_map(|found| NAMES.get(found.pattern().as_usize())).map(|(_, id)| *id).collect()
     }
 
-    /// Detects Docker Compose from the container name that it prefixes to each line: `milvus-etcd   | 2021-08-15 00:00:37.196013 W | etcdserver: …`.
+    /// Detects Docker Compose from the container name that it prefixes to each line:
+    /// `milvus-etcd   | 2021-08-15 00:00:37.196013 W | etcdserver: …`.
     pub fn prefixed_in(text: &str) -> Option<&'static Platform> {
         let (name, line) = text.split_once(" | ")?;
         let name = name.trim_end();
-        let is_name = name.contains("etcd") && name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
-        let is_log = line.starts_with("{\"level\"") || line.starts_with("20") && line.contains(" | ");
+        let is_name = name.contains("etcd")
+            && name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
+        let is_log =
+            line.starts_with("{\"level\"") || line.starts_with("20") && line.contains(" | ");
         Self::of_id("docker-compose").filter(|_| is_name && is_log)
     }
 
     /// Whether a journal line or a `systemctl` command refers to etcd's own systemd unit.
     pub fn mentions_etcd_unit(text: &str) -> bool {
-        const MARKERS: &[&str] =
-            &[" etcd[", "]: Started etcd", "]: Starting etcd", "systemctl start etcd", "systemctl restart etcd"];
+        const MARKERS: &[&str] = &[
+            " etcd[",
+            "]: Started etcd",
+            "]: Starting etcd",
+            "systemctl start etcd",
+            "systemctl restart etcd",
+        ];
         !text.contains("not found") && MARKERS.iter().any(|marker| text.contains(marker))
     }
 
@@ -99,7 +123,8 @@ impl Platform {
         matches!(self.kind, Kind::StaticPod(_)) || self.id == "rke2"
     }
 
-    /// Whether the platform is identified only by a distribution's package. This is weak evidence: its folders outlive the package and get reused.
+    /// Whether the platform is identified only by a distribution's package. This is weak evidence:
+    /// its folders outlive the package and get reused.
     pub fn is_package(&self) -> bool {
         self.id.starts_with("systemd-")
     }
@@ -117,15 +142,22 @@ impl Platform {
     /// Whether a line names etcd's static pod: `etcd-NODE` in `kube-system`, or in a list of pods.
     pub fn names_member_pod(text: &str) -> bool {
         let is_of_system = text.contains("kube-system");
-        let is_boundary =
-            |at: usize| text.get(..at).is_none_or(|before| !before.ends_with(|c: char| c.is_ascii_alphanumeric() || c == '-'));
+        let is_boundary = |at: usize| {
+            text.get(..at).is_none_or(|before| {
+                !before.ends_with(|c: char| c.is_ascii_alphanumeric() || c == '-')
+            })
+        };
         text.match_indices("etcd-").filter(|(at, _)| is_boundary(*at)).any(|(at, found)| {
             let after_match = text.get(at + found.len()..).unwrap_or_default();
-            let end = after_match.find(|c: char| !(c.is_ascii_alphanumeric() || ".-".contains(c))).unwrap_or(after_match.len());
+            let end = after_match
+                .find(|c: char| !(c.is_ascii_alphanumeric() || ".-".contains(c)))
+                .unwrap_or(after_match.len());
             let (node, rest) = after_match.split_at(end);
-            let has_name =
-                node.contains(|c: char| c.is_ascii_alphabetic()) && !OTHER_PODS.iter().any(|other| node.starts_with(other));
-            has_name && (is_of_system || is_row(rest) && NODE_NAME_PARTS.iter().any(|part| node.contains(part)))
+            let has_name = node.contains(|c: char| c.is_ascii_alphabetic())
+                && !OTHER_PODS.iter().any(|other| node.starts_with(other));
+            has_name
+                && (is_of_system
+                    || is_row(rest) && NODE_NAME_PARTS.iter().any(|part| node.contains(part)))
         })
     }
 }
@@ -133,7 +165,9 @@ impl Platform {
 /// Whether the columns of `kubectl get pods` follow: `   0/1   CrashLoopBackOff`.
 fn is_row(rest: &str) -> bool {
     let ready = rest.split_whitespace().next().filter(|_| rest.starts_with([' ', '\t']));
-    ready.and_then(|ready| ready.split_once('/')).is_some_and(|(ready, of)| is_number(ready) && is_number(of))
+    ready
+        .and_then(|ready| ready.split_once('/'))
+        .is_some_and(|(ready, of)| is_number(ready) && is_number(of))
 }
 
 #[cfg(test)]

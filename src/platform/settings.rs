@@ -32,28 +32,43 @@ const FLAG_SYNTAXES: &[(&str, FlagSyntax)] = &[
     ("bitnami", FlagSyntax::Environment("extraEnvVars")),
     ("apisix", FlagSyntax::Environment("etcd.extraEnvVars")),
     ("etcd-operator", FlagSyntax::List("spec.etcdOptions", "--")),
-    ("vcluster", FlagSyntax::List("controlPlane.backingStore.etcd.deploy.statefulSet.extraArgs", "--")),
+    (
+        "vcluster",
+        FlagSyntax::List("controlPlane.backingStore.etcd.deploy.statefulSet.extraArgs", "--"),
+    ),
 ];
 
 impl Platform {
-    /// Formats flags for this platform's configuration. Returns `None` if it takes ordinary flags, or sets all of these flags itself.
+    /// Formats flags for this platform's configuration. Returns `None` if it takes ordinary flags,
+    /// or sets all of these flags itself.
     pub fn format_flags(&self, flags: &[Flag<'_>]) -> Option<String> {
         let (_, form) = FLAG_SYNTAXES.iter().find(|(id, _)| *id == self.id)?;
         // Platforms with their own configuration also manage the bootstrap flags.
-        let is_configurable =
-            |name: &str| matches!(form, FlagSyntax::Variables) || !name.starts_with("initial-") && !name.starts_with("discovery");
-        let flags = flags.iter().filter(|(name, _)| is_configurable(name)).map(|(name, value)| (*name, value.unwrap_or("…")));
+        let is_configurable = |name: &str| {
+            matches!(form, FlagSyntax::Variables)
+                || !name.starts_with("initial-") && !name.starts_with("discovery")
+        };
+        let flags = flags
+            .iter()
+            .filter(|(name, _)| is_configurable(name))
+            .map(|(name, value)| (*name, value.unwrap_or("…")));
         let variable = |name: &str| format!("ETCD_{}", name.to_ascii_uppercase().replace('-', "_"));
         let each: Vec<String> = match form {
-            FlagSyntax::Variables => flags.map(|(name, value)| format!("{}={value}", variable(name))).collect(),
-            FlagSyntax::List(_, dashes) => flags.map(|(name, value)| format!("\"{dashes}{name}={value}\"")).collect(),
-            FlagSyntax::Map(_) => flags.map(|(name, value)| format!("{name}: \"{value}\"")).collect(),
-            FlagSyntax::Environment(_) => {
-                flags.map(|(name, value)| format!("{{name: {}, value: \"{value}\"}}", variable(name))).collect()
+            FlagSyntax::Variables => {
+                flags.map(|(name, value)| format!("{}={value}", variable(name))).collect()
             }
+            FlagSyntax::List(_, dashes) => {
+                flags.map(|(name, value)| format!("\"{dashes}{name}={value}\"")).collect()
+            }
+            FlagSyntax::Map(_) => {
+                flags.map(|(name, value)| format!("{name}: \"{value}\"")).collect()
+            }
+            FlagSyntax::Environment(_) => flags
+                .map(|(name, value)| format!("{{name: {}, value: \"{value}\"}}", variable(name)))
+                .collect(),
         };
-        let all =
-            Some(each.join(if matches!(form, FlagSyntax::Variables) { " " } else { ", " })).filter(|all| !all.is_empty())?;
+        let all = Some(each.join(if matches!(form, FlagSyntax::Variables) { " " } else { ", " }))
+            .filter(|all| !all.is_empty())?;
         Some(match form {
             FlagSyntax::Variables => all,
             FlagSyntax::List(key, _) | FlagSyntax::Environment(key) => format!("{key}: [{all}]"),
@@ -64,15 +79,19 @@ impl Platform {
 
 /// Extracts the flags mentioned in a sentence, such as `set --quota-backend-bytes=8589934592.`
 pub fn flags_in(sentence: &str) -> Vec<Flag<'_>> {
-    let words =
-        sentence.split_whitespace().map(|word| word.trim_matches(['`', '(', ')', ',', '.', ':', ';', '，', '。', '：', '；']));
+    let words = sentence
+        .split_whitespace()
+        .map(|word| word.trim_matches(['`', '(', ')', ',', '.', ':', ';', '，', '。', '：', '；']));
     let mut flags: Vec<Flag<'_>> = Vec::new();
     for flag in words.filter_map(|word| word.get(word.find("--")? + 2..)) {
-        let end = flag.find(|c: char| !(c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-')).unwrap_or(flag.len());
+        let end = flag
+            .find(|c: char| !(c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-'))
+            .unwrap_or(flag.len());
         let (name, rest) = flag.split_at(end);
         let is_value = |c: char| c.is_ascii_alphanumeric() || "./:_-@=,[]".contains(c);
-        let value =
-            rest.strip_prefix('=').map(|value| value.split(|c| !is_value(c)).next().unwrap_or_default().trim_end_matches('.'));
+        let value = rest.strip_prefix('=').map(|value| {
+            value.split(|c| !is_value(c)).next().unwrap_or_default().trim_end_matches('.')
+        });
         if !name.is_empty() && flags.iter().all(|(known, _)| *known != name) {
             flags.push((name, value.filter(|value| !value.is_empty())));
         }
@@ -87,23 +106,37 @@ mod tests {
     #[test]
     fn a_flag_is_written_as_the_platform_takes_it() {
         let sentence = "Set --heartbeat-interval=100 and --election-timeout=1000: one round trip, and ten of them.";
-        let written = |id: &str| Platform::of_id(id).and_then(|platform| platform.format_flags(&flags_in(sentence)));
-        assert_eq!(written("k3s").as_deref(), Some(r#"etcd-arg: ["heartbeat-interval=100", "election-timeout=1000"]"#));
+        let written = |id: &str| {
+            Platform::of_id(id).and_then(|platform| platform.format_flags(&flags_in(sentence)))
+        };
+        assert_eq!(
+            written("k3s").as_deref(),
+            Some(r#"etcd-arg: ["heartbeat-interval=100", "election-timeout=1000"]"#)
+        );
         assert_eq!(
             written("talos").as_deref(),
-            Some(r#"cluster.etcd.extraArgs: {heartbeat-interval: "100", election-timeout: "1000"}"#)
+            Some(
+                r#"cluster.etcd.extraArgs: {heartbeat-interval: "100", election-timeout: "1000"}"#
+            )
         );
-        assert_eq!(written("kubespray").as_deref(), Some("ETCD_HEARTBEAT_INTERVAL=100 ETCD_ELECTION_TIMEOUT=1000"));
+        assert_eq!(
+            written("kubespray").as_deref(),
+            Some("ETCD_HEARTBEAT_INTERVAL=100 ETCD_ELECTION_TIMEOUT=1000")
+        );
         assert_eq!(written("kubeadm"), None);
         assert!(FLAG_SYNTAXES.iter().all(|(id, _)| Platform::of_id(id).is_some()));
     }
 
     #[test]
     fn flags_are_found_in_sentences_of_all_languages() {
-        assert_eq!(flags_in("加上 --quota-backend-bytes=8589934592。"), [("quota-backend-bytes", Some("8589934592"))]);
+        assert_eq!(
+            flags_in("加上 --quota-backend-bytes=8589934592。"),
+            [("quota-backend-bytes", Some("8589934592"))]
+        );
         assert_eq!(flags_in("Raise --max-txn-ops on all members -- all."), [("max-txn-ops", None)]);
-        let owned =
-            Platform::of_id("k3s").and_then(|k3s| k3s.format_flags(&flags_in("--initial-cluster-state must be existing")));
+        let owned = Platform::of_id("k3s").and_then(|k3s| {
+            k3s.format_flags(&flags_in("--initial-cluster-state must be existing"))
+        });
         assert_eq!(owned, None);
     }
 }

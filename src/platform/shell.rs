@@ -1,12 +1,17 @@
 //! Quotes text from the evidence so that a shell treats it as a literal argument.
 
-/// Quotes a word for the shell if necessary. Returns `None` if it is unsafe to paste: it is empty, looks like an option or contains a control character.
+/// Quotes a word for the shell if necessary. Returns `None` if it is unsafe to paste: it is empty,
+/// looks like an option or contains a control character.
 pub fn shell_quote(text: &str) -> Option<String> {
     if text.is_empty() || text.starts_with('-') || text.chars().any(crate::text::is_hostile) {
         return None;
     }
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "/.:_@%+=,-".contains(c);
-    if text.chars().all(is_plain) { Some(text.to_owned()) } else { Some(format!("'{}'", text.replace('\'', r"'\''"))) }
+    if text.chars().all(is_plain) {
+        Some(text.to_owned())
+    } else {
+        Some(format!("'{}'", text.replace('\'', r"'\''")))
+    }
 }
 
 #[test]

@@ -13,7 +13,8 @@ fn digit_value(letter: u8) -> Option<u32> {
     Some(u32::from(place))
 }
 
-/// Decodes base64 of printable text or of a single zero byte. Returns `None` for anything else, such as an unencoded key.
+/// Decodes base64 of printable text or of a single zero byte. Returns `None` for anything else,
+/// such as an unencoded key.
 pub(super) fn decode_printable(text: &[u8]) -> Option<Vec<u8>> {
     if text.is_empty() || !text.len().is_multiple_of(4) {
         return None;
@@ -28,7 +29,8 @@ pub(super) fn decode_printable(text: &[u8]) -> Option<Vec<u8>> {
             out.push(u8::try_from((bits >> held) & 0xff).ok()?);
         }
     }
-    let is_text = out.iter().all(|b| b.is_ascii_graphic() || *b == b' ') && !letters.starts_with(b"/");
+    let is_text =
+        out.iter().all(|b| b.is_ascii_graphic() || *b == b' ') && !letters.starts_with(b"/");
     (is_text || out == [0]).then_some(out)
 }
 
@@ -38,7 +40,10 @@ mod tests {
 
     #[test]
     fn base64_is_decoded_and_plain_words_are_not() {
-        assert_eq!(decode_printable(b"L3JlZ2lzdHJ5L3BvZHMv").as_deref(), Some(&b"/registry/pods/"[..]));
+        assert_eq!(
+            decode_printable(b"L3JlZ2lzdHJ5L3BvZHMv").as_deref(),
+            Some(&b"/registry/pods/"[..])
+        );
         assert_eq!(decode_printable(b"L2Zvbw==").as_deref(), Some(&b"/foo"[..]));
         assert_eq!(decode_printable(b"AA==").as_deref(), Some(&b"\0"[..]));
         for plain in ["", "/foo/bar", "foo", "health", "names123", "[key 3f2a9c0d11]"] {

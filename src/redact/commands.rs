@@ -1,4 +1,5 @@
-//! Redacts command lines as other programs log them: joined by spaces, hex-encoded, or one field per argument. Also redacts logins in file names.
+//! Redacts command lines as other programs log them: joined by spaces, hex-encoded, or one field
+//! per argument. Also redacts logins in file names.
 
 use std::ops::Range;
 
@@ -14,13 +15,18 @@ pub(crate) const COMMANDS: &str = "alarm auth backup check cluster-health compac
      hash help import lease lock ls make-mirror member mk mkdir move-leader put rm rmdir role set setdir snapshot txn update updatedir \
      user version watch";
 /// The extensions of files found next to a database.
-const EXTENSIONS: [&str; 10] = [".db", ".snap", ".snapshot", ".wal", ".tmp", ".bak", ".old", ".gz", ".tar", ".zip"];
+const EXTENSIONS: [&str; 10] =
+    [".db", ".snap", ".snapshot", ".wal", ".tmp", ".bak", ".old", ".gz", ".tar", ".zip"];
 
-/// Extends a password over the following words in a line like `COMMAND=/usr/bin/etcdctl --password two words endpoint health`. sudo, ps and systemd join arguments with spaces, so a password of two words looks like two arguments.
+/// Extends a password over the following words in a line like
+/// `COMMAND=/usr/bin/etcdctl --password two words endpoint health`. sudo, ps and systemd join
+/// arguments with spaces, so a password of two words looks like two arguments.
 pub(super) fn extend_over_spaces(line: &[u8], place: ValueSpan) -> ValueSpan {
     let ValueSpan::Word { span, spaced } = place else { return place };
     let before = part(line, span.start.saturating_sub(CONTEXT_BYTES)..span.start);
-    let is_joined = ["COMMAND=", "ENV=", "etcdctl "].iter().any(|sign| memchr::memmem::find(before, sign.as_bytes()).is_some());
+    let is_joined = ["COMMAND=", "ENV=", "etcdctl "]
+        .iter()
+        .any(|sign| memchr::memmem::find(before, sign.as_bytes()).is_some());
     if !is_joined {
         return ValueSpan::Word { span, spaced };
     }
@@ -53,14 +59,18 @@ fn starts_new_argument(word: &[u8]) -> bool {
         || COMMANDS.split_ascii_whitespace().any(|command| command.as_bytes() == bare)
 }
 
-/// Redacts the command in a kernel audit record: `proctitle=6574…`, `cmd=6574…`, `a1="--password" a2="x"`.
+/// Redacts the command in a kernel audit record: `proctitle=6574…`, `cmd=6574…`,
+/// `a1="--password" a2="x"`.
 pub(super) fn audit_record(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     match part(line, found.clone()) {
-        sign if sign.eq_ignore_ascii_case(b"proctitle=") => Some(cut.remove(found.end..record_end(line, found.end), Kind::Value)),
+        sign if sign.eq_ignore_ascii_case(b"proctitle=") => {
+            Some(cut.remove(found.end..record_end(line, found.end), Kind::Value))
+        }
         b" cmd=" => audit_input(cut, found),
         _ => {
-            let from = found.end + first_argument(part(line, found.end..line.len().min(found.end + CONTEXT_BYTES)))?;
+            let from = found.end
+                + first_argument(part(line, found.end..line.len().min(found.end + CONTEXT_BYTES)))?;
             Some(cut.remove(from..record_end(line, from), Kind::Value))
         }
     }
@@ -70,7 +80,9 @@ pub(super) fn audit_record(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Optio
 pub(super) fn audit_input(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = part(line, found.start.saturating_sub(CONTEXT_BYTES)..found.start);
-    let is_audit = ["audit", "USER_CMD", "TTY"].iter().any(|sign| memchr::memmem::find(before, sign.as_bytes()).is_some());
+    let is_audit = ["audit", "USER_CMD", "TTY"]
+        .iter()
+        .any(|sign| memchr::memmem::find(before, sign.as_bytes()).is_some());
     let end = skip(line, found.end, |b| b.is_ascii_hexdigit());
     let span = match shape::quote_at(line, found.end) {
         Some((quote, from)) => from..shape::quoted(line, quote, from).0,
@@ -79,12 +91,16 @@ pub(super) fn audit_input(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option
     (is_audit && !span.is_empty()).then(|| cut.remove(span, Kind::Value))
 }
 
-/// Returns the offset after the `=` of the first ` a1=`, ` a1_len=` or ` a1[0]=`. `a0` is the program.
+/// Returns the offset after the `=` of the first ` a1=`, ` a1_len=` or ` a1[0]=`. `a0` is the
+/// program.
 fn first_argument(near: &[u8]) -> Option<usize> {
     memchr::memmem::find_iter(near, b" a").find_map(|at| {
         let digits = skip(near, at + 2, |b| b.is_ascii_digit());
-        let sign = skip(near, digits, |b| b.is_ascii_digit() || matches!(b, b'_' | b'l' | b'e' | b'n' | b'[' | b']'));
-        let is_one = matches!(byte(near, at + 2), Some(b'1'..=b'9')) && byte(near, sign) == Some(b'=');
+        let sign = skip(near, digits, |b| {
+            b.is_ascii_digit() || matches!(b, b'_' | b'l' | b'e' | b'n' | b'[' | b']')
+        });
+        let is_one =
+            matches!(byte(near, at + 2), Some(b'1'..=b'9')) && byte(near, sign) == Some(b'=');
         is_one.then_some(sign + 1)
     })
 }
@@ -100,22 +116,33 @@ fn record_end(line: &[u8], from: usize) -> usize {
     from + text.strip_suffix(b"\\n").unwrap_or(text).len()
 }
 
-/// Redacts a login in a file name listed by `ls -l`: `-rw------- 1 root root 0 2026-12-23 23:03:00 +0000 snapshot-root:PASSWORD.db`.
+/// Redacts a login in a file name listed by `ls -l`: `-rw------- 1 root root 0 2026-12-23 23:03:00
+/// +0000 snapshot-root:PASSWORD.db`.
 pub(super) fn file_listing(cut: &mut Cut<'_, '_>) -> Option<usize> {
     let line = cut.line;
     let is_mode = matches!(line.first()?, b'-' | b'd' | b'l' | b'p' | b's' | b'c' | b'b')
-        && line.get(1..10)?.iter().all(|b| matches!(b, b'-' | b'r' | b'w' | b'x' | b's' | b'S' | b't' | b'T'));
-    let time = memchr::memchr(b':', part(line, 0..CONTEXT_BYTES.min(line.len()))).filter(|_| is_mode)?;
+        && line
+            .get(1..10)?
+            .iter()
+            .all(|b| matches!(b, b'-' | b'r' | b'w' | b'x' | b's' | b'S' | b't' | b'T'));
+    let time =
+        memchr::memchr(b':', part(line, 0..CONTEXT_BYTES.min(line.len()))).filter(|_| is_mode)?;
     let at = skip(line, skip(line, time, |b| !shape::is_blank(b)), shape::is_blank);
-    let is_zone = matches!(byte(line, at), Some(b'+' | b'-')) && part(line, at + 1..at + 5).iter().all(u8::is_ascii_digit);
+    let is_zone = matches!(byte(line, at), Some(b'+' | b'-'))
+        && part(line, at + 1..at + 5).iter().all(u8::is_ascii_digit);
     let name = if is_zone { skip(line, at + 5, shape::is_blank) } else { at };
-    let end = memchr::memmem::find(rest(line, name), b" -> ").map_or(line.trim_ascii_end().len(), |arrow| name + arrow);
+    let end = memchr::memmem::find(rest(line, name), b" -> ")
+        .map_or(line.trim_ascii_end().len(), |arrow| name + arrow);
     let from = name + memchr::memchr(b':', part(line, name..end)).filter(|colon| *colon > 0)? + 1;
     let written = part(line, from..end);
-    let ending = EXTENSIONS.iter().find(|ending| written.ends_with(ending.as_bytes())).map_or(0, |ending| ending.len());
+    let ending = EXTENSIONS
+        .iter()
+        .find(|ending| written.ends_with(ending.as_bytes()))
+        .map_or(0, |ending| ending.len());
     let word = from..end - ending;
     // Keep the timestamp in the name of a backup.
-    let is_time =
-        part(line, word.clone()).iter().all(|b| b.is_ascii_digit() || matches!(b, b':' | b'-' | b'+' | b'.' | b'T' | b'Z'));
+    let is_time = part(line, word.clone())
+        .iter()
+        .all(|b| b.is_ascii_digit() || matches!(b, b':' | b'-' | b'+' | b'.' | b'T' | b'Z'));
     (!is_time).then(|| cut.remove(word, Kind::Password))
 }

@@ -1,4 +1,5 @@
-//! Filters etcd's configuration file, because people keep notes in its comments and settings of other programs next to etcd's.
+//! Filters etcd's configuration file, because people keep notes in its comments and settings of
+//! other programs next to etcd's.
 
 use std::{borrow::Cow, path::Path};
 
@@ -22,7 +23,9 @@ const LINE_MARK: &[u8] = b"[line removed";
 /// Whether `name` is an etcd setting, written as a flag, a configuration key or a variable.
 pub(super) fn is_setting(name: &[u8]) -> bool {
     let name = String::from_utf8_lossy(name);
-    let name = name.strip_prefix("ETCD_").map_or(name.to_string(), |name| name.to_ascii_lowercase().replace('_', "-"));
+    let name = name
+        .strip_prefix("ETCD_")
+        .map_or(name.to_string(), |name| name.to_ascii_lowercase().replace('_', "-"));
     let name = name.strip_prefix("experimental-").unwrap_or(&name);
     let plain = name.strip_prefix("peer-").unwrap_or(name);
     SETTINGS.split_ascii_whitespace().any(|known| known == name || known == plain)
@@ -56,7 +59,10 @@ impl ConfigFilter {
             return Cow::Owned(filter_json(text));
         }
         let is_item = text.starts_with(b"- ");
-        if self.foreign_indent.is_some_and(|others| blanks > others || (blanks == others && is_item)) {
+        if self
+            .foreign_indent
+            .is_some_and(|others| blanks > others || (blanks == others && is_item))
+        {
             return Cow::Owned(without_value(line));
         }
         let name = name(line);
@@ -70,14 +76,17 @@ impl ConfigFilter {
     }
 }
 
-/// Returns the name of a setting and the start of its value: `name: value`, `"name":"value"`, `NAME=value`.
+/// Returns the name of a setting and the start of its value: `name: value`, `"name":"value"`,
+/// `NAME=value`.
 fn name(line: &[u8]) -> Option<(&[u8], usize)> {
     let from = skip(line, 0, |b| shape::is_blank(b) || matches!(b, b'-' | b'"' | b'\''));
     let end = skip(line, from, |b| shape::is_name_byte(b) || !b.is_ascii());
     let sign = skip(line, end, |b| shape::is_blank(b) || matches!(b, b'"' | b'\''));
     let is_quoted = part(line, end..sign).iter().any(|b| !shape::is_blank(*b));
     let is_name = match shape::byte(line, sign) {
-        Some(b':') => is_quoted || shape::byte(line, sign + 1).is_none_or(|b| b.is_ascii_whitespace()),
+        Some(b':') => {
+            is_quoted || shape::byte(line, sign + 1).is_none_or(|b| b.is_ascii_whitespace())
+        }
         // An environment file that was passed to `--config-file`.
         Some(b'=') => part(line, 0..from).is_empty(),
         _ => false,
@@ -87,14 +96,18 @@ fn name(line: &[u8]) -> Option<(&[u8], usize)> {
 
 /// Replaces the value in a line with a marker. Punctuation that opens or closes a list is kept.
 fn without_value(line: &[u8]) -> Vec<u8> {
-    let from = name(line).map_or_else(|| skip(line, 0, |b| shape::is_blank(b) || b == b'-'), |(_, from)| from);
+    let from = name(line)
+        .map_or_else(|| skip(line, 0, |b| shape::is_blank(b) || b == b'-'), |(_, from)| from);
     let value = rest(line, from).trim_ascii();
     let is_mark = value.starts_with(Kind::Value.mark().as_bytes()) || value.starts_with(LINE_MARK);
     if is_mark || value.iter().all(|b| !b.is_ascii_alphanumeric() && b.is_ascii() && *b != b'#') {
         return line.to_vec();
     }
     let blank = if part(line, 0..from).ends_with(b":") { " " } else { "" };
-    let (quote, comma) = (if value.starts_with(b"\"") { "\"" } else { "" }, if value.ends_with(b",") { "," } else { "" });
+    let (quote, comma) = (
+        if value.starts_with(b"\"") { "\"" } else { "" },
+        if value.ends_with(b",") { "," } else { "" },
+    );
     let mark = format!("{blank}{quote}{}{quote}{comma}", Kind::Value.mark());
     [part(line, 0..from), mark.as_bytes()].concat()
 }
@@ -107,7 +120,9 @@ fn without_comment(line: &[u8]) -> &[u8] {
     let closing = quote.and_then(|quote| memchr::memchr(quote, rest(line, value + 1)));
     let from = closing.map_or(value, |closing| value + 1 + closing);
     let comment = memchr::memchr_iter(b'#', rest(line, from)).map(|at| from + at);
-    let begins = |at: &usize| at.checked_sub(1).and_then(|at| shape::byte(line, at)).is_some_and(shape::is_blank);
+    let begins = |at: &usize| {
+        at.checked_sub(1).and_then(|at| shape::byte(line, at)).is_some_and(shape::is_blank)
+    };
     comment.filter(begins).map(|at| part(line, 0..at).trim_ascii_end()).next().unwrap_or(line)
 }
 

@@ -28,7 +28,8 @@ impl Kind {
         }
     }
 
-    /// Returns the replacement marker. It contains no quote or backslash, so valid JSON stays valid.
+    /// Returns the replacement marker. It contains no quote or backslash, so valid JSON stays
+    /// valid.
     pub(super) fn mark(self) -> &'static str {
         match self {
             Kind::Password => "[password removed]",
@@ -42,12 +43,16 @@ impl Kind {
 }
 
 /// The kinds with a fixed marker. Text that starts with one has already been redacted.
-const MARKED_KINDS: [Kind; 5] = [Kind::Password, Kind::Token, Kind::PrivateKey, Kind::Value, Kind::User];
+const MARKED_KINDS: [Kind; 5] =
+    [Kind::Password, Kind::Token, Kind::PrivateKey, Kind::Value, Kind::User];
 
 /// Returns the end of the marker that starts at `at`, if there is one.
 pub(super) fn mark_end(line: &[u8], at: usize) -> Option<usize> {
     let here = rest(line, at);
-    MARKED_KINDS.iter().find(|kind| here.starts_with(kind.mark().as_bytes())).map(|kind| at + kind.mark().len())
+    MARKED_KINDS
+        .iter()
+        .find(|kind| here.starts_with(kind.mark().as_bytes()))
+        .map(|kind| at + kind.mark().len())
 }
 
 /// A line that is being redacted. Replacements must be made from left to right.
@@ -59,7 +64,8 @@ pub(super) struct Cut<'l, 'c> {
     is_cut: bool,
     /// The most recently replaced span.
     last: Option<Range<usize>>,
-    /// The offset where the current piece of a split line starts, after the context from the previous piece. `output_seam` is that offset in the output.
+    /// The offset where the current piece of a split line starts, after the context from the
+    /// previous piece. `output_seam` is that offset in the output.
     seam: usize,
     output_seam: Option<usize>,
     /// The end of the current piece, if the line continues in another one.
@@ -69,11 +75,25 @@ pub(super) struct Cut<'l, 'c> {
 
 impl<'l, 'c> Cut<'l, 'c> {
     pub(super) fn new(line: &'l [u8], counts: &'c mut BTreeMap<&'static str, u64>) -> Self {
-        Self { line, out: Vec::new(), copied: 0, is_cut: false, last: None, seam: 0, output_seam: None, split_at: None, counts }
+        Self {
+            line,
+            out: Vec::new(),
+            copied: 0,
+            is_cut: false,
+            last: None,
+            seam: 0,
+            output_seam: None,
+            split_at: None,
+            counts,
+        }
     }
 
     /// Starts on a line whose current piece begins at `seam`. The text before it is only context.
-    pub(super) fn with_context(line: &'l [u8], seam: usize, counts: &'c mut BTreeMap<&'static str, u64>) -> Self {
+    pub(super) fn with_context(
+        line: &'l [u8],
+        seam: usize,
+        counts: &'c mut BTreeMap<&'static str, u64>,
+    ) -> Self {
         Self { seam, ..Self::new(line, counts) }
     }
 
@@ -81,7 +101,8 @@ impl<'l, 'c> Cut<'l, 'c> {
         self.last.clone()
     }
 
-    /// Replaces a span with the marker of `kind`, unless it is empty or already redacted. Returns the offset to resume at.
+    /// Replaces a span with the marker of `kind`, unless it is empty or already redacted. Returns
+    /// the offset to resume at.
     pub(super) fn remove(&mut self, span: Range<usize>, kind: Kind) -> usize {
         self.replace(span, kind.mark().as_bytes(), kind)
     }

@@ -1,4 +1,5 @@
-//! A second check that detects secrets independently of the redactor. Anything it finds must not leave the site.
+//! A second check that detects secrets independently of the redactor. Anything it finds must not
+//! leave the site.
 
 mod der;
 mod echoed;
@@ -15,7 +16,8 @@ use aho_corasick::AhoCorasick;
 /// Confirms a match, given the line and the start and end of the trigger.
 type Check = fn(&[u8], usize, usize) -> bool;
 
-/// A case-insensitive trigger string, the name reported to the operator, and the check that confirms a match.
+/// A case-insensitive trigger string, the name reported to the operator, and the check that
+/// confirms a match.
 struct Detector {
     trigger: &'static str,
     name: &'static str,
@@ -125,7 +127,10 @@ const DETECTORS: &[Detector] = detectors![
 
 /// The matcher for all triggers. It is never `None` in practice: the patterns are few and constant.
 static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
-    AhoCorasick::builder().ascii_case_insensitive(true).build(DETECTORS.iter().map(|detector| detector.trigger)).ok()
+    AhoCorasick::builder()
+        .ascii_case_insensitive(true)
+        .build(DETECTORS.iter().map(|detector| detector.trigger))
+        .ok()
 });
 
 /// Returns the name of the first detector that finds a secret in `line`.

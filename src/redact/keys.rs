@@ -10,9 +10,11 @@ use super::{
 };
 
 /// Prefixes that indicate a file path rather than a key.
-const FOLDERS: [&str; 8] = ["/etc/", "/var/", "/opt/", "/usr/", "/run/", "/srv/", "/root/", "/home/"];
+const FOLDERS: [&str; 8] =
+    ["/etc/", "/var/", "/opt/", "/usr/", "/run/", "/srv/", "/root/", "/home/"];
 /// The names of fields that hold a key in protobuf text, traces and JSON.
-const FIELDS: [&str; 8] = ["key", "keys", "range_begin", "range_end", "rangeEnd", "range-begin", "range-end", "Key"];
+const FIELDS: [&str; 8] =
+    ["key", "keys", "range_begin", "range_end", "rangeEnd", "range-begin", "range-end", "Key"];
 /// The fields other than `range_end` that can follow a key in a trace of etcd 3.4 and later.
 const TRACE_FIELDS: [&str; 12] = [
     "req_size",
@@ -51,7 +53,8 @@ pub(super) fn field(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) ->
     }
     let at = name.end + 1;
     let mark = shape::char_before(line, name.start);
-    let is_of_trace = matches!(mark, Some(b'{' | b';')) || part(line, 0..name.start).ends_with(b"put ");
+    let is_of_trace =
+        matches!(mark, Some(b'{' | b';')) || part(line, 0..name.start).ends_with(b"put ");
     if let Some((quote, from)) = shape::opening(line, at) {
         let (end, next) = shape::quoted(line, quote, from);
         // A key in a trace is unquoted, but may itself start with a quote.
@@ -60,10 +63,13 @@ pub(super) fn field(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) ->
             return Some(next);
         }
     }
-    // Newer protobuf text has a space before the quote. So does YAML, where the value need not be an etcd key.
+    // Newer protobuf text has a space before the quote. So does YAML, where the value need not be
+    // an etcd key.
     let spaced = skip(line, at, shape::is_blank);
     if spaced > at {
-        let Some((quote, from)) = shape::opening(line, spaced).filter(|_| matches!(mark, Some(b'<' | b'{'))) else {
+        let Some((quote, from)) =
+            shape::opening(line, spaced).filter(|_| matches!(mark, Some(b'<' | b'{')))
+        else {
             return encryption_key(cut, &name, spaced);
         };
         let (end, next) = shape::quoted(line, quote, from);
@@ -109,8 +115,9 @@ fn in_json(cut: &mut Cut<'_, '_>, name: Quote, behind: usize, salt: &[u8]) -> Op
         }
         at = skip(line, next, |b| b == b',' || b == b' ');
         // zap's `"key":"a","end":"b"` is a key range. Elsewhere `end` is a time.
-        let end_name =
-            shape::quote_at(line, at).filter(|(_, from)| rest(line, *from).starts_with(b"end")).map(|(_, from)| from + 3);
+        let end_name = shape::quote_at(line, at)
+            .filter(|(_, from)| rest(line, *from).starts_with(b"end"))
+            .map(|(_, from)| from + 3);
         let colon = end_name.and_then(|end| shape::quote_at(line, end)).map(|(_, colon)| colon);
         if let Some(colon) = colon.filter(|colon| byte(line, *colon) == Some(b':')) {
             at = colon + 1;
@@ -132,7 +139,8 @@ fn has_key_file_extension(text: &[u8]) -> bool {
     [".key", ".pem", ".crt"].iter().any(|end| text.ends_with(end.as_bytes()))
 }
 
-/// Whether the key continues after its quoted start, that is, neither a delimiter nor another field follows.
+/// Whether the key continues after its quoted start, that is, neither a delimiter nor another field
+/// follows.
 fn key_continues(line: &[u8], at: usize) -> bool {
     let next = skip(line, at, shape::is_blank);
     let ends = |b: u8| matches!(b, b'}' | b'>' | b',' | b']' | b')' | b'"' | b'\\' | b'\'');
@@ -140,17 +148,27 @@ fn key_continues(line: &[u8], at: usize) -> bool {
     byte(line, next).is_some_and(|b| !ends(b)) && !is_field
 }
 
-/// Hides the unquoted keys in a trace like `{range_begin:/a; range_end:/b; response_count:1; }`, and returns the end of the trace. A key can contain any delimiter, so the trace is parsed from its end: everything before the known fields is key text.
+/// Hides the unquoted keys in a trace like `{range_begin:/a; range_end:/b; response_count:1; }`,
+/// and returns the end of the trace. A key can contain any delimiter, so the trace is parsed from
+/// its end: everything before the known fields is key text.
 fn in_trace(cut: &mut Cut<'_, '_>, name: usize, at: usize, salt: &[u8]) -> usize {
     let line = cut.line;
     let all = part(line, at..shape::text_end(line, name).max(at));
     let all = part(all, 0..memchr::memmem::rfind(all, b"; }").unwrap_or(all.len()));
-    // In text copied from a web page, `put:<key:a; value_size:5 >` has HTML-escaped brackets and is not a trace.
+    // In text copied from a web page, `put:<key:a; value_size:5 >` has HTML-escaped brackets and is
+    // not a trace.
     let is_page = part(line, 0..name).ends_with(b"&lt;");
-    let ends = |at: &usize| rest(all, at + 1).split(|b| *b == b' ').nth(1).is_some_and(is_trace_field);
-    let all = if is_page { part(all, 0..memchr::memchr_iter(b';', all).find(ends).unwrap_or(all.len())) } else { all };
+    let ends =
+        |at: &usize| rest(all, at + 1).split(|b| *b == b' ').nth(1).is_some_and(is_trace_field);
+    let all = if is_page {
+        part(all, 0..memchr::memchr_iter(b';', all).find(ends).unwrap_or(all.len()))
+    } else {
+        all
+    };
     let mut keys = all;
-    while let Some(sign) = memchr::memrchr(b';', keys).filter(|sign| is_trace_field(rest(keys, sign + 1))) {
+    while let Some(sign) =
+        memchr::memrchr(b';', keys).filter(|sign| is_trace_field(rest(keys, sign + 1)))
+    {
         keys = part(keys, 0..sign);
     }
     const END: &[u8] = b"; range_end:";
@@ -171,13 +189,20 @@ fn is_trace_field(text: &[u8]) -> bool {
     is_word && TRACE_FIELDS.iter().any(|field| field.as_bytes() == part(text, 0..colon))
 }
 
-/// Hides a key path in another program's message: `unable to transform key "/registry/secrets/a/b"`.
-pub(super) fn in_message(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+/// Hides a key path in another program's message:
+/// `unable to transform key "/registry/secrets/a/b"`.
+pub(super) fn in_message(
+    cut: &mut Cut<'_, '_>,
+    found: &Range<usize>,
+    salt: &[u8],
+) -> Option<usize> {
     let line = cut.line;
     let key_end = if byte(line, found.end - 1) == Some(b'/') { found.end - 1 } else { found.end };
     let at = skip(line, key_end, |b| matches!(b, b'"' | b'\'' | b'\\'));
     let is_named = part(line, found.clone()).eq_ignore_ascii_case(b"cannot get key ");
-    if (byte(line, at) != Some(b'/') && !is_named) || part(line, 0..found.start).ends_with(b"private ") {
+    if (byte(line, at) != Some(b'/') && !is_named)
+        || part(line, 0..found.start).ends_with(b"private ")
+    {
         return None;
     }
     let end = hide_path(cut, at, salt)?;
@@ -192,10 +217,14 @@ pub(super) fn in_message(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
 /// Hides the path at `at` unless it is a file path.
 fn hide_path(cut: &mut Cut<'_, '_>, at: usize, salt: &[u8]) -> Option<usize> {
     let line = cut.line;
-    let end = skip_with_marks(line, at, |b| !is_url_end(b) && !matches!(b, b',' | b';' | b']' | b'}'));
-    let end = end - part(line, at..end).iter().rev().take_while(|b| matches!(b, b':' | b'.')).count();
+    let end =
+        skip_with_marks(line, at, |b| !is_url_end(b) && !matches!(b, b',' | b';' | b']' | b'}'));
+    let end =
+        end - part(line, at..end).iter().rev().take_while(|b| matches!(b, b':' | b'.')).count();
     let path = part(line, at..end);
-    if is_key_file_path(path) || FOLDERS.iter().any(|folder| path.starts_with(folder.as_bytes())) || has_key_file_extension(path)
+    if is_key_file_path(path)
+        || FOLDERS.iter().any(|folder| path.starts_with(folder.as_bytes()))
+        || has_key_file_extension(path)
     {
         return None;
     }
@@ -203,8 +232,13 @@ fn hide_path(cut: &mut Cut<'_, '_>, at: usize, salt: &[u8]) -> Option<usize> {
     Some(end)
 }
 
-/// Redacts the arguments of `etcdctl put KEY VALUE` and similar commands, as shells and sudo log them.
-pub(super) fn in_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+/// Redacts the arguments of `etcdctl put KEY VALUE` and similar commands, as shells and sudo log
+/// them.
+pub(super) fn in_command(
+    cut: &mut Cut<'_, '_>,
+    found: &Range<usize>,
+    salt: &[u8],
+) -> Option<usize> {
     const CONTEXT_BYTES: usize = 512;
     let line = cut.line;
     let command = part(line, found.clone());
@@ -221,12 +255,18 @@ pub(super) fn in_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
         if byte(line, at) == Some(b'-') {
             let end = skip(line, at, |b| !b.is_ascii_whitespace());
             // Options that contain a secret have their own handlers.
-            if part(line, at..end).starts_with(b"--user") || part(line, at..end).starts_with(b"--pass") {
+            if part(line, at..end).starts_with(b"--user")
+                || part(line, at..end).starts_with(b"--pass")
+            {
                 break;
             }
             // `-w json`
             let is_format = part(line, at..end) == b"-w";
-            at = if is_format { skip(line, skip(line, end, shape::is_blank), |b| !b.is_ascii_whitespace()) } else { end };
+            at = if is_format {
+                skip(line, skip(line, end, shape::is_blank), |b| !b.is_ascii_whitespace())
+            } else {
+                end
+            };
             continue;
         }
         // Prose may follow the key, and a range end rarely starts with a letter.
@@ -239,7 +279,9 @@ pub(super) fn in_command(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
                 (from..end, next)
             }
             None => {
-                let end = skip_with_marks(line, at, |b| !is_url_end(b) && !matches!(b, b'|' | b';' | b'&'));
+                let end = skip_with_marks(line, at, |b| {
+                    !is_url_end(b) && !matches!(b, b'|' | b';' | b'&')
+                });
                 (at..end, end)
             }
         };
@@ -273,7 +315,11 @@ fn are_options(words: &[u8]) -> bool {
 }
 
 /// Hides a Kubernetes key anywhere in a line: `/registry/pods/a/b`.
-pub(super) fn in_registry_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_registry_path(
+    cut: &mut Cut<'_, '_>,
+    found: &Range<usize>,
+    salt: &[u8],
+) -> Option<usize> {
     let before = found.start.checked_sub(1).and_then(|at| byte(cut.line, at));
     // `/var/lib/registry/docker` is a folder, `10.0.0.1/registry/etcd` an image.
     if before.is_some_and(|b| shape::is_name_byte(b) || b == b'/') {
@@ -283,7 +329,11 @@ pub(super) fn in_registry_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt
 }
 
 /// Hides the name of a Secret in a Kubernetes URL: `/namespaces/prod/secrets/NAME`.
-pub(super) fn in_secret_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_secret_url(
+    cut: &mut Cut<'_, '_>,
+    found: &Range<usize>,
+    salt: &[u8],
+) -> Option<usize> {
     let line = cut.line;
     let before = part(line, 0..found.start);
     let namespace = before.iter().rev().take(64).take_while(|b| shape::is_name_byte(**b)).count();
@@ -303,7 +353,12 @@ pub(super) fn in_v2_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]
         return None;
     }
     let end = skip_with_marks(line, from, |b| !is_url_end(b) && b != b'?');
-    let end = end - part(line, from..end).iter().rev().take_while(|b| matches!(b, b':' | b',' | b'.' | b';')).count();
+    let end = end
+        - part(line, from..end)
+            .iter()
+            .rev()
+            .take_while(|b| matches!(b, b':' | b',' | b'.' | b';'))
+            .count();
     hide(cut, from..end, salt);
     if byte(line, end) != Some(b'?') {
         return Some(end);
@@ -324,13 +379,21 @@ pub(super) fn in_v2_url(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]
     }
 }
 
-/// Skips bytes that satisfy `test`, as well as pseudonyms and redaction markers. Returns the offset after them.
+/// Skips bytes that satisfy `test`, as well as pseudonyms and redaction markers. Returns the offset
+/// after them.
 fn skip_with_marks(line: &[u8], from: usize, test: impl Fn(u8) -> bool) -> usize {
     let mut at = from;
     loop {
         at = skip(line, at, &test);
-        let opened = part(line, from..at).iter().rev().take(8).position(|b| *b == b'[').map(|back| at - back - 1);
-        let Some(end) = opened.and_then(|open| mark_end(line, open)).filter(|end| *end > at) else { return at };
+        let opened = part(line, from..at)
+            .iter()
+            .rev()
+            .take(8)
+            .position(|b| *b == b'[')
+            .map(|back| at - back - 1);
+        let Some(end) = opened.and_then(|open| mark_end(line, open)).filter(|end| *end > at) else {
+            return at;
+        };
         at = end;
     }
 }
@@ -340,11 +403,16 @@ fn mark_end(line: &[u8], at: usize) -> Option<usize> {
 }
 
 fn is_url_end(byte: u8) -> bool {
-    byte.is_ascii_whitespace() || matches!(byte, 0 | b'"' | b'\'' | b'\\' | b'<' | b'>' | b')' | b'`')
+    byte.is_ascii_whitespace()
+        || matches!(byte, 0 | b'"' | b'\'' | b'\\' | b'<' | b'>' | b')' | b'`')
 }
 
 /// Hides the path of a v2 request: `Path:"/1/foo"`, or `"path":"/foo"` next to a method.
-pub(super) fn in_v2_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_v2_path(
+    cut: &mut Cut<'_, '_>,
+    found: &Range<usize>,
+    salt: &[u8],
+) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
     let written = part(line, name.clone());
@@ -357,13 +425,16 @@ pub(super) fn in_v2_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
         return None;
     }
     let (quote, from) = shape::opening(line, skip(line, after_name + 1, shape::is_blank))?;
-    if let Some(end) = tokens::discovery_path(cut, &name, &(from..shape::quoted(line, quote, from).0)) {
+    if let Some(end) =
+        tokens::discovery_path(cut, &name, &(from..shape::quoted(line, quote, from).0))
+    {
         return Some(end);
     }
     let path = rest(line, from);
     // etcd stores its members under `/0` and client data under `/1`.
     let of_client = path.starts_with(b"/1/") || path.starts_with(b"/1[key ");
-    let of_others = ["/0/", "/v2/", "/v3", "/health", "/metrics", "/version", "/debug", "/livez", "/readyz"];
+    let of_others =
+        ["/0/", "/v2/", "/v3", "/health", "/metrics", "/version", "/debug", "/livez", "/readyz"];
     if of_others.iter().any(|other| path.starts_with(other.as_bytes())) {
         return None;
     }
@@ -377,16 +448,24 @@ pub(super) fn in_v2_path(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8
     Some(next)
 }
 
-/// Hides the key in a v2 error like `Key not found (/foo) [5]`. Compared values are removed entirely.
-pub(super) fn in_v2_error(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+/// Hides the key in a v2 error like `Key not found (/foo) [5]`. Compared values are removed
+/// entirely.
+pub(super) fn in_v2_error(
+    cut: &mut Cut<'_, '_>,
+    found: &Range<usize>,
+    salt: &[u8],
+) -> Option<usize> {
     let (line, from) = (cut.line, found.end);
-    let is_value =
-        byte(line, from) == Some(b'[') && line.get(found.clone()).is_some_and(|t| t.eq_ignore_ascii_case(b"compare failed ("));
+    let is_value = byte(line, from) == Some(b'[')
+        && line.get(found.clone()).is_some_and(|t| t.eq_ignore_ascii_case(b"compare failed ("));
     if !is_value && byte(line, from) != Some(b'/') {
         return None;
     }
     let here = part(line, from..shape::string_end(line, from));
-    let end = from + memchr::memmem::find(here, b") [").or_else(|| memchr::memchr(b')', here)).unwrap_or(here.len());
+    let end = from
+        + memchr::memmem::find(here, b") [")
+            .or_else(|| memchr::memchr(b')', here))
+            .unwrap_or(here.len());
     if is_value {
         return Some(cut.remove(from..end, Kind::Value));
     }
@@ -394,8 +473,13 @@ pub(super) fn in_v2_error(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u
     Some(end)
 }
 
-/// Hides the key of a role permission, as etcd up to 3.4 prints it: `role r's permission of key /foo is updated as READ`.
-pub(super) fn in_role_permission(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+/// Hides the key of a role permission, as etcd up to 3.4 prints it:
+/// `role r's permission of key /foo is updated as READ`.
+pub(super) fn in_role_permission(
+    cut: &mut Cut<'_, '_>,
+    found: &Range<usize>,
+    salt: &[u8],
+) -> Option<usize> {
     let here = part(cut.line, found.end..shape::string_end(cut.line, found.end));
     let end = found.end + memchr::memmem::find(here, b" is updated as ").unwrap_or(here.len());
     hide(cut, found.end..end, salt);
@@ -403,7 +487,11 @@ pub(super) fn in_role_permission(cut: &mut Cut<'_, '_>, found: &Range<usize>, sa
 }
 
 /// Hides the key in a v2 error in JSON: `"cause":"/foo"`.
-pub(super) fn in_v2_cause(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
+pub(super) fn in_v2_cause(
+    cut: &mut Cut<'_, '_>,
+    found: &Range<usize>,
+    salt: &[u8],
+) -> Option<usize> {
     let line = cut.line;
     let (_, behind) = shape::quote_at(line, found.end)?;
     if byte(line, behind) != Some(b':') {
@@ -420,7 +508,8 @@ pub(super) fn in_v2_cause(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u
     Some(next)
 }
 
-/// Hides the keys of a lease: `attached keys([a b])`. Spaces separate the keys but may also occur in them, so the list gets one pseudonym.
+/// Hides the keys of a lease: `attached keys([a b])`. Spaces separate the keys but may also occur
+/// in them, so the list gets one pseudonym.
 pub(super) fn in_lease(cut: &mut Cut<'_, '_>, found: &Range<usize>, salt: &[u8]) -> Option<usize> {
     let here = part(cut.line, found.end..shape::string_end(cut.line, found.end));
     let end = found.end + memchr::memmem::find(here, b"])").unwrap_or(here.len());

@@ -1,4 +1,5 @@
-//! Removes data that must never leave a site from every line: key names, values, passwords, tokens and private keys.
+//! Removes data that must never leave a site from every line: key names, values, passwords, tokens
+//! and private keys.
 
 mod base64;
 mod commands;
@@ -35,7 +36,8 @@ use pem::OpenBlock;
 use pending::Pending;
 use split::{PartialLines, Piece};
 
-/// A redacted line is scanned again until nothing changes, at most this many times. Only contrived lines need more.
+/// A redacted line is scanned again until nothing changes, at most this many times. Only contrived
+/// lines need more.
 const MAX_RESCANS: usize = 8;
 
 /// The kind of sensitive text that a trigger string may introduce.
@@ -95,7 +97,8 @@ enum Trigger {
     Audited,
 }
 
-/// The strings that each line is searched for, ignoring ASCII case. If two match at the same position, the earlier entry wins.
+/// The strings that each line is searched for, ignoring ASCII case. If two match at the same
+/// position, the earlier entry wins.
 const TRIGGERS: &[(&str, Trigger)] = &[
     ("keys([", Trigger::KeysOfLease),
     ("permission of key ", Trigger::KeyOfRole),
@@ -259,7 +262,8 @@ const TRIGGERS: &[(&str, Trigger)] = &[
     ("execve ", Trigger::Audited),
 ];
 
-/// The case-sensitive prefixes of well-known tokens. Each comes from the documentation of the service that issues them.
+/// The case-sensitive prefixes of well-known tokens. Each comes from the documentation of the
+/// service that issues them.
 const TOKEN_PREFIXES: &[&str] = &[
     "glpat-",
     "glrt-",
@@ -292,7 +296,8 @@ static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
         .ok()
 });
 
-/// Redacts lines. One redactor serves a whole collection, so a key has the same pseudonym in all its files and a different one in any other collection.
+/// Redacts lines. One redactor serves a whole collection, so a key has the same pseudonym in all
+/// its files and a different one in any other collection.
 #[derive(Debug)]
 pub struct Redactor {
     salt: Vec<u8>,
@@ -303,7 +308,8 @@ pub struct Redactor {
 }
 
 impl Redactor {
-    /// Creates a redactor. A pseudonym is the first ten hexadecimal digits of the SHA-256 of `salt` and the key name.
+    /// Creates a redactor. A pseudonym is the first ten hexadecimal digits of the SHA-256 of `salt`
+    /// and the key name.
     pub fn new(salt: &[u8]) -> Self {
         Self {
             salt: salt.to_vec(),
@@ -314,20 +320,25 @@ impl Redactor {
         }
     }
 
-    /// Redacts a line given without its newline, and borrows it if nothing changes. All other bytes are preserved, and valid JSON stays valid. Redacting a line twice has no further effect.
+    /// Redacts a line given without its newline, and borrows it if nothing changes. All other bytes
+    /// are preserved, and valid JSON stays valid. Redacting a line twice has no further effect.
     pub fn line<'a>(&mut self, line: &'a [u8]) -> Cow<'a, [u8]> {
-        let Some(piece) = split::piece(line, !self.partial_lines.is_empty()) else { return self.redact_joined(line, 0, None).0 };
+        let Some(piece) = split::piece(line, !self.partial_lines.is_empty()) else {
+            return self.redact_joined(line, 0, None).0;
+        };
         let (open, before) = (self.open_pem, self.partial_lines.take_carryover(&piece));
         let text = shape::part(line, piece.text.clone());
         let slashes = if piece.continues { split::slashes_at_end(text) } else { 0 };
         if before.is_none() && slashes == 0 {
-            let (clean, _, last) = self.redact_joined(line, 0, piece.continues.then_some(piece.text.end));
+            let (clean, _, last) =
+                self.redact_joined(line, 0, piece.continues.then_some(piece.text.end));
             self.hold(&piece, line, piece.text.clone(), last, open, 0);
             return clean;
         }
         let before = before.unwrap_or_default();
         let header = shape::part(line, 0..piece.text.start);
-        let own = [&b"\\".repeat(before.slashes), shape::part(text, 0..text.len() - slashes)].concat();
+        let own =
+            [&b"\\".repeat(before.slashes), shape::part(text, 0..text.len() - slashes)].concat();
         let joined = [header, &before.text, &own, shape::rest(line, piece.text.end)].concat();
         let seam = header.len() + before.text.len();
         let end = seam + own.len();
@@ -348,14 +359,18 @@ impl Redactor {
         slashes: usize,
     ) {
         if piece.continues {
-            let last = last.filter(|last| last.start >= text.start).map(|last| last.start - text.start..last.end - text.start);
+            let last = last
+                .filter(|last| last.start >= text.start)
+                .map(|last| last.start - text.start..last.end - text.start);
             self.partial_lines.keep(piece, shape::part(line, text), last, slashes);
             // An open PEM block or pending secret is detected again with the next piece.
             (self.open_pem, self.pending) = (open, None);
         }
     }
 
-    /// Redacts a line in which the current piece starts at `seam` and, if the line continues, ends at `torn`. Returns the redacted line, the start of the piece in it, and the last span removed.
+    /// Redacts a line in which the current piece starts at `seam` and, if the line continues, ends
+    /// at `torn`. Returns the redacted line, the start of the piece in it, and the last span
+    /// removed.
     fn redact_joined<'a>(
         &mut self,
         line: &'a [u8],
@@ -393,12 +408,14 @@ impl Redactor {
         (redacted, seam, last)
     }
 
-    /// Redacts a line starting at `from`. Returns whether it contains a name whose secret may follow on the next line.
+    /// Redacts a line starting at `from`. Returns whether it contains a name whose secret may
+    /// follow on the next line.
     fn scan(&mut self, cut: &mut Cut<'_, '_>, from: usize) -> bool {
         let mut at = from;
         let mut names_a_secret = false;
         while let Some((trigger, found)) = next_trigger(cut.line, at) {
-            names_a_secret |= matches!(trigger, Trigger::Password | Trigger::Token | Trigger::SecretName);
+            names_a_secret |=
+                matches!(trigger, Trigger::Password | Trigger::Token | Trigger::SecretName);
             let after = self.handle_trigger(cut, trigger, &found);
             // A trigger that matched nothing may overlap the start of another one.
             at = after.unwrap_or(0).max(found.start + 1);
@@ -407,8 +424,14 @@ impl Redactor {
         names_a_secret
     }
 
-    /// Runs the handler for a trigger. Returns the offset to resume at, or `None` if the trigger was a false match.
-    fn handle_trigger(&mut self, cut: &mut Cut<'_, '_>, trigger: Trigger, found: &Range<usize>) -> Option<usize> {
+    /// Runs the handler for a trigger. Returns the offset to resume at, or `None` if the trigger
+    /// was a false match.
+    fn handle_trigger(
+        &mut self,
+        cut: &mut Cut<'_, '_>,
+        trigger: Trigger,
+        found: &Range<usize>,
+    ) -> Option<usize> {
         let salt = &self.salt;
         match trigger {
             Trigger::Key => keys::field(cut, found, salt),
@@ -440,9 +463,10 @@ impl Redactor {
             Trigger::JsonWebToken => tokens::json_web_token(cut, found),
             Trigger::AccessKey => tokens::access_key(cut, found),
             Trigger::GitHubToken => tokens::github_token(cut, found),
-            Trigger::KnownTokenPrefix => TOKEN_PREFIXES
-                .iter()
-                .find_map(|spelled| (spelled.len() == found.len()).then(|| known::token(cut, found, spelled.as_bytes()))?),
+            Trigger::KnownTokenPrefix => TOKEN_PREFIXES.iter().find_map(|spelled| {
+                (spelled.len() == found.len())
+                    .then(|| known::token(cut, found, spelled.as_bytes()))?
+            }),
             Trigger::Webhook => known::webhook(cut, found),
             Trigger::K3s => known::k3s(cut, found),
             Trigger::Hash => known::hash(cut, found),
@@ -483,7 +507,8 @@ impl Redactor {
         (self.open_pem, self.pending, self.partial_lines) = (None, None, PartialLines::default());
     }
 
-    /// Returns and resets the number of redactions by kind: `password`, `token`, `private key`, `key name`, `value`, `user name`.
+    /// Returns and resets the number of redactions by kind: `password`, `token`, `private key`,
+    /// `key name`, `value`, `user name`.
     pub fn take_counts(&mut self) -> BTreeMap<&'static str, u64> {
         std::mem::take(&mut self.counts)
     }
@@ -492,6 +517,8 @@ impl Redactor {
 /// Finds the next trigger at or after `from`.
 fn next_trigger(line: &[u8], from: usize) -> Option<(Trigger, Range<usize>)> {
     let found = SEARCH.as_ref()?.find(Input::new(line).range(from.min(line.len())..))?;
-    let trigger = TRIGGERS.get(found.pattern().as_usize()).map_or(Trigger::KnownTokenPrefix, |(_, trigger)| *trigger);
+    let trigger = TRIGGERS
+        .get(found.pattern().as_usize())
+        .map_or(Trigger::KnownTokenPrefix, |(_, trigger)| *trigger);
     Some((trigger, found.range()))
 }

@@ -38,12 +38,15 @@ pub(super) fn hide(cut: &mut Cut<'_, '_>, span: Range<usize>, salt: &[u8]) {
     cut.replace(span, &with, Kind::KeyName);
 }
 
-/// Returns the number of leading bytes of a key that are safe to show: up to the resource type, or the whole key.
+/// Returns the number of leading bytes of a key that are safe to show: up to the resource type, or
+/// the whole key.
 fn visible_prefix_len(name: &[u8]) -> usize {
     if without_nul(name).is_empty() || SYSTEM_KEYS.iter().any(|key| key.as_bytes() == name) {
         return name.len();
     }
-    let Some((prefix, below)) = PREFIXES.iter().find_map(|prefix| Some((prefix.len(), name.strip_prefix(prefix.as_bytes())?)))
+    let Some((prefix, below)) = PREFIXES
+        .iter()
+        .find_map(|prefix| Some((prefix.len(), name.strip_prefix(prefix.as_bytes())?)))
     else {
         return 0;
     };
@@ -76,13 +79,18 @@ fn visible_prefix_len(name: &[u8]) -> usize {
 
 /// Whether a word is a valid Kubernetes resource type or API group.
 fn is_resource(word: &[u8]) -> bool {
-    !word.is_empty() && word.iter().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || matches!(b, b'.' | b'-' | b'_'))
+    !word.is_empty()
+        && word.iter().all(|b| {
+            b.is_ascii_lowercase() || b.is_ascii_digit() || matches!(b, b'.' | b'-' | b'_')
+        })
 }
 
 /// Strips the raw or escaped zero bytes at the end of a range.
 fn without_nul(mut name: &[u8]) -> &[u8] {
     loop {
-        let cut = ["\0", "\\000", "\\x00", "\\u0000"].iter().find_map(|nul| name.strip_suffix(nul.as_bytes()));
+        let cut = ["\0", "\\000", "\\x00", "\\u0000"]
+            .iter()
+            .find_map(|nul| name.strip_suffix(nul.as_bytes()));
         match cut {
             // A string within a string doubles the backslash.
             Some(left) => name = without_slashes(left),
@@ -98,7 +106,9 @@ fn without_slashes(name: &[u8]) -> &[u8] {
 
 fn is_pseudonym(text: &[u8]) -> bool {
     let digits = text.strip_prefix(b"[key ").and_then(|text| text.strip_suffix(b"]"));
-    digits.is_some_and(|digits| digits.len() == DIGITS && digits.iter().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f')))
+    digits.is_some_and(|digits| {
+        digits.len() == DIGITS && digits.iter().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))
+    })
 }
 
 /// Returns the pseudonym of a key. It does not depend on how deeply the key was escaped.
@@ -152,7 +162,9 @@ fn unescape_once(name: &[u8]) -> Vec<u8> {
         };
         match value.map(|value| (u8::try_from(value), char::from_u32(value))) {
             Some((Ok(byte), _)) if byte < 128 || sign != Some(b'u') => out.push(byte),
-            Some((_, Some(char))) => out.extend_from_slice(char.encode_utf8(&mut [0; 4]).as_bytes()),
+            Some((_, Some(char))) => {
+                out.extend_from_slice(char.encode_utf8(&mut [0; 4]).as_bytes())
+            }
             _ => {
                 out.push(here);
                 continue;

@@ -1,4 +1,5 @@
-//! Redacts secrets in the lines of shells and other programs, and passwords typed in the wrong place.
+//! Redacts secrets in the lines of shells and other programs, and passwords typed in the wrong
+//! place.
 
 use std::ops::Range;
 
@@ -22,11 +23,14 @@ pub(super) fn is_secret_name(name: &[u8]) -> bool {
         let Some(at) = name.len().checked_sub(word.len()) else { return false };
         let (before, written) = (at.checked_sub(1).and_then(|at| byte(name, at)), rest(name, at));
         // The suffix must be a separate word, unlike in `bypass` or `compass`.
-        let is_apart = before.is_none_or(|b| !b.is_ascii_alphanumeric()) || written.first().is_some_and(u8::is_ascii_uppercase);
+        let is_apart = before.is_none_or(|b| !b.is_ascii_alphanumeric())
+            || written.first().is_some_and(u8::is_ascii_uppercase);
         written.eq_ignore_ascii_case(word.as_bytes()) && is_apart && squeezed != "bypass"
     });
     // Variables such as `BACKUP_KEY`. File paths are excluded later, by their value.
-    let is_variable = name.ends_with(b"_KEY") && !name.starts_with(b"ETCD") && !name.iter().any(u8::is_ascii_lowercase);
+    let is_variable = name.ends_with(b"_KEY")
+        && !name.starts_with(b"ETCD")
+        && !name.iter().any(u8::is_ascii_lowercase);
     is_word || is_variable || SECRET_KEY_SUFFIXES.iter().any(|key| squeezed.ends_with(key))
 }
 
@@ -44,25 +48,30 @@ pub(super) fn named_setting(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Opti
     }
     let Some(place) = shape::value_of(line, &name) else { return paired_value(cut, &name) };
     let (value, is_prose) = match &place {
-        ValueSpan::Text { span, .. } | ValueSpan::Rest { span } | ValueSpan::Literal { span, .. } => {
-            (part(line, span.clone()), false)
-        }
+        ValueSpan::Text { span, .. }
+        | ValueSpan::Rest { span }
+        | ValueSpan::Literal { span, .. } => (part(line, span.clone()), false),
         ValueSpan::Word { span, spaced } => (part(line, span.clone()), *spaced),
         ValueSpan::List { .. } => (&b""[..], false),
     };
     let is_number = value.iter().all(u8::is_ascii_digit);
     // Keep a test result (`PASS:`) and the name of a license.
-    if part(line, name.start..name.end + 1) == b"PASS:" || (is_license && !value.iter().all(u8::is_ascii_alphanumeric)) {
+    if part(line, name.start..name.end + 1) == b"PASS:"
+        || (is_license && !value.iter().all(u8::is_ascii_alphanumeric))
+    {
         return None;
     }
-    if matches!(value.first(), Some(b'/' | b'.')) || (is_prose && is_number) || (is_setting && (is_prose || !looks_random(value)))
+    if matches!(value.first(), Some(b'/' | b'.'))
+        || (is_prose && is_number)
+        || (is_setting && (is_prose || !looks_random(value)))
     {
         return None;
     }
     secrets::redact_value(cut, place, Kind::Password)
 }
 
-/// Redacts the value paired with a variable's name: `{name: DB_PASSWORD, value: x}`, `{Name:DB_PASSWORD,Value:x,ValueFrom:nil,}`.
+/// Redacts the value paired with a variable's name: `{name: DB_PASSWORD, value: x}`,
+/// `{Name:DB_PASSWORD,Value:x,ValueFrom:nil,}`.
 pub(super) fn paired_value(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let before = part(line, 0..name.start).trim_ascii_end();
@@ -79,11 +88,14 @@ pub(super) fn paired_value(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option
         return Some(next);
     }
     let here = part(line, from..shape::string_end(line, from));
-    let end = memchr::memmem::find(here, b",ValueFrom:").or_else(|| memchr::memchr2(b',', b'}', here)).unwrap_or(here.len());
+    let end = memchr::memmem::find(here, b",ValueFrom:")
+        .or_else(|| memchr::memchr2(b',', b'}', here))
+        .unwrap_or(here.len());
     Some(cut.remove(from..from + end, Kind::Password))
 }
 
-/// Redacts a variable as Go prints it in a list, `{DB_PASSWORD x nil}`, even if its name does not suggest a secret.
+/// Redacts a variable as Go prints it in a list, `{DB_PASSWORD x nil}`, even if its name does not
+/// suggest a secret.
 pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let from = found.start.saturating_sub(CONTEXT_BYTES);
@@ -92,7 +104,11 @@ pub(super) fn variable(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     let written = part(line, name..blank);
     let is_of_etcd = written.starts_with(b"ETCD_") && !secrets::is_secret_name(written);
     let is_one_text = shape::string_end(line, name) > found.start;
-    (is_one_text && blank > name && blank < found.start && byte(line, blank) == Some(b' ') && !is_of_etcd)
+    (is_one_text
+        && blank > name
+        && blank < found.start
+        && byte(line, blank) == Some(b' ')
+        && !is_of_etcd)
         .then(|| cut.remove(blank + 1..found.start, Kind::Password))
 }
 
@@ -119,7 +135,8 @@ pub(super) fn short_password_flag(cut: &mut Cut<'_, '_>, found: &Range<usize>) -
         && word.iter().any(u8::is_ascii_alphabetic);
     let is_folder = before.ends_with(b"mkdir") || before.ends_with(b"cp");
     let is_option = word.starts_with(b"-") || word.is_empty();
-    (!is_option && (is_known || (is_random && !is_folder))).then(|| cut.remove(span, Kind::Password))
+    (!is_option && (is_known || (is_random && !is_folder)))
+        .then(|| cut.remove(span, Kind::Password))
 }
 
 /// Redacts the password in `openssl enc -k PASSWORD`.
@@ -169,13 +186,17 @@ pub(super) fn non_english_password(cut: &mut Cut<'_, '_>, found: &Range<usize>) 
     part(line, span.clone()).is_ascii().then(|| cut.remove(span, Kind::Password))
 }
 
-/// Redacts the name of a user that etcd refused, because people type the password there by mistake. The rest of the line is kept.
+/// Redacts the name of a user that etcd refused, because people type the password there by mistake.
+/// The rest of the line is kept.
 pub(super) fn refused_user(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let span = if byte(line, found.end - 1) == Some(b' ') {
         let here = part(line, found.end..shape::string_end(line, found.end));
         let ends = [&b" was issued"[..], b" for permission checking"];
-        let end = ends.iter().find_map(|end| memchr::memmem::find(here, end)).unwrap_or(here.trim_ascii_end().len());
+        let end = ends
+            .iter()
+            .find_map(|end| memchr::memmem::find(here, end))
+            .unwrap_or(here.trim_ascii_end().len());
         found.end..found.end + end
     } else {
         // `"msg":"invalid password","user-name":"app"`

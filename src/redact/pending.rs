@@ -1,4 +1,5 @@
-//! Redacts a secret whose name is on the previous line, as in argument and environment lists with one item per line.
+//! Redacts a secret whose name is on the previous line, as in argument and environment lists with
+//! one item per line.
 
 use super::{
     cut::{Cut, Kind},
@@ -17,14 +18,18 @@ pub(super) enum Pending {
     Block(usize),
 }
 
-/// Returns the secret to expect next if this line ends with a secret's name: `- --password`, `"--token",`, `- name: DB_PASSWORD`.
+/// Returns the secret to expect next if this line ends with a secret's name: `- --password`,
+/// `"--token",`, `- name: DB_PASSWORD`.
 pub(super) fn expected_after(line: &[u8]) -> Option<Pending> {
     if let Some(block) = block(line) {
         return Some(block);
     }
     let is_continued = line.trim_ascii_end().ends_with(b"\\");
     let text = line.trim_ascii();
-    let is_item = text.starts_with(b"- ") || text.starts_with(b"\"") || text.starts_with(b"'") || text.starts_with(b"{");
+    let is_item = text.starts_with(b"- ")
+        || text.starts_with(b"\"")
+        || text.starts_with(b"'")
+        || text.starts_with(b"{");
     let text = trim_end(text);
     let length = text.iter().rev().take_while(|b| shape::is_name_byte(**b)).count();
     let (before, name) = text.split_at_checked(text.len() - length)?;
@@ -73,10 +78,16 @@ pub(super) fn take(cut: &mut Cut<'_, '_>, pending: Pending) -> usize {
             if !rest(line, at).starts_with(b"value") {
                 return 0;
             }
-            shape::value_of(line, &(at..at + 5)).and_then(|place| secrets::redact_value(cut, place, Kind::Password)).unwrap_or(0)
+            shape::value_of(line, &(at..at + 5))
+                .and_then(|place| secrets::redact_value(cut, place, Kind::Password))
+                .unwrap_or(0)
         }
         Pending::Argument(kind) => {
-            let at = if rest(line, at).starts_with(b"- ") { skip(line, at + 2, shape::is_blank) } else { at };
+            let at = if rest(line, at).starts_with(b"- ") {
+                skip(line, at + 2, shape::is_blank)
+            } else {
+                at
+            };
             if let Some((quote, from)) = shape::quote_at(line, at) {
                 let (end, next) = shape::quoted(line, quote, from);
                 cut.remove(from..end, kind);

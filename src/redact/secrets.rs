@@ -1,4 +1,5 @@
-//! Redacts passwords, tokens and values that follow their name in settings, options and request fields.
+//! Redacts passwords, tokens and values that follow their name in settings, options and request
+//! fields.
 
 use std::ops::Range;
 
@@ -11,8 +12,10 @@ use super::{
 };
 
 /// Values that are not secret, even after a secret's name.
-const HARMLESS_VALUES: [&str; 16] =
-    ["true", "false", "null", "nil", "<nil>", "none", "no", "yes", "~", "|", "|-", "|+", ">", ">-", ">+", "(null)"];
+const HARMLESS_VALUES: [&str; 16] = [
+    "true", "false", "null", "nil", "<nil>", "none", "no", "yes", "~", "|", "|-", "|+", ">", ">-",
+    ">+", "(null)",
+];
 /// The names of fields that hold a stored value in protobuf text, JSON and etcd 2 requests.
 const VALUE_FIELDS: [&str; 6] = ["value", "Val", "PrevValue", "prevValue", "prev_value", "Value"];
 /// The maximum length examined when checking for a token.
@@ -24,25 +27,33 @@ pub(super) fn password(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<us
     let name = shape::name_around(line, found);
     let written = part(line, name.clone());
     let Some(place) = shape::value_of(line, &name) else {
-        return password_in_prose(cut, &name).or_else(|| aws_secret_key(cut, &name)).or_else(|| others::paired_value(cut, &name));
+        return password_in_prose(cut, &name)
+            .or_else(|| aws_secret_key(cut, &name))
+            .or_else(|| others::paired_value(cut, &name));
     };
     // `PWD` and `OLDPWD` are a shell's directories; so is `pwd: /x`.
     let is_directory = |place: &ValueSpan| first_byte(line, place) == Some(b'/');
-    if matches!(written, b"PWD" | b"OLDPWD") || (written.eq_ignore_ascii_case(b"pwd") && is_directory(&place)) {
+    if matches!(written, b"PWD" | b"OLDPWD")
+        || (written.eq_ignore_ascii_case(b"pwd") && is_directory(&place))
+    {
         return None;
     }
     // Keep the path in `password-file` and the name in `secretName`.
     let squeezed = normalize_name(written);
-    if (squeezed.ends_with("file") || squeezed.ends_with("path")) && is_directory(&place) || squeezed.ends_with("secretname") {
+    if (squeezed.ends_with("file") || squeezed.ends_with("path")) && is_directory(&place)
+        || squeezed.ends_with("secretname")
+    {
         return None;
     }
     if is_source_or_type(line, &name) || written.eq_ignore_ascii_case(b"secrets") {
         return None;
     }
-    // Only an option that ends with the secret's name takes the next word; `--password-stdin x` does not.
-    let takes_next = ["password", "passwd", "passphrase", "pwd", "secret", "secretkey", "passwordcommand"]
-        .iter()
-        .any(|end| squeezed.ends_with(end));
+    // Only an option that ends with the secret's name takes the next word; `--password-stdin x`
+    // does not.
+    let takes_next =
+        ["password", "passwd", "passphrase", "pwd", "secret", "secretkey", "passwordcommand"]
+            .iter()
+            .any(|end| squeezed.ends_with(end));
     if !takes_next && !has_separator(line, name.end) {
         return None;
     }
@@ -55,13 +66,19 @@ fn aws_secret_key(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let mut at = name.end;
     for _ in 0..4 {
-        let from = skip(line, at, |b| shape::is_blank(b) || matches!(b, b'"' | b'\'' | b'\\' | b'(' | b':' | b'='));
+        let from = skip(line, at, |b| {
+            shape::is_blank(b) || matches!(b, b'"' | b'\'' | b'\\' | b'(' | b':' | b'=')
+        });
         at = skip(part(line, 0..line.len().min(from + LENGTH + 1)), from, |b| {
             b.is_ascii_alphanumeric() || matches!(b, b'+' | b'/')
         });
         let word = part(line, from..at);
         let has = |test: fn(&u8) -> bool| word.iter().any(test);
-        if word.len() == LENGTH && has(u8::is_ascii_digit) && has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase) {
+        if word.len() == LENGTH
+            && has(u8::is_ascii_digit)
+            && has(u8::is_ascii_uppercase)
+            && has(u8::is_ascii_lowercase)
+        {
             return Some(cut.remove(from..at, Kind::Token));
         }
     }
@@ -91,35 +108,47 @@ pub(super) fn token(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     let Some(place) = shape::value_of(line, &name) else { return token_in_prose(cut, name.end) };
     // The cluster token is only a name, unless discovery has set it to the discovery URL.
     if squeezed.ends_with("initialclustertoken") {
-        let (ValueSpan::Text { span, .. } | ValueSpan::Word { span, .. } | ValueSpan::Rest { span }) = place else { return None };
+        let (ValueSpan::Text { span, .. }
+        | ValueSpan::Word { span, .. }
+        | ValueSpan::Rest { span }) = place
+        else {
+            return None;
+        };
         return tokens::discovery_url(cut, &span);
     }
     let (value, is_prose) = match &place {
-        ValueSpan::Text { span, .. } | ValueSpan::Rest { span } | ValueSpan::Literal { span, .. } => {
-            (part(line, span.clone()), false)
-        }
+        ValueSpan::Text { span, .. }
+        | ValueSpan::Rest { span }
+        | ValueSpan::Literal { span, .. } => (part(line, span.clone()), false),
         // `-H X-Vault-Token: x`
-        ValueSpan::Word { span, spaced } => {
-            (part(line, span.clone()), *spaced && !matches!(byte(line, name.start), Some(b'-' | b'X')))
-        }
+        ValueSpan::Word { span, spaced } => (
+            part(line, span.clone()),
+            *spaced && !matches!(byte(line, name.start), Some(b'-' | b'X')),
+        ),
         ValueSpan::List { .. } => (&b""[..], false),
     };
     // etcd's `--auth-token` holds only the token type and the paths of its keys.
-    if squeezed.ends_with("authtoken") && (value.starts_with(b"simple") && value.len() == 6 || value.starts_with(b"jwt")) {
+    if squeezed.ends_with("authtoken")
+        && (value.starts_with(b"simple") && value.len() == 6 || value.starts_with(b"jwt"))
+    {
         return None;
     }
     // The token at the end of a discovery URL has its own handler.
     if value.starts_with(b"http://") || value.starts_with(b"https://") {
         return None;
     }
-    // `unexpected token: x` is not a secret. But after `invalid auth token`, etcd prints whatever the client sent, including any scheme.
+    // `unexpected token: x` is not a secret. But after `invalid auth token`, etcd prints whatever
+    // the client sent, including any scheme.
     if let ValueSpan::Word { span, .. } = &place
         && part(line, 0..name.start).ends_with(b"invalid auth ")
     {
-        let is_scheme = [&b"bearer"[..], b"basic"].iter().any(|scheme| value.eq_ignore_ascii_case(scheme));
+        let is_scheme =
+            [&b"bearer"[..], b"basic"].iter().any(|scheme| value.eq_ignore_ascii_case(scheme));
         // Scripts from older releases did not redact the text after the scheme.
         let before = mark_end(line, span.start).or(is_scheme.then_some(span.end));
-        let login = before.map(|end| skip(line, end, shape::is_blank)).filter(|from| is_scheme || is_login(line, *from));
+        let login = before
+            .map(|end| skip(line, end, shape::is_blank))
+            .filter(|from| is_scheme || is_login(line, *from));
         let from = login.unwrap_or(span.start);
         return Some(cut.remove(from..shape::word_end(line, from, true), Kind::Token));
     }
@@ -141,13 +170,19 @@ fn token_in_prose(cut: &mut Cut<'_, '_>, from: usize) -> Option<usize> {
     // etcd 3.3 at level debug: `authorized root, token is X`.
     let from = from + if rest(line, from).starts_with(b" is ") { 3 } else { 0 };
     let at = skip(line, from, |b| matches!(b, b' ' | b'\t' | b'"' | b'\'' | b'(' | b'[' | b'\\'));
-    let length = rest(line, at).iter().take(MAX_TOKEN_LEN).take_while(|b| b.is_ascii_alphanumeric() || **b == b'.').count();
+    let length = rest(line, at)
+        .iter()
+        .take(MAX_TOKEN_LEN)
+        .take_while(|b| b.is_ascii_alphanumeric() || **b == b'.')
+        .count();
     let word = part(line, at..at + length);
     let word = word.strip_suffix(b".").unwrap_or(word);
     let dot = memchr::memchr(b'.', word)?;
     let (left, right) = (part(word, 0..dot), rest(word, dot + 1));
     let is_of_kube = left.len() == 6 && right.len() == 16;
-    let is_simple = left.len() == 16 && left.iter().all(u8::is_ascii_alphabetic) && right.iter().all(u8::is_ascii_digit);
+    let is_simple = left.len() == 16
+        && left.iter().all(u8::is_ascii_alphabetic)
+        && right.iter().all(u8::is_ascii_digit);
     (at > from && (is_of_kube || is_simple)).then(|| cut.remove(at..at + word.len(), Kind::Token))
 }
 
@@ -168,13 +203,16 @@ pub(super) fn authorization(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Opti
         at += 1;
     }
     let quote = if named.is_some() { shape::quote_at(line, at) } else { shape::opening(line, at) };
-    let (at, quoted) = quote.map_or((at, None), |(quote, from)| (from, Some(shape::quoted(line, quote, from).0)));
+    let (at, quoted) =
+        quote.map_or((at, None), |(quote, from)| (from, Some(shape::quoted(line, quote, from).0)));
     let scheme = skip(line, at, |b| b.is_ascii_alphanumeric());
     let known = ["bearer", "basic", "token", "digest", "negotiate"];
-    let is_scheme = known.iter().any(|known| part(line, at..scheme).eq_ignore_ascii_case(known.as_bytes()));
+    let is_scheme =
+        known.iter().any(|known| part(line, at..scheme).eq_ignore_ascii_case(known.as_bytes()));
     let from = if is_scheme { skip(line, scheme, shape::is_blank) } else { at };
     let end = quoted.unwrap_or_else(|| shape::word_end(line, from, true));
-    (end > from && !matches!(byte(line, from), Some(b'{'))).then(|| cut.remove(from..end, Kind::Token))
+    (end > from && !matches!(byte(line, from), Some(b'{')))
+        .then(|| cut.remove(from..end, Kind::Token))
 }
 
 /// Redacts `Bearer X` anywhere in a line if X looks random.
@@ -183,7 +221,8 @@ pub(super) fn bearer(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usiz
     looks_random(part(cut.line, found.end..end)).then(|| cut.remove(found.end..end, Kind::Token))
 }
 
-/// Redacts a stored value. In an environment list (`"name":"X","value":"…"`), redacts it only if the name suggests a secret.
+/// Redacts a stored value. In an environment list (`"name":"X","value":"…"`), redacts it only if
+/// the name suggests a secret.
 pub(super) fn value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize> {
     let line = cut.line;
     let name = shape::name_around(line, found);
@@ -196,8 +235,13 @@ pub(super) fn value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     if byte(line, name.end) == Some(b'=') {
         // A form, as curl sends it to etcd 2.
         let before = part(line, 0..name.start);
-        let is_form = [" -d ", "--data ", "-d '", "-d \"", "&"].iter().any(|form| before.ends_with(form.as_bytes()));
-        return is_form.then(|| shape::value_of(line, &name)).flatten().and_then(|place| redact_value(cut, place, Kind::Value));
+        let is_form = [" -d ", "--data ", "-d '", "-d \"", "&"]
+            .iter()
+            .any(|form| before.ends_with(form.as_bytes()));
+        return is_form
+            .then(|| shape::value_of(line, &name))
+            .flatten()
+            .and_then(|place| redact_value(cut, place, Kind::Value));
     }
     let is_quoted = shape::quote_at(line, name.end).is_some();
     // An unquoted YAML `value: x` need not be a stored value.
@@ -214,7 +258,8 @@ pub(super) fn value(cut: &mut Cut<'_, '_>, found: &Range<usize>) -> Option<usize
     }
 }
 
-/// Redacts a secret in etcd's log of a recognised variable: `"variable-name":"ETCD_DISCOVERY_TOKEN","variable-value":"…"`.
+/// Redacts a secret in etcd's log of a recognised variable:
+/// `"variable-name":"ETCD_DISCOVERY_TOKEN","variable-value":"…"`.
 fn variable_value(cut: &mut Cut<'_, '_>, name: &Range<usize>) -> Option<usize> {
     let variable = environment_name(part(cut.line, 0..name.start))?;
     let ValueSpan::Text { span, next } = shape::value_of(cut.line, name)? else { return None };
@@ -249,7 +294,9 @@ pub(super) fn is_secret_name(name: &[u8]) -> bool {
     let squeezed = normalize_name(name);
     let parts = ["password", "passwd", "passphrase", "secret", "pwd"];
     parts.iter().any(|part| squeezed.contains(part)) && !matches!(&*squeezed, "pwd" | "oldpwd")
-        || (squeezed.ends_with("token") && !squeezed.ends_with("clustertoken") && squeezed != "etcdauthtoken")
+        || (squeezed.ends_with("token")
+            && !squeezed.ends_with("clustertoken")
+            && squeezed != "etcdauthtoken")
         || squeezed.ends_with("apikey")
         || others::is_secret_name(name)
 }
@@ -280,12 +327,17 @@ pub(super) fn redact_value(cut: &mut Cut<'_, '_>, place: ValueSpan, kind: Kind) 
             }
             let slashes = "\\".repeat(name.slashes);
             let sign = char::from(name.character());
-            cut.replace(span.clone(), format!("{slashes}{sign}{}{slashes}{sign}", kind.mark()).as_bytes(), kind);
+            cut.replace(
+                span.clone(),
+                format!("{slashes}{sign}{}{slashes}{sign}", kind.mark()).as_bytes(),
+                kind,
+            );
             Some(span.end)
         }
         ValueSpan::List { from, name } => {
             let mut at = from;
-            while let Some((quote, from)) = shape::quote_at(line, skip(line, at, |b| b == b',' || shape::is_blank(b)))
+            while let Some((quote, from)) =
+                shape::quote_at(line, skip(line, at, |b| b == b',' || shape::is_blank(b)))
                 && quote.is_within(name)
             {
                 let (end, next) = shape::quoted(line, quote, from);
@@ -299,7 +351,10 @@ pub(super) fn redact_value(cut: &mut Cut<'_, '_>, place: ValueSpan, kind: Kind) 
 
 /// Returns a name in lower case without punctuation.
 pub(super) fn normalize_name(name: &[u8]) -> String {
-    name.iter().filter(|b| b.is_ascii_alphanumeric()).map(|b| char::from(b.to_ascii_lowercase())).collect()
+    name.iter()
+        .filter(|b| b.is_ascii_alphanumeric())
+        .map(|b| char::from(b.to_ascii_lowercase()))
+        .collect()
 }
 
 /// The first byte of a value.
@@ -319,21 +374,27 @@ fn has_separator(line: &[u8], end: usize) -> bool {
     matches!(byte(line, at), Some(b':' | b'='))
 }
 
-/// Whether a name is part of a source location (`secret.go:45]`), a type (`*v1.Secret: text`) or a path (`…/secrets": text`).
+/// Whether a name is part of a source location (`secret.go:45]`), a type (`*v1.Secret: text`) or a
+/// path (`…/secrets": text`).
 fn is_source_or_type(line: &[u8], name: &Range<usize>) -> bool {
     let written = part(line, name.clone());
-    let is_source = [".go", ".rs", ".py", ".c", ".cc", ".h"].iter().any(|end| written.ends_with(end.as_bytes()));
+    let is_source = [".go", ".rs", ".py", ".c", ".cc", ".h"]
+        .iter()
+        .any(|end| written.ends_with(end.as_bytes()));
     let before = name.start.checked_sub(1).and_then(|at| byte(line, at));
     let after_name = skip(line, name.end, |b| matches!(b, b'"' | b'\\'));
     // In `map[/app/password:x]` a value follows the colon, not prose.
-    let prose_follows =
-        byte(line, after_name) == Some(b':') && !byte(line, after_name + 1).is_some_and(|b| b.is_ascii_alphanumeric());
+    let prose_follows = byte(line, after_name) == Some(b':')
+        && !byte(line, after_name + 1).is_some_and(|b| b.is_ascii_alphanumeric());
     is_source || (matches!(before, Some(b'*' | b'/')) && prose_follows)
 }
 
 /// Whether a word is too long, or mixes in digits, to be prose.
 pub(super) fn looks_random(word: &[u8]) -> bool {
-    let of_token = |b: &u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.' | b'+' | b'/' | b'=' | b'~' | b':');
+    let of_token = |b: &u8| {
+        b.is_ascii_alphanumeric()
+            || matches!(b, b'-' | b'_' | b'.' | b'+' | b'/' | b'=' | b'~' | b':')
+    };
     let has_digit = word.iter().any(u8::is_ascii_digit);
     word.iter().all(of_token) && (word.len() >= 24 || (word.len() >= 8 && has_digit))
 }

@@ -1,16 +1,21 @@
-//! Scanning helpers that locate a value in a line: names, separators, and quotes at any depth of escaping.
+//! Scanning helpers that locate a value in a line: names, separators, and quotes at any depth of
+//! escaping.
 
 use std::ops::Range;
 
-/// The maximum length of a name. The limit keeps the scan linear on a line that contains only names.
+/// The maximum length of a name. The limit keeps the scan linear on a line that contains only
+/// names.
 const MAX_NAME_LEN: usize = 96;
-/// The number of backslashes before a quote at six levels of nesting. Real programs do not nest deeper.
+/// The number of backslashes before a quote at six levels of nesting. Real programs do not nest
+/// deeper.
 const MAX_BACKSLASHES: usize = 63;
 
-/// The maximum length of single-quoted text. The limit keeps the scan linear on a line that contains only quotes.
+/// The maximum length of single-quoted text. The limit keeps the scan linear on a line that
+/// contains only quotes.
 const MAX_SINGLE_QUOTED_LEN: usize = 512;
 
-/// A quote character and the number of backslashes before it: 0 in plain text, 1 inside a JSON string, 3 inside a string nested in that.
+/// A quote character and the number of backslashes before it: 0 in plain text, 1 inside a JSON
+/// string, 3 inside a string nested in that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Quote {
     character: u8,
@@ -23,7 +28,8 @@ impl Quote {
         self.character
     }
 
-    /// Whether a value in this quote can belong to a name quoted with `name`. A less deeply escaped quote ends the string that contains the name.
+    /// Whether a value in this quote can belong to a name quoted with `name`. A less deeply escaped
+    /// quote ends the string that contains the name.
     pub(super) fn is_within(self, name: Quote) -> bool {
         self.character != name.character || self.slashes >= name.slashes
     }
@@ -74,11 +80,13 @@ pub(super) fn is_name_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-' | b'.')
 }
 
-/// Returns the whole name in which a trigger starts. Punctuation at the end of the trigger is not included.
+/// Returns the whole name in which a trigger starts. Punctuation at the end of the trigger is not
+/// included.
 pub(super) fn name_around(line: &[u8], found: &Range<usize>) -> Range<usize> {
     let before = part(line, found.start.saturating_sub(MAX_NAME_LEN)..found.start);
     let left = before.iter().rev().take_while(|b| is_name_byte(**b)).count();
-    let right = rest(line, found.start).iter().take(MAX_NAME_LEN).take_while(|b| is_name_byte(**b)).count();
+    let right =
+        rest(line, found.start).iter().take(MAX_NAME_LEN).take_while(|b| is_name_byte(**b)).count();
     let mut start = found.start - left;
     if start > 0
         && byte(line, start - 1) == Some(b'\\')
@@ -93,7 +101,8 @@ pub(super) fn name_around(line: &[u8], found: &Range<usize>) -> Range<usize> {
 /// The length of `u003c`.
 const ESCAPE_LEN: usize = 5;
 
-/// Decodes the escapes that Go's JSON encoder, and so Docker's log driver, uses for `<`, `>` and `&`: `\u003ckey:` is `<key:`.
+/// Decodes the escapes that Go's JSON encoder, and so Docker's log driver, uses for `<`, `>` and
+/// `&`: `\u003ckey:` is `<key:`.
 fn escaped(text: &[u8]) -> Option<u8> {
     [(b"u003c", b'<'), (b"u003e", b'>'), (b"u0026", b'&')]
         .into_iter()
@@ -117,30 +126,39 @@ pub(super) fn quote_at(line: &[u8], at: usize) -> Option<(Quote, usize)> {
     let opens = match sign {
         // Single quotes are never escaped, and their content does not extend beyond a JSON string.
         b'\'' => slashes == 0 && !leaves_json(line, end + 1),
-        // Escaping gives 1, 3, 7 … backslashes. Other counts come from content that ends with backslashes or from a wrapper's own escaping.
-        _ => slashes <= MAX_BACKSLASHES && ((slashes + 1).is_power_of_two() || !closes(line, quote, end + 1)),
+        // Escaping gives 1, 3, 7 … backslashes. Other counts come from content that ends with
+        // backslashes or from a wrapper's own escaping.
+        _ => {
+            slashes <= MAX_BACKSLASHES
+                && ((slashes + 1).is_power_of_two() || !closes(line, quote, end + 1))
+        }
     };
     opens.then_some((quote, end + 1))
 }
 
-/// Whether a quote closes a string, which is assumed if only JSON punctuation and digits separate it from the next quote.
+/// Whether a quote closes a string, which is assumed if only JSON punctuation and digits separate
+/// it from the next quote.
 fn closes(line: &[u8], quote: Quote, from: usize) -> bool {
     let (end, _) = quoted(line, quote, from);
     let between = part(line, from..end);
-    let is_of_json = |b: &u8| matches!(b, b',' | b':' | b'{' | b'}' | b'[' | b']' | b' ') || b.is_ascii_digit();
+    let is_of_json =
+        |b: &u8| matches!(b, b',' | b':' | b'{' | b'}' | b'[' | b']' | b' ') || b.is_ascii_digit();
     matches!(between.first(), Some(b',' | b':' | b'}' | b']')) && between.iter().all(is_of_json)
 }
 
-/// Whether a JSON string ends before the next single quote, or that quote is too far away to be the closing one.
+/// Whether a JSON string ends before the next single quote, or that quote is too far away to be the
+/// closing one.
 fn leaves_json(line: &[u8], from: usize) -> bool {
     let near = part(line, from..line.len().min(from + MAX_SINGLE_QUOTED_LEN));
     let (end, _) = single_quoted(near, 0);
     let is_cut_off = end == near.len();
     let ends_json = |pair: &[u8]| matches!(pair, [b'"', b',' | b'}' | b']' | b':']);
-    part(near, 0..end).windows(2).any(ends_json) || (is_cut_off && (near.len() == MAX_SINGLE_QUOTED_LEN || near.ends_with(b"\"")))
+    part(near, 0..end).windows(2).any(ends_json)
+        || (is_cut_off && (near.len() == MAX_SINGLE_QUOTED_LEN || near.ends_with(b"\"")))
 }
 
-/// Returns the quote that opens a value after an unquoted name. Rejects a closing quote, as in `"msg":"bad token:","took":"1s"`.
+/// Returns the quote that opens a value after an unquoted name. Rejects a closing quote, as in
+/// `"msg":"bad token:","took":"1s"`.
 pub(super) fn opening(line: &[u8], at: usize) -> Option<(Quote, usize)> {
     quote_at(line, at).filter(|(quote, from)| !closes(line, *quote, *from))
 }
@@ -148,13 +166,16 @@ pub(super) fn opening(line: &[u8], at: usize) -> Option<(Quote, usize)> {
 /// Returns the quote directly before `at`.
 pub(super) fn quote_before(line: &[u8], at: usize) -> Option<Quote> {
     let quote = at.checked_sub(1)?;
-    let sign = byte(line, quote).filter(|b| *b == b'"' || (*b == b'\'' && !leaves_json(line, at)))?;
+    let sign =
+        byte(line, quote).filter(|b| *b == b'"' || (*b == b'\'' && !leaves_json(line, at)))?;
     let before = part(line, quote.saturating_sub(MAX_BACKSLASHES)..quote);
-    let slashes = if sign == b'"' { before.iter().rev().take_while(|b| **b == b'\\').count() } else { 0 };
+    let slashes =
+        if sign == b'"' { before.iter().rev().take_while(|b| **b == b'\\').count() } else { 0 };
     Some(Quote { character: sign, slashes })
 }
 
-/// Returns the end of the quoted content and the offset after the closing quote. An unclosed string ends with the enclosing string or the line.
+/// Returns the end of the quoted content and the offset after the closing quote. An unclosed string
+/// ends with the enclosing string or the line.
 pub(super) fn quoted(line: &[u8], quote: Quote, from: usize) -> (usize, usize) {
     if quote.character == b'\'' {
         return single_quoted(line, from);
@@ -168,7 +189,8 @@ pub(super) fn quoted(line: &[u8], quote: Quote, from: usize) -> (usize, usize) {
             at = sign;
             continue;
         }
-        // Each nesting level doubles the backslashes of the content, so the remainder shows which level this quote belongs to.
+        // Each nesting level doubles the backslashes of the content, so the remainder shows which
+        // level this quote belongs to.
         let left_over = (sign - run) % (2 * (own + 1));
         if left_over == own {
             return (sign - own, sign + 1);
@@ -200,10 +222,12 @@ fn single_quoted(line: &[u8], from: usize) -> (usize, usize) {
 
 /// Whether a quote at `at` ends a word. A quote followed by a letter or digit is part of the word.
 pub(super) fn ends_quoted(line: &[u8], at: usize) -> bool {
-    matches!(byte(line, at), Some(b'"' | b'\'' | b'`')) && !byte(line, at + 1).is_some_and(|b| b.is_ascii_alphanumeric())
+    matches!(byte(line, at), Some(b'"' | b'\'' | b'`'))
+        && !byte(line, at + 1).is_some_and(|b| b.is_ascii_alphanumeric())
 }
 
-/// Returns the end of an unquoted word: a blank, a quote or, with `in_list`, the separator before the next name.
+/// Returns the end of an unquoted word: a blank, a quote or, with `in_list`, the separator before
+/// the next name.
 pub(super) fn word_end(line: &[u8], from: usize, in_list: bool) -> usize {
     let mut at = from;
     while let Some(here) = byte(line, at) {
@@ -215,12 +239,17 @@ pub(super) fn word_end(line: &[u8], from: usize, in_list: bool) -> usize {
         }
         at += 1;
     }
-    // Backslashes before a quote belong to the quote, and trailing brackets and commas to the surrounding text.
+    // Backslashes before a quote belong to the quote, and trailing brackets and commas to the
+    // surrounding text.
     let is_quote = matches!(byte(line, at), Some(b'"' | b'\''));
     let word = part(line, from..at);
     let of_quote = word.iter().rev().take_while(|b| is_quote && **b == b'\\').count();
     let word = part(line, from..at - of_quote);
-    let of_sentence = word.iter().rev().take_while(|b| in_list && matches!(b, b',' | b';' | b')' | b']' | b'}' | b'>')).count();
+    let of_sentence = word
+        .iter()
+        .rev()
+        .take_while(|b| in_list && matches!(b, b',' | b';' | b')' | b']' | b'}' | b'>'))
+        .count();
     at - of_quote - of_sentence
 }
 
@@ -243,7 +272,8 @@ pub(super) fn string_end(line: &[u8], from: usize) -> usize {
     line.len()
 }
 
-/// Returns the end of the string that contains `at`, or the end of the line. Escaped quotes do not end the string.
+/// Returns the end of the string that contains `at`, or the end of the line. Escaped quotes do not
+/// end the string.
 pub(super) fn text_end(line: &[u8], at: usize) -> usize {
     let Some(sign) = memchr::memrchr(b'"', part(line, 0..at)) else { return line.len() };
     // Text after a closing quote is presumably outside any string.
@@ -254,14 +284,23 @@ pub(super) fn text_end(line: &[u8], at: usize) -> usize {
     quoted(line, Quote { character: b'"', slashes }, at).0
 }
 
-/// Whether only list markers, comment markers or keywords like `export` precede a name. The value is then the rest of the line.
+/// Whether only list markers, comment markers or keywords like `export` precede a name. The value
+/// is then the rest of the line.
 fn starts_line(line: &[u8], name: usize) -> bool {
-    let mut words = part(line, 0..name.min(MAX_NAME_LEN)).split(|b| b.is_ascii_whitespace()).filter(|word| !word.is_empty());
+    let mut words = part(line, 0..name.min(MAX_NAME_LEN))
+        .split(|b| b.is_ascii_whitespace())
+        .filter(|word| !word.is_empty());
     name <= MAX_NAME_LEN
-        && words.all(|word| matches!(word, b"-" | b"#" | b"//" | b";" | b"export" | b"set" | b"setenv" | b"ENV" | b"env"))
+        && words.all(|word| {
+            matches!(
+                word,
+                b"-" | b"#" | b"//" | b";" | b"export" | b"set" | b"setenv" | b"ENV" | b"env"
+            )
+        })
 }
 
-/// Whether the name is in etcd's message about an environment variable, whose value may contain spaces.
+/// Whether the name is in etcd's message about an environment variable, whose value may contain
+/// spaces.
 fn is_environment_message(line: &[u8], name: usize) -> bool {
     part(line, 0..name).ends_with(b"environment variable ")
 }
@@ -270,7 +309,8 @@ fn is_environment_message(line: &[u8], name: usize) -> bool {
 pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<ValueSpan> {
     let lead = quote_before(line, name.start);
     let is_option = byte(line, name.start) == Some(b'-');
-    let trail = quote_at(line, name.end).filter(|(quote, _)| lead.is_none_or(|lead| lead == *quote));
+    let trail =
+        quote_at(line, name.end).filter(|(quote, _)| lead.is_none_or(|lead| lead == *quote));
     if let Some((quote, behind)) = trail {
         return after_quoted_name(line, quote, behind, is_option);
     }
@@ -301,13 +341,20 @@ pub(super) fn value_of(line: &[u8], name: &Range<usize>) -> Option<ValueSpan> {
             None if is_environment_message(line, name.start) => {
                 ValueSpan::Rest { span: at..line_end(line, at).min(string_end(line, at)) }
             }
-            None if starts_line(line, name.start) => ValueSpan::Rest { span: at..line_end(line, at) },
+            None if starts_line(line, name.start) => {
+                ValueSpan::Rest { span: at..line_end(line, at) }
+            }
             None => ValueSpan::Word { span: at..word_end(line, at, true), spaced },
         }),
     }
 }
 
-fn after_quoted_name(line: &[u8], name: Quote, behind: usize, is_option: bool) -> Option<ValueSpan> {
+fn after_quoted_name(
+    line: &[u8],
+    name: Quote,
+    behind: usize,
+    is_option: bool,
+) -> Option<ValueSpan> {
     let sign = skip(line, behind, is_blank);
     let mark = byte(line, sign)?;
     let at = skip(line, sign + 1, is_blank);
@@ -321,7 +368,9 @@ fn after_quoted_name(line: &[u8], name: Quote, behind: usize, is_option: bool) -
                 b'[' => Some(ValueSpan::List { from: at + 1, name }),
                 b'{' | b',' | b'}' | b']' => None,
                 _ => {
-                    let end = skip(line, at, |b| !b.is_ascii_whitespace() && !matches!(b, b',' | b'}' | b']' | b'"' | b'\\'));
+                    let end = skip(line, at, |b| {
+                        !b.is_ascii_whitespace() && !matches!(b, b',' | b'}' | b']' | b'"' | b'\\')
+                    });
                     Some(ValueSpan::Literal { span: at..end, name })
                 }
             }
@@ -347,7 +396,8 @@ fn text(line: &[u8], quote: Quote, from: usize) -> ValueSpan {
     ValueSpan::Text { span: from..end, next }
 }
 
-/// Returns the end of the line without trailing blanks, or the next NUL, which separates environment variables.
+/// Returns the end of the line without trailing blanks, or the next NUL, which separates
+/// environment variables.
 fn line_end(line: &[u8], from: usize) -> usize {
     let all = rest(line, from);
     let all = part(all, 0..memchr::memchr(0, all).unwrap_or(all.len()));

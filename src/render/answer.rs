@@ -1,4 +1,5 @@
-//! Builds the summary that all report formats share: the status word, the effect on clients, the certainty and the next step.
+//! Builds the summary that all report formats share: the status word, the effect on clients, the
+//! certainty and the next step.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -9,18 +10,23 @@ use super::{
     wrap,
 };
 use crate::{
-    diagnosis::{Code, Confidence, Diagnosis, Finding, Ground, Impact, Risk, Severity, State, Step, Unreadable, Weight},
+    diagnosis::{
+        Code, Confidence, Diagnosis, Finding, Ground, Impact, Risk, Severity, State, Step,
+        Unreadable, Weight,
+    },
     text::Untrusted,
     words::{AnswerWords, Values, Words, fill},
 };
 
-/// Maximum width of the next step, a path or a client name. Real ones are shorter, but a hostile bundle can supply a megabyte.
+/// Maximum width of the next step, a path or a client name. Real ones are shorter, but a hostile
+/// bundle can supply a megabyte.
 const MAX_PHRASE_COLUMNS: usize = 160;
 
 /// Maximum number of explanations of harmless lines.
 const MAX_HARMLESS_REASONS: usize = 2;
 
-/// Maximum number of truncated inputs named under the headline. The reason for each is limited too, since it may quote a name from the evidence.
+/// Maximum number of truncated inputs named under the headline. The reason for each is limited too,
+/// since it may quote a name from the evidence.
 const MAX_TRUNCATED_INPUTS: usize = 2;
 const MAX_REASON_COLUMNS: usize = 400;
 
@@ -64,7 +70,11 @@ impl<'a> Answer<'a> {
     /// Returns the status word that opens the report, such as `OUTAGE`.
     pub(super) fn state(&self) -> &'static str {
         let name = match self.diagnosis.verdict.impact {
-            Impact::Unknown if self.has_cause() && self.diagnosis.verdict.confidence == Confidence::Low => "likely",
+            Impact::Unknown
+                if self.has_cause() && self.diagnosis.verdict.confidence == Confidence::Low =>
+            {
+                "likely"
+            }
             _ if self.diagnosis.verdict.is_calm => "calm",
             Impact::None | Impact::Unknown if self.has_cause() => "problem",
             // Clients are served, but there is no healthy verdict.
@@ -89,19 +99,24 @@ impl<'a> Answer<'a> {
         in_sentence(&self.diagnosis.verdict.headline)
     }
 
-    /// Returns the finding that the verdict names. For a healthy verdict, returns the past fault, if any.
+    /// Returns the finding that the verdict names. For a healthy verdict, returns the past fault,
+    /// if any.
     pub(super) fn finding(&self) -> Option<&'a Finding> {
         let verdict = &self.diagnosis.verdict;
-        let code = if self.is_healthy() { verdict.because.first().copied() } else { verdict.primary };
+        let code =
+            if self.is_healthy() { verdict.because.first().copied() } else { verdict.primary };
         let of_code = |f: &&Finding| Some(f.code) == code;
         self.diagnosis.findings.iter().find(of_code)
     }
 
-    /// Returns the sentences under the headline: harmless lines, impact, certainty, other causes and truncated inputs.
+    /// Returns the sentences under the headline: harmless lines, impact, certainty, other causes
+    /// and truncated inputs.
     pub(super) fn sentences(&self) -> Vec<String> {
         let since = self.since();
         let sentence = if since.is_some() { self.words.impact_since } else { self.words.impact };
-        let values = |says| Values::from_iter([("says", says)].into_iter().chain(since.map(|time| ("time", time))));
+        let values = |says| {
+            Values::from_iter([("says", says)].into_iter().chain(since.map(|time| ("time", time))))
+        };
         let impact = self.impact().map(|says| fill(sentence, &values(says)));
         self.harmless_reasons()
             .chain(impact)
@@ -111,18 +126,26 @@ impl<'a> Answer<'a> {
             .collect()
     }
 
-    /// Returns sentences on where and why reading stopped early, since any answer may have missed something there.
+    /// Returns sentences on where and why reading stopped early, since any answer may have missed
+    /// something there.
     fn truncated_inputs(&self) -> Vec<String> {
         let (marks, more) = (self.language.marks, self.language.text.more);
-        let rows: Vec<&Unreadable> = self.diagnosis.coverage.unread.iter().filter(|row| row.is_cut).collect();
+        let rows: Vec<&Unreadable> =
+            self.diagnosis.coverage.unread.iter().filter(|row| row.is_cut).collect();
         let describe = |(at, row): (usize, &&Unreadable)| {
-            let (path, why) =
-                (wrap::cut(&row.path.escaped().to_string(), MAX_PHRASE_COLUMNS), wrap::cut(&row.why, MAX_REASON_COLUMNS));
-            let mut description = if path.is_empty() { why } else { format!("{path}{}", marks.aside(&why)) };
+            let (path, why) = (
+                wrap::cut(&row.path.escaped().to_string(), MAX_PHRASE_COLUMNS),
+                wrap::cut(&row.why, MAX_REASON_COLUMNS),
+            );
+            let mut description =
+                if path.is_empty() { why } else { format!("{path}{}", marks.aside(&why)) };
             if at + 1 == MAX_TRUNCATED_INPUTS && rows.len() > MAX_TRUNCATED_INPUTS {
                 description = format!(
                     "{description} {}",
-                    fill(more, &Values::from([("n", (rows.len() - MAX_TRUNCATED_INPUTS).to_string())]))
+                    fill(
+                        more,
+                        &Values::from([("n", (rows.len() - MAX_TRUNCATED_INPUTS).to_string())])
+                    )
                 );
             }
             fill(self.words.cut, &Values::from([("what", description)]))
@@ -134,22 +157,39 @@ impl<'a> Answer<'a> {
     fn harmless_reasons(&self) -> impl Iterator<Item = String> {
         let grounds = &self.diagnosis.verdict.grounds;
         let has_no_proof = grounds.iter().all(|ground| ground.weight != Weight::Proof);
-        let describe = |ground: &Ground| fill(self.words.reason, &Values::from([("says", in_sentence(&ground.says))]));
-        grounds.iter().filter(move |ground| has_no_proof && ground.is_excuse).take(MAX_HARMLESS_REASONS).map(describe)
+        let describe = |ground: &Ground| {
+            fill(self.words.reason, &Values::from([("says", in_sentence(&ground.says))]))
+        };
+        grounds
+            .iter()
+            .filter(move |ground| has_no_proof && ground.is_excuse)
+            .take(MAX_HARMLESS_REASONS)
+            .map(describe)
     }
 
-    /// Describes the effect on clients and how many more members can fail. Returns `None` if the impact is unknown.
+    /// Describes the effect on clients and how many more members can fail. Returns `None` if the
+    /// impact is unknown.
     fn impact(&self) -> Option<String> {
         let words = self.words;
         let mut parts = match self.diagnosis.verdict.impact {
             // Rejected clients are affected even though the cluster is healthy.
-            Impact::None if self.has_cause() && self.finding().is_some_and(|f| !f.clients.is_empty()) => vec![self.clients()],
-            Impact::None if self.diagnosis.verdict.primary.is_some_and(|own| REFUSED.contains(&own)) => {
+            Impact::None
+                if self.has_cause() && self.finding().is_some_and(|f| !f.clients.is_empty()) =>
+            {
+                vec![self.clients()]
+            }
+            Impact::None
+                if self.diagnosis.verdict.primary.is_some_and(|own| REFUSED.contains(&own)) =>
+            {
                 vec![self.client_effect().to_owned()]
             }
-            Impact::None if self.has_cause() && self.margin() == Some(0) => vec![words.unaffected_spent.to_owned()],
+            Impact::None if self.has_cause() && self.margin() == Some(0) => {
+                vec![words.unaffected_spent.to_owned()]
+            }
             Impact::None if self.has_cause() => vec![words.unaffected_yet.to_owned()],
-            Impact::None if self.diagnosis.verdict.primary.is_none() => vec![words.answered.to_owned()],
+            Impact::None if self.diagnosis.verdict.primary.is_none() => {
+                vec![words.answered.to_owned()]
+            }
             Impact::None => vec![words.unaffected.to_owned()],
             Impact::Unknown => return None,
             Impact::Outage => vec![words.outage.to_owned()],
@@ -163,15 +203,28 @@ impl<'a> Answer<'a> {
         Some(parts.join(words.list[2]))
     }
 
-    /// Returns the time at which the impact began, with the date unless it is the last day of the evidence. Returns `None` if the evidence begins with the fault, which may then be older.
+    /// Returns the time at which the impact began, with the date unless it is the last day of the
+    /// evidence. Returns `None` if the evidence begins with the fault, which may then be older.
     fn since(&self) -> Option<String> {
         let (verdict, coverage) = (&self.diagnosis.verdict, &self.diagnosis.coverage);
-        let cause = verdict.primary.filter(|_| matches!(verdict.impact, Impact::Outage | Impact::Degraded))?;
+        let cause = verdict
+            .primary
+            .filter(|_| matches!(verdict.impact, Impact::Outage | Impact::Degraded))?;
         let causes_impact = |f: &&Finding| {
-            f.state == State::Active && f.impact == verdict.impact && (f.code == cause || f.explained_by == Some(cause))
+            f.state == State::Active
+                && f.impact == verdict.impact
+                && (f.code == cause || f.explained_by == Some(cause))
         };
-        let first = self.diagnosis.findings.iter().filter(causes_impact).filter_map(|f| f.first_seen.as_ref()?.at).min()?;
-        let edge = |time: &Option<Untrusted>| time.as_ref().map(|time| readable(&time.escaped().to_string())).unwrap_or_default();
+        let first = self
+            .diagnosis
+            .findings
+            .iter()
+            .filter(causes_impact)
+            .filter_map(|f| f.first_seen.as_ref()?.at)
+            .min()?;
+        let edge = |time: &Option<Untrusted>| {
+            time.as_ref().map(|time| readable(&time.escaped().to_string())).unwrap_or_default()
+        };
         let began = readable(&first.to_string());
         let (day, clock) = began.split_once(' ').filter(|_| began > edge(&coverage.from))?;
         Some(if edge(&coverage.to).starts_with(day) { clock.to_owned() } else { began.clone() })
@@ -180,7 +233,9 @@ impl<'a> Answer<'a> {
     /// Returns a sentence that names the only affected clients.
     fn clients(&self) -> String {
         let clients = self.finding().into_iter().flat_map(|f| &f.clients);
-        let clients: Vec<String> = clients.map(|client| wrap::cut(&client.escaped().to_string(), MAX_PHRASE_COLUMNS)).collect();
+        let clients: Vec<String> = clients
+            .map(|client| wrap::cut(&client.escaped().to_string(), MAX_PHRASE_COLUMNS))
+            .collect();
         let clients: Vec<&str> = clients.iter().map(String::as_str).collect();
         fill(self.words.only_clients, &Values::from([("members", self.listed(&clients))]))
     }
@@ -188,14 +243,21 @@ impl<'a> Answer<'a> {
     /// Whether any step backs up the data.
     fn has_backup_step(&self) -> bool {
         let commands = self.steps().into_iter().filter_map(|step| step.command.as_deref());
-        commands.into_iter().any(|command| ["snapshot save", "cp -a"].iter().any(|copy| command.contains(copy)))
+        commands
+            .into_iter()
+            .any(|command| ["snapshot save", "cp -a"].iter().any(|copy| command.contains(copy)))
     }
 
     fn client_effect(&self) -> &'static str {
         let words = self.words;
         let code = self.diagnosis.verdict.primary.map_or("", Code::as_str);
-        let known = words.noticed.iter().filter(|(start, _)| code.starts_with(start)).max_by_key(|(start, _)| start.len());
-        let healthy = self.diagnosis.cluster.as_ref().and_then(|row| Some((row.healthy?, row.voters)));
+        let known = words
+            .noticed
+            .iter()
+            .filter(|(start, _)| code.starts_with(start))
+            .max_by_key(|(start, _)| start.len());
+        let healthy =
+            self.diagnosis.cluster.as_ref().and_then(|row| Some((row.healthy?, row.voters)));
         match (known, healthy) {
             (Some((_, says)), _) => says,
             (None, Some((healthy, voters))) if healthy < voters => words.short,
@@ -210,7 +272,10 @@ impl<'a> Answer<'a> {
         match self.margin()? {
             ..0 => None,
             0 => Some(self.words.can_lose_none.to_owned()),
-            n => Some(fill(self.words.can_lose, &Values::from([("n", n.to_string()), ("voters", voters.to_string())]))),
+            n => Some(fill(
+                self.words.can_lose,
+                &Values::from([("n", n.to_string()), ("voters", voters.to_string())]),
+            )),
         }
     }
 
@@ -239,17 +304,24 @@ impl<'a> Answer<'a> {
 
     /// Returns the active findings with the same code as the named one, but on other members.
     pub(super) fn same_on_other_members(&self) -> impl Iterator<Item = &'a Finding> + use<'a> {
-        let primary = self.finding().filter(|own| own.state == State::Active && !own.members.is_empty());
+        let primary =
+            self.finding().filter(|own| own.state == State::Active && !own.members.is_empty());
         let is_alike = move |f: &&Finding| {
-            let is_present = f.state == State::Active && f.severity >= Severity::Warning && f.explained_by.is_none();
+            let is_present = f.state == State::Active
+                && f.severity >= Severity::Warning
+                && f.explained_by.is_none();
             is_present
                 && !f.members.is_empty()
-                && primary.is_some_and(|own| f.code == own.code && !f.members.iter().any(|member| own.members.contains(member)))
+                && primary.is_some_and(|own| {
+                    f.code == own.code
+                        && !f.members.iter().any(|member| own.members.contains(member))
+                })
         };
         self.diagnosis.findings.iter().filter(is_alike)
     }
 
-    /// Returns one sentence for each further independent cause, starting with the same fault on other members.
+    /// Returns one sentence for each further independent cause, starting with the same fault on
+    /// other members.
     fn also(&self) -> Vec<String> {
         const MAX_SAME_FAULT: usize = 2;
         let all = &self.diagnosis.findings;
@@ -258,14 +330,25 @@ impl<'a> Answer<'a> {
             let unexplained = || all.iter().filter(|f| f.code == *code && f.explained_by.is_none());
             unexplained().find(|f| f.state == State::Active).or_else(|| unexplained().next())
         };
-        let describe =
-            |f: &Finding| fill(self.words.also, &Values::from([("says", in_sentence(&f.says)), ("code", f.code.to_string())]));
-        alike.chain(self.diagnosis.verdict.also.iter().filter_map(finding_for)).map(describe).collect()
+        let describe = |f: &Finding| {
+            fill(
+                self.words.also,
+                &Values::from([("says", in_sentence(&f.says)), ("code", f.code.to_string())]),
+            )
+        };
+        alike
+            .chain(self.diagnosis.verdict.also.iter().filter_map(finding_for))
+            .map(describe)
+            .collect()
     }
 
     /// Returns the steps for the first page, which excludes any that can destroy data.
     pub(super) fn steps(&self) -> Vec<&'a Step> {
-        self.finding().into_iter().flat_map(|f| &f.steps).filter(|step| step.risk != Risk::Dangerous).collect()
+        self.finding()
+            .into_iter()
+            .flat_map(|f| &f.steps)
+            .filter(|step| step.risk != Risk::Dangerous)
+            .collect()
     }
 
     /// Returns the first sentence of the next step, shortened for the last line.
@@ -276,16 +359,23 @@ impl<'a> Answer<'a> {
         let ends = |(at, c): (usize, char)| {
             let after_char = first.step.get(at + c.len_utf8()..).unwrap_or_default();
             // `10.77.0.13:2379` is one word.
-            let is_end = "。：；".contains(c) || ".:;".contains(c) && after_char.chars().next().is_none_or(char::is_whitespace);
+            let is_end = "。：；".contains(c)
+                || ".:;".contains(c) && after_char.chars().next().is_none_or(char::is_whitespace);
             is_end.then_some(at)
         };
-        let sentence = first.step.get(..first.step.char_indices().find_map(ends).unwrap_or(first.step.len()))?;
+        let sentence = first
+            .step
+            .get(..first.step.char_indices().find_map(ends).unwrap_or(first.step.len()))?;
         let is_whole = |c: char| !".:;。：；".contains(c);
         let sentence = sentence.trim_end_matches(|c| !is_whole(c));
         let mut letters = sentence.chars();
         let begins = letters.next()?;
         let is_word = letters.next().is_some_and(char::is_lowercase) || begins == 'A';
-        Some(if is_word { begins.to_lowercase().chain(sentence.chars().skip(1)).collect() } else { sentence.to_owned() })
+        Some(if is_word {
+            begins.to_lowercase().chain(sentence.chars().skip(1)).collect()
+        } else {
+            sentence.to_owned()
+        })
     }
 
     /// Returns an instruction to run the command that settles the first open question.
@@ -294,24 +384,38 @@ impl<'a> Answer<'a> {
         let command = *commands::lines(ask).last()?;
         // Keep only the first command, without variable assignments and redirections.
         let command = command.split(['|', ';', '#']).next().unwrap_or(command);
-        let command = [" >", " 2>"].iter().fold(command, |command, to| command.split(to).next().unwrap_or(command)).trim();
-        let is_assignment =
-            |word: &str| word.split_once('=').is_some_and(|(name, _)| name.bytes().all(|b| b.is_ascii_uppercase() || b == b'_'));
+        let command = [" >", " 2>"]
+            .iter()
+            .fold(command, |command, to| command.split(to).next().unwrap_or(command))
+            .trim();
+        let is_assignment = |word: &str| {
+            word.split_once('=')
+                .is_some_and(|(name, _)| name.bytes().all(|b| b.is_ascii_uppercase() || b == b'_'))
+        };
         let words: Vec<&str> = command.split(' ').skip_while(|word| is_assignment(word)).collect();
-        (!words.is_empty()).then(|| fill(self.words.run, &Values::from([("command", words.join(" "))])))
+        (!words.is_empty())
+            .then(|| fill(self.words.run, &Values::from([("command", words.join(" "))])))
     }
 
-    /// Returns the first clause of a sentence: `find the client` for `find the client, and stop it`.
+    /// Returns the first clause of a sentence: `find the client` for
+    /// `find the client, and stop it`.
     fn first_clause(step: &str) -> &str {
         step.find(", ").or_else(|| step.find('，')).and_then(|end| step.get(..end)).unwrap_or(step)
     }
 
-    /// Returns the report's last line, which repeats the answer for the bottom of a screen or for a chat. A next step that does not fit in `width` is reduced to its first clause, so the line may still be wider.
+    /// Returns the report's last line, which repeats the answer for the bottom of a screen or for a
+    /// chat. A next step that does not fit in `width` is reduced to its first clause, so the line
+    /// may still be wider.
     pub(super) fn last_line(&self, width: usize) -> String {
         let words = self.words;
         // Do not print a healthy code if the impact is unknown.
         let is_open = self.is_healthy() && self.diagnosis.verdict.impact == Impact::Unknown;
-        let code = self.diagnosis.verdict.primary.filter(|_| !is_open).map_or(words.undecided, Code::as_str);
+        let code = self
+            .diagnosis
+            .verdict
+            .primary
+            .filter(|_| !is_open)
+            .map_or(words.undecided, Code::as_str);
         let values = |next: String| {
             Values::from([
                 ("state", self.state().to_owned()),
@@ -320,15 +424,22 @@ impl<'a> Answer<'a> {
                 ("next", next),
             ])
         };
-        let is_urgent = self.diagnosis.findings.iter().any(|f| f.state == State::Active && f.severity > Severity::Info);
+        let is_urgent = self
+            .diagnosis
+            .findings
+            .iter()
+            .any(|f| f.state == State::Active && f.severity > Severity::Info);
         // With little evidence, "nothing urgent" would be an overstatement.
-        let is_sure =
-            self.diagnosis.verdict.confidence > Confidence::Low || self.diagnosis.undecided.is_empty() || self.are_all_healthy();
+        let is_sure = self.diagnosis.verdict.confidence > Confidence::Low
+            || self.diagnosis.undecided.is_empty()
+            || self.are_all_healthy();
         let is_quiet = self.is_healthy() && !is_urgent || self.diagnosis.verdict.is_calm;
         let next = match (is_quiet, is_sure) {
             (true, true) => Some(words.not_urgent.to_owned()),
             (true, false) => self.question(),
-            (false, _) => self.next_step().or_else(|| self.question().filter(|_| !self.has_cause())),
+            (false, _) => {
+                self.next_step().or_else(|| self.question().filter(|_| !self.has_cause()))
+            }
         };
         let Some(next) = next else { return fill(words.last_without_step, &values(String::new())) };
         let taken = fill(words.last, &values(String::new())).width();
@@ -342,15 +453,22 @@ impl<'a> Answer<'a> {
 /// Removes the leading clause that says where to perform a step, since the headline names the host.
 fn without_place(step: String, [begins, end]: [&str; 2]) -> String {
     let is_place = |clause: &str| begins.split('|').any(|begin| clause.starts_with(begin));
-    let rest = step.split_once(end).filter(|(clause, _)| is_place(clause)).map(|(_, rest)| rest.to_owned());
+    let rest = step
+        .split_once(end)
+        .filter(|(clause, _)| is_place(clause))
+        .map(|(_, rest)| rest.to_owned());
     rest.unwrap_or(step)
 }
 
 #[test]
 fn a_shortened_step_loses_its_location_but_keeps_its_action() {
     use crate::words::{EN, ZH};
-    let [en, zh] = [&EN, &ZH].map(|words| move |step: &str| without_place(step.to_owned(), words.answer.place));
+    let [en, zh] = [&EN, &ZH]
+        .map(|words| move |step: &str| without_place(step.to_owned(), words.answer.place));
     assert_eq!(en("in the client's log, look at the time before"), "look at the time before");
     assert_eq!(en("find the client, and stop it"), "find the client, and stop it");
-    assert_eq!([zh("在另一个成员上，做一份备份"), zh("在 db-1 上，启动 etcd")], ["做一份备份", "启动 etcd"]);
+    assert_eq!(
+        [zh("在另一个成员上，做一份备份"), zh("在 db-1 上，启动 etcd")],
+        ["做一份备份", "启动 etcd"]
+    );
 }

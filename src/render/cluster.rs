@@ -1,4 +1,5 @@
-//! Describes the whole cluster in sentences: quorum, leaders, broken links, clock differences, and the extent of each raft log.
+//! Describes the whole cluster in sentences: quorum, leaders, broken links, clock differences, and
+//! the extent of each raft log.
 
 use super::{
     instant::{readable, span},
@@ -24,8 +25,14 @@ impl ListLimits {
     pub(super) const DEFAULT: Self = Self { elections: 4, links: 8 };
 }
 
-/// Returns sentences about the cluster that add to the member table. The extent of the raft logs is included only with `is_recovery`, when a member to recover from must be chosen.
-pub(super) fn sentences(row: &ClusterRow, is_recovery: bool, limits: ListLimits, words: &ClusterWords) -> Vec<String> {
+/// Returns sentences about the cluster that add to the member table. The extent of the raft logs is
+/// included only with `is_recovery`, when a member to recover from must be chosen.
+pub(super) fn sentences(
+    row: &ClusterRow,
+    is_recovery: bool,
+    limits: ListLimits,
+    words: &ClusterWords,
+) -> Vec<String> {
     let mut out = Vec::new();
     out.extend(majority(row, words));
     out.extend(leaders(row, limits.elections, words));
@@ -33,16 +40,26 @@ pub(super) fn sentences(row: &ClusterRow, is_recovery: bool, limits: ListLimits,
     let mut reported: Vec<&LinkRow> = Vec::new();
     for link in down {
         // One sentence covers a link that is down in both directions.
-        if !reported.iter().any(|other| link.both_ways && other.from == link.to && other.to == link.from) {
+        if !reported
+            .iter()
+            .any(|other| link.both_ways && other.from == link.to && other.to == link.from)
+        {
             reported.push(link);
         }
     }
     out.extend(reported.iter().take(limits.links).map(|link| lost_link(link, words)));
     if reported.len() > limits.links {
-        out.push(fill(words.more_links, &Values::from([("n", (reported.len() - limits.links).to_string())])));
+        out.push(fill(
+            words.more_links,
+            &Values::from([("n", (reported.len() - limits.links).to_string())]),
+        ));
     }
     let clock = |row: &crate::diagnosis::ClockRow| {
-        let values = [("by", shown(&row.by)), ("behind", shown(&row.behind)), ("by_how_much", seconds(row.most_us))];
+        let values = [
+            ("by", shown(&row.by)),
+            ("behind", shown(&row.behind)),
+            ("by_how_much", seconds(row.most_us)),
+        ];
         fill(words.clock, &Values::from(values))
     };
     out.extend(row.clocks.iter().take(limits.links).map(clock));
@@ -79,20 +96,31 @@ fn leaders(row: &ClusterRow, limit: usize, words: &ClusterWords) -> Option<Strin
         .iter()
         .skip(last)
         .map(|election| {
-            let mut values = Values::from([("term", election.term.to_string()), ("leader", shown(&election.leader))]);
+            let mut values = Values::from([
+                ("term", election.term.to_string()),
+                ("leader", shown(&election.leader)),
+            ]);
             values.extend(election.time.as_ref().map(|time| ("time", readable(&shown(time)))));
             fill(if election.time.is_some() { words.term } else { words.term_undated }, &values)
         })
         .collect();
     let sentence = if last > 0 { words.leaders_last } else { words.leaders };
-    let values = Values::from([("terms", terms.join(words.marks.clause)), ("n", row.elections.len().to_string())]);
+    let values = Values::from([
+        ("terms", terms.join(words.marks.clause)),
+        ("n", row.elections.len().to_string()),
+    ]);
     (!terms.is_empty()).then(|| fill(sentence, &values))
 }
 
 fn lost_link(link: &LinkRow, words: &ClusterWords) -> String {
-    let mut values = Values::from([("from", shown(&link.from)), ("to", shown(&link.to)), ("count", link.count.to_string())]);
+    let mut values = Values::from([
+        ("from", shown(&link.from)),
+        ("to", shown(&link.to)),
+        ("count", link.count.to_string()),
+    ]);
     if !link.reasons.is_empty() {
-        let reasons: Vec<&str> = link.reasons.iter().map(|reason| lookup_text(words.reasons, reason)).collect();
+        let reasons: Vec<&str> =
+            link.reasons.iter().map(|reason| lookup_text(words.reasons, reason)).collect();
         values.insert("reasons", reasons.join(words.marks.item));
     }
     let mut is_moment = false;
@@ -101,7 +129,8 @@ fn lost_link(link: &LinkRow, words: &ClusterWords) -> String {
         is_moment = first == last;
         values.extend([("first", first), ("last", last)]);
     }
-    let mut sentence = fill(if link.both_ways { words.lost_both_ways } else { words.lost }, &values);
+    let mut sentence =
+        fill(if link.both_ways { words.lost_both_ways } else { words.lost }, &values);
     if link.first.is_some() && link.count > 1 {
         sentence.push_str(&fill(if is_moment { words.lost_at } else { words.lost_when }, &values));
     }
@@ -118,8 +147,10 @@ fn reach(row: &ClusterRow, words: &ClusterWords) -> Option<String> {
         values.extend(reach.last_term.map(|term| ("term", term.to_string())));
         fill(if reach.last_term.is_some() { words.reach_in_term } else { words.reach_one }, &values)
     };
-    let unknown = |key: &Untrusted| fill(words.reach_unknown, &Values::from([("member", shown(key))]));
-    let parts: Vec<String> = row.reach.iter().map(each).chain(row.reach_unknown.iter().map(unknown)).collect();
+    let unknown =
+        |key: &Untrusted| fill(words.reach_unknown, &Values::from([("member", shown(key))]));
+    let parts: Vec<String> =
+        row.reach.iter().map(each).chain(row.reach_unknown.iter().map(unknown)).collect();
     let mut values = Values::from([("all", parts.join(words.marks.clause))]);
     values.extend(row.furthest.as_ref().map(|key| ("furthest", shown(key))));
     let sentence = if row.furthest.is_some() { words.reach_furthest } else { words.reach };
@@ -177,6 +208,9 @@ mod tests {
 
     #[test]
     fn clock_differences_use_a_suitable_unit() {
-        assert_eq!([seconds(2_540_000), seconds(420_000_000), seconds(90_000_000_000)], ["2.5 s", "7 min", "25 h"]);
+        assert_eq!(
+            [seconds(2_540_000), seconds(420_000_000), seconds(90_000_000_000)],
+            ["2.5 s", "7 min", "25 h"]
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Splits commands for display: etcdctl setup goes on separate lines, and the expected result follows the command. No other newline starts a line, because it may come from a bundle.
+//! Splits commands for display: etcdctl setup goes on separate lines, and the expected result
+//! follows the command. No other newline starts a line, because it may come from a bundle.
 
 /// Splits a command into its etcdctl setup lines and the command itself.
 pub(super) fn lines(command: &str) -> Vec<&str> {
@@ -28,12 +29,14 @@ pub(super) fn split(line: &str) -> Option<(&str, &str)> {
 }
 
 fn is_setup_line(line: &str) -> bool {
-    // A shell function that runs etcdctl elsewhere. Text from a bundle is quoted, so a newline inside it leaves a quote open.
+    // A shell function that runs etcdctl elsewhere. Text from a bundle is quoted, so a newline
+    // inside it leaves a quote open.
     if line.starts_with("etcdctl() { ") && line.ends_with(" \"$@\"; }") {
         return is_closed(line);
     }
     let is_plain = |c: char| c.is_ascii_alphanumeric() || " =/:.,_@+-".contains(c);
-    let assignment = line.strip_prefix("export ETCDCTL_").or_else(|| line.strip_prefix("export PATH=$PATH:"));
+    let assignment =
+        line.strip_prefix("export ETCDCTL_").or_else(|| line.strip_prefix("export PATH=$PATH:"));
     assignment.is_some_and(|rest| rest.chars().all(is_plain))
 }
 
@@ -54,12 +57,18 @@ fn is_closed(line: &str) -> bool {
 #[test]
 fn only_etcdctl_setup_gets_separate_lines() {
     let command = "export ETCDCTL_API=3\nexport ETCDCTL_CACERT=/ca.crt\netcdctl member list";
-    assert_eq!(lines(command), ["export ETCDCTL_API=3", "export ETCDCTL_CACERT=/ca.crt", "etcdctl member list"]);
+    assert_eq!(
+        lines(command),
+        ["export ETCDCTL_API=3", "export ETCDCTL_CACERT=/ca.crt", "etcdctl member list"]
+    );
     assert_eq!(lines("export PATH=$PATH:/opt/etcd\netcdctl member list").len(), 2);
     assert_eq!(lines("ls /a\nreboot").len(), 1);
     let within = "etcdctl() { crictl exec $(crictl ps --name '^etcd$' -q) etcdctl --cacert=";
     assert_eq!(lines(&format!("{within}/ca.crt \"$@\"; }}\netcdctl member list")).len(), 2);
-    assert_eq!(lines(&format!("{within}'/a \"$@\"; }}\nreboot' \"$@\"; }}\netcdctl member list")).len(), 1);
+    assert_eq!(
+        lines(&format!("{within}'/a \"$@\"; }}\nreboot' \"$@\"; }}\netcdctl member list")).len(),
+        1
+    );
     assert_eq!(lines("export PATH=$PATH:/$(reboot)\nls").len(), 1);
     assert_eq!(lines("export ETCDCTL_KEY=/a;reboot\nls").len(), 1);
 }

@@ -1,4 +1,5 @@
-//! The share of fast WAL fsyncs. A healthy report shows it because operators judge a disk by this figure.
+//! The share of fast WAL fsyncs. A healthy report shows it because operators judge a disk by this
+//! figure.
 
 use crate::{
     diagnosis::{Diagnosis, Measurement, Within},
@@ -9,24 +10,29 @@ use crate::{
 const FAST_FSYNC_SECS: f64 = 0.008;
 
 fn fast(measured: &Measurement) -> Option<&Within> {
-    measured
-        .within
-        .iter()
-        .find(|within| measured.name == "wal_fsync" && (within.le - FAST_FSYNC_SECS).abs() < 1e-9 && within.of > 0)
+    measured.within.iter().find(|within| {
+        measured.name == "wal_fsync" && (within.le - FAST_FSYNC_SECS).abs() < 1e-9 && within.of > 0
+    })
 }
 
-/// Returns a sentence like `99.95 % of WAL fsyncs within 8 ms (292001 of 292136)`, or `None` for other histograms.
+/// Returns a sentence like `99.95 % of WAL fsyncs within 8 ms (292001 of 292136)`, or `None` for
+/// other histograms.
 pub(super) fn share(measured: &Measurement, words: &TextWords) -> Option<String> {
     let within = fast(measured)?;
-    let values = [("percent", within.percent()), ("n", within.n.to_string()), ("of", within.of.to_string())];
+    let values =
+        [("percent", within.percent()), ("n", within.n.to_string()), ("of", within.of.to_string())];
     Some(fill(words.fsync_share, &Values::from(values)))
 }
 
-/// Returns the histogram with the smallest share of fast fsyncs. For each member, the window between two samples is used if it was measured.
+/// Returns the histogram with the smallest share of fast fsyncs. For each member, the window
+/// between two samples is used if it was measured.
 pub(super) fn slowest(diagnosis: &Diagnosis) -> Option<&Measurement> {
-    let all = || diagnosis.measurements.iter().filter_map(|measured| Some((measured, fast(measured)?)));
+    let all =
+        || diagnosis.measurements.iter().filter_map(|measured| Some((measured, fast(measured)?)));
     let is_recent = |measured: &Measurement| measured.window == "between samples";
-    let is_newest = |own: &Measurement| is_recent(own) || !all().any(|(other, _)| other.member == own.member && is_recent(other));
+    let is_newest = |own: &Measurement| {
+        is_recent(own) || !all().any(|(other, _)| other.member == own.member && is_recent(other))
+    };
     let ratio = |within: &Within| within.n as f64 / within.of as f64;
     all()
         .filter(|(measured, _)| is_newest(measured))

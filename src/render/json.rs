@@ -23,7 +23,8 @@ pub fn write(diagnosis: &Diagnosis, out: &mut dyn io::Write) -> io::Result<()> {
 /// # Errors
 /// When the output cannot be written.
 pub fn write_value(value: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
-    let mut serializer = Serializer::with_formatter(&mut *out, TerminalSafe(PrettyFormatter::with_indent(b"  ")));
+    let mut serializer =
+        Serializer::with_formatter(&mut *out, TerminalSafe(PrettyFormatter::with_indent(b"  ")));
     value.serialize(&mut serializer)?;
     out.write_all(b"\n")
 }
@@ -38,11 +39,17 @@ pub fn write_line(value: &impl Serialize, out: &mut dyn io::Write) -> io::Result
     out.write_all(b"\n")
 }
 
-/// A formatter that also escapes C1 controls, DEL and bidirectional overrides. JSON allows them in strings, but a terminal would act on them. Text from a bundle is already escaped, so this is a second line of defence.
+/// A formatter that also escapes C1 controls, DEL and bidirectional overrides. JSON allows them in
+/// strings, but a terminal would act on them. Text from a bundle is already escaped, so this is a
+/// second line of defence.
 struct TerminalSafe<F>(F);
 
 impl<F: Formatter> Formatter for TerminalSafe<F> {
-    fn write_string_fragment<W: ?Sized + io::Write>(&mut self, out: &mut W, fragment: &str) -> io::Result<()> {
+    fn write_string_fragment<W: ?Sized + io::Write>(
+        &mut self,
+        out: &mut W,
+        fragment: &str,
+    ) -> io::Result<()> {
         if is_harmless(fragment) {
             return out.write_all(fragment.as_bytes());
         }
@@ -59,7 +66,11 @@ impl<F: Formatter> Formatter for TerminalSafe<F> {
         out.write_all(rest.as_bytes())
     }
 
-    fn write_char_escape<W: ?Sized + io::Write>(&mut self, out: &mut W, escape: CharEscape) -> io::Result<()> {
+    fn write_char_escape<W: ?Sized + io::Write>(
+        &mut self,
+        out: &mut W,
+        escape: CharEscape,
+    ) -> io::Result<()> {
         self.0.write_char_escape(out, escape)
     }
 
@@ -71,7 +82,11 @@ impl<F: Formatter> Formatter for TerminalSafe<F> {
         self.0.end_array(out)
     }
 
-    fn begin_array_value<W: ?Sized + io::Write>(&mut self, out: &mut W, first: bool) -> io::Result<()> {
+    fn begin_array_value<W: ?Sized + io::Write>(
+        &mut self,
+        out: &mut W,
+        first: bool,
+    ) -> io::Result<()> {
         self.0.begin_array_value(out, first)
     }
 
@@ -87,7 +102,11 @@ impl<F: Formatter> Formatter for TerminalSafe<F> {
         self.0.end_object(out)
     }
 
-    fn begin_object_key<W: ?Sized + io::Write>(&mut self, out: &mut W, first: bool) -> io::Result<()> {
+    fn begin_object_key<W: ?Sized + io::Write>(
+        &mut self,
+        out: &mut W,
+        first: bool,
+    ) -> io::Result<()> {
         self.0.begin_object_key(out, first)
     }
 
@@ -107,7 +126,11 @@ mod tests {
     #[test]
     fn terminal_controls_are_escaped_in_strings_and_keys() {
         let mut out = Vec::new();
-        write_value(&serde_json::json!({"k\u{9b}": ["a\u{202e}b", "plain µ 中", "\u{e0041}"]}), &mut out).unwrap();
+        write_value(
+            &serde_json::json!({"k\u{9b}": ["a\u{202e}b", "plain µ 中", "\u{e0041}"]}),
+            &mut out,
+        )
+        .unwrap();
         let text = String::from_utf8(out).unwrap();
         assert!(!text.chars().any(|c| is_hostile(c) && c != '\n'), "{text:?}");
         let back: serde_json::Value = serde_json::from_str(&text).unwrap();

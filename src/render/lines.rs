@@ -51,12 +51,18 @@ pub(super) struct Line {
     is_repeated: bool,
 }
 
-/// Returns the evidence of the named finding, then one line for each occurrence on other members and for each consequence. For a healthy cluster, returns the reasons for that verdict; without a verdict, the lines behind the open question.
+/// Returns the evidence of the named finding, then one line for each occurrence on other members
+/// and for each consequence. For a healthy cluster, returns the reasons for that verdict; without a
+/// verdict, the lines behind the open question.
 pub(super) fn lines(diagnosis: &Diagnosis, answer: &Answer<'_>, words: &TextWords) -> Vec<Line> {
-    let is_consequence =
-        |f: &&Finding| f.state == State::Active && answer.finding().is_some_and(|own| f.explained_by == Some(own.code));
-    let follow =
-        answer.same_on_other_members().chain(diagnosis.findings.iter().filter(is_consequence)).filter_map(|f| f.evidence.first());
+    let is_consequence = |f: &&Finding| {
+        f.state == State::Active
+            && answer.finding().is_some_and(|own| f.explained_by == Some(own.code))
+    };
+    let follow = answer
+        .same_on_other_members()
+        .chain(diagnosis.findings.iter().filter(is_consequence))
+        .filter_map(|f| f.evidence.first());
     deduplicated_lines(diagnosis, answer, words, follow)
 }
 
@@ -78,22 +84,34 @@ fn deduplicated_lines<'d>(
 ) -> Vec<Line> {
     let primary = answer.finding();
     // Lines that prove health are shown through their ground, as one line for all members.
-    let place_of = |shown: &Evidence| (shown.quote.citation().path().to_owned(), shown.quote.citation().line());
+    let place_of = |shown: &Evidence| {
+        (shown.quote.citation().path().to_owned(), shown.quote.citation().line())
+    };
     let proofs = diagnosis.verdict.grounds.iter().filter(|ground| ground.weight == Weight::Proof);
-    let proofs: Vec<(String, u64)> = proofs.flat_map(|ground| &ground.evidence).map(place_of).collect();
+    let proofs: Vec<(String, u64)> =
+        proofs.flat_map(|ground| &ground.evidence).map(place_of).collect();
     let is_new = |shown: &&Evidence| !proofs.contains(&place_of(shown));
-    let of_findings = primary.into_iter().flat_map(|f| &f.evidence).chain(follow).chain(&diagnosis.verdict.signs).filter(is_new);
+    let of_findings = primary
+        .into_iter()
+        .flat_map(|f| &f.evidence)
+        .chain(follow)
+        .chain(&diagnosis.verdict.signs)
+        .filter(is_new);
     let of_findings = of_findings.map(|shown| line(diagnosis, words, primary, shown));
     // If the report explains why a line is harmless, that line is enough.
-    let is_excused = diagnosis.verdict.grounds.iter().any(|ground| ground.is_excuse) && proofs.is_empty();
+    let is_excused =
+        diagnosis.verdict.grounds.iter().any(|ground| ground.is_excuse) && proofs.is_empty();
     let grounds = diagnosis.verdict.grounds.iter().filter(|ground| ground.is_excuse || !is_excused);
-    let grounds = grounds.filter_map(|ground| ground_line(diagnosis, words, ground, proofs.is_empty()));
+    let grounds =
+        grounds.filter_map(|ground| ground_line(diagnosis, words, ground, proofs.is_empty()));
     let mut out: Vec<Line> = Vec::new();
     for line in of_findings.chain(grounds) {
-        // Show the buckets of one histogram as one line, and a line quoted both with and without its member only once.
+        // Show the buckets of one histogram as one line, and a line quoted both with and without
+        // its member only once.
         let is_same = |other: &Line| {
             let is_nameless = other.member.is_empty() || line.member.is_empty();
-            other.message == line.message && (other.member == line.member || is_nameless && other.place == line.place)
+            other.message == line.message
+                && (other.member == line.member || is_nameless && other.place == line.place)
         };
         if out.iter().any(is_same) {
             continue;
@@ -105,7 +123,10 @@ fn deduplicated_lines<'d>(
     }
     let counted = primary.and_then(|own| Some((own.count?, counted(diagnosis, words, own)?)));
     for line in &mut out {
-        let count = counted.as_ref().filter(|(_, kind)| line.kind.as_ref() == Some(kind)).map(|(count, _)| *count);
+        let count = counted
+            .as_ref()
+            .filter(|(_, kind)| line.kind.as_ref() == Some(kind))
+            .map(|(count, _)| *count);
         line.tail = line.repetition_suffix(count, words);
     }
     if answer.is_healthy() {
@@ -114,20 +135,25 @@ fn deduplicated_lines<'d>(
     out
 }
 
-/// Puts the smallest share of fast fsyncs on the first page, even if it is too small to count as a sign of health.
+/// Puts the smallest share of fast fsyncs on the first page, even if it is too small to count as a
+/// sign of health.
 fn show_slowest_disk(lines: &mut Vec<Line>, diagnosis: &Diagnosis, words: &TextWords) {
     let Some(measured) = fsync::slowest(diagnosis) else { return };
     let Some(share) = fsync::share(measured, words) else { return };
     let member = measured.member.as_ref().map(key).unwrap_or_default();
     let at = lines.iter().position(|line| line.message == share && line.member == member);
-    let line = at.map_or_else(|| Line::new(member, share.clone(), String::new(), share), |at| lines.remove(at));
+    let line = at.map_or_else(
+        || Line::new(member, share.clone(), String::new(), share),
+        |at| lines.remove(at),
+    );
     lines.insert(at.unwrap_or(lines.len()).min(MAX_EVIDENCE_LINES - 1), line);
 }
 
 /// Returns the merge key of the log lines that a finding counts, if they all have the same one.
 fn counted(diagnosis: &Diagnosis, words: &TextWords, finding: &Finding) -> Option<String> {
     let logged = finding.evidence.iter().filter(|shown| shown.when.is_some());
-    let mut kinds: Vec<String> = logged.filter_map(|shown| line(diagnosis, words, Some(finding), shown).kind).collect();
+    let mut kinds: Vec<String> =
+        logged.filter_map(|shown| line(diagnosis, words, Some(finding), shown).kind).collect();
     kinds.dedup();
     kinds.pop().filter(|_| kinds.is_empty())
 }
@@ -135,14 +161,24 @@ fn counted(diagnosis: &Diagnosis, words: &TextWords, finding: &Finding) -> Optio
 impl Line {
     /// Creates a line that is never merged with others.
     fn new(member: String, fact: String, place: String, text: String) -> Self {
-        Self { member, fact, place, message: text, tail: String::new(), kind: None, others: Vec::new(), is_repeated: false }
+        Self {
+            member,
+            fact,
+            place,
+            message: text,
+            tail: String::new(),
+            kind: None,
+            others: Vec::new(),
+            is_repeated: false,
+        }
     }
 
     /// Merges a similar line into this one.
     fn join(&mut self, line: Line) {
         if line.member == self.member || line.member.is_empty() {
             self.is_repeated = true;
-            // Among lines with the same reason, keep the shortest, which leaves the most space for it.
+            // Among lines with the same reason, keep the shortest, which leaves the most space for
+            // it.
             if wrap::reason(&line.message).is_some() && line.fact.width() < self.fact.width() {
                 (self.fact, self.place, self.message) = (line.fact, line.place, line.message);
             }
@@ -160,16 +196,28 @@ impl Line {
             1..=MAX_HOSTS => Some(self.others.join(words.marks.item)),
             n => Some(fill(words.hosts, &Values::from([("n", n.to_string())]))),
         };
-        let members = members.map(|members| fill(words.also_on, &Values::from([("members", members)])));
+        let members =
+            members.map(|members| fill(words.also_on, &Values::from([("members", members)])));
         let parts: Vec<String> = times.into_iter().chain(members).collect();
-        if parts.is_empty() { String::new() } else { words.marks.aside(&parts.join(words.marks.comma)) }
+        if parts.is_empty() {
+            String::new()
+        } else {
+            words.marks.aside(&parts.join(words.marks.comma))
+        }
     }
 }
 
-/// Returns the key for merging similar lines: their reason, if they have one. Otherwise log lines may differ in words with digits, and other lines must be identical.
+/// Returns the key for merging similar lines: their reason, if they have one. Otherwise log lines
+/// may differ in words with digits, and other lines must be identical.
 fn merge_key(shown: &Evidence, message: &str) -> String {
     let is_value = |word: &str| shown.when.is_some() && word.contains(|c: char| c.is_ascii_digit());
-    let pattern = || message.split(' ').map(|word| if is_value(word) { "#" } else { word }).collect::<Vec<_>>().join(" ");
+    let pattern = || {
+        message
+            .split(' ')
+            .map(|word| if is_value(word) { "#" } else { word })
+            .collect::<Vec<_>>()
+            .join(" ")
+    };
     wrap::reason(message).map_or_else(pattern, str::to_owned)
 }
 
@@ -179,16 +227,28 @@ fn relevant_flags(own: Option<&Finding>, message: &str) -> Option<String> {
     let is_command = message.split(' ').filter(|word| word.starts_with("--")).count() >= MIN_FLAGS;
     let own = own.filter(|_| is_command && message.width() > LONG_LINE_COLUMNS)?;
     let is_named = |text: &str, name: &str| {
-        let after_matches = text.match_indices(name).map(|(at, _)| text.get(at + name.len()..).unwrap_or_default());
-        after_matches.into_iter().any(|rest| !rest.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-'))
+        let after_matches =
+            text.match_indices(name).map(|(at, _)| text.get(at + name.len()..).unwrap_or_default());
+        after_matches
+            .into_iter()
+            .any(|rest| !rest.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-'))
     };
-    let is_meant = |name: &str| is_named(&own.says, name) || own.steps.iter().any(|step| is_named(&step.step, name));
-    let flags = message.split(' ').filter(|word| word.starts_with("--") && word.split('=').next().is_some_and(is_meant));
+    let is_meant = |name: &str| {
+        is_named(&own.says, name) || own.steps.iter().any(|step| is_named(&step.step, name))
+    };
+    let flags = message
+        .split(' ')
+        .filter(|word| word.starts_with("--") && word.split('=').next().is_some_and(is_meant));
     let joined = flags.collect::<Vec<_>>().join(" ");
     (!joined.is_empty()).then_some(joined)
 }
 
-fn line(diagnosis: &Diagnosis, words: &TextWords, finding: Option<&Finding>, shown: &Evidence) -> Line {
+fn line(
+    diagnosis: &Diagnosis,
+    words: &TextWords,
+    finding: Option<&Finding>,
+    shown: &Evidence,
+) -> Line {
     let measured = measured(diagnosis, finding, shown);
     let member = shown.member.as_ref().or(measured.and_then(|m| m.member.as_ref()));
     let excerpt = shown.quote.excerpt().escaped().to_string();
@@ -200,17 +260,28 @@ fn line(diagnosis: &Diagnosis, words: &TextWords, finding: Option<&Finding>, sho
     let mut text = summary.clone().unwrap_or_else(|| gist(&excerpt));
     let note = shown.note.as_ref().map(|note| escape(note).to_string());
     // Reduce a member's full command line to the relevant flag.
-    let setting = note.clone().filter(|note| note.starts_with("--") && text.width() > LONG_LINE_COLUMNS);
+    let setting =
+        note.clone().filter(|note| note.starts_with("--") && text.width() > LONG_LINE_COLUMNS);
     let setting = setting.or_else(|| relevant_flags(finding, &text).filter(|_| note.is_none()));
     let note = note.filter(|_| setting.is_none()).map(|note| words.marks.aside(&note));
     text = setting.unwrap_or(text);
-    let fact = if summary.is_some() { text.clone() } else { with_clock(shown, &text) } + &note.unwrap_or_default();
+    let fact = if summary.is_some() { text.clone() } else { with_clock(shown, &text) }
+        + &note.unwrap_or_default();
     let kind = measured.is_none().then(|| merge_key(shown, &text));
-    Line { kind, ..Line::new(member.map(key).unwrap_or_default(), fact, place(shown, member), text) }
+    Line {
+        kind,
+        ..Line::new(member.map(key).unwrap_or_default(), fact, place(shown, member), text)
+    }
 }
 
-/// Returns the line for a reason for health: a proof as its sentence, a measurement with its figures. Harmless lines are shown only if nothing proves health; the answer then explains them.
-fn ground_line(diagnosis: &Diagnosis, words: &TextWords, ground: &Ground, has_no_proof: bool) -> Option<Line> {
+/// Returns the line for a reason for health: a proof as its sentence, a measurement with its
+/// figures. Harmless lines are shown only if nothing proves health; the answer then explains them.
+fn ground_line(
+    diagnosis: &Diagnosis,
+    words: &TextWords,
+    ground: &Ground,
+    has_no_proof: bool,
+) -> Option<Line> {
     let shown = ground.evidence.first()?;
     if ground.weight != Weight::Proof {
         let of_measurement = measured(diagnosis, None, shown).map(|measured| {
@@ -241,8 +312,13 @@ pub(super) fn place(shown: &Evidence, member: Option<&Untrusted>) -> String {
     format!("{}:{}", short_path(place.path(), member), place.line())
 }
 
-/// Finds the histogram that a quoted bucket belongs to, since one bucket alone means nothing to a reader. A pasted histogram is attributed to the finding's member.
-fn measured<'a>(diagnosis: &'a Diagnosis, finding: Option<&Finding>, shown: &Evidence) -> Option<&'a Measurement> {
+/// Finds the histogram that a quoted bucket belongs to, since one bucket alone means nothing to a
+/// reader. A pasted histogram is attributed to the finding's member.
+fn measured<'a>(
+    diagnosis: &'a Diagnosis,
+    finding: Option<&Finding>,
+    shown: &Evidence,
+) -> Option<&'a Measurement> {
     let metric = match shown.quote.excerpt().raw().split_once("_bucket{")?.0 {
         name if name.contains("fsync") => "wal_fsync",
         name if name.contains("backend_commit") => "backend_commit",
@@ -252,20 +328,38 @@ fn measured<'a>(diagnosis: &'a Diagnosis, finding: Option<&Finding>, shown: &Evi
     let member = shown.member.as_ref().or_else(of_finding);
     let is_match = |m: &&Measurement| m.name == metric && m.member.as_ref() == member;
     // For a recovered fault, prefer the window since start: the recent one does not show it.
-    let is_past = finding.is_some_and(|f| f.state == State::Recovered && f.evidence.contains(shown));
-    diagnosis.measurements.iter().filter(is_match).min_by_key(|m| (m.window != "between samples") != is_past)
+    let is_past =
+        finding.is_some_and(|f| f.state == State::Recovered && f.evidence.contains(shown));
+    diagnosis
+        .measurements
+        .iter()
+        .filter(is_match)
+        .min_by_key(|m| (m.window != "between samples") != is_past)
 }
 
 fn describe_measurement(measured: &Measurement, words: &TextWords) -> String {
     // The window between two samples describes the current state.
     if let Some(p99) = measured.p99.filter(|_| measured.window == "between samples") {
-        let values = [("name", lookup_text(words.metrics, measured.name).to_owned()), ("p99", bucket(p99))];
+        let values =
+            [("name", lookup_text(words.metrics, measured.name).to_owned()), ("p99", bucket(p99))];
         return fill(words.measured_now, &Values::from(values));
     }
-    figures(words, lookup_text(words.metrics, measured.name), measured.window, measured.count, measured.p99)
+    figures(
+        words,
+        lookup_text(words.metrics, measured.name),
+        measured.window,
+        measured.count,
+        measured.p99,
+    )
 }
 
-fn figures(words: &TextWords, name: &str, window: &'static str, count: u64, p99: Option<Quantile>) -> String {
+fn figures(
+    words: &TextWords,
+    name: &str,
+    window: &'static str,
+    count: u64,
+    p99: Option<Quantile>,
+) -> String {
     let mut values = Values::from([
         ("name", name.to_owned()),
         ("window", lookup_text(words.windows, window).to_owned()),
@@ -276,14 +370,23 @@ fn figures(words: &TextWords, name: &str, window: &'static str, count: u64, p99:
 }
 
 /// Describes the round-trip histogram that a quoted bucket belongs to.
-fn describe_round_trip(diagnosis: &Diagnosis, words: &TextWords, shown: &Evidence) -> Option<String> {
-    let (_, labels) = shown.quote.excerpt().raw().split_once("peer_round_trip_time_seconds_bucket{")?;
+fn describe_round_trip(
+    diagnosis: &Diagnosis,
+    words: &TextWords,
+    shown: &Evidence,
+) -> Option<String> {
+    let (_, labels) =
+        shown.quote.excerpt().raw().split_once("peer_round_trip_time_seconds_bucket{")?;
     let id = labels.split_once("To=\"")?.1.split('"').next()?;
     let is_to = |to: &Untrusted| {
         to.raw() == id
-            || diagnosis.members.iter().any(|row| row.key == *to && row.id.as_deref() == Some(id.trim_start_matches('0')))
+            || diagnosis
+                .members
+                .iter()
+                .any(|row| row.key == *to && row.id.as_deref() == Some(id.trim_start_matches('0')))
     };
-    let trip = diagnosis.round_trips.iter().find(|trip| trip.from == shown.member && is_to(&trip.to))?;
+    let trip =
+        diagnosis.round_trips.iter().find(|trip| trip.from == shown.member && is_to(&trip.to))?;
     let name = fill(words.trip, &Values::from([("to", key(&trip.to))]));
     Some(figures(words, &name, trip.window, trip.count, trip.p99))
 }
@@ -291,7 +394,8 @@ fn describe_round_trip(diagnosis: &Diagnosis, words: &TextWords, shown: &Evidenc
 /// Formats a size metric in a readable unit.
 fn size(words: &TextWords, excerpt: &str) -> Option<String> {
     let (name, value) = excerpt.split_once(' ')?;
-    let (_, shown) = words.metrics.iter().find(|(known, _)| *known == name && name.ends_with("_bytes"))?;
+    let (_, shown) =
+        words.metrics.iter().find(|(known, _)| *known == name && name.ends_with("_bytes"))?;
     let size = value.trim().parse::<f64>().ok().filter(|size| *size >= 0.0)?;
     Some(format!("{shown} {}", bytes(size as u64)))
 }
@@ -299,13 +403,16 @@ fn size(words: &TextWords, excerpt: &str) -> Option<String> {
 /// Describes the header of a process list, which is quoted when etcd is missing from the list.
 fn describe_missing_process(words: &TextWords, excerpt: &str) -> Option<String> {
     let columns: Vec<&str> = excerpt.split_whitespace().collect();
-    let is_head = columns.contains(&"PID") && columns.iter().any(|column| ["COMMAND", "CMD"].contains(column));
+    let is_head = columns.contains(&"PID")
+        && columns.iter().any(|column| ["COMMAND", "CMD"].contains(column));
     is_head.then(|| words.no_process.to_owned())
 }
 
 /// Prefixes a message with its time of day, unless it already contains it.
 fn with_clock(shown: &Evidence, words: &str) -> String {
-    let time = shown.when.as_ref().map(|when| when.at.map_or_else(|| when.as_read.escaped().to_string(), |at| at.to_string()));
+    let time = shown.when.as_ref().map(|when| {
+        when.at.map_or_else(|| when.as_read.escaped().to_string(), |at| at.to_string())
+    });
     let clock = time.as_deref().and_then(clock_of).filter(|clock| !words.contains(clock));
     clock.map_or_else(|| words.to_owned(), |clock| format!("{clock} {words}"))
 }
@@ -316,7 +423,8 @@ fn clock_of(time: &str) -> Option<&str> {
     time.get(at..at + 8).filter(|clock| clock.bytes().all(|b| b.is_ascii_digit() || b == b':'))
 }
 
-/// Shortens a path for display next to its member's name. Removes the common folders and the member's folder, and limits it to about a third of the screen.
+/// Shortens a path for display next to its member's name. Removes the common folders and the
+/// member's folder, and limits it to about a third of the screen.
 fn short_path(path: &str, member: Option<&Untrusted>) -> String {
     let path = escape(path).to_string();
     let path = path.rsplit_once("nodes/").map_or(path.as_str(), |(_, rest)| rest);
@@ -337,8 +445,12 @@ fn short_path(path: &str, member: Option<&Untrusted>) -> String {
 /// Returns the title of the evidence section, with its hosts and time range.
 pub(super) fn evidence_title(diagnosis: &Diagnosis, words: &TextWords) -> String {
     let (input, coverage) = (&diagnosis.input, &diagnosis.coverage);
-    let hosts: Vec<String> =
-        input.hosts.iter().take(MAX_HOSTS).map(|host| wrap::cut(&host.escaped().to_string(), MAX_MEMBER_COLUMNS)).collect();
+    let hosts: Vec<String> = input
+        .hosts
+        .iter()
+        .take(MAX_HOSTS)
+        .map(|host| wrap::cut(&host.escaped().to_string(), MAX_MEMBER_COLUMNS))
+        .collect();
     let names = hosts.join(words.marks.item);
     let hosts = match input.hosts.len() {
         0 => None,
@@ -353,13 +465,19 @@ pub(super) fn evidence_title(diagnosis: &Diagnosis, words: &TextWords) -> String
         fill(sentence, &Values::from([("from", from), ("to", to)]))
     });
     let parts: Vec<String> = hosts.into_iter().chain(window).collect();
-    if parts.is_empty() { words.evidence.to_owned() } else { [words.evidence, &parts.join(" · ")].join(words.marks.colon) }
+    if parts.is_empty() {
+        words.evidence.to_owned()
+    } else {
+        [words.evidence, &parts.join(" · ")].join(words.marks.colon)
+    }
 }
 
 /// Returns the end of the evidence: the collection time if it is later than the last log line.
 fn later<'t>(logged: &'t str, collected: Option<&'t str>) -> &'t str {
     let at = |time: &str| time.parse::<jiff::Timestamp>().ok();
-    let is_later = |collected: &&str| at(collected).zip(at(logged)).is_some_and(|(collected, logged)| collected > logged);
+    let is_later = |collected: &&str| {
+        at(collected).zip(at(logged)).is_some_and(|(collected, logged)| collected > logged)
+    };
     collected.filter(is_later).unwrap_or(logged)
 }
 
@@ -380,13 +498,21 @@ mod tests {
     fn log_lines_merge_if_they_share_a_reason_or_differ_only_in_ids_and_numbers() {
         let line = |text: &str, is_log| {
             let moment = Moment { at: None, as_read: "09:36".into() };
-            let shown = Evidence::of(Source::new("a").line(1, text).quote()).at(Some(moment).filter(|_| is_log));
+            let shown = Evidence::of(Source::new("a").line(1, text).quote())
+                .at(Some(moment).filter(|_| is_log));
             merge_key(&shown, text)
         };
-        let refused = [line("cannot reach 9e: dial tcp: i/o timeout", true), line("failed to dial 86 (x: i/o timeout)", true)];
+        let refused = [
+            line("cannot reach 9e: dial tcp: i/o timeout", true),
+            line("failed to dial 86 (x: i/o timeout)", true),
+        ];
         assert_eq!(refused, ["i/o timeout", "i/o timeout"]);
         assert_eq!(line("lost leader 9e at term 5", true), line("lost leader 86 at term 7", true));
-        assert_ne!(line("hash 1, revision 9", false), line("hash 2, revision 9", false), "what is to be compared stays");
+        assert_ne!(
+            line("hash 1, revision 9", false),
+            line("hash 2, revision 9", false),
+            "what is to be compared stays"
+        );
     }
 
     #[test]
@@ -401,7 +527,10 @@ mod tests {
 
     #[test]
     fn the_time_of_day_is_taken_out_of_any_date() {
-        assert_eq!([clock_of("2026-11-22T16:22:25Z"), clock_of("Aug 28 09:36:01")], [Some("16:22:25"), Some("09:36:01")]);
+        assert_eq!(
+            [clock_of("2026-11-22T16:22:25Z"), clock_of("Aug 28 09:36:01")],
+            [Some("16:22:25"), Some("09:36:01")]
+        );
         assert_eq!(clock_of("1:2"), None);
     }
 }

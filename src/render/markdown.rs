@@ -1,6 +1,8 @@
-//! Renders the report as Markdown for a ticket: the problem, the steps, the evidence and the members. The rest is folded.
+//! Renders the report as Markdown for a ticket: the problem, the steps, the evidence and the
+//! members. The rest is folded.
 //!
-//! The dialect is GitHub's, with tables and `<details>`. Commands go in fenced blocks with a fence longer than any run of backticks in them. All other text is escaped.
+//! The dialect is GitHub's, with tables and `<details>`. Commands go in fenced blocks with a fence
+//! longer than any run of backticks in them. All other text is escaped.
 
 use std::io::{self, Write};
 
@@ -51,9 +53,15 @@ struct Ticket<'a> {
 impl Ticket<'_> {
     fn summary(&self, out: &mut dyn Write) -> io::Result<()> {
         let words = &self.words.answer;
-        let first = Values::from([("state", self.answer.state().to_owned()), ("headline", self.answer.headline())]);
+        let first = Values::from([
+            ("state", self.answer.state().to_owned()),
+            ("headline", self.answer.headline()),
+        ]);
         writeln!(out, "## {}\n", prose(&fill(words.first, &first)))?;
-        self.answer.sentences().iter().try_for_each(|says| writeln!(out, "- {}", strong(says, self.words.marks)))
+        self.answer
+            .sentences()
+            .iter()
+            .try_for_each(|says| writeln!(out, "- {}", strong(says, self.words.marks)))
     }
 
     fn steps(&self, out: &mut dyn Write) -> io::Result<()> {
@@ -72,10 +80,13 @@ impl Ticket<'_> {
         Ok(())
     }
 
-    /// Writes the meaning of the finding, because readers of a ticket or knowledge base cannot run `explain`.
+    /// Writes the meaning of the finding, because readers of a ticket or knowledge base cannot run
+    /// `explain`.
     fn means(&self, out: &mut dyn Write) -> io::Result<()> {
         match self.answer.finding().filter(|finding| !finding.means.is_empty()) {
-            Some(finding) => writeln!(out, "\n### {}\n\n{}", plain(self.words.text.means), prose(&finding.means)),
+            Some(finding) => {
+                writeln!(out, "\n### {}\n\n{}", plain(self.words.text.means), prose(&finding.means))
+            }
             None => Ok(()),
         }
     }
@@ -102,7 +113,8 @@ impl Ticket<'_> {
     fn evidence(&self, out: &mut dyn Write) -> io::Result<()> {
         let text = &self.words.text;
         writeln!(out, "\n### {}\n", plain(&evidence_title(self.diagnosis, text)))?;
-        let fact = |line: &Line| format!("{}{}", wrap::cut(&line.fact, MAX_FACT_COLUMNS), line.tail);
+        let fact =
+            |line: &Line| format!("{}{}", wrap::cut(&line.fact, MAX_FACT_COLUMNS), line.tail);
         let cells = |line: &Line| [line.member.clone(), fact(line), line.place.clone()];
         let lines = lines(self.diagnosis, &self.answer, text);
         table(out, &text.evidence_columns, lines.iter().take(MOST_LINES).map(cells))
@@ -121,23 +133,40 @@ impl Ticket<'_> {
     /// Writes the folded section: other findings, open questions and missing evidence.
     fn folded(&self, out: &mut dyn Write) -> io::Result<()> {
         let (text, gaps) = (&self.words.text, &self.diagnosis.coverage.gaps);
-        let is_named = |f: &&Finding| self.answer.finding().is_some_and(|named| std::ptr::eq(named, *f));
-        let others: Vec<&Finding> = self.diagnosis.findings.iter().filter(|f| !is_named(f)).collect();
+        let is_named =
+            |f: &&Finding| self.answer.finding().is_some_and(|named| std::ptr::eq(named, *f));
+        let others: Vec<&Finding> =
+            self.diagnosis.findings.iter().filter(|f| !is_named(f)).collect();
         let is_first_gap_shown = self.diagnosis.verdict.primary.is_none();
-        let open: Vec<&Gap> = self.diagnosis.undecided.iter().skip(usize::from(is_first_gap_shown)).collect();
+        let open: Vec<&Gap> =
+            self.diagnosis.undecided.iter().skip(usize::from(is_first_gap_shown)).collect();
         if others.is_empty() && open.is_empty() && gaps.is_empty() {
             return Ok(());
         }
         writeln!(out, "\n<details>\n<summary>{}</summary>\n", plain(self.words.markdown.folded))?;
         for finding in others.iter().take(MAX_FOLDED_ITEMS) {
-            let by = finding.explained_by.map(|by| fill(text.explained_by, &Values::from([("code", by.to_string())])));
+            let by = finding
+                .explained_by
+                .map(|by| fill(text.explained_by, &Values::from([("code", by.to_string())])));
             let by = by.map_or_else(String::new, |by| self.words.marks.aside(&plain(&by)));
-            writeln!(out, "- `{}`{}{}{by}", finding.code, self.words.marks.colon, prose(&in_sentence(&finding.says)))?;
+            writeln!(
+                out,
+                "- `{}`{}{}{by}",
+                finding.code,
+                self.words.marks.colon,
+                prose(&in_sentence(&finding.says))
+            )?;
         }
         self.more(out, others.len())?;
         for Gap { code, why, ask, .. } in open {
             let (marks, between) = (self.words.marks, self.words.answer.list[2]);
-            writeln!(out, "- `{code}`{}{}{between}{}", marks.colon, prose(&in_sentence(why)), plain(text.ask))?;
+            writeln!(
+                out,
+                "- `{code}`{}{}{between}{}",
+                marks.colon,
+                prose(&in_sentence(why)),
+                plain(text.ask)
+            )?;
             fenced(out, "  ", "sh", &command_lines(ask))?;
         }
         for gap in gaps.iter().take(MAX_FOLDED_ITEMS) {
@@ -161,7 +190,11 @@ impl Ticket<'_> {
     fn reasons(&self, out: &mut dyn Write, indent: &str, items: &[Item]) -> io::Result<()> {
         let (marks, inner) = (self.words.marks, format!("{indent}  "));
         for item in items {
-            let place = if item.place.is_empty() { String::new() } else { marks.aside(&plain(&item.place)) };
+            let place = if item.place.is_empty() {
+                String::new()
+            } else {
+                marks.aside(&plain(&item.place))
+            };
             writeln!(out, "{indent}- {}{}{place}", plain(&item.title(marks)), prose(&item.text))?;
             if let Some(command) = &item.command {
                 fenced(out, &inner, "sh", &command_lines(command))?;
@@ -173,24 +206,36 @@ impl Ticket<'_> {
 
     fn more(&self, out: &mut dyn Write, all: usize) -> io::Result<()> {
         match all.checked_sub(MAX_FOLDED_ITEMS).filter(|more| *more > 0) {
-            Some(more) => writeln!(out, "- {}", plain(&fill(self.words.text.more, &Values::from([("n", more.to_string())])))),
+            Some(more) => writeln!(
+                out,
+                "- {}",
+                plain(&fill(self.words.text.more, &Values::from([("n", more.to_string())])))
+            ),
             None => Ok(()),
         }
     }
 }
 
 /// Writes a table. Cells are escaped, so their text cannot end a cell or a row.
-fn table<R: AsRef<[String]>>(out: &mut dyn Write, head: &[impl AsRef<str>], rows: impl Iterator<Item = R>) -> io::Result<()> {
+fn table<R: AsRef<[String]>>(
+    out: &mut dyn Write,
+    head: &[impl AsRef<str>],
+    rows: impl Iterator<Item = R>,
+) -> io::Result<()> {
     let line = |cells: Vec<String>| format!("| {} |", cells.join(" | "));
     writeln!(out, "{}", line(head.iter().map(|name| plain(name.as_ref())).collect()))?;
     writeln!(out, "{}", line(head.iter().map(|_| "---".to_owned()).collect()))?;
-    rows.into_iter().try_for_each(|row| writeln!(out, "{}", line(row.as_ref().iter().map(|cell| inline(cell)).collect())))
+    rows.into_iter().try_for_each(|row| {
+        writeln!(out, "{}", line(row.as_ref().iter().map(|cell| inline(cell)).collect()))
+    })
 }
 
-/// Writes a fenced code block. The fence is longer than any run of backticks, so the content cannot close it.
+/// Writes a fenced code block. The fence is longer than any run of backticks, so the content cannot
+/// close it.
 fn fenced(out: &mut dyn Write, indent: &str, language: &str, lines: &[String]) -> io::Result<()> {
     let lines: Vec<String> = lines.iter().map(|line| escape(line).to_string()).collect();
-    let longest = lines.iter().flat_map(|line| line.split(|c| c != '`')).map(str::len).max().unwrap_or(0);
+    let longest =
+        lines.iter().flat_map(|line| line.split(|c| c != '`')).map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(longest.max(2) + 1);
     writeln!(out, "{indent}{fence}{language}")?;
     for line in lines {
@@ -218,7 +263,8 @@ fn strong(sentence: &str, marks: Marks) -> String {
     }
 }
 
-/// Formats a bold title followed by text. A Chinese colon stays outside the bold part, or GitHub would show the asterisks.
+/// Formats a bold title followed by text. A Chinese colon stays outside the bold part, or GitHub
+/// would show the asterisks.
 pub(super) fn titled(title: &str, marks: Marks, text: &str) -> String {
     match marks.colon.strip_suffix(' ') {
         Some(colon) => format!("**{title}{colon}** {text}"),
@@ -231,7 +277,11 @@ fn prose(words: &str) -> String {
     let words = cut(words, MAX_TEXT_CHARS);
     let (mut out, mut rest) = (String::new(), words.as_str());
     while let Some((before, behind)) = rest.split_once('`') {
-        let Some((code, after)) = behind.split_once('`').filter(|(code, _)| !code.trim().is_empty()) else { break };
+        let Some((code, after)) =
+            behind.split_once('`').filter(|(code, _)| !code.trim().is_empty())
+        else {
+            break;
+        };
         out.push_str(&plain(before));
         out.push_str(&format!("`{}`", escape(code)));
         rest = after;
@@ -246,8 +296,10 @@ fn inline(words: &str) -> String {
     for c in escape(&cut(words, MAX_TEXT_CHARS)).to_string().chars() {
         // Prevent automatic links, since a URL may come from a hostile log.
         let is_link = c == ':' && !out.is_empty();
-        if matches!(c, '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '|' | '~' | '&' | '$' | '#' | '!')
-            || (is_link && ends_as_scheme(&out))
+        if matches!(
+            c,
+            '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '|' | '~' | '&' | '$' | '#' | '!'
+        ) || (is_link && ends_as_scheme(&out))
         {
             out.push('\\');
         }
@@ -271,7 +323,9 @@ pub(super) fn plain(words: &str) -> String {
 }
 
 fn ends_as_scheme(words: &str) -> bool {
-    ["http", "https", "ftp", "mailto"].iter().any(|scheme| words.to_ascii_lowercase().ends_with(scheme))
+    ["http", "https", "ftp", "mailto"]
+        .iter()
+        .any(|scheme| words.to_ascii_lowercase().ends_with(scheme))
 }
 
 #[cfg(test)]
@@ -280,9 +334,15 @@ mod tests {
 
     #[test]
     fn markup_is_escaped_and_code_spans_are_kept() {
-        assert_eq!(plain("a *b* _c_ [d](e) |f| <g> &amp; ![h]"), r"a \*b\* \_c\_ \[d\](e) \|f\| \<g\> \&amp; \!\[h\]");
+        assert_eq!(
+            plain("a *b* _c_ [d](e) |f| <g> &amp; ![h]"),
+            r"a \*b\* \_c\_ \[d\](e) \|f\| \<g\> \&amp; \!\[h\]"
+        );
         assert_eq!(plain("# x\n- y\u{1b}"), "\\# x\\\\n- y\\\\u{1b}");
-        assert_eq!([plain("- x"), plain("1. x"), plain("http://a")], ["\\- x", "1\\. x", "http\\://a"]);
+        assert_eq!(
+            [plain("- x"), plain("1. x"), plain("http://a")],
+            ["\\- x", "1\\. x", "http\\://a"]
+        );
         assert_eq!(prose("run `a | b_c` *now*, `"), r"run `a | b_c` \*now\*, \`");
     }
 

@@ -16,7 +16,8 @@ use crate::{
 /// Maximum display width of a name. A hostile bundle can supply a name of a megabyte.
 const MAX_NAME_COLUMNS: usize = 80;
 
-/// The number of columns on the first page: name, role, the compared value, version, address and id.
+/// The number of columns on the first page: name, role, the compared value, version, address and
+/// id.
 const FIRST_PAGE_COLUMNS: usize = 6;
 
 /// The column indexes of a member's name, state and id.
@@ -56,19 +57,37 @@ pub(super) struct Row {
 impl MemberTable {
     /// Builds the table with all columns, or with only those of the first page.
     pub(super) fn of(diagnosis: &Diagnosis, words: &TextWords, all_columns: bool) -> Self {
-        let is_known = |row: &&MemberRow| row.maybe.is_empty() || row.id.is_some() || !row.endpoints.is_empty();
-        let (mut known, maybe): (Vec<&MemberRow>, Vec<&MemberRow>) = diagnosis.members.iter().partition(is_known);
+        let is_known = |row: &&MemberRow| {
+            row.maybe.is_empty() || row.id.is_some() || !row.endpoints.is_empty()
+        };
+        let (mut known, maybe): (Vec<&MemberRow>, Vec<&MemberRow>) =
+            diagnosis.members.iter().partition(is_known);
         if !all_columns {
             leave_out_ids(diagnosis, &mut known);
         }
-        let has_roles = known.iter().all(|row| !is_unhealthy(row)) && known.iter().any(|row| row.role.is_some());
+        let has_roles = known.iter().all(|row| !is_unhealthy(row))
+            && known.iter().any(|row| row.role.is_some());
         let compared = diagnosis.verdict.compare.map_or("", |by| lookup_text(words.compared, by));
         let [member, version, client, id, db, term, index] = words.columns;
         // Use the heading for client addresses only if no row falls back to a peer address.
-        let address = if known.iter().all(|row| !row.endpoints.is_empty()) { client } else { words.address };
-        let head = [member, if has_roles { words.role } else { words.state }, compared, version, address, id, db, term, index];
+        let address =
+            if known.iter().all(|row| !row.endpoints.is_empty()) { client } else { words.address };
+        let head = [
+            member,
+            if has_roles { words.role } else { words.state },
+            compared,
+            version,
+            address,
+            id,
+            db,
+            term,
+            index,
+        ];
         let rows = known.iter().map(|row| Row::from_member(diagnosis, words, row)).collect();
-        let notes = maybe.iter().map(|row| fill(words.maybe, &Values::from([("key", name(&row.key))]))).collect();
+        let notes = maybe
+            .iter()
+            .map(|row| fill(words.maybe, &Values::from([("key", name(&row.key))])))
+            .collect();
         let mut table = Self {
             title: title(diagnosis, words),
             head: head.map(str::to_owned).to_vec(),
@@ -76,16 +95,24 @@ impl MemberTable {
             notes,
             columns: (0..head.len()).collect(),
         };
-        let has_content = |at: usize| table.rows.iter().any(|row| row.cells.get(at).is_some_and(|cell| !cell.is_empty()));
-        let is_twice = |at: usize| diagnosis.verdict.compare.is_some_and(|by| COMPARED.contains(&(by, at)));
-        let is_left_out = |at: &usize| !has_content(*at) || is_twice(*at) || !all_columns && *at >= FIRST_PAGE_COLUMNS;
+        let has_content = |at: usize| {
+            table.rows.iter().any(|row| row.cells.get(at).is_some_and(|cell| !cell.is_empty()))
+        };
+        let is_twice =
+            |at: usize| diagnosis.verdict.compare.is_some_and(|by| COMPARED.contains(&(by, at)));
+        let is_left_out = |at: &usize| {
+            !has_content(*at) || is_twice(*at) || !all_columns && *at >= FIRST_PAGE_COLUMNS
+        };
         let dropped: Vec<usize> = (0..head.len()).filter(is_left_out).collect();
         dropped.into_iter().for_each(|column| table.drop(column));
         if !all_columns && table.rows.iter().all(|row| row.is_named_twice) {
             table.drop(NAME);
         }
         // A table of only names or ids would add nothing.
-        if !all_columns && table.columns.len() < 2 && diagnosis.cluster.as_ref().is_none_or(|row| row.healthy.is_none()) {
+        if !all_columns
+            && table.columns.len() < 2
+            && diagnosis.cluster.as_ref().is_none_or(|row| row.healthy.is_none())
+        {
             table.rows.clear();
         }
         table
@@ -108,27 +135,39 @@ impl MemberTable {
     }
 
     fn width(&self) -> usize {
-        let cells = |at: usize| self.rows.iter().filter_map(move |row| row.cells.get(at)).chain(self.head.get(at));
-        (0..self.head.len()).map(|at| cells(at).map(|cell| cell.width() + 2).max().unwrap_or(0)).sum::<usize>().saturating_sub(2)
+        let cells = |at: usize| {
+            self.rows.iter().filter_map(move |row| row.cells.get(at)).chain(self.head.get(at))
+        };
+        (0..self.head.len())
+            .map(|at| cells(at).map(|cell| cell.width() + 2).max().unwrap_or(0))
+            .sum::<usize>()
+            .saturating_sub(2)
     }
 
     fn drop(&mut self, column: usize) {
         let Some(at) = self.columns.iter().position(|c| *c == column) else { return };
         self.columns.remove(at);
         self.head.remove(at);
-        self.rows.iter_mut().filter(|row| at < row.cells.len()).for_each(|row| drop(row.cells.remove(at)));
+        self.rows
+            .iter_mut()
+            .filter(|row| at < row.cells.len())
+            .for_each(|row| drop(row.cells.remove(at)));
     }
 }
 
-/// Removes rows that have only an id if there are enough other rows for all voters, since logs also mention ids of non-members. Keeps rows that a finding names.
+/// Removes rows that have only an id if there are enough other rows for all voters, since logs also
+/// mention ids of non-members. Keeps rows that a finding names.
 fn leave_out_ids(diagnosis: &Diagnosis, rows: &mut Vec<&MemberRow>) {
     let has_details = |row: &MemberRow| {
         let is_somewhere = !row.endpoints.is_empty() || !row.addresses.is_empty();
         is_somewhere || row.health.is_some() || row.role.is_some() || row.version.is_some()
     };
-    let detailed: Vec<&Untrusted> = rows.iter().filter(|row| has_details(row)).map(|row| &row.key).collect();
-    let is_named =
-        |row: &MemberRow| !detailed.contains(&&row.key) && diagnosis.findings.iter().any(|f| f.members.contains(&row.key));
+    let detailed: Vec<&Untrusted> =
+        rows.iter().filter(|row| has_details(row)).map(|row| &row.key).collect();
+    let is_named = |row: &MemberRow| {
+        !detailed.contains(&&row.key)
+            && diagnosis.findings.iter().any(|f| f.members.contains(&row.key))
+    };
     if diagnosis.cluster.as_ref().is_some_and(|cluster| detailed.len() as u64 >= cluster.voters) {
         rows.retain(|row| has_details(row) || is_named(row));
     }
@@ -141,7 +180,8 @@ impl Row {
             let after_name = cell.strip_prefix(cells.first()?.as_str())?;
             Some(after_name.is_empty() || after_name.starts_with(':'))
         };
-        let is_named_twice = cells.iter().skip(STATE + 1).any(|cell| repeats_name(cell) == Some(true));
+        let is_named_twice =
+            cells.iter().skip(STATE + 1).any(|cell| repeats_name(cell) == Some(true));
         Self { cells, is_unhealthy: is_unhealthy(row), is_named_twice }
     }
 }
@@ -158,20 +198,36 @@ fn is_unhealthy(row: &MemberRow) -> bool {
 const DOWN_CODES: &[Code] = &[Code::MEMBER_DOWN, Code::QUORUM_LOST];
 
 fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
-    let Some((row, healthy)) = diagnosis.cluster.as_ref().and_then(|row| Some((row, row.healthy?))) else {
+    let Some((row, healthy)) = diagnosis.cluster.as_ref().and_then(|row| Some((row, row.healthy?)))
+    else {
         return words.members.to_owned();
     };
     let is_named = |row: &&MemberRow| {
-        let reports_member_down = |finding: &&Finding| finding.state == State::Active && DOWN_CODES.contains(&finding.code);
-        diagnosis.findings.iter().filter(reports_member_down).any(|finding| finding.members.contains(&row.key))
+        let reports_member_down = |finding: &&Finding| {
+            finding.state == State::Active && DOWN_CODES.contains(&finding.code)
+        };
+        diagnosis
+            .findings
+            .iter()
+            .filter(reports_member_down)
+            .any(|finding| finding.members.contains(&row.key))
     };
     let is_voter = |row: &&MemberRow| row.role.is_none_or(|role| role != "learner");
-    let unhealthy = diagnosis.members.iter().filter(is_voter).filter(|row| is_unhealthy(row) || is_named(row)).count() as u64;
+    let unhealthy = diagnosis
+        .members
+        .iter()
+        .filter(is_voter)
+        .filter(|row| is_unhealthy(row) || is_named(row))
+        .count() as u64;
     // Members that were not asked count as unknown, not as unhealthy.
     let unknown = row.voters.saturating_sub(healthy).saturating_sub(unhealthy);
     let count = |n: u64| n.to_string();
-    let values =
-        [("voters", count(row.voters)), ("quorum", count(row.quorum)), ("healthy", count(healthy)), ("n", count(unknown))];
+    let values = [
+        ("voters", count(row.voters)),
+        ("quorum", count(row.quorum)),
+        ("healthy", count(healthy)),
+        ("n", count(unknown)),
+    ];
     let sentence = match (healthy < row.voters, unknown) {
         (false, _) => words.members_all,
         (true, 0) => words.members_short,
@@ -183,8 +239,11 @@ fn title(diagnosis: &Diagnosis, words: &TextWords) -> String {
 fn cells(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Vec<String> {
     let address = |url: &Untrusted| name(url).split("://").last().unwrap_or_default().to_owned();
     // Show a peer address without its port, which clients cannot use.
-    let host_only = |url: &Untrusted| address(url).rsplit_once(':').map_or_else(|| address(url), |(host, _)| host.to_owned());
-    let address = row.endpoints.first().map(address).or_else(|| row.addresses.first().map(host_only));
+    let host_only = |url: &Untrusted| {
+        address(url).rsplit_once(':').map_or_else(|| address(url), |(host, _)| host.to_owned())
+    };
+    let address =
+        row.endpoints.first().map(address).or_else(|| row.addresses.first().map(host_only));
     let cells = [
         Some(name(&row.key)),
         Some(state(words, row)),
@@ -202,13 +261,17 @@ fn cells(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Vec<Strin
 /// Returns the text of the state column. A healthy member shows its role.
 fn state(words: &TextWords, row: &MemberRow) -> String {
     // Omit the role of an unhealthy follower, which adds nothing.
-    let role = row.role.filter(|role| !is_unhealthy(row) || *role != "follower").map(|role| lookup_text(words.roles, role));
+    let role = row
+        .role
+        .filter(|role| !is_unhealthy(row) || *role != "follower")
+        .map(|role| lookup_text(words.roles, role));
     let health = row.state.map(|state| lookup_text(words.conditions, state));
     let health = health.or_else(|| row.health.map(|health| lookup_text(words.healths, health)));
     match (health.filter(|_| is_unhealthy(row)), role) {
-        (Some(health), Some(role)) => {
-            fill(words.health_and_role, &Values::from([("health", health.to_owned()), ("role", role.to_owned())]))
-        }
+        (Some(health), Some(role)) => fill(
+            words.health_and_role,
+            &Values::from([("health", health.to_owned()), ("role", role.to_owned())]),
+        ),
         (ill, role) => ill.or(role).or(health).unwrap_or_default().to_owned(),
     }
 }
@@ -218,7 +281,12 @@ fn compared(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Option
     match diagnosis.verdict.compare? {
         "db" => {
             let size = bytes(row.db_bytes?);
-            let of_quota = |quota| fill(words.of_quota, &Values::from([("size", size.clone()), ("quota", bytes(quota))]));
+            let of_quota = |quota| {
+                fill(
+                    words.of_quota,
+                    &Values::from([("size", size.clone()), ("quota", bytes(quota))]),
+                )
+            };
             Some(row.db_quota_bytes.map_or_else(|| size.clone(), of_quota))
         }
         "index" => row.index.map(|index| index.to_string()),
@@ -226,8 +294,16 @@ fn compared(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Option
     }
 }
 
-/// Returns the 99th percentile of a member's histogram. Prefers the window between two samples if it has enough operations.
-pub(super) fn member_p99(diagnosis: &Diagnosis, member: &Untrusted, metric: &str) -> Option<Quantile> {
-    let histograms = diagnosis.measurements.iter().filter(|m| m.name == metric && m.member.as_ref() == Some(member));
+/// Returns the 99th percentile of a member's histogram. Prefers the window between two samples if
+/// it has enough operations.
+pub(super) fn member_p99(
+    diagnosis: &Diagnosis,
+    member: &Untrusted,
+    metric: &str,
+) -> Option<Quantile> {
+    let histograms = diagnosis
+        .measurements
+        .iter()
+        .filter(|m| m.name == metric && m.member.as_ref() == Some(member));
     histograms.filter(|m| m.p99.is_some()).min_by_key(|m| m.window != "between samples")?.p99
 }

@@ -1,4 +1,5 @@
-//! Renders a diagnosis, with one file or folder for each output format. Renderers print only the contents of the diagnosis and look nothing up.
+//! Renders a diagnosis, with one file or folder for each output format. Renderers print only the
+//! contents of the diagnosis and look nothing up.
 
 mod answer;
 mod certainty;

@@ -1,4 +1,5 @@
-//! Borderless tables, laid out by `comfy-table`. Columns fit their content and wrap if the table is too wide.
+//! Borderless tables, laid out by `comfy-table`. Columns fit their content and wrap if the table is
+//! too wide.
 
 use std::io::{self, Write};
 
@@ -12,7 +13,8 @@ use crate::text::escape;
 /// The number of spaces between columns.
 const GAP: u16 = 2;
 
-/// Maximum display width of a cell's text, before wrapping. Without it, a name of a megabyte would ruin the table.
+/// Maximum display width of a cell's text, before wrapping. Without it, a name of a megabyte would
+/// ruin the table.
 const MAX_CELL_WIDTH: usize = 240;
 
 /// The text of a table cell and its style.
@@ -60,12 +62,21 @@ impl From<&str> for Cell {
 ///
 /// # Errors
 /// When the output cannot be written.
-pub fn write(out: &mut dyn Write, indent: &str, width: usize, rows: &[Vec<Cell>]) -> io::Result<()> {
+pub fn write(
+    out: &mut dyn Write,
+    indent: &str,
+    width: usize,
+    rows: &[Vec<Cell>],
+) -> io::Result<()> {
     if rows.is_empty() {
         return Ok(());
     }
     let mut table = Table::new();
-    table.load_style(NOTHING).set_content_arrangement(ContentArrangement::Dynamic).enforce_styling().style_text_only();
+    table
+        .load_style(NOTHING)
+        .set_content_arrangement(ContentArrangement::Dynamic)
+        .enforce_styling()
+        .style_text_only();
     // The gap after the last column is trimmed, so it does not count towards the width.
     let room = width.saturating_sub(indent.len()) + usize::from(GAP);
     table.set_width(u16::try_from(room).unwrap_or(u16::MAX));
@@ -79,14 +90,21 @@ pub fn write(out: &mut dyn Write, indent: &str, width: usize, rows: &[Vec<Cell>]
 /// Returns the width of the table if nothing is wrapped.
 pub fn natural_width(rows: &[Vec<Cell>]) -> usize {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let widest = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.text.width()).max().unwrap_or(0);
+    let widest = |column: usize| {
+        rows.iter()
+            .filter_map(|row| row.get(column))
+            .map(|cell| cell.text.width())
+            .max()
+            .unwrap_or(0)
+    };
     (0..columns).map(widest).sum::<usize>() + usize::from(GAP) * columns.saturating_sub(1)
 }
 
 /// Returns the rows without the columns in which every cell is empty.
 pub(super) fn without_empty_columns(rows: &[Vec<Cell>]) -> Vec<Vec<Cell>> {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let has_content = |at: &usize| rows.iter().any(|row| row.get(*at).is_some_and(|cell| !cell.is_empty()));
+    let has_content =
+        |at: &usize| rows.iter().any(|row| row.get(*at).is_some_and(|cell| !cell.is_empty()));
     let kept: Vec<usize> = (0..columns).filter(has_content).collect();
     rows.iter().map(|row| kept.iter().filter_map(|at| row.get(*at).cloned()).collect()).collect()
 }
@@ -96,7 +114,8 @@ mod tests {
     use super::*;
 
     fn shown(width: usize, rows: &[&[&str]]) -> Vec<String> {
-        let rows: Vec<Vec<Cell>> = rows.iter().map(|row| row.iter().map(|text| Cell::from(*text)).collect()).collect();
+        let rows: Vec<Vec<Cell>> =
+            rows.iter().map(|row| row.iter().map(|text| Cell::from(*text)).collect()).collect();
         let mut out = Vec::new();
         write(&mut out, "  ", width, &rows).unwrap();
         String::from_utf8(out).unwrap().lines().map(str::to_owned).collect()
@@ -121,7 +140,8 @@ mod tests {
 
     #[test]
     fn the_natural_width_is_that_of_the_widest_cells_and_the_gaps_between_them() {
-        let rows = [vec![Cell::from("member"), Cell::from("healthy")], vec![Cell::from("数据库一号")]];
+        let rows =
+            [vec![Cell::from("member"), Cell::from("healthy")], vec![Cell::from("数据库一号")]];
         assert_eq!(natural_width(&rows), 10 + 2 + 7);
         assert_eq!(natural_width(&[]), 0);
     }

@@ -2,7 +2,8 @@
 
 use crate::diagnosis::Quantile;
 
-/// Formats seconds as `100 µs`, `8 ms` or `1.024 s`. The bounds of etcd's buckets are printed exactly.
+/// Formats seconds as `100 µs`, `8 ms` or `1.024 s`. The bounds of etcd's buckets are printed
+/// exactly.
 pub(super) fn seconds(seconds: f64) -> String {
     let (factor, unit) = unit(seconds);
     format!("{} {unit}", rounded(seconds * factor))
@@ -97,12 +98,29 @@ mod tests {
         assert_eq!([0.008, 0.512, 4.096].map(axis_label), ["8 ms", "0.5 s", "4 s"]);
         let quantile = |gt, le| bucket(Quantile { gt, le });
         assert_eq!(
-            [quantile(0.0, Some(0.001)), quantile(0.008, Some(0.016)), quantile(0.512, Some(1.024)), quantile(8.192, None)],
+            [
+                quantile(0.0, Some(0.001)),
+                quantile(0.008, Some(0.016)),
+                quantile(0.512, Some(1.024)),
+                quantile(8.192, None)
+            ],
             ["≤ 1 ms", "8–16 ms", "0.512–1.024 s", "> 8.192 s"]
         );
-        assert_eq!([bytes(900), bytes(20_480), bytes(2_147_483_648)], ["900 B", "20.5 kB", "2.1 GB"]);
-        assert_eq!([span(45_000_000), span(600_000_000), span(518_400_000_000)], ["45 s", "10 min", "6 d"]);
-        let shares = [share(292_001, 292_136), share(1, 292_136), share(292_135, 292_136), share(5, 5), share(1, 3)];
+        assert_eq!(
+            [bytes(900), bytes(20_480), bytes(2_147_483_648)],
+            ["900 B", "20.5 kB", "2.1 GB"]
+        );
+        assert_eq!(
+            [span(45_000_000), span(600_000_000), span(518_400_000_000)],
+            ["45 s", "10 min", "6 d"]
+        );
+        let shares = [
+            share(292_001, 292_136),
+            share(1, 292_136),
+            share(292_135, 292_136),
+            share(5, 5),
+            share(1, 3),
+        ];
         assert_eq!(shares, ["99.95 %", "< 0.01 %", "> 99.99 %", "100 %", "33.33 %"]);
     }
 }

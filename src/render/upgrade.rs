@@ -13,7 +13,8 @@ use crate::{
 };
 
 /// The requirement states in report order, each with the index of its title.
-const PARTS: [(Readiness, usize); 3] = [(Readiness::NotYet, 0), (Readiness::CannotTell, 1), (Readiness::Ready, 2)];
+const PARTS: [(Readiness, usize); 3] =
+    [(Readiness::NotYet, 0), (Readiness::CannotTell, 1), (Readiness::Ready, 2)];
 
 fn answer(upgrade: &Upgrade, words: &UpgradeWords) -> &'static str {
     let ([ready, cannot_tell, not_yet], [downgrade, _]) = (words.answers, words.downgrade);
@@ -28,15 +29,20 @@ fn answer(upgrade: &Upgrade, words: &UpgradeWords) -> &'static str {
 }
 
 /// Groups the requirements by state, with a title for each group.
-fn parts<'u>(upgrade: &'u Upgrade, words: &UpgradeWords) -> Vec<(&'static str, Vec<&'u Requirement>)> {
+fn parts<'u>(
+    upgrade: &'u Upgrade,
+    words: &UpgradeWords,
+) -> Vec<(&'static str, Vec<&'u Requirement>)> {
     let group = |(state, title): (Readiness, usize)| {
-        let all: Vec<&Requirement> = upgrade.requirements.iter().filter(|requirement| requirement.state == state).collect();
+        let all: Vec<&Requirement> =
+            upgrade.requirements.iter().filter(|requirement| requirement.state == state).collect();
         (words.titles.get(title).copied().unwrap_or_default(), all)
     };
     PARTS.into_iter().map(group).filter(|(_, all)| !all.is_empty()).collect()
 }
 
-/// Returns the title and the steps of the upgrade or downgrade. Upgrade steps are shown only once all requirements are met.
+/// Returns the title and the steps of the upgrade or downgrade. Upgrade steps are shown only once
+/// all requirements are met.
 fn steps<'u>(upgrade: &'u Upgrade, words: &UpgradeWords) -> (&'static str, &'u [String]) {
     let ([.., up], [_, down]) = (words.titles, words.downgrade);
     let shows_steps = upgrade.downgrade || upgrade.answer == Readiness::Ready;
@@ -47,12 +53,26 @@ fn steps<'u>(upgrade: &'u Upgrade, words: &UpgradeWords) -> (&'static str, &'u [
 ///
 /// # Errors
 /// When the output cannot be written.
-pub fn text(upgrade: &Upgrade, words: &UpgradeWords, width: usize, out: &mut dyn Write) -> io::Result<()> {
-    wrap::item(out, width, "", &format!("{}{}{}", answer(upgrade, words), words.marks.colon, upgrade.headline))?;
+pub fn text(
+    upgrade: &Upgrade,
+    words: &UpgradeWords,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    wrap::item(
+        out,
+        width,
+        "",
+        &format!("{}{}{}", answer(upgrade, words), words.marks.colon, upgrade.headline),
+    )?;
     for (title, requirements) in parts(upgrade, words) {
         writeln!(out, "\n{title}\n")?;
         for requirement in requirements {
-            let at = requirement.evidence.first().map(|shown| words.marks.aside(&shown.quote.place())).unwrap_or_default();
+            let at = requirement
+                .evidence
+                .first()
+                .map(|shown| words.marks.aside(&shown.quote.place()))
+                .unwrap_or_default();
             wrap::item(out, width, "- ", &format!("{}{at}", requirement.says))?;
             if let Some(command) = &requirement.command {
                 writeln!(out, "    {}", escape(command))?;

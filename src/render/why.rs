@@ -11,7 +11,8 @@ use crate::{
     words::{Marks, Values, WhyWords, Words, fill, join_list},
 };
 
-/// Maximum number of consequences. This and the following limits keep the explanation on one screen.
+/// Maximum number of consequences. This and the following limits keep the explanation on one
+/// screen.
 const MAX_CONSEQUENCES: usize = 6;
 const MAX_OTHER_CAUSES: usize = 5;
 const MAX_EVIDENCE_KINDS: usize = 5;
@@ -48,21 +49,36 @@ pub(super) struct Item {
 }
 
 /// Returns the non-empty sections of the explanation, except the evidence lines.
-pub(super) fn parts(diagnosis: &Diagnosis, why: &Why, answer: &Answer<'_>, words: &Words) -> Vec<Part> {
+pub(super) fn parts(
+    diagnosis: &Diagnosis,
+    why: &Why,
+    answer: &Answer<'_>,
+    words: &Words,
+) -> Vec<Part> {
     let builder = ItemBuilder { diagnosis, words, why: &words.why };
     let is_healthy = matches!(diagnosis.verdict.primary, Some(Code::HEALTHY | Code::TRANSIENT));
     // For a cluster that is certainly healthy, do not list causes that lack evidence.
     let is_certain = is_healthy && diagnosis.verdict.confidence == Confidence::High;
     let follow = builder.consequences(&why.tree, answer);
-    // Skip causes shown elsewhere: among the consequences, in a healthy answer that names a past fault, or among the leads.
+    // Skip causes shown elsewhere: among the consequences, in a healthy answer that names a past
+    // fault, or among the leads.
     let is_new = |other: &&Other| match &other.against {
         Against::Missing { .. } => diagnosis.verdict.primary.is_some() && !is_certain,
         Against::Follows { .. } => !is_healthy && !is_among(&follow, other.code),
         _ => !is_healthy,
     };
-    let others = why.others.iter().filter(is_new).take(if is_healthy { MAX_OPEN_CAUSES } else { MAX_OTHER_CAUSES });
-    let looked_at =
-        why.looked_at.iter().filter(|_| is_healthy).take(MAX_EVIDENCE_KINDS).map(|looked| builder.looked(looked)).collect();
+    let others = why.others.iter().filter(is_new).take(if is_healthy {
+        MAX_OPEN_CAUSES
+    } else {
+        MAX_OTHER_CAUSES
+    });
+    let looked_at = why
+        .looked_at
+        .iter()
+        .filter(|_| is_healthy)
+        .take(MAX_EVIDENCE_KINDS)
+        .map(|looked| builder.looked(looked))
+        .collect();
     let gaps = diagnosis.undecided.iter().filter(|_| is_healthy).map(|gap| Item {
         text: in_sentence(&gap.why),
         command: Some(gap.ask.clone()),
@@ -94,19 +110,35 @@ struct ItemBuilder<'a> {
 impl ItemBuilder<'_> {
     /// Returns the consequences of the finding that the verdict names.
     fn consequences(&self, tree: &[Branch], answer: &Answer<'_>) -> Vec<Item> {
-        let at = answer.finding().and_then(|named| self.diagnosis.findings.iter().position(|f| std::ptr::eq(f, named)));
+        let at = answer
+            .finding()
+            .and_then(|named| self.diagnosis.findings.iter().position(|f| std::ptr::eq(f, named)));
         let mut remaining = MAX_CONSEQUENCES;
-        at.and_then(|at| branch_of(tree, at)).map(|branch| self.below(branch, &mut remaining)).unwrap_or_default()
+        at.and_then(|at| branch_of(tree, at))
+            .map(|branch| self.below(branch, &mut remaining))
+            .unwrap_or_default()
     }
 
     fn below(&self, branch: &Branch, remaining: &mut usize) -> Vec<Item> {
         let mut out = Vec::new();
         for branch in &branch.follows {
-            let Some(finding) = self.diagnosis.findings.get(branch.finding).filter(|_| *remaining > 0) else { break };
+            let Some(finding) =
+                self.diagnosis.findings.get(branch.finding).filter(|_| *remaining > 0)
+            else {
+                break;
+            };
             *remaining -= 1;
-            let place = line_of(self.diagnosis, finding, &self.words.text).map(|line| line.place).unwrap_or_default();
+            let place = line_of(self.diagnosis, finding, &self.words.text)
+                .map(|line| line.place)
+                .unwrap_or_default();
             let (name, sentence) = (branch.code.to_string(), in_sentence(&finding.says));
-            out.push(Item { name, text: sentence, place, command: None, below: self.below(branch, remaining) });
+            out.push(Item {
+                name,
+                text: sentence,
+                place,
+                command: None,
+                below: self.below(branch, remaining),
+            });
         }
         out
     }
@@ -123,14 +155,23 @@ impl ItemBuilder<'_> {
 
     fn other(&self, other: &Other) -> Item {
         let (says, command) = match &other.against {
-            Against::Behind { by } => (lookup_text(self.why.behind, measure_name(*by)).to_owned(), None),
-            Against::Follows { from } => (fill(self.why.caused, &Values::from([("from", from.to_string())])), None),
+            Against::Behind { by } => {
+                (lookup_text(self.why.behind, measure_name(*by)).to_owned(), None)
+            }
+            Against::Follows { from } => {
+                (fill(self.why.caused, &Values::from([("from", from.to_string())])), None)
+            }
             Against::Over { last } => {
-                let last = last.as_ref().map(|last| ("last", readable(&last.escaped().to_string())));
+                let last =
+                    last.as_ref().map(|last| ("last", readable(&last.escaped().to_string())));
                 (fill(self.why.over, &last.into_iter().collect()), None)
             }
-            Against::NotShown { looked_at } => (fill(self.why.not_shown, &self.kinds(looked_at)), None),
-            Against::Missing { missing, ask } => (fill(self.why.missing, &self.kinds(missing)), Some(ask.clone())),
+            Against::NotShown { looked_at } => {
+                (fill(self.why.not_shown, &self.kinds(looked_at)), None)
+            }
+            Against::Missing { missing, ask } => {
+                (fill(self.why.missing, &self.kinds(missing)), Some(ask.clone()))
+            }
         };
         Item { name: other.code.to_string(), text: says, command, ..Item::default() }
     }
@@ -138,18 +179,32 @@ impl ItemBuilder<'_> {
     fn lead(&self, lead: &Lead) -> Item {
         let values = Values::from([("signs", lead.signs.to_string()), ("of", lead.of.to_string())]);
         let fits = (lead.signs > 0).then(|| fill(self.why.fits, &values));
-        let alike = lead.percent.map(|n| fill(self.why.alike, &Values::from([("percent", n.to_string())])));
-        let says = fits.into_iter().chain(alike).collect::<Vec<_>>().join(self.words.answer.list[2]);
-        let command = self.diagnosis.undecided.iter().find(|gap| gap.code == lead.code).map(|gap| gap.ask.clone());
+        let alike =
+            lead.percent.map(|n| fill(self.why.alike, &Values::from([("percent", n.to_string())])));
+        let says =
+            fits.into_iter().chain(alike).collect::<Vec<_>>().join(self.words.answer.list[2]);
+        let command = self
+            .diagnosis
+            .undecided
+            .iter()
+            .find(|gap| gap.code == lead.code)
+            .map(|gap| gap.ask.clone());
         let place = lead.evidence.first().map(|shown| place(shown, None)).unwrap_or_default();
         Item { name: lead.code.to_string(), text: says, place, command, below: Vec::new() }
     }
 
     fn looked(&self, looked: &Looked) -> Item {
         let more = looked.codes.len().saturating_sub(MAX_CODES_PER_KIND);
-        let more = (more > 0).then(|| fill(self.why.more, &Values::from([("n", more.to_string())])));
-        let codes = looked.codes.iter().take(MAX_CODES_PER_KIND).map(|code| code.as_str()).chain(more.as_deref());
-        let values = Values::from([("codes", join_list(codes, self.words.answer.list[0], self.why.or))]);
+        let more =
+            (more > 0).then(|| fill(self.why.more, &Values::from([("n", more.to_string())])));
+        let codes = looked
+            .codes
+            .iter()
+            .take(MAX_CODES_PER_KIND)
+            .map(|code| code.as_str())
+            .chain(more.as_deref());
+        let values =
+            Values::from([("codes", join_list(codes, self.words.answer.list[0], self.why.or))]);
         let name = lookup_text(self.why.kinds, looked.kind).to_owned();
         Item { name, text: fill(self.why.would_show, &values), ..Item::default() }
     }
@@ -157,7 +212,9 @@ impl ItemBuilder<'_> {
 
 /// Finds the branch of the finding with index `at`, at any depth.
 fn branch_of(tree: &[Branch], at: usize) -> Option<&Branch> {
-    tree.iter().find_map(|branch| if branch.finding == at { Some(branch) } else { branch_of(&branch.follows, at) })
+    tree.iter().find_map(|branch| {
+        if branch.finding == at { Some(branch) } else { branch_of(&branch.follows, at) }
+    })
 }
 
 fn measure_name(measure: Measure) -> &'static str {

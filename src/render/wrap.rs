@@ -15,7 +15,8 @@ const CLOSING: &str = "，。、；：！？）」』》〉】〕…";
 /// Chinese and Japanese opening punctuation, which must not end a line.
 const OPENING: &str = "（「『《〈【〔";
 
-/// Writes `words` after the prefix `mark`, wrapped at `width` columns, with further lines indented by the width of the prefix.
+/// Writes `words` after the prefix `mark`, wrapped at `width` columns, with further lines indented
+/// by the width of the prefix.
 ///
 /// # Errors
 /// When the output cannot be written.
@@ -48,24 +49,31 @@ pub fn lines(words: &str, width: usize) -> Vec<String> {
     lines
 }
 
-/// Moves one character down if the last line would hold a single Chinese character, since most Chinese words have two.
+/// Moves one character down if the last line would hold a single Chinese character, since most
+/// Chinese words have two.
 fn avoid_orphan_character(lines: &mut [String]) {
     let [.., before, last] = lines else { return };
     let is_letter = |c: &char| is_wide(*c) && !CLOSING.contains(*c) && !OPENING.contains(*c);
-    let is_alone = last.chars().next().is_some_and(|c| is_letter(&c)) && last.chars().skip(1).all(|c| CLOSING.contains(c));
+    let is_alone = last.chars().next().is_some_and(|c| is_letter(&c))
+        && last.chars().skip(1).all(|c| CLOSING.contains(c));
     let mut end = before.chars().rev();
-    if let (true, Some(c), Some(_)) = (is_alone, end.next().filter(is_letter), end.next().filter(|c| !OPENING.contains(*c))) {
+    if let (true, Some(c), Some(_)) =
+        (is_alone, end.next().filter(is_letter), end.next().filter(|c| !OPENING.contains(*c)))
+    {
         before.truncate(before.len() - c.len_utf8());
         before.truncate(before.trim_end().len());
         last.insert(0, c);
     }
 }
 
-/// Splits a word at the possible line breaks next to wide characters, since Chinese is written without spaces.
+/// Splits a word at the possible line breaks next to wide characters, since Chinese is written
+/// without spaces.
 fn pieces(word: &str) -> Vec<&str> {
     let (mut pieces, mut start, mut before) = (Vec::new(), 0, None);
     for (at, c) in word.char_indices() {
-        let can_break = before.is_some_and(|b| (is_wide(b) || is_wide(c)) && !CLOSING.contains(c) && !OPENING.contains(b));
+        let can_break = before.is_some_and(|b| {
+            (is_wide(b) || is_wide(c)) && !CLOSING.contains(c) && !OPENING.contains(b)
+        });
         if can_break {
             pieces.extend(word.get(start..at));
             start = at;
@@ -80,7 +88,8 @@ fn is_wide(c: char) -> bool {
     c.width() == Some(2)
 }
 
-/// Wraps a quoted line, keeping all of its text and its inner spacing. Breaks at a separator near the right edge, or else anywhere.
+/// Wraps a quoted line, keeping all of its text and its inner spacing. Breaks at a separator near
+/// the right edge, or else anywhere.
 pub(super) fn quoted(words: &str, width: usize) -> Vec<String> {
     let width = width.max(2);
     let (mut lines, mut rest) = (Vec::new(), words);
@@ -94,12 +103,17 @@ pub(super) fn quoted(words: &str, width: usize) -> Vec<String> {
             }
             edge = at + c.len_utf8();
             // A break in the first half would leave too much of the line empty.
-            good = if matches!(c, ' ' | ',' | ';' | '&' | '|') && taken * 2 > width { edge } else { good };
+            good = if matches!(c, ' ' | ',' | ';' | '&' | '|') && taken * 2 > width {
+                edge
+            } else {
+                good
+            };
         }
         if taken <= width {
             break;
         }
-        let (line, behind) = rest.split_at_checked(if good > 0 { good } else { edge }).unwrap_or((rest, ""));
+        let (line, behind) =
+            rest.split_at_checked(if good > 0 { good } else { edge }).unwrap_or((rest, ""));
         lines.push(line.trim_end().to_owned());
         rest = behind.trim_start();
     }
@@ -131,15 +145,23 @@ const MIN_PREFIX_COLUMNS: usize = 12;
 
 /// Returns the final reason of an error chain of the form `context: context: reason`.
 pub(super) fn reason(words: &str) -> Option<&str> {
-    let is_reason = |part: &&str| part.contains(' ') && part.chars().all(|c| c.is_alphabetic() || " '/-.".contains(c));
-    let parts = words.split(": ").skip(1).map(|part| part.split(['"', '(', ')', ',']).next().unwrap_or_default().trim());
+    let is_reason = |part: &&str| {
+        part.contains(' ') && part.chars().all(|c| c.is_alphabetic() || " '/-.".contains(c))
+    };
+    let parts = words
+        .split(": ")
+        .skip(1)
+        .map(|part| part.split(['"', '(', ')', ',']).next().unwrap_or_default().trim());
     parts.filter(is_reason).last()
 }
 
-/// Truncates text to `width` columns. If it contains a reason, keeps the reason and cuts the text before it.
+/// Truncates text to `width` columns. If it contains a reason, keeps the reason and cuts the text
+/// before it.
 pub(super) fn cut_keeping_reason(words: &str, width: usize) -> String {
     match reason(words).filter(|reason| reason.width() + MIN_PREFIX_COLUMNS < width) {
-        Some(reason) if words.width() > width => format!("{} {reason}", cut_at_word(words, width - reason.width() - 1)),
+        Some(reason) if words.width() > width => {
+            format!("{} {reason}", cut_at_word(words, width - reason.width() - 1))
+        }
         _ => cut(words, width),
     }
 }
@@ -147,7 +169,10 @@ pub(super) fn cut_keeping_reason(words: &str, width: usize) -> String {
 /// Truncates text to `width` columns at a word boundary, unless that would waste half of the width.
 pub(super) fn cut_at_word(words: &str, width: usize) -> String {
     let cut = cut(words, width);
-    let whole = cut.strip_suffix('…').filter(|_| cut != words).and_then(|cut| Some(cut.rsplit_once(' ')?.0));
+    let whole = cut
+        .strip_suffix('…')
+        .filter(|_| cut != words)
+        .and_then(|cut| Some(cut.rsplit_once(' ')?.0));
     match whole.filter(|whole| whole.width() * 2 > width) {
         Some(whole) => format!("{}…", whole.trim_end_matches([',', ':', ' '])),
         None => cut,
@@ -168,7 +193,10 @@ mod tests {
     #[test]
     fn a_cut_line_keeps_its_reason() {
         let refused = "failed to dial 8e940cdc23cc3c0f on stream MsgApp (x509: certificate has expired or is not yet valid: current time 2026)";
-        assert_eq!(cut_keeping_reason(refused, 64), "failed to dial… certificate has expired or is not yet valid");
+        assert_eq!(
+            cut_keeping_reason(refused, 64),
+            "failed to dial… certificate has expired or is not yet valid"
+        );
         assert_eq!(cut_keeping_reason("no reason stands in these words", 12), "no reason s…");
         assert_eq!(cut_keeping_reason("short: it fits", 20), "short: it fits");
     }
@@ -185,7 +213,14 @@ mod tests {
         assert_eq!(quoted("USER  PID   PPID", 40), ["USER  PID   PPID"]);
         let zap = r#"{"level":"warn","caller":"rafthttp/probing_status.go:68","msg":"prober"}"#;
         let broken = quoted(zap, 30);
-        assert_eq!(broken, [r#"{"level":"warn","#, r#""caller":"rafthttp/probing_sta"#, r#"tus.go:68","msg":"prober"}"#]);
+        assert_eq!(
+            broken,
+            [
+                r#"{"level":"warn","#,
+                r#""caller":"rafthttp/probing_sta"#,
+                r#"tus.go:68","msg":"prober"}"#
+            ]
+        );
         assert_eq!(broken.concat(), zap);
         assert_eq!(quoted("无法打开文件", 5), ["无法", "打开", "文件"]);
     }

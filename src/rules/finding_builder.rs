@@ -1,6 +1,8 @@
-//! The result of a rule: the members at fault, the evidence, and what is known about recovery, certainty and harm.
+//! The result of a rule: the members at fault, the evidence, and what is known about recovery,
+//! certainty and harm.
 //!
-//! Severity, state, confidence and impact are derived from these in one place: [`FindingBuilder::ratings`].
+//! Severity, state, confidence and impact are derived from these in one place:
+//! [`FindingBuilder::ratings`].
 
 use std::collections::BTreeMap;
 
@@ -16,7 +18,10 @@ use super::{
 };
 use crate::{
     bundle::Quote,
-    diagnosis::{Confidence, DefectRow, Evidence, Finding, Gap, Impact, Link, Moment, Outcome, Severity, State},
+    diagnosis::{
+        Confidence, DefectRow, Evidence, Finding, Gap, Impact, Link, Moment, Outcome, Severity,
+        State,
+    },
     facts::{Facts, MemberIndex, MemberLog, Recovery},
     parse::logbook::Mark,
     text::Untrusted,
@@ -27,7 +32,8 @@ use crate::{
 pub(super) enum RuleResult {
     Pass,
     Fail(Vec<FindingBuilder>),
-    /// The deciding evidence is missing. Holds an open question if a symptom points to this diagnosis.
+    /// The deciding evidence is missing. Holds an open question if a symptom points to this
+    /// diagnosis.
     Unknown(Option<OpenQuestion>),
     NotApplicable,
 }
@@ -56,7 +62,11 @@ impl OpenQuestion {
     }
 
     /// Sets the members that the question concerns.
-    pub(super) fn for_members(mut self, facts: &Facts, members: impl IntoIterator<Item = MemberIndex>) -> Self {
+    pub(super) fn for_members(
+        mut self,
+        facts: &Facts,
+        members: impl IntoIterator<Item = MemberIndex>,
+    ) -> Self {
         self.members = members.into_iter().collect();
         let keys: Vec<Untrusted> = self.members.iter().map(|at| facts.key(*at)).collect();
         self.values.extend((!keys.is_empty()).then(|| ("members", list(&keys))));
@@ -64,7 +74,12 @@ impl OpenQuestion {
     }
 
     /// Sets the member that the question concerns, or the host name if the member is unknown.
-    pub(super) fn for_host(mut self, facts: &Facts, member: Option<MemberIndex>, host: Option<&Untrusted>) -> Self {
+    pub(super) fn for_host(
+        mut self,
+        facts: &Facts,
+        member: Option<MemberIndex>,
+        host: Option<&Untrusted>,
+    ) -> Self {
         self.values.extend(host.map(|host| ("members", host.escaped().to_string())));
         self.for_members(facts, member)
     }
@@ -100,7 +115,8 @@ impl Harm {
     }
 }
 
-/// Collects a finding before it is put into words. By default it is active, has medium confidence and the rule's severity.
+/// Collects a finding before it is put into words. By default it is active, has medium confidence
+/// and the rule's severity.
 pub(super) struct FindingBuilder {
     variant: &'static str,
     max_severity: Severity,
@@ -125,7 +141,8 @@ pub(super) struct FindingBuilder {
 }
 
 impl FindingBuilder {
-    /// Starts a finding with a page sentence and its first evidence. Every finding needs at least one line.
+    /// Starts a finding with a page sentence and its first evidence. Every finding needs at least
+    /// one line.
     pub(super) fn new(variant: &'static str, shown_by: Evidence) -> Self {
         Self {
             variant,
@@ -150,7 +167,10 @@ impl FindingBuilder {
     }
 
     /// Starts a finding from several lines, or returns `None` if there are none.
-    pub(super) fn from_lines(variant: &'static str, lines: impl IntoIterator<Item = Evidence>) -> Option<Self> {
+    pub(super) fn from_lines(
+        variant: &'static str,
+        lines: impl IntoIterator<Item = Evidence>,
+    ) -> Option<Self> {
         let mut lines = lines.into_iter();
         let mut draft = Self::new(variant, lines.next()?);
         draft.show(lines);
@@ -161,9 +181,14 @@ impl FindingBuilder {
     pub(super) fn join(&mut self, other: Self) {
         self.is_agreed &= other.is_agreed;
         self.is_guess |= other.is_guess;
-        self.first_seen =
-            [self.first_seen.take(), other.first_seen].into_iter().flatten().min_by_key(|seen| (seen.at.is_none(), seen.at));
-        self.last_seen = [self.last_seen.take(), other.last_seen].into_iter().flatten().max_by_key(|seen| seen.at);
+        self.first_seen = [self.first_seen.take(), other.first_seen]
+            .into_iter()
+            .flatten()
+            .min_by_key(|seen| (seen.at.is_none(), seen.at));
+        self.last_seen = [self.last_seen.take(), other.last_seen]
+            .into_iter()
+            .flatten()
+            .max_by_key(|seen| seen.at);
         self.count = self.count.zip(other.count).map(|(one, more)| one + more);
         self.seen_by.extend(other.seen_by);
         let members: Vec<MemberIndex> = self.members.iter().copied().chain(other.members).collect();
@@ -181,7 +206,8 @@ impl FindingBuilder {
         if self.is_over { self } else { self.reword(variant) }
     }
 
-    /// Adds evidence, skipping lines with identical text, such as the same response collected on two nodes.
+    /// Adds evidence, skipping lines with identical text, such as the same response collected on
+    /// two nodes.
     pub(super) fn show(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
         for line in lines {
             if self.evidence.iter().all(|shown| shown.quote.excerpt() != line.quote.excerpt()) {
@@ -191,10 +217,13 @@ impl FindingBuilder {
         self
     }
 
-    /// Puts lines first for comparison. Identical lines are kept, since two members with the same value can be the fault.
+    /// Puts lines first for comparison. Identical lines are kept, since two members with the same
+    /// value can be the fault.
     pub(super) fn show_first(&mut self, lines: impl IntoIterator<Item = Evidence>) -> &mut Self {
         let lines: Vec<Evidence> = lines.into_iter().collect();
-        self.evidence.retain(|shown| !lines.iter().any(|line| line.quote.citation() == shown.quote.citation()));
+        self.evidence.retain(|shown| {
+            !lines.iter().any(|line| line.quote.citation() == shown.quote.citation())
+        });
         self.evidence.splice(0..0, lines);
         self
     }
@@ -222,13 +251,15 @@ impl FindingBuilder {
         self
     }
 
-    /// Lowers the confidence by one level, for evidence that shows a fault but not specifically this one.
+    /// Lowers the confidence by one level, for evidence that shows a fault but not specifically
+    /// this one.
     pub(super) fn lower_confidence(&mut self) -> &mut Self {
         (self.is_agreed, self.is_guess) = (false, !self.is_agreed);
         self
     }
 
-    /// Sets whether the fault is over, because of a later sign of health or a long time without symptoms.
+    /// Sets whether the fault is over, because of a later sign of health or a long time without
+    /// symptoms.
     pub(super) fn recovered_if(&mut self, is_over: bool) -> &mut Self {
         self.is_over = is_over;
         self
@@ -264,7 +295,10 @@ impl FindingBuilder {
     }
 
     /// Sets the members to act on.
-    pub(super) fn for_members(&mut self, members: impl IntoIterator<Item = MemberIndex>) -> &mut Self {
+    pub(super) fn for_members(
+        &mut self,
+        members: impl IntoIterator<Item = MemberIndex>,
+    ) -> &mut Self {
         self.members = members.into_iter().collect();
         self.members.sort_unstable();
         self.members.dedup();
@@ -272,7 +306,11 @@ impl FindingBuilder {
     }
 
     /// Sets the member to act on, or the host name if the member is unknown.
-    pub(super) fn for_host(&mut self, member: Option<MemberIndex>, host: Option<&Untrusted>) -> &mut Self {
+    pub(super) fn for_host(
+        &mut self,
+        member: Option<MemberIndex>,
+        host: Option<&Untrusted>,
+    ) -> &mut Self {
         self.other_hosts = host.filter(|_| member.is_none()).cloned().into_iter().collect();
         self.for_members(member)
     }
@@ -338,9 +376,11 @@ impl FindingBuilder {
         self.evidence.iter().all(|shown| facts.is_quotation(&shown.quote))
     }
 
-    /// Uses a more specific sentence if a client error matches one. The steps for clients still apply.
+    /// Uses a more specific sentence if a client error matches one. The steps for clients still
+    /// apply.
     fn use_exact_sentence(&mut self, rule: &Rule) {
-        let exact_match = exact(rule, &self.lines().collect::<Vec<_>>()).filter(|_| self.variant == "clients");
+        let exact_match =
+            exact(rule, &self.lines().collect::<Vec<_>>()).filter(|_| self.variant == "clients");
         if let Some(Exact { variant, mut values, .. }) = exact_match {
             self.value("clients", "").reword(variant).values.append(&mut values);
         }
@@ -349,12 +389,19 @@ impl FindingBuilder {
     fn into_finding(mut self, rule: &Rule, facts: &Facts, words: &Words) -> Finding {
         let page = rule.page_in(words);
         self.use_exact_sentence(rule);
-        if matches!(self.harm, Harm::Missing | Harm::Untold) && rule.has_trait(Trait::OfFiles) && has_no_copy_source(facts) {
+        if matches!(self.harm, Harm::Missing | Harm::Untold)
+            && rule.has_trait(Trait::OfFiles)
+            && has_no_copy_source(facts)
+        {
             self.harm = Harm::All;
         }
         let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
-        let mut members: Vec<Untrusted> =
-            self.members.iter().map(|at| facts.key(*at)).chain(self.other_hosts.iter().cloned()).collect();
+        let mut members: Vec<Untrusted> = self
+            .members
+            .iter()
+            .map(|at| facts.key(*at))
+            .chain(self.other_hosts.iter().cloned())
+            .collect();
         members.sort();
         members.dedup();
         if !members.is_empty() {
@@ -372,11 +419,14 @@ impl FindingBuilder {
         };
         if concerns_clients {
             self.values.extend(clients::keys(&self.evidence).map(|keys| ("keys-of", keys)));
-            self.values.extend(clients::asks_for_all(&self.evidence).then(|| ("all-keys", "yes".to_owned())));
+            self.values.extend(
+                clients::asks_for_all(&self.evidence).then(|| ("all-keys", "yes".to_owned())),
+            );
             self.values.extend(clients::busiest(facts).map(|request| ("busiest", request)));
         }
         self.values.extend((!clients.is_empty()).then(|| ("who", list(&clients))));
-        self.values.extend(clients::refused_address(&self.evidence).map(|address| ("address", address)));
+        self.values
+            .extend(clients::refused_address(&self.evidence).map(|address| ("address", address)));
         let context = StepContext {
             facts,
             words,
@@ -410,15 +460,23 @@ impl FindingBuilder {
             last_seen: self.last_seen,
             count: self.count,
             numbers: self.numbers,
-            defects: self.defects.into_iter().map(|row| DefectRow { says: words.value(&row.says), ..row }).collect(),
+            defects: self
+                .defects
+                .into_iter()
+                .map(|row| DefectRow { says: words.value(&row.says), ..row })
+                .collect(),
             evidence: self.evidence,
         }
     }
 }
 
 impl RuleResult {
-    /// Returns `Fail` if there are findings. Otherwise returns `Pass` if `is_known`, and `Unknown` if the needed evidence is missing.
-    pub(super) fn from_findings(drafts: impl IntoIterator<Item = FindingBuilder>, is_known: bool) -> Self {
+    /// Returns `Fail` if there are findings. Otherwise returns `Pass` if `is_known`, and `Unknown`
+    /// if the needed evidence is missing.
+    pub(super) fn from_findings(
+        drafts: impl IntoIterator<Item = FindingBuilder>,
+        is_known: bool,
+    ) -> Self {
         let drafts: Vec<FindingBuilder> = drafts.into_iter().collect();
         match (drafts.is_empty(), is_known) {
             (false, _) => Self::Fail(drafts),
@@ -427,8 +485,12 @@ impl RuleResult {
         }
     }
 
-    /// Returns the result for a fault that etcd logs: without findings, the rule passes if there are logs.
-    pub(super) fn from_logs(facts: &Facts, drafts: impl IntoIterator<Item = FindingBuilder>) -> Self {
+    /// Returns the result for a fault that etcd logs: without findings, the rule passes if there
+    /// are logs.
+    pub(super) fn from_logs(
+        facts: &Facts,
+        drafts: impl IntoIterator<Item = FindingBuilder>,
+    ) -> Self {
         Self::from_findings(drafts, facts.has_logs())
     }
 
@@ -442,8 +504,10 @@ impl RuleResult {
             RuleResult::Pass => Outcome::Pass,
             RuleResult::NotApplicable => Outcome::NotApplicable,
             RuleResult::Unknown(open) => Outcome::Unknown(open.map(|open| {
-                let context =
-                    StepContext { members: &open.members, ..StepContext::of_cluster(facts, &open.values, false, words) };
+                let context = StepContext {
+                    members: &open.members,
+                    ..StepContext::of_cluster(facts, &open.values, false, words)
+                };
                 let page = rule.page_in(words);
                 let own = open.values.get("ask").and_then(|ask| context.command(ask));
                 Gap {
@@ -456,9 +520,9 @@ impl RuleResult {
                     is_possible_cause: false,
                 }
             })),
-            RuleResult::Fail(drafts) => {
-                Outcome::Fail(drafts.into_iter().map(|draft| draft.into_finding(rule, facts, words)).collect())
-            }
+            RuleResult::Fail(drafts) => Outcome::Fail(
+                drafts.into_iter().map(|draft| draft.into_finding(rule, facts, words)).collect(),
+            ),
         }
     }
 }
@@ -469,8 +533,11 @@ pub(super) fn add_for_remaining_members(
     drafts: &mut Vec<FindingBuilder>,
     of: impl Fn(&Facts, MemberIndex) -> Option<FindingBuilder>,
 ) {
-    let reported: Vec<MemberIndex> = drafts.iter().flat_map(|draft| draft.members.clone()).collect();
-    drafts.extend((0..facts.members.len()).filter(|at| !reported.contains(at)).filter_map(|at| of(facts, at)));
+    let reported: Vec<MemberIndex> =
+        drafts.iter().flat_map(|draft| draft.members.clone()).collect();
+    drafts.extend(
+        (0..facts.members.len()).filter(|at| !reported.contains(at)).filter_map(|at| of(facts, at)),
+    );
 }
 
 /// Whether more than one kind of evidence is present.
@@ -485,7 +552,11 @@ pub(super) fn line_of(facts: &Facts, log: &MemberLog, mark: &Mark) -> Evidence {
 }
 
 /// Returns a member's metric or response as evidence.
-pub(super) fn member_evidence(facts: &Facts, member: impl Into<Option<MemberIndex>>, quote: &Quote) -> Evidence {
+pub(super) fn member_evidence(
+    facts: &Facts,
+    member: impl Into<Option<MemberIndex>>,
+    quote: &Quote,
+) -> Evidence {
     Evidence::of(quote.clone()).member(member.into().map(|at| facts.key(at)))
 }
 

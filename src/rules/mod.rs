@@ -1,6 +1,8 @@
-//! The diagnoses. Each has a row in `rows.toml`, and a page in `pages/` with its text and test cases.
+//! The diagnoses. Each has a row in `rows.toml`, and a page in `pages/` with its text and test
+//! cases.
 //!
-//! A row lists the log lines that prove the diagnosis. Measurements and comparisons are in `checks/`.
+//! A row lists the log lines that prove the diagnosis. Measurements and comparisons are in
+//! `checks/`.
 
 mod checks;
 mod exact_sentence;
@@ -43,13 +45,22 @@ pub fn is_proof(sign: SignId) -> bool {
 
 /// The rule of a code, or of an alert of the etcd mixin.
 pub fn find(name: &str) -> Option<&'static Rule> {
-    // The alert rules of 2.3 to 3.2 use the same names with no `etcd` prefix, or a differently capitalized one.
+    // The alert rules of 2.3 to 3.2 use the same names with no `etcd` prefix, or a differently
+    // capitalized one.
     let plain = |alert: &str| {
-        let own = alert.get(..4).filter(|start| start.eq_ignore_ascii_case("etcd")).and_then(|_| alert.get(4..));
+        let own = alert
+            .get(..4)
+            .filter(|start| start.eq_ignore_ascii_case("etcd"))
+            .and_then(|_| alert.get(4..));
         own.unwrap_or(alert).to_owned()
     };
-    let is_alert = |rule: &&Rule| rule.page().alerts.iter().any(|alert| plain(alert).eq_ignore_ascii_case(&plain(name)));
-    RULES.iter().find(|rule| rule.code.as_str().eq_ignore_ascii_case(name)).or_else(|| RULES.iter().find(is_alert))
+    let is_alert = |rule: &&Rule| {
+        rule.page().alerts.iter().any(|alert| plain(alert).eq_ignore_ascii_case(&plain(name)))
+    };
+    RULES
+        .iter()
+        .find(|rule| rule.code.as_str().eq_ignore_ascii_case(name))
+        .or_else(|| RULES.iter().find(is_alert))
 }
 
 /// Marks a finding from an earlier collection, which a later one no longer shows, as recovered.
@@ -60,8 +71,16 @@ pub fn from_earlier_collection(mut finding: Finding, at: Timestamp, words: &Word
     finding.says = fill(words.told_before, &values);
     let page = Rule::of(finding.code).map(|rule| rule.page_in(words));
     // The values for its commands are no longer known.
-    let steps = page.into_iter().flat_map(|page| &page.steps_afterwards).filter(|planned| planned.conditions.is_empty());
-    let step = |step: &Step| Step { step: fill(&step.step, &Values::new()), command: None, risk: step.risk, is_setup: false };
+    let steps = page
+        .into_iter()
+        .flat_map(|page| &page.steps_afterwards)
+        .filter(|planned| planned.conditions.is_empty());
+    let step = |step: &Step| Step {
+        step: fill(&step.step, &Values::new()),
+        command: None,
+        risk: step.risk,
+        is_setup: false,
+    };
     finding.steps = steps.map(|planned| step(&planned.step)).collect();
     finding
 }
@@ -73,16 +92,23 @@ fn is_read(message: MessageId) -> bool {
 
 /// Returns the sightings of the messages that a code's row lists.
 fn named_lines(facts: &Facts, code: Code) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
-    Rule::of(code).into_iter().flat_map(|rule| rule.messages).flat_map(move |id| facts.sightings(*id))
+    Rule::of(code)
+        .into_iter()
+        .flat_map(|rule| rule.messages)
+        .flat_map(move |id| facts.sightings(*id))
 }
 
-/// Returns one line for each message that a code's rule reads: the one with the longest delay, or else the last.
+/// Returns one line for each message that a code's rule reads: the one with the longest delay, or
+/// else the last.
 pub fn lines_of(code: Code, facts: &Facts) -> impl Iterator<Item = Evidence> {
-    let worst = |seen: &'_ Sighting| seen.longest.as_ref().map_or(&seen.last, |(_, mark)| mark).clone();
-    named_lines(facts, code).map(move |(log, seen)| finding_builder::line_of(facts, log, &worst(seen)))
+    let worst =
+        |seen: &'_ Sighting| seen.longest.as_ref().map_or(&seen.last, |(_, mark)| mark).clone();
+    named_lines(facts, code)
+        .map(move |(log, seen)| finding_builder::line_of(facts, log, &worst(seen)))
 }
 
-/// Whether a code's rule had lines to decide by. A rule that also reads error reasons is assumed to have had some.
+/// Whether a code's rule had lines to decide by. A rule that also reads error reasons is assumed to
+/// have had some.
 pub fn has_read(code: Code, facts: &Facts) -> bool {
     Rule::of(code).is_none_or(|rule| rule.messages.is_empty() && !rule.is_of_lines())
         || code == Code::NET_CORRUPTION
@@ -91,7 +117,8 @@ pub fn has_read(code: Code, facts: &Facts) -> bool {
 
 /// Whether the logs contain any message that a code's rule reads.
 pub fn has_seen(code: Code, facts: &Facts) -> bool {
-    Rule::of(code).is_some_and(|rule| rule.messages.iter().any(|id| facts.sightings(*id).next().is_some()))
+    Rule::of(code)
+        .is_some_and(|rule| rule.messages.iter().any(|id| facts.sightings(*id).next().is_some()))
 }
 
 /// Whether the certificate errors are harmless, because only etcd's own gateway is rejected.
@@ -113,9 +140,11 @@ pub fn is_gateway_only_rejected_client(facts: &Facts) -> bool {
     queries::client_failures::are_of_gateway(facts)
 }
 
-/// Returns the line that shows a member rejecting valid tokens because it applies logins late, and a test for other lines about such tokens.
+/// Returns the line that shows a member rejecting valid tokens because it applies logins late, and
+/// a test for other lines about such tokens.
 pub fn late_login(facts: &Facts) -> Option<(&Quote, impl Fn(&Quote) -> bool)> {
-    let is_late_login_line = |line: &Quote| queries::client_refusals::is_late(facts, line.excerpt());
+    let is_late_login_line =
+        |line: &Quote| queries::client_refusals::is_late(facts, line.excerpt());
     Some((queries::client_refusals::late_login(facts)?, is_late_login_line))
 }
 

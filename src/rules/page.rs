@@ -1,7 +1,8 @@
 //! A rule's page: the text of a diagnosis in one language, and its test cases.
 //!
-//! One text is printed by `explain`, supplies the wording of findings, and is run by the tests, so it cannot drift from the rule's
-//! behavior. Placeholders follow [`crate::words::fill`]; placeholders in commands are filled from the platform and the evidence.
+//! One text is printed by `explain`, supplies the wording of findings, and is run by the tests, so
+//! it cannot drift from the rule's behavior. Placeholders follow [`crate::words::fill`];
+//! placeholders in commands are filled from the platform and the evidence.
 
 use std::collections::BTreeMap;
 
@@ -59,7 +60,8 @@ pub enum Mark {
     EachOther,
     /// `[part NAME]`: the steps of that part are inserted here.
     Part(String),
-    /// `[inline]`: a report has the steps of the procedure in place of the command that prints them.
+    /// `[inline]`: a report has the steps of the procedure in place of the command that prints
+    /// them.
     Inline,
     /// `[no member]`: the procedure that the step refers to is not for the finding's member.
     NoMember,
@@ -87,9 +89,14 @@ impl Page {
                 "" => page.head(body),
                 "Says" => page.says = body.lines().filter_map(variant).collect(),
                 "Means" => page.means = paragraph(body),
-                "Confirm" => page.confirm = items(body).into_iter().map(|item| item.replace('`', "")).collect(),
+                "Confirm" => {
+                    page.confirm =
+                        items(body).into_iter().map(|item| item.replace('`', "")).collect()
+                }
                 "Do" => page.steps = items(body).iter().map(|item| planned(item)).collect(),
-                "Do afterwards" => page.steps_afterwards = items(body).iter().map(|item| planned(item)).collect(),
+                "Do afterwards" => {
+                    page.steps_afterwards = items(body).iter().map(|item| planned(item)).collect()
+                }
                 "Ask" => page.ask = paragraph(body).replace('`', ""),
                 "Misleads when" => page.misleads = body.trim().to_owned(),
                 _ => {}
@@ -144,8 +151,9 @@ pub(super) fn paragraph(body: &str) -> String {
 pub(super) fn items(body: &str) -> Vec<String> {
     let mut out: Vec<String> = Vec::new();
     for line in body.lines() {
-        let starts =
-            line.strip_prefix("- ").or_else(|| line.split_once(". ").filter(|(n, _)| is_number(n)).map(|(_, item)| item));
+        let starts = line
+            .strip_prefix("- ")
+            .or_else(|| line.split_once(". ").filter(|(n, _)| is_number(n)).map(|(_, item)| item));
         match (starts, out.last_mut()) {
             (Some(item), _) => out.push(item.trim().to_owned()),
             (None, Some(last)) if !line.trim().is_empty() => {
@@ -167,7 +175,8 @@ pub(super) fn planned(item: &str) -> Planned {
 /// Splits a step into its conditions, its marks, and the rest, which begins with its risk.
 pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
     let (mut conditions, mut marks, mut rest) = (Vec::new(), Vec::new(), item);
-    while let Some((inside, behind)) = rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
+    while let Some((inside, behind)) = rest.strip_prefix('[').and_then(|rest| rest.split_once(']'))
+    {
         match inside.split_once(' ').unwrap_or((inside, "")) {
             ("if", condition) => {
                 let unwanted = condition.strip_prefix("no ");
@@ -194,9 +203,12 @@ fn step(item: &str) -> Step {
         .unwrap_or((Risk::None, item));
     let split = item.strip_suffix('`').and_then(|item| item.rsplit_once('`'));
     match split {
-        Some((words, command)) => {
-            Step { step: words.trim().replace('`', ""), command: Some(command.to_owned()), risk, is_setup: false }
-        }
+        Some((words, command)) => Step {
+            step: words.trim().replace('`', ""),
+            command: Some(command.to_owned()),
+            risk,
+            is_setup: false,
+        },
         None => Step { step: item.replace('`', ""), command: None, risk, is_setup: false },
     }
 }
@@ -226,7 +238,9 @@ pub(super) fn cases(text: &str) -> Vec<Case> {
                 content.push_str(line);
                 content.push('\n');
             }
-        } else if let Some((kind, title)) = line.strip_prefix("### ").and_then(|h| h.split_once(": ")) {
+        } else if let Some((kind, title)) =
+            line.strip_prefix("### ").and_then(|h| h.split_once(": "))
+        {
             out.push(Case { kind: kind.to_owned(), title: title.to_owned(), ..Case::default() });
         } else if line.starts_with("```") {
             fence = Some(String::new());
@@ -253,12 +267,18 @@ mod tests {
     #[test]
     fn a_page_is_taken_apart_into_words_steps_and_cases() {
         let page = Page::read(PAGE);
-        assert_eq!((page.title.as_str(), page.alerts.len(), page.means.as_str()), ("a.b", 2, "One two."));
+        assert_eq!(
+            (page.title.as_str(), page.alerts.len(), page.means.as_str()),
+            ("a.b", 2, "One two.")
+        );
         let steps: Vec<&Step> = page.steps.iter().map(|planned| &planned.step).collect();
         assert_eq!(steps[0].step, "Look at the unit.");
         assert_eq!(steps[0].command.as_deref(), Some("systemctl status etcd"));
         assert_eq!((steps[1].risk, steps[1].command.as_deref()), (Risk::Dangerous, None));
-        assert_eq!(page.steps[1].conditions, [(true, "data".to_owned()), (false, "quorum".to_owned())]);
+        assert_eq!(
+            page.steps[1].conditions,
+            [(true, "data".to_owned()), (false, "quorum".to_owned())]
+        );
         assert_eq!((page.ask.as_str(), page.confirm[0].as_str()), ("df -h", "df -h: full."));
         let case = &cases(PAGE)[0];
         assert_eq!(case.files, [("nodes/a/etcd.log".to_owned(), "line\n".to_owned())]);
@@ -269,7 +289,10 @@ mod tests {
     fn placeholders_are_filled_and_unknown_ones_have_other_words() {
         let page = Page::read(PAGE);
         assert_eq!(fill(&page.says["active"], &Values::new()), "a member is down.");
-        assert_eq!(fill(&page.says["active"], &Values::from([("who", "db-1".to_owned())])), "db-1 is down.");
+        assert_eq!(
+            fill(&page.says["active"], &Values::from([("who", "db-1".to_owned())])),
+            "db-1 is down."
+        );
         assert_eq!(fill("{ not closed", &Values::new()), "{ not closed");
     }
 }

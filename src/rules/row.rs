@@ -55,7 +55,8 @@ pub struct Rule {
     pub nature: Nature,
     /// The kinds of evidence that it reads, in words an operator knows.
     pub reads: &'static [&'static str],
-    /// The IDs of the catalog messages that it handles. A rule that matches by error reason lists none, so the same messages with other reasons remain unexplained.
+    /// The IDs of the catalog messages that it handles. A rule that matches by error reason lists
+    /// none, so the same messages with other reasons remain unexplained.
     pub messages: &'static [MessageId],
     /// Codes that a finding of this rule accounts for.
     pub explains: &'static [Code],
@@ -112,7 +113,8 @@ pub enum Trait {
     OfFiles,
     /// A startup fault, which a running etcd cannot have.
     OfTheStart,
-    /// The check needs more than one line, such as the other side's log or a response. If a single text was provided and nothing else is found, one line is enough.
+    /// The check needs more than one line, such as the other side's log or a response. If a single
+    /// text was provided and nothing else is found, one line is enough.
     NamedByALine,
 }
 
@@ -159,9 +161,12 @@ pub(super) enum ShownBy {
     Sign(SignId),
 }
 
-/// The pages by language and code, each taken apart when it is first asked for: a report needs a few of them.
+/// The pages by language and code, each taken apart when it is first asked for: a report needs a
+/// few of them.
 static PAGES: LazyLock<BTreeMap<(&str, Code), OnceLock<Page>>> = LazyLock::new(|| {
-    let cells_for_language = |language: &'static str| RULES.iter().map(move |rule| ((language, rule.code), OnceLock::new()));
+    let cells_for_language = |language: &'static str| {
+        RULES.iter().map(move |rule| ((language, rule.code), OnceLock::new()))
+    };
     LANGUAGES.iter().flat_map(|(language, _)| cells_for_language(language)).collect()
 });
 
@@ -200,7 +205,8 @@ impl Rule {
         self.words_in(&EN)
     }
 
-    /// Returns the page without its test cases in a language, or in English if there is no translation.
+    /// Returns the page without its test cases in a language, or in English if there is no
+    /// translation.
     pub fn words_in(&self, words: &Words) -> &'static str {
         page::without_cases(self.text_in(words).unwrap_or_else(|| self.source()))
     }
@@ -228,7 +234,9 @@ impl Rule {
     /// Returns the parsed page in a language.
     pub fn page_in(&self, words: &Words) -> &'static Page {
         static EMPTY: LazyLock<Page> = LazyLock::new(Page::default);
-        PAGES.get(&(words.name, self.code)).map_or(&EMPTY, |page| page.get_or_init(|| Page::read(self.words_in(words))))
+        PAGES
+            .get(&(words.name, self.code))
+            .map_or(&EMPTY, |page| page.get_or_init(|| Page::read(self.words_in(words))))
     }
 
     /// Applies the rule to the facts, and words the outcome with its page.

@@ -1,4 +1,5 @@
-//! Words the findings and open questions of the heuristics, which rest on single lines rather than measurements.
+//! Words the findings and open questions of the heuristics, which rest on single lines rather than
+//! measurements.
 
 use super::{
     Rule, Trait,
@@ -22,7 +23,9 @@ const LIKELY: &str = "likely";
 
 /// Returns the host whose logs contain these lines, if there is exactly one.
 fn only_host<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untrusted> {
-    let is_among = |mark: &Mark| evidence.iter().any(|shown| shown.quote.citation().path() == mark.quote.citation().path());
+    let is_among = |mark: &Mark| {
+        evidence.iter().any(|shown| shown.quote.citation().path() == mark.quote.citation().path())
+    };
     let logs = facts.logs.iter().filter(|log| log.log.last.as_ref().is_some_and(is_among));
     let mut hosts = logs.map(|log| log.writer.host.as_ref());
     let first = hosts.next()??;
@@ -33,33 +36,56 @@ fn only_host<'f>(evidence: &[Evidence], facts: &'f Facts) -> Option<&'f Untruste
 const HOST_NAMES: &[&str] = &["hostname", "host name", "Hostname", "主机名", "ホスト名"];
 
 /// Adapts a finding when its lines or the platform call for different steps.
-fn adapt_to_circumstances(code: Code, sign: Option<SignId>, facts: &Facts, draft: &mut FindingBuilder) {
+fn adapt_to_circumstances(
+    code: Code,
+    sign: Option<SignId>,
+    facts: &Facts,
+    draft: &mut FindingBuilder,
+) {
     let is_on = |id: &str| facts.platform.as_ref().is_some_and(|known| known.value.id == id);
-    let says = |draft: &FindingBuilder, words: &[&str]| words.iter().all(|words| draft.lines().any(|line| line.contains(words)));
-    let says_any =
-        |draft: &FindingBuilder, words: &[&str]| draft.lines().any(|line| words.iter().any(|words| line.contains(words)));
+    let says = |draft: &FindingBuilder, words: &[&str]| {
+        words.iter().all(|words| draft.lines().any(|line| line.contains(words)))
+    };
+    let says_any = |draft: &FindingBuilder, words: &[&str]| {
+        draft.lines().any(|line| words.iter().any(|words| line.contains(words)))
+    };
     match code {
         // Other clients may trust a certificate that one client does not.
         Code::TLS_BAD_CERT if draft.has_variant("distrusts") => draft.harms(Harm::Untold),
-        Code::CONFIG_INVALID if draft.has_variant("of-client") || draft.has_variant("flannel") => draft.harms(Harm::Untold),
+        Code::CONFIG_INVALID if draft.has_variant("of-client") || draft.has_variant("flannel") => {
+            draft.harms(Harm::Untold)
+        }
         Code::MEMBER_MISMATCH if draft.has_variant("no-id") => draft.value("other-way", ""),
-        Code::MEMBER_MISMATCH if sign == Some(sign::ADDED_AGAIN) && says(draft, &["luster ID mismatch"]) => {
+        Code::MEMBER_MISMATCH
+            if sign == Some(sign::ADDED_AGAIN) && says(draft, &["luster ID mismatch"]) =>
+        {
             draft.reword("returned").value("other-way", "")
         }
         // Talos names a member after its host.
-        Code::MEMBER_MISMATCH if sign == Some(sign::ADDRESS_CHANGED) && is_on("talos") && says_any(draft, HOST_NAMES) => {
+        Code::MEMBER_MISMATCH
+            if sign == Some(sign::ADDRESS_CHANGED)
+                && is_on("talos")
+                && says_any(draft, HOST_NAMES) =>
+        {
             draft.reword("renamed").value("other-way", "")
         }
         // A joining node queries all listed members, including those on hosts that were reset.
-        Code::MEMBER_DOWN if says(draft, &["phase check-etcd"]) && draft.has_variant("refused") => draft.value("joining", ""),
-        Code::VERSION_SKEW if says(draft, &["network config"]) && draft.has_variant("api") => draft.value("flannel", ""),
-        Code::CLIENT_LEASE if says(draft, &["lease_revoke", "events"]) => draft.reword("events").harms(Harm::Slow),
+        Code::MEMBER_DOWN if says(draft, &["phase check-etcd"]) && draft.has_variant("refused") => {
+            draft.value("joining", "")
+        }
+        Code::VERSION_SKEW if says(draft, &["network config"]) && draft.has_variant("api") => {
+            draft.value("flannel", "")
+        }
+        Code::CLIENT_LEASE if says(draft, &["lease_revoke", "events"]) => {
+            draft.reword("events").harms(Harm::Slow)
+        }
         _ => draft,
     };
 }
 
 impl Rule {
-    /// Builds a finding from these lines, or `None` if there are none. The strongest sign may select its own sentence.
+    /// Builds a finding from these lines, or `None` if there are none. The strongest sign may
+    /// select its own sentence.
     pub fn likely(
         &self,
         evidence: Vec<Evidence>,
@@ -71,10 +97,13 @@ impl Rule {
         let code = self.code;
         let host = only_host(&evidence, facts).filter(|_| self.has_trait(Trait::OfAMachine));
         let mut draft = FindingBuilder::from_lines(LIKELY, evidence)?;
-        draft.confirmed_if(confidence == Confidence::High).uncertain_if(confidence == Confidence::Low);
+        draft
+            .confirmed_if(confidence == Confidence::High)
+            .uncertain_if(confidence == Confidence::Low);
         let exact_match = exact(self, &draft.lines().collect::<Vec<_>>());
         if let Some(Exact { variant, at, mut values }) = exact_match {
-            if let Some(host) = values.remove("members").map(|host| Untrusted::from(host.as_str())) {
+            if let Some(host) = values.remove("members").map(|host| Untrusted::from(host.as_str()))
+            {
                 draft.for_host(facts.member_on(&host), Some(&host));
             }
             draft.put_first(at).reword(variant).values.append(&mut values);
@@ -84,14 +113,19 @@ impl Rule {
         }
         let is_of_sign = |sentence: &&Sentence| matches!(sentence.shown_by, ShownBy::Sign(own) if sign == Some(own));
         if let Some(Sentence { variant, values, .. }) = self.sentences.iter().find(is_of_sign) {
-            draft.reword(variant).values.extend(values.iter().map(|(name, value)| (*name, (*value).to_owned())));
+            draft
+                .reword(variant)
+                .values
+                .extend(values.iter().map(|(name, value)| (*name, (*value).to_owned())));
         }
         if code == Code::CONFIG_INVALID {
             setups::add_address_fix(facts, &mut draft);
         }
         let name = draft.lines().find_map(clients::unresolved_name).map(str::to_owned);
         if let Some(name) = name {
-            if let Some((pod, namespace)) = clients::pod_of(&name).filter(|_| code == Code::DNS_FAILURE) {
+            if let Some((pod, namespace)) =
+                clients::pod_of(&name).filter(|_| code == Code::DNS_FAILURE)
+            {
                 draft.reword("pod").value("pod", pod).value("namespace", namespace);
             }
             draft.value("host-name", name);
@@ -101,8 +135,10 @@ impl Rule {
         // A client's certificate error concerns the certificate that etcd presents to clients.
         let says = |words: &str| draft.lines().any(|line| line.contains(words));
         // etcdctl 2 numbers the error of each endpoint, and its lines are often split.
-        let torn = (says("error #0: x509:") && says(UNKNOWN_CA)).then(|| format!("x509: {UNKNOWN_CA}"));
-        let refused = draft.lines().find_map(clients::refused_certificate).map(str::to_owned).or(torn);
+        let torn =
+            (says("error #0: x509:") && says(UNKNOWN_CA)).then(|| format!("x509: {UNKNOWN_CA}"));
+        let refused =
+            draft.lines().find_map(clients::refused_certificate).map(str::to_owned).or(torn);
         if let Some(error) = refused.filter(|_| code.as_str().starts_with("tls.")) {
             if code == Code::TLS_BAD_CERT && error.contains(UNKNOWN_CA) {
                 draft.reword("distrusts").value("clients", "");
@@ -112,8 +148,11 @@ impl Rule {
             draft.value("error", escape(&error));
         }
         // Include the panic message, which users search for.
-        let panic = draft.lines().find_map(|line| Some(line.split_once("panic: ")?.1.trim().to_owned()));
-        if let Some(panic) = panic.filter(|words| !words.is_empty() && code == Code::VERSION_KNOWN_BUG) {
+        let panic =
+            draft.lines().find_map(|line| Some(line.split_once("panic: ")?.1.trim().to_owned()));
+        if let Some(panic) =
+            panic.filter(|words| !words.is_empty() && code == Code::VERSION_KNOWN_BUG)
+        {
             draft.reword("crashed").value("panic", escape(&panic));
         }
         let is_listed = |line: &str| line.trim_end().ends_with(".wal");
@@ -131,17 +170,21 @@ impl Rule {
         adapt_to_circumstances(code, sign, facts, &mut draft);
         match RuleResult::Fail(vec![draft]).into_outcome(self, facts, words) {
             // This runs only if nothing else was found, so even a note deserves a warning.
-            Outcome::Fail(findings) => {
-                findings.into_iter().next().map(|f| Finding { severity: f.severity.max(Severity::Warning), ..f })
-            }
+            Outcome::Fail(findings) => findings
+                .into_iter()
+                .next()
+                .map(|f| Finding { severity: f.severity.max(Severity::Warning), ..f }),
             _ => None,
         }
     }
 
-    /// Returns the question whether this diagnosis applies, with the command that decides it. `lines` are the lines that raise it.
+    /// Returns the question whether this diagnosis applies, with the command that decides it.
+    /// `lines` are the lines that raise it.
     pub fn question(&self, lines: &[Evidence], facts: &Facts, words: &Words) -> Option<Gap> {
-        let asked = lines.iter().find_map(|line| clients::configured_endpoint(line.quote.excerpt().raw()));
-        let values = asked.map(|(host, port)| [("peer", host.to_owned()), ("peer-port", port.to_string())]);
+        let asked =
+            lines.iter().find_map(|line| clients::configured_endpoint(line.quote.excerpt().raw()));
+        let values =
+            asked.map(|(host, port)| [("peer", host.to_owned()), ("peer-port", port.to_string())]);
         self.doubt(words.may_be, values.into_iter().flatten().collect(), facts, words)
     }
 
@@ -153,9 +196,11 @@ impl Rule {
     fn doubt(&self, sentence: &str, values: Values, facts: &Facts, words: &Words) -> Option<Gap> {
         match RuleResult::open(LIKELY, values, Vec::new()).into_outcome(self, facts, words) {
             // The page states the diagnosis as a fact, so wrap it in a tentative sentence.
-            Outcome::Unknown(gap) => {
-                gap.map(|gap| Gap { why: fill(sentence, &Values::from([("says", gap.why)])), is_possible_cause: true, ..gap })
-            }
+            Outcome::Unknown(gap) => gap.map(|gap| Gap {
+                why: fill(sentence, &Values::from([("says", gap.why)])),
+                is_possible_cause: true,
+                ..gap
+            }),
             _ => None,
         }
     }

@@ -1,10 +1,12 @@
-//! Restricts system calls to reading, memory, threads and writing to open descriptors (seccomp, Linux 3.17). All others fail with EPERM, including any that future kernels add.
+//! Restricts system calls to reading, memory, threads and writing to open descriptors (seccomp,
+//! Linux 3.17). All others fail with EPERM, including any that future kernels add.
 
 use std::collections::BTreeMap;
 
 use libc::c_long;
 use seccompiler::{
-    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule, apply_filter,
+    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter,
+    SeccompRule, apply_filter,
 };
 
 /// System calls for open descriptors, memory, threads and file metadata.
@@ -87,9 +89,11 @@ pub(super) fn filter() -> Result<(), String> {
 
 fn install() -> Result<(), seccompiler::Error> {
     let arch = std::env::consts::ARCH.try_into()?;
-    // A filter cannot inspect the flags of clone3, which are passed in memory. On ENOSYS, the C library falls back to clone.
+    // A filter cannot inspect the flags of clone3, which are passed in memory. On ENOSYS, the C
+    // library falls back to clone.
     let without_clone3 = BTreeMap::from([(libc::SYS_clone3, Vec::new())]);
-    let first = SeccompFilter::new(without_clone3, SeccompAction::Allow, errno(libc::ENOSYS), arch)?;
+    let first =
+        SeccompFilter::new(without_clone3, SeccompAction::Allow, errno(libc::ENOSYS), arch)?;
     let second = SeccompFilter::new(allowed()?, errno(libc::EPERM), SeccompAction::Allow, arch)?;
     for filter in [first, second] {
         let program: BpfProgram = filter.try_into()?;
@@ -103,27 +107,43 @@ fn errno(number: i32) -> SeccompAction {
 }
 
 fn allowed() -> Result<BTreeMap<i64, Vec<SeccompRule>>, seccompiler::BackendError> {
-    let free = ALLOWED.iter().chain(ALLOWED_HERE).chain(&[libc::SYS_clone3]).map(|call| (*call, Vec::new()));
+    let free = ALLOWED
+        .iter()
+        .chain(ALLOWED_HERE)
+        .chain(&[libc::SYS_clone3])
+        .map(|call| (*call, Vec::new()));
     let mut out: BTreeMap<i64, Vec<SeccompRule>> = free.collect();
     // Files may only be opened for reading, never created.
-    let writing = libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT | libc::O_TRUNC | libc::O_TMPFILE & !libc::O_DIRECTORY;
+    let writing = libc::O_WRONLY
+        | libc::O_RDWR
+        | libc::O_CREAT
+        | libc::O_TRUNC
+        | libc::O_TMPFILE & !libc::O_DIRECTORY;
     out.insert(libc::SYS_openat, vec![where_masked(2, writing, 0)?]);
     #[cfg(target_arch = "x86_64")]
     out.insert(libc::SYS_open, vec![where_masked(1, writing, 0)?]);
     // Allow threads but not processes.
     out.insert(libc::SYS_clone, vec![where_masked(0, libc::CLONE_THREAD, libc::CLONE_THREAD)?]);
     // Allow querying the terminal, but not injecting input into it.
-    let terminal_queries = [libc::TCGETS, libc::TIOCGWINSZ].map(|request| i32::try_from(request).unwrap_or(-1));
+    let terminal_queries =
+        [libc::TCGETS, libc::TIOCGWINSZ].map(|request| i32::try_from(request).unwrap_or(-1));
     out.insert(
         libc::SYS_ioctl,
-        terminal_queries.into_iter().map(|request| where_masked(1, -1, request)).collect::<Result<_, _>>()?,
+        terminal_queries
+            .into_iter()
+            .map(|request| where_masked(1, -1, request))
+            .collect::<Result<_, _>>()?,
     );
     // Forbid new executable memory.
     out.insert(libc::SYS_mmap, vec![where_masked(2, libc::PROT_EXEC, 0)?]);
     out.insert(libc::SYS_mprotect, vec![where_masked(2, libc::PROT_EXEC, 0)?]);
-    // Allow reading resource limits but not setting them, naming threads and memory, and signalling this process to abort.
+    // Allow reading resource limits but not setting them, naming threads and memory, and signalling
+    // this process to abort.
     out.insert(libc::SYS_prlimit64, vec![where_null(2)?]);
-    out.insert(libc::SYS_prctl, vec![where_masked(0, -1, libc::PR_SET_NAME)?, where_masked(0, -1, PR_SET_VMA)?]);
+    out.insert(
+        libc::SYS_prctl,
+        vec![where_masked(0, -1, libc::PR_SET_NAME)?, where_masked(0, -1, PR_SET_VMA)?],
+    );
     out.insert(libc::SYS_tgkill, vec![where_masked(0, -1, std::process::id().cast_signed())?]);
     Ok(out)
 }
@@ -132,13 +152,27 @@ fn allowed() -> Result<BTreeMap<i64, Vec<SeccompRule>>, seccompiler::BackendErro
 const PR_SET_VMA: i32 = 0x5356_4d41;
 
 /// Returns a rule that matches if `argument & mask == bits`.
-fn where_masked(argument: u8, mask: i32, bits: i32) -> Result<SeccompRule, seccompiler::BackendError> {
+fn where_masked(
+    argument: u8,
+    mask: i32,
+    bits: i32,
+) -> Result<SeccompRule, seccompiler::BackendError> {
     let mask = u64::from(mask.cast_unsigned());
     let bits = u64::from(bits.cast_unsigned());
-    SeccompRule::new(vec![SeccompCondition::new(argument, SeccompCmpArgLen::Dword, SeccompCmpOp::MaskedEq(mask), bits)?])
+    SeccompRule::new(vec![SeccompCondition::new(
+        argument,
+        SeccompCmpArgLen::Dword,
+        SeccompCmpOp::MaskedEq(mask),
+        bits,
+    )?])
 }
 
 /// Returns a rule that matches if the argument is a null pointer.
 fn where_null(argument: u8) -> Result<SeccompRule, seccompiler::BackendError> {
-    SeccompRule::new(vec![SeccompCondition::new(argument, SeccompCmpArgLen::Qword, SeccompCmpOp::Eq, 0)?])
+    SeccompRule::new(vec![SeccompCondition::new(
+        argument,
+        SeccompCmpArgLen::Qword,
+        SeccompCmpOp::Eq,
+        0,
+    )?])
 }

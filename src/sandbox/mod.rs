@@ -1,4 +1,5 @@
-//! Sandboxes the process before it reads evidence, so that an exploited parser can reach only the evidence and the report.
+//! Sandboxes the process before it reads evidence, so that an exploited parser can reach only the
+//! evidence and the report.
 
 mod bounds;
 mod calls;
@@ -29,7 +30,9 @@ impl Confinement {
     }
 }
 
-/// Permanently confines this thread and all threads that it starts. The paths in `readable` and everything below them can still be read, and open descriptors stay open. Each restriction is applied as far as the kernel supports it.
+/// Permanently confines this thread and all threads that it starts. The paths in `readable` and
+/// everything below them can still be read, and open descriptors stay open. Each restriction is
+/// applied as far as the kernel supports it.
 pub fn confine(readable: &[PathBuf]) -> Confinement {
     let mut out = Confinement::default();
     out.note("limits of memory and files", bounds::set());

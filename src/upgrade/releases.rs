@@ -15,7 +15,8 @@ impl Release {
     /// Parses a version such as `3.6`, `3.5.1` or `v3.5.1-k3s1`.
     pub fn read(text: &str) -> Option<Self> {
         let mut parts = text.trim().trim_start_matches('v').splitn(3, '.');
-        let number = |part: &str| part.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u64>().ok();
+        let number =
+            |part: &str| part.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u64>().ok();
         let (major, minor) = (number(parts.next()?)?, number(parts.next()?)?);
         Some(Self { major, minor, patch: parts.next().and_then(number) })
     }
@@ -34,9 +35,11 @@ pub(super) struct Hop {
     pub(super) min_patch: u64,
     /// Whether v2 API data prevents the new release from starting.
     pub(super) refuses_v2: bool,
-    /// The new series writes changes of users to the WAL in another format, so authentication rules out a rolling upgrade.
+    /// The new series writes changes of users to the WAL in another format, so authentication rules
+    /// out a rolling upgrade.
     pub(super) changes_auth: bool,
-    /// The first patch of the new series that can read WAL entries written two minor releases earlier. With earlier patches, each member needs a snapshot newer than those entries.
+    /// The first patch of the new series that can read WAL entries written two minor releases
+    /// earlier. With earlier patches, each member needs a snapshot newer than those entries.
     pub(super) first_patch_reading_old_wal: u64,
     /// The index of the rollback instructions in [`crate::words::UpgradeWords::step_back`].
     pub(super) rollback_index: usize,
@@ -45,13 +48,45 @@ pub(super) struct Hop {
 /// The known upgrades, from etcd's upgrade guides and change logs.
 const HOPS: &[Hop] = &[
     // Before 3.3.21, changes to users are applied twice after a restart (pull request 11652).
-    Hop { to: (3, 4), min_patch: 21, refuses_v2: false, changes_auth: false, first_patch_reading_old_wal: 0, rollback_index: 0 },
-    // 3.4.32 is the first release that supports a downgrade from 3.5. The format of changes to users changed in pull request 11943.
-    Hop { to: (3, 5), min_patch: 0, refuses_v2: false, changes_auth: true, first_patch_reading_old_wal: 0, rollback_index: 1 },
-    // The guide to 3.6 asks for 3.5.32 on all members. Before 3.5.26, promoted learners and removed members can come back.
-    Hop { to: (3, 6), min_patch: 32, refuses_v2: true, changes_auth: false, first_patch_reading_old_wal: 0, rollback_index: 2 },
-    // The guide to 3.7 asks for 3.6.11. 3.7 no longer supports v2 API requests, and 3.5 wrote one at each member start (pull request 21263). 3.7.4 is the first release that skips them (`etcdserver/apply/apply.go`).
-    Hop { to: (3, 7), min_patch: 11, refuses_v2: false, changes_auth: false, first_patch_reading_old_wal: 4, rollback_index: 2 },
+    Hop {
+        to: (3, 4),
+        min_patch: 21,
+        refuses_v2: false,
+        changes_auth: false,
+        first_patch_reading_old_wal: 0,
+        rollback_index: 0,
+    },
+    // 3.4.32 is the first release that supports a downgrade from 3.5. The format of changes to
+    // users changed in pull request 11943.
+    Hop {
+        to: (3, 5),
+        min_patch: 0,
+        refuses_v2: false,
+        changes_auth: true,
+        first_patch_reading_old_wal: 0,
+        rollback_index: 1,
+    },
+    // The guide to 3.6 asks for 3.5.32 on all members. Before 3.5.26, promoted learners and removed
+    // members can come back.
+    Hop {
+        to: (3, 6),
+        min_patch: 32,
+        refuses_v2: true,
+        changes_auth: false,
+        first_patch_reading_old_wal: 0,
+        rollback_index: 2,
+    },
+    // The guide to 3.7 asks for 3.6.11. 3.7 no longer supports v2 API requests, and 3.5 wrote one
+    // at each member start (pull request 21263). 3.7.4 is the first release that skips them
+    // (`etcdserver/apply/apply.go`).
+    Hop {
+        to: (3, 7),
+        min_patch: 11,
+        refuses_v2: false,
+        changes_auth: false,
+        first_patch_reading_old_wal: 4,
+        rollback_index: 2,
+    },
 ];
 
 /// Returns the requirements of the upgrade to a series, if known.

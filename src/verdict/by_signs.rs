@@ -1,4 +1,5 @@
-//! Refines the rules' verdict with signs. How much the signs may change depends on the kind of verdict.
+//! Refines the rules' verdict with signs. How much the signs may change depends on the kind of
+//! verdict.
 
 use jiff::SignedDuration;
 
@@ -14,7 +15,8 @@ use crate::{
 };
 
 impl VerdictBuilder<'_> {
-    /// Applies the signs where the rules' verdict allows it, and returns their leads, most likely first.
+    /// Applies the signs where the rules' verdict allows it, and returns their leads, most likely
+    /// first.
     pub(super) fn by_signs(&mut self) -> Vec<Gap> {
         if self.is_healthy() && self.add_finding(self.missed_by_health_checks()) {
             return Vec::new();
@@ -24,14 +26,18 @@ impl VerdictBuilder<'_> {
         }
         match self.ranked.primary {
             None => return self.fill_missing_verdict(),
-            Some(code) if code.is_healthy() && self.ranked.confidence == Confidence::Low => return self.challenge_health(),
+            Some(code) if code.is_healthy() && self.ranked.confidence == Confidence::Low => {
+                return self.challenge_health();
+            }
             Some(code) if code.is_absence() => self.explain_absence(code),
             Some(_) => {}
         }
         Vec::new()
     }
 
-    /// Returns a finding that health checks cannot detect, such as diverged data or members that form separate clusters. Returns `None` if hashes are available, since they are better evidence.
+    /// Returns a finding that health checks cannot detect, such as diverged data or members that
+    /// form separate clusters. Returns `None` if hashes are available, since they are better
+    /// evidence.
     fn missed_by_health_checks(&self) -> Option<Finding> {
         let facts = self.case.facts;
         if !facts.hashes.is_empty() || !facts.bare_hashes.is_empty() {
@@ -47,43 +53,74 @@ impl VerdictBuilder<'_> {
         })
     }
 
-    /// Accounts for members that the user stopped on purpose: their silence is not a network fault, and any other cause takes priority.
+    /// Accounts for members that the user stopped on purpose: their silence is not a network fault,
+    /// and any other cause takes priority.
     fn allow_for_stopped(&mut self) {
         if self.is_primary(Code::PARTITION) && self.ranked.confidence < Confidence::High {
             self.revise(|findings| findings.retain(|finding| finding.code != Code::PARTITION));
         }
         let is_asked_about = |f: &Finding| f.is_cause() && !f.code.is_absence();
         if self.is_primary(Code::MEMBER_DOWN) && self.ranked.findings.iter().any(is_asked_about) {
-            self.revise(|all| all.iter_mut().filter(|f| f.code == Code::MEMBER_DOWN).for_each(|f| f.severity = Severity::Info));
+            self.revise(|all| {
+                all.iter_mut()
+                    .filter(|f| f.code == Code::MEMBER_DOWN)
+                    .for_each(|f| f.severity = Severity::Info)
+            });
         }
     }
 
-    /// Looks for the reason when the rules found that members are down but not why. Members' answers outweigh signs.
+    /// Looks for the reason when the rules found that members are down but not why. Members'
+    /// answers outweigh signs.
     fn explain_absence(&mut self, absence: Code) {
         let (facts, observed) = (self.case.facts, self.case.observed);
         let is_unsure = self.ranked.confidence < Confidence::High;
         let is_impact_unknown = is_unsure && self.ranked.impact == Impact::Unknown;
         // A known answer to the user's question replaces a guess based on quoted lines.
-        let is_guess = is_impact_unknown && self.ranked.confidence == Confidence::Low && !self.wellbeing.is_contradicted;
+        let is_guess = is_impact_unknown
+            && self.ranked.confidence == Confidence::Low
+            && !self.wellbeing.is_contradicted;
         if is_guess && self.judgement().health.is_some_and(|health| health.is_answer) {
             self.withdraw();
             return self.declare_healthy(Code::HEALTHY, self.judgement().harmless.clone());
         }
         // A line about one member does not show how many are down.
-        let are_more = absence == Code::MEMBER_DOWN && is_unsure && observed.lacks_majority_of_known_size() && !facts.is_served();
-        if are_more && self.add_finding(self.judgement().finding.clone().filter(|finding| finding.code == Code::QUORUM_LOST)) {
+        let are_more = absence == Code::MEMBER_DOWN
+            && is_unsure
+            && observed.lacks_majority_of_known_size()
+            && !facts.is_served();
+        if are_more
+            && self.add_finding(
+                self.judgement()
+                    .finding
+                    .clone()
+                    .filter(|finding| finding.code == Code::QUORUM_LOST),
+            )
+        {
             return;
         }
         // "Never started" is not a root cause; the member's quoted log may contain one.
         if is_impact_unknown || absence == Code::MEMBER_DOWN && self.is_unstarted() {
             let is_new = |code: Code| !self.denied.contains(&code) && !self.is_found(code);
-            let is_reason = |f: &Finding| RuleRelations.explains(f.code).contains(&absence) && is_new(f.code) && self.is_shown(f);
+            let is_reason = |f: &Finding| {
+                RuleRelations.explains(f.code).contains(&absence)
+                    && is_new(f.code)
+                    && self.is_shown(f)
+            };
             self.add_finding(self.judgement().finding.clone().filter(is_reason));
         }
     }
 
     fn is_unstarted(&self) -> bool {
-        let started = |key: &Untrusted| self.case.facts.members.iter().find(|m| m.key == *key)?.started.as_ref().map(|s| s.value);
+        let started = |key: &Untrusted| {
+            self.case
+                .facts
+                .members
+                .iter()
+                .find(|m| m.key == *key)?
+                .started
+                .as_ref()
+                .map(|s| s.value)
+        };
         let down = self.ranked.findings.iter().find(|finding| finding.code == Code::MEMBER_DOWN);
         down.is_some_and(|finding| finding.members.iter().all(|key| started(key) == Some(false)))
     }
@@ -91,41 +128,78 @@ impl VerdictBuilder<'_> {
     /// Handles the case where no rule names a cause or declares the cluster healthy.
     fn fill_missing_verdict(&mut self) -> Vec<Gap> {
         let Judgement { finding, leads, health, harmless, .. } = self.filtered_judgement();
-        // A line that proves a cause counts even if its rule passed, provided the rule saw none of the lines it looks for.
-        let is_unseen = |code: Code| !self.is_found(code) && !self.is_measured(code) && !rules::has_read(code, self.case.facts);
-        if self.add_finding(finding.clone().filter(|finding| !self.is_settled(finding.code) || is_unseen(finding.code))) {
+        // A line that proves a cause counts even if its rule passed, provided the rule saw none of
+        // the lines it looks for.
+        let is_unseen = |code: Code| {
+            !self.is_found(code)
+                && !self.is_measured(code)
+                && !rules::has_read(code, self.case.facts)
+        };
+        if self.add_finding(
+            finding
+                .clone()
+                .filter(|finding| !self.is_settled(finding.code) || is_unseen(finding.code)),
+        ) {
             return leads;
         }
-        // Signs can explain lines that no rule covers, but cannot override members' answers or metrics. A request sent to the wrong address shows nothing about the members.
-        let is_contradicted = self.wellbeing.is_contradicted && !health.is_some_and(|health| health.is_client_problem);
+        // Signs can explain lines that no rule covers, but cannot override members' answers or
+        // metrics. A request sent to the wrong address shows nothing about the members.
+        let is_contradicted = self.wellbeing.is_contradicted
+            && !health.is_some_and(|health| health.is_client_problem);
         let is_asked = self.case.observed.is_about_etcd || self.case.observed.has_prose;
-        let is_allowed = is_asked && !is_contradicted && self.open.is_empty() && self.ranked.impact != Impact::Degraded;
-        // Purely informational lines do not show health: users send them because something is wrong.
+        let is_allowed = is_asked
+            && !is_contradicted
+            && self.open.is_empty()
+            && self.ranked.impact != Impact::Degraded;
+        // Purely informational lines do not show health: users send them because something is
+        // wrong.
         match health.filter(|health| is_allowed && health.is_shown) {
             Some(health) => self.declare_healthy(health.code, harmless),
-            // The rule had too little evidence and no other cause is named, so the most likely cause is better than none.
-            None => _ = self.add_finding(finding.filter(|finding| self.is_named_by_a_line(finding))),
+            // The rule had too little evidence and no other cause is named, so the most likely
+            // cause is better than none.
+            None => {
+                _ = self.add_finding(finding.filter(|finding| self.is_named_by_a_line(finding)))
+            }
         }
         leads
     }
 
-    /// Checks a healthy verdict that is based on only a few lines. Only a cause proved by program output can overturn it.
+    /// Checks a healthy verdict that is based on only a few lines. Only a cause proved by program
+    /// output can overturn it.
     fn challenge_health(&mut self) -> Vec<Gap> {
         let Judgement { finding, doubt, mut leads, health, harmless } = self.filtered_judgement();
-        if self.add_finding(finding.clone().filter(|finding| !self.is_settled(finding.code) && is_proved(finding))) {
+        if self.add_finding(
+            finding.clone().filter(|finding| !self.is_settled(finding.code) && is_proved(finding)),
+        ) {
             return leads;
         }
-        // If a line proves a cause that the rule did not see, raise it as a question instead of declaring health. A possibly older line does not override metrics or members' answers.
-        let is_weighty = finding.as_ref().is_some_and(|finding| is_proved(finding) && !self.is_measured(finding.code));
-        leads.splice(0..0, doubt.filter(|doubt| !self.is_found(doubt.code) && (is_weighty || !self.case.facts.has_answers())));
-        // Do not report "no problem" for an unexplained symptom. Hand-picked lines were chosen for a reason.
+        // If a line proves a cause that the rule did not see, raise it as a question instead of
+        // declaring health. A possibly older line does not override metrics or members' answers.
+        let is_weighty = finding
+            .as_ref()
+            .is_some_and(|finding| is_proved(finding) && !self.is_measured(finding.code));
+        leads.splice(
+            0..0,
+            doubt.filter(|doubt| {
+                !self.is_found(doubt.code) && (is_weighty || !self.case.facts.has_answers())
+            }),
+        );
+        // Do not report "no problem" for an unexplained symptom. Hand-picked lines were chosen for
+        // a reason.
         let is_late = self.case.is_chosen && self.case.observed.has_slow_reads(self.case.knowledge);
-        if self.is_primary(Code::HEALTHY) && (is_late || leads.iter().any(|lead| !is_slowness(lead.code))) {
-            (self.ranked.primary, self.wellbeing.healthy, self.wellbeing.is_troubled) = (None, None, true);
-            let finding = finding.filter(|f| self.is_settled(f.code) && self.is_named_by_a_line(f) && self.is_shown(f));
+        if self.is_primary(Code::HEALTHY)
+            && (is_late || leads.iter().any(|lead| !is_slowness(lead.code)))
+        {
+            (self.ranked.primary, self.wellbeing.healthy, self.wellbeing.is_troubled) =
+                (None, None, true);
+            let finding = finding.filter(|f| {
+                self.is_settled(f.code) && self.is_named_by_a_line(f) && self.is_shown(f)
+            });
             leads.retain(|lead| finding.as_ref().is_none_or(|finding| lead.code != finding.code));
             self.add_finding(finding);
-        } else if leads.is_empty() && (self.case.observed.has_prose || health.is_some_and(|health| health.is_answer)) {
+        } else if leads.is_empty()
+            && (self.case.observed.has_prose || health.is_some_and(|health| health.is_answer))
+        {
             // The user asked about a line, so explain why it is harmless.
             self.wellbeing.grounds.extend(harmless);
         }
@@ -135,27 +209,42 @@ impl VerdictBuilder<'_> {
     /// Returns the result of the heuristics, without the parts that stronger evidence contradicts.
     fn filtered_judgement(&self) -> Judgement {
         let (facts, mut judgement) = (self.case.facts, self.judgement().clone());
-        // In a full collection where all members are healthy, one line among thousands is not a cause.
+        // In a full collection where all members are healthy, one line among thousands is not a
+        // cause.
         let is_healthy_collection = facts.all_healthy().is_some() && !self.case.is_chosen;
-        // A symptom such as a panic or a refused connection can come from any program. If a rule has an open question, causes and leads from single lines only distract, unless they answer it.
-        let may_ask = !is_healthy_collection && self.case.observed.is_about_etcd && self.open.is_empty();
-        let may_name =
-            |f: &Finding| !is_healthy_collection && (self.case.observed.is_about_etcd || is_proved(f)) && self.is_answer(f);
-        judgement.finding =
-            judgement.finding.filter(|f| may_name(f) && !self.is_client_problem(f.code) && !has_majority(f, facts));
-        judgement.doubt = judgement.doubt.filter(|doubt| may_ask && !self.is_client_problem(doubt.code));
-        judgement.leads.retain(|lead| may_ask && !self.is_client_problem(lead.code) && !self.is_settled(lead.code));
+        // A symptom such as a panic or a refused connection can come from any program. If a rule
+        // has an open question, causes and leads from single lines only distract, unless they
+        // answer it.
+        let may_ask =
+            !is_healthy_collection && self.case.observed.is_about_etcd && self.open.is_empty();
+        let may_name = |f: &Finding| {
+            !is_healthy_collection
+                && (self.case.observed.is_about_etcd || is_proved(f))
+                && self.is_answer(f)
+        };
+        judgement.finding = judgement
+            .finding
+            .filter(|f| may_name(f) && !self.is_client_problem(f.code) && !has_majority(f, facts));
+        judgement.doubt =
+            judgement.doubt.filter(|doubt| may_ask && !self.is_client_problem(doubt.code));
+        judgement.leads.retain(|lead| {
+            may_ask && !self.is_client_problem(lead.code) && !self.is_settled(lead.code)
+        });
         judgement
     }
 
-    /// Whether signs of `code` only reflect a client's own problem: etcd's gateway, or a command run without certificates.
+    /// Whether signs of `code` only reflect a client's own problem: etcd's gateway, or a command
+    /// run without certificates.
     fn is_client_problem(&self, code: Code) -> bool {
         // A user who sends only such a line is asking about that line.
-        let is_bare = !(self.case.is_chosen && self.case.texts < 2) && self.case.facts.asked_without_certs.is_some();
+        let is_bare = !(self.case.is_chosen && self.case.texts < 2)
+            && self.case.facts.asked_without_certs.is_some();
         match code {
             Code::TLS_BAD_CERT => is_bare || rules::is_of_gateway(self.case.facts),
             // A request without certificates can look like any of these.
-            Code::TLS_PLAINTEXT | Code::MEMBER_DOWN | Code::NET_PARTITION | Code::QUORUM_LOST => is_bare,
+            Code::TLS_PLAINTEXT | Code::MEMBER_DOWN | Code::NET_PARTITION | Code::QUORUM_LOST => {
+                is_bare
+            }
             _ => false,
         }
     }
@@ -163,12 +252,19 @@ impl VerdictBuilder<'_> {
     /// Whether a finding answers the questions that rules left, if there are any.
     fn is_answer(&self, finding: &Finding) -> bool {
         let code = finding.code;
-        // If the collector itself was rejected, the log lines it caused do not show that other clients are.
+        // If the collector itself was rejected, the log lines it caused do not show that other
+        // clients are.
         let is_own = code.is_refusal() && !self.case.facts.collections.is_empty();
         // Unresponsive members are a symptom, so a finding that explains it is the answer.
-        let is_explained = |gap: &Gap| gap.code.is_absence() && RuleRelations.explains(code).contains(&gap.code);
-        let is_same = self.open.iter().any(|gap| gap.code == code) || !code.is_absence() && self.open.iter().all(is_explained);
-        let fits = if is_slowness(code) { is_same && is_proved(finding) } else { is_same || is_proved(finding) };
+        let is_explained =
+            |gap: &Gap| gap.code.is_absence() && RuleRelations.explains(code).contains(&gap.code);
+        let is_same = self.open.iter().any(|gap| gap.code == code)
+            || !code.is_absence() && self.open.iter().all(is_explained);
+        let fits = if is_slowness(code) {
+            is_same && is_proved(finding)
+        } else {
+            is_same || is_proved(finding)
+        };
         self.open.is_empty() || !is_own && fits
     }
 
@@ -182,7 +278,8 @@ impl VerdictBuilder<'_> {
         is_slowness(code) || code == Code::DISK_FULL && !self.case.facts.file_systems.is_empty()
     }
 
-    /// Whether the finding was recognized from a whole text. That outweighs a single line, and no rule checks it.
+    /// Whether the finding was recognized from a whole text. That outweighs a single line, and no
+    /// rule checks it.
     fn is_recognised(&self, finding: &Finding) -> bool {
         self.case.observed.recognises(finding.code)
     }
@@ -191,9 +288,12 @@ impl VerdictBuilder<'_> {
         is_proved(finding) || self.is_recognised(finding)
     }
 
-    /// Whether only one log was provided and its sign is enough to name the cause, although the rule requires more.
+    /// Whether only one log was provided and its sign is enough to name the cause, although the
+    /// rule requires more.
     fn is_named_by_a_line(&self, finding: &Finding) -> bool {
-        let is_alone = self.case.facts.logs.iter().filter(|log| log.log.sightings().next().is_some()).count() < 2;
+        let is_alone =
+            self.case.facts.logs.iter().filter(|log| log.log.sightings().next().is_some()).count()
+                < 2;
         let is_enough = match finding.code {
             // Passwords are mistyped now and then; it only matters if the user writes about it.
             Code::CLIENT_AUTH => self.case.observed.has_prose,
@@ -205,13 +305,21 @@ impl VerdictBuilder<'_> {
     }
 }
 
-/// Whether the evidence contradicts a finding of lost quorum: a member that commits a request has a majority.
+/// Whether the evidence contradicts a finding of lost quorum: a member that commits a request has a
+/// majority.
 fn has_majority(finding: &Finding, facts: &Facts) -> bool {
-    let is_of_leader = || finding.evidence.iter().all(|shown| shown.quote.excerpt().raw().contains("quorum is not active"));
-    finding.code == Code::QUORUM_LOST && (facts.is_served() || is_of_leader() && has_led_again(facts))
+    let is_of_leader = || {
+        finding
+            .evidence
+            .iter()
+            .all(|shown| shown.quote.excerpt().raw().contains("quorum is not active"))
+    };
+    finding.code == Code::QUORUM_LOST
+        && (facts.is_served() || is_of_leader() && has_led_again(facts))
 }
 
-/// Whether each leader that lost its majority was followed by another leader or was itself stopped on request. In that case no member needs to be restarted.
+/// Whether each leader that lost its majority was followed by another leader or was itself stopped
+/// on request. In that case no member needs to be restarted.
 fn has_led_again(facts: &Facts) -> bool {
     const MAX_STOP_DELAY: SignedDuration = SignedDuration::from_mins(1);
     let ends = |log: &MemberLog, left: &Mark| {

@@ -1,6 +1,7 @@
 //! Reaches the verdict in four steps: rules, signs, the classifier, and finally the open questions.
 //!
-//! Each step only decides what the earlier steps left open. A rule that had evidence is not overruled, and the user's prose is never proof.
+//! Each step only decides what the earlier steps left open. A rule that had evidence is not
+//! overruled, and the user's prose is never proof.
 
 mod by_classifier;
 mod by_signs;
@@ -10,8 +11,8 @@ use std::cell::OnceCell;
 
 use crate::{
     diagnosis::{
-        Code, Confidence, Evidence, Finding, Gap, Ground, Impact, Kinship, Outcome, Ranked, RuleCounts, Severity, State,
-        Wellbeing, rank,
+        Code, Confidence, Evidence, Finding, Gap, Ground, Impact, Kinship, Outcome, Ranked,
+        RuleCounts, Severity, State, Wellbeing, rank,
     },
     facts::Facts,
     heuristics::{Judgement, Knowledge, ObservedSigns, judge},
@@ -76,20 +77,36 @@ struct VerdictBuilder<'e> {
 }
 
 impl Case<'_> {
-    /// Decides the verdict. `earlier` returns the findings of earlier collections that the current findings no longer include.
-    pub fn decide(self, earlier: impl FnOnce(&[Finding]) -> Vec<Finding>, words: &Words) -> Decision {
+    /// Decides the verdict. `earlier` returns the findings of earlier collections that the current
+    /// findings no longer include.
+    pub fn decide(
+        self,
+        earlier: impl FnOnce(&[Finding]) -> Vec<Finding>,
+        words: &Words,
+    ) -> Decision {
         let (mut findings, open, counts, denied) = apply_rules(self.facts, words);
         findings.extend(earlier(&findings));
         yield_to_outage(&mut findings, &open);
         // While requests fail, lower non-urgent findings to info.
         if self.observed.affects_clients(self.knowledge) {
-            findings.iter_mut().filter(|f| can_wait(f.code, self.facts)).for_each(|f| f.severity = Severity::Info);
+            findings
+                .iter_mut()
+                .filter(|f| can_wait(f.code, self.facts))
+                .for_each(|f| f.severity = Severity::Info);
         }
         let wellbeing = health::assess(self.facts, &open, words);
         let ranked = rank(findings, &wellbeing, &RuleRelations);
         let remaining_signs = self.signs_without_recovered_faults(&ranked.findings);
         let case = Case { observed: remaining_signs.as_ref().unwrap_or(self.observed), ..self };
-        let mut builder = VerdictBuilder { case, words, ranked, wellbeing, open, denied, judgement: OnceCell::new() };
+        let mut builder = VerdictBuilder {
+            case,
+            words,
+            ranked,
+            wellbeing,
+            open,
+            denied,
+            judgement: OnceCell::new(),
+        };
 
         let leads = builder.by_signs();
         let leads = builder.by_classifier(leads);
@@ -97,23 +114,43 @@ impl Case<'_> {
         let is_unsure = builder.doubt_health();
         let (undecided, is_troubled) = builder.undecided(leads);
 
-        let signs = undecided.first().filter(|_| builder.ranked.primary.is_none()).map(|gap| builder.evidence_for(gap));
+        let signs = undecided
+            .first()
+            .filter(|_| builder.ranked.primary.is_none())
+            .map(|gap| builder.evidence_for(gap));
         let is_healthy = builder.is_healthy();
         let VerdictBuilder { ranked, wellbeing, .. } = builder;
-        let is_fact = |gap: &&Gap| (gap.code != Code::HEALTHY || wellbeing.is_told) && !gap.is_possible_cause;
-        let trouble = is_troubled.then(|| undecided.first().filter(is_fact).map_or(words.unexplained, |gap| &gap.why).to_owned());
-        let is_unhurt = ranked.impact == Impact::None || ranked.impact == Impact::Unknown && !is_troubled;
-        let may_wait = ranked.also.is_empty() && ranked.primary.is_some_and(|code| can_wait(code, self.facts));
+        let is_fact =
+            |gap: &&Gap| (gap.code != Code::HEALTHY || wellbeing.is_told) && !gap.is_possible_cause;
+        let trouble = is_troubled.then(|| {
+            undecided.first().filter(is_fact).map_or(words.unexplained, |gap| &gap.why).to_owned()
+        });
+        let is_unhurt =
+            ranked.impact == Impact::None || ranked.impact == Impact::Unknown && !is_troubled;
+        let may_wait =
+            ranked.also.is_empty() && ranked.primary.is_some_and(|code| can_wait(code, self.facts));
         // The part that was not read may show something urgent.
         let is_calm = is_unhurt && may_wait && !self.is_truncated;
         // Show the evidence of health only if it determines the verdict, not next to a fault.
         let decides = is_healthy || ranked.primary.is_none() && !wellbeing.is_troubled;
         let grounds = if decides { wellbeing.grounds } else { Vec::new() };
         let (signs, is_slowed) = (signs.unwrap_or_default(), wellbeing.is_slowed);
-        Decision { ranked, undecided, grounds, signs, counts, trouble, is_slowed, can_wait: is_calm, is_unsure }
+        Decision {
+            ranked,
+            undecided,
+            grounds,
+            signs,
+            counts,
+            trouble,
+            is_slowed,
+            can_wait: is_calm,
+            is_unsure,
+        }
     }
 
-    /// Returns the signs without those printed between a recovered fatal error and the next start, such as a second panic or a stack trace. Signs identify lines by number, so this only works for a single text.
+    /// Returns the signs without those printed between a recovered fatal error and the next start,
+    /// such as a second panic or a stack trace. Signs identify lines by number, so this only works
+    /// for a single text.
     fn signs_without_recovered_faults(self, findings: &[Finding]) -> Option<ObservedSigns> {
         const MAX_FAULT_LINES: u64 = 200;
         let span = |finding: &Finding| {
@@ -121,8 +158,13 @@ impl Case<'_> {
             let (first, cure) = (numbers().min()?, numbers().max()?);
             (first < cure && cure - first <= MAX_FAULT_LINES).then(|| first..=cure - 1)
         };
-        let is_stop = |finding: &&Finding| Rule::of(finding.code).is_some_and(|rule| rule.explains.contains(&Code::MEMBER_DOWN));
-        let past = findings.iter().filter(|finding| self.texts == 1 && finding.state == State::Recovered).filter(is_stop);
+        let is_stop = |finding: &&Finding| {
+            Rule::of(finding.code).is_some_and(|rule| rule.explains.contains(&Code::MEMBER_DOWN))
+        };
+        let past = findings
+            .iter()
+            .filter(|finding| self.texts == 1 && finding.state == State::Recovered)
+            .filter(is_stop);
         let mut remaining_signs = None;
         for span in past.filter_map(span) {
             remaining_signs.get_or_insert_with(|| self.observed.clone()).leave_out(&[span]);
@@ -133,7 +175,9 @@ impl Case<'_> {
 
 impl VerdictBuilder<'_> {
     fn judgement(&self) -> &Judgement {
-        self.judgement.get_or_init(|| judge(self.case.observed, self.case.facts, self.case.knowledge, self.words))
+        self.judgement.get_or_init(|| {
+            judge(self.case.observed, self.case.facts, self.case.knowledge, self.words)
+        })
     }
 
     fn is_primary(&self, code: Code) -> bool {
@@ -164,7 +208,10 @@ impl VerdictBuilder<'_> {
     fn withdraw(&mut self) -> Option<Code> {
         let current = self.ranked.primary?;
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (None, true);
-        self.revise(|findings| findings.retain(|finding| finding.code != current || finding.confidence > Confidence::Low));
+        self.revise(|findings| {
+            findings
+                .retain(|finding| finding.code != current || finding.confidence > Confidence::Low)
+        });
         Some(current).filter(|code| !code.is_healthy())
     }
 
@@ -175,7 +222,8 @@ impl VerdictBuilder<'_> {
         self.wellbeing.grounds.extend(grounds);
     }
 
-    /// Lowers the confidence of a healthy verdict, since missing or unreadable files may contain the fault. Returns whether any file was unreadable or truncated.
+    /// Lowers the confidence of a healthy verdict, since missing or unreadable files may contain
+    /// the fault. Returns whether any file was unreadable or truncated.
     fn doubt_health(&mut self) -> bool {
         let is_unsure = self.is_healthy() && (self.case.has_unread || self.case.is_truncated);
         if is_unsure || self.is_healthy() && self.wellbeing.is_shaken {
@@ -188,9 +236,11 @@ impl VerdictBuilder<'_> {
     }
 }
 
-/// Runs all rules. Returns the findings, the open questions, the outcome counts and the codes that were ruled out.
+/// Runs all rules. Returns the findings, the open questions, the outcome counts and the codes that
+/// were ruled out.
 fn apply_rules(facts: &Facts, words: &Words) -> (Vec<Finding>, Vec<Gap>, RuleCounts, Vec<Code>) {
-    let (mut findings, mut gaps, mut counts, mut denied) = (Vec::new(), Vec::new(), RuleCounts::default(), Vec::new());
+    let (mut findings, mut gaps, mut counts, mut denied) =
+        (Vec::new(), Vec::new(), RuleCounts::default(), Vec::new());
     for rule in RULES {
         match rule.apply(facts, words) {
             Outcome::Pass => {
@@ -211,12 +261,20 @@ fn apply_rules(facts: &Facts, words: &Words) -> (Vec<Finding>, Vec<Gap>, RuleCou
     (findings, gaps, counts, denied)
 }
 
-/// Lowers warnings to info while a member has no leader, so that the verdict is about the outage. Applies only to warnings that affect no client and explain no other finding.
+/// Lowers warnings to info while a member has no leader, so that the verdict is about the outage.
+/// Applies only to warnings that affect no client and explain no other finding.
 fn yield_to_outage(findings: &mut [Finding], open: &[Gap]) {
     if open.iter().any(|gap| gap.code == Code::QUORUM_LOST && !gap.of.is_empty()) {
-        let active: Vec<Code> = findings.iter().filter(|f| f.state == State::Active).map(|f| f.code).collect();
-        let is_reason = |f: &Finding| RuleRelations.explains(f.code).iter().any(|code| active.contains(code));
-        let is_harmless = |f: &Finding| f.state == State::Active && f.impact == Impact::None && f.severity == Severity::Warning;
-        findings.iter_mut().filter(|f| is_harmless(f) && !is_reason(f)).for_each(|f| f.severity = Severity::Info);
+        let active: Vec<Code> =
+            findings.iter().filter(|f| f.state == State::Active).map(|f| f.code).collect();
+        let is_reason =
+            |f: &Finding| RuleRelations.explains(f.code).iter().any(|code| active.contains(code));
+        let is_harmless = |f: &Finding| {
+            f.state == State::Active && f.impact == Impact::None && f.severity == Severity::Warning
+        };
+        findings
+            .iter_mut()
+            .filter(|f| is_harmless(f) && !is_reason(f))
+            .for_each(|f| f.severity = Severity::Info);
     }
 }

@@ -12,22 +12,30 @@ use crate::{
 const MAX_EVIDENCE_LINES: usize = 3;
 
 impl VerdictBuilder<'_> {
-    /// Returns the rules' open questions merged with `leads`, and whether there is any problem at all.
+    /// Returns the rules' open questions merged with `leads`, and whether there is any problem at
+    /// all.
     pub(super) fn undecided(&self, mut leads: Vec<Gap>) -> (Vec<Gap>, bool) {
         let (facts, primary) = (self.case.facts, self.ranked.primary);
         // A consequence of the named cause is not a separate lead.
-        leads.retain(|lead| primary.is_none_or(|cause| !RuleRelations.explains(cause).contains(&lead.code)));
+        leads.retain(|lead| {
+            primary.is_none_or(|cause| !RuleRelations.explains(cause).contains(&lead.code))
+        });
         let mut open = self.open.clone();
-        // The generic health question adds nothing if a rule has an open question or a cause was found.
+        // The generic health question adds nothing if a rule has an open question or a cause was
+        // found.
         if open.is_empty() && primary.is_none_or(Code::is_healthy) {
             open.extend(self.wellbeing.gap.clone());
         }
-        open.retain(|gap| !is_answered(gap, &self.ranked.findings) && leads.iter().all(|lead| lead.code != gap.code));
+        open.retain(|gap| {
+            !is_answered(gap, &self.ranked.findings)
+                && leads.iter().all(|lead| lead.code != gap.code)
+        });
         open.sort();
         open.dedup();
         // If members answered, the rules' questions come before leads from single lines.
         let place = if facts.has_answers() { open.len() } else { 0 };
-        // A request that etcd rejected, or that went to the wrong address, shows neither a problem nor health.
+        // A request that etcd rejected, or that went to the wrong address, shows neither a problem
+        // nor health.
         let is_client_side = |gap: &Gap| match gap.code {
             Code::MEMBER_DOWN => facts.only_asked_wrong_endpoints(),
             Code::HEALTHY => facts.asked_without_certs.is_some(),
@@ -42,7 +50,8 @@ impl VerdictBuilder<'_> {
         (open, is_troubled)
     }
 
-    /// Returns alternatives to the `asked` questions when logs leave the cause open. A cause is not ruled out just because its rule found too few lines.
+    /// Returns alternatives to the `asked` questions when logs leave the cause open. A cause is not
+    /// ruled out just because its rule found too few lines.
     fn rivals(&self, asked: &[Gap]) -> Vec<Gap> {
         let facts = self.case.facts;
         // Members' answers and metrics outweigh single lines.
@@ -53,24 +62,34 @@ impl VerdictBuilder<'_> {
         {
             return Vec::new();
         }
-        let doubt = self.judgement().doubt.as_ref().filter(|doubt| doubt.code != Code::BAD_CERT || !rules::is_of_gateway(facts));
-        let has_elected_again = facts.sightings(msg::RAFT_LEADER_ELECTED).any(|(_, elected)| elected.count > 2);
+        let doubt = self
+            .judgement()
+            .doubt
+            .as_ref()
+            .filter(|doubt| doubt.code != Code::BAD_CERT || !rules::is_of_gateway(facts));
+        let has_elected_again =
+            facts.sightings(msg::RAFT_LEADER_ELECTED).any(|(_, elected)| elected.count > 2);
         let rivals = |gap: &Gap| {
             let codes = Rule::of(gap.code).into_iter().flat_map(|rule| rule.rivals);
             let codes = codes.filter(|code| has_elected_again || **code != Code::LEADER_FLAPPING);
-            codes.filter_map(|code| Rule::of(*code)?.question(&[], facts, self.words)).collect::<Vec<_>>()
+            codes
+                .filter_map(|code| Rule::of(*code)?.question(&[], facts, self.words))
+                .collect::<Vec<_>>()
         };
         let of_cause = asked.iter().filter(|gap| !gap.code.is_healthy()).count();
         let of_doubt = doubt.filter(|_| of_cause == 0).map(rivals).unwrap_or_default();
         let mut out: Vec<Gap> = Vec::new();
         for lead in asked.iter().flat_map(rivals).chain(doubt.cloned()).chain(of_doubt) {
-            let is_new = !self.is_found(lead.code) && asked.iter().chain(&out).all(|gap| gap.code != lead.code);
+            let is_new = !self.is_found(lead.code)
+                && asked.iter().chain(&out).all(|gap| gap.code != lead.code);
             out.extend((is_new && of_cause + out.len() < MAX_LEADS).then_some(lead));
         }
         out
     }
 
-    /// Returns the line that raised a question, followed by the evidence for its cause (or, without a cause, the logged errors). Without a finding, no other part of the report shows these lines.
+    /// Returns the line that raised a question, followed by the evidence for its cause (or, without
+    /// a cause, the logged errors). Without a finding, no other part of the report shows these
+    /// lines.
     pub(super) fn evidence_for(&self, gap: &Gap) -> Vec<Evidence> {
         let facts = self.case.facts;
         let mut all: Vec<Evidence> = gap.shown.iter().cloned().map(Evidence::of).collect();
@@ -78,8 +97,9 @@ impl VerdictBuilder<'_> {
             all.extend(complaints(facts));
         } else {
             all.extend(lines_of(gap.code, facts));
-            let weighed =
-                weigh(self.case.observed, facts, self.case.knowledge).into_iter().find(|weighed| weighed.code == gap.code);
+            let weighed = weigh(self.case.observed, facts, self.case.knowledge)
+                .into_iter()
+                .find(|weighed| weighed.code == gap.code);
             all.extend(weighed.into_iter().flat_map(|weighed| weighed.evidence));
         }
         let mut distinct: Vec<Evidence> = Vec::new();
@@ -97,9 +117,15 @@ impl VerdictBuilder<'_> {
 /// Whether a finding answers an open question, or explains its symptom on the same members.
 fn is_answered(gap: &Gap, findings: &[Finding]) -> bool {
     let accounts = |f: &Finding| {
-        let is_cause = f.state == State::Active && f.severity >= Severity::Warning && f.confidence > Confidence::Low;
-        let is_of_same = !gap.of.is_empty() && gap.of.iter().all(|member| f.members.contains(member));
-        is_cause && is_of_same && RuleRelations.explains(f.code).contains(&gap.code) && !RuleRelations.concerns_all(gap.code)
+        let is_cause = f.state == State::Active
+            && f.severity >= Severity::Warning
+            && f.confidence > Confidence::Low;
+        let is_of_same =
+            !gap.of.is_empty() && gap.of.iter().all(|member| f.members.contains(member));
+        is_cause
+            && is_of_same
+            && RuleRelations.explains(f.code).contains(&gap.code)
+            && !RuleRelations.concerns_all(gap.code)
     };
     findings.iter().any(|f| f.code == gap.code || accounts(f))
 }

@@ -13,9 +13,12 @@ impl Marks {
     }
 }
 
-/// Appends words to a sentence. Puts a space between a Chinese character and a Latin word, but none between Chinese characters or next to Chinese punctuation.
+/// Appends words to a sentence. Puts a space between a Chinese character and a Latin word, but none
+/// between Chinese characters or next to Chinese punctuation.
 pub fn append(sentence: &mut String, words: &str) {
-    let (Some(first), Some(last)) = (words.chars().next(), sentence.chars().next_back()) else { return sentence.push_str(words) };
+    let (Some(first), Some(last)) = (words.chars().next(), sentence.chars().next_back()) else {
+        return sentence.push_str(words);
+    };
     let trimmed_words = words.trim_start_matches(' ');
     let before = sentence.trim_end_matches(' ');
     let is_latin = |c: char| c.is_ascii_alphanumeric();
@@ -34,8 +37,13 @@ pub fn append(sentence: &mut String, words: &str) {
     sentence.push_str(words);
 }
 
-/// Joins items as `a`, `a and b` or `a, b and c`, with the given separators between items and before the last one.
-pub fn join_list<'a>(items: impl IntoIterator<Item = &'a str>, between: &str, last: &str) -> String {
+/// Joins items as `a`, `a and b` or `a, b and c`, with the given separators between items and
+/// before the last one.
+pub fn join_list<'a>(
+    items: impl IntoIterator<Item = &'a str>,
+    between: &str,
+    last: &str,
+) -> String {
     let items: Vec<&str> = items.into_iter().collect();
     let mut out = String::new();
     for (at, item) in items.iter().enumerate() {
@@ -81,8 +89,14 @@ mod tests {
         assert_eq!(together(&["db-1", "的磁盘已满"]), "db-1 的磁盘已满");
         assert_eq!(together(&["某个成员", " ", "", "启动失败"]), "某个成员启动失败");
         assert_eq!(together(&["db-1", "（leader）", "的磁盘"]), "db-1（leader）的磁盘");
-        assert_eq!(together(&["后端提交（backend commit）", " p99"]), "后端提交（backend commit）p99");
-        assert_eq!(together(&["历史版本压缩（compaction）", " · id 1"]), "历史版本压缩（compaction） · id 1");
+        assert_eq!(
+            together(&["后端提交（backend commit）", " p99"]),
+            "后端提交（backend commit）p99"
+        );
+        assert_eq!(
+            together(&["历史版本压缩（compaction）", " · id 1"]),
+            "历史版本压缩（compaction） · id 1"
+        );
         assert_eq!(together(&["etcd on ", "数据库", " is down"]), "etcd on 数据库 is down");
     }
 

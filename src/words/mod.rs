@@ -1,4 +1,5 @@
-//! The fixed text of the reports, one struct per language. The text of individual diagnoses is in the rule pages (`rules/NAME.md`).
+//! The fixed text of the reports, one struct per language. The text of individual diagnoses is in
+//! the rule pages (`rules/NAME.md`).
 
 mod joined;
 mod translations;
@@ -10,7 +11,8 @@ pub use self::joined::{ITEM_SEPARATOR, append, join_list};
 /// The values for a sentence's placeholders, by name.
 pub type Values = BTreeMap<&'static str, String>;
 
-/// Fills the placeholders of a sentence. Other braces in a command are left alone: curl's `%{http_code}`, a shell's `${X}`, awk's `{print $1}`.
+/// Fills the placeholders of a sentence. Other braces in a command are left alone: curl's
+/// `%{http_code}`, a shell's `${X}`, awk's `{print $1}`.
 ///
 /// | placeholder | stands for |
 /// | --- | --- |
@@ -23,12 +25,20 @@ pub fn fill(text: &str, values: &Values) -> String {
 }
 
 /// Fills the placeholders of a sentence by calling `value`, or `fallback` if a value is unknown.
-pub fn fill_sentence_with(text: &str, value: &dyn Fn(&str) -> Option<String>, fallback: &dyn Fn(&str) -> String) -> String {
+pub fn fill_sentence_with(
+    text: &str,
+    value: &dyn Fn(&str) -> Option<String>,
+    fallback: &dyn Fn(&str) -> String,
+) -> String {
     fill_template(text, value, fallback, append)
 }
 
 /// Like [`fill_sentence_with`], but keeps all spaces unchanged, as a command requires.
-pub fn fill_command_with(text: &str, value: &dyn Fn(&str) -> Option<String>, fallback: &dyn Fn(&str) -> String) -> String {
+pub fn fill_command_with(
+    text: &str,
+    value: &dyn Fn(&str) -> Option<String>,
+    fallback: &dyn Fn(&str) -> String,
+) -> String {
     fill_template(text, value, fallback, String::push_str)
 }
 
@@ -60,8 +70,13 @@ fn fill_template(
 }
 
 /// Expands the text between two braces. Returns `None` if it is not a placeholder.
-fn placeholder(inside: &str, value: &dyn Fn(&str) -> Option<String>, fallback: &dyn Fn(&str) -> String) -> Option<String> {
-    let is_name_char = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '_' | '-');
+fn placeholder(
+    inside: &str,
+    value: &dyn Fn(&str) -> Option<String>,
+    fallback: &dyn Fn(&str) -> String,
+) -> Option<String> {
+    let is_name_char =
+        |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '_' | '-');
     let (name, rest) = inside.split_at(inside.find(|c| !is_name_char(c)).unwrap_or(inside.len()));
     if name.is_empty() {
         return None;
@@ -76,14 +91,23 @@ fn placeholder(inside: &str, value: &dyn Fn(&str) -> Option<String>, fallback: &
         return Some(value(name).map(|value| words.replace('%', &value)).unwrap_or_default());
     }
     let (one, many) = rest.strip_prefix('#')?.split_once('|')?;
-    Some(if value(name).is_some_and(|value| is_plural(name, &value)) { many } else { one }.to_owned())
+    Some(
+        if value(name).is_some_and(|value| is_plural(name, &value)) { many } else { one }
+            .to_owned(),
+    )
 }
 
 /// Whether a value is a number other than one, or a list.
 fn is_plural(name: &str, value: &str) -> bool {
     // A member can be called `2`.
-    let is_number = name != "members" && value.starts_with(|c: char| c.is_ascii_digit()) && !value.contains(char::is_alphabetic);
-    if is_number { value != "1" } else { [" and ", ", ", " 和 ", "、"].iter().any(|between| value.contains(between)) }
+    let is_number = name != "members"
+        && value.starts_with(|c: char| c.is_ascii_digit())
+        && !value.contains(char::is_alphabetic);
+    if is_number {
+        value != "1"
+    } else {
+        [" and ", ", ", " 和 ", "、"].iter().any(|between| value.contains(between))
+    }
 }
 
 /// Translation tables by section: pairs of an English text from the code and its translation.
@@ -93,10 +117,12 @@ type Sections = &'static [(&'static str, &'static [(&'static str, &'static str)]
 include!(concat!(env!("OUT_DIR"), "/words.rs"));
 
 impl Words {
-    /// Formats a value for a sentence in this language: joins list items and translates fixed phrases.
+    /// Formats a value for a sentence in this language: joins list items and translates fixed
+    /// phrases.
     pub fn value(&self, value: &str) -> String {
         let [between, last, _] = self.answer.list;
-        let items: Vec<String> = value.split(ITEM_SEPARATOR).map(|item| self.translate(item)).collect();
+        let items: Vec<String> =
+            value.split(ITEM_SEPARATOR).map(|item| self.translate(item)).collect();
         join_list(items.iter().map(String::as_str), between, last)
     }
 }
@@ -108,19 +134,29 @@ mod tests {
     #[test]
     fn placeholders_are_filled_and_braces_of_commands_stay() {
         let values = Values::from([("member", "db-1".to_owned()), ("p99", "512 ms".to_owned())]);
-        assert_eq!(fill("{member|a member} took {p99}, {count|some} times{x}", &values), "db-1 took 512 ms, some times");
+        assert_eq!(
+            fill("{member|a member} took {p99}, {count|some} times{x}", &values),
+            "db-1 took 512 ms, some times"
+        );
         let command = r#"curl -w "%{http_code}" u; ss | awk '{split($4,a,":");print a[1]}'; echo ${HOME}; find -exec ls {} +"#;
         assert_eq!(fill(command, &values), command);
     }
 
     #[test]
     fn plurals_agree_and_unknown_values_are_omitted() {
-        let template = "{members} {members#is|are} down: {count} {count#line|lines}{when?, last at %}.";
-        let one = Values::from([("members", "db-1".to_owned()), ("count", "1".to_owned()), ("when", "noon".to_owned())]);
+        let template =
+            "{members} {members#is|are} down: {count} {count#line|lines}{when?, last at %}.";
+        let one = Values::from([
+            ("members", "db-1".to_owned()),
+            ("count", "1".to_owned()),
+            ("when", "noon".to_owned()),
+        ]);
         assert_eq!(fill(template, &one), "db-1 is down: 1 line, last at noon.");
         let many = Values::from([("members", "db-1 and 2".to_owned()), ("count", "62".to_owned())]);
         assert_eq!(fill(template, &many), "db-1 and 2 are down: 62 lines.");
-        let restart = |members: &str| fill("重启{members#|，每次一个}", &Values::from([("members", members.to_owned())]));
+        let restart = |members: &str| {
+            fill("重启{members#|，每次一个}", &Values::from([("members", members.to_owned())]))
+        };
         assert_eq!([restart("db-1"), restart("db-1 和 db-2")], ["重启", "重启，每次一个"]);
         let with_fallback = fill_command_with("{a} {b|c}", &|_| None, &|name| format!("<{name}>"));
         assert_eq!(with_fallback, "<a> c");

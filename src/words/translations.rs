@@ -2,7 +2,8 @@
 
 use super::Words;
 
-const MONTHS: &[&str] = &["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+const MONTHS: &[&str] =
+    &["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 impl Words {
     /// Translates English text into this language. Unknown text is returned unchanged.
@@ -25,7 +26,8 @@ impl Words {
         self.translate_in("refused", english)
     }
 
-    /// Returns the translated explanation of a catalogue message, or `None` if the catalogue's own text applies.
+    /// Returns the translated explanation of a catalogue message, or `None` if the catalogue's own
+    /// text applies.
     pub fn message(&self, name: &str) -> Option<&'static str> {
         self.section("messages").iter().find(|(known, _)| *known == name).map(|(_, means)| *means)
     }
@@ -34,16 +36,29 @@ impl Words {
         self.rows.iter().find(|(known, _)| *known == name).map_or(&[], |(_, rows)| rows)
     }
 
-    /// Translates text, trying the section `first` before the general one. That section has phrases with a context-specific meaning.
+    /// Translates text, trying the section `first` before the general one. That section has phrases
+    /// with a context-specific meaning.
     fn translate_in(&self, first: &str, english: &str) -> String {
         let mut rows = self.section(first).iter().chain(self.section("elsewhere"));
-        if let Some((held, words)) = rows.find_map(|(row, words)| Some((captures(row, english)?, words))) {
-            return fill_numbered(words, held.into_iter().map(|held| self.translate_in(first, held)));
+        if let Some((held, words)) =
+            rows.find_map(|(row, words)| Some((captures(row, english)?, words)))
+        {
+            return fill_numbered(
+                words,
+                held.into_iter().map(|held| self.translate_in(first, held)),
+            );
         }
         if english.contains('\n') {
-            return english.split('\n').map(|line| self.translate_in(first, line)).collect::<Vec<_>>().join("\n");
+            return english
+                .split('\n')
+                .map(|line| self.translate_in(first, line))
+                .collect::<Vec<_>>()
+                .join("\n");
         }
-        let formatted = self.date(english).or_else(|| self.percentage(english)).or_else(|| self.release(english));
+        let formatted = self
+            .date(english)
+            .or_else(|| self.percentage(english))
+            .or_else(|| self.release(english));
         formatted.or_else(|| self.sentences(english)).unwrap_or_else(|| english.to_owned())
     }
 
@@ -53,7 +68,8 @@ impl Words {
         Some(fill_numbered(form, values.into_iter()))
     }
 
-    /// Localizes a syslog date such as `Aug 28 09:36:01` (`8月 28 09:36:01` in a Chinese locale), or a Kubernetes date such as `0828 09:36:01.741565`.
+    /// Localizes a syslog date such as `Aug 28 09:36:01` (`8月 28 09:36:01` in a Chinese locale), or
+    /// a Kubernetes date such as `0828 09:36:01.741565`.
     fn date(&self, english: &str) -> Option<String> {
         let (day, clock) = english.rsplit_once(' ').filter(|(_, clock)| clock.contains(':'))?;
         let (month, day) = match day.split_whitespace().collect::<Vec<_>>()[..] {
@@ -63,7 +79,8 @@ impl Words {
         };
         let day: u8 = day.parse().ok()?;
         let clock = clock.split('.').next().unwrap_or(clock);
-        self.form("date", [month.to_string(), day.to_string(), clock.to_owned()]).filter(|_| (1..=12).contains(&month))
+        self.form("date", [month.to_string(), day.to_string(), clock.to_owned()])
+            .filter(|_| (1..=12).contains(&month))
     }
 
     /// Localizes a percentage such as `99.95 %`.
@@ -76,15 +93,18 @@ impl Words {
     fn release(&self, english: &str) -> Option<String> {
         let (release, members) = english.strip_suffix(')')?.split_once(" (")?;
         let is_release = release.starts_with(|c: char| c.is_ascii_digit()) && is_number(release);
-        self.form("release", [release.to_owned(), members.replace(", ", self.marks.item)]).filter(|_| is_release)
+        self.form("release", [release.to_owned(), members.replace(", ", self.marks.item)])
+            .filter(|_| is_release)
     }
 
     /// Translates sentences about a defect, if all of them have a translation.
     fn sentences(&self, english: &str) -> Option<String> {
-        let releases = |words: &str| words.replace(" or ", self.marks.item).replace(", ", self.marks.item);
+        let releases =
+            |words: &str| words.replace(" or ", self.marks.item).replace(", ", self.marks.item);
         let sentence = |english: &str| {
             let mut rows = self.section("defects").iter();
-            let (held, words) = rows.find_map(|(row, words)| Some((captures(row, english)?, words)))?;
+            let (held, words) =
+                rows.find_map(|(row, words)| Some((captures(row, english)?, words)))?;
             Some(fill_numbered(words, held.into_iter().map(releases)))
         };
         english.split_inclusive(". ").map(|english| sentence(english.trim_end())).collect()
@@ -93,7 +113,9 @@ impl Words {
 
 /// Fills `{1}`, `{2}` and so on.
 fn fill_numbered(words: &str, values: impl Iterator<Item = String>) -> String {
-    (1..).zip(values).fold(words.to_owned(), |out, (at, value)| out.replace(&format!("{{{at}}}"), &value))
+    (1..)
+        .zip(values)
+        .fold(words.to_owned(), |out, (at, value)| out.replace(&format!("{{{at}}}"), &value))
 }
 
 fn is_number(text: &str) -> bool {
@@ -112,7 +134,8 @@ fn captures<'a>(row: &str, words: &'a str) -> Option<Vec<&'a str>> {
     let mut out = Vec::new();
     while let Some(part) = parts.next() {
         // The last literal must end the text; earlier ones match at their first occurrence.
-        let at = if parts.peek().is_some() { rest.find(part)? } else { rest.strip_suffix(part)?.len() };
+        let at =
+            if parts.peek().is_some() { rest.find(part)? } else { rest.strip_suffix(part)?.len() };
         out.push(rest.get(..at)?);
         rest = rest.get(at + part.len()..)?;
     }
@@ -125,17 +148,27 @@ mod tests {
 
     #[test]
     fn known_words_and_dates_are_translated_and_names_stay() {
-        let (words, found) = (|english| ZH.translate(english), |english| ZH.translate_discovery(english));
+        let (words, found) =
+            (|english| ZH.translate(english), |english| ZH.translate_discovery(english));
         assert_eq!(words("the limit"), "上限");
         assert_eq!(words("Aug 28 09:36:01"), "8 月 28 日 09:36:01");
         assert_eq!([words("Aug 08 01:10:45"), words("8月  8 01:10:45")], ["8 月 8 日 01:10:45"; 2]);
-        assert_eq!([words("1022 09:18:51.741565"), words("2379 x:1")], ["10 月 22 日 09:18:51", "2379 x:1"]);
+        assert_eq!(
+            [words("1022 09:18:51.741565"), words("2379 x:1")],
+            ["10 月 22 日 09:18:51", "2379 x:1"]
+        );
         assert_eq!([words("99.95 %"), words("db-1")], ["99.95%", "db-1"]);
         assert_eq!(words("3.5.16 (db-1, db-2)"), "3.5.16（db-1、db-2）");
         assert_eq!(words("fio: p99 fsync 12 ms"), "fio：1% 的 fsync 达到 12 ms 以上");
-        assert_eq!(words("cannot open a: b.log: No such file or directory"), "无法打开 a：b.log: No such file or directory");
+        assert_eq!(
+            words("cannot open a: b.log: No such file or directory"),
+            "无法打开 a：b.log: No such file or directory"
+        );
         assert_eq!(words("cannot open /var/x: Permission denied"), "无法打开 /var/x：没有权限");
-        assert_eq!(words("more than 9 entries: the rest was not read"), "文件超过 9 个，其余部分没有读取");
+        assert_eq!(
+            words("more than 9 entries: the rest was not read"),
+            "文件超过 9 个，其余部分没有读取"
+        );
         assert_eq!(words("binary data, not text"), "二进制文件，不是文本");
         assert_eq!([words("process 812"), found("process 812")], ["process 812", "进程 812"]);
     }

@@ -1,6 +1,11 @@
-//! Opens reports in Debian's Chromium at phone, laptop and print sizes, in light and dark mode. Checks that nothing overflows, no request is made, the console stays empty, and axe finds no accessibility problem.
+//! Opens reports in Debian's Chromium at phone, laptop and print sizes, in light and dark mode.
+//! Checks that nothing overflows, no request is made, the console stays empty, and axe finds no
+//! accessibility problem.
 
-#![expect(clippy::disallowed_methods, reason = "this test runs the program, a browser and a script that watches it")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this test runs the program, a browser and a script that watches it"
+)]
 
 #[path = "../support/program.rs"]
 mod program;
@@ -27,14 +32,20 @@ const REPORTS: [&str; 7] = [
 /// The names under which Chromium may be installed, Debian's first.
 const BROWSERS: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
 
-/// Writes a log with Chinese text, long unbroken words and markup at the end of etcd's lines. None of it may overflow or execute.
+/// Writes a log with Chinese text, long unbroken words and markup at the end of etcd's lines. None
+/// of it may overflow or execute.
 fn synthetic_evidence(at: &Path) -> PathBuf {
     let line = |second: u32, words: &str| {
-        format!("2026-11-22 16:05:{second:02}.123456 W | wal: sync duration of 3.2s, expected less than 1s {words}\n")
+        format!(
+            "2026-11-22 16:05:{second:02}.123456 W | wal: sync duration of 3.2s, expected less than 1s {words}\n"
+        )
     };
     let log = line(1, &"磁盘响应缓慢，同步预写日志超时。".repeat(20))
         + &line(2, &"没有空格的很长的一行".repeat(200))
-        + &line(3, "<script>console.log(1)</script><img src=http://127.0.0.1:9/x onerror=alert(1)>\u{202e}\u{1b}[31m\"'&amp;")
+        + &line(
+            3,
+            "<script>console.log(1)</script><img src=http://127.0.0.1:9/x onerror=alert(1)>\u{202e}\u{1b}[31m\"'&amp;",
+        )
         + &line(4, &"x".repeat(200_000));
     let folder = at.join("made-up");
     let node = folder.join("nodes").join(format!("数据库一号-{}", "n".repeat(60)));
@@ -46,13 +57,20 @@ fn synthetic_evidence(at: &Path) -> PathBuf {
 fn find_on_path(names: &[&str]) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     let places: Vec<PathBuf> = std::env::split_paths(&path).collect();
-    names.iter().flat_map(|name| places.iter().map(move |place| place.join(name))).find(|path| path.is_file())
+    names
+        .iter()
+        .flat_map(|name| places.iter().map(move |place| place.join(name)))
+        .find(|path| path.is_file())
 }
 
 /// Runs a command and returns whether it succeeded, and its output.
 fn run(command: &mut Command) -> (bool, String) {
-    let output = command.output().expect("a program of this test can be started: node and npm must be installed");
-    let printed = [String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr)].join("\n");
+    let output = command
+        .output()
+        .expect("a program of this test can be started: node and npm must be installed");
+    let printed =
+        [String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr)]
+            .join("\n");
     (output.status.success(), printed)
 }
 
@@ -64,13 +82,17 @@ struct PageChecker {
 
 impl PageChecker {
     fn new() -> Self {
-        let browser = find_on_path(&BROWSERS).expect("no Chromium: apt-get install chromium fonts-noto-cjk");
+        let browser =
+            find_on_path(&BROWSERS).expect("no Chromium: apt-get install chromium fonts-noto-cjk");
         let at = TempDir::new().expect("a folder for reports can be made");
         for name in ["look.js", "package.json", "package-lock.json"] {
-            std::fs::copy(root().join("tests/browser").join(name), at.path().join(name)).expect("the script can be copied");
+            std::fs::copy(root().join("tests/browser").join(name), at.path().join(name))
+                .expect("the script can be copied");
         }
         let mut npm = Command::new("npm");
-        let (succeeded, printed) = run(npm.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]).current_dir(at.path()));
+        let (succeeded, printed) = run(npm
+            .args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"])
+            .current_dir(at.path()));
         assert!(succeeded, "npm ci: {printed}");
         Self { at, browser }
     }
@@ -80,7 +102,10 @@ impl PageChecker {
         let report = self.at.path().join(format!("{name}.html"));
         let mut analyze = Command::new(program());
         // Exit code 3 is a valid result too: a verdict with low confidence.
-        analyze.args(["analyze", "--fail-on", "never", "--format", "html", "-o"]).arg(&report).arg(evidence);
+        analyze
+            .args(["analyze", "--fail-on", "never", "--format", "html", "-o"])
+            .arg(&report)
+            .arg(evidence);
         let (_, printed) = run(&mut analyze);
         assert!(report.is_file(), "{name}: {printed}");
         report
@@ -101,7 +126,10 @@ fn root() -> &'static Path {
 #[ignore = "needs Chromium, node and npm, which tests/run installs, and fetches two packages from npm"]
 fn reports_are_right_in_a_browser_at_every_size_and_in_both_schemes() {
     let looker = PageChecker::new();
-    let mut reports: Vec<PathBuf> = REPORTS.iter().map(|name| looker.report(name, &root().join("fixtures").join(name))).collect();
+    let mut reports: Vec<PathBuf> = REPORTS
+        .iter()
+        .map(|name| looker.report(name, &root().join("fixtures").join(name)))
+        .collect();
     reports.push(looker.report("made-up", &synthetic_evidence(looker.at.path())));
     let (is_right, printed) = looker.check(&reports, &[]);
     assert!(is_right, "what is wrong in the browser:\n{printed}");
@@ -119,7 +147,11 @@ fn the_check_detects_broken_pages() {
         std::fs::write(&path, page.replacen(from, to, 1)).expect("a page can be written");
         path
     };
-    let wide = spoil("wide", "</main>", "<svg width=\"3000\" height=\"9\" aria-hidden=\"true\"></svg></main>");
+    let wide = spoil(
+        "wide",
+        "</main>",
+        "<svg width=\"3000\" height=\"9\" aria-hidden=\"true\"></svg></main>",
+    );
     let script = spoil("script", "</main>", "<script>document.title = 1</script></main>");
     let picture = spoil("picture", "</main>", "<img src=\"http://127.0.0.1:9/x.png\"></main>");
     let open = spoil("open", "http-equiv=\"Content-Security-Policy\"", "name=\"x\"").clone();
@@ -130,7 +162,8 @@ fn the_check_detects_broken_pages() {
     );
     std::fs::write(&open, asks).expect("a page can be written");
     let style = spoil("style", "color-scheme: light dark;", "color-scheme: light dark ;");
-    let (is_right, printed) = looker.check(&[wide, script, picture, open, style], &["--only", "phone"]);
+    let (is_right, printed) =
+        looker.check(&[wide, script, picture, open, style], &["--only", "phone"]);
     assert!(!is_right, "{printed}");
     for (page, wrong) in [
         ("wide", "runs over its right edge"),
@@ -140,7 +173,9 @@ fn the_check_detects_broken_pages() {
         ("open", "asked for http://127.0.0.1:9/x.png"),
         ("style", "console: "),
     ] {
-        let is_reported = printed.lines().any(|line| line.starts_with(&format!("{page}, ")) && line.contains(wrong));
+        let is_reported = printed
+            .lines()
+            .any(|line| line.starts_with(&format!("{page}, ")) && line.contains(wrong));
         assert!(is_reported, "{page}: {wrong:?} is not seen:\n{printed}");
     }
 }

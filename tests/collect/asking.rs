@@ -1,4 +1,5 @@
-//! Tests which requests `collect` makes: it does not keep querying members that are unresponsive, slow or refuse access.
+//! Tests which requests `collect` makes: it does not keep querying members that are unresponsive,
+//! slow or refuse access.
 
 use std::fs;
 
@@ -13,33 +14,59 @@ const TIMES_OUT: &str = "sleep 1.1; echo 'Error: context deadline exceeded' >&2;
 fn requests_that_would_time_out_again_are_skipped() {
     let site = Site::healthy();
     site.tool("curl", "sleep 1.1; exit 28");
-    site.tool("etcdctl", &format!("case \"$*\" in version) echo 'etcdctl version: 3.5.16';; *) {TIMES_OUT};; esac"));
+    site.tool(
+        "etcdctl",
+        &format!("case \"$*\" in version) echo 'etcdctl version: 3.5.16';; *) {TIMES_OUT};; esac"),
+    );
     let run = site.collect(&["--interval", "0s"]);
     assert_eq!(run.code, 3, "what was not asked is missing: {}", run.describe());
     let program = site.take();
     site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
     for (manifest, diagnosis) in [program, site.take()] {
-        // Each method is tried once. Metrics are tried again at the end, in case the member has recovered.
-        for path in ["http/version.json", "etcdctl/endpoint-status.json", "etcdctl/endpoint-health.txt", "metrics/2.prom"] {
+        // Each method is tried once. Metrics are tried again at the end, in case the member has
+        // recovered.
+        for path in [
+            "http/version.json",
+            "etcdctl/endpoint-status.json",
+            "etcdctl/endpoint-health.txt",
+            "metrics/2.prom",
+        ] {
             let row = state_of(&manifest, path);
             assert!(row["state"] == "failed" && row["started"].is_string(), "{row}");
         }
         for (path, needed) in [
             ("metrics/1.prom", "http/version.json"),
             ("http/health.json", "http/version.json"),
-            ("etcdctl/member-list.json", "etcdctl/endpoint-status.json and etcdctl/endpoint-health.txt"),
+            (
+                "etcdctl/member-list.json",
+                "etcdctl/endpoint-status.json and etcdctl/endpoint-health.txt",
+            ),
             ("etcdctl/endpoint-health-cluster.txt", "etcdctl/member-list.json"),
-            ("etcdctl/alarm-list.json", "etcdctl/endpoint-status.json and etcdctl/endpoint-health.txt"),
+            (
+                "etcdctl/alarm-list.json",
+                "etcdctl/endpoint-status.json and etcdctl/endpoint-health.txt",
+            ),
         ] {
             let row = state_of(&manifest, path);
             let why = format!("not asked, because there was no answer for {needed}");
-            assert_eq!((row["state"].as_str(), row["why"].as_str()), (Some("timed out"), Some(&*why)), "{path}");
+            assert_eq!(
+                (row["state"].as_str(), row["why"].as_str()),
+                (Some("timed out"), Some(&*why)),
+                "{path}"
+            );
             assert!(row.get("started").is_none(), "{row}");
         }
-        assert_eq!(state_of(&manifest, "etcdctl/cluster-health.txt")["state"], "skipped", "it does not apply at all");
+        assert_eq!(
+            state_of(&manifest, "etcdctl/cluster-health.txt")["state"],
+            "skipped",
+            "it does not apply at all"
+        );
         assert_eq!(state_of(&manifest, "host/mounts.txt")["state"], "collected");
         let gaps = diagnosis["coverage"]["gaps"].to_string();
-        assert!(gaps.contains("not asked, because there was no answer"), "the report says so, too: {gaps}");
+        assert!(
+            gaps.contains("not asked, because there was no answer"),
+            "the report says so, too: {gaps}"
+        );
     }
 }
 
@@ -54,8 +81,17 @@ fn a_slow_or_partial_response_does_not_skip_later_requests() {
     let program = site.take();
     site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
     for (manifest, _) in [program, site.take()] {
-        for path in ["member-list.json", "endpoint-health-cluster.txt", "endpoint-status-cluster.json", "alarm-list.json"] {
-            assert_eq!(state_of(&manifest, &format!("etcdctl/{path}"))["state"], "collected", "{path}");
+        for path in [
+            "member-list.json",
+            "endpoint-health-cluster.txt",
+            "endpoint-status-cluster.json",
+            "alarm-list.json",
+        ] {
+            assert_eq!(
+                state_of(&manifest, &format!("etcdctl/{path}"))["state"],
+                "collected",
+                "{path}"
+            );
         }
     }
 }
@@ -64,12 +100,20 @@ fn a_slow_or_partial_response_does_not_skip_later_requests() {
 fn cluster_wide_requests_are_skipped_without_a_member_list() {
     let site = Site::healthy();
     let healthy = fs::read_to_string(site.home().join("bin/etcdctl")).unwrap();
-    site.tool("etcdctl", &format!("case \"$*\" in *'endpoint health'|*'member list'*) {TIMES_OUT};; esac\n{healthy}"));
+    site.tool(
+        "etcdctl",
+        &format!(
+            "case \"$*\" in *'endpoint health'|*'member list'*) {TIMES_OUT};; esac\n{healthy}"
+        ),
+    );
     site.collect(&["--interval", "0s"]);
     let manifest = site.manifest();
     assert_eq!(state_of(&manifest, "etcdctl/member-list.json")["state"], "failed");
     let why = state_of(&manifest, "etcdctl/endpoint-status-cluster.json")["why"].clone();
-    assert!(why.as_str().unwrap().ends_with("there was no answer for etcdctl/member-list.json"), "{why}");
+    assert!(
+        why.as_str().unwrap().ends_with("there was no answer for etcdctl/member-list.json"),
+        "{why}"
+    );
     assert_eq!(
         state_of(&manifest, "etcdctl/alarm-list.json")["state"],
         "collected",
@@ -81,10 +125,15 @@ fn cluster_wide_requests_are_skipped_without_a_member_list() {
 fn the_peers_in_the_log_of_a_dead_member_are_queried() {
     let site = Site::healthy();
     let added = |id, host| {
-        format!("echo '2026-11-26T08:00:00+0000 a etcd[5]: added member {id} [http://10.0.0.{host}:2380] to cluster 4d'")
+        format!(
+            "echo '2026-11-26T08:00:00+0000 a etcd[5]: added member {id} [http://10.0.0.{host}:2380] to cluster 4d'"
+        )
     };
     let log = [added("11", 1), added("12", 2), added("13", 3)].join("; ");
-    site.tool("journalctl", &format!("case \"$*\" in *'-u etcd -r'*) {log};; *) echo '-- No entries --';; esac"));
+    site.tool(
+        "journalctl",
+        &format!("case \"$*\" in *'-u etcd -r'*) {log};; *) echo '-- No entries --';; esac"),
+    );
     site.tool(
         "curl",
         r#"for url in "$@"; do :; done
@@ -109,18 +158,30 @@ fn the_peers_in_the_log_of_a_dead_member_are_queried() {
     let program = site.take();
     site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
     for (manifest, diagnosis) in [program, site.take()] {
-        for path in ["http/health-10.0.0.2_2379.json", "http/health-10.0.0.3_2379.json", "etcdctl/endpoint-health-members.txt"] {
+        for path in [
+            "http/health-10.0.0.2_2379.json",
+            "http/health-10.0.0.3_2379.json",
+            "etcdctl/endpoint-health-members.txt",
+        ] {
             assert_eq!(state_of(&manifest, path)["state"], "collected", "{path}");
         }
         let row = state_of(&manifest, "etcdctl/member-list-members.json");
-        assert!(row["argv"].to_string().contains("--endpoints=http://10.0.0.2:2379,http://10.0.0.3:2379\""), "{row}");
+        assert!(
+            row["argv"]
+                .to_string()
+                .contains("--endpoints=http://10.0.0.2:2379,http://10.0.0.3:2379\""),
+            "{row}"
+        );
         assert_eq!(diagnosis["verdict"]["primary"], "member.down", "{diagnosis:#}");
         assert_eq!(diagnosis["verdict"]["impact"], "degraded", "{diagnosis:#}");
     }
     // A healthy member reports on the cluster itself, so its peers are not queried.
     site.collect_at("http://10.0.0.2:2379", &["--interval", "0s"]);
     let row = state_of(&site.manifest(), "http/health-MEMBERS.json").clone();
-    assert_eq!((&row["state"], &row["why"]), (&"skipped".into(), &"a member that was asked is healthy".into()));
+    assert_eq!(
+        (&row["state"], &row["why"]),
+        (&"skipped".into(), &"a member that was asked is healthy".into())
+    );
 }
 
 #[test]
@@ -136,7 +197,8 @@ fn a_collection_without_a_user_name_is_not_diagnosed_as_an_auth_failure() {
     );
     let run = site.collect(&["--interval", "0s"]);
     assert!(run.stdout.contains("--user NAME --password-file FILE"), "{}", run.stdout);
-    // `/health` needs no login, so its result counts. The collector's own rejection does not indicate a cluster problem.
+    // `/health` needs no login, so its result counts. The collector's own rejection does not
+    // indicate a cluster problem.
     let diagnosis = analyze(&site.bundle());
     assert_eq!(diagnosis["verdict"]["primary"], Value::from("healthy"), "{diagnosis:#}");
     assert!(!diagnosis["undecided"].to_string().contains("client.auth"), "{diagnosis:#}");
@@ -170,12 +232,21 @@ fn a_certificate_without_an_etcd_user_causes_no_error_in_etcds_log() {
         assert_eq!(state_of(&manifest, "etcdctl/login.txt")["state"], "collected");
         for path in health {
             let row = state_of(&manifest, path);
-            assert!(row["state"] == "failed" && row["why"].as_str().unwrap().contains("requires a login"), "{row}");
+            assert!(
+                row["state"] == "failed"
+                    && row["why"].as_str().unwrap().contains("requires a login"),
+                "{row}"
+            );
         }
         assert_eq!(diagnosis["verdict"]["primary"], Value::Null, "{diagnosis:#}");
-        assert!(!diagnosis["verdict"]["headline"].as_str().unwrap().contains("problem"), "{}", diagnosis["verdict"]);
+        assert!(
+            !diagnosis["verdict"]["headline"].as_str().unwrap().contains("problem"),
+            "{}",
+            diagnosis["verdict"]
+        );
     }
-    // Users exist but no login is required. A request that succeeds in the end does not count as rejected.
+    // Users exist but no login is required. A request that succeeds in the end does not count as
+    // rejected.
     answers("etcdserver: mvcc: required revision is a future revision");
     for (manifest, diagnosis) in both() {
         health.iter().for_each(|path| assert_eq!(state_of(&manifest, path)["state"], "collected"));
@@ -198,7 +269,8 @@ fn a_wrong_password_and_a_certificate_that_does_not_fit_are_tried_once() {
         let _ = fs::remove_file(site.ran().with_extension("ctl"));
         asked.lines().filter(|line| *line != "version").count()
     };
-    let login = ["--interval", "0s", "--user", "root", "--password-file", &password.to_string_lossy()];
+    let login =
+        ["--interval", "0s", "--user", "root", "--password-file", &password.to_string_lossy()];
     let run = site.collect(&login);
     assert_eq!(questions(), 1, "{}", run.describe());
     assert!(run.stdout.contains("not asked again, because etcd refused"), "{}", run.stdout);
@@ -229,9 +301,10 @@ fn hashkv_uses_the_lowest_reported_revision_if_there_is_one() {
              *) echo '{}';;
            esac"#,
     );
-    for (text, asked) in
-        [(status([907, 899]), "endpoint hashkv --cluster --rev=899 -w json"), ("[]".into(), "endpoint hashkv --cluster -w json")]
-    {
+    for (text, asked) in [
+        (status([907, 899]), "endpoint hashkv --cluster --rev=899 -w json"),
+        ("[]".into(), "endpoint hashkv --cluster -w json"),
+    ] {
         site.answer("status", &text);
         let hash = site.ran().with_extension("hash");
         let _ = fs::remove_file(&hash);

@@ -18,7 +18,10 @@ fn a_truncated_bundle_is_read_and_reported_as_truncated() {
         assert_eq!(diagnosis["input"]["layout"], "bundle", "{share} %");
         let unread = diagnosis["coverage"]["unread"].to_string();
         assert!(unread.contains("cut off"), "{share} %: {unread}");
-        assert!(unread.contains("in the manifest, and not in what was sent") || share > 95, "{share} %: {unread}");
+        assert!(
+            unread.contains("in the manifest, and not in what was sent") || share > 95,
+            "{share} %: {unread}"
+        );
     }
 }
 
@@ -44,7 +47,10 @@ fn checksums_reveal_an_altered_file() {
     let stdout = inspect().stdout;
     let altered: Vec<&str> = stdout.lines().filter(|line| line.contains("altered")).collect();
     assert_eq!(altered.len(), 1, "{stdout}");
-    assert!(altered[0].contains("etcdctl/endpoint-health.txt: its SHA-256 is not the manifest's"), "{altered:?}");
+    assert!(
+        altered[0].contains("etcdctl/endpoint-health.txt: its SHA-256 is not the manifest's"),
+        "{altered:?}"
+    );
 }
 
 #[test]
@@ -53,7 +59,9 @@ fn a_newer_bundle_format_is_rejected_by_name() {
     site.collect(&["--interval", "0s"]);
     let folder = site.unpack(&site.bundle());
     let manifest = site::find(&folder, "manifest.json");
-    let text = fs::read_to_string(&manifest).unwrap().replace("etcd-triage/bundle/1.0", "etcd-triage/bundle/3.1");
+    let text = fs::read_to_string(&manifest)
+        .unwrap()
+        .replace("etcd-triage/bundle/1.0", "etcd-triage/bundle/3.1");
     fs::write(&manifest, text).unwrap();
     let run = site::run_analyze(&folder);
     assert_eq!(run.code, 2, "{}", run.describe());
@@ -74,7 +82,10 @@ fn bundles_of_several_nodes_side_by_side_are_one_cluster() {
         assert_eq!(two["verdict"][key], one["verdict"][key]);
     }
     assert_eq!(two["id"], one["id"]);
-    assert_eq!(two["coverage"]["artifacts"].as_u64(), one["coverage"]["artifacts"].as_u64().map(|n| 2 * n));
+    assert_eq!(
+        two["coverage"]["artifacts"].as_u64(),
+        one["coverage"]["artifacts"].as_u64().map(|n| 2 * n)
+    );
 }
 
 #[test]
@@ -82,11 +93,17 @@ fn a_second_bundle_from_root_fills_the_gaps_of_the_first() {
     let site = Site::healthy();
     let gaps = |diagnosis: &Value| diagnosis["coverage"]["gaps"].to_string();
     site.tool("ps", "echo 'USER PID COMMAND'; echo 'root 9 etcd --name=a --advertise-client-urls=http://10.0.0.1:2379'");
-    site.tool("journalctl", "echo 'Hint: You are currently not seeing messages from other users and the system.' >&2");
+    site.tool(
+        "journalctl",
+        "echo 'Hint: You are currently not seeing messages from other users and the system.' >&2",
+    );
     let first = site.out().join("user.tar.gz");
     site.collect(&["--interval", "0s", "-o", &first.to_string_lossy()]);
     assert!(gaps(&analyze(&first)).contains("There is no etcd log."));
-    site.tool("journalctl", "echo '2026-11-22T10:00:01+0000 a etcd[9]: ready to serve client requests'");
+    site.tool(
+        "journalctl",
+        "echo '2026-11-22T10:00:01+0000 a etcd[9]: ready to serve client requests'",
+    );
     let second = site.out().join("root.tar.gz");
     site.collect(&["--interval", "0s", "-o", &second.to_string_lossy()]);
     let (alone, both) = (analyze(&second), site::analyze_all(&[&first, &second]));

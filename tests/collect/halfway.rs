@@ -1,6 +1,9 @@
-//! Injects a signal or a full disk at each tenth of a collection, and while the archive is written. The result must be a complete bundle, or exit code 4 and no file. Covers both the program and its printed script.
+//! Injects a signal or a full disk at each tenth of a collection, and while the archive is written.
+//! The result must be a complete bundle, or exit code 4 and no file. Covers both the program and
+//! its printed script.
 //!
-//! Progress is counted in runs of the fake tools, which also inject the fault, so the tests do not depend on machine speed.
+//! Progress is counted in runs of the fake tools, which also inject the fault, so the tests do not
+//! depend on machine speed.
 
 #![expect(
     clippy::unwrap_used,
@@ -47,7 +50,11 @@ impl Collector {
         let number = site.ran().with_extension("number");
         let note = format!("echo $$ >{}; exec \"$@\"", number.display());
         // The test runner may ignore signals, as under nohup, and a shell cannot undo that.
-        site.shell(&[&["/usr/bin/env", "--default-signal", "/bin/sh", "-c", &note, "sh"], shell].concat(), &script, &[])
+        site.shell(
+            &[&["/usr/bin/env", "--default-signal", "/bin/sh", "-c", &note, "sh"], shell].concat(),
+            &script,
+            &[],
+        )
     }
 
     /// Returns a shell expression with which a fake tool gets the collector's process id.
@@ -69,7 +76,8 @@ impl Collector {
 /// A command that fills the disk.
 const FILL: &str = "cat /dev/zero >\"${RAN%/*}/out/fill\" 2>/dev/null";
 
-/// A command that leaves enough space for the remaining rows, but not for the archive of a long log.
+/// A command that leaves enough space for the remaining rows, but not for the archive of a long
+/// log.
 const NEARLY_FILL: &str = "fill=\"${RAN%/*}/out/fill\"; cat /dev/zero >\"$fill\" 2>/dev/null; size=$(wc -c <\"$fill\"); head -c $((size - 300000)) /dev/zero >\"$fill\"";
 
 /// A long log that compresses badly, so that packing it takes a while.
@@ -93,16 +101,29 @@ fn site(at: usize, does: &str) -> Site {
 fn add_action(site: &Site, at: usize, does: &str) {
     let file = site.home().join("each");
     let before = fs::read_to_string(&file).unwrap();
-    fs::write(file, format!("{before}if [ \"$(wc -l <\"$RAN.runs\")\" -eq {at} ]; then {does}; fi\n")).unwrap();
+    fs::write(
+        file,
+        format!("{before}if [ \"$(wc -l <\"$RAN.runs\")\" -eq {at} ]; then {does}; fi\n"),
+    )
+    .unwrap();
 }
 
 /// Asserts that the bundle matches its manifest and is fully readable.
 fn assert_whole(bundle: &Path, what: &str) {
     let inspected = site::run(&["inspect", "--hashes", &bundle.to_string_lossy()]);
-    assert!(inspected.code == 0 && !inspected.stdout.contains("altered"), "{what}: {}", inspected.describe());
+    assert!(
+        inspected.code == 0 && !inspected.stdout.contains("altered"),
+        "{what}: {}",
+        inspected.describe()
+    );
     let diagnosis = analyze(bundle);
     assert_eq!(diagnosis["input"]["layout"], "bundle", "{what}");
-    assert_eq!(diagnosis["coverage"]["unread"].as_array().map(Vec::len), Some(0), "{what}: {}", diagnosis["coverage"]);
+    assert_eq!(
+        diagnosis["coverage"]["unread"].as_array().map(Vec::len),
+        Some(0),
+        "{what}: {}",
+        diagnosis["coverage"]
+    );
 }
 
 /// Sends a signal at each tenth of a collection, cycling through the collectors in `all`.
@@ -111,7 +132,8 @@ fn signals_at_tenths(all: &[Collector]) {
     for tenth in 1..10 {
         let (signal, by) = (["INT", "TERM", "HUP"][tenth % 3], all[tenth % all.len()]);
         let what = format!("SIG{signal} at {tenth}/10 of {by:?}");
-        let site = site((whole * tenth).div_ceil(10), &format!("kill -{signal} {}", by.pid_expression()));
+        let site =
+            site((whole * tenth).div_ceil(10), &format!("kill -{signal} {}", by.pid_expression()));
         let run = Run::of(&by.command(&site).output().unwrap());
         assert_eq!(run.code, 3, "{what}: {}", run.describe());
         assert_eq!((site.entries_in_out(), site.leftovers()), (1, Vec::new()), "{what}");
@@ -143,15 +165,27 @@ fn a_signal_while_the_archive_is_written_leaves_a_whole_one() {
             assert!(matches!(by, Collector::Script(_)) || site.entries_in_out() < 3, "{by:?}");
             site.leftovers().iter().any(|name| name.ends_with(".partial"))
         });
-        assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
+        assert!(
+            Command::new("kill")
+                .args(["-TERM", &child.id().to_string()])
+                .status()
+                .unwrap()
+                .success()
+        );
         let run = Run::of(&child.wait_with_output().unwrap());
         assert!(matches!(run.code, 0 | 3), "{by:?}: {}", run.describe());
-        assert_eq!((site.entries_in_out(), site.leftovers()), (1, Vec::new()), "{by:?}: {}", run.describe());
+        assert_eq!(
+            (site.entries_in_out(), site.leftovers()),
+            (1, Vec::new()),
+            "{by:?}: {}",
+            run.describe()
+        );
         assert_whole(&site.bundle(), "while it is written");
     }
 }
 
-/// Runs a collection that writes to a small tmpfs. Returns the result and the names of the files left there.
+/// Runs a collection that writes to a small tmpfs. Returns the result and the names of the files
+/// left there.
 fn on_a_small_disk(site: &Site, collect: &Command) -> (Run, Vec<String>) {
     let saved = site.home().join("saved");
     fs::create_dir(&saved).unwrap();
@@ -165,12 +199,20 @@ fn on_a_small_disk(site: &Site, collect: &Command) -> (Run, Vec<String>) {
         saved = saved.display(),
     );
     let mut command = Command::new("/usr/bin/unshare");
-    command.args(["-rm", "sh", "-c", &script, "sh"]).arg(collect.get_program()).args(collect.get_args());
-    command.env_clear().envs(collect.get_envs().filter_map(|(name, value)| Some((name, value?)))).stdin(Stdio::null());
+    command
+        .args(["-rm", "sh", "-c", &script, "sh"])
+        .arg(collect.get_program())
+        .args(collect.get_args());
+    command
+        .env_clear()
+        .envs(collect.get_envs().filter_map(|(name, value)| Some((name, value?))))
+        .stdin(Stdio::null());
     command.current_dir(site.home());
     let run = Run::of(&command.output().unwrap());
-    let mut left: Vec<String> =
-        fs::read_dir(&saved).unwrap().map(|entry| entry.unwrap().file_name().to_string_lossy().into_owned()).collect();
+    let mut left: Vec<String> = fs::read_dir(&saved)
+        .unwrap()
+        .map(|entry| entry.unwrap().file_name().to_string_lossy().into_owned())
+        .collect();
     left.sort();
     (run, left)
 }
@@ -178,13 +220,20 @@ fn on_a_small_disk(site: &Site, collect: &Command) -> (Run, Vec<String>) {
 /// Asserts either a complete bundle, or exit code 4 with the path in the error and no file left.
 fn assert_bundle_or_nothing(site: &Site, run: &Run, left: &[String], what: &str) {
     match (run.code, left) {
-        (0 | 3, [name]) if name.ends_with(".tar.gz") => assert_whole(&site.home().join("saved").join(name), what),
-        (4, []) => assert!(run.stderr.contains(&*site.out().to_string_lossy()), "{what}: {}", run.describe()),
+        (0 | 3, [name]) if name.ends_with(".tar.gz") => {
+            assert_whole(&site.home().join("saved").join(name), what)
+        }
+        (4, []) => assert!(
+            run.stderr.contains(&*site.out().to_string_lossy()),
+            "{what}: {}",
+            run.describe()
+        ),
         _ => panic!("{what}: {left:?}, {}", run.describe()),
     }
 }
 
-/// Fills the disk at each tenth of a collection, cycling through `all`, and then while the archive is written.
+/// Fills the disk at each tenth of a collection, cycling through `all`, and then while the archive
+/// is written.
 fn full_disks(all: &[Collector]) {
     let whole = all[0].total_runs();
     let (mut bundles, mut refusals) = (0, 0);
@@ -213,13 +262,15 @@ fn full_disks(all: &[Collector]) {
 
 #[test]
 #[ignore = "needs unshare: tests/run runs it"]
-fn a_disk_that_fills_at_any_tenth_of_the_way_or_while_the_archive_is_written_leaves_a_whole_bundle_or_nothing() {
+fn a_disk_that_fills_at_any_tenth_of_the_way_or_while_the_archive_is_written_leaves_a_whole_bundle_or_nothing()
+ {
     full_disks(PROGRAM);
 }
 
 #[test]
 #[ignore = "needs unshare: tests/run runs it"]
-fn a_disk_that_fills_at_any_tenth_of_the_script_or_while_its_archive_is_written_leaves_a_whole_bundle_or_nothing() {
+fn a_disk_that_fills_at_any_tenth_of_the_script_or_while_its_archive_is_written_leaves_a_whole_bundle_or_nothing()
+ {
     full_disks(SHELLS);
 }
 

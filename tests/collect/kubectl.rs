@@ -1,4 +1,5 @@
-//! Tests collection from pods with a fake kubectl that records its arguments and imitates the real output. Not run against a real kubectl.
+//! Tests collection from pods with a fake kubectl that records its arguments and imitates the real
+//! output. Not run against a real kubectl.
 
 use std::fs;
 
@@ -52,7 +53,9 @@ fn pods_get_only_read_only_commands_and_are_filed_under_their_nodes() {
     assert_eq!(of("db-1/logs/etcd-pod-previous.log")["state"], "collected", "it was restarted");
     assert_eq!(of("db-2/etcdctl/member-list.json")["state"], "collected");
     assert_eq!(of("db-2/metrics/pod-1.prom")["state"], "skipped", "the image has no curl");
-    assert!(!rows(&manifest).iter().any(|row| row["path"] == "nodes/db-2/logs/etcd-pod-previous.log"));
+    assert!(
+        !rows(&manifest).iter().any(|row| row["path"] == "nodes/db-2/logs/etcd-pod-previous.log")
+    );
     assert!(text.contains("ready to serve client requests") && !text.contains("hunter"));
     let asked = kubectl_calls(&site);
     for line in [
@@ -67,11 +70,22 @@ fn pods_get_only_read_only_commands_and_are_filed_under_their_nodes() {
     }
     for line in asked.lines() {
         let verb = line.split(' ').nth(2).unwrap();
-        assert!(verb != "get" || line.contains(" get pods -l "), "of the cluster nothing else is looked at: {line}");
+        assert!(
+            verb != "get" || line.contains(" get pods -l "),
+            "of the cluster nothing else is looked at: {line}"
+        );
         assert!(["get", "logs", "describe", "exec"].contains(&verb), "{line}");
         let inside = line.split_once(" -- ").map_or("", |(_, words)| words);
-        assert!(verb != "exec" || inside.starts_with("etcdctl ") || inside.starts_with("curl "), "{line}");
-        assert!(!["put", "del", "defrag", "compact", "snapshot"].iter().any(|word| inside.contains(word)), "{line}");
+        assert!(
+            verb != "exec" || inside.starts_with("etcdctl ") || inside.starts_with("curl "),
+            "{line}"
+        );
+        assert!(
+            !["put", "del", "defrag", "compact", "snapshot"]
+                .iter()
+                .any(|word| inside.contains(word)),
+            "{line}"
+        );
     }
 }
 
@@ -120,7 +134,10 @@ fn a_pod_description_contributes_to_the_diagnosis_of_its_member() {
     assert!(!site.whole_text().contains("hunter2"), "{}", run.describe());
     let (_, diagnosis) = site.take();
     let findings = diagnosis["findings"].as_array().unwrap();
-    let oom = findings.iter().find(|finding| finding["code"] == "mem.oom").unwrap_or_else(|| panic!("{diagnosis:#}"));
+    let oom = findings
+        .iter()
+        .find(|finding| finding["code"] == "mem.oom")
+        .unwrap_or_else(|| panic!("{diagnosis:#}"));
     assert_eq!(oom["members"], serde_json::json!(["db-1"]), "{oom:#}");
     assert!(oom["evidence"].to_string().contains("kubernetes/describe-pod.txt"), "{oom:#}");
 }
@@ -143,9 +160,14 @@ fn a_dry_run_shows_what_would_be_run_for_a_pod_and_runs_nothing() {
 #[test]
 fn finding_no_pod_is_reported_as_a_missing_row() {
     let site = site();
-    let run = collect(&site, &["--kubectl-namespace", "tenant-a", "--kubectl-selector", "app=etcd-a"]);
+    let run =
+        collect(&site, &["--kubectl-namespace", "tenant-a", "--kubectl-selector", "app=etcd-a"]);
     assert_eq!(run.code, 3, "{}", run.describe());
-    assert!(kubectl_calls(&site).starts_with("-n tenant-a get pods -l app=etcd-a -o json"), "{}", kubectl_calls(&site));
+    assert!(
+        kubectl_calls(&site).starts_with("-n tenant-a get pods -l app=etcd-a -o json"),
+        "{}",
+        kubectl_calls(&site)
+    );
     let (manifest, _): (Value, Value) = site.take();
     assert_eq!(state_of(&manifest, "logs/etcd-pod.log")["state"], "not found");
     let wrong = site::run(&["collect", "--kubectl", "--kubectl-namespace=-x"]);
@@ -155,7 +177,8 @@ fn finding_no_pod_is_reported_as_a_missing_row() {
 #[test]
 fn ssh_is_suggested_when_the_api_server_is_down() {
     let site = Site::healthy();
-    let log = "E1221 02:30:00.123456 4242 memcache.go:265] \\\"Unhandled Error\\\" err=\\\"refused\\\"";
+    let log =
+        "E1221 02:30:00.123456 4242 memcache.go:265] \\\"Unhandled Error\\\" err=\\\"refused\\\"";
     let says = "The connection to the server 10.0.0.1:6443 was refused - did you specify the right host or port?";
     site.tool("kubectl", &format!("echo \"{log}\" >&2; echo '{says}' >&2; exit 1"));
     let run = collect(&site, &[]);
@@ -168,13 +191,27 @@ fn ssh_is_suggested_when_the_api_server_is_down() {
 #[test]
 fn metrics_of_a_pod_without_curl_come_through_kubectl() {
     let site = site();
-    site.answer("pods", &PODS.replace("\"--cert-file=", "\"--listen-metrics-urls=http://127.0.0.1:2381\",\"--cert-file="));
+    site.answer(
+        "pods",
+        &PODS.replace(
+            "\"--cert-file=",
+            "\"--listen-metrics-urls=http://127.0.0.1:2381\",\"--cert-file=",
+        ),
+    );
     let forwards = "*port-forward*) echo 'Forwarding from 127.0.0.1:40123 -> 2381'; sleep 7651;;\n      *describe*)";
     site.tool("kubectl", &KUBECTL.replacen("*describe*)", forwards, 1));
     let run = collect(&site, &[]);
     let (manifest, _) = site.take();
     let row = state_of(&manifest, "db-1/metrics/pod-1.prom");
-    assert!(row["state"] == "collected" && row["bytes"].as_u64() > Some(50), "{row} {}", run.describe());
-    assert!(kubectl_calls(&site).contains("port-forward --address 127.0.0.1 pod/etcd-db-1 :2381"), "{}", kubectl_calls(&site));
+    assert!(
+        row["state"] == "collected" && row["bytes"].as_u64() > Some(50),
+        "{row} {}",
+        run.describe()
+    );
+    assert!(
+        kubectl_calls(&site).contains("port-forward --address 127.0.0.1 pod/etcd-db-1 :2381"),
+        "{}",
+        kubectl_calls(&site)
+    );
     assert_eq!(site::processes_with(&["7651"]), Vec::<String>::new(), "kubectl ends with it");
 }

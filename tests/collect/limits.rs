@@ -17,13 +17,15 @@ fn programs_that_hang_and_ignore_sigterm_cost_their_time_and_no_more() {
     // The grandchild keeps the pipe open and would outlive its parent.
     site.tool("etcdctl", "trap '' TERM; echo partial; (trap '' TERM; sleep 7611) & sleep 7612");
     let begun = Instant::now();
-    let run = site.collect(&["--interval", "0s", "--command-timeout", "200ms", "--deadline", "16s"]);
+    let run =
+        site.collect(&["--interval", "0s", "--command-timeout", "200ms", "--deadline", "16s"]);
     assert!(begun.elapsed() < Duration::from_secs(16), "{:?}", begun.elapsed());
     assert_eq!(run.code, 3, "{}", run.describe());
     let manifest = site.manifest();
     assert_eq!(manifest["ended_by"], "deadline");
     assert!(rows(&manifest).iter().all(|row| row["state"].is_string()), "every row is told");
-    let timed_out: Vec<&Value> = rows(&manifest).into_iter().filter(|row| row["state"] == "timed out").collect();
+    let timed_out: Vec<&Value> =
+        rows(&manifest).into_iter().filter(|row| row["state"] == "timed out").collect();
     assert!(!timed_out.is_empty());
     assert_eq!(timed_out[0]["bytes"], 8, "what was printed until then is kept");
     assert!(run.stdout.contains("timed out"), "{}", run.stdout);
@@ -44,7 +46,11 @@ fn an_endpoint_that_accepts_and_never_answers_ends_in_a_bundle() {
     assert_eq!(version["state"], "failed");
     assert_eq!(version["exit_code"], 28, "curl's own word for a time that is over: {version}");
     let metrics = state_of(&manifest, "metrics/1.prom");
-    assert_eq!((&metrics["state"], metrics.get("exit_code")), (&"timed out".into(), None), "it would only wait: {metrics}");
+    assert_eq!(
+        (&metrics["state"], metrics.get("exit_code")),
+        (&"timed out".into(), None),
+        "it would only wait: {metrics}"
+    );
     assert_eq!(state_of(&manifest, "host/mounts.txt")["state"], "collected");
 }
 
@@ -53,7 +59,8 @@ fn a_signal_finishes_the_bundle_and_a_second_one_does_so_at_once() {
     let site = Site::healthy();
     let slow = "echo begun >>\"$RAN\"; case \"$*\" in *cluster*) exec sleep 60;; esac; exec cat \"$ANSWERS/etcdctl\"";
     site.tool("etcdctl", slow);
-    // `timeout` signals the program and then immediately its process group. That counts as one interrupt.
+    // `timeout` signals the program and then immediately its process group. That counts as one
+    // interrupt.
     let run = site.interrupt(&[], &[0, 0]);
     assert_eq!(run.code, 3, "{}", run.describe());
     let manifest = site.manifest();
@@ -69,8 +76,17 @@ fn a_signal_finishes_the_bundle_and_a_second_one_does_so_at_once() {
     site.tool("etcdctl", "echo begun >>\"$RAN\"; trap '' TERM; sleep 6108; :");
     let run = site.interrupt(&[], &[0, 600]);
     assert_eq!((run.code, run.stdout.as_str()), (130, ""), "{}", run.describe());
-    assert!(run.stderr.lines().last().unwrap().ends_with(&*site.bundle().to_string_lossy()), "{}", run.stderr);
-    assert_eq!((site.entries_in_out(), site::processes_with(&["6108"])), (1, Vec::new()), "{}", run.describe());
+    assert!(
+        run.stderr.lines().last().unwrap().ends_with(&*site.bundle().to_string_lossy()),
+        "{}",
+        run.stderr
+    );
+    assert_eq!(
+        (site.entries_in_out(), site::processes_with(&["6108"])),
+        (1, Vec::new()),
+        "{}",
+        run.describe()
+    );
     assert_eq!(state_of(&site.manifest(), "http/version.json")["state"], "collected");
 }
 
@@ -78,8 +94,15 @@ fn a_signal_finishes_the_bundle_and_a_second_one_does_so_at_once() {
 fn a_collector_that_was_killed_leaves_a_folder_that_can_be_read_and_that_the_next_start_names() {
     let site = Site::healthy();
     site.tool("etcdctl", "echo begun >>\"$RAN\"; exec sleep 6107");
-    let mut child = site.command(site::URL, &["--interval", "0s"]).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
-    site::await_condition("etcdctl to be run", || fs::read_to_string(site.ran()).is_ok_and(|ran| ran.contains("begun")));
+    let mut child = site
+        .command(site::URL, &["--interval", "0s"])
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn()
+        .unwrap();
+    site::await_condition("etcdctl to be run", || {
+        fs::read_to_string(site.ran()).is_ok_and(|ran| ran.contains("begun"))
+    });
     child.kill().unwrap();
     child.wait().unwrap();
     let [left] = site.leftovers().try_into().unwrap();
@@ -115,13 +138,23 @@ fn an_oversized_log_keeps_its_end_and_the_history_keeps_starts_and_stops() {
     assert!(row["bytes"].as_u64().unwrap() >= 12 << 20, "{row}");
     let log = site.text("journal/etcd.log");
     assert!(log.lines().last().unwrap().contains("line 450000 of"), "the end is there");
-    assert!(log.lines().next().unwrap().starts_with("2026-11-22T10:00:00+0000 a etcd[9]: line "), "it begins with a whole line");
-    let numbers: Vec<u64> = log.lines().map(|line| line.split(' ').nth(4).unwrap().parse().unwrap()).collect();
-    assert!(numbers.windows(2).all(|pair| pair[1] == pair[0] + 1), "no line is lost where the halves meet");
+    assert!(
+        log.lines().next().unwrap().starts_with("2026-11-22T10:00:00+0000 a etcd[9]: line "),
+        "it begins with a whole line"
+    );
+    let numbers: Vec<u64> =
+        log.lines().map(|line| line.split(' ').nth(4).unwrap().parse().unwrap()).collect();
+    assert!(
+        numbers.windows(2).all(|pair| pair[1] == pair[0] + 1),
+        "no line is lost where the halves meet"
+    );
     let history = site.text("journal/etcd.history.log");
     let kept: Vec<&str> = history.lines().collect();
     assert_eq!(kept.len(), 2, "{kept:?}");
-    assert!(kept[0].contains("wal: file not found") && kept[1].contains("etcd Version"), "the oldest first: {kept:?}");
+    assert!(
+        kept[0].contains("wal: file not found") && kept[1].contains("etcd Version"),
+        "the oldest first: {kept:?}"
+    );
 }
 
 #[test]
@@ -132,7 +165,12 @@ fn collection_uses_idle_io_priority_and_records_its_cost() {
     let ran = fs::read_to_string(site.ran()).unwrap();
     assert!(ran.starts_with("ionice -c 3 -p "), "{ran}");
     let cost = site.manifest()["cost"].clone();
-    assert!(cost["commands"].as_u64().is_some_and(|n| n > 10) && cost["seconds"].is_f64() && cost["bytes"].is_u64(), "{cost}");
+    assert!(
+        cost["commands"].as_u64().is_some_and(|n| n > 10)
+            && cost["seconds"].is_f64()
+            && cost["bytes"].is_u64(),
+        "{cost}"
+    );
 }
 
 #[test]
@@ -164,13 +202,18 @@ fn when_etcd_slows_down_requests_are_delayed_and_hashkv_is_skipped() {
     assert_eq!(row["state"], "skipped", "{row}");
     assert!(row["why"].as_str().unwrap().contains("answers slowly"), "{row}");
     assert!(!fs::read_to_string(site.ran()).unwrap().contains("hashed"));
-    assert!(manifest["cost"]["waited_seconds"].as_f64().is_some_and(|waited| waited >= 1.2), "{}", manifest["cost"]);
+    assert!(
+        manifest["cost"]["waited_seconds"].as_f64().is_some_and(|waited| waited >= 1.2),
+        "{}",
+        manifest["cost"]
+    );
 }
 
 #[test]
 fn around_keeps_the_lines_nearest_to_the_given_time() {
     let site = Site::healthy();
-    // Each side has 30 MB, more than half of a log's cap. Lines are numbered outward from the given time.
+    // Each side has 30 MB, more than half of a log's cap. Lines are numbered outward from the given
+    // time.
     site.tool(
         "journalctl",
         r#"case "$*" in
@@ -182,8 +225,13 @@ fn around_keeps_the_lines_nearest_to_the_given_time() {
     );
     site.collect(&["--interval", "0s", "--around", "2026-11-22 10:00:00"]);
     let (before, behind) = (site.text("journal/etcd.log"), site.text("journal/etcd.after.log"));
-    let number = |line: Option<&str>| line.and_then(|line| line.split(' ').nth(4)).map(str::to_owned);
-    assert_eq!(number(before.lines().last()).as_deref(), Some("0"), "the newest before the moment is there, and last");
+    let number =
+        |line: Option<&str>| line.and_then(|line| line.split(' ').nth(4)).map(str::to_owned);
+    assert_eq!(
+        number(before.lines().last()).as_deref(),
+        Some("0"),
+        "the newest before the moment is there, and last"
+    );
     assert_eq!(number(behind.lines().next()).as_deref(), Some("0"), "and the oldest behind it");
     let manifest = site.manifest();
     for path in ["journal/etcd.log", "journal/etcd.after.log"] {

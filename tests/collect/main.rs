@@ -1,6 +1,10 @@
-//! Runs `collect` as an operator would, with fake tools that succeed, mislead, hang, flood and leak secrets. Tests with real clusters are in `tests/lab`.
+//! Runs `collect` as an operator would, with fake tools that succeed, mislead, hang, flood and leak
+//! secrets. Tests with real clusters are in `tests/lab`.
 
-#![expect(clippy::disallowed_methods, reason = "these tests run the program among made-up tools, and look at what it wrote")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "these tests run the program among made-up tools, and look at what it wrote"
+)]
 
 mod asking;
 mod bundles;
@@ -69,10 +73,17 @@ fn what_a_dry_run_prints_is_what_runs() {
     assert!(rows(&manifest).len() > 25);
     for row in rows(&manifest) {
         let path = row["path"].as_str().unwrap().splitn(3, '/').nth(2).unwrap();
-        let words: Vec<&str> = row["argv"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
-        assert!(dry.stdout.contains(&format!("\n  {path}\n")), "{path} is not in the plan:\n{}", dry.stdout);
+        let words: Vec<&str> =
+            row["argv"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+        assert!(
+            dry.stdout.contains(&format!("\n  {path}\n")),
+            "{path} is not in the plan:\n{}",
+            dry.stdout
+        );
         // The revision is not known at planning time.
-        let is_planned = |word: &&str| dry.stdout.contains(if word.starts_with("--rev=") { "--rev=REVISION" } else { word });
+        let is_planned = |word: &&str| {
+            dry.stdout.contains(if word.starts_with("--rev=") { "--rev=REVISION" } else { word })
+        };
         assert!(words.iter().all(is_planned), "{words:?} is not in the plan");
     }
 }
@@ -90,7 +101,11 @@ fn a_journal_that_may_not_be_read_is_denied_though_journalctl_ends_with_0() {
     assert_eq!(row["state"], "denied");
     assert!(row["why"].as_str().unwrap().contains("not seeing messages"), "{row}");
     assert!(run.stdout.contains("denied"), "{}", run.stdout);
-    assert!(run.stdout.contains("\n  sudo journalctl --no-pager -o short-iso -u etcd -r --since="), "{}", run.stdout);
+    assert!(
+        run.stdout.contains("\n  sudo journalctl --no-pager -o short-iso -u etcd -r --since="),
+        "{}",
+        run.stdout
+    );
     let gaps = analyze(&site.bundle())["coverage"]["gaps"].to_string();
     assert!(gaps.contains("journal/etcd.log and 4 more (denied: Hint:"), "{gaps}");
 }
@@ -103,9 +118,17 @@ fn user_and_password_reach_etcdctl_by_its_environment_and_nobody_else() {
     site.tool("curl", &format!("{record_invocation}; exec cat \"$ANSWERS/curl\""));
     let secret = site.out().join("../password");
     fs::write(&secret, "hunter2-from-file\n").unwrap();
-    let run = site.collect(&["--interval", "0s", "--user", "root", "--password-file", &secret.to_string_lossy()]);
+    let run = site.collect(&[
+        "--interval",
+        "0s",
+        "--user",
+        "root",
+        "--password-file",
+        &secret.to_string_lossy(),
+    ]);
     assert_eq!(run.code, 0, "{}", run.describe());
-    let beside = |name: &str| fs::read_to_string(format!("{}{name}", site.ran().display())).unwrap();
+    let beside =
+        |name: &str| fs::read_to_string(format!("{}{name}", site.ran().display())).unwrap();
     assert!(beside(".etcdctl.env").contains("ETCDCTL_USER=root:hunter2-from-file"));
     assert!(!beside(".curl.env").contains("hunter2"));
     assert!(!beside(".argv").contains("hunter2"), "{}", beside(".argv"));
@@ -128,18 +151,33 @@ fn no_secret_that_a_log_a_process_or_an_url_holds_is_in_the_bundle_or_on_the_scr
     site.tool("journalctl", "case \"$*\" in *' -r'*) exec tac \"$ANSWERS/journal\";; *) exec cat \"$ANSWERS/journal\";; esac");
     // Add a private key in the data directory, and tools that print secrets.
     let data = site.out().join("../data");
-    fs::write(data.join("peer.key"), "-----BEGIN PRIVATE KEY-----\nMIIEvs22\n-----END PRIVATE KEY-----\n").unwrap();
+    fs::write(
+        data.join("peer.key"),
+        "-----BEGIN PRIVATE KEY-----\nMIIEvs22\n-----END PRIVATE KEY-----\n",
+    )
+    .unwrap();
     site.tool("ps", "echo 'USER COMMAND'; echo 'root etcd --name a --password=s23-psflag --cert-file=/etc/etcd/a.crt'");
-    site.tool("etcdctl", "echo 'Error: dial https://root:s24-stderr@10.0.0.1:2379: refused' >&2; exit 1");
+    site.tool(
+        "etcdctl",
+        "echo 'Error: dial https://root:s24-stderr@10.0.0.1:2379: refused' >&2; exit 1",
+    );
     let run = site.collect_at("http://root:s25-endpoint@10.0.0.1:2379", &["--interval", "0s"]);
     let (bundle, screen) = (site.whole_text(), run.describe());
     let planted = SECRETS.iter().map(|(secret, _)| *secret);
-    let planted: Vec<&str> = planted.chain(["MIIEvs22", "s23-psflag", "s24-stderr", "s25-endpoint"]).collect();
+    let planted: Vec<&str> =
+        planted.chain(["MIIEvs22", "s23-psflag", "s24-stderr", "s25-endpoint"]).collect();
     assert!(planted.len() > 60);
-    let leaked: Vec<&&str> = planted.iter().filter(|secret| bundle.contains(**secret) || screen.contains(**secret)).collect();
+    let leaked: Vec<&&str> = planted
+        .iter()
+        .filter(|secret| bundle.contains(**secret) || screen.contains(**secret))
+        .collect();
     assert_eq!(leaked, Vec::<&&str>::new());
-    let plan =
-        site.collect_at("http://root:s25-endpoint@10.0.0.1:2379,http://eve:s26-second@10.0.0.2:2379", &["--dry-run"]).describe();
+    let plan = site
+        .collect_at(
+            "http://root:s25-endpoint@10.0.0.1:2379,http://eve:s26-second@10.0.0.2:2379",
+            &["--dry-run"],
+        )
+        .describe();
     assert!(!plan.contains("s25-endpoint") && !plan.contains("s26-second"), "{plan}");
     // The text that the analysis needs is kept, and the manifest counts the redactions.
     for kept in [
@@ -153,7 +191,10 @@ fn no_secret_that_a_log_a_process_or_an_url_holds_is_in_the_bundle_or_on_the_scr
         assert!(bundle.contains(kept), "{kept} is gone");
     }
     let row = state_of(&site.manifest(), "journal/etcd.log");
-    assert_eq!(row["state"], "collected", "nothing was left for the second pass, which withholds the whole file: {row}");
+    assert_eq!(
+        row["state"], "collected",
+        "nothing was left for the second pass, which withholds the whole file: {row}"
+    );
     let taken = &row["redactions"];
     for kind in ["key name", "password", "private key", "token", "value"] {
         assert!(taken[kind].as_u64().unwrap_or_default() > 0, "{kind}: {taken}");
@@ -216,7 +257,11 @@ fn standard_output_gets_only_the_archive_and_no_file_is_left() {
     let site = Site::healthy();
     let (archive, run) = site.collect_to_stdout();
     assert_eq!(run.code, 0, "{}", run.describe());
-    assert!(run.stderr.contains("was written to standard output") && run.stderr.contains("healthy"), "{}", run.stderr);
+    assert!(
+        run.stderr.contains("was written to standard output") && run.stderr.contains("healthy"),
+        "{}",
+        run.stderr
+    );
     let file = site.out().join("taken.tar.gz");
     fs::write(&file, archive).unwrap();
     assert_eq!(analyze(&file)["verdict"]["primary"], "healthy");

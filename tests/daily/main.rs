@@ -1,7 +1,7 @@
 //! The tests for daily work. They need no root, no network and no other package.
 //!
-//! They are one program because each test program links the whole library. Slow sweeps are marked `#[ignore]`, and
-//! `tests/run` includes them.
+//! They are one program because each test program links the whole library. Slow sweeps are marked
+//! `#[ignore]`, and `tests/run` includes them.
 
 mod commands;
 mod diagnoses;

@@ -1,4 +1,5 @@
-//! Converts recorded etcdctl output to its other output formats, and metrics and listings to the formats of other tools.
+//! Converts recorded etcdctl output to its other output formats, and metrics and listings to the
+//! formats of other tools.
 
 use serde_json::{Value, json};
 
@@ -16,7 +17,9 @@ pub(super) fn own_health_json(node: &Node) -> String {
 
 fn health_list(text: &str) -> String {
     let of = |line: &str| {
-        if let Some((endpoint, took)) = line.split_once(" is healthy: successfully committed proposal: took = ") {
+        if let Some((endpoint, took)) =
+            line.split_once(" is healthy: successfully committed proposal: took = ")
+        {
             return Some(json!({"endpoint": endpoint, "health": true, "took": took}));
         }
         let (endpoint, error) = line.split_once(" is unhealthy: failed to commit proposal: ")?;
@@ -35,26 +38,35 @@ fn hex(id: &Value) -> String {
 }
 
 fn words(list: &Value) -> String {
-    let words: Vec<&str> = list.as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+    let words: Vec<&str> =
+        list.as_array().into_iter().flatten().filter_map(Value::as_str).collect();
     words.join(",")
 }
 
 /// `member list` without `-w`; etcdctl 3.3 has no learners.
 pub(super) fn member_lines(node: &Node) -> String {
     let list = value(node.stdout("etcdctl/member-list.json"));
-    let Some(members) = list["members"].as_array() else { return node.stdout_and_stderr("etcdctl/member-list.json") };
+    let Some(members) = list["members"].as_array() else {
+        return node.stdout_and_stderr("etcdctl/member-list.json");
+    };
     let has_learners = !node.stdout("http/version.json").contains("3.3.");
     let line = |member: &Value| {
         let name = member["name"].as_str().unwrap_or_default();
         let state = if name.is_empty() { "unstarted" } else { "started" };
-        let learner = if has_learners { format!(", {}", member["isLearner"].as_bool().unwrap_or(false)) } else { String::new() };
-        let (id, peers, clients) = (hex(&member["ID"]), words(&member["peerURLs"]), words(&member["clientURLs"]));
+        let learner = if has_learners {
+            format!(", {}", member["isLearner"].as_bool().unwrap_or(false))
+        } else {
+            String::new()
+        };
+        let (id, peers, clients) =
+            (hex(&member["ID"]), words(&member["peerURLs"]), words(&member["clientURLs"]));
         format!("{id}, {state}, {name}, {peers}, {clients}{learner}\n")
     };
     members.iter().map(line).collect()
 }
 
-/// The member list as etcd's JSON gateway prints it (`/v3/cluster/member/list`): 64-bit numbers quoted, empty fields omitted.
+/// The member list as etcd's JSON gateway prints it (`/v3/cluster/member/list`): 64-bit numbers
+/// quoted, empty fields omitted.
 pub(super) fn gateway_members(node: &Node) -> String {
     let list = value(node.stdout("etcdctl/member-list.json"));
     let Some(members) = list["members"].as_array() else {
@@ -77,7 +89,9 @@ pub(super) fn gateway_members(node: &Node) -> String {
 pub(super) fn status_table(node: &Node) -> String {
     let failed = node.stdout("etcdctl/endpoint-status-cluster.json.stderr");
     let list = value(node.stdout("etcdctl/endpoint-status-cluster.json"));
-    let Some(statuses) = list.as_array().filter(|list| !list.is_empty()) else { return failed.to_owned() };
+    let Some(statuses) = list.as_array().filter(|list| !list.is_empty()) else {
+        return failed.to_owned();
+    };
     let header = [
         "ENDPOINT",
         "ID",
@@ -93,7 +107,9 @@ pub(super) fn status_table(node: &Node) -> String {
     let row = |s: &Value| {
         let status = &s["Status"];
         let number = |key: &str| status[key].as_u64().unwrap_or_default().to_string();
-        let leads = status["leader"].as_u64().is_some_and(|leader| Some(leader) == status["header"]["member_id"].as_u64());
+        let leads = status["leader"]
+            .as_u64()
+            .is_some_and(|leader| Some(leader) == status["header"]["member_id"].as_u64());
         [
             s["Endpoint"].as_str().unwrap_or_default().to_owned(),
             hex(&status["header"]["member_id"]),
@@ -107,15 +123,19 @@ pub(super) fn status_table(node: &Node) -> String {
             words(&status["errors"]).replace(',', " "),
         ]
     };
-    let rows: Vec<[String; 10]> = std::iter::once(header.map(str::to_owned)).chain(statuses.iter().map(row)).collect();
+    let rows: Vec<[String; 10]> =
+        std::iter::once(header.map(str::to_owned)).chain(statuses.iter().map(row)).collect();
     failed.to_owned() + &table(&rows)
 }
 
 fn table(rows: &[[String; 10]]) -> String {
     let width = |at: usize| rows.iter().map(|row| row[at].len()).max().unwrap_or_default();
-    let frame: String = (0..10).map(|at| format!("+{}", "-".repeat(width(at) + 2))).collect::<String>() + "+\n";
-    let line =
-        |row: &[String; 10]| (0..10).map(|at| format!("| {:>width$} ", row[at], width = width(at))).collect::<String>() + "|\n";
+    let frame: String =
+        (0..10).map(|at| format!("+{}", "-".repeat(width(at) + 2))).collect::<String>() + "+\n";
+    let line = |row: &[String; 10]| {
+        (0..10).map(|at| format!("| {:>width$} ", row[at], width = width(at))).collect::<String>()
+            + "|\n"
+    };
     let (header, rows) = rows.split_first().unwrap();
     [frame.clone(), line(header), frame.clone(), rows.iter().map(line).collect(), frame].concat()
 }
@@ -128,7 +148,11 @@ fn human(bytes: u64) -> String {
         size /= 1000.0;
         at += 1;
     }
-    if at > 0 && size < 10.0 { format!("{size:.1} {}", units[at]) } else { format!("{size:.0} {}", units[at]) }
+    if at > 0 && size < 10.0 {
+        format!("{size:.1} {}", units[at])
+    } else {
+        format!("{size:.0} {}", units[at])
+    }
 }
 
 /// `alarm list` without `-w`: a line for each alarm.
@@ -146,7 +170,8 @@ pub(super) fn alarm_lines(node: &Node) -> String {
 
 /// `find DIR -type f -exec ls -la {} \;`, from a listing of folders.
 pub(super) fn listing(node: &Node) -> String {
-    const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+    const MONTHS: [&str; 12] =
+        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
     let (mut folder, mut out) = ("", String::new());
     for line in node.stdout("host/data-dir.txt").lines() {
         if let Some(path) = line.strip_suffix(':').filter(|path| path.starts_with('/')) {
@@ -158,7 +183,9 @@ pub(super) fn listing(node: &Node) -> String {
         {
             let month = MONTHS[date[5..7].parse::<usize>().unwrap() - 1];
             let (day, time) = (&date[8..10], &time[..5]);
-            out += &format!("{mode} {links} {owner} {group} {size} {month} {day} {time} {folder}/{name}\n");
+            out += &format!(
+                "{mode} {links} {owner} {group} {size} {month} {day} {time} {folder}/{name}\n"
+            );
         }
     }
     out
@@ -173,7 +200,8 @@ pub(super) fn endpoint_metrics(recording: &Recording, members: &Value) -> Vec<Va
         "process_resident_memory_bytes",
     ];
     let of = |member: &Value| {
-        let node = recording.nodes.iter().find(|node| member["name"].as_str() == Some(&node.name))?;
+        let node =
+            recording.nodes.iter().find(|node| member["name"].as_str() == Some(&node.name))?;
         let text = node.stdout("metrics/1.prom");
         let lines = |name: &str| {
             let lines: Vec<&str> = text.lines().filter(|line| line.starts_with(name)).collect();

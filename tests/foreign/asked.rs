@@ -1,4 +1,5 @@
-//! Runs the built program on evidence. All recordings in all forms need thousands of diagnoses, and the release build is five times faster.
+//! Runs the built program on evidence. All recordings in all forms need thousands of diagnoses, and
+//! the release build is five times faster.
 
 use std::{collections::BTreeSet, io::Write, process::Command};
 
@@ -24,7 +25,9 @@ pub(super) struct Answer {
 impl From<&Value> for Answer {
     fn from(diagnosis: &Value) -> Self {
         let word = |value: &Value| value.as_str().map(str::to_owned);
-        let words = |list: &Value| list.as_array().into_iter().flatten().filter_map(word).collect::<Vec<_>>();
+        let words = |list: &Value| {
+            list.as_array().into_iter().flatten().filter_map(word).collect::<Vec<_>>()
+        };
         let findings = diagnosis["findings"].as_array().expect("findings");
         let is_accounted = |finding: &&Value| !finding["explained_by"].is_null();
         let summarize_finding = |finding: &Value| {
@@ -35,8 +38,16 @@ impl From<&Value> for Answer {
             primary: word(&diagnosis["verdict"]["primary"]),
             also: words(&diagnosis["verdict"]["also"]),
             layout: word(&diagnosis["input"]["layout"]).expect("a layout"),
-            findings: findings.iter().filter(|finding| finding["severity"] != "info").map(summarize_finding).collect(),
-            accounted: findings.iter().filter(is_accounted).filter_map(|finding| word(&finding["code"])).collect(),
+            findings: findings
+                .iter()
+                .filter(|finding| finding["severity"] != "info")
+                .map(summarize_finding)
+                .collect(),
+            accounted: findings
+                .iter()
+                .filter(is_accounted)
+                .filter_map(|finding| word(&finding["code"]))
+                .collect(),
         }
     }
 }

@@ -7,7 +7,8 @@ use super::{
     recording::{Files, Node, Recording, logged, print},
 };
 
-/// A bundle form: its name in `docs/foreign-bundles.md`, the layout that the program reports, and a function that converts a recording to one file list per input.
+/// A bundle form: its name in `docs/foreign-bundles.md`, the layout that the program reports, and a
+/// function that converts a recording to one file list per input.
 pub(super) struct Form {
     pub(super) name: &'static str,
     pub(super) layout: &'static str,
@@ -34,19 +35,34 @@ fn file(path: impl Into<String>, text: impl Into<String>) -> (String, Vec<u8>) {
     (path.into(), text.into().into_bytes())
 }
 
-/// `oc adm must-gather`: the standard output of etcdctl for all endpoints, run in one pod, and a log folder for each container.
+/// `oc adm must-gather`: the standard output of etcdctl for all endpoints, run in one pod, and a
+/// log folder for each container.
 pub(super) fn must_gather(recording: &Recording) -> Vec<Files> {
     let top = "must-gather.local.5421342344627712289/quay-io-openshift-release-dev-ocp-v4-0-art-dev-sha256-1f0c";
-    let mut files = vec![file(format!("{top}/version"), "openshift/must-gather\n4.16.3-202406241905.p0\n")];
+    let mut files =
+        vec![file(format!("{top}/version"), "openshift/must-gather\n4.16.3-202406241905.p0\n")];
     if let Some(node) = recording.asker() {
-        files.push(file(format!("{top}/etcd_info/member_list.json"), node.stdout("etcdctl/member-list.json")));
-        files.push(file(format!("{top}/etcd_info/endpoint_status.json"), node.stdout("etcdctl/endpoint-status-cluster.json")));
+        files.push(file(
+            format!("{top}/etcd_info/member_list.json"),
+            node.stdout("etcdctl/member-list.json"),
+        ));
+        files.push(file(
+            format!("{top}/etcd_info/endpoint_status.json"),
+            node.stdout("etcdctl/endpoint-status-cluster.json"),
+        ));
         files.push(file(format!("{top}/etcd_info/endpoint_health.json"), health_json(node)));
-        files.push(file(format!("{top}/etcd_info/alarm_list.json"), node.stdout("etcdctl/alarm-list.json")));
-        files.push(file(format!("{top}/etcd_info/etcd_object_count"), "    212 configmaps\n    101 secrets\n"));
+        files.push(file(
+            format!("{top}/etcd_info/alarm_list.json"),
+            node.stdout("etcdctl/alarm-list.json"),
+        ));
+        files.push(file(
+            format!("{top}/etcd_info/etcd_object_count"),
+            "    212 configmaps\n    101 secrets\n",
+        ));
     }
     for node in &recording.nodes {
-        let logs = format!("{top}/namespaces/openshift-etcd/pods/etcd-{0}/etcd/etcd/logs", node.name);
+        let logs =
+            format!("{top}/namespaces/openshift-etcd/pods/etcd-{0}/etcd/etcd/logs", node.name);
         let (current, previous) = node.containers(true);
         files.push(file(format!("{logs}/current.log"), current));
         files.push(file(format!("{logs}/previous.log"), previous));
@@ -59,19 +75,25 @@ pub(super) fn must_gather(recording: &Recording) -> Vec<Files> {
 fn insights(recording: &Recording) -> Vec<Files> {
     let mut files = vec![
         file("config/id", "1b1e5f0c-0b65-4c3a-9d1f-6d3b1b0a7b11"),
-        file("config/version.json", r#"{"metadata":{"name":"version"},"spec":{"channel":"stable-4.16"}}"#),
+        file(
+            "config/version.json",
+            r#"{"metadata":{"name":"version"},"spec":{"channel":"stable-4.16"}}"#,
+        ),
         file("insights-operator/gathers.json", r#"{"status_reports":[]}"#),
     ];
     for node in &recording.nodes {
         let logs = format!("config/pod/openshift-etcd/logs/etcd-{}", node.name);
         let (current, previous) = node.containers(false);
         files.push(file(format!("{logs}/etcd_current.log"), current));
-        files.extend((!previous.is_empty()).then(|| file(format!("{logs}/etcd_previous.log"), previous)));
+        files.extend(
+            (!previous.is_empty()).then(|| file(format!("{logs}/etcd_previous.log"), previous)),
+        );
     }
     vec![files]
 }
 
-/// Replicated's troubleshoot on kURL: etcdctl's JSON for the first etcd pod's own endpoint, and pod logs.
+/// Replicated's troubleshoot on kURL: etcdctl's JSON for the first etcd pod's own endpoint, and pod
+/// logs.
 fn troubleshoot(recording: &Recording) -> Vec<Files> {
     let top = "support-bundle-2026-11-26T10_15_00";
     let version = "apiVersion: troubleshoot.sh/v1beta2\nkind: SupportBundle\nspec:\n  versionNumber: v0.105.2\n";
@@ -89,25 +111,35 @@ fn troubleshoot(recording: &Recording) -> Vec<Files> {
             }
         }
         let health = answers::own_health_json(node);
-        files.extend(health.contains("\"health\":true").then(|| file(format!("{top}/etcd/endpoint-health.json"), health)));
+        files.extend(
+            health
+                .contains("\"health\":true")
+                .then(|| file(format!("{top}/etcd/endpoint-health.json"), health)),
+        );
     }
     for node in &recording.nodes {
         let logs = format!("{top}/cluster-resources/pods/logs/kube-system/etcd-{}", node.name);
         let (current, previous) = node.containers(false);
         files.push(file(format!("{logs}/etcd.log"), current));
-        files.extend((!previous.is_empty()).then(|| file(format!("{logs}/etcd-previous.log"), previous)));
+        files.extend(
+            (!previous.is_empty()).then(|| file(format!("{logs}/etcd-previous.log"), previous)),
+        );
     }
     vec![files]
 }
 
-/// Rancher's support-bundle-kit: pod logs with `--timestamps`. Each node's nested archive is returned here as a separate, unpacked input.
+/// Rancher's support-bundle-kit: pod logs with `--timestamps`. Each node's nested archive is
+/// returned here as a separate, unpacked input.
 fn rancher_bundle(recording: &Recording) -> Vec<Files> {
     let top = "supportbundle_2f1c_2026-11-26T10-15-00Z";
     let meta = "projectName: Harvester\nprojectVersion: v1.3.1\nbundleVersion: 0.1.0\nkubernetesVersion: v1.27.13+rke2r1\n";
     let mut files = vec![
         file(format!("{top}/metadata.yaml"), meta),
         file(format!("{top}/bundleGenerationError.log"), ""),
-        file(format!("{top}/yamls/namespaced/kube-system/v1/services.yaml"), "apiVersion: v1\nkind: ServiceList\nitems: []\n"),
+        file(
+            format!("{top}/yamls/namespaced/kube-system/v1/services.yaml"),
+            "apiVersion: v1\nkind: ServiceList\nitems: []\n",
+        ),
     ];
     for node in &recording.nodes {
         let log = format!("{top}/logs/kube-system/etcd-{}/etcd.log", node.name);
@@ -115,7 +147,9 @@ fn rancher_bundle(recording: &Recording) -> Vec<Files> {
         files.extend((!previous.is_empty()).then(|| file(format!("{log}.1"), previous)));
         files.push(file(log, current));
     }
-    let own = |node: &Node| vec![file(format!("{}/logs/kernel.log", node.name), node.stdout("journal/kernel.log"))];
+    let own = |node: &Node| {
+        vec![file(format!("{}/logs/kernel.log", node.name), node.stdout("journal/kernel.log"))]
+    };
     std::iter::once(files).chain(recording.nodes.iter().map(own)).collect()
 }
 
@@ -157,9 +191,11 @@ fn rancher_rke(recording: &Recording) -> Vec<Files> {
 
 /// Returns the metrics of all members in the member list of `asker`.
 fn rancher_metrics(recording: &Recording, asker: &Node) -> Files {
-    let list: Value = serde_json::from_str(asker.stdout("etcdctl/member-list.json")).unwrap_or(Value::Null);
+    let list: Value =
+        serde_json::from_str(asker.stdout("etcdctl/member-list.json")).unwrap_or(Value::Null);
     let of = |member: &Value| {
-        let node = recording.nodes.iter().find(|node| member["name"].as_str() == Some(&node.name))?;
+        let node =
+            recording.nodes.iter().find(|node| member["name"].as_str() == Some(&node.name))?;
         let endpoint = member["clientURLs"][0].as_str()?.split_once("://")?.1;
         // A failed curl leaves an empty file.
         Some(file(format!("etcd/etcd-metrics-{endpoint}.txt"), node.stdout("metrics/1.prom")))
@@ -167,13 +203,22 @@ fn rancher_metrics(recording: &Recording, asker: &Node) -> Files {
     list["members"].as_array().into_iter().flatten().filter_map(of).collect()
 }
 
-/// On k3s, in which etcd is a part of k3s: k3s's journal, the member list from etcd's JSON gateway, and metrics.
+/// On k3s, in which etcd is a part of k3s: k3s's journal, the member list from etcd's JSON gateway,
+/// and metrics.
 fn rancher_k3s(recording: &Recording) -> Vec<Files> {
     let of = |node: &Node| {
         let mut files = rancher_host(node);
-        files.push(file("k3s/version", "k3s version v1.30.4+k3s1 (98262b5d)\ngo version go1.22.5\n"));
-        let line = |line: &str| syslog_line(line, &node.name).map(|line| line.replacen(" etcd[", " k3s[", 1));
-        files.push(file("journald/k3s", node.journal().lines().filter_map(line).collect::<String>()));
+        files.push(file(
+            "k3s/version",
+            "k3s version v1.30.4+k3s1 (98262b5d)\ngo version go1.22.5\n",
+        ));
+        let line = |line: &str| {
+            syslog_line(line, &node.name).map(|line| line.replacen(" etcd[", " k3s[", 1))
+        };
+        files.push(file(
+            "journald/k3s",
+            node.journal().lines().filter_map(line).collect::<String>(),
+        ));
         if !node.stdout("http/version.json").is_empty() {
             files.push(file("etcd/memberlist.json", answers::gateway_members(node)));
             files.extend(rancher_metrics(recording, node));
@@ -196,7 +241,10 @@ fn rancher_rke2(recording: &Recording) -> Vec<Files> {
                 "Error from server (BadRequest): previous terminated container \"etcd\" in pod \"etcd-{}\" not found\n",
                 pod.name
             );
-            files.push(file(format!("{path}-previous"), if previous.is_empty() { none } else { previous }));
+            files.push(file(
+                format!("{path}-previous"),
+                if previous.is_empty() { none } else { previous },
+            ));
             files.push(file(path, current));
         }
         files
@@ -208,17 +256,32 @@ fn rancher_rke2(recording: &Recording) -> Vec<Files> {
 fn kubespray(recording: &Recording) -> Vec<Files> {
     let mut files = Vec::new();
     for node in &recording.nodes {
-        let (commands, logs) =
-            (format!("collect-info/commands/{}", node.name), format!("collect-info/logs/{}/var/log", node.name));
+        let (commands, logs) = (
+            format!("collect-info/commands/{}", node.name),
+            format!("collect-info/logs/{}/var/log", node.name),
+        );
         files.push(file(format!("{commands}/proc_info"), node.stdout("host/ps.txt")));
-        files.push(file(format!("{commands}/etcd_info"), node.stdout_and_stderr("etcdctl/endpoint-health-cluster.txt")));
-        let syslog = |text: &str| -> String { text.lines().filter_map(|line| syslog_line(line, &node.name)).collect() };
+        files.push(file(
+            format!("{commands}/etcd_info"),
+            node.stdout_and_stderr("etcdctl/endpoint-health-cluster.txt"),
+        ));
+        let syslog = |text: &str| -> String {
+            text.lines().filter_map(|line| syslog_line(line, &node.name)).collect()
+        };
         files.push(file(format!("{logs}/syslog"), syslog(&node.journal())));
         files.push(file(format!("{logs}/kern.log"), syslog(node.stdout("journal/kernel.log"))));
         // `journalctl -p err`. etcd's standard error has no per-line priority.
-        let is_error = |line: &&str| ["Failed to start ", "Out of memory", "I/O error"].iter().any(|words| line.contains(words));
+        let is_error = |line: &&str| {
+            ["Failed to start ", "Out of memory", "I/O error"]
+                .iter()
+                .any(|words| line.contains(words))
+        };
         let journals = node.journal() + node.stdout("journal/kernel.log");
-        let errors: String = journals.lines().filter(is_error).filter_map(|line| syslog_line(line, &node.name)).collect();
+        let errors: String = journals
+            .lines()
+            .filter(is_error)
+            .filter_map(|line| syslog_line(line, &node.name))
+            .collect();
         let errors = if errors.is_empty() { "-- No entries --\n".to_owned() } else { errors };
         files.push(file(format!("{commands}/errors_info"), errors));
     }
@@ -227,21 +290,32 @@ fn kubespray(recording: &Recording) -> Vec<Files> {
 
 /// A line of the journal as rsyslog writes it by default.
 fn syslog_line(line: &str, host: &str) -> Option<String> {
-    const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+    const MONTHS: [&str; 12] =
+        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
     let logged = logged(line)?;
     let month: usize = logged.date.get(5..7)?.parse().ok()?;
     let day: u32 = logged.date.get(8..10)?.parse().ok()?;
-    Some(format!("{} {day:>2} {} {host} {}: {}\n", MONTHS.get(month - 1)?, logged.date.get(11..)?, logged.process, logged.text))
+    Some(format!(
+        "{} {day:>2} {} {host} {}: {}\n",
+        MONTHS.get(month - 1)?,
+        logged.date.get(11..)?,
+        logged.process,
+        logged.text
+    ))
 }
 
 /// `kubectl cluster-info dump --output-directory`.
 fn cluster_info(recording: &Recording) -> Vec<Files> {
-    let mut files = vec![file("dump/nodes.json", r#"{"kind":"NodeList","apiVersion":"v1","items":[]}"#)];
+    let mut files =
+        vec![file("dump/nodes.json", r#"{"kind":"NodeList","apiVersion":"v1","items":[]}"#)];
     for node in &recording.nodes {
         let pod = format!("etcd-{}", node.name);
-        let (log, of) = (node.containers(false).0, format!("logs for container etcd of pod kube-system/{pod}"));
-        files
-            .push(file(format!("dump/kube-system/{pod}/logs.txt"), format!("==== START {of} ====\n{log}\n==== END {of} ====\n")));
+        let (log, of) =
+            (node.containers(false).0, format!("logs for container etcd of pod kube-system/{pod}"));
+        files.push(file(
+            format!("dump/kube-system/{pod}/logs.txt"),
+            format!("==== START {of} ====\n{log}\n==== END {of} ====\n"),
+        ));
     }
     vec![files]
 }
@@ -265,8 +339,10 @@ fn etcd_diagnosis(recording: &Recording) -> Vec<Files> {
     let health = value(&health_json(node));
     let statuses = value(node.stdout("etcdctl/endpoint-status-cluster.json"));
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
-    let status =
-        list(&statuses).into_iter().map(|s| json!({"endpoint": s["Endpoint"], "epStatus": s["Status"]})).collect::<Vec<_>>();
+    let status = list(&statuses)
+        .into_iter()
+        .map(|s| json!({"endpoint": s["Endpoint"], "epStatus": s["Status"]}))
+        .collect::<Vec<_>>();
     let read = list(&health)
         .into_iter()
         .map(|h| match h["error"].as_str() {
@@ -296,15 +372,33 @@ fn sosreport(recording: &Recording) -> Vec<Files> {
         vec![
             file(format!("{top}/version.txt"), "sosreport: 4.7.2\n"),
             file(format!("{top}/sos_commands/host/hostname"), format!("{}\n", node.name)),
-            file(format!("{etcd}/etcdctl_member_list_-w_json"), node.stdout_and_stderr("etcdctl/member-list.json")),
-            file(format!("{etcd}/etcdctl_endpoint_health"), node.stdout_and_stderr("etcdctl/endpoint-health.txt")),
-            file(format!("{etcd}/etcdctl_endpoint_status_-w_json"), node.stdout_and_stderr("etcdctl/endpoint-status.json")),
+            file(
+                format!("{etcd}/etcdctl_member_list_-w_json"),
+                node.stdout_and_stderr("etcdctl/member-list.json"),
+            ),
+            file(
+                format!("{etcd}/etcdctl_endpoint_health"),
+                node.stdout_and_stderr("etcdctl/endpoint-health.txt"),
+            ),
+            file(
+                format!("{etcd}/etcdctl_endpoint_status_-w_json"),
+                node.stdout_and_stderr("etcdctl/endpoint-status.json"),
+            ),
             file(format!("{etcd}/etcdctl_alarm_list"), answers::alarm_lines(node)),
             file(format!("{etcd}/journalctl_--no-pager_--unit_etcd"), node.journal()),
             file(format!("{etcd}/ls_-lR_.var.lib.etcd"), node.stdout("host/data-dir.txt")),
-            file(format!("{top}/sos_commands/filesys/df_-al_-x_autofs"), node.stdout("host/df.txt")),
-            file(format!("{top}/sos_commands/filesys/df_-ali_-x_autofs"), node.stdout("host/df-inodes.txt")),
-            file(format!("{top}/sos_commands/logs/journalctl_--no-pager_--catalog_--boot_-k"), node.stdout("journal/kernel.log")),
+            file(
+                format!("{top}/sos_commands/filesys/df_-al_-x_autofs"),
+                node.stdout("host/df.txt"),
+            ),
+            file(
+                format!("{top}/sos_commands/filesys/df_-ali_-x_autofs"),
+                node.stdout("host/df-inodes.txt"),
+            ),
+            file(
+                format!("{top}/sos_commands/logs/journalctl_--no-pager_--catalog_--boot_-k"),
+                node.stdout("journal/kernel.log"),
+            ),
             file(format!("{top}/sos_commands/process/ps_auxwww"), node.stdout("host/ps.txt")),
         ]
     };

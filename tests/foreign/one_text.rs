@@ -1,4 +1,6 @@
-//! Tests the logs of all members in one text, as printed by stern, compose, pdsh, tail or a loop over hosts. Each line or section names its host, so the findings must equal those of the separate logs.
+//! Tests the logs of all members in one text, as printed by stern, compose, pdsh, tail or a loop
+//! over hosts. Each line or section names its host, so the findings must equal those of the
+//! separate logs.
 
 use super::{
     asked::analyze_inputs,
@@ -22,7 +24,11 @@ fn lines(recording: &Recording) -> Vec<Line> {
         for logged in node.runs(&journal).iter().flatten() {
             // Text logs have whole seconds, so keep each line after the earlier lines of its host.
             last = last.max(logged.timestamp());
-            lines.push(Line { host: node.name.clone(), moment: last.clone(), text: logged.printed() });
+            lines.push(Line {
+                host: node.name.clone(),
+                moment: last.clone(),
+                text: logged.printed(),
+            });
         }
     }
     lines
@@ -55,7 +61,8 @@ const HEADED: &[(&str, Headed)] = &[
 
 #[test]
 fn logs_of_all_members_in_one_text_have_the_findings_of_the_logs_apart() {
-    // By default, test every fifth recording and rotate through the forms. `ETCD_TRIAGE_ALL` tests every combination.
+    // By default, test every fifth recording and rotate through the forms. `ETCD_TRIAGE_ALL` tests
+    // every combination.
     let is_all = std::env::var_os("ETCD_TRIAGE_ALL").is_some();
     let step = if is_all { 1 } else { 5 };
     let mut turns = 0..;
@@ -64,19 +71,37 @@ fn logs_of_all_members_in_one_text_have_the_findings_of_the_logs_apart() {
     for name in recordings().into_iter().step_by(step) {
         let recording = Recording::read(&name);
         let lines = lines(&recording);
-        if lines.is_empty() || recording.nodes.len() < 3 || !recording.nodes.iter().all(|node| looks_like_host(&node.name)) {
+        if lines.is_empty()
+            || recording.nodes.len() < 3
+            || !recording.nodes.iter().all(|node| looks_like_host(&node.name))
+        {
             continue;
         }
-        let of =
-            |host: &str| lines.iter().filter(|line| line.host == host).map(|line| line.text.clone() + "\n").collect::<String>();
-        let hosts = || recording.nodes.iter().map(|node| node.name.as_str()).filter(|host| !of(host).is_empty());
-        let apart: Files = hosts().map(|host| (format!("nodes/{host}/etcd.log"), of(host).into_bytes())).collect();
+        let of = |host: &str| {
+            lines
+                .iter()
+                .filter(|line| line.host == host)
+                .map(|line| line.text.clone() + "\n")
+                .collect::<String>()
+        };
+        let hosts = || {
+            recording
+                .nodes
+                .iter()
+                .map(|node| node.name.as_str())
+                .filter(|host| !of(host).is_empty())
+        };
+        let apart: Files =
+            hosts().map(|host| (format!("nodes/{host}/etcd.log"), of(host).into_bytes())).collect();
         let apart = analyze_inputs(&[apart]);
         let mut by_time: Vec<&Line> = lines.iter().collect();
         by_time.sort_by_key(|line| &line.moment);
-        let named = NAMED.iter().map(|(form, with)| (*form, by_time.iter().map(|line| with(line) + "\n").collect::<String>()));
-        let headed =
-            HEADED.iter().map(|(form, head)| (*form, hosts().map(|host| format!("{}\n{}", head(host), of(host))).collect()));
+        let named = NAMED.iter().map(|(form, with)| {
+            (*form, by_time.iter().map(|line| with(line) + "\n").collect::<String>())
+        });
+        let headed = HEADED.iter().map(|(form, head)| {
+            (*form, hosts().map(|host| format!("{}\n{}", head(host), of(host))).collect())
+        });
         let is_due = |_: &(&str, String)| is_all || turns.next().is_some_and(|turn| turn % 4 == 0);
         for (form, text) in named.chain(headed).filter(is_due) {
             let together = analyze_inputs(&[vec![("input".into(), text.into_bytes())]]);

@@ -24,8 +24,14 @@ use super::{
 fn zip(files: &Files) -> Vec<u8> {
     let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
     for (path, bytes) in files {
-        let method = if path.ends_with(".zip") { CompressionMethod::Stored } else { CompressionMethod::Deflated };
-        archive.start_file(path.as_str(), SimpleFileOptions::default().compression_method(method)).unwrap();
+        let method = if path.ends_with(".zip") {
+            CompressionMethod::Stored
+        } else {
+            CompressionMethod::Deflated
+        };
+        archive
+            .start_file(path.as_str(), SimpleFileOptions::default().compression_method(method))
+            .unwrap();
         archive.write_all(bytes).unwrap();
     }
     archive.finish().unwrap().into_inner()
@@ -35,7 +41,8 @@ fn opened(archive: &[u8]) -> Diagnosis {
     let at = tempfile::tempdir().unwrap();
     let file = at.path().join("sent.zip");
     fs::write(&file, archive).unwrap();
-    analyze::analyze(&[Input::Path(file)], &Limits { threads: 2, ..Limits::default() }, &EN).unwrap()
+    analyze::analyze(&[Input::Path(file)], &Limits { threads: 2, ..Limits::default() }, &EN)
+        .unwrap()
 }
 
 fn assert_same(one: &Diagnosis, apart: &Diagnosis, what: &str) {
@@ -45,7 +52,9 @@ fn assert_same(one: &Diagnosis, apart: &Diagnosis, what: &str) {
     assert!(one.coverage.unread.is_empty(), "{what}: {:?}", one.coverage.unread);
 }
 
-/// In rancher/support-bundle-kit, each node runs `zip -r node_bundle.zip NODE` (`hack/support-bundle-collector.sh`). The manager stores that as `nodes/NODE.zip` (`pkg/manager/httpserver.go`) and packs everything with `zip -r` (`pkg/manager/manager.go`).
+/// In rancher/support-bundle-kit, each node runs `zip -r node_bundle.zip NODE`
+/// (`hack/support-bundle-collector.sh`). The manager stores that as `nodes/NODE.zip`
+/// (`pkg/manager/httpserver.go`) and packs everything with `zip -r` (`pkg/manager/manager.go`).
 #[test]
 fn rancher_s_bundle_with_the_nodes_own_archives_in_it_is_read_whole() {
     let form = FORMS.iter().find(|form| form.name == "rancher-bundle").unwrap();
@@ -55,7 +64,10 @@ fn rancher_s_bundle_with_the_nodes_own_archives_in_it_is_read_whole() {
         let top = inputs[0][0].0.split('/').next().unwrap().to_owned();
         let mut sent = inputs[0].clone();
         for (node, own) in recording.nodes.iter().zip(&inputs[1..]) {
-            assert!(own.iter().all(|(path, _)| path.starts_with(&format!("{}/", node.name))), "{own:?}");
+            assert!(
+                own.iter().all(|(path, _)| path.starts_with(&format!("{}/", node.name))),
+                "{own:?}"
+            );
             sent.push((format!("{top}/nodes/{}.zip", node.name), zip(own)));
         }
         let whole = opened(&zip(&sent));
@@ -63,8 +75,14 @@ fn rancher_s_bundle_with_the_nodes_own_archives_in_it_is_read_whole() {
         assert_eq!(whole.input.layout, "rancher-bundle");
         // Evidence that is only in a node's archive counts: here, the OOM kills in the kernel log.
         let without = opened(&zip(&inputs[0]));
-        let has_kernel = |diagnosis: &Diagnosis| finding_keys(diagnosis).iter().any(|(code, ..)| code == "mem.oom");
-        assert_eq!((has_kernel(&whole), has_kernel(&without)), (name.contains("oom"), false), "{name}");
+        let has_kernel = |diagnosis: &Diagnosis| {
+            finding_keys(diagnosis).iter().any(|(code, ..)| code == "mem.oom")
+        };
+        assert_eq!(
+            (has_kernel(&whole), has_kernel(&without)),
+            (name.contains("oom"), false),
+            "{name}"
+        );
     }
 }
 
@@ -72,7 +90,12 @@ fn rancher_s_bundle_with_the_nodes_own_archives_in_it_is_read_whole() {
 fn dmesg(node: &Node) -> Vec<String> {
     let line = |line: &str| {
         let logged = logged(line)?;
-        Some(format!("[Thu Nov {} {} 2026] {}", logged.date.get(8..10)?, logged.date.get(11..)?, logged.text))
+        Some(format!(
+            "[Thu Nov {} {} 2026] {}",
+            logged.date.get(8..10)?,
+            logged.date.get(11..)?,
+            logged.text
+        ))
     };
     node.stdout("journal/kernel.log").lines().filter_map(line).collect()
 }
@@ -80,13 +103,18 @@ fn dmesg(node: &Node) -> Vec<String> {
 /// Returns the members of each OOM finding.
 fn killed(diagnosis: &Diagnosis) -> Vec<Vec<String>> {
     let found = diagnosis.findings.iter().filter(|finding| finding.code.to_string() == "mem.oom");
-    found.map(|finding| finding.members.iter().map(|member| member.raw().to_owned()).collect()).collect()
+    found
+        .map(|finding| finding.members.iter().map(|member| member.raw().to_owned()).collect())
+        .collect()
 }
 
 /// Builds a SUSE supportconfig archive: a few text files with one section per command.
 fn supportconfig(node: &Node, top: &str) -> Vec<u8> {
     let header = "#==[ Command ]======================================#\n";
-    let boot = format!("{header}# /usr/bin/dmesg -T\n{}\n\n{header}# /usr/bin/uptime\n", dmesg(node).join("\n"));
+    let boot = format!(
+        "{header}# /usr/bin/dmesg -T\n{}\n\n{header}# /usr/bin/uptime\n",
+        dmesg(node).join("\n")
+    );
     let mut tar = tar::Builder::new(Vec::new());
     for (name, text) in [("boot.txt", boot.as_str()), ("ntp.txt", "# systemctl status chronyd\n")] {
         let mut header = tar::Header::new_gnu();
@@ -98,7 +126,8 @@ fn supportconfig(node: &Node, top: &str) -> Vec<u8> {
     xz.wait_with_output().unwrap().stdout
 }
 
-/// Harvester's collector (`hack/collector-harvester` of support-bundle-kit) puts a supportconfig into each node's archive: in `scc/` since v0.0.39, in `logs/` before.
+/// Harvester's collector (`hack/collector-harvester` of support-bundle-kit) puts a supportconfig
+/// into each node's archive: in `scc/` since v0.0.39, in `logs/` before.
 #[test]
 fn harvester_s_supportconfig_in_the_archives_of_the_nodes_is_read() {
     let form = FORMS.iter().find(|form| form.name == "rancher-bundle").unwrap();
@@ -109,7 +138,10 @@ fn harvester_s_supportconfig_in_the_archives_of_the_nodes_is_read() {
         for node in &recording.nodes {
             let name = format!("scc_supportconfig_{}-x7Kp2a", node.name);
             let own = vec![
-                (format!("{}/configs/etc/hostname", node.name), format!("{}\n", node.name).into_bytes()),
+                (
+                    format!("{}/configs/etc/hostname", node.name),
+                    format!("{}\n", node.name).into_bytes(),
+                ),
                 (format!("{}/{folder}/{name}.txz", node.name), supportconfig(node, &name)),
             ];
             sent.push((format!("{top}/nodes/{}.zip", node.name), zip(&own)));
@@ -117,14 +149,19 @@ fn harvester_s_supportconfig_in_the_archives_of_the_nodes_is_read() {
         let whole = opened(&zip(&sent));
         assert_eq!(killed(&whole), [["etcd-b"]], "{folder}");
         assert!(whole.coverage.unread.is_empty(), "{:?}", whole.coverage.unread);
-        let cited: Vec<&str> =
-            whole.findings.iter().flat_map(|f| &f.evidence).map(|shown| shown.quote.citation().path()).collect();
+        let cited: Vec<&str> = whole
+            .findings
+            .iter()
+            .flat_map(|f| &f.evidence)
+            .map(|shown| shown.quote.citation().path())
+            .collect();
         let way = format!("nodes/etcd-b.zip/{folder}/scc_supportconfig_etcd-b-x7Kp2a.txz/boot.txt");
         assert!(cited.contains(&way.as_str()), "{cited:?}");
     }
 }
 
-/// support-bundle-kit's Longhorn collector takes `dmesg -HTx`, the kubelet log and a process list, none of which names the host.
+/// support-bundle-kit's Longhorn collector takes `dmesg -HTx`, the kubelet log and a process list,
+/// none of which names the host.
 #[test]
 fn a_node_archive_in_a_rancher_bundle_identifies_the_host_of_its_files() {
     let form = FORMS.iter().find(|form| form.name == "rancher-bundle").unwrap();
@@ -132,17 +169,25 @@ fn a_node_archive_in_a_rancher_bundle_identifies_the_host_of_its_files() {
     let mut sent = (form.make)(&recording).remove(0);
     let top = sent[0].0.split('/').next().unwrap().to_owned();
     for node in &recording.nodes {
-        let dmesg: String = dmesg(node).iter().map(|line| format!("kern  :err   : {line}\n")).collect();
+        let dmesg: String =
+            dmesg(node).iter().map(|line| format!("kern  :err   : {line}\n")).collect();
         let own = vec![(format!("{}/logs/dmesg.log", node.name), dmesg.into_bytes())];
         sent.push((format!("{top}/nodes/{}.zip", node.name), zip(&own)));
     }
     let of = |bundle: Vec<u8>| killed(&opened(&bundle));
     assert_eq!(of(zip(&sent)), [["etcd-b"]]);
     // Packed once more, as a part of a ticket.
-    let ticket = vec![("ticket/supportbundle.zip".to_owned(), zip(&sent)), ("ticket/call.txt".to_owned(), b"hallo\n".to_vec())];
+    let ticket = vec![
+        ("ticket/supportbundle.zip".to_owned(), zip(&sent)),
+        ("ticket/call.txt".to_owned(), b"hallo\n".to_vec()),
+    ];
     assert_eq!(of(zip(&ticket)), [["etcd-b"]]);
     // Outside a Rancher bundle, the archive's name does not identify a host.
-    let loose = sent.iter().filter(|(path, _)| path.contains("/nodes/") || path.contains("/logs/")).cloned().collect();
+    let loose = sent
+        .iter()
+        .filter(|(path, _)| path.contains("/nodes/") || path.contains("/logs/"))
+        .cloned()
+        .collect();
     assert_ne!(of(zip(&loose)), [["etcd-b"]]);
 }
 
@@ -154,7 +199,11 @@ fn bundles_of_one_node_each_say_the_same_in_one_archive_as_side_by_side() {
         if inputs.len() < 2 {
             continue;
         }
-        let archives = inputs.iter().enumerate().map(|(at, files)| (format!("ticket/{at}.zip"), zip(files))).collect();
+        let archives = inputs
+            .iter()
+            .enumerate()
+            .map(|(at, files)| (format!("ticket/{at}.zip"), zip(files)))
+            .collect();
         assert_same(&opened(&zip(&archives)), &diagnose(inputs), form.name);
     }
 }

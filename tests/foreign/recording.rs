@@ -1,4 +1,5 @@
-//! Reads a recording in our own bundle format, and derives what other collectors would have seen on the same nodes.
+//! Reads a recording in our own bundle format, and derives what other collectors would have seen on
+//! the same nodes.
 
 use std::collections::BTreeMap;
 
@@ -34,18 +35,29 @@ pub(super) struct Logged<'a> {
 }
 
 impl Logged<'_> {
-    /// Returns the line as a container prints it: JSON unchanged, older text with the header that journald stores separately.
+    /// Returns the line as a container prints it: JSON unchanged, older text with the header that
+    /// journald stores separately.
     pub(super) fn printed(&self) -> String {
         if self.text.starts_with('{') {
             return self.text.to_owned();
         }
-        format!("{} {}.000000 I | etcdserver: {}", self.date.get(..10).unwrap(), self.date.get(11..).unwrap(), self.text)
+        format!(
+            "{} {}.000000 I | etcdserver: {}",
+            self.date.get(..10).unwrap(),
+            self.date.get(11..).unwrap(),
+            self.text
+        )
     }
 
     /// Returns the timestamp that a container runtime puts before the line.
     pub(super) fn timestamp(&self) -> String {
-        let ts = self.text.split_once("\"ts\":\"").and_then(|(_, rest)| rest.split('"').next()).filter(|ts| ts.ends_with('Z'));
-        let (second, fraction) = ts.and_then(|ts| ts.trim_end_matches('Z').split_once('.')).unwrap_or((self.date, "0"));
+        let ts = self
+            .text
+            .split_once("\"ts\":\"")
+            .and_then(|(_, rest)| rest.split('"').next())
+            .filter(|ts| ts.ends_with('Z'));
+        let (second, fraction) =
+            ts.and_then(|ts| ts.trim_end_matches('Z').split_once('.')).unwrap_or((self.date, "0"));
         format!("{second}.{fraction:0<9}Z")
     }
 }
@@ -56,17 +68,24 @@ impl Recording {
         let native = files_of(format!("fixtures/{name}"));
         let mut nodes: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
         for (path, bytes) in &native {
-            if let Some((node, below)) = path.split_once("/nodes/").and_then(|(_, below)| below.split_once('/')) {
+            if let Some((node, below)) =
+                path.split_once("/nodes/").and_then(|(_, below)| below.split_once('/'))
+            {
                 let text = String::from_utf8_lossy(bytes).into_owned();
                 nodes.entry(node.to_owned()).or_default().insert(below.to_owned(), text);
             }
         }
-        Self { nodes: nodes.into_iter().map(|(name, files)| Node { name, files }).collect(), native }
+        Self {
+            nodes: nodes.into_iter().map(|(name, files)| Node { name, files }).collect(),
+            native,
+        }
     }
 
     /// Returns the node on which cluster-wide commands run: the first that has a member list.
     pub(super) fn asker(&self) -> Option<&Node> {
-        self.nodes.iter().find(|node| node.stdout("etcdctl/member-list.json").contains("\"members\""))
+        self.nodes
+            .iter()
+            .find(|node| node.stdout("etcdctl/member-list.json").contains("\"members\""))
     }
 }
 
@@ -83,14 +102,21 @@ impl Node {
 
     /// Returns the journal of etcd's unit, including the collected history.
     pub(super) fn journal(&self) -> String {
-        ["journal/etcd.history.log", "journal/etcd.log", "journal/etcd.history-after.log"].map(|path| self.stdout(path)).concat()
+        ["journal/etcd.history.log", "journal/etcd.log", "journal/etcd.history-after.log"]
+            .map(|path| self.stdout(path))
+            .concat()
     }
 
     /// Returns etcd's own lines, grouped by process.
     pub(super) fn runs<'a>(&self, journal: &'a str) -> Vec<Vec<Logged<'a>>> {
         let mut runs: Vec<Vec<Logged<'a>>> = Vec::new();
-        for logged in journal.lines().filter_map(logged).filter(|logged| logged.process.starts_with("etcd[")) {
-            match runs.last_mut().filter(|run| run.last().is_some_and(|last| last.process == logged.process)) {
+        for logged in
+            journal.lines().filter_map(logged).filter(|logged| logged.process.starts_with("etcd["))
+        {
+            match runs
+                .last_mut()
+                .filter(|run| run.last().is_some_and(|last| last.process == logged.process))
+            {
                 Some(run) => run.push(logged),
                 None => runs.push(vec![logged]),
             }
@@ -98,7 +124,8 @@ impl Node {
         runs
     }
 
-    /// The last run and the one before it, as `kubectl logs` and `kubectl logs -p` print them; `stamped` as with `--timestamps`.
+    /// The last run and the one before it, as `kubectl logs` and `kubectl logs -p` print them;
+    /// `stamped` as with `--timestamps`.
     pub(super) fn containers(&self, stamped: bool) -> (String, String) {
         let journal = self.journal();
         let mut runs = self.runs(&journal);

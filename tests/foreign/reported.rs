@@ -1,4 +1,5 @@
-//! Checks the counts, times and durations reported for a must-gather against jq, and against the numbers from which the durations were printed.
+//! Checks the counts, times and durations reported for a must-gather against jq, and against the
+//! numbers from which the durations were printed.
 
 use std::{
     fs,
@@ -14,7 +15,8 @@ use super::{
 };
 
 /// A message whose finding reports the count, first and last time, and longest duration.
-const SLOW: (&str, &str, &str) = ("wal-slow-fdatasync", "slow fdatasync", r#""took":"TOOK","expected-duration":"1s""#);
+const SLOW: (&str, &str, &str) =
+    ("wal-slow-fdatasync", "slow fdatasync", r#""took":"TOOK","expected-duration":"1s""#);
 
 /// Other lines, which must not count.
 const OTHERS: [(&str, &str, &str); 2] = [
@@ -60,7 +62,11 @@ fn log(random: &mut Seeded, most: u64, micro: &str) -> String {
     let printed = |nanos: u64| go_string(nanos).replace("µs", micro);
     let mut text = String::new();
     for (n, second) in slow.iter().enumerate() {
-        let nanos = if n == longest { most } else { random.below(1 << 31) * random.below(1 << 20) % (most + 1) };
+        let nanos = if n == longest {
+            most
+        } else {
+            random.below(1 << 31) * random.below(1 << 20) % (most + 1)
+        };
         text += &line(*second, &SLOW, &printed(nanos));
         text += &line(*second, &OTHERS[n % 2], "9h0m0s");
     }
@@ -69,8 +75,16 @@ fn log(random: &mut Seeded, most: u64, micro: &str) -> String {
 
 /// Returns the program's output for each input.
 fn analyzed(inputs: &[PathBuf]) -> Vec<Value> {
-    let output = Command::new(crate::program::program()).args(["analyze", "--each"]).args(inputs).output().unwrap();
-    String::from_utf8(output.stdout).unwrap().lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+    let output = Command::new(crate::program::program())
+        .args(["analyze", "--each"])
+        .args(inputs)
+        .output()
+        .unwrap();
+    String::from_utf8(output.stdout)
+        .unwrap()
+        .lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect()
 }
 
 /// Returns the count and the first and last timestamps, computed by jq.
@@ -101,7 +115,8 @@ fn each_form_of_a_duration_is_reported_as_the_longest_with_count_and_times_of_it
         assert_eq!(diagnosis["input"]["layout"], "must-gather", "{result}");
         for member in MEMBERS {
             let findings = diagnosis["findings"].as_array().unwrap().iter();
-            let mut member_findings = findings.filter(|f| f["code"] == "disk.slow-fsync" && f["members"] == json!([member]));
+            let mut member_findings = findings
+                .filter(|f| f["code"] == "disk.slow-fsync" && f["members"] == json!([member]));
             let finding = member_findings.next();
             assert!(finding.is_some(), "{form}: nothing of {member} in {diagnosis}");
             let finding = finding.unwrap();

@@ -81,9 +81,17 @@ fn the_stored_bundles_of_other_projects_are_what_their_collectors_make_of_the_re
         if env::var_os("ETCD_TRIAGE_WRITE").is_some() {
             write(name, form_name, recording, &made);
         }
-        let stored: BTreeMap<String, Vec<u8>> = files_of(format!("fixtures/{name}")).into_iter().collect();
-        assert_eq!(stored.keys().collect::<Vec<_>>(), made.iter().map(|(path, _)| path).collect::<Vec<_>>(), "{name}");
-        assert!(made.iter().all(|(path, bytes)| stored.get(path) == Some(bytes)), "{name}: a file differs");
+        let stored: BTreeMap<String, Vec<u8>> =
+            files_of(format!("fixtures/{name}")).into_iter().collect();
+        assert_eq!(
+            stored.keys().collect::<Vec<_>>(),
+            made.iter().map(|(path, _)| path).collect::<Vec<_>>(),
+            "{name}"
+        );
+        assert!(
+            made.iter().all(|(path, bytes)| stored.get(path) == Some(bytes)),
+            "{name}: a file differs"
+        );
     }
 }
 
@@ -98,9 +106,16 @@ fn inspect_reports_the_form_its_collector_version_and_the_hosts() {
             "sosreport" => " 4.7.2",
             _ => "",
         };
-        let output = Command::new(crate::program::program()).args(["inspect", &format!("fixtures/{name}")]).output().unwrap();
+        let output = Command::new(crate::program::program())
+            .args(["inspect", &format!("fixtures/{name}")])
+            .output()
+            .unwrap();
         let text = String::from_utf8(output.stdout).unwrap();
-        assert!(text.starts_with(&format!("layout {layout}{version}, ")), "{name}: {}", text.lines().next().unwrap());
+        assert!(
+            text.starts_with(&format!("layout {layout}{version}, ")),
+            "{name}: {}",
+            text.lines().next().unwrap()
+        );
         assert!(text.contains("· etcd-a\n") || layout == "etcd-diagnosis", "{name}:\n{text}");
     }
 }
@@ -115,11 +130,17 @@ fn the_coverage_says_what_a_form_never_holds_and_what_to_ask_for() {
             .unwrap();
         let diagnosis: Value = serde_json::from_slice(&output.stdout).unwrap();
         let gaps = diagnosis["coverage"]["gaps"].as_array().cloned().unwrap_or_default();
-        gaps.iter().filter_map(Value::as_str).filter(|gap| gap.contains("bundles do not hold")).collect::<Vec<_>>().join("\n")
+        gaps.iter()
+            .filter_map(Value::as_str)
+            .filter(|gap| gap.contains("bundles do not hold"))
+            .collect::<Vec<_>>()
+            .join("\n")
     };
     let alone = gaps(&["must-gather-partition-3.5.30"]);
     assert!(alone.starts_with("must-gather bundles do not hold: "));
-    assert!(gaps(&["cluster-info-wal-not-found-3.5.1"]).contains("`etcdctl endpoint health --cluster`"));
+    assert!(
+        gaps(&["cluster-info-wal-not-found-3.5.1"]).contains("`etcdctl endpoint health --cluster`")
+    );
     assert!(!gaps(&["sosreport-wal-hole-3.5.30"]).contains("other nodes"), "all three are there");
     // The report does not ask for anything that our own bundle of the cluster supplies.
     assert_eq!(gaps(&["must-gather-partition-3.5.30", "lab-partition-3.5.30"]), "");

@@ -48,15 +48,21 @@ pub(crate) struct Cluster {
 
 /// The folder that `etcd-versions` fills.
 pub(crate) fn unpacked() -> PathBuf {
-    env::var_os("ETCD_TRIAGE_LAB_ETCD")
-        .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("lab").join("etcd"), PathBuf::from)
+    env::var_os("ETCD_TRIAGE_LAB_ETCD").map_or_else(
+        || Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("lab").join("etcd"),
+        PathBuf::from,
+    )
 }
 
 /// Returns the folder with the binaries of an etcd version.
 pub(crate) fn programs(version: &str) -> PathBuf {
     let unpacked = unpacked();
     let programs = unpacked.join(version);
-    assert!(programs.join("etcd").exists(), "etcd {version} is not in {}: see CONTRIBUTING.md", unpacked.display());
+    assert!(
+        programs.join("etcd").exists(),
+        "etcd {version} is not in {}: see CONTRIBUTING.md",
+        unpacked.display()
+    );
     programs
 }
 
@@ -71,7 +77,11 @@ impl Cluster {
             let settings = cluster.settings(&node, &cluster.initial(plan.members));
             let (argv, environment) = argv_and_environment(plan, &settings);
             let scheme = cluster.scheme();
-            cluster.members.push(Member { unit: Unit::new(&node, argv, environment), node, scheme });
+            cluster.members.push(Member {
+                unit: Unit::new(&node, argv, environment),
+                node,
+                scheme,
+            });
         }
         cluster.distribute_certificates(GOOD);
         for member in &mut cluster.members {
@@ -80,12 +90,13 @@ impl Cluster {
         cluster
     }
 
-    /// Makes the node of one more member, with this `--initial-cluster-state` and with all nodes in its `--initial-cluster`. It is
-    /// not started.
+    /// Makes the node of one more member, with this `--initial-cluster-state` and with all nodes in
+    /// its `--initial-cluster`. It is not started.
     pub(crate) fn enlarge(&mut self, state: &str, dice: &mut Dice) -> usize {
         let index = self.members.len();
         let node = self.node(index, dice);
-        let (argv, environment) = argv_and_environment(self.plan, &self.settings(&node, &self.initial(index + 1)));
+        let (argv, environment) =
+            argv_and_environment(self.plan, &self.settings(&node, &self.initial(index + 1)));
         let mut unit = Unit::new(&node, argv, environment);
         unit.set("initial-cluster-state", state);
         let scheme = self.scheme();
@@ -104,13 +115,20 @@ impl Cluster {
 
     /// Returns a member's peer URL.
     pub(crate) fn peer_url(&self, index: usize) -> String {
-        let host = if self.plan.by_name { Self::name(index) } else { self.network.address(index).to_string() };
+        let host = if self.plan.by_name {
+            Self::name(index)
+        } else {
+            self.network.address(index).to_string()
+        };
         format!("{}://{host}:2380", self.scheme())
     }
 
     /// Returns `--initial-cluster` for the first `members` members.
     pub(crate) fn initial(&self, members: usize) -> String {
-        (0..members).map(|i| format!("{}={}", Self::name(i), self.peer_url(i))).collect::<Vec<_>>().join(",")
+        (0..members)
+            .map(|i| format!("{}={}", Self::name(i), self.peer_url(i)))
+            .collect::<Vec<_>>()
+            .join(",")
     }
 
     fn node(&self, index: usize, dice: &mut Dice) -> Arc<Node> {
@@ -118,10 +136,15 @@ impl Cluster {
         let programs = programs(self.plan.version);
         let address = self.network.address(index);
         let disk = Some((self.plan.disk_mib, self.plan.disk));
-        let node = Arc::new(Node::start(&Blueprint { name: &name, address, programs: Some(&programs), disk }, dice));
+        let node = Arc::new(Node::start(
+            &Blueprint { name: &name, address, programs: Some(&programs), disk },
+            dice,
+        ));
         self.network.connect(&node);
         let count = self.plan.members.max(index + 1);
-        let hosts: String = (0..count).map(|i| format!("{} {}\n", self.network.address(i), Self::name(i))).collect();
+        let hosts: String = (0..count)
+            .map(|i| format!("{} {}\n", self.network.address(i), Self::name(i)))
+            .collect();
         node.write("/etc/hosts", format!("127.0.0.1 localhost\n{hosts}").as_bytes());
         node
     }
@@ -196,7 +219,8 @@ impl Cluster {
     /// Replaces a member's binaries with those of another version.
     pub(crate) fn replace_binaries(&self, member_index: usize, version: &str) {
         for program in ["etcd", "etcdctl"] {
-            let binary = fs::read(programs(version).join(program)).expect("a program of etcd can be read");
+            let binary =
+                fs::read(programs(version).join(program)).expect("a program of etcd can be read");
             self.members[member_index].node.write(&format!("/usr/local/bin/{program}"), &binary);
         }
     }
@@ -218,7 +242,14 @@ impl Cluster {
     /// Returns the TLS flags that curl needs on any node of the cluster.
     pub(crate) fn curl_tls(&self) -> &'static [&'static str] {
         if self.plan.tls {
-            &["--cacert", "/etc/etcd/pki/ca.crt", "--cert", "/etc/etcd/pki/etcd.crt", "--key", "/etc/etcd/pki/etcd.key"]
+            &[
+                "--cacert",
+                "/etc/etcd/pki/ca.crt",
+                "--cert",
+                "/etc/etcd/pki/etcd.crt",
+                "--key",
+                "/etc/etcd/pki/etcd.key",
+            ]
         } else {
             &[]
         }
@@ -256,7 +287,11 @@ impl Cluster {
     fn journals(&self) -> String {
         let end = |member: &Member| {
             member.node.store_journal();
-            format!("--- {}\n{}", member.node.name(), member.node.must(&["journalctl", "--no-pager", "-n", "25"]))
+            format!(
+                "--- {}\n{}",
+                member.node.name(),
+                member.node.must(&["journalctl", "--no-pager", "-n", "25"])
+            )
         };
         self.members.iter().map(end).collect()
     }
@@ -281,14 +316,23 @@ impl Cluster {
             // The etcdctl of 2.3 has no such command.
             if self.plan.gateway().is_none() {
                 let url = format!("{}/v2/stats/self", self.url(member_index));
-                let output = self.client().run(&[&["curl", "-s", "--max-time", "3"], self.curl_tls(), &[&url]].concat(), &[]);
+                let output = self.client().run(
+                    &[&["curl", "-s", "--max-time", "3"], self.curl_tls(), &[&url]].concat(),
+                    &[],
+                );
                 return String::from_utf8_lossy(&output.stdout).contains("\"StateLeader\"");
             }
             let output = self.etcdctl(member_index, &["endpoint", "status"]);
-            assert!(output.status.success(), "{}", describe_output(&["etcdctl", "endpoint", "status"], &output));
+            assert!(
+                output.status.success(),
+                "{}",
+                describe_output(&["etcdctl", "endpoint", "status"], &output)
+            );
             String::from_utf8_lossy(&output.stdout).split(", ").nth(4) == Some("true")
         };
-        (0..self.members.len()).find(|member_index| leads(*member_index)).expect("a healthy cluster has a leader")
+        (0..self.members.len())
+            .find(|member_index| leads(*member_index))
+            .expect("a healthy cluster has a leader")
     }
 }
 
@@ -299,7 +343,10 @@ fn store(node: &Node, pair: &Pair) {
 }
 
 /// Returns the command line and environment that pass the settings to etcd.
-fn argv_and_environment(plan: Plan, settings: &[(String, String)]) -> (Vec<String>, Vec<(String, String)>) {
+fn argv_and_environment(
+    plan: Plan,
+    settings: &[(String, String)],
+) -> (Vec<String>, Vec<(String, String)>) {
     let program = "/usr/local/bin/etcd".to_owned();
     match plan.settings {
         Settings::Flags => {
@@ -308,7 +355,10 @@ fn argv_and_environment(plan: Plan, settings: &[(String, String)]) -> (Vec<Strin
         }
         Settings::Environment => {
             let variable = |flag: &str| format!("ETCD_{}", flag.replace('-', "_").to_uppercase());
-            (vec![program], settings.iter().map(|(flag, value)| (variable(flag), value.clone())).collect())
+            (
+                vec![program],
+                settings.iter().map(|(flag, value)| (variable(flag), value.clone())).collect(),
+            )
         }
     }
 }

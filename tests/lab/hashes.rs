@@ -1,4 +1,5 @@
-//! Checks that the program and the script hash all members' data at the same revision while writes continue.
+//! Checks that the program and the script hash all members' data at the same revision while writes
+//! continue.
 
 use std::io::Read;
 
@@ -24,7 +25,10 @@ fn answer(bundle: &[u8]) -> Value {
     let mut archive = tar::Archive::new(flate2::read::MultiGzDecoder::new(bundle));
     let entries = archive.entries().expect("an archive").map(|entry| entry.expect("a whole entry"));
     let is_it = |path: &std::path::Path| path.ends_with("etcdctl/endpoint-hashkv.json");
-    let mut entry = entries.into_iter().find(|entry| is_it(&entry.path().expect("a path"))).expect("hashes are in the bundle");
+    let mut entry = entries
+        .into_iter()
+        .find(|entry| is_it(&entry.path().expect("a path")))
+        .expect("hashes are in the bundle");
     let mut text = String::new();
     entry.read_to_string(&mut text).expect("text");
     serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"))
@@ -35,16 +39,23 @@ fn answer(bundle: &[u8]) -> Value {
 fn assert_at_one_revision(bundle: &[u8]) {
     let manifest = manifest(bundle);
     let mut rows = manifest["rows"].as_array().expect("rows").iter();
-    let row = rows.find(|row| row["path"].as_str().is_some_and(|path| path.ends_with("endpoint-hashkv.json"))).expect("a row");
+    let row = rows
+        .find(|row| row["path"].as_str().is_some_and(|path| path.ends_with("endpoint-hashkv.json")))
+        .expect("a row");
     assert_eq!(row["state"], "collected", "{row}");
     let mut words = row["argv"].as_array().expect("words").iter().filter_map(Value::as_str);
-    let revision = words.find_map(|word| word.strip_prefix("--rev=")).unwrap_or_else(|| panic!("no revision: {row}"));
+    let revision = words
+        .find_map(|word| word.strip_prefix("--rev="))
+        .unwrap_or_else(|| panic!("no revision: {row}"));
     let revision: u64 = revision.parse().expect("a number");
     let answer = answer(bundle);
     let now = |member: &Value| member["HashKV"]["header"]["revision"].as_u64().expect("a revision");
     let members = answer.as_array().expect("members");
     assert_eq!(members.len(), 3, "{answer}");
-    assert!(members.iter().all(|member| now(member) > revision), "writes came in after revision {revision}: {answer}");
+    assert!(
+        members.iter().all(|member| now(member) > revision),
+        "writes came in after revision {revision}: {answer}"
+    );
 }
 
 /// Collects on a node.

@@ -9,7 +9,8 @@ use std::{
 
 use crate::{plan::Disk, program::must, record};
 
-/// The memory that backs a frail disk. WAL files are preallocated and use almost none, so this lasts a while.
+/// The memory that backs a frail disk. WAL files are preallocated and use almost none, so this
+/// lasts a while.
 const FRAIL_MIB: u64 = 96;
 
 /// The overhead in MiB of an in-memory image beyond its content.
@@ -26,22 +27,31 @@ pub(crate) struct Image {
 pub(crate) struct Ballast(File);
 
 impl Image {
-    /// Creates an empty, sparse ext4 image. It is kept in memory, so that other writes on this machine do not look like an etcd problem. Recordings must show real fsync times, so their healthy disks are in the build folder.
+    /// Creates an empty, sparse ext4 image. It is kept in memory, so that other writes on this
+    /// machine do not look like an etcd problem. Recordings must show real fsync times, so their
+    /// healthy disks are in the build folder.
     pub(crate) fn new(mib: u64, disk: Disk) -> Self {
         static NUMBER: AtomicU32 = AtomicU32::new(0);
-        let name = format!("disk-{}-{}.img", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed));
+        let name =
+            format!("disk-{}-{}.img", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed));
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         let (path, beside) = match disk {
             Disk::Sound if record::is_recording_or_trial() => (path, None),
             Disk::Sound => in_memory(&path, mib + OVERHEAD_MIB),
             Disk::Frail => in_memory(&path, FRAIL_MIB),
         };
-        File::create(&path).and_then(|file| file.set_len(mib << 20)).expect("the image of a disk can be made");
-        must(&["mkfs.ext4", "-q", "-m", "0", "-E", "nodiscard", &path.to_string_lossy()], Vec::new());
+        File::create(&path)
+            .and_then(|file| file.set_len(mib << 20))
+            .expect("the image of a disk can be made");
+        must(
+            &["mkfs.ext4", "-q", "-m", "0", "-E", "nodiscard", &path.to_string_lossy()],
+            Vec::new(),
+        );
         Self { path, beside }
     }
 
-    /// Unlinks the mounted image. The loop device keeps it alive, and nothing is left behind however the test ends.
+    /// Unlinks the mounted image. The loop device keeps it alive, and nothing is left behind
+    /// however the test ends.
     pub(crate) fn unlink(self) -> Option<Ballast> {
         fs::remove_file(&self.path).expect("the image of a disk can be unlinked");
         let (folder, ballast) = self.beside?;
@@ -51,11 +61,15 @@ impl Image {
     }
 }
 
-/// Mounts a tmpfs of `mib` MiB for the image. Returns the image path, and the folder with its ballast file.
+/// Mounts a tmpfs of `mib` MiB for the image. Returns the image path, and the folder with its
+/// ballast file.
 fn in_memory(path: &Path, mib: u64) -> (PathBuf, Option<(PathBuf, File)>) {
     let folder = path.with_extension("memory");
     fs::create_dir_all(&folder).expect("a folder can be made in the build folder");
-    must(&["mount", "-t", "tmpfs", "-o", &format!("size={mib}m"), "disk", &folder.to_string_lossy()], Vec::new());
+    must(
+        &["mount", "-t", "tmpfs", "-o", &format!("size={mib}m"), "disk", &folder.to_string_lossy()],
+        Vec::new(),
+    );
     let ballast = File::create(folder.join("ballast")).expect("a file in memory can be made");
     // After the folder is removed, only this file name identifies the loop device.
     (folder.join(path.file_name().expect("an image has a name")), Some((folder, ballast)))

@@ -1,4 +1,5 @@
-//! A node's journal: the entries that journald would have written for the unit, in its own file format.
+//! A node's journal: the entries that journald would have written for the unit, in its own file
+//! format.
 
 use std::{
     fmt::Write as _,
@@ -46,7 +47,11 @@ impl Journal {
     pub(crate) fn new(host: Host) -> Self {
         // Must agree with `/proc/uptime` in the node.
         let uptime = fs::read_to_string("/proc/uptime").expect("the kernel tells its uptime");
-        let seconds = uptime.split('.').next().and_then(|text| text.parse::<u64>().ok()).expect("the uptime is a number");
+        let seconds = uptime
+            .split('.')
+            .next()
+            .and_then(|text| text.parse::<u64>().ok())
+            .expect("the uptime is a number");
         Self {
             host,
             booted_us: now_us().saturating_sub(seconds * 1_000_000),
@@ -76,7 +81,9 @@ impl Journal {
 
     /// Records a line that etcd printed at `at_us`, as journald would store it.
     ///
-    /// Under systemd, capnslog sends message, level and package as separate fields (`init.go` and `journald_formatter.go` in github.com/coreos/pkg). The lab has no systemd, so the printed line is split here.
+    /// Under systemd, capnslog sends message, level and package as separate fields (`init.go` and
+    /// `journald_formatter.go` in github.com/coreos/pkg). The lab has no systemd, so the printed
+    /// line is split here.
     pub(crate) fn printed(&self, at_us: u64, pid: u32, line: &str) {
         let mut fields = match parse_capnslog(line) {
             Some((priority, package, message)) => vec![
@@ -86,7 +93,11 @@ impl Journal {
                 ("MESSAGE", message.to_owned()),
             ],
             None => {
-                vec![("_TRANSPORT", "stdout".to_owned()), ("PRIORITY", "6".to_owned()), ("MESSAGE", line.to_owned())]
+                vec![
+                    ("_TRANSPORT", "stdout".to_owned()),
+                    ("PRIORITY", "6".to_owned()),
+                    ("MESSAGE", line.to_owned()),
+                ]
             }
         };
         fields.extend([
@@ -147,7 +158,9 @@ impl Journal {
 
     /// How many entries so far hold these words.
     pub(crate) fn count(&self, words: &str) -> usize {
-        let holds = |entry: &&Entry| entry.fields.iter().any(|(key, value)| *key == "MESSAGE" && value.contains(words));
+        let holds = |entry: &&Entry| {
+            entry.fields.iter().any(|(key, value)| *key == "MESSAGE" && value.contains(words))
+        };
         self.entries().iter().filter(holds).count()
     }
 
@@ -165,9 +178,14 @@ impl Journal {
             let mut head = String::new();
             let monotonic = entry.at_us.saturating_sub(self.booted_us);
             let Host { name, machine, boot } = &self.host;
-            write!(head, "__REALTIME_TIMESTAMP={}\n__MONOTONIC_TIMESTAMP={monotonic}\n", entry.at_us)
+            write!(
+                head,
+                "__REALTIME_TIMESTAMP={}\n__MONOTONIC_TIMESTAMP={monotonic}\n",
+                entry.at_us
+            )
+            .expect("a string takes all");
+            write!(head, "_BOOT_ID={boot}\n_MACHINE_ID={machine}\n_HOSTNAME={name}\n")
                 .expect("a string takes all");
-            write!(head, "_BOOT_ID={boot}\n_MACHINE_ID={machine}\n_HOSTNAME={name}\n").expect("a string takes all");
             out.extend(head.as_bytes());
             for (key, value) in &entry.fields {
                 out.extend(key.as_bytes());
@@ -187,7 +205,8 @@ impl Journal {
     }
 }
 
-/// Priority, package and message of a line like `2026-01-02 03:04:05.678901 I | raft: 8211f1d0f64f3269 became leader at term 2`.
+/// Priority, package and message of a line like `2026-01-02 03:04:05.678901 I | raft:
+/// 8211f1d0f64f3269 became leader at term 2`.
 fn parse_capnslog(line: &str) -> Option<(&'static str, &str, &str)> {
     let (stamp, rest) = line.split_at_checked("2026-01-02 03:04:05.678901".len())?;
     let shaped = stamp
@@ -213,7 +232,12 @@ fn a_capnslog_line_is_split_into_journald_fields() {
     let line = "2026-01-02 03:04:05.678901 W | rafthttp: health check for peer 8211f1d0f64f3269 could not connect: EOF";
     let message = "health check for peer 8211f1d0f64f3269 could not connect: EOF";
     assert_eq!(parse_capnslog(line), Some(("4", "rafthttp", message)));
-    assert_eq!(parse_capnslog("{\"level\":\"info\",\"ts\":\"2026-01-02T03:04:05.678Z\",\"msg\":\"x | y: z\"}"), None);
+    assert_eq!(
+        parse_capnslog(
+            "{\"level\":\"info\",\"ts\":\"2026-01-02T03:04:05.678Z\",\"msg\":\"x | y: z\"}"
+        ),
+        None
+    );
     assert_eq!(parse_capnslog("panic: freepages: failed to get all reachable pages"), None);
 }
 

@@ -21,17 +21,29 @@ pub(crate) fn analyze_isolated(bundle: &[u8]) -> (Value, Vec<u8>) {
     fs::copy(binary(), root.path().join("etcd-triage")).expect("the program can be copied");
     fs::write(root.path().join("b.tar.gz"), bundle).expect("the bundle can be written");
     let path = root.path().to_string_lossy().into_owned();
-    let argv = ["unshare", "-n", "chroot", &path, "/etcd-triage", "analyze", "--format", "json", "/b.tar.gz"];
+    let argv = [
+        "unshare",
+        "-n",
+        "chroot",
+        &path,
+        "/etcd-triage",
+        "analyze",
+        "--format",
+        "json",
+        "/b.tar.gz",
+    ];
     let output = program::run(&argv, &[], Vec::new(), std::time::Duration::from_secs(30));
     (
-        serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", describe_output(&argv, &output))),
+        serde_json::from_slice(&output.stdout)
+            .unwrap_or_else(|error| panic!("{error}: {}", describe_output(&argv, &output))),
         output.stdout,
     )
 }
 
 pub(crate) fn manifest(bundle: &[u8]) -> Value {
     let mut archive = tar::Archive::new(flate2::read::MultiGzDecoder::new(bundle));
-    let entry = archive.entries().expect("an archive").next().expect("an entry").expect("a whole entry");
+    let entry =
+        archive.entries().expect("an archive").next().expect("an entry").expect("a whole entry");
     assert!(entry.path().expect("a path").ends_with("manifest.json"), "the manifest comes first");
     serde_json::from_reader(entry).expect("the manifest is JSON")
 }
@@ -46,7 +58,8 @@ fn stdout(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-/// Starts a cluster that requires client certificates and collects on one node. The diagnosis must be the same on the node and in isolation.
+/// Starts a cluster that requires client certificates and collects on one node. The diagnosis must
+/// be the same on the node and in isolation.
 fn check_healthy_cluster(plan: Plan) {
     let cluster = Cluster::start(plan, &mut Dice::new(21));
     cluster.await_all();
@@ -61,7 +74,10 @@ fn check_healthy_cluster(plan: Plan) {
     assert!(stdout(&output).contains(id), "{id} is not in: {transcript}");
     // Analyzing on the node itself gives byte-identical JSON.
     let name = node.shell("ls /tmp/evidence").trim().to_owned();
-    let here = node.run(&["/tmp/etcd-triage", "analyze", "--format", "json", &format!("/tmp/evidence/{name}")], &[]);
+    let here = node.run(
+        &["/tmp/etcd-triage", "analyze", "--format", "json", &format!("/tmp/evidence/{name}")],
+        &[],
+    );
     assert_eq!(here.stdout, bytes, "the same bytes on both sides");
     let members = diagnosis["members"].as_array().expect("members");
     let names: Vec<&str> = members.iter().filter_map(|member| member["key"].as_str()).collect();
@@ -98,7 +114,8 @@ fn healthy_later_3_5_clusters_with_tls_get_the_same_diagnosis_anywhere() {
     }
 }
 
-/// The request limit for a collection on three members. Each of the nine etcdctl runs sends one request, or lists the members and queries each.
+/// The request limit for a collection on three members. Each of the nine etcdctl runs sends one
+/// request, or lists the members and queries each.
 const MAX_REQUESTS: f64 = 20.0;
 
 /// Raft entries of a collection on a cluster of three, as `docs/collecting.md` states them.
@@ -113,7 +130,13 @@ fn requests(cluster: &Cluster) -> f64 {
     cluster
         .members
         .iter()
-        .map(|member| answered(&member.node.shell(&format!("curl -s http://{}:2379/metrics", member.node.address()))))
+        .map(|member| {
+            answered(
+                &member
+                    .node
+                    .shell(&format!("curl -s http://{}:2379/metrics", member.node.address())),
+            )
+        })
         .sum()
 }
 
@@ -133,7 +156,9 @@ fn a_collection_costs_little_asks_no_more_than_is_stated_and_changes_no_key() {
     let revision = || node.shell(&ask);
     let committed = || -> f64 {
         let metrics = node.shell(&format!("curl -s http://{}:2379/metrics", node.address()));
-        let count = metrics.lines().find_map(|line| line.strip_prefix("etcd_server_proposals_committed_total "));
+        let count = metrics
+            .lines()
+            .find_map(|line| line.strip_prefix("etcd_server_proposals_committed_total "));
         count.and_then(|count| count.parse().ok()).expect("etcd counts its raft entries")
     };
     let (before, asked, entries) = (revision(), requests(&cluster), committed());
@@ -162,7 +187,8 @@ fn with_two_of_three_members_dead_the_bundle_is_on_time_and_every_row_has_a_stat
     let node = &cluster.members[0].node;
     node.store_journal();
     let begun = Instant::now();
-    let (output, bundle) = run_collect(node, &["--interval", "1s", "--deadline", "40s", "--command-timeout", "2s"]);
+    let (output, bundle) =
+        run_collect(node, &["--interval", "1s", "--deadline", "40s", "--command-timeout", "2s"]);
     assert!(begun.elapsed().as_secs() < 40, "{:?}", begun.elapsed());
     assert_eq!(output.status.code(), Some(3), "{}", stdout(&output));
     let manifest = manifest(&bundle);
@@ -187,8 +213,11 @@ fn missing_tools_or_a_frozen_etcd_do_not_affect_the_other_rows() {
     node.store_journal();
     // Make the tools empty and not executable, as if they were not installed.
     let mask = |tools: &[&str]| {
-        let files =
-            tools.iter().map(|tool| format!("$(command -v {tool}) /usr/bin/{tool} /bin/{tool}")).collect::<Vec<_>>().join(" ");
+        let files = tools
+            .iter()
+            .map(|tool| format!("$(command -v {tool}) /usr/bin/{tool} /bin/{tool}"))
+            .collect::<Vec<_>>()
+            .join(" ");
         let files = node.shell(&format!("readlink -e {files} | sort -u | tr '\\n' ' '"));
         node.shell(&format!("for f in {files}; do mount --bind /dev/null $f; done"));
         format!("for f in {files}; do umount $f; done")
@@ -224,30 +253,50 @@ fn missing_tools_or_a_frozen_etcd_do_not_affect_the_other_rows() {
     for gone in ["metrics/1.prom", "etcdctl/member-list.json", "journal/etcd.log"] {
         assert_eq!(state(&rows, gone), "not found", "without all");
     }
-    assert_eq!((state(&rows, "host/data-dir.txt"), state(&rows, "host/etcd-cmdline.txt")), ("collected", "collected"));
+    assert_eq!(
+        (state(&rows, "host/data-dir.txt"), state(&rows, "host/etcd-cmdline.txt")),
+        ("collected", "collected")
+    );
     let (diagnosis, _) = analyze_isolated(&bundle);
     assert!(is_healthy_or_undecided(&diagnosis), "{diagnosis:#}");
     // A stopped etcd accepts connections but never responds.
     node.shell("kill -STOP $(pidof etcd)");
     let begun = Instant::now();
-    let (output, bundle) =
-        run_collect(node, &["--interval", "0s", "--dial-timeout", "1s", "--command-timeout", "1s", "--deadline", "45s"]);
+    let (output, bundle) = run_collect(
+        node,
+        &[
+            "--interval",
+            "0s",
+            "--dial-timeout",
+            "1s",
+            "--command-timeout",
+            "1s",
+            "--deadline",
+            "45s",
+        ],
+    );
     node.shell("kill -CONT $(pidof etcd)");
     assert!(begun.elapsed().as_secs() < 45, "{:?}", begun.elapsed());
     assert_eq!(output.status.code(), Some(3), "{}", stdout(&output));
     let manifest = manifest(&bundle);
-    // The version request failed, so the first metrics sample was skipped instead of timing out too.
-    assert_eq!((state(&manifest, "http/version.json"), state(&manifest, "metrics/1.prom")), ("failed", "timed out"));
+    // The version request failed, so the first metrics sample was skipped instead of timing out
+    // too.
+    assert_eq!(
+        (state(&manifest, "http/version.json"), state(&manifest, "metrics/1.prom")),
+        ("failed", "timed out")
+    );
     assert_eq!(state(&manifest, "journal/etcd.log"), "collected");
     let rows = manifest["rows"].as_array().expect("rows");
     assert!(rows.iter().all(|row| row["state"].is_string()), "{manifest:#}");
 }
 
-/// Runs `collect` on a node through its shell, prefixed by `before`. Returns the output and the bundle.
+/// Runs `collect` on a node through its shell, prefixed by `before`. Returns the output and the
+/// bundle.
 fn collect_by_shell(node: &Node, before: &str) -> (String, Vec<u8>) {
     bring_program(node);
     let folder = node.shell("d=$(mktemp -d); chmod 0777 $d; echo $d").trim().to_owned();
-    let transcript = node.shell(&format!("{before} {PROGRAM} collect --interval 0s -o {folder} || [ $? = 3 ]"));
+    let transcript =
+        node.shell(&format!("{before} {PROGRAM} collect --interval 0s -o {folder} || [ $? = 3 ]"));
     let bundle = node.shell(&format!("ls {folder}/*.tar.gz")).trim().to_owned();
     let bytes = fs::read(node.path(&bundle)).expect("the bundle can be read");
     (transcript, bytes)
@@ -260,9 +309,14 @@ fn without_root_etcd_is_still_queried_and_sudo_commands_are_suggested() {
     cluster.await_all();
     let node = &cluster.members[0].node;
     node.store_journal();
-    let (transcript, bundle) = collect_by_shell(node, "setpriv --reuid 65534 --regid 65534 --clear-groups");
+    let (transcript, bundle) =
+        collect_by_shell(node, "setpriv --reuid 65534 --regid 65534 --clear-groups");
     let manifest = manifest(&bundle);
-    assert_eq!(state(&manifest, "etcdctl/endpoint-health-cluster.txt"), "collected", "{transcript}");
+    assert_eq!(
+        state(&manifest, "etcdctl/endpoint-health-cluster.txt"),
+        "collected",
+        "{transcript}"
+    );
     assert_eq!(state(&manifest, "host/data-dir.txt"), "denied", "{transcript}");
     assert!(transcript.contains("\n  sudo ls -lAR --full-time "), "{transcript}");
     assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{transcript}");
@@ -283,14 +337,20 @@ fn with_authentication_on_only_a_login_collects_everything() {
     let (rows, diagnosis) = (manifest(&bundle), analyze_isolated(&bundle).0);
     assert_eq!(state(&rows, "metrics/1.prom"), "collected", "{transcript}");
     assert_eq!(state(&rows, "etcdctl/endpoint-health.txt"), "failed", "{transcript}");
-    assert_ne!(diagnosis["verdict"]["impact"], "outage", "who may not ask does not make an outage: {diagnosis:#}");
-    let (transcript, bundle) = collect_by_shell(node, "env ETCDCTL_USER=root ETCDCTL_PASSWORD=secret-of-the-lab");
+    assert_ne!(
+        diagnosis["verdict"]["impact"], "outage",
+        "who may not ask does not make an outage: {diagnosis:#}"
+    );
+    let (transcript, bundle) =
+        collect_by_shell(node, "env ETCDCTL_USER=root ETCDCTL_PASSWORD=secret-of-the-lab");
     assert_eq!(state(&manifest(&bundle), "etcdctl/alarm-list.json"), "collected", "{transcript}");
     assert!(!transcript.contains("secret-of-the-lab"), "{transcript}");
     assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{transcript}");
 }
 
-/// Returns what two recordings of one fault must share: each finding's code, state and number of members. CPU starvation is left out, because the program correctly reports it when this machine is too busy.
+/// Returns what two recordings of one fault must share: each finding's code, state and number of
+/// members. CPU starvation is left out, because the program correctly reports it when this machine
+/// is too busy.
 fn gist(folder: &Path) -> Vec<String> {
     let input = folder.to_string_lossy().into_owned();
     let binary = binary().to_string_lossy().into_owned();
@@ -298,11 +358,21 @@ fn gist(folder: &Path) -> Vec<String> {
     let output = program::run(&argv, &[], Vec::new(), std::time::Duration::from_secs(30));
     let diagnosis: Value = serde_json::from_slice(&output.stdout).expect("a diagnosis");
     let text = |of: &Value, key: &str| of[key].as_str().unwrap_or_default().to_owned();
-    let summarize_finding =
-        |f: &Value| format!("{} {} of {}", text(f, "code"), text(f, "state"), f["members"].as_array().map_or(0, Vec::len));
+    let summarize_finding = |f: &Value| {
+        format!(
+            "{} {} of {}",
+            text(f, "code"),
+            text(f, "state"),
+            f["members"].as_array().map_or(0, Vec::len)
+        )
+    };
     let findings = diagnosis["findings"].as_array().expect("findings");
-    let (busy, shared): (Vec<&Value>, Vec<&Value>) = findings.iter().partition(|f| f["code"] == "cpu.starvation");
-    assert!(!busy.is_empty() || diagnosis["verdict"]["primary"] == "healthy.transient", "{diagnosis:#}");
+    let (busy, shared): (Vec<&Value>, Vec<&Value>) =
+        findings.iter().partition(|f| f["code"] == "cpu.starvation");
+    assert!(
+        !busy.is_empty() || diagnosis["verdict"]["primary"] == "healthy.transient",
+        "{diagnosis:#}"
+    );
     shared.into_iter().map(summarize_finding).collect()
 }
 
@@ -312,7 +382,14 @@ fn two_recordings_of_one_fault_by_different_seeds_get_the_same_codes() {
     let fixtures = TempDir::new().expect("a folder can be made");
     let scenario = named("lab-wal-not-found-3.3.25")[0];
     let gists: Vec<_> = [31, 32]
-        .map(|seed| gist(&record::record(&scenario, seed, record::collect, &fixtures.path().join(seed.to_string()))))
+        .map(|seed| {
+            gist(&record::record(
+                &scenario,
+                seed,
+                record::collect,
+                &fixtures.path().join(seed.to_string()),
+            ))
+        })
         .into_iter()
         .collect();
     assert_eq!(gists[0], ["wal.missing recovered of 1", "member.down recovered of 1"]);

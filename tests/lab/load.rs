@@ -1,4 +1,5 @@
-//! Generates load on a cluster: small writes through etcd's gateway, from the clients' host or from a member.
+//! Generates load on a cluster: small writes through etcd's gateway, from the clients' host or from
+//! a member.
 
 use std::{fmt::Write as _, sync::Arc};
 
@@ -15,8 +16,15 @@ pub(crate) struct Load {
     pub(crate) value_bytes: u64,
 }
 
-/// Writes until the task is dropped, to all of `targets` in turn. It runs in the node of the member `from`.
-pub(crate) fn start(cluster: &Cluster, from: usize, targets: &[usize], load: Load, dice: &mut Dice) -> (String, Task) {
+/// Writes until the task is dropped, to all of `targets` in turn. It runs in the node of the member
+/// `from`.
+pub(crate) fn start(
+    cluster: &Cluster,
+    from: usize,
+    targets: &[usize],
+    load: Load,
+    dice: &mut Dice,
+) -> (String, Task) {
     let mut requests = String::new();
     let value_letters = usize::try_from(load.value_bytes / 3 * 4).expect("a small value");
     for number in 0..load.batch {
@@ -27,7 +35,9 @@ pub(crate) fn start(cluster: &Cluster, from: usize, targets: &[usize], load: Loa
         let url = cluster.url(target);
         let (url, request, body) = match cluster.plan().gateway() {
             Some(gateway) => {
-                let body = format!("{{\\\"key\\\":\\\"bG9hZC9r{number:04}\\\",\\\"value\\\":\\\"{value}\\\"}}");
+                let body = format!(
+                    "{{\\\"key\\\":\\\"bG9hZC9r{number:04}\\\",\\\"value\\\":\\\"{value}\\\"}}"
+                );
                 (format!("{url}{gateway}/kv/put"), "POST", body)
             }
             None => (format!("{url}/v2/keys/load/k{number:04}"), "PUT", format!("value={value}")),
@@ -36,16 +46,28 @@ pub(crate) fn start(cluster: &Cluster, from: usize, targets: &[usize], load: Loa
         write!(requests, "{next}url = \"{url}\"\nrequest = {request}\ndata = \"{body}\"\noutput = /dev/null\nmax-time = 5\n")
             .expect("a string takes all");
         for pair in cluster.curl_tls().chunks(2) {
-            writeln!(requests, "{} = {}", pair[0].trim_start_matches('-'), pair[1]).expect("a string takes all");
+            writeln!(requests, "{} = {}", pair[0].trim_start_matches('-'), pair[1])
+                .expect("a string takes all");
         }
     }
     let node = &cluster.members[from].node;
     node.write("/tmp/load", requests.as_bytes());
     let seconds = format!("{}.{:03}", load.pause_ms / 1000, load.pause_ms % 1000);
     let script = format!("while :; do curl -s -K /tmp/load; sleep {seconds}; done");
-    let task = Task::start(&Arc::clone(node), &["sh", "-c", &script], &[], Box::new(|_, _, _| {}), Box::new(|_| {}));
+    let task = Task::start(
+        &Arc::clone(node),
+        &["sh", "-c", &script],
+        &[],
+        Box::new(|_, _, _| {}),
+        Box::new(|_| {}),
+    );
     let Load { batch, pause_ms, value_bytes } = load;
-    (format!("load from here on: rows of {batch} writes of {value_bytes} bytes, {pause_ms} ms between rows"), task)
+    (
+        format!(
+            "load from here on: rows of {batch} writes of {value_bytes} bytes, {pause_ms} ms between rows"
+        ),
+        task,
+    )
 }
 
 /// The result of a series of large writes.

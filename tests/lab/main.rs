@@ -1,13 +1,21 @@
-//! The lab: real etcd clusters with injected faults on one machine, in nodes that look like separate hosts.
+//! The lab: real etcd clusters with injected faults on one machine, in nodes that look like
+//! separate hosts.
 //!
-//! Needs root, namespaces, loop devices, and what `tests/run` installs. All traffic stays within namespaces; nothing is left
-//! over, however a test ends.
+//! Needs root, namespaces, loop devices, and what `tests/run` installs. All traffic stays within
+//! namespaces; nothing is left over, however a test ends.
 //!
-//! Fixtures are recorded with `ETCD_TRIAGE_RECORD=NAME,…|all` (and `ETCD_TRIAGE_SEED=N`, `ETCD_TRIAGE_INTO=FOLDER`): `cargo test
-//! --test lab -- --ignored scenarios_are_recorded`.
+//! Fixtures are recorded with `ETCD_TRIAGE_RECORD=NAME,…|all` (and `ETCD_TRIAGE_SEED=N`,
+//! `ETCD_TRIAGE_INTO=FOLDER`): `cargo test --test lab -- --ignored scenarios_are_recorded`.
 
-#![expect(clippy::disallowed_methods, reason = "the lab runs programs, reads the clock, and writes files of its nodes")]
-#![expect(clippy::panic, clippy::indexing_slicing, reason = "the lab is a test: what goes wrong in it ends it, with the place")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the lab runs programs, reads the clock, and writes files of its nodes"
+)]
+#![expect(
+    clippy::panic,
+    clippy::indexing_slicing,
+    reason = "the lab is a test: what goes wrong in it ends it, with the place"
+)]
 
 mod cluster;
 mod dice;
@@ -70,7 +78,11 @@ fn journal(node: &Node, arguments: &str) -> String {
 fn has_all(text: &str, words: &[&str]) {
     for words in words {
         let end: Vec<&str> = text.lines().rev().take(20).collect();
-        assert!(text.contains(words), "`{words}` is not in what ends, backwards, with:\n{}", end.join("\n"));
+        assert!(
+            text.contains(words),
+            "`{words}` is not in what ends, backwards, with:\n{}",
+            end.join("\n")
+        );
     }
 }
 
@@ -104,15 +116,27 @@ fn a_killed_member_is_detected_by_peers_and_journaled_as_by_systemd() {
             "systemd[1]: Started etcd.service",
         ],
     );
-    has_all(&all, &["Main process exited, code=killed, status=9/KILL", "Failed with result 'signal'."]);
+    has_all(
+        &all,
+        &["Main process exited, code=killed, status=9/KILL", "Failed with result 'signal'."],
+    );
     assert!(!all.contains("Failed to start"), "it had started:\n{all}");
-    assert_eq!(node.must(&["journalctl", "--no-pager", "-u", "etcd", "--directory", "/var/log/journal"]), all);
-    has_all(&journal(node, "-k"), &["kernel: IPv6: ADDRCONF(NETDEV_CHANGE): eth0: link becomes ready"]);
+    assert_eq!(
+        node.must(&["journalctl", "--no-pager", "-u", "etcd", "--directory", "/var/log/journal"]),
+        all
+    );
+    has_all(
+        &journal(node, "-k"),
+        &["kernel: IPv6: ADDRCONF(NETDEV_CHANGE): eth0: link becomes ready"],
+    );
     has_all(&node.must(&["dmesg"]), &["kernel: IPv6: ADDRCONF"]);
     cluster.await_line(0, "prober detected unhealthy status");
     revive(&mut cluster, 1);
     cluster.await_all();
-    has_all(&journal(&cluster.members[1].node, "-u etcd"), &["Scheduled restart job, restart counter is at 1."]);
+    has_all(
+        &journal(&cluster.members[1].node, "-u etcd"),
+        &["Scheduled restart job, restart counter is at 1."],
+    );
 }
 
 #[test]
@@ -123,14 +147,24 @@ fn a_member_that_is_cut_off_has_no_quorum_until_the_cut_is_healed() {
     cluster.await_that("a member without its peers that is unhealthy", || !cluster.healthy(2));
     cluster.await_health(&[0, 1]);
     cluster.await_line(2, "lost the TCP streaming connection with peer");
-    let line = journal(&cluster.members[2].node, "-u etcd -o json -n 1 -g 'lost the TCP streaming connection'");
-    has_all(&line, &["\"PACKAGE\":\"rafthttp\"", "\"PRIORITY\":\"4\"", "\"MESSAGE\":\"lost the TCP"]);
+    let line = journal(
+        &cluster.members[2].node,
+        "-u etcd -o json -n 1 -g 'lost the TCP streaming connection'",
+    );
+    has_all(
+        &line,
+        &["\"PACKAGE\":\"rafthttp\"", "\"PRIORITY\":\"4\"", "\"MESSAGE\":\"lost the TCP"],
+    );
     heal(&cluster, 2);
     cluster.await_all();
     cut(&cluster, 0, Traffic::Clients, Way::In);
     assert!(!cluster.healthy(0), "clients should not reach the member");
     let on_loopback = cluster.etcdctl(0, &["endpoint", "health"]);
-    assert!(on_loopback.status.success(), "the loopback is not cut: {}", program::describe_output(&["etcdctl"], &on_loopback));
+    assert!(
+        on_loopback.status.success(),
+        "the loopback is not cut: {}",
+        program::describe_output(&["etcdctl"], &on_loopback)
+    );
 }
 
 #[test]
@@ -144,7 +178,8 @@ fn slow_disks_make_writes_slow_while_they_last() {
     drop(lasting);
     cluster.await_that("a fast write after the slow ones", || write_time(&cluster) < slow);
     let (_, lasting) = throttle(&cluster, 0, 2);
-    cluster.await_that("a write that the control group delays", || write_time(&cluster) >= slow / 2);
+    cluster
+        .await_that("a write that the control group delays", || write_time(&cluster) >= slow / 2);
     drop(lasting);
     cluster.await_that("a fast write after the slow ones", || write_time(&cluster) < slow);
 }
@@ -158,13 +193,27 @@ fn a_unit_that_cannot_start_says_so_and_a_full_disk_is_full_in_its_node_alone() 
     cluster.await_all();
     assert!(before.elapsed() >= Duration::from_millis(300));
     fill(&cluster, 0);
-    has_all(&cluster.members[0].node.must(&["df", "--output=target,pcent", DATA]), &["/var/lib/etcd 100%"]);
+    has_all(
+        &cluster.members[0].node.must(&["df", "--output=target,pcent", DATA]),
+        &["/var/lib/etcd 100%"],
+    );
     wrong_flag(&mut cluster, 0, "--no-such-flag");
     let all = journal(&cluster.members[0].node, "-u etcd");
-    has_all(&all, &["Stopping etcd.service", "Deactivated successfully.", "flag provided but not defined: -no-such-flag"]);
     has_all(
         &all,
-        &["Main process exited, code=exited, status=", "Failed with result 'exit-code'.", "Failed to start etcd.service"],
+        &[
+            "Stopping etcd.service",
+            "Deactivated successfully.",
+            "flag provided but not defined: -no-such-flag",
+        ],
+    );
+    has_all(
+        &all,
+        &[
+            "Main process exited, code=exited, status=",
+            "Failed with result 'exit-code'.",
+            "Failed to start etcd.service",
+        ],
     );
 }
 
@@ -173,8 +222,12 @@ fn a_unit_that_cannot_start_says_so_and_a_full_disk_is_full_in_its_node_alone() 
 fn an_expired_certificate_is_refused_by_the_others() {
     let mut cluster = healthy(Plan { tls: true, ..Plan::of("3.4.23") }, 5);
     expired_certificate(&mut cluster, 0);
-    let says =
-        |member_index: usize| cluster.members[member_index].node.journal().holds("certificate has expired or is not yet valid");
+    let says = |member_index: usize| {
+        cluster.members[member_index]
+            .node
+            .journal()
+            .holds("certificate has expired or is not yet valid")
+    };
     cluster.await_that("a complaint about the certificate", || says(1) || says(2));
 }
 
@@ -187,13 +240,25 @@ fn a_recording_holds_each_node_and_its_provenance() {
     let files = recorded::files_of(&folder);
     for name in ["etcd-a", "etcd-b", "etcd-c"] {
         let path = format!("nodes/{name}/journal/etcd.log");
-        let (_, text) = files.iter().find(|(is, _)| is.ends_with(&path)).unwrap_or_else(|| panic!("{path} is missing"));
-        has_all(&String::from_utf8_lossy(text), &[&format!("{name} systemd[1]: Started etcd.service")]);
+        let (_, text) = files
+            .iter()
+            .find(|(is, _)| is.ends_with(&path))
+            .unwrap_or_else(|| panic!("{path} is missing"));
+        has_all(
+            &String::from_utf8_lossy(text),
+            &[&format!("{name} systemd[1]: Started etcd.service")],
+        );
     }
-    let provenance = fs::read_to_string(folder.join("provenance.md")).expect("the provenance is there");
+    let provenance =
+        fs::read_to_string(folder.join("provenance.md")).expect("the provenance is there");
     has_all(
         &provenance,
-        &["# lab-paused-3.5.1\n", "was stopped with SIGSTOP, and woken", "the evidence of etcd-c was gathered", "Seed: 7"],
+        &[
+            "# lab-paused-3.5.1\n",
+            "was stopped with SIGSTOP, and woken",
+            "the evidence of etcd-c was gathered",
+            "Seed: 7",
+        ],
     );
     let here = env!("CARGO_MANIFEST_DIR");
     assert!(!provenance.contains(here), "a path of this machine is in:\n{provenance}");
@@ -210,8 +275,18 @@ fn a_node_shows_nothing_of_this_machine_and_leaves_nothing_behind() {
         assert!(!seen.contains(here), "{here} is in:\n{seen}");
     }
     let first = PathBuf::from(format!("/proc/{}", node.first_process()));
-    let disk = node.shell("mount").lines().find(|line| line.contains(" on /var/lib/etcd ")).unwrap_or_default().to_owned();
-    let image = disk.split_once(".img").expect("the disk lies on an image").0.trim_start_matches('/').to_owned();
+    let disk = node
+        .shell("mount")
+        .lines()
+        .find(|line| line.contains(" on /var/lib/etcd "))
+        .unwrap_or_default()
+        .to_owned();
+    let image = disk
+        .split_once(".img")
+        .expect("the disk lies on an image")
+        .0
+        .trim_start_matches('/')
+        .to_owned();
     assert!(attached(&image), "the image {image} should be attached now");
     assert!(first.exists());
     drop(cluster);
@@ -232,7 +307,11 @@ fn attached(image: &str) -> bool {
 #[ignore = "needs root; tests/run runs it"]
 fn a_command_that_hangs_in_a_node_is_ended_with_all_that_it_started() {
     let node = network::Network::new(&mut Dice::new(8));
-    let output = node.client().run_within(&["sh", "-c", "echo begun; sleep 1000 & sleep 1000"], &[], Duration::from_millis(300));
+    let output = node.client().run_within(
+        &["sh", "-c", "echo begun; sleep 1000 & sleep 1000"],
+        &[],
+        Duration::from_millis(300),
+    );
     assert_eq!(output.status.code(), Some(124));
     assert_eq!(output.stdout, b"begun\n");
     assert_eq!(processes(node.client()).matches("sleep").count(), 0);

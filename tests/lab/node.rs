@@ -22,9 +22,11 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_secs(20);
 
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/node.sh");
 
-/// A simulated host with its own hostname, network, processes, root, etcd disk, machine id, boot id and journal.
+/// A simulated host with its own hostname, network, processes, root, etcd disk, machine id, boot id
+/// and journal.
 ///
-/// Its first process runs until its standard input closes. The node therefore ends when this value is dropped or this process exits in any way.
+/// Its first process runs until its standard input closes. The node therefore ends when this value
+/// is dropped or this process exits in any way.
 pub(crate) struct Node {
     name: String,
     address: Ipv4Addr,
@@ -52,8 +54,11 @@ impl Node {
         let id = |dice: &mut Dice| format!("{:016x}{:016x}", dice.roll(), dice.roll());
         let host = Host { name: blueprint.name.to_owned(), machine: id(dice), boot: id(dice) };
         let image = blueprint.disk.map(|(mib, disk)| Image::new(mib, disk));
-        let programs = blueprint.programs.map_or("-".to_owned(), |path| path.to_string_lossy().into_owned());
-        let disk_path = image.as_ref().map_or("-".to_owned(), |image| image.path.to_string_lossy().into_owned());
+        let programs =
+            blueprint.programs.map_or("-".to_owned(), |path| path.to_string_lossy().into_owned());
+        let disk_path = image
+            .as_ref()
+            .map_or("-".to_owned(), |image| image.path.to_string_lossy().into_owned());
         let own = ["--net", "--uts", "--ipc", "--pid", "--mount", "--fork", "--kill-child"];
         let boot = dashed(&host.boot);
         let script = ["sh", SCRIPT, &host.name, &host.machine, &boot, &programs, &disk_path];
@@ -73,8 +78,16 @@ impl Node {
             host.name
         );
         let children = format!("/proc/{0}/task/{0}/children", holder.id());
-        let first = fs::read_to_string(children).expect("the kernel lists children").trim().to_owned();
-        Self { name: host.name.clone(), address: blueprint.address, holder, first, journal: Journal::new(host), ballast }
+        let first =
+            fs::read_to_string(children).expect("the kernel lists children").trim().to_owned();
+        Self {
+            name: host.name.clone(),
+            address: blueprint.address,
+            holder,
+            first,
+            journal: Journal::new(host),
+            ballast,
+        }
     }
 
     /// The hostname.
@@ -104,11 +117,30 @@ impl Node {
 
     /// The command that runs `argv` in the node.
     pub(crate) fn inside<'a>(&'a self, argv: &[&'a str]) -> Vec<&'a str> {
-        [&["nsenter", "--target", &self.first, "--net", "--uts", "--ipc", "--pid", "--mount", "--"], argv].concat()
+        [
+            &[
+                "nsenter",
+                "--target",
+                &self.first,
+                "--net",
+                "--uts",
+                "--ipc",
+                "--pid",
+                "--mount",
+                "--",
+            ],
+            argv,
+        ]
+        .concat()
     }
 
     /// Runs a command in the node within `limit`.
-    pub(crate) fn run_within(&self, argv: &[&str], environment: &[(&str, &str)], limit: Duration) -> Output {
+    pub(crate) fn run_within(
+        &self,
+        argv: &[&str],
+        environment: &[(&str, &str)],
+        limit: Duration,
+    ) -> Output {
         program::run(&self.inside(argv), environment, Vec::new(), limit)
     }
 

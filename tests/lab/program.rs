@@ -13,20 +13,36 @@ pub(crate) const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin
 /// The exit code of `timeout` when the limit is reached.
 const TIMED_OUT: i32 = 124;
 
-/// Builds a command with a clean environment, because this process's environment reveals where and by whom the tests are run.
+/// Builds a command with a clean environment, because this process's environment reveals where and
+/// by whom the tests are run.
 pub(crate) fn command(argv: &[&str]) -> Command {
     let (program, arguments) = argv.split_first().expect("a command has a program");
     let mut command = Command::new(program);
-    command.args(arguments).env_clear().env("PATH", PATH).env("LANG", "C.UTF-8").env("HOME", "/root").current_dir("/");
+    command
+        .args(arguments)
+        .env_clear()
+        .env("PATH", PATH)
+        .env("LANG", "C.UTF-8")
+        .env("HOME", "/root")
+        .current_dir("/");
     command
 }
 
-/// Runs a command to its end. After `limit` it is ended, with all that it started; the output so far is kept, and its exit code
-/// is 124.
-pub(crate) fn run(argv: &[&str], environment: &[(&str, &str)], input: Vec<u8>, limit: Duration) -> Output {
+/// Runs a command to its end. After `limit` it is ended, with all that it started; the output so
+/// far is kept, and its exit code is 124.
+pub(crate) fn run(
+    argv: &[&str],
+    environment: &[(&str, &str)],
+    input: Vec<u8>,
+    limit: Duration,
+) -> Output {
     let seconds = format!("{:.3}", limit.as_secs_f64());
     let mut command = command(&[&["timeout", "-k", "2", &seconds], argv].concat());
-    command.envs(environment.iter().copied()).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    command
+        .envs(environment.iter().copied())
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
     let mut child = command.spawn().expect("timeout, of coreutils, can be started");
     let mut stdin = child.stdin.take().expect("the standard input was asked for");
     let feeding = thread::spawn(move || {

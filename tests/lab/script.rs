@@ -1,4 +1,5 @@
-//! Checks on a real cluster that the printed script gives the same rows, states and diagnosis as the program.
+//! Checks on a real cluster that the printed script gives the same rows, states and diagnosis as
+//! the program.
 
 use std::{fs, time::Duration};
 
@@ -15,7 +16,8 @@ use crate::{
     record::{PROGRAM, bring_program, run_collect},
 };
 
-/// Collects on a node with the script, and returns the bundle. Installs the program first, because it prints the script.
+/// Collects on a node with the script, and returns the bundle. Installs the program first, because
+/// it prints the script.
 pub(crate) fn run_script(node: &Node, shell: &str) -> Vec<u8> {
     bring_program(node);
     let folder = node.shell("mktemp -d").trim().to_owned();
@@ -32,12 +34,27 @@ pub(crate) fn run_script(node: &Node, shell: &str) -> Vec<u8> {
 fn rows(bundle: &[u8]) -> Vec<String> {
     let manifest = manifest(bundle);
     let words = |row: &Value| -> String {
-        let words = row["argv"].as_array().into_iter().chain(row["reads"].as_array()).flatten().filter_map(Value::as_str);
+        let words = row["argv"]
+            .as_array()
+            .into_iter()
+            .chain(row["reads"].as_array())
+            .flatten()
+            .filter_map(Value::as_str);
         // Drop the start of the default window, which depends on the time of the run.
         words.map(|word| word.split("=@").next().unwrap_or(word)).collect::<Vec<_>>().join(" ")
     };
     let rows = manifest["rows"].as_array().expect("rows").iter();
-    rows.map(|row| format!("{} {} {} {} {}", row["path"], row["state"], row["exit_code"], row["env"], words(row))).collect()
+    rows.map(|row| {
+        format!(
+            "{} {} {} {} {}",
+            row["path"],
+            row["state"],
+            row["exit_code"],
+            row["env"],
+            words(row)
+        )
+    })
+    .collect()
 }
 
 fn codes(diagnosis: &Value) -> Vec<String> {

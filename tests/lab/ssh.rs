@@ -1,4 +1,5 @@
-//! Runs `collect --ssh` from a host without etcd against real sshd servers: two respond, one is dead, one accepts but stays silent, one hangs after login, and one has a changed host key.
+//! Runs `collect --ssh` from a host without etcd against real sshd servers: two respond, one is
+//! dead, one accepts but stays silent, one hangs after login, and one has a changed host key.
 
 use std::{
     fs,
@@ -21,8 +22,7 @@ use crate::{
 };
 
 /// Creates sshd's privilege separation user and the folders that it needs.
-const SSHD_NEEDS: &str =
-    "echo 'sshd:x:100:65534::/run/sshd:/usr/sbin/nologin' >>/etc/passwd; mkdir -p /run/sshd /etc/ssh /root/.ssh";
+const SSHD_NEEDS: &str = "echo 'sshd:x:100:65534::/run/sshd:/usr/sbin/nologin' >>/etc/passwd; mkdir -p /run/sshd /etc/ssh /root/.ssh";
 
 /// Extra sshd settings for a normal host, and for one that hangs after login.
 const USUAL: &str = "Banner /etc/issue.net";
@@ -32,7 +32,8 @@ fn generate(node: &Node, path: &str) {
     node.must(&["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", path]);
 }
 
-/// Starts an sshd with a new host key that accepts one user key. Returns the server and its public key.
+/// Starts an sshd with a new host key that accepts one user key. Returns the server and its public
+/// key.
 fn serve(node: &Arc<Node>, user_key: &str, more: &str) -> (Task, String) {
     node.shell(SSHD_NEEDS);
     generate(node, "/etc/ssh/host_key");
@@ -52,15 +53,21 @@ fn serve(node: &Arc<Node>, user_key: &str, more: &str) -> (Task, String) {
 
 /// Waits until a port of the node takes connections.
 fn await_port(from: &Node, node: &Node) {
-    let look = format!("until ssh-keyscan -T 2 {} 2>/dev/null | grep -q ssh; do sleep 0.1; done", node.address());
+    let look = format!(
+        "until ssh-keyscan -T 2 {} 2>/dev/null | grep -q ssh; do sleep 0.1; done",
+        node.address()
+    );
     from.shell(&look);
 }
 
 /// Returns a node's processes by id and command line, without `ps` itself.
 fn programs(node: &Node) -> Vec<String> {
     let listing = node.shell("ps -e -o pid=,args=");
-    let mut programs: Vec<String> =
-        listing.lines().map(|line| line.trim().to_owned()).filter(|line| !line.contains("ps -e -o")).collect();
+    let mut programs: Vec<String> = listing
+        .lines()
+        .map(|line| line.trim().to_owned())
+        .filter(|line| !line.contains("ps -e -o"))
+        .collect();
     programs.sort();
     programs
 }
@@ -69,7 +76,8 @@ fn programs(node: &Node) -> Vec<String> {
 fn await_nothing_left(node: &Node, before: &[String]) {
     let until = Instant::now() + Duration::from_secs(15);
     loop {
-        let left: Vec<String> = programs(node).into_iter().filter(|program| !before.contains(program)).collect();
+        let left: Vec<String> =
+            programs(node).into_iter().filter(|program| !before.contains(program)).collect();
         if left.is_empty() {
             return;
         }
@@ -80,7 +88,9 @@ fn await_nothing_left(node: &Node, before: &[String]) {
 
 fn row<'a>(manifest: &'a Value, path: &str) -> &'a Value {
     let rows = manifest["rows"].as_array().expect("rows");
-    rows.iter().find(|row| row["path"] == path).unwrap_or_else(|| panic!("no row {path} in {manifest:#}"))
+    rows.iter()
+        .find(|row| row["path"] == path)
+        .unwrap_or_else(|| panic!("no row {path} in {manifest:#}"))
 }
 
 /// Three members and two more hosts, each with an sshd, and a clients' host that knows them.
@@ -100,10 +110,12 @@ impl Site {
         // A host of operators, on which no etcd ever ran.
         client.shell("rmdir /var/lib/etcd; mkdir -p -m 0700 /root/.ssh");
         generate(client, "/root/.ssh/id_ed25519");
-        let user_key = fs::read_to_string(client.path("/root/.ssh/id_ed25519.pub")).expect("a public key is there");
+        let user_key = fs::read_to_string(client.path("/root/.ssh/id_ed25519.pub"))
+            .expect("a public key is there");
         let (mut servers, mut known, mut names) = (Vec::new(), String::new(), String::new());
         for (index, member) in cluster.members.iter().enumerate() {
-            let (task, key) = serve(&member.node, &user_key, if index == 4 { HANGS } else { USUAL });
+            let (task, key) =
+                serve(&member.node, &user_key, if index == 4 { HANGS } else { USUAL });
             await_port(client, &member.node);
             servers.push(task);
             let (name, address) = (member.node.name(), member.node.address());
@@ -111,9 +123,18 @@ impl Site {
             names.push_str(&format!("Host {name}\n  HostName {address}\n  HostKeyAlias {name}\n"));
         }
         // An alias for the first host, for which `known_hosts` has a different key.
-        let other = known.lines().nth(1).and_then(|line| line.split_once(' ')).expect("a second host").1.to_owned();
+        let other = known
+            .lines()
+            .nth(1)
+            .and_then(|line| line.split_once(' '))
+            .expect("a second host")
+            .1
+            .to_owned();
         known.push_str(&format!("swapped {other}\n"));
-        names.push_str(&format!("Host swapped\n  HostName {}\n  HostKeyAlias swapped\n", cluster.members[0].node.address()));
+        names.push_str(&format!(
+            "Host swapped\n  HostName {}\n  HostKeyAlias swapped\n",
+            cluster.members[0].node.address()
+        ));
         client.write("/root/.ssh/known_hosts", known.as_bytes());
         client.write("/root/.ssh/config", names.as_bytes());
         cluster.await_health(&[0, 1, 2]);
@@ -132,21 +153,34 @@ fn live_ssh_hosts_are_collected_and_dead_or_silent_ones_are_reported_in_time() {
     cluster.members[2].node.shell("ip link set eth0 down");
     site.servers[3].signal("STOP");
     let client = cluster.client();
-    let before: Vec<Vec<String>> = cluster.members[..2].iter().map(|member| programs(&member.node)).collect();
+    let before: Vec<Vec<String>> =
+        cluster.members[..2].iter().map(|member| programs(&member.node)).collect();
     let before_here = programs(client);
     let begun = Instant::now();
     let hosts = "etcd-a,root@etcd-b,etcd-c,etcd-d,etcd-e,swapped,guest@etcd-a";
-    let (output, bundle) =
-        run_collect(client, &["--interval", "1s", "--command-timeout", "2s", "--deadline", "35s", "--ssh", hosts]);
+    let (output, bundle) = run_collect(
+        client,
+        &["--interval", "1s", "--command-timeout", "2s", "--deadline", "35s", "--ssh", hosts],
+    );
     let took = begun.elapsed();
     let transcript = describe_output(&["collect"], &output);
     assert_eq!(output.status.code(), Some(3), "{transcript}");
     assert!(took < Duration::from_secs(35), "{took:?}");
     let manifest = manifest(&bundle);
     for host in ["etcd-a", "etcd-b"] {
-        assert_eq!(row(&manifest, &format!("nodes/{host}/ssh"))["state"], "collected", "{transcript}");
-        for path in ["etcdctl/member-list.json", "metrics/1.prom", "journal/etcd.log", "host/data-dir.txt"] {
-            assert_eq!(row(&manifest, &format!("nodes/{host}/{path}"))["state"], "collected", "{host} {path}");
+        assert_eq!(
+            row(&manifest, &format!("nodes/{host}/ssh"))["state"],
+            "collected",
+            "{transcript}"
+        );
+        for path in
+            ["etcdctl/member-list.json", "metrics/1.prom", "journal/etcd.log", "host/data-dir.txt"]
+        {
+            assert_eq!(
+                row(&manifest, &format!("nodes/{host}/{path}"))["state"],
+                "collected",
+                "{host} {path}"
+            );
         }
     }
     for (host, state, words) in [
@@ -162,7 +196,10 @@ fn live_ssh_hosts_are_collected_and_dead_or_silent_ones_are_reported_in_time() {
         let host_prefix = format!("nodes/{host}/");
         let rows = manifest["rows"].as_array().expect("rows").iter();
         assert_eq!(
-            rows.filter(|row| row["path"].as_str().is_some_and(|path| path.starts_with(&host_prefix))).count(),
+            rows.filter(|row| row["path"]
+                .as_str()
+                .is_some_and(|path| path.starts_with(&host_prefix)))
+                .count(),
             1,
             "{host}"
         );
@@ -175,7 +212,12 @@ fn live_ssh_hosts_are_collected_and_dead_or_silent_ones_are_reported_in_time() {
     for (member, before) in cluster.members.iter().zip(&before) {
         await_nothing_left(&member.node, before);
     }
-    let names: Vec<&str> = diagnosis["members"].as_array().expect("members").iter().filter_map(|m| m["key"].as_str()).collect();
+    let names: Vec<&str> = diagnosis["members"]
+        .as_array()
+        .expect("members")
+        .iter()
+        .filter_map(|m| m["key"].as_str())
+        .collect();
     assert_eq!(names, ["etcd-a", "etcd-b", "etcd-c"], "the host that asked is no member");
     interrupted_while_hosts_are_asked(cluster, &before);
 }
@@ -184,21 +226,28 @@ fn live_ssh_hosts_are_collected_and_dead_or_silent_ones_are_reported_in_time() {
 fn interrupted_while_hosts_are_asked(cluster: &Cluster, before: &[Vec<String>]) {
     let client = cluster.client();
     client.shell("mkdir /tmp/second");
-    let argv = [PROGRAM, "collect", "-o", "/tmp/second", "--interval", "20s", "--ssh", "etcd-a,etcd-b"];
+    let argv =
+        [PROGRAM, "collect", "-o", "/tmp/second", "--interval", "20s", "--ssh", "etcd-a,etcd-b"];
     let (end_sender, ended) = channel();
     let on_end = move |status| end_sender.send(status).unwrap_or_default();
     let mut task = Task::start(client, &argv, &[], Box::new(|_, _, _| {}), Box::new(on_end));
     for member in &cluster.members[..2] {
-        cluster.await_that("a script that runs", || programs(&member.node).iter().any(|line| line.ends_with("sh -s -- -o -")));
+        cluster.await_that("a script that runs", || {
+            programs(&member.node).iter().any(|line| line.ends_with("sh -s -- -o -"))
+        });
     }
     task.signal("INT");
     assert!(task.await_end(Duration::from_secs(10)), "it ends soon after the signal");
     assert_eq!(ended.recv().ok().and_then(|status: ExitStatus| status.code()), Some(3));
     let name = client.shell("ls /tmp/second").trim().to_owned();
-    let bundle = fs::read(client.path(&format!("/tmp/second/{name}"))).expect("one bundle can be read");
+    let bundle =
+        fs::read(client.path(&format!("/tmp/second/{name}"))).expect("one bundle can be read");
     let manifest = manifest(&bundle);
     assert_eq!(manifest["ended_by"], "signal");
-    assert_eq!(row(&manifest, "nodes/etcd-a/ssh")["why"], "the collection was told to stop while it ran");
+    assert_eq!(
+        row(&manifest, "nodes/etcd-a/ssh")["why"],
+        "the collection was told to stop while it ran"
+    );
     for (member, before) in cluster.members.iter().zip(before) {
         await_nothing_left(&member.node, before);
     }

@@ -13,7 +13,8 @@ use crate::{
 
 /// The cluster that a scenario acts on.
 pub(crate) struct Stage {
-    /// Active faults and loads. Declared first so that they are dropped before the nodes in which they run.
+    /// Active faults and loads. Declared first so that they are dropped before the nodes in which
+    /// they run.
     pub(crate) lasting: Vec<FaultGuard>,
     pub(crate) cluster: Cluster,
     pub(crate) dice: Dice,

@@ -32,28 +32,45 @@ impl Story {
 
     /// Whether any action involved the node with this name.
     pub(crate) fn involves(&self, node: &str) -> bool {
-        self.lines.iter().any(|(_, line)| line.contains(node) || line.contains("all members were re"))
+        self.lines
+            .iter()
+            .any(|(_, line)| line.contains(node) || line.contains("all members were re"))
     }
 
     /// The text of a fixture's `provenance.md`.
-    pub(crate) fn provenance(&self, name: &str, about: &str, seed: u64, cluster: &Cluster) -> String {
+    pub(crate) fn provenance(
+        &self,
+        name: &str,
+        about: &str,
+        seed: u64,
+        cluster: &Cluster,
+    ) -> String {
         let plan = cluster.plan();
         let settings_source = match plan.settings {
             Settings::Flags => "by flags",
             Settings::Environment => "by environment variables",
         };
-        let nodes: Vec<String> =
-            cluster.members.iter().map(|member| format!("{} ({})", member.node.name(), member.node.address())).collect();
+        let nodes: Vec<String> = cluster
+            .members
+            .iter()
+            .map(|member| format!("{} ({})", member.node.name(), member.node.address()))
+            .collect();
         let mut out = format!("# {name}\n\n- What: {about}\n");
         let mut line = |text: String| writeln!(out, "- {text}").expect("a string takes all");
-        line("Evidence: what `etcd-triage collect` gathered on each node, a top folder a node.".to_owned());
+        line(
+            "Evidence: what `etcd-triage collect` gathered on each node, a top folder a node."
+                .to_owned(),
+        );
         line(format!("Versions: etcd {}, settings {settings_source}.", plan.version));
         line(format!("Nodes: {}; made for this recording.", nodes.join(", ")));
         line(format!("Emulated: {EMULATED}."));
-        line(format!("Seed: {seed}. It decides who is the victim, how large the load is, and how long pauses are."));
+        line(format!(
+            "Seed: {seed}. It decides who is the victim, how large the load is, and how long pauses are."
+        ));
         line("Commands:".to_owned());
         for member in &cluster.members {
-            writeln!(out, "  - {}: `{}`", member.node.name(), member.unit.command_line()).expect("a string takes all");
+            writeln!(out, "  - {}: `{}`", member.node.name(), member.unit.command_line())
+                .expect("a string takes all");
         }
         out.push_str("- Known, by seconds since the start:\n");
         for (at, text) in &self.lines {

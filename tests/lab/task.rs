@@ -53,7 +53,8 @@ impl Task {
         let wrapped_argv = [&["sh", "-c", "echo $$; exec \"$@\"", "sh"], argv].concat();
         let mut starting = command(&node.inside(&wrapped_argv));
         starting.envs(environment.iter().map(|(key, value)| (key, value)));
-        // Use a separate process group: if this process is killed, the kernel resumes the group's stopped processes so that they can exit.
+        // Use a separate process group: if this process is killed, the kernel resumes the group's
+        // stopped processes so that they can exit.
         starting.stdin(Stdio::null()).stdout(writer).stderr(both).process_group(0);
         let mut child = starting.spawn().expect("nsenter, of util-linux, can be started");
         drop(starting);
@@ -68,17 +69,24 @@ impl Task {
                 let text = String::from_utf8_lossy(line.trim_ascii_end());
                 match pid {
                     Some(pid) => on_line(now_us(), pid, &text),
-                    None => pid = text.parse().ok().inspect(|pid| pid_sender.send(*pid).unwrap_or_default()),
+                    None => {
+                        pid = text
+                            .parse()
+                            .ok()
+                            .inspect(|pid| pid_sender.send(*pid).unwrap_or_default())
+                    }
                 }
                 line.clear();
             }
-            // Drop this before reporting the end. It may hold the node, which must be dropped by its owner rather than by this thread.
+            // Drop this before reporting the end. It may hold the node, which must be dropped by
+            // its owner rather than by this thread.
             drop(on_line);
             on_end(child.wait().expect("a child can be awaited"));
             // The receiver may be gone.
             let _ = end_sender.send(());
         });
-        let pid = pid.recv_timeout(START_STOP_TIMEOUT).expect("a program in a node tells its process id");
+        let pid =
+            pid.recv_timeout(START_STOP_TIMEOUT).expect("a program in a node tells its process id");
         Self { node: Arc::clone(node), keeper, pid, ended, over: false }
     }
 
@@ -89,7 +97,8 @@ impl Task {
 
     /// Returns the process id on this machine, or `None` if the program has exited.
     pub(crate) fn pid_outside(&self) -> Option<u32> {
-        let children = fs::read_to_string(format!("/proc/{0}/task/{0}/children", self.keeper)).ok()?;
+        let children =
+            fs::read_to_string(format!("/proc/{0}/task/{0}/children", self.keeper)).ok()?;
         children.trim().parse().ok()
     }
 
@@ -98,7 +107,8 @@ impl Task {
         self.node.must(&["kill", "-s", name, &self.pid.to_string()]);
     }
 
-    /// Wakes a program that SIGSTOP stopped. `nsenter` stops with its child, and wakes it when it is woken itself.
+    /// Wakes a program that SIGSTOP stopped. `nsenter` stops with its child, and wakes it when it
+    /// is woken itself.
     pub(crate) fn wake(&self) {
         must(&["kill", "-s", "CONT", &self.keeper.to_string()], Vec::new());
     }
@@ -115,7 +125,12 @@ impl Drop for Task {
         if !self.await_end(Duration::ZERO) {
             // It may have ended by itself since.
             let _ = self.node.run(&["kill", "-s", "KILL", &self.pid.to_string()], &[]);
-            let _ = run(&["kill", "-s", "CONT", &self.keeper.to_string()], &[], Vec::new(), START_STOP_TIMEOUT);
+            let _ = run(
+                &["kill", "-s", "CONT", &self.keeper.to_string()],
+                &[],
+                Vec::new(),
+                START_STOP_TIMEOUT,
+            );
             self.await_end(START_STOP_TIMEOUT);
         }
     }

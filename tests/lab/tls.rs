@@ -39,7 +39,8 @@ pub(crate) struct Authority {
 impl Authority {
     /// A new authority, called `name`.
     pub(crate) fn new(name: &str) -> Self {
-        let authority = Self { folder: TempDir::new().expect("a folder for certificates can be made") };
+        let authority =
+            Self { folder: TempDir::new().expect("a folder for certificates can be made") };
         authority.write("ca.cnf", CONFIG);
         authority.write("index", "");
         authority.write("serial", "01\n");
@@ -54,7 +55,8 @@ impl Authority {
     }
 
     fn write(&self, name: &str, content: &str) {
-        fs::write(self.at().join(name), content).expect("a file beside the certificates can be written");
+        fs::write(self.at().join(name), content)
+            .expect("a file beside the certificates can be written");
     }
 
     fn read(&self, name: &str) -> Vec<u8> {
@@ -63,7 +65,18 @@ impl Authority {
 
     fn openssl(&self, arguments: &str) {
         let folder = self.at().to_string_lossy();
-        must(&["env", "-C", &folder, &format!("PATH={PATH}"), "sh", "-ec", &format!("openssl {arguments}")], Vec::new());
+        must(
+            &[
+                "env",
+                "-C",
+                &folder,
+                &format!("PATH={PATH}"),
+                "sh",
+                "-ec",
+                &format!("openssl {arguments}"),
+            ],
+            Vec::new(),
+        );
     }
 
     /// The authority's own certificate, PEM.
@@ -82,12 +95,16 @@ impl Authority {
     }
 
     fn sign(&self, name: &str, names: &str, Validity(from, to): Validity) -> Pair {
-        let now = Timestamp::from_microsecond(i64::try_from(now_us()).expect("the time fits")).expect("the time is in range");
+        let now = Timestamp::from_microsecond(i64::try_from(now_us()).expect("the time fits"))
+            .expect("the time is in range");
         let day = |days: i64| {
             let at = now.checked_add(Span::new().hours(24 * days)).expect("a near day");
             at.to_zoned(TimeZone::UTC).strftime("%Y%m%d%H%M%SZ").to_string()
         };
-        self.write("ext", &format!("subjectAltName = {names}\nextendedKeyUsage = serverAuth,clientAuth\n"));
+        self.write(
+            "ext",
+            &format!("subjectAltName = {names}\nextendedKeyUsage = serverAuth,clientAuth\n"),
+        );
         self.openssl(&format!(
             "req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout own.key -out own.csr -subj /CN={name}"
         ));

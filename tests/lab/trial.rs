@@ -1,4 +1,5 @@
-//! End-to-end trials: injects a fault, runs `collect` on every node as a user would, and compares the diagnoses with the fault.
+//! End-to-end trials: injects a fault, runs `collect` on every node as a user would, and compares
+//! the diagnoses with the fault.
 
 use std::{env, fs, path::Path, thread};
 
@@ -82,14 +83,16 @@ const CLUSTER_WIDE_FAULTS: &[&str] = &["fragmented", "quota"];
 
 const HEALTHY: &[&str] = &["healthy", "healthy.transient"];
 
-/// Runs a scenario and collects on all nodes in parallel. Returns a description of the error if a diagnosis is wrong.
+/// Runs a scenario and collects on all nodes in parallel. Returns a description of the error if a
+/// diagnosis is wrong.
 fn complaint(recording: &Recording, right: &[&str], seed: u64) -> Option<String> {
     let mut stage = Stage::set(recording.plan, Dice::new(seed));
     (recording.scenario.steps)(&mut stage);
     let nodes = stage.cluster.members.iter().map(|member| &member.node);
     nodes.clone().for_each(|node| node.store_journal());
     let answers: Vec<_> = thread::scope(|scope| {
-        let asked: Vec<_> = nodes.map(|node| scope.spawn(|| run_collect(node, &["--interval", "2s"]))).collect();
+        let asked: Vec<_> =
+            nodes.map(|node| scope.spawn(|| run_collect(node, &["--interval", "2s"]))).collect();
         asked.into_iter().map(|asked| asked.join().expect("a collection ends")).collect()
     });
     for (output, bundle) in &answers {
@@ -105,18 +108,35 @@ fn complaint(recording: &Recording, right: &[&str], seed: u64) -> Option<String>
     let verdict = &diagnosis["verdict"];
     let primary = verdict["primary"].as_str().unwrap_or("undecided");
     if !right.contains(&primary) {
-        return Some(format!("{primary} was said, and {} is right: {}", right.join(" or "), keep(recording, &bundles)));
+        return Some(format!(
+            "{primary} was said, and {} is right: {}",
+            right.join(" or "),
+            keep(recording, &bundles)
+        ));
     }
-    let findings = diagnosis["findings"].as_array().expect("findings").iter().filter(|finding| finding["code"] == primary);
-    let members = findings.filter_map(|finding| finding["members"].as_array()).flatten().filter_map(Value::as_str);
+    let findings = diagnosis["findings"]
+        .as_array()
+        .expect("findings")
+        .iter()
+        .filter(|finding| finding["code"] == primary);
+    let members = findings
+        .filter_map(|finding| finding["members"].as_array())
+        .flatten()
+        .filter_map(Value::as_str);
     let innocent: Vec<&str> = members
-        .filter(|member| !CLUSTER_WIDE_FAULTS.contains(&recording.scenario.fault) && !stage.story.involves(member))
+        .filter(|member| {
+            !CLUSTER_WIDE_FAULTS.contains(&recording.scenario.fault)
+                && !stage.story.involves(member)
+        })
         .collect();
     let names = innocent.join(", ");
-    (!innocent.is_empty()).then(|| format!("{primary} names {names}, to whom nothing was done: {}", keep(recording, &bundles)))
+    (!innocent.is_empty()).then(|| {
+        format!("{primary} names {names}, to whom nothing was done: {}", keep(recording, &bundles))
+    })
 }
 
-/// Saves the evidence of a misdiagnosed fault and returns its path, because a rerun may elect another leader.
+/// Saves the evidence of a misdiagnosed fault and returns its path, because a rerun may elect
+/// another leader.
 fn keep(recording: &Recording, bundles: &[u8]) -> String {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.tar.gz", recording.name()));
     fs::write(&path, bundles).expect("the evidence can be kept");
@@ -124,12 +144,19 @@ fn keep(recording: &Recording, bundles: &[u8]) -> String {
 }
 
 fn expected_codes(recording: &Recording) -> Option<&'static [&'static str]> {
-    EXPECTED_CODES.iter().find(|(fault, _)| *fault == recording.scenario.fault).map(|(_, right)| *right)
+    EXPECTED_CODES
+        .iter()
+        .find(|(fault, _)| *fault == recording.scenario.fault)
+        .map(|(_, right)| *right)
 }
 
 fn assert_diagnosed(recording: &str) {
     for recording in named(recording) {
-        let failure = complaint(&recording, expected_codes(&recording).expect("it is known what is right"), 41);
+        let failure = complaint(
+            &recording,
+            expected_codes(&recording).expect("it is known what is right"),
+            41,
+        );
         assert_eq!(failure, None, "{}", recording.name());
     }
 }
@@ -150,8 +177,10 @@ fn collecting_on_every_node_diagnoses_a_partitioned_member() {
 #[ignore = "plays the faults that ETCD_TRIAGE_TRY names, or all; this takes an hour"]
 fn faults_are_told_where_the_environment_asks_for_a_trial() {
     let Ok(names) = env::var("ETCD_TRIAGE_TRY") else { return };
-    let known: Vec<_> =
-        named(&names).into_iter().filter_map(|recording| Some((recording, expected_codes(&recording)?))).collect();
+    let known: Vec<_> = named(&names)
+        .into_iter()
+        .filter_map(|recording| Some((recording, expected_codes(&recording)?)))
+        .collect();
     // A scenario that the lab cannot reproduce fails without stopping the others.
     let failure_of = |(recording, right): &(Recording, &'static [&'static str])| {
         let played = thread::scope(|scope| scope.spawn(|| complaint(recording, right, 41)).join());

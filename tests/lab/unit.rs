@@ -1,4 +1,5 @@
-//! etcd as a unit of systemd: started and ended in a node, with the lines that systemd would add to the journal.
+//! etcd as a unit of systemd: started and ended in a node, with the lines that systemd would add to
+//! the journal.
 
 use std::{
     os::unix::process::ExitStatusExt,
@@ -15,7 +16,8 @@ use crate::{node::Node, task::Task};
 /// The unit's id and description, as systemd 252 names it in its lines.
 const NAMED: &str = "etcd.service - etcd - highly-available key value store";
 
-/// The messages that etcd prints at about the time it notifies systemd (Debian's unit has `Type=notify`). 3.4's JSON log lacks the first.
+/// The messages that etcd prints at about the time it notifies systemd (Debian's unit has
+/// `Type=notify`). 3.4's JSON log lacks the first.
 const READY: [&str; 2] = ["ready to serve client requests", "serving client traffic"];
 
 const NOTICE: u8 = 5;
@@ -43,8 +45,19 @@ pub(crate) struct Unit {
 
 impl Unit {
     /// The unit, not started.
-    pub(crate) fn new(node: &Arc<Node>, argv: Vec<String>, environment: Vec<(String, String)>) -> Self {
-        Self { node: Arc::clone(node), argv, environment, state: Arc::default(), task: None, restarts: 0 }
+    pub(crate) fn new(
+        node: &Arc<Node>,
+        argv: Vec<String>,
+        environment: Vec<(String, String)>,
+    ) -> Self {
+        Self {
+            node: Arc::clone(node),
+            argv,
+            environment,
+            state: Arc::default(),
+            task: None,
+            restarts: 0,
+        }
     }
 
     /// Starts etcd; it need not be ready when this returns.
@@ -55,21 +68,32 @@ impl Unit {
         let (node, lines) = (Arc::clone(&self.node), Arc::clone(&state));
         let on_line = move |at_us: u64, pid: u32, line: &str| {
             node.journal().printed(at_us, pid, line);
-            if READY.iter().any(|words| line.contains(words)) && !lines.ready.swap(true, Ordering::Relaxed) {
+            if READY.iter().any(|words| line.contains(words))
+                && !lines.ready.swap(true, Ordering::Relaxed)
+            {
                 node.journal().systemd(INFO, &format!("Started {NAMED}."));
             }
         };
         let (node, at_end) = (Arc::clone(&self.node), Arc::clone(&state));
         let on_end = move |status| ended(&node, &at_end, status);
         self.task = None;
-        self.task = Some(Task::start(&self.node, &argv, &self.environment, Box::new(on_line), Box::new(on_end)));
+        self.task = Some(Task::start(
+            &self.node,
+            &argv,
+            &self.environment,
+            Box::new(on_line),
+            Box::new(on_end),
+        ));
         self.state = state;
     }
 
     /// Starts etcd as systemd does by `Restart=`.
     pub(crate) fn restart_after_failure(&mut self) {
         self.restarts += 1;
-        let line = format!("etcd.service: Scheduled restart job, restart counter is at {}.", self.restarts);
+        let line = format!(
+            "etcd.service: Scheduled restart job, restart counter is at {}.",
+            self.restarts
+        );
         self.node.journal().systemd(INFO, &line);
         self.start();
     }
@@ -103,7 +127,11 @@ impl Unit {
         self.state.stopping.store(true, Ordering::Relaxed);
         self.node.journal().systemd(INFO, &format!("Stopping {NAMED}..."));
         self.task().signal("TERM");
-        assert!(self.await_end(Duration::from_secs(30)), "etcd of {} did not end on SIGTERM", self.node.name());
+        assert!(
+            self.await_end(Duration::from_secs(30)),
+            "etcd of {} did not end on SIGTERM",
+            self.node.name()
+        );
     }
 
     /// Waits for etcd's end, and for the lines about it; whether it ended within `limit`.
@@ -124,7 +152,9 @@ fn ended(node: &Node, state: &State, status: ExitStatus) {
             (Some(other), _) => (format!("code=killed, status={other}"), "signal"),
             (None, Some(1)) => ("code=exited, status=1/FAILURE".to_owned(), "exit-code"),
             (None, Some(2)) => ("code=exited, status=2/INVALIDARGUMENT".to_owned(), "exit-code"),
-            (None, code) => (format!("code=exited, status={}/n/a", code.unwrap_or_default()), "exit-code"),
+            (None, code) => {
+                (format!("code=exited, status={}/n/a", code.unwrap_or_default()), "exit-code")
+            }
         };
         journal.systemd(NOTICE, &format!("etcd.service: Main process exited, {how}"));
         journal.systemd(WARNING, &format!("etcd.service: Failed with result '{result}'."));

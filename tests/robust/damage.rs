@@ -1,4 +1,5 @@
-//! Damages evidence by truncating it, flipping bytes, or dropping, duplicating or moving a part to a block boundary. The damage is seeded, so failures are reproducible.
+//! Damages evidence by truncating it, flipping bytes, or dropping, duplicating or moving a part to
+//! a block boundary. The damage is seeded, so failures are reproducible.
 
 /// The size of the blocks in which lines are read (`src/bundle/decode/lines.rs`).
 const BLOCK: usize = 128 * 1024;
@@ -24,7 +25,8 @@ impl SplitMix {
 }
 
 /// The kinds of damage.
-pub(crate) const KINDS: [&str; 6] = ["cut", "flipped", "lost", "doubled", "moved to a border", "many flipped"];
+pub(crate) const KINDS: [&str; 6] =
+    ["cut", "flipped", "lost", "doubled", "moved to a border", "many flipped"];
 
 /// Damages `bytes` and returns a description of the damage.
 pub(crate) fn damage(bytes: &mut Vec<u8>, kind: usize, chance: &mut SplitMix) -> String {
@@ -74,7 +76,11 @@ mod tests {
                 (bytes, how)
             };
             assert_eq!(done(7), done(7));
-            assert_ne!(done(7).0, b"Aug 28 09:36:01 db-1 etcd: a line\nanother\n".repeat(5), "{name}");
+            assert_ne!(
+                done(7).0,
+                b"Aug 28 09:36:01 db-1 etcd: a line\nanother\n".repeat(5),
+                "{name}"
+            );
         }
         let mut bytes = b"one\ntwo\n".to_vec();
         to_border(&mut bytes, 4);

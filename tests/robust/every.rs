@@ -46,14 +46,16 @@ pub(crate) struct Done {
     pub(crate) findings: Vec<String>,
 }
 
-/// One damaged file: the fixture, the kind of damage, and a number that selects the form and seeds the damage.
+/// One damaged file: the fixture, the kind of damage, and a number that selects the form and seeds
+/// the damage.
 struct Run {
     fixture: usize,
     kind: usize,
     number: u64,
 }
 
-/// Returns all runs in rounds that each cover every fixture, so that a time limit affects all fixtures equally.
+/// Returns all runs in rounds that each cover every fixture, so that a time limit affects all
+/// fixtures equally.
 fn runs(plan: Plan, fixtures: usize) -> Vec<Run> {
     let rounds = plan.cuts.max(1);
     let share = |of: u64, round: u64| of * round / rounds;
@@ -70,10 +72,12 @@ fn runs(plan: Plan, fixtures: usize) -> Vec<Run> {
     out
 }
 
-/// Returns the fixture as stored for even numbers, and decompressed for odd ones, because a changed byte usually ends a compressed stream.
+/// Returns the fixture as stored for even numbers, and decompressed for odd ones, because a changed
+/// byte usually ends a compressed stream.
 fn form(bytes: &[u8], number: u64) -> Vec<u8> {
     let mut plain = Vec::new();
-    let is_packed = number % 2 == 1 && MultiGzDecoder::new(bytes).take(64 << 20).read_to_end(&mut plain).is_ok();
+    let is_packed = number % 2 == 1
+        && MultiGzDecoder::new(bytes).take(64 << 20).read_to_end(&mut plain).is_ok();
     if is_packed { plain } else { bytes.to_vec() }
 }
 
@@ -93,11 +97,20 @@ pub(crate) fn every(plan: Plan, fixtures: &[(PathBuf, Vec<u8>)], keep: &Path) ->
             let (path, bytes) = &fixtures[run.fixture];
             let mut bytes = form(bytes, run.number);
             let place = (run.fixture as u64) << 32 | (run.kind as u64) << 31 | run.number;
-            let how = damage(&mut bytes, run.kind, &mut SplitMix(plan.seed ^ place.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
+            let how = damage(
+                &mut bytes,
+                run.kind,
+                &mut SplitMix(plan.seed ^ place.wrapping_mul(0x9e37_79b9_7f4a_7c15)),
+            );
             fs::write(&file, &bytes).expect("a file can be written");
-            under_way.lock().expect("nobody panics with it").insert(worker, format!("{} {how}", path.display()));
+            under_way
+                .lock()
+                .expect("nobody panics with it")
+                .insert(worker, format!("{} {how}", path.display()));
             let begun = Instant::now();
-            let answered = thread::scope(|scope| scope.spawn(|| analyze_and_render(&[Input::Path(file.clone())])).join());
+            let answered = thread::scope(|scope| {
+                scope.spawn(|| analyze_and_render(&[Input::Path(file.clone())])).join()
+            });
             let took = begun.elapsed();
             counts[run.fixture].fetch_add(1, Ordering::Relaxed);
             let mut done = done.lock().expect("nobody panics with it");
@@ -119,7 +132,11 @@ pub(crate) fn every(plan: Plan, fixtures: &[(PathBuf, Vec<u8>)], keep: &Path) ->
             };
             let kept = keep.join(format!("damaged-{}-{}-{}", run.fixture, run.kind, run.number));
             fs::copy(&file, &kept).expect("the file can be kept");
-            done.findings.push(format!("{what}: {} {how}, kept as {}", path.display(), kept.display()));
+            done.findings.push(format!(
+                "{what}: {} {how}, kept as {}",
+                path.display(),
+                kept.display()
+            ));
         }
     };
     let cores = thread::available_parallelism().map_or(1, usize::from);
@@ -136,14 +153,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_fixture_is_cut_and_flipped_as_often_as_was_asked_and_all_of_them_before_one_is_taken_again() {
+    fn each_fixture_is_cut_and_flipped_as_often_as_was_asked_and_all_of_them_before_one_is_taken_again()
+     {
         let plan = Plan { seed: 5, cuts: 3, flips: 7, until: None };
         let runs = runs(plan, 4);
-        let count = |fixture, kind| runs.iter().filter(|run| run.fixture == fixture && run.kind == kind).count();
+        let count = |fixture, kind| {
+            runs.iter().filter(|run| run.fixture == fixture && run.kind == kind).count()
+        };
         for fixture in 0..4 {
             assert_eq!((count(fixture, 0), count(fixture, 1)), (3, 7));
         }
-        let met: Vec<usize> = runs.iter().filter(|run| run.kind == 0).map(|run| run.fixture).collect();
+        let met: Vec<usize> =
+            runs.iter().filter(|run| run.kind == 0).map(|run| run.fixture).collect();
         assert_eq!(met, [1, 2, 3, 0, 1, 2, 3, 0, 1, 2, 3, 0]);
     }
 }

@@ -1,6 +1,10 @@
-//! Checks that truncated or altered input still gives a diagnosis: no panic, no hang, and no quote that is not in the input.
+//! Checks that truncated or altered input still gives a diagnosis: no panic, no hang, and no quote
+//! that is not in the input.
 
-#![expect(clippy::disallowed_methods, reason = "fixtures are read and damaged here, and the time is taken")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "fixtures are read and damaged here, and the time is taken"
+)]
 #![expect(
     clippy::indexing_slicing,
     clippy::panic,
@@ -37,8 +41,10 @@ static SAMPLES: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
 });
 
 fn survives(files: Vec<(String, Vec<u8>)>) {
-    let texts: Vec<String> = files.iter().map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned()).collect();
-    let diagnosis = analyze::analyze(&[Input::Memory(files)], &Limits::default(), &EN).expect("memory can always be read");
+    let texts: Vec<String> =
+        files.iter().map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned()).collect();
+    let diagnosis = analyze::analyze(&[Input::Memory(files)], &Limits::default(), &EN)
+        .expect("memory can always be read");
     let mut text = Vec::new();
     render::text::write(&diagnosis, &EN, 80, &mut text).expect("memory takes all");
     let mut json = Vec::new();
@@ -47,11 +53,15 @@ fn survives(files: Vec<(String, Vec<u8>)>) {
     render::markdown::write(&diagnosis, &EN, &mut Vec::new()).expect("memory takes all");
     for evidence in diagnosis.findings.iter().flat_map(|f| &f.evidence) {
         let place = evidence.quote.citation();
-        let lines = texts.iter().filter_map(|text| text.lines().nth(usize::try_from(place.line() - 1).unwrap_or(usize::MAX)));
+        let lines = texts.iter().filter_map(|text| {
+            text.lines().nth(usize::try_from(place.line() - 1).unwrap_or(usize::MAX))
+        });
         let excerpt = evidence.quote.excerpt().raw().trim_end_matches('…').to_owned();
         // A byte that is not UTF-8 may be a character of a legacy code page.
         let printed = |text: &str| text.chars().filter(char::is_ascii_graphic).collect::<String>();
-        let is_altered = |line: &str| line.contains(char::REPLACEMENT_CHARACTER) && printed(line).contains(&printed(&excerpt));
+        let is_altered = |line: &str| {
+            line.contains(char::REPLACEMENT_CHARACTER) && printed(line).contains(&printed(&excerpt))
+        };
         assert!(
             lines.into_iter().any(|line| line.contains(&excerpt) || is_altered(line)),
             "{}:{} does not say {excerpt:?}",
@@ -97,10 +107,12 @@ proptest! {
 /// How long damaged fixtures are tested, unless `ETCD_TRIAGE_FUZZ_SECONDS` is set.
 const SECONDS: u64 = 20;
 
-/// How long all fixtures are cut and flipped in turn, unless `ETCD_TRIAGE_FUZZ_CUTS` or `ETCD_TRIAGE_FUZZ_FLIPS` sets a count.
+/// How long all fixtures are cut and flipped in turn, unless `ETCD_TRIAGE_FUZZ_CUTS` or
+/// `ETCD_TRIAGE_FUZZ_FLIPS` sets a count.
 const EVERY_SECONDS: u64 = 10;
 
-/// The time limit for one analysis. The largest fixture takes several seconds in an unoptimized build on a busy machine.
+/// The time limit for one analysis. The largest fixture takes several seconds in an unoptimized
+/// build on a busy machine.
 const MAX_ANALYSIS_TIME: Duration = Duration::from_secs(60);
 
 /// The limit on this process's peak memory, including all loaded fixtures.
@@ -110,12 +122,15 @@ const MAX_MEMORY_KIB: u64 = 600 << 10;
 const PART: usize = 6 << 10;
 
 fn children(folder: &Path) -> Vec<PathBuf> {
-    fs::read_dir(folder).map(|all| all.flatten().map(|entry| entry.path()).collect()).unwrap_or_default()
+    fs::read_dir(folder)
+        .map(|all| all.flatten().map(|entry| entry.path()).collect())
+        .unwrap_or_default()
 }
 
 /// The files below a folder.
 fn parts(folder: &Path) -> Vec<PathBuf> {
-    let (folders, files): (Vec<_>, Vec<_>) = children(folder).into_iter().partition(|path| path.is_dir());
+    let (folders, files): (Vec<_>, Vec<_>) =
+        children(folder).into_iter().partition(|path| path.is_dir());
     files.into_iter().chain(folders.iter().flat_map(|folder| parts(folder))).collect()
 }
 
@@ -123,13 +138,18 @@ fn parts(folder: &Path) -> Vec<PathBuf> {
 fn containers() -> Vec<(PathBuf, Vec<u8>)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");
     let folders: Vec<PathBuf> = [children(&root), children(&root.join("hostile"))].concat();
-    let files = folders.iter().flat_map(|folder| [children(folder), parts(&folder.join("input"))].concat());
+    let files =
+        folders.iter().flat_map(|folder| [children(folder), parts(&folder.join("input"))].concat());
     let is_input = |path: &PathBuf| {
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
-        path.is_file() && (name.starts_with("input") || path.components().any(|part| part.as_os_str() == "input"))
+        path.is_file()
+            && (name.starts_with("input")
+                || path.components().any(|part| part.as_os_str() == "input"))
     };
-    let mut out: Vec<_> =
-        files.filter(is_input).map(|path| (path.clone(), fs::read(path).expect("a fixture can be read"))).collect();
+    let mut out: Vec<_> = files
+        .filter(is_input)
+        .map(|path| (path.clone(), fs::read(path).expect("a fixture can be read")))
+        .collect();
     out.sort();
     out
 }
@@ -157,7 +177,8 @@ fn entries(path: &Path, bytes: &[u8]) -> Vec<(String, Vec<u8>)> {
 
 /// Returns a few lines of an entry, from its start or from a random position.
 fn part_of(content: &[u8], chance: &mut SplitMix) -> Vec<u8> {
-    let start = if content.is_empty() || chance.below(2) == 0 { 0 } else { chance.below(content.len()) };
+    let start =
+        if content.is_empty() || chance.below(2) == 0 { 0 } else { chance.below(content.len()) };
     content[start..(start + PART).min(content.len())].to_vec()
 }
 
@@ -169,19 +190,24 @@ fn analyze_and_render(inputs: &[Input]) {
 }
 
 fn env_number(name: &str) -> Option<u64> {
-    env::var(name).ok().map(|text| text.parse().unwrap_or_else(|_| panic!("{name}={text} is no number")))
+    env::var(name)
+        .ok()
+        .map(|text| text.parse().unwrap_or_else(|_| panic!("{name}={text} is no number")))
 }
 
 /// Seeds to run with: the default one, then every seed that has failed before.
 const SEEDS_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/robust/seeds.txt");
 
-/// Runs a test with `ETCD_TRIAGE_FUZZ_SEED`, or else with each stored seed. A new seed that fails is stored.
+/// Runs a test with `ETCD_TRIAGE_FUZZ_SEED`, or else with each stored seed. A new seed that fails
+/// is stored.
 fn with_each_seed(test: fn(u64)) {
     let text = fs::read_to_string(SEEDS_FILE).expect("the seeds can be read");
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     let stored: Vec<u64> = lines.map(|line| line.parse().expect("a seed is a number")).collect();
     assert!(!stored.is_empty(), "{SEEDS_FILE} has no seed");
-    for seed in env_number("ETCD_TRIAGE_FUZZ_SEED").map_or_else(|| stored.clone(), |seed| vec![seed]) {
+    for seed in
+        env_number("ETCD_TRIAGE_FUZZ_SEED").map_or_else(|| stored.clone(), |seed| vec![seed])
+    {
         if let Err(panic) = std::panic::catch_unwind(|| test(seed)) {
             if !stored.contains(&seed) {
                 fs::write(SEEDS_FILE, format!("{text}{seed}\n")).expect("the seed can be stored");
@@ -222,9 +248,17 @@ fn cut_and_flip_every_fixture(seed: u64) {
         peak >> 10,
         done.findings.len()
     ));
-    assert!(done.findings.is_empty(), "ETCD_TRIAGE_FUZZ_SEED={}:\n{}", plan.seed, done.findings.join("\n"));
+    assert!(
+        done.findings.is_empty(),
+        "ETCD_TRIAGE_FUZZ_SEED={}:\n{}",
+        plan.seed,
+        done.findings.join("\n")
+    );
     assert!(cut + flipped > 0, "nothing was done");
-    assert!(seconds.is_some() || done.least == plan.cuts + plan.flips, "{done:?} is less than was asked");
+    assert!(
+        seconds.is_some() || done.least == plan.cuts + plan.flips,
+        "{done:?} is less than was asked"
+    );
 }
 
 #[test]
@@ -260,18 +294,26 @@ fn damage_random_fixtures(seed: u64) {
                 let (name, content) = &all[chance.below(all.len())];
                 let mut part = part_of(content, &mut chance);
                 let how = damage(&mut part, kind, &mut chance);
-                (Input::Memory(vec![(name.clone(), part)]), format!("{name} of {} {how}", path.display()))
+                (
+                    Input::Memory(vec![(name.clone(), part)]),
+                    format!("{name} of {} {how}", path.display()),
+                )
             };
             let started = Instant::now();
             let answered = std::panic::catch_unwind(|| analyze_and_render(&[input]));
             let took = started.elapsed();
-            assert!(answered.is_ok(), "ETCD_TRIAGE_FUZZ_SEED={seed}: it panicked on {what} ({:#x})", before.0);
+            assert!(
+                answered.is_ok(),
+                "ETCD_TRIAGE_FUZZ_SEED={seed}: it panicked on {what} ({:#x})",
+                before.0
+            );
             assert!(took < MAX_ANALYSIS_TIME, "ETCD_TRIAGE_FUZZ_SEED={seed}: {took:?} for {what}");
             done[kind] += 1;
         }
     }
     let peak = peak::kib();
-    let counts: Vec<String> = KINDS.iter().zip(done).map(|(kind, n)| format!("{n} {kind}")).collect();
+    let counts: Vec<String> =
+        KINDS.iter().zip(done).map(|(kind, n)| format!("{n} {kind}")).collect();
     print_summary(&format!(
         "ETCD_TRIAGE_FUZZ_SEED={seed}, {seconds} s: {}; {whole} of them whole archives; {} MiB at most",
         counts.join(", "),

@@ -9,7 +9,12 @@ use etcd_triage::{
 
 /// Builds one input from pairs of path and content.
 pub(crate) fn input_of(files: &[(impl AsRef<str>, impl AsRef<[u8]>)]) -> Input {
-    Input::Memory(files.iter().map(|(path, content)| (path.as_ref().to_owned(), content.as_ref().to_vec())).collect())
+    Input::Memory(
+        files
+            .iter()
+            .map(|(path, content)| (path.as_ref().to_owned(), content.as_ref().to_vec()))
+            .collect(),
+    )
 }
 
 /// Parses the files, without diagnosing them.
@@ -19,7 +24,8 @@ pub(crate) fn read_files(files: &[(impl AsRef<str>, impl AsRef<[u8]>)]) -> Evide
 
 /// Diagnoses the files as one input.
 pub(crate) fn diagnose_files(files: &[(impl AsRef<str>, impl AsRef<[u8]>)]) -> Diagnosis {
-    analyze::analyze(&[input_of(files)], &Limits::default(), &EN).expect("memory can always be read")
+    analyze::analyze(&[input_of(files)], &Limits::default(), &EN)
+        .expect("memory can always be read")
 }
 
 /// Diagnoses a single file.

@@ -35,7 +35,10 @@ impl PageCase {
 /// All cases of all pages.
 pub(crate) fn all() -> &'static [PageCase] {
     static ALL: LazyLock<Vec<PageCase>> = LazyLock::new(|| {
-        RULES.iter().flat_map(|rule| rule.cases().into_iter().map(move |case| PageCase::new(rule, case))).collect()
+        RULES
+            .iter()
+            .flat_map(|rule| rule.cases().into_iter().map(move |case| PageCase::new(rule, case)))
+            .collect()
     });
     &ALL
 }

@@ -11,7 +11,8 @@ pub(crate) fn files_of(fixture: impl AsRef<Path>) -> Vec<(String, Vec<u8>)> {
     let mut archive = tar::Archive::new(MultiGzDecoder::new(archive));
     let read = |entry: std::io::Result<tar::Entry<'_, _>>| {
         let mut entry = entry.expect("a whole entry");
-        let (path, mut bytes) = (String::from_utf8_lossy(&entry.path_bytes()).into_owned(), Vec::new());
+        let (path, mut bytes) =
+            (String::from_utf8_lossy(&entry.path_bytes()).into_owned(), Vec::new());
         entry.read_to_end(&mut bytes).expect("a whole entry");
         entry.header().entry_type().is_file().then_some((path, bytes))
     };

@@ -1,4 +1,5 @@
-//! Secrets that must not leave a site, planted where they occur in practice: etcd's log, other logs, tool output and process lists.
+//! Secrets that must not leave a site, planted where they occur in practice: etcd's log, other
+//! logs, tool output and process lists.
 
 /// A secret, and lines of a journal that hold it. All are made up.
 pub(crate) const SECRETS: &[(&str, &str)] = &[
@@ -39,38 +40,77 @@ pub(crate) const SECRETS: &[(&str, &str)] = &[
         "s10-flagpass",
         "sudo[77]: ops : TTY=pts/0 ; PWD=/root ; USER=root ; COMMAND=/usr/bin/etcdctl --user root --password s10-flagpass endpoint health",
     ),
-    ("s11-userpass", "sudo[77]: ops : TTY=pts/0 ; COMMAND=/usr/bin/etcdctl --user=root:s11-userpass member list"),
+    (
+        "s11-userpass",
+        "sudo[77]: ops : TTY=pts/0 ; COMMAND=/usr/bin/etcdctl --user=root:s11-userpass member list",
+    ),
     ("s12-bearer", "kube-proxy[5]: request headers: Authorization: Bearer s12-bearer"),
     (
         "eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJzMTMifQ.c2lnbmF0dXJl",
         "kubelet[5]: token eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJzMTMifQ.c2lnbmF0dXJl was refused",
     ),
-    ("s14-envpass", "etcd[9]: recognized and used environment variable ETCD_ROOT_PASSWORD=s14-envpass"),
+    (
+        "s14-envpass",
+        "etcd[9]: recognized and used environment variable ETCD_ROOT_PASSWORD=s14-envpass",
+    ),
     ("s15-aws", "etcd-backup[3]: AWS_SECRET_ACCESS_KEY=s15-aws uploading snapshot"),
     (
         "MIIEowIBAAKCAQEAs16",
         "etcd[9]: -----BEGIN RSA PRIVATE KEY-----\netcd[9]: MIIEowIBAAKCAQEAs16\netcd[9]: -----END RSA PRIVATE KEY-----",
     ),
-    ("s17-json", r#"etcd-operator[3]: {"user":"root","password":"s17-json","endpoint":"https://10.0.0.1:2379"}"#),
+    (
+        "s17-json",
+        r#"etcd-operator[3]: {"user":"root","password":"s17-json","endpoint":"https://10.0.0.1:2379"}"#,
+    ),
     ("s18-yaml", "etcd-operator[3]: client-secret: s18-yaml"),
-    ("czE5LXNlY3JldA", "kubelet[5]: client-key-data: LS0tLS1CRUdJTiBSU0EgUFJJVkFURSBLRVktLS0tLQpczE5LXNlY3JldA=="),
-    ("s20-discovery", "etcd[9]: found data dir; ignoring --discovery https://discovery.etcd.io/s20-discovery"),
-    ("s21-value", r#"gateway[3]: {"kvs":[{"key":"L3JlZ2lzdHJ5L3NlY3JldHMvYQ==","value":"s21-value"}]}"#),
-    ("s27bm90LWEta2V5LWF0LWFsbA", "helm[3]: tls.key: LS0tLS1CRUdJTiBQUklWQVRFIEtFWS0tLS0tCnMyN2JtOTBMV0V0YTJWNUxXRjBMV0ZzYkE="),
+    (
+        "czE5LXNlY3JldA",
+        "kubelet[5]: client-key-data: LS0tLS1CRUdJTiBSU0EgUFJJVkFURSBLRVktLS0tLQpczE5LXNlY3JldA==",
+    ),
+    (
+        "s20-discovery",
+        "etcd[9]: found data dir; ignoring --discovery https://discovery.etcd.io/s20-discovery",
+    ),
+    (
+        "s21-value",
+        r#"gateway[3]: {"kvs":[{"key":"L3JlZ2lzdHJ5L3NlY3JldHMvYQ==","value":"s21-value"}]}"#,
+    ),
+    (
+        "s27bm90LWEta2V5LWF0LWFsbA",
+        "helm[3]: tls.key: LS0tLS1CRUdJTiBQUklWQVRFIEtFWS0tLS0tCnMyN2JtOTBMV0V0YTJWNUxXRjBMV0ZzYkE=",
+    ),
     (
         "czI4OnMyOC1kb2NrZXItcGFzcw",
         r#"kubelet[5]: {"auths":{"registry.corp.example.com":{"auth":"czI4OnMyOC1kb2NrZXItcGFzcw=="}}}"#,
     ),
-    ("ASIAS29S29S29S29S29S", "etcd-backup[3]: uploading with ASIAS29S29S29S29S29S to s3://backups/etcd"),
+    (
+        "ASIAS29S29S29S29S29S",
+        "etcd-backup[3]: uploading with ASIAS29S29S29S29S29S to s3://backups/etcd",
+    ),
     (
         "s30wJalrXUtnFEMIK7MDENGbPxRfiCYzk3J8vQ2",
         "etcd-backup[3]: s3: {accessKey: x, secretKey: s30wJalrXUtnFEMIK7MDENGbPxRfiCYzk3J8vQ2, bucket: etcd}",
     ),
-    ("s31c29tZXNlc3Npb24x", "dashboard[4]: GET /v2/members Cookie: grafana_session=s31c29tZXNlc3Npb24x; lang=en"),
-    ("s32c2V0Y29va2ll", r#"gateway[4]: {"headers":{"Set-Cookie":["sid=s32c2V0Y29va2ll9; Path=/; HttpOnly"]}}"#),
-    ("s33pgpass", "patroni[6]: connecting to host=10.0.0.9 user=postgres password=s33pgpass dbname=postgres"),
-    ("s34mongo", "backup[7]: mongodb+srv://ops:s34mongo@db.corp.example.com/admin?retryWrites=true failed"),
-    ("s35jdbc", "vertx[8]: jdbc:sqlserver://10.0.0.9;databaseName=x;user=sa;password=s35jdbc;encrypt=true"),
+    (
+        "s31c29tZXNlc3Npb24x",
+        "dashboard[4]: GET /v2/members Cookie: grafana_session=s31c29tZXNlc3Npb24x; lang=en",
+    ),
+    (
+        "s32c2V0Y29va2ll",
+        r#"gateway[4]: {"headers":{"Set-Cookie":["sid=s32c2V0Y29va2ll9; Path=/; HttpOnly"]}}"#,
+    ),
+    (
+        "s33pgpass",
+        "patroni[6]: connecting to host=10.0.0.9 user=postgres password=s33pgpass dbname=postgres",
+    ),
+    (
+        "s34mongo",
+        "backup[7]: mongodb+srv://ops:s34mongo@db.corp.example.com/admin?retryWrites=true failed",
+    ),
+    (
+        "s35jdbc",
+        "vertx[8]: jdbc:sqlserver://10.0.0.9;databaseName=x;user=sa;password=s35jdbc;encrypt=true",
+    ),
     (
         "s36bm9raWFzYWZldHl0b2tlbjM2",
         "etcd-backup[3]: DefaultEndpointsProtocol=https;AccountName=etcd;AccountKey=s36bm9raWFzYWZldHl0b2tlbjM2bm9raWFzYWZldHl0b2tlbjM2bm9raWFzYWZldHl0b2tlbjM2bm9raWFzYQ==;EndpointSuffix=core.windows.net",
@@ -91,10 +131,22 @@ pub(crate) const SECRETS: &[(&str, &str)] = &[
         "AIzaS40SyD0123456789abcdefghijklmnopqrs",
         "probe[3]: GET https://maps.googleapis.com/x?key=AIzaS40SyD0123456789abcdefghijklmnopqrs",
     ),
-    ("ya29.s41AHES6ZRVmB7fkLtd1XTmq6mo0S1wqZZi3", "probe[3]: using ya29.s41AHES6ZRVmB7fkLtd1XTmq6mo0S1wqZZi3-Zh_"),
-    ("GOCSPX-s42AbCdEfGhIjKlMnOpQrStUv", "oauth[3]: client GOCSPX-s42AbCdEfGhIjKlMnOpQrStUv was refused"),
-    ("hvs.s43CAESIJ1234567890abcdefghijklmnop", "vault-agent[3]: renewing hvs.s43CAESIJ1234567890abcdefghijklmnop"),
-    ("xoxb-441234567890-s44AbCdEfGhIjKlMnOpQrSt", "alert[3]: posting as xoxb-441234567890-s44AbCdEfGhIjKlMnOpQrSt"),
+    (
+        "ya29.s41AHES6ZRVmB7fkLtd1XTmq6mo0S1wqZZi3",
+        "probe[3]: using ya29.s41AHES6ZRVmB7fkLtd1XTmq6mo0S1wqZZi3-Zh_",
+    ),
+    (
+        "GOCSPX-s42AbCdEfGhIjKlMnOpQrStUv",
+        "oauth[3]: client GOCSPX-s42AbCdEfGhIjKlMnOpQrStUv was refused",
+    ),
+    (
+        "hvs.s43CAESIJ1234567890abcdefghijklmnop",
+        "vault-agent[3]: renewing hvs.s43CAESIJ1234567890abcdefghijklmnop",
+    ),
+    (
+        "xoxb-441234567890-s44AbCdEfGhIjKlMnOpQrSt",
+        "alert[3]: posting as xoxb-441234567890-s44AbCdEfGhIjKlMnOpQrSt",
+    ),
     (
         "T0S45/B0S45/s45AbCdEfGhIjKlMnOpQrSt",
         "alert[3]: POST https://hooks.slack.com/services/T0S45/B0S45/s45AbCdEfGhIjKlMnOpQrSt: 404",
@@ -104,7 +156,10 @@ pub(crate) const SECRETS: &[(&str, &str)] = &[
         "npm_s47AbCdEfGhIjKlMnOpQrStUvWxYz0123456789",
         "ci[3]: //registry.npmjs.org/:_authToken npm_s47AbCdEfGhIjKlMnOpQrStUvWxYz0123456789",
     ),
-    ("s48AbCdEfGhIjKlMnOpQrStUvWxYz", "ci[3]: //registry.npmjs.org/:_authToken=s48AbCdEfGhIjKlMnOpQrStUvWxYz"),
+    (
+        "s48AbCdEfGhIjKlMnOpQrStUvWxYz",
+        "ci[3]: //registry.npmjs.org/:_authToken=s48AbCdEfGhIjKlMnOpQrStUvWxYz",
+    ),
     (
         "s49abcdef0123456789secret",
         "k3s[3]: K10a1b2c3d4e5f60718293a4b5c6d7e8f90a1b2c3d4e5f60718293a4b5c6d7e8f90::server:s49abcdef0123456789secret",
@@ -113,31 +168,58 @@ pub(crate) const SECRETS: &[(&str, &str)] = &[
         "s50abc.0123456789abcdef",
         "kubeadm[3]: kubeadm join 10.0.0.1:6443 --token s50abc.0123456789abcdef --discovery-token-ca-cert-hash sha256:00",
     ),
-    ("s51abc.0123456789abcdef", r#"kubelet[3]: failed to validate bootstrap token "s51abc.0123456789abcdef""#),
-    ("N9qo8uLOickgx2ZMRZoMyeS52", "nginx[3]: admin:$2y$10$N9qo8uLOickgx2ZMRZoMyeS52ldGxad68LJZdL17lhWyUw/O1qg."),
+    (
+        "s51abc.0123456789abcdef",
+        r#"kubelet[3]: failed to validate bootstrap token "s51abc.0123456789abcdef""#,
+    ),
+    (
+        "N9qo8uLOickgx2ZMRZoMyeS52",
+        "nginx[3]: admin:$2y$10$N9qo8uLOickgx2ZMRZoMyeS52ldGxad68LJZdL17lhWyUw/O1qg.",
+    ),
     (
         "s53saltsa$abcdefghijklmnopqrstuvwxyzABCDEFGHIJ",
         "useradd[3]: root:$6$s53saltsa$abcdefghijklmnopqrstuvwxyzABCDEFGHIJ0123456789./abcdefghijklmnopqrstuvwxy:19000:0",
     ),
     ("s54apr1x$abcdefghijklmnopqrstuv", "httpd[3]: user:$apr1$s54apr1x$abcdefghijklmnopqrstuv"),
-    ("czU1c2hhaGFzaGNvbnRlbnRmb3J5b3U", "ldap[3]: userPassword: {SSHA}czU1c2hhaGFzaGNvbnRlbnRmb3J5b3U="),
+    (
+        "czU1c2hhaGFzaGNvbnRlbnRmb3J5b3U",
+        "ldap[3]: userPassword: {SSHA}czU1c2hhaGFzaGNvbnRlbnRmb3J5b3U=",
+    ),
     ("s56luks-phrase", "cryptsetup[3]: luks_passphrase=s56luks-phrase opening data"),
-    ("s57p12", "java[3]: -Djavax.net.ssl.keyStore=/etc/etcd/client.p12 -Djavax.net.ssl.keyStorePassword=s57p12"),
+    (
+        "s57p12",
+        "java[3]: -Djavax.net.ssl.keyStore=/etc/etcd/client.p12 -Djavax.net.ssl.keyStorePassword=s57p12",
+    ),
     (
         "b3BlbnNzaC1rZXktdjEAAAAABG5vbmUS58",
         "sshd[3]: -----BEGIN OPENSSH PRIVATE KEY-----\nsshd[3]: b3BlbnNzaC1rZXktdjEAAAAABG5vbmUS58AAAAABAAAAMwAAAAtzc2gtZWQyNTUx\nsshd[3]: -----END OPENSSH PRIVATE KEY-----",
     ),
-    ("dckr_pat_s59AbCdEfGhIjKlMnOpQrStU", "docker[3]: login with dckr_pat_s59AbCdEfGhIjKlMnOpQrStU"),
+    (
+        "dckr_pat_s59AbCdEfGhIjKlMnOpQrStU",
+        "docker[3]: login with dckr_pat_s59AbCdEfGhIjKlMnOpQrStU",
+    ),
     ("s60basic", "curl[3]: > Authorization: Basic s60basicOnM2MC1iYXNpYw=="),
-    ("s61-unitpass", r#"systemd[1]: etcd.service: Environment="ETCD_ROOT_PASSWORD=s61-unitpass" ignored"#),
-    ("s62-unitflag", "systemd[1]: ExecStart=/usr/bin/etcd-proxy --auth-user root --auth-password s62-unitflag"),
+    (
+        "s61-unitpass",
+        r#"systemd[1]: etcd.service: Environment="ETCD_ROOT_PASSWORD=s61-unitpass" ignored"#,
+    ),
+    (
+        "s62-unitflag",
+        "systemd[1]: ExecStart=/usr/bin/etcd-proxy --auth-user root --auth-password s62-unitflag",
+    ),
     (
         "s63idABCDEFGHIJ0123456789abcdef012",
         "etcd[9]: discovery: https://discovery.etcd.io/s63idABCDEFGHIJ0123456789abcdef012 is full",
     ),
     ("s64restic", "restic[3]: RESTIC_PASSWORD=s64restic restic backup /var/lib/etcd"),
-    ("pypi-AgEIcHlwaS5vcmcCJs65AbCdEfGhIj", "ci[3]: upload with pypi-AgEIcHlwaS5vcmcCJs65AbCdEfGhIj"),
-    ("github_pat_s66AbCdEfGhIjKlMnOpQrSt_0123456789", "ci[3]: remote: github_pat_s66AbCdEfGhIjKlMnOpQrSt_0123456789 has expired"),
+    (
+        "pypi-AgEIcHlwaS5vcmcCJs65AbCdEfGhIj",
+        "ci[3]: upload with pypi-AgEIcHlwaS5vcmcCJs65AbCdEfGhIj",
+    ),
+    (
+        "github_pat_s66AbCdEfGhIjKlMnOpQrSt_0123456789",
+        "ci[3]: remote: github_pat_s66AbCdEfGhIjKlMnOpQrSt_0123456789 has expired",
+    ),
     (
         "s67enc0123456789abcdefghijklmnop",
         r#"kube-apiserver[3]: {"kind":"EncryptionConfiguration","keys":[{"name":"key1","secret":"s67enc0123456789abcdefghijklmnop="}]}"#,

@@ -32,7 +32,11 @@ pub(crate) struct Run {
 impl Run {
     pub(crate) fn of(output: &Output) -> Self {
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        Self { code: output.status.code().unwrap_or(-1), stdout: text(&output.stdout), stderr: text(&output.stderr) }
+        Self {
+            code: output.status.code().unwrap_or(-1),
+            stdout: text(&output.stdout),
+            stderr: text(&output.stderr),
+        }
     }
 
     /// Formats the exit code and output for test failure messages.
@@ -87,7 +91,8 @@ impl Site {
             "#!/bin/sh\nRAN='{home}/ran'; ANSWERS='{home}/answers'\n[ ! -e '{home}/each' ] || . '{home}/each'\n{script}\n"
         );
         let path = self.home.path().join("bin").join(name);
-        // Write to another name and rename, because a script that is open for writing cannot be run.
+        // Write to another name and rename, because a script that is open for writing cannot be
+        // run.
         let next = path.with_extension("next");
         fs::write(&next, text).unwrap();
         fs::set_permissions(&next, fs::Permissions::from_mode(0o755)).unwrap();
@@ -121,7 +126,10 @@ impl Site {
         let bin = self.home.path().join("bin");
         command.env_clear().env("PATH", format!("{}:/usr/bin:/bin", bin.display()));
         command.env("http_proxy", "http://proxy.example.org:3128").env("TZ", "UTC");
-        command.arg("collect").args(["--endpoints", url, "--unit", "etcd", "--data-dir"]).arg(self.home.path().join("data"));
+        command
+            .arg("collect")
+            .args(["--endpoints", url, "--unit", "etcd", "--data-dir"])
+            .arg(self.home.path().join("data"));
         if !flags.contains(&"-o") {
             command.arg("-o").arg(self.out());
         }
@@ -131,7 +139,10 @@ impl Site {
 
     /// Writes the output of `collect --print-script` to a file and returns its path.
     pub(crate) fn script(&self, flags: &[&str]) -> PathBuf {
-        let output = self.command(URL, &[&["-o", "unused", "--print-script"], flags].concat()).output().unwrap();
+        let output = self
+            .command(URL, &[&["-o", "unused", "--print-script"], flags].concat())
+            .output()
+            .unwrap();
         let run = Run { stdout: String::new(), ..Run::of(&output) };
         assert_eq!(run.code, 0, "{}", run.describe());
         let path = self.home.path().join("script");
@@ -143,8 +154,15 @@ impl Site {
     pub(crate) fn shell(&self, shell: &[&str], script: &Path, flags: &[&str]) -> Command {
         let mut command = Command::new(shell[0]);
         command.args(&shell[1..]).arg(script).arg("-o").arg(self.out()).args(flags);
-        command.env_clear().env("PATH", format!("{}:/usr/bin:/bin", self.home.path().join("bin").display())).env("TZ", "UTC");
-        command.current_dir(self.home.path()).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        command
+            .env_clear()
+            .env("PATH", format!("{}:/usr/bin:/bin", self.home.path().join("bin").display()))
+            .env("TZ", "UTC");
+        command
+            .current_dir(self.home.path())
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
         command
     }
 
@@ -172,7 +190,11 @@ impl Site {
     /// Runs `collect -o -` with its own temporary folder, and returns the archive and the result.
     pub(crate) fn collect_to_stdout(&self) -> (Vec<u8>, Run) {
         fs::create_dir_all(self.tmp()).unwrap();
-        let output = self.command(URL, &["-o", "-", "--interval", "0s"]).env("TMPDIR", self.tmp()).output().unwrap();
+        let output = self
+            .command(URL, &["-o", "-", "--interval", "0s"])
+            .env("TMPDIR", self.tmp())
+            .output()
+            .unwrap();
         let run = Run { stdout: String::new(), ..Run::of(&output) };
         (output.stdout, run)
     }
@@ -189,11 +211,14 @@ impl Site {
         Run::of(&self.command(url, flags).output().unwrap())
     }
 
-    /// Runs `collect`, and sends it SIGINT as soon as a tool has begun: one signal after each of these pauses.
+    /// Runs `collect`, and sends it SIGINT as soon as a tool has begun: one signal after each of
+    /// these pauses.
     pub(crate) fn interrupt(&self, flags: &[&str], pauses_ms: &[u64]) -> Run {
         let mut command = self.command(URL, &[&["--interval", "0s"], flags].concat());
         let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-        await_condition("a tool to be run", || fs::read_to_string(self.ran()).is_ok_and(|ran| ran.contains("begun")));
+        await_condition("a tool to be run", || {
+            fs::read_to_string(self.ran()).is_ok_and(|ran| ran.contains("begun"))
+        });
         let pid = child.id().to_string();
         for pause in pauses_ms {
             std::thread::sleep(Duration::from_millis(*pause));
@@ -207,7 +232,8 @@ impl Site {
     /// The only bundle there is.
     pub(crate) fn bundle(&self) -> PathBuf {
         let entries = fs::read_dir(self.out()).unwrap().map(|entry| entry.unwrap().path());
-        let bundles: Vec<PathBuf> = entries.filter(|path| path.to_string_lossy().ends_with(".tar.gz")).collect();
+        let bundles: Vec<PathBuf> =
+            entries.filter(|path| path.to_string_lossy().ends_with(".tar.gz")).collect();
         assert_eq!(bundles.len(), 1, "{bundles:?}");
         bundles[0].clone()
     }
@@ -218,7 +244,9 @@ impl Site {
 
     /// Returns the names of unfinished or partial outputs.
     pub(crate) fn leftovers(&self) -> Vec<String> {
-        let entries = fs::read_dir(self.out()).unwrap().map(|entry| entry.unwrap().file_name().to_string_lossy().into_owned());
+        let entries = fs::read_dir(self.out())
+            .unwrap()
+            .map(|entry| entry.unwrap().file_name().to_string_lossy().into_owned());
         entries.filter(|name| name.contains(".unfinished") || name.contains(".partial")).collect()
     }
 
@@ -226,7 +254,8 @@ impl Site {
     pub(crate) fn unpack(&self, bundle: &Path) -> PathBuf {
         let folder = self.home.path().join("unpacked");
         fs::create_dir_all(&folder).unwrap();
-        let status = Command::new("tar").arg("xzf").arg(bundle).arg("-C").arg(&folder).status().unwrap();
+        let status =
+            Command::new("tar").arg("xzf").arg(bundle).arg("-C").arg(&folder).status().unwrap();
         assert!(status.success());
         folder
     }
@@ -271,7 +300,8 @@ pub(crate) fn await_condition(what: &str, mut is_so: impl FnMut() -> bool) {
 
 fn has_pending_sigint(pid: &str) -> bool {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
-    let pending = status.lines().find_map(|line| line.strip_prefix("ShdPnd:")).unwrap_or_default().trim();
+    let pending =
+        status.lines().find_map(|line| line.strip_prefix("ShdPnd:")).unwrap_or_default().trim();
     u64::from_str_radix(pending, 16).is_ok_and(|mask| mask & 0b10 != 0)
 }
 
@@ -318,7 +348,8 @@ pub(crate) fn analyze(input: &Path) -> Value {
 /// The one diagnosis of several inputs.
 pub(crate) fn analyze_all(inputs: &[&Path]) -> Value {
     let inputs = inputs.iter().map(|input| input.to_string_lossy().into_owned());
-    let arguments: Vec<String> = ["analyze", "--format", "json"].map(str::to_owned).into_iter().chain(inputs).collect();
+    let arguments: Vec<String> =
+        ["analyze", "--format", "json"].map(str::to_owned).into_iter().chain(inputs).collect();
     let run = run(&arguments.iter().map(String::as_str).collect::<Vec<_>>());
     serde_json::from_str(&run.stdout).unwrap_or_else(|error| panic!("{error}: {}", run.describe()))
 }
@@ -331,9 +362,13 @@ pub(crate) fn names_in(bundle: &Path) -> Vec<String> {
 }
 
 fn command_lines() -> Vec<(String, String)> {
-    let entries = fs::read_dir("/proc").unwrap().filter_map(|entry| entry.unwrap().file_name().into_string().ok());
+    let entries = fs::read_dir("/proc")
+        .unwrap()
+        .filter_map(|entry| entry.unwrap().file_name().into_string().ok());
     let pids = entries.filter(|name| name.bytes().all(|b| b.is_ascii_digit()));
-    pids.filter_map(|pid| Some((fs::read_to_string(format!("/proc/{pid}/cmdline")).ok()?, pid))).map(|(l, p)| (p, l)).collect()
+    pids.filter_map(|pid| Some((fs::read_to_string(format!("/proc/{pid}/cmdline")).ok()?, pid)))
+        .map(|(l, p)| (p, l))
+        .collect()
 }
 
 /// Command lines of processes that have one of these words among their arguments.
@@ -342,11 +377,14 @@ pub(crate) fn processes_with(words: &[&str]) -> Vec<String> {
     command_lines().into_iter().map(|(_, line)| line).filter(has).collect()
 }
 
-/// Kills the `sleep` processes with this argument that a killed collector left behind. They may have inherited an ignored SIGTERM.
+/// Kills the `sleep` processes with this argument that a killed collector left behind. They may
+/// have inherited an ignored SIGTERM.
 pub(crate) fn end_processes_with(word: &str) {
     await_condition("the end of what was left behind", || {
-        let sleeps = command_lines().into_iter().filter(|(_, line)| *line == format!("sleep\0{word}\0"));
-        let ended: Vec<_> = sleeps.map(|(pid, _)| Command::new("kill").args(["-KILL", &pid]).output()).collect();
+        let sleeps =
+            command_lines().into_iter().filter(|(_, line)| *line == format!("sleep\0{word}\0"));
+        let ended: Vec<_> =
+            sleeps.map(|(pid, _)| Command::new("kill").args(["-KILL", &pid]).output()).collect();
         ended.is_empty()
     });
 }

@@ -1,6 +1,9 @@
 //! Tests that the fast path gives the same result as parsing every line in full.
 
-#![expect(clippy::disallowed_methods, reason = "the fixtures are listed here, and the seed comes from the environment")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the fixtures are listed here, and the seed comes from the environment"
+)]
 
 use std::{fs, path::PathBuf};
 
@@ -11,9 +14,14 @@ use crate::{
 };
 
 fn read(input: &Input, use_fast_path: bool) -> Vec<(String, String)> {
-    let mut each = |lines: &mut Lines<'_>| -> Text { read_with(lines, use_fast_path, &Knowledge::built_in()) };
+    let mut each =
+        |lines: &mut Lines<'_>| -> Text { read_with(lines, use_fast_path, &Knowledge::built_in()) };
     let contents = input.read(&Limits::default(), &mut each).unwrap();
-    contents.entries.into_iter().map(|entry| (entry.source.path().to_owned(), format!("{:#?}", entry.content.extract))).collect()
+    contents
+        .entries
+        .into_iter()
+        .map(|entry| (entry.source.path().to_owned(), format!("{:#?}", entry.content.extract)))
+        .collect()
 }
 
 fn of_text(text: &[u8], use_fast_path: bool) -> String {
@@ -27,13 +35,16 @@ fn difference(one: &str, other: &str) -> Option<String> {
         return None;
     }
     let at = one.lines().zip(other.lines()).position(|(a, b)| a != b).unwrap_or_default();
-    let around = |text: &str| text.lines().skip(at.saturating_sub(6)).take(12).collect::<Vec<_>>().join("\n");
+    let around = |text: &str| {
+        text.lines().skip(at.saturating_sub(6)).take(12).collect::<Vec<_>>().join("\n")
+    };
     Some(format!("read in full:\n{}\nelse:\n{}", around(one), around(other)))
 }
 
 fn recordings() -> Vec<PathBuf> {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("fixtures");
-    let mut found: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut found: Vec<_> =
+        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     found.retain(|path| path.join("input.tar.gz").is_file());
     found.sort();
     found
@@ -42,14 +53,18 @@ fn recordings() -> Vec<PathBuf> {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn recordings_give_the_same_result_on_both_paths() {
-    // Every sixteenth recording, which covers journals with and without levels; all of them if `ETCD_TRIAGE_ALL` is set.
+    // Every sixteenth recording, which covers journals with and without levels; all of them if
+    // `ETCD_TRIAGE_ALL` is set.
     let step = if std::env::var_os("ETCD_TRIAGE_ALL").is_some() { 1 } else { 16 };
     let (mut texts, mut differ) = (0, Vec::new());
     for folder in recordings().into_iter().step_by(step) {
         let input = Input::Path(folder.join("input.tar.gz"));
         for ((path, full), (_, quick)) in read(&input, false).into_iter().zip(read(&input, true)) {
             texts += 1;
-            differ.extend(difference(&full, &quick).map(|what| format!("{}: {path}: {what}", folder.display())));
+            differ.extend(
+                difference(&full, &quick)
+                    .map(|what| format!("{}: {path}: {what}", folder.display())),
+            );
         }
     }
     assert!(texts > 50, "only {texts} texts were read");
@@ -147,7 +162,8 @@ const LINES: &[&str] = &[
     "",
 ];
 
-/// Rows of kernel files and metrics, which can make up a whole text, and other lines found in such files.
+/// Rows of kernel files and metrics, which can make up a whole text, and other lines found in such
+/// files.
 const ROWS: &[&str] = &[
     "MemTotal:       24683656 kB",
     "Active(anon):     487532 kB",
@@ -196,7 +212,8 @@ struct Rng(u64);
 
 impl Rng {
     fn below(&mut self, n: usize) -> usize {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        self.0 =
+            self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         usize::try_from(self.0 >> 33).unwrap() % n
     }
 
@@ -218,9 +235,15 @@ impl Rng {
             let mut line = kinds[kind].as_bytes().to_vec();
             if self.below(2) == 0 {
                 // Change one digit of the date, a number or an ID.
-                let digits: Vec<usize> = line.iter().enumerate().filter(|(_, b)| b.is_ascii_digit()).map(|(at, _)| at).collect();
+                let digits: Vec<usize> = line
+                    .iter()
+                    .enumerate()
+                    .filter(|(_, b)| b.is_ascii_digit())
+                    .map(|(at, _)| at)
+                    .collect();
                 if !digits.is_empty() {
-                    line[digits[self.below(digits.len())]] = b'0' + u8::try_from(self.below(10)).unwrap();
+                    line[digits[self.below(digits.len())]] =
+                        b'0' + u8::try_from(self.below(10)).unwrap();
                 }
             }
             if self.below(damages) == 0 && !line.is_empty() {
@@ -247,7 +270,12 @@ impl Rng {
 
 #[test]
 fn damaged_and_mixed_lines_give_the_same_result_on_both_paths() {
-    compare_random_texts(std::env::var("ETCD_TRIAGE_ROUNDS").ok().and_then(|rounds| rounds.parse().ok()).unwrap_or(40));
+    compare_random_texts(
+        std::env::var("ETCD_TRIAGE_ROUNDS")
+            .ok()
+            .and_then(|rounds| rounds.parse().ok())
+            .unwrap_or(40),
+    );
 }
 
 #[test]
@@ -257,11 +285,19 @@ fn many_damaged_and_mixed_lines_say_the_same_on_both_paths() {
 }
 
 fn compare_random_texts(rounds: u64) {
-    let seed: u64 = std::env::var("ETCD_TRIAGE_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(20_261_126);
+    let seed: u64 = std::env::var("ETCD_TRIAGE_SEED")
+        .ok()
+        .and_then(|seed| seed.parse().ok())
+        .unwrap_or(20_261_126);
     for round in 0..rounds {
         let text = Rng(seed.wrapping_add(round.wrapping_mul(0x9e37_79b9))).text();
         let mismatch = difference(&of_text(&text, false), &of_text(&text, true));
-        assert_eq!(mismatch, None, "ETCD_TRIAGE_SEED={seed}, round {round}:\n{}", String::from_utf8_lossy(&text));
+        assert_eq!(
+            mismatch,
+            None,
+            "ETCD_TRIAGE_SEED={seed}, round {round}:\n{}",
+            String::from_utf8_lossy(&text)
+        );
     }
 }
 
@@ -302,7 +338,11 @@ fn most_lines_of_a_long_log_are_taken_without_a_full_reading() {
     // Also with Windows line endings.
     for end in ["\n", "\r\n"] {
         // Enough lines to span more than one buffer.
-        let full = read_in_full((0..5000).map(|n| LINES[2].replace("32.1", &format!("{:02}.1", n % 60)) + end).collect());
+        let full = read_in_full(
+            (0..5000)
+                .map(|n| LINES[2].replace("32.1", &format!("{:02}.1", n % 60)) + end)
+                .collect(),
+        );
         assert!(full < 5, "{full} of 5000 lines were read in full");
     }
 }
@@ -310,17 +350,28 @@ fn most_lines_of_a_long_log_are_taken_without_a_full_reading() {
 #[test]
 fn lines_of_another_program_that_differ_in_numbers_are_taken_without_a_full_reading() {
     let line = LINES.iter().find(|line| line.contains("INFO app request")).unwrap();
-    let full = read_in_full((0..5000).map(|n| line.replace("44Z", &format!("{:02}Z", n % 60)) + "\n").collect());
+    let full = read_in_full(
+        (0..5000).map(|n| line.replace("44Z", &format!("{:02}Z", n % 60)) + "\n").collect(),
+    );
     assert!(full < 25, "{full} of 5000 lines were read in full");
 }
 
 #[test]
 fn logs_of_several_layouts_in_one_text_are_taken_without_a_full_reading() {
-    const BEGIN: [&str; 5] = ["{\"level\"", "2026-11-22T15:46:36+", "2026-11-22T15:46:37", "{\"log\"", "2026-11-22 15:46:38"];
-    let layouts = BEGIN.map(|begin| LINES.iter().find(|line| line.starts_with(begin) && line.contains("compact")).unwrap());
+    const BEGIN: [&str; 5] = [
+        "{\"level\"",
+        "2026-11-22T15:46:36+",
+        "2026-11-22T15:46:37",
+        "{\"log\"",
+        "2026-11-22 15:46:38",
+    ];
+    let layouts = BEGIN.map(|begin| {
+        LINES.iter().find(|line| line.starts_with(begin) && line.contains("compact")).unwrap()
+    });
     // One line of each in turn, as a merged log has them, and whole logs behind one another.
     for run in [1, 100] {
-        let lines = (0..500 / run).flat_map(|_| layouts).flat_map(|line| std::iter::repeat_n(*line, run));
+        let lines =
+            (0..500 / run).flat_map(|_| layouts).flat_map(|line| std::iter::repeat_n(*line, run));
         let full = read_in_full(lines.flat_map(|line| [line, "\n"]).collect());
         assert!(full < 25, "{full} of 2500 lines were read in full, {run} of each layout in turn");
     }
@@ -341,7 +392,8 @@ fn most_lines_of_metrics_are_taken_without_a_full_reading() {
 #[test]
 fn rows_of_the_kernels_files_are_taken_without_a_full_reading() {
     for rows in [&ROWS[..6], &ROWS[6..15], &ROWS[17..21], &ROWS[21..25], &ROWS[25..27]] {
-        let text: String = (0..100).flat_map(|_| rows.iter().flat_map(|row| [*row, "\n"])).collect();
+        let text: String =
+            (0..100).flat_map(|_| rows.iter().flat_map(|row| [*row, "\n"])).collect();
         let full = read_in_full(text);
         assert!(full < 5, "{full} of {} lines were read in full: {}", 100 * rows.len(), rows[0]);
     }
@@ -356,14 +408,20 @@ fn a_text_started_on_the_fast_path_is_not_a_paste() {
             drop(start_reader(lines));
             lines.number() > 0 && looks_pasted(&words)
         };
-        let contents =
-            Input::Memory(vec![("nodes/a/host/x.txt".into(), text.into())]).read(&Limits::default(), &mut each).unwrap();
-        assert!(contents.entries.iter().all(|entry| !entry.content), "it was taken for no paste, and is one:\n{text}");
+        let contents = Input::Memory(vec![("nodes/a/host/x.txt".into(), text.into())])
+            .read(&Limits::default(), &mut each)
+            .unwrap();
+        assert!(
+            contents.entries.iter().all(|entry| !entry.content),
+            "it was taken for no paste, and is one:\n{text}"
+        );
         let begins = |lines: &mut Lines<'_>| {
             drop(start_reader(lines));
             lines.number() > 0
         };
-        let contents = Input::Memory(vec![("x".into(), text.into())]).read(&Limits::default(), &mut { begins }).unwrap();
+        let contents = Input::Memory(vec![("x".into(), text.into())])
+            .read(&Limits::default(), &mut { begins })
+            .unwrap();
         begun_texts += contents.entries.iter().filter(|entry| entry.content).count();
     };
     let mut dice = Rng(7);
@@ -373,11 +431,17 @@ fn a_text_started_on_the_fast_path_is_not_a_paste() {
     // Lines that are all rows, of one file or of all.
     for _ in 0..900 {
         let (from, kinds) = (dice.below(25), 1 + dice.below(5));
-        let text: String = (0..dice.below(60)).flat_map(|_| [ROWS[(from + dice.below(kinds)).min(26)], "\n"]).collect();
+        let text: String = (0..dice.below(60))
+            .flat_map(|_| [ROWS[(from + dice.below(kinds)).min(26)], "\n"])
+            .collect();
         look(&text);
     }
     // Devices whose numbers count up.
-    look(&(7..12).map(|n| format!("   {n}       0 sda 1 2 3 4 5 6 7 8 9 10 11\n")).collect::<String>());
+    look(
+        &(7..12)
+            .map(|n| format!("   {n}       0 sda 1 2 3 4 5 6 7 8 9 10 11\n"))
+            .collect::<String>(),
+    );
     assert!(begun_texts > 100, "only {begun_texts} texts were begun so");
 }
 
@@ -385,9 +449,12 @@ fn a_text_started_on_the_fast_path_is_not_a_paste() {
 fn a_log_is_no_paste_wherever_its_first_part_ends() {
     let line = "Nov 22 15:46:41 etcd-a etcd[81]: failed to send out heartbeat on time (exceeded the 100ms timeout for 12.5ms)\n";
     for more in 0..line.len() {
-        let log = format!("Nov 22 15:46:41 etcd-a etcd[81]: {}\n{}", "x".repeat(more), line.repeat(800));
+        let log =
+            format!("Nov 22 15:46:41 etcd-a etcd[81]: {}\n{}", "x".repeat(more), line.repeat(800));
         let mut each = |lines: &mut Lines<'_>| looks_pasted(&lines.peek_text(PASTE_PROBE_BYTES));
-        let contents = Input::Memory(vec![("etcd.log".into(), log.into_bytes())]).read(&Limits::default(), &mut each).unwrap();
+        let contents = Input::Memory(vec![("etcd.log".into(), log.into_bytes())])
+            .read(&Limits::default(), &mut each)
+            .unwrap();
         assert!(contents.entries.iter().all(|entry| !entry.content), "{more} signs more in front");
     }
 }

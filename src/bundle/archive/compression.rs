@@ -1,4 +1,5 @@
-//! Decompresses one layer of gzip, xz, zstd or bzip2. Supports several members in one stream and limits the memory that a stream may request.
+//! Decompresses one layer of gzip, xz, zstd or bzip2. Supports several members in one stream and
+//! limits the memory that a stream may request.
 
 use std::io::{self, BufRead, BufReader, Read};
 
@@ -11,9 +12,11 @@ use ruzstd::decoding::{
 
 use super::gzip::Members;
 
-/// Maximum memory that an xz stream may request, in KiB: `xz -9` needs 65 MiB to decompress (xz(1), the table of presets).
+/// Maximum memory that an xz stream may request, in KiB: `xz -9` needs 65 MiB to decompress (xz(1),
+/// the table of presets).
 const MAX_XZ_MEMORY_KIB: u32 = 80 << 10;
-/// Maximum window of a zstd stream, in bytes: the limit of zstd itself without `--long=31` (zstd(1): 128 MiB).
+/// Maximum window of a zstd stream, in bytes: the limit of zstd itself without `--long=31`
+/// (zstd(1): 128 MiB).
 const MAX_ZSTD_WINDOW_BYTES: u64 = 128 << 20;
 /// The size of the read buffer for a compressed stream, in bytes.
 const BUFFER_BYTES: usize = 128 << 10;
@@ -57,7 +60,9 @@ impl Compression {
         let from = BufReader::with_capacity(BUFFER_BYTES, from);
         match self {
             Self::Gzip => Decompressor::Gzip(Box::new(Members::new(from))),
-            Self::Xz => Decompressor::Xz(Box::new(XzReader::new_mem_limit(from, true, MAX_XZ_MEMORY_KIB))),
+            Self::Xz => {
+                Decompressor::Xz(Box::new(XzReader::new_mem_limit(from, true, MAX_XZ_MEMORY_KIB)))
+            }
             Self::Zstd => Decompressor::Zstd(Box::new(Frames::new(from))),
             Self::Bzip2 => Decompressor::Bzip2(MultiBzDecoder::new(from)),
         }
@@ -105,7 +110,10 @@ impl<R: BufRead> Frames<R> {
                     self.in_frame = true;
                     return Ok(true);
                 }
-                Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame { length, .. })) => {
+                Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
+                    length,
+                    ..
+                })) => {
                     io::copy(&mut self.from.by_ref().take(u64::from(length)), &mut io::sink())?;
                 }
                 Err(error) => return Err(io::Error::other(error)),
@@ -118,7 +126,9 @@ impl<R: BufRead> Frames<R> {
     fn end(&mut self) -> io::Result<()> {
         self.in_frame = false;
         match (self.decoder.get_checksum_from_data(), self.decoder.get_calculated_checksum()) {
-            (Some(stored), Some(found)) if stored != found => Err(io::Error::other("the checksum of a zstd frame is wrong")),
+            (Some(stored), Some(found)) if stored != found => {
+                Err(io::Error::other("the checksum of a zstd frame is wrong"))
+            }
             _ => Ok(()),
         }
     }
@@ -131,7 +141,9 @@ impl<R: BufRead> Read for Frames<R> {
                 return Ok(0);
             }
             while self.decoder.can_collect() == 0 && !self.decoder.is_finished() {
-                self.decoder.decode_blocks(&mut self.from, BlockDecodingStrategy::UptoBlocks(1)).map_err(io::Error::other)?;
+                self.decoder
+                    .decode_blocks(&mut self.from, BlockDecodingStrategy::UptoBlocks(1))
+                    .map_err(io::Error::other)?;
             }
             let read = self.decoder.read(into)?;
             if read > 0 || into.is_empty() {
@@ -160,9 +172,12 @@ mod tests {
 
     #[test]
     fn each_form_is_known_by_its_beginning_and_unpacked_with_all_its_members() {
-        for (bytes, form) in
-            [(GZIP, Compression::Gzip), (XZ, Compression::Xz), (ZSTD, Compression::Zstd), (BZIP2, Compression::Bzip2)]
-        {
+        for (bytes, form) in [
+            (GZIP, Compression::Gzip),
+            (XZ, Compression::Xz),
+            (ZSTD, Compression::Zstd),
+            (BZIP2, Compression::Bzip2),
+        ] {
             assert_eq!(Compression::detect(bytes), Some(form));
             assert_eq!(unpacked(bytes).unwrap(), "etcd\n", "{form:?}");
             assert_eq!(unpacked(&[bytes, bytes].concat()).unwrap(), "etcd\netcd\n", "{form:?}");
@@ -179,7 +194,11 @@ mod tests {
     fn truncated_corrupt_and_memory_hungry_streams_are_errors() {
         for bytes in [GZIP, XZ, ZSTD, BZIP2] {
             for cut in 10..bytes.len() - 1 {
-                assert!(unpacked(&bytes[..cut]).is_err(), "{cut} bytes of {:?}", Compression::detect(bytes));
+                assert!(
+                    unpacked(&bytes[..cut]).is_err(),
+                    "{cut} bytes of {:?}",
+                    Compression::detect(bytes)
+                );
             }
         }
         let mut altered = ZSTD.to_vec();
@@ -187,8 +206,16 @@ mod tests {
         assert!(unpacked(&altered).unwrap_err().to_string().contains("checksum"));
         // `xz --lzma2=dict=256MiB`, `zstd --long=30`: the headers alone.
         let hungry = include_bytes!("compression/hungry.xz").as_slice();
-        assert!(unpacked(hungry).unwrap_err().to_string().contains("memory"), "{:?}", unpacked(hungry));
+        assert!(
+            unpacked(hungry).unwrap_err().to_string().contains("memory"),
+            "{:?}",
+            unpacked(hungry)
+        );
         let wide = include_bytes!("compression/wide.zst").as_slice();
-        assert!(unpacked(wide).unwrap_err().to_string().to_lowercase().contains("window"), "{:?}", unpacked(wide));
+        assert!(
+            unpacked(wide).unwrap_err().to_string().to_lowercase().contains("window"),
+            "{:?}",
+            unpacked(wide)
+        );
     }
 }

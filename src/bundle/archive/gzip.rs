@@ -1,4 +1,6 @@
-//! Decodes multi-member gzip streams (RFC 1952). `flate2` parses headers and inflates. The checksum is computed with `crc32fast`, which takes half the time of flate2's with `zlib-rs` and saves a thirtieth of the time for a long log.
+//! Decodes multi-member gzip streams (RFC 1952). `flate2` parses headers and inflates. The checksum
+//! is computed with `crc32fast`, which takes half the time of flate2's with `zlib-rs` and saves a
+//! thirtieth of the time for a long log.
 
 use std::io::{self, BufRead, Read};
 
@@ -78,7 +80,9 @@ mod tests {
         let whole = include_bytes!("compression/etcd.gz");
         let read = |bytes: &[u8]| {
             let mut out = Vec::new();
-            Members::new(bytes).read_to_end(&mut out).map_err(|error| (error.to_string(), out.len()))
+            Members::new(bytes)
+                .read_to_end(&mut out)
+                .map_err(|error| (error.to_string(), out.len()))
         };
         assert_eq!(read(&[whole.as_slice(), whole].concat()), Ok(10));
         for at in whole.len() - 8..whole.len() {
@@ -87,6 +91,9 @@ mod tests {
             let wrong = "the checksum of a gzip stream is wrong".to_owned();
             assert_eq!(read(&[whole, altered.as_slice()].concat()), Err((wrong, 10)), "{at}");
         }
-        assert_eq!(read(&[whole.as_slice(), b"behind the end"].concat()), Err(("invalid gzip header".to_owned(), 5)));
+        assert_eq!(
+            read(&[whole.as_slice(), b"behind the end"].concat()),
+            Err(("invalid gzip header".to_owned(), 5))
+        );
     }
 }

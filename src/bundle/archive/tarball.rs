@@ -13,13 +13,15 @@ use crate::{
     text::escape,
 };
 
-/// The allowance for padding between the end of an entry and the next header, in bytes, on top of the header limit.
+/// The allowance for padding between the end of an entry and the next header, in bytes, on top of
+/// the header limit.
 const PADDING_BYTES: u64 = 4 * 512;
 
 /// Replaces the previous entry's name in messages when no entry has been read yet.
 const BEGINNING: &str = "its beginning";
 
-/// Limits the bytes read between two entries. Long names and PAX records precede an entry and are loaded into memory, whatever size they declare.
+/// Limits the bytes read between two entries. Long names and PAX records precede an entry and are
+/// loaded into memory, whatever size they declare.
 #[derive(Debug, Default)]
 struct HeaderBudget {
     left: Cell<Option<u64>>,
@@ -67,8 +69,13 @@ pub(in crate::bundle) fn read_tar<T>(stream: impl Read, walk: &mut Walk<'_, T>) 
     }
 }
 
-/// Reads the entries. Returns whether the end of the archive was reached, and the path of the last entry.
-fn read_entries<T, R: Read>(mut entries: tar::Entries<'_, R>, budget: &HeaderBudget, walk: &mut Walk<'_, T>) -> (bool, String) {
+/// Reads the entries. Returns whether the end of the archive was reached, and the path of the last
+/// entry.
+fn read_entries<T, R: Read>(
+    mut entries: tar::Entries<'_, R>,
+    budget: &HeaderBudget,
+    walk: &mut Walk<'_, T>,
+) -> (bool, String) {
     let mut last = BEGINNING.to_owned();
     loop {
         budget.left.set(Some(walk.limits.header_bytes + PADDING_BYTES));
@@ -129,10 +136,14 @@ fn read_entry<T>(path: &[u8], entry: &mut Entry<'_, impl Read>, walk: &mut Walk<
     }
 }
 
-/// Reads a global PAX header, which applies to all later entries. It is ignored, with a note if it sets a path or size.
+/// Reads a global PAX header, which applies to all later entries. It is ignored, with a note if it
+/// sets a path or size.
 fn read_global<T>(entry: &mut Entry<'_, impl Read>, walk: &mut Walk<'_, T>) {
     if entry.size() > walk.limits.header_bytes {
-        return walk.unread("", format!("PAX records for all entries of {} bytes were not read", entry.size()));
+        return walk.unread(
+            "",
+            format!("PAX records for all entries of {} bytes were not read", entry.size()),
+        );
     }
     let mut keys = BTreeSet::new();
     if let Ok(Some(records)) = entry.pax_extensions() {
@@ -177,32 +188,51 @@ impl PaxRecords {
 
     fn sparse_note(&self) -> Option<&'static str> {
         let is_sparse = self.keys.iter().any(|key| key.starts_with("GNU.sparse."));
-        is_sparse.then_some("a file with holes in PAX form, which is not read: pack it again without `--sparse`")
+        is_sparse.then_some(
+            "a file with holes in PAX form, which is not read: pack it again without `--sparse`",
+        )
     }
 
     fn ambiguity_note(&self) -> Option<String> {
         if self.is_broken {
-            return Some("its PAX records are damaged: name and length may be others than were meant".to_owned());
+            return Some(
+                "its PAX records are damaged: name and length may be others than were meant"
+                    .to_owned(),
+            );
         }
-        let twice = ["path", "size"].into_iter().find(|key| self.keys.iter().filter(|k| k == key).count() > 1)?;
-        Some(format!("its PAX records give its {twice} twice: the first was followed, and other programs follow the last"))
+        let twice = ["path", "size"]
+            .into_iter()
+            .find(|key| self.keys.iter().filter(|k| k == key).count() > 1)?;
+        Some(format!(
+            "its PAX records give its {twice} twice: the first was followed, and other programs follow the last"
+        ))
     }
 }
 
 fn describe_special_entry(kind: EntryType) -> String {
     match kind {
         EntryType::Symlink => "a symbolic link, which is not followed".to_owned(),
-        EntryType::Link => "a hard link, which is not followed: the file that it names is read under its own name".to_owned(),
+        EntryType::Link => {
+            "a hard link, which is not followed: the file that it names is read under its own name"
+                .to_owned()
+        }
         EntryType::Char | EntryType::Block => "a device, not a file".to_owned(),
         EntryType::Fifo => "a named pipe, not a file".to_owned(),
-        other => format!("neither a file nor a folder, but something of type {:?}", char::from(other.as_byte())),
+        other => format!(
+            "neither a file nor a folder, but something of type {:?}",
+            char::from(other.as_byte())
+        ),
     }
 }
 
-/// Checks that only the end marker follows the last entry. Reading to the end also verifies the checksum of a compressed stream.
+/// Checks that only the end marker follows the last entry. Reading to the end also verifies the
+/// checksum of a compressed stream.
 fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Walk<'_, T>) {
     if is_ended {
-        return walk.unread("", format!("the archive has no end behind {last}: it may have been cut off there"));
+        return walk.unread(
+            "",
+            format!("the archive has no end behind {last}: it may have been cut off there"),
+        );
     }
     let mut counted = Counted::new(stream, &walk.tally, walk.limits, false);
     let mut block = [0; 4096];
@@ -210,11 +240,23 @@ fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Wal
         match counted.read(&mut block) {
             Ok(0) => return,
             Ok(n) if block.iter().take(n).all(|b| *b == 0) => {}
-            Ok(n) if block.get(..n).is_some_and(|block| block.windows(5).any(|five| five == b"ustar")) => {
+            Ok(n)
+                if block
+                    .get(..n)
+                    .is_some_and(|block| block.windows(5).any(|five| five == b"ustar")) =>
+            {
                 break "behind its end another archive follows, which was not read: give it as an input of its own".to_owned();
             }
-            Ok(_) => break "behind its end the archive goes on with something else, which was not read".to_owned(),
-            Err(error) => break format!("behind its last entry the archive is damaged: {}", escape(&error.to_string())),
+            Ok(_) => {
+                break "behind its end the archive goes on with something else, which was not read"
+                    .to_owned();
+            }
+            Err(error) => {
+                break format!(
+                    "behind its last entry the archive is damaged: {}",
+                    escape(&error.to_string())
+                );
+            }
         }
     };
     walk.unread("", why);

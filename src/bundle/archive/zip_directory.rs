@@ -1,10 +1,12 @@
-//! Parses a zip archive's central directory and headers (APPNOTE.TXT 6.3.10, 4.3 to 4.5). Entries with the same name are kept separate.
+//! Parses a zip archive's central directory and headers (APPNOTE.TXT 6.3.10, 4.3 to 4.5). Entries
+//! with the same name are kept separate.
 
 use std::io::{self, Read, Seek, SeekFrom};
 
 use memchr::memmem::rfind_iter;
 
-/// The signature and fixed length of each record type, starting with the end of central directory record.
+/// The signature and fixed length of each record type, starting with the end of central directory
+/// record.
 const END: (&[u8], usize) = (b"PK\x05\x06", 22);
 const END_64: (&[u8], usize) = (b"PK\x06\x06", 56);
 const LOCATOR_64: (&[u8], usize) = (b"PK\x06\x07", 20);
@@ -83,8 +85,14 @@ impl Directory {
         file.by_ref().take((END.1 + MAX_COMMENT_LEN) as u64).read_to_end(&mut tail)?;
         for at in rfind_iter(&tail, END.0) {
             let Some(record) = tail.get(at..at + END.1) else { continue };
-            let Some(behind) = (tail.len() - at - END.1).checked_sub(usize::from(u16_at(record, 20))) else { continue };
-            if let Some(found) = Self::from_end_record(file, record, from + at as u64, behind as u64)? {
+            let Some(behind) =
+                (tail.len() - at - END.1).checked_sub(usize::from(u16_at(record, 20)))
+            else {
+                continue;
+            };
+            if let Some(found) =
+                Self::from_end_record(file, record, from + at as u64, behind as u64)?
+            {
                 return Ok(Some(found));
             }
         }
@@ -92,19 +100,29 @@ impl Directory {
     }
 
     /// Returns the directory that the end record at `at` points to, if there is one.
-    fn from_end_record(file: &mut (impl Read + Seek), record: &[u8], at: u64, behind: u64) -> io::Result<Option<Self>> {
+    fn from_end_record(
+        file: &mut (impl Read + Seek),
+        record: &[u8],
+        at: u64,
+        behind: u64,
+    ) -> io::Result<Option<Self>> {
         let (mut end, mut claimed) = (at, u64::from(u16_at(record, 10)));
-        let (mut bytes, mut offset) = (u64::from(u32_at(record, 12)), u64::from(u32_at(record, 16)));
+        let (mut bytes, mut offset) =
+            (u64::from(u32_at(record, 12)), u64::from(u32_at(record, 16)));
         if (claimed == 0xffff || bytes == ZIP64_MARKER || offset == ZIP64_MARKER)
             && let Some((large_at, large)) = zip64_end_record(file, at)?
         {
             (end, claimed) = (large_at, u64_at(&large, 32));
             (bytes, offset) = (u64_at(&large, 40), u64_at(&large, 48));
         }
-        // If the directory ends at this record, any difference from its declared offset is data before the archive. Otherwise use the declared offset.
+        // If the directory ends at this record, any difference from its declared offset is data
+        // before the archive. Otherwise use the declared offset.
         for start in [end.checked_sub(bytes), Some(offset)].into_iter().flatten() {
             let Some(before) = start.checked_sub(offset) else { continue };
-            if claimed == 0 || read_at(file, start, CENTRAL_HEADER.0.len())?.as_deref() == Some(CENTRAL_HEADER.0) {
+            if claimed == 0
+                || read_at(file, start, CENTRAL_HEADER.0.len())?.as_deref()
+                    == Some(CENTRAL_HEADER.0)
+            {
                 return Ok(Some(Self {
                     declared_entries: claimed,
                     leading_bytes: before,
@@ -120,26 +138,43 @@ impl Directory {
 
     /// Creates a directory that begins at `start` and has an unknown end.
     pub(in crate::bundle) fn starting_at(start: u64) -> Self {
-        Self { declared_entries: 0, leading_bytes: 0, trailing_bytes: 0, start, end: u64::MAX, next: start }
+        Self {
+            declared_entries: 0,
+            leading_bytes: 0,
+            trailing_bytes: 0,
+            start,
+            end: u64::MAX,
+            next: start,
+        }
     }
 
     /// Returns the next entry of a directory with an unknown end, or `None` if other data follows.
-    pub(in crate::bundle) fn next_if_present(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<CentralHeader>> {
+    pub(in crate::bundle) fn next_if_present(
+        &mut self,
+        file: &mut (impl Read + Seek),
+    ) -> io::Result<Option<CentralHeader>> {
         match record_at(file, self.next)? {
             NextRecord::Directory => self.next(file),
             NextRecord::Other | NextRecord::End => Ok(None),
         }
     }
 
-    /// Whether the entries read are followed by an end record that declares `number` entries and ends the archive.
-    pub(in crate::bundle) fn ends_the_archive(&self, file: &mut (impl Read + Seek), number: u64) -> io::Result<bool> {
+    /// Whether the entries read are followed by an end record that declares `number` entries and
+    /// ends the archive.
+    pub(in crate::bundle) fn ends_the_archive(
+        &self,
+        file: &mut (impl Read + Seek),
+        number: u64,
+    ) -> io::Result<bool> {
         let mut rest = Vec::new();
         let most = END_64.1 + LOCATOR_64.1 + END.1 + MAX_COMMENT_LEN;
         file.seek(SeekFrom::Start(self.next))?;
         file.take(most as u64 + 1).read_to_end(&mut rest)?;
         let large = rest.starts_with(END_64.0);
         let at = if large { END_64.1 + LOCATOR_64.1 } else { 0 };
-        let Some(record) = rest.get(at..).filter(|record| record.starts_with(END.0) && record.len() >= END.1) else {
+        let Some(record) =
+            rest.get(at..).filter(|record| record.starts_with(END.0) && record.len() >= END.1)
+        else {
             return Ok(false);
         };
         let claimed = if large { u64_at(&rest, 32) } else { u64::from(u16_at(record, 10)) };
@@ -147,13 +182,17 @@ impl Directory {
     }
 
     /// Returns the next entry. Fails if the directory contains other data.
-    pub(in crate::bundle) fn next(&mut self, file: &mut (impl Read + Seek)) -> io::Result<Option<CentralHeader>> {
+    pub(in crate::bundle) fn next(
+        &mut self,
+        file: &mut (impl Read + Seek),
+    ) -> io::Result<Option<CentralHeader>> {
         if self.next >= self.end {
             return Ok(None);
         }
         let damaged = || io::Error::other("something else stands there");
-        let head =
-            read_at(file, self.next, CENTRAL_HEADER.1)?.filter(|head| head.starts_with(CENTRAL_HEADER.0)).ok_or_else(damaged)?;
+        let head = read_at(file, self.next, CENTRAL_HEADER.1)?
+            .filter(|head| head.starts_with(CENTRAL_HEADER.0))
+            .ok_or_else(damaged)?;
         let (name, extra, comment) = (u16_at(&head, 28), u16_at(&head, 30), u16_at(&head, 32));
         let rest = usize::from(name) + usize::from(extra);
         let rest = read_at(file, self.next + CENTRAL_HEADER.1 as u64, rest)?.ok_or_else(damaged)?;
@@ -179,12 +218,22 @@ impl Directory {
 }
 
 /// Reads the local header at an offset, if there is one.
-pub(in crate::bundle) fn local_header_at(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<LocalHeader>> {
-    let Some(head) = read_at(file, at, LOCAL_HEADER.1)?.filter(|head| head.starts_with(LOCAL_HEADER.0)) else { return Ok(None) };
+pub(in crate::bundle) fn local_header_at(
+    file: &mut (impl Read + Seek),
+    at: u64,
+) -> io::Result<Option<LocalHeader>> {
+    let Some(head) =
+        read_at(file, at, LOCAL_HEADER.1)?.filter(|head| head.starts_with(LOCAL_HEADER.0))
+    else {
+        return Ok(None);
+    };
     let (name, extra) = (usize::from(u16_at(&head, 26)), usize::from(u16_at(&head, 28)));
-    let Some(rest) = read_at(file, at + LOCAL_HEADER.1 as u64, name + extra)? else { return Ok(None) };
+    let Some(rest) = read_at(file, at + LOCAL_HEADER.1 as u64, name + extra)? else {
+        return Ok(None);
+    };
     let Some((name, extra)) = rest.split_at_checked(name) else { return Ok(None) };
-    let [length, packed, _] = apply_zip64_extra([u64::from(u32_at(&head, 22)), u64::from(u32_at(&head, 18)), 0], extra);
+    let [length, packed, _] =
+        apply_zip64_extra([u64::from(u32_at(&head, 22)), u64::from(u32_at(&head, 18)), 0], extra);
     Ok(Some(LocalHeader {
         name: name.to_vec(),
         flags: u16_at(&head, 6),
@@ -207,7 +256,10 @@ pub(in crate::bundle) enum NextRecord {
 }
 
 /// Classifies the data at an offset where [`local_header_at`] finds no header.
-pub(in crate::bundle) fn record_at(file: &mut (impl Read + Seek), at: u64) -> io::Result<NextRecord> {
+pub(in crate::bundle) fn record_at(
+    file: &mut (impl Read + Seek),
+    at: u64,
+) -> io::Result<NextRecord> {
     Ok(match read_at(file, at, CENTRAL_HEADER.0.len())?.as_deref() {
         Some(head) if head == CENTRAL_HEADER.0 => NextRecord::Directory,
         Some(head) if head != LOCAL_HEADER.0 => NextRecord::Other,
@@ -215,7 +267,8 @@ pub(in crate::bundle) fn record_at(file: &mut (impl Read + Seek), at: u64) -> io
     })
 }
 
-/// The record that follows an entry if its checksum and sizes were unknown when the header was written (4.3.9).
+/// The record that follows an entry if its checksum and sizes were unknown when the header was
+/// written (4.3.9).
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::bundle) struct DataDescriptor {
     pub(in crate::bundle) crc32: u32,
@@ -223,19 +276,25 @@ pub(in crate::bundle) struct DataDescriptor {
     pub(in crate::bundle) end: u64,
 }
 
-/// Reads the data descriptor after an entry of `packed` compressed bytes, if there is one: with or without signature, Zip64 or not.
+/// Reads the data descriptor after an entry of `packed` compressed bytes, if there is one: with or
+/// without signature, Zip64 or not.
 pub(in crate::bundle) fn descriptor_at(
     file: &mut (impl Read + Seek),
     at: u64,
     packed: u64,
 ) -> io::Result<Option<DataDescriptor>> {
-    let signed = read_at(file, at, DESCRIPTOR_SIGNATURE.len())?.is_some_and(|head| head == DESCRIPTOR_SIGNATURE);
+    let signed = read_at(file, at, DESCRIPTOR_SIGNATURE.len())?
+        .is_some_and(|head| head == DESCRIPTOR_SIGNATURE);
     let begin = at.saturating_add(if signed { DESCRIPTOR_SIGNATURE.len() as u64 } else { 0 });
     for bytes in [12, 20] {
         let Some(found) = read_at(file, begin, bytes)? else { break };
-        let declared_size = if bytes == 12 { u64::from(u32_at(&found, 4)) } else { u64_at(&found, 4) };
+        let declared_size =
+            if bytes == 12 { u64::from(u32_at(&found, 4)) } else { u64_at(&found, 4) };
         if declared_size == packed {
-            return Ok(Some(DataDescriptor { crc32: u32_at(&found, 0), end: begin.saturating_add(bytes as u64) }));
+            return Ok(Some(DataDescriptor {
+                crc32: u32_at(&found, 0),
+                end: begin.saturating_add(bytes as u64),
+            }));
         }
     }
     Ok(None)
@@ -249,22 +308,30 @@ pub(in crate::bundle) fn reaches(file: &mut (impl Read + Seek), end: u64) -> io:
 /// Reads the Zip64 end record through the locator that precedes the ordinary end record.
 fn zip64_end_record(file: &mut (impl Read + Seek), at: u64) -> io::Result<Option<(u64, Vec<u8>)>> {
     let Some(locator) = at.checked_sub(LOCATOR_64.1 as u64) else { return Ok(None) };
-    let Some(found) = read_at(file, locator, LOCATOR_64.1)?.filter(|found| found.starts_with(LOCATOR_64.0)) else {
+    let Some(found) =
+        read_at(file, locator, LOCATOR_64.1)?.filter(|found| found.starts_with(LOCATOR_64.0))
+    else {
         return Ok(None);
     };
-    // Data before the archive shifts the locator's offset; the record is usually directly before the locator.
+    // Data before the archive shifts the locator's offset; the record is usually directly before
+    // the locator.
     for at in [u64_at(&found, 8), locator.saturating_sub(END_64.1 as u64)] {
-        if let Some(record) = read_at(file, at, END_64.1)?.filter(|record| record.starts_with(END_64.0)) {
+        if let Some(record) =
+            read_at(file, at, END_64.1)?.filter(|record| record.starts_with(END_64.0))
+        {
             return Ok(Some((at, record)));
         }
     }
     Ok(None)
 }
 
-/// Replaces the length, compressed length and offset by their values in the Zip64 extra field (4.5.3), where they overflow.
+/// Replaces the length, compressed length and offset by their values in the Zip64 extra field
+/// (4.5.3), where they overflow.
 fn apply_zip64_extra(mut sizes: [u64; 3], mut extra: &[u8]) -> [u64; 3] {
     while let Some((head, rest)) = extra.split_at_checked(4) {
-        let Some((field, rest)) = rest.split_at_checked(usize::from(u16_at(head, 2))) else { break };
+        let Some((field, rest)) = rest.split_at_checked(usize::from(u16_at(head, 2))) else {
+            break;
+        };
         if u16_at(head, 0) == 1 {
             let mut numbers = field.chunks_exact(8).map(|number| u64_at(number, 0));
             for size in sizes.iter_mut().filter(|size| **size == ZIP64_MARKER) {

@@ -1,4 +1,5 @@
-//! Reads zip archives through their central directory, and reports entries that other tools would read differently.
+//! Reads zip archives through their central directory, and reports entries that other tools would
+//! read differently.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -8,19 +9,28 @@ use std::{
 use flate2::bufread::DeflateDecoder;
 
 use super::{
-    zip_directory::{CentralHeader, DEFLATED, Directory, ENCRYPTED, HAS_DESCRIPTOR, LocalHeader, local_header_at},
+    zip_directory::{
+        CentralHeader, DEFLATED, Directory, ENCRYPTED, HAS_DESCRIPTOR, LocalHeader, local_header_at,
+    },
     zip_truncated::read_truncated,
 };
 use crate::{
-    bundle::{entry::Declared, parallel::Opened, path::display_path, stream::random_access::Bytes, walk::Walk},
+    bundle::{
+        entry::Declared, parallel::Opened, path::display_path, stream::random_access::Bytes,
+        walk::Walk,
+    },
     text::escape,
 };
 
-/// The offsets after an entry at which an unlisted entry may begin: directly, or after a data descriptor.
+/// The offsets after an entry at which an unlisted entry may begin: directly, or after a data
+/// descriptor.
 const DESCRIPTOR_SIZES: [u64; 5] = [0, 12, 16, 20, 24];
 
 /// Reads all entries. Fails with a message if nothing can be read.
-pub(in crate::bundle) fn read_zip<T>(archive: &Bytes, walk: &mut Walk<'_, T>) -> Result<(), String> {
+pub(in crate::bundle) fn read_zip<T>(
+    archive: &Bytes,
+    walk: &mut Walk<'_, T>,
+) -> Result<(), String> {
     let mut file = walk.tally.meter_file(walk.limits, archive.reader());
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
     walk.tally.set_input_len(archive.length());
@@ -31,10 +41,22 @@ pub(in crate::bundle) fn read_zip<T>(archive: &Bytes, walk: &mut Walk<'_, T>) ->
         };
     };
     if directory.leading_bytes > 0 {
-        walk.unread("", format!("{} bytes stand before the zip archive and were not read", directory.leading_bytes));
+        walk.unread(
+            "",
+            format!(
+                "{} bytes stand before the zip archive and were not read",
+                directory.leading_bytes
+            ),
+        );
     }
     if directory.trailing_bytes > 0 {
-        walk.unread("", format!("{} bytes stand behind the zip archive and were not read", directory.trailing_bytes));
+        walk.unread(
+            "",
+            format!(
+                "{} bytes stand behind the zip archive and were not read",
+                directory.trailing_bytes
+            ),
+        );
     }
     let mut taken = UsedRanges::default();
     let mut number = 0;
@@ -49,16 +71,26 @@ pub(in crate::bundle) fn read_zip<T>(archive: &Bytes, walk: &mut Walk<'_, T>) ->
             }
             Ok(None) => break,
             Err(error) => {
-                let rest = format!("the archive's directory is damaged behind entry {number}, the rest is missing");
+                let rest = format!(
+                    "the archive's directory is damaged behind entry {number}, the rest is missing"
+                );
                 walk.unread("", format!("{rest}: {}", failed(error)));
                 return Ok(());
             }
         }
     }
     if number != directory.declared_entries {
-        walk.unread("", format!("the archive's directory has {number} entries and says {}", directory.declared_entries));
+        walk.unread(
+            "",
+            format!(
+                "the archive's directory has {number} entries and says {}",
+                directory.declared_entries
+            ),
+        );
     }
-    for name in taken.unlisted(&mut file, directory.leading_bytes, directory.start).map_err(failed)? {
+    for name in
+        taken.unlisted(&mut file, directory.leading_bytes, directory.start).map_err(failed)?
+    {
         walk.unread(&name, "it lies in the archive and is not in its directory: it was not read");
     }
     Ok(())
@@ -72,13 +104,19 @@ fn read_listed<T>(
     taken: &mut UsedRanges,
     walk: &mut Walk<'_, T>,
 ) {
-    let path =
-        if listed.is_dos || !has_escapes(&listed.name) { normalize_separators(listed.name.clone()) } else { listed.name.clone() };
+    let path = if listed.is_dos || !has_escapes(&listed.name) {
+        normalize_separators(listed.name.clone())
+    } else {
+        listed.name.clone()
+    };
     let name = String::from_utf8_lossy(&path).into_owned();
     taken.listed.insert(listed.at);
     let local = match local_header_at(file, listed.at) {
         Ok(Some(local)) => local,
-        Ok(None) => return walk.unread(&name, "the archive's directory says that it lies where it does not"),
+        Ok(None) => {
+            return walk
+                .unread(&name, "the archive's directory says that it lies where it does not");
+        }
         Err(error) => return walk.unread(&name, escape(&error.to_string()).to_string()),
     };
     let why = match (local.content_offset.checked_add(listed.packed), listed.kind) {
@@ -98,27 +136,40 @@ fn read_listed<T>(
     }
     let claim = Declared { length: listed.length, crc32: Some(listed.crc32) };
     let content = archive.slice(local.content_offset, listed.packed);
-    let unpacking = if listed.method == DEFLATED { listed.packed.saturating_mul(DECOMPRESSION_COST) } else { 0 };
-    walk.parallel_entry(&path, Some(claim), listed.length.saturating_add(unpacking), move |tally, limits| {
-        let packed = BufReader::with_capacity(BUFFER_BYTES, tally.meter_file(limits, content.reader()));
-        Ok(match listed.method {
-            DEFLATED => Opened { stream: Box::new(DeflateDecoder::new(packed)), bytes: None },
-            _ => Opened { stream: Box::new(packed), bytes: Some(content.clone()) },
-        })
-    });
+    let unpacking = if listed.method == DEFLATED {
+        listed.packed.saturating_mul(DECOMPRESSION_COST)
+    } else {
+        0
+    };
+    walk.parallel_entry(
+        &path,
+        Some(claim),
+        listed.length.saturating_add(unpacking),
+        move |tally, limits| {
+            let packed =
+                BufReader::with_capacity(BUFFER_BYTES, tally.meter_file(limits, content.reader()));
+            Ok(match listed.method {
+                DEFLATED => Opened { stream: Box::new(DeflateDecoder::new(packed)), bytes: None },
+                _ => Opened { stream: Box::new(packed), bytes: Some(content.clone()) },
+            })
+        },
+    );
 }
 
-/// The cost of decompressing one byte, in bytes read. Of two equally long logs, the one that compresses worse takes a third longer.
+/// The cost of decompressing one byte, in bytes read. Of two equally long logs, the one that
+/// compresses worse takes a third longer.
 const DECOMPRESSION_COST: u64 = 8;
 /// Bytes of the archive that are read at once.
 const BUFFER_BYTES: usize = 64 * 1024;
 
-/// Whether a name contains systemd escapes, as in `dev-disk-by\x2dlabel`. On Unix, hardly any other name contains a `\`.
+/// Whether a name contains systemd escapes, as in `dev-disk-by\x2dlabel`. On Unix, hardly any other
+/// name contains a `\`.
 fn has_escapes(name: &[u8]) -> bool {
     name.windows(4).any(|part| matches!(part, [b'\\', b'x', high, low] if high.is_ascii_hexdigit() && low.is_ascii_hexdigit()))
 }
 
-/// Converts backslashes to `/` in a path that has no `/`. Old Windows programs write backslashes although APPNOTE 4.4.17 forbids it, and some of them claim to run on Unix.
+/// Converts backslashes to `/` in a path that has no `/`. Old Windows programs write backslashes
+/// although APPNOTE 4.4.17 forbids it, and some of them claim to run on Unix.
 pub(in crate::bundle) fn normalize_separators(mut path: Vec<u8>) -> Vec<u8> {
     if !path.contains(&b'/') {
         path.iter_mut().filter(|b| **b == b'\\').for_each(|b| *b = b'/');
@@ -126,7 +177,8 @@ pub(in crate::bundle) fn normalize_separators(mut path: Vec<u8>) -> Vec<u8> {
     path
 }
 
-/// Describes a mismatch between an entry's local header and the central directory. Streaming tools follow the local header and would see different content.
+/// Describes a mismatch between an entry's local header and the central directory. Streaming tools
+/// follow the local header and would see different content.
 fn header_mismatch(listed: &CentralHeader, local: &LocalHeader) -> Option<String> {
     let sums_follow = (listed.flags | local.flags) & HAS_DESCRIPTOR != 0;
     let mismatch = if listed.name != local.name {
@@ -143,13 +195,18 @@ fn header_mismatch(listed: &CentralHeader, local: &LocalHeader) -> Option<String
     } else {
         return None;
     };
-    Some(format!("the header before it contradicts the archive's directory ({mismatch}): programs read different things from it"))
+    Some(format!(
+        "the header before it contradicts the archive's directory ({mismatch}): programs read different things from it"
+    ))
 }
 
-/// Returns the reason why a valid entry cannot be read: encryption or an unsupported compression method.
+/// Returns the reason why a valid entry cannot be read: encryption or an unsupported compression
+/// method.
 pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<String> {
     if flags & ENCRYPTED != 0 || method == 99 {
-        return Some("it is encrypted: unpack the archive with its password, and give the folder".to_owned());
+        return Some(
+            "it is encrypted: unpack the archive with its password, and give the folder".to_owned(),
+        );
     }
     let name = match method {
         0 | DEFLATED => return None,
@@ -162,7 +219,9 @@ pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<String> {
         98 => "PPMd",
         _ => "an unknown method",
     };
-    Some(format!("it is compressed by {name} ({method}), which is not read in a zip archive: unpack it, and give the folder"))
+    Some(format!(
+        "it is compressed by {name} ({method}), which is not read in a zip archive: unpack it, and give the folder"
+    ))
 }
 
 /// The byte ranges of the archive that belong to an entry, as start and end.
@@ -185,14 +244,22 @@ impl UsedRanges {
         true
     }
 
-    /// Returns the names of entries found between the listed entries but missing from the central directory.
-    fn unlisted(&self, file: &mut (impl Read + Seek), begin: u64, end: u64) -> io::Result<Vec<String>> {
+    /// Returns the names of entries found between the listed entries but missing from the central
+    /// directory.
+    fn unlisted(
+        &self,
+        file: &mut (impl Read + Seek),
+        begin: u64,
+        end: u64,
+    ) -> io::Result<Vec<String>> {
         let ends = [begin].into_iter().chain(self.ranges.values().copied());
         let starts = self.ranges.keys().copied().chain([end]);
         let mut names = Vec::new();
         for (from, to) in ends.zip(starts) {
             for at in DESCRIPTOR_SIZES.iter().map(|more| from + more).filter(|at| *at < to) {
-                if let Some(local) = local_header_at(file, at)?.filter(|_| !self.listed.contains(&at)) {
+                if let Some(local) =
+                    local_header_at(file, at)?.filter(|_| !self.listed.contains(&at))
+                {
                     names.push(String::from_utf8_lossy(&local.name).into_owned());
                     break;
                 }

@@ -1,4 +1,5 @@
-//! Reads a streamed zip archive that is too large to buffer: reads the entries sequentially, then checks them against the central directory.
+//! Reads a streamed zip archive that is too large to buffer: reads the entries sequentially, then
+//! checks them against the central directory.
 
 use std::io::{self, Read, Seek};
 
@@ -12,11 +13,16 @@ use crate::{
 };
 
 /// Reads all available entries. Fails with a message if nothing can be read.
-pub(in crate::bundle) fn read_stream<T>(stream: impl Read, walk: &mut Walk<'_, T>) -> Result<(), String> {
+pub(in crate::bundle) fn read_stream<T>(
+    stream: impl Read,
+    walk: &mut Walk<'_, T>,
+) -> Result<(), String> {
     let mut stream = Forward::new(stream);
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
     match read_in_order(&mut stream, walk).map_err(failed)? {
-        Stop::NoEntries => return Err("no entry stands at its beginning: give it as an input of its own".into()),
+        Stop::NoEntries => {
+            return Err("no entry stands at its beginning: give it as an input of its own".into());
+        }
         Stop::LimitReached => {}
         Stop::Broken(stopped) => walk.unread("", format!("{TRUNCATED_NOTE}; {stopped}")),
         Stop::Directory(read) => {
@@ -35,7 +41,8 @@ pub(in crate::bundle) fn read_stream<T>(stream: impl Read, walk: &mut Walk<'_, T
     Ok(())
 }
 
-/// Whether the central directory matches the entries that were read, so that tools that use it would see the same files.
+/// Whether the central directory matches the entries that were read, so that tools that use it
+/// would see the same files.
 fn directory_matches(stream: &mut (impl Read + Seek), read: ScannedEntries) -> io::Result<bool> {
     let ScannedEntries { mut entries, end, .. } = read;
     let mut directory = Directory::starting_at(end);
@@ -66,7 +73,10 @@ mod tests {
     use crate::bundle::{Contents, Limits, Lines, walk::EntryParser};
 
     /// Two logs in a folder: packed into a stream, and into a file.
-    const ARCHIVES: [&[u8]; 2] = [include_bytes!("zip_truncated/sums-follow.zip"), include_bytes!("zip_truncated/sized.zip")];
+    const ARCHIVES: [&[u8]; 2] = [
+        include_bytes!("zip_truncated/sums-follow.zip"),
+        include_bytes!("zip_truncated/sized.zip"),
+    ];
 
     fn read(bytes: &[u8]) -> Contents<()> {
         let limits = Limits::default();
@@ -89,7 +99,11 @@ mod tests {
     fn a_matching_directory_produces_no_notes() {
         for archive in ARCHIVES {
             let contents = read(archive);
-            assert!(contents.unread.is_empty() && contents.entries.len() == 2, "{:?}", contents.unread);
+            assert!(
+                contents.unread.is_empty() && contents.entries.len() == 2,
+                "{:?}",
+                contents.unread
+            );
         }
     }
 
@@ -103,8 +117,10 @@ mod tests {
                 bytes
             };
             let end = archive.len() - 22;
-            // Alters the method, checksum, length, offset, name, entry count and file type (link), and appends data.
-            let link = [altered(at + 5, 3), altered(at + 41, 0xa1)].map(|bytes| bytes[at..at + 46].to_vec());
+            // Alters the method, checksum, length, offset, name, entry count and file type (link),
+            // and appends data.
+            let link = [altered(at + 5, 3), altered(at + 41, 0xa1)]
+                .map(|bytes| bytes[at..at + 46].to_vec());
             let mut linked = archive.to_vec();
             linked[at + 5] = link[0][5];
             linked[at + 41] = link[1][41];
@@ -119,7 +135,11 @@ mod tests {
                 [archive, b"<html>"].concat(),
             ];
             for (number, bytes) in cases.iter().enumerate() {
-                assert!(notes(bytes).contains("give it as an input of its own"), "case {number}: {:?}", notes(bytes));
+                assert!(
+                    notes(bytes).contains("give it as an input of its own"),
+                    "case {number}: {:?}",
+                    notes(bytes)
+                );
                 assert_eq!(read(bytes).entries.len(), 2, "case {number}");
             }
         }
@@ -132,9 +152,16 @@ mod tests {
             for (at, bit) in (0..archive.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {
                 let mut bytes = archive.to_vec();
                 bytes[at] ^= 1 << bit;
-                if read_stream(bytes.as_slice(), &mut Walk::new(&Limits::default(), EntryParser::Sequential(&mut |_| ()))).is_ok()
+                if read_stream(
+                    bytes.as_slice(),
+                    &mut Walk::new(&Limits::default(), EntryParser::Sequential(&mut |_| ())),
+                )
+                .is_ok()
                 {
-                    assert!(!notes(&bytes).is_empty() || read(&bytes).digest == whole, "bit {bit} of byte {at}");
+                    assert!(
+                        !notes(&bytes).is_empty() || read(&bytes).digest == whole,
+                        "bit {bit} of byte {at}"
+                    );
                 }
             }
         }

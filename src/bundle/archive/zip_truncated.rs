@@ -1,4 +1,5 @@
-//! Reads a zip archive without its central directory, which is missing or not yet available. Follows the local headers from the start, for as long as each entry's end can be determined.
+//! Reads a zip archive without its central directory, which is missing or not yet available.
+//! Follows the local headers from the start, for as long as each entry's end can be determined.
 
 use std::{
     collections::BTreeMap,
@@ -9,8 +10,8 @@ use flate2::{CrcReader, bufread::DeflateDecoder};
 
 use super::{
     zip_directory::{
-        DEFLATED, ENCRYPTED, HAS_DESCRIPTOR, LocalHeader, MIN_DESCRIPTOR_BYTES, NextRecord, descriptor_at, local_header_at,
-        reaches, record_at,
+        DEFLATED, ENCRYPTED, HAS_DESCRIPTOR, LocalHeader, MIN_DESCRIPTOR_BYTES, NextRecord,
+        descriptor_at, local_header_at, reaches, record_at,
     },
     zip_file::{normalize_separators, unreadable},
 };
@@ -51,14 +52,21 @@ pub(in crate::bundle) struct ScannedEntries {
     pub(in crate::bundle) end: u64,
 }
 
-/// Reads all available entries of a truncated archive. Returns false if the data does not begin with an entry.
+/// Reads all available entries of a truncated archive. Returns false if the data does not begin
+/// with an entry.
 ///
-/// Only the central directory records links, devices and the creating system, so a link is read as a file that contains its target.
-pub(in crate::bundle) fn read_truncated<T>(file: &mut (impl Read + Seek), walk: &mut Walk<'_, T>) -> io::Result<bool> {
+/// Only the central directory records links, devices and the creating system, so a link is read as
+/// a file that contains its target.
+pub(in crate::bundle) fn read_truncated<T>(
+    file: &mut (impl Read + Seek),
+    walk: &mut Walk<'_, T>,
+) -> io::Result<bool> {
     let stopped = match read_in_order(file, walk)? {
         Stop::NoEntries => return Ok(false),
         Stop::LimitReached => return Ok(true),
-        Stop::Directory(ScannedEntries { last, .. }) => format!("behind {last} the directory begins: no entry is missing"),
+        Stop::Directory(ScannedEntries { last, .. }) => {
+            format!("behind {last} the directory begins: no entry is missing")
+        }
         Stop::Broken(stopped) => stopped,
     };
     walk.unread("", format!("{TRUNCATED_NOTE}; {stopped}"));
@@ -69,7 +77,10 @@ pub(in crate::bundle) fn read_truncated<T>(file: &mut (impl Read + Seek), walk: 
 pub(in crate::bundle) const TRUNCATED_NOTE: &str = "the archive is cut off: its directory, which stands at the end, is missing or in part, and each entry was read by its own header";
 
 /// Reads the entries sequentially from the start.
-pub(in crate::bundle) fn read_in_order<T>(file: &mut (impl Read + Seek), walk: &mut Walk<'_, T>) -> io::Result<Stop> {
+pub(in crate::bundle) fn read_in_order<T>(
+    file: &mut (impl Read + Seek),
+    walk: &mut Walk<'_, T>,
+) -> io::Result<Stop> {
     let (mut at, mut last) = (0, None);
     let mut entries = BTreeMap::new();
     loop {
@@ -77,8 +88,12 @@ pub(in crate::bundle) fn read_in_order<T>(file: &mut (impl Read + Seek), walk: &
             let Some(last) = last.as_deref().map(display_path) else { return Ok(Stop::NoEntries) };
             return Ok(match record_at(file, at)? {
                 NextRecord::Directory => Stop::Directory(ScannedEntries { entries, last, end: at }),
-                NextRecord::End => Stop::Broken(format!("it ends behind {last}, what followed is missing")),
-                NextRecord::Other => Stop::Broken(format!("something else stands behind {last}, the rest is missing")),
+                NextRecord::End => {
+                    Stop::Broken(format!("it ends behind {last}, what followed is missing"))
+                }
+                NextRecord::Other => Stop::Broken(format!(
+                    "something else stands behind {last}, the rest is missing"
+                )),
             });
         };
         if walk.is_full() {
@@ -91,15 +106,28 @@ pub(in crate::bundle) fn read_in_order<T>(file: &mut (impl Read + Seek), walk: &
                 entries.insert(at, local);
                 (at, last) = (end, Some(name));
             }
-            End::Cut => return Ok(Stop::Broken(format!("it ends in {}, the rest is missing", display_path(&name)))),
+            End::Cut => {
+                return Ok(Stop::Broken(format!(
+                    "it ends in {}, the rest is missing",
+                    display_path(&name)
+                )));
+            }
             End::Unknown => {
-                return Ok(Stop::Broken(format!("nothing shows where {} ends, the rest was not read", display_path(&name))));
+                return Ok(Stop::Broken(format!(
+                    "nothing shows where {} ends, the rest was not read",
+                    display_path(&name)
+                )));
             }
         }
     }
 }
 
-fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut LocalHeader, path: &[u8], walk: &mut Walk<'_, T>) -> io::Result<End> {
+fn read_entry<T>(
+    file: &mut (impl Read + Seek),
+    local: &mut LocalHeader,
+    path: &[u8],
+    walk: &mut Walk<'_, T>,
+) -> io::Result<End> {
     let name = String::from_utf8_lossy(path);
     let sums_follow = local.flags & HAS_DESCRIPTOR != 0;
     if sums_follow && local.method == DEFLATED && local.flags & ENCRYPTED == 0 {
@@ -120,7 +148,8 @@ fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut LocalHeader, path: &
     } else {
         file.seek(SeekFrom::Start(local.content_offset))?;
         let crc32 = (!sums_follow || local.crc32 != 0).then_some(local.crc32);
-        let claim = (!sums_follow || local.length > 0).then_some(Declared { length: local.length, crc32 });
+        let claim =
+            (!sums_follow || local.length > 0).then_some(Declared { length: local.length, crc32 });
         let packed = BufReader::new(file.take(local.packed));
         match local.method {
             DEFLATED => walk.entry(path, claim, &mut DeflateDecoder::new(packed)),
@@ -141,7 +170,8 @@ fn read_entry<T>(file: &mut (impl Read + Seek), local: &mut LocalHeader, path: &
     })
 }
 
-/// Reads an entry that has its lengths and checksum in a trailing data descriptor. The deflate stream itself marks the end.
+/// Reads an entry that has its lengths and checksum in a trailing data descriptor. The deflate
+/// stream itself marks the end.
 fn read_unsized<T>(
     file: &mut (impl Read + Seek),
     local: &mut LocalHeader,
@@ -153,7 +183,8 @@ fn read_unsized<T>(
     let is_folder = path.ends_with(b"/");
     if is_folder {
         walk.folder(path);
-        // Some writers give a folder an empty deflate stream. A limit reached here is reported at the next entry.
+        // Some writers give a folder an empty deflate stream. A limit reached here is reported at
+        // the next entry.
         let _ = Counted::new(&mut stream, &walk.tally, walk.limits, false).drain();
     } else {
         walk.entry(path, None, &mut stream);
@@ -162,7 +193,11 @@ fn read_unsized<T>(
     (local.length, local.packed, local.crc32) = (stream.get_ref().total_out(), packed, crc32);
     let end = local.content_offset.saturating_add(packed);
     let Some(sums) = descriptor_at(file, end, packed)? else {
-        return Ok(if reaches(file, end.saturating_add(MIN_DESCRIPTOR_BYTES))? { End::Unknown } else { End::Cut });
+        return Ok(if reaches(file, end.saturating_add(MIN_DESCRIPTOR_BYTES))? {
+            End::Unknown
+        } else {
+            End::Cut
+        });
     };
     if !is_folder && sums.crc32 != crc32 {
         walk.cut(&String::from_utf8_lossy(path), CHECKSUM_MISMATCH);
@@ -173,9 +208,13 @@ fn read_unsized<T>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::{Contents, Limits, archive::zip_file::read_zip, stream::random_access::Bytes, walk::EntryParser};
+    use crate::bundle::{
+        Contents, Limits, archive::zip_file::read_zip, stream::random_access::Bytes,
+        walk::EntryParser,
+    };
 
-    /// `a/one.log` and `a/two.log`, containing `one` and `two`. Written to a stream by Python's zipfile, so each has a data descriptor.
+    /// `a/one.log` and `a/two.log`, containing `one` and `two`. Written to a stream by Python's
+    /// zipfile, so each has a data descriptor.
     const SUMS_FOLLOW: &[u8] = include_bytes!("zip_truncated/sums-follow.zip");
     /// The two logs of `SUMS_FOLLOW`, written to a file, so without data descriptors.
     const SIZED: &[u8] = include_bytes!("zip_truncated/sized.zip");
@@ -205,8 +244,16 @@ mod tests {
                     assert_eq!(most, 0, "{cut}: what less showed, more does not");
                     continue;
                 };
-                assert!(part.unread.iter().any(|it| it.why.contains("the archive is cut off")), "{cut}: {:?}", part.unread);
-                let read = part.entries.iter().filter(|entry| whole.entries.iter().any(|it| it.content == entry.content)).count();
+                assert!(
+                    part.unread.iter().any(|it| it.why.contains("the archive is cut off")),
+                    "{cut}: {:?}",
+                    part.unread
+                );
+                let read = part
+                    .entries
+                    .iter()
+                    .filter(|entry| whole.entries.iter().any(|it| it.content == entry.content))
+                    .count();
                 assert!(read >= most, "{cut}: {read} after {most}");
                 most = read;
             }
@@ -215,7 +262,9 @@ mod tests {
             let part = read(&archive[..archive.len() - 1]).unwrap();
             assert_eq!(part.digest, whole.digest);
             assert!(
-                part.unread[0].why.ends_with("behind a/two.log the directory begins: no entry is missing"),
+                part.unread[0]
+                    .why
+                    .ends_with("behind a/two.log the directory begins: no entry is missing"),
                 "{:?}",
                 part.unread
             );
@@ -230,7 +279,10 @@ mod tests {
         let contents = read(&bytes).unwrap();
         assert_eq!(contents.entries.len(), 2);
         assert!(
-            contents.unread.iter().any(|it| it.path.raw() == "one.log" && it.why == CHECKSUM_MISMATCH),
+            contents
+                .unread
+                .iter()
+                .any(|it| it.path.raw() == "one.log" && it.why == CHECKSUM_MISMATCH),
             "{:?}",
             contents.unread
         );

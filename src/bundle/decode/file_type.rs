@@ -1,4 +1,5 @@
-//! Detects an entry's file type from its first bytes. For an unreadable type, describes it and suggests what to ask for instead.
+//! Detects an entry's file type from its first bytes. For an unreadable type, describes it and
+//! suggests what to ask for instead.
 
 use super::{encoding::detect_utf16, mail::is_mail};
 use crate::bundle::archive::compression::Compression;
@@ -32,14 +33,15 @@ impl Archive {
 const IMAGE: &str = "an image, which is not read: ask for the text, that is the command that is seen in it, with its output";
 const WAL: &str = "a write-ahead log of etcd, binary data: ask for `ls -l` of its folder and the log of the member";
 const SNAP: &str = "a snapshot of etcd's old store, binary data: ask for `ls -l` of its folder and the log of the member";
-const DB: &str =
-    "a database of etcd, binary data: ask for `etcdutl snapshot status FILE -w json` or `etcdctl snapshot status FILE -w json`";
+const DB: &str = "a database of etcd, binary data: ask for `etcdutl snapshot status FILE -w json` or `etcdctl snapshot status FILE -w json`";
 const SQLITE: &str = "a database of SQLite: binary data";
 const PROGRAM: &str = "a program";
-const SPLIT: &str = "the first part of a split zip archive: unpack all parts together, and give the folder";
+const SPLIT: &str =
+    "the first part of a split zip archive: unpack all parts together, and give the folder";
 const EMPTY_ZIP: &str = "an empty zip archive";
 const ZEROS: &str = "only NUL bytes";
-const OFFICE: &str = "a document of an office program: ask for the text, copied out of it into a plain file";
+const OFFICE: &str =
+    "a document of an office program: ask for the text, copied out of it into a plain file";
 
 /// Minimum length of a first line that counts as proof of text, in bytes.
 const MIN_FIRST_LINE_BYTES: usize = 16;
@@ -60,8 +62,14 @@ const MAGIC: &[(&[u8], &str)] = &[
     (b"{\\rtf", OFFICE),
     (b"\xff\xfe\0\0", "UTF-32 text (save it as UTF-8)"),
     (b"LPKSHHRH", "a binary journal: ask for `journalctl --file FILE -o short-iso`"),
-    (b"\xd4\xc3\xb2\xa1", "a packet capture: ask for `tcpdump -nr FILE` of the minutes in question"),
-    (b"\x0a\x0d\x0d\x0a", "a packet capture: ask for `tcpdump -nr FILE` of the minutes in question"),
+    (
+        b"\xd4\xc3\xb2\xa1",
+        "a packet capture: ask for `tcpdump -nr FILE` of the minutes in question",
+    ),
+    (
+        b"\x0a\x0d\x0d\x0a",
+        "a packet capture: ask for `tcpdump -nr FILE` of the minutes in question",
+    ),
     (b"SQLite format 3\0", SQLITE),
 ];
 
@@ -91,12 +99,17 @@ pub(in crate::bundle) fn detect_content(head: &[u8]) -> Content {
     if is_mail(head) {
         return Content::Mail;
     }
-    // A power cut leaves a run of NULs in a log, after complete lines. Other data with many control characters is not a log.
+    // A power cut leaves a run of NULs in a log, after complete lines. Other data with many control
+    // characters is not a log.
     if begins_with_a_line(head) {
         return Content::Text;
     }
     let control = head.iter().filter(|b| **b < 9 || (14..32).contains(*b) && **b != 27).count();
-    if control * 4 > head.len() || looks_random(head, control) { Content::Other("binary data") } else { Content::Text }
+    if control * 4 > head.len() || looks_random(head, control) {
+        Content::Other("binary data")
+    } else {
+        Content::Text
+    }
 }
 
 /// Detects the type of the data after a hole of NULs. Only text is accepted there.
@@ -113,25 +126,36 @@ pub(in crate::bundle) fn is_type_without_evidence(why: &str) -> bool {
     [WAL, SNAP, DB, SQLITE, PROGRAM, EMPTY_ZIP].iter().any(|what| why.starts_with(what))
 }
 
-/// Whether the bytes are as evenly distributed as compressed or encrypted data, in which a tenth are control characters and half are not ASCII. No text in any encoding has so many of both.
+/// Whether the bytes are as evenly distributed as compressed or encrypted data, in which a tenth
+/// are control characters and half are not ASCII. No text in any encoding has so many of both.
 fn looks_random(head: &[u8], control: usize) -> bool {
     const MIN_SAMPLE_BYTES: usize = 256;
     let high = head.iter().filter(|byte| **byte >= 0x80).count();
     // The last character may be cut.
-    let is_utf8 = || str::from_utf8(head).map_or_else(|error| error.error_len().is_none(), |_| true);
-    head.len() >= MIN_SAMPLE_BYTES && control * 20 > head.len() && high * 3 > head.len() && !is_utf8()
+    let is_utf8 =
+        || str::from_utf8(head).map_or_else(|error| error.error_len().is_none(), |_| true);
+    head.len() >= MIN_SAMPLE_BYTES
+        && control * 20 > head.len()
+        && high * 3 > head.len()
+        && !is_utf8()
 }
 
 /// Whether the first line is complete, long enough and printable ASCII.
 fn begins_with_a_line(head: &[u8]) -> bool {
     let line = head.split(|b| *b == b'\n').next().filter(|line| line.len() < head.len());
-    line.is_some_and(|line| line.len() >= MIN_FIRST_LINE_BYTES && line.iter().all(|b| matches!(*b, b'\t' | b'\r' | b' '..=b'~')))
+    line.is_some_and(|line| {
+        line.len() >= MIN_FIRST_LINE_BYTES
+            && line.iter().all(|b| matches!(*b, b'\t' | b'\r' | b' '..=b'~'))
+    })
 }
 
-/// Whether the data is an HTML document. Sites send a login page instead of a file if the user is not logged in.
+/// Whether the data is an HTML document. Sites send a login page instead of a file if the user is
+/// not logged in.
 pub(in crate::bundle) fn is_html_document(head: &[u8]) -> bool {
     let begin = head.trim_ascii_start();
-    [b"<!doctype html".as_slice(), b"<html"].iter().any(|tag| begin.get(..tag.len()).is_some_and(|b| b.eq_ignore_ascii_case(tag)))
+    [b"<!doctype html".as_slice(), b"<html"]
+        .iter()
+        .any(|tag| begin.get(..tag.len()).is_some_and(|b| b.eq_ignore_ascii_case(tag)))
 }
 
 /// POSIX and GNU tar write `ustar` at byte 257 of the first header.
@@ -139,26 +163,40 @@ pub(in crate::bundle) fn is_tar(head: &[u8]) -> bool {
     head.get(257..262) == Some(b"ustar")
 }
 
-/// Whether the data is an empty tar archive: two blocks of zeros. A log with a leading hole looks the same, so the file name decides.
+/// Whether the data is an empty tar archive: two blocks of zeros. A log with a leading hole looks
+/// the same, so the file name decides.
 pub(in crate::bundle) fn is_empty_tar(name: &str, head: &[u8]) -> bool {
     let is_called_so = name.rsplit('.').take(2).any(|ending| ["tar", "tgz"].contains(&ending));
     is_called_so && head.len() >= 1024 && head.iter().all(|byte| *byte == 0)
 }
 
-/// Detects Word, Excel, PowerPoint and OpenDocument files: zip archives recognizable by their first entry.
+/// Detects Word, Excel, PowerPoint and OpenDocument files: zip archives recognizable by their first
+/// entry.
 pub(in crate::bundle) fn detect_office_document(head: &[u8]) -> Option<&'static str> {
     let first = head.strip_prefix(b"PK\x03\x04")?.get(26..)?;
-    let names: [&[u8]; 7] =
-        [b"[Content_Types].xml", b"_rels/", b"docProps/", b"word/", b"xl/", b"ppt/", b"mimetypeapplication/vnd."];
-    let is_named = |name: &&[u8]| first.starts_with(name) || (name.starts_with(b"mimetype") && first.starts_with(b"mimetype"));
+    let names: [&[u8]; 7] = [
+        b"[Content_Types].xml",
+        b"_rels/",
+        b"docProps/",
+        b"word/",
+        b"xl/",
+        b"ppt/",
+        b"mimetypeapplication/vnd.",
+    ];
+    let is_named = |name: &&[u8]| {
+        first.starts_with(name) || (name.starts_with(b"mimetype") && first.starts_with(b"mimetype"))
+    };
     names.iter().any(is_named).then_some(OFFICE)
 }
 
-/// Detects etcd's data files. A WAL starts with an eight-byte length and a checksum record (type 4). A v2 store snapshot is a checksum and one JSON field. A bbolt database has its magic number in the first page.
+/// Detects etcd's data files. A WAL starts with an eight-byte length and a checksum record (type
+/// 4). A v2 store snapshot is a checksum and one JSON field. A bbolt database has its magic number
+/// in the first page.
 fn detect_etcd_data(head: &[u8]) -> Option<&'static str> {
     let is_wal = head.get(8..11) == Some(b"\x08\x04\x10") && head.get(2..7) == Some(&[0; 5]);
     let is_snap = || {
-        let field = head.strip_prefix(b"\x08")?.iter().skip(1).take(5).position(|b| *b == 0x12)? + 2;
+        let field =
+            head.strip_prefix(b"\x08")?.iter().skip(1).take(5).position(|b| *b == 0x12)? + 2;
         let json = head.get(field + 1..)?.iter().take(12).position(|b| *b == b'{')?;
         head.get(field + 1 + json..)?.starts_with(b"{\"").then_some(SNAP)
     };
@@ -171,7 +209,9 @@ fn detect_etcd_data(head: &[u8]) -> Option<&'static str> {
 fn detect_elf(head: &[u8]) -> Option<&'static str> {
     let kind = head.strip_prefix(b"\x7fELF")?.get(12).copied();
     Some(match kind {
-        Some(4) => "a core dump: ask for the log of the minutes before it, which has the panic and its stack",
+        Some(4) => {
+            "a core dump: ask for the log of the minutes before it, which has the panic and its stack"
+        }
         _ => PROGRAM,
     })
 }
@@ -210,7 +250,10 @@ mod tests {
             ([[b'x'; 257].as_slice(), b"ustar\x0000"].concat(), "a tar archive"),
             (b"\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0 \0\0\0\0\0\0\0".to_vec(), WAL),
             (b"\x0e\0\0\0\0\0\0\x82\x08\x04\x10\xbb\x81\xc7\xfc\x05".to_vec(), WAL),
-            (b"\x08\xf5\xd3\xf9\xd9\x0b\x12\xca7\x0a\xb27{\"Root\":{\"Path\":\"/\",".to_vec(), SNAP),
+            (
+                b"\x08\xf5\xd3\xf9\xd9\x0b\x12\xca7\x0a\xb27{\"Root\":{\"Path\":\"/\",".to_vec(),
+                SNAP,
+            ),
             ([[0; 16].as_slice(), b"\xed\xda\x0c\xed\x02\0\0\0"].concat(), DB),
         ] {
             assert_eq!(describe(&head), expected);
@@ -226,9 +269,13 @@ mod tests {
         let log = b"Aug 28 09:36:01 db-1 etcd: open wal error\n".as_slice();
         assert_eq!(describe(&[log, &[0; 900]].concat()), "text");
         assert_eq!(describe(&[0; 1024]), "binary data");
-        assert_eq!(describe(&[b"\x7fa line of words\n".as_slice(), &[0; 900]].concat()), "binary data");
+        assert_eq!(
+            describe(&[b"\x7fa line of words\n".as_slice(), &[0; 900]].concat()),
+            "binary data"
+        );
         // A later part of a split archive.
-        let packed: Vec<u8> = (0..1024u32).map(|at| (at.wrapping_mul(2_654_435_761) >> 24) as u8).collect();
+        let packed: Vec<u8> =
+            (0..1024u32).map(|at| (at.wrapping_mul(2_654_435_761) >> 24) as u8).collect();
         assert_eq!(describe(&packed), "binary data");
         assert_eq!(describe(&"\u{1b}[1m磁盘\u{8} 慢\n".repeat(60).into_bytes()), "text");
     }

@@ -1,4 +1,5 @@
-//! Extracts the visible text from HTML: logs saved from a browser, copied with formatting, or sent by a mail program.
+//! Extracts the visible text from HTML: logs saved from a browser, copied with formatting, or sent
+//! by a mail program.
 
 use std::io::{self, Read};
 
@@ -11,7 +12,8 @@ const MAX_NAME_LEN: usize = 16;
 /// Maximum number of consecutive spaces that are kept.
 const MAX_BLANKS: usize = 1024;
 
-/// The first tags of an HTML document and of a copied fragment. A fragment's first tag must have a class, style or charset, because Markdown may also begin with a tag, and its line breaks matter.
+/// The first tags of an HTML document and of a copied fragment. A fragment's first tag must have a
+/// class, style or charset, because Markdown may also begin with a tag, and its line breaks matter.
 const DOCUMENT_STARTS: &[&[u8]] = &[b"<!doctype html", b"<html", b"<!--startfragment"];
 const FRAGMENT_STARTS: &[&[u8]] = &[b"<table", b"<div", b"<span", b"<p ", b"<pre", b"<meta"];
 
@@ -89,12 +91,16 @@ const ENTITIES: &[(&[u8], &str)] = &[
 /// Whether the first bytes indicate an HTML document or fragment.
 pub(in crate::bundle) fn is_html(head: &[u8]) -> bool {
     let begin = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(head).trim_ascii_start();
-    let begins =
-        |tags: &[&[u8]]| tags.iter().any(|tag| begin.get(..tag.len()).is_some_and(|found| found.eq_ignore_ascii_case(tag)));
+    let begins = |tags: &[&[u8]]| {
+        tags.iter()
+            .any(|tag| begin.get(..tag.len()).is_some_and(|found| found.eq_ignore_ascii_case(tag)))
+    };
     let tag = begin.split(|byte| *byte == b'>').next().unwrap_or_default();
     let has = |sign: &str| memchr::memmem::find(tag, sign.as_bytes()).is_some();
-    let is_copy = || begins(FRAGMENT_STARTS) && (has(" class=") || has(" style=") || has(" charset="));
-    (begins(DOCUMENT_STARTS) || is_copy()) && memchr::memmem::find(begin, OWN_REPORT_MARKER).is_none()
+    let is_copy =
+        || begins(FRAGMENT_STARTS) && (has(" class=") || has(" style=") || has(" charset="));
+    (begins(DOCUMENT_STARTS) || is_copy())
+        && memchr::memmem::find(begin, OWN_REPORT_MARKER).is_none()
 }
 
 /// The state of the HTML tokenizer.
@@ -124,7 +130,8 @@ struct Tokenizer {
     hidden: Option<&'static [u8]>,
     /// Whether the current line has any text.
     line_has_text: bool,
-    /// The number of pending spaces. `is_folded` is set if they include a line break, which collapses them into one.
+    /// The number of pending spaces. `is_folded` is set if they include a line break, which
+    /// collapses them into one.
     blanks: usize,
     is_folded: bool,
 }
@@ -171,7 +178,9 @@ impl Tokenizer {
     }
 
     fn open(&mut self, byte: u8, out: &mut Vec<u8>) {
-        let is_tag = byte == b'/' || (self.hidden.is_none() && (byte.is_ascii_alphabetic() || matches!(byte, b'!' | b'?')));
+        let is_tag = byte == b'/'
+            || (self.hidden.is_none()
+                && (byte.is_ascii_alphabetic() || matches!(byte, b'!' | b'?')));
         if is_tag {
             self.name.clear();
             self.name.push(byte.to_ascii_lowercase());
@@ -201,7 +210,8 @@ impl Tokenizer {
     fn tag(&mut self, out: &mut Vec<u8>) {
         self.state = State::Text;
         let name = std::mem::take(&mut self.name);
-        let (is_end, element) = name.strip_prefix(b"/").map_or((false, &*name), |element| (true, element));
+        let (is_end, element) =
+            name.strip_prefix(b"/").map_or((false, &*name), |element| (true, element));
         if let Some(unseen) = self.hidden {
             self.hidden = (!is_end || element != unseen).then_some(unseen);
             return;
@@ -214,7 +224,8 @@ impl Tokenizer {
             _ => self.hidden = HIDDEN_TAGS.iter().find(|unseen| **unseen == element).copied(),
         }
         if element == b"pre" {
-            self.pre_depth = if is_end { self.pre_depth.saturating_sub(1) } else { self.pre_depth + 1 };
+            self.pre_depth =
+                if is_end { self.pre_depth.saturating_sub(1) } else { self.pre_depth + 1 };
         }
     }
 
@@ -226,7 +237,8 @@ impl Tokenizer {
         let name = std::mem::take(&mut self.name);
         let mut bytes = [0; 4];
         let sign = ENTITIES.iter().find(|(entity, _)| **entity == *name).map(|(_, sign)| *sign);
-        let sign = sign.or_else(|| numeric_entity(&name).map(|sign| &*sign.encode_utf8(&mut bytes)));
+        let sign =
+            sign.or_else(|| numeric_entity(&name).map(|sign| &*sign.encode_utf8(&mut bytes)));
         match sign.filter(|_| byte == b';') {
             Some(sign) => self.write(sign.as_bytes(), out),
             None => {
@@ -273,7 +285,8 @@ fn numeric_entity(name: &[u8]) -> Option<char> {
     char::from_u32(number).map(|sign| if sign == '\u{a0}' { ' ' } else { sign })
 }
 
-/// A reader that converts HTML to text in bounded memory, with the line breaks that a browser would show.
+/// A reader that converts HTML to text in bounded memory, with the line breaks that a browser would
+/// show.
 pub(in crate::bundle) struct HtmlReader<R> {
     from: R,
     reader: Tokenizer,
@@ -348,7 +361,10 @@ mod tests {
                 "<table><tr>\n<td id=\"L1\"></td>\n<td><b>{</b><b>&quot;</b>a</td></tr>\n<tr><td>1</td><td>2</td></tr>",
                 "{\"a\n1\t2\n",
             ),
-            ("<script>if (a<b && c) '</b>'</script>a &amp; b &#x27;c&#39; &unknown; d&e <", "a & b 'c' &unknown; d&e <"),
+            (
+                "<script>if (a<b && c) '</b>'</script>a &amp; b &#x27;c&#39; &unknown; d&e <",
+                "a & b 'c' &unknown; d&e <",
+            ),
             ("<!-- a > b --->a<!--[if x]><p>b<![endif]-->", "a"),
         ] {
             assert_eq!(visible_text(page), text, "{page}");
@@ -357,7 +373,12 @@ mod tests {
 
     #[test]
     fn pages_are_known_by_their_first_tag_and_markdown_and_our_reports_are_none() {
-        for page in ["\u{feff}<!DOCTYPE html>", " <HTML lang=de>", "<table class=\"highlight\">", "<!--StartFragment--><p>"] {
+        for page in [
+            "\u{feff}<!DOCTYPE html>",
+            " <HTML lang=de>",
+            "<table class=\"highlight\">",
+            "<!--StartFragment--><p>",
+        ] {
             assert!(is_html(page.as_bytes()), "{page}");
         }
         for text in [

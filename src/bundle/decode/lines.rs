@@ -14,12 +14,14 @@ use crate::bundle::source::{Line, Source};
 
 /// Maximum size of the buffer, in bytes.
 const MAX_BUFFER_BYTES: usize = 256 * 1024;
-/// If a partial line shorter than this remains, the buffer is refilled after it, so that the line need not be read separately.
+/// If a partial line shorter than this remains, the buffer is refilled after it, so that the line
+/// need not be read separately.
 const REFILL_THRESHOLD_BYTES: usize = 4 * 1024;
 /// The initial size of the buffer, in bytes.
 const INITIAL_BUFFER_BYTES: usize = 8 * 1024;
 
-/// The upcoming text of an entry, for parsers that process many lines at once. It contains no carriage returns.
+/// The upcoming text of an entry, for parsers that process many lines at once. It contains no
+/// carriage returns.
 #[derive(Clone, Copy, Debug)]
 pub struct Block<'a> {
     /// The entry.
@@ -45,7 +47,8 @@ impl<'a> Block<'a> {
         })
     }
 
-    /// Reads the next complete line, like [`Lines::next_line`]. A lone NUL is the remainder of a UTF-16 newline and is dropped.
+    /// Reads the next complete line, like [`Lines::next_line`]. A lone NUL is the remainder of a
+    /// UTF-16 newline and is dropped.
     pub fn next_line(&mut self) -> Option<Line<'a>> {
         let text = self.whole_lines().next()?;
         self.advance(text.len() + 1, 1);
@@ -67,9 +70,11 @@ pub struct Lines<'r> {
     block: Vec<u8>,
     at: usize,
     filled: usize,
-    /// The end of the part of the buffer known to be UTF-8 without carriage returns; 0 if not checked yet.
+    /// The end of the part of the buffer known to be UTF-8 without carriage returns; 0 if not
+    /// checked yet.
     plain: usize,
-    /// Whether lines end with a bare carriage return, as on classic Macs and in some spreadsheets; `None` before the first read.
+    /// Whether lines end with a bare carriage return, as on classic Macs and in some spreadsheets;
+    /// `None` before the first read.
     has_cr_line_endings: Option<bool>,
     ended: bool,
     number: u64,
@@ -94,7 +99,11 @@ impl Drop for Lines<'_> {
 }
 
 impl<'r> Lines<'r> {
-    pub(in crate::bundle) fn new(source: Source, from: &'r mut dyn Read, max_line_bytes: usize) -> Self {
+    pub(in crate::bundle) fn new(
+        source: Source,
+        from: &'r mut dyn Read,
+        max_line_bytes: usize,
+    ) -> Self {
         Self {
             source,
             from,
@@ -142,7 +151,8 @@ impl<'r> Lines<'r> {
         self.block.get(self.at..self.filled).unwrap_or_default()
     }
 
-    /// Returns the upcoming lines as one block, or `None` if the next line is not plain UTF-8 without carriage returns. Never includes the first line, which may have a byte order mark.
+    /// Returns the upcoming lines as one block, or `None` if the next line is not plain UTF-8
+    /// without carriage returns. Never includes the first line, which may have a byte order mark.
     pub fn block(&mut self) -> Option<Block<'_>> {
         if self.number == 0 {
             return None;
@@ -158,7 +168,8 @@ impl<'r> Lines<'r> {
             self.plain = self.at + memchr(b'\r', self.rest()).unwrap_or(self.rest().len());
         }
         let bytes = self.block.get(self.at..self.plain)?;
-        let text = as_utf8(bytes).or_else(|| as_utf8(bytes.get(..Encoding::utf8_valid_up_to(bytes))?))?;
+        let text =
+            as_utf8(bytes).or_else(|| as_utf8(bytes.get(..Encoding::utf8_valid_up_to(bytes))?))?;
         self.plain = self.at + text.len();
         (!text.is_empty()).then_some(Block {
             source: &self.source,
@@ -169,10 +180,13 @@ impl<'r> Lines<'r> {
         })
     }
 
-    /// Converts CRLF to LF in the buffer if the next line ends with CRLF. A log that passed through Windows has it on every line.
+    /// Converts CRLF to LF in the buffer if the next line ends with CRLF. A log that passed through
+    /// Windows has it on every line.
     fn strip_carriage_returns(&mut self) {
         let rest = self.rest();
-        let Some(end) = memchr(b'\n', rest).filter(|end| end.checked_sub(1).and_then(|at| rest.get(at)) == Some(&b'\r')) else {
+        let Some(end) = memchr(b'\n', rest)
+            .filter(|end| end.checked_sub(1).and_then(|at| rest.get(at)) == Some(&b'\r'))
+        else {
             return;
         };
         // The bytes before `to` are final; the bytes before `from` have been examined.
@@ -201,7 +215,8 @@ impl<'r> Lines<'r> {
         self.number += lines;
     }
 
-    /// Returns the entry's first lines, up to `bytes` bytes, as one block. Returns `None` if they are not plain UTF-8 without carriage returns, or the last line is incomplete.
+    /// Returns the entry's first lines, up to `bytes` bytes, as one block. Returns `None` if they
+    /// are not plain UTF-8 without carriage returns, or the last line is incomplete.
     pub fn first_block(&mut self, bytes: usize) -> Option<Block<'_>> {
         let end = self.preview_end(bytes);
         let first = self.block.get(self.at..end)?;
@@ -217,18 +232,22 @@ impl<'r> Lines<'r> {
         })
     }
 
-    /// Returns the buffer offset at which a preview of up to `bytes` bytes ends. A short partial last line is excluded: half a timestamp would not parse, and a log would be mistaken for a paste.
+    /// Returns the buffer offset at which a preview of up to `bytes` bytes ends. A short partial
+    /// last line is excluded: half a timestamp would not parse, and a log would be mistaken for a
+    /// paste.
     fn preview_end(&mut self, bytes: usize) -> usize {
         const MIN_PARTIAL_LINE_BYTES: usize = 1024;
         let ahead = self.peek();
         let first = ahead.get(..bytes).unwrap_or(ahead);
         let whole = memrchr(b'\n', first).map_or(0, |end| end + 1);
-        let is_cut = first.len() < ahead.len() && whole > 0 && first.len() - whole < MIN_PARTIAL_LINE_BYTES;
+        let is_cut =
+            first.len() < ahead.len() && whole > 0 && first.len() - whole < MIN_PARTIAL_LINE_BYTES;
         let length = if is_cut { whole } else { first.len() };
         self.at + length
     }
 
-    /// Returns up to `bytes` upcoming bytes, decoded as their lines will be, without consuming them.
+    /// Returns up to `bytes` upcoming bytes, decoded as their lines will be, without consuming
+    /// them.
     pub fn peek_text(&mut self, bytes: usize) -> Cow<'_, str> {
         let end = self.preview_end(bytes);
         let ahead = self.block.get(self.at..end).unwrap_or_default();
@@ -249,7 +268,8 @@ impl<'r> Lines<'r> {
         self.error.take()
     }
 
-    /// The next line, without its line end. Bytes that are neither UTF-8 nor Chinese in GBK become U+FFFD.
+    /// The next line, without its line end. Bytes that are neither UTF-8 nor Chinese in GBK become
+    /// U+FFFD.
     pub fn next_line(&mut self) -> Option<Line<'_>> {
         if !self.gather_line() {
             return None;
@@ -294,7 +314,8 @@ impl<'r> Lines<'r> {
         found
     }
 
-    /// Refills the buffer completely, so that previews do not depend on how many bytes each read returns.
+    /// Refills the buffer completely, so that previews do not depend on how many bytes each read
+    /// returns.
     fn fill(&mut self) -> bool {
         self.at = self.filled;
         self.refill()
@@ -329,10 +350,13 @@ impl<'r> Lines<'r> {
         self.filled > 0
     }
 
-    /// Converts carriage returns to newlines from offset `old` on, if the first block had carriage returns but no newline.
+    /// Converts carriage returns to newlines from offset `old` on, if the first block had carriage
+    /// returns but no newline.
     fn convert_cr_line_endings(&mut self, old: usize) {
         let Some(new) = self.block.get_mut(old..self.filled) else { return };
-        let has_only_cr = || memchr(b'\n', new).is_none() && memchr(b'\r', new).is_some_and(|at| at + 1 < new.len());
+        let has_only_cr = || {
+            memchr(b'\n', new).is_none() && memchr(b'\r', new).is_some_and(|at| at + 1 < new.len())
+        };
         if *self.has_cr_line_endings.get_or_insert_with(has_only_cr) {
             new.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
         }
@@ -412,7 +436,11 @@ mod tests {
             (&long, 2000, &long[..2000]),
         ] {
             let mut from = text.as_bytes();
-            assert_eq!(Lines::new(Source::new("x"), &mut from, 100).peek_text(bytes), words, "{bytes}");
+            assert_eq!(
+                Lines::new(Source::new("x"), &mut from, 100).peek_text(bytes),
+                words,
+                "{bytes}"
+            );
         }
     }
 
@@ -429,13 +457,20 @@ mod tests {
             let mut from = bytes.as_slice();
             let mut lines = Lines::new(Source::new("x"), &mut from, 100);
             let (mut seen, mut at_once) = (Vec::new(), 0);
-            while let Some(line) = lines.next_line().map(|line| format!("{}:{}", line.number(), line.text())) {
+            while let Some(line) =
+                lines.next_line().map(|line| format!("{}:{}", line.number(), line.text()))
+            {
                 seen.push(line);
                 while let Some(block) = lines.block() {
                     let taken: Vec<&str> = block.whole_lines().collect();
-                    seen.extend((block.number + 1..).zip(&taken).map(|(number, line)| format!("{number}:{line}")));
+                    seen.extend(
+                        (block.number + 1..)
+                            .zip(&taken)
+                            .map(|(number, line)| format!("{number}:{line}")),
+                    );
                     at_once += taken.len();
-                    let (length, count) = (taken.iter().map(|line| line.len() + 1).sum(), taken.len());
+                    let (length, count) =
+                        (taken.iter().map(|line| line.len() + 1).sum(), taken.len());
                     if count == 0 {
                         break;
                     }
@@ -445,7 +480,10 @@ mod tests {
             assert_eq!(seen, read(&bytes, 100).0, "{text:?}");
             assert!(at_once > 0, "{text:?}");
         }
-        assert_eq!(read(b"abcd\r\nabcde\r\nabc\r", 4), (vec!["1:abcd".into(), "2:abcd".into(), "3:abc".into()], 1));
+        assert_eq!(
+            read(b"abcd\r\nabcde\r\nabc\r", 4),
+            (vec!["1:abcd".into(), "2:abcd".into(), "3:abc".into()], 1)
+        );
     }
 
     #[test]

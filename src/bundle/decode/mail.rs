@@ -2,19 +2,36 @@
 
 use std::collections::BTreeSet;
 
-use mail_parser::{Encoding, Message, MessageParser, MessagePart, MimeHeaders, PartType, mailbox::mbox::MessageIterator};
+use mail_parser::{
+    Encoding, Message, MessageParser, MessagePart, MimeHeaders, PartType,
+    mailbox::mbox::MessageIterator,
+};
 
-/// Maximum size of a mail that is decoded in memory. The large providers accept up to 35 MB, encoded.
+/// Maximum size of a mail that is decoded in memory. The large providers accept up to 35 MB,
+/// encoded.
 pub(in crate::bundle) const MAX_MAIL_BYTES: u64 = 40 << 20;
 
-/// Header fields that occur together only in mails. A settings file may have a single one, such as `date` or `subject`.
-const FIELDS: &[&str] =
-    &["from", "to", "subject", "date", "message-id", "received", "return-path", "delivered-to", "mime-version", "content-type"];
+/// Header fields that occur together only in mails. A settings file may have a single one, such as
+/// `date` or `subject`.
+const FIELDS: &[&str] = &[
+    "from",
+    "to",
+    "subject",
+    "date",
+    "message-id",
+    "received",
+    "return-path",
+    "delivered-to",
+    "mime-version",
+    "content-type",
+];
 
-/// Maximum depth of forwarded mails that are unpacked together. A deeper mail counts as a nested archive, under the depth limit for archives.
+/// Maximum depth of forwarded mails that are unpacked together. A deeper mail counts as a nested
+/// archive, under the depth limit for archives.
 const MAX_FORWARD_DEPTH: usize = 8;
 
-/// Maximum number of header fields in a mail and its parts. A parsed field takes many times the memory of its line, so a text with more is read as plain text.
+/// Maximum number of header fields in a mail and its parts. A parsed field takes many times the
+/// memory of its line, so a text with more is read as plain text.
 const MAX_HEADER_FIELDS: usize = 10_000;
 
 /// Returns the name of a header field: the text before the first colon.
@@ -38,7 +55,8 @@ pub(in crate::bundle) fn normalize_line_endings(text: &mut [u8]) {
 /// Whether a text begins with mail headers. The headers may extend beyond `head`.
 pub(in crate::bundle) fn is_mail(head: &[u8]) -> bool {
     let end = line_end(head);
-    let mut lines = head.split(|b| *b == end).map(|line| line.strip_suffix(b"\r").unwrap_or(line)).peekable();
+    let mut lines =
+        head.split(|b| *b == end).map(|line| line.strip_suffix(b"\r").unwrap_or(line)).peekable();
     // An mbox file has an extra line before each mail.
     lines.next_if(|line| line.starts_with(b"From "));
     let mut found: BTreeSet<&str> = BTreeSet::new();
@@ -51,7 +69,9 @@ pub(in crate::bundle) fn is_mail(head: &[u8]) -> bool {
             continue;
         }
         let Some(name) = field_name(line) else { return false };
-        found.extend(FIELDS.iter().copied().filter(|field| name.eq_ignore_ascii_case(field.as_bytes())));
+        found.extend(
+            FIELDS.iter().copied().filter(|field| name.eq_ignore_ascii_case(field.as_bytes())),
+        );
     }
     found.len() >= 3
 }
@@ -60,18 +80,23 @@ pub(in crate::bundle) fn is_mail(head: &[u8]) -> bool {
 pub(in crate::bundle) struct Mails<'m>(Vec<Message<'m>>);
 
 impl<'m> Mails<'m> {
-    /// Parses a mail or mailbox. Returns `None` if it is all unencoded plain text, or has too many header fields.
+    /// Parses a mail or mailbox. Returns `None` if it is all unencoded plain text, or has too many
+    /// header fields.
     pub(in crate::bundle) fn read(text: &'m [u8]) -> Option<Self> {
         if text.split(|b| *b == b'\n').filter_map(field_name).nth(MAX_HEADER_FIELDS).is_some() {
             return None;
         }
         let parser = MessageParser::default();
         let mails: Vec<Message<'m>> = if text.starts_with(b"From ") {
-            MessageIterator::new(text).filter_map(|mail| Some(parser.parse(mail.ok()?.contents())?.into_owned())).collect()
+            MessageIterator::new(text)
+                .filter_map(|mail| Some(parser.parse(mail.ok()?.contents())?.into_owned()))
+                .collect()
         } else {
             parser.parse(text).into_iter().collect()
         };
-        let is_plain = |part: &MessagePart<'_>| part.encoding == Encoding::None && matches!(part.body, PartType::Text(_));
+        let is_plain = |part: &MessagePart<'_>| {
+            part.encoding == Encoding::None && matches!(part.body, PartType::Text(_))
+        };
         let is_as_written = mails.iter().flat_map(|mail| &mail.parts).all(is_plain);
         (!is_as_written).then_some(Self(mails))
     }
@@ -93,11 +118,16 @@ fn unpack(message: &Message<'_>, folder: &str, depth: usize, take: &mut dyn FnMu
         if is_new { format!("{folder}{name}") } else { format!("{folder}{number}/{name}") }
     };
     for part in message.text_bodies().chain(message.attachments()) {
-        let name = part.attachment_name().and_then(|name| name.rsplit(['/', '\\']).next()).filter(|name| !name.is_empty());
+        let name = part
+            .attachment_name()
+            .and_then(|name| name.rsplit(['/', '\\']).next())
+            .filter(|name| !name.is_empty());
         match &part.body {
             PartType::Text(text) => take(&place(name.unwrap_or("message.txt")), text.as_bytes()),
             PartType::Html(text) => take(&place(name.unwrap_or("message.html")), text.as_bytes()),
-            PartType::Binary(bytes) | PartType::InlineBinary(bytes) => take(&place(name.unwrap_or("attachment")), bytes),
+            PartType::Binary(bytes) | PartType::InlineBinary(bytes) => {
+                take(&place(name.unwrap_or("attachment")), bytes)
+            }
             PartType::Message(inner) if depth < MAX_FORWARD_DEPTH => {
                 unpack(inner, &format!("{}/", place("forwarded")), depth + 1, take)
             }
@@ -116,15 +146,18 @@ mod tests {
 
     fn texts(mail: &str) -> Option<Vec<(String, String)>> {
         let mut texts = Vec::new();
-        Mails::read(mail.as_bytes())?
-            .for_each_part(&mut |name, bytes| texts.push((name.to_owned(), String::from_utf8(bytes.to_vec()).unwrap())));
+        Mails::read(mail.as_bytes())?.for_each_part(&mut |name, bytes| {
+            texts.push((name.to_owned(), String::from_utf8(bytes.to_vec()).unwrap()))
+        });
         Some(texts)
     }
 
     #[test]
     fn a_mail_is_known_by_its_fields_and_settings_or_a_log_are_none() {
         assert!(is_mail(format!("{HEAD}\r\nHello").as_bytes()));
-        assert!(is_mail(format!("From ann@example.org Mon Dec  1 08:00:00 2025\n{HEAD}\nHello").as_bytes()));
+        assert!(is_mail(
+            format!("From ann@example.org Mon Dec  1 08:00:00 2025\n{HEAD}\nHello").as_bytes()
+        ));
         assert!(is_mail(format!("{HEAD}\r\nHello").replace("\r\n", "\r").as_bytes()));
         for text in [
             "name: a\ndate: b\nsubject: c\n\n",
@@ -149,7 +182,10 @@ mod tests {
         );
         assert_eq!(
             texts(&both).unwrap(),
-            [("message.txt".to_owned(), "a = b, a long line".to_owned()), ("etcd.log".to_owned(), "etcd\n".to_owned())]
+            [
+                ("message.txt".to_owned(), "a = b, a long line".to_owned()),
+                ("etcd.log".to_owned(), "etcd\n".to_owned())
+            ]
         );
         assert_eq!(texts(&format!("{HEAD}Content-Type: text/plain\r\n\r\nas it is\r\n")), None);
         let from = "From a@example.org Mon Dec  1 08:00:00 2025\n";
@@ -162,7 +198,9 @@ mod tests {
     #[test]
     fn deeply_nested_mails_are_unpacked_up_to_the_limits() {
         let nested = |kind: &str, depth: u32| {
-            (0..depth).fold("the end".to_owned(), |inner, _| format!("{HEAD}Content-Type: {kind}\r\n\r\n{inner}"))
+            (0..depth).fold("the end".to_owned(), |inner, _| {
+                format!("{HEAD}Content-Type: {kind}\r\n\r\n{inner}")
+            })
         };
         let held = texts(&nested("message/rfc822", 100)).unwrap();
         let [(name, rest)] = &*held else { panic!("{held:?}") };

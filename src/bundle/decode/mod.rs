@@ -1,4 +1,5 @@
-//! Decodes the bytes of one entry into lines of text: file types, encodings, mails, web pages and spreadsheets.
+//! Decodes the bytes of one entry into lines of text: file types, encodings, mails, web pages and
+//! spreadsheets.
 
 pub(super) mod encoding;
 pub(super) mod file_type;

@@ -40,7 +40,9 @@ impl Head {
         Self { bytes, error }
     }
 
-    /// Reads the first bytes after a leading hole of NULs, and returns whether there was a hole. logrotate's `copytruncate` leaves one if the writer is not in append mode and continues at its old offset.
+    /// Reads the first bytes after a leading hole of NULs, and returns whether there was a hole.
+    /// logrotate's `copytruncate` leaves one if the writer is not in append mode and continues at
+    /// its old offset.
     pub(in crate::bundle) fn read_after_hole(from: &mut impl Read) -> (Self, bool) {
         let hole = |head: &Self| head.bytes.iter().take_while(|byte| **byte == 0).count();
         let mut head = Self::read_from(from);
@@ -52,7 +54,8 @@ impl Head {
         }
         let length = hole(&head);
         head.bytes.drain(..length);
-        head.error = head.error.or_else(|| from.take(length as u64).read_to_end(&mut head.bytes).err());
+        head.error =
+            head.error.or_else(|| from.take(length as u64).read_to_end(&mut head.bytes).err());
         (head, true)
     }
 

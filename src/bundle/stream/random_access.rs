@@ -54,7 +54,8 @@ impl Bytes {
         Reader { bytes: self.clone(), at: 0 }
     }
 
-    /// Returns a reader that continues past the reported length, for files that are still growing or are not on a disk.
+    /// Returns a reader that continues past the reported length, for files that are still growing
+    /// or are not on a disk.
     pub(in crate::bundle) fn reader_to_the_end(&self) -> Reader {
         Reader { bytes: Self { length: u64::MAX - self.at, ..self.clone() }, at: 0 }
     }

@@ -1,4 +1,5 @@
-//! Decompresses a stream in chunks. If a CPU is available, a separate thread does this while the consumer reads.
+//! Decompresses a stream in chunks. If a CPU is available, a separate thread does this while the
+//! consumer reads.
 
 use std::{
     cell::Cell,
@@ -14,7 +15,8 @@ use super::{
 
 /// The size of a chunk, in bytes.
 const CHUNK_BYTES: usize = 256 * 1024;
-/// Maximum number of chunks in flight. With 4, both threads sleep three times as often; 16 is no faster.
+/// Maximum number of chunks in flight. With 4, both threads sleep three times as often; 16 is no
+/// faster.
 const MAX_CHUNKS: usize = 8;
 
 /// A stream that can be handed to another thread.
@@ -61,7 +63,8 @@ enum ChunkSource {
     Inline(ChunkReader),
 }
 
-/// A reader that yields the same bytes as the underlying stream, with any error at the same position.
+/// A reader that yields the same bytes as the underlying stream, with any error at the same
+/// position.
 pub(in crate::bundle) struct ReadAhead {
     from: ChunkSource,
     piece: Chunk,
@@ -70,18 +73,22 @@ pub(in crate::bundle) struct ReadAhead {
     used: Meter,
 }
 
-/// Reads the stream on demand on the calling thread, for callers that already run one thread per CPU.
+/// Reads the stream on demand on the calling thread, for callers that already run one thread per
+/// CPU.
 pub(in crate::bundle) fn read_inline(stream: Stream, read: Meter, used: Meter) -> ReadAhead {
     ReadAhead::new(ChunkSource::Inline(ChunkReader { stream, read }), used)
 }
 
-/// Reads the stream ahead on a new thread, if one can be spawned. `read` counts the compressed bytes read. `used` is set to the compressed bytes behind the output consumed so far, which does not depend on how far ahead the thread is.
+/// Reads the stream ahead on a new thread, if one can be spawned. `read` counts the compressed
+/// bytes read. `used` is set to the compressed bytes behind the output consumed so far, which does
+/// not depend on how far ahead the thread is.
 pub(in crate::bundle) fn read_in_background(stream: Stream, read: Meter, used: Meter) -> ReadAhead {
     // The thread takes the reader out of this slot, so it is still available if spawning fails.
     let held = Arc::new(Mutex::new(Some(ChunkReader { stream, read })));
     let (filler, emptier) = relay(MAX_CHUNKS);
     let to_thread = Arc::clone(&held);
-    let take = |held: &Mutex<Option<ChunkReader>>| held.lock().ok().and_then(|mut held| held.take());
+    let take =
+        |held: &Mutex<Option<ChunkReader>>| held.lock().ok().and_then(|mut held| held.take());
     let started = Builder::new().name("unpack".into()).spawn(move || {
         if let Some(pieces) = take(&to_thread) {
             produce_chunks(pieces, &filler);
@@ -111,7 +118,13 @@ fn produce_chunks(mut pieces: ChunkReader, to: &Producer<Chunk, Vec<u8>>) {
 
 impl ReadAhead {
     fn new(from: ChunkSource, used: Meter) -> Self {
-        Self { from, piece: Chunk { bytes: Vec::new(), packed: 0, error: None }, at: 0, at_eof: false, used }
+        Self {
+            from,
+            piece: Chunk { bytes: Vec::new(), packed: 0, error: None },
+            at: 0,
+            at_eof: false,
+            used,
+        }
     }
 
     /// Advances to the next chunk, or returns the error that followed the current one.
@@ -124,7 +137,11 @@ impl ReadAhead {
         self.at = 0;
         let piece = match &mut self.from {
             ChunkSource::Inline(pieces) => {
-                let room = if spent.capacity() > 0 { spent } else { SPARE.try_with(Cell::take).unwrap_or_default() };
+                let room = if spent.capacity() > 0 {
+                    spent
+                } else {
+                    SPARE.try_with(Cell::take).unwrap_or_default()
+                };
                 Some(pieces.next(room))
             }
             ChunkSource::Thread(thread) => {
@@ -147,7 +164,8 @@ impl ReadAhead {
 }
 
 thread_local! {
-    /// A chunk buffer kept for the next inline stream, so that reading many inputs allocates it only once.
+    /// A chunk buffer kept for the next inline stream, so that reading many inputs allocates it
+    /// only once.
     static SPARE: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 
@@ -200,7 +218,9 @@ mod tests {
             for unpack in [read_in_background, read_inline] {
                 let mut read = Vec::new();
                 let stream = Box::new(FailingReader { left: length });
-                let error = unpack(stream, Meter::default(), Meter::default()).read_to_end(&mut read).unwrap_err();
+                let error = unpack(stream, Meter::default(), Meter::default())
+                    .read_to_end(&mut read)
+                    .unwrap_err();
                 assert_eq!((read.len(), error.to_string().as_str()), (length, "the disk is gone"));
             }
         }
@@ -208,8 +228,13 @@ mod tests {
 
     #[test]
     fn bytes_keep_their_order_and_eof_is_final() {
-        let bytes: Vec<u8> = (0..3 * CHUNK_BYTES + 5).map(|n| u8::try_from(n % 251).unwrap()).collect();
-        let mut stream = read_in_background(Box::new(io::Cursor::new(bytes.clone())), Meter::default(), Meter::default());
+        let bytes: Vec<u8> =
+            (0..3 * CHUNK_BYTES + 5).map(|n| u8::try_from(n % 251).unwrap()).collect();
+        let mut stream = read_in_background(
+            Box::new(io::Cursor::new(bytes.clone())),
+            Meter::default(),
+            Meter::default(),
+        );
         let mut read = Vec::new();
         stream.read_to_end(&mut read).unwrap();
         assert_eq!(read, bytes);
@@ -240,7 +265,11 @@ mod tests {
             }
         }
         let alive = Arc::new(Mutex::new(()));
-        let mut stream = read_in_background(Box::new(Endless(Arc::clone(&alive))), Meter::default(), Meter::default());
+        let mut stream = read_in_background(
+            Box::new(Endless(Arc::clone(&alive))),
+            Meter::default(),
+            Meter::default(),
+        );
         stream.read_exact(&mut [0; 10]).unwrap();
         drop(stream);
         // The thread owns the stream until it ends.

@@ -1,6 +1,8 @@
 //! Passes full buffers from a producer thread to a consumer thread, and empty buffers back.
 //!
-//! An idle thread sleeps until a batch of work is ready. Otherwise two threads of similar speed would sleep after every buffer, and a CPU that slept has cold caches: in measurements, both threads took 25% longer.
+//! An idle thread sleeps until a batch of work is ready. Otherwise two threads of similar speed
+//! would sleep after every buffer, and a CPU that slept has cold caches: in measurements, both
+//! threads took 25% longer.
 
 use std::{
     collections::VecDeque,
@@ -12,7 +14,8 @@ use std::{
 struct Queues<F, E> {
     full: VecDeque<F>,
     empty: Vec<E>,
-    /// The number of buffers not yet allocated. One is allocated each time the consumer has to wait, because touching new memory costs more than filling it.
+    /// The number of buffers not yet allocated. One is allocated each time the consumer has to
+    /// wait, because touching new memory costs more than filling it.
     unallocated: usize,
     /// Whether the producer or the consumer was dropped.
     is_closed: bool,
@@ -21,7 +24,8 @@ struct Queues<F, E> {
 #[derive(Debug)]
 struct Relay<F, E> {
     queues: Mutex<Queues<F, E>>,
-    /// Wakes the other thread. Both never sleep at once, because one of them has at least half of the buffers.
+    /// Wakes the other thread. Both never sleep at once, because one of them has at least half of
+    /// the buffers.
     wakeup: Condvar,
     /// The number of ready buffers at which a sleeping thread is woken.
     half: usize,
@@ -47,8 +51,12 @@ pub(in crate::bundle) struct Consumer<F, E>(Arc<Relay<F, E>>);
 /// Creates both ends of a relay with up to `capacity` buffers, which must be an even number.
 pub(in crate::bundle) fn relay<F, E: Default>(capacity: usize) -> (Producer<F, E>, Consumer<F, E>) {
     let empty = std::iter::repeat_with(E::default).take(capacity / 2).collect();
-    let between =
-        Mutex::new(Queues { full: VecDeque::with_capacity(capacity), empty, unallocated: capacity / 2, is_closed: false });
+    let between = Mutex::new(Queues {
+        full: VecDeque::with_capacity(capacity),
+        empty,
+        unallocated: capacity / 2,
+        is_closed: false,
+    });
     let relay = Arc::new(Relay { queues: between, wakeup: Condvar::new(), half: capacity / 2 });
     (Producer(Arc::clone(&relay)), Consumer(relay))
 }
@@ -59,7 +67,9 @@ impl<F, E> Producer<F, E> {
         let Relay { queues: between, wakeup: is_time, half } = &*self.0;
         let mut between = between.lock().ok()?;
         if between.empty.is_empty() {
-            between = is_time.wait_while(between, |between| !between.is_closed && between.empty.len() < *half).ok()?;
+            between = is_time
+                .wait_while(between, |between| !between.is_closed && between.empty.len() < *half)
+                .ok()?;
         }
         if between.is_closed { None } else { between.empty.pop() }
     }
@@ -76,7 +86,8 @@ impl<F, E> Producer<F, E> {
 }
 
 impl<F, E: Default> Consumer<F, E> {
-    /// Waits for the next full buffer, in order. Returns `None` once the producer is dropped and none is left.
+    /// Waits for the next full buffer, in order. Returns `None` once the producer is dropped and
+    /// none is left.
     pub(in crate::bundle) fn receive(&self) -> Option<F> {
         let Relay { queues: between, wakeup: is_time, half } = &*self.0;
         let mut between = between.lock().ok()?;
@@ -86,7 +97,9 @@ impl<F, E: Default> Consumer<F, E> {
                 between.empty.push(E::default());
                 is_time.notify_one();
             }
-            between = is_time.wait_while(between, |between| !between.is_closed && between.full.len() < *half).ok()?;
+            between = is_time
+                .wait_while(between, |between| !between.is_closed && between.full.len() < *half)
+                .ok()?;
         }
         between.full.pop_front()
     }
@@ -125,9 +138,13 @@ mod tests {
         for things in [2, 8] {
             for count in [0, 1, things, 5000] {
                 let (filler, emptier) = relay::<usize, ()>(things);
-                let producer =
-                    thread::spawn(move || (0..count).all(|number| filler.take_empty().map(|()| filler.send(number)).is_some()));
-                let seen: Vec<usize> = std::iter::from_fn(|| emptier.receive().inspect(|_| emptier.recycle(()))).collect();
+                let producer = thread::spawn(move || {
+                    (0..count)
+                        .all(|number| filler.take_empty().map(|()| filler.send(number)).is_some())
+                });
+                let seen: Vec<usize> =
+                    std::iter::from_fn(|| emptier.receive().inspect(|_| emptier.recycle(())))
+                        .collect();
                 assert!(producer.join().unwrap());
                 assert_eq!(seen, (0..count).collect::<Vec<_>>());
             }

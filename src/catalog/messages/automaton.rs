@@ -1,4 +1,5 @@
-//! Searches for many words at once, indexed by their last bytes. Building an Aho-Corasick automaton takes longer than reading most inputs.
+//! Searches for many words at once, indexed by their last bytes. Building an Aho-Corasick automaton
+//! takes longer than reading most inputs.
 
 use std::{cmp::Reverse, iter::successors, ops::Range};
 
@@ -18,7 +19,8 @@ pub(crate) struct Automaton {
 impl Automaton {
     /// Builds the index. No word may be empty.
     pub(crate) fn new(words: impl IntoIterator<Item = &'static str>) -> Self {
-        let mut words: Vec<_> = words.into_iter().zip(0..).map(|(word, place)| (word, place, None)).collect();
+        let mut words: Vec<_> =
+            words.into_iter().zip(0..).map(|(word, place)| (word, place, None)).collect();
         words.sort_by_key(|(word, place, _)| (word.len(), Reverse(*place)));
         let shortest = words.first().map_or(1, |(word, ..)| word.len().clamp(1, 4));
         let (mask, mut slots) = (u32::MAX >> (32 - 8 * shortest), vec![None; SLOTS]);
@@ -29,8 +31,12 @@ impl Automaton {
         Self { words, slots: slots.into(), mask }
     }
 
-    /// Returns every match as the word's index and its range in `text`, ordered by end position, longer match first.
-    pub(crate) fn find_all<'s>(&'s self, text: &'s str) -> impl Iterator<Item = (usize, Range<usize>)> {
+    /// Returns every match as the word's index and its range in `text`, ordered by end position,
+    /// longer match first.
+    pub(crate) fn find_all<'s>(
+        &'s self,
+        text: &'s str,
+    ) -> impl Iterator<Item = (usize, Range<usize>)> {
         let mut end = 0;
         let ends = text.bytes().enumerate().filter_map(move |(at, byte)| {
             end = end << 8 | u32::from(byte);
@@ -52,12 +58,16 @@ impl Automaton {
 
 /// The high bits of a product depend on all bytes.
 fn slot_of(end: u32) -> usize {
-    usize::try_from(end.wrapping_mul(0x9e37_79b9) >> (u32::BITS - SLOTS.ilog2())).unwrap_or_default()
+    usize::try_from(end.wrapping_mul(0x9e37_79b9) >> (u32::BITS - SLOTS.ilog2()))
+        .unwrap_or_default()
 }
 
 #[test]
 fn words_are_found_in_the_order_of_their_ends_and_within_each_other() {
     let words = Automaton::new(["ror", "error", "err", "µs!"]);
-    assert_eq!(words.find_all("an error, 7µs!").collect::<Vec<_>>(), [(2, 3..6), (1, 3..8), (0, 5..8), (3, 11..15)]);
+    assert_eq!(
+        words.find_all("an error, 7µs!").collect::<Vec<_>>(),
+        [(2, 3..6), (1, 3..8), (0, 5..8), (3, 11..15)]
+    );
     assert!(!words.is_match("er ro") && !words.is_match(""));
 }

@@ -1,13 +1,16 @@
-//! Indexes wordings by their first bytes, so that a few bytes of a text rule out most of the catalog.
+//! Indexes wordings by their first bytes, so that a few bytes of a text rule out most of the
+//! catalog.
 
-/// An index of wordings by their first bytes. A wording is identified by its index in the list of wordings.
+/// An index of wordings by their first bytes. A wording is identified by its index in the list of
+/// wordings.
 #[derive(Default)]
 pub(super) struct Beginnings {
     /// Wordings that start with literal text, keyed by its first bytes.
     first: Table,
     /// Wordings that start with a one-word placeholder, keyed by the bytes from the first space on.
     after_word: Table,
-    /// The wordings of both tables with a digit in their key: the literal text, whether it follows a placeholder, and the index.
+    /// The wordings of both tables with a digit in their key: the literal text, whether it follows
+    /// a placeholder, and the index.
     with_digits: Vec<(&'static str, bool, usize)>,
     /// Wordings that have too few literal bytes to be keyed.
     others: Vec<(Begin, usize)>,
@@ -36,7 +39,9 @@ impl Beginnings {
     /// Adds a wording that starts with a one-word placeholder followed by `words`.
     pub(super) fn add_after_word(&mut self, words: &'static str, place: usize) {
         match words.find(' ').and_then(|blank| words.split_at_checked(blank)) {
-            Some((_, rest)) if self.after_word.push(rest, place) => self.note_digits(rest, true, place),
+            Some((_, rest)) if self.after_word.push(rest, place) => {
+                self.note_digits(rest, true, place)
+            }
             Some((end, rest)) => self.others.push((Begin::Word(end, rest), place)),
             // Without a space in the literal, the first word may continue past it.
             None => self.others.push((Begin::Any, place)),
@@ -49,7 +54,8 @@ impl Beginnings {
         }
     }
 
-    /// Calls `each` for the wordings that the first bytes of `text` could match, treating all digits as equal.
+    /// Calls `each` for the wordings that the first bytes of `text` could match, treating all
+    /// digits as equal.
     pub(super) fn likely_ignoring_digits(&self, text: &str, mut each: impl FnMut(usize)) {
         self.likely(text, &mut each);
         for (words, is_behind_word, place) in &self.with_digits {
@@ -77,7 +83,8 @@ impl Beginnings {
         self.others.iter().map(|(_, place)| *place)
     }
 
-    /// Returns the unkeyed wordings that `text` could match. Together with `likely`, this covers every possible match.
+    /// Returns the unkeyed wordings that `text` could match. Together with `likely`, this covers
+    /// every possible match.
     pub(super) fn others<'s>(&'s self, text: &'s str) -> impl Iterator<Item = usize> + 's {
         let rest = after_first_word(text);
         let word = text.strip_suffix(rest).unwrap_or(text);
@@ -110,7 +117,8 @@ struct Table([Tier; 4]);
 /// The wordings with one key length.
 #[derive(Default)]
 struct Tier {
-    /// A bit set of the first two bytes of all keys, indexed by [`pair_of`]. It rules out most texts.
+    /// A bit set of the first two bytes of all keys, indexed by [`pair_of`]. It rules out most
+    /// texts.
     pairs: [u64; PAIRS / 64],
     /// Hash buckets of keys and wording indexes.
     slots: Vec<Vec<(u128, usize)>>,
@@ -118,7 +126,8 @@ struct Tier {
 
 /// The size of `Tier::pairs` in bits.
 const PAIRS: usize = 1024;
-/// About the number of wordings in a tier. Kept small because touching a memory page costs as much as parsing a dozen lines.
+/// About the number of wordings in a tier. Kept small because touching a memory page costs as much
+/// as parsing a dozen lines.
 const SLOTS: usize = 256;
 
 impl Table {
@@ -159,7 +168,8 @@ fn pair_of(text: &str) -> Option<usize> {
     Some((usize::from(first) * 37 + usize::from(second)) % PAIRS)
 }
 
-/// Returns the key of `text` for each tier. A wording is stored in the first tier for which it is long enough.
+/// Returns the key of `text` for each tier. A wording is stored in the first tier for which it is
+/// long enough.
 fn keys(text: &str) -> [Option<u128>; 4] {
     [0, 1, 2, 3].map(|tier| key(text, tier))
 }
@@ -190,10 +200,18 @@ mod tests {
     #[test]
     fn candidates_are_the_wordings_with_the_same_start_and_those_with_any_start() {
         let mut beginnings = Beginnings::default();
-        for (place, words) in ["name = ", "name", "finished scheduled compaction at ", "sd "].into_iter().enumerate() {
+        for (place, words) in
+            ["name = ", "name", "finished scheduled compaction at ", "sd "].into_iter().enumerate()
+        {
             beginnings.add_literal(words, place);
         }
-        for (place, words) in [(10, " is starting a new election"), (11, ": "), (12, " ["), (13, "/mvcc("), (14, "'s hash ")] {
+        for (place, words) in [
+            (10, " is starting a new election"),
+            (11, ": "),
+            (12, " ["),
+            (13, "/mvcc("),
+            (14, "'s hash "),
+        ] {
             beginnings.add_after_word(words, place);
         }
         beginnings.add_unkeyed(20);

@@ -19,9 +19,11 @@ use super::{
 pub(super) struct Templates {
     templates: Vec<Template>,
     beginnings: Beginnings,
-    /// A bit set of all short byte sequences in the literals, indexed by [`hash_end`]. Built on first use.
+    /// A bit set of all short byte sequences in the literals, indexed by [`hash_end`]. Built on
+    /// first use.
     ends: OnceLock<Box<[u64; ENDS / 64]>>,
-    /// Searches for the longest literals of the few unkeyed wordings, which most texts do not contain. If this searcher is unavailable, all of them are tried.
+    /// Searches for the longest literals of the few unkeyed wordings, which most texts do not
+    /// contain. If this searcher is unavailable, all of them are tried.
     others: Option<packed::Searcher>,
     /// The greatest weight among the unkeyed wordings.
     heaviest_other: usize,
@@ -30,7 +32,8 @@ pub(super) struct Templates {
 impl Templates {
     fn new(include: fn(&Wording) -> bool) -> Self {
         let own = wordings().filter(|(_, wording)| include(wording));
-        let templates: Vec<_> = own.map(|(message, wording)| Template::new(message, wording)).collect();
+        let templates: Vec<_> =
+            own.map(|(message, wording)| Template::new(message, wording)).collect();
         let mut beginnings = Beginnings::default();
         // The heaviest first: if it fits, the others need not be tried.
         let mut order: Vec<(usize, &Template)> = templates.iter().enumerate().collect();
@@ -38,7 +41,9 @@ impl Templates {
         for (place, template) in order {
             match template.parts.as_slice() {
                 [Part::Literal(literal), ..] => beginnings.add_literal(literal.text, place),
-                [Part::Placeholder(_), Part::Literal(literal), ..] => beginnings.add_after_word(literal.text, place),
+                [Part::Placeholder(_), Part::Literal(literal), ..] => {
+                    beginnings.add_after_word(literal.text, place)
+                }
                 _ => beginnings.add_unkeyed(place),
             }
         }
@@ -66,20 +71,23 @@ impl Templates {
         self.templates.iter()
     }
 
-    /// Returns the wordings that the first bytes of `text` could match if all digits were equal. The heaviest comes first, so the first match is the best.
+    /// Returns the wordings that the first bytes of `text` could match if all digits were equal.
+    /// The heaviest comes first, so the first match is the best.
     pub(super) fn likely_ignoring_digits(&'static self, text: &str) -> Vec<&'static Template> {
         let mut places = BTreeSet::new();
         self.beginnings.likely_ignoring_digits(text, |at| {
             places.insert(at);
         });
-        let mut likely: Vec<_> = places.into_iter().filter_map(|at| self.templates.get(at)).collect();
+        let mut likely: Vec<_> =
+            places.into_iter().filter_map(|at| self.templates.get(at)).collect();
         likely.sort_by_key(|template| std::cmp::Reverse(template.weight));
         likely
     }
 
     /// Whether `fit`, the best match among the keyed wordings, is also the best overall.
     pub(super) fn is_best(&self, fit: &Fit<'_>, text: &str) -> bool {
-        self.outweighs_others(fit) || self.others.as_ref().is_some_and(|others| others.find(text).is_none())
+        self.outweighs_others(fit)
+            || self.others.as_ref().is_some_and(|others| others.find(text).is_none())
     }
 
     /// Whether `text` lacks a word of every unkeyed wording that weighs at least as much as `fit`.
@@ -94,7 +102,12 @@ impl Templates {
     }
 
     /// Replaces `best` with the wording at index `at` if that wording matches and is better.
-    fn update_best<'t>(&'static self, text: &'t str, at: usize, best: &mut Option<(Fit<'t>, usize)>) {
+    fn update_best<'t>(
+        &'static self,
+        text: &'t str,
+        at: usize,
+        best: &mut Option<(Fit<'t>, usize)>,
+    ) {
         let Some(template) = self.templates.get(at) else { return };
         // On equal weight, the wording that comes first in the catalog wins.
         let is_less = |(fit, place): &(Fit<'_>, usize)| {
@@ -108,12 +121,15 @@ impl Templates {
         }
     }
 
-    /// Returns the best match for the text, either from its start or after prefixes like `etcdserver: `.
+    /// Returns the best match for the text, either from its start or after prefixes like
+    /// `etcdserver: `.
     pub(super) fn best<'t>(&'static self, text: &'t str) -> Option<Fit<'t>> {
         let mut best: Option<Fit<'t>> = None;
         for start in starts(text) {
             let found = self.best_at(start);
-            if let Some(fit) = found.filter(|found| best.as_ref().is_none_or(|best| best.weight() < found.weight())) {
+            if let Some(fit) = found
+                .filter(|found| best.as_ref().is_none_or(|best| best.weight() < found.weight()))
+            {
                 best = Some(fit);
             }
         }
@@ -136,18 +152,28 @@ impl Templates {
             ends
         });
         let place = text.as_bytes().last_chunk().map(|end| hash_end(*end));
-        place.is_some_and(|place| ends.get(place / 64).is_some_and(|bits| bits >> (place % 64) & 1 == 1))
+        place.is_some_and(|place| {
+            ends.get(place / 64).is_some_and(|bits| bits >> (place % 64) & 1 == 1)
+        })
     }
 
-    /// Returns the wordings that could match the start of `text` and whose longest literal it contains.
-    pub(super) fn partial_matches<'s>(&'s self, text: &'s str) -> impl Iterator<Item = &'s Template> {
+    /// Returns the wordings that could match the start of `text` and whose longest literal it
+    /// contains.
+    pub(super) fn partial_matches<'s>(
+        &'s self,
+        text: &'s str,
+    ) -> impl Iterator<Item = &'s Template> {
         let mut places: BTreeSet<usize> = self.beginnings.others(text).collect();
         self.beginnings.likely(text, |at| _ = places.insert(at));
-        places.into_iter().filter_map(|at| self.templates.get(at)).filter(|template| text.contains(template.key_literal()))
+        places
+            .into_iter()
+            .filter_map(|at| self.templates.get(at))
+            .filter(|template| text.contains(template.key_literal()))
     }
 }
 
-/// The size of `Templates::ends` in bits: several times the number of distinct byte sequences in all wordings.
+/// The size of `Templates::ends` in bits: several times the number of distinct byte sequences in
+/// all wordings.
 const ENDS: usize = 1 << 16;
 
 /// Hashes bytes to a number below [`ENDS`]. The high bits of the product depend on all bytes.
@@ -168,17 +194,23 @@ fn wordings() -> impl Iterator<Item = (&'static Message, &'static Wording)> {
 }
 
 pub(super) static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
-    let mut exact: BTreeMap<&'static str, Vec<(&'static Message, &'static Wording)>> = BTreeMap::new();
-    for (message, wording) in wordings().filter(|(_, wording)| wording.form == Form::Zap && !wording.text.contains('{')) {
+    let mut exact: BTreeMap<&'static str, Vec<(&'static Message, &'static Wording)>> =
+        BTreeMap::new();
+    for (message, wording) in
+        wordings().filter(|(_, wording)| wording.form == Form::Zap && !wording.text.contains('{'))
+    {
         exact.entry(wording.text).or_default().push((message, wording));
     }
-    let weight = |wording: &Wording| wording.needs.iter().map(|(_, text)| text.len()).sum::<usize>();
+    let weight =
+        |wording: &Wording| wording.needs.iter().map(|(_, text)| text.len()).sum::<usize>();
     for wordings in exact.values_mut() {
         wordings.sort_by_key(|(_, wording)| std::cmp::Reverse(weight(wording)));
     }
     Catalogue {
         text: LazyLock::new(|| Templates::new(|wording| wording.form == Form::Text)),
-        zap: LazyLock::new(|| Templates::new(|wording| wording.form == Form::Zap && wording.text.contains('{'))),
+        zap: LazyLock::new(|| {
+            Templates::new(|wording| wording.form == Form::Zap && wording.text.contains('{'))
+        }),
         exact,
     }
 });

@@ -1,10 +1,12 @@
-//! Classifies a sentence of an email or ticket as either a report of an observation, or a hypothesis, question or advice.
+//! Classifies a sentence of an email or ticket as either a report of an observation, or a
+//! hypothesis, question or advice.
 
 use std::{ops::Range, sync::LazyLock};
 
 use super::automaton::Automaton;
 
-/// Whether a line is the heading of a guide or changelog. Errors quoted there do not describe a real incident.
+/// Whether a line is the heading of a guide or changelog. Errors quoted there do not describe a
+/// real incident.
 pub fn is_guide(text: &str) -> bool {
     let is_heading = text.starts_with('#') || text.len() < 60;
     is_heading && contains_phrase(text, &GUIDES)
@@ -15,7 +17,8 @@ pub(super) fn sentence(text: &str, at: Range<usize>) -> (&str, Range<usize>) {
     const ENDS: [&str; 3] = [". ", "? ", "! "];
     let ends = |part: &str| ENDS.iter().filter_map(|end| part.rfind(end)).max();
     let from = text.get(..at.start).and_then(ends).map_or(0, |end| end + 2);
-    let until = text.get(at.end..).and_then(|rest| ENDS.iter().filter_map(|end| rest.find(end)).min());
+    let until =
+        text.get(at.end..).and_then(|rest| ENDS.iter().filter_map(|end| rest.find(end)).min());
     let until = until.map_or(text.len(), |end| at.end + end + 1);
     (text.get(from..until).unwrap_or(text), at.start - from..at.end - from)
 }
@@ -30,7 +33,8 @@ pub(super) fn reports(text: &str) -> bool {
     contains_phrase(text, &REPORTS) || REPORTS_IN_CHINESE.iter().any(|words| text.contains(words))
 }
 
-/// Chinese for error, alarm, found, shown, received, does not start and crashed. Chinese has no spaces, so these match anywhere.
+/// Chinese for error, alarm, found, shown, received, does not start and crashed. Chinese has no
+/// spaces, so these match anywhere.
 const REPORTS_IN_CHINESE: &[&str] = &[
     "报错",
     "告警",
@@ -49,7 +53,8 @@ const REPORTS_IN_CHINESE: &[&str] = &[
     "挂了",
 ];
 
-/// Chinese for phrases such as "if", "what does it mean", "what to do", "for example", "please", "avoid", "fixed", "no longer" and "manual".
+/// Chinese for phrases such as "if", "what does it mean", "what to do", "for example", "please",
+/// "avoid", "fixed", "no longer" and "manual".
 const SUPPOSES_IN_CHINESE: &[&str] = &[
     "如果",
     "假如",
@@ -82,8 +87,10 @@ const SUPPOSES_IN_CHINESE: &[&str] = &[
 
 /// Whether `text` contains one of the phrases as whole words, ignoring case and punctuation.
 fn contains_phrase(text: &str, words: &Automaton) -> bool {
-    let plain: String =
-        text.chars().map(|c| if c.is_alphanumeric() || c == '\'' { c.to_ascii_lowercase() } else { ' ' }).collect();
+    let plain: String = text
+        .chars()
+        .map(|c| if c.is_alphanumeric() || c == '\'' { c.to_ascii_lowercase() } else { ' ' })
+        .collect();
     let plain = plain.split_whitespace().collect::<Vec<_>>().join(" ");
     let is_apart = |from: usize, to: usize| {
         plain.get(..from).is_some_and(|before| before.is_empty() || before.ends_with(' '))

@@ -1,4 +1,6 @@
-//! Compares and searches short byte strings without libc, whose functions are tuned for long inputs. With AVX-512, libc uses masked loads, which some processors run slowly on unmapped memory such as the pointer of an empty slice. That cost a quarter of the total run time.
+//! Compares and searches short byte strings without libc, whose functions are tuned for long
+//! inputs. With AVX-512, libc uses masked loads, which some processors run slowly on unmapped
+//! memory such as the pointer of an empty slice. That cost a quarter of the total run time.
 
 /// Whether two texts are the same.
 #[inline]
@@ -13,7 +15,8 @@ pub(crate) fn strip_prefix<'t>(text: &'t [u8], begin: &[u8]) -> Option<&'t [u8]>
     if same_bytes(there, begin) { Some(rest) } else { None }
 }
 
-/// Returns the first position of `words` in `text`. Scans for one of their bytes, which should be rare (see [`rarest_byte`]).
+/// Returns the first position of `words` in `text`. Scans for one of their bytes, which should be
+/// rare (see [`rarest_byte`]).
 #[inline]
 pub(super) fn find(words: &[u8], (byte, place): (u8, usize), text: &[u8]) -> Option<usize> {
     let mut from = 0;
@@ -26,7 +29,8 @@ pub(super) fn find(words: &[u8], (byte, place): (u8, usize), text: &[u8]) -> Opt
     }
 }
 
-/// Returns the first position of `byte`. It is usually near the start, where checking eight bytes at a time beats setting up `memchr`.
+/// Returns the first position of `byte`. It is usually near the start, where checking eight bytes
+/// at a time beats setting up `memchr`.
 #[inline]
 pub(super) fn find_byte(byte: u8, text: &[u8]) -> Option<usize> {
     const ONES: u64 = 0x0101_0101_0101_0101;
@@ -40,10 +44,17 @@ pub(super) fn find_byte(byte: u8, text: &[u8]) -> Option<usize> {
         at += chunk.len();
     }
     let rest = text.get(at..)?;
-    Some(at + if rest.len() < 8 { rest.iter().position(|there| *there == byte) } else { memchr::memchr(byte, rest) }?)
+    Some(
+        at + if rest.len() < 8 {
+            rest.iter().position(|there| *there == byte)
+        } else {
+            memchr::memchr(byte, rest)
+        }?,
+    )
 }
 
-/// Returns the byte of `words` that is rarest in etcd's keys, ids, numbers and addresses, and its index.
+/// Returns the byte of `words` that is rarest in etcd's keys, ids, numbers and addresses, and its
+/// index.
 pub(super) fn rarest_byte(words: &[u8]) -> (u8, usize) {
     let commonness = |byte: u8| match byte {
         b'0'..=b'9' | b'a'..=b'z' => 4,
@@ -57,7 +68,8 @@ pub(super) fn rarest_byte(words: &[u8]) -> (u8, usize) {
     bytes.min_by_key(|(byte, place)| (commonness(*byte), *place)).unwrap_or_default()
 }
 
-/// Compares two slices of equal length eight bytes at a time. The last chunk may overlap the one before.
+/// Compares two slices of equal length eight bytes at a time. The last chunk may overlap the one
+/// before.
 #[inline]
 fn same_bytes(one: &[u8], other: &[u8]) -> bool {
     let (ones, others) = (one.as_chunks::<8>().0, other.as_chunks::<8>().0);
@@ -89,7 +101,11 @@ mod tests {
                 "ffor fo",
             ] {
                 let by = rarest_byte(words.as_bytes());
-                assert_eq!(find(words.as_bytes(), by, text.as_bytes()), text.find(words), "{words:?} in {text:?}");
+                assert_eq!(
+                    find(words.as_bytes(), by, text.as_bytes()),
+                    text.find(words),
+                    "{words:?} in {text:?}"
+                );
             }
         }
     }
@@ -105,7 +121,10 @@ mod tests {
             for at in 0..text.len() {
                 let mut other = text.clone();
                 other[at] ^= 1;
-                assert!(!is_equal(&text, &other) && strip_prefix(&text, &other).is_none(), "{length} {at}");
+                assert!(
+                    !is_equal(&text, &other) && strip_prefix(&text, &other).is_none(),
+                    "{length} {at}"
+                );
             }
         }
     }

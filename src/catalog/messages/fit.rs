@@ -7,7 +7,8 @@ use super::{Hit, Measures, Message, MessageMatch, Role, Wording, template::Templ
 /// The maximum number of named placeholders in a wording.
 const MAX_PLACEHOLDERS: usize = 8;
 
-/// A wording that a text matches, and the positions of its named placeholders. It does not allocate, because most texts are first tried against a wording or two that fail.
+/// A wording that a text matches, and the positions of its named placeholders. It does not
+/// allocate, because most texts are first tried against a wording or two that fail.
 #[derive(Clone, Copy, Debug)]
 pub struct Fit<'t> {
     template: &'static Template,
@@ -45,7 +46,8 @@ impl<'t> Fit<'t> {
         SameWording(self.template)
     }
 
-    /// Returns this match for reuse on texts that differ only in digits. Returns `None` if the wording itself contains digits.
+    /// Returns this match for reuse on texts that differ only in digits. Returns `None` if the
+    /// wording itself contains digits.
     pub fn for_other_digits(&self) -> Option<Fit<'static>> {
         (!self.wording().text.bytes().any(|byte| byte.is_ascii_digit())).then(|| self.in_text(""))
     }
@@ -57,7 +59,11 @@ impl<'t> Fit<'t> {
 
     pub(super) fn of(template: &'static Template, text: &'t str) -> Option<Self> {
         let mut holes = [(0, 0); MAX_PLACEHOLDERS];
-        template.fits(text.as_bytes(), &mut holes).then_some(Fit { template, text, placeholders: holes })
+        template.fits(text.as_bytes(), &mut holes).then_some(Fit {
+            template,
+            text,
+            placeholders: holes,
+        })
     }
 
     /// Returns the length of the wording's literal text.
@@ -102,7 +108,11 @@ impl<'t> Fit<'t> {
 
     /// Returns the names and values of the named placeholders.
     pub(super) fn named_captures(&self) -> impl Iterator<Item = (&'static str, &'t str)> {
-        self.template.names.iter().zip(self.placeholders).filter_map(|(name, hole)| Some((*name, self.slice(hole)?)))
+        self.template
+            .names
+            .iter()
+            .zip(self.placeholders)
+            .filter_map(|(name, hole)| Some((*name, self.slice(hole)?)))
     }
 
     fn slice(&self, (from, to): (u32, u32)) -> Option<&'t str> {
@@ -128,7 +138,9 @@ impl MessageMatch for Fit<'_> {
 
     #[inline]
     fn capture(&self, name: &str) -> Option<&str> {
-        self.slice(*self.placeholders.get(self.template.names.iter().position(|known| *known == name)?)?)
+        self.slice(
+            *self.placeholders.get(self.template.names.iter().position(|known| *known == name)?)?,
+        )
     }
 
     fn measures(&self) -> Measures<'_> {

@@ -16,7 +16,11 @@ pub struct Hit<'a> {
 
 impl<'a> Hit<'a> {
     /// Creates a hit from captures, which use the catalog's names.
-    pub fn new(message: &'static Message, wording: &'static Wording, captures: Vec<(&'static str, Cow<'a, str>)>) -> Self {
+    pub fn new(
+        message: &'static Message,
+        wording: &'static Wording,
+        captures: Vec<(&'static str, Cow<'a, str>)>,
+    ) -> Self {
         Hit { message, wording, captures }
     }
 
@@ -58,7 +62,8 @@ const DURATIONS: [&str; 3] = ["took", "late", "difference"];
 /// The captures that identify an object, a client or a cause.
 pub const NAMING: &[&str] = &["want", "got", "tocommit", "last", "type", "remote", "user", "error"];
 
-/// The indexes of a wording's measure captures, computed once to avoid lookups by name for each line.
+/// The indexes of a wording's measure captures, computed once to avoid lookups by name for each
+/// line.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct MeasureIndexes {
     took: Option<usize>,
@@ -70,7 +75,8 @@ pub struct MeasureIndexes {
 }
 
 impl MeasureIndexes {
-    /// Finds the measures among a wording's capture names. Of several durations, the first in `DURATIONS` is used.
+    /// Finds the measures among a wording's capture names. Of several durations, the first in
+    /// `DURATIONS` is used.
     pub fn from_names(names: &[&str]) -> Self {
         let place = |wanted: &str| names.iter().position(|name| *name == wanted);
         Self {

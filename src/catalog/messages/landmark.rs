@@ -1,10 +1,12 @@
-//! Finds landmarks, the lines worth keeping from months of a journal: etcd's starts, stops and fatal errors.
+//! Finds landmarks, the lines worth keeping from months of a journal: etcd's starts, stops and
+//! fatal errors.
 
 use aho_corasick::AhoCorasick;
 
 use super::{Class, all, template::longest_literal};
 
-/// Landmark texts that are not in the catalog: fatal log levels, Go panics, and systemd's messages about a unit.
+/// Landmark texts that are not in the catalog: fatal log levels, Go panics, and systemd's messages
+/// about a unit.
 const EXTRA_WORDS: &[&str] = &[
     "\"level\":\"fatal\"",
     "\"level\":\"panic\"",
@@ -31,7 +33,8 @@ pub struct Landmarks {
 }
 
 impl Landmarks {
-    /// Builds a matcher for all catalog messages about starting, serving, stopping or a fatal error.
+    /// Builds a matcher for all catalog messages about starting, serving, stopping or a fatal
+    /// error.
     ///
     /// # Errors
     /// No failure is known, because the patterns are constants.
@@ -43,11 +46,14 @@ impl Landmarks {
     pub fn words() -> Vec<&'static str> {
         let is_one = |class| matches!(class, Class::Start | Class::Serving | Class::Stop);
         let of_life = all().filter(|message| message.fatal || is_one(message.class));
-        let of_units = all().flat_map(|message| message.wordings).filter(|wording| wording.since == "systemd");
+        let of_units =
+            all().flat_map(|message| message.wordings).filter(|wording| wording.since == "systemd");
         let wordings = of_life.flat_map(|message| message.wordings).chain(of_units);
         let literals = wordings.map(|wording| longest_literal(wording.text).trim());
-        let mut words: Vec<&str> =
-            literals.filter(|words| words.len() >= MIN_LITERAL_LEN).chain(EXTRA_WORDS.iter().copied()).collect();
+        let mut words: Vec<&str> = literals
+            .filter(|words| words.len() >= MIN_LITERAL_LEN)
+            .chain(EXTRA_WORDS.iter().copied())
+            .collect();
         words.sort_unstable();
         words.dedup();
         words
@@ -92,7 +98,12 @@ mod tests {
         let mut seen = 0;
         for message in all().filter(|message| message.fatal || is_one(message.class)) {
             for wording in message.wordings.iter().filter(|wording| !wording.sample.is_empty()) {
-                assert!(landmarks.may_be_landmark(wording.sample.as_bytes()), "{}: {}", message.id, wording.sample);
+                assert!(
+                    landmarks.may_be_landmark(wording.sample.as_bytes()),
+                    "{}: {}",
+                    message.id,
+                    wording.sample
+                );
                 seen += 1;
             }
         }

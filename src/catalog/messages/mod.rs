@@ -1,6 +1,8 @@
-//! The catalog of etcd and kernel messages: each message's id, its wordings by version, and the values that it contains.
+//! The catalog of etcd and kernel messages: each message's id, its wordings by version, and the
+//! values that it contains.
 //!
-//! Rules refer to messages by id. Only this module knows the wordings, which differ between versions.
+//! Rules refer to messages by id. Only this module knows the wordings, which differ between
+//! versions.
 
 mod automaton;
 mod beginnings;
@@ -23,7 +25,8 @@ use super::MessageId;
 pub(crate) use automaton::Automaton;
 pub use claim::is_guide;
 pub use find::{
-    Lookup, MsgCapture, Wordings, find_exit, find_fallback, find_fit, find_text, find_zap, word_before_colon, wordings_of_zap,
+    Lookup, MsgCapture, Wordings, find_exit, find_fallback, find_fit, find_text, find_zap,
+    word_before_colon, wordings_of_zap,
 };
 pub use fit::{Fit, PlaceholderSpan, SameWording};
 pub use hit::{Hit, MeasureIndexes, Measures, MessageMatch, NAMING, Role, peer_among};
@@ -69,17 +72,21 @@ pub enum Form {
 pub struct Wording {
     /// Text or zap.
     pub form: Form,
-    /// The text. `{name}` matches any text and captures it; `{}` matches without capturing. At the very start, a placeholder matches only one word, so that a sentence that mentions the message does not match.
+    /// The text. `{name}` matches any text and captures it; `{}` matches without capturing. At the
+    /// very start, a placeholder matches only one word, so that a sentence that mentions the
+    /// message does not match.
     pub text: &'static str,
     /// zap only: fields that must contain a text for this wording to apply, as `(field, text)`.
     pub needs: &'static [(&'static str, &'static str)],
     /// zap only: captures that come from fields, as `(capture, field)`.
     pub fields: &'static [(&'static str, &'static str)],
-    /// The first version that prints it, like `2.0`; or `kernel`, `systemd` or `k3s` for a message of that program.
+    /// The first version that prints it, like `2.0`; or `kernel`, `systemd` or `k3s` for a message
+    /// of that program.
     pub since: &'static str,
     /// The last version that prints it, like `3.4`; `HEAD` if current versions still do.
     pub until: &'static str,
-    /// A real line from a recording or a public incident, unchanged except that a stack trace may be removed. Never generated from the template. Empty if none is available.
+    /// A real line from a recording or a public incident, unchanged except that a stack trace may
+    /// be removed. Never generated from the template. Empty if none is available.
     pub sample: &'static str,
 }
 
@@ -98,7 +105,8 @@ pub struct Message {
     pub wordings: &'static [Wording],
 }
 
-/// Generated from the `*.txt` files of this folder, in file name order. `build/wordings.rs` documents their format.
+/// Generated from the `*.txt` files of this folder, in file name order. `build/wordings.rs`
+/// documents their format.
 const MESSAGES: &[Message] = include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 
 /// All messages, in the order of the catalogue.

@@ -1,6 +1,11 @@
-//! Recognizes messages by key phrases, either at the end of another program's error or quoted in a sentence.
+//! Recognizes messages by key phrases, either at the end of another program's error or quoted in a
+//! sentence.
 //!
-//! A log line is recognizable by its format, but a sentence is not. The phrases are therefore long, specific to etcd or the kernel, and name a fault by themselves, so only a user who has seen them would write them. A runbook, changelog or question can still quote one without a real incident. So a sentence counts only if it reports an observation or is a bare error, and not if it is a hypothesis, question or advice. `facts::quoted` describes how such a sighting is used.
+//! A log line is recognizable by its format, but a sentence is not. The phrases are therefore long,
+//! specific to etcd or the kernel, and name a fault by themselves, so only a user who has seen them
+//! would write them. A runbook, changelog or question can still quote one without a real incident.
+//! So a sentence counts only if it reports an observation or is a bare error, and not if it is a
+//! hypothesis, question or advice. `facts::quoted` describes how such a sighting is used.
 
 use std::{borrow::Cow, ops::Range, sync::LazyLock};
 
@@ -30,7 +35,8 @@ const fn errno(text: &'static str, id: MessageId) -> Phrase {
 }
 
 /// Words that tie a system error to etcd.
-const ETCD_CONTEXT: &[&str] = &["etcd", "wal", "/member/", ".snap", ":2379", ":2380", ":4001", ":7001"];
+const ETCD_CONTEXT: &[&str] =
+    &["etcd", "wal", "/member/", ".snap", ":2379", ":2380", ":4001", ":7001"];
 
 const PHRASES: &[Phrase] = &[
     phrase("database space exceeded", msg::QUOTA_SPACE_EXCEEDED),
@@ -46,7 +52,8 @@ const PHRASES: &[Phrase] = &[
     phrase("etcdserver: request is too large", msg::CLIENT_REQUEST_TOO_LARGE),
     phrase("etcdserver: too many operations in txn request", msg::CLIENT_TOO_MANY_OPERATIONS),
     phrase("etcdserver: too many requests", msg::CLIENT_TOO_MANY_REQUESTS),
-    // OpenShift's operator reports this when p99 fsync exceeds one second. The misspelling is in the original.
+    // OpenShift's operator reports this when p99 fsync exceeds one second. The misspelling is in
+    // the original.
     phrase("etcd disk metrics exceeded known tresholds", msg::WAL_SLOW_FSYNC),
     phrase("wal: file not found", msg::WAL_FILE_NOT_FOUND),
     phrase("open wal error: bad file descriptor", msg::WAL_OPEN_FAILED),
@@ -71,8 +78,14 @@ const PHRASES: &[Phrase] = &[
     phrase("cannot be downgraded", msg::START_DOWNGRADE),
     phrase("required revision has been compacted", msg::CLIENT_COMPACTED),
     phrase("etcdserver: unhealthy cluster", msg::MEMBER_CHANGE_REFUSED),
-    phrase("etcdserver: re-configuration failed due to not enough started members", msg::MEMBER_CHANGE_REFUSED),
-    phrase("can only promote a learner member which is in sync with leader", msg::LEARNER_NOT_READY),
+    phrase(
+        "etcdserver: re-configuration failed due to not enough started members",
+        msg::MEMBER_CHANGE_REFUSED,
+    ),
+    phrase(
+        "can only promote a learner member which is in sync with leader",
+        msg::LEARNER_NOT_READY,
+    ),
     phrase("etcdserver: too many learner members in cluster", msg::LEARNER_REFUSED),
     phrase("membership: too many learner members in cluster", msg::START_TOO_MANY_LEARNERS),
     phrase("detected disallowed v2 WAL for stage", msg::START_V2_CONTENT),
@@ -95,9 +108,11 @@ const PHRASES: &[Phrase] = &[
     errno("read-only file system", msg::DISK_READ_ONLY),
 ];
 
-static WORDS: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(PHRASES.iter().map(|phrase| phrase.text)));
+static WORDS: LazyLock<Automaton> =
+    LazyLock::new(|| Automaton::new(PHRASES.iter().map(|phrase| phrase.text)));
 
-/// The container that RKE uses to test whether ports are free. On a running node they are in use, which is expected.
+/// The container that RKE uses to test whether ports are free. On a running node they are in use,
+/// which is expected.
 const PORT_TEST: &str = "port-listener";
 
 /// Like `str::find`, but faster for words that are rarely present.
@@ -119,7 +134,8 @@ fn first(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
             Some((PHRASES.get(at)?, found))
         })
         .find(|(phrase, _)| {
-            phrase.context_words.is_empty() || phrase.context_words.iter().any(|word| text.to_ascii_lowercase().contains(word))
+            phrase.context_words.is_empty()
+                || phrase.context_words.iter().any(|word| text.to_ascii_lowercase().contains(word))
         })
         .or_else(|| alarm(text))
         .or_else(|| panic(text))
@@ -141,11 +157,13 @@ fn alarm(text: &str) -> Option<(&'static Phrase, Range<usize>)> {
     let at = find(text, ALARM.text)?;
     let end = at + ALARM.text.len();
     let is_of_word = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    let is_apart = !text.get(..at)?.ends_with(is_of_word) && !text.get(end..)?.starts_with(is_of_word);
+    let is_apart =
+        !text.get(..at)?.ends_with(is_of_word) && !text.get(end..)?.starts_with(is_of_word);
     is_apart.then_some((&ALARM, at..end))
 }
 
-/// The maximum number of characters kept of an error: the phrase and the details after it, such as a certificate's dates.
+/// The maximum number of characters kept of an error: the phrase and the details after it, such as
+/// a certificate's dates.
 const MAX_ERROR_CHARS: usize = 200;
 
 fn hit(phrase: &'static Phrase, text: &str, at: &Range<usize>) -> Option<Hit<'static>> {
@@ -154,18 +172,22 @@ fn hit(phrase: &'static Phrase, text: &str, at: &Range<usize>) -> Option<Hit<'st
     Some(Hit::new(message, message.wordings.first()?, vec![("error", Cow::Owned(error))]))
 }
 
-/// Whether `text` contains any phrase. Context words are not checked, because they can be numbers that differ between similar texts.
+/// Whether `text` contains any phrase. Context words are not checked, because they can be numbers
+/// that differ between similar texts.
 pub fn may_quote(text: &str) -> bool {
     text.contains(PANIC.text) || text.contains(ALARM.text) || WORDS.is_match(text)
 }
 
-/// Finds an etcd error at the end of another program's error, as in `Failed to update status for pod "a": etcdserver: …`. Use it for lines with a log header, and [`find_quoted`] for other lines.
+/// Finds an etcd error at the end of another program's error, as in
+/// `Failed to update status for pod "a": etcdserver: …`. Use it for lines with a log header, and
+/// [`find_quoted`] for other lines.
 pub fn find_embedded(text: &str) -> Option<Hit<'static>> {
     let (phrase, at) = first(text)?;
     is_error(text, &at).then(|| hit(phrase, text, &at)).flatten()
 }
 
-/// Finds a message quoted in prose. `before` is the introducing sentence or line, which ends with a colon.
+/// Finds a message quoted in prose. `before` is the introducing sentence or line, which ends with a
+/// colon.
 pub fn find_quoted(text: &str, before: &str) -> Option<Hit<'static>> {
     let (phrase, at) = first(text).filter(|_| !CODE.iter().any(|sign| text.contains(sign)))?;
     let (sentence, at) = sentence(text, at);
@@ -198,11 +220,16 @@ const MARKS: [char; 8] = ['#', '>', '*', '-', '_', '`', '"', ' '];
 
 /// Whether a line starts like an error printed by a program, rather than a sentence about one.
 fn is_bare(text: &str) -> bool {
-    // Error types as languages print them (`EtcdPermissionDeniedError: 7 PERMISSION_DENIED: …`, `grpc.RpcError: …`), and conditions of OpenShift's operators (`FSyncControllerDegraded: …`).
-    if text.split(": ").any(|part| ["Error", "Exception", "Degraded"].iter().any(|kind| part.ends_with(kind))) {
+    // Error types as languages print them (`EtcdPermissionDeniedError: 7 PERMISSION_DENIED: …`,
+    // `grpc.RpcError: …`), and conditions of OpenShift's operators (`FSyncControllerDegraded: …`).
+    if text
+        .split(": ")
+        .any(|part| ["Error", "Exception", "Degraded"].iter().any(|kind| part.ends_with(kind)))
+    {
         return true;
     }
-    // Talos writes to the kernel log: `user: warning: [2022-01-27T14:31:25.392352282Z]: [talos] controller failed …`.
+    // Talos writes to the kernel log: `user: warning: [2022-01-27T14:31:25.392352282Z]: [talos]
+    // controller failed …`.
     if text.contains("]: [talos] ") {
         return true;
     }
@@ -250,14 +277,22 @@ fn shifted(at: &Range<usize>, text: &str) -> Range<usize> {
     at.start.saturating_sub(marks)..at.end.saturating_sub(marks)
 }
 
-/// Whether `text` is an error that ends with the phrase at `at`: a chain of causes precedes it, and no further words follow it.
+/// Whether `text` is an error that ends with the phrase at `at`: a chain of causes precedes it, and
+/// no further words follow it.
 fn is_error(text: &str, at: &Range<usize>) -> bool {
-    let (before, after) = (text.get(..at.start).unwrap_or_default(), text.get(at.end..).unwrap_or_default());
-    // A prefix like `etcdserver: mvcc: ` belongs to the error, as do the numbers of a limit after it.
+    let (before, after) =
+        (text.get(..at.start).unwrap_or_default(), text.get(at.end..).unwrap_or_default());
+    // A prefix like `etcdserver: mvcc: ` belongs to the error, as do the numbers of a limit after
+    // it.
     let before = before.trim_end_matches(|c: char| c.is_ascii_lowercase());
-    let is_chain =
-        before.is_empty() || [": ", "= ", "(", "=\"", ":\"", ": \"", "] ", "=", "=, "].iter().any(|end| before.ends_with(end));
-    let tail = after.split([',', '(', ')', '[', ']', ':', ';', '，', '；', '。']).next().unwrap_or_default();
+    let is_chain = before.is_empty()
+        || [": ", "= ", "(", "=\"", ":\"", ": \"", "] ", "=", "=, "]
+            .iter()
+            .any(|end| before.ends_with(end));
+    let tail = after
+        .split([',', '(', ')', '[', ']', ':', ';', '，', '；', '。'])
+        .next()
+        .unwrap_or_default();
     is_chain && !tail.bytes().any(|b| b.is_ascii_alphabetic())
 }
 
@@ -281,12 +316,27 @@ mod tests {
     #[test]
     fn a_report_and_a_bare_error_are_sightings() {
         for (text, id) in [
-            ("rpc error: code = Unknown desc = etcdserver: request is too large", "client-request-too-large"),
-            ("Error: UPGRADE FAILED: create: failed to create: etcdserver: request is too large", "client-request-too-large"),
+            (
+                "rpc error: code = Unknown desc = etcdserver: request is too large",
+                "client-request-too-large",
+            ),
+            (
+                "Error: UPGRADE FAILED: create: failed to create: etcdserver: request is too large",
+                "client-request-too-large",
+            ),
             ("### etcdserver: mvcc: database space exceeded", "quota-space-exceeded"),
-            ("Since this morning we get `etcdserver: mvcc: database space exceeded` for every write.", "quota-space-exceeded"),
-            ("etcd won't start any more: \"open wal error: wal: file not found\"", "wal-file-not-found"),
-            ("Our etcd leaks (perhaps?) and stops serving: accept tcp [::]:2379: too many open files", "fd-exhausted"),
+            (
+                "Since this morning we get `etcdserver: mvcc: database space exceeded` for every write.",
+                "quota-space-exceeded",
+            ),
+            (
+                "etcd won't start any more: \"open wal error: wal: file not found\"",
+                "wal-file-not-found",
+            ),
+            (
+                "Our etcd leaks (perhaps?) and stops serving: accept tcp [::]:2379: too many open files",
+                "fd-exhausted",
+            ),
             (
                 "(node:81) UnhandledPromiseRejectionWarning: EtcdPermissionDeniedError: 7 PERMISSION_DENIED: etcdserver: permission denied",
                 "client-permission",
@@ -295,14 +345,32 @@ mod tests {
                 "10.0.0.1: user: warning: [2022-01-27T14:31:25.392352282Z]: [talos] controller failed {\"error\": \"error creating etcd session: etcdserver: mvcc: database space exceeded\"}",
                 "quota-space-exceeded",
             ),
-            ("One node crashed with `failed to write the WAL (no space left on device)`", "disk-full"),
-            ("今天早上开始写入报错 etcdserver: mvcc: database space exceeded", "quota-space-exceeded"),
+            (
+                "One node crashed with `failed to write the WAL (no space left on device)`",
+                "disk-full",
+            ),
+            (
+                "今天早上开始写入报错 etcdserver: mvcc: database space exceeded",
+                "quota-space-exceeded",
+            ),
             ("巡检发现 db-2 的 etcd 无法启动，日志显示 wal: file not found", "wal-file-not-found"),
             ("告警 alarm: NOSPACE", "quota-alarm-raised"),
-            ("Since yesterday all writes fail, the log has NOSPACE all over.", "quota-alarm-raised"),
-            ("etcd failed to commit proposal: Active Alarm(s): NOSPACE； whole cluster crash", "quota-alarm-raised"),
-            ("We encountered \"open wal error: bad file descriptor\" on a new volume.", "wal-open-failed"),
-            ("Our db-2 became unhealthy: 80% of the file descriptor limit is used [used = 9, limit = 10].", "fd-80-percent"),
+            (
+                "Since yesterday all writes fail, the log has NOSPACE all over.",
+                "quota-alarm-raised",
+            ),
+            (
+                "etcd failed to commit proposal: Active Alarm(s): NOSPACE； whole cluster crash",
+                "quota-alarm-raised",
+            ),
+            (
+                "We encountered \"open wal error: bad file descriptor\" on a new volume.",
+                "wal-open-failed",
+            ),
+            (
+                "Our db-2 became unhealthy: 80% of the file descriptor limit is used [used = 9, limit = 10].",
+                "fd-80-percent",
+            ),
         ] {
             assert_eq!(quoted(text), Some(id), "{text}");
         }
@@ -337,9 +405,17 @@ mod tests {
             assert_eq!(quoted(text), None, "{text}");
         }
         assert!(
-            find_quoted("Error: etcdserver: mvcc: database space exceeded", "When the quota is reached, clients see:").is_none()
+            find_quoted(
+                "Error: etcdserver: mvcc: database space exceeded",
+                "When the quota is reached, clients see:"
+            )
+            .is_none()
         );
-        assert!(is_guide("# etcd runbook") && is_guide("Troubleshooting") && !is_guide("We have a problem with etcd"));
+        assert!(
+            is_guide("# etcd runbook")
+                && is_guide("Troubleshooting")
+                && !is_guide("We have a problem with etcd")
+        );
     }
 
     #[test]
@@ -350,7 +426,9 @@ mod tests {
             Some("quota-space-exceeded")
         );
         assert_eq!(
-            id("Failed to reconcile with temporary etcd: wal: max entry size limit exceeded, recBytes: 8, fileSize(9)"),
+            id(
+                "Failed to reconcile with temporary etcd: wal: max entry size limit exceeded, recBytes: 8, fileSize(9)"
+            ),
             Some("wal-unreadable")
         );
         assert_eq!(id("the words wal: file not found are looked for"), None);

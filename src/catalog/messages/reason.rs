@@ -1,4 +1,5 @@
-//! Classifies why a connection or request failed, from the Go network, TLS and etcd errors that many messages include.
+//! Classifies why a connection or request failed, from the Go network, TLS and etcd errors that
+//! many messages include.
 
 use std::sync::LazyLock;
 
@@ -9,7 +10,8 @@ use super::automaton::Automaton;
 pub enum Reason {
     /// Nothing is listening on the port, or a firewall sent a reset.
     Refused,
-    /// Connecting timed out. A stopped process does not cause this, because its kernel still accepts the connection.
+    /// Connecting timed out. A stopped process does not cause this, because its kernel still
+    /// accepts the connection.
     DialTimeout,
     /// An established connection timed out.
     SilentTimeout,
@@ -17,7 +19,8 @@ pub enum Reason {
     NoRoute,
     /// A name could not be looked up.
     NameUnresolved,
-    /// DNS has no record for this pod. Kubernetes publishes the name of a StatefulSet pod only while the pod exists and is ready.
+    /// DNS has no record for this pod. Kubernetes publishes the name of a StatefulSet pod only
+    /// while the pod exists and is ready.
     PodAbsent,
     /// A certificate has expired. The error includes the expiry time.
     CertExpired,
@@ -29,7 +32,8 @@ pub enum Reason {
     CertAuthority,
     /// A certificate is refused for another reason: its names, its usage, or there is none.
     CertRefused,
-    /// The member's own settings prevent TLS: its key does not match its certificate, or it requires other peer names.
+    /// The member's own settings prevent TLS: its key does not match its certificate, or it
+    /// requires other peer names.
     CertUnfit,
     /// The remote side rejects the certificate and logs the reason only in its own log.
     CertEcho,
@@ -53,7 +57,8 @@ pub enum Reason {
     Compacted,
 }
 
-/// Decoder errors for corrupted bytes, from the TLS checksum, protocol buffers, HTTP chunking, and etcd's framing (rafthttp of 3.0 to 3.7).
+/// Decoder errors for corrupted bytes, from the TLS checksum, protocol buffers, HTTP chunking, and
+/// etcd's framing (rafthttp of 3.0 to 3.7).
 const ALTERED: &[&str] = &[
     "bad record MAC",
     "proto: illegal wireType",
@@ -67,7 +72,8 @@ const ALTERED: &[&str] = &[
     "invalid byte in chunk length",
 ];
 
-/// Proxy errors of gRPC (`proxy.go`), two generations of Go's `net/http`, and curl. The proxy's own response may follow and can contain any text.
+/// Proxy errors of gRPC (`proxy.go`), two generations of Go's `net/http`, and curl. The proxy's own
+/// response may follow and can contain any text.
 const PROXIED: &[&str] = &[
     "failed to do connect handshake",
     "proxyconnect tcp",
@@ -76,11 +82,19 @@ const PROXIED: &[&str] = &[
     "CONNECT tunnel failed",
 ];
 
-/// HTTP status texts with which proxies, including squid, reject a connection. Go's `net/http` reports only these: `Get "https://…": Forbidden`.
-const PROXY_REJECTIONS: &[&str] =
-    &["Forbidden", "Proxy Authentication Required", "Bad Gateway", "Service Unavailable", "Gateway Timeout", "Gateway Time-out"];
+/// HTTP status texts with which proxies, including squid, reject a connection. Go's `net/http`
+/// reports only these: `Get "https://…": Forbidden`.
+const PROXY_REJECTIONS: &[&str] = &[
+    "Forbidden",
+    "Proxy Authentication Required",
+    "Bad Gateway",
+    "Service Unavailable",
+    "Gateway Timeout",
+    "Gateway Time-out",
+];
 
-/// All phrases that [`reason_of`] tests, apart from [`ALTERED`] and [`PROXIED`]. Most errors contain only one or two, so one pass searches for all.
+/// All phrases that [`reason_of`] tests, apart from [`ALTERED`] and [`PROXIED`]. Most errors
+/// contain only one or two, so one pass searches for all.
 const PHRASES: &[&str] = &[
     "private key does not match public key",
     "client certificate authentication failed",
@@ -156,19 +170,24 @@ fn phrases() -> impl Iterator<Item = &'static str> {
 /// Searches for all phrases at once.
 static PHRASE_MATCHER: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(phrases()));
 
-/// Whether a proxy rejected the connection: the error is its status text, alone or after the failed request.
+/// Whether a proxy rejected the connection: the error is its status text, alone or after the failed
+/// request.
 fn is_proxy_rejection(error: &str) -> bool {
     let error = error.trim_end_matches([')', '"', '\\']);
-    let Some(asked) = PROXY_REJECTIONS.iter().find_map(|status| error.strip_suffix(status)) else { return false };
+    let Some(asked) = PROXY_REJECTIONS.iter().find_map(|status| error.strip_suffix(status)) else {
+        return false;
+    };
     // squid uses its own title for this error.
     if asked.is_empty() || asked == "Tunnel or SSL " {
         return true;
     }
     let mut words = asked.strip_suffix(": ").unwrap_or_default().rsplit(' ');
-    words.next().is_some_and(|url| url.contains("://")) && words.next().is_some_and(|verb| ["Get", "Post", "Put"].contains(&verb))
+    words.next().is_some_and(|url| url.contains("://"))
+        && words.next().is_some_and(|verb| ["Get", "Post", "Put"].contains(&verb))
 }
 
-/// Returns the text after `x509: ` if it could be a truncated form of the certificate validity error.
+/// Returns the text after `x509: ` if it could be a truncated form of the certificate validity
+/// error.
 fn truncated_validity_error(error: &str) -> Option<&str> {
     const TIME: &str = "certificate has expired or is not yet valid";
     let (_, rest) = error.rsplit_once("x509: ")?;
@@ -176,27 +195,41 @@ fn truncated_validity_error(error: &str) -> Option<&str> {
     TIME.starts_with(rest).then_some(rest)
 }
 
-/// Whether the name that was looked up belongs to a StatefulSet pod: `db-etcd-1.db-etcd-headless`, optionally followed by `.NAMESPACE.svc.cluster.local`. A service name has one label fewer before `svc`.
+/// Whether the name that was looked up belongs to a StatefulSet pod: `db-etcd-1.db-etcd-headless`,
+/// optionally followed by `.NAMESPACE.svc.cluster.local`. A service name has one label fewer before
+/// `svc`.
 fn is_pod_lookup(error: &str) -> bool {
     let Some((_, name)) = error.split_once("lookup ") else { return false };
     let labels: Vec<&str> = name.split([' ', ':']).next().unwrap_or_default().split('.').collect();
-    let has_number =
-        |label: &str| label.rsplit_once('-').is_some_and(|(_, n)| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()));
-    let in_set = labels.get(1).is_some_and(|service| service.ends_with("-headless")) || labels.get(3) == Some(&"svc");
+    let has_number = |label: &str| {
+        label
+            .rsplit_once('-')
+            .is_some_and(|(_, n)| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()))
+    };
+    let in_set = labels.get(1).is_some_and(|service| service.ends_with("-headless"))
+        || labels.get(3) == Some(&"svc");
     in_set && labels.first().is_some_and(|pod| has_number(pod))
 }
 
-/// Whether a client library mistook a socket path such as `unix://etcd.socket` for a host name and looked it up.
+/// Whether a client library mistook a socket path such as `unix://etcd.socket` for a host name and
+/// looked it up.
 fn is_socket_lookup(error: &str) -> bool {
-    let name = error.split_once("lookup ").and_then(|(_, rest)| rest.split([' ', ':']).next()).unwrap_or_default();
+    let name = error
+        .split_once("lookup ")
+        .and_then(|(_, rest)| rest.split([' ', ':']).next())
+        .unwrap_or_default();
     name.ends_with(".sock") || name.ends_with(".socket")
 }
 
-/// Classifies an error. The texts are from crypto/x509, crypto/tls, net and net/http of the Go releases that etcd 2.1 to 3.7 were built with.
+/// Classifies an error. The texts are from crypto/x509, crypto/tls, net and net/http of the Go
+/// releases that etcd 2.1 to 3.7 were built with.
 ///
-/// `remote error: tls: …` only relays the other side's rejection, without the cause, and `EOF` has no information. The equivalent errors of curl and OpenSSL are recognized too, because operators paste them.
+/// `remote error: tls: …` only relays the other side's rejection, without the cause, and `EOF` has
+/// no information. The equivalent errors of curl and OpenSSL are recognized too, because operators
+/// paste them.
 pub fn reason_of(error: &str) -> Option<Reason> {
-    let matched: Vec<&str> = PHRASE_MATCHER.find_all(error).filter_map(|(at, _)| phrases().nth(at)).collect();
+    let matched: Vec<&str> =
+        PHRASE_MATCHER.find_all(error).filter_map(|(at, _)| phrases().nth(at)).collect();
     let has = |text: &str| {
         debug_assert!(phrases().any(|known| known == text), "{text} is not looked for");
         matched.contains(&text)
@@ -218,8 +251,10 @@ pub fn reason_of(error: &str) -> Option<Reason> {
         Reason::TlsVersions
     } else if has("remote error:") {
         // `bad certi`: a terminal cut the line.
-        let is_about_certificate = has("certificate") || has("unknown authority") || has("tls: bad cert");
-        let echo = if has("expired certificate") { Reason::CertEchoOutsideTime } else { Reason::CertEcho };
+        let is_about_certificate =
+            has("certificate") || has("unknown authority") || has("tls: bad cert");
+        let echo =
+            if has("expired certificate") { Reason::CertEchoOutsideTime } else { Reason::CertEcho };
         return is_about_certificate.then_some(echo);
     } else if has("alert certificate expired") {
         Reason::CertEchoOutsideTime
@@ -239,7 +274,8 @@ pub fn reason_of(error: &str) -> Option<Reason> {
     } else if has("certificate is not yet valid") || has("certificate is not valid yet") {
         Reason::CertNotYetValid
     } else if has("does not match any of DNSNames") {
-        // A failed reverse lookup is not a certificate problem: etcd resolves the peer's name only to compare it.
+        // A failed reverse lookup is not a certificate problem: etcd resolves the peer's name only
+        // to compare it.
         let is_reverse = has(".arpa") && (has("server misbehaving") || has("i/o timeout"));
         if is_reverse { Reason::NameUnresolved } else { Reason::CertRefused }
     } else if has("certificate signed by unknown")
@@ -248,13 +284,19 @@ pub fn reason_of(error: &str) -> Option<Reason> {
         || has("self-signed certificate")
     {
         Reason::CertAuthority
-    } else if has("private key does not match public key") || has("client certificate authentication failed") {
-        // Go reloads the key pair for each connection (`X509KeyPair`), and etcd checks the allowed names (`transport/listener.go`, 3.4 to 3.7).
+    } else if has("private key does not match public key")
+        || has("client certificate authentication failed")
+    {
+        // Go reloads the key pair for each connection (`X509KeyPair`), and etcd checks the allowed
+        // names (`transport/listener.go`, 3.4 to 3.7).
         Reason::CertUnfit
     } else if let Some(words) = truncated_validity_error(error) {
         // `x509: certi` could be the start of any certificate error.
         return (words.len() > "certificate ".len()).then_some(Reason::CertOutsideTime);
-    } else if has("x509: ") || has("provide a certificate") || has("no alternative certificate subject name") {
+    } else if has("x509: ")
+        || has("provide a certificate")
+        || has("no alternative certificate subject name")
+    {
         Reason::CertRefused
     } else if has("does not look like a TLS handshake")
         || has("server gave HTTP response to HTTPS client")
@@ -273,7 +315,11 @@ pub fn reason_of(error: &str) -> Option<Reason> {
         return None;
     } else if has("lookup ") && has("no such host") && is_pod_lookup(error) {
         Reason::PodAbsent
-    } else if has("lookup ") && (has("no such host") || has("server misbehaving") || has("Temporary failure") || has(":53"))
+    } else if has("lookup ")
+        && (has("no such host")
+            || has("server misbehaving")
+            || has("Temporary failure")
+            || has(":53"))
         || has("could not be resolved")
     {
         Reason::NameUnresolved
@@ -284,13 +330,22 @@ pub fn reason_of(error: &str) -> Option<Reason> {
     } else if has("connection ref") || has("Connection refused") {
         Reason::Refused
     } else if has("message larger than max (") {
-        // The limit identifies the direction: etcd's send limit is `math.MaxInt32`, and a client's default receive limit is 4 MiB.
-        if has(" vs. 2147483647)") || has(" vs. 4194304)") { Reason::AnswerTooLarge } else { Reason::RequestTooLarge }
+        // The limit identifies the direction: etcd's send limit is `math.MaxInt32`, and a client's
+        // default receive limit is 4 MiB.
+        if has(" vs. 2147483647)") || has(" vs. 4194304)") {
+            Reason::AnswerTooLarge
+        } else {
+            Reason::RequestTooLarge
+        }
     } else if has("request is too large") || has("too many operations in txn request") {
         Reason::RequestTooLarge
     } else if has("required revision has been compacted") {
         Reason::Compacted
-    } else if has("auth: ") || has("invalid auth token") || has("etcdserver: permission denied") || has("user name is empty") {
+    } else if has("auth: ")
+        || has("invalid auth token")
+        || has("etcdserver: permission denied")
+        || has("user name is empty")
+    {
         Reason::AuthRefused
     } else {
         return None;
@@ -323,19 +378,31 @@ mod tests {
                 Some(Reason::Refused),
             ),
             ("SSL certificate problem: certificate has expired", Some(Reason::CertExpired)),
-            ("SSL certificate problem: unable to get local issuer certificate", Some(Reason::CertAuthority)),
-            ("failure loading ca certificate: the certificate is not valid yet", Some(Reason::CertNotYetValid)),
+            (
+                "SSL certificate problem: unable to get local issuer certificate",
+                Some(Reason::CertAuthority),
+            ),
+            (
+                "failure loading ca certificate: the certificate is not valid yet",
+                Some(Reason::CertNotYetValid),
+            ),
             ("EOF", None),
             (
                 "failed to do connect handshake, response: \"HTTP/1.1 503 Service Unavailable\\r\\n\\r\\nConnection refused\"",
                 Some(Reason::Proxied),
             ),
-            ("proxyconnect tcp: dial tcp 10.0.0.9:3128: connect: connection refused", Some(Reason::Proxied)),
+            (
+                "proxyconnect tcp: dial tcp 10.0.0.9:3128: connect: connection refused",
+                Some(Reason::Proxied),
+            ),
             ("curl: (56) Received HTTP code 403 from proxy after CONNECT", Some(Reason::Proxied)),
             ("Forbidden", Some(Reason::Proxied)),
             ("Tunnel or SSL Forbidden", Some(Reason::Proxied)),
             ("Get \"https://10.0.0.2:2380/version\": Forbidden", Some(Reason::Proxied)),
-            ("Get https://10.0.0.2:2379/health: Proxy Authentication Required", Some(Reason::Proxied)),
+            (
+                "Get https://10.0.0.2:2379/health: Proxy Authentication Required",
+                Some(Reason::Proxied),
+            ),
             ("unexpected http status Service Unavailable", None),
             ("pods is forbidden: Forbidden", None),
             ("dial tcp 10.0.0.3:2380: connect: connection refused", Some(Reason::Refused)),
@@ -346,31 +413,61 @@ mod tests {
                 "dial tcp: lookup db-2 on 127.0.0.53:53: read udp 127.0.0.1:1->127.0.0.53:53: read: connection refused",
                 Some(Reason::NameUnresolved),
             ),
-            ("dial tcp: lookup gate-etcd-1.gate-etcd-headless on 10.0.0.10:53: no such host", Some(Reason::PodAbsent)),
+            (
+                "dial tcp: lookup gate-etcd-1.gate-etcd-headless on 10.0.0.10:53: no such host",
+                Some(Reason::PodAbsent),
+            ),
             (
                 "dial tcp: lookup gate-etcd-1.gate-etcd.gate.svc.cluster.local on 10.0.0.10:53: no such host",
                 Some(Reason::PodAbsent),
             ),
-            ("dial tcp: lookup gate-etcd.gate.svc.cluster.local on 10.0.0.10:53: no such host", Some(Reason::NameUnresolved)),
-            ("dial tcp: lookup db-2.example.org on 10.0.0.53:53: no such host", Some(Reason::NameUnresolved)),
-            ("dial tcp: lookup gate-etcd-1.gate-etcd-headless on 10.0.0.10:53: server misbehaving", Some(Reason::NameUnresolved)),
-            ("dial tcp: lookup db-2 on 10.0.0.53:53: dial udp 10.0.0.53:53: too many open files", None),
+            (
+                "dial tcp: lookup gate-etcd.gate.svc.cluster.local on 10.0.0.10:53: no such host",
+                Some(Reason::NameUnresolved),
+            ),
+            (
+                "dial tcp: lookup db-2.example.org on 10.0.0.53:53: no such host",
+                Some(Reason::NameUnresolved),
+            ),
+            (
+                "dial tcp: lookup gate-etcd-1.gate-etcd-headless on 10.0.0.10:53: server misbehaving",
+                Some(Reason::NameUnresolved),
+            ),
+            (
+                "dial tcp: lookup db-2 on 10.0.0.53:53: dial udp 10.0.0.53:53: too many open files",
+                None,
+            ),
             ("x509: certificate has expired or is not yet valid", Some(Reason::CertOutsideTime)),
-            ("tls: failed to verify certificate: x509: certificate ha…", Some(Reason::CertOutsideTime)),
+            (
+                "tls: failed to verify certificate: x509: certificate ha…",
+                Some(Reason::CertOutsideTime),
+            ),
             ("tls: failed to verify client certificate: x509: certi…", None),
-            ("tls: failed to verify certificate: x509: cannot validate certificate for 10.0.0.1 be…", Some(Reason::CertRefused)),
+            (
+                "tls: failed to verify certificate: x509: cannot validate certificate for 10.0.0.1 be…",
+                Some(Reason::CertRefused),
+            ),
             (
                 "x509: certificate has expired or is not yet valid: current time 2026-01-02T00:00:00Z is after 2026-01-01T00:00:00Z",
                 Some(Reason::CertExpired),
             ),
-            ("tls: failed to verify certificate: x509: certificate signed by unknown authority", Some(Reason::CertAuthority)),
+            (
+                "tls: failed to verify certificate: x509: certificate signed by unknown authority",
+                Some(Reason::CertAuthority),
+            ),
             (
                 "tls: \"10.0.0.1\" does not match any of DNSNames [\"old\"] (lookup old on 10.0.0.53:53: server misbehaving)",
                 Some(Reason::CertRefused),
             ),
             ("tls: private key does not match public key", Some(Reason::CertUnfit)),
-            ("grpc: trying to send message larger than max (2169698338 vs. 2147483647)", Some(Reason::AnswerTooLarge)),
-            ("grpc: trying to send message larger than max (3145800 vs. 2097152)", Some(Reason::RequestTooLarge)),
+            (
+                "grpc: trying to send message larger than max (2169698338 vs. 2147483647)",
+                Some(Reason::AnswerTooLarge),
+            ),
+            (
+                "grpc: trying to send message larger than max (3145800 vs. 2097152)",
+                Some(Reason::RequestTooLarge),
+            ),
             ("tls: first record does not look like a TLS handshake", Some(Reason::Plaintext)),
             ("local error: tls: bad record MAC", Some(Reason::Altered)),
             ("remote error: tls: bad record MAC", None),

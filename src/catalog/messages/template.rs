@@ -6,7 +6,8 @@ use super::{
     peer_among,
 };
 
-/// The minimum number of bytes of a wording's next literal that must end a line to show that the line is truncated.
+/// The minimum number of bytes of a wording's next literal that must end a line to show that the
+/// line is truncated.
 pub(super) const MIN_CUT_BYTES: usize = 4;
 
 /// Literal text, or a placeholder with its name.
@@ -79,11 +80,13 @@ impl Template {
     /// Returns the length of the literal after each placeholder.
     pub(super) fn next_literal_lens(&self) -> impl Iterator<Item = usize> {
         let nexts = self.parts.iter().skip(1).map(Some).chain([None]);
-        let holes = self.parts.iter().zip(nexts).filter(|(part, _)| matches!(part, Part::Placeholder(_)));
+        let holes =
+            self.parts.iter().zip(nexts).filter(|(part, _)| matches!(part, Part::Placeholder(_)));
         holes.map(|(_, next)| next.and_then(Part::literal).map_or(0, str::len))
     }
 
-    /// Whether `text` lacks a digit-free, space-delimited word of the wording. Changing digits or single words cannot then make it match.
+    /// Whether `text` lacks a digit-free, space-delimited word of the wording. Changing digits or
+    /// single words cannot then make it match.
     pub(super) fn lacks(&self, text: &str) -> bool {
         let words = self.literals().flat_map(|literal| {
             literal
@@ -91,33 +94,48 @@ impl Template {
                 .zip(literal.match_indices(' ').skip(1))
                 .map(move |((from, _), (to, _))| literal.get(from..=to))
         });
-        words.flatten().any(|word| word.bytes().all(|byte| !byte.is_ascii_digit()) && !text.contains(word))
+        words
+            .flatten()
+            .any(|word| word.bytes().all(|byte| !byte.is_ascii_digit()) && !text.contains(word))
     }
 
-    /// Whether `text` lacks a digit-free literal of the wording. Changing digits cannot then make it match.
+    /// Whether `text` lacks a digit-free literal of the wording. Changing digits cannot then make
+    /// it match.
     pub(super) fn lacks_ignoring_digits(&self, text: &str) -> bool {
-        self.literals().any(|words| words.bytes().all(|byte| !byte.is_ascii_digit()) && !text.contains(words))
+        self.literals()
+            .any(|words| words.bytes().all(|byte| !byte.is_ascii_digit()) && !text.contains(words))
     }
 
     /// Returns the longest literal, which is the most distinctive.
     pub(super) fn key_literal(&self) -> &'static str {
-        self.parts.iter().filter_map(Part::literal).max_by_key(|literal| literal.len()).unwrap_or_default()
+        self.parts
+            .iter()
+            .filter_map(Part::literal)
+            .max_by_key(|literal| literal.len())
+            .unwrap_or_default()
     }
 
-    /// Whether the whole text matches. If so, `spans` receives the ranges of the named placeholders.
+    /// Whether the whole text matches. If so, `spans` receives the ranges of the named
+    /// placeholders.
     pub(super) fn fits(&self, text: &[u8], spans: &mut [(u32, u32)]) -> bool {
         let mut holes = spans.iter_mut();
         self.fits_with(text, |name, from, to| {
             if !name.is_empty()
-                && let (Some(hole), Ok(from), Ok(to)) = (holes.next(), from.try_into(), to.try_into())
+                && let (Some(hole), Ok(from), Ok(to)) =
+                    (holes.next(), from.try_into(), to.try_into())
             {
                 *hole = (from, to);
             }
         })
     }
 
-    /// Like `fits`, but calls `keep` with the name and range of every placeholder, including unnamed ones.
-    pub(super) fn fits_with(&self, text: &[u8], mut keep: impl FnMut(&'static str, usize, usize)) -> bool {
+    /// Like `fits`, but calls `keep` with the name and range of every placeholder, including
+    /// unnamed ones.
+    pub(super) fn fits_with(
+        &self,
+        text: &[u8],
+        mut keep: impl FnMut(&'static str, usize, usize),
+    ) -> bool {
         let (mut at, mut hole) = (0, None);
         for (place, part) in self.parts.iter().enumerate() {
             let literal = match part {
@@ -145,7 +163,9 @@ impl Template {
             };
             let Some(length) = length else { return false };
             // A placeholder at the very start matches one word.
-            if place == 1 && (length == 0 || find_byte(b' ', rest).is_some_and(|blank| blank < length)) {
+            if place == 1
+                && (length == 0 || find_byte(b' ', rest).is_some_and(|blank| blank < length))
+            {
                 return false;
             }
             keep(name, at, at + length);
@@ -160,7 +180,8 @@ impl Template {
 }
 
 impl Template {
-    /// Matches a text that ends before the wording does, and returns the number of literal bytes matched. Returns `None` for other texts.
+    /// Matches a text that ends before the wording does, and returns the number of literal bytes
+    /// matched. Returns `None` for other texts.
     pub(super) fn match_truncated<'a>(
         &self,
         text: &'a str,
@@ -214,12 +235,18 @@ impl Template {
 /// Returns the length of the longest suffix of `text` that is a proper prefix of `literal`.
 fn overlap_len(text: &str, literal: &str) -> usize {
     let ends = literal.char_indices().map(|(at, _)| at).rev();
-    ends.into_iter().find(|end| literal.get(..*end).is_some_and(|begin| text.ends_with(begin))).unwrap_or(0)
+    ends.into_iter()
+        .find(|end| literal.get(..*end).is_some_and(|begin| text.ends_with(begin)))
+        .unwrap_or(0)
 }
 
 /// Returns the longest literal of a wording.
 pub(super) fn longest_literal(text: &'static str) -> &'static str {
-    parts(text).iter().filter_map(Part::literal).max_by_key(|literal| literal.len()).unwrap_or_default()
+    parts(text)
+        .iter()
+        .filter_map(Part::literal)
+        .max_by_key(|literal| literal.len())
+        .unwrap_or_default()
 }
 
 impl Part {
@@ -233,8 +260,12 @@ impl Part {
 
 fn parts(mut text: &'static str) -> Vec<Part> {
     let mut parts = Vec::new();
-    let split = |text: &'static str, sign| find_byte(sign, text.as_bytes()).and_then(|at| text.get(..at).zip(text.get(at + 1..)));
-    while let Some((before, (name, after))) = split(text, b'{').and_then(|(before, rest)| Some((before, split(rest, b'}')?))) {
+    let split = |text: &'static str, sign| {
+        find_byte(sign, text.as_bytes()).and_then(|at| text.get(..at).zip(text.get(at + 1..)))
+    };
+    while let Some((before, (name, after))) =
+        split(text, b'{').and_then(|(before, rest)| Some((before, split(rest, b'}')?)))
+    {
         if !before.is_empty() {
             parts.push(Part::Literal(Literal::new(before)));
         }

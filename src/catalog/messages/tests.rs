@@ -7,12 +7,15 @@ use super::*;
 #[path = "../../../build/wordings.rs"]
 mod rows;
 
-/// The number of wordings that have no real sample line and are known only from etcd's source. Update it when a sample or a wording is added.
+/// The number of wordings that have no real sample line and are known only from etcd's source.
+/// Update it when a sample or a wording is added.
 const WITHOUT_SAMPLE: usize = 670;
 
 #[test]
 fn a_truncated_line_matches_with_the_captures_so_far() {
-    let found = |text: &'static str| find_text(text).map(|hit| (hit.message.id.as_str(), hit.get("error").map(str::to_owned)));
+    let found = |text: &'static str| {
+        find_text(text).map(|hit| (hit.message.id.as_str(), hit.get("error").map(str::to_owned)))
+    };
     let whole = r#"rejected connection from "10.0.0.9:5" (error "remote error: tls: bad certificate", ServerName "")"#;
     let id = found(whole).unwrap().0;
     for (end, error) in [
@@ -24,7 +27,10 @@ fn a_truncated_line_matches_with_the_captures_so_far() {
         assert_eq!(found(cut), Some((id, Some(error.to_owned()))), "{cut}");
     }
     for (cut, id) in [
-        ("failed to send out heartbeat on time (exceeded the 100ms timeout for 288.9186>", "heartbeat-late"),
+        (
+            "failed to send out heartbeat on time (exceeded the 100ms timeout for 288.9186>",
+            "heartbeat-late",
+        ),
         (
             "health check for peer 8bf79e32ed35eb7e could not connect: dial tcp 10.0.0.2:2380: connect: connection ref...",
             "peer-unreachable",
@@ -36,16 +42,20 @@ fn a_truncated_line_matches_with_the_captures_so_far() {
     let whole = r#"request "header:<ID:9 > put:<key:\"a\" >" with result "size:18" took too long (152.3ms) <now>"#;
     assert_eq!(found(whole), None);
     // Nothing shows that these are truncated. They may be wordings of another release.
-    for other in
-        ["sync duration of 1.3s", "sync duration of 1.352372352s, expected nothing", r#"rejected connection from "10.0.0.9:5""#]
-    {
+    for other in [
+        "sync duration of 1.3s",
+        "sync duration of 1.352372352s, expected nothing",
+        r#"rejected connection from "10.0.0.9:5""#,
+    ] {
         assert_eq!(found(other), None, "{other}");
     }
 }
 
 #[test]
 fn a_wording_matches_any_placeholder_values() {
-    for (message, wording) in all().flat_map(|message| message.wordings.iter().map(move |wording| (message, wording))) {
+    for (message, wording) in
+        all().flat_map(|message| message.wordings.iter().map(move |wording| (message, wording)))
+    {
         if wording.form == Form::Zap {
             continue;
         }
@@ -56,14 +66,23 @@ fn a_wording_matches_any_placeholder_values() {
             text.push_str(piece.split_once('}').unwrap().1);
         }
         // A wording with more literal text may match too.
-        let found = find_text(&text).unwrap_or_else(|| panic!("{}: nothing is found in {text}", message.id));
-        assert!(found.message.id == message.id || found.wording.text.len() >= wording.text.len(), "{text}: {}", found.message.id);
+        let found = find_text(&text)
+            .unwrap_or_else(|| panic!("{}: nothing is found in {text}", message.id));
+        assert!(
+            found.message.id == message.id || found.wording.text.len() >= wording.text.len(),
+            "{text}: {}",
+            found.message.id
+        );
     }
 }
 
 /// Returns the errors that the build reports for catalog files with these texts.
 fn build_errors(texts: &[&str]) -> Vec<String> {
-    let files: Vec<_> = texts.iter().enumerate().map(|(place, text)| (format!("{place}.txt"), (*text).to_owned())).collect();
+    let files: Vec<_> = texts
+        .iter()
+        .enumerate()
+        .map(|(place, text)| (format!("{place}.txt"), (*text).to_owned()))
+        .collect();
     rows::constants(&files).1
 }
 
@@ -107,8 +126,10 @@ text  2.0      disk trouble
                sign none
 "#;
     let files = [("disk.txt".to_owned(), text.to_owned())];
-    let generated: Vec<String> =
-        rows::sign_texts(&files).iter().map(|row| format!("{}:{} {}", row.path, row.line, row.cells.join("|"))).collect();
+    let generated: Vec<String> = rows::sign_texts(&files)
+        .iter()
+        .map(|row| format!("{}:{} {}", row.path, row.line, row.cells.join("|")))
+        .collect();
     let expected = [
         "disk.txt:4 disk-lost|proves|etcd|disk is gone",
         "disk.txt:6 disk-lost|proves|etcd|{} lost its disk ({})",
@@ -124,12 +145,21 @@ fn an_invalid_row_is_reported_with_its_line_number() {
     for (text, expected) in [
         ("text 3.4+ the disk is gone", "0.txt:1: a message begins with"),
         ("[Disk] fault\nGone.\ntext 3.4+ the disk is gone", "0.txt:1: `Disk` is no name"),
-        ("\n[disk] bad\nGone.\ntext 3.4+ the disk is gone", "0.txt:2: `bad` is no class: take one of fault, "),
-        ("[disk] fault\ntext 3.4+ the disk is gone", "0.txt:1: the line below `[disk]` says what it means"),
+        (
+            "\n[disk] bad\nGone.\ntext 3.4+ the disk is gone",
+            "0.txt:2: `bad` is no class: take one of fault, ",
+        ),
+        (
+            "[disk] fault\ntext 3.4+ the disk is gone",
+            "0.txt:1: the line below `[disk]` says what it means",
+        ),
         (HEAD, "0.txt:1: `disk-gone` has no wording"),
     ] {
         let error = build_errors(&[text]);
-        assert!(error.len() == 1 && error.iter().all(|said| said.starts_with(expected)), "{text}: {error:?}");
+        assert!(
+            error.len() == 1 && error.iter().all(|said| said.starts_with(expected)),
+            "{text}: {error:?}"
+        );
     }
     for (row, expected) in [
         ("text 3.4+", "a wording is `text` or `zap`, its versions, and its words"),
@@ -145,7 +175,10 @@ fn an_invalid_row_is_reported_with_its_line_number() {
         ("zap 3.4+ the disk is gone | error=name", "`error=name` is neither"),
         ("sign disk-lost", "write `sign NAME DEGREE` or `sign none`"),
         ("sign disk-lost proves\nsign disk-slow points", "a second `sign` line"),
-        ("zap 3.4+ failed to start | error has \"disk\"\nsign disk-lost proves", "a wording with a condition has no sign"),
+        (
+            "zap 3.4+ failed to start | error has \"disk\"\nsign disk-lost proves",
+            "a wording with a condition has no sign",
+        ),
         ("> a line", "a sample stands below its wording"),
         ("text 3.4+ the disk is gone\n> a line\n> a line", "a sample stands below its wording"),
         ("text 3.4+ the disk is gone\ntext 2.1 the disk is gone", "0.txt:3 has the same words"),
@@ -153,17 +186,25 @@ fn an_invalid_row_is_reported_with_its_line_number() {
         let line = 2 + row.lines().count();
         let error = build_errors(&[&format!("{HEAD}{row}")]);
         let expected = format!("0.txt:{line}: {expected}");
-        assert!(error.len() == 1 && error.iter().all(|said| said.starts_with(&expected)), "{row}: {error:?}");
+        assert!(
+            error.len() == 1 && error.iter().all(|said| said.starts_with(&expected)),
+            "{row}: {error:?}"
+        );
     }
-    let twice = build_errors(&[&format!("{HEAD}text 3.4+ the disk is gone"), &format!("\n{HEAD}text 3.4+ no disk is there")]);
+    let twice = build_errors(&[
+        &format!("{HEAD}text 3.4+ the disk is gone"),
+        &format!("\n{HEAD}text 3.4+ no disk is there"),
+    ]);
     assert_eq!(twice, ["1.txt:2: `disk-gone` is the name of 0.txt:1 too"]);
 }
 
 #[test]
 fn peer_up_and_peer_down_messages_capture_the_peer() {
-    for message in all().filter(|message| matches!(message.class, Class::PeerUp | Class::PeerDown)) {
+    for message in all().filter(|message| matches!(message.class, Class::PeerUp | Class::PeerDown))
+    {
         for wording in message.wordings {
-            let named = wording.text.contains("{peer}") || wording.fields.iter().any(|(capture, _)| *capture == "peer");
+            let named = wording.text.contains("{peer}")
+                || wording.fields.iter().any(|(capture, _)| *capture == "peer");
             assert!(named, "{}: {}", message.id, wording.text);
         }
     }
@@ -206,12 +247,22 @@ fn the_file_system_and_the_quota_are_not_mixed_up() {
 #[test]
 fn a_prefix_of_a_package_or_a_panic_may_stand_before_a_message() {
     for text in ["etcdserver: server is likely overloaded", "server is likely overloaded"] {
-        assert_eq!(find_text(text).map(|hit| hit.message.id.as_str()), Some("server-overloaded"), "{text}");
+        assert_eq!(
+            find_text(text).map(|hit| hit.message.id.as_str()),
+            Some("server-overloaded"),
+            "{text}"
+        );
     }
     let hit = find_text("panic: tocommit(216) is out of range [lastIndex(114)]. Was the raft log corrupted, truncated, or lost?")
         .unwrap();
-    assert_eq!((hit.get("tocommit"), hit.get("last"), hit.get("other")), (Some("216"), Some("114"), None));
-    assert!(find_text("panic: failed to recover v3 backend from snapshot").is_some_and(|hit| hit.message.fatal));
+    assert_eq!(
+        (hit.get("tocommit"), hit.get("last"), hit.get("other")),
+        (Some("216"), Some("114"), None)
+    );
+    assert!(
+        find_text("panic: failed to recover v3 backend from snapshot")
+            .is_some_and(|hit| hit.message.fatal)
+    );
 }
 
 #[test]
@@ -221,7 +272,10 @@ fn fields_decide_between_messages_that_share_their_words() {
         find_zap(&Cow::Borrowed("failed to open WAL"), &fields)
             .map(|hit| (hit.message.id.as_str(), hit.get("error").map(str::to_owned)))
     };
-    assert_eq!(find("wal: file not found"), Some(("wal-file-not-found", Some("wal: file not found".to_owned()))));
+    assert_eq!(
+        find("wal: file not found"),
+        Some(("wal-file-not-found", Some("wal: file not found".to_owned())))
+    );
     assert_eq!(find("open x: no space left on device").map(|(id, _)| id), Some("disk-full-fatal"));
     assert_eq!(find("other").map(|(id, _)| id), Some("wal-open-failed"));
 }

@@ -1,4 +1,5 @@
-//! Sign definitions. A sign is one symptom, whichever program reports it, with the conditions that end or excuse it.
+//! Sign definitions. A sign is one symptom, whichever program reports it, with the conditions that
+//! end or excuse it.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +31,8 @@ pub struct Kind {
     pub points_to: Vec<Box<str>>,
     /// Signs that end this one when they occur later.
     pub over_by: Vec<SignId>,
-    /// While the problem lasts, it is logged again within this many seconds. 0 means that it may not repeat.
+    /// While the problem lasts, it is logged again within this many seconds. 0 means that it may
+    /// not repeat.
     pub repeats: u64,
     /// Whether the sign is ignored once it is over.
     pub is_forgiven: bool,
@@ -42,7 +44,8 @@ pub struct Kind {
     pub all_of: Vec<SignId>,
     /// For a composite sign, the signs that must be absent.
     pub none_of: Vec<SignId>,
-    /// The time window in seconds for the dated occurrences of the component signs. 0 means no limit.
+    /// The time window in seconds for the dated occurrences of the component signs. 0 means no
+    /// limit.
     pub within: u64,
     /// Less specific signs of the same problem, which this one supersedes.
     pub takes: Vec<SignId>,
@@ -72,7 +75,11 @@ pub(crate) fn names(kinds: &[Kind]) -> BTreeMap<&str, SignId> {
 }
 
 impl Kind {
-    fn apply_entry(&mut self, entry: &Entry<'_>, names: &BTreeMap<&str, usize>) -> Result<(), TableError> {
+    fn apply_entry(
+        &mut self,
+        entry: &Entry<'_>,
+        names: &BTreeMap<&str, usize>,
+    ) -> Result<(), TableError> {
         let signs = |list: &[&str]| {
             let known = |name: &&str| {
                 let at = names.get(name).and_then(|at| SignId::try_from(*at).ok());
@@ -89,18 +96,24 @@ impl Kind {
             ("felt", Value::Flag(flag)) => self.affects_clients = *flag,
             ("forgiven", Value::Flag(flag)) => self.is_forgiven = *flag,
             ("why", Value::Text(why)) => (self.why, self.is_good) = ((*why).into(), true),
-            ("answer", Value::Text(why)) => (self.why, self.is_good, self.is_question) = ((*why).into(), true, true),
+            ("answer", Value::Text(why)) => {
+                (self.why, self.is_good, self.is_question) = ((*why).into(), true, true)
+            }
             ("mild", Value::Flag(true)) => self.mild = u64::MAX,
             ("mild", Value::Number(count)) => self.mild = *count as u64,
             ("repeats", Value::Number(seconds)) => self.repeats = *seconds as u64,
             ("within", Value::Number(seconds)) => self.within = *seconds as u64,
             ("least", Value::Number(count)) => self.min_lines = *count as u64,
-            ("points_to", Value::List(list)) => self.points_to = list.iter().map(|code| (*code).into()).collect(),
+            ("points_to", Value::List(list)) => {
+                self.points_to = list.iter().map(|code| (*code).into()).collect()
+            }
             ("over_by", Value::List(list)) => self.over_by = signs(list)?,
             ("all_of", Value::List(list)) => self.all_of = signs(list)?,
             ("none_of", Value::List(list)) => self.none_of = signs(list)?,
             ("takes", Value::List(list)) => self.takes = signs(list)?,
-            (key, _) => return Err(entry.place.mistake(format!("a sign has no `{key}` like this"))),
+            (key, _) => {
+                return Err(entry.place.mistake(format!("a sign has no `{key}` like this")));
+            }
         }
         Ok(())
     }

@@ -1,4 +1,5 @@
-//! Finds the table's texts in a line. Each text is indexed by one rare word, so most lines cost only one lookup per word.
+//! Finds the table's texts in a line. Each text is indexed by one rare word, so most lines cost
+//! only one lookup per word.
 
 use std::sync::OnceLock;
 
@@ -10,7 +11,8 @@ pub type TextId = u16;
 /// Marks the end of a slot's chain.
 const END: TextId = TextId::MAX;
 const SLOTS: usize = 1 << 14;
-/// A text cut off by the end of the evidence is recognized only if more than this many bytes remain.
+/// A text cut off by the end of the evidence is recognized only if more than this many bytes
+/// remain.
 const MIN_PREFIX_LEN: usize = 12;
 /// Minimum size in bytes of a text that can be recognized from a part of it.
 pub(crate) const MIN_DISTINCTIVE_LEN: usize = 20;
@@ -76,7 +78,9 @@ pub(crate) fn choose_words(texts: &mut [Text]) {
             *count += 1;
         }
     }
-    let rarity = |word: &Word| often.get(word.slot).copied().unwrap_or(0) - 2 * i32::try_from(word.length).unwrap_or(0);
+    let rarity = |word: &Word| {
+        often.get(word.slot).copied().unwrap_or(0) - 2 * i32::try_from(word.length).unwrap_or(0)
+    };
     for text in texts.iter_mut().filter(|text| text.key().is_ascii()) {
         let all = text.pieces().flat_map(|piece| words(piece).map(move |word| (piece, word)));
         let rarest = all.filter(|(_, word)| word.is_letters).min_by_key(|(_, word)| rarity(word));
@@ -91,10 +95,14 @@ impl Index {
     pub(crate) fn new(texts: Texts<'_>) -> Self {
         let link = Link { next: END, within: None };
         let (slots, links) = (vec![END; SLOTS], vec![link; texts.0.len() + texts.1.len()]);
-        let mut index = Self { slots, links, ascii: Vec::new(), wide: Vec::new(), beginnings: OnceLock::new() };
+        let mut index =
+            Self { slots, links, ascii: Vec::new(), wide: Vec::new(), beginnings: OnceLock::new() };
         for (at, text) in (0_u16..).zip(texts.iter()) {
             let place = text.found_by.and_then(|by| {
-                let (first, link) = (index.slots.get_mut(usize::from(by.slot))?, index.links.get_mut(usize::from(at))?);
+                let (first, link) = (
+                    index.slots.get_mut(usize::from(by.slot))?,
+                    index.links.get_mut(usize::from(at))?,
+                );
                 Some((by.within, first, link))
             });
             match place {
@@ -129,16 +137,23 @@ impl Index {
     }
 
     /// Returns the texts whose longest piece starts with the end of a truncated line.
-    pub(crate) fn truncated_matches<'t>(&self, line: &str, texts: Texts<'t>) -> Vec<(TextId, &'t Text)> {
+    pub(crate) fn truncated_matches<'t>(
+        &self,
+        line: &str,
+        texts: Texts<'t>,
+    ) -> Vec<(TextId, &'t Text)> {
         const MAX_SUFFIX_LEN: usize = 100;
         let text = |at: TextId| texts.get(at);
         let from = line.len().saturating_sub(MAX_SUFFIX_LEN);
-        let ends = (from..line.len().saturating_sub(MIN_PREFIX_LEN)).filter_map(|at| line.get(at..));
+        let ends =
+            (from..line.len().saturating_sub(MIN_PREFIX_LEN)).filter_map(|at| line.get(at..));
         let beginnings = self.beginnings.get_or_init(|| beginnings(texts));
         for end in ends {
-            let first = beginnings.partition_point(|at| text(*at).is_some_and(|text| text.key() < end));
+            let first =
+                beginnings.partition_point(|at| text(*at).is_some_and(|text| text.key() < end));
             let begins = beginnings.iter().skip(first).filter_map(|at| Some((*at, text(*at)?)));
-            let found: Vec<_> = begins.take_while(|(_, text)| text.key().starts_with(end)).collect();
+            let found: Vec<_> =
+                begins.take_while(|(_, text)| text.key().starts_with(end)).collect();
             if !found.is_empty() {
                 return found.into_iter().filter(|(_, text)| text.key() != end).collect();
             }
@@ -149,9 +164,15 @@ impl Index {
 
 /// Returns the texts that can be recognized from a prefix, sorted by their longest piece.
 fn beginnings(texts: Texts<'_>) -> Vec<TextId> {
-    let is_distinctive = |text: &Text| text.size >= MIN_DISTINCTIVE_LEN && text.key().len() > MIN_PREFIX_LEN && !text.has_limit();
-    let mut all: Vec<(&str, TextId)> =
-        texts.iter().zip(0..).filter(|(text, _)| is_distinctive(text)).map(|(text, at)| (text.key(), at)).collect();
+    let is_distinctive = |text: &Text| {
+        text.size >= MIN_DISTINCTIVE_LEN && text.key().len() > MIN_PREFIX_LEN && !text.has_limit()
+    };
+    let mut all: Vec<(&str, TextId)> = texts
+        .iter()
+        .zip(0..)
+        .filter(|(text, _)| is_distinctive(text))
+        .map(|(text, at)| (text.key(), at))
+        .collect();
     all.sort();
     all.into_iter().map(|(_, at)| at).collect()
 }
@@ -171,9 +192,11 @@ fn words(text: &str) -> impl Iterator<Item = Word> {
     std::iter::from_fn(move || {
         let (from, first) = bytes.find(|(_, byte)| byte.is_ascii_alphanumeric())?;
         let step = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
-        let (mut hash, mut length, mut is_letters) = (step(0x811c_9dc5, first), 1, first.is_ascii_alphabetic());
+        let (mut hash, mut length, mut is_letters) =
+            (step(0x811c_9dc5, first), 1, first.is_ascii_alphabetic());
         while let Some((_, byte)) = bytes.next().filter(|(_, byte)| byte.is_ascii_alphanumeric()) {
-            (hash, length, is_letters) = (step(hash, byte), length + 1, is_letters && byte.is_ascii_alphabetic());
+            (hash, length, is_letters) =
+                (step(hash, byte), length + 1, is_letters && byte.is_ascii_alphabetic());
         }
         Some(Word { from, length, slot: (hash ^ hash >> 15) as usize % SLOTS, is_letters })
     })

@@ -1,4 +1,5 @@
-//! Signs, which are known symptoms recognized by a text anywhere in a line, and the search for these texts.
+//! Signs, which are known symptoms recognized by a text anywhere in a line, and the search for
+//! these texts.
 
 pub(crate) mod definition;
 pub(crate) mod index;

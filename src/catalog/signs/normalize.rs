@@ -1,4 +1,5 @@
-//! Normalizes lines so that a text matches regardless of JSON or HTML escapes, terminal colors, full-width punctuation and case.
+//! Normalizes lines so that a text matches regardless of JSON or HTML escapes, terminal colors,
+//! full-width punctuation and case.
 
 /// Returns the line in lower case, without escapes and colors, and with single spaces.
 pub fn normalize_line(line: &str) -> String {
@@ -28,12 +29,14 @@ pub fn normalize_line(line: &str) -> String {
     out
 }
 
-/// Returns the number of leading bytes that need no change except for case. This covers most of a typical line.
+/// Returns the number of leading bytes that need no change except for case. This covers most of a
+/// typical line.
 fn unchanged_len(text: &[u8]) -> usize {
     let is_ordinary = |byte: &u8| matches!(byte, b'!'..=b'~') && !matches!(byte, b'\\' | b'&');
     let mut end = 0;
     loop {
-        end += text.get(end..).unwrap_or_default().iter().take_while(|byte| is_ordinary(byte)).count();
+        end +=
+            text.get(end..).unwrap_or_default().iter().take_while(|byte| is_ordinary(byte)).count();
         match text.get(end..) {
             Some([b' ', next, ..]) if end > 0 && is_ordinary(next) => end += 2,
             _ => return end,
@@ -41,7 +44,8 @@ fn unchanged_len(text: &[u8]) -> usize {
     }
 }
 
-/// Appends `c`, collapsing spaces and dropping a leading one. Returns `length`, the number of input bytes consumed.
+/// Appends `c`, collapsing spaces and dropping a leading one. Returns `length`, the number of input
+/// bytes consumed.
 fn put(c: char, length: usize, out: &mut String) -> usize {
     if c != ' ' || !out.is_empty() && !out.ends_with(' ') {
         out.push(c);

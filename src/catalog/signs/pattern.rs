@@ -1,4 +1,5 @@
-//! Patterns for texts that programs print: fixed pieces in order, separated by any text or by a number within a limit.
+//! Patterns for texts that programs print: fixed pieces in order, separated by any text or by a
+//! number within a limit.
 
 use std::{borrow::Cow, collections::BTreeMap};
 
@@ -31,7 +32,11 @@ impl Strength {
             "suggests" => Self::Suggests,
             "points" => Self::Weak,
             "harmless" => Self::Harmless,
-            _ => return Err(place.mistake(format!("the degree is `{word}`, not proves, suggests, points or harmless"))),
+            _ => {
+                return Err(place.mistake(format!(
+                    "the degree is `{word}`, not proves, suggests, points or harmless"
+                )));
+            }
         })
     }
 }
@@ -64,7 +69,8 @@ pub struct Text {
     /// Whether the result is the same for all lines that differ only in digits.
     pub is_fixed: bool,
     pub(crate) has_limit: bool,
-    /// The key word for the index. Absent if no word is sure to be delimited, as with numbers and Chinese.
+    /// The key word for the index. Absent if no word is sure to be delimited, as with numbers and
+    /// Chinese.
     pub(crate) found_by: Option<FoundBy>,
 }
 
@@ -75,12 +81,22 @@ const MIN_STANDALONE_PIECE_LEN: usize = 24;
 const MIN_TEXT_LEN: usize = 5;
 
 /// Reads a table of texts.
-pub(crate) fn read(file: &str, table: &str, signs: &BTreeMap<&str, SignId>) -> Result<Vec<Text>, TableError> {
+pub(crate) fn read(
+    file: &str,
+    table: &str,
+    signs: &BTreeMap<&str, SignId>,
+) -> Result<Vec<Text>, TableError> {
     let columns = table::columns(table);
     let mut texts = Vec::new();
     for row in table::rows(file, table, &columns) {
         let row = row?;
-        texts.push(read_row(row.get("sign"), row.get("degree"), row.get("text"), signs, row.place)?);
+        texts.push(read_row(
+            row.get("sign"),
+            row.get("degree"),
+            row.get("text"),
+            signs,
+            row.place,
+        )?);
     }
     choose_words(&mut texts);
     Ok(texts)
@@ -94,13 +110,19 @@ pub(crate) fn read_row(
     signs: &BTreeMap<&str, SignId>,
     place: Place<'_>,
 ) -> Result<Text, TableError> {
-    let sign = *signs.get(sign).ok_or_else(|| place.mistake(format!("no sign is called `{sign}`")))?;
+    let sign =
+        *signs.get(sign).ok_or_else(|| place.mistake(format!("no sign is called `{sign}`")))?;
     Text::read(sign, Strength::read(degree, place)?, text, place)
 }
 
 impl Text {
     /// Parses a pattern. Its key word is chosen later.
-    pub(crate) fn read(sign: SignId, degree: Strength, template: &str, place: Place<'_>) -> Result<Self, TableError> {
+    pub(crate) fn read(
+        sign: SignId,
+        degree: Strength,
+        template: &str,
+        place: Place<'_>,
+    ) -> Result<Self, TableError> {
         let mut pieces = Vec::new();
         let mut rest = template;
         while let Some((fixed, gap, behind)) = gap(rest) {
@@ -109,7 +131,9 @@ impl Text {
                 Some(sign) => {
                     let words = gap.get(1..).unwrap_or_default();
                     let bound = if words.is_empty() { Some(-1.0) } else { leading_number(words) };
-                    let bound = bound.ok_or_else(|| place.mistake(format!("`{{{gap}}}` has no figure that can be read")))?;
+                    let bound = bound.ok_or_else(|| {
+                        place.mistake(format!("`{{{gap}}}` has no figure that can be read"))
+                    })?;
                     Some(Limit { is_above: *sign == b'>', bound })
                 }
             };
@@ -117,12 +141,14 @@ impl Text {
             rest = behind;
         }
         pieces.push(Piece { text: normalize_line(rest).into(), limit: None });
-        let longest = (0..pieces.len()).max_by_key(|at| (pieces.get(*at).map(|piece| piece.text.len()), usize::MAX - at));
+        let longest = (0..pieces.len())
+            .max_by_key(|at| (pieces.get(*at).map(|piece| piece.text.len()), usize::MAX - at));
         let size = pieces.iter().map(|piece| piece.text.len()).sum();
         let has_limit = pieces.iter().any(|piece| piece.limit.is_some());
         let is_fixed = !has_limit && !pieces.iter().any(|piece| has_number(&piece.text));
         let (pieces, longest) = (pieces.into(), longest.unwrap_or(0));
-        let text = Self { sign, degree, pieces, longest, size, is_fixed, has_limit, found_by: None };
+        let text =
+            Self { sign, degree, pieces, longest, size, is_fixed, has_limit, found_by: None };
         if size < MIN_TEXT_LEN && text.key().is_ascii() {
             return Err(place.mistake("the text is too short to show anything"));
         }
@@ -148,7 +174,9 @@ impl Text {
     pub(crate) fn is_match(&self, line: &str, near: Near) -> bool {
         let key = self.key();
         let has_key = match near {
-            Near::At(begin) => line.as_bytes().get(begin..).is_some_and(|rest| rest.starts_with(key.as_bytes())),
+            Near::At(begin) => {
+                line.as_bytes().get(begin..).is_some_and(|rest| rest.starts_with(key.as_bytes()))
+            }
             Near::Anywhere => line.contains(key),
         };
         if !has_key {
@@ -162,8 +190,9 @@ impl Text {
             let Some(behind) = after_piece(rest, &piece.text) else { return false };
             rest = behind;
             let holds = |limit: Limit| {
-                leading_number(rest.trim_start())
-                    .is_some_and(|value| if limit.is_above { value > limit.bound } else { value < limit.bound })
+                leading_number(rest.trim_start()).is_some_and(|value| {
+                    if limit.is_above { value > limit.bound } else { value < limit.bound }
+                })
             };
             piece.limit.is_none_or(holds)
         })
@@ -175,7 +204,8 @@ impl Text {
     }
 }
 
-/// Splits a template at its first placeholder into the text before, the placeholder's content, and the text after.
+/// Splits a template at its first placeholder into the text before, the placeholder's content, and
+/// the text after.
 fn gap(template: &str) -> Option<(&str, &str, &str)> {
     let mut from = 0;
     loop {
@@ -188,13 +218,15 @@ fn gap(template: &str) -> Option<(&str, &str, &str)> {
     }
 }
 
-/// Returns the rest of `line` after `piece`. Numbers must match whole: `404` does not match in the port 34042.
+/// Returns the rest of `line` after `piece`. Numbers must match whole: `404` does not match in the
+/// port 34042.
 fn after_piece<'l>(line: &'l str, piece: &str) -> Option<&'l str> {
     /// Fewer trailing digits may be the start of a year.
     const MIN_WHOLE_NUMBER_DIGITS: usize = 3;
     let is_digit = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_digit);
     let begins = is_digit(piece.as_bytes().first());
-    let ends = piece.bytes().rev().take_while(u8::is_ascii_digit).count() >= MIN_WHOLE_NUMBER_DIGITS;
+    let ends =
+        piece.bytes().rev().take_while(u8::is_ascii_digit).count() >= MIN_WHOLE_NUMBER_DIGITS;
     let is_whole = |(at, _): &(usize, &str)| {
         let before = at.checked_sub(1).and_then(|at| line.as_bytes().get(at));
         !(begins && is_digit(before) || ends && is_digit(line.as_bytes().get(at + piece.len())))
@@ -207,14 +239,26 @@ fn has_number(piece: &str) -> bool {
     let bytes = piece.as_bytes();
     (0..bytes.len()).any(|at| {
         let is_digit = bytes.get(at).is_some_and(u8::is_ascii_digit);
-        is_digit && !at.checked_sub(1).and_then(|before| bytes.get(before)).is_some_and(u8::is_ascii_alphanumeric)
+        is_digit
+            && !at
+                .checked_sub(1)
+                .and_then(|before| bytes.get(before))
+                .is_some_and(u8::is_ascii_alphanumeric)
     })
 }
 
 /// Parses the number or duration at the start of `text`. A duration is returned in seconds.
 pub(crate) fn leading_number(text: &str) -> Option<f64> {
-    const UNITS: [(&str, f64); 8] =
-        [("ns", 1e-9), ("µs", 1e-6), ("μs", 1e-6), ("us", 1e-6), ("ms", 1e-3), ("s", 1.0), ("m", 60.0), ("h", 3600.0)];
+    const UNITS: [(&str, f64); 8] = [
+        ("ns", 1e-9),
+        ("µs", 1e-6),
+        ("μs", 1e-6),
+        ("us", 1e-6),
+        ("ms", 1e-3),
+        ("s", 1.0),
+        ("m", 60.0),
+        ("h", 3600.0),
+    ];
     let mut total = None;
     let mut rest = text;
     // `1m2.5s` has two parts.
@@ -250,10 +294,16 @@ mod tests {
     fn a_number_does_not_match_inside_a_longer_number() {
         let refused = text("404{}/v3/");
         assert!(refused.is_match("404 not found: /v3/kv/range", Near::Anywhere));
-        for port in ["accept tcp 127.0.0.1:34042: server/v3/embed", "accept tcp 127.0.0.1:40412: server/v3/embed"] {
+        for port in [
+            "accept tcp 127.0.0.1:34042: server/v3/embed",
+            "accept tcp 127.0.0.1:40412: server/v3/embed",
+        ] {
             assert!(!refused.is_match(port, Near::Anywhere), "{port}");
         }
-        assert!(text("certificate is after 20").is_match("certificate is after 2026-11-22", Near::Anywhere));
+        assert!(
+            text("certificate is after 20")
+                .is_match("certificate is after 2026-11-22", Near::Anywhere)
+        );
     }
 
     #[test]
@@ -270,7 +320,9 @@ mod tests {
         let json = text("{\"health\":\"true\"} of {}");
         assert!(json.is_match("{\"health\":\"true\"} of a", Near::Anywhere));
         let two = text("one {} two");
-        assert!(two.is_match("one x two", Near::Anywhere) && !two.is_match("two x one", Near::Anywhere));
+        assert!(
+            two.is_match("one x two", Near::Anywhere) && !two.is_match("two x one", Near::Anywhere)
+        );
         assert!(!text("port 2379").is_fixed && text("etcd3 of v2").is_fixed && !slow.is_fixed);
     }
 
@@ -281,7 +333,12 @@ mod tests {
             [Some(5_865_472.0 * 1e-9), Some(4.0), Some(0.007)]
         );
         assert_eq!(
-            [leading_number("1m30s"), leading_number("250ms)"), leading_number("4 left"), leading_number("x")],
+            [
+                leading_number("1m30s"),
+                leading_number("250ms)"),
+                leading_number("4 left"),
+                leading_number("x")
+            ],
             [Some(90.0), Some(0.25), Some(4.0), None]
         );
     }

@@ -2,7 +2,9 @@
 
 use clap::{Arg, Command};
 
-use super::{commands, options, options_with_value, positional_values, spellings, takes_value, values};
+use super::{
+    commands, options, options_with_value, positional_values, spellings, takes_value, values,
+};
 
 /// Where nothing is offered, `-o default` offers files.
 const SCRIPT: &str = r#"_etcd_triage() {
@@ -49,7 +51,8 @@ pub(super) fn script(program: &Command) -> String {
     let mut place = |at: &str, words: &[String]| {
         of_places.push_str(&format!("                {at}) words=\"{}\" ;;\n", words.join(" ")));
     };
-    let all = std::iter::once(("", program)).chain(commands(program).map(|command| (command.get_name(), command)));
+    let all = std::iter::once(("", program))
+        .chain(commands(program).map(|command| (command.get_name(), command)));
     for (name, command) in all {
         // Global options are listed once, not for each command.
         let is_own = |option: &&Arg| name.is_empty() || !option.is_global_set();
@@ -61,7 +64,10 @@ pub(super) fn script(program: &Command) -> String {
                 any if any.is_empty() => free.extend(is_it),
                 known => {
                     let is_it: Vec<String> = is_it.collect();
-                    of_options.push_str(&format!("        {}) words=\"{known}\" ;;\n", is_it.join(" | ")));
+                    of_options.push_str(&format!(
+                        "        {}) words=\"{known}\" ;;\n",
+                        is_it.join(" | ")
+                    ));
                 }
             }
         }
@@ -70,12 +76,14 @@ pub(super) fn script(program: &Command) -> String {
         }
         let flags: Vec<String> = options(command).flat_map(spellings).collect();
         place(&format!("\"{name} \"*\" -\"*"), &flags);
-        positional_values(command).for_each(|(before, values)| place(&format!("\"{name} {before} \"*"), &values));
+        positional_values(command)
+            .for_each(|(before, values)| place(&format!("\"{name} {before} \"*"), &values));
         if !name.is_empty() && command.get_positionals().next().is_none() {
             place(&format!("\"{name} \"*"), &flags);
         }
     }
-    let names: Vec<String> = program.get_subcommands().map(|command| command.get_name().to_owned()).collect();
+    let names: Vec<String> =
+        program.get_subcommands().map(|command| command.get_name().to_owned()).collect();
     place("\" 0 \"* | \"help 0 \"*", &names);
     SCRIPT
         .replace("@with_value@", &options_with_value(program).join(" | "))

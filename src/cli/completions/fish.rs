@@ -1,4 +1,5 @@
-//! Generates completions for fish. clap's own need fish 3.2, whose `argparse` accepts options without a short name.
+//! Generates completions for fish. clap's own need fish 3.2, whose `argparse` accepts options
+//! without a short name.
 
 use clap::{Arg, Command, builder::StyledStr};
 
@@ -29,7 +30,9 @@ end
 
 pub(super) fn script(program: &Command) -> String {
     let mut script = HEAD.replace("@with_value@", &options_with_value(program).join(" "));
-    let mut line = |at: &str, rest: &str| script.push_str(&format!("complete -c etcd-triage -n '__etcd_triage_at{at}'{rest}\n"));
+    let mut line = |at: &str, rest: &str| {
+        script.push_str(&format!("complete -c etcd-triage -n '__etcd_triage_at{at}'{rest}\n"))
+    };
     for command in program.get_subcommands() {
         line("", &format!(" -f -a {}{}", command.get_name(), about(command.get_about())));
     }
@@ -63,6 +66,11 @@ fn option_spec(option: &Arg) -> String {
 /// Returns the `-d` argument of `complete`: the description, quoted and on one line.
 fn about(words: Option<&StyledStr>) -> String {
     let words = words.map(StyledStr::to_string).unwrap_or_default();
-    let words = words.split_whitespace().collect::<Vec<_>>().join(" ").replace('\\', "\\\\").replace('\'', "\\'");
+    let words = words
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
+        .replace('\\', "\\\\")
+        .replace('\'', "\\'");
     format!(" -d '{words}'")
 }

@@ -35,17 +35,24 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> 
     Ok(Exit::Ok)
 }
 
-/// Returns the clap definition with possible values added to some arguments. The real definition accepts any text for them, so that the program can print its own error message.
+/// Returns the clap definition with possible values added to some arguments. The real definition
+/// accepts any text for them, so that the program can print its own error message.
 fn program() -> Command {
     let program = super::Arguments::command();
-    // clap needs `'static` names. Leaking them is harmless because the program exits after printing the script.
-    let names: Vec<&'static str> = program.get_subcommands().map(|command| &*command.get_name().to_owned().leak()).collect();
+    // clap needs `'static` names. Leaking them is harmless because the program exits after printing
+    // the script.
+    let names: Vec<&'static str> =
+        program.get_subcommands().map(|command| &*command.get_name().to_owned().leak()).collect();
     let procedures = || PROCEDURES.iter().map(|procedure| procedure.name);
-    let codes = || PossibleValuesParser::new(RULES.iter().map(|rule| rule.code.as_str()).chain(procedures()));
+    let codes = || {
+        PossibleValuesParser::new(RULES.iter().map(|rule| rule.code.as_str()).chain(procedures()))
+    };
     let mut program = program.mut_subcommands(|command| {
         command.mut_args(|arg| match arg.get_id().as_str() {
             "code" => arg.value_parser(codes()),
-            "platform" => arg.value_parser(PossibleValuesParser::new(platforms().map(|platform| platform.id))),
+            "platform" => {
+                arg.value_parser(PossibleValuesParser::new(platforms().map(|platform| platform.id)))
+            }
             "command" => arg.value_parser(PossibleValuesParser::new(&names)),
             _ => arg,
         })
@@ -73,7 +80,8 @@ fn takes_value(option: &Arg) -> bool {
     option.get_action().takes_values()
 }
 
-/// Returns the zero-based position and the possible values of each positional argument that has known values.
+/// Returns the zero-based position and the possible values of each positional argument that has
+/// known values.
 fn positional_values(command: &Command) -> impl Iterator<Item = (usize, Vec<String>)> {
     let place = |arg: &Arg| Some((arg.get_index()?.checked_sub(1)?, values(arg)));
     command.get_positionals().filter_map(place).filter(|(_, values)| !values.is_empty())
@@ -82,13 +90,18 @@ fn positional_values(command: &Command) -> impl Iterator<Item = (usize, Vec<Stri
 /// Returns the possible values of an argument, if they are known.
 fn values(arg: &Arg) -> Vec<String> {
     let values = if takes_value(arg) { arg.get_possible_values() } else { Vec::new() };
-    values.iter().filter(|value| !value.is_hide_set()).map(|value| value.get_name().to_owned()).collect()
+    values
+        .iter()
+        .filter(|value| !value.is_hide_set())
+        .map(|value| value.get_name().to_owned())
+        .collect()
 }
 
 /// Returns the spellings of all options that take a value, in any command.
 fn options_with_value(program: &Command) -> Vec<String> {
     let all = std::iter::once(program).chain(commands(program)).flat_map(options);
-    let mut all: Vec<String> = all.filter(|option| takes_value(option)).flat_map(spellings).collect();
+    let mut all: Vec<String> =
+        all.filter(|option| takes_value(option)).flat_map(spellings).collect();
     all.sort();
     all.dedup();
     all
@@ -104,8 +117,15 @@ mod tests {
         let with_value = options_with_value(&program);
         for command in commands(&program) {
             for option in options(command).filter(|option| !takes_value(option)) {
-                let clash: Vec<String> = spellings(option).into_iter().filter(|name| with_value.contains(name)).collect();
-                assert!(clash.is_empty(), "the scripts would skip what stands behind {clash:?} of {}", command.get_name());
+                let clash: Vec<String> = spellings(option)
+                    .into_iter()
+                    .filter(|name| with_value.contains(name))
+                    .collect();
+                assert!(
+                    clash.is_empty(),
+                    "the scripts would skip what stands behind {clash:?} of {}",
+                    command.get_name()
+                );
             }
         }
     }

@@ -1,4 +1,5 @@
-//! Works out how to connect to etcd: its URLs, the certificates, and whether etcdctl runs on the host or in etcd's container.
+//! Works out how to connect to etcd: its URLs, the certificates, and whether etcdctl runs on the
+//! host or in etcd's container.
 
 use std::collections::BTreeMap;
 
@@ -23,9 +24,11 @@ pub(super) struct Connection {
     host_files: TlsFiles,
     /// The certificate paths as seen by etcdctl, which may run in a container.
     ctl_files: TlsFiles,
-    /// The command prefix that runs a program in etcd's container. Set only if the host has no etcdctl.
+    /// The command prefix that runs a program in etcd's container. Set only if the host has no
+    /// etcdctl.
     container_exec: Option<(Vec<String>, Engine)>,
-    /// The reason not to query the client URLs, which names the flags that the user must supply. Each attempt would be refused and leave a misleading error in etcd's log.
+    /// The reason not to query the client URLs, which names the flags that the user must supply.
+    /// Each attempt would be refused and leave a misleading error in etcd's log.
     blocked_reason: Option<&'static str>,
     /// Whether the endpoint is etcd's default because nothing on this host configures one.
     pub(super) is_guessed: bool,
@@ -37,12 +40,10 @@ pub(super) struct Connection {
 type TlsFiles = [Option<String>; 3];
 
 /// The reason recorded when etcd requires a client certificate and none was found.
-pub(in crate::collect) const NO_CERTIFICATE: &str =
-    "etcd takes only clients with a certificate, and none for clients was found here: name one with --cert and --key";
+pub(in crate::collect) const NO_CERTIFICATE: &str = "etcd takes only clients with a certificate, and none for clients was found here: name one with --cert and --key";
 
 /// The reason recorded when the given certificate is valid only for servers.
-pub(in crate::collect) const SERVER_CERTIFICATE_REASON: &str =
-    "the certificate given with --cert is for servers only, and etcd refuses it: name one for clients with --cert and --key";
+pub(in crate::collect) const SERVER_CERTIFICATE_REASON: &str = "the certificate given with --cert is for servers only, and etcd refuses it: name one for clients with --cert and --key";
 
 /// The reason recorded when the client port is open but may or may not use TLS.
 pub(in crate::collect) const NO_SCHEME: &str = "something listens on port 2379, and no process or file tells whether with TLS: name it with --endpoints http://127.0.0.1:2379, or with --endpoints https://127.0.0.1:2379, --cacert, --cert and --key";
@@ -51,7 +52,8 @@ impl Connection {
     /// Detects the connection settings and appends each one, with its source, to `found`.
     pub(super) fn new(site: &Site, options: &Options, found: &mut Vec<String>) -> Self {
         let endpoints = endpoints(site, options);
-        let mut note = |what: &str, it: &Found| found.push(format!("{what}: {} ({})", it.value, it.from));
+        let mut note =
+            |what: &str, it: &Found| found.push(format!("{what}: {} ({})", it.value, it.from));
         note("endpoints", &endpoints);
         let separate_http = separate_http_urls(site, options);
         if let Some(apart) = &separate_http {
@@ -60,31 +62,47 @@ impl Connection {
         let http = &separate_http.as_ref().unwrap_or(&endpoints).value;
         let has_tls = endpoints.value.contains("https://") || http.contains("https://");
         let raw = if has_tls { certificates(site, options) } else { Default::default() };
-        // With a trusted CA for clients, etcd requires client certificates regardless of its other settings.
+        // With a trusted CA for clients, etcd requires client certificates regardless of its other
+        // settings.
         let is_set = |name: &str| site.setting(name).is_some_and(|found| found.value != "false");
         let wants_certificate = || is_set("trusted-ca-file") || is_set("client-cert-auth");
-        let mut barred = (has_tls && raw[1].is_none() && wants_certificate()).then_some(NO_CERTIFICATE);
-        let is_given = |cert: &&Found| options.cert.is_some() && site.is_for_servers_only(&cert.value);
+        let mut barred =
+            (has_tls && raw[1].is_none() && wants_certificate()).then_some(NO_CERTIFICATE);
+        let is_given =
+            |cert: &&Found| options.cert.is_some() && site.is_for_servers_only(&cert.value);
         if raw[1].as_ref().filter(is_given).is_some() && wants_certificate() {
             barred = Some(SERVER_CERTIFICATE_REASON);
         }
         if endpoints.from == DEFAULT_SOURCE && site.may_have_tls(DEFAULT_PORT) {
             barred = Some(NO_SCHEME);
         }
-        let host = raw.clone().map(|it| it.map(|it| if it.from == "flag" { it } else { site.host_path(it) }));
+        let host = raw
+            .clone()
+            .map(|it| it.map(|it| if it.from == "flag" { it } else { site.host_path(it) }));
         for (what, it) in ["cacert", "cert", "key"].into_iter().zip(&host) {
             if let Some(it) = it {
                 note(what, it);
             }
         }
         let [raw, host] = [raw, host].map(|files| files.map(|it| it.map(|it| it.value)));
-        let denied = host[2].as_ref().filter(|key| site.is_denied(key)).map(|key| format!("{key} cannot be read by this user"));
+        let denied = host[2]
+            .as_ref()
+            .filter(|key| site.is_denied(key))
+            .map(|key| format!("{key} cannot be read by this user"));
         found.extend(denied.clone().or_else(|| barred.map(str::to_owned)));
         let container = site.container().filter(|_| site.program("etcdctl").is_none());
-        let enter =
-            |container: &Container| Some((container.exec_command(|program| site.program(program).is_some())?, container.engine));
+        let enter = |container: &Container| {
+            Some((
+                container.exec_command(|program| site.program(program).is_some())?,
+                container.engine,
+            ))
+        };
         let inside = container.and_then(enter);
-        found.extend(inside.iter().map(|(words, _)| format!("etcdctl: in the container, by {}", words.join(" "))));
+        found.extend(
+            inside
+                .iter()
+                .map(|(words, _)| format!("etcdctl: in the container, by {}", words.join(" "))),
+        );
         let metrics_urls = site
             .setting("listen-metrics-urls")
             .filter(|_| options.endpoints.is_none())
@@ -132,48 +150,84 @@ const DEFAULT_SOURCE: &str = "etcd's default";
 /// etcd's port for clients.
 const DEFAULT_PORT: u16 = 2379;
 
-/// Returns the client URLs from the first source that has them: the options, the process, client configuration files, etcd's configuration files, etcd's default.
+/// Returns the client URLs from the first source that has them: the options, the process, client
+/// configuration files, etcd's configuration files, etcd's default.
 fn endpoints(site: &Site, options: &Options) -> Found {
-    let of_etcd = || ["advertise-client-urls", "listen-client-urls"].iter().find_map(|name| site.setting(name));
+    let of_etcd = || {
+        ["advertise-client-urls", "listen-client-urls"].iter().find_map(|name| site.setting(name))
+    };
     let of_process = || of_etcd().filter(|found| found.from.starts_with("process "));
-    let found = options.endpoints.clone().or_else(of_process).or_else(|| site.client_setting("endpoints")).or_else(of_etcd);
-    let mut found = found.unwrap_or_else(|| Found { value: "http://127.0.0.1:2379".into(), from: DEFAULT_SOURCE.into() });
-    // etcdctl and curl accept a bare `host:port`, but the report would not recognise it as the same URL.
+    let found = options
+        .endpoints
+        .clone()
+        .or_else(of_process)
+        .or_else(|| site.client_setting("endpoints"))
+        .or_else(of_etcd);
+    let mut found = found.unwrap_or_else(|| Found {
+        value: "http://127.0.0.1:2379".into(),
+        from: DEFAULT_SOURCE.into(),
+    });
+    // etcdctl and curl accept a bare `host:port`, but the report would not recognise it as the same
+    // URL.
     let has_tls = options.cacert.is_some() || options.cert.is_some();
     // If etcd's settings show TLS at this address, plain HTTP would be refused.
     let with_scheme = |url: &str| match url.split_once("://") {
         Some(("http", rest)) if site.has_tls_at(url) == Some(true) => format!("https://{rest}"),
         Some(_) => url.to_owned(),
-        None => format!("{}://{url}", if site.has_tls_at(url).unwrap_or(has_tls) { "https" } else { "http" }),
+        None => format!(
+            "{}://{url}",
+            if site.has_tls_at(url).unwrap_or(has_tls) { "https" } else { "http" }
+        ),
     };
-    let urls = found.value.split(',').map(str::trim).filter(|url| !url.is_empty() && !url.starts_with("unix"));
-    let urls = urls.map(|url| site.client_url_for_peer_url(url).unwrap_or_else(|| with_scheme(url)));
+    let urls = found
+        .value
+        .split(',')
+        .map(str::trim)
+        .filter(|url| !url.is_empty() && !url.starts_with("unix"));
+    let urls =
+        urls.map(|url| site.client_url_for_peer_url(url).unwrap_or_else(|| with_scheme(url)));
     found.value = wildcard_to_loopback(&urls.collect::<Vec<_>>().join(","));
     found
 }
 
-/// Returns the URLs of `--listen-client-http-urls` (3.4.25, 3.5.8 and later), which k3s, RKE2 and newer OpenShift and Talos set. The client URLs then serve only gRPC. This host's files are ignored for given endpoints that no local process serves, since those may belong to another cluster.
+/// Returns the URLs of `--listen-client-http-urls` (3.4.25, 3.5.8 and later), which k3s, RKE2 and
+/// newer OpenShift and Talos set. The client URLs then serve only gRPC. This host's files are
+/// ignored for given endpoints that no local process serves, since those may belong to another
+/// cluster.
 fn separate_http_urls(site: &Site, options: &Options) -> Option<Found> {
-    let found = site.setting("listen-client-http-urls").filter(|_| options.endpoints.is_none() || !site.processes.is_empty())?;
+    let found = site
+        .setting("listen-client-http-urls")
+        .filter(|_| options.endpoints.is_none() || !site.processes.is_empty())?;
     // The server certificate covers the advertised host, but not necessarily 127.0.0.1.
-    let advertised = site.setting("advertise-client-urls").and_then(|found| urls(&found.value).into_iter().next());
+    let advertised = site
+        .setting("advertise-client-urls")
+        .and_then(|found| urls(&found.value).into_iter().next());
     let host = format!("//{}:", advertised.as_deref().map_or("127.0.0.1", host_of));
     let list = urls(&found.value).into_iter().filter(|url| !url.starts_with("unix"));
-    let list: Vec<String> =
-        list.map(|url| wildcard_to_loopback(&url.replace("//0.0.0.0:", &host).replace("//[::]:", &host))).collect();
+    let list: Vec<String> = list
+        .map(|url| {
+            wildcard_to_loopback(&url.replace("//0.0.0.0:", &host).replace("//[::]:", &host))
+        })
+        .collect();
     Some(Found { value: list.join(","), ..found })
 }
 
-/// Returns the CA certificate, client certificate and key. Prefers the given ones, then the distribution's client files, then the server's own, which the owner of those files can use.
+/// Returns the CA certificate, client certificate and key. Prefers the given ones, then the
+/// distribution's client files, then the server's own, which the owner of those files can use.
 fn certificates(site: &Site, options: &Options) -> [Option<Found>; 3] {
-    let [server_ca, server_cert, server_key] = ["trusted-ca-file", "cert-file", "key-file"].map(|name| site.setting(name));
-    let [client_ca, client_cert, client_key] = ["cacert", "cert", "key"].map(|name| site.client_setting(name));
+    let [server_ca, server_cert, server_key] =
+        ["trusted-ca-file", "cert-file", "key-file"].map(|name| site.setting(name));
+    let [client_ca, client_cert, client_key] =
+        ["cacert", "cert", "key"].map(|name| site.client_setting(name));
     // Client files for a different etcd, such as an earlier installation, have a different CA.
     let value = |it: &Option<Found>| it.as_ref().map(|it| it.value.clone());
-    let has_same_ca = client_ca.is_some() && (server_ca.is_none() || value(&server_ca) == value(&client_ca));
+    let has_same_ca =
+        client_ca.is_some() && (server_ca.is_none() || value(&server_ca) == value(&client_ca));
     let has_both = client_cert.is_some() && client_key.is_some();
-    let (cert, key) = if has_same_ca && has_both { (client_cert, client_key) } else { (server_cert, server_key) };
-    let is_of_clients = |cert: &Found| !site.is_for_servers_only(&site.host_path(cert.clone()).value);
+    let (cert, key) =
+        if has_same_ca && has_both { (client_cert, client_key) } else { (server_cert, server_key) };
+    let is_of_clients =
+        |cert: &Found| !site.is_for_servers_only(&site.host_path(cert.clone()).value);
     let (cert, key) = cert.filter(is_of_clients).map_or((None, None), |cert| (Some(cert), key));
     let cacert = options.cacert.clone().or(if has_same_ca { client_ca } else { server_ca });
     // Never combine a given certificate or key with a detected one.
@@ -193,13 +247,16 @@ impl Host<'_> {
         };
         step.action = run(self.site, argv);
         // Metrics may have a separate URL that needs no certificate.
-        if url.starts_with("https://") || self.connection.endpoints.iter().any(|own| url.starts_with(own.as_str())) {
+        if url.starts_with("https://")
+            || self.connection.endpoints.iter().any(|own| url.starts_with(own.as_str()))
+        {
             self.connection.block_if_needed(step);
         }
     }
 
     fn curl(&self, url: &str) -> Vec<String> {
-        let mut argv: Vec<String> = ["curl", "-q", "-sS", "--noproxy", "*"].map(str::to_owned).to_vec();
+        let mut argv: Vec<String> =
+            ["curl", "-q", "-sS", "--noproxy", "*"].map(str::to_owned).to_vec();
         // curl accepts fractional seconds only since 7.32; CentOS 7 has 7.29.
         argv.extend(["--connect-timeout".to_owned(), whole_seconds(self.options.dial_timeout)]);
         argv.extend(["--max-time".to_owned(), whole_seconds(self.options.command_timeout)]);
@@ -219,40 +276,66 @@ impl Host<'_> {
             argv.extend(["-q", "-Y", "off", "-T"].map(str::to_owned));
             argv.push(whole_seconds(self.options.command_timeout));
         } else {
-            argv.extend(["-nv", "--no-proxy", "--tries=1", "--content-on-error"].map(str::to_owned));
+            argv.extend(
+                ["-nv", "--no-proxy", "--tries=1", "--content-on-error"].map(str::to_owned),
+            );
             argv.push(format!("--connect-timeout={}", whole_seconds(self.options.dial_timeout)));
             argv.push(format!("--read-timeout={}", whole_seconds(self.options.command_timeout)));
             if url.starts_with("https://") {
-                let files = flags(&self.connection.host_files, ["--ca-certificate", "--certificate", "--private-key"]);
+                let files = flags(
+                    &self.connection.host_files,
+                    ["--ca-certificate", "--certificate", "--private-key"],
+                );
                 argv.extend(files.into_iter().map(|(flag, file)| format!("{flag}={file}")));
-                argv.extend(self.options.insecure_skip_tls_verify.then(|| "--no-check-certificate".to_owned()));
+                argv.extend(
+                    self.options
+                        .insecure_skip_tls_verify
+                        .then(|| "--no-check-certificate".to_owned()),
+                );
             }
         }
         argv.extend(["-O", "-", url].map(str::to_owned));
         argv
     }
 
-    /// Sets a step to run etcdctl on the host or in the container. For a query, adds the connection flags of its API version.
+    /// Sets a step to run etcdctl on the host or in the container. For a query, adds the connection
+    /// flags of its API version.
     pub(super) fn run_etcdctl(&self, step: &mut Step, action: &str, question: Vec<String>) {
         let (asks, is_api2) = (action != "etcdctl", action == "ask2");
-        let members = self.connection.endpoints.first().filter(|_| action == "ask_members").map(|url| members_placeholder(url));
+        let members = self
+            .connection
+            .endpoints
+            .first()
+            .filter(|_| action == "ask_members")
+            .map(|url| members_placeholder(url));
         let endpoints = members.unwrap_or_else(|| self.connection.endpoints.join(","));
         let mut words = if asks { self.connection_flags(is_api2, &endpoints) } else { Vec::new() };
         words.extend(question);
         let has_login = asks && self.options.has_login;
-        let mut env = BTreeMap::from([("ETCDCTL_API".to_owned(), if is_api2 { "2" } else { "3" }.to_owned())]);
+        let mut env = BTreeMap::from([(
+            "ETCDCTL_API".to_owned(),
+            if is_api2 { "2" } else { "3" }.to_owned(),
+        )]);
         let Some((enter, engine)) = &self.connection.container_exec else {
             // Record the name as the user has to type it, for the commands in the report.
             words.insert(0, self.site.shell_name("etcdctl"));
-            step.action = StepAction::Run { file: self.site.program("etcdctl"), argv: words, env, login: has_login };
+            step.action = StepAction::Run {
+                file: self.site.program("etcdctl"),
+                argv: words,
+                env,
+                login: has_login,
+            };
             if asks {
                 self.connection.block_if_needed(step);
             }
             return;
         };
         let mut argv = enter.clone();
-        if *engine == Engine::Cri && argv.first().is_some_and(|program| program != "docker" && program != "nerdctl") {
-            // crictl does not forward environment variables. Since 3.4, etcdctl defaults to API version 3.
+        if *engine == Engine::Cri
+            && argv.first().is_some_and(|program| program != "docker" && program != "nerdctl")
+        {
+            // crictl does not forward environment variables. Since 3.4, etcdctl defaults to API
+            // version 3.
             let not_passed = if has_login {
                 Some(("crictl passes no user name and password on", true))
             } else {
@@ -267,10 +350,12 @@ impl Host<'_> {
                 env.insert("CRI_CONFIG_FILE".to_owned(), RKE2_CRICTL.to_owned());
             }
         } else if let Some(exec) = argv.iter().position(|word| word == "exec") {
-            // Pass only the variable names: the engine forwards the values from its own environment, so no secret appears in its arguments.
+            // Pass only the variable names: the engine forwards the values from its own
+            // environment, so no secret appears in its arguments.
             let login = if is_api2 { "ETCDCTL_USERNAME" } else { "ETCDCTL_USER" };
             let names = std::iter::once("ETCDCTL_API").chain(has_login.then_some(login));
-            let flags: Vec<String> = names.flat_map(|name| ["-e".to_owned(), name.to_owned()]).collect();
+            let flags: Vec<String> =
+                names.flat_map(|name| ["-e".to_owned(), name.to_owned()]).collect();
             argv.splice(exec + 1..exec + 1, flags);
         }
         let file = argv.first().and_then(|program| self.site.program(program));
@@ -285,16 +370,31 @@ impl Host<'_> {
     /// Returns the etcdctl flags for endpoints, certificates and timeouts.
     fn connection_flags(&self, is_api2: bool, whom: &str) -> Vec<String> {
         let (dial, command) = (self.options.dial_timeout, self.options.command_timeout);
-        let files = if is_api2 { ["--ca-file", "--cert-file", "--key-file"] } else { ["--cacert", "--cert", "--key"] };
-        let files = flags(&self.connection.ctl_files, files).into_iter().map(|(flag, file)| format!("{flag}={file}"));
+        let files = if is_api2 {
+            ["--ca-file", "--cert-file", "--key-file"]
+        } else {
+            ["--cacert", "--cert", "--key"]
+        };
+        let files = flags(&self.connection.ctl_files, files)
+            .into_iter()
+            .map(|(flag, file)| format!("{flag}={file}"));
         let mut words = vec![format!("--endpoints={whom}")];
         words.extend(files);
         if is_api2 {
-            words.extend([format!("--timeout={}s", whole_seconds(dial)), format!("--total-timeout={}s", whole_seconds(command))]);
+            words.extend([
+                format!("--timeout={}s", whole_seconds(dial)),
+                format!("--total-timeout={}s", whole_seconds(command)),
+            ]);
         } else {
-            words.extend(self.options.insecure_skip_tls_verify.then(|| "--insecure-skip-tls-verify".to_owned()));
+            words.extend(
+                self.options
+                    .insecure_skip_tls_verify
+                    .then(|| "--insecure-skip-tls-verify".to_owned()),
+            );
             let times = [("dial", dial), ("command", command)];
-            words.extend(times.map(|(what, time)| format!("--{what}-timeout={}ms", time.as_millis())));
+            words.extend(
+                times.map(|(what, time)| format!("--{what}-timeout={}ms", time.as_millis())),
+            );
         }
         words
     }

@@ -12,7 +12,8 @@ use crate::collect::other_members::port_of;
 pub(in crate::collect) const CLIENTS: &[&str] = &["kube-apiserver", "kube-proxy"];
 
 /// The reason recorded for rows that need the data directory when none was found.
-pub(in crate::collect) const NO_DATA_DIR: &str = "no data directory was found: name it with --data-dir";
+pub(in crate::collect) const NO_DATA_DIR: &str =
+    "no data directory was found: name it with --data-dir";
 
 /// The reason recorded for rows that need an etcd process when none was found.
 pub(in crate::collect) const NO_PROCESS: &str = "no etcd process is seen here";
@@ -47,12 +48,15 @@ impl PlanValues for Host<'_> {
         match name {
             "host" => vec![site.host.clone()],
             "http_url" => reach.http.iter().take(1).cloned().collect(),
-            "client_port" => list(reach.endpoints.first().and_then(|url| port_of(url)).map(str::to_owned)),
+            "client_port" => {
+                list(reach.endpoints.first().and_then(|url| port_of(url)).map(str::to_owned))
+            }
             "members" => list(reach.endpoints.first().map(|url| members_placeholder(url))),
             "more_http_urls" => reach.http.iter().skip(1).cloned().collect(),
             "shared_port" => only_if(reach.http == reach.endpoints, &["yes"]),
             "versions" => {
-                let more = reach.http.iter().skip(1).map(|url| format!("+version-{}", file_name(url)));
+                let more =
+                    reach.http.iter().skip(1).map(|url| format!("+version-{}", file_name(url)));
                 vec!["version".to_owned() + &more.collect::<String>()]
             }
             "metrics_url" => reach.metrics.iter().take(1).cloned().collect(),
@@ -64,19 +68,31 @@ impl PlanValues for Host<'_> {
             "own_units" => site.units(),
             "others" => {
                 let units = self.values("log_units", "");
-                let is_other = |name: &String| !units.iter().any(|unit| unit.strip_suffix(".service").unwrap_or(unit) == name);
-                site.supervisors().into_iter().filter(is_other).chain(only_if(true, CLIENTS)).collect()
+                let is_other = |name: &String| {
+                    !units.iter().any(|unit| unit.strip_suffix(".service").unwrap_or(unit) == name)
+                };
+                site.supervisors()
+                    .into_iter()
+                    .filter(is_other)
+                    .chain(only_if(true, CLIENTS))
+                    .collect()
             }
             "journalctl" => {
                 let folder = options.journal.iter().map(|folder| format!("--directory={folder}"));
-                only_if(true, &["journalctl", "--no-pager", "-o", "short-iso"]).into_iter().chain(folder).collect()
+                only_if(true, &["journalctl", "--no-pager", "-o", "short-iso"])
+                    .into_iter()
+                    .chain(folder)
+                    .collect()
             }
             "window" => options.window.flags(),
             "since" => window(since),
             "until" => window(until),
             "moment" => window(moment),
             "no_moment" => only_if(moment.is_empty(), &["yes"]),
-            "or_file" => only_if(!own_logs.is_empty() || !site.container_logs("etcd").is_empty(), &["optional"]),
+            "or_file" => only_if(
+                !own_logs.is_empty() || !site.container_logs("etcd").is_empty(),
+                &["optional"],
+            ),
             "etcd_logs" => site.container_logs("etcd"),
             "server_logs" => site.container_logs("kube-apiserver"),
             "system_logs" => site.system_logs(),
@@ -85,21 +101,37 @@ impl PlanValues for Host<'_> {
             "engine_logs" => {
                 let container = site.container().filter(|_| site.container_logs("etcd").is_empty());
                 container
-                    .and_then(|container| container.logs_command(|program| site.program(program).is_some()))
+                    .and_then(|container| {
+                        container.logs_command(|program| site.program(program).is_some())
+                    })
                     .unwrap_or_default()
             }
-            "unseen_pid" => list(site.pid_with_hidden_output().filter(|_| own_logs.is_empty()).map(|pid| pid.to_string())),
+            "unseen_pid" => list(
+                site.pid_with_hidden_output()
+                    .filter(|_| own_logs.is_empty())
+                    .map(|pid| pid.to_string()),
+            ),
             "no_login" => only_if(!options.has_login, &["yes"]),
             "data_dir" => list(self.data_dir.clone()),
             "no_data_dir" => only_if(self.data_dir.is_none(), &[NO_DATA_DIR]),
-            "processes" => match site.processes.iter().map(|process| process.pid.to_string()).collect::<Vec<_>>().join(",") {
+            "processes" => match site
+                .processes
+                .iter()
+                .map(|process| process.pid.to_string())
+                .collect::<Vec<_>>()
+                .join(",")
+            {
                 pids if !pids.is_empty() => vec!["-p".to_owned(), pids],
                 _ => only_if(!self.has_other_clusters, &["-C", "etcd"]),
             },
-            "only_strangers" => only_if(site.processes.is_empty() && self.has_other_clusters, &[NO_OWN_PROCESS]),
+            "only_strangers" => {
+                only_if(site.processes.is_empty() && self.has_other_clusters, &[NO_OWN_PROCESS])
+            }
             "own_pid" => list(process.map(|process| process.pid.to_string())),
             "no_process" => only_if(process.is_none(), &[NO_PROCESS]),
-            setting => list(site.setting(&setting.replace('_', "-")).map(|found| site.host_path(found).value)),
+            setting => list(
+                site.setting(&setting.replace('_', "-")).map(|found| site.host_path(found).value),
+            ),
         }
     }
 
@@ -107,13 +139,20 @@ impl PlanValues for Host<'_> {
         step.action = match action {
             "read" if step.kind == "log" => StepAction::Logs(words),
             "read" => StepAction::Read(words),
-            "missed" | "skipped" => StepAction::Nothing { why: words.concat().into(), missed: action == "missed" },
+            "missed" | "skipped" => {
+                StepAction::Nothing { why: words.concat().into(), missed: action == "missed" }
+            }
             "get" => return self.get(step, &words.concat()),
-            "etcdctl" | "ask" | "ask2" | "ask_members" => return self.run_etcdctl(step, action, words),
+            "etcdctl" | "ask" | "ask2" | "ask_members" => {
+                return self.run_etcdctl(step, action, words);
+            }
             "printed" => {
-                step.denied = Some(format!("this user may not see where process {item} writes its log"));
-                // Read only regular files: reading a pipe would take data away from its real reader.
-                let script = format!("f=$(readlink /proc/{item}/fd/2) && [ -f \"$f\" ] && cat \"$f\"");
+                step.denied =
+                    Some(format!("this user may not see where process {item} writes its log"));
+                // Read only regular files: reading a pipe would take data away from its real
+                // reader.
+                let script =
+                    format!("f=$(readlink /proc/{item}/fd/2) && [ -f \"$f\" ] && cat \"$f\"");
                 run(self.site, vec!["sh".to_owned(), "-c".to_owned(), script])
             }
             _ => run(self.site, words),

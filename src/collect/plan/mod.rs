@@ -1,4 +1,5 @@
-//! The collection plan: the commands to run and the files to read, as data. `--dry-run` prints the same plan that a real run executes.
+//! The collection plan: the commands to run and the files to read, as data. `--dry-run` prints the
+//! same plan that a real run executes.
 
 pub(in crate::collect) mod connection;
 mod host;
@@ -93,7 +94,8 @@ pub enum When {
     Api3,
     /// If API version 3 is supported and the queried member is not a learner.
     Voter,
-    /// If etcd and etcdctl can hash keys (3.3 or newer) and every database is small, since hashing reads all of it.
+    /// If etcd and etcdctl can hash keys (3.3 or newer) and every database is small, since hashing
+    /// reads all of it.
     SmallDatabase,
     /// If etcd and etcdctl can hash keys.
     AnyDatabase,
@@ -120,11 +122,13 @@ pub struct Step {
     pub timeout: Duration,
     /// The part of the output to keep.
     pub keep: Keep,
-    /// The comma-separated options from the plan table that control how the result is interpreted: `optional,exit=1+3`.
+    /// The comma-separated options from the plan table that control how the result is interpreted:
+    /// `optional,exit=1+3`.
     pub options: String,
     /// The node that the evidence belongs to, if it is not the local host.
     pub node: Option<String>,
-    /// The reason why this user lacks permission, if known in advance. The step is then not tried, because the attempt would show up in etcd's log.
+    /// The reason why this user lacks permission, if known in advance. The step is then not tried,
+    /// because the attempt would show up in etcd's log.
     pub denied: Option<String>,
 }
 
@@ -148,15 +152,22 @@ impl Plan {
 
     /// Returns an empty plan, for a host that only collects from other nodes.
     pub fn remote_only() -> Self {
-        Self { found: vec!["this host: no etcd runs here, so that only the others are asked".to_owned()], ..Self::default() }
+        Self {
+            found: vec![
+                "this host: no etcd runs here, so that only the others are asked".to_owned(),
+            ],
+            ..Self::default()
+        }
     }
 
     /// Builds the plan for a host.
     pub fn new(site: &Site, options: &Options) -> Self {
-        let (site, others) = site.serving(options.endpoints.as_ref().map(|found| found.value.as_str()));
+        let (site, others) =
+            site.serving(options.endpoints.as_ref().map(|found| found.value.as_str()));
         let site = &site;
         let mut found = vec![format!("host: {}", site.host)];
-        let processes: Vec<String> = site.processes.iter().map(|process| process.pid.to_string()).collect();
+        let processes: Vec<String> =
+            site.processes.iter().map(|process| process.pid.to_string()).collect();
         found.push(match processes.as_slice() {
             [] => "etcd: no process is seen".to_owned(),
             pids if site.processes.iter().all(|process| process.is_embedded) => {
@@ -167,12 +178,17 @@ impl Plan {
         found.extend(others.iter().map(|pid| {
             format!("process {pid} is left out: it is an etcd of other URLs, of another cluster, or in a network of its own")
         }));
-        found.extend(site.container().map(|container| format!("container: {} ({:?})", container.id, container.engine)));
+        found.extend(
+            site.container()
+                .map(|container| format!("container: {} ({:?})", container.id, container.engine)),
+        );
         let reach = Connection::new(site, options, &mut found);
         let members = OtherMembers::new(site, &reach.endpoints, reach.is_guessed);
         let data_dir = options.data_dir.clone().map(|value| Found { value, from: "flag".into() });
         let data_dir = data_dir.or_else(|| site.data_dir(others.is_empty()));
-        found.extend(data_dir.as_ref().map(|it| format!("data directory: {} ({})", it.value, it.from)));
+        found.extend(
+            data_dir.as_ref().map(|it| format!("data directory: {} ({})", it.value, it.from)),
+        );
         let data_dir = data_dir.map(|found| found.value);
         let own_logs = match options.log_files.as_slice() {
             [] => site.own_logs(data_dir.as_deref()),
@@ -181,7 +197,14 @@ impl Plan {
         if !own_logs.is_empty() {
             found.push(format!("log: {}", own_logs.join(", ")));
         }
-        let host = Host { site, options, connection: reach, has_other_clusters: !others.is_empty(), data_dir, own_logs };
+        let host = Host {
+            site,
+            options,
+            connection: reach,
+            has_other_clusters: !others.is_empty(),
+            data_dir,
+            own_logs,
+        };
         Self { steps: table::steps(options, &host), found, others: members }
     }
 }
@@ -195,7 +218,8 @@ pub(in crate::collect) fn run(site: &Site, argv: Vec<String>) -> StepAction {
 /// Converts text to a safe file name, replacing unsafe characters with `_`.
 pub(super) fn file_name(text: &str) -> String {
     // Drop the scheme and the credentials of a URL.
-    let text = text.split_once("://").map_or(text, |(_, rest)| rest.rsplit('@').next().unwrap_or(rest));
+    let text =
+        text.split_once("://").map_or(text, |(_, rest)| rest.rsplit('@').next().unwrap_or(rest));
     let plain = |c: char| if c.is_ascii_alphanumeric() || "-_.@".contains(c) { c } else { '_' };
     let name: String = text.chars().map(plain).take(64).collect();
     if name.trim_matches('.').is_empty() { "unnamed".to_owned() } else { name }

@@ -1,4 +1,5 @@
-//! Turns the plan table, `rows.txt`, into steps. Rows are split and expanded as in a shell, because the generated script uses the same table.
+//! Turns the plan table, `rows.txt`, into steps. Rows are split and expanded as in a shell, because
+//! the generated script uses the same table.
 
 use std::time::Duration;
 
@@ -12,10 +13,12 @@ pub(in crate::collect) fn host_rows() -> &'static str {
     ROWS.split_once("\n# Pods of etcd").map_or(ROWS, |(rows, _)| rows)
 }
 
-/// A placeholder argument, replaced at run time with the lowest revision that a member has just reported. It is dropped if no member reported one.
+/// A placeholder argument, replaced at run time with the lowest revision that a member has just
+/// reported. It is dropped if no member reported one.
 pub(in crate::collect) const AT_REVISION: &str = "--rev=REVISION";
 
-/// A placeholder after `http://` or `https://`, replaced at run time with the client URLs of the other members. If it is part of a file name, each member gets its own row.
+/// A placeholder after `http://` or `https://`, replaced at run time with the client URLs of the
+/// other members. If it is part of a file name, each member gets its own row.
 pub(in crate::collect) const MEMBERS: &str = "MEMBERS";
 
 /// Returns the `MEMBERS` placeholder with the scheme of the local `url`.
@@ -23,11 +26,14 @@ pub(in crate::collect) fn members_placeholder(url: &str) -> String {
     format!("{}://{MEMBERS}", url.split_once("://").map_or("http", |(scheme, _)| scheme))
 }
 
-/// The filter for other programs' logs. It keeps lines about etcd, including the kubelet's lines about its container.
+/// The filter for other programs' logs. It keeps lines about etcd, including the kubelet's lines
+/// about its container.
 pub(in crate::collect) const ABOUT_ETCD: &[&str] = &["etcd", ":2379", ":2380"];
 
-/// The filter for syslog files. It keeps lines from or about etcd, and those of the kernel and systemd.
-pub(in crate::collect) const SYSLOG_KEYWORDS: &[&str] = &["etcd", ":2379", ":2380", "kernel", "systemd"];
+/// The filter for syslog files. It keeps lines from or about etcd, and those of the kernel and
+/// systemd.
+pub(in crate::collect) const SYSLOG_KEYWORDS: &[&str] =
+    &["etcd", ":2379", ":2380", "kernel", "systemd"];
 
 /// Resolves the variables and actions of the plan table for a host or for pods.
 pub(in crate::collect) trait PlanValues {
@@ -37,7 +43,8 @@ pub(in crate::collect) trait PlanValues {
     fn set_action(&self, step: &mut Step, item: &str, action: &str, words: Vec<String>);
 }
 
-/// Returns the timeouts for one HTTP request and for one etcdctl command, which queries the endpoints in turn.
+/// Returns the timeouts for one HTTP request and for one etcdctl command, which queries the
+/// endpoints in turn.
 pub(in crate::collect) fn request_timeouts(options: &Options) -> [Duration; 2] {
     let time = options.command_timeout;
     [time + Duration::from_secs(2), time * 3 + Duration::from_secs(3)]
@@ -48,7 +55,9 @@ pub(in crate::collect) fn steps(options: &Options, site: &dyn PlanValues) -> Vec
     let mut steps = Vec::new();
     for row in ROWS.lines().filter(|row| !row.starts_with('#')) {
         let columns: Vec<&'static str> = row.split_whitespace().collect();
-        let [each, when, path, time, keep, how, does, words @ ..] = columns.as_slice() else { continue };
+        let [each, when, path, time, keep, how, does, words @ ..] = columns.as_slice() else {
+            continue;
+        };
         let (each, given) = each.split_once(',').unwrap_or((each, each));
         if site.values(given, "").is_empty() {
             continue;
@@ -74,19 +83,27 @@ pub(in crate::collect) fn steps(options: &Options, site: &dyn PlanValues) -> Vec
                 node: None,
                 denied: None,
             };
-            site.set_action(&mut step, &item, does, words.iter().flat_map(|word| fill(word)).collect());
+            site.set_action(
+                &mut step,
+                &item,
+                does,
+                words.iter().flat_map(|word| fill(word)).collect(),
+            );
             steps.push(step);
         }
     }
     steps
 }
 
-/// Expands the variables in a word. A word that is a single variable can expand to several words or none.
+/// Expands the variables in a word. A word that is a single variable can expand to several words or
+/// none.
 fn expand(word: &str, values: &dyn Fn(&str) -> Vec<String>) -> Vec<String> {
     let mut parts = word.split('$');
     let mut text = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        let (name, rest) = part.split_at(part.find(|c: char| c != '_' && !c.is_ascii_lowercase()).unwrap_or(part.len()));
+        let (name, rest) = part.split_at(
+            part.find(|c: char| c != '_' && !c.is_ascii_lowercase()).unwrap_or(part.len()),
+        );
         if name.len() + 1 == word.len() {
             return values(name);
         }
@@ -138,7 +155,8 @@ impl Step {
             || matches!(&self.action, StepAction::Run { argv, .. } if argv.iter().any(|word| word.contains(MEMBERS)))
     }
 
-    /// Replaces the `MEMBERS` placeholder with `urls`. Returns one step per member if the placeholder is in the file name.
+    /// Replaces the `MEMBERS` placeholder with `urls`. Returns one step per member if the
+    /// placeholder is in the file name.
     pub(in crate::collect) fn for_members(&self, urls: &[String]) -> Vec<Self> {
         let one_for_all = if urls.is_empty() { Vec::new() } else { vec![urls.join(",")] };
         let each = if self.path.contains(MEMBERS) { urls } else { &one_for_all };
@@ -147,7 +165,8 @@ impl Step {
             step.path = step.path.replace(MEMBERS, &file_name(urls));
             if let StepAction::Run { argv, .. } = &mut step.action {
                 for word in argv {
-                    let marks = ["http", "https"].map(|scheme| members_placeholder(&format!("{scheme}://")));
+                    let marks = ["http", "https"]
+                        .map(|scheme| members_placeholder(&format!("{scheme}://")));
                     *word = marks.iter().fold(word.clone(), |word, mark| word.replace(mark, urls));
                 }
             }
@@ -167,7 +186,8 @@ impl Step {
         list.into_iter().flat_map(|list| list.split('+')).filter(|it| !it.is_empty()).collect()
     }
 
-    /// Returns the strings of which a line must contain one to be kept. An empty list keeps all lines.
+    /// Returns the strings of which a line must contain one to be kept. An empty list keeps all
+    /// lines.
     pub(in crate::collect) fn line_filter(&self) -> &'static [&'static str] {
         match self.option_values("about").first() {
             Some(&"etcd") => ABOUT_ETCD,

@@ -16,7 +16,8 @@ const LINES: &str = include_str!("same.txt");
 fn by_script(shell: &[&str], lines: &str) -> String {
     let commands = COMMANDS.split_ascii_whitespace().collect::<Vec<_>>().join("|");
     let script =
-        concat!("LC_ALL=C\nexport LC_ALL\n", include_str!("secrets.sh"), "\ncut_secrets\n").replace("@COMMANDS@", &commands);
+        concat!("LC_ALL=C\nexport LC_ALL\n", include_str!("secrets.sh"), "\ncut_secrets\n")
+            .replace("@COMMANDS@", &commands);
     let (program, arguments) = shell.split_first().unwrap();
     let mut command = Command::new(program);
     command.args(arguments).args(["-c", &script]).stdin(Stdio::piped()).stdout(Stdio::piped());
@@ -47,7 +48,8 @@ fn script_and_program_redact_identically() {
         for (line, left) in LINES.lines().zip(left.lines()) {
             assert!(!left.contains("hush"), "{left}");
             // The script unescapes the characters that Docker's log driver escapes.
-            let program = by_program(&mut redactor, line).replace("\\u003c", "<").replace("\\u003e", ">");
+            let program =
+                by_program(&mut redactor, line).replace("\\u003c", "<").replace("\\u003e", ">");
             assert_eq!(left, program, "{shell:?} of {line}");
         }
     }
@@ -64,7 +66,10 @@ fn a_secret_across_many_fragments_is_removed_and_later_text_is_kept() {
     for shell in [&["dash"][..], &["busybox", "sh"]] {
         let left = by_script(shell, &lines);
         assert!(!left.contains("hush"), "{left}");
-        assert!(left.ends_with(&format!("{header} F \\\" >\",\"took\":\"1s\"}}\n{header} F ready\n")), "{left}");
+        assert!(
+            left.ends_with(&format!("{header} F \\\" >\",\"took\":\"1s\"}}\n{header} F ready\n")),
+            "{left}"
+        );
     }
 }
 
@@ -80,18 +85,31 @@ fn wherever_a_line_is_cut_no_piece_gives_a_secret_away() {
         let date = "2026-11-26T09:00:00.000000001Z";
         pieces += &format!("{date} stderr P {first}\n{date} stderr F {second}\n");
         for text in [first.to_owned(), format!("{second}\n")] {
-            pieces += &format!("{{\"log\":{},\"stream\":\"stderr\",\"time\":\"{date}\"}}\n", serde_json::json!(text));
+            pieces += &format!(
+                "{{\"log\":{},\"stream\":\"stderr\",\"time\":\"{date}\"}}\n",
+                serde_json::json!(text)
+            );
         }
-        pieces += &format!("{header}{}{first}\n{header}{second}\n", " ".repeat(49_152 - first.len()));
+        pieces +=
+            &format!("{header}{}{first}\n{header}{second}\n", " ".repeat(49_152 - first.len()));
     }
     for shell in [&["dash"][..], &["busybox", "sh"]] {
         let left = by_script(shell, &pieces);
         let lines: Vec<&str> = left.lines().collect();
         assert_eq!(lines.len(), 6 * (line.len() - 1));
         for (at, lines) in lines.chunks(6).enumerate() {
-            assert!(lines.iter().all(|line| !line.contains("hush")), "{shell:?}, cut at {}: {lines:?}", at + 1);
-            let text = |line: &str| line.split_once(" stderr ").map(|(_, text)| text[2..].to_owned()).unwrap_or_default();
-            let whole: serde_json::Value = serde_json::from_str(&(text(lines[0]) + &text(lines[1]))).unwrap();
+            assert!(
+                lines.iter().all(|line| !line.contains("hush")),
+                "{shell:?}, cut at {}: {lines:?}",
+                at + 1
+            );
+            let text = |line: &str| {
+                line.split_once(" stderr ")
+                    .map(|(_, text)| text[2..].to_owned())
+                    .unwrap_or_default()
+            };
+            let whole: serde_json::Value =
+                serde_json::from_str(&(text(lines[0]) + &text(lines[1]))).unwrap();
             assert_eq!(whole["took"], "12ms", "{shell:?}, cut at {}: {lines:?}", at + 1);
         }
     }

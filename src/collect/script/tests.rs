@@ -32,14 +32,29 @@ fn by_script(root: &Path, options: &Options) -> (Vec<String>, Vec<Value>) {
     // The script detects the fake host's tools but runs with the real ones.
     let tools = format!("folders='{}/usr/bin' LC_ALL=C", root.display());
     let text = text.replace("root=''", &own_root).replace("PATH=$folders LC_ALL=C", &tools);
-    assert!(text.contains(&own_root) && text.contains(&tools), "the script has changed: mend this test");
+    assert!(
+        text.contains(&own_root) && text.contains(&tools),
+        "the script has changed: mend this test"
+    );
     let file = root.join("script");
     fs::write(&file, text).unwrap();
-    let output = Command::new("sh").arg(&file).arg("-n").env_clear().env("PATH", "/usr/bin:/bin").output().unwrap();
-    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    let output = Command::new("sh")
+        .arg(&file)
+        .arg("-n")
+        .env_clear()
+        .env("PATH", "/usr/bin:/bin")
+        .output()
+        .unwrap();
+    let (stdout, stderr) =
+        (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success() && stderr.is_empty(), "{stderr}\n{stdout}");
-    let found = stdout.lines().filter_map(|line| line.strip_prefix("# ")).map(str::to_owned).collect();
-    let rows = stdout.lines().filter(|line| line.starts_with('{')).map(|line| serde_json::from_str(line).unwrap()).collect();
+    let found =
+        stdout.lines().filter_map(|line| line.strip_prefix("# ")).map(str::to_owned).collect();
+    let rows = stdout
+        .lines()
+        .filter(|line| line.starts_with('{'))
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect();
     (found, rows)
 }
 
@@ -94,7 +109,8 @@ fn assert_same(tools: &[&str], files: &[(&str, &str)], options: &Options) {
     );
 }
 
-const TOOLS: &[&str] = &["curl", "etcdctl", "journalctl", "openssl", "ss", "ps", "df", "ls", "systemctl"];
+const TOOLS: &[&str] =
+    &["curl", "etcdctl", "journalctl", "openssl", "ss", "ps", "df", "ls", "systemctl"];
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
@@ -112,8 +128,14 @@ fn settings_are_read_from_flags_variables_and_the_configuration_file() {
             "/proc/812/cmdline",
             "/usr/bin/etcd\0--name=a\0-listen-client-urls\0http://0.0.0.0:2379,https://10.0.0.1:2379\0--force-new-cluster\0--cert-file=/srv/a b.pem\0--key-file\0/srv/key.pem\0",
         ),
-        ("/proc/812/environ", "ETCD_DATA_DIR=/data/etcd\0ETCD_NAME=b\0HOME=/root\0ETCD_LOG_OUTPUTS=stderr,/data/log/etcd.log\0"),
-        ("/proc/812/cgroup", "3:cpu,cpuacct:/x/y\n1:name=systemd:/system.slice/etcd-member.service\n"),
+        (
+            "/proc/812/environ",
+            "ETCD_DATA_DIR=/data/etcd\0ETCD_NAME=b\0HOME=/root\0ETCD_LOG_OUTPUTS=stderr,/data/log/etcd.log\0",
+        ),
+        (
+            "/proc/812/cgroup",
+            "3:cpu,cpuacct:/x/y\n1:name=systemd:/system.slice/etcd-member.service\n",
+        ),
         ("/data/log/etcd.log", "x\n"),
         ("/proc/90/comm", "etcdctl\n"),
         ("/etc/etcd/etcd.conf", "ETCD_NAME=c\nETCD_TRUSTED_CA_FILE=/of/another.pem\n"),
@@ -150,7 +172,10 @@ fn an_etcd_that_was_started_by_hand_has_relative_paths_and_prints_into_a_file() 
     let root = host(TOOLS, &by_hand("-> /srv", flags));
     let site = Site::inspect_root(root.path(), None);
     let setting = |name| site.setting(name).unwrap().value;
-    assert_eq!([setting("cert-file"), setting("key-file"), setting("data-dir")], ["/srv/pki/a.crt", "/pki/a.key", "/srv/a.etcd"]);
+    assert_eq!(
+        [setting("cert-file"), setting("key-file"), setting("data-dir")],
+        ["/srv/pki/a.crt", "/pki/a.key", "/srv/a.etcd"]
+    );
     assert_eq!(site.own_logs(None), ["/srv/log/etcd.out", "/var/log/etcd.log"]);
     assert_same(TOOLS, &by_hand("-> /srv", flags), &options());
     assert_same(TOOLS, &by_hand("-> /", flags), &options());
@@ -168,7 +193,10 @@ fn settings_are_read_from_units_if_there_is_no_process() {
             "/etc/systemd/system/etcd-member.service.d/10-urls.conf",
             "[Service]\nEnvironment=ETCD_A=1 ETCD_LISTEN_CLIENT_URLS=https://10.0.0.7:2379\n",
         ),
-        ("/etc/systemd/system/etcd-backup.service", "[Service]\nExecStart=/usr/bin/etcd-backup --data-dir=/backup\n"),
+        (
+            "/etc/systemd/system/etcd-backup.service",
+            "[Service]\nExecStart=/usr/bin/etcd-backup --data-dir=/backup\n",
+        ),
         ("/srv/etcd.vars", "ETCD_NAME=a\nexport ETCD_CERT_FILE='/srv/cert.pem'\n"),
         ("/etc/default/etcd", "ETCD_NAME=b\nETCD_KEY_FILE=/srv/key.pem\n"),
     ];
@@ -189,9 +217,14 @@ fn a_node_of_kubeadm_is_asked_through_its_container() {
     for engine in ["crictl", "k3s", "nerdctl", "docker", "etcdctl", "none"] {
         assert_same(&["curl", "journalctl", "openssl", engine], &files, &options());
     }
-    let without: Vec<(&str, &str)> = files.iter().copied().filter(|(path, _)| !path.starts_with("/var/log/pods")).collect();
+    let without: Vec<(&str, &str)> =
+        files.iter().copied().filter(|(path, _)| !path.starts_with("/var/log/pods")).collect();
     assert_same(&["crictl"], &without, &options());
-    assert_same(&["docker"], &without, &Options { has_login: false, deep: true, insecure_skip_tls_verify: true, ..options() });
+    assert_same(
+        &["docker"],
+        &without,
+        &Options { has_login: false, deep: true, insecure_skip_tls_verify: true, ..options() },
+    );
 }
 
 #[test]
@@ -217,7 +250,10 @@ fn manifests_distributions_and_patroni_are_read() {
             "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml",
             "    - --config-file=/var/lib/rancher/rke2/server/db/etcd/config\n",
         ),
-        ("/var/lib/rancher/rke2/server/db/etcd/config", "listen-client-urls: https://127.0.0.1:2379,https://10.0.0.1:2379\n"),
+        (
+            "/var/lib/rancher/rke2/server/db/etcd/config",
+            "listen-client-urls: https://127.0.0.1:2379,https://10.0.0.1:2379\n",
+        ),
         ("/var/lib/rancher/rke2/agent/etc/crictl.yaml", ""),
     ];
     assert_same(TOOLS, &rke2, &options());
@@ -244,9 +280,15 @@ fn manifests_distributions_and_patroni_are_read() {
 fn of_two_clusters_on_one_host_the_same_one_is_looked_at() {
     let files = [
         ("/proc/812/comm", "etcd\n"),
-        ("/proc/812/cmdline", "etcd\0--listen-client-urls=https://0.0.0.0:4001\0--initial-cluster=a=https://10.0.0.1:2380\0"),
+        (
+            "/proc/812/cmdline",
+            "etcd\0--listen-client-urls=https://0.0.0.0:4001\0--initial-cluster=a=https://10.0.0.1:2380\0",
+        ),
         ("/proc/900/comm", "etcd\n"),
-        ("/proc/900/cmdline", "etcd\0--listen-client-urls=https://10.0.0.1:4002\0--initial-cluster=a=https://10.0.0.1:2381\0"),
+        (
+            "/proc/900/cmdline",
+            "etcd\0--listen-client-urls=https://10.0.0.1:4002\0--initial-cluster=a=https://10.0.0.1:2381\0",
+        ),
         ("/proc/1001/comm", "etcd\n"),
         ("/proc/1001/cmdline", "etcd\0--initial-cluster=a=https://10.0.0.1:2381\0"),
     ];
@@ -281,7 +323,11 @@ fn options_with_special_characters_reach_the_script_intact() {
     assert_same(TOOLS, &[], &given);
     assert_same(
         &["wget"],
-        &[("/var/log/messages", "x"), ("/var/log/messages-20261115.gz", ""), ("/var/log/etcd.log", "")],
+        &[
+            ("/var/log/messages", "x"),
+            ("/var/log/messages-20261115.gz", ""),
+            ("/var/log/etcd.log", ""),
+        ],
         &given,
     );
 }
@@ -314,7 +360,9 @@ fn a_zombie_and_a_proxy_are_no_members_and_a_configuration_file_is_read_whole() 
     assert_same(TOOLS, &files, &options());
     let root = host(TOOLS, &files);
     let plan = Plan::new(&Site::inspect_root(root.path(), None), &options());
-    for found in ["etcd: process 812", "log: /srv/my.log", "data directory: /srv/data (process 812)"] {
+    for found in
+        ["etcd: process 812", "log: /srv/my.log", "data directory: /srv/data (process 812)"]
+    {
         assert!(plan.found.iter().any(|line| line == found), "{found}: {:?}", plan.found);
     }
     assert!(plan.steps.iter().any(|step| step.path == "host/certificate-peer.txt"));
@@ -329,7 +377,11 @@ fn both_find_the_data_and_log_of_an_etcd_without_a_unit() {
         ("/data/etcd.log", "{\"etcd-version\":\"3.5.16\"}\n"),
     ];
     assert_same(TOOLS, &files, &options());
-    assert_same(TOOLS, &files, &Options { log_files: vec!["/a b.log".into(), "/c.log".into()], ..options() });
+    assert_same(
+        TOOLS,
+        &files,
+        &Options { log_files: vec!["/a b.log".into(), "/c.log".into()], ..options() },
+    );
 }
 
 #[test]
@@ -349,12 +401,17 @@ fn both_skip_a_port_of_unknown_scheme_and_a_server_only_certificate() {
     let listens = "  sl  local_address rem_address   st\n   0: 00000000:094B 00000000:0000 0A 00000000:00000000\n";
     assert_same(TOOLS, &[("/proc/net/tcp", listens)], &options());
     let listens = format!("{} 00:00000000 00000000 0 0 4711 1\n", listens.trim_end());
-    for command in
-        ["etcd\0--name\0a\0", "etcd\0--cert-file=/a.crt\0", "etcd\0--config-file=/plain.yml\0", "etcd\0--config-file=/tls.yml\0"]
-    {
-        for (environment, socket) in
-            [("", "-> socket:[4711]"), ("ETCD_LISTEN_CLIENT_URLS=https://a:1\0", "-> socket:[4711]"), ("", "-> /dev/null")]
-        {
+    for command in [
+        "etcd\0--name\0a\0",
+        "etcd\0--cert-file=/a.crt\0",
+        "etcd\0--config-file=/plain.yml\0",
+        "etcd\0--config-file=/tls.yml\0",
+    ] {
+        for (environment, socket) in [
+            ("", "-> socket:[4711]"),
+            ("ETCD_LISTEN_CLIENT_URLS=https://a:1\0", "-> socket:[4711]"),
+            ("", "-> /dev/null"),
+        ] {
             let files = [
                 ("/proc/net/tcp", listens.as_str()),
                 ("/proc/812/comm", "etcd\n"),
@@ -378,13 +435,20 @@ fn both_skip_a_port_of_unknown_scheme_and_a_server_only_certificate() {
     let endpoints = Some(Found { value: "http://10.0.0.1:2379".into(), from: "flag".into() });
     assert_same(TOOLS, &files, &Options { endpoints, ..options() });
     let given = |path: &str| Some(Found { value: path.into(), from: "flag".into() });
-    assert_same(TOOLS, &files, &Options { cert: given("/srv/a.crt"), key: given("/srv/a.key"), ..options() });
+    assert_same(
+        TOOLS,
+        &files,
+        &Options { cert: given("/srv/a.crt"), key: given("/srv/a.key"), ..options() },
+    );
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn http_has_urls_of_its_own() {
-    let given = |url: &str| Options { endpoints: Some(Found { value: url.into(), from: "flag".into() }), ..options() };
+    let given = |url: &str| Options {
+        endpoints: Some(Found { value: url.into(), from: "flag".into() }),
+        ..options()
+    };
     for more in [
         "--listen-client-http-urls=http://0.0.0.0:2382\0",
         "--listen-client-http-urls=http://[::]:2382,http://127.0.0.1:2383/\0--advertise-client-urls=http://[fd00::1]:2379\0",
@@ -393,7 +457,11 @@ fn http_has_urls_of_its_own() {
     ] {
         let command = format!("etcd\0--listen-client-urls=http://0.0.0.0:2379\0{more}");
         for options in [options(), given("http://127.0.0.1:2379"), given("http://10.0.0.9:4001")] {
-            assert_same(TOOLS, &[("/proc/812/comm", "etcd\n"), ("/proc/812/cmdline", &command)], &options);
+            assert_same(
+                TOOLS,
+                &[("/proc/812/comm", "etcd\n"), ("/proc/812/cmdline", &command)],
+                &options,
+            );
         }
     }
 }

@@ -37,27 +37,40 @@ const SCOPES: &[(&str, Engine)] = &[
 ];
 
 impl Container {
-    /// Parses the text of `/proc/PID/cgroup`: `docker-ID.scope`, `/docker/ID`, `/kubepods/…/ID`, `…:cri-containerd:ID`.
+    /// Parses the text of `/proc/PID/cgroup`: `docker-ID.scope`, `/docker/ID`, `/kubepods/…/ID`,
+    /// `…:cri-containerd:ID`.
     pub(super) fn from_cgroup(cgroup: &str) -> Option<Self> {
         cgroup.lines().filter_map(|line| line.splitn(3, ':').nth(2)).find_map(in_path)
     }
 
-    /// Returns the command prefix that runs a program in the container, using the first installed tool. containerd's `ctr` is not used: it leaves a record behind when it is interrupted.
-    pub(in crate::collect) fn exec_command(&self, is_installed: impl Fn(&str) -> bool) -> Option<Vec<String>> {
+    /// Returns the command prefix that runs a program in the container, using the first installed
+    /// tool. containerd's `ctr` is not used: it leaves a record behind when it is interrupted.
+    pub(in crate::collect) fn exec_command(
+        &self,
+        is_installed: impl Fn(&str) -> bool,
+    ) -> Option<Vec<String>> {
         let words: &[&[&str]] = match self.engine {
-            Engine::Cri => {
-                &[&["crictl", "exec"], &["k3s", "crictl", "exec"], &["nerdctl", "-n", "k8s.io", "exec"], &["docker", "exec"]]
-            }
+            Engine::Cri => &[
+                &["crictl", "exec"],
+                &["k3s", "crictl", "exec"],
+                &["nerdctl", "-n", "k8s.io", "exec"],
+                &["docker", "exec"],
+            ],
             Engine::Docker => &[&["docker", "exec"]],
             Engine::Nerdctl => &[&["nerdctl", "exec"]],
             Engine::Podman => &[&["podman", "exec"]],
         };
-        let words = words.iter().find(|words| words.first().is_some_and(|program| is_installed(program)))?;
+        let words = words
+            .iter()
+            .find(|words| words.first().is_some_and(|program| is_installed(program)))?;
         Some(words.iter().map(|word| (*word).to_owned()).chain([self.id.clone()]).collect())
     }
 
     /// Returns the command that prints the container's log with timestamps.
-    pub(in crate::collect) fn logs_command(&self, is_installed: impl Fn(&str) -> bool) -> Option<Vec<String>> {
+    pub(in crate::collect) fn logs_command(
+        &self,
+        is_installed: impl Fn(&str) -> bool,
+    ) -> Option<Vec<String>> {
         let mut words = self.exec_command(is_installed)?;
         let exec = words.iter().position(|word| word == "exec")?;
         words.splice(exec..=exec, ["logs".to_owned(), "--timestamps".to_owned()]);
@@ -76,7 +89,12 @@ fn in_path(path: &str) -> Option<Container> {
                 return Some(Container { engine: *engine, id });
             }
         }
-        if let Some(id) = part.rsplit(":cri-containerd:").next().filter(|_| part.contains(":cri-containerd:")).and_then(id) {
+        if let Some(id) = part
+            .rsplit(":cri-containerd:")
+            .next()
+            .filter(|_| part.contains(":cri-containerd:"))
+            .and_then(id)
+        {
             return Some(Container { engine: Engine::Cri, id });
         }
         let above = at.checked_sub(1).and_then(|at| parts.get(at)).copied().unwrap_or_default();
@@ -107,13 +125,20 @@ mod tests {
             (format!("0::/system.slice/docker-{id}.scope"), Some(Engine::Docker)),
             (format!("11:cpu,cpuacct:/docker/{id}"), Some(Engine::Docker)),
             (
-                format!("0::/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podab.slice/cri-containerd-{id}.scope"),
+                format!(
+                    "0::/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podab.slice/cri-containerd-{id}.scope"
+                ),
                 Some(Engine::Cri),
             ),
             (format!("3:memory:/kubepods/burstable/pod7b1a/{id}"), Some(Engine::Cri)),
-            (format!("0::/kubepods.slice/kubepods-podab.slice/crio-{id}.scope/container"), Some(Engine::Cri)),
             (
-                format!("5:pids:/system.slice/containerd.service/kubepods-burstable-podab.slice:cri-containerd:{id}"),
+                format!("0::/kubepods.slice/kubepods-podab.slice/crio-{id}.scope/container"),
+                Some(Engine::Cri),
+            ),
+            (
+                format!(
+                    "5:pids:/system.slice/containerd.service/kubepods-burstable-podab.slice:cri-containerd:{id}"
+                ),
                 Some(Engine::Cri),
             ),
             (format!("0::/machine.slice/libpod-{id}.scope"), Some(Engine::Podman)),
@@ -131,13 +156,23 @@ mod tests {
     fn the_exec_command_uses_an_installed_tool() {
         let container = |engine| Container { engine, id: "0123456789ab".into() };
         let by = |engine, there: &[&str]| {
-            container(engine).exec_command(|program| there.contains(&program)).map(|words| words.join(" "))
+            container(engine)
+                .exec_command(|program| there.contains(&program))
+                .map(|words| words.join(" "))
         };
-        assert_eq!(by(Engine::Cri, &["docker", "crictl"]).as_deref(), Some("crictl exec 0123456789ab"));
+        assert_eq!(
+            by(Engine::Cri, &["docker", "crictl"]).as_deref(),
+            Some("crictl exec 0123456789ab")
+        );
         assert_eq!(by(Engine::Cri, &["k3s"]).as_deref(), Some("k3s crictl exec 0123456789ab"));
-        assert_eq!(by(Engine::Cri, &["nerdctl"]).as_deref(), Some("nerdctl -n k8s.io exec 0123456789ab"));
+        assert_eq!(
+            by(Engine::Cri, &["nerdctl"]).as_deref(),
+            Some("nerdctl -n k8s.io exec 0123456789ab")
+        );
         assert_eq!(by(Engine::Podman, &["docker"]), None);
-        let log = container(Engine::Cri).logs_command(|program| program == "nerdctl").map(|words| words.join(" "));
+        let log = container(Engine::Cri)
+            .logs_command(|program| program == "nerdctl")
+            .map(|words| words.join(" "));
         assert_eq!(log.as_deref(), Some("nerdctl -n k8s.io logs --timestamps 0123456789ab"));
     }
 }

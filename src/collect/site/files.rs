@@ -1,6 +1,9 @@
 //! Reads small host files, such as settings and `/proc` entries, up to a size limit.
 
-#![expect(clippy::disallowed_methods, reason = "this is the door: files of the host are read here to find etcd")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this is the door: files of the host are read here to find etcd"
+)]
 
 use std::{
     fs::{self, File},
@@ -10,7 +13,8 @@ use std::{
 
 const MAX_FILE_BYTES: u64 = 256 * 1024;
 
-/// Returns the text of a readable file. Reads only regular files, which include those in `/proc`, because a pipe might never end.
+/// Returns the text of a readable file. Reads only regular files, which include those in `/proc`,
+/// because a pipe might never end.
 pub(super) fn text(path: &Path) -> Option<String> {
     if !fs::metadata(path).ok()?.is_file() {
         return None;
@@ -28,7 +32,8 @@ pub(super) fn under_root(root: &Path, path: &str) -> PathBuf {
 /// The names in a folder, sorted.
 pub(super) fn names(folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-    let mut names: Vec<String> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+    let mut names: Vec<String> =
+        entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
     names.sort();
     names
 }

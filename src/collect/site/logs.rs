@@ -4,29 +4,42 @@ use std::path::Path;
 
 use super::files;
 
-/// The kubelet's log folder. It has a folder per pod, a subfolder per container and a file per start.
+/// The kubelet's log folder. It has a folder per pod, a subfolder per container and a file per
+/// start.
 pub(in crate::collect) const PODS: &str = "/var/log/pods";
 
 /// The base names of syslog files.
 pub(in crate::collect) const SYSLOG_NAMES: &[&str] = &["messages", "syslog", "daemon.log"];
 
 /// The log files that etcd or its supervisor writes in older setups and guides.
-pub(in crate::collect) const USUAL_ETCD_LOGS: &[&str] =
-    &["/var/log/etcd.log", "/var/log/etcd/etcd.log", "/var/log/upstart/etcd.log", "/var/log/supervisor/etcd.log"];
+pub(in crate::collect) const USUAL_ETCD_LOGS: &[&str] = &[
+    "/var/log/etcd.log",
+    "/var/log/etcd/etcd.log",
+    "/var/log/upstart/etcd.log",
+    "/var/log/supervisor/etcd.log",
+];
 
 /// The maximum number of files of one kind. The newest are kept.
 pub(in crate::collect) const MAX_FILES: usize = 40;
 
-/// Returns the logs of the containers called `name`, oldest first by file name: `/var/log/pods/kube-system_etcd-a_…/etcd/0.log.20261122-160000.gz`.
+/// Returns the logs of the containers called `name`, oldest first by file name:
+/// `/var/log/pods/kube-system_etcd-a_…/etcd/0.log.20261122-160000.gz`.
 pub(super) fn container_logs(root: &Path, name: &str) -> Vec<String> {
     let mut found = Vec::new();
     for pod in files::names(&files::under_root(root, PODS)) {
         // The folder is `NAMESPACE_POD_UID`, and a static pod is called `etcd-NODE`.
-        let pod_matches = pod.split('_').nth(1).is_some_and(|pod| pod == name || pod.starts_with(&format!("{name}-")));
+        let pod_matches = pod
+            .split('_')
+            .nth(1)
+            .is_some_and(|pod| pod == name || pod.starts_with(&format!("{name}-")));
         for container in files::names(&files::under_root(root, &format!("{PODS}/{pod}"))) {
             if pod_matches && container == name {
                 let folder = format!("{PODS}/{pod}/{container}");
-                found.extend(files::names(&files::under_root(root, &folder)).into_iter().map(|file| format!("{folder}/{file}")));
+                found.extend(
+                    files::names(&files::under_root(root, &folder))
+                        .into_iter()
+                        .map(|file| format!("{folder}/{file}")),
+                );
             }
         }
     }
@@ -35,26 +48,43 @@ pub(super) fn container_logs(root: &Path, name: &str) -> Vec<String> {
     newest(found)
 }
 
-/// Returns the syslog files, oldest first: `messages-20261115.gz`, `syslog.2.gz`, `syslog.1`, `syslog`.
+/// Returns the syslog files, oldest first: `messages-20261115.gz`, `syslog.2.gz`, `syslog.1`,
+/// `syslog`.
 pub(super) fn system_logs(root: &Path) -> Vec<String> {
     let names = files::names(&files::under_root(root, "/var/log"));
-    let Some(base) = SYSLOG_NAMES.iter().find(|base| names.iter().any(|name| name == *base)) else { return Vec::new() };
-    let is_part = |name: &&String| {
-        name.strip_prefix(base)
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with(['-', '.']) && rest.chars().any(|c| c.is_ascii_digit()))
+    let Some(base) = SYSLOG_NAMES.iter().find(|base| names.iter().any(|name| name == *base)) else {
+        return Vec::new();
     };
-    let mut found: Vec<String> = names.iter().filter(is_part).map(|name| format!("/var/log/{name}")).collect();
+    let is_part = |name: &&String| {
+        name.strip_prefix(base).is_some_and(|rest| {
+            rest.is_empty()
+                || rest.starts_with(['-', '.']) && rest.chars().any(|c| c.is_ascii_digit())
+        })
+    };
+    let mut found: Vec<String> =
+        names.iter().filter(is_part).map(|name| format!("/var/log/{name}")).collect();
     found.sort_by_key(|path| rotation_order(path));
     newest(found)
 }
 
-/// Returns etcd's log files: the targets of its redirected output, the files in its settings, and the usual ones.
-pub(super) fn etcd_logs(root: &Path, output_files: &[String], outputs: Option<&str>) -> Vec<String> {
-    let named = outputs.unwrap_or_default().split(',').map(str::trim).filter(|name| name.starts_with('/')).map(str::to_owned);
+/// Returns etcd's log files: the targets of its redirected output, the files in its settings, and
+/// the usual ones.
+pub(super) fn etcd_logs(
+    root: &Path,
+    output_files: &[String],
+    outputs: Option<&str>,
+) -> Vec<String> {
+    let named = outputs
+        .unwrap_or_default()
+        .split(',')
+        .map(str::trim)
+        .filter(|name| name.starts_with('/'))
+        .map(str::to_owned);
     let default_logs = USUAL_ETCD_LOGS.iter().map(|path| (*path).to_owned());
     let mut seen = std::collections::BTreeSet::new();
     let all = output_files.iter().cloned().chain(named).chain(default_logs);
-    let is_file = |path: &String| !path.starts_with("/dev/") && files::exists(&files::under_root(root, path));
+    let is_file =
+        |path: &String| !path.starts_with("/dev/") && files::exists(&files::under_root(root, path));
     all.filter(|path| is_file(path) && seen.insert(path.clone())).collect()
 }
 
@@ -63,11 +93,15 @@ fn is_log(path: &str) -> bool {
     name.contains(".log") && !name.ends_with(".tmp")
 }
 
-/// Returns a key that sorts rotated logs oldest first. In kubelet logs the number counts container starts, and rotated parts have a date suffix. In syslog files a higher number is older, and dates sort chronologically. A file with neither is the current one.
+/// Returns a key that sorts rotated logs oldest first. In kubelet logs the number counts container
+/// starts, and rotated parts have a date suffix. In syslog files a higher number is older, and
+/// dates sort chronologically. A file with neither is the current one.
 fn rotation_order(path: &str) -> (String, i64, String) {
     let (folder, name) = path.rsplit_once('/').unwrap_or_default();
     let name = name.strip_suffix(".gz").unwrap_or(name);
-    if let Some((start, rest)) = name.split_once(".log").and_then(|(start, rest)| Some((start.parse::<i64>().ok()?, rest))) {
+    if let Some((start, rest)) =
+        name.split_once(".log").and_then(|(start, rest)| Some((start.parse::<i64>().ok()?, rest)))
+    {
         let part = if rest.is_empty() { "~".to_owned() } else { rest.to_owned() };
         return (folder.to_owned(), start, part);
     }
@@ -102,9 +136,14 @@ mod tests {
             "/var/log/pods/kube-system_kube-proxy-x_78/kube-proxy/0.log",
             "/var/log/pods/shop_etcdash_79/etcd/0.log",
         ]);
-        let names: Vec<String> =
-            container_logs(root.path(), "etcd").iter().map(|path| path.rsplit('/').next().unwrap().to_owned()).collect();
-        assert_eq!(names, ["0.log.20261121-160000.gz", "0.log.20261122-160000.gz", "0.log", "1.log"]);
+        let names: Vec<String> = container_logs(root.path(), "etcd")
+            .iter()
+            .map(|path| path.rsplit('/').next().unwrap().to_owned())
+            .collect();
+        assert_eq!(
+            names,
+            ["0.log.20261121-160000.gz", "0.log.20261122-160000.gz", "0.log", "1.log"]
+        );
     }
 
     #[test]
@@ -118,9 +157,18 @@ mod tests {
         ]);
         assert_eq!(
             system_logs(root.path()),
-            ["/var/log/syslog.10.gz", "/var/log/syslog.2.gz", "/var/log/syslog.1", "/var/log/syslog"]
+            [
+                "/var/log/syslog.10.gz",
+                "/var/log/syslog.2.gz",
+                "/var/log/syslog.1",
+                "/var/log/syslog"
+            ]
         );
-        let root = made(&["/var/log/messages", "/var/log/messages-20261115", "/var/log/messages-20261108.gz"]);
+        let root = made(&[
+            "/var/log/messages",
+            "/var/log/messages-20261115",
+            "/var/log/messages-20261108.gz",
+        ]);
         assert_eq!(
             system_logs(root.path()),
             ["/var/log/messages-20261108.gz", "/var/log/messages-20261115", "/var/log/messages"]
@@ -130,7 +178,11 @@ mod tests {
     #[test]
     fn configured_log_files_are_found_and_devices_are_skipped() {
         let root = made(&["/data/log/etcd.log", "/dev/stderr"]);
-        let printed_to = ["/dev/null".to_owned(), "/data/log/etcd.log".to_owned(), "/gone.log".to_owned()];
-        assert_eq!(etcd_logs(root.path(), &printed_to, Some("stderr,/data/log/etcd.log,/dev/stderr")), ["/data/log/etcd.log"]);
+        let printed_to =
+            ["/dev/null".to_owned(), "/data/log/etcd.log".to_owned(), "/gone.log".to_owned()];
+        assert_eq!(
+            etcd_logs(root.path(), &printed_to, Some("stderr,/data/log/etcd.log,/dev/stderr")),
+            ["/data/log/etcd.log"]
+        );
     }
 }

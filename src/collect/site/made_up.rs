@@ -30,7 +30,8 @@ pub(in crate::collect) const KUBEADM: &[(&str, &str)] = &[
     ("/var/lib/kubelet/config.yaml", ""),
 ];
 
-/// Creates a temporary root folder with `files`, and with `tools` in its `/usr/bin`. The content `-> PATH` creates a symbolic link.
+/// Creates a temporary root folder with `files`, and with `tools` in its `/usr/bin`. The content
+/// `-> PATH` creates a symbolic link.
 pub(in crate::collect) fn host(tools: &[&str], files: &[(&str, &str)]) -> tempfile::TempDir {
     let root = tempfile::tempdir().unwrap();
     let write = |path: &str, text: &str| {

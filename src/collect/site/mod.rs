@@ -1,4 +1,5 @@
-//! Inspects the host before any command runs: etcd's process, its settings and their sources, its logs, the installed tools and the host name.
+//! Inspects the host before any command runs: etcd's process, its settings and their sources, its
+//! logs, the installed tools and the host name.
 
 mod by_hand;
 mod container;
@@ -21,17 +22,27 @@ pub(in crate::collect) use by_hand::{ETCD_LOG_MARKERS, LOCAL_FILE_SYSTEMS, SEARC
 pub use container::{Container, Engine};
 use places::Source;
 pub use process::Process;
-pub(in crate::collect) use process::{CLIENT_SETTING_MARKER, CLIENT_SETTINGS, NON_MEMBER_SUBCOMMANDS, PATH_SETTINGS};
+pub(in crate::collect) use process::{
+    CLIENT_SETTING_MARKER, CLIENT_SETTINGS, NON_MEMBER_SUBCOMMANDS, PATH_SETTINGS,
+};
 #[cfg(test)]
 pub(in crate::collect) use purpose::SERVER_ONLY_CERTIFICATE;
 
-/// The folders that every login shell searches. They are searched whatever the collector's own `PATH` is.
+/// The folders that every login shell searches. They are searched whatever the collector's own
+/// `PATH` is.
 pub(in crate::collect) const USUAL_FOLDERS: &[&str] =
     &["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/// Folders searched after `USUAL_FOLDERS`, where distributions and manual installations put etcdctl and container tools.
-pub(in crate::collect) const MORE_FOLDERS: &[&str] =
-    &["/opt/bin", "/opt/etcd", "/opt/etcd/bin", "/opt/kubernetes/bin", "/snap/bin", "/var/lib/rancher/rke2/bin"];
+/// Folders searched after `USUAL_FOLDERS`, where distributions and manual installations put etcdctl
+/// and container tools.
+pub(in crate::collect) const MORE_FOLDERS: &[&str] = &[
+    "/opt/bin",
+    "/opt/etcd",
+    "/opt/etcd/bin",
+    "/opt/kubernetes/bin",
+    "/snap/bin",
+    "/var/lib/rancher/rke2/bin",
+];
 
 /// The usual data directories of packaged installations.
 pub(in crate::collect) const DATA_DIRS: &[&str] = &[
@@ -41,7 +52,8 @@ pub(in crate::collect) const DATA_DIRS: &[&str] = &[
     "/var/lib/etcd",
 ];
 
-/// The marker folder and unit of each supervisor whose journal shows why etcd is started and stopped: RKE2's, and the kubelet for kubeadm and others.
+/// The marker folder and unit of each supervisor whose journal shows why etcd is started and
+/// stopped: RKE2's, and the kubelet for kubeadm and others.
 pub(in crate::collect) const SUPERVISORS: &[(&str, &str)] =
     &[("/var/lib/rancher/rke2/server", "rke2-server"), ("/var/lib/kubelet", "kubelet")];
 
@@ -50,7 +62,8 @@ pub(in crate::collect) const SUPERVISORS: &[(&str, &str)] =
 pub struct Found {
     /// The value.
     pub value: String,
-    /// `flag`, the name of a variable, `process 1234`, a file's path, `the usual place` or `etcd's default`.
+    /// `flag`, the name of a variable, `process 1234`, a file's path, `the usual place` or
+    /// `etcd's default`.
     pub from: String,
 }
 
@@ -79,7 +92,8 @@ impl Site {
 
     /// Inspects a host whose file system root is `root`.
     pub fn inspect_root(root: &Path, path: Option<&std::ffi::OsStr>) -> Self {
-        let mut folders: Vec<PathBuf> = path.map(|path| std::env::split_paths(path).collect()).unwrap_or_default();
+        let mut folders: Vec<PathBuf> =
+            path.map(|path| std::env::split_paths(path).collect()).unwrap_or_default();
         // Running programs from a relative folder is unsafe as root.
         folders.retain(|folder| folder.is_absolute());
         folders.extend(USUAL_FOLDERS.iter().map(|folder| files::under_root(root, folder)));
@@ -89,7 +103,8 @@ impl Site {
         let processes = process::all(root);
         let of_etcd = processes.iter().filter_map(|process| process.folder.as_ref());
         let more = MORE_FOLDERS.iter().map(|folder| files::under_root(root, folder));
-        let more = more.chain(of_etcd.map(|folder| files::under_root(root, &folder.to_string_lossy())));
+        let more =
+            more.chain(of_etcd.map(|folder| files::under_root(root, &folder.to_string_lossy())));
         folders.extend(more.filter(|folder| seen.insert(folder.clone())));
         Self {
             host: host_name(),
@@ -102,17 +117,22 @@ impl Site {
         }
     }
 
-    /// Returns the site with only the etcd processes that serve `endpoints`, and the PIDs of the others. Without endpoints, keeps the first process and those in its cluster. Some hosts run two clusters: for Kubernetes objects and for events, or one for a network plugin.
+    /// Returns the site with only the etcd processes that serve `endpoints`, and the PIDs of the
+    /// others. Without endpoints, keeps the first process and those in its cluster. Some hosts run
+    /// two clusters: for Kubernetes objects and for events, or one for a network plugin.
     pub fn serving(&self, endpoints: Option<&str>) -> (Self, Vec<u32>) {
         let initial_cluster = |process: &Process| process.settings.get("initial-cluster").cloned();
         let first = self.processes.iter().find(|process| !process.is_network_isolated);
-        let (kept, left): (Vec<&Process>, Vec<&Process>) = self.processes.iter().partition(|process| match endpoints {
-            _ if process.is_network_isolated => false,
-            Some(urls) => process.is_embedded || process.serves(urls),
-            None => first.is_some_and(|first| {
-                first.pid == process.pid || initial_cluster(first).is_some() && initial_cluster(first) == initial_cluster(process)
-            }),
-        });
+        let (kept, left): (Vec<&Process>, Vec<&Process>) =
+            self.processes.iter().partition(|process| match endpoints {
+                _ if process.is_network_isolated => false,
+                Some(urls) => process.is_embedded || process.serves(urls),
+                None => first.is_some_and(|first| {
+                    first.pid == process.pid
+                        || initial_cluster(first).is_some()
+                            && initial_cluster(first) == initial_cluster(process)
+                }),
+            });
         let left = left.into_iter().map(|process| process.pid).collect();
         (Self { processes: kept.into_iter().cloned().collect(), ..self.clone() }, left)
     }
@@ -122,11 +142,14 @@ impl Site {
         self.folders.iter().map(|folder| folder.join(name)).find(|path| is_program(path))
     }
 
-    /// Returns a program's name as it must be typed in a shell on this host: the bare name if that is found, otherwise the full path.
+    /// Returns a program's name as it must be typed in a shell on this host: the bare name if that
+    /// is found, otherwise the full path.
     pub fn shell_name(&self, name: &str) -> String {
-        let is_found = self.folders.iter().take(self.searched).any(|folder| is_program(&folder.join(name)));
+        let is_found =
+            self.folders.iter().take(self.searched).any(|folder| is_program(&folder.join(name)));
         let elsewhere = self.program(name).filter(|_| !is_found);
-        let path = elsewhere.and_then(|path| Some(Path::new("/").join(path.strip_prefix(&self.root).ok()?)));
+        let path = elsewhere
+            .and_then(|path| Some(Path::new("/").join(path.strip_prefix(&self.root).ok()?)));
         path.map_or_else(|| name.to_owned(), |path| path.to_string_lossy().into_owned())
     }
 
@@ -136,9 +159,14 @@ impl Site {
             let value = process.settings.get(name).filter(|value| !value.is_empty())?;
             Some(Found { value: value.clone(), from: format!("process {}", process.pid) })
         });
-        // If the process's settings are visible, a missing one is unset. Ignore the files: the process may not have read them.
-        let has_process_settings = self.processes.iter().any(|process| !process.is_embedded && !process.settings.is_empty());
-        of_process.or_else(|| if has_process_settings { None } else { first_setting(&self.server, name) })
+        // If the process's settings are visible, a missing one is unset. Ignore the files: the
+        // process may not have read them.
+        let has_process_settings = self
+            .processes
+            .iter()
+            .any(|process| !process.is_embedded && !process.settings.is_empty());
+        of_process
+            .or_else(|| if has_process_settings { None } else { first_setting(&self.server, name) })
     }
 
     /// Returns a client setting from the host's files: `endpoints`, `cacert`, `cert` or `key`.
@@ -146,29 +174,46 @@ impl Site {
         first_setting(&self.client, name)
     }
 
-    /// Returns the data directory: the configured one, else the first usual location that contains a member, else one found by searching the disks. The search runs only if no other etcd runs here, since the result might belong to that one.
+    /// Returns the data directory: the configured one, else the first usual location that contains
+    /// a member, else one found by searching the disks. The search runs only if no other etcd runs
+    /// here, since the result might belong to that one.
     pub fn data_dir(&self, is_alone: bool) -> Option<Found> {
         if let Some(found) = self.setting("data-dir") {
             return Some(self.host_path(found));
         }
-        let default_dir_with =
-            |below: &str| DATA_DIRS.iter().find(|dir| files::under_root(&self.root, &format!("{dir}{below}")).is_dir());
-        let found = |value: &str, from: &str| Found { value: value.to_owned(), from: from.to_owned() };
+        let default_dir_with = |below: &str| {
+            DATA_DIRS
+                .iter()
+                .find(|dir| files::under_root(&self.root, &format!("{dir}{below}")).is_dir())
+        };
+        let found =
+            |value: &str, from: &str| Found { value: value.to_owned(), from: from.to_owned() };
         if let Some(dir) = default_dir_with("/member") {
             return Some(found(dir, "the usual place"));
         }
-        let left = (is_alone && self.processes.is_empty()).then(|| by_hand::data_dir(&self.root)).flatten();
-        let left = left.map(|dir| found(&dir, "by what is in it: no process, unit or file names it"));
+        let left = (is_alone && self.processes.is_empty())
+            .then(|| by_hand::data_dir(&self.root))
+            .flatten();
+        let left =
+            left.map(|dir| found(&dir, "by what is in it: no process, unit or file names it"));
         left.or_else(|| default_dir_with("").map(|dir| found(dir, "the usual place")))
     }
 
-    /// Translates one of etcd's paths to a path on the host, which can differ if etcd runs in a container.
+    /// Translates one of etcd's paths to a path on the host, which can differ if etcd runs in a
+    /// container.
     pub fn host_path(&self, found: Found) -> Found {
         let is_here = files::exists(&files::under_root(&self.root, &found.value));
-        let inside =
-            self.processes.iter().find_map(|process| process.root.as_ref()).map(|root| files::under_root(root, &found.value));
-        match inside.filter(|path| !is_here && found.value.starts_with('/') && files::exists(path)) {
-            Some(path) => Found { value: path.to_string_lossy().into_owned(), from: format!("{}, in its container", found.from) },
+        let inside = self
+            .processes
+            .iter()
+            .find_map(|process| process.root.as_ref())
+            .map(|root| files::under_root(root, &found.value));
+        match inside.filter(|path| !is_here && found.value.starts_with('/') && files::exists(path))
+        {
+            Some(path) => Found {
+                value: path.to_string_lossy().into_owned(),
+                from: format!("{}, in its container", found.from),
+            },
             None => found,
         }
     }
@@ -178,7 +223,8 @@ impl Site {
         files::can_read(&files::under_root(&self.root, path))
     }
 
-    /// Units whose journal is etcd's log; empty where etcd runs in a container and has no unit of its own.
+    /// Units whose journal is etcd's log; empty where etcd runs in a container and has no unit of
+    /// its own.
     pub fn units(&self) -> Vec<String> {
         let of_process = self.processes.iter().find_map(|process| process.unit.clone());
         match of_process.or_else(|| places::unit(&self.root)) {
@@ -204,9 +250,13 @@ impl Site {
         logs::container_logs(&self.root, name)
     }
 
-    /// Returns the log files that etcd writes or that its output is redirected to. If etcd is not running, falls back to a log next to its data directory.
+    /// Returns the log files that etcd writes or that its output is redirected to. If etcd is not
+    /// running, falls back to a log next to its data directory.
     pub fn own_logs(&self, data_dir: Option<&str>) -> Vec<String> {
-        let outputs = self.setting("log-outputs").or_else(|| self.setting("log-output")).map(|found| found.value);
+        let outputs = self
+            .setting("log-outputs")
+            .or_else(|| self.setting("log-output"))
+            .map(|found| found.value);
         let printed_to = self.processes.first().map_or(&[][..], |process| &process.output_files);
         let found = logs::etcd_logs(&self.root, printed_to, outputs.as_deref());
         if !found.is_empty() || !self.processes.is_empty() {
@@ -215,10 +265,15 @@ impl Site {
         data_dir.and_then(|dir| by_hand::log(&self.root, dir)).into_iter().collect()
     }
 
-    /// Returns the PID of an etcd process that has no unit or container and whose standard error this user may not inspect.
+    /// Returns the PID of an etcd process that has no unit or container and whose standard error
+    /// this user may not inspect.
     pub fn pid_with_hidden_output(&self) -> Option<u32> {
-        let process = self.processes.first().filter(|it| it.unit.is_none() && it.container.is_none() && !it.is_embedded)?;
-        files::is_hidden(&files::under_root(&self.root, &format!("/proc/{}/fd/2", process.pid))).then_some(process.pid)
+        let process = self
+            .processes
+            .first()
+            .filter(|it| it.unit.is_none() && it.container.is_none() && !it.is_embedded)?;
+        files::is_hidden(&files::under_root(&self.root, &format!("/proc/{}/fd/2", process.pid)))
+            .then_some(process.pid)
     }
 
     /// Whether there is a file that this user may not open.
@@ -228,39 +283,49 @@ impl Site {
 
     /// Whether a certificate was issued for servers and not for clients.
     pub fn is_for_servers_only(&self, certificate: &str) -> bool {
-        purpose::is_for_servers_only(&files::text(&files::under_root(&self.root, certificate)).unwrap_or_default())
+        purpose::is_for_servers_only(
+            &files::text(&files::under_root(&self.root, certificate)).unwrap_or_default(),
+        )
     }
 
-    /// Whether etcd uses TLS at `url`, according to the settings of its processes. `None` if no process serves that URL.
+    /// Whether etcd uses TLS at `url`, according to the settings of its processes. `None` if no
+    /// process serves that URL.
     pub fn has_tls_at(&self, url: &str) -> Option<bool> {
-        let schemes: Vec<bool> = self.processes.iter().flat_map(|process| process.schemes_at(url)).collect();
+        let schemes: Vec<bool> =
+            self.processes.iter().flat_map(|process| process.schemes_at(url)).collect();
         (!schemes.is_empty()).then(|| !schemes.contains(&false))
     }
 
-    /// If `url` is the peer URL of a local process, returns that process's client URL. Users easily confuse the two ports.
+    /// If `url` is the peer URL of a local process, returns that process's client URL. Users easily
+    /// confuse the two ports.
     pub fn client_url_for_peer_url(&self, url: &str) -> Option<String> {
         self.processes.iter().find_map(|process| process.client_url_for_peer_url(url))
     }
 
-    /// Whether a local port has a listener that may use TLS: any listener except an etcd with default client settings.
+    /// Whether a local port has a listener that may use TLS: any listener except an etcd with
+    /// default client settings.
     pub fn may_have_tls(&self, port: u16) -> bool {
         let sockets = self.sockets_at(port);
-        !sockets.is_empty() && !self.processes.iter().any(|process| process.is_plain_at(&self.root, &sockets))
+        !sockets.is_empty()
+            && !self.processes.iter().any(|process| process.is_plain_at(&self.root, &sockets))
     }
 
     /// Returns the inode numbers of the sockets that listen on a local port.
     fn sockets_at(&self, port: u16) -> Vec<String> {
-        let tables = ["/proc/net/tcp", "/proc/net/tcp6"].map(|table| files::text(&files::under_root(&self.root, table)));
+        let tables = ["/proc/net/tcp", "/proc/net/tcp6"]
+            .map(|table| files::text(&files::under_root(&self.root, table)));
         let (end, listens) = (format!(":{port:04X}"), "0A");
         let socket = |line: &str| {
             let mut words = line.split_whitespace().skip(1);
-            let is_it = words.next().is_some_and(|own| own.ends_with(&end)) && words.nth(1) == Some(listens);
+            let is_it = words.next().is_some_and(|own| own.ends_with(&end))
+                && words.nth(1) == Some(listens);
             is_it.then(|| words.nth(5).unwrap_or_default().to_owned())
         };
         tables.iter().flatten().flat_map(|table| table.lines().filter_map(socket)).collect()
     }
 
-    /// Returns the `--etcd-servers` value of a local API server, from its process, its manifest or its unit files.
+    /// Returns the `--etcd-servers` value of a local API server, from its process, its manifest or
+    /// its unit files.
     pub fn api_server_etcd_urls(&self) -> Option<String> {
         let texts = places::api_servers(&self.root);
         // `--etcd-servers-overrides` is another flag.
@@ -268,14 +333,21 @@ impl Site {
             .iter()
             .flat_map(|text| text.split("--etcd-servers").skip(1))
             .filter_map(|rest| rest.strip_prefix(['=', ' ', '\0']));
-        let mut urls = values.filter_map(|rest| rest.split(|c: char| c.is_whitespace() || "\0\"'\\".contains(c)).next());
+        let mut urls = values.filter_map(|rest| {
+            rest.split(|c: char| c.is_whitespace() || "\0\"'\\".contains(c)).next()
+        });
         urls.find(|urls| !urls.is_empty()).map(str::to_owned)
     }
 
-    /// Returns this host's addresses from the kernel's routing table, where each is followed by a `/32 host LOCAL` line.
+    /// Returns this host's addresses from the kernel's routing table, where each is followed by a
+    /// `/32 host LOCAL` line.
     pub fn addresses(&self) -> Vec<String> {
-        let table = files::text(&files::under_root(&self.root, "/proc/net/fib_trie")).unwrap_or_default();
-        let below = table.lines().zip(table.lines().skip(1)).filter(|(_, next)| next.trim_end().ends_with("/32 host LOCAL"));
+        let table =
+            files::text(&files::under_root(&self.root, "/proc/net/fib_trie")).unwrap_or_default();
+        let below = table
+            .lines()
+            .zip(table.lines().skip(1))
+            .filter(|(_, next)| next.trim_end().ends_with("/32 host LOCAL"));
         below.filter_map(|(line, _)| line.split_whitespace().last().map(str::to_owned)).collect()
     }
 
@@ -286,12 +358,16 @@ impl Site {
 
     /// Whether a program is a BusyBox applet, which accepts fewer flags.
     pub fn is_busybox(&self, program: &Path) -> bool {
-        fs::canonicalize(program).is_ok_and(|at| at.file_name().is_some_and(|name| name.to_string_lossy().starts_with("busybox")))
+        fs::canonicalize(program).is_ok_and(|at| {
+            at.file_name().is_some_and(|name| name.to_string_lossy().starts_with("busybox"))
+        })
     }
 }
 
 fn first_setting(sources: &[Source], name: &str) -> Option<Found> {
-    sources.iter().find_map(|(from, settings)| Some(Found { value: settings.get(name)?.clone(), from: from.clone() }))
+    sources.iter().find_map(|(from, settings)| {
+        Some(Found { value: settings.get(name)?.clone(), from: from.clone() })
+    })
 }
 
 fn is_program(path: &Path) -> bool {

@@ -1,4 +1,6 @@
-//! Finds etcd's settings in files, for when its process is not visible or does not show them all: units, environment files, manifests and the files of Kubernetes distributions. Also finds the client certificates that those distributions create.
+//! Finds etcd's settings in files, for when its process is not visible or does not show them all:
+//! units, environment files, manifests and the files of Kubernetes distributions. Also finds the
+//! client certificates that those distributions create.
 
 use std::path::Path;
 
@@ -19,7 +21,8 @@ pub(in crate::collect) const UNIT_FOLDERS: &[&str] = &[
     "/lib/systemd/system",
 ];
 
-/// The environment files of packages, of kubespray, and of the many guides that unpack etcd into `/opt`.
+/// The environment files of packages, of kubespray, and of the many guides that unpack etcd into
+/// `/opt`.
 pub(in crate::collect) const ENV_FILES: &[&str] = &[
     "/etc/etcd.env",
     "/etc/etcd/etcd.conf",
@@ -34,7 +37,8 @@ pub(in crate::collect) const ENV_FILES: &[&str] = &[
     "/opt/kubernetes/cfg/etcd.conf",
 ];
 
-/// The paths of etcd's YAML configuration, as packages pass to `--config-file` and as k3s and RKE2 write it.
+/// The paths of etcd's YAML configuration, as packages pass to `--config-file` and as k3s and RKE2
+/// write it.
 pub(in crate::collect) const YAML_FILES: &[&str] = &[
     "/etc/etcd/etcd.conf.yml",
     "/etc/etcd/etcd.conf.yaml",
@@ -48,7 +52,8 @@ pub(in crate::collect) const YAML_FILES: &[&str] = &[
 ];
 
 /// The folders of static pod manifests in kubeadm and RKE2.
-pub(in crate::collect) const MANIFESTS: &[&str] = &["/etc/kubernetes/manifests", "/var/lib/rancher/rke2/agent/pod-manifests"];
+pub(in crate::collect) const MANIFESTS: &[&str] =
+    &["/etc/kubernetes/manifests", "/var/lib/rancher/rke2/agent/pod-manifests"];
 
 /// Patroni's configuration files.
 pub(in crate::collect) const PATRONI: &[&str] = &[
@@ -86,11 +91,15 @@ pub(in crate::collect) const API_SERVER_ENV_FILES: &[&str] = &[
     "/opt/kubernetes/cfg/kube-apiserver",
 ];
 
-/// Returns the texts that may list an API server's etcd servers: its command line, manifest, unit and environment files.
+/// Returns the texts that may list an API server's etcd servers: its command line, manifest, unit
+/// and environment files.
 pub(super) fn api_servers(root: &Path) -> Vec<String> {
     let proc = files::under_root(root, "/proc");
     let is_it = |pid: &String| text(root, &format!("/proc/{pid}/comm")).trim() == "kube-apiserver";
-    let pids = files::names(&proc).into_iter().filter(|name| name.bytes().all(|byte| byte.is_ascii_digit())).filter(is_it);
+    let pids = files::names(&proc)
+        .into_iter()
+        .filter(|name| name.bytes().all(|byte| byte.is_ascii_digit()))
+        .filter(is_it);
     let mut paths: Vec<String> = pids.map(|pid| format!("/proc/{pid}/cmdline")).collect();
     paths.extend(MANIFESTS.iter().map(|folder| format!("{folder}/kube-apiserver.yaml")));
     paths.extend(UNIT_FOLDERS.iter().map(|folder| format!("{folder}/kube-apiserver.service")));
@@ -98,7 +107,8 @@ pub(super) fn api_servers(root: &Path) -> Vec<String> {
     paths.iter().map(|path| text(root, path)).collect()
 }
 
-/// Returns etcd's own settings from files, most reliable first: its unit and the files that it references, the usual files, then manifests.
+/// Returns etcd's own settings from files, most reliable first: its unit and the files that it
+/// references, the usual files, then manifests.
 pub(super) fn server_sources(root: &Path) -> Vec<Source> {
     let variables = |path: &str| read_env_file(root, path, "ETCD_");
     let mut sources = Vec::new();
@@ -108,25 +118,43 @@ pub(super) fn server_sources(root: &Path) -> Vec<Source> {
         sources.extend(named.iter().map(|path| variables(path)));
     }
     sources.extend(ENV_FILES.iter().map(|path| variables(path)));
-    sources.extend(YAML_FILES.iter().map(|path| ((*path).to_owned(), settings::parse_yaml(&text(root, path)))));
-    sources.extend(manifests(root).into_iter().map(|path| (path.clone(), settings::parse_manifest(&text(root, &path)))));
+    sources.extend(
+        YAML_FILES.iter().map(|path| ((*path).to_owned(), settings::parse_yaml(&text(root, path)))),
+    );
+    sources.extend(
+        manifests(root)
+            .into_iter()
+            .map(|path| (path.clone(), settings::parse_manifest(&text(root, &path)))),
+    );
     // Keep the first occurrence of each file: a unit may reference one of the usual files.
     let mut seen = std::collections::BTreeSet::new();
     sources.retain(|(from, settings)| !settings.is_empty() && seen.insert(from.clone()));
     sources
 }
 
-/// Returns the client settings from files, keyed by etcdctl flag: `endpoints`, `cacert`, `cert`, `key`.
+/// Returns the client settings from files, keyed by etcdctl flag: `endpoints`, `cacert`, `cert`,
+/// `key`.
 pub(super) fn client_sources(root: &Path) -> Vec<Source> {
     let variables = ENV_FILES.iter().map(|path| read_env_file(root, path, "ETCDCTL_"));
-    // Without permission for the folder the files appear missing, and they would be unusable anyway.
-    let sets = CLIENT_FILES.iter().filter(|set| set.iter().all(|path| files::exists(&files::under_root(root, path))));
+    // Without permission for the folder the files appear missing, and they would be unusable
+    // anyway.
+    let sets = CLIENT_FILES
+        .iter()
+        .filter(|set| set.iter().all(|path| files::exists(&files::under_root(root, path))));
     let sets = sets.map(|set| {
-        let named = ["cacert", "cert", "key"].into_iter().zip(set).map(|(name, path)| (name.to_owned(), (*path).to_owned()));
+        let named = ["cacert", "cert", "key"]
+            .into_iter()
+            .zip(set)
+            .map(|(name, path)| (name.to_owned(), (*path).to_owned()));
         ("the usual place".to_owned(), named.collect())
     });
-    let patroni = PATRONI.iter().map(|path| ((*path).to_owned(), settings::parse_patroni(&text(root, path))));
-    variables.chain(sets).chain(patroni).filter(|(_, settings): &Source| !settings.is_empty()).collect()
+    let patroni =
+        PATRONI.iter().map(|path| ((*path).to_owned(), settings::parse_patroni(&text(root, path))));
+    variables
+        .chain(sets)
+        .chain(patroni)
+        .filter(|(_, settings): &Source| !settings.is_empty())
+        .collect()
 }
 
 fn text(root: &Path, path: &str) -> String {
@@ -137,10 +165,13 @@ fn read_env_file(root: &Path, path: &str, prefix: &str) -> Source {
     (path.to_owned(), settings::parse_variables(text(root, path).lines(), prefix))
 }
 
-/// Returns etcd's unit from the unit files, for when it has no process: `etcd.service`, or another whose name starts with `etcd`.
+/// Returns etcd's unit from the unit files, for when it has no process: `etcd.service`, or another
+/// whose name starts with `etcd`.
 pub(super) fn unit(root: &Path) -> Option<String> {
-    let mut names: Vec<String> =
-        units(root).into_iter().filter_map(|(path, _)| path.rsplit('/').next().map(str::to_owned)).collect();
+    let mut names: Vec<String> = units(root)
+        .into_iter()
+        .filter_map(|(path, _)| path.rsplit('/').next().map(str::to_owned))
+        .collect();
     names.retain(|name| name.ends_with(".service"));
     names.iter().find(|name| *name == "etcd.service").or_else(|| names.first()).cloned()
 }
@@ -150,12 +181,15 @@ fn units(root: &Path) -> Vec<(String, String)> {
     let mut units = Vec::new();
     for folder in UNIT_FOLDERS {
         for name in files::names(&files::under_root(root, folder)) {
-            let is_etcd = name.starts_with("etcd") && !["backup", "defrag", "exporter"].iter().any(|other| name.contains(other));
+            let is_etcd = name.starts_with("etcd")
+                && !["backup", "defrag", "exporter"].iter().any(|other| name.contains(other));
             let path = format!("{folder}/{name}");
             if is_etcd && name.ends_with(".service") {
                 units.push(path);
             } else if is_etcd && name.ends_with(".service.d") {
-                let more = files::names(&files::under_root(root, &path)).into_iter().filter(|name| name.ends_with(".conf"));
+                let more = files::names(&files::under_root(root, &path))
+                    .into_iter()
+                    .filter(|name| name.ends_with(".conf"));
                 // Drop-ins take precedence over their unit.
                 units.splice(0..0, more.map(|name| format!("{path}/{name}")));
             }
@@ -169,7 +203,9 @@ fn units(root: &Path) -> Vec<(String, String)> {
 fn manifests(root: &Path) -> Vec<String> {
     let in_folder = |folder: &&str| {
         let names = files::names(&files::under_root(root, folder)).into_iter();
-        let is_etcd = |name: &String| name.starts_with("etcd") && (name.ends_with(".yaml") || name.ends_with(".yml"));
+        let is_etcd = |name: &String| {
+            name.starts_with("etcd") && (name.ends_with(".yaml") || name.ends_with(".yml"))
+        };
         names.filter(is_etcd).map(|name| format!("{folder}/{name}")).collect::<Vec<_>>()
     };
     MANIFESTS.iter().flat_map(in_folder).collect()

@@ -1,17 +1,24 @@
-//! Checks the extended key usage of a certificate. Some CAs issue server-only certificates, which etcd rejects from a client.
+//! Checks the extended key usage of a certificate. Some CAs issue server-only certificates, which
+//! etcd rejects from a client.
 
 use mail_parser::decoders::base64::base64_decode;
 
-/// The DER-encoded OID of the extended key usage extension, 2.5.29.37. A certificate without it is valid for every purpose.
+/// The DER-encoded OID of the extended key usage extension, 2.5.29.37. A certificate without it is
+/// valid for every purpose.
 const EXTENDED_KEY_USAGE_OID: &[u8] = &[0x06, 0x03, 0x55, 0x1d, 0x25];
 
 /// The OIDs for client authentication, 1.3.6.1.5.5.7.3.2, and for any purpose, 2.5.29.37.0.
-const CLIENT_USAGE_OIDS: [&[u8]; 2] =
-    [&[0x06, 0x08, 0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x02], &[0x06, 0x04, 0x55, 0x1d, 0x25, 0x00]];
+const CLIENT_USAGE_OIDS: [&[u8]; 2] = [
+    &[0x06, 0x08, 0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x02],
+    &[0x06, 0x04, 0x55, 0x1d, 0x25, 0x00],
+];
 
 /// Whether the first certificate in a PEM file has an extended key usage that excludes clients.
 pub(super) fn is_for_servers_only(pem: &str) -> bool {
-    let body = pem.split("-----BEGIN CERTIFICATE-----").nth(1).and_then(|rest| rest.split("-----END").next());
+    let body = pem
+        .split("-----BEGIN CERTIFICATE-----")
+        .nth(1)
+        .and_then(|rest| rest.split("-----END").next());
     let der = base64_decode(body.unwrap_or_default().as_bytes()).unwrap_or_default();
     let Some(at) = memchr::memmem::find(&der, EXTENDED_KEY_USAGE_OID) else { return false };
     let rest = der.get(at + EXTENDED_KEY_USAGE_OID.len()..).unwrap_or_default();
@@ -106,7 +113,9 @@ mod tests {
         for (pem, is_for_servers) in CERTIFICATES {
             assert_eq!(is_for_servers_only(pem), *is_for_servers, "{pem}");
         }
-        for nothing in ["", "no certificate", "-----BEGIN CERTIFICATE-----\n!!\n-----END CERTIFICATE-----"] {
+        for nothing in
+            ["", "no certificate", "-----BEGIN CERTIFICATE-----\n!!\n-----END CERTIFICATE-----"]
+        {
             assert!(!is_for_servers_only(nothing));
         }
     }

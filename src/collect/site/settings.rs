@@ -1,6 +1,8 @@
-//! Parses etcd's settings from environment files, systemd units, static pod manifests, etcd's YAML and Patroni's YAML.
+//! Parses etcd's settings from environment files, systemd units, static pod manifests, etcd's YAML
+//! and Patroni's YAML.
 //!
-//! The parsers work line by line, because only scalars and short lists are needed and the files may be malformed.
+//! The parsers work line by line, because only scalars and short lists are needed and the files may
+//! be malformed.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +11,8 @@ use super::process::flags;
 /// Settings keyed by flag name, without the leading dashes.
 pub(super) type Settings = BTreeMap<String, String>;
 
-/// Parses the variables that start with `prefix` from an environment or an environment file. `ETCD_DATA_DIR` becomes `data-dir`.
+/// Parses the variables that start with `prefix` from an environment or an environment file.
+/// `ETCD_DATA_DIR` becomes `data-dir`.
 pub(super) fn parse_variables<'t>(lines: impl Iterator<Item = &'t str>, prefix: &str) -> Settings {
     let pairs = lines.filter_map(|line| {
         let line = line.trim();
@@ -21,7 +24,8 @@ pub(super) fn parse_variables<'t>(lines: impl Iterator<Item = &'t str>, prefix: 
     pairs.filter(|(name, value)| !name.is_empty() && !value.is_empty()).collect()
 }
 
-/// Parses a unit. Returns the settings from `ExecStart=` and `Environment=`, and the paths from `EnvironmentFile=`.
+/// Parses a unit. Returns the settings from `ExecStart=` and `Environment=`, and the paths from
+/// `EnvironmentFile=`.
 pub(super) fn parse_unit(text: &str) -> (Settings, Vec<String>) {
     let joined = text.replace("\\\r\n", " ").replace("\\\n", " ");
     let (mut settings, mut files, mut start) = (Settings::new(), Vec::new(), Settings::new());
@@ -32,7 +36,11 @@ pub(super) fn parse_unit(text: &str) -> (Settings, Vec<String>) {
         } else if let Some(words) = line.strip_prefix("Environment=") {
             let whole = unquoted(words);
             // One quoted assignment, or several words.
-            let words = if whole == words { words.split_whitespace().map(unquoted).collect() } else { vec![whole] };
+            let words = if whole == words {
+                words.split_whitespace().map(unquoted).collect()
+            } else {
+                vec![whole]
+            };
             settings.extend(parse_variables(words.into_iter(), "ETCD_"));
         } else if let Some(file) = line.strip_prefix("EnvironmentFile=") {
             files.push(unquoted(file.trim_start_matches('-')).to_owned());
@@ -46,14 +54,20 @@ pub(super) fn parse_unit(text: &str) -> (Settings, Vec<String>) {
 
 /// Parses the `- --name=value` items of a pod manifest.
 pub(super) fn parse_manifest(text: &str) -> Settings {
-    let items = text.lines().filter_map(|line| line.trim().strip_prefix("- ")).map(|item| unquoted(item.trim()));
+    let items = text
+        .lines()
+        .filter_map(|line| line.trim().strip_prefix("- "))
+        .map(|item| unquoted(item.trim()));
     flags(items.filter(|item| item.starts_with("--") && item.contains('=')))
 }
 
-/// The certificate sections of etcd's configuration file, and the prefix of the corresponding flags.
-const SECTIONS: &[(&str, &str)] = &[("client-transport-security", ""), ("peer-transport-security", "peer-")];
+/// The certificate sections of etcd's configuration file, and the prefix of the corresponding
+/// flags.
+const SECTIONS: &[(&str, &str)] =
+    &[("client-transport-security", ""), ("peer-transport-security", "peer-")];
 
-/// Parses etcd's configuration file into flag names: `name: value`, inline and block lists, and the client and peer certificates.
+/// Parses etcd's configuration file into flag names: `name: value`, inline and block lists, and the
+/// client and peer certificates.
 pub(super) fn parse_yaml(text: &str) -> Settings {
     let (mut settings, mut section, mut open) = (Settings::new(), String::new(), None::<String>);
     for line in text.lines() {
@@ -68,7 +82,10 @@ pub(super) fn parse_yaml(text: &str) -> Settings {
         if !is_nested {
             section = name.to_owned();
         }
-        let before = SECTIONS.iter().find(|(title, _)| is_nested && *title == section).map(|(_, before)| *before);
+        let before = SECTIONS
+            .iter()
+            .find(|(title, _)| is_nested && *title == section)
+            .map(|(_, before)| *before);
         let Some(before) = before.or((!is_nested).then_some("")) else { continue };
         let name = format!("{before}{name}");
         open = value.is_empty().then(|| name.clone());
@@ -83,9 +100,11 @@ pub(super) fn parse_yaml(text: &str) -> Settings {
     settings
 }
 
-/// Parses the etcd section of Patroni's configuration into etcdctl settings: `endpoints`, `cacert`, `cert`, `key`.
+/// Parses the etcd section of Patroni's configuration into etcdctl settings: `endpoints`, `cacert`,
+/// `cert`, `key`.
 pub(super) fn parse_patroni(text: &str) -> Settings {
-    let (mut settings, mut section, mut hosts, mut in_hosts) = (Settings::new(), String::new(), Vec::new(), false);
+    let (mut settings, mut section, mut hosts, mut in_hosts) =
+        (Settings::new(), String::new(), Vec::new(), false);
     for line in text.lines() {
         let is_in = matches!(section.as_str(), "etcd" | "etcd3");
         if let Some(item) = line.trim().strip_prefix("- ").filter(|_| is_in && in_hosts) {
@@ -102,7 +121,9 @@ pub(super) fn parse_patroni(text: &str) -> Settings {
         }
         in_hosts = name == "hosts";
         match name {
-            "host" | "hosts" | "url" if !value.is_empty() => hosts.extend(value.split(',').map(|host| host.trim().to_owned())),
+            "host" | "hosts" | "url" if !value.is_empty() => {
+                hosts.extend(value.split(',').map(|host| host.trim().to_owned()))
+            }
             "cacert" | "cert" | "key" | "protocol" if !value.is_empty() => {
                 settings.insert(name.to_owned(), value.to_owned());
             }
@@ -110,9 +131,12 @@ pub(super) fn parse_patroni(text: &str) -> Settings {
         }
     }
     let scheme = settings.remove("protocol").unwrap_or_else(|| "http".to_owned());
-    let url = |host: &String| if host.contains("://") { host.clone() } else { format!("{scheme}://{host}") };
+    let url = |host: &String| {
+        if host.contains("://") { host.clone() } else { format!("{scheme}://{host}") }
+    };
     if !hosts.is_empty() {
-        settings.insert("endpoints".to_owned(), hosts.iter().map(url).collect::<Vec<_>>().join(","));
+        settings
+            .insert("endpoints".to_owned(), hosts.iter().map(url).collect::<Vec<_>>().join(","));
     }
     settings
 }
@@ -121,14 +145,16 @@ fn without_comment(line: &str) -> &str {
     line.split(" #").next().unwrap_or(line).trim_end()
 }
 
-/// Parses `name: value`. Returns whether the line is indented, the name, and the value without quotes or a comment.
+/// Parses `name: value`. Returns whether the line is indented, the name, and the value without
+/// quotes or a comment.
 fn scalar(line: &str) -> Option<(bool, &str, &str)> {
     let text = without_comment(line);
     let is_nested = text.starts_with([' ', '\t']);
     let (name, value) = text.trim().split_once(':')?;
     let value = value.trim();
     // A URL like `http://…` is not a key.
-    let is_name = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+    let is_name = !name.is_empty()
+        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
     (is_name && !value.starts_with("//")).then(|| (is_nested, name, unquoted(value)))
 }
 
@@ -150,7 +176,10 @@ mod tests {
     #[test]
     fn a_file_of_variables_is_read() {
         let text = "# comment\nETCD_NAME=\"db-1\"\nexport ETCD_DATA_DIR='/data/etcd'\nETCDCTL_CACERT=/etc/ca.pem\nETCD_EMPTY=\nnonsense\n";
-        assert_eq!(formatted(&parse_variables(text.lines(), "ETCD_")), ["data-dir /data/etcd", "name db-1"]);
+        assert_eq!(
+            formatted(&parse_variables(text.lines(), "ETCD_")),
+            ["data-dir /data/etcd", "name db-1"]
+        );
         assert_eq!(formatted(&parse_variables(text.lines(), "ETCDCTL_")), ["cacert /etc/ca.pem"]);
     }
 
@@ -161,7 +190,13 @@ mod tests {
         let (settings, files) = parse_unit(text);
         assert_eq!(
             formatted(&settings),
-            ["a 1", "b 2", "cert-file /opt/etcd/ssl/server.pem", "data-dir /data/etcd", "name db-1"]
+            [
+                "a 1",
+                "b 2",
+                "cert-file /opt/etcd/ssl/server.pem",
+                "data-dir /data/etcd",
+                "name db-1"
+            ]
         );
         assert_eq!(files, ["/opt/etcd/cfg/etcd.conf"]);
     }
@@ -169,7 +204,10 @@ mod tests {
     #[test]
     fn a_manifest_is_read_for_its_flags() {
         let text = "spec:\n  containers:\n  - command:\n    - etcd\n    - --data-dir=/var/lib/etcd\n    - \"--listen-metrics-urls=http://127.0.0.1:2381\"\n    image: x\n";
-        assert_eq!(formatted(&parse_manifest(text)), ["data-dir /var/lib/etcd", "listen-metrics-urls http://127.0.0.1:2381"]);
+        assert_eq!(
+            formatted(&parse_manifest(text)),
+            ["data-dir /var/lib/etcd", "listen-metrics-urls http://127.0.0.1:2381"]
+        );
     }
 
     #[test]
@@ -189,7 +227,10 @@ mod tests {
             "peer-trusted-ca-file /pca.crt",
         ];
         assert_eq!(formatted(&parse_yaml(text)), expected);
-        for list in ["log-outputs:\n- /a.log\n- stderr # too\nname: x\n", "log-outputs:\n  - '/a.log'\n  - stderr\nname: x\n"] {
+        for list in [
+            "log-outputs:\n- /a.log\n- stderr # too\nname: x\n",
+            "log-outputs:\n  - '/a.log'\n  - stderr\nname: x\n",
+        ] {
             assert_eq!(formatted(&parse_yaml(list)), ["log-outputs /a.log,stderr", "name x"]);
         }
     }
@@ -201,7 +242,13 @@ mod tests {
             formatted(&parse_patroni(text)),
             ["cacert /etc/ca.crt", "endpoints https://10.0.0.1:2379,https://10.0.0.2:2379"]
         );
-        assert_eq!(formatted(&parse_patroni("etcd:\n  host: 127.0.0.1:2379\n")), ["endpoints http://127.0.0.1:2379"]);
-        assert_eq!(formatted(&parse_patroni("zookeeper:\n  hosts: 10.0.0.1:2181\n")), Vec::<String>::new());
+        assert_eq!(
+            formatted(&parse_patroni("etcd:\n  host: 127.0.0.1:2379\n")),
+            ["endpoints http://127.0.0.1:2379"]
+        );
+        assert_eq!(
+            formatted(&parse_patroni("zookeeper:\n  hosts: 10.0.0.1:2181\n")),
+            Vec::<String>::new()
+        );
     }
 }

@@ -18,7 +18,10 @@ fn describe(found: Option<Found>) -> String {
 fn settings_come_from_the_command_line_before_the_environment_and_before_files() {
     let (_root, site) = inspect(&[
         ("/proc/812/comm", "etcd\n"),
-        ("/proc/812/cmdline", "/usr/bin/etcd\0--name=a\0-listen-client-urls\0http://10.0.0.1:2379\0--force-new-cluster\0"),
+        (
+            "/proc/812/cmdline",
+            "/usr/bin/etcd\0--name=a\0-listen-client-urls\0http://10.0.0.1:2379\0--force-new-cluster\0",
+        ),
         ("/proc/812/environ", "ETCD_DATA_DIR=/data/etcd\0ETCD_NAME=b\0HOME=/root\0"),
         ("/proc/812/cgroup", "3:cpu:/\n1:name=systemd:/system.slice/etcd-member.service\n"),
         ("/proc/90/comm", "etcdctl\n"),
@@ -41,9 +44,15 @@ fn a_process_with_a_configuration_file_has_the_settings_of_that_file() {
     let (_root, site) = inspect(&[
         ("/proc/812/comm", "etcd\n"),
         ("/proc/812/cmdline", "etcd\0--config-file=/srv/etcd.yml\0"),
-        ("/srv/etcd.yml", "name: a\ndata-dir: /srv/data\nadvertise-client-urls: https://10.0.0.1:2379\n"),
+        (
+            "/srv/etcd.yml",
+            "name: a\ndata-dir: /srv/data\nadvertise-client-urls: https://10.0.0.1:2379\n",
+        ),
     ]);
-    assert_eq!(describe(site.setting("advertise-client-urls")), "https://10.0.0.1:2379 (process 812)");
+    assert_eq!(
+        describe(site.setting("advertise-client-urls")),
+        "https://10.0.0.1:2379 (process 812)"
+    );
     assert_eq!(describe(site.setting("data-dir")), "/srv/data (process 812)");
 }
 
@@ -54,13 +63,22 @@ fn without_a_process_settings_come_from_the_unit_then_its_files_then_the_usual_f
             "/etc/systemd/system/etcd-member.service",
             "[Service]\nEnvironmentFile=/srv/etcd.vars\nExecStart=/usr/bin/etcd --data-dir=/srv/data --name=${ETCD_NAME}\n",
         ),
-        ("/etc/systemd/system/etcd-backup.service", "[Service]\nExecStart=/usr/bin/etcd-backup --data-dir=/backup\n"),
+        (
+            "/etc/systemd/system/etcd-backup.service",
+            "[Service]\nExecStart=/usr/bin/etcd-backup --data-dir=/backup\n",
+        ),
         ("/srv/etcd.vars", "ETCD_NAME=a\n"),
         ("/etc/default/etcd", "ETCD_NAME=b\nETCD_LISTEN_CLIENT_URLS=http://10.0.0.1:2379\n"),
     ]);
-    assert_eq!(describe(site.setting("data-dir")), "/srv/data (/etc/systemd/system/etcd-member.service)");
+    assert_eq!(
+        describe(site.setting("data-dir")),
+        "/srv/data (/etc/systemd/system/etcd-member.service)"
+    );
     assert_eq!(describe(site.setting("name")), "a (/srv/etcd.vars)");
-    assert_eq!(describe(site.setting("listen-client-urls")), "http://10.0.0.1:2379 (/etc/default/etcd)");
+    assert_eq!(
+        describe(site.setting("listen-client-urls")),
+        "http://10.0.0.1:2379 (/etc/default/etcd)"
+    );
     assert_eq!(site.units(), ["etcd-member.service"]);
 }
 
@@ -76,8 +94,14 @@ fn kubeadm_settings_come_from_the_manifest_and_health_check_certificates() {
         ("/etc/kubernetes/pki/etcd/healthcheck-client.key", ""),
         ("/var/lib/kubelet/config.yaml", ""),
     ]);
-    assert_eq!(describe(site.setting("listen-metrics-urls")), "http://127.0.0.1:2381 (/etc/kubernetes/manifests/etcd.yaml)");
-    assert_eq!(describe(site.client_setting("key")), "/etc/kubernetes/pki/etcd/healthcheck-client.key (the usual place)");
+    assert_eq!(
+        describe(site.setting("listen-metrics-urls")),
+        "http://127.0.0.1:2381 (/etc/kubernetes/manifests/etcd.yaml)"
+    );
+    assert_eq!(
+        describe(site.client_setting("key")),
+        "/etc/kubernetes/pki/etcd/healthcheck-client.key (the usual place)"
+    );
     assert_eq!(site.supervisors(), ["kubelet"]);
 }
 
@@ -100,7 +124,10 @@ fn etcd_embedded_in_k3s_is_found() {
         describe(site.setting("advertise-client-urls")),
         "https://10.0.0.1:2379 (/var/lib/rancher/k3s/server/db/etcd/config)"
     );
-    assert_eq!(describe(site.client_setting("cert")), "/var/lib/rancher/k3s/server/tls/etcd/server-client.crt (the usual place)");
+    assert_eq!(
+        describe(site.client_setting("cert")),
+        "/var/lib/rancher/k3s/server/tls/etcd/server-client.crt (the usual place)"
+    );
 }
 
 #[test]
@@ -110,14 +137,20 @@ fn rke2_runs_etcd_as_a_static_pod_under_its_own_supervisor() {
             "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml",
             "    - --config-file=/var/lib/rancher/rke2/server/db/etcd/config\n",
         ),
-        ("/var/lib/rancher/rke2/server/db/etcd/config", "listen-client-urls: https://127.0.0.1:2379,https://10.0.0.1:2379\n"),
+        (
+            "/var/lib/rancher/rke2/server/db/etcd/config",
+            "listen-client-urls: https://127.0.0.1:2379,https://10.0.0.1:2379\n",
+        ),
     ]);
     assert_eq!(
         describe(site.setting("listen-client-urls")),
         "https://127.0.0.1:2379,https://10.0.0.1:2379 (/var/lib/rancher/rke2/server/db/etcd/config)"
     );
     assert_eq!(site.supervisors(), ["rke2-server"]);
-    assert_eq!(describe(site.data_dir(true)), "/var/lib/rancher/rke2/server/db/etcd (the usual place)");
+    assert_eq!(
+        describe(site.data_dir(true)),
+        "/var/lib/rancher/rke2/server/db/etcd (the usual place)"
+    );
 }
 
 #[test]
@@ -126,13 +159,20 @@ fn kubespray_keeps_client_settings_in_etcds_environment_file() {
         "/etc/etcd.env",
         "ETCD_DATA_DIR=/var/lib/etcd\nETCDCTL_ENDPOINTS=https://127.0.0.1:2379\nETCDCTL_CACERT=/etc/ssl/etcd/ssl/ca.pem\nETCDCTL_KEY=/etc/ssl/etcd/ssl/admin-a-key.pem\nETCDCTL_CERT=/etc/ssl/etcd/ssl/admin-a.pem\n",
     )]);
-    assert_eq!(describe(site.client_setting("endpoints")), "https://127.0.0.1:2379 (/etc/etcd.env)");
-    assert_eq!(describe(site.client_setting("cert")), "/etc/ssl/etcd/ssl/admin-a.pem (/etc/etcd.env)");
+    assert_eq!(
+        describe(site.client_setting("endpoints")),
+        "https://127.0.0.1:2379 (/etc/etcd.env)"
+    );
+    assert_eq!(
+        describe(site.client_setting("cert")),
+        "/etc/ssl/etcd/ssl/admin-a.pem (/etc/etcd.env)"
+    );
 }
 
 #[test]
 fn a_host_of_patroni_knows_where_its_etcd_is() {
-    let (_root, site) = inspect(&[("/etc/patroni/patroni.yml", "etcd3:\n  hosts: 10.0.0.1:2379,10.0.0.2:2379\n")]);
+    let (_root, site) =
+        inspect(&[("/etc/patroni/patroni.yml", "etcd3:\n  hosts: 10.0.0.1:2379,10.0.0.2:2379\n")]);
     assert_eq!(
         describe(site.client_setting("endpoints")),
         "http://10.0.0.1:2379,http://10.0.0.2:2379 (/etc/patroni/patroni.yml)"
@@ -159,18 +199,34 @@ fn in_a_container_a_path_is_reached_through_its_root() {
 fn of_two_clusters_on_one_host_only_the_one_that_is_asked_is_looked_at() {
     let (_root, site) = inspect(&[
         ("/proc/812/comm", "etcd\n"),
-        ("/proc/812/cmdline", "etcd\0--listen-client-urls=https://0.0.0.0:4001\0--initial-cluster=a=https://10.0.0.1:2380\0"),
+        (
+            "/proc/812/cmdline",
+            "etcd\0--listen-client-urls=https://0.0.0.0:4001\0--initial-cluster=a=https://10.0.0.1:2380\0",
+        ),
         ("/proc/900/comm", "etcd\n"),
-        ("/proc/900/cmdline", "etcd\0--listen-client-urls=https://10.0.0.1:4002\0--initial-cluster=a=https://10.0.0.1:2381\0"),
+        (
+            "/proc/900/cmdline",
+            "etcd\0--listen-client-urls=https://10.0.0.1:4002\0--initial-cluster=a=https://10.0.0.1:2381\0",
+        ),
         ("/proc/901/comm", "etcd\n"),
         ("/proc/901/cmdline", "etcd\0--initial-cluster=a=https://10.0.0.1:2381\0"),
     ]);
-    let pids = |endpoints| site.serving(endpoints).0.processes.iter().map(|process| process.pid).collect::<Vec<_>>();
+    let pids = |endpoints| {
+        site.serving(endpoints).0.processes.iter().map(|process| process.pid).collect::<Vec<_>>()
+    };
     assert_eq!(pids(None), [812]);
     assert_eq!(pids(Some("https://127.0.0.1:4001")), [812], "it listens on all addresses");
     assert_eq!(pids(Some("https://10.0.0.1:4002")), [900]);
-    assert_eq!(pids(Some("https://db-1.example.com:4002,https://db-2.example.com:4002")), [900], "a name can be of any address");
-    assert_eq!(pids(Some("10.0.0.1:2379")), [901], "it was not told where to listen, and takes etcd's port");
+    assert_eq!(
+        pids(Some("https://db-1.example.com:4002,https://db-2.example.com:4002")),
+        [900],
+        "a name can be of any address"
+    );
+    assert_eq!(
+        pids(Some("10.0.0.1:2379")),
+        [901],
+        "it was not told where to listen, and takes etcd's port"
+    );
     assert_eq!(pids(Some("https://10.0.0.2:4002")), Vec::<u32>::new(), "that is another host's");
     assert_eq!(site.serving(None).1.len(), 2);
 }
@@ -190,7 +246,10 @@ fn an_etcd_in_a_network_of_its_own_is_left_alone() {
     }
     let site = Site::inspect_root(root.path(), None);
     let (kept, left) = site.serving(None);
-    assert_eq!((kept.processes.iter().map(|process| process.pid).collect::<Vec<_>>(), left), (vec![900], vec![812]));
+    assert_eq!(
+        (kept.processes.iter().map(|process| process.pid).collect::<Vec<_>>(), left),
+        (vec![900], vec![812])
+    );
 }
 
 #[test]
@@ -200,7 +259,11 @@ fn programs_are_found_in_absolute_folders_only() {
     fs::write(&program, "#!/bin/sh\n").unwrap();
     let path = std::env::join_paths([Path::new("."), folder.path()]).unwrap();
     let site = Site::inspect(Some(&path));
-    assert_eq!(site.program("etcdctl").filter(|found| *found == program), None, "it is not executable yet");
+    assert_eq!(
+        site.program("etcdctl").filter(|found| *found == program),
+        None,
+        "it is not executable yet"
+    );
     fs::set_permissions(&program, fs::Permissions::from_mode(0o755)).unwrap();
     assert_eq!(site.program("etcdctl"), Some(program));
     assert!(site.folders.iter().all(|folder| folder.is_absolute()));

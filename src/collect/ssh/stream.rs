@@ -10,7 +10,8 @@ use crate::collect::process::Sink;
 /// The maximum size of a stream. The script stays within 200 MiB before compression.
 const MAX_STREAM_BYTES: u64 = 200 << 20;
 
-/// Writes a stream to a file, up to a size limit. Starts at the bundle's first byte, because a login shell may print a greeting before it.
+/// Writes a stream to a file, up to a size limit. Starts at the bundle's first byte, because a
+/// login shell may print a greeting before it.
 pub(super) struct Stream {
     file: File,
     /// The number of bytes written so far.
@@ -47,7 +48,13 @@ impl Stream {
         let noise = self.lead.take().unwrap_or_default();
         self.write(&noise)?;
         self.file.flush()?;
-        Ok(String::from_utf8_lossy(&noise).lines().next().unwrap_or_default().chars().take(80).collect())
+        Ok(String::from_utf8_lossy(&noise)
+            .lines()
+            .next()
+            .unwrap_or_default()
+            .chars()
+            .take(80)
+            .collect())
     }
 }
 
@@ -55,7 +62,10 @@ impl Sink for Stream {
     fn take(&mut self, bytes: &[u8]) -> io::Result<()> {
         let Some(mut lead) = self.lead.take() else { return self.write(bytes) };
         lead.extend_from_slice(bytes);
-        let begins = [GZIP_MAGIC, PLAIN_TAR_START].iter().filter_map(|mark| memchr::memmem::find(&lead, mark)).min();
+        let begins = [GZIP_MAGIC, PLAIN_TAR_START]
+            .iter()
+            .filter_map(|mark| memchr::memmem::find(&lead, mark))
+            .min();
         match begins {
             Some(at) => self.write(lead.get(at..).unwrap_or_default()),
             None if lead.len() > MAX_GREETING_BYTES => self.write(&lead),

@@ -4,8 +4,8 @@ use super::{FactsBuilder, MemberFact, PassageContext};
 use crate::{
     bundle::Quote,
     facts::{
-        AlarmSeen, BareHash, ClientError, ClientWarning, Health, HealthAnswer, KeyspaceHash, Known, address_of, host_of,
-        is_local,
+        AlarmSeen, BareHash, ClientError, ClientWarning, Health, HealthAnswer, KeyspaceHash, Known,
+        address_of, host_of, is_local,
         members::identity::{Claim, MemberRef},
         requests::connection::asked_endpoints,
         storage::alarms::{alarm_in, alarm_member_id},
@@ -24,23 +24,32 @@ const MAX_WARNINGS: usize = 1_000;
 /// etcd's port for clients.
 const CLIENT_PORT: &str = ":2379";
 
-/// curl exit codes for errors before any request: an invalid URL, or an unreadable certificate, key or CA file.
+/// curl exit codes for errors before any request: an invalid URL, or an unreadable certificate, key
+/// or CA file.
 const CURL_LOCAL_ERRORS: &[u8] = &[1, 2, 3, 58, 77];
 
 impl FactsBuilder {
-    /// Returns the member that a command queried: the one at its URL, otherwise the one on the host where it ran.
-    pub(super) fn queried_member(&mut self, setting: &PassageContext, id: Option<u64>) -> Option<MemberRef> {
+    /// Returns the member that a command queried: the one at its URL, otherwise the one on the host
+    /// where it ran.
+    pub(super) fn queried_member(
+        &mut self,
+        setting: &PassageContext,
+        id: Option<u64>,
+    ) -> Option<MemberRef> {
         let url = setting.command.as_ref().and_then(|command| url_in(command.raw()));
         let claim = match url {
-            Some(url) if self.registry.identifies_member(url) => {
-                Claim { endpoints: vec![format!("http://{}", address_of(url)).into()], id, ..Claim::default() }
-            }
+            Some(url) if self.registry.identifies_member(url) => Claim {
+                endpoints: vec![format!("http://{}", address_of(url)).into()],
+                id,
+                ..Claim::default()
+            },
             _ => Claim { host: setting.host.clone(), id, ..Claim::default() },
         };
         self.registry.claim(claim)
     }
 
-    /// Returns the member for a metrics instance name, which is an address, pod or host. The only instance in a text from a known host belongs to that host.
+    /// Returns the member for a metrics instance name, which is an address, pod or host. The only
+    /// instance in a text from a known host belongs to that host.
     pub(super) fn member_of_instance(
         &mut self,
         instance: &Instance,
@@ -53,11 +62,16 @@ impl FactsBuilder {
             return self.queried_member(setting, id);
         }
         let claim = if name.ends_with(CLIENT_PORT) {
-            Claim { endpoints: vec![format!("http://{}", address_of(name)).into()], id, ..Claim::default() }
+            Claim {
+                endpoints: vec![format!("http://{}", address_of(name)).into()],
+                id,
+                ..Claim::default()
+            }
         } else {
             // Metrics can use a separate port, and the kubelet names a node's pod `etcd-NODE`.
             let host = host_of(address_of(name));
-            let node = host.strip_prefix("etcd-").filter(|node| !node.bytes().all(|b| b.is_ascii_digit()));
+            let node =
+                host.strip_prefix("etcd-").filter(|node| !node.bytes().all(|b| b.is_ascii_digit()));
             Claim { host: Some(node.unwrap_or(host).into()), id, ..Claim::default() }
         };
         self.registry.claim(claim)
@@ -70,14 +84,17 @@ impl FactsBuilder {
                 let Some(member) = self.queried_member(setting, None) else { return };
                 self.about.push((member, MemberFact::Runs(quote.clone())));
                 if let Some(kind) = reason.as_ref().and_then(|reason| alarm_in(reason.raw())) {
-                    self.alarms.push((None, AlarmSeen { kind, member: None, quote: quote.clone() }));
+                    self.alarms
+                        .push((None, AlarmSeen { kind, member: None, quote: quote.clone() }));
                 }
                 let health = if healthy { Health::Healthy } else { Health::Unhealthy };
                 self.push_health(member, health, reason, quote, setting);
             }
             Body::Version { server, cluster, .. } => {
                 // At boot it is `not_decided`.
-                if let Some(value) = cluster.filter(|version| version.raw().starts_with(|c: char| c.is_ascii_digit())) {
+                if let Some(value) = cluster
+                    .filter(|version| version.raw().starts_with(|c: char| c.is_ascii_digit()))
+                {
                     self.facts.cluster_version.get_or_insert(Known { value, quote: quote.clone() });
                 }
                 let Some(member) = self.queried_member(setting, None) else { return };
@@ -85,45 +102,60 @@ impl FactsBuilder {
                 self.about.extend(server.map(|version| (member, MemberFact::Version(version))));
             }
             Body::SelfStats { name, id, is_leader, .. } => {
-                let claim = Claim { name: Some(name), id, host: setting.host.clone(), ..Claim::default() };
+                let claim =
+                    Claim { name: Some(name), id, host: setting.host.clone(), ..Claim::default() };
                 if let Some(member) = self.registry.claim(claim) {
                     self.about.push((member, MemberFact::Runs(quote.clone())));
-                    self.about.push((member, MemberFact::Leader(Known { value: is_leader, quote })));
+                    self.about
+                        .push((member, MemberFact::Leader(Known { value: is_leader, quote })));
                 }
             }
             Body::Curl { code, .. } if CURL_LOCAL_ERRORS.contains(&code) => {}
             Body::Curl { ref host, port, .. }
-                if self.is_wrong_endpoint((host.as_ref().map_or("", Untrusted::raw), port), setting) => {}
+                if self.is_wrong_endpoint(
+                    (host.as_ref().map_or("", Untrusted::raw), port),
+                    setting,
+                ) => {}
             Body::Curl { host, port, error, .. } => {
-                let address = host.map(|host| format!("http://{}:{}", host.raw(), port.unwrap_or(2379)));
+                let address =
+                    host.map(|host| format!("http://{}:{}", host.raw(), port.unwrap_or(2379)));
                 let member = match address {
-                    Some(url) if self.registry.identifies_member(&url) => {
-                        self.registry.claim(Claim { endpoints: vec![url.into()], ..Claim::default() })
-                    }
-                    _ => {
-                        setting.host.clone().and_then(|host| self.registry.claim(Claim { host: Some(host), ..Claim::default() }))
-                    }
+                    Some(url) if self.registry.identifies_member(&url) => self
+                        .registry
+                        .claim(Claim { endpoints: vec![url.into()], ..Claim::default() }),
+                    _ => setting.host.clone().and_then(|host| {
+                        self.registry.claim(Claim { host: Some(host), ..Claim::default() })
+                    }),
                 };
                 if let Some(member) = member {
                     self.push_health(member, Health::Unreachable, Some(error), quote, setting);
                 }
             }
             Body::Component { endpoint, healthy, error } => {
-                let member = endpoint.filter(|url| self.registry.identifies_member(url.raw())).and_then(|url| {
-                    let claim = Claim { endpoints: vec![format!("http://{}", address_of(url.raw())).into()], ..Claim::default() };
-                    self.registry.claim(claim)
-                });
+                let member = endpoint
+                    .filter(|url| self.registry.identifies_member(url.raw()))
+                    .and_then(|url| {
+                        let claim = Claim {
+                            endpoints: vec![format!("http://{}", address_of(url.raw())).into()],
+                            ..Claim::default()
+                        };
+                        self.registry.claim(claim)
+                    });
                 let health = if healthy { Health::Healthy } else { Health::Unreachable };
                 match (member, error) {
-                    (Some(member), error) => self.push_health(member, health, error, quote, setting),
-                    (None, Some(text)) if !healthy => {
-                        self.errors.push((setting.host.clone(), ClientError { text, host: None, quote }))
+                    (Some(member), error) => {
+                        self.push_health(member, health, error, quote, setting)
                     }
+                    (None, Some(text)) if !healthy => self
+                        .errors
+                        .push((setting.host.clone(), ClientError { text, host: None, quote })),
                     _ => {}
                 }
             }
             Body::UnavailableMember { name, error } => {
-                if let Some(member) = self.registry.claim(Claim { name: Some(name), ..Claim::default() }) {
+                if let Some(member) =
+                    self.registry.claim(Claim { name: Some(name), ..Claim::default() })
+                {
                     self.push_health(member, Health::Unhealthy, Some(error), quote, setting);
                 }
             }
@@ -139,7 +171,15 @@ impl FactsBuilder {
         quote: Quote,
         setting: &PassageContext,
     ) {
-        let answer = HealthAnswer { member: 0, health, error, asked_by: None, when: setting.started, took: None, quote };
+        let answer = HealthAnswer {
+            member: 0,
+            health,
+            error,
+            asked_by: None,
+            when: setting.started,
+            took: None,
+            quote,
+        };
         self.health.push((member, answer, setting.host.clone()));
     }
 
@@ -147,7 +187,12 @@ impl FactsBuilder {
         let quote = quoted.quote;
         match quoted.value {
             Answer::MemberHealth { id, health, endpoint, why } => {
-                let claim = Claim { id: Some(id), endpoints: endpoint.into_iter().collect(), listed: true, ..Claim::default() };
+                let claim = Claim {
+                    id: Some(id),
+                    endpoints: endpoint.into_iter().collect(),
+                    listed: true,
+                    ..Claim::default()
+                };
                 let Some(member) = self.registry.claim(claim) else { return };
                 if !setting.is_filtered() {
                     self.listed[1].push((member, quote.clone()));
@@ -165,7 +210,8 @@ impl FactsBuilder {
                     self.push_health(member, Health::Unreachable, Some(error), quote, setting);
                 }
             }
-            // Without a port the client uses the HTTPS default, where etcd does not listen, so this shows nothing about a member.
+            // Without a port the client uses the HTTPS default, where etcd does not listen, so this
+            // shows nothing about a member.
             Answer::EndpointHealth { endpoint, healthy: false, error: Some(text), .. }
             | Answer::StatusFailed { endpoint, error: text }
                 if is_without_port(endpoint.raw()) =>
@@ -175,12 +221,15 @@ impl FactsBuilder {
             Answer::EndpointHealth { endpoint, healthy: false, .. }
             | Answer::StatusFailed { endpoint, .. }
             | Answer::ClientWarning { endpoint: Some(endpoint), .. }
-                if host_port(endpoint.raw()).is_some_and(|(host, port)| self.is_wrong_endpoint((host, Some(port)), setting)) => {}
+                if host_port(endpoint.raw()).is_some_and(|(host, port)| {
+                    self.is_wrong_endpoint((host, Some(port)), setting)
+                }) => {}
             Answer::EndpointHealth { endpoint, healthy, took, error } => {
                 let Some(member) = self.endpoint(endpoint, setting) else { return };
                 self.endpoints_asked.push((member, quote.clone(), setting.is_of_cluster()));
                 if let Some(kind) = error.as_ref().and_then(|error| alarm_in(error.raw())) {
-                    self.alarms.push((None, AlarmSeen { kind, member: None, quote: quote.clone() }));
+                    self.alarms
+                        .push((None, AlarmSeen { kind, member: None, quote: quote.clone() }));
                 }
                 let health = if healthy { Health::Healthy } else { Health::Unhealthy };
                 self.push_health(member, health, error, quote, setting);
@@ -195,22 +244,33 @@ impl FactsBuilder {
             }
             Answer::EndpointStatus(status) => self.enter_status(*status, quote, setting),
             Answer::Member { id, name, peer_urls, client_urls, is_leader, is_learner, started } => {
-                let claim = Claim { id: Some(id), name, host: None, endpoints: client_urls, peers: peer_urls, listed: true };
+                let claim = Claim {
+                    id: Some(id),
+                    name,
+                    host: None,
+                    endpoints: client_urls,
+                    peers: peer_urls,
+                    listed: true,
+                };
                 let Some(member) = self.registry.claim(claim) else { return };
                 if !setting.is_filtered() {
                     self.listed[0].push((member, quote.clone()));
                 }
-                let known = |value: Option<bool>| value.map(|value| Known { value, quote: quote.clone() });
+                let known =
+                    |value: Option<bool>| value.map(|value| Known { value, quote: quote.clone() });
                 self.about.extend(known(started).map(|k| (member, MemberFact::Started(k))));
                 self.about.extend(known(is_learner).map(|k| (member, MemberFact::Learner(k))));
                 self.about.extend(known(is_leader).map(|k| (member, MemberFact::Leader(k))));
             }
             // `alarm disarm` prints the alarms that it cleared.
             Answer::Alarm { kind, .. } if setting.command_contains("alarm disarm") => {
-                self.facts.disarmed = Some(quote).filter(|_| kind == AlarmKind::NoSpace).or(self.facts.disarmed.take());
+                self.facts.disarmed = Some(quote)
+                    .filter(|_| kind == AlarmKind::NoSpace)
+                    .or(self.facts.disarmed.take());
             }
             Answer::Alarm { member, kind } => {
-                let member = member.and_then(|id| self.registry.claim(Claim { id: Some(id), ..Claim::default() }));
+                let member = member
+                    .and_then(|id| self.registry.claim(Claim { id: Some(id), ..Claim::default() }));
                 self.alarms.push((member, AlarmSeen { kind, member: None, quote }));
             }
             Answer::EmptyAlarmList if setting.is_filtered() => {}
@@ -218,7 +278,9 @@ impl FactsBuilder {
                 self.times.read_alarms(setting.started);
                 self.facts.no_alarms.get_or_insert(quote);
             }
-            Answer::Error { text } => self.errors.push((setting.host.clone(), ClientError { text, host: None, quote })),
+            Answer::Error { text } => {
+                self.errors.push((setting.host.clone(), ClientError { text, host: None, quote }))
+            }
             Answer::Hash {
                 endpoint,
                 cluster_id: cluster,
@@ -234,18 +296,30 @@ impl FactsBuilder {
                 match hashed.or(revision) {
                     Some(revision) => {
                         let is_exact = hashed.is_some();
-                        let hash = KeyspaceHash { member: 0, cluster, hash, revision, is_exact, compact_revision, quote };
+                        let hash = KeyspaceHash {
+                            member: 0,
+                            cluster,
+                            hash,
+                            revision,
+                            is_exact,
+                            compact_revision,
+                            quote,
+                        };
                         self.hashes.push((member, hash));
                     }
                     None => self.bare_hashes.push((member, BareHash { member: 0, hash, quote })),
                 }
             }
             Answer::ClientWarning { endpoint, error, .. } if self.warnings.len() < MAX_WARNINGS => {
-                let endpoint = endpoint.filter(|endpoint| self.registry.identifies_member(endpoint.raw()));
-                let asked = endpoint.and_then(|url| self.registry.claim(Claim { endpoints: vec![url], ..Claim::default() }));
+                let endpoint =
+                    endpoint.filter(|endpoint| self.registry.identifies_member(endpoint.raw()));
+                let asked = endpoint.and_then(|url| {
+                    self.registry.claim(Claim { endpoints: vec![url], ..Claim::default() })
+                });
                 self.warnings.push((asked, ClientWarning { error, asked: None, quote }));
             }
-            // A healthy verdict covers only some members and is ignored. "May be unhealthy" means no member could be queried.
+            // A healthy verdict covers only some members and is ignored. "May be unhealthy" means
+            // no member could be queried.
             Answer::ClusterVerdict(Verdict::MayBeUnhealthy) => {
                 let text = quote.excerpt().clone();
                 self.errors.push((setting.host.clone(), ClientError { text, host: None, quote }));
@@ -254,20 +328,29 @@ impl FactsBuilder {
         }
     }
 
-    /// Records endpoints that a command queried but its output lacks, since a table may be pasted only in part. `shown` are the endpoints in the output.
+    /// Records endpoints that a command queried but its output lacks, since a table may be pasted
+    /// only in part. `shown` are the endpoints in the output.
     pub(super) fn enter_unshown(&mut self, shown: &[(Untrusted, Quote)], setting: &PassageContext) {
-        let Some(command) = setting.command.as_ref().filter(|_| !shown.is_empty() && !setting.is_of_cluster()) else { return };
-        let find_shown = |asked: &Untrusted| shown.iter().find(|(url, _)| address_of(url.raw()) == address_of(asked.raw()));
+        let Some(command) =
+            setting.command.as_ref().filter(|_| !shown.is_empty() && !setting.is_of_cluster())
+        else {
+            return;
+        };
+        let find_shown = |asked: &Untrusted| {
+            shown.iter().find(|(url, _)| address_of(url.raw()) == address_of(asked.raw()))
+        };
         let asked = asked_endpoints(command);
         // Require one match, since the user may have masked addresses in the output only.
         let Some((_, line)) = asked.iter().find_map(find_shown) else { return };
         for endpoint in asked.iter().filter(|asked| find_shown(asked).is_none()) {
-            let is_wrong =
-                host_port(endpoint.raw()).is_some_and(|(host, port)| self.is_wrong_endpoint((host, Some(port)), setting));
+            let is_wrong = host_port(endpoint.raw())
+                .is_some_and(|(host, port)| self.is_wrong_endpoint((host, Some(port)), setting));
             if is_wrong || !self.registry.identifies_member(endpoint.raw()) {
                 continue;
             }
-            let member = self.registry.claim(Claim { endpoints: vec![endpoint.clone()], ..Claim::default() });
+            let member = self
+                .registry
+                .claim(Claim { endpoints: vec![endpoint.clone()], ..Claim::default() });
             self.endpoints_asked.extend(member.map(|member| (member, line.clone(), false)));
         }
     }
@@ -275,7 +358,8 @@ impl FactsBuilder {
     pub(super) fn enter_status(&mut self, status: Status, quote: Quote, setting: &PassageContext) {
         let mut claim = Claim { id: status.member_id, ..Claim::default() };
         // A placeholder written by the user is not an address, and two members can share it.
-        let is_masked = !status.endpoint.raw().contains("://") && host_port(status.endpoint.raw()).is_none();
+        let is_masked =
+            !status.endpoint.raw().contains("://") && host_port(status.endpoint.raw()).is_none();
         if !is_masked && self.registry.identifies_member(status.endpoint.raw()) {
             claim.endpoints.push(status.endpoint.clone());
         } else if !is_masked {
@@ -284,32 +368,49 @@ impl FactsBuilder {
         let Some(member) = self.registry.claim(claim) else { return };
         self.endpoints_asked.push((member, quote.clone(), setting.is_of_cluster()));
         self.about.push((member, MemberFact::Runs(quote.clone())));
-        self.about.extend(status.version.clone().map(|version| (member, MemberFact::Version(version))));
+        self.about
+            .extend(status.version.clone().map(|version| (member, MemberFact::Version(version))));
         let known = |value| Known { value, quote: quote.clone() };
         self.about.extend(status.is_leader.map(|leads| (member, MemberFact::Leader(known(leads)))));
-        self.about.extend(status.is_learner.map(|learns| (member, MemberFact::Learner(known(learns)))));
+        self.about
+            .extend(status.is_learner.map(|learns| (member, MemberFact::Learner(known(learns)))));
         for error in &status.errors {
             if let Some(kind) = alarm_in(error.raw()) {
-                let on =
-                    alarm_member_id(error.raw()).and_then(|id| self.registry.claim(Claim { id: Some(id), ..Claim::default() }));
+                let on = alarm_member_id(error.raw())
+                    .and_then(|id| self.registry.claim(Claim { id: Some(id), ..Claim::default() }));
                 self.alarms.push((on, AlarmSeen { kind, member: None, quote: quote.clone() }));
             }
         }
         self.statuses.push((member, Known { value: status, quote }));
     }
 
-    /// Whether a request went to a wrong port or URL, so that its failure shows nothing about a member. A wrong port applies to all requests from that host, a wrong URL only to itself.
-    fn is_wrong_endpoint(&self, (host, port): (&str, Option<u16>), setting: &PassageContext) -> bool {
+    /// Whether a request went to a wrong port or URL, so that its failure shows nothing about a
+    /// member. A wrong port applies to all requests from that host, a wrong URL only to itself.
+    fn is_wrong_endpoint(
+        &self,
+        (host, port): (&str, Option<u16>),
+        setting: &PassageContext,
+    ) -> bool {
         let by = setting.host.as_ref();
-        self.facts.wrong_ports.iter().any(|wrong| Some(wrong.asked) == port && by == Some(&wrong.host))
+        self.facts
+            .wrong_ports
+            .iter()
+            .any(|wrong| Some(wrong.asked) == port && by == Some(&wrong.host))
             || self.facts.wrong_urls.iter().any(|wrong| wrong.matches(by, (host, port)))
     }
 
-    pub(super) fn endpoint(&mut self, endpoint: Untrusted, setting: &PassageContext) -> Option<MemberRef> {
+    pub(super) fn endpoint(
+        &mut self,
+        endpoint: Untrusted,
+        setting: &PassageContext,
+    ) -> Option<MemberRef> {
         let claim = if self.registry.identifies_member(endpoint.raw()) {
             Claim { endpoints: vec![endpoint], ..Claim::default() }
         } else {
-            let here = setting.local_member.as_ref().filter(|(address, _)| address.raw() == address_of(endpoint.raw()));
+            let here = setting
+                .local_member
+                .as_ref()
+                .filter(|(address, _)| address.raw() == address_of(endpoint.raw()));
             Claim { host: setting.host.clone(), id: here.map(|(_, id)| *id), ..Claim::default() }
         };
         self.registry.claim(claim)

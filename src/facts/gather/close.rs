@@ -1,12 +1,15 @@
-//! Finishes gathering: resolves member identities once all texts are read, and assigns the recorded facts to members.
+//! Finishes gathering: resolves member identities once all texts are read, and assigns the recorded
+//! facts to members.
 
 use super::{FactsBuilder, MemberFact, zones};
 use crate::facts::{
-    AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Member, MemberLog, MemberSetup,
+    AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Member,
+    MemberLog, MemberSetup,
     excerpts::drop_excerpts,
     finalize::{
-        add_logged_health, disambiguate_by_port, drop_answers_before_exit, drop_answers_before_halt, drop_answers_without_certs,
-        drop_copies, drop_mere_reads, drop_shared, drop_tls_mismatches, keep_latest, link_possible_matches, measured,
+        add_logged_health, disambiguate_by_port, drop_answers_before_exit,
+        drop_answers_before_halt, drop_answers_without_certs, drop_copies, drop_mere_reads,
+        drop_shared, drop_tls_mismatches, keep_latest, link_possible_matches, measured,
         note_membership, place_file_systems, set_log_ends,
     },
     members::{copied_data::separate_clones, identity::Identity},
@@ -64,11 +67,18 @@ impl FactsBuilder {
         drop_answers_before_halt(&mut facts);
         facts.outdated = keep_latest(&mut facts.health);
         drop_mere_reads(&mut facts);
-        facts.statuses = statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
-        facts.alarms = alarms.into_iter().map(|(member, alarm)| AlarmSeen { member: member.map(&place), ..alarm }).collect();
+        facts.statuses =
+            statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
+        facts.alarms = alarms
+            .into_iter()
+            .map(|(member, alarm)| AlarmSeen { member: member.map(&place), ..alarm })
+            .collect();
         facts.errors = errors
             .into_iter()
-            .map(|(host, error)| ClientError { host: host.and_then(|host| facts.member_on(&host)), ..error })
+            .map(|(host, error)| ClientError {
+                host: host.and_then(|host| facts.member_on(&host)),
+                ..error
+            })
             .collect();
         let zones = zones::of_hosts(&facts.tool_outputs);
         facts.logs = logs
@@ -86,10 +96,18 @@ impl FactsBuilder {
                 copy_of: None,
             })
             .collect();
-        facts.hashes = hashes.into_iter().map(|(member, hash)| KeyspaceHash { member: place(member), ..hash }).collect();
-        facts.bare_hashes = bare_hashes.into_iter().map(|(member, hash)| BareHash { member: place(member), ..hash }).collect();
-        facts.warnings =
-            warnings.into_iter().map(|(asked, warning)| ClientWarning { asked: asked.map(&place), ..warning }).collect();
+        facts.hashes = hashes
+            .into_iter()
+            .map(|(member, hash)| KeyspaceHash { member: place(member), ..hash })
+            .collect();
+        facts.bare_hashes = bare_hashes
+            .into_iter()
+            .map(|(member, hash)| BareHash { member: place(member), ..hash })
+            .collect();
+        facts.warnings = warnings
+            .into_iter()
+            .map(|(asked, warning)| ClientWarning { asked: asked.map(&place), ..warning })
+            .collect();
         drop_tls_mismatches(&mut facts);
         drop_answers_without_certs(&mut facts);
         drop_copies(&mut facts.logs);
@@ -99,9 +117,12 @@ impl FactsBuilder {
         add_logged_health(&mut facts);
         place_file_systems(&mut facts);
         drop_answers_before_exit(&mut facts);
-        facts.flags = flags.into_iter().map(|(member, flags)| (member.map(&place), flags)).collect();
+        facts.flags =
+            flags.into_iter().map(|(member, flags)| (member.map(&place), flags)).collect();
         facts.detect_custom_unit();
-        facts.setups = MemberSetup::join(setups.into_iter().map(|(at, setup)| MemberSetup { member: at.map(&place), ..setup }));
+        facts.setups = MemberSetup::join(
+            setups.into_iter().map(|(at, setup)| MemberSetup { member: at.map(&place), ..setup }),
+        );
         facts.exclude_colocated();
         facts.machines = readings.machines();
         facts.timings = timings.close(&facts, &place);
@@ -130,7 +151,8 @@ fn enter_about(member: &mut Member, about: MemberFact) {
         MemberFact::Started(known) => drop(member.started.get_or_insert(known)),
         MemberFact::Learner(known) => drop(member.learner.get_or_insert(known)),
         MemberFact::Leader(known) => {
-            // Members queried in turn can name different leaders. Mark any member that was reported as leader once.
+            // Members queried in turn can name different leaders. Mark any member that was reported
+            // as leader once.
             if member.leader.as_ref().is_none_or(|old| known.value && !old.value) {
                 member.leader = Some(known);
             }

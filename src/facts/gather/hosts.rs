@@ -41,8 +41,11 @@ impl KnownNames {
                 self.names.extend(name.clone());
             }
         }
-        for (writer, log) in extract.logbook.logs().filter(|(writer, log)| is_etcd(writer) && log.understood > 0) {
-            let listed = log.start.initial_cluster.iter().flat_map(|(cluster, _)| cluster.raw().split(','));
+        for (writer, log) in
+            extract.logbook.logs().filter(|(writer, log)| is_etcd(writer) && log.understood > 0)
+        {
+            let listed =
+                log.start.initial_cluster.iter().flat_map(|(cluster, _)| cluster.raw().split(','));
             self.names.extend(listed.filter_map(|pair| Some(pair.split_once('=')?.0.into())));
             self.names.extend(log.names.iter().cloned());
             self.hosts.extend(writer.host.clone().or_else(|| node.map(Untrusted::from)));
@@ -52,7 +55,8 @@ impl KnownNames {
 
 /// Whether a log has a fatal message with no sign of serving after it.
 pub(super) fn has_ended(log: &Log) -> bool {
-    let last = Mark::latest(log.sightings().filter(|seen| seen.message.fatal).map(|seen| &seen.last));
+    let last =
+        Mark::latest(log.sightings().filter(|seen| seen.message.fatal).map(|seen| &seen.last));
     let serves = |seen: &Sighting| matches!(seen.message.class, Class::Serving | Class::PeerUp);
     last.is_some_and(|last| !log.sightings().any(|seen| serves(seen) && last.is_before(&seen.last)))
 }
@@ -61,7 +65,12 @@ pub(super) fn has_ended(log: &Log) -> bool {
 const MAX_COMMAND_LINES: usize = 64;
 
 impl FactsBuilder {
-    pub(super) fn enter_processes(&mut self, etcd: &[Quoted<EtcdFlags>], none: Option<Quote>, setting: &PassageContext) {
+    pub(super) fn enter_processes(
+        &mut self,
+        etcd: &[Quoted<EtcdFlags>],
+        none: Option<Quote>,
+        setting: &PassageContext,
+    ) {
         for process in etcd {
             if let Some(member) = self.enter_flags(process, setting) {
                 if process.value.stopped_by_signal {
@@ -70,10 +79,14 @@ impl FactsBuilder {
                 self.about.push((member, MemberFact::Runs(process.quote.clone())));
             }
         }
-        self.without_etcd.extend(setting.host.clone().zip(none).map(|(host, quote)| (host, quote, setting.started)));
+        self.without_etcd.extend(
+            setting.host.clone().zip(none).map(|(host, quote)| (host, quote, setting.started)),
+        );
     }
 
-    /// Records the hosts without a running etcd, once everything else is known. A host with no other link to etcd is not a stopped member, unless no member is known at all: then the user expected etcd there.
+    /// Records the hosts without a running etcd, once everything else is known. A host with no
+    /// other link to etcd is not a stopped member, unless no member is known at all: then the user
+    /// expected etcd there.
     pub(super) fn enter_hosts_without_etcd(&mut self) {
         let has_no_members = self.registry.is_empty();
         self.note_times(None);
@@ -86,7 +99,11 @@ impl FactsBuilder {
             // The collection found no data directory either, so etcd apparently never ran there.
             let is_bare = |of: &Collection| {
                 let is_data = |path: &Untrusted| path.raw() == "host/data-dir.txt";
-                of.host == host && of.missing.iter().any(|(path, state, _)| is_data(path) && *state == RowState::NotFound)
+                of.host == host
+                    && of
+                        .missing
+                        .iter()
+                        .any(|(path, state, _)| is_data(path) && *state == RowState::NotFound)
             };
             if self.facts.lists.is_empty() && self.facts.collections.iter().any(is_bare) {
                 continue;
@@ -94,7 +111,9 @@ impl FactsBuilder {
             if !has_no_members && self.registry.find_host(&host).is_none() && !has_data() {
                 continue;
             }
-            if let Some(member) = self.registry.claim(Claim { host: Some(host), ..Claim::default() }) {
+            if let Some(member) =
+                self.registry.claim(Claim { host: Some(host), ..Claim::default() })
+            {
                 self.about.push((member, MemberFact::NotRunning(quote)));
                 self.note_times(asked);
             }
@@ -105,19 +124,39 @@ impl FactsBuilder {
     pub(super) fn enter_services(&mut self, states: Vec<Service>, setting: &PassageContext) {
         for state in states {
             let host = state.node.clone().or_else(|| setting.host.clone());
-            let (command, asked, quote) = (setting.command.clone(), setting.started, state.quote.clone());
+            let (command, asked, quote) =
+                (setting.command.clone(), setting.started, state.quote.clone());
             let screen = ToolOutput::Service(state.clone());
-            self.facts.tool_outputs.push(HostToolOutput { host: host.clone(), command, asked, screen, quote });
-            let Some(member) = host.and_then(|host| self.registry.claim(Claim { host: Some(host), ..Claim::default() })) else {
+            self.facts.tool_outputs.push(HostToolOutput {
+                host: host.clone(),
+                command,
+                asked,
+                screen,
+                quote,
+            });
+            let Some(member) = host.and_then(|host| {
+                self.registry.claim(Claim { host: Some(host), ..Claim::default() })
+            }) else {
                 continue;
             };
-            self.about
-                .push((member, if state.running { MemberFact::Runs(state.quote) } else { MemberFact::NotRunning(state.quote) }));
+            self.about.push((
+                member,
+                if state.running {
+                    MemberFact::Runs(state.quote)
+                } else {
+                    MemberFact::NotRunning(state.quote)
+                },
+            ));
         }
     }
 
-    /// Records the output of other tools with its host. Container states also show whether etcd is running.
-    pub(super) fn enter_screens(&mut self, screens: Vec<Quoted<ToolOutput>>, setting: &PassageContext) {
+    /// Records the output of other tools with its host. Container states also show whether etcd is
+    /// running.
+    pub(super) fn enter_screens(
+        &mut self,
+        screens: Vec<Quoted<ToolOutput>>,
+        setting: &PassageContext,
+    ) {
         for Quoted { value: screen, quote } in screens {
             let mut host = setting.host.clone();
             if let ToolOutput::Container(container) = &screen {
@@ -134,20 +173,30 @@ impl FactsBuilder {
     }
 
     /// Records a container's state and returns the host that identifies its member.
-    fn enter_container(&mut self, container: &Container, node: Option<Untrusted>, quote: &Quote) -> Option<Untrusted> {
+    fn enter_container(
+        &mut self,
+        container: &Container,
+        node: Option<Untrusted>,
+        quote: &Quote,
+    ) -> Option<Untrusted> {
         // Container names repeat across hosts; pod names do not.
-        let pod = container.name.as_ref().filter(|_| container.namespace.is_some() || container.node.is_some());
+        let pod = container
+            .name
+            .as_ref()
+            .filter(|_| container.namespace.is_some() || container.node.is_some());
         let (member, host) = self.claim_pod(pod, container.member.clone(), node);
         let about = match container.run {
             RunState::Running => MemberFact::Runs,
             RunState::Down => MemberFact::NotRunning,
         };
         self.about.extend(member.map(|member| (member, about(quote.clone()))));
-        self.ended_pods.extend(member.filter(|_| container.run == RunState::Down).map(|member| (member, ())));
+        self.ended_pods
+            .extend(member.filter(|_| container.run == RunState::Down).map(|member| (member, ())));
         host
     }
 
-    /// Returns the member of a container and the host that identifies it. A pod with a member's name is that member, on any node.
+    /// Returns the member of a container and the host that identifies it. A pod with a member's
+    /// name is that member, on any node.
     fn claim_pod(
         &mut self,
         pod: Option<&Untrusted>,
@@ -156,8 +205,12 @@ impl FactsBuilder {
     ) -> (Option<MemberRef>, Option<Untrusted>) {
         let pod = pod.filter(|_| name.is_none());
         let (name, host, known) = match pod {
-            Some(pod) if self.called.names.contains(pod) => (Some(pod.clone()), node, Some(pod.clone())),
-            Some(pod) if self.called.hosts.contains(pod) => (None, Some(pod.clone()), Some(pod.clone())),
+            Some(pod) if self.called.names.contains(pod) => {
+                (Some(pod.clone()), node, Some(pod.clone()))
+            }
+            Some(pod) if self.called.hosts.contains(pod) => {
+                (None, Some(pod.clone()), Some(pod.clone()))
+            }
             _ => (name, node.clone(), node),
         };
         (self.registry.claim(Claim { name, host, ..Claim::default() }), known)
@@ -165,8 +218,13 @@ impl FactsBuilder {
 
     /// Merges the only failing pod with the only log that ends in a fatal error.
     pub(super) fn join_ended_pod(&mut self) {
-        let Some((pod, _)) = self.ended_pods.first().filter(|_| self.registry.distinct(&self.ended_pods) == 1) else { return };
-        let mut ended = self.logs.iter_mut().filter(|(_, writer, log)| is_etcd(writer) && has_ended(log));
+        let Some((pod, _)) =
+            self.ended_pods.first().filter(|_| self.registry.distinct(&self.ended_pods) == 1)
+        else {
+            return;
+        };
+        let mut ended =
+            self.logs.iter_mut().filter(|(_, writer, log)| is_etcd(writer) && has_ended(log));
         let (Some((member, ..)), None) = (ended.next(), ended.next()) else { return };
         match *member {
             Some(member) => self.registry.join(member, *pod),
@@ -174,12 +232,19 @@ impl FactsBuilder {
         }
     }
 
-    pub(super) fn enter_flags(&mut self, quoted: &Quoted<EtcdFlags>, setting: &PassageContext) -> Option<MemberRef> {
+    pub(super) fn enter_flags(
+        &mut self,
+        quoted: &Quoted<EtcdFlags>,
+        setting: &PassageContext,
+    ) -> Option<MemberRef> {
         let flags = &quoted.value;
         self.facts.connection.take_flags(flags);
         self.enter_initial_cluster(&flags.initial_cluster, &quoted.quote);
         // 0 is no limit.
-        let max_wals = flags.value("max-wals").and_then(|value| value.raw().parse().ok()).filter(|wals| *wals > 0);
+        let max_wals = flags
+            .value("max-wals")
+            .and_then(|value| value.raw().parse().ok())
+            .filter(|wals| *wals > 0);
         self.facts.max_wals = self.facts.max_wals.into_iter().chain(max_wals).min();
         let host = setting.host.clone().filter(|_| flags.origin != Origin::Log);
         let claim = Claim {
@@ -190,15 +255,24 @@ impl FactsBuilder {
             ..Claim::default()
         };
         for (_, value) in &flags.all {
-            value.iter().for_each(|value| self.signs.take(HintSource::Flag, value.raw(), &quoted.quote));
+            value
+                .iter()
+                .for_each(|value| self.signs.take(HintSource::Flag, value.raw(), &quoted.quote));
         }
         let member = self.registry.claim(claim);
-        // Only `ps` is used here: a log has more details of the same start, and a standalone line is parsed like a file.
+        // Only `ps` is used here: a log has more details of the same start, and a standalone line
+        // is parsed like a file.
         if flags.origin == Origin::Ps {
-            self.enter_setup(member, setting.host.clone(), false, Setup::from_flags(flags, &quoted.quote));
+            self.enter_setup(
+                member,
+                setting.host.clone(),
+                false,
+                Setup::from_flags(flags, &quoted.quote),
+            );
         }
         // A member in a restart loop logs the same flags repeatedly.
-        let is_new = self.flags.iter().all(|(of, known)| *of != member || known.value.all != flags.all);
+        let is_new =
+            self.flags.iter().all(|(of, known)| *of != member || known.value.all != flags.all);
         if is_new && self.flags.len() < MAX_COMMAND_LINES {
             self.flags.push((member, Known { value: flags.clone(), quote: quoted.quote.clone() }));
         }
@@ -211,25 +285,45 @@ impl FactsBuilder {
     }
 
     /// Records a member's cluster configuration.
-    pub(super) fn enter_setup(&mut self, member: Option<MemberRef>, host: Option<Untrusted>, is_logged: bool, config: Setup) {
+    pub(super) fn enter_setup(
+        &mut self,
+        member: Option<MemberRef>,
+        host: Option<Untrusted>,
+        is_logged: bool,
+        config: Setup,
+    ) {
         if !config.0.is_empty() && self.setups.len() < MAX_COMMAND_LINES {
             self.setups.push((member, MemberSetup { member: None, host, is_logged, config }));
         }
     }
 
     /// Records the raft timing in a configuration file for the member on that host.
-    pub(super) fn enter_settings(&mut self, settings: &[Quoted<RaftSetting>], setting: &PassageContext) {
+    pub(super) fn enter_settings(
+        &mut self,
+        settings: &[Quoted<RaftSetting>],
+        setting: &PassageContext,
+    ) {
         let by_host = |host| self.registry.claim(Claim { host: Some(host), ..Claim::default() });
         let member = setting.host.clone().filter(|_| !settings.is_empty()).and_then(by_host);
         // As in etcd's environment the last line wins, so enter it first.
         for quoted in settings.iter().rev() {
-            self.timings.enter(member, quoted.value.heartbeat, quoted.value.election, &quoted.quote);
+            self.timings.enter(
+                member,
+                quoted.value.heartbeat,
+                quoted.value.election,
+                &quoted.quote,
+            );
         }
     }
 
-    pub(super) fn enter_initial_cluster(&mut self, pairs: &[(Untrusted, Untrusted)], quote: &Quote) {
+    pub(super) fn enter_initial_cluster(
+        &mut self,
+        pairs: &[(Untrusted, Untrusted)],
+        quote: &Quote,
+    ) {
         for (name, url) in pairs {
-            let claim = Claim { name: Some(name.clone()), peers: vec![url.clone()], ..Claim::default() };
+            let claim =
+                Claim { name: Some(name.clone()), peers: vec![url.clone()], ..Claim::default() };
             if let Some(member) = self.registry.claim(claim) {
                 self.listed[3].push((member, quote.clone()));
             }

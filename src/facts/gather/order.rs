@@ -1,4 +1,5 @@
-//! Sorts texts before gathering. If two texts disagree about a member the first one wins, so the order must depend on their content and not on their folders.
+//! Sorts texts before gathering. If two texts disagree about a member the first one wins, so the
+//! order must depend on their content and not on their folders.
 
 use std::cmp::Reverse;
 
@@ -6,7 +7,9 @@ use jiff::civil::DateTime;
 
 use crate::{parse::extract::Extract, text::Untrusted};
 
-/// The sort key of a text: its node (or the member name in its log), then command output before logs because it is more recent, then the newest log first. Ties are broken by the path below the node's folder, then by the full path.
+/// The sort key of a text: its node (or the member name in its log), then command output before
+/// logs because it is more recent, then the newest log first. Ties are broken by the path below the
+/// node's folder, then by the full path.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Order {
     node: Option<Untrusted>,
@@ -23,7 +26,9 @@ pub(super) fn put_in_order(texts: &mut [Text]) {
     let mut keyed: Vec<(Order, &str, &str, usize)> = texts
         .iter()
         .enumerate()
-        .map(|(at, (path, node, extract))| (order(node.as_deref(), extract), below(path, node.as_deref()), path.as_str(), at))
+        .map(|(at, (path, node, extract))| {
+            (order(node.as_deref(), extract), below(path, node.as_deref()), path.as_str(), at)
+        })
         .collect();
     keyed.sort_unstable();
     let mut places: Vec<usize> = keyed.into_iter().map(|(.., at)| at).collect();
@@ -69,15 +74,27 @@ mod tests {
     #[test]
     fn texts_are_sorted_by_node_then_by_path_below_it() {
         let texts = |paths: &[&str]| -> Vec<Text> {
-            let node = |path: &str| path.split('/').find(|part| part.starts_with("db-")).map(str::to_owned);
+            let node = |path: &str| {
+                path.split('/').find(|part| part.starts_with("db-")).map(str::to_owned)
+            };
             paths.iter().map(|path| ((*path).to_owned(), node(path), Box::default())).collect()
         };
-        let expected = ["z/notes.txt", "y/status.txt", "b/db-1/a", "a/db-1/b", "x/db-2/a", "x/db-3/a", "y/db-3/a", "x/db-3/b"];
+        let expected = [
+            "z/notes.txt",
+            "y/status.txt",
+            "b/db-1/a",
+            "a/db-1/b",
+            "x/db-2/a",
+            "x/db-3/a",
+            "y/db-3/a",
+            "x/db-3/b",
+        ];
         // Each text in each place.
         for turned in 0..expected.len() {
             for step in [1, 3, 5, 7] {
-                let paths: Vec<&str> =
-                    (0..expected.len()).filter_map(|at| expected.get((turned + at * step) % 8).copied()).collect();
+                let paths: Vec<&str> = (0..expected.len())
+                    .filter_map(|at| expected.get((turned + at * step) % 8).copied())
+                    .collect();
                 let mut all = texts(&paths);
                 put_in_order(&mut all);
                 let got: Vec<&str> = all.iter().map(|(path, ..)| path.as_str()).collect();

@@ -1,4 +1,5 @@
-//! Drops other programs' errors from a host's journal. A port in use, an expired certificate or an unknown flag is worded the same as in etcd.
+//! Drops other programs' errors from a host's journal. A port in use, an expired certificate or an
+//! unknown flag is worded the same as in etcd.
 
 use crate::{
     catalog::{is_about_etcd, messages::Class, normalize_line},
@@ -26,20 +27,27 @@ const GENERIC_ERRORS: [&str; 9] = [
 
 /// Removes other programs' generic errors from the logs of a text with `lines` lines.
 pub(super) fn drop_generic_errors(logs: &mut [(Writer, Log)], lines: u64) {
-    let serves =
-        |(writer, log): &(Writer, Log)| is_etcd(writer) && log.sightings().any(|seen| seen.message.class == Class::Serving);
-    if lines <= if logs.iter().any(serves) { MAX_STARTUP_EXCERPT_LINES } else { MAX_EXCERPT_LINES } {
+    let serves = |(writer, log): &(Writer, Log)| {
+        is_etcd(writer) && log.sightings().any(|seen| seen.message.class == Class::Serving)
+    };
+    if lines <= if logs.iter().any(serves) { MAX_STARTUP_EXCERPT_LINES } else { MAX_EXCERPT_LINES }
+    {
         return;
     }
     for (writer, log) in logs {
         let Some(program) = &writer.process else { continue };
-        // etcd may log under any name, such as its container id, but then it logs more than generic errors.
-        let is_stranger = !is_etcd(writer) && log.sightings().filter(|seen| is_worded_as_etcd(seen)).all(is_generic_error);
+        // etcd may log under any name, such as its container id, but then it logs more than generic
+        // errors.
+        let is_stranger = !is_etcd(writer)
+            && log.sightings().filter(|seen| is_worded_as_etcd(seen)).all(is_generic_error);
         // A container runtime forwards etcd's lines, and marks its own with `level=`.
         let is_runtime = ["containerd", "dockerd"].contains(&program.raw());
-        let is_from_other_program =
-            |seen: &Sighting| is_stranger || is_runtime && first_and_last(seen).all(|line| line.contains(" level="));
-        log.retain(|seen| !(is_worded_as_etcd(seen) && is_generic_error(seen) && is_from_other_program(seen)));
+        let is_from_other_program = |seen: &Sighting| {
+            is_stranger || is_runtime && first_and_last(seen).all(|line| line.contains(" level="))
+        };
+        log.retain(|seen| {
+            !(is_worded_as_etcd(seen) && is_generic_error(seen) && is_from_other_program(seen))
+        });
     }
 }
 
@@ -49,10 +57,16 @@ fn first_and_last(seen: &Sighting) -> impl Iterator<Item = String> {
 }
 
 fn is_generic_error(seen: &Sighting) -> bool {
-    first_and_last(seen).all(|line| !is_about_etcd(&line) && GENERIC_ERRORS.iter().any(|words| line.contains(words)))
+    first_and_last(seen).all(|line| {
+        !is_about_etcd(&line) && GENERIC_ERRORS.iter().any(|words| line.contains(words))
+    })
 }
 
-/// Whether the catalog attributes the message to etcd rather than to the kernel, systemd or the kubelet.
+/// Whether the catalog attributes the message to etcd rather than to the kernel, systemd or the
+/// kubelet.
 fn is_worded_as_etcd(seen: &Sighting) -> bool {
-    seen.message.wordings.iter().all(|wording| wording.since.starts_with(|c: char| c.is_ascii_digit()))
+    seen.message
+        .wordings
+        .iter()
+        .all(|wording| wording.since.starts_with(|c: char| c.is_ascii_digit()))
 }

@@ -1,4 +1,5 @@
-//! Infers each host's time zone from `date` output at a known time, for logs whose timestamps have no zone.
+//! Infers each host's time zone from `date` output at a known time, for logs whose timestamps have
+//! no zone.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +28,8 @@ pub(super) fn of_hosts(screens: &[HostToolOutput]) -> BTreeMap<Untrusted, (Offse
         let asked = shown.asked?;
         let utc: DateTime = Offset::UTC.to_datetime(asked.instant()?);
         let ahead = showed.civil()?.duration_since(utc).as_secs();
-        let zone = (ahead + QUARTER_HOUR_SECS / 2).div_euclid(QUARTER_HOUR_SECS) * QUARTER_HOUR_SECS;
+        let zone =
+            (ahead + QUARTER_HOUR_SECS / 2).div_euclid(QUARTER_HOUR_SECS) * QUARTER_HOUR_SECS;
         let is_close = SignedDuration::from_secs(ahead - zone).abs() <= CLOCK_TOLERANCE;
         let offset = Offset::from_seconds(i32::try_from(zone).ok()?).ok().filter(|_| is_close)?;
         Some((shown.host.clone()?, (offset, asked)))
@@ -35,13 +37,26 @@ pub(super) fn of_hosts(screens: &[HostToolOutput]) -> BTreeMap<Untrusted, (Offse
     screens.iter().filter_map(zone_of).collect()
 }
 
-/// Assigns the host's zone to a log without one. etcd may use another zone, as in a container, so UTC is used if it fits better or the host's zone would put the last line in the future.
-pub(super) fn assign_zone(log: &mut Log, writer: &Writer, zones: &BTreeMap<Untrusted, (Offset, When)>) {
+/// Assigns the host's zone to a log without one. etcd may use another zone, as in a container, so
+/// UTC is used if it fits better or the host's zone would put the last line in the future.
+pub(super) fn assign_zone(
+    log: &mut Log,
+    writer: &Writer,
+    zones: &BTreeMap<Untrusted, (Offset, When)>,
+) {
     let Some((zone, asked)) = writer.host.as_ref().and_then(|host| zones.get(host)) else { return };
-    let Some(end) = log.last.as_ref().and_then(|mark| mark.when).filter(|when| when.offset().is_none()) else { return };
+    let Some(end) =
+        log.last.as_ref().and_then(|mark| mark.when).filter(|when| when.offset().is_none())
+    else {
+        return;
+    };
     let Some((end, asked)) = end.civil().zip(asked.instant()) else { return };
-    let age =
-        |zone: Offset| zone.to_timestamp(end).ok().map(|end| asked.duration_since(end)).filter(|age| *age >= -CLOCK_TOLERANCE);
+    let age = |zone: Offset| {
+        zone.to_timestamp(end)
+            .ok()
+            .map(|end| asked.duration_since(end))
+            .filter(|age| *age >= -CLOCK_TOLERANCE)
+    };
     let fits = [*zone, Offset::UTC].into_iter().filter_map(|zone| Some((age(zone)?, zone)));
     if let Some((_, zone)) = fits.min_by_key(|(age, _)| *age) {
         log.assume_zone(zone);

@@ -1,4 +1,5 @@
-//! Detects exits that etcd did not log, because it was killed or its host failed. The next start reveals them.
+//! Detects exits that etcd did not log, because it was killed or its host failed. The next start
+//! reveals them.
 
 use jiff::SignedDuration;
 
@@ -28,7 +29,9 @@ const STARTS: &[MessageId] = &[msg::START_SERVER, msg::START_VERSION];
 impl Facts {
     /// Yields the last start of each member that served before and logged no reason for its exit.
     pub fn crashes(&self) -> impl Iterator<Item = Crash<'_>> {
-        self.logs.iter().filter_map(|log| Some(Crash { member: log.member?, log, start: start_after_crash(log)? }))
+        self.logs.iter().filter_map(|log| {
+            Some(Crash { member: log.member?, log, start: start_after_crash(log)? })
+        })
     }
 }
 
@@ -36,24 +39,36 @@ impl Facts {
 const RECENT_RESTART_WINDOW: SignedDuration = SignedDuration::from_mins(10);
 
 impl Facts {
-    /// Returns the last start, if every member was stopped by a signal and restarted shortly before the collection.
+    /// Returns the last start, if every member was stopped by a signal and restarted shortly before
+    /// the collection.
     pub fn restart_of_all(&self) -> Option<&Mark> {
         let again = |at: MemberIndex| {
-            let own = || self.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| log.log.sightings());
-            let stop = Mark::latest(own().filter(|s| s.message.id == msg::STOP_SIGNAL).map(|s| &s.last))?;
-            let start = Mark::latest(own().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last))?;
+            let own = || {
+                self.logs
+                    .iter()
+                    .filter(move |log| log.member == Some(at))
+                    .flat_map(|log| log.log.sightings())
+            };
+            let stop =
+                Mark::latest(own().filter(|s| s.message.id == msg::STOP_SIGNAL).map(|s| &s.last))?;
+            let start =
+                Mark::latest(own().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last))?;
             stop.is_before(start).then_some(start)
         };
         let starts: Option<Vec<&Mark>> = self.expected().map(again).collect();
         let last = Mark::latest(starts.filter(|starts| starts.len() > 1)?)?;
         let (end, _) = self.collected.as_ref()?;
-        last.when.and_then(|when| end.difference(&when)).is_some_and(|since| since.abs() <= RECENT_RESTART_WINDOW).then_some(last)
+        last.when
+            .and_then(|when| end.difference(&when))
+            .is_some_and(|since| since.abs() <= RECENT_RESTART_WINDOW)
+            .then_some(last)
     }
 }
 
 fn start_after_crash(log: &MemberLog) -> Option<&Mark> {
     // Programs that embed etcd exit differently, and members that share a log exit independently.
-    let is_etcd = log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"));
+    let is_etcd =
+        log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"));
     if !is_etcd || log.is_prose || log.log.ids.len() > 1 || log.log.names.len() > 1 {
         return None;
     }
@@ -61,10 +76,17 @@ fn start_after_crash(log: &MemberLog) -> Option<&Mark> {
     let started = STARTS.iter().find_map(|id| sightings().find(|s| s.message.id == *id))?;
     let mut starts = started.pace.recent().rev().map(|beat| beat.when);
     let (last, before) = (starts.next()?, starts.next()?);
-    let is_after = |mark: &Mark, when: &When| mark.when.and_then(|of| of.difference(when)).is_some_and(|gap| gap.is_positive());
-    let has_served = |s: &Sighting| s.message.class == Class::Serving && !is_after(&s.first, &last) && is_after(&s.last, &last);
+    let is_after = |mark: &Mark, when: &When| {
+        mark.when.and_then(|of| of.difference(when)).is_some_and(|gap| gap.is_positive())
+    };
+    let has_served = |s: &Sighting| {
+        s.message.class == Class::Serving && !is_after(&s.first, &last) && is_after(&s.last, &last)
+    };
     let ends = |s: &Sighting| s.message.class == Class::Stop || s.message.fatal;
-    let has_logged_exit =
-        sightings().filter(|s| ends(s)).map(|s| &s.last).chain(&log.log.unknown).any(|mark| is_after(mark, &before));
+    let has_logged_exit = sightings()
+        .filter(|s| ends(s))
+        .map(|s| &s.last)
+        .chain(&log.log.unknown)
+        .any(|mark| is_after(mark, &before));
     (sightings().any(has_served) && !has_logged_exit).then_some(&started.last)
 }

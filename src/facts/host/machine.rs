@@ -1,4 +1,5 @@
-//! Kernel counters that show etcd being starved: CPU throttling, steal time, pressure and the run queue.
+//! Kernel counters that show etcd being starved: CPU throttling, steal time, pressure and the run
+//! queue.
 
 use std::time::Duration;
 
@@ -19,7 +20,8 @@ pub struct Machine {
     pub host: Option<Untrusted>,
     /// Readings in order of time.
     readings: Vec<Kernel>,
-    /// The command behind each reading. `cat /proc/pressure/cpu` names the resource, which the file itself does not.
+    /// The command behind each reading. `cat /proc/pressure/cpu` names the resource, which the file
+    /// itself does not.
     commands: Vec<Option<Untrusted>>,
 }
 
@@ -84,32 +86,55 @@ const MIN_PERIODS: u64 = 10;
 const MIN_TICKS: u64 = 100;
 
 impl Machine {
-    /// Returns the throttling of etcd's control group: between two readings if possible, otherwise since its creation.
+    /// Returns the throttling of etcd's control group: between two readings if possible, otherwise
+    /// since its creation.
     pub fn throttling(&self) -> Option<Throttling> {
-        let groups: Vec<&Throttle> = self.readings.iter().flat_map(Kernel::groups_of_etcd).collect();
+        let groups: Vec<&Throttle> =
+            self.readings.iter().flat_map(Kernel::groups_of_etcd).collect();
         let newest = groups.last()?;
         let counters_of = |group: &Throttle| Some((group.periods?, group.throttled?));
         let (periods, throttled) = counters_of(newest)?;
-        let quotes = |group: &Throttle| group.periods_quote.iter().chain(&group.quote).cloned().collect::<Vec<_>>();
-        let whole =
-            Throttling { periods, throttled, throttled_us: newest.throttled_us, is_recent: false, quotes: quotes(newest) };
-        let first = groups.iter().find(|group| group.path == newest.path && counters_of(group).is_some());
+        let quotes = |group: &Throttle| {
+            group.periods_quote.iter().chain(&group.quote).cloned().collect::<Vec<_>>()
+        };
+        let whole = Throttling {
+            periods,
+            throttled,
+            throttled_us: newest.throttled_us,
+            is_recent: false,
+            quotes: quotes(newest),
+        };
+        let first =
+            groups.iter().find(|group| group.path == newest.path && counters_of(group).is_some());
         let between = first.filter(|first| !std::ptr::eq(**first, *newest)).and_then(|first| {
-            let (before, stood) = (counters_of(first)?, newest.throttled_us.zip(first.throttled_us));
-            let (periods, throttled) = (periods.checked_sub(before.0)?, throttled.checked_sub(before.1)?);
+            let (before, stood) =
+                (counters_of(first)?, newest.throttled_us.zip(first.throttled_us));
+            let (periods, throttled) =
+                (periods.checked_sub(before.0)?, throttled.checked_sub(before.1)?);
             let quotes = first.quote.iter().cloned().chain(quotes(newest)).collect();
             let stood_us = stood.and_then(|(now, then)| now.checked_sub(then));
-            (periods >= MIN_PERIODS).then_some(Throttling { periods, throttled, throttled_us: stood_us, is_recent: true, quotes })
+            (periods >= MIN_PERIODS).then_some(Throttling {
+                periods,
+                throttled,
+                throttled_us: stood_us,
+                is_recent: true,
+                quotes,
+            })
         });
         Some(between.unwrap_or(whole))
     }
 
     /// Stolen time between the first and the last reading.
     pub fn steal(&self) -> Option<Steal> {
-        let times = || self.readings.iter().flat_map(|reading| reading.cpu_before.iter().chain(&reading.cpu));
+        let times = || {
+            self.readings.iter().flat_map(|reading| reading.cpu_before.iter().chain(&reading.cpu))
+        };
         let (first, last) = (times().next()?, times().next_back()?);
         let share = last.since(first).filter(|share| share.total >= MIN_TICKS)?;
-        Some(Steal { share: share.steal as f64 / share.total as f64, quotes: vec![first.quote.clone(), last.quote.clone()] })
+        Some(Steal {
+            share: share.steal as f64 / share.total as f64,
+            quotes: vec![first.quote.clone(), last.quote.clone()],
+        })
     }
 
     /// Segments sent again between the first and the last reading.
@@ -117,7 +142,11 @@ impl Machine {
         let readings = || self.readings.iter().flat_map(|reading| &reading.segments);
         let (first, last) = (readings().next()?, readings().next_back()?);
         let (sent, again) = last.since(first).filter(|(sent, _)| *sent >= MIN_SEGMENTS)?;
-        Some(Retransmission { sent, retransmitted: again, quotes: vec![first.quote.clone(), last.quote.clone()] })
+        Some(Retransmission {
+            sent,
+            retransmitted: again,
+            quotes: vec![first.quote.clone(), last.quote.clone()],
+        })
     }
 
     /// The newest line of pressure.
@@ -126,10 +155,17 @@ impl Machine {
     }
 
     /// The first line of pressure of each reading.
-    fn pressures(&self, resource: Resource, amount: Amount) -> impl DoubleEndedIterator<Item = &Pressure> {
+    fn pressures(
+        &self,
+        resource: Resource,
+        amount: Amount,
+    ) -> impl DoubleEndedIterator<Item = &Pressure> {
         self.readings.iter().zip(&self.commands).filter_map(move |(reading, command)| {
             let by_command = command.as_ref().and_then(|command| only_resource(command.raw()));
-            reading.pressure.iter().find(|p| p.amount == amount && p.resource.or(by_command) == Some(resource))
+            reading
+                .pressure
+                .iter()
+                .find(|p| p.amount == amount && p.resource.or(by_command) == Some(resource))
         })
     }
 
@@ -144,14 +180,18 @@ impl Machine {
     /// The newest reading of the run queue, and how many processors there are.
     pub fn run_queue(&self) -> Option<(&RunQueue, u64)> {
         let queue = self.readings.iter().rev().find_map(|reading| reading.run_queue.as_ref())?;
-        let processors = self.readings.iter().map(|reading| reading.processors).max().filter(|n| *n > 0)?;
+        let processors =
+            self.readings.iter().map(|reading| reading.processors).max().filter(|n| *n > 0)?;
         Some((queue, processors))
     }
 }
 
 /// The resource of a command that names exactly one file of pressure.
 fn only_resource(command: &str) -> Option<Resource> {
-    let mut named = command.split_whitespace().filter(|word| word.contains("pressure")).filter_map(Resource::in_path);
+    let mut named = command
+        .split_whitespace()
+        .filter(|word| word.contains("pressure"))
+        .filter_map(Resource::in_path);
     named.next().filter(|_| named.next().is_none())
 }
 
@@ -198,13 +238,16 @@ impl Readings {
 
     /// Groups the readings by host, in time order. Undated readings come last and keep their order.
     pub(in crate::facts) fn machines(mut self) -> Vec<Machine> {
-        self.all.sort_by_key(|reading| (reading.when.is_none(), reading.when.map(|when| when.sort_key())));
+        self.all.sort_by_key(|reading| {
+            (reading.when.is_none(), reading.when.map(|when| when.sort_key()))
+        });
         let mut machines: Vec<Machine> = Vec::new();
         for Reading { host, command, kernel, .. } in self.all {
-            let at = machines.iter().position(|machine| machine.host == host).unwrap_or_else(|| {
-                machines.push(Machine { host, ..Machine::default() });
-                machines.len() - 1
-            });
+            let at =
+                machines.iter().position(|machine| machine.host == host).unwrap_or_else(|| {
+                    machines.push(Machine { host, ..Machine::default() });
+                    machines.len() - 1
+                });
             if let Some(machine) = machines.get_mut(at) {
                 machine.readings.push(kernel);
                 machine.commands.push(command);
@@ -218,18 +261,30 @@ impl Readings {
 impl Facts {
     /// The host of a member.
     pub fn machine_of(&self, at: MemberIndex) -> Option<&Machine> {
-        let is_member_machine = |machine: &&Machine| machine.host.as_ref().and_then(|host| self.member_on(host)) == Some(at);
-        self.machines.iter().find(is_member_machine).or_else(|| self.lone_machine().filter(|_| self.members.len() == 1))
+        let is_member_machine = |machine: &&Machine| {
+            machine.host.as_ref().and_then(|host| self.member_on(host)) == Some(at)
+        };
+        self.machines
+            .iter()
+            .find(is_member_machine)
+            .or_else(|| self.lone_machine().filter(|_| self.members.len() == 1))
     }
 
     /// The host on which a log was written.
     pub fn machine_of_log(&self, log: &MemberLog) -> Option<&Machine> {
         let of_member = || log.member.and_then(|at| self.machine_of(at));
-        let of_host = || self.machines.iter().find(|machine| machine.host.is_some() && machine.host == log.writer.host);
-        of_member().or_else(of_host).or_else(|| self.lone_machine().filter(|_| self.logs.len() == 1))
+        let of_host = || {
+            self.machines
+                .iter()
+                .find(|machine| machine.host.is_some() && machine.host == log.writer.host)
+        };
+        of_member()
+            .or_else(of_host)
+            .or_else(|| self.lone_machine().filter(|_| self.logs.len() == 1))
     }
 
-    /// Returns the only host's counters if its name is unknown. They can only be attributed if there is a single log or member.
+    /// Returns the only host's counters if its name is unknown. They can only be attributed if
+    /// there is a single log or member.
     fn lone_machine(&self) -> Option<&Machine> {
         let [machine] = self.machines.as_slice() else { return None };
         Some(machine).filter(|machine| machine.host.is_none())

@@ -25,7 +25,8 @@ pub(in crate::facts) enum HintSource {
     Log,
 }
 
-/// How unspecific a hint is. A plain service is the fallback, and other platforms reuse a package's directories.
+/// How unspecific a hint is. A plain service is the fallback, and other platforms reuse a package's
+/// directories.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Doubt {
     None,
@@ -35,7 +36,9 @@ enum Doubt {
 
 /// The best platform hint so far.
 #[derive(Default)]
-pub(in crate::facts) struct BestHint(Option<((Doubt, HintSource, usize), &'static Platform, Quote)>);
+pub(in crate::facts) struct BestHint(
+    Option<((Doubt, HintSource, usize), &'static Platform, Quote)>,
+);
 
 impl BestHint {
     /// Checks `text` for a platform hint. `quote` is the line it comes from.
@@ -61,29 +64,48 @@ impl Facts {
     /// Whether etcd holds the data of Kubernetes.
     pub fn holds_kubernetes(&self) -> bool {
         let names_it = |text: &Untrusted| text.raw().contains("/registry/");
-        let mut marks = self.logs.iter().flat_map(|log| log.log.sightings()).map(|sighting| &sighting.last);
+        let mut marks =
+            self.logs.iter().flat_map(|log| log.log.sightings()).map(|sighting| &sighting.last);
         self.platform.as_ref().is_some_and(|known| known.value.is_kubernetes())
-            || self.platform.as_ref().is_some_and(|known| known.quote.excerpt().raw().contains("/etc/kubernetes/"))
+            || self
+                .platform
+                .as_ref()
+                .is_some_and(|known| known.quote.excerpt().raw().contains("/etc/kubernetes/"))
             || marks.any(|mark| names_it(mark.quote.excerpt()))
     }
 
-    /// Changes the platform from a distribution package to a plain service if etcd has flags that the package's unit does not pass. With a custom unit, a variable in the package's environment file would be ignored or prevent the start.
+    /// Changes the platform from a distribution package to a plain service if etcd has flags that
+    /// the package's unit does not pass. With a custom unit, a variable in the package's
+    /// environment file would be ignored or prevent the start.
     pub(in crate::facts) fn detect_custom_unit(&mut self) {
         const OF_UNIT: &[&str] = &["name", "data-dir", "listen-client-urls"];
-        let is_own = |flags: &EtcdFlags| flags.all.iter().any(|(name, _)| !OF_UNIT.contains(&name.raw()));
+        let is_own =
+            |flags: &EtcdFlags| flags.all.iter().any(|(name, _)| !OF_UNIT.contains(&name.raw()));
         let is_left = self.flags.iter().any(|(_, flags)| is_own(&flags.value));
-        if let Some(known) = self.platform.as_mut().filter(|known| known.value.is_package() && is_left) {
+        if let Some(known) =
+            self.platform.as_mut().filter(|known| known.value.is_package() && is_left)
+        {
             known.value = &PLAIN;
         }
     }
 
-    /// Changes the platform to unmanaged if every collection found a host without systemd, even if commands mention a unit.
+    /// Changes the platform to unmanaged if every collection found a host without systemd, even if
+    /// commands mention a unit.
     pub fn detect_missing_systemd(&mut self) {
-        let is_refused = !self.collections.is_empty() && self.collections.iter().all(|collection| collection.has_no_systemd);
-        let is_service = self.platform.as_ref().is_none_or(|known| known.value.is_plain() || known.value.is_package());
+        let is_refused = !self.collections.is_empty()
+            && self.collections.iter().all(|collection| collection.has_no_systemd);
+        let is_service = self
+            .platform
+            .as_ref()
+            .is_none_or(|known| known.value.is_plain() || known.value.is_package());
         let shown = self.platform.as_ref().map(|known| &known.quote);
-        let shown = shown.or_else(|| self.members.iter().find_map(|member| member.runs.as_ref().or(member.not_running.as_ref())));
-        let unmanaged = Platform::of_id("unmanaged").zip(shown.cloned()).filter(|_| is_refused && is_service);
+        let shown = shown.or_else(|| {
+            self.members
+                .iter()
+                .find_map(|member| member.runs.as_ref().or(member.not_running.as_ref()))
+        });
+        let unmanaged =
+            Platform::of_id("unmanaged").zip(shown.cloned()).filter(|_| is_refused && is_service);
         if let Some((value, quote)) = unmanaged {
             self.platform = Some(Known { value, quote });
         }
@@ -91,18 +113,24 @@ impl Facts {
 
     /// Whether all members are known to run etcd 2, where API 3 is not enabled.
     pub fn is_api_2(&self) -> bool {
-        let mut versions = self.members.iter().filter_map(|member| member.version.as_ref()).peekable();
-        let is_old = |version: &Untrusted| ["0.", "2."].iter().any(|major| version.raw().starts_with(major));
+        let mut versions =
+            self.members.iter().filter_map(|member| member.version.as_ref()).peekable();
+        let is_old =
+            |version: &Untrusted| ["0.", "2."].iter().any(|major| version.raw().starts_with(major));
         match versions.peek() {
-            // Builds between 2.3 and 3.0 still report 2.3, but the quota alarm only exists in API 3.
-            Some(_) => versions.all(is_old) && self.sightings(msg::QUOTA_ALARM_RAISED).next().is_none(),
+            // Builds between 2.3 and 3.0 still report 2.3, but the quota alarm only exists in API
+            // 3.
+            Some(_) => {
+                versions.all(is_old) && self.sightings(msg::QUOTA_ALARM_RAISED).next().is_none()
+            }
             None => self.platform.as_ref().is_some_and(|known| known.value.id == "coreos-etcd2"),
         }
     }
 
     /// Whether a member's release has API 3 (since 2.3) and is older than `than`.
     pub fn has_older(&self, than: Release) -> bool {
-        let mut versions = self.members.iter().filter_map(|member| release(member.version.as_ref()?.raw()));
+        let mut versions =
+            self.members.iter().filter_map(|member| release(member.version.as_ref()?.raw()));
         versions.any(|version| ([2, 3, 0]..than).contains(&version))
     }
 
@@ -111,9 +139,11 @@ impl Facts {
         self.has_older([3, 3, 0])
     }
 
-    /// Returns the command line of a member, or of an unidentified one. Prefers the running process, then the last logged start.
+    /// Returns the command line of a member, or of an unidentified one. Prefers the running
+    /// process, then the last logged start.
     pub fn flags_of(&self, at: Option<MemberIndex>) -> Option<&Known<EtcdFlags>> {
-        let of_member = || self.flags.iter().rev().filter(|(of, _)| *of == at).map(|(_, known)| known);
+        let of_member =
+            || self.flags.iter().rev().filter(|(of, _)| *of == at).map(|(_, known)| known);
         of_member().find(|known| known.value.origin != Origin::Log).or_else(|| of_member().next())
     }
 
@@ -122,57 +152,83 @@ impl Facts {
         self.flags_of(Some(at))?.value.value(name)
     }
 
-    /// Returns the peer certificate or CA file from a member's log. The command line lacks them if they are set by environment variables.
+    /// Returns the peer certificate or CA file from a member's log. The command line lacks them if
+    /// they are set by environment variables.
     pub fn peer_file_of(&self, at: MemberIndex, flag: &str) -> Option<Untrusted> {
         let before = if flag == "peer-cert-file" { "cert = " } else { "trusted-ca = " };
-        let (_, seen) = self.sightings(msg::IDENTITY_PEER_TLS).filter(|(log, _)| log.member == Some(at)).last()?;
+        let (_, seen) = self
+            .sightings(msg::IDENTITY_PEER_TLS)
+            .filter(|(log, _)| log.member == Some(at))
+            .last()?;
         let (_, path) = seen.last.quote.excerpt().raw().split_once(before)?;
         path.split([',', '"', ' ']).next().filter(|path| path.starts_with('/')).map(Untrusted::from)
     }
 
-    /// A member's data directory: by its flags, else by a listing of its folders or by the files that its log names.
+    /// A member's data directory: by its flags, else by a listing of its folders or by the files
+    /// that its log names.
     pub fn data_dir_of(&self, at: MemberIndex) -> Option<Untrusted> {
         let listed = || {
             let host = self.member(at)?.host.as_ref()?;
             let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host));
-            let folders = of_host.flat_map(|(_, listing)| listing.wal_folder.iter().chain(&listing.snap_folder));
+            let folders = of_host
+                .flat_map(|(_, listing)| listing.wal_folder.iter().chain(&listing.snap_folder));
             let folder = |quote: &Quote| {
                 let words = quote.excerpt().raw().trim().trim_end_matches(':');
-                words.strip_suffix("/member/wal").or_else(|| words.strip_suffix("/member/snap")).map(Untrusted::from)
+                words
+                    .strip_suffix("/member/wal")
+                    .or_else(|| words.strip_suffix("/member/snap"))
+                    .map(Untrusted::from)
             };
             folders.filter_map(folder).next()
         };
         let logged = || {
             let of_member = self.logs.iter().filter(|log| log.member == Some(at));
-            let mut lines = of_member.flat_map(|log| log.log.sightings()).map(|sighting| sighting.last.quote.excerpt().raw());
+            let mut lines = of_member
+                .flat_map(|log| log.log.sightings())
+                .map(|sighting| sighting.last.quote.excerpt().raw());
             lines.find_map(data_dir_in)
         };
         self.flag_of(at, "data-dir").cloned().or_else(listed).or_else(logged)
     }
 
-    /// The data directory with which a member was started before, if its newest start has another one.
+    /// The data directory with which a member was started before, if its newest start has another
+    /// one.
     pub fn earlier_data_dir_of(&self, at: MemberIndex) -> Option<Untrusted> {
-        let own = self.logs.iter().filter(|log| log.member == Some(at)).flat_map(|log| log.log.sightings());
-        own.filter(|s| matches!(s.message.id, msg::START_SERVER | msg::IDENTITY_DATA_DIR)).find_map(|start| {
-            let data_dir_at = |mark: &Mark| start_dir_in(mark.quote.excerpt().raw()).map(Untrusted::from);
-            data_dir_at(&start.first).filter(|before| data_dir_at(&start.last).is_some_and(|now| now != *before))
-        })
+        let own = self
+            .logs
+            .iter()
+            .filter(|log| log.member == Some(at))
+            .flat_map(|log| log.log.sightings());
+        own.filter(|s| matches!(s.message.id, msg::START_SERVER | msg::IDENTITY_DATA_DIR)).find_map(
+            |start| {
+                let data_dir_at =
+                    |mark: &Mark| start_dir_in(mark.quote.excerpt().raw()).map(Untrusted::from);
+                data_dir_at(&start.first)
+                    .filter(|before| data_dir_at(&start.last).is_some_and(|now| now != *before))
+            },
+        )
     }
 }
 
 /// The data directory that a start names: `"data-dir":"/var/lib/etcd"`, `data dir = /var/lib/etcd`.
 fn start_dir_in(line: &str) -> Option<&str> {
-    let (_, behind) = line.split_once("\"data-dir\":\"").or_else(|| line.split_once("data dir = "))?;
+    let (_, behind) =
+        line.split_once("\"data-dir\":\"").or_else(|| line.split_once("data dir = "))?;
     behind.split(['"', ' ']).next().filter(|path| path.starts_with('/'))
 }
 
-/// Extracts the data directory from a log line: `data dir = /var/lib/etcd`, or a file in it, as in `open /var/lib/etcd/member/snap/db`.
+/// Extracts the data directory from a log line: `data dir = /var/lib/etcd`, or a file in it, as in
+/// `open /var/lib/etcd/member/snap/db`.
 fn data_dir_in(line: &str) -> Option<Untrusted> {
     let is_end = |c: char| c.is_whitespace() || "\"'`\\()[]{}<>=,;:".contains(c);
-    let after_label =
-        || ["data dir = ", "under data dir "].iter().find_map(|words| line.split_once(words)?.1.split(is_end).next());
+    let after_label = || {
+        ["data dir = ", "under data dir "]
+            .iter()
+            .find_map(|words| line.split_once(words)?.1.split(is_end).next())
+    };
     let of_file = || {
-        let (before, _) = line.split_once("/member/wal").or_else(|| line.split_once("/member/snap"))?;
+        let (before, _) =
+            line.split_once("/member/wal").or_else(|| line.split_once("/member/snap"))?;
         before.rsplit(is_end).next()
     };
     after_label().or_else(of_file).filter(|path| path.starts_with('/')).map(Untrusted::from)
@@ -182,7 +238,13 @@ fn data_dir_in(line: &str) -> Option<Untrusted> {
 fn the_data_directory_is_read_from_log_lines() {
     let named = |line| data_dir_in(line).map(|path| path.raw().to_owned());
     assert_eq!(named("embed: data dir = /srv/db.etcd").as_deref(), Some("/srv/db.etcd"));
-    assert_eq!(named(r#"{"MESSAGE":"data dir = /srv/db.etcd","_PID":"1"}"#).as_deref(), Some("/srv/db.etcd"));
-    assert_eq!(named("cannot commit tx (write /srv/db.etcd/member/snap/db: no space left)").as_deref(), Some("/srv/db.etcd"));
+    assert_eq!(
+        named(r#"{"MESSAGE":"data dir = /srv/db.etcd","_PID":"1"}"#).as_deref(),
+        Some("/srv/db.etcd")
+    );
+    assert_eq!(
+        named("cannot commit tx (write /srv/db.etcd/member/snap/db: no space left)").as_deref(),
+        Some("/srv/db.etcd")
+    );
     assert_eq!(named("ls: member/wal is empty"), None);
 }

@@ -1,4 +1,5 @@
-//! Collects platform hints from all lines, for evidence whose flags, commands, paths and logs do not identify the platform.
+//! Collects platform hints from all lines, for evidence whose flags, commands, paths and logs do
+//! not identify the platform.
 
 use std::collections::BTreeMap;
 
@@ -46,8 +47,12 @@ impl PlatformHints {
         }
         let text = line.text();
         // Only kubectl provides the log of the previous container.
-        let is_kept =
-            || line.path().rsplit('/').next().is_some_and(|name| name.starts_with("etcd-") && name.contains("previous"));
+        let is_kept = || {
+            line.path()
+                .rsplit('/')
+                .next()
+                .is_some_and(|name| name.starts_with("etcd-") && name.contains("previous"))
+        };
         if self.program.is_none() {
             self.program = refused_program(text).map(Untrusted::from);
         }
@@ -55,7 +60,8 @@ impl PlatformHints {
             self.data_root = moved_root(text).map(Untrusted::from);
         }
         self.has_manifest |= text.contains("/manifests/etcd.yaml");
-        if self.pod.is_none() && (Platform::names_member_pod(text) || self.lines == 1 && is_kept()) {
+        if self.pod.is_none() && (Platform::names_member_pod(text) || self.lines == 1 && is_kept())
+        {
             self.pod = Some(line.quote());
         }
         if self.unit.is_none() && Platform::mentions_etcd_unit(text) {
@@ -87,22 +93,38 @@ impl PlatformHints {
         }
     }
 
-    /// Returns the platform, combining these hints with the one `known` from stronger evidence. An etcd under systemd can use certificates in kubeadm's directory; its journal shows this, and a kubeadm reset would not affect it.
-    pub fn resolve(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
+    /// Returns the platform, combining these hints with the one `known` from stronger evidence. An
+    /// etcd under systemd can use certificates in kubeadm's directory; its journal shows this, and
+    /// a kubeadm reset would not affect it.
+    pub fn resolve(
+        self,
+        known: Option<Known<&'static Platform>>,
+    ) -> Option<Known<&'static Platform>> {
         let is_service = self.has_journal() && !self.has_manifest && self.pod.is_none();
         let settled = self.resolve_preferring_pod(known);
-        settled.map(|known| if is_service && known.value.id == "kubeadm" { Known { value: &PLAIN, ..known } } else { known })
+        settled.map(|known| {
+            if is_service && known.value.id == "kubeadm" {
+                Known { value: &PLAIN, ..known }
+            } else {
+                known
+            }
+        })
     }
 
-    /// Whether a journal line belongs to a unit called etcd. A `systemctl` command does not count, since the unit may not exist.
+    /// Whether a journal line belongs to a unit called etcd. A `systemctl` command does not count,
+    /// since the unit may not exist.
     fn has_journal(&self) -> bool {
         self.unit.as_ref().is_some_and(|line| !line.excerpt().raw().contains("systemctl "))
     }
 
     /// Resolves the platform. Evidence of a pod overrides a package directory or a plain service.
-    fn resolve_preferring_pod(self, known: Option<Known<&'static Platform>>) -> Option<Known<&'static Platform>> {
-        let is_sure =
-            |known: &Known<&'static Platform>| !known.value.is_plain() && !known.value.is_package() && !known.value.is_any_pod();
+    fn resolve_preferring_pod(
+        self,
+        known: Option<Known<&'static Platform>>,
+    ) -> Option<Known<&'static Platform>> {
+        let is_sure = |known: &Known<&'static Platform>| {
+            !known.value.is_plain() && !known.value.is_package() && !known.value.is_any_pod()
+        };
         if known.as_ref().is_some_and(is_sure) {
             return known;
         }
@@ -112,19 +134,31 @@ impl PlatformHints {
             let (id, quote) = names.next().filter(|_| self.names.len() == 1)?;
             Some((Platform::of_id(id)?, quote.clone()))
         };
-        let marks = || self.marks.values().filter(|(platform, _)| !platform.is_unmanaged()).cloned();
+        let marks =
+            || self.marks.values().filter(|(platform, _)| !platform.is_unmanaged()).cloned();
         let of_pod = || {
             let pod = self.pod.clone()?;
-            let named = marks().map(|(platform, _)| platform).chain(of_name().map(|(platform, _)| platform));
-            Some((named.into_iter().find(|platform| platform.has_static_pod()).or_else(|| Platform::of_id("kubeadm"))?, pod))
+            let named = marks()
+                .map(|(platform, _)| platform)
+                .chain(of_name().map(|(platform, _)| platform));
+            Some((
+                named
+                    .into_iter()
+                    .find(|platform| platform.has_static_pod())
+                    .or_else(|| Platform::of_id("kubeadm"))?,
+                pod,
+            ))
         };
         let known_by = |(value, quote)| Known { value, quote };
         let is_any_pod = known.as_ref().is_some_and(|known| known.value.is_any_pod());
         let owner = || marks().find(|(platform, _)| is_any_pod && !platform.is_any_pod());
         let of_unit = || Some((&PLAIN, self.unit.clone()?));
         // `systemctl` reports a host without systemd, but an etcd journal shows that there is one.
-        let is_alone = !self.has_journal() && !is_any_pod && marks().next().is_none() && self.names.is_empty();
-        let unmanaged = || self.marks.values().find(|(platform, _)| platform.is_unmanaged() && is_alone).cloned();
+        let is_alone =
+            !self.has_journal() && !is_any_pod && marks().next().is_none() && self.names.is_empty();
+        let unmanaged = || {
+            self.marks.values().find(|(platform, _)| platform.is_unmanaged() && is_alone).cloned()
+        };
         let by_lines = || marks().next().or_else(of_name).or_else(of_unit).map(known_by);
         of_pod().or_else(owner).or_else(unmanaged).map(known_by).or(known).or_else(by_lines)
     }
@@ -134,15 +168,22 @@ impl PlatformHints {
 fn moved_root(text: &str) -> Option<&str> {
     const USUAL: &[&str] = &["/var/lib/rancher/", "/.rancher/"];
     let (before, _) = text.split_once("/server/db/etcd")?;
-    let begin = before.rfind(|c: char| !(c.is_ascii_alphanumeric() || "/._-".contains(c))).map_or(0, |at| at + 1);
-    before.get(begin..).filter(|root| root.starts_with('/') && !USUAL.iter().any(|usual| root.contains(usual)))
+    let begin = before
+        .rfind(|c: char| !(c.is_ascii_alphanumeric() || "/._-".contains(c)))
+        .map_or(0, |at| at + 1);
+    before
+        .get(begin..)
+        .filter(|root| root.starts_with('/') && !USUAL.iter().any(|usual| root.contains(usual)))
 }
 
-/// The path in `fork/exec /usr/local/bin/etcd: permission denied` and `Failed at step EXEC spawning /usr/local/bin/etcd: Permission denied`.
+/// The path in `fork/exec /usr/local/bin/etcd: permission denied` and
+/// `Failed at step EXEC spawning /usr/local/bin/etcd: Permission denied`.
 fn refused_program(text: &str) -> Option<&str> {
-    let (_, behind) = ["fork/exec ", "EXEC spawning "].iter().find_map(|before| text.split_once(before))?;
+    let (_, behind) =
+        ["fork/exec ", "EXEC spawning "].iter().find_map(|before| text.split_once(before))?;
     let (path, error) = behind.split_once(": ")?;
-    let is_refused = error.get(..17).is_some_and(|error| error.eq_ignore_ascii_case("permission denied"));
+    let is_refused =
+        error.get(..17).is_some_and(|error| error.eq_ignore_ascii_case("permission denied"));
     (is_refused && path.ends_with("/etcd") && path.starts_with('/')).then_some(path)
 }
 
@@ -165,38 +206,71 @@ mod tests {
     fn a_marker_beats_a_name_and_two_names_cancel_out() {
         assert_eq!(platform("Verifying binary download\nStarting k3s\n", None), Some("k3s"));
         assert_eq!(platform("we moved from kubeadm to k3s", None), None);
-        assert_eq!(platform("we moved from kubeadm to k3s\nk3s-1   Ready   v1.32.4+k3s1", None), Some("k3s"));
+        assert_eq!(
+            platform("we moved from kubeadm to k3s\nk3s-1   Ready   v1.32.4+k3s1", None),
+            Some("k3s")
+        );
         assert_eq!(platform("karmada brings its etcd, the host cluster is k3s", None), None);
         assert_eq!(platform("etcd does not start", None), None);
-        assert_eq!(platform("Oct 19 17:26:29 localhost systemd[1]: Starting etcd...", None), Some("systemd"));
+        assert_eq!(
+            platform("Oct 19 17:26:29 localhost systemd[1]: Starting etcd...", None),
+            Some("systemd")
+        );
         assert_eq!(platform("Unit etcd.service not found.", None), None);
-        assert_eq!(platform("milvus-etcd   | 2021-08-15 00:00:37.196013 W | wal: sync duration", None), Some("docker-compose"));
+        assert_eq!(
+            platform("milvus-etcd   | 2021-08-15 00:00:37.196013 W | wal: sync duration", None),
+            Some("docker-compose")
+        );
         assert_eq!(platform("| etcd | 3.5 | 2021-08-15 |", None), None);
         assert_eq!(platform("OKD 1.5 on RHEL 7.5", None), Some("openshift3"));
         assert_eq!(platform("Rancher 2.0 on RancherOS", None), Some("rke1"));
         assert_eq!(platform("the etcd of our apisix", None), None);
         let pod = "kube-system   etcd-master-1   0/1   CrashLoopBackOff";
-        let refused = "System has not been booted with systemd as init system (PID 1). Can't operate.";
+        let refused =
+            "System has not been booted with systemd as init system (PID 1). Can't operate.";
         assert_eq!(platform(refused, Some(&PLAIN)), Some("unmanaged"));
-        assert_eq!(platform(&format!("# systemctl start etcd\n{refused}"), None), Some("unmanaged"));
-        assert_eq!(platform(&format!("Nov 22 16:09:10 db-1 etcd[15024]: starting\n{refused}"), Some(&PLAIN)), Some("systemd"));
+        assert_eq!(
+            platform(&format!("# systemctl start etcd\n{refused}"), None),
+            Some("unmanaged")
+        );
+        assert_eq!(
+            platform(
+                &format!("Nov 22 16:09:10 db-1 etcd[15024]: starting\n{refused}"),
+                Some(&PLAIN)
+            ),
+            Some("systemd")
+        );
         assert_eq!(platform(&format!("our k3s\n{refused}"), None), Some("k3s"));
         let by_certificates = "etcd[18129]: peerTLS: cert = /etc/kubernetes/pki/etcd/peer.crt";
         assert_eq!(platform(by_certificates, Platform::of_id("kubeadm")), Some("kubeadm"));
-        assert_eq!(platform(&format!("Jul 23 11:26:15 db-1 {by_certificates}"), Platform::of_id("kubeadm")), Some("systemd"));
         assert_eq!(
-            platform(&format!("Jul 23 11:26:15 db-1 {by_certificates}\n{pod}"), Platform::of_id("kubeadm")),
+            platform(
+                &format!("Jul 23 11:26:15 db-1 {by_certificates}"),
+                Platform::of_id("kubeadm")
+            ),
+            Some("systemd")
+        );
+        assert_eq!(
+            platform(
+                &format!("Jul 23 11:26:15 db-1 {by_certificates}\n{pod}"),
+                Platform::of_id("kubeadm")
+            ),
             Some("kubeadm")
         );
         let pods = "http://shop-etcd-0.shop-etcd.shop.svc.cluster.local:2379 is unhealthy";
         assert_eq!(platform(pods, None), Some("kubernetes-pods"));
-        assert_eq!(platform("Welcome to the Bitnami etcd container", Platform::of_id("kubernetes-pods")), Some("bitnami"));
+        assert_eq!(
+            platform("Welcome to the Bitnami etcd container", Platform::of_id("kubernetes-pods")),
+            Some("bitnami")
+        );
     }
 
     #[test]
     fn the_path_of_a_non_executable_binary_is_extracted() {
         assert_eq!(
-            refused_program("Failed to start: fork/exec /opt/bin/etcd: permission denied  component=etcd"),
+            refused_program(
+                "Failed to start: fork/exec /opt/bin/etcd: permission denied  component=etcd"
+            ),
             Some("/opt/bin/etcd")
         );
         assert_eq!(refused_program("fork/exec /opt/bin/etcd: no such file or directory"), None);
@@ -205,7 +279,10 @@ mod tests {
 
     #[test]
     fn a_custom_data_root_is_extracted_from_paths() {
-        assert_eq!(moved_root("open /opt/rke2/server/db/etcd/.touch: permission denied"), Some("/opt/rke2"));
+        assert_eq!(
+            moved_root("open /opt/rke2/server/db/etcd/.touch: permission denied"),
+            Some("/opt/rke2")
+        );
         assert_eq!(moved_root("\"data-dir\":\"/var/lib/rancher/k3s/server/db/etcd\""), None);
         assert_eq!(moved_root("cd server/db/etcd"), None);
     }

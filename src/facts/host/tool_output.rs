@@ -9,8 +9,8 @@ use crate::{
         host::services::Service,
         log::When,
         tool_output::{
-            Certificate, Clock, Connected, Container, CpuShares, Listener, Load, OpenFiles, PerfCheck, Restart, SyncLatency,
-            ToolOutput, Usage,
+            Certificate, Clock, Connected, Container, CpuShares, Listener, Load, OpenFiles,
+            PerfCheck, Restart, SyncLatency, ToolOutput, Usage,
         },
     },
     text::Untrusted,
@@ -90,8 +90,17 @@ kinds! {
 impl Facts {
     /// Returns the latest time in the evidence. The evidence was gathered then or later.
     pub fn latest_instant(&self) -> Option<Timestamp> {
-        let logged = self.logs.iter().flat_map(|log| [&log.log.first, &log.log.last]).flatten().filter_map(|mark| mark.when);
-        let asked = self.tool_outputs.iter().filter_map(|shown| shown.asked).chain(self.dates().map(|(_, when)| *when));
+        let logged = self
+            .logs
+            .iter()
+            .flat_map(|log| [&log.log.first, &log.log.last])
+            .flatten()
+            .filter_map(|mark| mark.when);
+        let asked = self
+            .tool_outputs
+            .iter()
+            .filter_map(|shown| shown.asked)
+            .chain(self.dates().map(|(_, when)| *when));
         let answered = self.health.iter().filter_map(|answer| answer.when);
         let collected = self.collected.iter().map(|(when, _)| *when);
         logged.chain(asked).chain(answered).chain(collected).filter_map(|when| when.instant()).max()

@@ -1,4 +1,5 @@
-//! Detects a second etcd on a member's host that belongs to another cluster, such as an events store. Its health is irrelevant to the main cluster.
+//! Detects a second etcd on a member's host that belongs to another cluster, such as an events
+//! store. Its health is irrelevant to the main cluster.
 
 use crate::{
     bundle::Quote,
@@ -8,8 +9,9 @@ use crate::{
 impl Facts {
     /// Excludes the members of smaller colocated clusters from the diagnosed cluster.
     pub(in crate::facts) fn exclude_colocated(&mut self) {
-        let colocated_members: Vec<MemberIndex> =
-            (0..self.members.len()).filter(|at| self.colocated_main_member(*at).is_some()).collect();
+        let colocated_members: Vec<MemberIndex> = (0..self.members.len())
+            .filter(|at| self.colocated_main_member(*at).is_some())
+            .collect();
         for at in &colocated_members {
             if let Some(member) = self.members.get_mut(*at) {
                 member.expected = false;
@@ -26,8 +28,12 @@ impl Facts {
         let own = self.setup_of(at)?;
         self.setups.iter().find_map(|other| {
             let other_member = other.member.filter(|of| *of != at)?;
-            let is_here = self.member(other_member).is_some_and(|member| member.host.as_ref() == Some(host));
-            let have_own_data = self.data_dir_of(at).zip(self.data_dir_of(other_member)).is_some_and(|(one, other)| one != other);
+            let is_here =
+                self.member(other_member).is_some_and(|member| member.host.as_ref() == Some(host));
+            let have_own_data = self
+                .data_dir_of(at)
+                .zip(self.data_dir_of(other_member))
+                .is_some_and(|(one, other)| one != other);
             (is_here && have_own_data && is_smaller_and_apart(own, other)).then_some(other_member)
         })
     }
@@ -35,8 +41,10 @@ impl Facts {
     /// Returns evidence that a colocated etcd of another cluster is running on a member's host.
     pub fn runs_instead_of(&self, at: MemberIndex) -> Option<&Quote> {
         // A process configured by a file cannot be identified from its command line.
-        let is_named = self.flags.iter().all(|(_, flags)| flags.value.value("config-file").is_none());
-        let colocated_members = (0..self.members.len()).filter(|other| self.colocated_main_member(*other) == Some(at));
+        let is_named =
+            self.flags.iter().all(|(_, flags)| flags.value.value("config-file").is_none());
+        let colocated_members =
+            (0..self.members.len()).filter(|other| self.colocated_main_member(*other) == Some(at));
         colocated_members.filter(|_| is_named).find_map(|other| self.member(other)?.runs.as_ref())
     }
 
@@ -49,5 +57,6 @@ impl Facts {
 fn is_smaller_and_apart(one: &MemberSetup, other: &MemberSetup) -> bool {
     let Some((one, other)) = one.cluster().zip(other.cluster()) else { return false };
     let has = |url: &&str| other.values().any(|urls| urls.contains(url));
-    one.len() < other.len() && one.iter().all(|(name, urls)| !other.contains_key(name) && !urls.iter().any(has))
+    one.len() < other.len()
+        && one.iter().all(|(name, urls)| !other.contains_key(name) && !urls.iter().any(has))
 }

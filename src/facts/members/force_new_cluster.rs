@@ -1,4 +1,5 @@
-//! Members that run with `--force-new-cluster`: at each start it removes all others from the cluster.
+//! Members that run with `--force-new-cluster`: at each start it removes all others from the
+//! cluster.
 
 use crate::{
     facts::{Facts, Known, MemberIndex, MemberLog},
@@ -21,9 +22,12 @@ impl Facts {
     /// Returns the first member started with `--force-new-cluster`.
     pub fn forced(&self) -> Option<ForcedMember<'_>> {
         let is_forced = |flags: &Known<EtcdFlags>| flags.value.is_on("force-new-cluster");
-        let member = (0..self.members.len()).find(|at| self.flags_of(Some(*at)).is_some_and(is_forced))?;
+        let member =
+            (0..self.members.len()).find(|at| self.flags_of(Some(*at)).is_some_and(is_forced))?;
         let logs = self.logs.iter().filter(|log| log.member == Some(member));
-        let removed = logs.flat_map(|log| log.log.membership.removed().map(move |(id, mark)| (log, id, mark))).collect();
+        let removed = logs
+            .flat_map(|log| log.log.membership.removed().map(move |(id, mark)| (log, id, mark)))
+            .collect();
         Some(ForcedMember { member, flags: self.flags_of(Some(member))?, removed })
     }
 }

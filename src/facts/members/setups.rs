@@ -1,4 +1,5 @@
-//! Each member's cluster configuration, merged from its log, its command line and the files on its host.
+//! Each member's cluster configuration, merged from its log, its command line and the files on its
+//! host.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +21,8 @@ pub struct MemberSetup {
     pub member: Option<MemberIndex>,
     /// Its host.
     pub host: Option<Untrusted>,
-    /// Whether the configuration comes from the member's log and was therefore actually used. Files may have changed since.
+    /// Whether the configuration comes from the member's log and was therefore actually used. Files
+    /// may have changed since.
     pub is_logged: bool,
     /// The configured values.
     pub config: Setup,
@@ -44,13 +46,17 @@ impl MemberSetup {
         joined
     }
 
-    /// Whether both configure the same member. Equal names on different hosts or addresses are different members.
+    /// Whether both configure the same member. Equal names on different hosts or addresses are
+    /// different members.
     fn is_of_same(&self, other: &Self) -> bool {
         let differ = |a: Option<&str>, b: Option<&str>| a.zip(b).is_some_and(|(a, b)| a != b);
         let host = |setup: &Self| setup.host.as_ref().map(|host| host.raw().to_owned());
         let are_apart = differ(host(self).as_deref(), host(other).as_deref())
             || differ(self.config.value("name"), other.config.value("name"))
-            || differ(self.config.value("initial-advertise-peer-urls"), other.config.value("initial-advertise-peer-urls"));
+            || differ(
+                self.config.value("initial-advertise-peer-urls"),
+                other.config.value("initial-advertise-peer-urls"),
+            );
         let is_known = |a: Option<&str>, b: Option<&str>| a.is_some() && a == b;
         let are_one = is_known(host(self).as_deref(), host(other).as_deref())
             || is_known(self.config.value("name"), other.config.value("name"))
@@ -68,7 +74,8 @@ impl MemberSetup {
         self.config.0.get(flag).map(|setting| &setting.quote)
     }
 
-    /// Returns a display name: the host, otherwise the member name. If `is_twin` (two members share the name), the address is used instead of the name.
+    /// Returns a display name: the host, otherwise the member name. If `is_twin` (two members share
+    /// the name), the address is used instead of the name.
     pub fn display_name(&self, is_twin: bool) -> Option<Untrusted> {
         let place = || Some(host_of(address_of(self.advertised()?.into_iter().next()?)).into());
         let by_name = || self.value("name").map(Untrusted::from);
@@ -78,7 +85,9 @@ impl MemberSetup {
     /// Returns the names and URLs in `--initial-cluster`, from which etcd derives the member ids.
     pub fn cluster(&self) -> Option<BTreeMap<&str, BTreeSet<&str>>> {
         let mut members: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-        for (name, url) in self.value("initial-cluster")?.split(',').filter_map(|pair| pair.trim().split_once('=')) {
+        for (name, url) in
+            self.value("initial-cluster")?.split(',').filter_map(|pair| pair.trim().split_once('='))
+        {
             members.entry(name).or_default().insert(url);
         }
         Some(members).filter(|members| !members.is_empty())
@@ -95,7 +104,8 @@ impl MemberSetup {
         self.value("initial-cluster-token").or_else(|| is_untold.then_some(DEFAULT_TOKEN))
     }
 
-    /// Whether the member joins an existing cluster, in which case its `--initial-cluster` is longer than the others'.
+    /// Whether the member joins an existing cluster, in which case its `--initial-cluster` is
+    /// longer than the others'.
     pub fn joins(&self) -> bool {
         self.value("initial-cluster-state") == Some("existing")
     }
@@ -117,14 +127,20 @@ pub struct KeyPair {
 /// The flags for peers, and those for clients.
 const PAIRS: [[&str; 2]; 2] = [["peer-cert-file", "peer-key-file"], ["cert-file", "key-file"]];
 
-/// The messages that name a member's certificates, each logged just before the corresponding listener opens.
+/// The messages that name a member's certificates, each logged just before the corresponding
+/// listener opens.
 const NAMED: [MessageId; 2] = [msg::IDENTITY_PEER_TLS, msg::IDENTITY_CLIENT_TLS];
 
 impl Facts {
-    /// Returns the key pair that a member (any member if `at` is `None`) last logged, or all its configured pairs if it logged none.
+    /// Returns the key pair that a member (any member if `at` is `None`) last logged, or all its
+    /// configured pairs if it logged none.
     pub fn key_pairs_of(&self, at: Option<MemberIndex>) -> Vec<KeyPair> {
         let is_wanted_member = |of: Option<MemberIndex>| at.is_none() || of == at;
-        let own = self.logs.iter().filter(|log| is_wanted_member(log.member)).flat_map(|log| log.log.sightings());
+        let own = self
+            .logs
+            .iter()
+            .filter(|log| is_wanted_member(log.member))
+            .flat_map(|log| log.log.sightings());
         let named = own.filter_map(|seen| {
             let (_, flags) = NAMED.iter().zip(PAIRS).find(|(id, _)| **id == seen.message.id)?;
             Some((&seen.last, flags))
@@ -139,8 +155,12 @@ impl Facts {
             .rev()
             .filter(|(of, _)| is_wanted_member(*of))
             .map(|(_, flags)| Setup::from_flags(&flags.value, &flags.quote));
-        let configs =
-            of_flags.chain(self.setups.iter().filter(|setup| is_wanted_member(setup.member)).map(|setup| setup.config.clone()));
+        let configs = of_flags.chain(
+            self.setups
+                .iter()
+                .filter(|setup| is_wanted_member(setup.member))
+                .map(|setup| setup.config.clone()),
+        );
         let pairs = configs.flat_map(|told| PAIRS.map(|flags| KeyPair::from_setup(&told, flags)));
         let mut found: Vec<KeyPair> = Vec::new();
         for pair in pairs.flatten() {
@@ -157,7 +177,10 @@ impl KeyPair {
     fn read(quote: &Quote, flags: [&'static str; 2]) -> Option<Self> {
         let file = |before: &str| {
             let (_, path) = quote.excerpt().raw().split_once(before)?;
-            path.split([',', '"', ' ']).next().filter(|path| path.starts_with('/')).map(Untrusted::from)
+            path.split([',', '"', ' '])
+                .next()
+                .filter(|path| path.starts_with('/'))
+                .map(Untrusted::from)
         };
         Some(Self { cert: file("cert = ")?, key: file(", key = ")?, flags, quote: quote.clone() })
     }
@@ -165,6 +188,11 @@ impl KeyPair {
     fn from_setup(config: &Setup, flags: [&'static str; 2]) -> Option<Self> {
         let [cert, key] = flags.map(|flag| config.0.get(flag));
         let (cert, key) = cert.zip(key)?;
-        Some(Self { cert: cert.value.clone(), key: key.value.clone(), flags, quote: key.quote.clone() })
+        Some(Self {
+            cert: cert.value.clone(),
+            key: key.value.clone(),
+            flags,
+            quote: key.quote.clone(),
+        })
     }
 }

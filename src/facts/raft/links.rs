@@ -1,4 +1,5 @@
-//! Finds lost links between members in their logs: when and why each failed, and whether it recovered.
+//! Finds lost links between members in their logs: when and why each failed, and whether it
+//! recovered.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -48,31 +49,43 @@ impl LostLink {
     }
 }
 
-/// Minimum gap after the last probe failure for a clock warning to prove that the peer answered. The prober also repeats the old clock difference together with each failure.
+/// Minimum gap after the last probe failure for a clock warning to prove that the peer answered.
+/// The prober also repeats the old clock difference together with each failure.
 const MIN_GAP_AFTER_FAILURE: SignedDuration = SignedDuration::from_secs(1);
 
-/// Returns the last line of `sighting` if it shows that the peer was reachable after the error `last`.
+/// Returns the last line of `sighting` if it shows that the peer was reachable after the error
+/// `last`.
 pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) -> Option<&'a Mark> {
     let mark = &sighting.last;
     let is_sign = match sighting.message.class {
         Class::PeerUp => true,
         _ if sighting.message.id == msg::PEER_CLOCK_DIFFERENCE => {
-            let complaints = log.log.sightings().filter(|s| s.message.id == msg::PEER_UNREACHABLE && s.peer == sighting.peer);
-            complaints.map(|s| &s.last).all(|complaint| mark.since(complaint).is_some_and(|gap| gap >= MIN_GAP_AFTER_FAILURE))
+            let complaints = log
+                .log
+                .sightings()
+                .filter(|s| s.message.id == msg::PEER_UNREACHABLE && s.peer == sighting.peer);
+            complaints.map(|s| &s.last).all(|complaint| {
+                mark.since(complaint).is_some_and(|gap| gap >= MIN_GAP_AFTER_FAILURE)
+            })
         }
         _ => false,
     };
     let is_up = sighting.message.class == Class::PeerUp;
-    (is_sign && (last.is_before(mark) || (is_up && is_stale(log, sighting, mark, last)))).then_some(mark)
+    (is_sign && (last.is_before(mark) || (is_up && is_stale(log, sighting, mark, last))))
+        .then_some(mark)
 }
 
-/// Maximum age of the prober's result: it probes every 4 s and reports every 5 s (`proberInterval` and `statusErrorInterval`, 3.1 to 3.6).
+/// Maximum age of the prober's result: it probes every 4 s and reports every 5 s (`proberInterval`
+/// and `statusErrorInterval`, 3.1 to 3.6).
 const MAX_PROBE_AGE: SignedDuration = SignedDuration::from_secs(5);
 
-/// Whether an error reports a probe from before the peer came up, and only the prober has logged errors since.
+/// Whether an error reports a probe from before the peer came up, and only the prober has logged
+/// errors since.
 fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bool {
-    let of_peer = || log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.peer == up.peer);
-    let (probes, others): (Vec<_>, Vec<_>) = of_peer().partition(|s| s.message.id == msg::PEER_UNREACHABLE);
+    let of_peer =
+        || log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.peer == up.peer);
+    let (probes, others): (Vec<_>, Vec<_>) =
+        of_peer().partition(|s| s.message.id == msg::PEER_UNREACHABLE);
     probes.iter().any(|s| s.last.quote == complaint.quote)
         && complaint.since(sign).is_some_and(|age| !age.is_negative() && age <= MAX_PROBE_AGE)
         && !others.iter().any(|s| sign.is_before(&s.last))
@@ -98,7 +111,9 @@ impl Facts {
         let from = log.member?;
         let id = sighting.peer_id()?;
         // A member that was added but never started has no link to lose.
-        let is_there = |member: &Member| member.id == Some(id) && member.started.as_ref().is_none_or(|started| started.value);
+        let is_there = |member: &Member| {
+            member.id == Some(id) && member.started.as_ref().is_none_or(|started| started.value)
+        };
         let to = self.members.iter().position(is_there).filter(|to| *to != from)?;
         let (first, last) = (sighting.first.clone(), sighting.last.clone());
         let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id));

@@ -22,33 +22,42 @@ pub struct WithoutLeader<'a> {
     pub until: &'a Mark,
     /// How many elections were called.
     pub elections: u64,
-    /// Whether the other members had no leader either. Otherwise this member may have been isolated.
+    /// Whether the other members had no leader either. Otherwise this member may have been
+    /// isolated.
     pub is_cluster_wide: bool,
     /// The lines that show the outage for the other members.
     pub shown: Vec<(&'a MemberLog, &'a Mark)>,
 }
 
-/// Minimum length of an outage. A shorter period is just a leader change that took several attempts.
+/// Minimum length of an outage. A shorter period is just a leader change that took several
+/// attempts.
 const MIN_OUTAGE: SignedDuration = SignedDuration::from_secs(10);
 
-/// The entries written when a cluster is bootstrapped: one per member, plus settings. Before them there was no leader to lose.
+/// The entries written when a cluster is bootstrapped: one per member, plus settings. Before them
+/// there was no leader to lose.
 const FIRST_ENTRIES: u64 = 16;
 
 /// How far apart two members may notice the same change.
 const MAX_NOTICE_DELAY: SignedDuration = SignedDuration::from_secs(5);
 
 impl Facts {
-    /// Returns the past periods without a leader, in time order. Of overlapping periods from several logs, only the most informative is kept.
+    /// Returns the past periods without a leader, in time order. Of overlapping periods from
+    /// several logs, only the most informative is kept.
     pub fn times_without_leader(&self) -> Vec<WithoutLeader<'_>> {
         let outages_of = |log| self.outages_in(log);
         let mut times: Vec<WithoutLeader<'_>> = self.logs.iter().flat_map(outages_of).collect();
         // Put the most informative account of each outage first.
         times.sort_by_key(|time| {
-            (std::cmp::Reverse(time.is_cluster_wide), std::cmp::Reverse(time.elections), time.from.quote.clone())
+            (
+                std::cmp::Reverse(time.is_cluster_wide),
+                std::cmp::Reverse(time.elections),
+                time.from.quote.clone(),
+            )
         });
         let mut kept: Vec<WithoutLeader<'_>> = Vec::new();
         for time in times {
-            if !kept.iter().any(|other| overlap((time.from, time.until), (other.from, other.until))) {
+            if !kept.iter().any(|other| overlap((time.from, time.until), (other.from, other.until)))
+            {
                 kept.push(time);
             }
         }
@@ -59,25 +68,38 @@ impl Facts {
 
     fn outages_in<'a>(&'a self, log: &'a MemberLog) -> Vec<WithoutLeader<'a>> {
         let of_log = log.log.elections.leaderless();
-        of_log.filter(|time| is_after_a_leader(log, time)).filter_map(|time| self.classify_outage(log, time)).collect()
+        of_log
+            .filter(|time| is_after_a_leader(log, time))
+            .filter_map(|time| self.classify_outage(log, time))
+            .collect()
     }
 
-    fn classify_outage<'a>(&'a self, log: &'a MemberLog, time: &'a Leaderless) -> Option<WithoutLeader<'a>> {
+    fn classify_outage<'a>(
+        &'a self,
+        log: &'a MemberLog,
+        time: &'a Leaderless,
+    ) -> Option<WithoutLeader<'a>> {
         let (from, until) = (&time.from, time.until.as_ref()?);
         if until.since(from).is_none_or(|lasted| lasted < MIN_OUTAGE) {
             return None;
         }
-        let others = || self.logs.iter().filter(|other| other.member.is_some() && other.member != log.member);
+        let others = || {
+            self.logs.iter().filter(|other| other.member.is_some() && other.member != log.member)
+        };
         // All members see the election that ends the period, some slightly earlier.
-        let is_within =
-            |mark: &Mark| between(mark, from, until) && until.since(mark).is_some_and(|left| left >= MAX_NOTICE_DELAY);
-        let has_leader = others().any(|other| other.log.raft.elections().any(|(_, election)| is_within(&election.mark)));
+        let is_within = |mark: &Mark| {
+            between(mark, from, until)
+                && until.since(mark).is_some_and(|left| left >= MAX_NOTICE_DELAY)
+        };
+        let has_leader = others()
+            .any(|other| other.log.raft.elections().any(|(_, election)| is_within(&election.mark)));
         let shown: Vec<(&MemberLog, &Mark)> = others()
             .filter_map(|other| Some((other, sign_of_outage(other, from, until)?)))
             .chain(self.refusals(log, from, until).into_iter().map(|(_, mark)| (log, mark)))
             .collect();
         let of_all = !has_leader && !shown.is_empty();
-        // Other logs cover the period without an outage, so this member was isolated, which is a different diagnosis.
+        // Other logs cover the period without an outage, so this member was isolated, which is a
+        // different diagnosis.
         let is_covered = |other: &MemberLog| {
             [&other.log.first, &other.log.last]
                 .into_iter()
@@ -98,29 +120,54 @@ impl Facts {
     }
 
     /// Returns the members that refused connections during the period.
-    fn refusals<'a>(&self, log: &'a MemberLog, from: &Mark, until: &Mark) -> Vec<(Option<MemberIndex>, &'a Mark)> {
-        let down = log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
+    fn refusals<'a>(
+        &self,
+        log: &'a MemberLog,
+        from: &Mark,
+        until: &Mark,
+    ) -> Vec<(Option<MemberIndex>, &'a Mark)> {
+        let down =
+            log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
         let met = down.filter_map(|s| {
             let mark = [&s.first, &s.last].into_iter().find(|mark| between(mark, from, until))?;
-            Some((self.members.iter().position(|member| member.id.is_some() && member.id == s.peer_id()), mark))
+            Some((
+                self.members
+                    .iter()
+                    .position(|member| member.id.is_some() && member.id == s.peer_id()),
+                mark,
+            ))
         });
         met.collect()
     }
 }
 
-/// Whether there was a leader before: at the first start of a cluster its members wait for each other.
+/// Whether there was a leader before: at the first start of a cluster its members wait for each
+/// other.
 fn is_after_a_leader(log: &MemberLog, time: &Leaderless) -> bool {
-    let starts = || log.log.sightings().filter(|s| s.message.class == Class::Start).flat_map(|s| [&s.first, &s.last]);
+    let starts = || {
+        log.log
+            .sightings()
+            .filter(|s| s.message.class == Class::Start)
+            .flat_map(|s| [&s.first, &s.last])
+    };
     let has_data = || log.log.raft.newest_end().is_some_and(|end| end.index > FIRST_ENTRIES);
     time.before.is_some() || starts().next().is_none() || has_data()
 }
 
-/// Returns a line showing that another member had no leader in the period: it failed an election or was started then.
+/// Returns a line showing that another member had no leader in the period: it failed an election or
+/// was started then.
 fn sign_of_outage<'a>(log: &'a MemberLog, from: &Mark, until: &Mark) -> Option<&'a Mark> {
     let mut times = log.log.elections.leaderless();
-    let vain = times.find(|time| time.until.as_ref().is_some_and(|end| overlap((&time.from, end), (from, until))));
-    let starts = log.log.sightings().filter(|s| s.message.class == Class::Start).flat_map(|s| [&s.first, &s.last]);
-    vain.map(|time| &time.from).or_else(|| starts.into_iter().find(|mark| between(mark, from, until)))
+    let vain = times.find(|time| {
+        time.until.as_ref().is_some_and(|end| overlap((&time.from, end), (from, until)))
+    });
+    let starts = log
+        .log
+        .sightings()
+        .filter(|s| s.message.class == Class::Start)
+        .flat_map(|s| [&s.first, &s.last]);
+    vain.map(|time| &time.from)
+        .or_else(|| starts.into_iter().find(|mark| between(mark, from, until)))
 }
 
 /// Whether a line was written within a period, excluding its first seconds.

@@ -44,16 +44,25 @@ pub struct ClockBehind {
 const PROBE_REPORT_INTERVAL: SignedDuration = SignedDuration::from_secs(30);
 
 impl MemberLog {
-    /// Whether a peer failed every probe between the first and last clock warning. A failed probe measures nothing: etcd repeats the difference from the last answer, which may have been delayed.
+    /// Whether a peer failed every probe between the first and last clock warning. A failed probe
+    /// measures nothing: etcd repeats the difference from the last answer, which may have been
+    /// delayed.
     pub fn repeats_difference(&self, peer: Option<&Untrusted>, [first, last]: [&Mark; 2]) -> bool {
-        let since =
-            |later: &Mark, earlier: &Mark| later.when.zip(earlier.when).and_then(|(later, earlier)| later.difference(&earlier));
+        let since = |later: &Mark, earlier: &Mark| {
+            later.when.zip(earlier.when).and_then(|(later, earlier)| later.difference(&earlier))
+        };
         self.log.sightings().any(|probe| {
-            // Refused connections produce no delayed answers, and a new process's first answer is measured afresh.
-            let report_window = if probe.refused == probe.count { SignedDuration::from_secs(1) } else { PROBE_REPORT_INTERVAL };
+            // Refused connections produce no delayed answers, and a new process's first answer is
+            // measured afresh.
+            let report_window = if probe.refused == probe.count {
+                SignedDuration::from_secs(1)
+            } else {
+                PROBE_REPORT_INTERVAL
+            };
             probe.message.id == msg::PEER_UNREACHABLE
                 && probe.peer.as_ref() == peer
-                && since(first, &probe.first).is_some_and(|time| time > -SignedDuration::from_secs(1))
+                && since(first, &probe.first)
+                    .is_some_and(|time| time > -SignedDuration::from_secs(1))
                 && since(last, &probe.last).is_some_and(|time| time < report_window)
         })
     }
@@ -68,7 +77,12 @@ impl Facts {
                 let id = hex_id(election.leader.raw());
                 let member = id.and_then(|id| self.members.iter().position(|m| m.id == Some(id)));
                 let is_own = member.is_some() && log.member == member;
-                let new = Term { term, leader: election.leader.clone(), member, mark: election.mark.clone() };
+                let new = Term {
+                    term,
+                    leader: election.leader.clone(),
+                    member,
+                    mark: election.mark.clone(),
+                };
                 if is_own || !terms.contains_key(&term) {
                     terms.insert(term, new);
                 }
@@ -77,28 +91,45 @@ impl Facts {
         terms.into_values().collect()
     }
 
-    /// Returns the clock differences that etcd measured. Only the member whose clock is ahead logs one.
+    /// Returns the clock differences that etcd measured. Only the member whose clock is ahead logs
+    /// one.
     pub fn clocks_behind(&self) -> Vec<ClockBehind> {
         let measured = self.sightings(msg::PEER_CLOCK_DIFFERENCE);
-        let measured = measured.filter(|(log, s)| !log.repeats_difference(s.peer.as_ref(), [&s.first, &s.last]));
+        let measured = measured
+            .filter(|(log, s)| !log.repeats_difference(s.peer.as_ref(), [&s.first, &s.last]));
         let clocks = measured.filter_map(|(log, sighting)| {
-            let peer_index_of = |s: &Sighting| self.members.iter().position(|m| m.id.is_some() && m.id == s.peer_id());
+            let peer_index_of = |s: &Sighting| {
+                self.members.iter().position(|m| m.id.is_some() && m.id == s.peer_id())
+            };
             let (difference, mark) = sighting.longest.as_ref()?;
             let most_us = u64::try_from(difference.as_micros()).ok()?;
-            Some(ClockBehind { observer: log.member?, peer: peer_index_of(sighting)?, max_us: most_us, mark: mark.clone() })
+            Some(ClockBehind {
+                observer: log.member?,
+                peer: peer_index_of(sighting)?,
+                max_us: most_us,
+                mark: mark.clone(),
+            })
         });
         let mut clocks: Vec<ClockBehind> = clocks.collect();
         clocks.sort_by_key(|clock| (clock.observer, clock.peer));
         clocks
     }
 
-    /// Returns the clock offset in microseconds (positive if ahead) of the one member, of three or more, that is part of every measured difference. With two members either clock could be right, so nothing is corrected.
+    /// Returns the clock offset in microseconds (positive if ahead) of the one member, of three or
+    /// more, that is part of every measured difference. With two members either clock could be
+    /// right, so nothing is corrected.
     pub fn clock_offsets(&self) -> BTreeMap<MemberIndex, i64> {
         let clocks = self.clocks_behind();
-        let is_in_all = |at: &MemberIndex| clocks.iter().all(|clock| clock.observer == *at || clock.peer == *at);
+        let is_in_all = |at: &MemberIndex| {
+            clocks.iter().all(|clock| clock.observer == *at || clock.peer == *at)
+        };
         let outliers: Vec<MemberIndex> = (0..self.members.len()).filter(is_in_all).collect();
-        let ([at], true) = (outliers.as_slice(), clocks.len() > 1 && self.members.len() > 2) else { return BTreeMap::new() };
-        let signed = |clock: &ClockBehind| i64::try_from(clock.max_us).ok().map(|us| if clock.peer == *at { -us } else { us });
+        let ([at], true) = (outliers.as_slice(), clocks.len() > 1 && self.members.len() > 2) else {
+            return BTreeMap::new();
+        };
+        let signed = |clock: &ClockBehind| {
+            i64::try_from(clock.max_us).ok().map(|us| if clock.peer == *at { -us } else { us })
+        };
         let offsets: Option<Vec<i64>> = clocks.iter().map(signed).collect();
         let Some(offsets) = offsets else { return BTreeMap::new() };
         // Mixed signs mean that the clock was adjusted in between.

@@ -35,7 +35,8 @@ impl Timing {
     }
 }
 
-/// Collects timings. The first source for a member wins, and its running process takes precedence over its log.
+/// Collects timings. The first source for a member wins, and its running process takes precedence
+/// over its log.
 #[derive(Debug, Default)]
 pub(in crate::facts) struct Timings {
     by_flags: BTreeMap<Option<MemberRef>, Timing>,
@@ -58,7 +59,8 @@ impl Timings {
         self.by_flags.entry(member).or_default().fill(with(heartbeat), with(election));
     }
 
-    /// Records the timing of a logged start. Flags can change between starts, so the last start in a log wins. The newest log must be entered first.
+    /// Records the timing of a logged start. Flags can change between starts, so the last start in
+    /// a log wins. The newest log must be entered first.
     pub(in crate::facts) fn enter_start(
         &mut self,
         member: Option<MemberRef>,
@@ -84,14 +86,18 @@ impl Timings {
         let mut all: BTreeMap<Option<MemberIndex>, Timing> = BTreeMap::new();
         let both = |known: Option<Known<Duration>>| known.map(|known| (known.value, known.quote));
         for (member, timing) in self.by_flags {
-            all.entry(member.map(&place)).or_default().fill(both(timing.heartbeat), both(timing.election));
+            all.entry(member.map(&place))
+                .or_default()
+                .fill(both(timing.heartbeat), both(timing.election));
         }
         for log in &facts.logs {
             let start = log.log.start.clone();
             all.entry(log.member).or_default().fill(start.heartbeat, start.election);
         }
         for (member, (_, timing)) in self.by_starts {
-            all.entry(member.map(&place)).or_default().fill(both(timing.heartbeat), both(timing.election));
+            all.entry(member.map(&place))
+                .or_default()
+                .fill(both(timing.heartbeat), both(timing.election));
         }
         all.retain(|_, timing| !timing.is_empty());
         all
@@ -99,13 +105,16 @@ impl Timings {
 }
 
 impl Facts {
-    /// Returns a member's timing, or `None` if the evidence lacks its flags, configuration and startup lines.
+    /// Returns a member's timing, or `None` if the evidence lacks its flags, configuration and
+    /// startup lines.
     pub fn timing_of(&self, member: Option<MemberIndex>) -> Option<&Timing> {
         self.timings.get(&member)
     }
 
     /// Returns a member's election timeout, or the default if it is unknown.
     pub fn election_of(&self, member: Option<MemberIndex>) -> Duration {
-        self.timing_of(member).and_then(|timing| timing.election.as_ref()).map_or(DEFAULT_ELECTION, |known| known.value)
+        self.timing_of(member)
+            .and_then(|timing| timing.election.as_ref())
+            .map_or(DEFAULT_ELECTION, |known| known.value)
     }
 }

@@ -1,4 +1,5 @@
-//! Works out how to connect to the cluster: the location of etcdctl, and the certificates and URLs passed to it or to etcd.
+//! Works out how to connect to the cluster: the location of etcdctl, and the certificates and URLs
+//! passed to it or to etcd.
 
 use std::collections::BTreeSet;
 
@@ -10,17 +11,26 @@ use crate::{
     text::{Untrusted, is_masked},
 };
 
-/// The flags for the CA, certificate and key: of etcdctl API 3, of etcdctl API 2, and of etcd itself.
-const TLS_FLAGS: [[&str; 3]; 3] =
-    [["cacert", "cert", "key"], ["ca-file", "cert-file", "key-file"], ["trusted-ca-file", "cert-file", "key-file"]];
+/// The flags for the CA, certificate and key: of etcdctl API 3, of etcdctl API 2, and of etcd
+/// itself.
+const TLS_FLAGS: [[&str; 3]; 3] = [
+    ["cacert", "cert", "key"],
+    ["ca-file", "cert-file", "key-file"],
+    ["trusted-ca-file", "cert-file", "key-file"],
+];
 
 /// Programs that run etcdctl in a container or on another host, where its options may differ.
-const WRAPPERS: &[&str] = &["exec", "run", "docker", "crictl", "kubectl", "podman", "nerdctl", "oc", "ssh", "nsenter", "chroot"];
+const WRAPPERS: &[&str] = &[
+    "exec", "run", "docker", "crictl", "kubectl", "podman", "nerdctl", "oc", "ssh", "nsenter",
+    "chroot",
+];
 
 /// Directories in every login shell's `PATH`.
-const DEFAULT_PATH: &[&str] = &["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+const DEFAULT_PATH: &[&str] =
+    &["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/// Maximum number of etcdctl directories kept. Hosts of one cluster are usually alike, except during an upgrade.
+/// Maximum number of etcdctl directories kept. Hosts of one cluster are usually alike, except
+/// during an upgrade.
 const MAX_FOLDERS: usize = 3;
 
 /// Listen URLs that etcdctl reaches without `--endpoints`.
@@ -70,7 +80,8 @@ impl ConnectionOptions {
         self.files.as_ref().map_or([None; 3], |(_, files)| files.each_ref().map(Option::as_deref))
     }
 
-    /// Returns the URLs if etcdctl needs `--endpoints`. With TLS it always does, since the certificate may not be valid for the loopback address.
+    /// Returns the URLs if etcdctl needs `--endpoints`. With TLS it always does, since the
+    /// certificate may not be valid for the loopback address.
     pub fn endpoints(&self) -> Option<&str> {
         let (way, urls) = self.endpoints.as_ref().map(|(way, urls)| (*way, urls.as_str()))?;
         // A plaintext URL got no answer, so prefer the TLS URL that etcd advertises.
@@ -122,7 +133,10 @@ impl ConnectionOptions {
         let words = words(command);
         let program = etcdctl(&words).and_then(|at| words.get(at));
         // A relative path is useless in another shell.
-        let Some((folder, _)) = program.and_then(|program| program.rsplit_once('/')).filter(|(it, _)| it.starts_with('/')) else {
+        let Some((folder, _)) = program
+            .and_then(|program| program.rsplit_once('/'))
+            .filter(|(it, _)| it.starts_with('/'))
+        else {
             return;
         };
         if is_shell_safe(folder, "/._@+-") && !DEFAULT_PATH.contains(&folder) {
@@ -138,18 +152,23 @@ impl ConnectionOptions {
     pub(in crate::facts) fn take_flags(&mut self, flags: &EtcdFlags) {
         let value = |name: &str| flags.value(name).map(Untrusted::raw);
         let listens = value("listen-client-urls").unwrap_or_default();
-        self.is_local |= listens.split(',').any(|url| LOCAL.iter().any(|local| url.trim_end_matches('/').ends_with(local)));
+        self.is_local |= listens
+            .split(',')
+            .any(|url| LOCAL.iter().any(|local| url.trim_end_matches('/').ends_with(local)));
         let urls = value("advertise-client-urls");
         if urls.is_some_and(|urls| urls.starts_with("https://")) {
             self.take_files(OptionSource::ServerFlag, TLS_FLAGS[2].map(value));
-            let first = urls.and_then(|urls| urls.split(',').next()).filter(|url| self.is_good(url));
+            let first =
+                urls.and_then(|urls| urls.split(',').next()).filter(|url| self.is_good(url));
             self.with_tls = self.with_tls.take().into_iter().chain(first.map(str::to_owned)).min();
         }
         self.take_endpoints(OptionSource::ServerFlag, urls);
     }
 
     fn take_files(&mut self, way: OptionSource, files: [Option<&str>; 3]) {
-        if files.iter().any(Option::is_some) && files.iter().flatten().all(|file| is_shell_safe(file, "/._@+-")) {
+        if files.iter().any(Option::is_some)
+            && files.iter().flatten().all(|file| is_shell_safe(file, "/._@+-"))
+        {
             take_better(&mut self.files, (way, files.map(|file| file.map(str::to_owned))));
         }
     }
@@ -163,7 +182,10 @@ impl ConnectionOptions {
     /// Whether the URL is suitable for a suggested command.
     fn is_good(&self, url: &str) -> bool {
         let is_wrong = host_port(url).is_some_and(|(_, port)| self.wrong_ports.contains(&port));
-        is_shell_safe(url, ":/._-") && !is_masked(url) && !is_wrong && !url.ends_with(MEMBERS_PLACEHOLDER)
+        is_shell_safe(url, ":/._-")
+            && !is_masked(url)
+            && !is_wrong
+            && !url.ends_with(MEMBERS_PLACEHOLDER)
     }
 }
 
@@ -171,7 +193,9 @@ impl ConnectionOptions {
 fn option_value<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w str> {
     let (before, behind) = words.split_at_checked(at)?;
     // Another command may follow.
-    let arguments = || behind.iter().skip(1).take_while(|word| !matches!(word.as_str(), ";" | "|" | "&&" | "||"));
+    let arguments = || {
+        behind.iter().skip(1).take_while(|word| !matches!(word.as_str(), ";" | "|" | "&&" | "||"))
+    };
     let flag = format!("--{name}");
     let variable = format!("ETCDCTL_{}=", name.to_ascii_uppercase().replace('-', "_"));
     let joined = arguments().find_map(|word| word.strip_prefix(&flag)?.strip_prefix('='));
@@ -182,10 +206,16 @@ fn option_value<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w st
 /// Returns the `--endpoints` of an `endpoint status` or `endpoint health` command that have a port.
 pub(in crate::facts) fn asked_endpoints(command: &Untrusted) -> Vec<Untrusted> {
     let words = words(command);
-    let is_question = words.windows(2).any(|pair| matches!(pair, [a, b] if a == "endpoint" && (b == "status" || b == "health")));
+    let is_question = words
+        .windows(2)
+        .any(|pair| matches!(pair, [a, b] if a == "endpoint" && (b == "status" || b == "health")));
     let at = place_of_etcdctl(&words).filter(|_| is_question);
     let all = at.and_then(|at| option_value(&words, at, "endpoints")).unwrap_or_default();
-    let is_one = |url: &&str| is_shell_safe(url, ":/._-") && host_port(url).is_some() && !url.ends_with(MEMBERS_PLACEHOLDER);
+    let is_one = |url: &&str| {
+        is_shell_safe(url, ":/._-")
+            && host_port(url).is_some()
+            && !url.ends_with(MEMBERS_PLACEHOLDER)
+    };
     all.split(',').filter(is_one).map(Untrusted::from).collect()
 }
 
@@ -208,25 +238,37 @@ fn etcdctl(words: &[String]) -> Option<usize> {
 /// Terminal flags of wrappers such as `kubectl exec`. Scripts have no terminal.
 const TERMINAL_FLAGS: &[&str] = &["-i", "-t", "-it", "-ti", "--stdin", "--tty", "--interactive"];
 
-/// Strips the terminal flags and subcommand from a command such as `kubectl exec -it etcd-0 -- etcdctl --cacert=/ca.crt member list`.
+/// Strips the terminal flags and subcommand from a command such as
+/// `kubectl exec -it etcd-0 -- etcdctl --cacert=/ca.crt member list`.
 fn container_prefix(words: &[String]) -> Option<String> {
     const RUN: &[&str] = &["kubectl", "oc", "docker", "podman", "nerdctl", "crictl"];
     let at = place_of_etcdctl(words)?;
     let before = words.get(..at)?;
-    let is_run =
-        before.first().is_some_and(|program| RUN.contains(&program.as_str())) && before.iter().any(|word| word == "exec");
+    let is_run = before.first().is_some_and(|program| RUN.contains(&program.as_str()))
+        && before.iter().any(|word| word == "exec");
     let names = ["endpoints"].iter().chain(&TLS_FLAGS[0]);
     // Omit etcdctl's default endpoint.
-    let is_usual = |value: &&str| matches!(value.trim_start_matches("http://"), "127.0.0.1:2379" | "localhost:2379");
+    let is_usual = |value: &&str| {
+        matches!(value.trim_start_matches("http://"), "127.0.0.1:2379" | "localhost:2379")
+    };
     let value = |name: &str| option_value(words, at, name).filter(|value| !is_usual(value));
-    let flags: Vec<String> = names.filter_map(|name| Some(format!("--{name}={}", value(name)?))).collect();
-    let kept = before.iter().filter(|word| !TERMINAL_FLAGS.contains(&word.as_str())).chain(words.get(at)).chain(&flags);
+    let flags: Vec<String> =
+        names.filter_map(|name| Some(format!("--{name}={}", value(name)?))).collect();
+    let kept = before
+        .iter()
+        .filter(|word| !TERMINAL_FLAGS.contains(&word.as_str()))
+        .chain(words.get(at))
+        .chain(&flags);
     let kept: Vec<&str> = kept.map(String::as_str).collect();
-    let is_safe = |word: &&str| word.chars().all(|c| c.is_ascii_alphanumeric() || "/._@+-:=,".contains(c)) && !is_masked(word);
+    let is_safe = |word: &&str| {
+        word.chars().all(|c| c.is_ascii_alphanumeric() || "/._@+-:=,".contains(c))
+            && !is_masked(word)
+    };
     (is_run && kept.iter().all(is_safe)).then(|| kept.join(" "))
 }
 
-/// Keeps the value from the more reliable source. Ties are broken alphabetically, so that input order does not matter.
+/// Keeps the value from the more reliable source. Ties are broken alphabetically, so that input
+/// order does not matter.
 fn take_better<T: Ord>(known: &mut Option<(OptionSource, T)>, new: (OptionSource, T)) {
     if known.as_ref().is_none_or(|known| new < *known) {
         *known = Some(new);
@@ -246,14 +288,19 @@ mod tests {
 
     fn asked(commands: &[(&str, OptionSource)]) -> ConnectionOptions {
         let mut asked = ConnectionOptions::default();
-        commands.iter().for_each(|(command, way)| asked.take_command(&Untrusted::from(*command), *way));
+        commands
+            .iter()
+            .for_each(|(command, way)| asked.take_command(&Untrusted::from(*command), *way));
         asked
     }
 
     #[test]
     fn options_that_got_an_answer_are_preferred() {
         let asked = asked(&[
-            ("etcdctl --endpoints=https://10.0.0.2:2379 --cacert=/old/ca.crt member list", OptionSource::Tried),
+            (
+                "etcdctl --endpoints=https://10.0.0.2:2379 --cacert=/old/ca.crt member list",
+                OptionSource::Tried,
+            ),
             (
                 "sudo ETCDCTL_API=3 /opt/etcdctl --endpoints https://10.0.0.1:2379 --cacert /pki/ca.crt --cert=/pki/a.crt --key=/pki/a.key member list | cat",
                 OptionSource::Answered,
@@ -266,9 +313,10 @@ mod tests {
 
     #[test]
     fn container_commands_lose_terminal_flags_and_subcommand() {
-        let container_command_of = |command| asked(&[(command, OptionSource::Tried)]).container_command().map(str::to_owned);
-        let typed =
-            "kubectl exec -it -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert /ca.crt alarm disarm";
+        let container_command_of = |command| {
+            asked(&[(command, OptionSource::Tried)]).container_command().map(str::to_owned)
+        };
+        let typed = "kubectl exec -it -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert /ca.crt alarm disarm";
         let kept = "kubectl exec -n db etcd-0 -c etcd -- etcdctl --endpoints=https://localhost:2379 --cacert=/ca.crt";
         assert_eq!(container_command_of(typed).as_deref(), Some(kept));
         assert_eq!(
@@ -287,10 +335,25 @@ mod tests {
             commands.iter().for_each(|command| asked.take_program(&Untrusted::from(*command)));
             asked.folders().collect::<Vec<_>>().join(" ")
         };
-        assert_eq!(folders(&["ETCDCTL_API=3 /opt/etcd-v3.5.16/etcdctl member list", "etcdctl version"]), "/opt/etcd-v3.5.16");
-        assert_eq!(folders(&["etcdctl version", "/usr/local/bin/etcdctl version", "./etcdctl version", "~/etcdctl version"]), "");
         assert_eq!(
-            folders(&["docker exec etcd /opt/etcd/etcdctl version", "ls /opt/etcd", "'/opt/$(reboot)/etcdctl' version"]),
+            folders(&["ETCDCTL_API=3 /opt/etcd-v3.5.16/etcdctl member list", "etcdctl version"]),
+            "/opt/etcd-v3.5.16"
+        );
+        assert_eq!(
+            folders(&[
+                "etcdctl version",
+                "/usr/local/bin/etcdctl version",
+                "./etcdctl version",
+                "~/etcdctl version"
+            ]),
+            ""
+        );
+        assert_eq!(
+            folders(&[
+                "docker exec etcd /opt/etcd/etcdctl version",
+                "ls /opt/etcd",
+                "'/opt/$(reboot)/etcdctl' version"
+            ]),
             ""
         );
         assert_eq!(folders(&["/e/etcdctl", "/d/etcdctl", "/a/etcdctl", "/c/etcdctl"]), "/a /c /d");
@@ -298,10 +361,13 @@ mod tests {
 
     #[test]
     fn variables_and_api_2_flags_are_read() {
-        let by_variable = asked(&[("ETCDCTL_CACERT=/ca.pem etcdctl endpoint health", OptionSource::Tried)]);
+        let by_variable =
+            asked(&[("ETCDCTL_CACERT=/ca.pem etcdctl endpoint health", OptionSource::Tried)]);
         assert_eq!(by_variable.files(), [Some("/ca.pem"), None, None]);
-        let by_api_2 =
-            asked(&[("etcdctl --ca-file=/ca.pem --cert-file=/a.pem --key-file=/a-key.pem cluster-health", OptionSource::Tried)]);
+        let by_api_2 = asked(&[(
+            "etcdctl --ca-file=/ca.pem --cert-file=/a.pem --key-file=/a-key.pem cluster-health",
+            OptionSource::Tried,
+        )]);
         assert_eq!(by_api_2.files(), [Some("/ca.pem"), Some("/a.pem"), Some("/a-key.pem")]);
     }
 
@@ -310,7 +376,10 @@ mod tests {
         let mut secure = ConnectionOptions::default();
         let line = "etcd --advertise-client-urls=https://10.0.0.1:2379 --trusted-ca-file=/ca --cert-file=/crt --key-file=/key";
         secure.take_flags(&etcd_flags(line).unwrap());
-        assert_eq!((secure.files()[2], secure.endpoints()), (Some("/key"), Some("https://10.0.0.1:2379")));
+        assert_eq!(
+            (secure.files()[2], secure.endpoints()),
+            (Some("/key"), Some("https://10.0.0.1:2379"))
+        );
         let mut plain = ConnectionOptions::default();
         let line = "etcd --advertise-client-urls=http://10.0.0.1:2379 --listen-client-urls=http://0.0.0.0:2379";
         plain.take_flags(&etcd_flags(line).unwrap());
@@ -323,7 +392,10 @@ mod tests {
             ("etcdctl --endpoints=http://127.0.0.1:2379 x", OptionSource::Tried),
             ("etcdctl --endpoints=http://MEMBERS x", OptionSource::Tried),
         ]);
-        assert_eq!(asked.endpoints.as_ref().map(|(_, urls)| &**urls), Some("http://127.0.0.1:2379"));
+        assert_eq!(
+            asked.endpoints.as_ref().map(|(_, urls)| &**urls),
+            Some("http://127.0.0.1:2379")
+        );
         let line = "etcd --advertise-client-urls=https://10.0.0.1:2379 --trusted-ca-file=/ca --cert-file=/crt --key-file=/key";
         asked.take_flags(&etcd_flags(line).unwrap());
         assert_eq!(asked.endpoints(), Some("https://10.0.0.1:2379"));
@@ -332,8 +404,14 @@ mod tests {
     #[test]
     fn shell_unsafe_values_are_dropped() {
         let asked = asked(&[
-            ("etcdctl '--cacert=/a;reboot' '--endpoints=http://$(reboot)' member list", OptionSource::Answered),
-            ("etcdctl --endpoints=http://root:secret@10.0.0.1:2379 member list", OptionSource::Answered),
+            (
+                "etcdctl '--cacert=/a;reboot' '--endpoints=http://$(reboot)' member list",
+                OptionSource::Answered,
+            ),
+            (
+                "etcdctl --endpoints=http://root:secret@10.0.0.1:2379 member list",
+                OptionSource::Answered,
+            ),
         ]);
         assert_eq!((asked.files(), asked.endpoints()), ([None; 3], None));
     }

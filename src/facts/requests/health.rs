@@ -41,16 +41,26 @@ pub struct HealthAnswer {
 }
 
 impl HealthAnswer {
-    /// Whether the connection was refused: the process is not running, or a firewall rejects with a reset.
+    /// Whether the connection was refused: the process is not running, or a firewall rejects with a
+    /// reset.
     pub fn is_refused(&self) -> bool {
-        self.error.as_ref().is_some_and(|e| e.raw().contains("refused") || e.raw().contains("Couldn't connect"))
+        self.error
+            .as_ref()
+            .is_some_and(|e| e.raw().contains("refused") || e.raw().contains("Couldn't connect"))
     }
 
-    /// Returns the port if a host name resolved to loopback and the connection was refused. This points to name resolution on the querying host, although a member's own name may resolve that way.
+    /// Returns the port if a host name resolved to loopback and the connection was refused. This
+    /// points to name resolution on the querying host, although a member's own name may resolve
+    /// that way.
     pub fn refused_loopback_port(&self) -> Option<&str> {
         const HOME: &[&str] = &["dial tcp [::1]:", "dial tcp 127.0.0.1:"];
         let error = self.error.as_ref().filter(|_| self.is_refused())?.raw();
-        let port = HOME.iter().find_map(|home| error.split_once(home))?.1.split(|c: char| !c.is_ascii_digit()).next()?;
+        let port = HOME
+            .iter()
+            .find_map(|home| error.split_once(home))?
+            .1
+            .split(|c: char| !c.is_ascii_digit())
+            .next()?;
         let asked = self.quote.excerpt().raw().split_once("://")?.1.split([' ', '/']).next()?;
         let asked = host_of(asked.trim_end_matches(':'));
         (!asked.is_empty() && !is_local(asked)).then_some(port)
@@ -70,12 +80,17 @@ impl HealthAnswer {
             "tls: ",
             "permission denied",
         ];
-        self.health == Health::Healthy || self.error.as_ref().is_some_and(|e| BY_ETCD.iter().any(|words| e.raw().contains(words)))
+        self.health == Health::Healthy
+            || self
+                .error
+                .as_ref()
+                .is_some_and(|e| BY_ETCD.iter().any(|words| e.raw().contains(words)))
     }
 
     /// Whether this is a healthy answer from `/health`, which only performs a read.
     pub fn is_mere_read(&self) -> bool {
-        self.health == Health::Healthy && self.quote.excerpt().raw().trim_start().starts_with("{\"health\"")
+        self.health == Health::Healthy
+            && self.quote.excerpt().raw().trim_start().starts_with("{\"health\"")
     }
 
     /// Whether the member answered that it knows no leader.
@@ -95,22 +110,30 @@ impl Facts {
         self.answers_of(at).find(|answer| answer.health == Health::Healthy)
     }
 
-    /// Returns the line showing that a member serves plaintext at the address that was queried with TLS.
+    /// Returns the line showing that a member serves plaintext at the address that was queried with
+    /// TLS.
     pub fn serves_plainly(&self, asked: &HealthAnswer) -> Option<&Quote> {
         let (_, asked_at) = asked.quote.excerpt().raw().split_once("https://")?;
         let asked_at = asked_at.split(|c: char| c.is_whitespace() || "/,;\"".contains(c)).next()?;
         let (_, port) = asked_at.rsplit_once(':')?;
         let is_it = |word: &str| {
             let is_at = |host: &str| {
-                host == host_of(asked_at) || matches!(host, "0.0.0.0" | "::") || is_local(host) && is_local(asked_at)
+                host == host_of(asked_at)
+                    || matches!(host, "0.0.0.0" | "::")
+                    || is_local(host) && is_local(asked_at)
             };
             word.rsplit_once(':').is_some_and(|(_, own)| own == port) && is_at(host_of(word))
         };
-        let own = self.sightings(msg::SERVING_INSECURE).filter(|(log, _)| log.member == Some(asked.member));
+        let own = self
+            .sightings(msg::SERVING_INSECURE)
+            .filter(|(log, _)| log.member == Some(asked.member));
         let present = own.flat_map(|(log, serving)| {
-            let starts = log.log.sightings().filter(|s| s.message.class == Class::Start).map(|s| &s.last);
+            let starts =
+                log.log.sightings().filter(|s| s.message.class == Class::Start).map(|s| &s.last);
             let start = Mark::latest(starts);
-            [&serving.first, &serving.last].into_iter().filter(move |mark| !start.is_some_and(|start| mark.is_before(start)))
+            [&serving.first, &serving.last]
+                .into_iter()
+                .filter(move |mark| !start.is_some_and(|start| mark.is_before(start)))
         });
         let mut lines = present.map(|mark| &mark.quote);
         lines.find(|line| line.excerpt().raw().split([' ', ',', '"']).any(is_it))
@@ -118,7 +141,9 @@ impl Facts {
 
     /// Whether any member gave a healthy answer or reported that it has a leader.
     pub fn is_served(&self) -> bool {
-        let leads = |measured: &SampledMetrics| measured.gauge(Metric::HasLeader).is_some_and(|leader| leader > 0.0);
+        let leads = |measured: &SampledMetrics| {
+            measured.gauge(Metric::HasLeader).is_some_and(|leader| leader > 0.0)
+        };
         self.health.iter().any(|answer| answer.health == Health::Healthy)
             || self.statuses.iter().any(|(_, status)| status.value.has_leader == Some(true))
             || self.measured.iter().any(leads)
@@ -126,25 +151,33 @@ impl Facts {
 
     /// Whether a health check committed a proposal, which proves that a quorum exists.
     pub fn has_committed(&self) -> bool {
-        let commits = |answer: &HealthAnswer| answer.quote.excerpt().raw().contains("successfully committed proposal");
+        let commits = |answer: &HealthAnswer| {
+            answer.quote.excerpt().raw().contains("successfully committed proposal")
+        };
         self.health.iter().any(|answer| answer.health == Health::Healthy && commits(answer))
     }
 
-    /// Whether any query to a member produced a result, so that the evidence is more than log lines.
+    /// Whether any query to a member produced a result, so that the evidence is more than log
+    /// lines.
     pub fn has_answers(&self) -> bool {
         !self.health.is_empty() || !self.statuses.is_empty() || self.asked_without_certs.is_some()
     }
 
     /// A healthy answer of every voting member, if all gave one.
     pub fn all_healthy(&self) -> Option<Vec<&HealthAnswer>> {
-        let is_voter = |at: &MemberIndex| !self.member(*at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
+        let is_voter = |at: &MemberIndex| {
+            !self.member(*at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value)
+        };
         // A learner answers no linearizable read, so it is never "healthy" when asked.
-        let answers: Option<Vec<_>> = self.expected().filter(is_voter).map(|at| self.healthy_answer(at)).collect();
+        let answers: Option<Vec<_>> =
+            self.expected().filter(is_voter).map(|at| self.healthy_answer(at)).collect();
         answers.filter(|answers| !answers.is_empty())
     }
 
-    /// Whether every voter answered healthy and no voters can be missing. Two queried endpoints could be two of five.
+    /// Whether every voter answered healthy and no voters can be missing. Two queried endpoints
+    /// could be two of five.
     pub fn is_all_healthy(&self) -> bool {
-        self.all_healthy().is_some() && !(self.is_membership_inferred && self.expected().count() < 3)
+        self.all_healthy().is_some()
+            && !(self.is_membership_inferred && self.expected().count() < 3)
     }
 }

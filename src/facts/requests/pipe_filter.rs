@@ -1,12 +1,27 @@
 //! Detects pipes and redirections that may hide part of a command's output.
 
 /// Programs that filter their input. `sort`, `cat`, `tee`, `column` and `jq .` hide nothing.
-const FILTERS: &[&str] =
-    &["grep", "egrep", "fgrep", "zgrep", "rg", "awk", "gawk", "sed", "head", "tail", "cut", "wc", "findstr", "Select-String"];
+const FILTERS: &[&str] = &[
+    "grep",
+    "egrep",
+    "fgrep",
+    "zgrep",
+    "rg",
+    "awk",
+    "gawk",
+    "sed",
+    "head",
+    "tail",
+    "cut",
+    "wc",
+    "findstr",
+    "Select-String",
+];
 
 /// Whether part of the command's output or errors may be hidden.
 pub(in crate::facts) fn may_hide_output(command: &str) -> bool {
-    let first_of = |part: &str| part.split_whitespace().find(|word| *word != "sudo").map(str::to_owned);
+    let first_of =
+        |part: &str| part.split_whitespace().find(|word| *word != "sudo").map(str::to_owned);
     let is_filtered = command
         .split('|')
         .skip(1)
@@ -35,7 +50,11 @@ mod tests {
         ] {
             assert!(may_hide_output(command), "{command}");
         }
-        for command in ["etcdctl alarm list", "etcdctl member list -w json | jq .", "etcdctl alarm list 2>&1 | tee -a x | sort"] {
+        for command in [
+            "etcdctl alarm list",
+            "etcdctl member list -w json | jq .",
+            "etcdctl alarm list 2>&1 | tee -a x | sort",
+        ] {
             assert!(!may_hide_output(command), "{command}");
         }
     }

@@ -1,4 +1,5 @@
-//! Detects requests to the wrong port or URL of a host on which etcd listens. Their failure shows nothing about the member.
+//! Detects requests to the wrong port or URL of a host on which etcd listens. Their failure shows
+//! nothing about the member.
 
 use std::collections::BTreeSet;
 
@@ -40,7 +41,8 @@ pub struct WrongUrl {
 }
 
 impl WrongUrl {
-    /// Whether a failed request from host `by` went to this URL's host name and, if given, its port.
+    /// Whether a failed request from host `by` went to this URL's host name and, if given, its
+    /// port.
     pub fn matches(&self, by: Option<&Untrusted>, (host, port): (&str, Option<u16>)) -> bool {
         let (name, at) = host_port(self.asked.raw()).unwrap_or_default();
         by == Some(&self.host) && name == host && port.is_none_or(|port| port == at)
@@ -63,16 +65,30 @@ pub(in crate::facts) fn wrong_urls(texts: &[Text]) -> Vec<WrongUrl> {
 
 fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
     let own = || parts(texts).filter(|(of, _)| *of == Some(host)).map(|(_, passage)| passage);
-    let flags = || own().flat_map(|passage| passage.flags.iter().chain(&passage.ps.etcd)).map(|quoted| &quoted.value);
-    let listens = || flags().filter_map(|flags| flags.value("listen-client-urls")).flat_map(|urls| urls.raw().split(','));
+    let flags = || {
+        own()
+            .flat_map(|passage| passage.flags.iter().chain(&passage.ps.etcd))
+            .map(|quoted| &quoted.value)
+    };
+    let listens = || {
+        flags()
+            .filter_map(|flags| flags.value("listen-client-urls"))
+            .flat_map(|urls| urls.raw().split(','))
+    };
     // The URL goes into a command in the report, so it must not contain shell metacharacters.
-    let is_plain_text = |url: &str| url.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/.-".contains(&byte));
-    let Some(serves) = listens().map(str::trim).find(|url| host_port(url).is_some() && is_plain_text(url)) else {
+    let is_plain_text =
+        |url: &str| url.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/.-".contains(&byte));
+    let Some(serves) =
+        listens().map(str::trim).find(|url| host_port(url).is_some() && is_plain_text(url))
+    else {
         return Vec::new();
     };
     // curl exits with 6 if a name does not resolve. For a member's name that is a real fault.
-    let is_members =
-        |name: &str| parts(texts).flat_map(|(_, passage)| advertised_urls(passage)).any(|url| host_of(address_of(url)) == name);
+    let is_members = |name: &str| {
+        parts(texts)
+            .flat_map(|(_, passage)| advertised_urls(passage))
+            .any(|url| host_of(address_of(url)) == name)
+    };
     let is_unknown = |name: &str| {
         let is_it = |body: &Body| matches!(body, Body::Curl { code: 6, host: Some(host), .. } if host.raw() == name);
         own().flat_map(|passage| &passage.http).any(|body| is_it(&body.value)) && !is_members(name)
@@ -82,22 +98,30 @@ fn on_host_by_url(texts: &[Text], host: &str) -> Vec<WrongUrl> {
         at_port().next().is_some() && at_port().all(|url| url.trim().starts_with("http://"))
     };
     let is_wrong = |url: &str| {
-        host_port(url)
-            .is_some_and(|(name, port)| is_unknown(name) || url.starts_with("https://") && is_local(name) && is_plain(port))
+        host_port(url).is_some_and(|(name, port)| {
+            is_unknown(name) || url.starts_with("https://") && is_local(name) && is_plain(port)
+        })
     };
-    let asked = own().flat_map(|passage| &passage.answers).filter_map(|answer| match &answer.value {
-        Answer::EndpointHealth { endpoint, healthy: false, .. } | Answer::StatusFailed { endpoint, .. } => Some(endpoint),
-        _ => None,
-    });
+    let asked =
+        own().flat_map(|passage| &passage.answers).filter_map(|answer| match &answer.value {
+            Answer::EndpointHealth { endpoint, healthy: false, .. }
+            | Answer::StatusFailed { endpoint, .. } => Some(endpoint),
+            _ => None,
+        });
     let asked: BTreeSet<&Untrusted> = asked.filter(|endpoint| is_wrong(endpoint.raw())).collect();
-    let wrong = |asked: &Untrusted| WrongUrl { host: host.into(), asked: asked.clone(), serves: serves.into() };
+    let wrong = |asked: &Untrusted| WrongUrl {
+        host: host.into(),
+        asked: asked.clone(),
+        serves: serves.into(),
+    };
     asked.into_iter().map(wrong).collect()
 }
 
 /// A text with its path and its node.
 type Text = (String, Option<String>, Box<Extract>);
 
-/// Finds wrongly queried ports. A client port configured for any member is never wrong: that member may be down next to an etcd of another cluster.
+/// Finds wrongly queried ports. A client port configured for any member is never wrong: that member
+/// may be down next to an etcd of another cluster.
 pub(in crate::facts) fn wrong_ports(texts: &[Text]) -> Vec<WrongPort> {
     let listens = |(_, passage): &(Option<&str>, &Passage)| listeners(passage).any(is_etcd);
     let hosts: BTreeSet<&str> = parts(texts).filter(listens).filter_map(|(host, _)| host).collect();
@@ -105,7 +129,8 @@ pub(in crate::facts) fn wrong_ports(texts: &[Text]) -> Vec<WrongPort> {
         return Vec::new();
     }
     let extracts = || texts.iter().map(|(.., extract)| &**extract);
-    let mut known_ports: BTreeSet<u16> = extracts().flat_map(|extract| &extract.passages).flat_map(configured_ports).collect();
+    let mut known_ports: BTreeSet<u16> =
+        extracts().flat_map(|extract| &extract.passages).flat_map(configured_ports).collect();
     known_ports.extend(extracts().flat_map(logged_ports).chain([CLIENT_PORT]));
     hosts.into_iter().flat_map(|host| on_host(texts, host, &known_ports)).collect()
 }
@@ -113,7 +138,9 @@ pub(in crate::facts) fn wrong_ports(texts: &[Text]) -> Vec<WrongPort> {
 /// All passages with their hosts.
 fn parts(texts: &[Text]) -> impl Iterator<Item = (Option<&str>, &Passage)> {
     texts.iter().flat_map(|(_, node, extract)| {
-        extract.passages.iter().map(move |passage| (passage.host.as_ref().map(Untrusted::raw).or(node.as_deref()), passage))
+        extract.passages.iter().map(move |passage| {
+            (passage.host.as_ref().map(Untrusted::raw).or(node.as_deref()), passage)
+        })
     })
 }
 
@@ -131,13 +158,18 @@ fn is_etcd(listener: &Listener) -> bool {
 fn on_host(texts: &[Text], host: &str, known_ports: &BTreeSet<u16>) -> Vec<WrongPort> {
     let own = || parts(texts).filter(|(of, _)| *of == Some(host)).map(|(_, passage)| passage);
     let listeners: Vec<&Listener> = own().flat_map(listeners).collect();
-    let Some(serving) = listeners.iter().find(|it| is_etcd(it) && known_ports.contains(&it.port)) else {
+    let Some(serving) = listeners.iter().find(|it| is_etcd(it) && known_ports.contains(&it.port))
+    else {
         return Vec::new();
     };
-    let is_here =
-        |asked: &str| is_local(asked) || listeners.iter().any(|it| host_of(address_of(it.address.raw())) == host_of(asked));
-    let is_wrong = |port: u16| !known_ports.contains(&port) && listeners.iter().all(|it| it.port != port);
-    let asked = own().flat_map(failed_addresses).filter(|(asked, port)| is_here(asked) && is_wrong(*port));
+    let is_here = |asked: &str| {
+        is_local(asked)
+            || listeners.iter().any(|it| host_of(address_of(it.address.raw())) == host_of(asked))
+    };
+    let is_wrong =
+        |port: u16| !known_ports.contains(&port) && listeners.iter().all(|it| it.port != port);
+    let asked =
+        own().flat_map(failed_addresses).filter(|(asked, port)| is_here(asked) && is_wrong(*port));
     let ports: BTreeSet<u16> = asked.map(|(_, port)| port).collect();
     let wrong = |asked| WrongPort { host: host.into(), asked, serves: serving.port };
     ports.into_iter().map(wrong).collect()
@@ -148,13 +180,15 @@ fn configured_ports(passage: &Passage) -> Vec<u16> {
     let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|quoted| &quoted.value);
     let listens = flags.filter_map(|flags| flags.value("listen-client-urls")).map(Untrusted::raw);
     let set_up = passage.setups.iter().filter_map(|setup| setup.value("listen-client-urls"));
-    let urls = listens.chain(set_up).flat_map(|urls| urls.split(',')).chain(advertised_urls(passage));
+    let urls =
+        listens.chain(set_up).flat_map(|urls| urls.split(',')).chain(advertised_urls(passage));
     urls.filter_map(|url| host_port(url.trim())).map(|(_, port)| port).collect()
 }
 
 /// Yields the advertised client URLs.
 fn advertised_urls(passage: &Passage) -> impl Iterator<Item = &str> {
-    let flags = passage.flags.iter().chain(&passage.ps.etcd).map(|quoted| &quoted.value.client_urls);
+    let flags =
+        passage.flags.iter().chain(&passage.ps.etcd).map(|quoted| &quoted.value.client_urls);
     let lists = passage.answers.iter().filter_map(|answer| match &answer.value {
         Answer::Member { client_urls, .. } => Some(client_urls),
         _ => None,
@@ -162,24 +196,30 @@ fn advertised_urls(passage: &Passage) -> impl Iterator<Item = &str> {
     flags.chain(lists).flatten().map(Untrusted::raw)
 }
 
-/// Returns the client ports logged by etcd up to 3.4: `advertise client URLs = http://10.0.0.1:2379`.
+/// Returns the client ports logged by etcd up to 3.4:
+/// `advertise client URLs = http://10.0.0.1:2379`.
 fn logged_ports(extract: &Extract) -> Vec<u16> {
     let sightings = extract.logbook.logs().flat_map(|(_, log)| log.sightings());
-    let lines = sightings.filter(|sighting| sighting.message.id == msg::IDENTITY_ADVERTISE_CLIENT_URLS);
-    let urls = lines.flat_map(|sighting| sighting.last.quote.excerpt().raw().split([' ', ',', '=']));
+    let lines =
+        sightings.filter(|sighting| sighting.message.id == msg::IDENTITY_ADVERTISE_CLIENT_URLS);
+    let urls =
+        lines.flat_map(|sighting| sighting.last.quote.excerpt().raw().split([' ', ',', '=']));
     urls.filter_map(host_port).map(|(_, port)| port).collect()
 }
 
 /// Hosts and ports that gave no good answer.
 fn failed_addresses(passage: &Passage) -> Vec<(String, u16)> {
     let of_etcdctl = passage.answers.iter().filter_map(|answer| match &answer.value {
-        Answer::EndpointHealth { endpoint, healthy: false, .. } | Answer::StatusFailed { endpoint, .. } => {
+        Answer::EndpointHealth { endpoint, healthy: false, .. }
+        | Answer::StatusFailed { endpoint, .. } => {
             host_port(endpoint.raw()).map(|(host, port)| (host.to_owned(), port))
         }
         _ => None,
     });
     let of_curl = passage.http.iter().filter_map(|body| match &body.value {
-        Body::Curl { host: Some(host), port: Some(port), .. } => Some((host.raw().to_owned(), *port)),
+        Body::Curl { host: Some(host), port: Some(port), .. } => {
+            Some((host.raw().to_owned(), *port))
+        }
         _ => None,
     });
     of_etcdctl.chain(of_curl).collect()

@@ -1,4 +1,5 @@
-//! Determines why a database is full: uncompacted revisions, or live data that defragmentation cannot free.
+//! Determines why a database is full: uncompacted revisions, or live data that defragmentation
+//! cannot free.
 
 use crate::{catalog::msg, facts::Facts};
 
@@ -12,16 +13,23 @@ impl Facts {
         revisions.peek().is_some() && revisions.all(|revision| revision <= 0)
     }
 
-    /// Whether the last defragmentation freed hardly anything, or had hardly anything to free, by the sizes that etcd logs from 3.4 on.
+    /// Whether the last defragmentation freed hardly anything, or had hardly anything to free, by
+    /// the sizes that etcd logs from 3.4 on.
     pub fn was_defragmented_in_vain(&self) -> bool {
-        let lines =
-            |id| self.sightings(id).flat_map(|(_, seen)| [&seen.last, &seen.first]).map(|mark| mark.quote.excerpt().raw());
-        let freed = || {
-            lines(msg::DB_DEFRAG_FINISHED)
-                .find_map(|line| Some(-size(line, "-diff")? < size(line, "")? * (1.0 - HIGH_IN_USE_RATIO)))
+        let lines = |id| {
+            self.sightings(id)
+                .flat_map(|(_, seen)| [&seen.last, &seen.first])
+                .map(|mark| mark.quote.excerpt().raw())
         };
-        let had =
-            || lines(msg::DB_DEFRAG_STARTED).find_map(|line| Some(size(line, "-in-use")? > size(line, "")? * HIGH_IN_USE_RATIO));
+        let freed = || {
+            lines(msg::DB_DEFRAG_FINISHED).find_map(|line| {
+                Some(-size(line, "-diff")? < size(line, "")? * (1.0 - HIGH_IN_USE_RATIO))
+            })
+        };
+        let had = || {
+            lines(msg::DB_DEFRAG_STARTED)
+                .find_map(|line| Some(size(line, "-in-use")? > size(line, "")? * HIGH_IN_USE_RATIO))
+        };
         freed().or_else(had).unwrap_or_default()
     }
 }
@@ -42,5 +50,8 @@ fn size(line: &str, suffix: &str) -> Option<f64> {
 #[test]
 fn sizes_of_a_defragmentation_are_read() {
     let line = r#"{"msg":"finished defragmenting directory","current-db-size-bytes-diff":-14671872,"current-db-size-bytes":696320,"current-db-size-in-use-bytes":68"#;
-    assert_eq!((size(line, "-diff"), size(line, ""), size(line, "-in-use")), (Some(-14_671_872.0), Some(696_320.0), None));
+    assert_eq!(
+        (size(line, "-diff"), size(line, ""), size(line, "-in-use")),
+        (Some(-14_671_872.0), Some(696_320.0), None)
+    );
 }

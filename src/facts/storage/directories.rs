@@ -6,10 +6,17 @@ use crate::{bundle::Quote, facts::Facts, parse::host::listing::Listing, text::Un
 const DEFAULT_MAX_WALS: usize = 5;
 
 impl Facts {
-    /// Returns a listing of the host with purged WAL files but no snapshot; etcd only purges files that a snapshot covers. Fewer files than a purge keeps mean that they were deleted by hand instead.
+    /// Returns a listing of the host with purged WAL files but no snapshot; etcd only purges files
+    /// that a snapshot covers. Fewer files than a purge keeps mean that they were deleted by hand
+    /// instead.
     pub fn lacks_snapshots(&self, host: &Untrusted) -> Option<&Quote> {
-        let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).map(|(_, listing)| listing);
-        let without = of_host.filter(|listing| listing.snap_folder.is_some() && !listing.has_snap());
+        let of_host = self
+            .listings
+            .iter()
+            .filter(|(of, _)| of.as_ref() == Some(host))
+            .map(|(_, listing)| listing);
+        let without =
+            of_host.filter(|listing| listing.snap_folder.is_some() && !listing.has_snap());
         without
             .filter(|listing| listing.wals() >= self.max_wals.unwrap_or(DEFAULT_MAX_WALS))
             .filter_map(Listing::first_wal)
@@ -22,11 +29,17 @@ impl Facts {
         self.listings.iter().any(|(of, listing)| of.as_ref() == Some(host) && listing.wals() > 0)
     }
 
-    /// Returns a listing of the host whose first WAL file is missing, although no snapshot covers it and too few files remain for a purge.
+    /// Returns a listing of the host whose first WAL file is missing, although no snapshot covers
+    /// it and too few files remain for a purge.
     pub fn lacks_first_wal(&self, host: &Untrusted) -> Option<&Quote> {
-        let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).map(|(_, listing)| listing);
+        let of_host = self
+            .listings
+            .iter()
+            .filter(|(of, _)| of.as_ref() == Some(host))
+            .map(|(_, listing)| listing);
         let is_whole = |listing: &&Listing| listing.snap_folder.is_some() && !listing.has_snap();
-        let is_few = |listing: &&Listing| listing.wals() < self.max_wals.unwrap_or(DEFAULT_MAX_WALS);
+        let is_few =
+            |listing: &&Listing| listing.wals() < self.max_wals.unwrap_or(DEFAULT_MAX_WALS);
         of_host
             .filter(is_whole)
             .filter(is_few)
@@ -37,28 +50,40 @@ impl Facts {
 
     /// Returns a listing of the host with a gap in the sequence of WAL files.
     pub fn lacks_wal(&self, host: &Untrusted) -> Option<&Quote> {
-        self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).find_map(|(_, listing)| listing.first_wal_after_gap())
+        self.listings
+            .iter()
+            .filter(|(of, _)| of.as_ref() == Some(host))
+            .find_map(|(_, listing)| listing.first_wal_after_gap())
     }
 
-    /// Returns the average entry size in bytes, estimated from a listing of WAL files, if it is large.
+    /// Returns the average entry size in bytes, estimated from a listing of WAL files, if it is
+    /// large.
     pub fn large_entries(&self) -> Option<(u64, &Quote)> {
         /// The size at which etcd starts a new WAL file (`SegmentSizeBytes`, since 2.2).
         const WAL_SEGMENT_BYTES: u64 = 64_000_000;
         /// The threshold for a large entry. A typical Kubernetes object has a few kilobytes.
         const LARGE_ENTRY_BYTES: u64 = 32_000;
         let entries = self.listings.iter().filter_map(|(_, listing)| listing.entries_per_wal());
-        entries.map(|(entries, quote)| (WAL_SEGMENT_BYTES / entries.max(1), quote)).find(|(size, _)| *size >= LARGE_ENTRY_BYTES)
+        entries
+            .map(|(entries, quote)| (WAL_SEGMENT_BYTES / entries.max(1), quote))
+            .find(|(size, _)| *size >= LARGE_ENTRY_BYTES)
     }
 
     /// Returns a listing of the host whose WAL directory was emptied.
     pub fn has_emptied_wal(&self, host: &Untrusted) -> Option<&Quote> {
-        self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host)).find_map(|(_, listing)| listing.emptied_wal())
+        self.listings
+            .iter()
+            .filter(|(of, _)| of.as_ref() == Some(host))
+            .find_map(|(_, listing)| listing.emptied_wal())
     }
 
-    /// Returns a listing in which every snapshot is marked broken and the WAL no longer starts at the first entry. The listing is from `host` or from an unknown host.
+    /// Returns a listing in which every snapshot is marked broken and the WAL no longer starts at
+    /// the first entry. The listing is from `host` or from an unknown host.
     pub fn has_only_broken_snapshots(&self, host: Option<&Untrusted>) -> Option<&Quote> {
-        let matches_host = |of: &Option<Untrusted>| of.is_none() || host.is_none() || of.as_ref() == host;
-        let listings = self.listings.iter().filter(|(of, _)| matches_host(of)).map(|(_, listing)| listing);
+        let matches_host =
+            |of: &Option<Untrusted>| of.is_none() || host.is_none() || of.as_ref() == host;
+        let listings =
+            self.listings.iter().filter(|(of, _)| matches_host(of)).map(|(_, listing)| listing);
         let purged = |listing: &&Listing| listing.first_wal().is_none_or(|(index, _)| index > 0);
         listings.filter(purged).find_map(Listing::all_snaps_broken)
     }

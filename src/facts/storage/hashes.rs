@@ -1,4 +1,5 @@
-//! Hashes of the members' key spaces. Etcdctl's plain forms print them without the revision they were taken at, up to 3.5.
+//! Hashes of the members' key spaces. Etcdctl's plain forms print them without the revision they
+//! were taken at, up to 3.5.
 
 use std::collections::BTreeMap;
 
@@ -26,58 +27,79 @@ pub struct HashOutlier<'a> {
     pub member: MemberIndex,
     /// The hashes of all members, in query order.
     pub hashes: Vec<&'a BareHash>,
-    /// Whether a concurrent write is ruled out: the members queried before and after agree, or this member differed twice.
+    /// Whether a concurrent write is ruled out: the members queried before and after agree, or this
+    /// member differed twice.
     pub is_sure: bool,
 }
 
 impl Facts {
     /// Returns groups of hashes with the same revision and compact revision, newest first.
     ///
-    /// If revisions are inexact and vary because of writes, a hash only counts if its member returned it twice. A group in which one member returned two different hashes is dropped. After a cluster id mismatch, hashes are only compared within each cluster.
+    /// If revisions are inexact and vary because of writes, a hash only counts if its member
+    /// returned it twice. A group in which one member returned two different hashes is dropped.
+    /// After a cluster id mismatch, hashes are only compared within each cluster.
     pub fn comparable_hashes(&self) -> Vec<Vec<&KeyspaceHash>> {
         let is_split = self.sightings(msg::PEER_CLUSTER_ID_MISMATCH).next().is_some();
         let mut groups = BTreeMap::<_, Vec<&KeyspaceHash>>::new();
         for hash in &self.hashes {
             let cluster = hash.cluster.filter(|_| is_split);
-            groups.entry((hash.revision, hash.is_exact, hash.compact_revision, cluster)).or_default().push(hash);
+            groups
+                .entry((hash.revision, hash.is_exact, hash.compact_revision, cluster))
+                .or_default()
+                .push(hash);
         }
         let mut vague = self.hashes.iter().filter(|hash| !hash.is_exact).map(|hash| hash.revision);
         let first = vague.next();
         let is_written = vague.any(|revision| Some(revision) != first);
-        let is_unsteady =
-            |group: &[&KeyspaceHash]| group.iter().any(|a| group.iter().any(|b| a.member == b.member && a.hash != b.hash));
+        let is_unsteady = |group: &[&KeyspaceHash]| {
+            group.iter().any(|a| group.iter().any(|b| a.member == b.member && a.hash != b.hash))
+        };
         let counts = |group: &[&KeyspaceHash], hash: &KeyspaceHash| {
-            hash.is_exact || !is_written || group.iter().filter(|same| same.member == hash.member).count() > 1
+            hash.is_exact
+                || !is_written
+                || group.iter().filter(|same| same.member == hash.member).count() > 1
         };
         let groups = groups.into_values().rev().filter(|group| !is_unsteady(group));
-        groups.map(|group| group.iter().copied().filter(|hash| counts(&group, hash)).collect()).collect()
+        groups
+            .map(|group| group.iter().copied().filter(|hash| counts(&group, hash)).collect())
+            .collect()
     }
 
     /// Two members whose key spaces differ at one revision and one compact revision.
     pub fn differing_hashes(&self) -> Option<(&KeyspaceHash, &KeyspaceHash)> {
         let differ = |a: &KeyspaceHash, b: &KeyspaceHash| a.member != b.member && a.hash != b.hash;
-        self.comparable_hashes()
-            .into_iter()
-            .find_map(|group| group.iter().copied().find_map(|a| group.iter().copied().find(|b| differ(a, b)).map(|b| (a, b))))
+        self.comparable_hashes().into_iter().find_map(|group| {
+            group
+                .iter()
+                .copied()
+                .find_map(|a| group.iter().copied().find(|b| differ(a, b)).map(|b| (a, b)))
+        })
     }
 
-    /// Returns the one member whose hash differs in the last round of answers. If all hashes differ, writes happened in between.
+    /// Returns the one member whose hash differs in the last round of answers. If all hashes
+    /// differ, writes happened in between.
     pub fn hash_outlier(&self) -> Option<HashOutlier<'_>> {
         let mut rounds: Vec<Vec<&BareHash>> = Vec::new();
         for hash in &self.bare_hashes {
             let path = |hash: &BareHash| hash.quote.citation().path().to_owned();
             // A member queried for the second time starts a new round.
-            match rounds.last_mut().filter(|round| round.iter().all(|h| h.member != hash.member && path(h) == path(hash))) {
+            match rounds.last_mut().filter(|round| {
+                round.iter().all(|h| h.member != hash.member && path(h) == path(hash))
+            }) {
                 Some(round) => round.push(hash),
                 None => rounds.push(vec![hash]),
             }
         }
-        let outliers: Vec<Option<usize>> = rounds.iter().map(|round| outlier_index(round)).collect();
+        let outliers: Vec<Option<usize>> =
+            rounds.iter().map(|round| outlier_index(round)).collect();
         let at = (*outliers.last()?)?;
         let hashes = rounds.last()?.clone();
         let member = hashes.get(at)?.member;
-        let member_of = |(round, at): (&Vec<&BareHash>, &Option<usize>)| round.get((*at)?).map(|hash| hash.member);
-        let times = rounds.iter().zip(&outliers).filter(|row| member_of(*row) == Some(member)).count();
+        let member_of = |(round, at): (&Vec<&BareHash>, &Option<usize>)| {
+            round.get((*at)?).map(|hash| hash.member)
+        };
+        let times =
+            rounds.iter().zip(&outliers).filter(|row| member_of(*row) == Some(member)).count();
         let is_between = at > 0 && at + 1 < hashes.len();
         Some(HashOutlier { member, hashes, is_sure: is_between || times > 1 })
     }

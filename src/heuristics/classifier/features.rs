@@ -24,15 +24,22 @@ use crate::{
 /// Maximum number of lines shown in a finding.
 const MAX_EVIDENCE_LINES: usize = 3;
 
-/// Maximum number of distinct lines in a report. A longer text is a log and contains the words of every cause.
+/// Maximum number of distinct lines in a report. A longer text is a log and contains the words of
+/// every cause.
 const MAX_REPORT_LINES: usize = 200;
 
 /// Maximum number of lines kept as evidence for the classifier's result.
 const MAX_INFORMATIVE_LINES: usize = 6;
 
 /// Signs of an etcd that ended, or does not start again.
-const EXIT_SIGNS: [SignId; 6] =
-    [sign::PROCESS_ENDED, sign::HOLDER_ENDED, sign::START_FAILED, sign::START_HANGS, sign::START_BREAKS_OFF, sign::ENDS_AGAIN];
+const EXIT_SIGNS: [SignId; 6] = [
+    sign::PROCESS_ENDED,
+    sign::HOLDER_ENDED,
+    sign::START_FAILED,
+    sign::START_HANGS,
+    sign::START_BREAKS_OFF,
+    sign::ENDS_AGAIN,
+];
 
 /// Words and ideas that users and programs use to report a failure.
 const COMPLAINTS: &[&str] = &[
@@ -52,7 +59,8 @@ const COMPLAINTS: &[&str] = &[
     "timeout",
 ];
 
-/// Further ideas that users use to report a problem. Actions such as renew, remove or restart do not count.
+/// Further ideas that users use to report a problem. Actions such as renew, remove or restart do
+/// not count.
 const TROUBLES: &[&str] = &[
     "<slow>",
     "<busy>",
@@ -75,7 +83,8 @@ const TROUBLES: &[&str] = &[
     "only",
 ];
 
-/// Buffers the distinct, normalized lines of a text while there are few of them. Long logs are not classified.
+/// Buffers the distinct, normalized lines of a text while there are few of them. Long logs are not
+/// classified.
 #[derive(Debug, Default)]
 pub(crate) struct ReportBuffer {
     lines: Vec<ReportLine>,
@@ -93,7 +102,8 @@ struct ReportLine {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TextFeatures {
     features: BTreeSet<FeatureId>,
-    /// The features of the user's prose. "Should we worry?" is excluded: such reports are usually harmless, but that is no evidence about this one.
+    /// The features of the user's prose. "Should we worry?" is excluded: such reports are usually
+    /// harmless, but that is no evidence about this one.
     written: BTreeSet<FeatureId>,
     /// The number of distinct lines.
     lines: usize,
@@ -110,10 +120,19 @@ struct ScoredLine {
 }
 
 impl ReportBuffer {
-    pub(crate) fn keep(&mut self, line: Line<'_>, words: impl FnOnce() -> String, is_programs: bool) {
+    pub(crate) fn keep(
+        &mut self,
+        line: Line<'_>,
+        words: impl FnOnce() -> String,
+        is_programs: bool,
+    ) {
         self.count += 1;
         if self.count <= MAX_REPORT_LINES {
-            self.lines.push(ReportLine { quote: line.quote(), words: words(), is_program_output: is_programs });
+            self.lines.push(ReportLine {
+                quote: line.quote(),
+                words: words(),
+                is_program_output: is_programs,
+            });
         } else {
             self.lines = Vec::new();
         }
@@ -129,14 +148,19 @@ impl ReportBuffer {
         self.count
     }
 
-    /// Returns the known questions that the user asks, in prose or through pasted commands and output.
+    /// Returns the known questions that the user asks, in prose or through pasted commands and
+    /// output.
     pub(crate) fn questions(&self, knowledge: &Knowledge) -> Vec<(SignId, Quote)> {
-        let own: Vec<&ReportLine> = self.lines.iter().filter(|line| !line.is_program_output).collect();
+        let own: Vec<&ReportLine> =
+            self.lines.iter().filter(|line| !line.is_program_output).collect();
         if own.is_empty() {
             return Vec::new();
         }
         let asked = knowledge.speech().questions(own.iter().map(|line| &*line.words));
-        asked.into_iter().filter_map(|(sign, at)| Some((sign, own.get(at)?.quote.clone()))).collect()
+        asked
+            .into_iter()
+            .filter_map(|(sign, at)| Some((sign, own.get(at)?.quote.clone())))
+            .collect()
     }
 
     pub(crate) fn into_features(self, knowledge: &Knowledge) -> TextFeatures {
@@ -148,11 +172,14 @@ impl ReportBuffer {
             let is_user_prose = !is_programs && is_prose(&words, knowledge);
             for sentence in sentences(&words).filter(|_| is_user_prose) {
                 let sentence_features: Vec<FeatureId> = knowledge.features(sentence).collect();
-                if !sentence.ends_with('?') || worry.is_none_or(|worry| !sentence_features.contains(&worry)) {
+                if !sentence.ends_with('?')
+                    || worry.is_none_or(|worry| !sentence_features.contains(&worry))
+                {
                     common.written.extend(sentence_features);
                 }
             }
-            let total_weight = features.iter().map(|feature| knowledge.classifier.max_weight(*feature)).sum();
+            let total_weight =
+                features.iter().map(|feature| knowledge.classifier.max_weight(*feature)).sum();
             common.informative.push(ScoredLine { quote, features, score: total_weight });
         }
         common.keep_most_informative();
@@ -160,10 +187,12 @@ impl ReportBuffer {
     }
 }
 
-/// Whether a person wrote the line. etcdctl output also contains a few function words, but next to a known pattern.
+/// Whether a person wrote the line. etcdctl output also contains a few function words, but next to
+/// a known pattern.
 fn is_prose(words: &str, knowledge: &Knowledge) -> bool {
     let sentence = knowledge.speech().sentence(words);
-    sentence.is_narrative() || (!words.is_ascii() || sentence.has(Manner::Person)) && knowledge.find(words).0.is_empty()
+    sentence.is_narrative()
+        || (!words.is_ascii() || sentence.has(Manner::Person)) && knowledge.find(words).0.is_empty()
 }
 
 impl TextFeatures {
@@ -176,7 +205,9 @@ impl TextFeatures {
     }
 
     fn keep_most_informative(&mut self) {
-        self.informative.sort_by(|a, b| b.score.total_cmp(&a.score).then_with(|| a.quote.citation().cmp(b.quote.citation())));
+        self.informative.sort_by(|a, b| {
+            b.score.total_cmp(&a.score).then_with(|| a.quote.citation().cmp(b.quote.citation()))
+        });
         self.informative.truncate(MAX_INFORMATIVE_LINES);
     }
 }
@@ -211,39 +242,68 @@ pub struct ReportFeatures<'k> {
 }
 
 impl<'k> ReportFeatures<'k> {
-    /// Extracts the features. Returns `None` for a long log, which contains the words of every cause.
-    pub fn extract(observed: &ObservedSigns, facts: &Facts, knowledge: &'k Knowledge) -> Option<Self> {
+    /// Extracts the features. Returns `None` for a long log, which contains the words of every
+    /// cause.
+    pub fn extract(
+        observed: &ObservedSigns,
+        facts: &Facts,
+        knowledge: &'k Knowledge,
+    ) -> Option<Self> {
         if observed.text_features.lines > MAX_REPORT_LINES {
             return None;
         }
-        let (mut features, mut written) = (observed.text_features.features.clone(), observed.text_features.written.clone());
-        let mut lines: Vec<_> =
-            observed.text_features.informative.iter().map(|line| (line.quote.clone(), line.features.clone())).collect();
+        let (mut features, mut written) =
+            (observed.text_features.features.clone(), observed.text_features.written.clone());
+        let mut lines: Vec<_> = observed
+            .text_features
+            .informative
+            .iter()
+            .map(|line| (line.quote.clone(), line.features.clone()))
+            .collect();
         let signs = signs(observed, facts, knowledge);
         let is_excused = signs.values().any(|state| !state.kind.why.is_empty());
-        let is_wrong = |(at, state): (&SignId, &SignState<'_>)| state.is_bad && !state.is_over || UNEXPLAINED_SIGNS.contains(at);
+        let is_wrong = |(at, state): (&SignId, &SignState<'_>)| {
+            state.is_bad && !state.is_over || UNEXPLAINED_SIGNS.contains(at)
+        };
         let is_explained = is_excused && !signs.iter().any(is_wrong);
         let is_answered = signs.values().any(|state| state.kind.is_question);
-        let is_hurt = signs
-            .values()
-            .any(|state| state.is_bad && !state.is_over && !state.sign.is_from_prose && state.sign.strength < Strength::Weak);
+        let is_hurt = signs.values().any(|state| {
+            state.is_bad
+                && !state.is_over
+                && !state.sign.is_from_prose
+                && state.sign.strength < Strength::Weak
+        });
         let is_hurt = is_hurt || signs.contains_key(&sign::OUTAGE_TOLD);
         let has = |at: SignId| signs.contains_key(&at);
         let is_curious = is_explained && has(sign::SAYS_IT_WORKS) && has(sign::ASKS_IF_HARMLESS);
         let serves = has(sign::MEMBER_SERVES) && has(sign::LEADER_THERE);
         let is_serving = serves && !signs.iter().any(is_wrong);
         let is_running = serves && !EXIT_SIGNS.iter().any(|at| has(*at));
-        let counted = [sign::MAJORITY_GONE].into_iter().chain(measured(facts).into_iter().map(|(at, _)| at));
+        let counted =
+            [sign::MAJORITY_GONE].into_iter().chain(measured(facts).into_iter().map(|(at, _)| at));
         // A composite sign is as firm as a recognized part of it.
-        let is_made = |state: &SignState<'_>| state.kind.all_of.iter().any(|part| observed.recognised.contains(part));
+        let is_made = |state: &SignState<'_>| {
+            state.kind.all_of.iter().any(|part| observed.recognised.contains(part))
+        };
         let made = signs.iter().filter(|(_, state)| is_made(state)).map(|(at, _)| *at);
-        let firm: BTreeSet<SignId> =
-            counted.chain(made).chain(observed.recognised.iter().copied()).filter(|at| signs.contains_key(at)).collect();
-        let firm = RULES.iter().filter(|rule| rule.signs.own().any(|at| firm.contains(at))).map(|rule| rule.code).collect();
+        let firm: BTreeSet<SignId> = counted
+            .chain(made)
+            .chain(observed.recognised.iter().copied())
+            .filter(|at| signs.contains_key(at))
+            .collect();
+        let firm = RULES
+            .iter()
+            .filter(|rule| rule.signs.own().any(|at| firm.contains(at)))
+            .map(|rule| rule.code)
+            .collect();
         let is_refuted = |rule: &&Rule| rule.signs.against.iter().any(|at| signs.contains_key(at));
         let refuted = RULES.iter().filter(is_refuted).map(|rule| rule.code).collect();
         for state in signs.values() {
-            let name = if state.is_over { format!("[{} over]", state.kind.name) } else { format!("[{}]", state.kind.name) };
+            let name = if state.is_over {
+                format!("[{} over]", state.kind.name)
+            } else {
+                format!("[{}]", state.kind.name)
+            };
             let Some(feature) = knowledge.classifier.feature(&name) else { continue };
             features.insert(feature);
             written.extend(Some(feature).filter(|_| state.is_bad && state.sign.is_from_prose));
@@ -278,13 +338,23 @@ impl<'k> ReportFeatures<'k> {
 
     /// Whether any line of the report mentions a failure.
     pub fn complains(&self) -> bool {
-        let is_in = |name: &&str| self.knowledge.classifier.feature(name).is_some_and(|feature| self.features.contains(&feature));
+        let is_in = |name: &&str| {
+            self.knowledge
+                .classifier
+                .feature(name)
+                .is_some_and(|feature| self.features.contains(&feature))
+        };
         COMPLAINTS.iter().any(is_in)
     }
 
     /// Whether the user's own prose mentions a problem.
     pub fn has_complaint(&self) -> bool {
-        let is_in = |name: &&str| self.knowledge.classifier.feature(name).is_some_and(|feature| self.written.contains(&feature));
+        let is_in = |name: &&str| {
+            self.knowledge
+                .classifier
+                .feature(name)
+                .is_some_and(|feature| self.written.contains(&feature))
+        };
         COMPLAINTS.iter().chain(TROUBLES).any(is_in)
     }
 
@@ -293,7 +363,8 @@ impl<'k> ReportFeatures<'k> {
         self.probabilities_for(&self.features)
     }
 
-    /// Returns the probabilities based on the user's complaint alone, ignoring the harmless lines next to it.
+    /// Returns the probabilities based on the user's complaint alone, ignoring the harmless lines
+    /// next to it.
     pub fn complaint_probabilities(&self) -> Vec<(Code, f64)> {
         self.probabilities_for(&self.written)
     }
@@ -322,9 +393,13 @@ impl<'k> ReportFeatures<'k> {
     /// Builds a finding for `code` from the lines that support it most.
     pub fn finding(&self, code: Code, facts: &Facts, words: &Words) -> Option<Finding> {
         let weight = |features: &BTreeSet<FeatureId>| -> f64 {
-            features.iter().map(|feature| self.knowledge.classifier.weight(*feature, code.as_str())).sum()
+            features
+                .iter()
+                .map(|feature| self.knowledge.classifier.weight(*feature, code.as_str()))
+                .sum()
         };
-        let mut lines: Vec<(f64, &Quote)> = self.lines.iter().map(|(quote, features)| (weight(features), quote)).collect();
+        let mut lines: Vec<(f64, &Quote)> =
+            self.lines.iter().map(|(quote, features)| (weight(features), quote)).collect();
         lines.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| a.1.citation().cmp(b.1.citation())));
         let speaking = lines.iter().filter(|(weight, _)| *weight > 0.0).take(MAX_EVIDENCE_LINES);
         // Always show at least one line, even if none has a positive weight.

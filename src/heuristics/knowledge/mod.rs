@@ -1,7 +1,8 @@
 //! The knowledge tables: which patterns indicate which signs, and which phrases users write.
 //!
-//! A further text is a row of `texts.tsv` or a message's `sign` line, which the build reads; a test reads the other tables. Both name the file and line of a
-//! mistake. What a site knows of its own is read by the same readers.
+//! A further text is a row of `texts.tsv` or a message's `sign` line, which the build reads; a test
+//! reads the other tables. Both name the file and line of a mistake. What a site knows of its own
+//! is read by the same readers.
 
 mod built_in;
 
@@ -25,7 +26,8 @@ use crate::catalog::signs::index::{Index, Texts, choose_words};
 pub struct Knowledge {
     /// Kinds of signs.
     pub kinds: Vec<Kind>,
-    /// The phrase table. Parsed on first use, because parsing would dominate the time to analyze a log.
+    /// The phrase table. Parsed on first use, because parsing would dominate the time to analyze a
+    /// log.
     speech: OnceLock<Speech>,
     /// The known bugs. Each has one sign, numbered after those in `kinds`.
     pub defects: Arc<[Defect]>,
@@ -38,7 +40,8 @@ pub struct Knowledge {
     index: Index,
 }
 
-static BUILT_IN: LazyLock<Arc<Knowledge>> = LazyLock::new(|| Arc::new(read().unwrap_or_else(|_| Knowledge::empty())));
+static BUILT_IN: LazyLock<Arc<Knowledge>> =
+    LazyLock::new(|| Arc::new(read().unwrap_or_else(|_| Knowledge::empty())));
 
 /// Loads the built-in tables.
 fn read() -> Result<Knowledge, TableError> {
@@ -77,14 +80,17 @@ impl Knowledge {
         self.speech.get_or_init(|| read_speech(&self.kinds).unwrap_or_else(|_| Speech::empty()))
     }
 
-    /// Returns a copy extended with a site-specific table. The columns determine its type: `sign`, `degree` and `text` for patterns, those of `defects.tsv` for bugs, or those of `classifier.tsv` for classifier weights.
+    /// Returns a copy extended with a site-specific table. The columns determine its type: `sign`,
+    /// `degree` and `text` for patterns, those of `defects.tsv` for bugs, or those of
+    /// `classifier.tsv` for classifier weights.
     ///
     /// # Errors
     /// Returns the line of the first invalid row.
     pub fn with(&self, file: &str, table: &str) -> Result<Self, TableError> {
         let mut known = self.clone();
         if model::is_table(table) {
-            (known.classifier, known.ideas) = (Classifier::read(file, table)?.into(), OnceLock::new());
+            (known.classifier, known.ideas) =
+                (Classifier::read(file, table)?.into(), OnceLock::new());
             return Ok(known);
         }
         if crate::catalog::defects::is_table(table) {
@@ -96,18 +102,23 @@ impl Knowledge {
         Ok(known)
     }
 
-    /// Adds bugs and their patterns without updating the index. A bug with an existing id replaces the old one.
+    /// Adds bugs and their patterns without updating the index. A bug with an existing id replaces
+    /// the old one.
     fn add_defects(&mut self, file: &str, table: &str) -> Result<(), TableError> {
         let (mut defects, mut texts) = (self.defects.to_vec(), Vec::new());
         let (first, columns) = (self.kinds.len(), table::columns(table));
         for crate::catalog::defects::DefectRow { defect, texts: defect_texts, place } in
             crate::catalog::defects::read(file, table, &columns)?
         {
-            if let Some(unknown) = defect.reported_sign.as_deref().filter(|name| self.sign(name).is_none()) {
+            if let Some(unknown) =
+                defect.reported_sign.as_deref().filter(|name| self.sign(name).is_none())
+            {
                 return Err(place.mistake(format!("no sign is called `{unknown}`")));
             }
-            let at = defects.iter().position(|known| known.id == defect.id).unwrap_or(defects.len());
-            let sign = SignId::try_from(first + at).map_err(|_| place.mistake("there are too many defects"))?;
+            let at =
+                defects.iter().position(|known| known.id == defect.id).unwrap_or(defects.len());
+            let sign = SignId::try_from(first + at)
+                .map_err(|_| place.mistake("there are too many defects"))?;
             match defects.get_mut(at) {
                 Some(known) => {
                     *known = defect;
@@ -117,7 +128,8 @@ impl Knowledge {
                 None => defects.push(defect),
             }
             for defect_text in defect_texts {
-                let degree = if defect_text.is_unique { Strength::Proves } else { Strength::Suggests };
+                let degree =
+                    if defect_text.is_unique { Strength::Proves } else { Strength::Suggests };
                 texts.push(Text::read(sign, degree, defect_text.text, place)?);
             }
         }
@@ -129,7 +141,9 @@ impl Knowledge {
 
     /// Yields the classifier features (words and ideas) of a normalized line.
     pub fn features<'a>(&'a self, line: &'a str) -> impl Iterator<Item = FeatureId> + 'a {
-        let known = self.ideas.get_or_init(|| self.ideas().map(|name| self.classifier.feature(&name)).collect());
+        let known = self
+            .ideas
+            .get_or_init(|| self.ideas().map(|name| self.classifier.feature(&name)).collect());
         let ideas = self.speech().ideas_in(line).filter_map(|at| known.get(at).copied().flatten());
         words(line).filter_map(|word| self.classifier.feature(word)).chain(ideas)
     }
@@ -164,7 +178,8 @@ impl Knowledge {
         self.texts().get(at)
     }
 
-    /// Returns the patterns in a normalized line, and whether a line that differs only in digits could match others.
+    /// Returns the patterns in a normalized line, and whether a line that differs only in digits
+    /// could match others.
     pub fn find(&self, line: &str) -> (Vec<TextId>, bool) {
         let (mut found, mut varies) = (Vec::new(), false);
         self.index.for_each_candidate(line, |at, near| {
@@ -182,12 +197,19 @@ impl Knowledge {
         (found, varies)
     }
 
-    /// Returns the patterns cut off by the end of `line`, provided they all belong to the same sign.
+    /// Returns the patterns cut off by the end of `line`, provided they all belong to the same
+    /// sign.
     pub fn truncated_matches(&self, line: &str) -> Vec<TextId> {
         let found = self.index.truncated_matches(line, self.texts());
-        let is_one = found.iter().all(|(_, text)| Some(text.sign) == found.first().map(|(_, first)| first.sign));
+        let is_one = found
+            .iter()
+            .all(|(_, text)| Some(text.sign) == found.first().map(|(_, first)| first.sign));
         if is_one {
-            found.into_iter().filter(|(_, text)| text.degree < Strength::Harmless).map(|(at, _)| at).collect()
+            found
+                .into_iter()
+                .filter(|(_, text)| text.degree < Strength::Harmless)
+                .map(|(at, _)| at)
+                .collect()
         } else {
             Vec::new()
         }

@@ -1,4 +1,5 @@
-//! Interprets the user's sentences: which ideas occur together, and whether they are stated, denied, asked or hypothetical.
+//! Interprets the user's sentences: which ideas occur together, and whether they are stated,
+//! denied, asked or hypothetical.
 
 use std::collections::BTreeMap;
 
@@ -115,7 +116,11 @@ pub struct Speech {
 }
 
 /// Reads the table.
-pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str, SignId>) -> Result<Speech, TableError> {
+pub(crate) fn read(
+    file: &'static str,
+    text: &'static str,
+    signs: &BTreeMap<&str, SignId>,
+) -> Result<Speech, TableError> {
     let all = entries(file, text).collect::<Result<Vec<_>, _>>()?;
     let mut names: BTreeMap<&str, u16> = (0..).zip(MANNERS).map(|(at, name)| (name, at)).collect();
     let mut phrases = Vec::new();
@@ -123,11 +128,17 @@ pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str
     for section in ["manners", "things", "subjects", "states"] {
         states.start = u16::try_from(names.len()).unwrap_or(u16::MAX);
         for entry in all.iter().filter(|entry| entry.section == section && !entry.key.is_empty()) {
-            let Value::Text(words) = entry.value else { return Err(entry.place.mistake("no words in quotation marks")) };
+            let Value::Text(words) = entry.value else {
+                return Err(entry.place.mistake("no words in quotation marks"));
+            };
             let next = u16::try_from(names.len()).unwrap_or(u16::MAX);
             let idea = match section {
-                "manners" => *names.get(entry.key).ok_or_else(|| entry.place.mistake("no such manner"))?,
-                _ if names.insert(entry.key, next).is_some() => return Err(entry.place.mistake("a second idea of that name")),
+                "manners" => {
+                    *names.get(entry.key).ok_or_else(|| entry.place.mistake("no such manner"))?
+                }
+                _ if names.insert(entry.key, next).is_some() => {
+                    return Err(entry.place.mistake("a second idea of that name"));
+                }
                 _ => next,
             };
             phrases.extend(words.split('|').map(|phrase| (phrase, idea)));
@@ -136,7 +147,10 @@ pub(crate) fn read(file: &'static str, text: &'static str, signs: &BTreeMap<&str
     states.end = u16::try_from(names.len()).unwrap_or(u16::MAX);
     let shown = |section: &str| {
         let entries = all.iter().filter(|entry| entry.section == section && !entry.key.is_empty());
-        entries.map(|entry| parse_patterns(entry, &names, signs)).collect::<Result<Vec<_>, _>>().map(|ways| ways.concat())
+        entries
+            .map(|entry| parse_patterns(entry, &names, signs))
+            .collect::<Result<Vec<_>, _>>()
+            .map(|ways| ways.concat())
     };
     let (statements, asked) = (shown("told")?, shown("asked")?);
     let worry = names.get("worry").copied().unwrap_or(u16::MAX);
@@ -160,18 +174,31 @@ fn parse_patterns(
     names: &BTreeMap<&str, u16>,
     signs: &BTreeMap<&str, SignId>,
 ) -> Result<Vec<IdeaPattern>, TableError> {
-    let sign = *signs.get(entry.key).ok_or_else(|| entry.place.mistake(format!("no sign is called `{}`", entry.key)))?;
-    let Value::List(ways) = &entry.value else { return Err(entry.place.mistake("no list of ideas")) };
+    let sign = *signs
+        .get(entry.key)
+        .ok_or_else(|| entry.place.mistake(format!("no sign is called `{}`", entry.key)))?;
+    let Value::List(ways) = &entry.value else {
+        return Err(entry.place.mistake("no list of ideas"));
+    };
     let way = |together: &&str| {
         let (ideas, degree) = match together.strip_suffix(" ?") {
             Some(ideas) => (ideas, Strength::Weak),
             None => (*together, Strength::Suggests),
         };
-        let mut way = IdeaPattern { required: Ideas::default(), excluded: Ideas::default(), sign, degree };
+        let mut way =
+            IdeaPattern { required: Ideas::default(), excluded: Ideas::default(), sign, degree };
         for name in ideas.split(' ') {
-            let (name, set) = name.strip_prefix('!').map_or((name, &mut way.required), |name| (name, &mut way.excluded));
-            let (idea, is_denied) = name.strip_prefix('-').map_or((name, false), |idea| (idea, true));
-            set.add(*names.get(idea).ok_or_else(|| entry.place.mistake(format!("no idea is called `{idea}`")))?, is_denied);
+            let (name, set) = name
+                .strip_prefix('!')
+                .map_or((name, &mut way.required), |name| (name, &mut way.excluded));
+            let (idea, is_denied) =
+                name.strip_prefix('-').map_or((name, false), |idea| (idea, true));
+            set.add(
+                *names
+                    .get(idea)
+                    .ok_or_else(|| entry.place.mistake(format!("no idea is called `{idea}`")))?,
+                is_denied,
+            );
         }
         Ok(way)
     };
@@ -197,29 +224,42 @@ impl Sentence<'_> {
 
     /// Whether the sentence mentions an error. A file name such as `error.log` does not count.
     pub fn complains(&self) -> bool {
-        self.matches_of(Manner::Complains)
-            .any(|found| !self.words.get(found.to..).is_some_and(|behind| behind.starts_with(".log")))
+        self.matches_of(Manner::Complains).any(|found| {
+            !self.words.get(found.to..).is_some_and(|behind| behind.starts_with(".log"))
+        })
     }
 
-    /// Whether the sentence has enough function words to be the user's account of events. Error messages have only one or two, and documentation does not count.
+    /// Whether the sentence has enough function words to be the user's account of events. Error
+    /// messages have only one or two, and documentation does not count.
     pub fn is_narrative(&self) -> bool {
         const MIN_FUNCTION_WORDS: usize = 4;
         // In Chinese, one character is a word.
         let wide = self.words.chars().filter(|c| !c.is_ascii() && c.is_alphabetic()).count();
         // Programs do not ask questions in Chinese.
-        let fewest_wide = if self.words.trim_end().ends_with('?') { MIN_FUNCTION_WORDS } else { 4 * MIN_FUNCTION_WORDS };
-        (self.matches_of(Manner::Person).count() >= MIN_FUNCTION_WORDS || wide >= fewest_wide) && !self.has(Manner::Manual)
+        let fewest_wide = if self.words.trim_end().ends_with('?') {
+            MIN_FUNCTION_WORDS
+        } else {
+            4 * MIN_FUNCTION_WORDS
+        };
+        (self.matches_of(Manner::Person).count() >= MIN_FUNCTION_WORDS || wide >= fewest_wide)
+            && !self.has(Manner::Manual)
     }
 
     /// Whether a phrase of this manner occurs before byte offset `at`.
     pub fn has_before(&self, manner: Manner, at: usize) -> bool {
-        let is_as_if = |found: &PhraseMatch| self.words.get(..found.from).is_some_and(|before| before.ends_with("as "));
-        let is_left =
-            |found: &PhraseMatch| manner == Manner::Supposed && found.from == 0 && self.result().is_some_and(|from| from <= at);
+        let is_as_if = |found: &PhraseMatch| {
+            self.words.get(..found.from).is_some_and(|before| before.ends_with("as "))
+        };
+        let is_left = |found: &PhraseMatch| {
+            manner == Manner::Supposed
+                && found.from == 0
+                && self.result().is_some_and(|from| from <= at)
+        };
         self.matches_of(manner).any(|found| found.to <= at && !is_as_if(found) && !is_left(found))
     }
 
-    /// Returns the offset where the user starts to describe an observed result: "if I get the key again, I receive another value".
+    /// Returns the offset where the user starts to describe an observed result: "if I get the key
+    /// again, I receive another value".
     fn result(&self) -> Option<usize> {
         const OPEN: [&str; 12] = [
             " would ",
@@ -237,7 +277,8 @@ impl Sentence<'_> {
         ];
         let is_own = |words: &str| words.starts_with("i ") || words.starts_with("we ");
         let (action, outcome) = self.words.strip_prefix("if ")?.split_once(", ")?;
-        let is_seen = !outcome.trim_end().ends_with('?') && !OPEN.iter().any(|word| outcome.contains(word));
+        let is_seen =
+            !outcome.trim_end().ends_with('?') && !OPEN.iter().any(|word| outcome.contains(word));
         (is_own(action) && is_own(outcome) && is_seen).then(|| self.words.len() - outcome.len())
     }
 
@@ -247,7 +288,8 @@ impl Sentence<'_> {
         const REASONS: [&str; 4] = [" with ", " because ", " due to ", " as "];
         let is_near = |found: &PhraseMatch| {
             let between = self.words.get(found.to..at);
-            let fails = self.words.get(found.from..found.to).is_some_and(|word| word.starts_with("fail"));
+            let fails =
+                self.words.get(found.from..found.to).is_some_and(|word| word.starts_with("fail"));
             between.is_some_and(|words| {
                 let is_reason = fails && REASONS.iter().any(|reason| words.starts_with(reason));
                 words.chars().count() <= within && !words.contains([',', ':']) && !is_reason
@@ -260,15 +302,26 @@ impl Sentence<'_> {
     pub fn rules_out(&self, end: usize) -> bool {
         const NEAR: usize = 12;
         let near = |found: &PhraseMatch| {
-            self.words.get(end..found.from).is_some_and(|words| words.len() <= NEAR && !words.contains([',', ':']))
+            self.words
+                .get(end..found.from)
+                .is_some_and(|words| words.len() <= NEAR && !words.contains([',', ':']))
         };
         self.matches_of(Manner::RuledOut).any(near)
     }
 
-    /// Whether the end of the sentence negates everything it lists: "…, and none of these shows up".
+    /// Whether the end of the sentence negates everything it lists: "…, and none of these shows
+    /// up".
     pub fn denies_all(&self) -> bool {
-        const ENDS: &[&str] =
-            &["都没有", "都没有出现", "都没出现", "也没有出现", "都没看到", "none of these", "none of them", "neither of them"];
+        const ENDS: &[&str] = &[
+            "都没有",
+            "都没有出现",
+            "都没出现",
+            "也没有出现",
+            "都没看到",
+            "none of these",
+            "none of them",
+            "neither of them",
+        ];
         let is_joint = |c: char| !c.is_alphanumeric();
         let words = self.words.trim_end_matches(is_joint);
         ENDS.iter().any(|end| words.ends_with(end))
@@ -276,8 +329,12 @@ impl Sentence<'_> {
 
     /// Whether the sentence is a yes/no question.
     pub fn asks(&self) -> bool {
-        let is_first = |found: &PhraseMatch| !self.words.as_bytes().iter().take(found.from).any(u8::is_ascii_alphanumeric);
-        let is_wide = |found: &PhraseMatch| self.words.get(found.from..found.to).is_some_and(|words| !words.is_ascii());
+        let is_first = |found: &PhraseMatch| {
+            !self.words.as_bytes().iter().take(found.from).any(u8::is_ascii_alphanumeric)
+        };
+        let is_wide = |found: &PhraseMatch| {
+            self.words.get(found.from..found.to).is_some_and(|words| !words.is_ascii())
+        };
         let is_polar = self.words.contains('吗');
         is_polar
             || self.words.trim_end().ends_with('?')
@@ -287,24 +344,39 @@ impl Sentence<'_> {
     /// Whether the sentence asks about the subject of a line: "who is refused there?".
     pub fn asks_who(&self) -> bool {
         const FIRST: [&str; 6] = ["who ", "whom ", "whose ", "which ", "what is ", "what gets "];
-        let asks = self.words.trim_end().ends_with('?') && FIRST.iter().any(|first| self.words.starts_with(first));
+        let asks = self.words.trim_end().ends_with('?')
+            && FIRST.iter().any(|first| self.words.starts_with(first));
         asks && !self.has(Manner::Denied)
     }
 
-    /// Whether the sentence asks if something is true ("does etcd lose our data?") rather than for help ("is there a way to repair it?").
+    /// Whether the sentence asks if something is true ("does etcd lose our data?") rather than for
+    /// help ("is there a way to repair it?").
     fn doubts(&self) -> bool {
-        const FIRST: [&str; 9] = ["is ", "are ", "was ", "does ", "do i ", "do we ", "did ", "has ", "so is "];
-        const HELP: [&str; 10] =
-            [" way", " possible", " anyone", " anybody", " someone", " somebody", " idea", " help", " there any", " know"];
+        const FIRST: [&str; 9] =
+            ["is ", "are ", "was ", "does ", "do i ", "do we ", "did ", "has ", "so is "];
+        const HELP: [&str; 10] = [
+            " way",
+            " possible",
+            " anyone",
+            " anybody",
+            " someone",
+            " somebody",
+            " idea",
+            " help",
+            " there any",
+            " know",
+        ];
         let words = self.words.trim_start_matches(|c: char| !c.is_ascii_alphanumeric());
         self.words.trim_end().ends_with('?')
             && FIRST.iter().any(|first| words.starts_with(first))
             && !HELP.iter().any(|word| words.contains(word))
     }
 
-    /// Returns the offset where the question starts, or `usize::MAX` if there is none. "The clocks differ, 有关系吗?" is a statement followed by a question.
+    /// Returns the offset where the question starts, or `usize::MAX` if there is none. "The clocks
+    /// differ, 有关系吗?" is a statement followed by a question.
     fn asked_from(&self) -> usize {
-        let is_last = |asks: usize| self.words.get(..asks).and_then(|before| before.rfind(',')).unwrap_or(0);
+        let is_last =
+            |asks: usize| self.words.get(..asks).and_then(|before| before.rfind(',')).unwrap_or(0);
         match self.words.find('吗') {
             Some(asks) => is_last(asks),
             None if self.asks() => 0,
@@ -312,24 +384,34 @@ impl Sentence<'_> {
         }
     }
 
-    /// Returns the offset of the last clause if it is a yes/no question: "who is refused, and are the certificates wrong?".
+    /// Returns the offset of the last clause if it is a yes/no question: "who is refused, and are
+    /// the certificates wrong?".
     fn asks_last(&self) -> Option<usize> {
         const FIRST: [&str; 8] = ["is ", "are ", "was ", "were ", "does ", "did ", "has ", "can "];
         let at = self.words.trim_end().strip_suffix('?')?.rfind(", ")?;
         let last = self.words.get(at + 2..)?;
-        let last = ["and ", "or ", "so "].iter().find_map(|joint| last.strip_prefix(joint)).unwrap_or(last);
+        let last = ["and ", "or ", "so "]
+            .iter()
+            .find_map(|joint| last.strip_prefix(joint))
+            .unwrap_or(last);
         FIRST.iter().any(|first| last.starts_with(first)).then_some(at)
     }
 
     /// Whether the sentence quotes documentation or describes another program.
     pub fn is_secondhand(&self) -> bool {
-        let is_of_etcd = || ["etcd", "kube", "k3s", "rke"].iter().any(|name| self.words.contains(name));
+        let is_of_etcd =
+            || ["etcd", "kube", "k3s", "rke"].iter().any(|name| self.words.contains(name));
         // "I restored it as the documentation says, and …" describes the user's own action.
         let is_followed = |found: &PhraseMatch| {
-            let before = self.words.get(..found.from).and_then(|before| before.strip_suffix("as the ")).unwrap_or_default();
+            let before = self
+                .words
+                .get(..found.from)
+                .and_then(|before| before.strip_suffix("as the "))
+                .unwrap_or_default();
             before.trim_end().ends_with(|c: char| c.is_alphanumeric() || c == '`')
         };
-        self.matches_of(Manner::Manual).any(|found| !is_followed(found)) || self.has(Manner::Elsewhere) && !is_of_etcd()
+        self.matches_of(Manner::Manual).any(|found| !is_followed(found))
+            || self.has(Manner::Elsewhere) && !is_of_etcd()
     }
 }
 
@@ -356,29 +438,48 @@ impl Speech {
         Sentence { words, found: self.phrases.find(words) }
     }
 
-    /// Returns the known questions in `lines`, each with the index of the best-matching line. The lines may include commands and names. A question's ideas may span several lines, in any manner.
+    /// Returns the known questions in `lines`, each with the index of the best-matching line. The
+    /// lines may include commands and names. A question's ideas may span several lines, in any
+    /// manner.
     pub fn questions<'s>(&self, lines: impl Iterator<Item = &'s str>) -> Vec<(SignId, usize)> {
         const NEAR: usize = 16;
         /// Maximum number of lines that one question can span.
         const MAX_QUESTION_LINES: usize = 40;
         let ideas = |line: &str| {
             let (sentence, mut ideas) = (self.sentence(line), Ideas::default());
-            let own = sentence.found.iter().filter(|found| usize::from(found.idea) >= MANNERS.len());
-            own.for_each(|found| ideas.add(found.idea, self.states.contains(&found.idea) && sentence.denies(found.from, NEAR)));
+            let own =
+                sentence.found.iter().filter(|found| usize::from(found.idea) >= MANNERS.len());
+            own.for_each(|found| {
+                ideas.add(
+                    found.idea,
+                    self.states.contains(&found.idea) && sentence.denies(found.from, NEAR),
+                )
+            });
             ideas
         };
         let lines: Vec<Ideas> = lines.map(ideas).collect();
-        let union_of = |lines: &[Ideas]| lines.iter().fold(Ideas::default(), |all, line| all.union(line));
+        let union_of =
+            |lines: &[Ideas]| lines.iter().fold(Ideas::default(), |all, line| all.union(line));
         // Ideas far apart in a long report do not belong to the same question.
-        let parts: Vec<Ideas> = lines.windows(MAX_QUESTION_LINES.min(lines.len()).max(1)).map(union_of).collect();
+        let parts: Vec<Ideas> =
+            lines.windows(MAX_QUESTION_LINES.min(lines.len()).max(1)).map(union_of).collect();
         let all = union_of(&lines);
-        let most =
-            |way: &IdeaPattern| (0..lines.len()).rev().max_by_key(|at| lines.get(*at).map(|line| line.shared(&way.required)));
-        let is_asked = |way: &&IdeaPattern| way.is_in(&all) && parts.iter().any(|part| way.is_in(part));
-        self.question_patterns.iter().filter(is_asked).filter_map(|way| Some((way.sign, most(way)?))).collect()
+        let most = |way: &IdeaPattern| {
+            (0..lines.len())
+                .rev()
+                .max_by_key(|at| lines.get(*at).map(|line| line.shared(&way.required)))
+        };
+        let is_asked =
+            |way: &&IdeaPattern| way.is_in(&all) && parts.iter().any(|part| way.is_in(part));
+        self.question_patterns
+            .iter()
+            .filter(is_asked)
+            .filter_map(|way| Some((way.sign, most(way)?)))
+            .collect()
     }
 
-    /// Returns the signs that a sentence states as fact, ignoring questions, hypotheticals and quoted documentation.
+    /// Returns the signs that a sentence states as fact, ignoring questions, hypotheticals and
+    /// quoted documentation.
     pub fn signs(&self, sentence: &Sentence<'_>) -> Vec<(SignId, Strength)> {
         const NEAR: usize = 16;
         if sentence.is_secondhand() || sentence.has(Manner::InVain) {
@@ -386,16 +487,25 @@ impl Speech {
         }
         let asked_from = sentence.asked_from();
         let mut ideas = Ideas::default();
-        for found in sentence.found.iter().filter(|found| usize::from(found.idea) >= MANNERS.len()) {
-            let is_fact = !sentence.has_before(Manner::Supposed, found.from) && !sentence.has_before(Manner::Planned, found.from);
+        for found in sentence.found.iter().filter(|found| usize::from(found.idea) >= MANNERS.len())
+        {
+            let is_fact = !sentence.has_before(Manner::Supposed, found.from)
+                && !sentence.has_before(Manner::Planned, found.from);
             if is_fact && (found.from < asked_from || found.idea == self.worry) {
-                ideas.add(found.idea, self.states.contains(&found.idea) && sentence.denies(found.from, NEAR));
+                ideas.add(
+                    found.idea,
+                    self.states.contains(&found.idea) && sentence.denies(found.from, NEAR),
+                );
             }
         }
         if sentence.doubts() {
             ideas.add(self.worry, false);
         }
-        self.statement_patterns.iter().filter(|way| way.is_in(&ideas)).map(|way| (way.sign, way.degree)).collect()
+        self.statement_patterns
+            .iter()
+            .filter(|way| way.is_in(&ideas))
+            .map(|way| (way.sign, way.degree))
+            .collect()
     }
 }
 
@@ -407,7 +517,9 @@ pub fn sentences(passage: &str) -> impl Iterator<Item = &str> {
             return None;
         }
         let end = rest.char_indices().find(|(at, c)| {
-            let is_before_space_or_end = || rest.get(at + 1..).is_none_or(|behind| behind.is_empty() || behind.starts_with(' '));
+            let is_before_space_or_end = || {
+                rest.get(at + 1..).is_none_or(|behind| behind.is_empty() || behind.starts_with(' '))
+            };
             matches!(c, '。') || matches!(c, '.' | '!' | '?' | ';') && is_before_space_or_end()
         });
         let cut = end.map_or(rest.len(), |(at, c)| at + c.len_utf8());
@@ -443,7 +555,12 @@ mod tests {
         for entry in entries("phrases.toml", include_str!("phrases.toml")).flatten() {
             if let Value::Text(words) = entry.value {
                 assert_eq!(twice(words), None, "{}", entry.key);
-                assert_eq!(words.split('|').find(|phrase| !can_match(phrase)), None, "phrases.toml:{}", entry.place.line);
+                assert_eq!(
+                    words.split('|').find(|phrase| !can_match(phrase)),
+                    None,
+                    "phrases.toml:{}",
+                    entry.place.line
+                );
             }
         }
     }

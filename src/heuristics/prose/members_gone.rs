@@ -1,4 +1,5 @@
-//! Extracts from prose how many members there are and how many are down: "we stopped two of the three nodes".
+//! Extracts from prose how many members there are and how many are down: "we stopped two of the
+//! three nodes".
 
 use std::collections::BTreeSet;
 
@@ -16,8 +17,10 @@ const NUMBERS: [&[&str]; 8] = [
     &["seven", "7", "all", "every"],
 ];
 
-const NODES: &[&str] =
-    &["node", "member", "server", "master", "machine", "host", "instance", "peer", "replica", "plane", "pod", "vm", "etcd"];
+const NODES: &[&str] = &[
+    "node", "member", "server", "master", "machine", "host", "instance", "peer", "replica",
+    "plane", "pod", "vm", "etcd",
+];
 
 /// Words that describe a member as down.
 const LOST: &[&str] = &[
@@ -57,26 +60,68 @@ const LOST: &[&str] = &[
 ];
 
 /// Verbs that describe a member as down when followed by `down` or `off`.
-const TURNED: &[&str] =
-    &["shut", "shutting", "turn", "turned", "turning", "power", "powered", "powering", "switch", "switched", "switching"];
+const TURNED: &[&str] = &[
+    "shut",
+    "shutting",
+    "turn",
+    "turned",
+    "turning",
+    "power",
+    "powered",
+    "powering",
+    "switch",
+    "switched",
+    "switching",
+];
 
-/// Negations in phrases such as "could not be reached". The next two lists hold the auxiliaries and final words.
-const NOT: &[&str] =
-    &["not", "cannot", "can't", "couldn't", "don't", "doesn't", "didn't", "aren't", "isn't", "weren't", "wasn't", "never", "no"];
-const AUXILIARIES: &[&str] =
-    &["are", "is", "were", "was", "be", "could", "can", "do", "does", "did", "have", "has", "been", "longer"];
-const REACHABLE: &[&str] =
-    &["reached", "reachable", "answer", "answers", "answering", "answered", "respond", "responding", "available", "running"];
+/// Negations in phrases such as "could not be reached". The next two lists hold the auxiliaries and
+/// final words.
+const NOT: &[&str] = &[
+    "not", "cannot", "can't", "couldn't", "don't", "doesn't", "didn't", "aren't", "isn't",
+    "weren't", "wasn't", "never", "no",
+];
+const AUXILIARIES: &[&str] = &[
+    "are", "is", "were", "was", "be", "could", "can", "do", "does", "did", "have", "has", "been",
+    "longer",
+];
+const REACHABLE: &[&str] = &[
+    "reached",
+    "reachable",
+    "answer",
+    "answers",
+    "answering",
+    "answered",
+    "respond",
+    "responding",
+    "available",
+    "running",
+];
 
 /// Words allowed between "stopped" and the count, including service names.
-const STOPPED: &[&str] =
-    &["on", "at", "the", "any", "other", "all", "etcd", "k3s", "k3s-server", "rke2", "rke2-server", "kubelet"];
+const STOPPED: &[&str] = &[
+    "on",
+    "at",
+    "the",
+    "any",
+    "other",
+    "all",
+    "etcd",
+    "k3s",
+    "k3s-server",
+    "rke2",
+    "rke2-server",
+    "kubelet",
+];
 
-const BETWEEN: &[&str] =
-    &["are", "were", "is", "was", "went", "has", "had", "have", "got", "get", "being", "been", "go", "goes", "of", "them"];
+const BETWEEN: &[&str] = &[
+    "are", "were", "is", "was", "went", "has", "had", "have", "got", "get", "being", "been", "go",
+    "goes", "of", "them",
+];
 
 /// Words that make the following statement hypothetical.
-const HYPOTHETICAL: &[&str] = &["if", "when", "whether", "until", "unless", "ensure", "may", "might", "can", "could", "would"];
+const HYPOTHETICAL: &[&str] = &[
+    "if", "when", "whether", "until", "unless", "ensure", "may", "might", "can", "could", "would",
+];
 
 /// Words after which a number is a name, not a count: "node 2 is down" is about one node.
 const NAMED: &[&str] = &["node", "master", "server", "member", "host", "etcd", "version"];
@@ -93,47 +138,75 @@ pub(crate) fn member_counts(words: &str) -> (u8, u8) {
     let gone = at.clone().filter_map(|at| text.gone(at)).max().unwrap_or(0);
     let (members, gone) = (members.max(chinese_members(words)), gone.max(chinese_gone(words)));
     // With two members, stopping "the" node means that one is down.
-    let gone = if members == 2 && gone == 0 { u8::from(at.clone().any(|at| text.stops_the_one(at))) } else { gone };
-    let alive = at.filter_map(|at| text.alive(at)).min().filter(|alive| gone == 0 && *alive < members);
+    let gone = if members == 2 && gone == 0 {
+        u8::from(at.clone().any(|at| text.stops_the_one(at)))
+    } else {
+        gone
+    };
+    let alive =
+        at.filter_map(|at| text.alive(at)).min().filter(|alive| gone == 0 && *alive < members);
     (members, alive.map_or(gone, |alive| members - alive))
 }
 
-/// Whether the user stopped the members on purpose, so that their silence is not a network partition.
+/// Whether the user stopped the members on purpose, so that their silence is not a network
+/// partition.
 pub(crate) fn are_stopped(words: &str) -> bool {
-    const STOPPED: &[&str] = &["stop", "stopped", "stopping", "shut", "powered", "switched", "turned", "take", "took"];
+    const STOPPED: &[&str] =
+        &["stop", "stopped", "stopping", "shut", "powered", "switched", "turned", "take", "took"];
     /// Maximum distance in words between the count and "stopped".
     const NEAR: usize = 6;
     let tokens: Vec<&str> = tokens(words).collect();
     let text = Tokens(&tokens);
-    let is_near = |at: usize| (at.saturating_sub(1)..at + NEAR).any(|at| STOPPED.contains(&text.get(at)));
+    let is_near =
+        |at: usize| (at.saturating_sub(1)..at + NEAR).any(|at| STOPPED.contains(&text.get(at)));
     (0..tokens.len()).any(|at| text.gone(at).is_some_and(|gone| gone > 0) && is_near(at))
 }
 
-/// Counts the hosts in `names` that are described as down: "once db-2 goes down". A host that "lost its connection" is still running.
+/// Counts the hosts in `names` that are described as down: "once db-2 goes down". A host that "lost
+/// its connection" is still running.
 pub(crate) fn count_named_down(words: &str, names: &BTreeSet<String>) -> u8 {
-    const AWAY: &[&str] = &["down", "off", "offline", "dead", "died", "gone", "stopped", "crashed", "unreachable", "destroyed"];
+    const AWAY: &[&str] = &[
+        "down",
+        "off",
+        "offline",
+        "dead",
+        "died",
+        "gone",
+        "stopped",
+        "crashed",
+        "unreachable",
+        "destroyed",
+    ];
     const ENDED: &[&str] = &["stop", "stopped", "stopping", "kill", "killed"];
-    let tokens: Vec<&str> =
-        words.split(' ').map(|word| word.trim_matches(['.', ',', ';', ':', '!', '?', '(', ')', '"', '`'])).collect();
+    let tokens: Vec<&str> = words
+        .split(' ')
+        .map(|word| word.trim_matches(['.', ',', ';', ':', '!', '?', '(', ')', '"', '`']))
+        .collect();
     let text = Tokens(&tokens);
     let is_away = |at: usize| {
         let next = text.skip(at + 1, BETWEEN, 4);
-        let is_turned = |at: usize| TURNED.contains(&text.get(at)) && matches!(text.get(at + 1), "down" | "off");
+        let is_turned = |at: usize| {
+            TURNED.contains(&text.get(at)) && matches!(text.get(at + 1), "down" | "off")
+        };
         let before = |back: usize| at.checked_sub(back);
         AWAY.contains(&text.get(next))
             || is_turned(next)
             || before(1).is_some_and(|at| ENDED.contains(&text.get(at)))
             || before(2).is_some_and(is_turned)
     };
-    let is_supposed = |at: usize| (at.saturating_sub(6)..at).any(|at| HYPOTHETICAL.contains(&text.get(at)));
-    let gone = (0..tokens.len()).filter(|at| names.contains(text.get(*at)) && is_away(*at) && !is_supposed(*at));
+    let is_supposed =
+        |at: usize| (at.saturating_sub(6)..at).any(|at| HYPOTHETICAL.contains(&text.get(at)));
+    let gone = (0..tokens.len())
+        .filter(|at| names.contains(text.get(*at)) && is_away(*at) && !is_supposed(*at));
     u8::try_from(gone.map(|at| text.get(at)).collect::<BTreeSet<_>>().len()).unwrap_or(u8::MAX)
 }
 
 /// Whether `word` is a numbered name: "db-2", but not "three-node".
 fn is_numbered(word: &str) -> bool {
     let name = word.trim_end_matches(|c: char| !c.is_alphanumeric()).rsplit_once('-');
-    name.is_some_and(|(name, number)| name.starts_with(|c: char| c.is_alphabetic()) && is_number(number))
+    name.is_some_and(|(name, number)| {
+        name.starts_with(|c: char| c.is_alphabetic()) && is_number(number)
+    })
 }
 
 /// Splits text into words and clause-ending punctuation.
@@ -145,7 +218,9 @@ fn tokens(words: &str) -> impl Iterator<Item = &str> {
     pieces.flat_map(|piece| {
         let word = piece.trim_end_matches(['.', ',', ';', '!', '?', ':']);
         let sign = piece.get(word.len()..).filter(|sign| !sign.is_empty());
-        [Some(word.trim_matches(['(', ')', '"', '\'', '`'])).filter(|word| !word.is_empty()), sign].into_iter().flatten()
+        [Some(word.trim_matches(['(', ')', '"', '\'', '`'])).filter(|word| !word.is_empty()), sign]
+            .into_iter()
+            .flatten()
     })
 }
 
@@ -170,15 +245,19 @@ impl Tokens<'_> {
 
     /// Returns the length in words of a phrase such as "shut down" at `at`, or 0 if there is none.
     fn lost(&self, at: usize) -> usize {
-        let is_turned = TURNED.contains(&self.get(at)) && matches!(self.get(at + 1), "down" | "off");
+        let is_turned =
+            TURNED.contains(&self.get(at)) && matches!(self.get(at + 1), "down" | "off");
         if is_turned { 2 } else { usize::from(LOST.contains(&self.get(at))) }
     }
 
     /// `could not be reached`
     fn is_missed(&self, at: usize) -> bool {
         const MAX_PHRASE_WORDS: usize = 5;
-        let end = (at..at + MAX_PHRASE_WORDS).find(|at| !NOT.contains(&self.get(*at)) && !AUXILIARIES.contains(&self.get(*at)));
-        end.is_some_and(|end| REACHABLE.contains(&self.get(end)) && (at..end).any(|at| NOT.contains(&self.get(at))))
+        let end = (at..at + MAX_PHRASE_WORDS)
+            .find(|at| !NOT.contains(&self.get(*at)) && !AUXILIARIES.contains(&self.get(*at)));
+        end.is_some_and(|end| {
+            REACHABLE.contains(&self.get(end)) && (at..end).any(|at| NOT.contains(&self.get(at)))
+        })
     }
 
     /// `one of three is left`
@@ -190,16 +269,21 @@ impl Tokens<'_> {
         let mut state_index = next + 1;
         state_index += usize::from(is_nodes(self.get(state_index)));
         state_index = self.skip(state_index, &["is", "are", "was", "were"], 1);
-        let is_left = ["left", "remain", "surviv", "alive", "still"].iter().any(|word| self.get(state_index).starts_with(word));
+        let is_left = ["left", "remain", "surviv", "alive", "still"]
+            .iter()
+            .any(|word| self.get(state_index).starts_with(word));
         is_left.then_some((all, all.saturating_sub(left)))
     }
 
     /// `2 of them running`, `etcd runs on one of them`
     fn alive(&self, at: usize) -> Option<u8> {
         const ALIVE: &[&str] = &["running", "runs", "up", "alive", "left"];
-        let alive = number(self.get(at)).filter(|_| self.get(at + 1) == "of" && self.get(at + 2) == "them")?;
+        let alive = number(self.get(at))
+            .filter(|_| self.get(at + 1) == "of" && self.get(at + 2) == "them")?;
         let state_index = self.skip(at + 3, &["is", "are", "was", "were", "still"], 2);
-        let is_on = at.checked_sub(2).is_some_and(|verb| self.get(verb + 1) == "on" && ALIVE.contains(&self.get(verb)));
+        let is_on = at
+            .checked_sub(2)
+            .is_some_and(|verb| self.get(verb + 1) == "on" && ALIVE.contains(&self.get(verb)));
         let is_supposed = (at.saturating_sub(6)..at).any(|at| HYPOTHETICAL.contains(&self.get(at)));
         (!is_supposed && (is_on || ALIVE.contains(&self.get(state_index)))).then_some(alive)
     }
@@ -220,9 +304,11 @@ impl Tokens<'_> {
     /// `i stopped etcd on the machine that …`
     fn stops_the_one(&self, at: usize) -> bool {
         const STOPS: &[&str] = &["stop", "stopped", "stopping", "kill", "killed", "killing"];
-        let is_stopped = STOPS.contains(&self.get(at)) || TURNED.contains(&self.get(at)) && self.lost(at) == 2;
+        let is_stopped =
+            STOPS.contains(&self.get(at)) || TURNED.contains(&self.get(at)) && self.lost(at) == 2;
         let next = self.skip(at + self.lost(at), STOPPED, 5);
-        let is_the = next.checked_sub(1).is_some_and(|before| matches!(self.get(before), "the" | "other"));
+        let is_the =
+            next.checked_sub(1).is_some_and(|before| matches!(self.get(before), "the" | "other"));
         is_stopped
             && is_the
             && NODES.contains(&self.get(next))
@@ -240,19 +326,26 @@ impl Tokens<'_> {
             let next = self.skip(at + lost, STOPPED, 5);
             let counted = number(self.get(next))?;
             let next_word = self.get(next + 1);
-            let is_counted = matches!(next_word, "" | "of" | "out" | "other" | "more" | "one" | "at")
-                || is_nodes(next_word)
-                || !next_word.starts_with(|c: char| c.is_alphanumeric());
+            let is_counted =
+                matches!(next_word, "" | "of" | "out" | "other" | "more" | "one" | "at")
+                    || is_nodes(next_word)
+                    || !next_word.starts_with(|c: char| c.is_alphanumeric());
             return is_counted.then_some(counted);
         }
         let before = at.checked_sub(1).map_or("", |at| self.get(at));
         let counted = number(self.get(at)).filter(|_| !NAMED.contains(&before))?;
         // "one of my three nodes": the three are all of them.
-        let before_of = (at.saturating_sub(3)..at).find(|at| self.get(*at) == "of").and_then(|of| of.checked_sub(1));
+        let before_of = (at.saturating_sub(3)..at)
+            .find(|at| self.get(*at) == "of")
+            .and_then(|of| of.checked_sub(1));
         if before_of.is_some_and(|at| number(self.get(at)).is_some() || self.get(at) == "out") {
             return None;
         }
-        let mut next = self.skip(at + 1, &["out", "of", "the", "these", "those", "them", "my", "our", "its", "other", "more"], 3);
+        let mut next = self.skip(
+            at + 1,
+            &["out", "of", "the", "these", "those", "them", "my", "our", "its", "other", "more"],
+            3,
+        );
         next += usize::from(number(self.get(next)).is_some());
         let nodes = (next..next + 3).find(|at| is_nodes(self.get(*at)));
         let after_nodes = nodes.map_or(next, |at| at + 1);
@@ -295,14 +388,25 @@ fn chinese_counts(words: &str) -> impl Iterator<Item = (&str, u8, &str)> {
 
 fn chinese_members(words: &str) -> u8 {
     const NODES: &[&str] = &["节点", "机器", "成员", "服务器", "主机", "master", "node", "etcd"];
-    let is_nodes = |behind: &str| NODES.iter().any(|name| behind.chars().take(12).collect::<String>().contains(name));
-    chinese_counts(words).filter(|(.., behind)| is_nodes(behind)).map(|(_, number, _)| number).max().unwrap_or(0)
+    let is_nodes = |behind: &str| {
+        NODES.iter().any(|name| behind.chars().take(12).collect::<String>().contains(name))
+    };
+    chinese_counts(words)
+        .filter(|(.., behind)| is_nodes(behind))
+        .map(|(_, number, _)| number)
+        .max()
+        .unwrap_or(0)
 }
 
 fn chinese_gone(words: &str) -> u8 {
-    const NODES: &[&str] = &["节点", "机器", "成员", "服务器", "主机", "etcd", "的", "服务", "都", "已经", "同时"];
+    const NODES: &[&str] =
+        &["节点", "机器", "成员", "服务器", "主机", "etcd", "的", "服务", "都", "已经", "同时"];
     let is_gone = |(before, _, behind): &(&str, u8, &str)| {
-        let before = before.trim_end().trim_end_matches("其中").trim_end_matches("任意").trim_end_matches('了');
+        let before = before
+            .trim_end()
+            .trim_end_matches("其中")
+            .trim_end_matches("任意")
+            .trim_end_matches('了');
         let mut remainder = behind.trim_start();
         while let Some(rest) = NODES.iter().find_map(|word| remainder.strip_prefix(word)) {
             remainder = rest.trim_start();
@@ -332,7 +436,10 @@ fn members_are_counted_in_words() {
         ("关掉了两台", (0, 2)),
         ("三台 master 里关掉任意两台", (3, 2)),
         ("三个 etcd 节点的服务都启动失败", (3, 3)),
-        ("a cluster of three nodes. while two of these three could not be reached, all else went down", (3, 2)),
+        (
+            "a cluster of three nodes. while two of these three could not be reached, all else went down",
+            (3, 2),
+        ),
         ("two of our three members do not answer any more", (3, 2)),
         ("a three node cluster: we isolated two nodes with iptables", (3, 2)),
         ("three servers, and one server is no longer available", (3, 1)),
@@ -352,7 +459,9 @@ fn stopped_members_are_distinguished_from_lost_ones() {
     ] {
         assert!(are_stopped(words), "{words}");
     }
-    for words in ["two of three nodes are unreachable", "if i stop two of three nodes", "node 2 is down"] {
+    for words in
+        ["two of three nodes are unreachable", "if i stop two of three nodes", "node 2 is down"]
+    {
         assert!(!are_stopped(words), "{words}");
     }
 }

@@ -32,8 +32,11 @@ struct Paragraph {
 impl Paragraph {
     fn leave_out(&mut self, measured: &[RangeInclusive<u64>]) {
         let Self { words, lines } = std::mem::take(self);
-        let ends = lines.iter().skip(1).map(|(from, _)| *from).chain([words.len()]).collect::<Vec<_>>();
-        for ((from, quote), end) in lines.into_iter().zip(ends).filter(|((_, quote), _)| !is_within(measured, quote)) {
+        let ends =
+            lines.iter().skip(1).map(|(from, _)| *from).chain([words.len()]).collect::<Vec<_>>();
+        for ((from, quote), end) in
+            lines.into_iter().zip(ends).filter(|((_, quote), _)| !is_within(measured, quote))
+        {
             self.lines.push((self.words.len(), quote));
             self.words.push_str(words.get(from..end).unwrap_or_default());
         }
@@ -60,7 +63,9 @@ impl Prose {
         }
         // Items of a list are sentences of their own.
         let item = strip_list_number(words);
-        if item.is_some() || ["- ", "* ", "• "].iter().any(|mark| line.text().trim_start().starts_with(mark)) {
+        if item.is_some()
+            || ["- ", "* ", "• "].iter().any(|mark| line.text().trim_start().starts_with(mark))
+        {
             self.end_paragraph();
         }
         let words = item.unwrap_or(words);
@@ -68,7 +73,9 @@ impl Prose {
             self.passages.push(Paragraph::default());
             self.in_paragraph = true;
         }
-        if let Some(passage) = self.passages.last_mut().filter(|passage| passage.words.len() < MAX_PARAGRAPH_LEN) {
+        if let Some(passage) =
+            self.passages.last_mut().filter(|passage| passage.words.len() < MAX_PARAGRAPH_LEN)
+        {
             if !passage.words.is_empty() {
                 passage.words.push(' ');
             }
@@ -80,8 +87,13 @@ impl Prose {
     /// Records the node in a normalized row of `kubectl get nodes`.
     pub(crate) fn row(&mut self, words: &str) {
         let mut cells = words.split_whitespace();
-        let (Some(name), Some(state), Some(roles)) = (cells.next(), cells.next(), cells.next()) else { return };
-        let is_server = roles.split(',').any(|role| matches!(role, "etcd" | "control-plane" | "controlplane" | "master"));
+        let (Some(name), Some(state), Some(roles)) = (cells.next(), cells.next(), cells.next())
+        else {
+            return;
+        };
+        let is_server = roles
+            .split(',')
+            .any(|role| matches!(role, "etcd" | "control-plane" | "controlplane" | "master"));
         if is_server && matches!(state, "ready" | "notready") && self.nodes.len() < MAX_NODES {
             self.nodes.insert(name.to_owned());
         }
@@ -107,16 +119,27 @@ impl Prose {
         self.passages.retain(|passage| !passage.lines.is_empty());
     }
 
-    /// Records the signs in the prose. `whole` is the last line number if the text is a complete log. Then only paragraphs near the start or end count; the rest merely looks like prose, as file comments do.
-    pub(crate) fn record_signs(mut self, whole: Option<u64>, knowledge: &Knowledge, observed: &mut ObservedSigns) {
+    /// Records the signs in the prose. `whole` is the last line number if the text is a complete
+    /// log. Then only paragraphs near the start or end count; the rest merely looks like prose, as
+    /// file comments do.
+    pub(crate) fn record_signs(
+        mut self,
+        whole: Option<u64>,
+        knowledge: &Knowledge,
+        observed: &mut ObservedSigns,
+    ) {
         if let Some(last) = whole {
-            let is_around = |line: u64| line <= MAX_SURROUNDING_LINES || line + MAX_SURROUNDING_LINES > last;
-            self.passages.retain(|passage| passage.lines.first().is_some_and(|(_, quote)| is_around(quote.citation().line())));
+            let is_around =
+                |line: u64| line <= MAX_SURROUNDING_LINES || line + MAX_SURROUNDING_LINES > last;
+            self.passages.retain(|passage| {
+                passage.lines.first().is_some_and(|(_, quote)| is_around(quote.citation().line()))
+            });
         }
         let mut all = String::new();
         for passage in &self.passages {
             let speech = knowledge.speech();
-            let is_speech = speech.sentence(&passage.words).has(Manner::Person) || !passage.words.is_ascii();
+            let is_speech =
+                speech.sentence(&passage.words).has(Manner::Person) || !passage.words.is_ascii();
             observed.has_prose |= speech.sentence(&passage.words).is_narrative();
             let mut at = 0;
             for words in sentences(&passage.words) {
@@ -132,25 +155,30 @@ impl Prose {
                     all.push(' ');
                 }
                 for (kind, degree) in speech.signs(&sentence) {
-                    observed.note(kind, reported_sign(degree, line.map(|(_, quote)| quote.clone())));
+                    observed
+                        .note(kind, reported_sign(degree, line.map(|(_, quote)| quote.clone())));
                 }
             }
         }
         let (members, gone) = member_counts(&all);
         let listed = u8::try_from(self.nodes.len()).unwrap_or(u8::MAX);
-        observed.members =
-            (if members > 1 { members } else { members.max(listed) }, gone.max(count_named_down(&all, &self.nodes)));
+        observed.members = (
+            if members > 1 { members } else { members.max(listed) },
+            gone.max(count_named_down(&all, &self.nodes)),
+        );
         observed.is_stopped = are_stopped(&all);
         // Each control plane node runs etcd, even if the user does not mention it.
         const PLANES: [&str; 3] = ["kubectl", "apiserver", "control plane"];
         let is_counted = observed.members.0 > 2 && observed.members.1 > 0;
         observed.is_about_etcd |= is_counted && PLANES.iter().any(|name| all.contains(name));
         let first = self.passages.first().and_then(|passage| passage.lines.first());
-        observed.members_down_quote = first.filter(|_| observed.members.1 > 0).map(|(_, quote)| quote.clone());
+        observed.members_down_quote =
+            first.filter(|_| observed.members.1 > 0).map(|(_, quote)| quote.clone());
     }
 }
 
-/// Strips the number from a list item such as "3. start it again", so that it is not read as a count.
+/// Strips the number from a list item such as "3. start it again", so that it is not read as a
+/// count.
 fn strip_list_number(words: &str) -> Option<&str> {
     let digits = words.bytes().take_while(u8::is_ascii_digit).count();
     let item = words.get(digits..).filter(|_| matches!(digits, 1 | 2))?;

@@ -8,7 +8,8 @@ pub(crate) struct PhraseMatch {
     pub(crate) to: usize,
 }
 
-/// Phrases indexed by their first bytes. An ASCII phrase matches whole words: `*` matches any ending, `#` a number, and a space also matches a hyphen. Other phrases match anywhere.
+/// Phrases indexed by their first bytes. An ASCII phrase matches whole words: `*` matches any
+/// ending, `#` a number, and a space also matches a hyphen. Other phrases match anywhere.
 #[derive(Clone, Debug)]
 pub(crate) struct Phrases {
     /// Phrases whose second byte can vary, indexed by the first byte.
@@ -23,7 +24,8 @@ struct Phrase {
     is_latin: bool,
     /// For a phrase that starts with a number, the letter or symbol after the digits.
     unit: Option<u8>,
-    /// The leading literal bytes, with `mask` selecting them. Comparing these rejects most phrases quickly.
+    /// The leading literal bytes, with `mask` selecting them. Comparing these rejects most phrases
+    /// quickly.
     prefix: u32,
     mask: u32,
     idea: u16,
@@ -44,14 +46,22 @@ fn beginning(text: &[u8]) -> u32 {
     u32::from_le_bytes(first)
 }
 
-/// Whether a phrase can ever match normalized text. `*` consumes all following letters, so no letter can follow it. In a non-ASCII phrase, `*` is only valid at the end and `#` is not a wildcard.
+/// Whether a phrase can ever match normalized text. `*` consumes all following letters, so no
+/// letter can follow it. In a non-ASCII phrase, `*` is only valid at the end and `#` is not a
+/// wildcard.
 #[cfg(test)]
 pub(crate) fn can_match(phrase: &str) -> bool {
-    let is_plain = !phrase.is_empty() && crate::catalog::signs::normalize::normalize_line(phrase) == phrase;
+    let is_plain =
+        !phrase.is_empty() && crate::catalog::signs::normalize::normalize_line(phrase) == phrase;
     let is_open = |words: &str| words.contains(['*', '#']);
-    let swallows = |pair: &[u8]| matches!(pair, [b'*', next] if next.is_ascii_lowercase() || *next == b'*');
+    let swallows =
+        |pair: &[u8]| matches!(pair, [b'*', next] if next.is_ascii_lowercase() || *next == b'*');
     is_plain
-        && if phrase.is_ascii() { !phrase.as_bytes().windows(2).any(swallows) } else { !is_open(phrase.trim_end_matches('*')) }
+        && if phrase.is_ascii() {
+            !phrase.as_bytes().windows(2).any(swallows)
+        } else {
+            !is_open(phrase.trim_end_matches('*'))
+        }
 }
 
 impl Phrases {
@@ -64,15 +74,32 @@ impl Phrases {
                 Some(first) => *first..=*first,
                 None => continue,
             };
-            let fixed = phrase.bytes().take_while(|sign| !matches!(sign, b'*' | b'#' | b' ')).count().min(4);
+            let fixed = phrase
+                .bytes()
+                .take_while(|sign| !matches!(sign, b'*' | b'#' | b' '))
+                .count()
+                .min(4);
             let mask = beginning([u8::MAX; 4].get(..fixed).unwrap_or_default());
             let begins = beginning(phrase.as_bytes()) & mask;
-            let unit =
-                phrase.strip_prefix('#').and_then(|rest| byte_after_number(rest.as_bytes())).filter(|unit| !b"*#".contains(unit));
+            let unit = phrase
+                .strip_prefix('#')
+                .and_then(|rest| byte_after_number(rest.as_bytes()))
+                .filter(|unit| !b"*#".contains(unit));
             for first in firsts {
-                let row = if fixed > 1 { by_pair.get_mut(pair_of(begins)) } else { by_first.get_mut(usize::from(first)) };
+                let row = if fixed > 1 {
+                    by_pair.get_mut(pair_of(begins))
+                } else {
+                    by_first.get_mut(usize::from(first))
+                };
                 if let Some(row) = row {
-                    row.push(Phrase { text: phrase, is_latin: phrase.is_ascii(), unit, prefix: begins, mask, idea: what });
+                    row.push(Phrase {
+                        text: phrase,
+                        is_latin: phrase.is_ascii(),
+                        unit,
+                        prefix: begins,
+                        mask,
+                        idea: what,
+                    });
                 }
             }
         }
@@ -90,7 +117,10 @@ impl Phrases {
                 let rest = bytes.get(from..).unwrap_or_default();
                 let next = beginning(rest);
                 let unit = first.is_ascii_digit().then(|| byte_after_number(rest)).flatten();
-                for row in [self.by_first.get(usize::from(*first)), self.by_pair.get(pair_of(next))].into_iter().flatten() {
+                for row in [self.by_first.get(usize::from(*first)), self.by_pair.get(pair_of(next))]
+                    .into_iter()
+                    .flatten()
+                {
                     for phrase in row {
                         if next & phrase.mask != phrase.prefix {
                             continue;
@@ -100,9 +130,15 @@ impl Phrases {
                                 match_len(phrase.text.as_bytes(), rest)
                             }
                             true => None,
-                            false => rest.starts_with(phrase.text.as_bytes()).then_some(phrase.text.len()),
+                            false => rest
+                                .starts_with(phrase.text.as_bytes())
+                                .then_some(phrase.text.len()),
                         };
-                        found.extend(length.map(|length| PhraseMatch { idea: phrase.idea, from, to: from + length }));
+                        found.extend(length.map(|length| PhraseMatch {
+                            idea: phrase.idea,
+                            from,
+                            to: from + length,
+                        }));
                     }
                 }
             }
@@ -123,23 +159,29 @@ fn is_word_byte(byte: u8) -> bool {
 
 /// Returns the length of the match of `phrase` at the start of `text`.
 fn match_len(phrase: &[u8], text: &[u8]) -> Option<usize> {
-    let run =
-        |at: usize, is_it: fn(&u8) -> bool| text.get(at..).unwrap_or_default().iter().take_while(|byte| is_it(byte)).count();
+    let run = |at: usize, is_it: fn(&u8) -> bool| {
+        text.get(at..).unwrap_or_default().iter().take_while(|byte| is_it(byte)).count()
+    };
     let mut at = 0;
     for (place, sign) in phrase.iter().enumerate() {
         at += match sign {
             b'*' => run(at, u8::is_ascii_lowercase),
             // `#000` matches thousands: the digits after `#` are the last digits of the number.
             b'#' => {
-                let fixed = phrase.iter().skip(place + 1).take_while(|sign| sign.is_ascii_digit()).count();
+                let fixed =
+                    phrase.iter().skip(place + 1).take_while(|sign| sign.is_ascii_digit()).count();
                 run(at, u8::is_ascii_digit).checked_sub(fixed).filter(|length| *length > 0)?
             }
-            b' ' => usize::from(matches!(text.get(at), Some(b' ' | b'-'))).checked_sub(1).map(|_| 1)?,
+            b' ' => {
+                usize::from(matches!(text.get(at), Some(b' ' | b'-'))).checked_sub(1).map(|_| 1)?
+            }
             sign => text.get(at).filter(|byte| *byte == sign).map(|_| 1)?,
         };
     }
     let ends_in_digit = phrase.last().is_some_and(u8::is_ascii_digit);
-    let is_whole = !text.get(at).is_some_and(|next| next.is_ascii_lowercase() || ends_in_digit && next.is_ascii_digit());
+    let is_whole = !text
+        .get(at)
+        .is_some_and(|next| next.is_ascii_lowercase() || ends_in_digit && next.is_ascii_digit());
     is_whole.then_some(at)
 }
 
@@ -148,7 +190,11 @@ mod tests {
     use super::*;
 
     fn found(phrase: &'static str, sentence: &str) -> Vec<(usize, usize)> {
-        Phrases::new([(phrase, 7)].into_iter()).find(sentence).into_iter().map(|found| (found.from, found.to)).collect()
+        Phrases::new([(phrase, 7)].into_iter())
+            .find(sentence)
+            .into_iter()
+            .map(|found| (found.from, found.to))
+            .collect()
     }
 
     #[test]
@@ -168,7 +214,8 @@ mod tests {
         for phrase in ["disk*", "at 9#%", "#00 ms*", "restart* it", "磁盘满*", "/registry*"] {
             assert!(can_match(phrase), "{phrase}");
         }
-        for phrase in ["", "Disk", "restart*it", "a  b", " a", "移除*成员", "#% 的 cpu", "满了，"] {
+        for phrase in ["", "Disk", "restart*it", "a  b", " a", "移除*成员", "#% 的 cpu", "满了，"]
+        {
             assert!(!can_match(phrase), "{phrase}");
         }
     }

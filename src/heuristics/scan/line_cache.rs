@@ -34,39 +34,55 @@ impl LineCache {
     pub(crate) fn find(&mut self, line: &str) -> (u64, CacheLookup) {
         strip_digits(line, &mut self.shape);
         let number = hash_shape(&self.shape);
-        let known = match self.without_digits.get(&number).filter(|(shape, _)| **shape == *self.shape) {
-            None => CacheLookup::Miss,
-            Some((_, Some(line_signs))) => CacheLookup::SameExceptDigits(Rc::clone(line_signs)),
-            Some((_, None)) => {
-                strip_times(line, &mut self.shape);
-                let known = self.without_times.get(&hash_shape(&self.shape)).filter(|(shape, _)| **shape == *self.shape);
-                known.map_or(CacheLookup::Miss, |(_, line_signs)| CacheLookup::SameExceptTime(Rc::clone(line_signs)))
-            }
-        };
+        let known =
+            match self.without_digits.get(&number).filter(|(shape, _)| **shape == *self.shape) {
+                None => CacheLookup::Miss,
+                Some((_, Some(line_signs))) => CacheLookup::SameExceptDigits(Rc::clone(line_signs)),
+                Some((_, None)) => {
+                    strip_times(line, &mut self.shape);
+                    let known = self
+                        .without_times
+                        .get(&hash_shape(&self.shape))
+                        .filter(|(shape, _)| **shape == *self.shape);
+                    known.map_or(CacheLookup::Miss, |(_, line_signs)| {
+                        CacheLookup::SameExceptTime(Rc::clone(line_signs))
+                    })
+                }
+            };
         (number, known)
     }
 
     /// Caches the signs of a line. `varies` is whether other digits could produce other signs.
-    pub(crate) fn keep(&mut self, line: &str, line_signs: LineSigns, varies: bool) -> Rc<LineSigns> {
+    pub(crate) fn keep(
+        &mut self,
+        line: &str,
+        line_signs: LineSigns,
+        varies: bool,
+    ) -> Rc<LineSigns> {
         let line_signs = Rc::new(line_signs);
         strip_digits(line, &mut self.shape);
         if self.without_digits.len() >= MAX_CACHED_LINES {
             self.without_digits.clear();
         }
         let of_alike = (!varies).then(|| Rc::clone(&line_signs));
-        self.without_digits.insert(hash_shape(&self.shape), (self.shape.as_slice().into(), of_alike));
+        self.without_digits
+            .insert(hash_shape(&self.shape), (self.shape.as_slice().into(), of_alike));
         if varies {
             strip_times(line, &mut self.shape);
             if self.without_times.len() >= MAX_CACHED_LINES {
                 self.without_times.clear();
             }
-            self.without_times.insert(hash_shape(&self.shape), (self.shape.as_slice().into(), Rc::clone(&line_signs)));
+            self.without_times.insert(
+                hash_shape(&self.shape),
+                (self.shape.as_slice().into(), Rc::clone(&line_signs)),
+            );
         }
         line_signs
     }
 }
 
-/// Writes the line to `shape` without its digits. A digit directly after a letter is kept as part of a name: `k3s`, `v2`, `x509`.
+/// Writes the line to `shape` without its digits. A digit directly after a letter is kept as part
+/// of a name: `k3s`, `v2`, `x509`.
 fn strip_digits(line: &str, shape: &mut Vec<u8>) {
     shape.clear();
     shape.resize(line.len() + size_of::<u64>(), 0);
@@ -74,7 +90,9 @@ fn strip_digits(line: &str, shape: &mut Vec<u8>) {
     let (words, rest) = line.as_bytes().as_chunks();
     let words = words.iter().map(|word| (word.as_slice(), has_digit(*word)));
     for (word, has_digit) in words.chain([(rest, true)]) {
-        let Some(room) = shape.get_mut(length..).and_then(<[u8]>::first_chunk_mut::<8>) else { break };
+        let Some(room) = shape.get_mut(length..).and_then(<[u8]>::first_chunk_mut::<8>) else {
+            break;
+        };
         if let Some(word) = word.first_chunk::<8>().filter(|_| !has_digit) {
             let [.., last] = *word;
             (*room, length, before) = (*word, length + word.len(), last);
@@ -101,28 +119,41 @@ fn has_digit(word: [u8; 8]) -> bool {
     above_zero.wrapping_sub(ONES * 10) & !above_zero & (ONES * 0x80) != 0
 }
 
-/// Writes the line to `shape` without its timestamps (`2026-08-28T09:36:01.5Z`, `Aug 28 09:36:01`, `E0828 09:36:01`, `2026/08/28 09:36:01`) and process id (`etcd[812]:`).
+/// Writes the line to `shape` without its timestamps (`2026-08-28T09:36:01.5Z`, `Aug 28 09:36:01`,
+/// `E0828 09:36:01`, `2026/08/28 09:36:01`) and process id (`etcd[812]:`).
 fn strip_times(line: &str, shape: &mut Vec<u8>) {
-    let is_of_time = |byte: &u8| byte.is_ascii_digit() || matches!(byte, b':' | b'.' | b'-' | b'/' | b'+' | b'T' | b'Z' | b',');
+    let is_of_time = |byte: &u8| {
+        byte.is_ascii_digit()
+            || matches!(byte, b':' | b'.' | b'-' | b'/' | b'+' | b'T' | b'Z' | b',')
+    };
     let line = line.as_bytes();
     shape.clear();
     // The bytes before `done` have been handled. Both timestamps and process ids come with a colon.
     let mut done = 0;
     for colon in memchr::memchr_iter(b':', line) {
-        let (Some(before), Some(behind)) = (line.get(done..colon), line.get(colon..)) else { continue };
-        if let Some(open) =
-            before.strip_suffix(b"]").and_then(|before| without_end(before, u8::is_ascii_digit).strip_suffix(b"["))
+        let (Some(before), Some(behind)) = (line.get(done..colon), line.get(colon..)) else {
+            continue;
+        };
+        if let Some(open) = before
+            .strip_suffix(b"]")
+            .and_then(|before| without_end(before, u8::is_ascii_digit).strip_suffix(b"["))
         {
             shape.extend(open.iter().chain(b"[]"));
             done = colon;
-        } else if colon.checked_sub(2).and_then(|from| line.get(from..from + 8)).is_some_and(is_time) {
+        } else if colon
+            .checked_sub(2)
+            .and_then(|from| line.get(from..from + 8))
+            .is_some_and(is_time)
+        {
             let figures = before.get(without_end(before, is_of_time).len()..).unwrap_or_default();
             let first = figures.iter().position(u8::is_ascii_digit).unwrap_or(figures.len());
             let before = before.get(..before.len() - figures.len() + first).unwrap_or_default();
             // Also strip a date that is separated from the time by a space.
             let is_of_day = |byte: &u8| byte.is_ascii_digit() || matches!(byte, b'-' | b'/');
-            let undated = before.strip_suffix(b" ").map(|dated| (dated, without_end(dated, is_of_day)));
-            let undated = undated.filter(|(dated, undated)| matches!(dated.len() - undated.len(), 1..=4 | 10));
+            let undated =
+                before.strip_suffix(b" ").map(|dated| (dated, without_end(dated, is_of_day)));
+            let undated = undated
+                .filter(|(dated, undated)| matches!(dated.len() - undated.len(), 1..=4 | 10));
             shape.extend_from_slice(undated.map_or(before, |(_, undated)| undated));
             done = colon + behind.iter().take_while(|byte| is_of_time(byte)).count();
         }
@@ -132,19 +163,25 @@ fn strip_times(line: &str, shape: &mut Vec<u8>) {
 
 /// Trims the trailing bytes that match a predicate.
 fn without_end(text: &[u8], is_of_end: impl Fn(&u8) -> bool) -> &[u8] {
-    text.get(..text.iter().rposition(|byte| !is_of_end(byte)).map_or(0, |at| at + 1)).unwrap_or_default()
+    text.get(..text.iter().rposition(|byte| !is_of_end(byte)).map_or(0, |at| at + 1))
+        .unwrap_or_default()
 }
 
 /// Whether `text` is a time of day: `09:36:01`.
 fn is_time(text: &[u8]) -> bool {
-    matches!(text, [b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9'])
+    matches!(
+        text,
+        [b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9']
+    )
 }
 
 /// Hashes a stripped line.
 fn hash_shape(shape: &[u8]) -> u64 {
     const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
     let (words, rest) = shape.as_chunks();
-    let sum = words.iter().fold(0, |sum: u64, word| (sum ^ u64::from_le_bytes(*word)).wrapping_mul(GOLDEN).rotate_left(29));
+    let sum = words.iter().fold(0, |sum: u64, word| {
+        (sum ^ u64::from_le_bytes(*word)).wrapping_mul(GOLDEN).rotate_left(29)
+    });
     rest.iter().fold(sum, |sum, byte| (sum ^ u64::from(*byte)).wrapping_mul(GOLDEN).rotate_left(29))
 }
 
@@ -168,7 +205,10 @@ mod tests {
     fn times_are_left_out_in_all_their_forms_and_other_figures_stay() {
         for (line, left) in [
             ("Aug 28 09:36:01 db-1 etcd[812]: port 2379", "Aug  db-1 etcd[]: port 2379"),
-            ("{\"ts\":\"2026-08-28T09:36:01.5Z\",\"took\":\"1.5s\"}", "{\"ts\":\"\",\"took\":\"1.5s\"}"),
+            (
+                "{\"ts\":\"2026-08-28T09:36:01.5Z\",\"took\":\"1.5s\"}",
+                "{\"ts\":\"\",\"took\":\"1.5s\"}",
+            ),
             ("E0828 09:36:01.2   22 x.go:7] 10.0.0.1:2379", "E   22 x.go:7] 10.0.0.1:2379"),
             ("2026/08/28 09:36:01 etcd: [5]", " etcd: [5]"),
         ] {

@@ -102,9 +102,11 @@ impl ObservedSigns {
 
     /// Whether requests of clients are slow or fail.
     pub fn affects_clients(&self, knowledge: &Knowledge) -> bool {
-        self.signs
-            .iter()
-            .any(|(at, sign)| knowledge.kind(*at).is_some_and(|kind| kind.affects_clients && !stopped_repeating(kind, sign)))
+        self.signs.iter().any(|(at, sign)| {
+            knowledge
+                .kind(*at)
+                .is_some_and(|kind| kind.affects_clients && !stopped_repeating(kind, sign))
+        })
     }
 
     /// Whether a whole text shows a cause.
@@ -117,7 +119,8 @@ impl ObservedSigns {
         [sign::FAILED_CALLS_ALERT, sign::WATCH_ALERT].iter().all(|at| self.signs.contains_key(at))
     }
 
-    /// Whether the user reports too many members down for a quorum. Assumes three members if the size is not given.
+    /// Whether the user reports too many members down for a quorum. Assumes three members if the
+    /// size is not given.
     pub fn lacks_majority(&self) -> bool {
         let (members, gone) = self.members;
         gone > 0 && 2 * gone >= if members > 1 { members } else { 3 }
@@ -137,7 +140,10 @@ impl ObservedSigns {
     pub fn extend_silence(&mut self, later: &Self) {
         let Some((end, until)) = self.end.zip(later.end) else { return };
         let more = until.seconds_since(end);
-        self.signs.values_mut().filter(|sign| sign.last.0 != LineTime::NOW).for_each(|sign| sign.silence += more);
+        self.signs
+            .values_mut()
+            .filter(|sign| sign.last.0 != LineTime::NOW)
+            .for_each(|sign| sign.silence += more);
     }
 
     /// Removes the signs that occur only in these line ranges.
@@ -170,7 +176,8 @@ impl ObservedSigns {
         known.first = known.first.min(sign.first);
         known.last = known.last.max(sign.last);
         // With several programs, the sign is ongoing if any one of them printed it recently.
-        (known.pause, known.silence) = (known.pause.max(sign.pause), known.silence.min(sign.silence));
+        (known.pause, known.silence) =
+            (known.pause.max(sign.pause), known.silence.min(sign.silence));
         if sign.texts.iter().any(|text| !known.texts.contains(text)) || known.quotes.is_empty() {
             known.quotes.extend(sign.quotes);
             known.quotes.truncate(MAX_QUOTES);

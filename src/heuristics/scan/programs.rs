@@ -1,4 +1,5 @@
-//! Tracks which programs log in one text, and until when. If a program keeps logging without repeating an error, the error is over.
+//! Tracks which programs log in one text, and until when. If a program keeps logging without
+//! repeating an error, the error is over.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +22,8 @@ pub(crate) struct Programs {
     headings: Vec<u64>,
     /// For each sign, the index of the program that printed it last.
     printed_by: BTreeMap<SignId, usize>,
-    /// The number of the current line and the index of its program, so that each sign in the line need not look it up again.
+    /// The number of the current line and the index of its program, so that each sign in the line
+    /// need not look it up again.
     current: Option<(u64, usize)>,
 }
 
@@ -35,7 +37,10 @@ impl Programs {
     /// Records a line. `time` is the line's own timestamp.
     pub(crate) fn line(&mut self, line: Line<'_>, time: Option<LineTime>) {
         // `==> kube-apiserver [5d0f] <==`, as minikube and `tail` write it
-        if line.text().starts_with("==> ") && self.headings.len() < MAX_PROGRAMS && self.headings.last() < Some(&line.number()) {
+        if line.text().starts_with("==> ")
+            && self.headings.len() < MAX_PROGRAMS
+            && self.headings.last() < Some(&line.number())
+        {
             self.headings.push(line.number());
         }
         self.current = None;
@@ -49,7 +54,8 @@ impl Programs {
         }
     }
 
-    /// Returns the index of the log that contains a line. Lines can arrive out of order: the last line of each kind comes at the end.
+    /// Returns the index of the log that contains a line. Lines can arrive out of order: the last
+    /// line of each kind comes at the end.
     fn part(&self, line: Line<'_>) -> usize {
         self.headings.partition_point(|heading| *heading <= line.number())
     }
@@ -63,7 +69,8 @@ impl Programs {
         self.all.iter().position(|(known, _)| known.part == part && *known.name == *name)
     }
 
-    /// Records which program printed a sign. Without a line its time is unknown, so it cannot be considered over.
+    /// Records which program printed a sign. Without a line its time is unknown, so it cannot be
+    /// considered over.
     pub(crate) fn record_source(&mut self, sign: SignId, line: Option<Line<'_>>) {
         if let Some(place) = line.and_then(|line| self.index_of(line)) {
             self.printed_by.insert(sign, place);
@@ -77,7 +84,8 @@ impl Programs {
         observed.end = self.all.iter().map(|(_, end)| *end).max();
         for (sign, place) in &self.printed_by {
             let Some(sign) = observed.signs.get_mut(sign) else { continue };
-            sign.silence = self.all.get(*place).map_or(0, |(_, end)| end.seconds_since(sign.last.0));
+            sign.silence =
+                self.all.get(*place).map_or(0, |(_, end)| end.seconds_since(sign.last.0));
         }
     }
 }
@@ -87,8 +95,9 @@ fn name(line: &str) -> &str {
     // `etcd-1  | 2026-08-28 …`, as Compose writes it
     let trimmed = line.trim_start();
     let len = memchr::memchr2(b' ', b'|', trimmed.as_bytes()).filter(|len| *len > 0);
-    if let Some((name, _)) =
-        len.and_then(|len| trimmed.split_at_checked(len)).filter(|(_, rest)| rest.trim_start().starts_with('|'))
+    if let Some((name, _)) = len
+        .and_then(|len| trimmed.split_at_checked(len))
+        .filter(|(_, rest)| rest.trim_start().starts_with('|'))
     {
         return name.trim_end();
     }

@@ -1,4 +1,5 @@
-//! Scans the lines of one text for signs, recording how often and when each occurs and which hosts it concerns.
+//! Scans the lines of one text for signs, recording how often and when each occurs and which hosts
+//! it concerns.
 
 use std::{
     collections::BTreeMap,
@@ -10,8 +11,9 @@ use super::{
     observed::{MAX_ADDRESSES, ObservedSigns, Sign, TimeAndLine},
     programs::Programs,
     subject::{
-        etcd_hosts, has_etcd_marker, is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved, is_own_vote,
-        is_set_to_false, leading_release, names_other_program, releases,
+        etcd_hosts, has_etcd_marker, is_command_or_key, is_etcd_fatal_record,
+        is_localhost_misresolved, is_own_vote, is_set_to_false, leading_release,
+        names_other_program, releases,
     },
 };
 use crate::{
@@ -103,14 +105,16 @@ impl<'k> SignScanner<'k> {
         }
     }
 
-    /// Scans `lines` lines of a block that the parser skipped. In a long text, only the beginning and the lines in `required` are scanned.
+    /// Scans `lines` lines of a block that the parser skipped. In a long text, only the beginning
+    /// and the lines in `required` are scanned.
     pub fn run(&mut self, block: &Block<'_>, lines: u64, required: &[(u64, Range<usize>)]) {
         let mut offset = block.at;
         for (number, text) in (block.number + 1..=block.number + lines).zip(block.whole_lines()) {
             if self.bytes > MAX_REPETITIVE_BYTES {
                 break;
             }
-            (self.bytes, self.scanned_up_to, offset) = (self.bytes + text.len(), number, offset + text.len() + 1);
+            (self.bytes, self.scanned_up_to, offset) =
+                (self.bytes + text.len(), number, offset + text.len() + 1);
             self.line(block.source.line(number, text));
         }
         for (number, place) in required {
@@ -153,8 +157,9 @@ impl<'k> SignScanner<'k> {
             CacheLookup::Miss => {
                 let words = normalize_line(raw);
                 let (line_signs, varies) = self.analyze_line(&words);
-                for [major, minor, _] in
-                    words.match_indices("etcd").filter_map(|(at, name)| leading_release(words.get(at + name.len()..)?))
+                for [major, minor, _] in words
+                    .match_indices("etcd")
+                    .filter_map(|(at, name)| leading_release(words.get(at + name.len()..)?))
                 {
                     self.observed.minors.entry([major, minor]).or_insert_with(|| line.quote());
                 }
@@ -174,7 +179,8 @@ impl<'k> SignScanner<'k> {
         self.programs.line(line, time);
         self.time = time.map(|time| (time, line.number())).or(self.time);
         if let Some(time) = time {
-            self.printed.extend(line_signs.all_matches.iter().map(|at| (*at, (time, line.number()))));
+            self.printed
+                .extend(line_signs.all_matches.iter().map(|at| (*at, (time, line.number()))));
         }
         for (kind, degree, text) in &line_signs.signs {
             self.note(line, (*kind, *degree, *text), line_signs.is_from_other_program);
@@ -182,33 +188,58 @@ impl<'k> SignScanner<'k> {
         if !line_signs.is_program_output && !line_signs.is_metric {
             self.unframed(line, line_signs);
         }
-        let is_understood = line_signs.signs.iter().any(|(kind, ..)| ![sign::UNREAD, sign::UNREAD_PRINT].contains(kind));
+        let is_understood = line_signs
+            .signs
+            .iter()
+            .any(|(kind, ..)| ![sign::UNREAD, sign::UNREAD_PRINT].contains(kind));
         self.last.0.clear();
         self.last.0.push_str(raw);
         (self.last.1, self.last.2) = (line.number(), is_understood || line_signs.is_metric);
     }
 
-    /// Returns the latest time of any sign before `line` in a long log, for use when the line with its timestamp was skipped.
+    /// Returns the latest time of any sign before `line` in a long log, for use when the line with
+    /// its timestamp was skipped.
     fn not_before(&self, line: Line<'_>) -> Option<LineTime> {
         let is_passed = self.bytes > MAX_REPETITIVE_BYTES && line.number() > self.scanned_up_to;
-        let places = is_passed.then(|| self.observed.signs.values().flat_map(|sign| [sign.first, sign.last]))?;
-        places.filter(|(time, number)| *time != LineTime::NOW && *number < line.number()).map(|(time, _)| time).max()
+        let places = is_passed
+            .then(|| self.observed.signs.values().flat_map(|sign| [sign.first, sign.last]))?;
+        places
+            .filter(|(time, number)| *time != LineTime::NOW && *number < line.number())
+            .map(|(time, _)| time)
+            .max()
     }
 
-    fn note(&mut self, line: Line<'_>, (kind, degree, text): (SignId, Strength, Option<TextId>), is_others: bool) {
-        let near =
-            self.time.filter(|(_, number)| line.number().wrapping_sub(*number) < MAX_LINES_AFTER_TIMESTAMP).map(|(time, _)| time);
+    fn note(
+        &mut self,
+        line: Line<'_>,
+        (kind, degree, text): (SignId, Strength, Option<TextId>),
+        is_others: bool,
+    ) {
+        let near = self
+            .time
+            .filter(|(_, number)| line.number().wrapping_sub(*number) < MAX_LINES_AFTER_TIMESTAMP)
+            .map(|(time, _)| time);
         let earliest = near.is_none().then(|| self.not_before(line)).flatten();
         let time = near.or(earliest).unwrap_or(LineTime::NOW);
         let place = (time, line.number());
-        let more = self.repeat_count.saturating_sub(self.observed.signs.get(&kind).map_or(0, |known| known.count)).max(1);
+        let more = self
+            .repeat_count
+            .saturating_sub(self.observed.signs.get(&kind).map_or(0, |known| known.count))
+            .max(1);
         let mut pause = 0;
         if self.knowledge.kind(kind).is_some_and(|kind| kind.repeats > 0) {
             self.programs.record_source(kind, Some(line).filter(|_| earliest.is_none()));
-            pause = self.observed.signs.get(&kind).map_or(0, |known| time.seconds_since(known.last.0) / more);
+            pause = self
+                .observed
+                .signs
+                .get(&kind)
+                .map_or(0, |known| time.seconds_since(known.last.0) / more);
         }
-        if let Some(known) =
-            self.observed.signs.get_mut(&kind).filter(|known| text.is_none_or(|text| known.texts.contains(&text)))
+        if let Some(known) = self
+            .observed
+            .signs
+            .get_mut(&kind)
+            .filter(|known| text.is_none_or(|text| known.texts.contains(&text)))
         {
             // A line counts once even if it matches two patterns of the same sign.
             known.count += if known.last.1 == line.number() { 0 } else { more };
@@ -223,8 +254,10 @@ impl<'k> SignScanner<'k> {
         }
         let about = etcd_hosts(line.text()).into_iter().collect();
         let texts = text.into_iter().collect();
-        let is_first = self.observed.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
-        let (count, quotes) = (u64::from(is_first), if is_first { vec![line.quote()] } else { Vec::new() });
+        let is_first =
+            self.observed.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
+        let (count, quotes) =
+            (u64::from(is_first), if is_first { vec![line.quote()] } else { Vec::new() });
         let (first, last) = (place, place);
         let sign = Sign {
             strength: degree,
@@ -242,7 +275,8 @@ impl<'k> SignScanner<'k> {
         self.observed.note(kind, sign);
     }
 
-    /// Returns the signs in a line, and whether a line that differs only in digits could have other signs.
+    /// Returns the signs in a line, and whether a line that differs only in digits could have other
+    /// signs.
     fn analyze_line(&mut self, line: &str) -> (LineSigns, bool) {
         if is_metric(line) || is_counter(line) {
             return (LineSigns { is_metric: true, ..LineSigns::default() }, false);
@@ -253,27 +287,43 @@ impl<'k> SignScanner<'k> {
         let is_asserted = |at: &TextId| {
             let text = self.knowledge.text(*at).filter(|text| !is_set_to_false(line, text.key()));
             text.is_some_and(|text| {
-                is_programs && text.sign != sign::ALL_HEALTHY || self.is_stated(text.key(), text.degree, line)
+                is_programs && text.sign != sign::ALL_HEALTHY
+                    || self.is_stated(text.key(), text.degree, line)
             })
         };
-        let mut found: Vec<TextId> = found.into_iter().filter(|at| !is_command_or_key(line) && is_asserted(at)).collect();
+        let mut found: Vec<TextId> =
+            found.into_iter().filter(|at| !is_command_or_key(line) && is_asserted(at)).collect();
         if ends_inside_quotes(line) {
             found.extend(self.knowledge.truncated_matches(line));
         }
         let is_any = !found.is_empty();
         let within = if is_programs { found.clone() } else { Vec::new() };
         let is_generic_error = |at: &TextId| {
-            self.knowledge.text(*at).and_then(|text| self.knowledge.kind(text.sign)).is_some_and(|kind| kind.is_generic_error)
+            self.knowledge
+                .text(*at)
+                .and_then(|text| self.knowledge.kind(text.sign))
+                .is_some_and(|kind| kind.is_generic_error)
         };
-        let of_etcd = is_about_etcd(line) || is_etcd_fatal_record(line) && !names_other_program(line);
+        let of_etcd =
+            is_about_etcd(line) || is_etcd_fatal_record(line) && !names_other_program(line);
         varies |= !of_etcd && found.iter().any(is_generic_error);
         // An informational line is not a problem, even if it contains the words of one.
-        let is_others = !of_etcd && (names_other_program(line) || is_programs && has_info_level(line) && !has_error_level(line));
-        let found = self.resolve_overlaps(found.into_iter().filter(|at| !(is_others && is_generic_error(at))).collect());
+        let is_others = !of_etcd
+            && (names_other_program(line)
+                || is_programs && has_info_level(line) && !has_error_level(line));
+        let found = self.resolve_overlaps(
+            found.into_iter().filter(|at| !(is_others && is_generic_error(at))).collect(),
+        );
         let degree = |at: &TextId, degree: Strength| {
-            if is_programs && !of_etcd && is_generic_error(at) { degree.max(Strength::Suggests) } else { degree }
+            if is_programs && !of_etcd && is_generic_error(at) {
+                degree.max(Strength::Suggests)
+            } else {
+                degree
+            }
         };
-        let text = |at: TextId| self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)));
+        let text = |at: TextId| {
+            self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)))
+        };
         let mut signs: Vec<_> = found.into_iter().filter_map(text).collect();
         if is_localhost_misresolved(line) {
             signs.push((sign::NAME_MISLEADS, Strength::Proves, None));
@@ -281,9 +331,13 @@ impl<'k> SignScanner<'k> {
         // Sentence analysis is slow, so it only runs on prose.
         let user_reports_problem = || {
             let sentence = self.knowledge.speech().sentence(line);
-            sentence.complains() && !sentence.asks() && !sentence.asks_who() && !sentence.has(Manner::Noisy)
+            sentence.complains()
+                && !sentence.asks()
+                && !sentence.asks_who()
+                && !sentence.has(Manner::Noisy)
         };
-        let complains = || if is_programs { has_error_level(line) && of_etcd } else { user_reports_problem() };
+        let complains =
+            || if is_programs { has_error_level(line) && of_etcd } else { user_reports_problem() };
         if !is_any && complains() {
             // No text of the table matches this complaint.
             signs.push((sign::UNREAD, Strength::Harmless, None));
@@ -292,19 +346,25 @@ impl<'k> SignScanner<'k> {
                 signs.push((sign::UNREAD_PRINT, Strength::Harmless, None));
             }
         }
-        // An unknown program's error, with or without a known wrapper, is still analyzed as a sentence.
-        let is_unexplained =
-            signs.iter().all(|(.., text)| text.is_none()) || signs.iter().all(|(_, degree, _)| *degree == Strength::Weak);
+        // An unknown program's error, with or without a known wrapper, is still analyzed as a
+        // sentence.
+        let is_unexplained = signs.iter().all(|(.., text)| text.is_none())
+            || signs.iter().all(|(_, degree, _)| *degree == Strength::Weak);
         if is_programs && !signs.is_empty() && is_unexplained && has_error_level(line) {
             let speech = self.knowledge.speech();
-            let sentence_signs = sentences(line).flat_map(|words| speech.signs(&speech.sentence(words)));
+            let sentence_signs =
+                sentences(line).flat_map(|words| speech.signs(&speech.sentence(words)));
             signs.extend(sentence_signs.map(|(sign, degree)| (sign, degree, None)));
         }
         if signs.is_empty() && !is_any && is_programs && has_info_level(line) {
             signs.push((sign::ROUTINE, Strength::Harmless, None));
         }
         if let Some(is_own) = is_own_vote(line) {
-            signs.push((if is_own { sign::OWN_VOTE } else { sign::OTHERS_VOTE }, Strength::Harmless, None));
+            signs.push((
+                if is_own { sign::OWN_VOTE } else { sign::OTHERS_VOTE },
+                Strength::Harmless,
+                None,
+            ));
             varies = true;
         }
         (
@@ -319,13 +379,17 @@ impl<'k> SignScanner<'k> {
         )
     }
 
-    /// Drops matches superseded by a longer pattern that contains them, or by a longer harmless pattern.
+    /// Drops matches superseded by a longer pattern that contains them, or by a longer harmless
+    /// pattern.
     fn resolve_overlaps(&self, found: Vec<TextId>) -> Vec<TextId> {
         let text = |at: &TextId| self.knowledge.text(*at);
         let texts: Vec<_> = found.iter().filter_map(text).collect();
-        let excused = texts.iter().filter(|text| self.knowledge.kind(text.sign).is_some_and(|kind| !kind.why.is_empty()));
+        let excused = texts
+            .iter()
+            .filter(|text| self.knowledge.kind(text.sign).is_some_and(|kind| !kind.why.is_empty()));
         let excused = excused.map(|text| text.size).max().unwrap_or(0);
-        let is_whole = |text: &Text| self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_whole);
+        let is_whole =
+            |text: &Text| self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_whole);
         if texts.iter().any(|text| is_whole(text)) {
             return found.into_iter().filter(|at| text(at).is_some_and(is_whole)).collect();
         }
@@ -339,7 +403,9 @@ impl<'k> SignScanner<'k> {
         };
         // A line such as "repaired WAL" quotes the error but reports that it has ended.
         let is_ended = |sign: SignId| {
-            self.knowledge.kind(sign).is_some_and(|kind| texts.iter().any(|other| kind.over_by.contains(&other.sign)))
+            self.knowledge
+                .kind(sign)
+                .is_some_and(|kind| texts.iter().any(|other| kind.over_by.contains(&other.sign)))
         };
         let stays = |at: &TextId| {
             text(at).is_some_and(|text| {
@@ -348,13 +414,16 @@ impl<'k> SignScanner<'k> {
                 }
                 let is_proof = text.degree == Strength::Proves && crate::rules::is_proof(text.sign);
                 let is_good = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_good);
-                !is_within(text.key(), text.sign) && !is_ended(text.sign) && (text.size >= excused || is_proof || is_good)
+                !is_within(text.key(), text.sign)
+                    && !is_ended(text.sign)
+                    && (text.size >= excused || is_proof || is_good)
             })
         };
         found.iter().copied().filter(stays).collect()
     }
 
-    /// Whether `line` states `key` as a fact: not negated, asked, hypothetical or quoted from documentation.
+    /// Whether `line` states `key` as a fact: not negated, asked, hypothetical or quoted from
+    /// documentation.
     fn is_stated(&self, key: &str, degree: Strength, line: &str) -> bool {
         const NEAR: usize = 24;
         let mut is_there = false;
@@ -363,8 +432,12 @@ impl<'k> SignScanner<'k> {
             is_there = true;
             let sentence = self.knowledge.speech().sentence(words);
             let places = words.match_indices(key).map(|(at, _)| at).chain([first]);
-            let is_hoped = |at: usize| degree == Strength::Harmless && sentence.has_before(Manner::Supposed, at);
-            let is_fact = |at: usize| !sentence.denies(at, NEAR) && !sentence.rules_out(at + key.len()) && !is_hoped(at);
+            let is_hoped = |at: usize| {
+                degree == Strength::Harmless && sentence.has_before(Manner::Supposed, at)
+            };
+            let is_fact = |at: usize| {
+                !sentence.denies(at, NEAR) && !sentence.rules_out(at + key.len()) && !is_hoped(at)
+            };
             if !sentence.asks()
                 && !sentence.denies_all()
                 && !sentence.is_secondhand()
@@ -378,10 +451,14 @@ impl<'k> SignScanner<'k> {
         !is_there
     }
 
-    /// Handles a line without a log header: a table row, an error, a sentence or the rest of a wrapped line.
+    /// Handles a line without a log header: a table row, an error, a sentence or the rest of a
+    /// wrapped line.
     fn unframed(&mut self, line: Line<'_>, line_signs: &LineSigns) {
         const MIN_WRAPPED_LINE_LEN: usize = 60;
-        if self.last.0.len() >= MIN_WRAPPED_LINE_LEN && self.last.1 + 1 == line.number() && self.prose.is_within_limit() {
+        if self.last.0.len() >= MIN_WRAPPED_LINE_LEN
+            && self.last.1 + 1 == line.number()
+            && self.prose.is_within_limit()
+        {
             for at in self.wrapped_matches(&self.last.0, line.text(), MIN_WRAPPED_LINE_LEN) {
                 if let Some(text) = self.knowledge.text(at) {
                     self.note(line, (text.sign, text.degree, Some(at)), false);
@@ -389,10 +466,10 @@ impl<'k> SignScanner<'k> {
             }
         }
         let words = normalize_line(line.text());
-        let is_quoted = line_signs
-            .signs
-            .iter()
-            .any(|(.., text)| text.and_then(|at| self.knowledge.text(at)).is_some_and(|text| text.size * 2 > words.len()));
+        let is_quoted = line_signs.signs.iter().any(|(.., text)| {
+            text.and_then(|at| self.knowledge.text(at))
+                .is_some_and(|text| text.size * 2 > words.len())
+        });
         // A known harmless line is not analyzed as prose, unless it is part of a longer sentence.
         let is_excuse = |at: TextId| {
             let text = self.knowledge.text(at);
@@ -424,7 +501,8 @@ impl<'k> SignScanner<'k> {
         for seam in [format!("{tail}{head}"), format!("{tail} {head}")] {
             let spans_line_break = |at: &TextId| {
                 self.knowledge.text(*at).is_some_and(|text| {
-                    let is_generic = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_generic_error);
+                    let is_generic =
+                        self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_generic_error);
                     let is_whole = head.contains(text.key()) || tail.contains(text.key());
                     text.size >= MIN_PATTERN_LEN && !text.has_limit() && !is_generic && !is_whole
                 })
@@ -441,11 +519,14 @@ impl<'k> SignScanner<'k> {
         self.observed.signs.contains_key(&sign::MEMBER_SERVES)
     }
 
-    /// Removes signs from other programs, whose unrelated errors also appear in a complete log. If etcd logs that it serves, only their host-wide problems count.
+    /// Removes signs from other programs, whose unrelated errors also appear in a complete log. If
+    /// etcd logs that it serves, only their host-wide problems count.
     fn leave_out_others(&mut self, is_whole: bool) {
         let (knowledge, serves) = (self.knowledge, is_whole && self.serves());
         let is_elsewhere = |kind: &Kind, degree: Strength| {
-            !kind.is_host_wide && !kind.is_good && (kind.is_generic_error || serves || degree == Strength::Weak)
+            !kind.is_host_wide
+                && !kind.is_good
+                && (kind.is_generic_error || serves || degree == Strength::Weak)
         };
         let is_left_out = |at: &SignId, sign: &Sign| {
             sign.is_from_other_program
@@ -455,16 +536,33 @@ impl<'k> SignScanner<'k> {
         self.observed.signs.retain(|at, sign| !is_left_out(at, sign));
     }
 
-    /// Gives errors quoted in prose ("the log is full of connection refused") the time of the matching log lines, which may be in the past.
+    /// Gives errors quoted in prose ("the log is full of connection refused") the time of the
+    /// matching log lines, which may be in the past.
     fn date_quotations(&mut self) {
-        for sign in self.observed.signs.values_mut().filter(|sign| sign.last.0 == LineTime::NOW && !sign.texts.is_empty()) {
-            let printed = sign.texts.iter().map(|text| self.printed.get(text).copied()).collect::<Option<Vec<TimeAndLine>>>();
+        for sign in self
+            .observed
+            .signs
+            .values_mut()
+            .filter(|sign| sign.last.0 == LineTime::NOW && !sign.texts.is_empty())
+        {
+            let printed = sign
+                .texts
+                .iter()
+                .map(|text| self.printed.get(text).copied())
+                .collect::<Option<Vec<TimeAndLine>>>();
             sign.last = printed.and_then(|places| places.into_iter().max()).unwrap_or(sign.last);
         }
     }
 
-    /// Returns the signs of the text. `is_compared` enables feature extraction for the classifier, which takes another pass over all words. Lines in `measured` are ignored, since a metric's name appears even if its event never happened.
-    pub fn finish(mut self, source: &Source, is_compared: bool, measured: &[RangeInclusive<u64>]) -> ObservedSigns {
+    /// Returns the signs of the text. `is_compared` enables feature extraction for the classifier,
+    /// which takes another pass over all words. Lines in `measured` are ignored, since a metric's
+    /// name appears even if its event never happened.
+    pub fn finish(
+        mut self,
+        source: &Source,
+        is_compared: bool,
+        measured: &[RangeInclusive<u64>],
+    ) -> ObservedSigns {
         self.report.leave_out(measured);
         self.prose.leave_out(measured);
         let last = std::mem::take(&mut self.last);
@@ -481,8 +579,13 @@ impl<'k> SignScanner<'k> {
         for (kind, quote) in self.report.questions(self.knowledge) {
             let is_trouble = self.knowledge.kind(kind).is_some_and(|kind| !kind.is_good);
             self.observed.recognised.insert(kind);
-            self.observed
-                .note(kind, reported_sign(if is_trouble { Strength::Suggests } else { Strength::Harmless }, Some(quote)));
+            self.observed.note(
+                kind,
+                reported_sign(
+                    if is_trouble { Strength::Suggests } else { Strength::Harmless },
+                    Some(quote),
+                ),
+            );
         }
         // A short text was hand-picked, so every line matters.
         let is_whole = self.report.lines() > MAX_EXCERPT_DISTINCT_LINES;
@@ -490,9 +593,14 @@ impl<'k> SignScanner<'k> {
             self.leave_out_others(is_whole);
         }
         if is_compared {
-            self.observed.text_features = std::mem::take(&mut self.report).into_features(self.knowledge);
+            self.observed.text_features =
+                std::mem::take(&mut self.report).into_features(self.knowledge);
         }
-        std::mem::take(&mut self.prose).record_signs(is_whole.then_some(last_number), self.knowledge, &mut self.observed);
+        std::mem::take(&mut self.prose).record_signs(
+            is_whole.then_some(last_number),
+            self.knowledge,
+            &mut self.observed,
+        );
         self.programs.record_silences(&mut self.observed);
         self.observed.leave_out(measured);
         self.observed

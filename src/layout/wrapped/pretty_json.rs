@@ -17,7 +17,8 @@ pub(super) fn join(lines: &[&str]) -> Option<Joined> {
         open.read(line.trim().trim_end_matches(','));
         open.is_closed()
     };
-    let Some(count) = lines.iter().take(MAX_RECORD_LINES).position(is_end).map(|end| end + 1) else {
+    let Some(count) = lines.iter().take(MAX_RECORD_LINES).position(is_end).map(|end| end + 1)
+    else {
         return join_truncated(lines);
     };
     let text: String = lines.iter().take(count).map(|line| line.trim()).collect();
@@ -32,7 +33,13 @@ fn join_truncated(lines: &[&str]) -> Option<Joined> {
         open.read(line.trim());
         line.trim().starts_with('"') && line.contains("\": ") && open.is_closed()
     };
-    let keys: Vec<&str> = lines.iter().skip(1).take(MAX_RECORD_LINES).take_while(is_whole).map(|line| line.trim()).collect();
+    let keys: Vec<&str> = lines
+        .iter()
+        .skip(1)
+        .take(MAX_RECORD_LINES)
+        .take_while(is_whole)
+        .map(|line| line.trim())
+        .collect();
     let text = format!("{{{}}}", keys.concat().trim_end_matches(','));
     text.contains("\"msg\"").then(|| Joined { lines: 1 + keys.len(), text })
 }
@@ -46,13 +53,22 @@ mod tests {
         let record = "{\n  \"level\": \"warn\",\n  \"msg\": \"a } b\",\n  \"peers\": {\n    \"a\": 1\n  },\n  \"took\": \"1s\"\n},\nWhat now?";
         let lines: Vec<&str> = record.lines().collect();
         let joined = join(&lines).unwrap();
-        assert_eq!(joined.text, "{\"level\": \"warn\",\"msg\": \"a } b\",\"peers\": {\"a\": 1},\"took\": \"1s\"}");
+        assert_eq!(
+            joined.text,
+            "{\"level\": \"warn\",\"msg\": \"a } b\",\"peers\": {\"a\": 1},\"took\": \"1s\"}"
+        );
         assert_eq!(joined.lines, 8);
         assert!(starts_pretty_record(lines[0], lines[1]));
         assert!(!starts_pretty_record("{", "  \"header\": {"));
         assert_eq!(join(&["{", "  \"level\": \"warn\","]), None);
-        let cut =
-            join(&["{", "  \"level\": \"fatal\",", "  \"msg\": \"a b\",", "  \"stacktrace\": \"", "      main.main"]).unwrap();
+        let cut = join(&[
+            "{",
+            "  \"level\": \"fatal\",",
+            "  \"msg\": \"a b\",",
+            "  \"stacktrace\": \"",
+            "      main.main",
+        ])
+        .unwrap();
         assert_eq!((cut.lines, &*cut.text), (3, "{\"level\": \"fatal\",\"msg\": \"a b\"}"));
     }
 }

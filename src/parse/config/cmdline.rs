@@ -1,4 +1,5 @@
-//! Parses etcd's command line from `/proc/PID/cmdline`, from `ps`, and from the arguments that etcd logs at startup.
+//! Parses etcd's command line from `/proc/PID/cmdline`, from `ps`, and from the arguments that etcd
+//! logs at startup.
 
 use std::{sync::LazyLock, time::Duration};
 
@@ -21,7 +22,8 @@ pub enum Origin {
     Log,
 }
 
-/// The flags on an etcd command line. A missing flag may still be set in the environment or in a configuration file.
+/// The flags on an etcd command line. A missing flag may still be set in the environment or in a
+/// configuration file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EtcdFlags {
     /// Where the command line was read from.
@@ -44,7 +46,8 @@ pub struct EtcdFlags {
     pub election: Option<Duration>,
     /// All flags in order, without their dashes, including misspelled ones.
     pub all: Vec<(Untrusted, Option<Untrusted>)>,
-    /// Whether `ps` shows the process as stopped by a signal (state `T`), so that it does not run until it is continued. A brief stop by a tracer (state `t`) does not count.
+    /// Whether `ps` shows the process as stopped by a signal (state `T`), so that it does not run
+    /// until it is continued. A brief stop by a tracer (state `t`) does not count.
     pub stopped_by_signal: bool,
 }
 
@@ -61,13 +64,16 @@ impl EtcdFlags {
     }
 }
 
-/// Parses the flags of an etcd command line. Returns `None` for any other text, such as `grep etcd`, other programs or prose.
+/// Parses the flags of an etcd command line. Returns `None` for any other text, such as
+/// `grep etcd`, other programs or prose.
 pub fn etcd_flags(text: &str) -> Option<EtcdFlags> {
     static ETCD: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("etcd"));
     // `etcd` must end a word: `etcdserver`, `etcd[812]:` and `etcd-member` do not match.
     let is_end = |at: usize| {
         let after_name = text.get(at + "etcd".len()..).unwrap_or_default();
-        after_name.starts_with(".exe") || !after_name.starts_with(|c: char| !c.is_whitespace() && !matches!(c, '\0' | '"' | '\''))
+        after_name.starts_with(".exe")
+            || !after_name
+                .starts_with(|c: char| !c.is_whitespace() && !matches!(c, '\0' | '"' | '\''))
     };
     if !ETCD.find_iter(text.as_bytes()).any(is_end) {
         return None;
@@ -86,13 +92,18 @@ fn flags_at(words: &[String], at: usize) -> Option<EtcdFlags> {
     let flags = words.get(at + 1..)?;
     let origin = match at.checked_sub(1).and_then(|before| words.get(before)) {
         None => Origin::Bare,
-        // In `ps` output the command follows a time, a percentage, a PID or the branch of a process tree.
-        Some(before) if before.ends_with(|c: char| c.is_ascii_digit()) || before == "\\_" => Origin::Ps,
+        // In `ps` output the command follows a time, a percentage, a PID or the branch of a process
+        // tree.
+        Some(before) if before.ends_with(|c: char| c.is_ascii_digit()) || before == "\\_" => {
+            Origin::Ps
+        }
         Some(_) => return None,
     };
     let flagged = flags.first().is_some_and(|f| f.starts_with('-'));
-    // Without flags, accept only a `ps` row as a command; etcd is then configured through its environment.
-    let is_command = flagged || (origin == Origin::Ps && flags.is_empty() && words.iter().any(|w| is_number(w)));
+    // Without flags, accept only a `ps` row as a command; etcd is then configured through its
+    // environment.
+    let is_command =
+        flagged || (origin == Origin::Ps && flags.is_empty() && words.iter().any(|w| is_number(w)));
     if is_command { Some(read(origin, flags)) } else { None }
 }
 
@@ -103,7 +114,9 @@ pub fn is_ps_header(text: &str) -> bool {
     }
     let words: Vec<&str> = text.split_whitespace().collect();
     let command = words.last().is_some_and(|w| matches!(*w, "COMMAND" | "CMD"));
-    command && words.contains(&"PID") && words.iter().all(|w| !w.contains(|c: char| c.is_ascii_lowercase()))
+    command
+        && words.contains(&"PID")
+        && words.iter().all(|w| !w.contains(|c: char| c.is_ascii_lowercase()))
 }
 
 /// A parser for the output of `ps`.
@@ -130,8 +143,12 @@ impl Ps {
             self.pid_column = text.split_whitespace().position(|word| word == "PID");
             let state = text.split_whitespace().position(|word| matches!(word, "STAT" | "S"));
             // The start time can consist of five words.
-            let is_single =
-                |at: &usize| !text.split_whitespace().take(*at).any(|word| matches!(word, "STARTED" | "COMMAND" | "CMD"));
+            let is_single = |at: &usize| {
+                !text
+                    .split_whitespace()
+                    .take(*at)
+                    .any(|word| matches!(word, "STARTED" | "COMMAND" | "CMD"))
+            };
             self.state_column = state.filter(is_single);
             return true;
         }
@@ -146,17 +163,24 @@ impl Ps {
                 self.etcd.push(Quoted { value: flags, quote: line.quote() });
                 true
             }
-            _ => self.pid_column.and_then(|at| text.split_whitespace().nth(at)).is_some_and(is_number),
+            _ => self
+                .pid_column
+                .and_then(|at| text.split_whitespace().nth(at))
+                .is_some_and(is_number),
         }
     }
 
-    /// Whether the listing shows that etcd was not running: it has a header and no etcd row. A plain `ps` proves nothing, because it lists only the processes of the current terminal.
+    /// Whether the listing shows that etcd was not running: it has a header and no etcd row. A
+    /// plain `ps` proves nothing, because it lists only the processes of the current terminal.
     pub fn shows_no_etcd(&self, command: Option<&Untrusted>) -> bool {
         let Some(header) = &self.header else { return false };
-        let is_terminal_only = header.excerpt().raw().split_whitespace().eq(["PID", "TTY", "TIME", "CMD"]) && self.rows > 0;
+        let is_terminal_only =
+            header.excerpt().raw().split_whitespace().eq(["PID", "TTY", "TIME", "CMD"])
+                && self.rows > 0;
         // `-e`, `-A` and `ax` select all processes.
         let selects_all = |word: &str| word.contains(['e', 'A', 'x']);
-        let asks_all = || command.is_some_and(|typed| typed.raw().split_whitespace().skip(1).any(selects_all));
+        let asks_all =
+            || command.is_some_and(|typed| typed.raw().split_whitespace().skip(1).any(selects_all));
         self.etcd.is_empty() && (!is_terminal_only || asks_all())
     }
 }
@@ -194,10 +218,21 @@ fn take(word: &mut String) -> Option<String> {
 
 fn read(origin: Origin, words: &[String]) -> EtcdFlags {
     let all = pairs(words);
-    let last = |flag: &str| all.iter().rev().find(|(name, _)| *name == flag).and_then(|(_, value)| *value);
-    let list = |flag| last(flag).unwrap_or_default().split(',').filter(|u| !u.is_empty()).map(Untrusted::from).collect();
+    let last =
+        |flag: &str| all.iter().rev().find(|(name, _)| *name == flag).and_then(|(_, value)| *value);
+    let list = |flag| {
+        last(flag)
+            .unwrap_or_default()
+            .split(',')
+            .filter(|u| !u.is_empty())
+            .map(Untrusted::from)
+            .collect()
+    };
     let millis = |flag| last(flag).and_then(|v| v.parse().ok()).map(Duration::from_millis);
-    let cluster = last("initial-cluster").unwrap_or_default().split(',').filter_map(|pair| pair.split_once('='));
+    let cluster = last("initial-cluster")
+        .unwrap_or_default()
+        .split(',')
+        .filter_map(|pair| pair.split_once('='));
     EtcdFlags {
         origin,
         name: last("name").map(Untrusted::from),
@@ -218,10 +253,16 @@ fn pairs(words: &[String]) -> Vec<(&str, Option<&str>)> {
     let mut pairs = Vec::new();
     let mut words = words.iter().map(String::as_str).peekable();
     while let Some(word) = words.next() {
-        let Some(flag) = word.strip_prefix("--").or_else(|| word.strip_prefix('-')).filter(|f| !f.is_empty()) else { continue };
+        let Some(flag) =
+            word.strip_prefix("--").or_else(|| word.strip_prefix('-')).filter(|f| !f.is_empty())
+        else {
+            continue;
+        };
         pairs.push(match flag.split_once('=') {
             Some((name, value)) => (name, Some(value)),
-            None => (flag, words.next_if(|next| !next.starts_with('-') || next.parse::<i64>().is_ok())),
+            None => {
+                (flag, words.next_if(|next| !next.starts_with('-') || next.parse::<i64>().is_ok()))
+            }
         });
     }
     pairs
@@ -239,8 +280,14 @@ mod tests {
         let flags = etcd_flags(BARE).unwrap();
         assert_eq!((flags.origin, flags.name.as_ref().unwrap().raw()), (Origin::Bare, "kube-m1"));
         assert_eq!((flags.client_urls.len(), flags.peer_urls.len(), flags.quota), (2, 1, Some(-1)));
-        assert_eq!(flags.initial_cluster.get(1), Some(&("kube-m2".into(), "http://10.0.0.2:2380".into())));
-        assert_eq!((flags.heartbeat, flags.election), (Some(Duration::from_millis(100)), Some(Duration::from_secs(1))));
+        assert_eq!(
+            flags.initial_cluster.get(1),
+            Some(&("kube-m2".into(), "http://10.0.0.2:2380".into()))
+        );
+        assert_eq!(
+            (flags.heartbeat, flags.election),
+            (Some(Duration::from_millis(100)), Some(Duration::from_secs(1)))
+        );
         assert_eq!(flags.value("heartbeat-intervall"), Some(&"5".into()));
     }
 
@@ -254,7 +301,11 @@ mod tests {
             r#"{"level":"info","ts":"2026-11-22T16:11:37.733Z","caller":"etcdmain/etcd.go:73","msg":"Running: ","args":["/usr/bin/etcd","--name=kube-m1","--data-dir=/var/lib/etcd"]}"#,
         ] {
             let flags = etcd_flags(text).unwrap();
-            assert_eq!((flags.name, flags.data_dir), (Some("kube-m1".into()), Some("/var/lib/etcd".into())), "{text}");
+            assert_eq!(
+                (flags.name, flags.data_dir),
+                (Some("kube-m1".into()), Some("/var/lib/etcd".into())),
+                "{text}"
+            );
         }
     }
 
@@ -302,12 +353,20 @@ mod tests {
         assert!(!ps.shows_no_etcd(None) && ps.rows == 1);
         assert!(is_ps_header("UID          PID    PPID  C STIME TTY          TIME CMD"));
         let mut terminal_only = Ps::default();
-        for (text, number) in
-            ["    PID TTY          TIME CMD", "    812 pts/0    00:00:00 bash", "    901 pts/0    00:00:00 ps"].iter().zip(1..)
+        for (text, number) in [
+            "    PID TTY          TIME CMD",
+            "    812 pts/0    00:00:00 bash",
+            "    901 pts/0    00:00:00 ps",
+        ]
+        .iter()
+        .zip(1..)
         {
             assert!(terminal_only.line(source.line(number, text)));
         }
-        assert!(!terminal_only.shows_no_etcd(Some(&"ps".into())) && terminal_only.shows_no_etcd(Some(&"ps -e".into())));
+        assert!(
+            !terminal_only.shows_no_etcd(Some(&"ps".into()))
+                && terminal_only.shows_no_etcd(Some(&"ps -e".into()))
+        );
         assert!(!is_ps_header("THE PID OF THE COMMAND is 7") && !is_ps_header("PID"));
     }
 }

@@ -1,4 +1,5 @@
-//! Parses a member's configuration from a systemd unit, a compose file, an environment file, etcd's YAML or a multi-line command. Only the settings for peer discovery and certificates are kept.
+//! Parses a member's configuration from a systemd unit, a compose file, an environment file, etcd's
+//! YAML or a multi-line command. Only the settings for peer discovery and certificates are kept.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +25,8 @@ const KEPT_FLAGS: &[&str] = &[
     "peer-key-file",
 ];
 
-/// The prefixes of lines that can contain a setting. A prefix is required because prose mentions flags too.
+/// The prefixes of lines that can contain a setting. A prefix is required because prose mentions
+/// flags too.
 const SETTING_PREFIXES: &[&str] = &[
     "--",
     "-initial-",
@@ -52,7 +54,9 @@ pub struct Setup(pub BTreeMap<&'static str, Quoted<Untrusted>>);
 impl Setup {
     /// Extracts the settings from a command line.
     pub fn from_flags(flags: &EtcdFlags, quote: &Quote) -> Self {
-        let entry = |flag: &&'static str| Some((*flag, Quoted { value: flags.value(flag)?.clone(), quote: quote.clone() }));
+        let entry = |flag: &&'static str| {
+            Some((*flag, Quoted { value: flags.value(flag)?.clone(), quote: quote.clone() }))
+        };
         Self(KEPT_FLAGS.iter().filter_map(entry).collect())
     }
 
@@ -77,7 +81,8 @@ pub struct Setups {
     parent_indent: usize,
     /// The indentation of the last key without a value.
     last_key_indent: usize,
-    /// Whether that key is `peer-transport-security`, the section for peer certificates in etcd's YAML.
+    /// Whether that key is `peer-transport-security`, the section for peer certificates in etcd's
+    /// YAML.
     in_peer_section: bool,
 }
 
@@ -90,8 +95,13 @@ impl Setups {
         }
         let mut found = settings(text);
         if self.in_peer_section && text.starts_with([' ', '\t']) {
-            let peer_flag =
-                |flag| KEPT_FLAGS.iter().copied().find(|read| read.strip_prefix("peer-") == Some(flag)).unwrap_or(flag);
+            let peer_flag = |flag| {
+                KEPT_FLAGS
+                    .iter()
+                    .copied()
+                    .find(|read| read.strip_prefix("peer-") == Some(flag))
+                    .unwrap_or(flag)
+            };
             found.iter_mut().for_each(|(flag, _)| *flag = peer_flag(flag));
         }
         if found.iter().any(|(flag, _)| self.current.0.contains_key(flag)) {
@@ -106,10 +116,13 @@ impl Setups {
         is_any
     }
 
-    /// Whether the line is a key without a value (such as a service in a compose file) or a section header of a unit. `[Unit]`, or a key indented less than the member's parent key, ends the current member.
+    /// Whether the line is a key without a value (such as a service in a compose file) or a section
+    /// header of a unit. `[Unit]`, or a key indented less than the member's parent key, ends the
+    /// current member.
     fn is_key(&mut self, text: &str) -> bool {
         let words = text.trim();
-        let is_header = words.starts_with('[') && words.ends_with(']') && !words.contains([',', '"', ' ']);
+        let is_header =
+            words.starts_with('[') && words.ends_with(']') && !words.contains([',', '"', ' ']);
         let is_key = words.ends_with(':') && !words.contains(' ');
         if is_header && words == "[Unit]" || is_key && indent(text) < self.parent_indent {
             self.close();
@@ -145,18 +158,26 @@ fn indent(text: &str) -> usize {
 fn settings(text: &str) -> Vec<(&'static str, String)> {
     let first = text.trim_start().trim_start_matches("- ").trim_start_matches(['"', '\'', ' ']);
     let word = first.split([' ', '\t', '\0']).next().unwrap_or_default();
-    if !SETTING_PREFIXES.iter().any(|begin| first.starts_with(begin)) && word.rsplit('/').next() != Some("etcd") && !is_yaml(word)
+    if !SETTING_PREFIXES.iter().any(|begin| first.starts_with(begin))
+        && word.rsplit('/').next() != Some("etcd")
+        && !is_yaml(word)
     {
         return Vec::new();
     }
     // In a YAML or JSON list, each word is quoted separately.
-    let plain = text.replace("\",", "\" ").replace("',", "' ").replace("[\"", " \"").replace("\"]", "\" ");
+    let plain =
+        text.replace("\",", "\" ").replace("',", "' ").replace("[\"", " \"").replace("\"]", "\" ");
     let words = split(&plain);
     let mut found = Vec::new();
-    let mut rest = words.iter().map(|word| word.strip_prefix("Environment=").unwrap_or(word)).peekable();
+    let mut rest =
+        words.iter().map(|word| word.strip_prefix("Environment=").unwrap_or(word)).peekable();
     while let Some(word) = rest.next() {
-        let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
-        let variable = name.trim_end_matches(':').strip_prefix("ETCD_").map(|name| name.to_ascii_lowercase().replace('_', "-"));
+        let (name, value) =
+            word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
+        let variable = name
+            .trim_end_matches(':')
+            .strip_prefix("ETCD_")
+            .map(|name| name.to_ascii_lowercase().replace('_', "-"));
         let flag = name.strip_prefix("--").or_else(|| name.strip_prefix('-')).map(str::to_owned);
         // Many things have a `name:` key; in etcd's own YAML it is not indented.
         let key = || {
@@ -166,7 +187,11 @@ fn settings(text: &str) -> Vec<(&'static str, String)> {
         let Some(name) = variable.or(flag).or_else(key) else { continue };
         let Some(known) = KEPT_FLAGS.iter().copied().find(|read| *read == name) else { continue };
         let value = value.or_else(|| rest.next_if(|next| !next.starts_with('-') && *next != "\\"));
-        found.extend(value.filter(|value| !value.is_empty()).map(|value| (known, value.trim_end_matches(',').to_owned())));
+        found.extend(
+            value
+                .filter(|value| !value.is_empty())
+                .map(|value| (known, value.trim_end_matches(',').to_owned())),
+        );
     }
     found
 }
@@ -188,14 +213,21 @@ mod tests {
             setups.line(source.line(number, line));
         }
         let describe = |setup: &Setup| {
-            setup.0.iter().map(|(flag, setting)| format!("{flag}={}", setting.value.raw())).collect::<Vec<_>>().join(" ")
+            setup
+                .0
+                .iter()
+                .map(|(flag, setting)| format!("{flag}={}", setting.value.raw()))
+                .collect::<Vec<_>>()
+                .join(" ")
         };
         setups.finish().iter().map(describe).collect()
     }
 
     #[test]
     fn units_commands_and_variables_give_the_same_settings() {
-        let one = ["initial-cluster=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380 initial-cluster-token=t name=a"];
+        let one = [
+            "initial-cluster=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380 initial-cluster-token=t name=a",
+        ];
         for text in [
             "[Service]\nExecStart=/usr/bin/etcd --name a \\\n  --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380 \\\n  --initial-cluster-token=t",
             "Environment=\"ETCD_NAME=a\" \"ETCD_INITIAL_CLUSTER=a=http://10.0.0.1:2380,b=http://10.0.0.2:2380\"\nEnvironment=ETCD_INITIAL_CLUSTER_TOKEN=t",
@@ -210,13 +242,19 @@ mod tests {
     #[test]
     fn each_compose_service_is_a_separate_member() {
         let text = "services:\n  one:\n    image: etcd\n    command:\n      - etcd\n      - --name=a\n    environment:\n      ETCD_INITIAL_CLUSTER: a=http://one:2380\n  two:\n    environment:\n      - ETCD_INITIAL_CLUSTER_TOKEN=t\n      - ETCD_NAME=b";
-        assert_eq!(read(text), ["initial-cluster=a=http://one:2380 name=a", "initial-cluster-token=t name=b"]);
+        assert_eq!(
+            read(text),
+            ["initial-cluster=a=http://one:2380 name=a", "initial-cluster-token=t name=b"]
+        );
     }
 
     #[test]
     fn certificates_of_peers_have_a_section_of_their_own_in_yaml() {
         let text = "client-transport-security:\n  cert-file: /a.crt\n  key-file: /a.key\npeer-transport-security:\n  cert-file: /p.crt\n  key-file: /p.key";
-        assert_eq!(read(text), ["cert-file=/a.crt key-file=/a.key peer-cert-file=/p.crt peer-key-file=/p.key"]);
+        assert_eq!(
+            read(text),
+            ["cert-file=/a.crt key-file=/a.key peer-cert-file=/p.crt peer-key-file=/p.key"]
+        );
     }
 
     #[test]

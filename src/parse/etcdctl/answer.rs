@@ -29,7 +29,8 @@ pub enum Answer {
         /// The error, as printed.
         error: Untrusted,
     },
-    /// An entry of a v2 or v3 member list in any output format, or of the HTTP body of `/v2/members`.
+    /// An entry of a v2 or v3 member list in any output format, or of the HTTP body of
+    /// `/v2/members`.
     Member {
         /// The member.
         id: u64,
@@ -41,7 +42,8 @@ pub enum Answer {
         client_urls: Vec<Untrusted>,
         /// Whether the member is the leader; only v2 prints this.
         is_leader: Option<bool>,
-        /// Whether the member is a learner; printed from 3.4 on. JSON without the key gives `Some(false)`, because learners did not exist before 3.4.
+        /// Whether the member is a learner; printed from 3.4 on. JSON without the key gives
+        /// `Some(false)`, because learners did not exist before 3.4.
         is_learner: Option<bool>,
         /// Whether the member has ever published its name. This does not mean that it is running.
         started: Option<bool>,
@@ -73,7 +75,8 @@ pub enum Answer {
         /// The error, as printed.
         error: Untrusted,
     },
-    /// A line, row or object of `endpoint hashkv` (3.3 on). Hashes are comparable only at the same revision and compact revision.
+    /// A line, row or object of `endpoint hashkv` (3.3 on). Hashes are comparable only at the same
+    /// revision and compact revision.
     Hash {
         /// The endpoint as given to the tool.
         endpoint: Untrusted,
@@ -83,7 +86,8 @@ pub enum Answer {
         member_id: Option<u64>,
         /// CRC-32 over the keys.
         hash: Option<u32>,
-        /// The member's revision when it answered. This is the hashed revision unless `hash_revision` is set.
+        /// The member's revision when it answered. This is the hashed revision unless
+        /// `hash_revision` is set.
         revision: Option<i64>,
         /// The revision up to which the member has compacted; -1 means never.
         compact_revision: Option<i64>,
@@ -92,14 +96,17 @@ pub enum Answer {
     },
     /// A line or object of `alarm list`.
     Alarm {
-        /// The member that raised the alarm; `None` if 0 or absent (in 3.6, corruption in an unknown member).
+        /// The member that raised the alarm; `None` if 0 or absent (in 3.6, corruption in an
+        /// unknown member).
         member: Option<u64>,
         /// The type of alarm.
         kind: AlarmKind,
     },
-    /// An empty alarm list in the JSON or fields format. The simple format prints nothing in that case, so it cannot be recognised.
+    /// An empty alarm list in the JSON or fields format. The simple format prints nothing in that
+    /// case, so it cannot be recognised.
     EmptyAlarmList,
-    /// An error line of etcdctl, or one of its `error #0: …` continuation lines, without the `Error` prefix.
+    /// An error line of etcdctl, or one of its `error #0: …` continuation lines, without the
+    /// `Error` prefix.
     Error {
         /// The error message.
         text: Untrusted,
@@ -110,12 +117,14 @@ pub enum Answer {
         by: Client,
         /// The target as printed, such as `etcd-endpoints://0xc0003745a0/10.0.0.1:2379`.
         target: Untrusted,
-        /// The endpoint in the target. From 3.5 on it is the first of the client's endpoints, not always the one that failed.
+        /// The endpoint in the target. From 3.5 on it is the first of the client's endpoints, not
+        /// always the one that failed.
         endpoint: Option<Untrusted>,
         /// The error, as printed.
         error: Untrusted,
     },
-    /// The response header in the JSON or fields format, which identifies the cluster and the responding member.
+    /// The response header in the JSON or fields format, which identifies the cluster and the
+    /// responding member.
     Cluster {
         /// The cluster.
         cluster_id: Option<u64>,
@@ -125,7 +134,8 @@ pub enum Answer {
         revision: Option<i64>,
         /// The member's raft term.
         raft_term: Option<u64>,
-        /// Whether the response had only a header: a `put`, a `get` that found nothing, or an `alarm list` without alarms.
+        /// Whether the response had only a header: a `put`, a `get` that found nothing, or an
+        /// `alarm list` without alarms.
         bare: bool,
     },
     /// A line of `etcdctl version`.
@@ -151,7 +161,8 @@ pub enum Health {
 /// The verdict of v2 `cluster-health`, as printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// `cluster is healthy`. Up to 3.2 this is printed if even one member is healthy; from 3.3 on, only if all are.
+    /// `cluster is healthy`. Up to 3.2 this is printed if even one member is healthy; from 3.3 on,
+    /// only if all are.
     Healthy,
     /// `cluster is unhealthy` (up to 3.2): no member is healthy.
     Unhealthy,
@@ -190,7 +201,9 @@ impl AlarmKind {
 pub enum Client {
     /// The etcd client, as a zap JSON line (3.4 on).
     Zap,
-    /// The gRPC library through Go's standard log, `2026/11/22 16:20:53 grpc: …` (up to 3.3). Servers of these versions can log the same message about their own gateway, so in a server log it is unrelated to etcdctl.
+    /// The gRPC library through Go's standard log, `2026/11/22 16:20:53 grpc: …` (up to 3.3).
+    /// Servers of these versions can log the same message about their own gateway, so in a server
+    /// log it is unrelated to etcdctl.
     Grpc,
 }
 
@@ -199,11 +212,13 @@ pub enum Client {
 pub struct Size {
     /// Bytes.
     pub bytes: u64,
-    /// Whether the size is approximate because it was parsed from text such as `25 MB` (decimal units, two or three digits).
+    /// Whether the size is approximate because it was parsed from text such as `25 MB` (decimal
+    /// units, two or three digits).
     pub rounded: bool,
 }
 
-/// The `endpoint status` of one endpoint. A field is `None` if it is absent, or if it is zero and zero means unset.
+/// The `endpoint status` of one endpoint. A field is `None` if it is absent, or if it is zero and
+/// zero means unset.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Status {
     /// The endpoint as given to the tool.
@@ -218,15 +233,18 @@ pub struct Status {
     pub storage_version: Option<Untrusted>,
     /// The size of the database file.
     pub db_size: Option<Size>,
-    /// The part of the database file that is in use (JSON from 3.4 on, the other formats from 3.6 on).
+    /// The part of the database file that is in use (JSON from 3.4 on, the other formats from 3.6
+    /// on).
     pub in_use: Option<Size>,
     /// The backend quota (3.6 on).
     pub quota: Option<Size>,
     /// Whether this member is the leader.
     pub is_leader: Option<bool>,
-    /// The id of the leader according to this member; known from JSON, fields, and the leader's own row.
+    /// The id of the leader according to this member; known from JSON, fields, and the leader's own
+    /// row.
     pub leader: Option<u64>,
-    /// Whether the member knows a leader. `Some(false)` for JSON without `leader`, or for the error `etcdserver: no leader`.
+    /// Whether the member knows a leader. `Some(false)` for JSON without `leader`, or for the error
+    /// `etcdserver: no leader`.
     pub has_leader: Option<bool>,
     /// Whether it is a learner (3.4 on).
     pub is_learner: Option<bool>,

@@ -32,15 +32,21 @@ impl Kind {
 
     /// Parses one row.
     pub(super) fn answer(self, header: &[String], cells: &[String]) -> Option<Answer> {
-        let named: Vec<(&str, &str)> = header.iter().zip(cells).map(|(h, c)| (h.as_str(), c.as_str())).collect();
+        let named: Vec<(&str, &str)> =
+            header.iter().zip(cells).map(|(h, c)| (h.as_str(), c.as_str())).collect();
         match self {
             Self::Status => status(&named),
             Self::Health => health(&named),
             Self::Members => member(&named),
             Self::Hash => {
                 let endpoint = cell(&named, "ENDPOINT").filter(|e| is_endpoint(e))?;
-                let revision = cell(&named, "HASH REVISION").and_then(|r| r.parse().ok()).filter(|r| *r != 0);
-                Some(hash(endpoint, cell(&named, "HASH")?.parse().ok().filter(|h| *h != 0), revision))
+                let revision =
+                    cell(&named, "HASH REVISION").and_then(|r| r.parse().ok()).filter(|r| *r != 0);
+                Some(hash(
+                    endpoint,
+                    cell(&named, "HASH")?.parse().ok().filter(|h| *h != 0),
+                    revision,
+                ))
             }
         }
     }
@@ -52,7 +58,11 @@ fn cell<'a>(named: &[(&str, &'a str)], name: &str) -> Option<&'a str> {
 
 fn status(named: &[(&str, &str)]) -> Option<Answer> {
     let endpoint = cell(named, "ENDPOINT").filter(|e| is_endpoint(e))?;
-    let mut status = Status { endpoint: endpoint.into(), member_id: Some(hex_id(cell(named, "ID")?)?), ..Status::default() };
+    let mut status = Status {
+        endpoint: endpoint.into(),
+        member_id: Some(hex_id(cell(named, "ID")?)?),
+        ..Status::default()
+    };
     for (name, cell) in named {
         set(&mut status, name, cell);
     }
@@ -85,7 +95,12 @@ fn health(named: &[(&str, &str)]) -> Option<Answer> {
     let endpoint = cell(named, "ENDPOINT").filter(|e| is_endpoint(e))?.into();
     let healthy = boolean(cell(named, "HEALTH")?)?;
     let error = cell(named, "ERROR").and_then(nonempty);
-    Some(Answer::EndpointHealth { endpoint, healthy, took: cell(named, "TOOK").and_then(go_duration), error })
+    Some(Answer::EndpointHealth {
+        endpoint,
+        healthy,
+        took: cell(named, "TOOK").and_then(go_duration),
+        error,
+    })
 }
 
 fn member(named: &[(&str, &str)]) -> Option<Answer> {
@@ -109,5 +124,13 @@ fn member(named: &[(&str, &str)]) -> Option<Answer> {
 /// Builds a hash answer from the few values that the table and simple formats print.
 pub(super) fn hash(endpoint: &str, hash: Option<u32>, hash_revision: Option<i64>) -> Answer {
     let endpoint = endpoint.into();
-    Answer::Hash { endpoint, cluster_id: None, member_id: None, hash, revision: None, compact_revision: None, hash_revision }
+    Answer::Hash {
+        endpoint,
+        cluster_id: None,
+        member_id: None,
+        hash,
+        revision: None,
+        compact_revision: None,
+        hash_revision,
+    }
 }

@@ -34,7 +34,8 @@ impl Block {
         true
     }
 
-    /// Ends the block at an empty line or a line of another format. `alarms` is true if the file is known to contain an alarm list.
+    /// Ends the block at an empty line or a line of another format. `alarms` is true if the file is
+    /// known to contain an alarm list.
     pub(super) fn close(&mut self, alarms: bool, out: &mut Reading) {
         let Self { fields, quote } = std::mem::take(self);
         let Some(quote) = quote else { return };
@@ -49,7 +50,8 @@ impl Block {
 /// Parses `"Key" : value`. The space before the colon distinguishes it from JSON.
 fn field(text: &str) -> Option<(&str, &str)> {
     let (key, value) = text.strip_prefix('"')?.split_once("\" :")?;
-    let named = key.starts_with(|c: char| c.is_ascii_uppercase()) && key.bytes().all(|b| b.is_ascii_alphanumeric());
+    let named = key.starts_with(|c: char| c.is_ascii_uppercase())
+        && key.bytes().all(|b| b.is_ascii_alphanumeric());
     if named { Some((key, unquoted(value.trim()))) } else { None }
 }
 
@@ -60,7 +62,8 @@ fn unquoted(value: &str) -> &str {
 struct Fields(Vec<(String, String)>);
 
 impl Fields {
-    /// Returns the last value of a key, because the member that raised an alarm is printed after the member that responded.
+    /// Returns the last value of a key, because the member that raised an alarm is printed after
+    /// the member that responded.
     fn get(&self, key: &str) -> Option<&str> {
         self.0.iter().rev().find(|(k, _)| k == key).map(|(_, v)| v.as_str())
     }
@@ -98,7 +101,10 @@ impl Fields {
     fn answer(&self, alarms: bool) -> Option<Answer> {
         if self.get("AlarmType").is_some() {
             let member = if self.get("MemberID") == Some("0") { None } else { self.id("MemberID") };
-            return Some(Answer::Alarm { member, kind: AlarmKind::from_name(self.get("AlarmType")?) });
+            return Some(Answer::Alarm {
+                member,
+                kind: AlarmKind::from_name(self.get("AlarmType")?),
+            });
         }
         if self.get("Health").is_some() {
             return self.health();
@@ -191,12 +197,17 @@ impl Fields {
     }
 }
 
-/// Splits a Go slice of errors, `[a b]`. The errors contain spaces themselves, so they are split at their known prefixes.
+/// Splits a Go slice of errors, `[a b]`. The errors contain spaces themselves, so they are split at
+/// their known prefixes.
 fn split_errors(text: &str) -> Vec<Untrusted> {
     let mut rest = text.strip_prefix('[').and_then(|t| t.strip_suffix(']')).unwrap_or(text);
     let mut errors = Vec::new();
     while !rest.is_empty() {
-        let next = [" memberID:", " etcdserver:"].iter().filter_map(|s| rest.find(s)).min().unwrap_or(rest.len());
+        let next = [" memberID:", " etcdserver:"]
+            .iter()
+            .filter_map(|s| rest.find(s))
+            .min()
+            .unwrap_or(rest.len());
         let (error, after) = rest.split_at_checked(next).unwrap_or((rest, ""));
         errors.extend(nonempty(error));
         rest = after.strip_prefix(' ').unwrap_or(after);
@@ -209,8 +220,7 @@ mod tests {
     use super::super::tests::{read, read_at, statuses};
     use super::*;
 
-    const HEADER: &str =
-        "\"ClusterID\" : 14841639068965178418\n\"MemberID\" : 10276657743932975437\n\"Revision\" : 42\n\"RaftTerm\" : 3\n";
+    const HEADER: &str = "\"ClusterID\" : 14841639068965178418\n\"MemberID\" : 10276657743932975437\n\"Revision\" : 42\n\"RaftTerm\" : 3\n";
 
     #[test]
     fn a_status_block_is_read_and_cited_from_its_first_to_its_last_line() {
@@ -221,8 +231,14 @@ mod tests {
         let statuses = statuses(&reading);
         let status = statuses.first().unwrap();
         assert_eq!(status.errors, ["memberID:1 alarm:NOSPACE", "etcdserver: no leader"]);
-        assert_eq!((status.leader, status.has_leader, status.is_leader), (None, Some(false), Some(false)));
-        assert_eq!((status.cluster_id, status.term, status.applied), (Some(14_841_639_068_965_178_418), Some(4), Some(8)));
+        assert_eq!(
+            (status.leader, status.has_leader, status.is_leader),
+            (None, Some(false), Some(false))
+        );
+        assert_eq!(
+            (status.cluster_id, status.term, status.applied),
+            (Some(14_841_639_068_965_178_418), Some(4), Some(8))
+        );
         assert_eq!(status.db_size, Some(Size { bytes: 20_480, rounded: false }));
         let quote = &reading.answers.first().unwrap().quote;
         assert_eq!((quote.citation().line(), quote.citation().end_line()), (1, 13));
@@ -236,8 +252,14 @@ mod tests {
         let reading = read(&text);
         let statuses = statuses(&reading);
         let status = statuses.first().unwrap();
-        assert_eq!((status.is_leader, status.has_leader, status.errors.len()), (Some(true), Some(true), 0));
-        assert_eq!((status.storage_version.as_ref().unwrap().raw(), status.downgrade_enabled), ("3.6.0", Some(false)));
+        assert_eq!(
+            (status.is_leader, status.has_leader, status.errors.len()),
+            (Some(true), Some(true), 0)
+        );
+        assert_eq!(
+            (status.storage_version.as_ref().unwrap().raw(), status.downgrade_enabled),
+            ("3.6.0", Some(false))
+        );
         assert_eq!(status.quota.unwrap().bytes, 2_147_483_648);
     }
 
@@ -249,17 +271,32 @@ mod tests {
         let parsed: Vec<Answer> = read(&text).answers.into_iter().map(|s| s.value).collect();
         let [member, health, hash, alarm] = parsed.as_slice() else { panic!("{parsed:?}") };
         let Answer::Member { id, peer_urls, is_learner, .. } = member else { panic!("{member:?}") };
-        assert_eq!((*id, peer_urls.len(), *is_learner), (10_276_657_743_932_975_437, 2, Some(true)));
-        assert!(matches!(health, Answer::EndpointHealth { healthy: false, took: Some(_), error: Some(_), .. }));
-        assert!(matches!(hash, Answer::Hash { hash: Some(7), revision: Some(42), hash_revision: None, .. }));
+        assert_eq!(
+            (*id, peer_urls.len(), *is_learner),
+            (10_276_657_743_932_975_437, 2, Some(true))
+        );
+        assert!(matches!(
+            health,
+            Answer::EndpointHealth { healthy: false, took: Some(_), error: Some(_), .. }
+        ));
+        assert!(matches!(
+            hash,
+            Answer::Hash { hash: Some(7), revision: Some(42), hash_revision: None, .. }
+        ));
         assert_eq!(alarm, &Answer::Alarm { member: Some(5), kind: AlarmKind::NoSpace });
     }
 
     #[test]
     fn a_header_alone_is_no_alarm_only_where_the_file_is_an_alarm_list() {
         let first_answer = |path| read_at(path, HEADER).answers.into_iter().map(|s| s.value).next();
-        assert_eq!(first_answer("nodes/a/etcdctl-alarm-list-w-fields.txt"), Some(Answer::EmptyAlarmList));
-        assert!(matches!(first_answer("nodes/a/out.txt"), Some(Answer::Cluster { bare: true, .. })));
+        assert_eq!(
+            first_answer("nodes/a/etcdctl-alarm-list-w-fields.txt"),
+            Some(Answer::EmptyAlarmList)
+        );
+        assert!(matches!(
+            first_answer("nodes/a/out.txt"),
+            Some(Answer::Cluster { bare: true, .. })
+        ));
     }
 
     #[test]
@@ -267,7 +304,9 @@ mod tests {
         let reading = read("\"Foo\" : 1\n");
         assert_eq!((reading.answers.len(), reading.unparsed.len()), (0, 1));
         assert!(
-            field("\"Endpoint\": \"a:2379\",").is_none() && field("\"lower\" : 1").is_none() && field("\"A b\" : 1").is_none()
+            field("\"Endpoint\": \"a:2379\",").is_none()
+                && field("\"lower\" : 1").is_none()
+                && field("\"A b\" : 1").is_none()
         );
     }
 }

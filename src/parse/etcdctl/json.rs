@@ -1,4 +1,5 @@
-//! Parses etcdctl's JSON output (`-w json`), compact or pretty-printed by jq: status, health, hashes, members and alarms.
+//! Parses etcdctl's JSON output (`-w json`), compact or pretty-printed by jq: status, health,
+//! hashes, members and alarms.
 
 use std::ops::Range;
 
@@ -14,7 +15,8 @@ use super::{AlarmKind, Answer, Quoted, Reading, Size, Status};
 
 pub(super) type Object = Map<String, Value>;
 
-/// Parses one complete JSON text. Returns false if it is not etcdctl output. `alarms` is true if the file is known to contain an alarm list.
+/// Parses one complete JSON text. Returns false if it is not etcdctl output. `alarms` is true if
+/// the file is known to contain an alarm list.
 pub(super) fn read(text: &str, place: &Place<'_>, alarms: bool, out: &mut Reading) -> bool {
     match serde_json::from_str::<Value>(text) {
         // All endpoints failed, so nothing is listed.
@@ -25,7 +27,9 @@ pub(super) fn read(text: &str, place: &Place<'_>, alarms: bool, out: &mut Readin
     }
 }
 
-/// Parses the complete elements of a truncated top-level array, which are independent per-endpoint results. A truncated member list is not parsed, because it would suggest that members are missing.
+/// Parses the complete elements of a truncated top-level array, which are independent per-endpoint
+/// results. A truncated member list is not parsed, because it would suggest that members are
+/// missing.
 pub(super) fn read_truncated(text: &str, place: &Place<'_>, out: &mut Reading) {
     if !text.starts_with('[') {
         return;
@@ -39,10 +43,18 @@ pub(super) fn read_truncated(text: &str, place: &Place<'_>, out: &mut Reading) {
 
 /// Whether unparsable text looks like etcdctl output.
 pub(super) fn looks_like_etcdctl(text: &str) -> bool {
-    ["\"Endpoint\"", "\"endpoint\"", "\"members\"", "\"alarms\"", "\"cluster_id\""].iter().any(|key| text.contains(key))
+    ["\"Endpoint\"", "\"endpoint\"", "\"members\"", "\"alarms\"", "\"cluster_id\""]
+        .iter()
+        .any(|key| text.contains(key))
 }
 
-fn list(items: &[Value], text: &str, place: &Place<'_>, out: &mut Reading, read: fn(&Object) -> Option<Answer>) -> bool {
+fn list(
+    items: &[Value],
+    text: &str,
+    place: &Place<'_>,
+    out: &mut Reading,
+    read: fn(&Object) -> Option<Answer>,
+) -> bool {
     let mut known = false;
     for (object, span) in items.iter().filter_map(Value::as_object).zip(elements(text)) {
         known |= push_answer(place, &span, read(object), out);
@@ -50,7 +62,12 @@ fn list(items: &[Value], text: &str, place: &Place<'_>, out: &mut Reading, read:
     known
 }
 
-pub(super) fn push_answer(place: &Place<'_>, span: &Range<usize>, what: Option<Answer>, out: &mut Reading) -> bool {
+pub(super) fn push_answer(
+    place: &Place<'_>,
+    span: &Range<usize>,
+    what: Option<Answer>,
+    out: &mut Reading,
+) -> bool {
     match (what, place.quote(span)) {
         (Some(what), Some(quote)) => {
             out.answers.push(Quoted { value: what, quote });
@@ -60,7 +77,13 @@ pub(super) fn push_answer(place: &Place<'_>, span: &Range<usize>, what: Option<A
     }
 }
 
-fn read_top_level_object(object: &Object, text: &str, place: &Place<'_>, alarms: bool, out: &mut Reading) -> bool {
+fn read_top_level_object(
+    object: &Object,
+    text: &str,
+    place: &Place<'_>,
+    alarms: bool,
+    out: &mut Reading,
+) -> bool {
     if object.contains_key("results") && report::read(text, place, out) {
         return true;
     }
@@ -78,35 +101,48 @@ fn read_top_level_object(object: &Object, text: &str, place: &Place<'_>, alarms:
     if alarm_list.is_some() && items(alarm_list).is_empty() {
         return push_answer(place, &whole, Some(Answer::EmptyAlarmList), out);
     }
-    let known = list(&items(members), text, place, out, member) | list(&items(alarm_list), text, place, out, alarm);
+    let known = list(&items(members), text, place, out, member)
+        | list(&items(alarm_list), text, place, out, alarm);
     header | known
 }
 
 /// Parses one list element, which may also appear alone, as in the output of `jq '.[]'`.
 fn element(object: &Object) -> Option<Answer> {
-    if let (Some(endpoint), Some(Value::Object(status))) = (string(object, "Endpoint"), object.get("Status")) {
+    if let (Some(endpoint), Some(Value::Object(status))) =
+        (string(object, "Endpoint"), object.get("Status"))
+    {
         return Some(Answer::EndpointStatus(Box::new(status_of(endpoint, status))));
     }
-    if let (Some(endpoint), Some(Value::Object(answer))) = (string(object, "Endpoint"), object.get("HashKV")) {
+    if let (Some(endpoint), Some(Value::Object(answer))) =
+        (string(object, "Endpoint"), object.get("HashKV"))
+    {
         return Some(hash(endpoint, answer));
     }
     if let (Some(endpoint), Some(healthy)) = (string(object, "endpoint"), flag(object, "health")) {
         let took = object.get("took").and_then(Value::as_str).and_then(go_duration);
-        return Some(Answer::EndpointHealth { endpoint, healthy, took, error: string(object, "error") });
+        return Some(Answer::EndpointHealth {
+            endpoint,
+            healthy,
+            took,
+            error: string(object, "error"),
+        });
     }
     member(object).or_else(|| alarm(object)).or_else(|| gateway_error(object))
 }
 
-/// Parses a member in the `/health` response of Sensu, which checks each member as `endpoint health` does.
+/// Parses a member in the `/health` response of Sensu, which checks each member as
+/// `endpoint health` does.
 fn sensu(object: &Object) -> Option<Answer> {
     let (endpoint, healthy) = (string(object, "Name")?, flag(object, "Healthy")?);
     Some(Answer::EndpointHealth { endpoint, healthy, took: None, error: string(object, "Err") })
 }
 
-/// Parses an error from etcd's JSON gateway, which includes a gRPC code: `{"error":"etcdserver: user name is empty","code":3}`.
+/// Parses an error from etcd's JSON gateway, which includes a gRPC code:
+/// `{"error":"etcdserver: user name is empty","code":3}`.
 fn gateway_error(object: &Object) -> Option<Answer> {
     let text = string(object, "error").or_else(|| string(object, "message"))?;
-    (object.get("code").is_some_and(Value::is_u64) && text.raw().starts_with("etcdserver: ")).then_some(Answer::Error { text })
+    (object.get("code").is_some_and(Value::is_u64) && text.raw().starts_with("etcdserver: "))
+        .then_some(Answer::Error { text })
 }
 
 pub(super) fn member(object: &Object) -> Option<Answer> {
@@ -131,11 +167,17 @@ pub(super) fn reported_status(object: &Object) -> Option<Answer> {
     Some(Answer::EndpointStatus(Box::new(status_of(string(object, "endpoint")?, status))))
 }
 
-/// Parses the result of a linearizable read from an etcd-diagnosis report. This is the same check as `endpoint health`.
+/// Parses the result of a linearizable read from an etcd-diagnosis report. This is the same check
+/// as `endpoint health`.
 pub(super) fn reported_read(object: &Object) -> Option<Answer> {
     let took = object.get("took").and_then(Value::as_str).and_then(go_duration);
     let error = string(object, "error");
-    Some(Answer::EndpointHealth { endpoint: string(object, "endpoint")?, healthy: error.is_none(), took, error })
+    Some(Answer::EndpointHealth {
+        endpoint: string(object, "endpoint")?,
+        healthy: error.is_none(),
+        took,
+        error,
+    })
 }
 
 fn alarm(object: &Object) -> Option<Answer> {
@@ -195,10 +237,17 @@ pub(super) fn header(object: &Object, bare: bool) -> Option<Answer> {
     let cluster_id = id(header, "cluster_id");
     cluster_id?;
     let (revision, raft_term) = (signed(header, "revision"), number(header, "raft_term"));
-    Some(Answer::Cluster { cluster_id, member_id: id(header, "member_id"), revision, raft_term, bare })
+    Some(Answer::Cluster {
+        cluster_id,
+        member_id: id(header, "member_id"),
+        revision,
+        raft_term,
+        bare,
+    })
 }
 
-/// Parses a response that has only a header, since empty lists are omitted from the JSON. etcdctl 3.4 also omits the header of an alarm list.
+/// Parses a response that has only a header, since empty lists are omitted from the JSON. etcdctl
+/// 3.4 also omits the header of an alarm list.
 fn bare_header(object: &Object, alarms: bool) -> Option<Answer> {
     if alarms && object.is_empty() {
         return Some(Answer::EmptyAlarmList);
@@ -207,7 +256,8 @@ fn bare_header(object: &Object, alarms: bool) -> Option<Answer> {
     Some(if alarms && object.len() == 1 { Answer::EmptyAlarmList } else { bare })
 }
 
-/// Parses an id: a decimal number, or a hex string with `--hex`. A number in float notation (jq up to 1.5) has lost digits and is rejected.
+/// Parses an id: a decimal number, or a hex string with `--hex`. A number in float notation (jq up
+/// to 1.5) has lost digits and is rejected.
 fn id(object: &Object, key: &str) -> Option<u64> {
     match object.get(key)? {
         Value::Number(number) => number.as_u64(),
@@ -217,7 +267,9 @@ fn id(object: &Object, key: &str) -> Option<u64> {
     .filter(|id| *id != 0)
 }
 
-/// Parses a quoted id: hex as printed by `etcdctl --hex`, or decimal from etcd's JSON gateway (`/v3/cluster/member/list`), which quotes all 64-bit numbers. A hex id has at most 16 digits; only 5 in 10,000 decimal ids are that short.
+/// Parses a quoted id: hex as printed by `etcdctl --hex`, or decimal from etcd's JSON gateway
+/// (`/v3/cluster/member/list`), which quotes all 64-bit numbers. A hex id has at most 16 digits;
+/// only 5 in 10,000 decimal ids are that short.
 fn quoted_id(text: &str) -> Option<u64> {
     let is_decimal = text.len() > 16 && text.bytes().all(|b| b.is_ascii_digit());
     if is_decimal { text.parse().ok() } else { hex_id(text) }
@@ -264,24 +316,34 @@ mod tests {
             (first.leader, first.is_leader, first.member_id),
             (Some(10_276_657_743_932_975_437), Some(true), first.leader)
         );
-        assert_eq!((first.term, first.index, first.applied, first.revision), (Some(4), Some(9), Some(8), Some(42)));
+        assert_eq!(
+            (first.term, first.index, first.applied, first.revision),
+            (Some(4), Some(9), Some(8), Some(42))
+        );
         assert_eq!(first.quota, Some(Size { bytes: 2_147_483_648, rounded: false }));
         assert_eq!(
             (first.downgrade_enabled, first.downgrade_target.is_none(), first.is_learner),
             (Some(false), true, Some(false))
         );
-        assert_eq!((second.leader, second.has_leader, second.is_leader, second.db_size), (None, Some(false), Some(false), None));
+        assert_eq!(
+            (second.leader, second.has_leader, second.is_leader, second.db_size),
+            (None, Some(false), Some(false), None)
+        );
         assert_eq!((second.term, second.is_learner, second.in_use), (Some(3), Some(true), None));
         assert_eq!(second.errors, ["etcdserver: no leader", "memberID:1 alarm:NOSPACE"]);
         let excerpt = reading.answers.get(1).unwrap().quote.excerpt().raw().to_owned();
-        assert!(excerpt.starts_with("{\"Endpoint\":\"http://10.0.0.2:2379\"") && STATUS.contains(excerpt.trim_end_matches('…')));
+        assert!(
+            excerpt.starts_with("{\"Endpoint\":\"http://10.0.0.2:2379\"")
+                && STATUS.contains(excerpt.trim_end_matches('…'))
+        );
     }
 
     #[test]
     fn pretty_printed_json_is_read_and_quotes_a_line_with_content() {
         let value: Value = serde_json::from_str(STATUS).unwrap();
         let text = serde_json::to_string_pretty(&value).unwrap();
-        let reading = read(&format!("# etcdctl endpoint status -w json | jq\n{text}\ncluster is healthy\n"));
+        let reading =
+            read(&format!("# etcdctl endpoint status -w json | jq\n{text}\ncluster is healthy\n"));
         assert_eq!((reading.answers.len(), statuses(&reading)), (3, statuses(&read(STATUS))));
         let quote = &reading.answers.first().unwrap().quote;
         assert_eq!(quote.excerpt().raw(), "\"Endpoint\": \"http://10.0.0.1:2379\",");
@@ -350,13 +412,19 @@ mod tests {
                 (10_276_657_743_932_975_437, 10_276_657_743_932_975_437, 1, Some(false))
             );
         }
-        assert_eq!(answers(r#"{"members":[{"id":"1f","name":"m1","peerURLs":[],"clientURLs":[]}]}"#).len(), 1);
+        assert_eq!(
+            answers(r#"{"members":[{"id":"1f","name":"m1","peerURLs":[],"clientURLs":[]}]}"#).len(),
+            1
+        );
     }
 
     #[test]
     fn a_header_alone_means_no_alarm_only_in_an_alarm_list() {
         let text = r#"{"header":{"cluster_id":7,"member_id":8,"revision":5,"raft_term":2}}"#;
-        assert!(matches!(answers(text).as_slice(), [Answer::Cluster { bare: true, revision: Some(5), .. }]));
+        assert!(matches!(
+            answers(text).as_slice(),
+            [Answer::Cluster { bare: true, revision: Some(5), .. }]
+        ));
         let parsed = read_at("nodes/a/etcdctl-alarm-list-w-json.txt", text).answers;
         assert_eq!(parsed.first().map(|s| &s.value), Some(&Answer::EmptyAlarmList));
         // etcdctl 3.4.23 of Debian.
@@ -368,9 +436,15 @@ mod tests {
         let member = Some(10_276_657_743_932_975_437);
         assert_eq!(
             alarms,
-            [Answer::Alarm { member, kind: AlarmKind::NoSpace }, Answer::Alarm { member: None, kind: AlarmKind::Corrupt }]
+            [
+                Answer::Alarm { member, kind: AlarmKind::NoSpace },
+                Answer::Alarm { member: None, kind: AlarmKind::Corrupt }
+            ]
         );
-        assert_eq!(answers(r#"{"header":{"cluster_id":7},"alarms":[]}"#).last(), Some(&Answer::EmptyAlarmList));
+        assert_eq!(
+            answers(r#"{"header":{"cluster_id":7},"alarms":[]}"#).last(),
+            Some(&Answer::EmptyAlarmList)
+        );
     }
 
     #[test]
@@ -393,7 +467,8 @@ mod tests {
         let (cut, _) = STATUS.split_at(STATUS.len() - 20);
         let reading = read(cut);
         assert_eq!((reading.answers.len(), reading.unparsed.len()), (1, 1));
-        let reading = read(r#"{"header":{"cluster_id":7},"members":[{"ID":1,"peerURLs":[]},{"ID":2"#);
+        let reading =
+            read(r#"{"header":{"cluster_id":7},"members":[{"ID":1,"peerURLs":[]},{"ID":2"#);
         assert_eq!((reading.answers.len(), reading.unparsed.len()), (0, 1));
     }
 
@@ -401,9 +476,17 @@ mod tests {
     fn nulls_floats_and_json_of_other_programs_are_ignored() {
         let text = r#"[{"Endpoint":"a:1","Status":{"header":null,"dbSize":null,"leader":null,"errors":null}}]"#;
         let [status] = <[Status; 1]>::try_from(statuses(&read(text))).unwrap();
-        assert_eq!(status, Status { endpoint: "a:1".into(), is_learner: Some(false), ..Status::default() });
-        for other in [r#"{"ID":1.0276657743932975e+19,"peerURLs":[]}"#, r#"{"health":"true"}"#, r#"[{"a":1}]"#, "{}", r#"{"a"}"#]
-        {
+        assert_eq!(
+            status,
+            Status { endpoint: "a:1".into(), is_learner: Some(false), ..Status::default() }
+        );
+        for other in [
+            r#"{"ID":1.0276657743932975e+19,"peerURLs":[]}"#,
+            r#"{"health":"true"}"#,
+            r#"[{"a":1}]"#,
+            "{}",
+            r#"{"a"}"#,
+        ] {
             assert!(answers(other).is_empty(), "{other}");
         }
     }

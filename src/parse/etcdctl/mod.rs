@@ -1,4 +1,5 @@
-//! Parses the output of etcdctl and etcdutl 2.0 to 3.7. Every output format is recognised by its content.
+//! Parses the output of etcdctl and etcdutl 2.0 to 3.7. Every output format is recognised by its
+//! content.
 
 mod answer;
 mod columns;
@@ -34,7 +35,8 @@ pub struct Quoted<T> {
 pub struct Reading {
     /// The answers, in the order of their last lines.
     pub answers: Vec<Quoted<Answer>>,
-    /// The locations of text that looked like an answer but could not be parsed: truncated, too long, or with an invalid id.
+    /// The locations of text that looked like an answer but could not be parsed: truncated, too
+    /// long, or with an invalid id.
     pub unparsed: Vec<Citation>,
     /// Multi-line JSON that is truncated or not from etcdctl, kept until another parser takes it.
     pub(super) unknown: Option<BufferedJson>,
@@ -42,7 +44,8 @@ pub struct Reading {
 
 /// Parses the lines of one file without knowing which command produced it.
 ///
-/// Empty output, such as that of `alarm list` without alarms, cannot be distinguished from an empty file.
+/// Empty output, such as that of `alarm list` without alarms, cannot be distinguished from an empty
+/// file.
 #[derive(Default)]
 pub struct Reader {
     out: Reading,
@@ -65,10 +68,12 @@ impl Reader {
         self.json.is_none()
     }
 
-    /// Parses the next line. Returns true if it is an answer, is part of one, or was buffered because it may be.
+    /// Parses the next line. Returns true if it is an answer, is part of one, or was buffered
+    /// because it may be.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
-        self.is_alarm_list = line.path().rsplit('/').next().is_some_and(|name| name.contains("alarm"));
+        self.is_alarm_list =
+            line.path().rsplit('/').next().is_some_and(|name| name.contains("alarm"));
         if stderr::is_zap(text) {
             // Warnings from stderr can appear in the middle of any output.
             return self.push_answer(line.with_text(text), stderr::zap_warning(text));
@@ -97,7 +102,8 @@ impl Reader {
         self.push_answer(line.with_text(text), single_line_answer(text))
     }
 
-    /// Takes the multi-line JSON that ended on the previous line, if it is the output of another program.
+    /// Takes the multi-line JSON that ended on the previous line, if it is the output of another
+    /// program.
     pub(super) fn take_unknown(&mut self) -> Option<BufferedJson> {
         self.out.unknown.take()
     }
@@ -121,18 +127,25 @@ impl Reader {
         let (mut rest, mut known) = (text, false);
         while scan::starts(rest) {
             let mut scan = scan::Scan::default();
-            let Some((value, after)) = scan.end(rest).and_then(|end| rest.split_at_checked(end)) else {
+            let Some((value, after)) = scan.end(rest).and_then(|end| rest.split_at_checked(end))
+            else {
                 self.json = Some(scan::BufferedJson::begin(line, rest, scan));
                 return true;
             };
-            known |= json::read(value, &scan::Place::Line(line.with_text(value)), self.is_alarm_list, &mut self.out);
+            known |= json::read(
+                value,
+                &scan::Place::Line(line.with_text(value)),
+                self.is_alarm_list,
+                &mut self.out,
+            );
             // Commas separate the elements of a list whose beginning is missing.
             rest = after.trim_start_matches([',', ' ', '\t']);
         }
         known
     }
 
-    /// Adds a line to the buffered JSON. Returns `None` if there is none, or if the line cannot belong to it.
+    /// Adds a line to the buffered JSON. Returns `None` if there is none, or if the line cannot
+    /// belong to it.
     fn continue_json(&mut self, line: Line<'_>, text: &str) -> Option<bool> {
         let mut held = self.json.take()?;
         match held.line(line.with_text(text), text) {
@@ -154,7 +167,8 @@ impl Reader {
     }
 
     fn end_json(&mut self, held: &scan::BufferedJson) -> bool {
-        let known = !held.is_too_long() && json::read(&held.text, &scan::Place::Lines(held), self.is_alarm_list, &mut self.out);
+        let known = !held.is_too_long()
+            && json::read(&held.text, &scan::Place::Lines(held), self.is_alarm_list, &mut self.out);
         if held.is_too_long() || (!known && json::looks_like_etcdctl(&held.text)) {
             self.out.unparsed.push(held.place());
         }
@@ -174,7 +188,10 @@ impl Reader {
 
 /// Parses a single-line answer.
 fn single_line_answer(text: &str) -> Option<Answer> {
-    v2::answer(text).or_else(|| v3::answer(text)).or_else(|| stderr::error(text)).or_else(|| stderr::grpc_warning(text))
+    v2::answer(text)
+        .or_else(|| v3::answer(text))
+        .or_else(|| stderr::error(text))
+        .or_else(|| stderr::grpc_warning(text))
 }
 
 #[cfg(test)]
@@ -234,7 +251,10 @@ mod tests {
         );
         let reading = read(&text);
         assert_eq!((reading.answers.len(), reading.unparsed.len()), (4, 0));
-        assert!(matches!(reading.answers.get(1).map(|s| &s.value), Some(Answer::StatusFailed { .. })));
+        assert!(matches!(
+            reading.answers.get(1).map(|s| &s.value),
+            Some(Answer::StatusFailed { .. })
+        ));
         assert_eq!(statuses(&reading).first().and_then(|s| s.term), Some(2));
     }
 
@@ -248,7 +268,9 @@ mod tests {
 
     #[test]
     fn unfinished_json_does_not_hide_the_lines_after_it() {
-        let reading = read("{\n\"header\": {\n\"cluster_id\": 7,\nConnection to db01 closed.\ncluster is degraded\n");
+        let reading = read(
+            "{\n\"header\": {\n\"cluster_id\": 7,\nConnection to db01 closed.\ncluster is degraded\n",
+        );
         assert_eq!((reading.answers.len(), reading.unparsed.len()), (1, 1));
         let reading = read("[\ncluster is degraded\n}\n");
         assert_eq!((reading.answers.len(), reading.unparsed.len()), (1, 0));
@@ -257,7 +279,8 @@ mod tests {
     #[test]
     fn json_that_is_too_long_is_given_up_and_what_follows_is_read() {
         let filler = format!("\"{}\",\n", "x".repeat(1 << 16)).repeat(70);
-        let reading = read(&format!("{{\n\"members\": [\n{filler}\"\"\n]\n}}\ncluster is healthy\n"));
+        let reading =
+            read(&format!("{{\n\"members\": [\n{filler}\"\"\n]\n}}\ncluster is healthy\n"));
         assert_eq!((reading.answers.len(), reading.unparsed.len()), (1, 1));
         assert_eq!(reading.unparsed.first().map(|c| (c.line(), c.end_line())), Some((1, 75)));
     }
@@ -270,7 +293,9 @@ mod tests {
         let lines: Vec<&str> = text.lines().collect();
         for answer in &reading.answers {
             let range = answer.quote.citation().line()..=answer.quote.citation().end_line();
-            let cited: Vec<&str> = range.filter_map(|n| lines.get(usize::try_from(n).ok()?.checked_sub(1)?).copied()).collect();
+            let cited: Vec<&str> = range
+                .filter_map(|n| lines.get(usize::try_from(n).ok()?.checked_sub(1)?).copied())
+                .collect();
             assert!(cited.join("\n").contains(answer.quote.excerpt().raw()), "{answer:?}");
         }
     }

@@ -1,4 +1,5 @@
-//! Parses the JSON report of etcd-diagnosis, which queries each member. Only etcd's responses are used, not the tool's own conclusions.
+//! Parses the JSON report of etcd-diagnosis, which queries each member. Only etcd's responses are
+//! used, not the tool's own conclusions.
 
 use serde::Deserialize;
 use serde_json::{Map, Value, value::RawValue};
@@ -36,7 +37,8 @@ struct Members<'a> {
     members: Option<Vec<&'a RawValue>>,
 }
 
-/// The check that reads through raft, as `etcdctl endpoint health` does. The serializable check shows only that a process responds.
+/// The check that reads through raft, as `etcdctl endpoint health` does. The serializable check
+/// shows only that a process responds.
 const LINEARIZABLE_READ_CHECK: &str = "linearizableReadChecker";
 
 /// Parses a report. Returns false if the text is not one.
@@ -46,14 +48,20 @@ pub(super) fn read(text: &str, place: &Place<'_>, out: &mut Reading) -> bool {
     let mut push = |raw: &RawValue, parse: &dyn Fn(&Object) -> Option<super::Answer>| {
         let at = (raw.get().as_ptr() as usize).saturating_sub(text.as_ptr() as usize);
         let object = serde_json::from_str::<Object>(raw.get()).ok();
-        known |= json::push_answer(place, &(at..at + raw.get().len()), object.as_ref().and_then(parse), out);
+        known |= json::push_answer(
+            place,
+            &(at..at + raw.get().len()),
+            object.as_ref().and_then(parse),
+            out,
+        );
     };
     for check in report.results {
         if let Some(list) = check.members {
             for member in list.members.iter().flatten() {
                 push(member, &json::member);
             }
-            if let (Some(header), Some(first)) = (list.header, list.members.iter().flatten().next()) {
+            if let (Some(header), Some(first)) = (list.header, list.members.iter().flatten().next())
+            {
                 let object = Map::from_iter([("header".to_owned(), Value::Object(header))]);
                 push(first, &|_| json::header(&object, false));
             }
@@ -61,7 +69,12 @@ pub(super) fn read(text: &str, place: &Place<'_>, out: &mut Reading) -> bool {
         for status in check.statuses.iter().flatten() {
             push(status, &json::reported_status);
         }
-        for read in check.reads.iter().flatten().filter(|_| check.name.as_deref() == Some(LINEARIZABLE_READ_CHECK)) {
+        for read in check
+            .reads
+            .iter()
+            .flatten()
+            .filter(|_| check.name.as_deref() == Some(LINEARIZABLE_READ_CHECK))
+        {
             push(read, &json::reported_read);
         }
     }
@@ -110,17 +123,23 @@ mod tests {
         let lines: Vec<u64> = answer.iter().map(|said| said.quote.citation().line()).collect();
         assert_eq!(lines, [9, 10, 9, 17, 25, 26]);
         let health = |at: usize| match &answer[at].value {
-            Answer::EndpointHealth { endpoint, healthy, error, .. } => (endpoint.raw(), *healthy, error.is_some()),
+            Answer::EndpointHealth { endpoint, healthy, error, .. } => {
+                (endpoint.raw(), *healthy, error.is_some())
+            }
             other => panic!("{other:?}"),
         };
         assert_eq!(health(4), ("http://10.0.0.1:2379", true, false));
         assert_eq!(health(5), ("http://10.0.0.2:2379", false, true));
-        assert!(matches!(&answer[3].value, Answer::EndpointStatus(status) if status.is_leader == Some(true)));
+        assert!(
+            matches!(&answer[3].value, Answer::EndpointStatus(status) if status.is_leader == Some(true))
+        );
     }
 
     #[test]
     fn other_json_with_results_is_not_a_report() {
         assert!(read("{\"results\": []}\n").answers.is_empty());
-        assert!(read("{\"results\": [{\"name\": \"x\", \"memberList\": null}]}\n").answers.is_empty());
+        assert!(
+            read("{\"results\": [{\"name\": \"x\", \"memberList\": null}]}\n").answers.is_empty()
+        );
     }
 }

@@ -21,9 +21,11 @@ pub(super) fn starts(text: &str) -> bool {
 
 /// Whether a trimmed line can be part of a multi-line JSON value.
 fn continues(text: &str) -> bool {
-    text.starts_with(['"', '{', '}', '[', ']', ',', '-', 't', 'f', 'n']) && !text.starts_with(|c: char| c.is_ascii_alphabetic())
+    text.starts_with(['"', '{', '}', '[', ']', ',', '-', 't', 'f', 'n'])
+        && !text.starts_with(|c: char| c.is_ascii_alphabetic())
         || ["true", "false", "null"].iter().any(|w| text.trim_end_matches(',') == *w)
-        || text.starts_with(|c: char| c.is_ascii_digit()) && text.trim_end_matches(',').parse::<f64>().is_ok()
+        || text.starts_with(|c: char| c.is_ascii_digit())
+            && text.trim_end_matches(',').parse::<f64>().is_ok()
 }
 
 /// Counts brackets outside of strings.
@@ -76,7 +78,9 @@ pub(in crate::parse) fn elements(text: &str) -> Vec<Range<usize>> {
             _ if quoted => {}
             (b'[', None) => array = Some(scan.depth),
             (b'{', Some(depth)) if scan.depth == depth + 1 => open = Some(at),
-            (b'}', Some(depth)) if scan.depth == depth => found.extend(open.take().map(|start| start..at + 1)),
+            (b'}', Some(depth)) if scan.depth == depth => {
+                found.extend(open.take().map(|start| start..at + 1))
+            }
             (b']', Some(depth)) if scan.depth < depth => break,
             _ => {}
         }
@@ -124,7 +128,8 @@ impl BufferedJson {
         held
     }
 
-    /// Adds the next line. Returns `None` if the line cannot be part of the value, `Some(None)` if it was buffered, and `Some(Some(rest))` if the value ended, with the rest of the line.
+    /// Adds the next line. Returns `None` if the line cannot be part of the value, `Some(None)` if
+    /// it was buffered, and `Some(Some(rest))` if the value ended, with the rest of the line.
     pub(super) fn line<'a>(&mut self, line: Line<'_>, text: &'a str) -> Option<Option<&'a str>> {
         if !self.scan.in_string && !continues(text) {
             return None;
@@ -142,12 +147,17 @@ impl BufferedJson {
             (self.text, self.lines) = (String::new(), Vec::new());
             return;
         }
-        self.lines.push(BufferedLine { start: self.text.len(), quote: line.quote(), has_string: text.contains('"') });
+        self.lines.push(BufferedLine {
+            start: self.text.len(),
+            quote: line.quote(),
+            has_string: text.contains('"'),
+        });
         self.text.push_str(text);
         self.text.push('\n');
     }
 
-    /// Repairs truncated JSON: cuts it after the last complete object or array and closes the open brackets.
+    /// Repairs truncated JSON: cuts it after the last complete object or array and closes the open
+    /// brackets.
     pub(super) fn close(&mut self) {
         let (mut scan, mut open, mut whole) = (Scan::default(), Vec::new(), None);
         for (at, byte) in self.text.bytes().enumerate() {
@@ -216,14 +226,17 @@ impl Place<'_> {
         }
     }
 
-    /// Quotes `part`, which must be a slice of the text. If the text is a single line, `words` is used as the excerpt.
+    /// Quotes `part`, which must be a slice of the text. If the text is a single line, `words` is
+    /// used as the excerpt.
     pub(in crate::parse) fn quote_part(&self, part: &str, words: &str) -> Option<Quote> {
         match self {
             Self::Line(line) => {
                 let line: Line<'_> = *line;
                 Some(line.with_text(words).quote())
             }
-            Self::Lines(held) if held.lines.len() == 1 => Some(held.first_line.line().with_text(words).quote()),
+            Self::Lines(held) if held.lines.len() == 1 => {
+                Some(held.first_line.line().with_text(words).quote())
+            }
             Self::Lines(held) => {
                 let start = part.as_ptr().addr().checked_sub(held.text.as_ptr().addr())?;
                 held.quote(&(start..start + part.len()))
@@ -241,7 +254,14 @@ mod tests {
         for yes in ["[", "{", "[]", "{}", "[{\"Endpoint\":1}]", "{\"header\":{}}", "[ {"] {
             assert!(starts(yes), "{yes}");
         }
-        for no in ["[root@db01 ~]# etcdctl", "[+]serializable_read ok", "{name}", "", "[1,2]", "member [x]"] {
+        for no in [
+            "[root@db01 ~]# etcdctl",
+            "[+]serializable_read ok",
+            "{name}",
+            "",
+            "[1,2]",
+            "member [x]",
+        ] {
             assert!(!starts(no), "{no}");
         }
     }

@@ -1,4 +1,5 @@
-//! Parses etcdctl's tables with ASCII frames, Unicode frames (etcdctl 3.7) or Markdown, including cells that wrap over several lines.
+//! Parses etcdctl's tables with ASCII frames, Unicode frames (etcdctl 3.7) or Markdown, including
+//! cells that wrap over several lines.
 
 use crate::bundle::{Line, Quote};
 
@@ -35,7 +36,9 @@ impl Table {
             self.in_header = false;
             return true;
         }
-        let Some(cells) = cells(text).or_else(|| self.truncated_row_cells(text)) else { return false };
+        let Some(cells) = cells(text).or_else(|| self.truncated_row_cells(text)) else {
+            return false;
+        };
         let names: Vec<String> = cells.iter().map(|c| column_name(c)).collect();
         if let Some(kind) = Kind::from_header(&names) {
             self.flush(out);
@@ -51,7 +54,8 @@ impl Table {
         if continued { self.continue_row(line, &cells) } else { self.begin_row(line, &cells, out) }
     }
 
-    /// Returns the complete cells of a member row that was cut off in a paste, so that the member is still counted.
+    /// Returns the complete cells of a member row that was cut off in a paste, so that the member
+    /// is still counted.
     fn truncated_row_cells<'t>(&self, text: &'t str) -> Option<Vec<&'t str>> {
         /// The id and the status are required.
         const MIN_CELLS: usize = 2;
@@ -112,7 +116,10 @@ impl Table {
 fn is_rule(text: &str) -> bool {
     let frame = |c: char| matches!(c, '+' | '-' | '=' | '|' | ':' | ' ' | '\u{2500}'..='\u{257f}');
     let framed = text.starts_with(|c: char| matches!(c, '+' | '|' | '\u{2500}'..='\u{257f}'));
-    framed && text.chars().count() > 4 && text.contains(['-', '=', '─', '═']) && text.chars().all(frame)
+    framed
+        && text.chars().count() > 4
+        && text.contains(['-', '=', '─', '═'])
+        && text.chars().all(frame)
 }
 
 /// The cell separators.
@@ -124,7 +131,8 @@ fn cells(text: &str) -> Option<Vec<&str>> {
     Some(inner.split(BARS).map(str::trim).collect())
 }
 
-/// Normalizes a column name. The spelling of `hash_revision` depends on the version of the table library.
+/// Normalizes a column name. The spelling of `hash_revision` depends on the version of the table
+/// library.
 fn column_name(cell: &str) -> String {
     cell.to_ascii_uppercase().replace('_', " ")
 }
@@ -160,13 +168,23 @@ mod tests {
         let reading = read(text);
         let statuses = statuses(&reading);
         let [first, second] = statuses.as_slice() else { panic!("{statuses:?}") };
-        assert_eq!(first.errors, ["memberID:16173167636731360423 alarm:NOSPACE", "memberID:16493215999024749874 alarm:NOSPACE"]);
+        assert_eq!(
+            first.errors,
+            [
+                "memberID:16173167636731360423 alarm:NOSPACE",
+                "memberID:16493215999024749874 alarm:NOSPACE"
+            ]
+        );
         assert_eq!(
             (first.index, first.applied, first.db_size.unwrap()),
             (Some(1424), Some(1423), Size { bytes: 25_000_000, rounded: true })
         );
         assert_eq!((second.leader, second.errors.len()), (Some(0xe4e3_ac90_f9a8_dd32), 0));
-        let lines: Vec<_> = reading.answers.iter().map(|s| (s.quote.citation().line(), s.quote.citation().end_line())).collect();
+        let lines: Vec<_> = reading
+            .answers
+            .iter()
+            .map(|s| (s.quote.citation().line(), s.quote.citation().end_line()))
+            .collect();
         assert_eq!(lines, [(4, 7), (8, 8)]);
     }
 
@@ -183,7 +201,10 @@ mod tests {
         let statuses = statuses(&reading);
         let [status] = statuses.as_slice() else { panic!("{statuses:?}") };
         assert_eq!(status.quota, Some(Size { bytes: 2_100_000_000, rounded: true }));
-        assert_eq!((status.downgrade_enabled, status.is_learner, status.term), (Some(false), Some(false), Some(2)));
+        assert_eq!(
+            (status.downgrade_enabled, status.is_learner, status.term),
+            (Some(false), Some(false), Some(2))
+        );
     }
 
     #[test]
@@ -206,14 +227,25 @@ mod tests {
         let reading = read(text);
         assert!(reading.unparsed.is_empty());
         let parsed: Vec<Answer> = reading.answers.into_iter().map(|s| s.value).collect();
-        let [Answer::Member { .. }, late, Answer::EndpointHealth { healthy: true, .. }, sick, last] = parsed.as_slice() else {
+        let [Answer::Member { .. }, late, Answer::EndpointHealth { healthy: true, .. }, sick, last] =
+            parsed.as_slice()
+        else {
             panic!("{parsed:?}")
         };
         let Answer::Member { id, name, started, is_learner, .. } = late else { panic!("{late:?}") };
-        assert_eq!((*id, name.is_none(), *started, *is_learner), (0x04c3_f6ff_91f5_09de, true, Some(false), Some(true)));
+        assert_eq!(
+            (*id, name.is_none(), *started, *is_learner),
+            (0x04c3_f6ff_91f5_09de, true, Some(false), Some(true))
+        );
         let Answer::EndpointHealth { error, took, .. } = sick else { panic!("{sick:?}") };
-        assert_eq!((error.clone(), took.unwrap().as_millis()), (Some(Untrusted::from("context deadline exceeded")), 5001));
-        assert!(matches!(last, Answer::Hash { hash: Some(1_084_519_789), hash_revision: Some(42), .. }));
+        assert_eq!(
+            (error.clone(), took.unwrap().as_millis()),
+            (Some(Untrusted::from("context deadline exceeded")), 5001)
+        );
+        assert!(matches!(
+            last,
+            Answer::Hash { hash: Some(1_084_519_789), hash_revision: Some(42), .. }
+        ));
     }
 
     #[test]
@@ -226,16 +258,34 @@ mod tests {
 | 4c3f6ff91f509de2 |   started | db02 |  http://10.0";
         let parsed = read(text).answers;
         let [_, truncated] = parsed.as_slice() else { panic!("{parsed:?}") };
-        let Answer::Member { name, peer_urls, started, .. } = &truncated.value else { panic!("{truncated:?}") };
-        assert_eq!((name.clone(), peer_urls.len(), *started), (Some(Untrusted::from("db02")), 0, Some(true)));
+        let Answer::Member { name, peer_urls, started, .. } = &truncated.value else {
+            panic!("{truncated:?}")
+        };
+        assert_eq!(
+            (name.clone(), peer_urls.len(), *started),
+            (Some(Untrusted::from("db02")), 0, Some(true))
+        );
         assert_eq!(read(text.rsplit_once("started").unwrap().0).answers.len(), 1);
     }
 
     #[test]
     fn rows_are_read_without_header_and_in_markdown_but_other_tables_are_not() {
-        assert_eq!(read("| 10.0.0.1:2379 | 5dd3053ed692fcca | 3.3.25 | 225 kB | false | 2 | 518 |").answers.len(), 1);
-        assert_eq!(read("| ENDPOINT | HEALTH | TOOK | ERROR |\n|---|---|---|---|\n| a:2379 | true | 2ms | |").answers.len(), 1);
-        let other = read("| version | fixed |\n|---|---|\n| 3.4.23 | yes |\n| | no |\n|\n||\n+-+\n");
+        assert_eq!(
+            read("| 10.0.0.1:2379 | 5dd3053ed692fcca | 3.3.25 | 225 kB | false | 2 | 518 |")
+                .answers
+                .len(),
+            1
+        );
+        assert_eq!(
+            read(
+                "| ENDPOINT | HEALTH | TOOK | ERROR |\n|---|---|---|---|\n| a:2379 | true | 2ms | |"
+            )
+            .answers
+            .len(),
+            1
+        );
+        let other =
+            read("| version | fixed |\n|---|---|\n| 3.4.23 | yes |\n| | no |\n|\n||\n+-+\n");
         assert!(other.answers.is_empty() && other.unparsed.is_empty());
     }
 

@@ -1,4 +1,5 @@
-//! Parses the output of `talosctl etcd status`, `members` and `alarm list`, in which cells are aligned with their column names.
+//! Parses the output of `talosctl etcd status`, `members` and `alarm list`, in which cells are
+//! aligned with their column names.
 
 use crate::bundle::Line;
 
@@ -6,7 +7,8 @@ use super::words::{boolean, hex_id, nonempty, nonzero, size, urls};
 use super::{AlarmKind, Answer, Quoted, Reading, Status};
 
 /// The first three column names of each table.
-const HEADERS: [[&str; 3]; 3] = [["NODE", "MEMBER", "DB SIZE"], ["NODE", "ID", "HOSTNAME"], ["NODE", "MEMBER", "ALARM"]];
+const HEADERS: [[&str; 3]; 3] =
+    [["NODE", "MEMBER", "DB SIZE"], ["NODE", "ID", "HOSTNAME"], ["NODE", "MEMBER", "ALARM"]];
 
 /// The start offset and name of each column of the current table.
 #[derive(Default)]
@@ -16,8 +18,10 @@ impl Columns {
     /// Parses a header or a row below one. Returns false if the line is neither.
     pub(super) fn line(&mut self, line: Line<'_>, text: &str, out: &mut Reading) -> bool {
         if text.starts_with("NODE ") {
-            self.0 = cells(text).into_iter().map(|(start, name)| (start, name.to_owned())).collect();
-            let matches_header = |names: &[&str; 3]| self.0.iter().map(|(_, name)| name).take(3).eq(names);
+            self.0 =
+                cells(text).into_iter().map(|(start, name)| (start, name.to_owned())).collect();
+            let matches_header =
+                |names: &[&str; 3]| self.0.iter().map(|(_, name)| name).take(3).eq(names);
             if HEADERS.iter().any(matches_header) {
                 return true;
             }
@@ -45,7 +49,10 @@ impl Columns {
         // On Talos, etcd listens on this port on all addresses.
         let endpoint = format!("{}:2379", cell("NODE").filter(|node| !node.contains(' '))?);
         if let Some(alarm) = cell("ALARM") {
-            return Some(Answer::Alarm { member: Some(hex_id(cell("MEMBER")?)?), kind: AlarmKind::from_name(alarm) });
+            return Some(Answer::Alarm {
+                member: Some(hex_id(cell("MEMBER")?)?),
+                kind: AlarmKind::from_name(alarm),
+            });
         }
         if let Some(id) = cell("ID") {
             let name = cell("HOSTNAME").and_then(nonempty);
@@ -75,7 +82,9 @@ impl Columns {
             term: cell("RAFT TERM").and_then(nonzero),
             index: cell("RAFT INDEX").and_then(nonzero),
             applied: cell("RAFT APPLIED INDEX").and_then(nonzero),
-            errors: cell("ERRORS").map(|errors| errors.split(", ").filter_map(nonempty).collect()).unwrap_or_default(),
+            errors: cell("ERRORS")
+                .map(|errors| errors.split(", ").filter_map(nonempty).collect())
+                .unwrap_or_default(),
             ..Status::default()
         };
         status.infer_leader();
@@ -114,7 +123,10 @@ error from node 10.7.0.44: rpc error: code = Unimplemented desc = etcd status is
         let reading = read(STATUS);
         let statuses = statuses(&reading);
         let [first, second] = statuses.as_slice() else { panic!("{statuses:?}") };
-        assert_eq!((first.is_leader, first.leader, second.is_leader), (Some(false), Some(0x6c0e_2d7a_91b8_4e33), Some(true)));
+        assert_eq!(
+            (first.is_leader, first.leader, second.is_leader),
+            (Some(false), Some(0x6c0e_2d7a_91b8_4e33), Some(true))
+        );
         assert_eq!(first.in_use, Some(Size { bytes: 5_100_000, rounded: true }));
         assert_eq!((second.applied, second.errors.len(), first.errors.len()), (Some(8211), 2, 0));
         assert_eq!(first.endpoint, "10.7.0.11:2379");
@@ -135,8 +147,14 @@ NODE        SERVICE   STATE     HEALTH   LAST CHANGE   LAST EVENT
 ",
         );
         let [first, second, alarm] = reading.answers.as_slice() else { panic!("{reading:?}") };
-        assert!(matches!(&first.value, Answer::Member { started: Some(true), is_learner: Some(false), .. }));
-        assert!(matches!(&second.value, Answer::Member { started: Some(false), is_learner: Some(true), .. }));
+        assert!(matches!(
+            &first.value,
+            Answer::Member { started: Some(true), is_learner: Some(false), .. }
+        ));
+        assert!(matches!(
+            &second.value,
+            Answer::Member { started: Some(false), is_learner: Some(true), .. }
+        ));
         assert!(matches!(&alarm.value, Answer::Alarm { member: Some(0x2b1a_6f3e_5c1d_4f08), .. }));
     }
 }

@@ -5,14 +5,17 @@ use crate::text::Untrusted;
 use super::words::{boolean, hex_id, is_endpoint, nonempty, urls};
 use super::{Answer, Health, Verdict};
 
-/// The minimum number of hex digits in the id of a bare `member X is healthy` (2.0), since prose can contain that phrase too.
+/// The minimum number of hex digits in the id of a bare `member X is healthy` (2.0), since prose
+/// can contain that phrase too.
 const MIN_BARE_ID_DIGITS: usize = 10;
 
 /// Parses a trimmed line.
 pub(super) fn answer(text: &str) -> Option<Answer> {
     verdict(text)
         .or_else(|| text.strip_prefix("member ").and_then(member_health))
-        .or_else(|| text.strip_prefix("failed to check the health of member ").and_then(check_failed))
+        .or_else(|| {
+            text.strip_prefix("failed to check the health of member ").and_then(check_failed)
+        })
         .or_else(|| member(text))
 }
 
@@ -32,15 +35,28 @@ fn member_health(text: &str) -> Option<Answer> {
     let (id_text, rest) = text.split_once(' ')?;
     let id = hex_id(id_text)?;
     if rest == "is healthy" && id_text.len() >= MIN_BARE_ID_DIGITS {
-        return Some(Answer::MemberHealth { id, health: Health::Healthy, endpoint: None, why: None });
+        return Some(Answer::MemberHealth {
+            id,
+            health: Health::Healthy,
+            endpoint: None,
+            why: None,
+        });
     }
     if rest == "is unhealthy" && id_text.len() >= MIN_BARE_ID_DIGITS {
-        return Some(Answer::MemberHealth { id, health: Health::Unhealthy, endpoint: None, why: None });
+        return Some(Answer::MemberHealth {
+            id,
+            health: Health::Unhealthy,
+            endpoint: None,
+            why: None,
+        });
     }
     if let Some(url) = rest.strip_prefix("is healthy: got healthy result from ") {
         let endpoint = url_word(url);
         // The last line of a paste may be cut off within its URL.
-        let is_cut = || id_text.len() >= MIN_BARE_ID_DIGITS && (url.starts_with("http") || "https://".starts_with(url));
+        let is_cut = || {
+            id_text.len() >= MIN_BARE_ID_DIGITS
+                && (url.starts_with("http") || "https://".starts_with(url))
+        };
         return (endpoint.is_some() || is_cut()).then_some(Answer::MemberHealth {
             id,
             health: Health::Healthy,
@@ -50,14 +66,20 @@ fn member_health(text: &str) -> Option<Answer> {
     }
     if let Some(why) = rest.strip_prefix("is unhealthy: ") {
         let endpoint = Some(url_word(why.strip_prefix("got unhealthy result from ")?)?);
-        return Some(Answer::MemberHealth { id, health: Health::Unhealthy, endpoint, why: nonempty(why) });
+        return Some(Answer::MemberHealth {
+            id,
+            health: Health::Unhealthy,
+            endpoint,
+            why: nonempty(why),
+        });
     }
     let why = rest.strip_prefix("is unreachable: ")?;
     let endpoint = unreachable_urls(why)?;
     Some(Answer::MemberHealth { id, health: Health::Unreachable, endpoint, why: nonempty(why) })
 }
 
-/// Parses the list of unreachable URLs, a Go slice such as `[http://a http://b]`. The inner value is set only if there is exactly one URL.
+/// Parses the list of unreachable URLs, a Go slice such as `[http://a http://b]`. The inner value
+/// is set only if there is exactly one URL.
 fn unreachable_urls(why: &str) -> Option<Option<Untrusted>> {
     if why == "no available published client urls" {
         return Some(None);
@@ -73,7 +95,11 @@ fn url_word(text: &str) -> Option<Untrusted> {
 fn check_failed(text: &str) -> Option<Answer> {
     let (id, rest) = text.split_once(" on ")?;
     let (endpoint, error) = rest.split_once(": ")?;
-    Some(Answer::MemberCheckFailed { id: hex_id(id)?, endpoint: url_word(endpoint)?, error: error.into() })
+    Some(Answer::MemberCheckFailed {
+        id: hex_id(id)?,
+        endpoint: url_word(endpoint)?,
+        error: error.into(),
+    })
 }
 
 /// `<id>: name=… peerURLs=… clientURLs=… isLeader=…`, or `<id>[unstarted]: peerURLs=…`.
@@ -85,7 +111,11 @@ fn member(text: &str) -> Option<Answer> {
         // The colon and the URLs may be cut off: people paste the id alone.
         let rest = rest.strip_prefix(':').unwrap_or(rest).trim();
         let peers = rest.strip_prefix("peerURLs=").unwrap_or_default();
-        return if rest.is_empty() || !peers.is_empty() { Some(v2_member(id, None, peers, "", None)) } else { None };
+        return if rest.is_empty() || !peers.is_empty() {
+            Some(v2_member(id, None, peers, "", None))
+        } else {
+            None
+        };
     }
     // A name may contain spaces and equal signs, so search for the next key from the end.
     let (name, rest) = rest.strip_prefix(": name=")?.rsplit_once(" peerURLs=")?;
@@ -97,9 +127,23 @@ fn member(text: &str) -> Option<Answer> {
     Some(v2_member(id, nonempty(name), peers, clients, leader))
 }
 
-fn v2_member(id: u64, name: Option<Untrusted>, peers: &str, clients: &str, is_leader: Option<bool>) -> Answer {
+fn v2_member(
+    id: u64,
+    name: Option<Untrusted>,
+    peers: &str,
+    clients: &str,
+    is_leader: Option<bool>,
+) -> Answer {
     let started = Some(name.is_some());
-    Answer::Member { id, name, peer_urls: urls(peers), client_urls: urls(clients), is_leader, is_learner: None, started }
+    Answer::Member {
+        id,
+        name,
+        peer_urls: urls(peers),
+        client_urls: urls(clients),
+        is_leader,
+        is_learner: None,
+        started,
+    }
 }
 
 #[cfg(test)]
@@ -112,7 +156,12 @@ mod tests {
     fn the_lines_of_cluster_health_are_read() {
         let id = 0x8e9e_05c5_2164_694d;
         for (line, health, endpoint, why) in [
-            ("is healthy: got healthy result from http://10.0.0.1:2379", Health::Healthy, Some(URL), None),
+            (
+                "is healthy: got healthy result from http://10.0.0.1:2379",
+                Health::Healthy,
+                Some(URL),
+                None,
+            ),
             ("is healthy: got healthy result from ht", Health::Healthy, None, None),
             (
                 "is unhealthy: got unhealthy result from http://10.0.0.1:2379",
@@ -141,9 +190,17 @@ mod tests {
             ("is healthy", Health::Healthy, None, None),
             ("is unhealthy", Health::Unhealthy, None, None),
         ] {
-            let expected =
-                Answer::MemberHealth { id, health, endpoint: endpoint.map(Untrusted::from), why: why.map(Untrusted::from) };
-            assert_eq!(answer(&format!("member 8e9e05c52164694d {line}")), Some(expected), "{line}");
+            let expected = Answer::MemberHealth {
+                id,
+                health,
+                endpoint: endpoint.map(Untrusted::from),
+                why: why.map(Untrusted::from),
+            };
+            assert_eq!(
+                answer(&format!("member 8e9e05c52164694d {line}")),
+                Some(expected),
+                "{line}"
+            );
         }
     }
 
@@ -163,23 +220,53 @@ mod tests {
     #[test]
     fn a_failed_check_keeps_the_member_the_url_and_the_error() {
         let line = "failed to check the health of member fd422379fda50e48 on http://10.0.0.1:2379: Get http://10.0.0.1:2379/health: dial tcp 10.0.0.1:2379: connection refused";
-        let error = "Get http://10.0.0.1:2379/health: dial tcp 10.0.0.1:2379: connection refused".into();
-        assert_eq!(answer(line), Some(Answer::MemberCheckFailed { id: 0xfd42_2379_fda5_0e48, endpoint: URL.into(), error }));
+        let error =
+            "Get http://10.0.0.1:2379/health: dial tcp 10.0.0.1:2379: connection refused".into();
+        assert_eq!(
+            answer(line),
+            Some(Answer::MemberCheckFailed {
+                id: 0xfd42_2379_fda5_0e48,
+                endpoint: URL.into(),
+                error
+            })
+        );
     }
 
     #[test]
     fn members_are_read_started_or_not_and_with_several_urls() {
         let read = |line| match answer(line) {
-            Some(Answer::Member { id, name, peer_urls, client_urls, is_leader, started, is_learner: None }) => {
-                (id, name.map(|n| n.raw().to_owned()), peer_urls.len(), client_urls.len(), is_leader, started)
-            }
+            Some(Answer::Member {
+                id,
+                name,
+                peer_urls,
+                client_urls,
+                is_leader,
+                started,
+                is_learner: None,
+            }) => (
+                id,
+                name.map(|n| n.raw().to_owned()),
+                peer_urls.len(),
+                client_urls.len(),
+                is_leader,
+                started,
+            ),
             other => panic!("{line}: {other:?}"),
         };
         let line = "ea7410a4770c399: name=node 1 peerURLs=http://a:2380,http://b:2380 clientURLs=http://a:2379 isLeader=true";
-        assert_eq!(read(line), (0x0ea7_410a_4770_c399, Some("node 1".into()), 2, 1, Some(true), Some(true)));
-        assert_eq!(read("1: name=n peerURLs=http://a:2380 clientURLs="), (1, Some("n".into()), 1, 0, None, Some(true)));
+        assert_eq!(
+            read(line),
+            (0x0ea7_410a_4770_c399, Some("node 1".into()), 2, 1, Some(true), Some(true))
+        );
+        assert_eq!(
+            read("1: name=n peerURLs=http://a:2380 clientURLs="),
+            (1, Some("n".into()), 1, 0, None, Some(true))
+        );
         assert_eq!(read("ef5f270f5c7e2974[unstarted]: peerURLs=http://a:2380").2, 1);
-        assert_eq!(read("ef5f270f5c7e2974[unstarted]"), (0xef5f_270f_5c7e_2974, None, 0, 0, None, Some(false)));
+        assert_eq!(
+            read("ef5f270f5c7e2974[unstarted]"),
+            (0xef5f_270f_5c7e_2974, None, 0, 0, None, Some(false))
+        );
     }
 
     #[test]

@@ -4,13 +4,15 @@ use crate::text::{Untrusted, is_number};
 
 use super::Size;
 
-/// Parses an id as etcd prints it: 1 to 16 hex digits. Ids are not padded, so compare them as numbers, not as text.
+/// Parses an id as etcd prints it: 1 to 16 hex digits. Ids are not padded, so compare them as
+/// numbers, not as text.
 pub fn hex_id(text: &str) -> Option<u64> {
     let hex = !text.is_empty() && text.len() <= 16 && text.bytes().all(|b| b.is_ascii_hexdigit());
     if hex { u64::from_str_radix(text, 16).ok() } else { None }
 }
 
-/// Splits an endpoint, with or without a scheme, into host and port: `http://10.0.0.1:2379/health`, `db01:2379`, `[::1]:2379`. The host is returned without brackets.
+/// Splits an endpoint, with or without a scheme, into host and port: `http://10.0.0.1:2379/health`,
+/// `db01:2379`, `[::1]:2379`. The host is returned without brackets.
 pub fn host_port(endpoint: &str) -> Option<(&str, u16)> {
     let rest = endpoint.split_once("://").map_or(endpoint, |(_, rest)| rest);
     let authority = rest.split_once(['/', '?']).map_or(rest, |(authority, _)| authority);
@@ -18,7 +20,10 @@ pub fn host_port(endpoint: &str) -> Option<(&str, u16)> {
         Some(bracketed) => bracketed.split_once("]:")?,
         None => authority.rsplit_once(':').filter(|(host, _)| !host.contains(':'))?,
     };
-    if host.is_empty() || host.contains(char::is_whitespace) || !port.bytes().all(|b| b.is_ascii_digit()) {
+    if host.is_empty()
+        || host.contains(char::is_whitespace)
+        || !port.bytes().all(|b| b.is_ascii_digit())
+    {
         return None;
     }
     Some((host, port.parse().ok()?))
@@ -26,7 +31,9 @@ pub fn host_port(endpoint: &str) -> Option<(&str, u16)> {
 
 /// Whether a word can be an endpoint of etcdctl: a URL, or a host with a port.
 pub(super) fn is_endpoint(word: &str) -> bool {
-    let url = ["http://", "https://", "unix://", "unixs://"].iter().any(|s| word.len() > s.len() && word.starts_with(s));
+    let url = ["http://", "https://", "unix://", "unixs://"]
+        .iter()
+        .any(|s| word.len() > s.len() && word.starts_with(s));
     !word.contains([' ', '\t', ',', '"']) && (url || host_port(word).is_some())
 }
 
@@ -59,7 +66,8 @@ pub(super) fn is_version(word: &str) -> bool {
         && parts.next().is_some_and(|p| p.starts_with(|c: char| c.is_ascii_digit()))
 }
 
-/// Parses a size as go-humanize prints it, in powers of 1000: `512 B`, `20 kB`, `2.1 GB`. Zero means unknown.
+/// Parses a size as go-humanize prints it, in powers of 1000: `512 B`, `20 kB`, `2.1 GB`. Zero
+/// means unknown.
 pub(super) fn size(text: &str) -> Option<Size> {
     let (number, unit) = text.trim().split_once(' ')?;
     let scale: u64 = match unit.trim() {
@@ -76,7 +84,11 @@ pub(super) fn size(text: &str) -> Option<Size> {
     if !one_digit || !whole.bytes().all(|b| b.is_ascii_digit()) {
         return None;
     }
-    let bytes = whole.parse::<u64>().ok()?.checked_mul(scale)?.checked_add(tenth.parse::<u64>().ok()? * scale / 10)?;
+    let bytes = whole
+        .parse::<u64>()
+        .ok()?
+        .checked_mul(scale)?
+        .checked_add(tenth.parse::<u64>().ok()? * scale / 10)?;
     if bytes == 0 { None } else { Some(Size { bytes, rounded: scale != 1 }) }
 }
 
@@ -105,7 +117,17 @@ mod tests {
         ] {
             assert_eq!(host_port(endpoint), Some((host, port)), "{endpoint}");
         }
-        for bad in ["", "db01", "http://db01", "::1:2379", ":2379", "db01:", "db01:99999", "a b:1", "db01:+1"] {
+        for bad in [
+            "",
+            "db01",
+            "http://db01",
+            "::1:2379",
+            ":2379",
+            "db01:",
+            "db01:99999",
+            "a b:1",
+            "db01:+1",
+        ] {
             assert_eq!(host_port(bad), None, "{bad}");
         }
     }
@@ -121,15 +143,31 @@ mod tests {
         ] {
             assert_eq!(size(text), Some(Size { bytes, rounded }), "{text}");
         }
-        for bad in ["", "0 B", "20", "20kB", "2,1 GB", "2.1 GiB", "x MB", "99999999999999999999 MB", "-1 kB", "2.15 MB"] {
+        for bad in [
+            "",
+            "0 B",
+            "20",
+            "20kB",
+            "2,1 GB",
+            "2.1 GiB",
+            "x MB",
+            "99999999999999999999 MB",
+            "-1 kB",
+            "2.15 MB",
+        ] {
             assert_eq!(size(bad), None, "{bad}");
         }
     }
 
     #[test]
     fn an_endpoint_is_a_url_or_a_host_with_a_port() {
-        for yes in ["http://10.0.0.1:2379", "https://ma-1.dev.*.*:4001", "127.0.0.1:2379", "unix:///run/etcd.sock", "[::1]:2379"]
-        {
+        for yes in [
+            "http://10.0.0.1:2379",
+            "https://ma-1.dev.*.*:4001",
+            "127.0.0.1:2379",
+            "unix:///run/etcd.sock",
+            "[::1]:2379",
+        ] {
             assert!(is_endpoint(yes), "{yes}");
         }
         for no in ["", "http://", "node", "a, b:1", "the node:2379"] {
@@ -140,6 +178,12 @@ mod tests {
     #[test]
     fn a_version_has_three_numbers() {
         assert!(is_version("3.4.23") && is_version("3.6.0-rc.1") && is_version("3.5.0+git"));
-        assert!(!is_version("3.4") && !is_version("25 MB") && !is_version("") && !is_version("1.1 MB") && !is_version("10.0.x"));
+        assert!(
+            !is_version("3.4")
+                && !is_version("25 MB")
+                && !is_version("")
+                && !is_version("1.1 MB")
+                && !is_version("10.0.x")
+        );
     }
 }

@@ -37,7 +37,9 @@ impl Df {
         let text = line.text().trim();
         let is_chinese = text.starts_with("文件系统") && text.ends_with("挂载点");
         // A paste may have tabs instead of spaces.
-        let is_head = text.strip_prefix("Filesystem").is_some_and(|rest| rest.starts_with(char::is_whitespace));
+        let is_head = text
+            .strip_prefix("Filesystem")
+            .is_some_and(|rest| rest.starts_with(char::is_whitespace));
         if is_head && text.split_whitespace().rev().take(2).eq(["on", "Mounted"]) || is_chinese {
             self.inodes = text.contains("Inode");
             return true;
@@ -53,20 +55,34 @@ impl Df {
             return false;
         }
         let mut words: Vec<&str> = text.split_whitespace().collect();
-        if let Some(device) = held.as_ref().filter(|_| words.first().is_some_and(|word| is_size(word))) {
+        if let Some(device) =
+            held.as_ref().filter(|_| words.first().is_some_and(|word| is_size(word)))
+        {
             words.insert(0, device.raw());
         }
         let [device, numbers @ .., used, mount] = words.as_slice() else { return false };
-        let used = used.strip_suffix('%').and_then(|digits| digits.parse().ok()).filter(|used| *used <= 100);
+        let used = used
+            .strip_suffix('%')
+            .and_then(|digits| digits.parse().ok())
+            .filter(|used| *used <= 100);
         // `df -T` has the type in front of the numbers.
-        let numbers = if numbers.len() == 4 { numbers.get(1..).unwrap_or_default() } else { numbers };
-        let (Some(used), true) = (used, mount.starts_with('/') && numbers.len() == 3 && numbers.iter().all(|n| is_size(n)))
-        else {
+        let numbers =
+            if numbers.len() == 4 { numbers.get(1..).unwrap_or_default() } else { numbers };
+        let (Some(used), true) = (
+            used,
+            mount.starts_with('/') && numbers.len() == 3 && numbers.iter().all(|n| is_size(n)),
+        ) else {
             return false;
         };
         if self.rows.len() < MAX_ROWS {
             let (device, mount) = ((*device).into(), (*mount).into());
-            self.rows.push(FileSystem { device, mount, used, inodes: self.inodes, quote: line.quote() });
+            self.rows.push(FileSystem {
+                device,
+                mount,
+                used,
+                inodes: self.inodes,
+                quote: line.quote(),
+            });
         }
         true
     }
@@ -75,7 +91,9 @@ impl Df {
 /// Whether a word is a size: `36592544`, `214M`, `1.5T`, `1.5Gi`, `-`.
 fn is_size(word: &str) -> bool {
     let number = word.trim_end_matches('i').trim_end_matches(['K', 'M', 'G', 'T', 'P', 'k', 'B']);
-    word == "-" || (!number.is_empty() && number.bytes().all(|b| b.is_ascii_digit() || b == b'.' || b == b','))
+    word == "-"
+        || (!number.is_empty()
+            && number.bytes().all(|b| b.is_ascii_digit() || b == b'.' || b == b','))
 }
 
 #[cfg(test)]
@@ -96,14 +114,20 @@ mod tests {
     fn blocks_and_inodes_are_told_apart() {
         let text = "Filesystem      Size  Used Avail Use% Mounted on\n/dev/loop3      214M  210M     0 100% /var/lib/etcd\n\
             Filesystem     Inodes IUsed IFree IUse% Mounted on\n/dev/loop3      58928    17 58911    1% /var/lib/etcd\n";
-        assert_eq!(rows(text), [("/var/lib/etcd".to_owned(), 100, false), ("/var/lib/etcd".to_owned(), 1, true)]);
+        assert_eq!(
+            rows(text),
+            [("/var/lib/etcd".to_owned(), 100, false), ("/var/lib/etcd".to_owned(), 1, true)]
+        );
     }
 
     #[test]
     fn tabs_are_read_like_spaces() {
         let text = "Filesystem\tSize\tUsed Avail Use% Mounted on\n/dev/loop0\t214M\t210M\t5.0K 100% /var/lib/etcd\n\
             Filesystem\tInodes IUsed IFree IUse% Mounted\ton\n/dev/loop0\t58928\t19 58909\t1% /var/lib/etcd\n";
-        assert_eq!(rows(text), [("/var/lib/etcd".to_owned(), 100, false), ("/var/lib/etcd".to_owned(), 1, true)]);
+        assert_eq!(
+            rows(text),
+            [("/var/lib/etcd".to_owned(), 100, false), ("/var/lib/etcd".to_owned(), 1, true)]
+        );
     }
 
     #[test]
@@ -121,6 +145,9 @@ mod tests {
 
     #[test]
     fn prose_and_truncated_rows_are_ignored() {
-        assert!(rows("the disk is 100% /\n/dev/vda9 38216204 3659\n/dev/vda9 a b c 100% /\n100% /\n").is_empty());
+        assert!(
+            rows("the disk is 100% /\n/dev/vda9 38216204 3659\n/dev/vda9 a b c 100% /\n100% /\n")
+                .is_empty()
+        );
     }
 }

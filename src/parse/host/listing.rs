@@ -1,4 +1,5 @@
-//! Parses `ls -l` of etcd's data directory, identifying WAL files and snapshots by the numbers in their names.
+//! Parses `ls -l` of etcd's data directory, identifying WAL files and snapshots by the numbers in
+//! their names.
 
 use crate::bundle::{Line, Quote};
 
@@ -50,7 +51,9 @@ impl Listing {
     /// Parses the next line. Returns true if it is part of a listing.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
-        if let Some(folder) = text.strip_suffix(':').filter(|folder| folder.starts_with('/') && !folder.contains(' ')) {
+        if let Some(folder) =
+            text.strip_suffix(':').filter(|folder| folder.starts_with('/') && !folder.contains(' '))
+        {
             let place = match folder.rsplit('/').next() {
                 Some("wal") => &mut self.wal_folder,
                 Some("snap") => &mut self.snap_folder,
@@ -62,16 +65,17 @@ impl Listing {
         // `find` prints paths and nothing else.
         let is_path = text.contains('/') && !text.contains([' ', ':']);
         if is_path && (text.ends_with("/member/wal") || text.ends_with("/member/snap")) {
-            let place = if text.ends_with("wal") { &mut self.wal_folder } else { &mut self.snap_folder };
+            let place =
+                if text.ends_with("wal") { &mut self.wal_folder } else { &mut self.snap_folder };
             place.get_or_insert_with(|| line.quote());
             return true;
         }
         let name = text.rsplit([' ', '/']).next().unwrap_or_default();
         let is_listed = is_row(text) || is_path && name != "db" && File::by_name(name).is_some();
         if !is_listed {
-            return text
-                .strip_prefix("total ")
-                .is_some_and(|blocks| !blocks.is_empty() && blocks.bytes().all(|b| b.is_ascii_digit()));
+            return text.strip_prefix("total ").is_some_and(|blocks| {
+                !blocks.is_empty() && blocks.bytes().all(|b| b.is_ascii_digit())
+            });
         }
         if let Some(file) = File::by_name(name)
             && self.files.len() < MAX_FILES
@@ -91,7 +95,8 @@ impl Listing {
         self.files.iter()
     }
 
-    /// Returns the starting raft index and the line of the WAL file with the lowest sequence number.
+    /// Returns the starting raft index and the line of the WAL file with the lowest sequence
+    /// number.
     pub fn first_wal(&self) -> Option<(u64, &Quote)> {
         let wals = self.files.iter().filter_map(|(file, quote)| match file {
             File::Wal { sequence, index } => Some((*sequence, *index, quote)),
@@ -105,19 +110,33 @@ impl Listing {
         self.files.iter().filter(|(file, _)| matches!(file, File::Wal { .. })).count()
     }
 
-    /// Returns the average number of raft entries per WAL file, measured over consecutive files, and the line of the last file.
+    /// Returns the average number of raft entries per WAL file, measured over consecutive files,
+    /// and the line of the last file.
     pub fn entries_per_wal(&self) -> Option<(u64, &Quote)> {
-        /// etcd keeps five files unless it cannot remove older ones yet. With few files, one large request skews the average.
+        /// etcd keeps five files unless it cannot remove older ones yet. With few files, one large
+        /// request skews the average.
         const MIN_WAL_PAIRS: u64 = 8;
-        let wal_position = |file: &File| if let File::Wal { sequence, index } = file { Some((*sequence, *index)) } else { None };
-        let wals: Vec<_> = self.files.iter().filter_map(|(file, quote)| Some((wal_position(file)?, quote))).collect();
-        let pairs = wals.iter().zip(wals.iter().skip(1)).filter(|((before, _), (after, _))| before.0 + 1 == after.0);
-        let (files, entries) = pairs
-            .fold((0, 0), |(files, entries), ((before, _), (after, _))| (files + 1, entries + after.1.saturating_sub(before.1)));
+        let wal_position = |file: &File| {
+            if let File::Wal { sequence, index } = file { Some((*sequence, *index)) } else { None }
+        };
+        let wals: Vec<_> = self
+            .files
+            .iter()
+            .filter_map(|(file, quote)| Some((wal_position(file)?, quote)))
+            .collect();
+        let pairs = wals
+            .iter()
+            .zip(wals.iter().skip(1))
+            .filter(|((before, _), (after, _))| before.0 + 1 == after.0);
+        let (files, entries) = pairs.fold((0, 0), |(files, entries), ((before, _), (after, _))| {
+            (files + 1, entries + after.1.saturating_sub(before.1))
+        });
         (files >= MIN_WAL_PAIRS).then(|| entries / files).zip(wals.last().map(|(_, quote)| *quote))
     }
 
-    /// Returns the `wal` folder's line if the folder has no WAL files although a database exists. etcd creates the folder together with its first file (`wal.Create` renames it into place), so the files must have been removed. A new member has no such folder.
+    /// Returns the `wal` folder's line if the folder has no WAL files although a database exists.
+    /// etcd creates the folder together with its first file (`wal.Create` renames it into place),
+    /// so the files must have been removed. A new member has no such folder.
     pub fn emptied_wal(&self) -> Option<&Quote> {
         let has_database = self.files.iter().any(|(file, _)| *file == File::Db);
         self.wal_folder.as_ref().filter(|_| self.wals() == 0 && has_database)
@@ -157,7 +176,9 @@ impl File {
         if let Some(stem) = name.strip_suffix(".snap.db") {
             return Some(Self::SnapDb { index: number(stem)? });
         }
-        if let Some((_, index)) = name.strip_suffix(".snap.broken").and_then(|stem| stem.split_once('-')) {
+        if let Some((_, index)) =
+            name.strip_suffix(".snap.broken").and_then(|stem| stem.split_once('-'))
+        {
             return Some(Self::Broken { index: number(index)? });
         }
         let (stem, kind) = name.rsplit_once('.')?;
@@ -189,7 +210,10 @@ mod tests {
     fn listing(text: &str) -> (Listing, usize) {
         let source = Source::new("data-dir.txt");
         let mut listing = Listing::default();
-        let taken = (1..).zip(text.lines()).filter(|(number, text)| listing.line(source.line(*number, text))).count();
+        let taken = (1..)
+            .zip(text.lines())
+            .filter(|(number, text)| listing.line(source.line(*number, text)))
+            .count();
         (listing, taken)
     }
 
@@ -218,7 +242,9 @@ mod tests {
             ]
         );
         assert_eq!(listing.first_wal().map(|(index, _)| index), Some(0x367_a171));
-        assert!(listing.has_snap() && listing.wal_folder.is_some() && listing.snap_folder.is_some());
+        assert!(
+            listing.has_snap() && listing.wal_folder.is_some() && listing.snap_folder.is_some()
+        );
     }
 
     #[test]

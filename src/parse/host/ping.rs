@@ -26,7 +26,8 @@ pub struct Ping {
 pub struct Pings {
     /// The results for each target, in order.
     pub targets: Vec<Ping>,
-    /// Whether the last target is a hop in an `mtr` report. The next hop replaces it, because only the last hop is the destination.
+    /// Whether the last target is a hop in an `mtr` report. The next hop replaces it, because only
+    /// the last hop is the destination.
     is_hop: bool,
 }
 
@@ -35,15 +36,20 @@ impl Pings {
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         if let Some(rest) = text.strip_prefix("PING ") {
-            // `PING host (10.0.0.1) 56(84) bytes of data.`; busybox: `PING host (10.0.0.1): 56 data bytes`.
+            // `PING host (10.0.0.1) 56(84) bytes of data.`; busybox:
+            // `PING host (10.0.0.1): 56 data bytes`.
             return rest.split_once('(').is_some_and(|(_, rest)| rest.contains(')'));
         }
         self.take_hop(text, line) || self.take_answer(text, line) || is_summary(text)
     }
 
-    /// Parses a row of `mtr -r`: `  3.|-- 10.0.0.1   0.0%    50   29.8  30.1  29.0  38.1   1.2`. The columns are loss, packets, last, average, best, worst and deviation. With `-b` the address follows the name in parentheses. Hop 1 starts a new report.
+    /// Parses a row of `mtr -r`: `  3.|-- 10.0.0.1   0.0%    50   29.8  30.1  29.0  38.1   1.2`.
+    /// The columns are loss, packets, last, average, best, worst and deviation. With `-b` the
+    /// address follows the name in parentheses. Hop 1 starts a new report.
     fn take_hop(&mut self, text: &str, line: Line<'_>) -> bool {
-        let Some((number, row)) = text.split_once(".|-- ").filter(|(number, _)| number.parse::<u8>().is_ok()) else {
+        let Some((number, row)) =
+            text.split_once(".|-- ").filter(|(number, _)| number.parse::<u8>().is_ok())
+        else {
             return false;
         };
         if self.is_hop && number != "1" {
@@ -51,9 +57,17 @@ impl Pings {
         }
         self.is_hop = false;
         let words: Vec<&str> = row.split_whitespace().collect();
-        let Some((names, [loss, sent, _, _, best, worst, _])) = words.split_last_chunk::<7>() else { return true };
-        let number = |word: &str| word.trim_end_matches('%').parse::<f64>().ok().filter(|n| n.is_finite() && *n >= 0.0);
-        let (Some(name), Some(loss), Some(sent)) = (names.last(), number(loss), number(sent)) else { return true };
+        let Some((names, [loss, sent, _, _, best, worst, _])) = words.split_last_chunk::<7>()
+        else {
+            return true;
+        };
+        let number = |word: &str| {
+            word.trim_end_matches('%').parse::<f64>().ok().filter(|n| n.is_finite() && *n >= 0.0)
+        };
+        let (Some(name), Some(loss), Some(sent)) = (names.last(), number(loss), number(sent))
+        else {
+            return true;
+        };
         let answers = (sent * (1.0 - loss.min(100.0) / 100.0)).round() as u64;
         let (Some(fastest_ms), Some(_)) = (number(best), number(worst)) else { return true };
         if answers > 0 && self.targets.len() < MAX_TARGETS {
@@ -70,8 +84,14 @@ impl Pings {
             return false;
         }
         let Some((_, rest)) = text.split_once(" bytes from ") else { return false };
-        let Some((from, rest)) = rest.split_once(": ").filter(|(_, rest)| rest.contains("seq=")) else { return false };
-        let ms = rest.split_once("time=").and_then(|(_, time)| time.split_once(' ')).and_then(|(ms, _)| ms.parse::<f64>().ok());
+        let Some((from, rest)) = rest.split_once(": ").filter(|(_, rest)| rest.contains("seq="))
+        else {
+            return false;
+        };
+        let ms = rest
+            .split_once("time=")
+            .and_then(|(_, time)| time.split_once(' '))
+            .and_then(|(ms, _)| ms.parse::<f64>().ok());
         let Some(ms) = ms.filter(|ms| ms.is_finite() && *ms >= 0.0) else { return true };
         // With name resolution the text is `from host (10.0.0.1)`.
         let from = from.split_once('(').map_or(from, |(_, inner)| inner.trim_end_matches(')'));
@@ -118,7 +138,8 @@ mod tests {
              3 packets transmitted, 2 received, 33% packet loss, time 600ms\nrtt min/avg/max/mdev = 207.4/215.8/223.3/15.1 ms\n\
              PING 10.0.0.3 (10.0.0.3): 56 data bytes\n64 bytes from 10.0.0.3: seq=0 ttl=64 time=0.591 ms\n",
         );
-        let seen: Vec<_> = pings.targets.iter().map(|p| (p.target.raw(), p.answers, p.fastest_ms)).collect();
+        let seen: Vec<_> =
+            pings.targets.iter().map(|p| (p.target.raw(), p.answers, p.fastest_ms)).collect();
         assert_eq!(seen, [("10.0.0.2", 2, 207.0), ("10.0.0.3", 1, 0.591)]);
     }
 
@@ -132,7 +153,8 @@ mod tests {
              HOST: fra                  Loss%   Snt   Last   Avg  Best  Wrst StDev\n\
                1.|-- 10.0.0.2              0.0%    50    0.3   0.4   0.2   1.1   0.1\n",
         );
-        let seen: Vec<_> = pings.targets.iter().map(|p| (p.target.raw(), p.answers, p.fastest_ms)).collect();
+        let seen: Vec<_> =
+            pings.targets.iter().map(|p| (p.target.raw(), p.answers, p.fastest_ms)).collect();
         assert_eq!(seen, [("10.200.3.4", 49, 229.0), ("10.0.0.2", 50, 0.2)]);
     }
 

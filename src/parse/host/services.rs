@@ -1,4 +1,5 @@
-//! Parses etcd's state from service managers: `systemctl status`, `systemctl --state=failed`, `kubectl get pods`, `crictl ps`, `docker ps`.
+//! Parses etcd's state from service managers: `systemctl status`, `systemctl --state=failed`,
+//! `kubectl get pods`, `crictl ps`, `docker ps`.
 
 use crate::{
     bundle::{Line, Quote},
@@ -13,7 +14,8 @@ const MAX_STATES: usize = 200;
 pub struct Service {
     /// Whether the process is running.
     pub running: bool,
-    /// Whether the process exited with an error or is in a restart loop, as opposed to being stopped on purpose.
+    /// Whether the process exited with an error or is in a restart loop, as opposed to being
+    /// stopped on purpose.
     pub failed: bool,
     /// Whether the process was killed because it ran out of memory.
     pub oom_killed: bool,
@@ -36,8 +38,10 @@ pub struct Services {
     table: Option<Table>,
 }
 
-/// Text that marks a failed container or unit in the STATUS column of Kubernetes or Docker, or in systemd's ACTIVE and SUB columns.
-const FAILURE_MARKERS: &[&str] = &["BackOff", "Error", "OOMKilled", "Exited (", "Restarting (", " failed failed "];
+/// Text that marks a failed container or unit in the STATUS column of Kubernetes or Docker, or in
+/// systemd's ACTIVE and SUB columns.
+const FAILURE_MARKERS: &[&str] =
+    &["BackOff", "Error", "OOMKilled", "Exited (", "Restarting (", " failed failed "];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Table {
@@ -61,8 +65,15 @@ impl Services {
         }
         if let Some(state) = text.strip_prefix("Active: ").filter(|_| self.in_etcd_unit) {
             if let Some(runs) = unit_runs(state) {
-                let failed = !runs && (state.starts_with("failed") || state.contains("auto-restart"));
-                self.push(Service { running: runs, failed, oom_killed: false, node: None, quote: line.quote() });
+                let failed =
+                    !runs && (state.starts_with("failed") || state.contains("auto-restart"));
+                self.push(Service {
+                    running: runs,
+                    failed,
+                    oom_killed: false,
+                    node: None,
+                    quote: line.quote(),
+                });
             }
             return true;
         }
@@ -78,9 +89,18 @@ impl Services {
         let is_row = state.is_some();
         if let Some((runs, node)) = state {
             // Exit code 0 means a deliberate stop, as does the row of an earlier container.
-            let fails = |words: &str| FAILURE_MARKERS.iter().any(|word| words.contains(word)) && !words.contains("Exited (0)");
+            let fails = |words: &str| {
+                FAILURE_MARKERS.iter().any(|word| words.contains(word))
+                    && !words.contains("Exited (0)")
+            };
             let by_oom = !runs && text.split_whitespace().any(|word| word == "OOMKilled");
-            self.push(Service { running: runs, failed: !runs && fails(text), oom_killed: by_oom, node, quote: line.quote() });
+            self.push(Service {
+                running: runs,
+                failed: !runs && fails(text),
+                oom_killed: by_oom,
+                node,
+                quote: line.quote(),
+            });
         }
         is_row
     }
@@ -92,7 +112,8 @@ impl Services {
     }
 }
 
-/// Returns the unit name in `● etcd.service - etcd key-value store`. Without UTF-8 the bullet is a star, a cross or a letter.
+/// Returns the unit name in `● etcd.service - etcd key-value store`. Without UTF-8 the bullet is a
+/// star, a cross or a letter.
 fn unit_of(text: &str) -> Option<&str> {
     let mut words = text.split(' ');
     let (mark, unit, dash) = (words.next()?, words.next()?, words.next()?);
@@ -100,7 +121,8 @@ fn unit_of(text: &str) -> Option<&str> {
     (is_mark && unit.ends_with(".service") && matches!(dash, "-" | "–")).then_some(unit)
 }
 
-/// Whether a line is one of the other details in `systemctl status`: the unit file, processes or resource usage.
+/// Whether a line is one of the other details in `systemctl status`: the unit file, processes or
+/// resource usage.
 fn is_status_detail(text: &str) -> bool {
     const KEYS: &[&str] = &[
         "Loaded: ",
@@ -125,11 +147,13 @@ fn is_status_detail(text: &str) -> bool {
 }
 
 fn is_etcd_unit(unit: &str) -> bool {
-    unit.strip_suffix(".service")
-        .is_some_and(|name| name == "etcd" || name.starts_with("etcd-") || name.starts_with("etcd@") || name == "etcd3")
+    unit.strip_suffix(".service").is_some_and(|name| {
+        name == "etcd" || name.starts_with("etcd-") || name.starts_with("etcd@") || name == "etcd3"
+    })
 }
 
-/// Whether a unit is running, given the text after `Active: `. A unit that is waiting to restart is not running.
+/// Whether a unit is running, given the text after `Active: `. A unit that is waiting to restart is
+/// not running.
 fn unit_runs(state: &str) -> Option<bool> {
     match state.split([' ', ';']).next()? {
         "active" => Some(state.starts_with("active (running)")),
@@ -147,14 +171,18 @@ fn table_of(text: &str) -> Option<Table> {
         Some(Table::Crictl)
     } else if has(&["CONTAINER ID", "IMAGE", "COMMAND", "STATUS", "NAMES"]) {
         Some(Table::Docker)
-    } else if text.starts_with("UNIT ") && text.split_whitespace().eq(["UNIT", "LOAD", "ACTIVE", "SUB", "DESCRIPTION"]) {
+    } else if text.starts_with("UNIT ")
+        && text.split_whitespace().eq(["UNIT", "LOAD", "ACTIVE", "SUB", "DESCRIPTION"])
+    {
         Some(Table::Units)
     } else {
         None
     }
 }
 
-/// Returns the node in an etcd pod's name from `kubectl get pods` or `kubectl get all`. StatefulSet pods are numbered and often prefixed with the application's name: `my-release-etcd-0`. Such a pod counts as its own host, named after the pod.
+/// Returns the node in an etcd pod's name from `kubectl get pods` or `kubectl get all`. StatefulSet
+/// pods are numbered and often prefixed with the application's name: `my-release-etcd-0`. Such a
+/// pod counts as its own host, named after the pod.
 fn node_of_pod(name: &str) -> Option<&str> {
     let name = name.strip_prefix("pod/").unwrap_or(name);
     match name.strip_prefix("etcd-") {
@@ -165,22 +193,31 @@ fn node_of_pod(name: &str) -> Option<&str> {
     }
 }
 
-/// Whether a pod belongs to a Deployment, as etcd operators and guards do: `quorum-guard-6868b6549-5gx99`. Members have stable names.
+/// Whether a pod belongs to a Deployment, as etcd operators and guards do:
+/// `quorum-guard-6868b6549-5gx99`. Members have stable names.
 fn is_deployment_pod(name: &str) -> bool {
-    let is_hash = |word: &str| word.len() >= 8 && word.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
+    let is_hash = |word: &str| {
+        word.len() >= 8 && word.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
+    };
     let mut parts = name.rsplit('-');
     let (pod, set) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
-    pod.len() == 5 && is_hash(set) && set.bytes().any(|b| b.is_ascii_digit()) && parts.next().is_some()
+    pod.len() == 5
+        && is_hash(set)
+        && set.bytes().any(|b| b.is_ascii_digit())
+        && parts.next().is_some()
 }
 
-/// Parses an etcd row into whether etcd is running and on which host. Returns `None` for other rows.
+/// Parses an etcd row into whether etcd is running and on which host. Returns `None` for other
+/// rows.
 fn row(table: Table, text: &str) -> Option<(bool, Option<Untrusted>)> {
     let words: Vec<&str> = text.split_whitespace().collect();
     match table {
         Table::Pods => {
-            // With `-A` or `--all-namespaces` the namespace comes first; `kubectl get all` adds the kind: `pod/etcd-master-1`.
+            // With `-A` or `--all-namespaces` the namespace comes first; `kubectl get all` adds the
+            // kind: `pod/etcd-master-1`.
             let at = words.iter().position(|word| node_of_pod(word).is_some())?;
-            let (node, ready, status) = (node_of_pod(words.get(at)?)?, words.get(at + 1)?, words.get(at + 2)?);
+            let (node, ready, status) =
+                (node_of_pod(words.get(at)?)?, words.get(at + 1)?, words.get(at + 2)?);
             let (up, total) = ready.split_once('/')?;
             // A Deployment's row has a number instead of a status.
             if at > 1 || !is_number(up) || !is_number(total) || is_number(status) {
@@ -189,13 +226,17 @@ fn row(table: Table, text: &str) -> Option<(bool, Option<Untrusted>)> {
             Some((*status == "Running" && up == total, Some(node.into())))
         }
         Table::Crictl => {
-            let state = words.iter().position(|word| matches!(*word, "Running" | "Exited" | "Created"))?;
+            let state =
+                words.iter().position(|word| matches!(*word, "Running" | "Exited" | "Created"))?;
             (*words.get(state + 1)? == "etcd").then(|| (words.get(state) == Some(&"Running"), None))
         }
         Table::Docker => {
-            let is_etcd =
-                words.last().is_some_and(|name| *name == "etcd" || name.starts_with("etcd-") || name.starts_with("k8s_etcd_"));
-            let exited = text.contains(" Exited (") || text.contains(" Restarting (") || text.contains(" Dead ");
+            let is_etcd = words.last().is_some_and(|name| {
+                *name == "etcd" || name.starts_with("etcd-") || name.starts_with("k8s_etcd_")
+            });
+            let exited = text.contains(" Exited (")
+                || text.contains(" Restarting (")
+                || text.contains(" Dead ");
             (is_etcd && (exited || text.contains(" Up "))).then_some((!exited, None))
         }
         Table::Units => {
@@ -203,7 +244,9 @@ fn row(table: Table, text: &str) -> Option<(bool, Option<Untrusted>)> {
             let at = words.iter().take(2).position(|word| is_etcd_unit(word))?;
             match (words.get(at + 2)?, words.get(at + 3)?) {
                 (&"active", sub) => Some((*sub == "running", None)),
-                (&("failed" | "inactive"), _) | (&"activating", &"auto-restart") => Some((false, None)),
+                (&("failed" | "inactive"), _) | (&"activating", &"auto-restart") => {
+                    Some((false, None))
+                }
                 _ => None,
             }
         }
@@ -221,7 +264,11 @@ mod tests {
         for (number, line) in (1..).zip(text.lines()) {
             services.line(source.line(number, line));
         }
-        services.states.iter().map(|s| (s.running, s.node.as_ref().map(|node| node.raw().to_owned()))).collect()
+        services
+            .states
+            .iter()
+            .map(|s| (s.running, s.node.as_ref().map(|node| node.raw().to_owned())))
+            .collect()
     }
 
     #[test]
@@ -232,14 +279,23 @@ mod tests {
             ))
         };
         assert_eq!(
-            status("etcd.service", "active (running) since Tue 2018-08-28 09:36:01 CST; 2 weeks 0 days ago"),
+            status(
+                "etcd.service",
+                "active (running) since Tue 2018-08-28 09:36:01 CST; 2 weeks 0 days ago"
+            ),
             [(true, None)]
         );
         assert_eq!(
-            status("etcd.service", "failed (Result: exit-code) since Tue 2018-08-28 09:36:01 CST; 3min ago"),
+            status(
+                "etcd.service",
+                "failed (Result: exit-code) since Tue 2018-08-28 09:36:01 CST; 3min ago"
+            ),
             [(false, None)]
         );
-        assert_eq!(status("etcd-member.service", "activating (auto-restart) (Result: exit-code) since …"), [(false, None)]);
+        assert_eq!(
+            status("etcd-member.service", "activating (auto-restart) (Result: exit-code) since …"),
+            [(false, None)]
+        );
         assert_eq!(status("etcd.service", "activating (start) since …"), []);
         assert_eq!(status("kube-proxy.service", "failed (Result: exit-code)"), []);
     }
@@ -252,7 +308,10 @@ mod tests {
                     kube-system   etcd-operator-5bcff88f49-mqvdh 1/1 Running 0          90d\n\
                     kube-system   etcd-quorum-guard   0/1     1                  0               90d\n\
                     kube-system   kube-proxy-x7k2p    1/1     Running            0               90d\n";
-        assert_eq!(states(text), [(true, Some("master-1".into())), (false, Some("master-2".into()))]);
+        assert_eq!(
+            states(text),
+            [(true, Some("master-1".into())), (false, Some("master-2".into()))]
+        );
     }
 
     #[test]
@@ -261,7 +320,10 @@ mod tests {
                     gate-5d9f7c-x2k     0/1     Init:0/1           0          4h\n\
                     gate-etcd-0         0/1     CrashLoopBackOff   42         3h\n\
                     etcd-1              1/1     Running            0          3h\n";
-        assert_eq!(states(text), [(false, Some("gate-etcd-0".into())), (true, Some("etcd-1".into()))]);
+        assert_eq!(
+            states(text),
+            [(false, Some("gate-etcd-0".into())), (true, Some("etcd-1".into()))]
+        );
     }
 
     #[test]
@@ -274,7 +336,10 @@ mod tests {
                       1a2b3c4d5e6f   quay.io/coreos/etcd:v3.4.3   \"etcd\"        3 weeks ago    Exited (1) 3 minutes ago             etcd\n\
                       2b3c4d5e6f70   nginx                        \"nginx\"       3 weeks ago    Up 3 weeks                           web\n";
         assert_eq!(states(docker), [(false, None)]);
-        assert_eq!(states(&docker.replace("Exited (1) 3 minutes ago", "Up 3 weeks (healthy)    ")), [(true, None)]);
+        assert_eq!(
+            states(&docker.replace("Exited (1) 3 minutes ago", "Up 3 weeks (healthy)    ")),
+            [(true, None)]
+        );
     }
 
     #[test]

@@ -10,11 +10,20 @@ use crate::{
     parse::log::full_date,
 };
 
-/// The maximum number of bytes buffered for one entry. journald cuts a message at 48 KiB, and a message written as a JSON byte array takes 5 times that.
+/// The maximum number of bytes buffered for one entry. journald cuts a message at 48 KiB, and a
+/// message written as a JSON byte array takes 5 times that.
 const MAX_ENTRY_BYTES: usize = 1024 * 1024;
 
 /// The journal fields that are used.
-const FIELDS: [&str; 7] = ["__REALTIME_TIMESTAMP", "MESSAGE", "_HOSTNAME", "SYSLOG_IDENTIFIER", "_COMM", "_PID", "PRIORITY"];
+const FIELDS: [&str; 7] = [
+    "__REALTIME_TIMESTAMP",
+    "MESSAGE",
+    "_HOSTNAME",
+    "SYSLOG_IDENTIFIER",
+    "_COMM",
+    "_PID",
+    "PRIORITY",
+];
 
 /// The result of passing one line to [`Blocks`].
 #[derive(Debug, Default)]
@@ -50,7 +59,8 @@ struct Fields {
     values: BTreeMap<&'static str, String>,
     message: Option<OwnedLine>,
     bytes: usize,
-    /// For `-o export`: the current binary field, whose value follows as length and bytes, and whether the length has been skipped.
+    /// For `-o export`: the current binary field, whose value follows as length and bytes, and
+    /// whether the length has been skipped.
     binary: Option<(Option<&'static str>, bool)>,
     /// For `-o verbose`: the header's date and the timestamp in its cursor.
     header: Option<(String, Option<Timestamp>)>,
@@ -81,7 +91,11 @@ impl Blocks {
                     message = Some(line.to_owned_line());
                 }
                 if line.text().starts_with('}') {
-                    return LineOutcome { entry: Entry::from_json(&text).zip(message), released: None, is_part: true };
+                    return LineOutcome {
+                        entry: Entry::from_json(&text).zip(message),
+                        released: None,
+                        is_part: true,
+                    };
                 }
                 self.open = Some(Open::Pretty { text, message });
                 LineOutcome { is_part: true, ..LineOutcome::default() }
@@ -93,7 +107,11 @@ impl Blocks {
                 }
                 let is_part = text.is_empty();
                 let entry = fields.entry();
-                if is_part { LineOutcome { entry, released: None, is_part } } else { LineOutcome { entry, ..self.begin(line) } }
+                if is_part {
+                    LineOutcome { entry, released: None, is_part }
+                } else {
+                    LineOutcome { entry, ..self.begin(line) }
+                }
             }
             Some(Open::Verbose(mut fields)) => {
                 let Some(indented) = text.strip_prefix("    ") else {
@@ -109,8 +127,12 @@ impl Blocks {
     /// Flushes the entry or line that is pending at the end of the text.
     pub fn finish(&mut self) -> LineOutcome {
         match self.open.take() {
-            Some(Open::Export(fields) | Open::Verbose(fields)) => LineOutcome { entry: fields.entry(), ..LineOutcome::default() },
-            Some(Open::Brace(kept)) => LineOutcome { released: Some(kept), ..LineOutcome::default() },
+            Some(Open::Export(fields) | Open::Verbose(fields)) => {
+                LineOutcome { entry: fields.entry(), ..LineOutcome::default() }
+            }
+            Some(Open::Brace(kept)) => {
+                LineOutcome { released: Some(kept), ..LineOutcome::default() }
+            }
             _ => LineOutcome::default(),
         }
     }
@@ -124,7 +146,8 @@ impl Blocks {
             fields.export(line);
             Some(Open::Export(fields))
         } else {
-            header(text).map(|header| Open::Verbose(Fields { header: Some(header), ..Fields::default() }))
+            header(text)
+                .map(|header| Open::Verbose(Fields { header: Some(header), ..Fields::default() }))
         };
         LineOutcome { is_part: self.open.is_some(), ..LineOutcome::default() }
     }
@@ -132,23 +155,32 @@ impl Blocks {
 
 /// Matches `"_COMM" : "etcd",` after a tab. Only journald indents and spaces JSON this way.
 fn is_pretty_field(text: &str) -> bool {
-    text.strip_prefix("\t\"").and_then(|rest| rest.split_once("\" : ")).is_some_and(|(key, _)| is_key(key))
+    text.strip_prefix("\t\"")
+        .and_then(|rest| rest.split_once("\" : "))
+        .is_some_and(|(key, _)| is_key(key))
 }
 
 fn is_key(word: &str) -> bool {
-    !word.is_empty() && word.len() <= 64 && word.bytes().all(|b| b.is_ascii_uppercase() || b.is_ascii_digit() || b == b'_')
+    !word.is_empty()
+        && word.len() <= 64
+        && word.bytes().all(|b| b.is_ascii_uppercase() || b.is_ascii_digit() || b == b'_')
 }
 
 fn known(key: &str) -> Option<&'static str> {
     FIELDS.into_iter().find(|field| *field == key)
 }
 
-/// Parses `Sun 2026-11-22 22:18:20.000022 UTC [s=…;t=660e4dacde316;x=…]`. The cursor contains the timestamp in hex, independent of the time zone.
+/// Parses `Sun 2026-11-22 22:18:20.000022 UTC [s=…;t=660e4dacde316;x=…]`. The cursor contains the
+/// timestamp in hex, independent of the time zone.
 fn header(text: &str) -> Option<(String, Option<Timestamp>)> {
     let (stamp, rest) = full_date(text)?;
     let cursor = rest.strip_prefix(" [s=")?.strip_suffix(']')?;
-    let micros = cursor.split(';').find_map(|part| i64::from_str_radix(part.strip_prefix("t=")?, 16).ok());
-    Some((stamp.as_read().to_owned(), micros.and_then(|micros| Timestamp::from_microsecond(micros).ok())))
+    let micros =
+        cursor.split(';').find_map(|part| i64::from_str_radix(part.strip_prefix("t=")?, 16).ok());
+    Some((
+        stamp.as_read().to_owned(),
+        micros.and_then(|micros| Timestamp::from_microsecond(micros).ok()),
+    ))
 }
 
 impl Fields {
@@ -156,7 +188,8 @@ impl Fields {
     fn export(&mut self, line: Line<'_>) -> bool {
         let text = line.text();
         if let Some((field, false)) = self.binary {
-            // The length takes eight bytes and ends in NULs; one of its first bytes may be a newline.
+            // The length takes eight bytes and ends in NULs; one of its first bytes may be a
+            // newline.
             if let Some((_, value)) = text.rsplit_once("\0\0\0\0") {
                 self.binary = Some((field, true));
                 self.set(field, value.trim_start_matches('\0'), line);
@@ -185,13 +218,17 @@ impl Fields {
 
     /// Parses `KEY=value`. Returns false for any other text.
     fn pair(&mut self, text: &str, line: Line<'_>) -> bool {
-        let Some((key, value)) = text.split_once('=').filter(|(key, _)| is_key(key)) else { return false };
+        let Some((key, value)) = text.split_once('=').filter(|(key, _)| is_key(key)) else {
+            return false;
+        };
         self.set(known(key), value, line);
         true
     }
 
     fn set(&mut self, field: Option<&'static str>, value: &str, line: Line<'_>) {
-        let Some(field) = field.filter(|_| self.bytes + value.len() <= MAX_ENTRY_BYTES) else { return };
+        let Some(field) = field.filter(|_| self.bytes + value.len() <= MAX_ENTRY_BYTES) else {
+            return;
+        };
         self.bytes += value.len();
         self.values.insert(field, value.to_owned());
         if field == "MESSAGE" {
@@ -203,7 +240,13 @@ impl Fields {
         let (date, instant) = self.header.take().unzip();
         let mut value = |field| self.values.remove(field);
         let micros = value("__REALTIME_TIMESTAMP");
-        let of_micros = || micros.as_ref()?.parse().ok().and_then(|micros| Timestamp::from_microsecond(micros).ok());
+        let of_micros = || {
+            micros
+                .as_ref()?
+                .parse()
+                .ok()
+                .and_then(|micros| Timestamp::from_microsecond(micros).ok())
+        };
         let entry = Entry {
             message: value("MESSAGE")?.trim_end_matches('\n').to_owned(),
             at: instant.flatten().or_else(of_micros),
@@ -232,7 +275,12 @@ mod tests {
         let mut note = |taken: LineOutcome, text: &str| {
             if let Some((entry, kept)) = taken.entry {
                 let at = entry.at.map(|at| at.to_string()).unwrap_or_default();
-                out.push((entry.message, entry.process.unwrap_or_default(), at, kept.line().number()));
+                out.push((
+                    entry.message,
+                    entry.process.unwrap_or_default(),
+                    at,
+                    kept.line().number(),
+                ));
             }
             others.extend(taken.released.map(|kept| kept.line().text().to_owned()));
             if !taken.is_part && !text.is_empty() {
@@ -257,7 +305,10 @@ mod tests {
         let bytes = "__CURSOR=s=2\n__REALTIME_TIMESTAMP=1795385900000022\nMESSAGE\nE\0\0\0\0\0\0\0one\ntwo\n_COMM=etcd\n";
         let ten = "__CURSOR=s=2\n__REALTIME_TIMESTAMP=1795385900000022\nMESSAGE\n\n\0\0\0\0\0\0\0ten bytes!\n_COMM=etcd\n\n";
         let (found, others) = entries(&format!("{entry}{ten}{bytes}"));
-        assert_eq!(found, [etcd("election = 1000ms", 4), etcd("ten bytes!", 11), etcd("one\ntwo", 17)]);
+        assert_eq!(
+            found,
+            [etcd("election = 1000ms", 4), etcd("ten bytes!", 11), etcd("one\ntwo", 17)]
+        );
         assert_eq!(others, [""; 0]);
     }
 

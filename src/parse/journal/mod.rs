@@ -1,4 +1,5 @@
-//! Parses journald entries from `journalctl -o json`, which has one object per line. Multi-line formats are in `blocks`.
+//! Parses journald entries from `journalctl -o json`, which has one object per line. Multi-line
+//! formats are in `blocks`.
 
 mod blocks;
 
@@ -43,7 +44,8 @@ struct Fields<'a> {
 }
 
 impl Entry {
-    /// Parses a line of `journalctl -o json`. A message that is not UTF-8 is an array of bytes; one that is too large is null.
+    /// Parses a line of `journalctl -o json`. A message that is not UTF-8 is an array of bytes; one
+    /// that is too large is null.
     pub fn read(text: &str) -> Option<Self> {
         // `-o json-seq` and `-o json-sse` add a short prefix to each object.
         let text = text.strip_prefix("data: ").unwrap_or(text).trim_start_matches('\u{1e}');
@@ -60,7 +62,8 @@ impl Entry {
             let bytes = serde_json::from_str::<Vec<u8>>(raw).ok()?;
             Some(String::from_utf8_lossy(&bytes).into_owned())
         })?;
-        let at = fields.time.parse().ok().and_then(|micros| Timestamp::from_microsecond(micros).ok());
+        let at =
+            fields.time.parse().ok().and_then(|micros| Timestamp::from_microsecond(micros).ok());
         Some(Self {
             message: message.trim_end_matches('\n').to_owned(),
             time: fields.time.into_owned(),
@@ -78,10 +81,13 @@ impl Entry {
         line.host = line.host.or(self.host.as_deref());
         line.process = line.process.or(self.process.as_deref());
         line.pid = line.pid.or(self.pid);
-        if let Some(at) = self.at.filter(|_| line.stamp.as_ref().is_none_or(|own| own.instant().is_none())) {
+        if let Some(at) =
+            self.at.filter(|_| line.stamp.as_ref().is_none_or(|own| own.instant().is_none()))
+        {
             line.stamp = Some(Stamp::new(&self.time, When::from_instant(at)));
         }
-        // Only etcd up to 3.4 passes its own level to journald; lines from stderr get the priority of the stream.
+        // Only etcd up to 3.4 passes its own level to journald; lines from stderr get the priority
+        // of the stream.
         if line.form == Form::Bare && line.level.is_none() {
             line.level = self.priority.and_then(level_of);
         }
@@ -120,7 +126,10 @@ mod tests {
             (line.host, line.process, line.pid, line.level),
             (Some("db-1"), Some("etcd"), Some(24490), Some(Level::Critical))
         );
-        assert_eq!(line.stamp.unwrap().instant().unwrap().to_string(), "2026-11-22T15:46:52.403309Z");
+        assert_eq!(
+            line.stamp.unwrap().instant().unwrap().to_string(),
+            "2026-11-22T15:46:52.403309Z"
+        );
         assert_eq!(line.message().unwrap().message.id.as_str(), "wal-file-not-found");
         assert!(message_in(text).starts_with("\"MESSAGE\":\"open wal error"));
     }
@@ -129,7 +138,12 @@ mod tests {
     fn a_message_of_bytes_is_read_and_one_without_message_is_none() {
         let bytes = r#"{"__REALTIME_TIMESTAMP":"1795362412403309","MESSAGE":[103,111,32,195,169]}"#;
         assert_eq!(Entry::read(bytes).unwrap().message, "go é");
-        for text in [r#"{"__REALTIME_TIMESTAMP":"1","MESSAGE":null}"#, r#"{"level":"warn"}"#, "", r#"{"__REALTIME_TIMESTAMP":"#] {
+        for text in [
+            r#"{"__REALTIME_TIMESTAMP":"1","MESSAGE":null}"#,
+            r#"{"level":"warn"}"#,
+            "",
+            r#"{"__REALTIME_TIMESTAMP":"#,
+        ] {
             assert!(Entry::read(text).is_none_or(|entry| entry.message.is_empty()), "{text}");
         }
     }

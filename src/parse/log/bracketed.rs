@@ -1,4 +1,5 @@
-//! Parses the zap format of TiDB's placement driver, which embeds etcd: `[date] [LEVEL] [file.go:1] ["message"] [key=value]`.
+//! Parses the zap format of TiDB's placement driver, which embeds etcd:
+//! `[date] [LEVEL] [file.go:1] ["message"] [key=value]`.
 
 use serde_json::Value;
 
@@ -6,7 +7,8 @@ use super::LogLine;
 
 const LEVELS: &[&str] = &["DEBUG", "INFO", "WARN", "ERROR", "PANIC", "FATAL"];
 
-/// Converts the record to zap's JSON if it is a known etcd message. The driver's own lines have the same format.
+/// Converts the record to zap's JSON if it is a known etcd message. The driver's own lines have the
+/// same format.
 pub(in crate::parse) fn to_zap_json(text: &str) -> Option<String> {
     let mut rest = text.trim_start().strip_prefix("[20").map(|_| text.trim_start())?;
     let mut next = || {
@@ -22,7 +24,12 @@ pub(in crate::parse) fn to_zap_json(text: &str) -> Option<String> {
     // Remove the space between time and zone.
     let date = date.replace(" +", "+").replace(" -", "-");
     let mut record = String::from("{");
-    let head = [("level", &*level.to_ascii_lowercase()), ("ts", &date), ("caller", caller), ("msg", message)];
+    let head = [
+        ("level", &*level.to_ascii_lowercase()),
+        ("ts", &date),
+        ("caller", caller),
+        ("msg", message),
+    ];
     let fields = std::iter::from_fn(next).filter_map(|field| field.split_once('='));
     for (key, value) in head.into_iter().chain(fields) {
         let comma = if record.len() > 1 { "," } else { "" };
@@ -38,7 +45,8 @@ fn quoted(value: &str) -> String {
     if is_whole { value.to_owned() } else { Value::from(value).to_string() }
 }
 
-/// Returns the content of the leading brackets and the rest. A `]` inside quotes does not close them.
+/// Returns the content of the leading brackets and the rest. A `]` inside quotes does not close
+/// them.
 fn bracket(text: &str) -> Option<(&str, &str)> {
     let inner = text.trim_start().strip_prefix('[')?;
     let (mut is_quoted, mut is_escaped) = (false, false);

@@ -1,4 +1,5 @@
-//! Unwraps log lines from Docker's json-file and CRI's text format (both split long lines into pieces), from log shippers, and from programs that run etcd.
+//! Unwraps log lines from Docker's json-file and CRI's text format (both split long lines into
+//! pieces), from log shippers, and from programs that run etcd.
 
 use std::borrow::Cow;
 
@@ -20,7 +21,8 @@ pub enum Unwrapped<'a> {
     Line(Cow<'a, str>, Option<Stamp<'a>>),
 }
 
-/// A record of Docker's json-file driver. Lines are split at 16 KiB, and only the last piece ends with a newline.
+/// A record of Docker's json-file driver. Lines are split at 16 KiB, and only the last piece ends
+/// with a newline.
 #[derive(Deserialize)]
 struct Docker<'a> {
     #[serde(borrow)]
@@ -56,12 +58,20 @@ impl Unwrapper {
             return self.piece(Cow::Owned(whole), is_last, &object.stream, date);
         }
         match cri(text) {
-            Some((date, stream, piece, is_last)) => self.piece(Cow::Borrowed(piece), is_last, stream, date),
+            Some((date, stream, piece, is_last)) => {
+                self.piece(Cow::Borrowed(piece), is_last, stream, date)
+            }
             None => shipped(text),
         }
     }
 
-    fn piece<'a>(&mut self, piece: Cow<'a, str>, is_last: bool, stream: &str, date: &'a str) -> Unwrapped<'a> {
+    fn piece<'a>(
+        &mut self,
+        piece: Cow<'a, str>,
+        is_last: bool,
+        stream: &str,
+        date: &'a str,
+    ) -> Unwrapped<'a> {
         let stamp = When::read(date).map(|when| Stamp::new(date, when));
         let [out, err] = &mut self.held;
         let held = if stream == "stdout" { out } else { err };
@@ -71,7 +81,11 @@ impl Unwrapper {
         if held.len() + piece.len() <= MAX_JOINED_BYTES {
             held.push_str(&piece);
         }
-        if is_last { Unwrapped::Line(Cow::Owned(std::mem::take(held)), stamp) } else { Unwrapped::Piece }
+        if is_last {
+            Unwrapped::Line(Cow::Owned(std::mem::take(held)), stamp)
+        } else {
+            Unwrapped::Piece
+        }
     }
 }
 
@@ -90,11 +104,15 @@ fn shipped(text: &str) -> Unwrapped<'_> {
     Unwrapped::Line(line, stamp)
 }
 
-/// Splits `2021-03-01T10:15:02.123456789Z stderr F text` into date, stream, text, and whether it is the last piece (`F`, not `P`).
+/// Splits `2021-03-01T10:15:02.123456789Z stderr F text` into date, stream, text, and whether it is
+/// the last piece (`F`, not `P`).
 fn cri(text: &str) -> Option<(&str, &str, &str, bool)> {
     let (date, rest) = text.split_once(' ')?;
-    let is_date = date.len() >= 20 && date.starts_with(|c: char| c.is_ascii_digit()) && date.contains('T');
-    let (stream, rest) = rest.split_once(' ').filter(|(stream, _)| is_date && matches!(*stream, "stdout" | "stderr"))?;
+    let is_date =
+        date.len() >= 20 && date.starts_with(|c: char| c.is_ascii_digit()) && date.contains('T');
+    let (stream, rest) = rest
+        .split_once(' ')
+        .filter(|(stream, _)| is_date && matches!(*stream, "stdout" | "stderr"))?;
     // More tags may follow, separated by colons.
     let (tags, text) = rest.split_once(' ').unwrap_or((rest, ""));
     match tags.split(':').next() {

@@ -1,4 +1,5 @@
-//! Extracts etcd's lines from the log of the program that runs it. k0s wraps each of them in a logrus line.
+//! Extracts etcd's lines from the log of the program that runs it. k0s wraps each of them in a
+//! logrus line.
 
 use std::sync::LazyLock;
 
@@ -6,14 +7,18 @@ use memchr::memmem::Finder;
 
 use super::{Form, LogLine, logrus_short_message};
 
-/// Returns etcd's original line, preceded by any journal header. Returns `None` for the outer program's own messages.
+/// Returns etcd's original line, preceded by any journal header. Returns `None` for the outer
+/// program's own messages.
 pub(in crate::parse) fn extract_etcd_line(text: &str) -> Option<String> {
-    let (before, message) = in_fields(text).or_else(|| Some(("", logrus_short_message(text)?.to_owned())))?;
-    let is_etcds = LogLine::read(&message).is_some_and(|line| matches!(line.form, Form::Capnslog | Form::Zap));
+    let (before, message) =
+        in_fields(text).or_else(|| Some(("", logrus_short_message(text)?.to_owned())))?;
+    let is_etcds =
+        LogLine::read(&message).is_some_and(|line| matches!(line.form, Form::Capnslog | Form::Zap));
     is_etcds.then(|| format!("{before}{message}"))
 }
 
-/// Splits `time="…" level=info msg="{\"level\":…}" component=etcd` into the text before it and the unescaped message.
+/// Splits `time="…" level=info msg="{\"level\":…}" component=etcd` into the text before it and the
+/// unescaped message.
 fn in_fields(text: &str) -> Option<(&str, String)> {
     static MSG_KEY: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" msg=\""));
     let at = MSG_KEY.find(text.as_bytes())?;
@@ -32,7 +37,9 @@ fn unescaped(quoted: &str) -> String {
     let mut chars = quoted.chars();
     while let Some(sign) = chars.next().filter(|sign| *sign != '"') {
         match sign {
-            '\\' => out.extend(chars.next().map(|sign| if matches!(sign, 'n' | 't' | 'r') { ' ' } else { sign })),
+            '\\' => out.extend(
+                chars.next().map(|sign| if matches!(sign, 'n' | 't' | 'r') { ' ' } else { sign }),
+            ),
             _ => out.push(sign),
         }
     }

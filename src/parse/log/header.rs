@@ -16,7 +16,15 @@ pub(super) fn read(text: &str) -> Option<LogLine<'_>> {
     let inner = parse_unwrapped(rest);
     let (stamp, other) = wrapper::better_of(inner.stamp, outer.stamp);
     let repeats = inner.repeats.saturating_mul(outer.repeats.unwrap_or(1));
-    Some(LogLine { stamp, other, host: outer.host, process: outer.process, pid: outer.pid.or(inner.pid), repeats, ..inner })
+    Some(LogLine {
+        stamp,
+        other,
+        host: outer.host,
+        process: outer.process,
+        pid: outer.pid.or(inner.pid),
+        repeats,
+        ..inner
+    })
 }
 
 /// Parses a line as the process wrote it, without wrappers.
@@ -27,16 +35,19 @@ fn parse_unwrapped(text: &str) -> LogLine<'_> {
             None => zap.into(),
         }),
         Some(b'0'..=b'9') => dated(text),
-        Some(b'I' | b'W' | b'E' | b'F' | b'P') => {
-            klog(text).or_else(|| go_level(text)).or_else(|| undated(text)).or_else(|| logrus::short(text))
-        }
+        Some(b'I' | b'W' | b'E' | b'F' | b'P') => klog(text)
+            .or_else(|| go_level(text))
+            .or_else(|| undated(text))
+            .or_else(|| logrus::short(text)),
         Some(b'r') => raft(text),
         Some(b't') => logrus::fields(text),
         Some(b'[') => first_generation(text),
         Some(b'C' | b'N' | b'D') => undated(text).or_else(|| logrus::short(text)),
         _ => None,
     };
-    let line = line.or_else(|| Zap::without_beginning(text).map(|zap| LogLine { form: Form::Bare, ..zap.into() }));
+    let line = line.or_else(|| {
+        Zap::without_beginning(text).map(|zap| LogLine { form: Form::Bare, ..zap.into() })
+    });
     line.unwrap_or_else(|| LogLine::from_body(Body::Text(text)))
 }
 
@@ -57,30 +68,47 @@ fn dated(text: &str) -> Option<LogLine<'_>> {
     }
     let rest = rest.strip_prefix(' ')?;
     // With --debug, capnslog writes the source location before the level.
-    let (place, after) = rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).unwrap_or(("", rest));
+    let (place, after) =
+        rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).unwrap_or(("", rest));
     let place_fits = place.is_empty() || place.contains(".go:");
     if let Some((level, message)) = after.split_at_checked(1).filter(|_| place_fits)
-        && let (Some(level), Some(message)) = (Level::from_capnslog(level), message.strip_prefix(" | "))
+        && let (Some(level), Some(message)) =
+            (Level::from_capnslog(level), message.strip_prefix(" | "))
     {
         let (package, message) = package(message);
         let (message, repeats) = merged(message);
         let line = LogLine::from_body(Body::Text(message));
-        return Some(LogLine { stamp: Some(stamp), level: Some(level), package, repeats, form: Form::Capnslog, ..line });
+        return Some(LogLine {
+            stamp: Some(stamp),
+            level: Some(level),
+            package,
+            repeats,
+            form: Form::Capnslog,
+            ..line
+        });
     }
-    // etcd 2.1 writes a T and a zone, 2.0 writes slashes. Dated lines of other programs are parsed the same way.
+    // etcd 2.1 writes a T and a zone, 2.0 writes slashes. Dated lines of other programs are parsed
+    // the same way.
     let form = if stamp.as_read().contains('/') { Form::GoLog } else { Form::Dated };
     let line = LogLine { stamp: Some(stamp), form, ..LogLine::from_body(Body::Text(rest)) };
     if let Some((level, message)) = go_level_word(rest) {
-        return Some(LogLine { level: Some(level), body: Body::Text(without_grpc_tags(message)), ..line });
+        return Some(LogLine {
+            level: Some(level),
+            body: Body::Text(without_grpc_tags(message)),
+            ..line
+        });
     }
     let (package, message) = package(rest);
     Some(LogLine { package, body: Body::Text(message), ..line })
 }
 
-/// Strips `[merged 45 repeated lines in 1.89s]`, which etcd's merging logger appends, and returns the count.
+/// Strips `[merged 45 repeated lines in 1.89s]`, which etcd's merging logger appends, and returns
+/// the count.
 fn merged(text: &str) -> (&str, u64) {
     let parts = text.strip_suffix(']').and_then(|text| text.rsplit_once(" [merged "));
-    let count = parts.and_then(|(message, note)| Some((message, note.split_once(" repeated lines in ")?.0.parse().ok()?)));
+    let count = parts.and_then(|(message, note)| {
+        Some((message, note.split_once(" repeated lines in ")?.0.parse().ok()?))
+    });
     count.unwrap_or((text, 1))
 }
 
@@ -93,7 +121,12 @@ fn first_generation(text: &str) -> Option<LogLine<'_>> {
         "NOTICE" => Level::Notice,
         word => Level::from_word(word)?,
     };
-    Some(LogLine { stamp: Some(stamp), level: Some(level), form: Form::Dated, ..LogLine::from_body(Body::Text(message)) })
+    Some(LogLine {
+        stamp: Some(stamp),
+        level: Some(level),
+        form: Form::Dated,
+        ..LogLine::from_body(Body::Text(message))
+    })
 }
 
 /// Parses capnslog without its date: `W | rafthttp: text`.
@@ -103,7 +136,13 @@ fn undated(text: &str) -> Option<LogLine<'_>> {
     let (package, message) = package(message);
     package?;
     let (message, repeats) = merged(message);
-    Some(LogLine { level: Some(level), package, repeats, form: Form::Capnslog, ..LogLine::from_body(Body::Text(message)) })
+    Some(LogLine {
+        level: Some(level),
+        package,
+        repeats,
+        form: Form::Capnslog,
+        ..LogLine::from_body(Body::Text(message))
+    })
 }
 
 /// Parses gRPC's format: `WARNING: 2021/03/01 10:15:02 [core] text`.
@@ -111,20 +150,31 @@ fn go_level(text: &str) -> Option<LogLine<'_>> {
     let (level, rest) = go_level_word(text)?;
     let (stamp, rest) = date::iso(rest)?;
     let message = without_grpc_tags(rest.strip_prefix(' ')?);
-    Some(LogLine { stamp: Some(stamp), level: Some(level), form: Form::Grpc, ..LogLine::from_body(Body::Text(message)) })
+    Some(LogLine {
+        stamp: Some(stamp),
+        level: Some(level),
+        form: Form::Grpc,
+        ..LogLine::from_body(Body::Text(message))
+    })
 }
 
-/// Parses raft's default format, which etcd 3.4 uses with capnslog: `raft2021/03/01 10:15:02 INFO: text`.
+/// Parses raft's default format, which etcd 3.4 uses with capnslog:
+/// `raft2021/03/01 10:15:02 INFO: text`.
 fn raft(text: &str) -> Option<LogLine<'_>> {
-    let line = dated(text.strip_prefix("raft").filter(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))?)?;
+    let line = dated(
+        text.strip_prefix("raft").filter(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))?,
+    )?;
     Some(LogLine { package: Some("raft"), ..line })
 }
 
 /// Prefixes that mark an etcd client error inside another program's message.
-static CLIENT_ERROR_PREFIXES: LazyLock<[Finder<'_>; 4]> =
-    LazyLock::new(|| ["etcdserver: ", "etcdclient: ", "trying to send message ", "grpc: message too large "].map(Finder::new));
+static CLIENT_ERROR_PREFIXES: LazyLock<[Finder<'_>; 4]> = LazyLock::new(|| {
+    ["etcdserver: ", "etcdclient: ", "trying to send message ", "grpc: message too large "]
+        .map(Finder::new)
+});
 
-/// Parses Kubernetes' format: `E0617 07:19:43.826693   27196 watcher.go:188] text`. If the text contains an etcd client error, that error becomes the body.
+/// Parses Kubernetes' format: `E0617 07:19:43.826693   27196 watcher.go:188] text`. If the text
+/// contains an etcd client error, that error becomes the body.
 fn klog(text: &str) -> Option<LogLine<'_>> {
     let (level, rest) = text.split_at_checked(1)?;
     let level = match level {
@@ -143,7 +193,10 @@ fn klog(text: &str) -> Option<LogLine<'_>> {
     }
     // gRPC's own lines under Kubernetes' header.
     let message = if message.starts_with("[core] ") { without_grpc_tags(message) } else { message };
-    let error = CLIENT_ERROR_PREFIXES.iter().filter_map(|words| words.find_iter(message.as_bytes()).last()).max();
+    let error = CLIENT_ERROR_PREFIXES
+        .iter()
+        .filter_map(|words| words.find_iter(message.as_bytes()).last())
+        .max();
     let message = error.and_then(|at| message.get(at..)).unwrap_or(message);
     Some(LogLine {
         stamp: Some(stamp),
@@ -165,20 +218,28 @@ fn go_level_word(text: &str) -> Option<(Level, &str)> {
     WORDS.iter().find_map(|(word, level)| text.strip_prefix(word).map(|rest| (*level, rest)))
 }
 
-/// Drops `[core] [Channel #1 SubChannel #2] `. The API server of Kubernetes 1.34 prints no blank after the last tag.
+/// Drops `[core] [Channel #1 SubChannel #2] `. The API server of Kubernetes 1.34 prints no blank
+/// after the last tag.
 fn without_grpc_tags(mut text: &str) -> &str {
     while let Some((tag, rest)) = text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
-        let Some(rest) = rest.strip_prefix(' ').or_else(|| tag.starts_with("Channel #").then_some(rest)) else { break };
+        let Some(rest) =
+            rest.strip_prefix(' ').or_else(|| tag.starts_with("Channel #").then_some(rest))
+        else {
+            break;
+        };
         text = rest;
     }
     text
 }
 
-/// Splits `rafthttp: text` into capnslog's package and the message. The package may contain a slash or be missing.
+/// Splits `rafthttp: text` into capnslog's package and the message. The package may contain a slash
+/// or be missing.
 pub(in crate::parse) fn package(text: &str) -> (Option<&str>, &str) {
     match word_before_colon(text) {
         // Go's `panic: ` is not a package.
-        Some((package, rest)) if package.starts_with(|c: char| c.is_ascii_lowercase()) && package != "panic" => {
+        Some((package, rest))
+            if package.starts_with(|c: char| c.is_ascii_lowercase()) && package != "panic" =>
+        {
             (Some(package), rest)
         }
         _ => (None, text),

@@ -1,9 +1,11 @@
-//! Parses the two logrus formats that k3s, RKE2 and others use: `key=value` fields, and the short terminal format with seconds since the start.
+//! Parses the two logrus formats that k3s, RKE2 and others use: `key=value` fields, and the short
+//! terminal format with seconds since the start.
 
 use super::{Body, Form, Level, LogLine};
 use crate::line::date;
 
-/// Parses `time="2026-11-22T15:46:32Z" level=error msg="…" error="…"`. Prefers `error` to `msg`, because it is more specific.
+/// Parses `time="2026-11-22T15:46:32Z" level=error msg="…" error="…"`. Prefers `error` to `msg`,
+/// because it is more specific.
 pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {
     let rest = text.strip_prefix("time=")?;
     let (time, rest) = value(rest)?;
@@ -15,7 +17,9 @@ pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {
     while let Some((name, after)) = rest.split_once('=').filter(|(name, _)| is_name(name)) {
         let Some((text, after)) = value(after) else {
             // The line was cut in its last value.
-            message = (name == "msg" || name == "error").then(|| after.trim_start_matches('"')).or(message);
+            message = (name == "msg" || name == "error")
+                .then(|| after.trim_start_matches('"'))
+                .or(message);
             break;
         };
         if name == "error" || name == "msg" && message.is_none() {
@@ -23,7 +27,12 @@ pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {
         }
         rest = after.trim_start();
     }
-    Some(LogLine { stamp, level: Some(level), form: Form::Logfmt, ..LogLine::from_body(Body::Text(message?.trim_end())) })
+    Some(LogLine {
+        stamp,
+        level: Some(level),
+        form: Form::Logfmt,
+        ..LogLine::from_body(Body::Text(message?.trim_end()))
+    })
 }
 
 /// Parses `WARN[0052] text` and its dated variant `WARN[2026-11-22T15:46:32Z] text`.
@@ -31,11 +40,17 @@ pub(super) fn short(text: &str) -> Option<LogLine<'_>> {
     let (level, clock, message) = parts(text)?;
     let is_number = clock.len() >= 4 && clock.bytes().all(|b| b.is_ascii_digit());
     let stamp = date::iso(clock).filter(|(_, rest)| rest.is_empty()).map(|(stamp, _)| stamp);
-    let line = LogLine { stamp, level: Some(level), form: Form::Logfmt, ..LogLine::from_body(Body::Text(message)) };
+    let line = LogLine {
+        stamp,
+        level: Some(level),
+        form: Form::Logfmt,
+        ..LogLine::from_body(Body::Text(message))
+    };
     (is_number || stamp.is_some()).then_some(line)
 }
 
-/// Returns the message of a short-format line (`INFO[0004] text   key=value`), without level, clock and fields.
+/// Returns the message of a short-format line (`INFO[0004] text   key=value`), without level, clock
+/// and fields.
 pub(in crate::parse) fn logrus_short_message(text: &str) -> Option<&str> {
     parts(text).map(|(_, _, message)| message)
 }
@@ -50,15 +65,20 @@ fn parts(text: &str) -> Option<(Level, &str, &str)> {
         ("PANI[", Level::Panic),
         ("DEBU[", Level::Debug),
     ];
-    let (level, rest) = LEVELS.iter().find_map(|(word, level)| text.strip_prefix(word).map(|rest| (*level, rest)))?;
+    let (level, rest) = LEVELS
+        .iter()
+        .find_map(|(word, level)| text.strip_prefix(word).map(|rest| (*level, rest)))?;
     let (clock, message) = rest.split_once("] ")?;
     Some((level, clock, without_fields(message.trim())))
 }
 
-/// Strips the trailing fields from `exit status 1      component=etcd`. logrus pads the message, so at least two spaces precede them.
+/// Strips the trailing fields from `exit status 1      component=etcd`. logrus pads the message, so
+/// at least two spaces precede them.
 fn without_fields(text: &str) -> &str {
     let Some((message, fields)) = text.rsplit_once("  ") else { return text };
-    let is_field = |word: &str| word.split_once('=').is_some_and(|(name, value)| is_name(name) && !value.is_empty());
+    let is_field = |word: &str| {
+        word.split_once('=').is_some_and(|(name, value)| is_name(name) && !value.is_empty())
+    };
     if fields.split(' ').all(is_field) { message.trim_end() } else { text }
 }
 
@@ -68,7 +88,8 @@ fn value(text: &str) -> Option<(&str, &str)> {
         let end = text.find(' ').unwrap_or(text.len());
         return text.split_at_checked(end);
     };
-    let is_end = |(at, _): &(usize, &str)| !quoted.get(..*at).is_some_and(|before| before.ends_with('\\'));
+    let is_end =
+        |(at, _): &(usize, &str)| !quoted.get(..*at).is_some_and(|before| before.ends_with('\\'));
     let (end, _) = quoted.match_indices('"').find(is_end)?;
     Some((quoted.get(..end)?, quoted.get(end + 1..)?))
 }
@@ -95,10 +116,18 @@ mod tests {
                 "wal: file not found",
             ),
             (r#"time="2026-11-22T15:46:32Z" level=info msg=Started"#, Level::Info, "Started"),
-            (r#"time="2026-11-22T15:46:32Z" level=info msg="cut off in the mi"#, Level::Info, "cut off in the mi"),
+            (
+                r#"time="2026-11-22T15:46:32Z" level=info msg="cut off in the mi"#,
+                Level::Info,
+                "cut off in the mi",
+            ),
         ] {
             let line = fields(text).unwrap();
-            assert_eq!((line.level, line.body, line.stamp.is_some()), (Some(level), Body::Text(expected), true), "{text}");
+            assert_eq!(
+                (line.level, line.body, line.stamp.is_some()),
+                (Some(level), Body::Text(expected), true),
+                "{text}"
+            );
         }
         let line = short("FATA[0004] Failed to start: x ").unwrap();
         assert_eq!((line.level, line.body), (Some(Level::Fatal), Body::Text("Failed to start: x")));

@@ -49,7 +49,8 @@ pub struct LogLine<'a> {
     pub package: Option<&'a str>,
     /// The message.
     pub body: Body<'a>,
-    /// The number of lines that this one represents: etcd merges repeated lines and prints the count.
+    /// The number of lines that this one represents: etcd merges repeated lines and prints the
+    /// count.
     pub repeats: u64,
     /// The log format, recognized by the header.
     pub form: Form,
@@ -67,7 +68,8 @@ pub enum Body<'a> {
 /// The format of a log line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// No header except a wrapper's: capnslog in the journal, a crash, another program's line, or a zap record without its beginning.
+    /// No header except a wrapper's: capnslog in the journal, a crash, another program's line, or a
+    /// zap record without its beginning.
     Bare,
     /// Only a date: etcd 2.1, and other programs.
     Dated,
@@ -100,13 +102,16 @@ impl<'a> LogLine<'a> {
         LogLine { stamp, other: other.or(self.other), ..self }
     }
 
-    /// Looks up the line in the message catalogue. Also finds etcd's text at the end of another program's error.
+    /// Looks up the line in the message catalogue. Also finds etcd's text at the end of another
+    /// program's error.
     pub fn message(&self) -> Option<Hit<'a>> {
         // A line without any header may be prose.
         let has_header = self.form != Form::Bare || self.process.is_some();
         match &self.body {
             // etcd's main program ends a failed start with the error alone.
-            Body::Text(text) if self.level == Some(Level::Critical) && self.package == Some("etcdmain") => {
+            Body::Text(text)
+                if self.level == Some(Level::Critical) && self.package == Some("etcdmain") =>
+            {
                 messages::find_exit(text)
             }
             Body::Text(text) => find_message(text, has_header),
@@ -144,14 +149,16 @@ impl<'a> LogLine<'a> {
     }
 }
 
-/// Looks up a text in the catalogue. Unlike `find_exit`, it does not treat a bare error as a message.
+/// Looks up a text in the catalogue. Unlike `find_exit`, it does not treat a bare error as a
+/// message.
 pub(super) fn find_message(text: &str, has_header: bool) -> Option<Hit<'_>> {
     messages::find_fit(text).map(Fit::into_hit).or_else(|| find_partial_message(text, has_header))
 }
 
 /// Like [`find_message`], for a text that is already known to match no wording in full.
 pub(super) fn find_partial_message(text: &str, has_header: bool) -> Option<Hit<'_>> {
-    messages::find_fallback(text).or_else(|| if has_header { messages::find_embedded(text) } else { None })
+    messages::find_fallback(text)
+        .or_else(|| if has_header { messages::find_embedded(text) } else { None })
 }
 
 /// Parses a leading date in ISO, Go log or syslog format.

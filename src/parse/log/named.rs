@@ -1,4 +1,5 @@
-//! Strips the name that multi-node tools put before each line. It may be the only clue to the line's host.
+//! Strips the name that multi-node tools put before each line. It may be the only clue to the
+//! line's host.
 
 use std::net::Ipv4Addr;
 
@@ -13,12 +14,15 @@ pub(super) fn pod<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(rest)
 }
 
-/// Strips a name that is clearly followed by a log record: `etcd-0 etcd {"level":…}` (stern), `[etcd-0 etcd] {"level":…}` (kubetail), `db-1: Nov 22 …` (pdsh), `db-1 {"level":…}`.
+/// Strips a name that is clearly followed by a log record: `etcd-0 etcd {"level":…}` (stern),
+/// `[etcd-0 etcd] {"level":…}` (kubetail), `db-1: Nov 22 …` (pdsh), `db-1 {"level":…}`.
 pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (name, rest) = match text.strip_prefix('[') {
         Some(inside) => {
             let (names, rest) = inside.split_once("] ")?;
-            let name = names.split_once(' ').map_or(names, |(pod, container)| if is_host(container) { pod } else { names });
+            let name = names
+                .split_once(' ')
+                .map_or(names, |(pod, container)| if is_host(container) { pod } else { names });
             (name, rest)
         }
         None => {
@@ -30,7 +34,9 @@ pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
                 return None;
             }
             match rest.split_once(' ') {
-                Some((container, behind)) if !is_record(rest) && is_host(uncoloured(container)) => (first, behind),
+                Some((container, behind)) if !is_record(rest) && is_host(uncoloured(container)) => {
+                    (first, behind)
+                }
                 _ => (first, rest),
             }
         }
@@ -42,13 +48,16 @@ pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
     Some(rest)
 }
 
-/// Strips the path that grep prints for several files: `etcd-1.log:{"level":…}`, `/var/log/pods/…/0.log:17:…`. The file or a folder may be named after a host.
+/// Strips the path that grep prints for several files: `etcd-1.log:{"level":…}`,
+/// `/var/log/pods/…/0.log:17:…`. The file or a folder may be named after a host.
 pub(super) fn file<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (path, rest) = text.split_once(':').filter(|(path, _)| is_logs_path(path))?;
-    let rest = rest.split_once(':').filter(|(number, _)| is_number(number)).map_or(rest, |(_, rest)| rest);
+    let rest =
+        rest.split_once(':').filter(|(number, _)| is_number(number)).map_or(rest, |(_, rest)| rest);
     // A container's runtime may have put its date before the record.
     let by_runtime = date::iso(rest).and_then(|(stamp, behind)| {
-        let after_stream = [" stdout F ", " stderr F "].iter().find_map(|stream| behind.strip_prefix(stream))?;
+        let after_stream =
+            [" stdout F ", " stderr F "].iter().find_map(|stream| behind.strip_prefix(stream))?;
         Some((stamp, after_stream))
     });
     let rest = match by_runtime {
@@ -66,11 +75,13 @@ pub(super) fn file<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
 /// Whether a word looks like the path of a log file.
 fn is_logs_path(word: &str) -> bool {
     let name = word.rsplit('/').next().unwrap_or(word);
-    let is_log = name.split('.').skip(1).any(|ending| ending == "log" || ending == "txt") || word.starts_with("/var/log/");
+    let is_log = name.split('.').skip(1).any(|ending| ending == "log" || ending == "txt")
+        || word.starts_with("/var/log/");
     is_log && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-./+@".contains(&b))
 }
 
-/// Returns the host that a file or folder is named after: `etcd-1.log`, or kubelet's `kube-system_etcd-db-1_0c4d`. Rejects names that contain a date.
+/// Returns the host that a file or folder is named after: `etcd-1.log`, or kubelet's
+/// `kube-system_etcd-db-1_0c4d`. Rejects names that contain a date.
 fn host_in_path_part(part: &str) -> Option<&str> {
     let name = match *part.split('_').collect::<Vec<_>>() {
         [_, pod, _] => pod,
@@ -82,7 +93,8 @@ fn host_in_path_part(part: &str) -> Option<&str> {
 }
 
 /// Folder and file names that are the same on all hosts.
-const GENERIC_NAMES: &[&str] = &["must-gather", "kube-system", "openshift-etcd", "etcd-member", "kube-apiserver"];
+const GENERIC_NAMES: &[&str] =
+    &["must-gather", "kube-system", "openshift-etcd", "etcd-member", "kube-apiserver"];
 
 /// Strips ANSI colour codes around a word.
 fn uncoloured(word: &str) -> &str {
@@ -100,7 +112,8 @@ fn uncoloured(word: &str) -> &str {
     word.split(BEGIN).next().unwrap_or(word)
 }
 
-/// Whether a word can identify one node among several: an IPv4 address, or a name with a digit or hyphen. Versions and dates cannot.
+/// Whether a word can identify one node among several: an IPv4 address, or a name with a digit or
+/// hyphen. Versions and dates cannot.
 fn is_node_name(word: &str) -> bool {
     match word.as_bytes() {
         // Rejects dates, which also begin with a digit.
@@ -119,18 +132,23 @@ fn is_record(text: &str) -> bool {
         return true;
     }
     if let Some((_, rest)) = date::iso(text) {
-        let has_journal_header =
-            || rest.strip_prefix(' ').and_then(parse_origin).is_some_and(|(host, _, pid, _)| host.is_some() && pid.is_some());
+        let has_journal_header = || {
+            rest.strip_prefix(' ')
+                .and_then(parse_origin)
+                .is_some_and(|(host, _, pid, _)| host.is_some() && pid.is_some())
+        };
         return rest.strip_prefix(' ').is_some_and(capnslog_undated) || has_journal_header();
     }
     let journal = date::syslog(text).and_then(|(_, rest)| rest.strip_prefix(' '));
     journal.and_then(parse_origin).is_some_and(|(host, ..)| host.is_some())
 }
 
-/// Strips `etcd1_1  | ` (compose), `01:47:46 etcd2 | ` (goreman) or `stack_etcd.1.srj6vee@node-7    | ` (Docker services).
+/// Strips `etcd1_1  | ` (compose), `01:47:46 etcd2 | ` (goreman) or
+/// `stack_etcd.1.srj6vee@node-7    | ` (Docker services).
 pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let text = text.trim_start();
-    let (before, rest) = text.split_once('|').filter(|(before, _)| before.len() <= 96 && before.ends_with(' '))?;
+    let (before, rest) =
+        text.split_once('|').filter(|(before, _)| before.len() <= 96 && before.ends_with(' '))?;
     let name = match before.split_once(' ') {
         Some((time, name)) if is_time(time) => name,
         _ => before,
@@ -138,7 +156,9 @@ pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a st
     .trim_end();
     // Two characters at least: `W | rafthttp: …` is a record without its date.
     let (task, node) = name.split_once('@').map_or((name, None), |(task, node)| (task, Some(node)));
-    let is_word = |word: &str| word.len() > 1 && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b));
+    let is_word = |word: &str| {
+        word.len() > 1 && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b))
+    };
     let is_name = is_word(task) && node.is_none_or(is_word);
     if is_name {
         // A service with one container is usually called `etcd`, which identifies no host.
@@ -147,22 +167,27 @@ pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a st
     is_name.then(|| rest.strip_prefix(' ').unwrap_or(rest))
 }
 
-/// Strips the node that talosctl, stern and Ansible print: `10.0.0.1: {"level":…}`, `node-1: {"level":…}`. A plain word such as `PUT:` is stripped too, but is not a host.
+/// Strips the node that talosctl, stern and Ansible print: `10.0.0.1: {"level":…}`,
+/// `node-1: {"level":…}`. A plain word such as `PUT:` is stripped too, but is not a host.
 pub(super) fn node<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (name, rest) = text.split_once(": ").filter(|(_, rest)| rest.starts_with("{\""))?;
-    let is_name = !name.is_empty() && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
-    let is_host = is_name && (name.contains(['.', '-']) || name.bytes().any(|b| b.is_ascii_digit()));
+    let is_name =
+        !name.is_empty() && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
+    let is_host =
+        is_name && (name.contains(['.', '-']) || name.bytes().any(|b| b.is_ascii_digit()));
     if is_host {
         outer.host = outer.host.or(Some(name));
     }
     is_name.then_some(rest)
 }
 
-/// Strips the header of `talosctl dmesg`: `node-1: kern:     err: [2026-11-22T15:46:32.123456Z]: text`.
+/// Strips the header of `talosctl dmesg`:
+/// `node-1: kern:     err: [2026-11-22T15:46:32.123456Z]: text`.
 pub(super) fn talos<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     const FACILITIES: &[&str] = &["kern", "user", "daemon"];
     let (name, rest) = text.split_once(": ").filter(|(name, _)| is_host(name))?;
-    let (facility, rest) = rest.split_once(": ").filter(|(facility, _)| FACILITIES.contains(facility))?;
+    let (facility, rest) =
+        rest.split_once(": ").filter(|(facility, _)| FACILITIES.contains(facility))?;
     let (_, rest) = rest.split_once(": [")?;
     let (stamp, rest) = date::iso(rest)?;
     (outer.host, outer.stamp) = (outer.host.or(Some(name)), outer.stamp.or(Some(stamp)));

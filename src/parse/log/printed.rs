@@ -12,7 +12,9 @@ const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
 /// Parses a text that consists of a date only.
 ///
-/// Accepts `Sun Nov 22 22:46:30 UTC 2026` (`date`), `Nov 22 16:01:14 2026 GMT` (openssl), `Sun, 22 Nov 2026 16:01:14 +0000` (kubectl, `date -R`), and ISO dates. Zone names other than UTC and GMT are ignored as ambiguous: CST names three zones.
+/// Accepts `Sun Nov 22 22:46:30 UTC 2026` (`date`), `Nov 22 16:01:14 2026 GMT` (openssl),
+/// `Sun, 22 Nov 2026 16:01:14 +0000` (kubectl, `date -R`), and ISO dates. Zone names other than UTC
+/// and GMT are ignored as ambiguous: CST names three zones.
 pub(in crate::parse) fn parse_printed_date(text: &str) -> Option<When> {
     let text = text.trim();
     with_year_last(text).or_else(|| rfc2822(text)).or_else(|| {
@@ -37,7 +39,13 @@ fn with_year_last(text: &str) -> Option<When> {
         _ => return None,
     };
     let (month, day) = stamp.when().month_day();
-    When::new(Some(year.parse().ok().filter(|_| is_year(year))?), month, day, stamp.when().time(), zone.and_then(offset))
+    When::new(
+        Some(year.parse().ok().filter(|_| is_year(year))?),
+        month,
+        day,
+        stamp.when().time(),
+        zone.and_then(offset),
+    )
 }
 
 /// `Sun, 22 Nov 2026 16:01:14 +0000`.
@@ -95,9 +103,14 @@ mod tests {
 
     #[test]
     fn partial_dates_and_dates_with_extra_text_are_rejected() {
-        for text in
-            ["Nov 26 01:12:53", "Nov 26 01:12:53 db-1 etcd: x", "Thu 26 Nov 2026", "Thu Nov 26 01:12:53 PM 2026", "2026", ""]
-        {
+        for text in [
+            "Nov 26 01:12:53",
+            "Nov 26 01:12:53 db-1 etcd: x",
+            "Thu 26 Nov 2026",
+            "Thu Nov 26 01:12:53 PM 2026",
+            "2026",
+            "",
+        ] {
             assert_eq!(parse_printed_date(text), None, "{text}");
         }
     }

@@ -1,4 +1,5 @@
-//! Parses the records of log shippers (fluent-bit, Elastic, Loki, Splunk, cloud consoles), which export a log line as one field of a JSON object.
+//! Parses the records of log shippers (fluent-bit, Elastic, Loki, Splunk, cloud consoles), which
+//! export a log line as one field of a JSON object.
 
 use std::{borrow::Cow, sync::LazyLock};
 
@@ -9,17 +10,20 @@ use serde_json::{Value, value::RawValue};
 /// A line, and the time that the shipper gave it.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::parse) struct Shipped<'a> {
-    /// The log line. If level and package were separate fields, they are prepended in capnslog format.
+    /// The log line. If level and package were separate fields, they are prepended in capnslog
+    /// format.
     pub line: Cow<'a, str>,
     /// The time as written; empty if there is none.
     pub date: &'a str,
 }
 
 /// Keys that can hold the line. Used to recognize a record before parsing it.
-const FIELDS: &[&str] = &["\"log\":", "\"message\":", "\"textPayload\":", "\"line\":", "\"_raw\":", "\"jsonPayload\":"];
+const FIELDS: &[&str] =
+    &["\"log\":", "\"message\":", "\"textPayload\":", "\"line\":", "\"_raw\":", "\"jsonPayload\":"];
 
 /// One finder for each of [`FIELDS`].
-static FINDERS: LazyLock<Vec<Finder<'_>>> = LazyLock::new(|| FIELDS.iter().map(Finder::new).collect());
+static FINDERS: LazyLock<Vec<Finder<'_>>> =
+    LazyLock::new(|| FIELDS.iter().map(Finder::new).collect());
 
 #[derive(Deserialize, Default)]
 #[serde(default)]
@@ -72,9 +76,13 @@ fn restore_zap_keys(object: &str) -> Option<String> {
     };
     // zap's leading keys must come first.
     for own in ["level", "ts", "caller", "msg"] {
-        let other = RENAMED.iter().filter(|(_, name)| *name == own).find_map(|(other, _)| fields.remove(*other));
+        let other = RENAMED
+            .iter()
+            .filter(|(_, name)| *name == own)
+            .find_map(|(other, _)| fields.remove(*other));
         let Some(mut value) = fields.remove(own).or(other) else { continue };
-        if let Some(level) = value.as_str().filter(|_| own == "level").map(str::to_ascii_lowercase) {
+        if let Some(level) = value.as_str().filter(|_| own == "level").map(str::to_ascii_lowercase)
+        {
             value = Value::from(if level == "warning" { "warn" } else { &level });
         }
         push_field(own, &value);
@@ -98,7 +106,8 @@ struct Payload<'a> {
     payload: &'a RawValue,
 }
 
-/// Parses a shipper's record, or returns `None` if the text is not one. Consoles may print a date before it.
+/// Parses a shipper's record, or returns `None` if the text is not one. Consoles may print a date
+/// before it.
 pub(in crate::parse) fn parse_record<'a>(text: &'a str) -> Option<Shipped<'a>> {
     let at = text.find('{').filter(|at| *at <= MAX_DATE_LEN)?;
     let (before, object) = text.split_at(at);
@@ -112,10 +121,14 @@ pub(in crate::parse) fn parse_record<'a>(text: &'a str) -> Option<Shipped<'a>> {
         return None;
     }
     if let Ok(Payload { payload }) = serde_json::from_str::<Payload<'a>>(object) {
-        return payload.get().starts_with('{').then_some(Shipped { line: Cow::Borrowed(payload.get()), date: before });
+        return payload
+            .get()
+            .starts_with('{')
+            .then_some(Shipped { line: Cow::Borrowed(payload.get()), date: before });
     }
     let record = serde_json::from_str::<Record<'a>>(object).ok().filter(Record::has_line);
-    let record = record.or_else(|| serde_json::from_str::<Hit<'a>>(object).ok().map(|hit| hit.source))?;
+    let record =
+        record.or_else(|| serde_json::from_str::<Hit<'a>>(object).ok().map(|hit| hit.source))?;
     if record.is_zap_renamed() {
         return Some(Shipped { line: Cow::Owned(restore_zap_keys(object)?), date: before });
     }
@@ -127,25 +140,37 @@ const MAX_DATE_LEN: usize = 40;
 
 impl<'a> Record<'a> {
     fn has_line(&self) -> bool {
-        [&self.log, &self.message, &self.text_payload, &self.line, &self.raw].iter().any(|field| field.is_some())
+        [&self.log, &self.message, &self.text_payload, &self.line, &self.raw]
+            .iter()
+            .any(|field| field.is_some())
     }
 
     fn is_zap_renamed(&self) -> bool {
-        self.msg.is_none() && self.message.is_some() && self.caller.as_ref().is_some_and(|caller| caller.contains(".go:"))
+        self.msg.is_none()
+            && self.message.is_some()
+            && self.caller.as_ref().is_some_and(|caller| caller.contains(".go:"))
     }
 
     fn shipped(self, before: &'a str) -> Option<Shipped<'a>> {
         if self.level.is_some() || self.msg.is_some() {
             return None;
         }
-        let date =
-            [self.time, self.at_timestamp, self.timestamp].into_iter().flatten().map(|time| time.get().trim_matches('"')).next();
+        let date = [self.time, self.at_timestamp, self.timestamp]
+            .into_iter()
+            .flatten()
+            .map(|time| time.get().trim_matches('"'))
+            .next();
         let line = self.log.or(self.message).or(self.text_payload).or(self.line).or(self.raw)?;
         let line = match (self.severity.as_deref().and_then(letter), self.source) {
-            (Some(letter), Some(package)) => Cow::Owned(format!("{letter} | {package}: {}", line.trim_end())),
+            (Some(letter), Some(package)) => {
+                Cow::Owned(format!("{letter} | {package}: {}", line.trim_end()))
+            }
             _ => line,
         };
-        Some(Shipped { line, date: if before.is_empty() { date.unwrap_or_default() } else { before } })
+        Some(Shipped {
+            line,
+            date: if before.is_empty() { date.unwrap_or_default() } else { before },
+        })
     }
 }
 
@@ -181,17 +206,23 @@ mod tests {
                 "2023-02-06T05:58:46.000Z",
             ),
             (
-                format!(r#"{{"textPayload":"{line}","timestamp":"2023-02-06T05:58:46Z","resource":{{"type":"k8s_container"}}}}"#),
+                format!(
+                    r#"{{"textPayload":"{line}","timestamp":"2023-02-06T05:58:46Z","resource":{{"type":"k8s_container"}}}}"#
+                ),
                 "2023-02-06T05:58:46Z",
             ),
             (format!(r#"{{"log":"{line}","kubernetes":{{"container_name":"etcd"}}}}"#), ""),
             (
-                format!(r#"{{"_index":"x","_source":{{"message":"{line}","@timestamp":"2023-02-06T05:58:46.000Z"}}}}"#),
+                format!(
+                    r#"{{"_index":"x","_source":{{"message":"{line}","@timestamp":"2023-02-06T05:58:46.000Z"}}}}"#
+                ),
                 "2023-02-06T05:58:46.000Z",
             ),
             (format!(r#"{{"preview":false,"result":{{"_raw":"{line}"}}}}"#), ""),
             (
-                format!(r#"{{"labels":{{"app":"etcd"}},"line":"{line}","timestamp":"1700000000000000000"}}"#),
+                format!(
+                    r#"{{"labels":{{"app":"etcd"}},"line":"{line}","timestamp":"1700000000000000000"}}"#
+                ),
                 "1700000000000000000",
             ),
         ] {
@@ -204,7 +235,10 @@ mod tests {
         let text = "2023-02-06 05:58:46\t{\"log\":\"rejected connection from \\\"127.0.0.1:50234\\\"\",\"severity\":\"INFO\",\"source\":\"embed\"}";
         assert_eq!(
             line_and_date(text),
-            Some(("I | embed: rejected connection from \"127.0.0.1:50234\"".to_owned(), "2023-02-06 05:58:46"))
+            Some((
+                "I | embed: rejected connection from \"127.0.0.1:50234\"".to_owned(),
+                "2023-02-06 05:58:46"
+            ))
         );
     }
 

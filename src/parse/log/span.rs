@@ -1,4 +1,5 @@
-//! Parses the time range that journalctl prints above its output, and uses it to add the year to dates.
+//! Parses the time range that journalctl prints above its output, and uses it to add the year to
+//! dates.
 
 use crate::line::{
     date::full,
@@ -14,8 +15,9 @@ pub struct Span {
 }
 
 impl Span {
-    /// Reads `-- Logs begin at Sun 2026-11-22 15:00:00 UTC, end at Sun 2026-11-22 16:00:00 UTC. --` (systemd up to 246), and
-    /// `-- Journal begins at …, ends at …. --` (247 to 249). Later releases print no such line.
+    /// Reads `-- Logs begin at Sun 2026-11-22 15:00:00 UTC, end at Sun 2026-11-22 16:00:00 UTC.
+    /// --` (systemd up to 246), and `-- Journal begins at …, ends at …. --` (247 to 249). Later
+    /// releases print no such line.
     pub fn read(text: &str) -> Option<Self> {
         let inner = text.trim().strip_prefix("-- ")?.strip_suffix(" --")?.trim_end_matches('.');
         let (begin, end) = inner.split_once(", end")?;
@@ -27,7 +29,8 @@ impl Span {
         Some(Self { begin: date(begin)?, end: date(end)? })
     }
 
-    /// Adds the journal's year and zone to a stamp without a year. Returns `None` if several years fit, or if none does because the line is not from this journal.
+    /// Adds the journal's year and zone to a stamp without a year. Returns `None` if several years
+    /// fit, or if none does because the line is not from this journal.
     pub fn date<'a>(&self, stamp: Stamp<'a>) -> Option<Stamp<'a>> {
         let when = stamp.when();
         if when.year().is_some() || self.begin.offset() != self.end.offset() {
@@ -55,12 +58,17 @@ mod tests {
 
     fn dated(header: &str, text: &str) -> Option<String> {
         let stamp = Span::read(header).unwrap().date(syslog(text).unwrap().0)?;
-        Some(stamp.instant().map_or_else(|| stamp.when().civil().unwrap().to_string(), |at| at.to_string()))
+        Some(
+            stamp
+                .instant()
+                .map_or_else(|| stamp.when().civil().unwrap().to_string(), |at| at.to_string()),
+        )
     }
 
     #[test]
     fn the_journals_time_range_gives_its_lines_their_year() {
-        let header = "-- Logs begin at Sun 2025-12-14 15:00:00 UTC, end at Sun 2026-11-22 16:00:00 UTC. --";
+        let header =
+            "-- Logs begin at Sun 2025-12-14 15:00:00 UTC, end at Sun 2026-11-22 16:00:00 UTC. --";
         assert_eq!(dated(header, "Nov 22 15:46:57").as_deref(), Some("2026-11-22T15:46:57Z"));
         assert_eq!(dated(header, "Dec 31 23:59:59").as_deref(), Some("2025-12-31T23:59:59Z"));
         assert_eq!(dated(header, "Dec  1 00:00:00"), None, "it is in neither year");
@@ -71,11 +79,15 @@ mod tests {
 
     #[test]
     fn a_journal_of_several_years_gives_no_year() {
-        let header = "-- Logs begin at Sun 2024-11-10 15:00:00 UTC, end at Sun 2026-11-22 16:00:00 UTC. --";
+        let header =
+            "-- Logs begin at Sun 2024-11-10 15:00:00 UTC, end at Sun 2026-11-22 16:00:00 UTC. --";
         assert_eq!(dated(header, "Nov 22 15:46:57"), None);
-        for text in
-            ["-- No entries --", "-- Reboot --", "-- Logs begin at some time, end at another. --", "Logs begin at x, end at y"]
-        {
+        for text in [
+            "-- No entries --",
+            "-- Reboot --",
+            "-- Logs begin at some time, end at another. --",
+            "Logs begin at x, end at y",
+        ] {
             assert_eq!(Span::read(text), None, "{text}");
         }
     }

@@ -1,4 +1,6 @@
-//! Joins a connection error that some gRPC releases print over several lines: the address as indented JSON, then the reason. Seen in API server logs of 2023; Kubernetes 1.23 prints it on one line.
+//! Joins a connection error that some gRPC releases print over several lines: the address as
+//! indented JSON, then the reason. Seen in API server logs of 2023; Kubernetes 1.23 prints it on
+//! one line.
 
 /// The end of the first line.
 const OPENS: &str = "failed to connect to {";
@@ -52,7 +54,9 @@ impl GrpcErrorJoiner {
             self.open = None;
             return Part::Whole(whole);
         }
-        if let Some((address, _)) = text.split_once(ADDRESS).and_then(|(_, behind)| behind.split_once('"')) {
+        if let Some((address, _)) =
+            text.split_once(ADDRESS).and_then(|(_, behind)| behind.split_once('"'))
+        {
             open.address = address.to_owned();
         }
         if open.lines >= MAX_LINES || !is_field(text) {
@@ -67,7 +71,9 @@ impl GrpcErrorJoiner {
 fn is_field(text: &str) -> bool {
     let text = text.trim_end();
     text.contains("\": ")
-        && (text.ends_with(',') || text.ends_with(['{', '}', '"', 'l']) || text.ends_with(|c: char| c.is_ascii_digit()))
+        && (text.ends_with(',')
+            || text.ends_with(['{', '}', '"', 'l'])
+            || text.ends_with(|c: char| c.is_ascii_digit()))
         || matches!(text.trim(), "}" | "},")
 }
 
@@ -75,7 +81,8 @@ fn is_field(text: &str) -> bool {
 mod tests {
     use super::*;
 
-    const HEADER: &str = "W1202 06:35:01.425823       1 logging.go:59] [core] grpc: addrConn.createTransport ";
+    const HEADER: &str =
+        "W1202 06:35:01.425823       1 logging.go:59] [core] grpc: addrConn.createTransport ";
 
     #[test]
     fn an_address_over_several_lines_becomes_one_sentence() {
@@ -91,7 +98,9 @@ mod tests {
         ] {
             assert_eq!(spread.line(line), Part::Piece, "{line}");
         }
-        let whole = format!("{HEADER}failed to connect to {{127.0.0.1:2379}}. Err: connection error: desc = \"x\"");
+        let whole = format!(
+            "{HEADER}failed to connect to {{127.0.0.1:2379}}. Err: connection error: desc = \"x\""
+        );
         assert_eq!(spread.line("}. Err: connection error: desc = \"x\""), Part::Whole(whole));
         assert_eq!(spread.line("}. Err: connection error: desc = \"x\""), Part::None);
     }
@@ -100,7 +109,10 @@ mod tests {
     fn another_line_in_between_ends_it_and_is_read_for_itself() {
         let mut spread = GrpcErrorJoiner::default();
         spread.line(&format!("{HEADER}{OPENS}"));
-        assert_eq!(spread.line("I1202 06:35:02.000000       1 serving.go:1] all is well"), Part::None);
+        assert_eq!(
+            spread.line("I1202 06:35:02.000000       1 serving.go:1] all is well"),
+            Part::None
+        );
         assert_eq!(spread.line("  \"Addr\": \"127.0.0.1:2379\","), Part::None);
     }
 }

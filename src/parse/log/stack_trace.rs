@@ -1,6 +1,7 @@
 //! Recognizes Go stack traces, which follow a crash and add nothing to its message.
 
-/// Whether the line is part of a goroutine dump. Uses no context, so it also works in a log that runs backwards.
+/// Whether the line is part of a goroutine dump. Uses no context, so it also works in a log that
+/// runs backwards.
 pub fn is_stack(text: &str) -> bool {
     let line = text.trim();
     if line.starts_with("goroutine ") {
@@ -33,14 +34,21 @@ fn is_source_location(line: &str) -> bool {
 
 /// `go.etcd.io/etcd/raft.(*raftLog).commitTo(0xc0001a2070, 0x16d)`.
 fn is_call(line: &str) -> bool {
-    let Some((name, arguments)) = line.strip_suffix(')').and_then(|line| line.rsplit_once('(')) else { return false };
-    let is_argument = |word: &str| word.is_empty() || word == "..." || word.starts_with("0x") || word.starts_with("{0x");
+    let Some((name, arguments)) = line.strip_suffix(')').and_then(|line| line.rsplit_once('('))
+    else {
+        return false;
+    };
+    let is_argument = |word: &str| {
+        word.is_empty() || word == "..." || word.starts_with("0x") || word.starts_with("{0x")
+    };
     name.contains('.') && !name.contains(' ') && arguments.split(", ").all(is_argument)
 }
 
 /// `rax    0x0`, as Go prints after a signal.
 fn is_register(line: &str) -> bool {
-    if !line.starts_with(['r', 'c', 'f', 'g', 'e']) || !line.ends_with(|c: char| c.is_ascii_hexdigit()) {
+    if !line.starts_with(['r', 'c', 'f', 'g', 'e'])
+        || !line.ends_with(|c: char| c.is_ascii_hexdigit())
+    {
         return false;
     }
     let mut words = line.split_whitespace();
@@ -48,7 +56,9 @@ fn is_register(line: &str) -> bool {
     let value = words.next().unwrap_or_default();
     (2..=6).contains(&name.len())
         && words.next().is_none()
-        && value.strip_prefix("0x").is_some_and(|hex| !hex.is_empty() && hex.bytes().all(|b| b.is_ascii_hexdigit()))
+        && value
+            .strip_prefix("0x")
+            .is_some_and(|hex| !hex.is_empty() && hex.bytes().all(|b| b.is_ascii_hexdigit()))
 }
 
 #[cfg(test)]

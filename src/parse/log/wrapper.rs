@@ -1,4 +1,5 @@
-//! Strips the wrappers of a log line one by one: syslog, journald, containers, consoles, Windows services.
+//! Strips the wrappers of a log line one by one: syslog, journald, containers, consoles, Windows
+//! services.
 
 use std::sync::LazyLock;
 
@@ -14,7 +15,8 @@ use crate::{
     text::is_number,
 };
 
-/// Maximum number of nested wrappers, such as a compose prefix around a syslog line that a shipper wrapped again.
+/// Maximum number of nested wrappers, such as a compose prefix around a syslog line that a shipper
+/// wrapped again.
 const MAX_WRAPPERS: usize = 5;
 
 /// Metadata collected from the wrappers of a line.
@@ -31,7 +33,8 @@ pub(super) struct Outer<'a> {
 /// Strips one wrapper from the start of the text, records its metadata, and returns the rest.
 type Peel = for<'a> fn(&mut Outer<'a>, &'a str) -> Option<&'a str>;
 
-/// The wrappers, tried in this order. Add a function here for a new one; wrappers that split lines are in `container_runtime`.
+/// The wrappers, tried in this order. Add a function here for a new one; wrappers that split lines
+/// are in `container_runtime`.
 const PEELS: &[Peel] = &[
     colour,
     markup,
@@ -69,9 +72,14 @@ pub(super) fn peel(text: &str) -> (Outer<'_>, &str) {
 }
 
 /// Returns the two dates of a line, the more complete one first. etcd's own (`inner`) wins a tie.
-pub(super) fn better_of<'a>(inner: Option<Stamp<'a>>, outer: Option<Stamp<'a>>) -> (Option<Stamp<'a>>, Option<Stamp<'a>>) {
+pub(super) fn better_of<'a>(
+    inner: Option<Stamp<'a>>,
+    outer: Option<Stamp<'a>>,
+) -> (Option<Stamp<'a>>, Option<Stamp<'a>>) {
     match (inner, outer) {
-        (Some(inner), Some(outer)) if outer.when().completeness() > inner.when().completeness() => (Some(outer), Some(inner)),
+        (Some(inner), Some(outer)) if outer.when().completeness() > inner.when().completeness() => {
+            (Some(outer), Some(inner))
+        }
         (Some(inner), outer) => (Some(inner), outer),
         (None, outer) => (outer, None),
     }
@@ -83,13 +91,20 @@ fn colour<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     codes.bytes().all(|b| b.is_ascii_digit() || b == b';').then_some(rest)
 }
 
-/// Strips markup left by a web page, chat or list: `* ` (minikube logs), `**` (bold), `> ` (quote), `- `, `msg: ` (a log service).
+/// Strips markup left by a web page, chat or list: `* ` (minikube logs), `**` (bold), `> ` (quote),
+/// `- `, `msg: ` (a log service).
 fn markup<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let trimmed = text.trim_start();
-    let rest = ["* ", "**", "> ", "- ", "`", "msg: "].iter().find_map(|mark| trimmed.strip_prefix(mark)).map(str::trim_start);
+    let rest = ["* ", "**", "> ", "- ", "`", "msg: "]
+        .iter()
+        .find_map(|mark| trimmed.strip_prefix(mark))
+        .map(str::trim_start);
     // Unless a log line follows, this is a list or prose.
     let is_log = |rest: &str| {
-        rest.starts_with("{\"level\"") || date::iso(rest).is_some() || date::syslog(rest).is_some() || capnslog_undated(rest)
+        rest.starts_with("{\"level\"")
+            || date::iso(rest).is_some()
+            || date::syslog(rest).is_some()
+            || capnslog_undated(rest)
     };
     match rest {
         Some(rest) if is_log(rest) || markup(&mut Outer::default(), rest).is_some() => Some(rest),
@@ -104,7 +119,8 @@ pub(super) fn capnslog_undated(text: &str) -> bool {
     matches!(level, "C" | "E" | "W" | "N" | "I" | "D") && rest.contains(": ")
 }
 
-/// Strips `etcd[812]: `, a journal header without date and host (`-o cat` with a name, or cut-off columns).
+/// Strips `etcd[812]: `, a journal header without date and host (`-o cat` with a name, or cut-off
+/// columns).
 fn bare_process<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (process, pid, message) = match parse_origin(text)? {
         (None, process, Some(pid), message) if outer.process.is_none() => (process, pid, message),
@@ -128,20 +144,25 @@ fn priority<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     (number.len() <= 3 && is_number(number)).then_some(rest)
 }
 
-/// Extracts a kernel message from a `kernel-monitor` row of `kubectl describe node` or `kubectl get events`.
+/// Extracts a kernel message from a `kernel-monitor` row of `kubectl describe node` or
+/// `kubectl get events`.
 fn event<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     static MONITOR: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" kernel-monitor"));
     MONITOR.find(text.as_bytes())?;
-    let (_, rest) = text.split_once(" kernel-monitor ").or_else(|| text.split_once(" kernel-monitor, "))?;
+    let (_, rest) =
+        text.split_once(" kernel-monitor ").or_else(|| text.split_once(" kernel-monitor, "))?;
     outer.process = Some("kernel");
     Some(rest.trim_start())
 }
 
 pub(super) fn is_host(word: &str) -> bool {
-    word.len() > 1 && word.len() <= 64 && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b))
+    word.len() > 1
+        && word.len() <= 64
+        && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b))
 }
 
-/// Strips `Mmm dd hh:mm:ss host process[pid]: `, also with an ISO date or without a host. rsyslog can write the header twice when it reads the journal; the inner one then wins.
+/// Strips `Mmm dd hh:mm:ss host process[pid]: `, also with an ISO date or without a host. rsyslog
+/// can write the header twice when it reads the journal; the inner one then wins.
 fn syslog<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     if let Some((stamp, rest)) = date::syslog(text) {
         let rest = rest.strip_prefix(' ')?;
@@ -157,7 +178,8 @@ fn syslog<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (stamp, rest) = date::iso(text)?;
     let origin = parse_origin(rest.strip_prefix(' ')?)?;
     let (host, process, pid, _) = origin;
-    // `2015-09-03T10:00:00Z etcdserver: text` is etcd 2.1's own header, so require a PID, or a host and a known process.
+    // `2015-09-03T10:00:00Z etcdserver: text` is etcd 2.1's own header, so require a PID, or a host
+    // and a known process.
     if pid.is_none() && (host.is_none() || !PROCESSES_WITHOUT_PID.contains(&process)) {
         return None;
     }
@@ -169,7 +191,11 @@ const PROCESSES_WITHOUT_PID: &[&str] = &["kernel", "etcd", "systemd", "k3s", "rk
 
 impl<'a> Outer<'a> {
     /// Records a parsed header and returns the message after it.
-    fn record_header(&mut self, stamp: Option<Stamp<'a>>, (host, process, pid, message): Origin<'a>) -> &'a str {
+    fn record_header(
+        &mut self,
+        stamp: Option<Stamp<'a>>,
+        (host, process, pid, message): Origin<'a>,
+    ) -> &'a str {
         self.stamp = better_of(stamp, self.stamp).0;
         // `-o with-unit` prints unit names. They match the program's name, except for PID 1.
         let unit = process.strip_suffix(".service").unwrap_or(process);
@@ -181,7 +207,8 @@ impl<'a> Outer<'a> {
     }
 }
 
-/// Strips an RFC 5424 header: `<30>1 2026-11-22T15:46:32.123456+00:00 host etcd 9 - - text`. A forwarder may drop the priority.
+/// Strips an RFC 5424 header: `<30>1 2026-11-22T15:46:32.123456+00:00 host etcd 9 - - text`. A
+/// forwarder may drop the priority.
 fn rfc5424<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let text = priority(outer, text).unwrap_or(text).strip_prefix("1 ")?;
     let (stamp, rest) = date::iso(text)?;
@@ -194,23 +221,29 @@ fn rfc5424<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
         None => after_elements(rest)?,
     };
     let message = message.strip_prefix(' ').unwrap_or(message).trim_start_matches('\u{feff}');
-    (outer.stamp, outer.host, outer.process) = (better_of(Some(stamp), outer.stamp).0, known(host), known(process));
+    (outer.stamp, outer.host, outer.process) =
+        (better_of(Some(stamp), outer.stamp).0, known(host), known(process));
     outer.pid = pid.parse().ok();
     Some(message)
 }
 
-/// Skips RFC 5424's structured data, `[id key="value"][…]`. A `]` in a value is escaped with a backslash.
+/// Skips RFC 5424's structured data, `[id key="value"][…]`. A `]` in a value is escaped with a
+/// backslash.
 fn after_elements(text: &str) -> Option<&str> {
     let mut rest = text;
     while let Some(inner) = rest.strip_prefix('[') {
-        let is_end = |(at, _): &(usize, &str)| !inner.get(..*at).is_some_and(|before| before.ends_with('\\'));
+        let is_end = |(at, _): &(usize, &str)| {
+            !inner.get(..*at).is_some_and(|before| before.ends_with('\\'))
+        };
         let (end, _) = inner.match_indices(']').find(is_end)?;
         rest = inner.get(end + 1..)?;
     }
     (rest.len() < text.len()).then_some(rest)
 }
 
-/// Strips the header of `journalctl -o short-full`: `Sun 2026-11-22 22:18:20 UTC host process[pid]: `. UTC is the only unambiguous zone name: CST names three zones.
+/// Strips the header of `journalctl -o short-full`:
+/// `Sun 2026-11-22 22:18:20 UTC host process[pid]: `. UTC is the only unambiguous zone name: CST
+/// names three zones.
 fn journal_short_full<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (stamp, rest) = date::full(text)?;
     let origin = parse_origin(rest.strip_prefix(' ')?)?;
@@ -220,20 +253,26 @@ fn journal_short_full<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a st
 /// Strips the header of `journalctl -o short-unix`: `1795385900.000022 host process[pid]: `.
 fn epoch<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (number, rest) = text.split_once(' ')?;
-    let (seconds, fraction) = number.split_once('.').filter(|(seconds, fraction)| seconds.len() == 10 && fraction.len() == 6)?;
+    let (seconds, fraction) = number
+        .split_once('.')
+        .filter(|(seconds, fraction)| seconds.len() == 10 && fraction.len() == 6)?;
     let origin = parse_origin(rest)?;
     let micros = seconds.parse::<i64>().ok()? * 1_000_000 + fraction.parse::<i64>().ok()?;
     let when = When::from_instant(Timestamp::from_microsecond(micros).ok()?);
     Some(outer.record_header(Some(Stamp::new(number, when)), origin))
 }
 
-/// Strips the header of `journalctl -o short-monotonic` and `short-delta`, which has seconds since boot instead of a date.
+/// Strips the header of `journalctl -o short-monotonic` and `short-delta`, which has seconds since
+/// boot instead of a date.
 fn monotonic<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (since, rest) = text.strip_prefix('[')?.split_once("] ")?;
-    let is_since = since.contains('.') && since.bytes().all(|b| b.is_ascii_digit() || b" .<>".contains(&b));
-    let spoken @ (host, process, pid, _) = parse_origin(rest).filter(|_| is_since && outer.process.is_none())?;
+    let is_since =
+        since.contains('.') && since.bytes().all(|b| b.is_ascii_digit() || b" .<>".contains(&b));
+    let spoken @ (host, process, pid, _) =
+        parse_origin(rest).filter(|_| is_since && outer.process.is_none())?;
     // Kernel messages contain colons too: `[   12.345678] XFS (sdb1): …`.
-    let is_journal_header = host.is_some() && (pid.is_some() || PROCESSES_WITHOUT_PID.contains(&process));
+    let is_journal_header =
+        host.is_some() && (pid.is_some() || PROCESSES_WITHOUT_PID.contains(&process));
     is_journal_header.then(|| outer.record_header(None, spoken))
 }
 
@@ -247,7 +286,9 @@ fn service<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 
 /// Strips the facility and level that `dmesg -x` prints: `kern  :err   : `.
 fn strip_dmesg_level(text: &str) -> &str {
-    text.strip_prefix("kern ").and_then(|rest| rest.split_once(" : ")).map_or(text, |(_, rest)| rest)
+    text.strip_prefix("kern ")
+        .and_then(|rest| rest.split_once(" : "))
+        .map_or(text, |(_, rest)| rest)
 }
 
 /// Strips the date of `dmesg -T`, with or without the prefix of `dmesg -x`.
@@ -257,33 +298,51 @@ fn dmesg<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(rest)
 }
 
-/// Strips dmesg's seconds since boot, `[12345.678901] `, also after the prefix of `dmesg -x` or a journal header.
+/// Strips dmesg's seconds since boot, `[12345.678901] `, also after the prefix of `dmesg -x` or a
+/// journal header.
 fn since_boot<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (since, rest) = strip_dmesg_level(text).trim_start().strip_prefix('[')?.split_once(']')?;
     let rest = rest.strip_prefix(' ').or_else(|| rest.starts_with('[').then_some(rest))?;
     // The kernel prints six decimals; other programs with such a clock print a different number.
     let (seconds, fraction) = since.trim_start().split_once('.')?;
-    if fraction.len() != 6 || !is_number(fraction) || !is_number(seconds) || outer.process.is_some_and(|p| p != "kernel") {
+    if fraction.len() != 6
+        || !is_number(fraction)
+        || !is_number(seconds)
+        || outer.process.is_some_and(|p| p != "kernel")
+    {
         return None;
     }
     outer.process = Some("kernel");
     // The calling thread or CPU: `[T123] `, `[    C0] `.
-    let caller =
-        rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).filter(|(tag, _)| tag.trim_start().starts_with(['T', 'C']));
+    let caller = rest
+        .strip_prefix('[')
+        .and_then(|rest| rest.split_once("] "))
+        .filter(|(tag, _)| tag.trim_start().starts_with(['T', 'C']));
     Some(caller.map_or(rest, |(_, rest)| rest))
 }
 
-/// Strips the date added by `kubectl logs --timestamps` or a Windows service, if the rest has its own date, is JSON, or is a Go crash.
+/// Strips the date added by `kubectl logs --timestamps` or a Windows service, if the rest has its
+/// own date, is JSON, or is a Go crash.
 fn timestamps<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
-    const RECORD_STARTS: [&str; 9] =
-        ["{\"", "raft20", "INFO: 20", "WARNING: 20", "ERROR: 20", "FATAL: 20", "panic: ", "fatal error: ", "goroutine "];
+    const RECORD_STARTS: [&str; 9] = [
+        "{\"",
+        "raft20",
+        "INFO: 20",
+        "WARNING: 20",
+        "ERROR: 20",
+        "FATAL: 20",
+        "panic: ",
+        "fatal error: ",
+        "goroutine ",
+    ];
     if outer.stamp.is_some() {
         return None;
     }
     let (stamp, rest) = date::iso(text)?;
     let rest = rest.strip_prefix(' ')?;
-    let has_own =
-        RECORD_STARTS.iter().any(|start| rest.starts_with(start)) || date::iso(rest).is_some() || date::syslog(rest).is_some();
+    let has_own = RECORD_STARTS.iter().any(|start| rest.starts_with(start))
+        || date::iso(rest).is_some()
+        || date::syslog(rest).is_some();
     outer.stamp = has_own.then_some(stamp);
     has_own.then_some(rest)
 }
@@ -317,24 +376,33 @@ pub(super) fn is_time(word: &str) -> bool {
     word.len() == 8 && word.split(':').count() == 3 && word.split(':').all(is_number)
 }
 
-/// Returns the offset of a syslog header (`Mmm dd hh:mm:ss host process[pid]: `) that follows prose on the same line.
+/// Returns the offset of a syslog header (`Mmm dd hh:mm:ss host process[pid]: `) that follows prose
+/// on the same line.
 pub fn find_syslog(text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     // `2026-11-22T22:14:33+0000 host etcd[545]: …`, as journalctl's short-iso and rsyslog have it.
-    let iso = memchr::memchr_iter(b'T', bytes).filter_map(|t| t.checked_sub(10)).filter(|start| *start > 0).find(|start| {
-        let from = text.get(*start..).and_then(date::iso);
-        from.and_then(|(_, rest)| rest.strip_prefix(' ')).and_then(parse_origin).is_some_and(|(host, ..)| host.is_some())
-    });
+    let iso = memchr::memchr_iter(b'T', bytes)
+        .filter_map(|t| t.checked_sub(10))
+        .filter(|start| *start > 0)
+        .find(|start| {
+            let from = text.get(*start..).and_then(date::iso);
+            from.and_then(|(_, rest)| rest.strip_prefix(' '))
+                .and_then(parse_origin)
+                .is_some_and(|(host, ..)| host.is_some())
+        });
     if iso.is_some() {
         return iso;
     }
     memchr::memchr_iter(b':', bytes).find_map(|colon| {
         // `dd hh:mm:ss`: a day and a blank before the hour.
         let hour = colon.checked_sub(2)?;
-        if bytes.get(colon + 3) != Some(&b':') || !bytes.get(hour..colon)?.iter().all(u8::is_ascii_digit) {
+        if bytes.get(colon + 3) != Some(&b':')
+            || !bytes.get(hour..colon)?.iter().all(u8::is_ascii_digit)
+        {
             return None;
         }
-        let before_day = text.get(..hour)?.strip_suffix(' ')?.trim_end_matches(|c: char| c.is_ascii_digit());
+        let before_day =
+            text.get(..hour)?.strip_suffix(' ')?.trim_end_matches(|c: char| c.is_ascii_digit());
         let before = before_day.trim_end_matches(' ');
         if before.len() == before_day.len() {
             return None;
@@ -342,12 +410,15 @@ pub fn find_syslog(text: &str) -> Option<usize> {
         let word = before.rfind(' ').map_or(0, |blank| blank + 1);
         [word, english_tail(before)?].into_iter().filter(|&start| start > 0).find(|&start| {
             let from = text.get(start..).and_then(date::syslog);
-            from.and_then(|(_, rest)| rest.strip_prefix(' ')).and_then(parse_origin).is_some_and(|(host, ..)| host.is_some())
+            from.and_then(|(_, rest)| rest.strip_prefix(' '))
+                .and_then(parse_origin)
+                .is_some_and(|(host, ..)| host.is_some())
         })
     })
 }
 
-/// Returns the offset of the last three bytes, which may be a month name: `报错信息:Aug` has no space before it.
+/// Returns the offset of the last three bytes, which may be a month name: `报错信息:Aug` has no space
+/// before it.
 fn english_tail(before: &str) -> Option<usize> {
     let start = before.len().checked_sub(3)?;
     Some(if before.is_char_boundary(start) { start } else { 0 })
@@ -356,14 +427,23 @@ fn english_tail(before: &str) -> Option<usize> {
 /// Characters that can precede a record quoted in prose.
 const QUOTE_DELIMITERS: [char; 9] = ['"', '`', '\'', '_', '*', '(', ' ', '“', ':'];
 
-/// Returns the start and end of a log record quoted in prose: `{"level":…`, `2018-10-25 16:20:35.1 W | …`, `2015/04/22 03:59:10 …`. The delimiter that opens it also closes it.
+/// Returns the start and end of a log record quoted in prose: `{"level":…`,
+/// `2018-10-25 16:20:35.1 W | …`, `2015/04/22 03:59:10 …`. The delimiter that opens it also closes
+/// it.
 pub fn find_record(text: &str) -> Option<(usize, usize)> {
     let zap = memchr::memmem::find(text.as_bytes(), b"{\"level\":\"");
-    let dates = memchr::memchr_iter(b':', text.as_bytes()).filter_map(|colon| colon.checked_sub(13));
-    let is_date = |at: &usize| text.get(*at..).is_some_and(|rest| rest.starts_with("20") && date::iso(rest).is_some());
+    let dates =
+        memchr::memchr_iter(b':', text.as_bytes()).filter_map(|colon| colon.checked_sub(13));
+    let is_date = |at: &usize| {
+        text.get(*at..).is_some_and(|rest| rest.starts_with("20") && date::iso(rest).is_some())
+    };
     let at = zap.into_iter().chain(dates.filter(is_date)).min()?;
-    let before = text.get(..at)?.chars().next_back().filter(|before| QUOTE_DELIMITERS.contains(before))?;
-    let end = text.get(at..)?.rfind(if before == '“' { '”' } else { before }).filter(|_| !matches!(before, ' ' | '(' | ':'));
+    let before =
+        text.get(..at)?.chars().next_back().filter(|before| QUOTE_DELIMITERS.contains(before))?;
+    let end = text
+        .get(at..)?
+        .rfind(if before == '“' { '”' } else { before })
+        .filter(|_| !matches!(before, ' ' | '(' | ':'));
     // `__bold__` ends with two delimiters.
     let end = end.map_or(text.len(), |end| at + end);
     Some((at, text.get(..end)?.trim_end_matches(before).len()))

@@ -1,4 +1,5 @@
-//! Parses zap records up to their message and looks up other fields on demand. Accepts truncated records.
+//! Parses zap records up to their message and looks up other fields on demand. Accepts truncated
+//! records.
 
 use std::{borrow::Cow, sync::LazyLock};
 
@@ -10,7 +11,8 @@ use crate::{
     text::is_number,
 };
 
-/// Maximum number of leading keys to search for `msg`. zap writes its own keys first, except for a stack trace at the end.
+/// Maximum number of leading keys to search for `msg`. zap writes its own keys first, except for a
+/// stack trace at the end.
 const LEADING_KEYS: usize = 8;
 
 /// A zap record.
@@ -36,7 +38,14 @@ impl<'a> Zap<'a> {
         if !text.starts_with('{') {
             return None;
         }
-        let mut zap = Zap { level: None, ts: None, logger: None, caller: None, msg: Cow::Borrowed(""), object: text };
+        let mut zap = Zap {
+            level: None,
+            ts: None,
+            logger: None,
+            caller: None,
+            msg: Cow::Borrowed(""),
+            object: text,
+        };
         let mut has_msg = false;
         for (key, value) in Fields::new(text).take(LEADING_KEYS) {
             match key {
@@ -55,16 +64,20 @@ impl<'a> Zap<'a> {
         (zap.level.is_some() && (has_msg || zap.ts.is_some())).then_some(zap)
     }
 
-    /// Parses a JSON record whose beginning was cut off before the message: `aller":"snap/db.go:92","msg":"…","error":"…`.
+    /// Parses a JSON record whose beginning was cut off before the message:
+    /// `aller":"snap/db.go:92","msg":"…","error":"…`.
     pub(super) fn without_beginning(text: &'a str) -> Option<Self> {
         static MSG: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"msg\":\""));
         let at = MSG.find(text.as_bytes())?;
         let (before, object) = text.split_at_checked(at)?;
-        let (_, msg) = Fields { rest: object }.next().filter(|_| before.is_empty() || before.ends_with(','))?;
+        let (_, msg) = Fields { rest: object }
+            .next()
+            .filter(|_| before.is_empty() || before.ends_with(','))?;
         Some(Zap { level: None, ts: None, logger: None, caller: None, msg: msg.text(), object })
     }
 
-    /// Parses a console record: tab-separated time, level, optional logger, caller, message and fields. rsyslog writes a tab as `#011`.
+    /// Parses a console record: tab-separated time, level, optional logger, caller, message and
+    /// fields. rsyslog writes a tab as `#011`.
     pub(super) fn console(text: &'a str) -> Option<Self> {
         let (ts, _) = date::iso(text)?;
         let tab = if text.contains('\t') { "\t" } else { "#011" };
@@ -75,11 +88,21 @@ impl<'a> Zap<'a> {
         let level = Level::from_word(parts.next()?.trim())?;
         let (first, second) = (parts.next()?, parts.next().unwrap_or_default());
         // A caller ends with a line number; a logger's name does not.
-        let (logger, caller, msg) =
-            if is_caller(first) { (None, first, second) } else { (Some(first), second, parts.next().unwrap_or_default()) };
+        let (logger, caller, msg) = if is_caller(first) {
+            (None, first, second)
+        } else {
+            (Some(first), second, parts.next().unwrap_or_default())
+        };
         let caller = Some(caller).filter(|caller| is_caller(caller)).map(Cow::Borrowed);
         let object = parts.next().unwrap_or_default();
-        Some(Zap { level: Some(level), ts: Some(ts), logger: logger.map(Cow::Borrowed), caller, msg: Cow::Borrowed(msg), object })
+        Some(Zap {
+            level: Some(level),
+            ts: Some(ts),
+            logger: logger.map(Cow::Borrowed),
+            caller,
+            msg: Cow::Borrowed(msg),
+            object,
+        })
     }
 
     /// Returns the time of a logrus JSON record, which uses the key `time` instead of `ts`.
@@ -90,7 +113,8 @@ impl<'a> Zap<'a> {
         date::zap(self.fields().find(|(key, _)| *key == "time")?.1.bare())
     }
 
-    /// Returns the message of a record that zap did not write. Programs that embed etcd 3.3 or older write capnslog's texts as JSON.
+    /// Returns the message of a record that zap did not write. Programs that embed etcd 3.3 or
+    /// older write capnslog's texts as JSON.
     pub(super) fn capnslog_text(&self) -> Option<&'a str> {
         match self.msg {
             Cow::Borrowed(msg) if self.ts.is_none() && self.caller.is_none() => Some(msg),
@@ -103,7 +127,9 @@ impl<'a> Zap<'a> {
         self.object
     }
 
-    /// Returns the first value of a field: a string unquoted and unescaped, anything else verbatim. Omits a truncated value, because half a number is wrong. The exception is `error`, which is useful even when truncated.
+    /// Returns the first value of a field: a string unquoted and unescaped, anything else verbatim.
+    /// Omits a truncated value, because half a number is wrong. The exception is `error`, which is
+    /// useful even when truncated.
     pub fn field(&self, name: &str) -> Option<Cow<'a, str>> {
         let whole = self.fields().find(|(key, _)| *key == name).map(|(_, value)| value.text());
         whole.or_else(|| self.truncated_error().filter(|_| name == "error").map(Cow::Borrowed))
@@ -115,11 +141,14 @@ impl<'a> Zap<'a> {
             return None;
         }
         let (_, error) = self.object.rsplit_once("\"error\":\"")?;
-        let is_whole = error.match_indices('"').any(|(at, _)| !error.get(..at).is_some_and(|before| before.ends_with('\\')));
+        let is_whole = error
+            .match_indices('"')
+            .any(|(at, _)| !error.get(..at).is_some_and(|before| before.ends_with('\\')));
         (!is_whole && !error.is_empty()).then_some(error)
     }
 
-    /// All fields in their order. Keys may repeat: 3.4 logs `from` twice in `updated cluster version`.
+    /// All fields in their order. Keys may repeat: 3.4 logs `from` twice in
+    /// `updated cluster version`.
     pub fn fields(&self) -> impl Iterator<Item = (&'a str, Value<'a>)> + use<'a> {
         Fields::new(self.object)
     }
@@ -238,7 +267,10 @@ mod tests {
         let zap = Zap::json(r#"{"level":"warn","ts":"2022-02-22T09:08:14.783-0700","caller":"etcdserver/util.go:123","msg":"failed to \"apply\"","took":"10.997µs","n":[1,{"a":"]"}],"from":"3.3","from":"3.4","last":7}"#).unwrap();
         assert_eq!((zap.level, &*zap.msg), (Some(Level::Warn), "failed to \"apply\""));
         assert_eq!(zap.caller.as_deref(), Some("etcdserver/util.go:123"));
-        assert_eq!(zap.ts.and_then(|ts| ts.instant()).map(|t| t.to_string()).as_deref(), Some("2022-02-22T16:08:14.783Z"));
+        assert_eq!(
+            zap.ts.and_then(|ts| ts.instant()).map(|t| t.to_string()).as_deref(),
+            Some("2022-02-22T16:08:14.783Z")
+        );
         assert_eq!(zap.field("took").as_deref(), Some("10.997µs"));
         assert_eq!(zap.field("n").as_deref(), Some(r#"[1,{"a":"]"}]"#));
         assert_eq!(zap.field("last").as_deref(), Some("7"));
@@ -265,7 +297,10 @@ mod tests {
         )
         .unwrap();
         assert_eq!((&*zap.msg, zap.level), ("no \"file\"", None));
-        assert_eq!((zap.field("index").as_deref(), zap.field("error").as_deref()), (Some("3700038"), Some("snap: none")));
+        assert_eq!(
+            (zap.field("index").as_deref(), zap.field("error").as_deref()),
+            (Some("3700038"), Some("snap: none"))
+        );
         for text in [r#"he wrote "msg":"x""#, r#""msg":"cut in the mid"#, r#"{"message":"x"}"#] {
             assert_eq!(Zap::without_beginning(text), None, "{text}");
         }
@@ -273,7 +308,13 @@ mod tests {
 
     #[test]
     fn other_json_is_not_a_record() {
-        for text in [r#"{"log":"text\n","stream":"stderr"}"#, r#"{"health":"true"}"#, "{", "{}", r#"{"level":"warn"}"#] {
+        for text in [
+            r#"{"log":"text\n","stream":"stderr"}"#,
+            r#"{"health":"true"}"#,
+            "{",
+            "{}",
+            r#"{"level":"warn"}"#,
+        ] {
             assert_eq!(Zap::json(text), None, "{text}");
         }
     }
@@ -286,7 +327,11 @@ mod tests {
             "2025-01-02T03:04:05.6789Z\tWARN\traft\tv3@v3.6.0/raft.go:1\tapply request took too long\t{\"took\": \"152.3ms\"}",
         ] {
             let zap = Zap::console(text).unwrap();
-            assert_eq!((zap.level, &*zap.msg), (Some(Level::Warn), "apply request took too long"), "{text}");
+            assert_eq!(
+                (zap.level, &*zap.msg),
+                (Some(Level::Warn), "apply request took too long"),
+                "{text}"
+            );
             assert_eq!(zap.field("took").as_deref(), Some("152.3ms"), "{text}");
         }
         assert!(Zap::console("2025-01-02T03:04:05Z stderr F text").is_none());

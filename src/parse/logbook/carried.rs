@@ -6,7 +6,8 @@ use memchr::memmem::Finder;
 
 use crate::{catalog::messages::Measures, parse::duration::go_duration};
 
-/// The catalogue's capture names that affect a sighting: measurements, the fields of [`NamedValues`], and those that distinguish sightings.
+/// The catalogue's capture names that affect a sighting: measurements, the fields of
+/// [`NamedValues`], and those that distinguish sightings.
 pub(in crate::parse) const SIGHTING_CAPTURES: &[&str] = &[
     "alarm",
     "count",
@@ -63,7 +64,8 @@ pub(in crate::parse) struct NamedValues<'h> {
     pub error: Option<&'h str>,
 }
 
-/// Returns the keys and bytes of a response, from `range_response_count:500 size:1048576` or from separate fields.
+/// Returns the keys and bytes of a response, from `range_response_count:500 size:1048576` or from
+/// separate fields.
 fn response_size(measures: &Measures<'_>) -> (Option<u64>, Option<u64>) {
     let in_result = measures.result.map(parse_result_size).unwrap_or_default();
     let field = |text: Option<&str>| text.and_then(|text| text.parse().ok());
@@ -72,7 +74,9 @@ fn response_size(measures: &Measures<'_>) -> (Option<u64>, Option<u64>) {
 
 impl<'h> NamedValues<'h> {
     /// Picks the values from all captures of a line.
-    pub(in crate::parse) fn from_captures(captures: impl Iterator<Item = (&'static str, &'h str)>) -> Self {
+    pub(in crate::parse) fn from_captures(
+        captures: impl Iterator<Item = (&'static str, &'h str)>,
+    ) -> Self {
         let mut named = Self::default();
         for (name, text) in captures {
             if let Some(place) = named.field_mut(name) {
@@ -112,7 +116,10 @@ fn parse_result_size(result: &str) -> (Option<u64>, Option<u64>) {
         None => (None, ""),
     };
     // The size usually follows the count directly.
-    let sized = rest.strip_prefix(" size:").filter(|_| result.starts_with(COUNT)).or_else(|| value_after(&SIZES));
+    let sized = rest
+        .strip_prefix(" size:")
+        .filter(|_| result.starts_with(COUNT))
+        .or_else(|| value_after(&SIZES));
     (keys, sized.and_then(|sized| number(sized).0))
 }
 
@@ -128,7 +135,10 @@ fn number(text: &str) -> (Option<u64>, &str) {
         digits = text.bytes().take_while(u8::is_ascii_digit).count();
     }
     let (digits, rest) = text.split_at_checked(digits).unwrap_or_default();
-    (if digits.len() < SHORT && !digits.is_empty() { Some(number) } else { digits.parse().ok() }, rest)
+    (
+        if digits.len() < SHORT && !digits.is_empty() { Some(number) } else { digits.parse().ok() },
+        rest,
+    )
 }
 
 #[cfg(test)]
@@ -138,7 +148,8 @@ mod tests {
 
     #[test]
     fn sizes_of_answers_are_read_in_both_forms() {
-        let size = |result: &str| response_size(&Measures { result: Some(result), ..Measures::default() });
+        let size =
+            |result: &str| response_size(&Measures { result: Some(result), ..Measures::default() });
         for (result, expected) in [
             ("range_response_count:500 size:1048576", (Some(500), Some(1_048_576))),
             ("range_response_count:0 size:7", (Some(0), Some(7))),
@@ -161,14 +172,24 @@ mod tests {
         let is_named = |name: &str| NamedValues::default().field_mut(name).is_some();
         let is_measured = |name: &str| {
             let measures = MeasureIndexes::from_names(&[name]).extract(|_| Some("7"));
-            [measures.took, measures.term, measures.result, measures.count, measures.size].iter().any(Option::is_some)
+            [measures.took, measures.term, measures.result, measures.count, measures.size]
+                .iter()
+                .any(Option::is_some)
         };
         let is_carried = |name: &str| is_measured(name) || is_named(name);
         let mut seen = 0;
         for wording in messages::all().flat_map(|message| message.wordings) {
-            let holes = wording.text.split('{').skip(1).filter_map(|hole| hole.split_once('}')).map(|(name, _)| name);
+            let holes = wording
+                .text
+                .split('{')
+                .skip(1)
+                .filter_map(|hole| hole.split_once('}'))
+                .map(|(name, _)| name);
             for name in holes.chain(wording.fields.iter().map(|(name, _)| *name)) {
-                assert!(!is_carried(name) || SIGHTING_CAPTURES.contains(&name), "{name} is carried, and would be left out");
+                assert!(
+                    !is_carried(name) || SIGHTING_CAPTURES.contains(&name),
+                    "{name} is carried, and would be left out"
+                );
                 assert_eq!(is_named(name), NAMING.contains(&name), "{name}");
                 seen += u32::from(is_carried(name));
             }

@@ -1,4 +1,5 @@
-//! Finishes reading a log. A newest-first log, as `journalctl -r` prints it, is reversed here once, so that later code can rely on `first` being the earliest and `last` the latest.
+//! Finishes reading a log. A newest-first log, as `journalctl -r` prints it, is reversed here once,
+//! so that later code can rely on `first` being the earliest and `last` the latest.
 
 use std::mem::{swap, take};
 
@@ -21,13 +22,21 @@ impl Logbook {
 }
 
 impl Log {
-    /// Returns the number of forward time steps between stored lines minus the number of backward steps. Comparing only the ends is not enough: users paste the newest part first, with each part in chronological order.
+    /// Returns the number of forward time steps between stored lines minus the number of backward
+    /// steps. Comparing only the ends is not enough: users paste the newest part first, with each
+    /// part in chronological order.
     fn net_forward_steps(&mut self) -> i64 {
-        let mut dated: Vec<(u64, When)> =
-            self.marks().filter_map(|mark| Some((mark.quote.citation().line(), mark.when?))).collect();
+        let mut dated: Vec<(u64, When)> = self
+            .marks()
+            .filter_map(|mark| Some((mark.quote.citation().line(), mark.when?)))
+            .collect();
         dated.sort_by_key(|(line, _)| *line);
         let pairs = dated.iter().zip(dated.iter().skip(1));
-        pairs.map(|((_, a), (_, b))| i64::from(b.is_surely_after(a)) - i64::from(a.is_surely_after(b))).sum()
+        pairs
+            .map(|((_, a), (_, b))| {
+                i64::from(b.is_surely_after(a)) - i64::from(a.is_surely_after(b))
+            })
+            .sum()
     }
 
     fn reverse(&mut self) {
@@ -42,7 +51,9 @@ impl Log {
 
     fn order_ends(&mut self) {
         let own = self.first.as_mut().zip(self.last.as_mut());
-        for (first, last) in own.into_iter().chain(self.sightings.iter_mut().flat_map(Sighting::ends)) {
+        for (first, last) in
+            own.into_iter().chain(self.sightings.iter_mut().flat_map(Sighting::ends))
+        {
             if last.is_before(first) {
                 swap(first, last);
             }

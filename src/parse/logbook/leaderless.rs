@@ -12,9 +12,11 @@ const ELECTION_STARTED: MessageId = msg::RAFT_ELECTION_STARTED;
 const VOTE_REQUESTED: MessageId = msg::RAFT_VOTE_ASKED;
 
 /// Messages that report a leader.
-const ELECTED: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_LEADER];
+const ELECTED: &[MessageId] =
+    &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_LEADER];
 
-/// Minimum number of elections in a leaderless period. A normal leader change takes one or two timeouts (1 s by default).
+/// Minimum number of elections in a leaderless period. A normal leader change takes one or two
+/// timeouts (1 s by default).
 const MIN_ELECTIONS: u64 = 5;
 
 /// Maximum number of periods kept per log; the longest are kept.
@@ -59,7 +61,11 @@ impl Elections {
 
     /// Returns all stored lines.
     pub(in crate::parse) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
-        self.over.iter_mut().chain(&mut self.open).flat_map(Leaderless::marks).chain(&mut self.elected)
+        self.over
+            .iter_mut()
+            .chain(&mut self.open)
+            .flat_map(Leaderless::marks)
+            .chain(&mut self.elected)
     }
 
     /// Corrects the order for a newest-first log.
@@ -81,13 +87,23 @@ impl Elections {
                 Some(time) => (time.last, time.elections) = (moment.mark(), time.elections + 1),
                 None => {
                     let (from, last) = (moment.mark(), moment.mark());
-                    self.open = Some(Leaderless { before: self.elected.clone(), from, last, elections: 1, until: None });
+                    self.open = Some(Leaderless {
+                        before: self.elected.clone(),
+                        from,
+                        last,
+                        elections: 1,
+                        until: None,
+                    });
                 }
             }
         } else if id == VOTE_REQUESTED {
             let number = |name: &str| says.capture(name)?.parse::<u64>().ok();
-            if let Some(terms) = number("term").zip(number("logterm")).map(|(now, written)| now.saturating_sub(written)) {
-                self.leaderless_terms = Some((self.leaderless_terms.map_or(terms, |(first, _)| first), terms));
+            if let Some(terms) = number("term")
+                .zip(number("logterm"))
+                .map(|(now, written)| now.saturating_sub(written))
+            {
+                self.leaderless_terms =
+                    Some((self.leaderless_terms.map_or(terms, |(first, _)| first), terms));
             }
         } else if ELECTED.contains(&id) {
             // An elected leader resets the count, in either line order.
@@ -97,14 +113,20 @@ impl Elections {
                 self.over.push(Leaderless { until: Some(mark.clone()), ..time });
             }
             if self.over.len() > MAX_PERIODS {
-                let shortest = self.over.iter().enumerate().min_by_key(|(_, time)| time.elections).map(|(at, _)| at);
+                let shortest = self
+                    .over
+                    .iter()
+                    .enumerate()
+                    .min_by_key(|(_, time)| time.elections)
+                    .map(|(at, _)| at);
                 shortest.map(|at| self.over.remove(at));
             }
             self.elected = Some(mark);
         }
     }
 
-    /// Returns the number of leaderless terms at the last vote request. Every leader first writes an entry, so a few lines can prove hours without one.
+    /// Returns the number of leaderless terms at the last vote request. Every leader first writes
+    /// an entry, so a few lines can prove hours without one.
     pub fn terms_without_leader(&self) -> u64 {
         self.leaderless_terms.map_or(0, |(_, last)| last)
     }
@@ -124,8 +146,11 @@ mod tests {
 
     #[test]
     fn a_time_without_a_leader_has_its_bounds_in_both_directions() {
-        let line = |second: u32, words: &str| format!("2026-12-21 02:10:{second:02}.000000 I | raft: {words}");
-        let elected = |second, term| line(second, &format!("raft.node: a1 elected leader a2 at term {term}"));
+        let line = |second: u32, words: &str| {
+            format!("2026-12-21 02:10:{second:02}.000000 I | raft: {words}")
+        };
+        let elected =
+            |second, term| line(second, &format!("raft.node: a1 elected leader a2 at term {term}"));
         let called = |second| line(second, "a1 is starting a new election at term 2");
         let mut lines = vec![elected(1, 2), called(10), called(11), elected(12, 3)];
         lines.extend((20..30).map(called));
@@ -138,7 +163,8 @@ mod tests {
             }
             book.finish();
             let (_, log) = book.logs().next().unwrap();
-            let second = |mark: &super::Mark| mark.as_read.as_ref().unwrap().raw()[17..19].to_owned();
+            let second =
+                |mark: &super::Mark| mark.as_read.as_ref().unwrap().raw()[17..19].to_owned();
             let periods = log.elections.leaderless();
             periods
                 .map(|time| {

@@ -43,14 +43,18 @@ impl Mark {
         if self.is_newest_first { -line } else { line }
     }
 
-    /// Whether this line was written before `other`. Lines of one file are compared by date, then by position; lines of two files by date only.
+    /// Whether this line was written before `other`. Lines of one file are compared by date, then
+    /// by position; lines of two files by date only.
     pub fn is_before(&self, other: &Self) -> bool {
         let is_one_text = self.quote.citation().path() == other.quote.citation().path();
-        // One file can mix stamps with and without fractions, so within a second the line order is more reliable.
+        // One file can mix stamps with and without fractions, so within a second the line order is
+        // more reliable.
         let has_fraction = |when: &When| when.time().subsec_nanosecond() > 0;
         let is_close = |x: &When, y: &When| {
             let is_exact = has_fraction(x) && has_fraction(y);
-            is_one_text && !is_exact && x.difference(y).is_some_and(|gap| gap.abs() < SignedDuration::from_secs(1))
+            is_one_text
+                && !is_exact
+                && x.difference(y).is_some_and(|gap| gap.abs() < SignedDuration::from_secs(1))
         };
         let dates = self.when.zip(other.when).filter(|(x, y)| !is_close(x, y));
         match dates.and_then(|(x, y)| x.order_within(&y)) {

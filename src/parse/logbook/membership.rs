@@ -1,4 +1,5 @@
-//! Cluster membership according to one log: the stored members, later changes, and the voters of the last elections.
+//! Cluster membership according to one log: the stored members, later changes, and the voters of
+//! the last elections.
 
 use std::{collections::BTreeMap, mem::swap};
 
@@ -24,7 +25,8 @@ const VOTE_REQUESTED: MessageId = msg::RAFT_VOTE_ASKED;
 #[derive(Clone, Debug)]
 struct MemberRecord {
     urls: Vec<Untrusted>,
-    /// Whether it is a member according to the first line about it; `last` is the same for the last line.
+    /// Whether it is a member according to the first line about it; `last` is the same for the last
+    /// line.
     first: bool,
     last: bool,
     mark: Mark,
@@ -49,7 +51,10 @@ pub struct Membership {
 impl Membership {
     /// Whether a message is irrelevant to membership.
     pub(in crate::parse) fn ignores(id: MessageId) -> bool {
-        !MEMBER_ADDED.contains(&id) && id != MEMBER_REMOVED && id != ELECTION && id != VOTE_REQUESTED
+        !MEMBER_ADDED.contains(&id)
+            && id != MEMBER_REMOVED
+            && id != ELECTION
+            && id != VOTE_REQUESTED
     }
 
     /// Records a line.
@@ -62,7 +67,10 @@ impl Membership {
             if let Some((_, asked)) = self.asked.iter_mut().find(|(known, _)| **known == voter) {
                 asked.last = now;
             } else if self.asked.len() < MAX_MEMBERS {
-                self.asked.insert(voter.into(), VoteRequests { first: now, last: now, mark: moment.mark() });
+                self.asked.insert(
+                    voter.into(),
+                    VoteRequests { first: now, last: now, mark: moment.mark() },
+                );
             }
         } else if id == MEMBER_REMOVED || MEMBER_ADDED.contains(&id) {
             self.note_member(says, id != MEMBER_REMOVED, moment);
@@ -72,7 +80,10 @@ impl Membership {
     fn note_member(&mut self, says: &impl MessageMatch, is_added: bool, moment: &dyn CurrentLine) {
         let Some(id) = says.capture("member") else { return };
         let urls = || {
-            let words = says.capture("urls").into_iter().flat_map(|urls| urls.split(['[', ']', '"', ',', ' ']));
+            let words = says
+                .capture("urls")
+                .into_iter()
+                .flat_map(|urls| urls.split(['[', ']', '"', ',', ' ']));
             words.filter(|word| word.starts_with("http")).map(Untrusted::from).collect::<Vec<_>>()
         };
         let is_full = self.members.len() >= MAX_MEMBERS;
@@ -87,8 +98,15 @@ impl Membership {
                 }
             }
             None if !is_full => {
-                self.members
-                    .insert(id.into(), MemberRecord { urls: urls(), first: is_added, last: is_added, mark: moment.mark() });
+                self.members.insert(
+                    id.into(),
+                    MemberRecord {
+                        urls: urls(),
+                        first: is_added,
+                        last: is_added,
+                        mark: moment.mark(),
+                    },
+                );
             }
             None => {}
         }
@@ -100,7 +118,8 @@ impl Membership {
         self.members.values_mut().map(|record| &mut record.mark).chain(asked)
     }
 
-    /// Corrects the order for a newest-first log, in which the vote requests precede the start of their election.
+    /// Corrects the order for a newest-first log, in which the vote requests precede the start of
+    /// their election.
     pub(in crate::parse) fn reverse(&mut self) {
         self.members.values_mut().for_each(|record| swap(&mut record.first, &mut record.last));
         for asked in self.asked.values_mut() {
@@ -110,7 +129,10 @@ impl Membership {
 
     /// Returns the current members, each with its ID, its peer URLs and a line about it.
     pub fn members(&self) -> impl Iterator<Item = (&Untrusted, &[Untrusted], &Mark)> {
-        self.members.iter().filter(|(_, record)| record.last).map(|(id, told)| (id, told.urls.as_slice(), &told.mark))
+        self.members
+            .iter()
+            .filter(|(_, record)| record.last)
+            .map(|(id, told)| (id, told.urls.as_slice(), &told.mark))
     }
 
     /// Returns the removed members, each with the line that reports the removal.
@@ -120,14 +142,17 @@ impl Membership {
 
     /// Returns the line that reports a member's removal, unless it was added again.
     pub fn removal_of(&self, id: u64) -> Option<&Mark> {
-        let is_match = |(known, record): &(&Untrusted, &MemberRecord)| !record.last && hex_id(known.raw()) == Some(id);
+        let is_match = |(known, record): &(&Untrusted, &MemberRecord)| {
+            !record.last && hex_id(known.raw()) == Some(id)
+        };
         self.members.iter().find(is_match).map(|(_, record)| &record.mark)
     }
 
     /// Returns the first line that reports a member, unless it was removed since.
     pub fn arrival_of(&self, id: u64) -> Option<&Mark> {
-        let is_match =
-            |(known, record): &(&Untrusted, &MemberRecord)| record.first && record.last && hex_id(known.raw()) == Some(id);
+        let is_match = |(known, record): &(&Untrusted, &MemberRecord)| {
+            record.first && record.last && hex_id(known.raw()) == Some(id)
+        };
         self.members.iter().find(is_match).map(|(_, record)| &record.mark)
     }
 
@@ -135,7 +160,10 @@ impl Membership {
     pub fn voters(&self) -> impl Iterator<Item = (&Untrusted, &Mark)> {
         let newest = self.asked.values().map(|asked| asked.last).max().unwrap_or_default();
         // A log can end in the middle of an election.
-        self.asked.iter().filter(move |(_, asked)| asked.last + 1 >= newest).map(|(id, asked)| (id, &asked.mark))
+        self.asked
+            .iter()
+            .filter(move |(_, asked)| asked.last + 1 >= newest)
+            .map(|(id, asked)| (id, &asked.mark))
     }
 
     /// Returns the peer URLs of a member.
@@ -176,7 +204,10 @@ mod tests {
         ];
         let members = membership(&lines);
         assert_eq!(ids(members.members().map(|(id, ..)| id)), ["a2"]);
-        assert_eq!(ids(members.urls_of(&"a2".into()).iter()), ["http://10.0.0.2:2380", "http://10.1.0.2:2380"]);
+        assert_eq!(
+            ids(members.urls_of(&"a2".into()).iter()),
+            ["http://10.0.0.2:2380", "http://10.1.0.2:2380"]
+        );
         lines.reverse();
         assert_eq!(ids(membership(&lines).members().map(|(id, ..)| id)), ["a2"]);
     }
@@ -185,12 +216,20 @@ mod tests {
     fn voters_come_from_the_last_elections() {
         let election = |second: u32, voters: &[&str]| {
             let at = format!("2026-12-21 04:58:{second:02}.666493 I | raft: a1");
-            let asks =
-                voters.iter().map(|voter| format!("{at} [logterm: 1, index: 3] sent MsgVote request to {voter} at term 2"));
-            std::iter::once(format!("{at} is starting a new election at term 1")).chain(asks).collect::<Vec<_>>()
+            let asks = voters.iter().map(|voter| {
+                format!("{at} [logterm: 1, index: 3] sent MsgVote request to {voter} at term 2")
+            });
+            std::iter::once(format!("{at} is starting a new election at term 1"))
+                .chain(asks)
+                .collect::<Vec<_>>()
         };
-        let all =
-            [election(1, &["a2", "a9"]), election(3, &["a2", "a3"]), election(5, &["a2", "a3"]), election(7, &["a2"])].concat();
+        let all = [
+            election(1, &["a2", "a9"]),
+            election(3, &["a2", "a3"]),
+            election(5, &["a2", "a3"]),
+            election(7, &["a2"]),
+        ]
+        .concat();
         let mut lines: Vec<&str> = all.iter().map(String::as_str).collect();
         assert_eq!(ids(membership(&lines).voters().map(|(id, _)| id)), ["a2", "a3"]);
         lines.reverse();

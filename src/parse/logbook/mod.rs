@@ -1,4 +1,5 @@
-//! Summarizes logs of any length in bounded memory: counts, first and last sightings, maxima, and a few quoted lines.
+//! Summarizes logs of any length in bounded memory: counts, first and last sightings, maxima, and a
+//! few quoted lines.
 
 mod carried;
 mod finish;
@@ -34,7 +35,8 @@ use crate::{
 
 /// Maximum number of writers (host and process) per text.
 const MAX_WRITERS: usize = 64;
-/// Maximum number of peers distinguished per message. A cluster has at most seven members; a wrong file could name thousands.
+/// Maximum number of peers distinguished per message. A cluster has at most seven members; a wrong
+/// file could name thousands.
 const MAX_PEERS: usize = 32;
 /// Maximum number of quoted lines that match no known message.
 const MAX_UNKNOWN_LINES: usize = 5;
@@ -119,7 +121,8 @@ pub struct Log {
     pub lines: u64,
     /// The number of lines with etcd's own header or a known message.
     pub understood: u64,
-    /// First line with a date. After [`Logbook::finish`], first means earliest and last means latest, here and in all nested values.
+    /// First line with a date. After [`Logbook::finish`], first means earliest and last means
+    /// latest, here and in all nested values.
     pub first: Option<Mark>,
     /// Last line with a date.
     pub last: Option<Mark>,
@@ -148,7 +151,8 @@ pub struct Log {
     pub unknown: Vec<Mark>,
     /// The total number of such warnings and errors.
     pub unknown_count: u64,
-    /// The last parsed etcd arguments. Most starts have the same ones, so they are not parsed again.
+    /// The last parsed etcd arguments. Most starts have the same ones, so they are not parsed
+    /// again.
     args: Option<Untrusted>,
     /// The previous message, and whether it came from Go's `panic: ` line.
     previous_message: Option<(MessageId, bool)>,
@@ -188,10 +192,14 @@ impl Logbook {
 
     /// Like [`Self::logs`], but consumes the logbook.
     pub fn into_logs(mut self) -> impl Iterator<Item = (Writer, Log)> {
-        self.index.into_iter().filter_map(move |(writer, at)| Some((writer, std::mem::take(self.logs.get_mut(at)?))))
+        self.index
+            .into_iter()
+            .filter_map(move |(writer, at)| Some((writer, std::mem::take(self.logs.get_mut(at)?))))
     }
 
-    /// Records a line and returns whether it is a log line: one with a logger's or journal's header, or a known message without a header. `host` is the host of the terminal it was pasted from.
+    /// Records a line and returns whether it is a log line: one with a logger's or journal's
+    /// header, or a known message without a header. `host` is the host of the terminal it was
+    /// pasted from.
     pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, host: Option<&Untrusted>) -> bool {
         let hit = read.message();
         let writer = Writer::from_line(read, host);
@@ -220,7 +228,8 @@ impl Logbook {
         self.logs.get_mut(at)
     }
 
-    /// Returns the index of a writer's log, creating it if needed. Returns `None` beyond [`MAX_WRITERS`].
+    /// Returns the index of a writer's log, creating it if needed. Returns `None` beyond
+    /// [`MAX_WRITERS`].
     pub(super) fn open(&mut self, writer: &Writer) -> Option<usize> {
         if let Some(at) = self.index.get(writer) {
             return Some(*at);
@@ -237,11 +246,15 @@ impl Logbook {
 
 impl Writer {
     pub(super) fn from_line(read: &LogLine<'_>, host: Option<&Untrusted>) -> Self {
-        Writer { host: read.host.map(Untrusted::from).or_else(|| host.cloned()), process: read.process.map(Untrusted::from) }
+        Writer {
+            host: read.host.map(Untrusted::from).or_else(|| host.cloned()),
+            process: read.process.map(Untrusted::from),
+        }
     }
 }
 
-/// Whether etcd itself wrote a line. The format matters because k3s mixes Kubernetes' lines into the same file, also without a writer.
+/// Whether etcd itself wrote a line. The format matters because k3s mixes Kubernetes' lines into
+/// the same file, also without a writer.
 pub(super) fn is_etcd_line(writer: &Writer, form: Form) -> bool {
     is_etcd(writer) && !matches!(form, Form::Klog | Form::Logfmt)
 }
@@ -249,19 +262,29 @@ pub(super) fn is_etcd_line(writer: &Writer, form: Form) -> bool {
 fn insert_bounded(set: &mut BTreeSet<Untrusted>, text: &str) {
     let is_same = |known: &Untrusted| is_equal(known.raw().as_bytes(), text.as_bytes());
     // Most sets have one element, so check the first one before iterating.
-    if set.len() < MAX_PEERS && !set.first().is_some_and(is_same) && !text.is_empty() && !set.iter().any(is_same) {
+    if set.len() < MAX_PEERS
+        && !set.first().is_some_and(is_same)
+        && !text.is_empty()
+        && !set.iter().any(is_same)
+    {
         set.insert(text.into());
     }
 }
 
-/// Programs that write etcd's own lines: etcd itself, containers that carry it, and distributions of Kubernetes that embed it.
-const ETCD_WRITERS: &[&str] = &["etcd", "k3s", "rke2", "k0s", "hyperkube", "docker", "podman", "dockerd", "containerd"];
+/// Programs that write etcd's own lines: etcd itself, containers that carry it, and distributions
+/// of Kubernetes that embed it.
+const ETCD_WRITERS: &[&str] =
+    &["etcd", "k3s", "rke2", "k0s", "hyperkube", "docker", "podman", "dockerd", "containerd"];
 
-/// Shells that start etcd in a unit. Matched exactly, because other programs share the prefix: `shibd`, `shutdown`.
+/// Shells that start etcd in a unit. Matched exactly, because other programs share the prefix:
+/// `shibd`, `shutdown`.
 const SHELLS: &[&str] = &["bash", "sh"];
 
-/// Whether a writer's lines can come from etcd. True without a process name; the line's text then decides.
+/// Whether a writer's lines can come from etcd. True without a process name; the line's text then
+/// decides.
 pub fn is_etcd(writer: &Writer) -> bool {
-    let can_run_etcd = |process: &str| ETCD_WRITERS.iter().any(|name| process.starts_with(name)) || SHELLS.contains(&process);
+    let can_run_etcd = |process: &str| {
+        ETCD_WRITERS.iter().any(|name| process.starts_with(name)) || SHELLS.contains(&process)
+    };
     writer.process.as_ref().is_none_or(|process| can_run_etcd(process.raw()))
 }

@@ -3,7 +3,8 @@
 use std::{cell::LazyCell, mem::take, sync::LazyLock};
 
 use super::{
-    Amounts, CurrentLine, Log, MAX_PEERS, MAX_UNKNOWN_LINES, Mark, NamedValues, ParsedLine, Sighting, Start, insert_bounded,
+    Amounts, CurrentLine, Log, MAX_PEERS, MAX_UNKNOWN_LINES, Mark, NamedValues, ParsedLine,
+    Sighting, Start, insert_bounded,
 };
 use crate::{
     bundle::Quote,
@@ -22,9 +23,22 @@ use crate::{
     text::Untrusted,
 };
 
-/// Words that indicate a failure. etcd 2.0 and capnslog in the journal print no level, and etcd logs some fatal errors at info.
-const BAD_WORDS: &[&str] =
-    &["error", "fail", "panic", "fatal", "cannot", "could not", "couldn't", "unable", "denied", "invalid", "corrupt", "must "];
+/// Words that indicate a failure. etcd 2.0 and capnslog in the journal print no level, and etcd
+/// logs some fatal errors at info.
+const BAD_WORDS: &[&str] = &[
+    "error",
+    "fail",
+    "panic",
+    "fatal",
+    "cannot",
+    "could not",
+    "couldn't",
+    "unable",
+    "denied",
+    "invalid",
+    "corrupt",
+    "must ",
+];
 
 /// Searches for all of [`BAD_WORDS`] at once.
 static BAD: LazyLock<Automaton> = LazyLock::new(|| Automaton::new(BAD_WORDS.iter().copied()));
@@ -34,13 +48,16 @@ pub(in crate::parse) fn suggests_failure(words: &str) -> bool {
     BAD.is_match(&words.to_ascii_lowercase()) && !is_stack(words)
 }
 
-/// Whether an unknown line may indicate an etcd problem. Go log lines without a package are excluded: other programs write `2026/08/28 09:36:01 text` too.
+/// Whether an unknown line may indicate an etcd problem. Go log lines without a package are
+/// excluded: other programs write `2026/08/28 09:36:01 text` too.
 pub(in crate::parse) fn is_trouble(read: &LogLine<'_>) -> bool {
     let is_generic_go_log = read.form == Form::GoLog && read.package.is_none();
-    !is_generic_go_log && (read.level.is_some_and(|level| level >= Level::Warn) || suggests_failure(read.words()))
+    !is_generic_go_log
+        && (read.level.is_some_and(|level| level >= Level::Warn) || suggests_failure(read.words()))
 }
 
-/// Messages in which a member logs its own name. `OWN_ID_PREFIXES` has the ID prefixes of messages with its own member ID.
+/// Messages in which a member logs its own name. `OWN_ID_PREFIXES` has the ID prefixes of messages
+/// with its own member ID.
 const OWN_NAME_MESSAGES: &[MessageId] = &[msg::IDENTITY_NAME, msg::START_SERVER];
 const PUBLISH_MESSAGES: &[MessageId] = &[msg::SERVING_PUBLISHED, msg::PUBLISH_FAILED];
 const OWN_ID_PREFIXES: &[&str] = &[
@@ -78,7 +95,13 @@ const PEER_URLS: MessageId = msg::IDENTITY_ADVERTISE_PEER_URLS;
 
 impl Log {
     /// Records a line of this log. `hit` is its match in the catalogue.
-    pub(super) fn line(&mut self, hit: Option<&Hit<'_>>, read: &LogLine<'_>, is_etcd: bool, moment: &ParsedLine<'_>) {
+    pub(super) fn line(
+        &mut self,
+        hit: Option<&Hit<'_>>,
+        read: &LogLine<'_>,
+        is_etcd: bool,
+        moment: &ParsedLine<'_>,
+    ) {
         let mark = moment.mark();
         self.lines += 1;
         if mark.when.is_some() {
@@ -93,8 +116,12 @@ impl Log {
         match hit {
             Some(hit) => {
                 self.understood += 1;
-                if let Some(args) = hit.get("args").filter(|args| self.args.as_ref().is_none_or(|known| *known != **args)) {
-                    if let Some(name) = etcd_flags(moment.line.text()).and_then(|flags| flags.name) {
+                if let Some(args) = hit
+                    .get("args")
+                    .filter(|args| self.args.as_ref().is_none_or(|known| *known != **args))
+                {
+                    if let Some(name) = etcd_flags(moment.line.text()).and_then(|flags| flags.name)
+                    {
                         insert_bounded(&mut self.names, name.raw());
                     }
                     self.args = Some(args.into());
@@ -131,11 +158,15 @@ impl Log {
         self.index.retain(|_, at| sightings.get(*at).is_some_and(&keeps));
     }
 
-    /// Whether the line duplicates the previous message: a logger's last line and Go's `panic: ` have the same text. In a newest-first log the panic comes first. Stack lines may be between them.
+    /// Whether the line duplicates the previous message: a logger's last line and Go's `panic: `
+    /// have the same text. In a newest-first log the panic comes first. Stack lines may be between
+    /// them.
     fn is_echo(&mut self, id: MessageId, read: &LogLine<'_>) -> bool {
         let is_panic = read.form == Form::Bare && read.words().starts_with("panic: ");
-        let is_echo =
-            self.previous_message.take().is_some_and(|(previous_id, by_panic)| previous_id == id && by_panic != is_panic);
+        let is_echo = self
+            .previous_message
+            .take()
+            .is_some_and(|(previous_id, by_panic)| previous_id == id && by_panic != is_panic);
         self.previous_message = (!is_echo).then_some((id, is_panic));
         is_echo
     }
@@ -156,7 +187,12 @@ impl Log {
         if let Some(name) = own_name.or_else(|| published(hit)) {
             insert_bounded(&mut self.names, name);
         }
-        for url in hit.get("urls").filter(|_| hit.message.id == PEER_URLS).into_iter().flat_map(|urls| urls.split(',')) {
+        for url in hit
+            .get("urls")
+            .filter(|_| hit.message.id == PEER_URLS)
+            .into_iter()
+            .flat_map(|urls| urls.split(','))
+        {
             insert_bounded(&mut self.peer_urls, url);
         }
         self.note_start(hit, moment);
@@ -165,14 +201,16 @@ impl Log {
     fn note_start(&mut self, hit: &Hit<'_>, moment: &dyn CurrentLine) {
         let quote = LazyCell::new(|| moment.mark().quote);
         let known = |name: &str| {
-            let duration = hit.get(name).and_then(go_duration).filter(|duration| !duration.is_zero())?;
+            let duration =
+                hit.get(name).and_then(go_duration).filter(|duration| !duration.is_zero())?;
             Some((duration, quote.clone()))
         };
         let (heartbeat, election) = match hit.message.id {
             msg::IDENTITY_HEARTBEAT => (known("interval"), None),
             msg::IDENTITY_ELECTION => (None, known("timeout")),
             msg::START_SERVER => (known("heartbeat"), known("election")),
-            // A late heartbeat names the interval too; a line at the start is the better one to show.
+            // A late heartbeat names the interval too; a line at the start is the better one to
+            // show.
             msg::HEARTBEAT_LATE if self.start.heartbeat.is_none() => {
                 self.start.heartbeat = known("interval");
                 return;
@@ -181,9 +219,15 @@ impl Log {
         };
         let cluster = hit.get("initial-cluster").filter(|cluster| !cluster.is_empty());
         let initial_cluster = cluster.map(|cluster| (cluster.into(), quote.clone()));
-        let version = hit.get("version").filter(|_| hit.message.class == Class::Start).map(Untrusted::from);
+        let version =
+            hit.get("version").filter(|_| hit.message.class == Class::Start).map(Untrusted::from);
         let setup = setup_in(hit, || quote.clone());
-        if version.is_none() && initial_cluster.is_none() && heartbeat.is_none() && election.is_none() && setup.0.is_empty() {
+        if version.is_none()
+            && initial_cluster.is_none()
+            && heartbeat.is_none()
+            && election.is_none()
+            && setup.0.is_empty()
+        {
             return;
         }
         let logged = Start { version, initial_cluster, heartbeat, election, setup };
@@ -226,7 +270,8 @@ impl Log {
 
 /// The name that a member publishes, or tries to: `{Name:db-1 ClientURLs:[http://10.0.0.1:2379]}`.
 fn published<'h>(hit: &'h Hit<'_>) -> Option<&'h str> {
-    let attributes = hit.get("attributes").filter(|_| PUBLISH_MESSAGES.contains(&hit.message.id))?;
+    let attributes =
+        hit.get("attributes").filter(|_| PUBLISH_MESSAGES.contains(&hit.message.id))?;
     let named = attributes.strip_prefix("{Name:")?;
     named.get(..memchr::memmem::find(named.as_bytes(), b" ClientURLs:")?)
 }
@@ -234,7 +279,8 @@ fn published<'h>(hit: &'h Hit<'_>) -> Option<&'h str> {
 /// Returns the bootstrap settings in a line.
 fn setup_in(hit: &Hit<'_>, quote: impl Fn() -> Quote) -> Setup {
     // A member that has data starts without an initial cluster.
-    let is_founding = hit.message.id != msg::START_SERVER || hit.get("initial-cluster").is_some_and(|list| !list.is_empty());
+    let is_founding = hit.message.id != msg::START_SERVER
+        || hit.get("initial-cluster").is_some_and(|list| !list.is_empty());
     if !is_founding || !SETTINGS.iter().chain(OWN_NAME_MESSAGES).any(|id| *id == hit.message.id) {
         return Setup::default();
     }
@@ -272,14 +318,17 @@ impl Log {
         self.previous_message.is_some_and(|(previous_id, by_panic)| by_panic && previous_id == id)
     }
 
-    /// Whether further lines with this message can only affect its sighting. A late heartbeat also provides the interval, until one is known.
+    /// Whether further lines with this message can only affect its sighting. A late heartbeat also
+    /// provides the interval, until one is known.
     pub(in crate::parse) fn only_affects_sighting(&self, says: &impl MessageMatch) -> bool {
         let message = says.message();
         let is_known = match message.id {
             msg::HEARTBEAT_LATE => self.start.heartbeat.is_some(),
             id => !SETTINGS.contains(&id),
         };
-        let is_identity = |name: &str| matches!(name, "name" | "attributes" | "member" | "cluster" | "initial-cluster");
+        let is_identity = |name: &str| {
+            matches!(name, "name" | "attributes" | "member" | "cluster" | "initial-cluster")
+        };
         is_known
             && message.class != Class::Start
             && Raft::ignores(message.id)
@@ -300,7 +349,11 @@ impl Log {
 
     /// Records a repeated line that matches no known message.
     #[inline]
-    pub(in crate::parse) fn note_repeated_unknown(&mut self, again: RepeatedLine, moment: &impl CurrentLine) {
+    pub(in crate::parse) fn note_repeated_unknown(
+        &mut self,
+        again: RepeatedLine,
+        moment: &impl CurrentLine,
+    ) {
         self.count_repeated(again, moment);
         self.understood += u64::from(again.level.is_some());
         self.previous_message = self.previous_message.filter(|_| again.form == Form::Bare);
@@ -312,7 +365,8 @@ impl Log {
         }
     }
 
-    /// Records a repeated line with a known message. `at` is the index of its sighting, if known. Returns that index and the line's reason.
+    /// Records a repeated line with a known message. `at` is the index of its sighting, if known.
+    /// Returns that index and the line's reason.
     pub(in crate::parse) fn note_repeated_known(
         &mut self,
         says: &impl MessageMatch,
@@ -341,7 +395,8 @@ impl Log {
         (at, self.sightings.get_mut(at).and_then(|sighting| sighting.add_line(says, moment, 1)))
     }
 
-    /// Records a line that differs from an earlier one only in its captured values. Returns the line's reason.
+    /// Records a line that differs from an earlier one only in its captured values. Returns the
+    /// line's reason.
     #[inline]
     pub(in crate::parse) fn note_repeated_values(
         &mut self,
@@ -364,8 +419,14 @@ impl Log {
         }
     }
 
-    /// Records the last line of a run for the log, for one sighting, or for one reason of a sighting. Keeps a later line that was parsed in full in the meantime.
-    pub(in crate::parse) fn last_of_run(&mut self, sighting: Option<usize>, reason: Option<Reason>, mark: Mark) {
+    /// Records the last line of a run for the log, for one sighting, or for one reason of a
+    /// sighting. Keeps a later line that was parsed in full in the meantime.
+    pub(in crate::parse) fn last_of_run(
+        &mut self,
+        sighting: Option<usize>,
+        reason: Option<Reason>,
+        mark: Mark,
+    ) {
         match sighting {
             None if self.last.as_ref().is_some_and(|last| last.position() > mark.position()) => {}
             None => self.last = Some(mark),
@@ -419,7 +480,10 @@ impl CurrentLine for Mark {
 #[test]
 fn dated_lines_of_other_programs_are_not_etcd_problems() {
     let is_bad = |line: &str| is_trouble(&LogLine::read(line).unwrap());
-    assert!(is_bad("2026/09/18 10:59:52 etcdserver: cannot do it") && is_bad("2026-09-18 10:59:52.1 W | wal: odd"));
+    assert!(
+        is_bad("2026/09/18 10:59:52 etcdserver: cannot do it")
+            && is_bad("2026-09-18 10:59:52.1 W | wal: odd")
+    );
     for other in [
         "2026/09/18 10:59:52 [warn] 47#47: *6 [lua] x.lua:173: load(): failed",
         "2026/09/18 10:59:52 GC trigger failed (10.0.0.1:9091)",

@@ -12,7 +12,8 @@ use crate::{
 /// Maximum number of occurrences kept per message. Only the recent ones matter.
 const MAX_OCCURRENCES: usize = 64;
 
-/// Lines closer than this are one occurrence: a stalled leader is late for every follower at once, and requests blocked by one stall finish together.
+/// Lines closer than this are one occurrence: a stalled leader is late for every follower at once,
+/// and requests blocked by one stall finish together.
 const SAME_OCCURRENCE_NANOS: i64 = 20_000_000;
 
 /// Messages whose pace is kept.
@@ -60,7 +61,8 @@ pub struct Occurrence {
 /// The occurrences of one message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pace {
-    /// The number of occurrences. Each undated line counts as one; without fractions, all lines of one second count as one.
+    /// The number of occurrences. Each undated line counts as one; without fractions, all lines of
+    /// one second count as one.
     pub occurrences: u64,
     recent: VecDeque<Occurrence>,
 }
@@ -82,12 +84,19 @@ impl Pace {
     }
 
     /// Records a line.
-    pub(in crate::parse) fn note(&mut self, when: Option<When>, duration: Option<Duration>, term: Option<u64>) {
+    pub(in crate::parse) fn note(
+        &mut self,
+        when: Option<When>,
+        duration: Option<Duration>,
+        term: Option<u64>,
+    ) {
         let Some(when) = when else {
             self.occurrences += 1;
             return;
         };
-        let is_same = |beat: &Occurrence| beat.term == term && when.is_within(SAME_OCCURRENCE_NANOS, &beat.when);
+        let is_same = |beat: &Occurrence| {
+            beat.term == term && when.is_within(SAME_OCCURRENCE_NANOS, &beat.when)
+        };
         if let Some(beat) = self.recent.back_mut().filter(|beat| is_same(beat)) {
             beat.longest = beat.longest.max(duration);
             return;
@@ -95,7 +104,12 @@ impl Pace {
         self.occurrences += 1;
         if self.recent.len() >= MAX_OCCURRENCES {
             // In a log that runs backwards the first lines are the newest.
-            if self.recent.back().and_then(|last| when.order_within(&last.when)).is_some_and(Ordering::is_lt) {
+            if self
+                .recent
+                .back()
+                .and_then(|last| when.order_within(&last.when))
+                .is_some_and(Ordering::is_lt)
+            {
                 return;
             }
             self.recent.pop_front();
@@ -109,7 +123,8 @@ mod tests {
     use super::*;
 
     fn at(second: u32, milli: u32) -> When {
-        When::read(&format!("2026-11-22T16:{:02}:{:02}.{milli:03}Z", second / 60, second % 60)).unwrap()
+        When::read(&format!("2026-11-22T16:{:02}:{:02}.{milli:03}Z", second / 60, second % 60))
+            .unwrap()
     }
 
     #[test]

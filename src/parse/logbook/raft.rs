@@ -1,4 +1,5 @@
-//! Raft state from one log: the leader of each term, and the end of the member's raft log at startup.
+//! Raft state from one log: the leader of each term, and the end of the member's raft log at
+//! startup.
 
 use std::{collections::BTreeMap, mem::swap};
 
@@ -9,12 +10,16 @@ use crate::{
     text::Untrusted,
 };
 
-/// Maximum number of terms kept per log; the newest are kept. A cluster that loses its leader every minute has 60 an hour.
+/// Maximum number of terms kept per log; the newest are kept. A cluster that loses its leader every
+/// minute has 60 an hour.
 const MAX_TERMS: usize = 64;
 
 /// Messages that name the leader of a term, with the capture that holds it.
-const NAMES_LEADER: &[(MessageId, &str)] =
-    &[(msg::RAFT_BECAME_LEADER, "member"), (msg::RAFT_LEADER_ELECTED, "leader"), (msg::RAFT_LEADER_CHANGED, "leader")];
+const NAMES_LEADER: &[(MessageId, &str)] = &[
+    (msg::RAFT_BECAME_LEADER, "member"),
+    (msg::RAFT_LEADER_ELECTED, "leader"),
+    (msg::RAFT_LEADER_CHANGED, "leader"),
+];
 
 /// The message that raft logs at startup, with the end of its log.
 const RAFT_START: MessageId = msg::RAFT_NEW;
@@ -69,13 +74,19 @@ impl Raft {
     /// Corrects the order for a newest-first log.
     pub(in crate::parse) fn reverse(&mut self) {
         self.starts = self.starts.take().map(|(first, last)| (last, first));
-        self.elections.values_mut().for_each(|election| swap(&mut election.mark, &mut election.last));
+        self.elections
+            .values_mut()
+            .for_each(|election| swap(&mut election.mark, &mut election.last));
     }
 
     /// Returns all stored lines.
     pub(in crate::parse) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
-        let starts = self.starts.iter_mut().flat_map(|(first, last)| [&mut first.mark, &mut last.mark]);
-        self.elections.values_mut().flat_map(|election| [&mut election.mark, &mut election.last]).chain(starts)
+        let starts =
+            self.starts.iter_mut().flat_map(|(first, last)| [&mut first.mark, &mut last.mark]);
+        self.elections
+            .values_mut()
+            .flat_map(|election| [&mut election.mark, &mut election.last])
+            .chain(starts)
     }
 
     /// Records a line.
@@ -88,12 +99,22 @@ impl Raft {
             let first = self.starts.take().map_or_else(|| end.clone(), |(first, _)| first);
             self.starts = Some((first, end));
         }
-        let named = NAMES_LEADER.iter().find(|(id, _)| *id == says.message().id).and_then(|(_, capture)| says.capture(capture));
-        let Some((leader, term)) = named.filter(|id| hex_id(id).is_some_and(|id| id != 0)).zip(number("term")) else { return };
+        let named = NAMES_LEADER
+            .iter()
+            .find(|(id, _)| *id == says.message().id)
+            .and_then(|(_, capture)| says.capture(capture));
+        let Some((leader, term)) =
+            named.filter(|id| hex_id(id).is_some_and(|id| id != 0)).zip(number("term"))
+        else {
+            return;
+        };
         let mark = moment.mark();
         match self.elections.get_mut(&term) {
             Some(election) => election.last = mark,
-            None => drop(self.elections.insert(term, Election { leader: leader.into(), last: mark.clone(), mark })),
+            None => drop(
+                self.elections
+                    .insert(term, Election { leader: leader.into(), last: mark.clone(), mark }),
+            ),
         }
         if self.elections.len() > MAX_TERMS {
             self.elections.pop_first();
@@ -132,7 +153,10 @@ mod tests {
         let book = logbook(&lines);
         let (_, log) = book.logs().next().unwrap();
         let terms: Vec<u64> = log.raft.elections().map(|(term, _)| term).collect();
-        assert_eq!((terms.len(), terms.first(), terms.last(), log.raft.forgotten), (64, Some(&37), Some(&100), 35));
+        assert_eq!(
+            (terms.len(), terms.first(), terms.last(), log.raft.forgotten),
+            (64, Some(&37), Some(&100), 35)
+        );
     }
 
     #[test]

@@ -50,13 +50,15 @@ pub struct Sighting {
     pub refused: u64,
     /// The alarm that the message is about.
     pub alarm: Option<Untrusted>,
-    /// The commit index that the last line asked for, and the last index that this member's own log holds.
+    /// The commit index that the last line asked for, and the last index that this member's own log
+    /// holds.
     pub reach: Option<(u64, u64)>,
     /// Like `reach`, for the first line.
     pub(super) first_reach: Option<(u64, u64)>,
     /// Pairs of mismatched IDs as `(want, got)`; the writer's own ID comes first.
     pub mismatched_ids: BTreeSet<(Untrusted, Untrusted)>,
-    /// The lines grouped by the reason for the connection failure; one message can have many reasons.
+    /// The lines grouped by the reason for the connection failure; one message can have many
+    /// reasons.
     pub reasons: BTreeMap<Reason, ReasonLines>,
     /// The raft message types in the lines; bounded.
     pub kinds: BTreeSet<Untrusted>,
@@ -89,13 +91,17 @@ pub struct ReasonLines {
 
 /// Minimum number of keys in a large response. Kubernetes asks for pages of 500.
 pub const MANY_KEYS: u64 = 1000;
-/// Minimum size of a large response: near the limit of a single request (1.5 MiB, `embed/config.go` of all 3.x).
+/// Minimum size of a large response: near the limit of a single request (1.5 MiB, `embed/config.go`
+/// of all 3.x).
 pub const MANY_BYTES: u64 = 1 << 20;
 
 impl Sighting {
-    /// Returns the last line whose error means that nothing listens at the address. Later lines may have other errors.
+    /// Returns the last line whose error means that nothing listens at the address. Later lines may
+    /// have other errors.
     pub fn last_refused(&self) -> &Mark {
-        let refusals = [Reason::Refused, Reason::PodAbsent].iter().filter_map(|reason| self.reasons.get(reason));
+        let refusals = [Reason::Refused, Reason::PodAbsent]
+            .iter()
+            .filter_map(|reason| self.reasons.get(reason));
         Mark::latest(refusals.map(|of| &of.last)).unwrap_or(&self.last)
     }
 
@@ -107,30 +113,49 @@ impl Sighting {
 
 /// Whether a reason is independent of the source port, which differs for each attempt.
 fn is_port_independent(reason: Reason) -> bool {
-    matches!(reason, Reason::Refused | Reason::DialTimeout | Reason::SilentTimeout | Reason::NoRoute | Reason::NameUnresolved)
+    matches!(
+        reason,
+        Reason::Refused
+            | Reason::DialTimeout
+            | Reason::SilentTimeout
+            | Reason::NoRoute
+            | Reason::NameUnresolved
+    )
 }
 
-/// Returns the length of the common prefix. Compares eight bytes at a time, because errors are long.
+/// Returns the length of the common prefix. Compares eight bytes at a time, because errors are
+/// long.
 fn common_prefix_len(a: &[u8], b: &[u8]) -> usize {
     let words = a.as_chunks().0.iter().zip(b.as_chunks().0);
-    let same = 8 * words.take_while(|(a, b)| u64::from_le_bytes(**a) == u64::from_le_bytes(**b)).count();
+    let same =
+        8 * words.take_while(|(a, b)| u64::from_le_bytes(**a) == u64::from_le_bytes(**b)).count();
     let (a, b) = (a.get(same..).unwrap_or_default(), b.get(same..).unwrap_or_default());
     same + a.iter().zip(b).take_while(|(a, b)| a == b).count()
 }
 
-/// Whether two texts differ only in numbers of more than four digits. Service ports, such as that of DNS, are shorter.
+/// Whether two texts differ only in numbers of more than four digits. Service ports, such as that
+/// of DNS, are shorter.
 fn differ_in_ports(a: &str, b: &str) -> bool {
     const SHORT: usize = 4;
     let (a, b) = (a.as_bytes(), b.as_bytes());
     let (mut at, mut to) = (0, 0);
     loop {
-        let same = common_prefix_len(a.get(at..).unwrap_or_default(), b.get(to..).unwrap_or_default());
+        let same =
+            common_prefix_len(a.get(at..).unwrap_or_default(), b.get(to..).unwrap_or_default());
         (at, to) = (at + same, to + same);
         if at == a.len() && to == b.len() {
             return true;
         }
-        let begin = a.get(..at).unwrap_or_default().iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
-        let end = |text: &[u8], at: usize| text.get(at..).into_iter().flatten().take_while(|byte| byte.is_ascii_digit()).count();
+        let begin = a
+            .get(..at)
+            .unwrap_or_default()
+            .iter()
+            .rev()
+            .take_while(|byte| byte.is_ascii_digit())
+            .count();
+        let end = |text: &[u8], at: usize| {
+            text.get(at..).into_iter().flatten().take_while(|byte| byte.is_ascii_digit()).count()
+        };
         let (rest_of_a, rest_of_b) = (end(a, at), end(b, to));
         if rest_of_a + rest_of_b == 0 || begin + rest_of_a.min(rest_of_b) <= SHORT {
             return false;
@@ -169,8 +194,14 @@ impl Sighting {
         }
     }
 
-    /// Adds a line and returns its reason. The caller sets the last line, overall and per reason, so that a run of lines needs only one update.
-    pub(super) fn add_line(&mut self, says: &impl MessageMatch, moment: &dyn CurrentLine, repeats: u64) -> Option<Reason> {
+    /// Adds a line and returns its reason. The caller sets the last line, overall and per reason,
+    /// so that a run of lines needs only one update.
+    pub(super) fn add_line(
+        &mut self,
+        says: &impl MessageMatch,
+        moment: &dyn CurrentLine,
+        repeats: u64,
+    ) -> Option<Reason> {
         let measures = says.measures();
         let named = measures.has_names.then(|| NamedValues::from_captures(says.captures()));
         self.add_values(&Amounts::parse(&measures), named.as_ref(), moment, repeats)
@@ -189,7 +220,10 @@ impl Sighting {
         if self.is_paced {
             self.pace.note(moment.when(), amounts.took, amounts.term);
         }
-        if let Some(took) = amounts.took.filter(|took| self.longest.as_ref().is_none_or(|(longest, _)| took > longest)) {
+        if let Some(took) = amounts
+            .took
+            .filter(|took| self.longest.as_ref().is_none_or(|(longest, _)| took > longest))
+        {
             self.longest = Some((took, moment.mark()));
         }
         self.add_size(amounts, moment);
@@ -199,7 +233,8 @@ impl Sighting {
     /// Returns all stored lines.
     pub(super) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let most = self.max_keys.iter_mut().chain(&mut self.max_bytes).map(|(_, mark)| mark);
-        let of_reasons = self.reasons.values_mut().flat_map(|seen| [&mut seen.first, &mut seen.last]);
+        let of_reasons =
+            self.reasons.values_mut().flat_map(|seen| [&mut seen.first, &mut seen.last]);
         let longest = self.longest.iter_mut().map(|(_, mark)| mark);
         [&mut self.first, &mut self.last].into_iter().chain(most).chain(of_reasons).chain(longest)
     }
@@ -207,20 +242,30 @@ impl Sighting {
     /// Sets the last line for `reason`, or the overall last line if `reason` is `None`.
     pub(super) fn set_last(&mut self, reason: Option<Reason>, mark: Mark) {
         match reason.map(|reason| self.reasons.get_mut(&reason)) {
-            Some(reasoned) => reasoned.into_iter().for_each(|reasoned| reasoned.last = mark.clone()),
+            Some(reasoned) => {
+                reasoned.into_iter().for_each(|reasoned| reasoned.last = mark.clone())
+            }
             None => self.last = mark,
         }
     }
 
-    /// Like [`Self::set_last`], for the end of a run. Keeps a later line that was parsed in full in the meantime.
+    /// Like [`Self::set_last`], for the end of a run. Keeps a later line that was parsed in full in
+    /// the meantime.
     pub(super) fn last_of_run(&mut self, reason: Option<Reason>, mark: Mark) {
-        let last = reason.map_or(Some(&mut self.last), |reason| self.reasons.get_mut(&reason).map(|reasoned| &mut reasoned.last));
+        let last = reason.map_or(Some(&mut self.last), |reason| {
+            self.reasons.get_mut(&reason).map(|reasoned| &mut reasoned.last)
+        });
         if let Some(last) = last.filter(|last| last.position() <= mark.position()) {
             *last = mark;
         }
     }
 
-    fn add_named(&mut self, named: &NamedValues<'_>, moment: &(impl CurrentLine + ?Sized), repeats: u64) -> Option<Reason> {
+    fn add_named(
+        &mut self,
+        named: &NamedValues<'_>,
+        moment: &(impl CurrentLine + ?Sized),
+        repeats: u64,
+    ) -> Option<Reason> {
         if let (Some(want), Some(got)) = (named.want, named.got)
             && self.mismatched_ids.len() < MAX_PEERS
         {
@@ -249,10 +294,9 @@ impl Sighting {
         // The error is usually the same as in the previous line.
         if self.error.as_ref().is_none_or(|last| *last != *error) {
             let before = self.error.replace(error.into());
-            if !before
-                .as_ref()
-                .is_some_and(|before| self.reason.is_some_and(is_port_independent) && differ_in_ports(before.raw(), error))
-            {
+            if !before.as_ref().is_some_and(|before| {
+                self.reason.is_some_and(is_port_independent) && differ_in_ports(before.raw(), error)
+            }) {
                 self.reason = reason_of(error);
             }
             self.first_error = self.first_error.take().or(before);
@@ -272,14 +316,22 @@ impl Sighting {
         Some(reason)
     }
 
-    fn add_size(&mut self, Amounts { keys, bytes, .. }: &Amounts, moment: &(impl CurrentLine + ?Sized)) {
+    fn add_size(
+        &mut self,
+        Amounts { keys, bytes, .. }: &Amounts,
+        moment: &(impl CurrentLine + ?Sized),
+    ) {
         let (keys, bytes) = (*keys, *bytes);
         if keys.is_none() && bytes.is_none() {
             return;
         }
-        self.large += u64::from(keys.is_some_and(|n| n >= MANY_KEYS) || bytes.is_some_and(|n| n >= MANY_BYTES));
+        self.large += u64::from(
+            keys.is_some_and(|n| n >= MANY_KEYS) || bytes.is_some_and(|n| n >= MANY_BYTES),
+        );
         for (most, seen) in [(&mut self.max_keys, keys), (&mut self.max_bytes, bytes)] {
-            if let Some(seen) = seen.filter(|seen| most.as_ref().is_none_or(|(most, _)| seen > most)) {
+            if let Some(seen) =
+                seen.filter(|seen| most.as_ref().is_none_or(|(most, _)| seen > most))
+            {
                 *most = Some((seen, moment.mark()));
             }
         }
@@ -289,9 +341,17 @@ impl Sighting {
 #[test]
 fn errors_that_differ_only_in_the_source_port_are_equal() {
     let error = |from: &str, dns: &str| {
-        format!("dial tcp: lookup db-2 on 10.0.0.2:{dns}: read udp 10.0.0.1:{from}->10.0.0.2:{dns}: i/o timeout")
+        format!(
+            "dial tcp: lookup db-2 on 10.0.0.2:{dns}: read udp 10.0.0.1:{from}->10.0.0.2:{dns}: i/o timeout"
+        )
     };
-    assert!(differ_in_ports(&error("45210", "53"), &error("45999", "53")) && differ_in_ports("a 12345", "a 12345"));
-    assert!(!differ_in_ports(&error("45210", "53"), &error("45210", "54")) && !differ_in_ports("12345a", "12345b"));
+    assert!(
+        differ_in_ports(&error("45210", "53"), &error("45999", "53"))
+            && differ_in_ports("a 12345", "a 12345")
+    );
+    assert!(
+        !differ_in_ports(&error("45210", "53"), &error("45210", "54"))
+            && !differ_in_ports("12345a", "12345b")
+    );
     assert!(!differ_in_ports("port 2379", "port 2380") && !differ_in_ports("a", "ab"));
 }

@@ -1,4 +1,5 @@
-//! Parses JSON metrics from monitoring agents: OpenTelemetry's collector, Datadog's agent and Metricbeat. Some of them rename etcd's metrics and omit most of them.
+//! Parses JSON metrics from monitoring agents: OpenTelemetry's collector, Datadog's agent and
+//! Metricbeat. Some of them rename etcd's metrics and omit most of them.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +11,10 @@ use super::{
     json::json_number,
 };
 
-/// The identifying keys of formats whose values are not used, because they are rounded, aggregated over members, or not attributed to a member.
-const UNREADABLE: &[&[&str]] = &[&["CloudWatchMetrics"], &["Datapoints", "Label"], &["key_", "lastvalue"]];
+/// The identifying keys of formats whose values are not used, because they are rounded, aggregated
+/// over members, or not attributed to a member.
+const UNREADABLE: &[&[&str]] =
+    &[&["CloudWatchMetrics"], &["Datapoints", "Label"], &["key_", "lastvalue"]];
 
 /// Agents' names for metrics, without the `etcd_` prefix, each with etcd's own name.
 const RENAMED: &[(&str, &str)] = &[
@@ -84,7 +87,10 @@ struct DataPoint {
 /// Returns the endpoint or host that OpenTelemetry's resource attributes identify.
 pub(super) fn resource(attributes: &[Attribute]) -> Option<String> {
     let named = |name: &str| attributes.iter().find(|attribute| attribute.key == name)?.text();
-    ["service.instance.id", "server.address", "host.name"].into_iter().find_map(named).map(str::to_owned)
+    ["service.instance.id", "server.address", "host.name"]
+        .into_iter()
+        .find_map(named)
+        .map(str::to_owned)
 }
 
 impl Telemetry {
@@ -95,8 +101,12 @@ impl Telemetry {
 
 impl DataPoint {
     fn samples(&self, name: &str) -> Vec<Sample> {
-        let at = self.time_unix_nano.as_ref().and_then(json_number).map(|nanos| (nanos / 1e6) as i64);
-        let labels = self.attributes.iter().filter_map(|attribute| Some((label_name(&attribute.key), attribute.text()?.into())));
+        let at =
+            self.time_unix_nano.as_ref().and_then(json_number).map(|nanos| (nanos / 1e6) as i64);
+        let labels = self
+            .attributes
+            .iter()
+            .filter_map(|attribute| Some((label_name(&attribute.key), attribute.text()?.into())));
         let labels: Labels = labels.collect();
         let mut samples = Vec::new();
         let mut push = |suffix: &str, value: Option<f64>, le: Option<String>| {
@@ -137,7 +147,10 @@ impl Datadog {
                 ("endpoint", url) => labels.push((label_name("instance"), authority(url).into())),
                 ("upper_bound", "none") => {}
                 ("upper_bound", bound) => {
-                    name = name.strip_suffix("_count").map(|name| format!("{name}_bucket")).unwrap_or(name);
+                    name = name
+                        .strip_suffix("_count")
+                        .map(|name| format!("{name}_bucket"))
+                        .unwrap_or(name);
                     labels.push((label_name("le"), bound.into()));
                 }
                 _ => labels.push((label_name(tag), value.into())),
@@ -170,7 +183,10 @@ pub(super) struct Beat {
 impl Beat {
     pub(super) fn samples(&self) -> Vec<Sample> {
         let address = self.service.get("address").and_then(Value::as_str);
-        let labels: Labels = address.map(|address| (label_name("instance"), authority(address).into())).into_iter().collect();
+        let labels: Labels = address
+            .map(|address| (label_name("instance"), authority(address).into()))
+            .into_iter()
+            .collect();
         let mut samples = Vec::new();
         for (name, value) in &self.etcd {
             branch(if name == "metrics" { "" } else { name }, value, &labels, &mut samples);
@@ -182,14 +198,19 @@ impl Beat {
 fn branch(path: &str, value: &Value, labels: &Labels, samples: &mut Vec<Sample>) {
     let sample = |name, labels, value| Sample { name, labels, value, at: None };
     let Some(parts) = value.as_object() else {
-        samples.extend(value.as_f64().map(|value| sample(etcd_metric_name(path), labels.clone(), value)));
+        samples.extend(
+            value.as_f64().map(|value| sample(etcd_metric_name(path), labels.clone(), value)),
+        );
         return;
     };
     let Some(buckets) = parts.get("bucket").and_then(Value::as_object) else {
-        let join = |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}_{name}") };
+        let join =
+            |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}_{name}") };
         return parts.iter().for_each(|(name, value)| branch(&join(name), value, labels, samples));
     };
-    let (name, unit) = path.strip_suffix("_ns").map_or((path.to_owned(), 1.0), |name| (format!("{name}_seconds"), 1e9));
+    let (name, unit) = path
+        .strip_suffix("_ns")
+        .map_or((path.to_owned(), 1.0), |name| (format!("{name}_seconds"), 1e9));
     for (bound, count) in buckets {
         let Some((bound, count)) = bound.parse::<f64>().ok().zip(count.as_f64()) else { continue };
         let le = if bound.is_infinite() { "+Inf".to_owned() } else { (bound / unit).to_string() };
@@ -198,13 +219,18 @@ fn branch(path: &str, value: &Value, labels: &Labels, samples: &mut Vec<Sample>)
         samples.push(sample(format!("etcd_{name}_bucket"), labels, count));
     }
     let total = |part: &str| parts.get(part).and_then(Value::as_f64);
-    samples.extend(total("count").map(|count| sample(format!("etcd_{name}_count"), labels.clone(), count)));
-    samples.extend(total("sum").map(|sum| sample(format!("etcd_{name}_sum"), labels.clone(), sum / unit)));
+    samples.extend(
+        total("count").map(|count| sample(format!("etcd_{name}_count"), labels.clone(), count)),
+    );
+    samples.extend(
+        total("sum").map(|sum| sample(format!("etcd_{name}_sum"), labels.clone(), sum / unit)),
+    );
 }
 
 /// Maps an agent's name for a metric, without the `etcd_` prefix, to etcd's own name.
 fn etcd_metric_name(written: &str) -> String {
-    let is_of_process = ["process_", "go_", "grpc_"].iter().any(|prefix| written.starts_with(prefix));
+    let is_of_process =
+        ["process_", "go_", "grpc_"].iter().any(|prefix| written.starts_with(prefix));
     match RENAMED.iter().find(|(name, _)| *name == written) {
         Some((_, own)) => (*own).to_owned(),
         None if is_of_process => written.to_owned(),

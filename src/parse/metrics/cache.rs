@@ -30,7 +30,8 @@ impl fmt::Debug for HistogramCache {
 }
 
 impl HistogramCache {
-    /// Returns the histogram of a metric with these labels, calling `make` only on the first lookup.
+    /// Returns the histogram of a metric with these labels, calling `make` only on the first
+    /// lookup.
     pub(super) fn get_or_insert_with(
         &self,
         metric: Metric,

@@ -1,4 +1,6 @@
-//! Parses metric tables. Grafana exports one column per series: `"Time","etcd_server_has_leader{instance=""10.0.0.1:2379""}"`. Grafana's explorer and InfluxDB export one row per value, with the metric name in a column.
+//! Parses metric tables. Grafana exports one column per series:
+//! `"Time","etcd_server_has_leader{instance=""10.0.0.1:2379""}"`. Grafana's explorer and InfluxDB
+//! export one row per value, with the metric name in a column.
 
 use jiff::Timestamp;
 use memchr::memmem;
@@ -22,7 +24,8 @@ pub(super) struct Columns {
     long: Option<LongLayout>,
     /// The header's line number and the reason, if the table's values are unusable.
     unread: Option<(u64, Unread)>,
-    /// The index of the value column, if each row has one value and names its series in another column.
+    /// The index of the value column, if each row has one value and names its series in another
+    /// column.
     value: Option<usize>,
     /// Whether the header mentions etcd or a term specific to it.
     header_mentions_etcd: bool,
@@ -30,7 +33,8 @@ pub(super) struct Columns {
 }
 
 /// Words in a panel's legend that indicate etcd.
-const ETCD_KEYWORDS: [&str; 7] = ["etcd", ":2379", "fsync", "leader", "raft", "proposal", "db size"];
+const ETCD_KEYWORDS: [&str; 7] =
+    ["etcd", ":2379", "fsync", "leader", "raft", "proposal", "db size"];
 
 /// The column names of Zabbix's "Latest data" table.
 const ZABBIX_COLUMNS: [&str; 2] = ["Last check", "Last value"];
@@ -49,7 +53,8 @@ struct LongLayout {
 impl LongLayout {
     fn read(heads: Vec<String>) -> Option<Self> {
         let at = |names: &[&str]| heads.iter().position(|head| names.contains(&head.as_str()));
-        let (name, value) = (at(&["__name__", "_measurement"])?, at(&["Value", "value", "_value"])?);
+        let (name, value) =
+            (at(&["__name__", "_measurement"])?, at(&["Value", "value", "_value"])?);
         let (field, time) = (at(&["_field"]), at(&["Time", "time", "_time"]));
         Some(Self { name, value, field, time, heads })
     }
@@ -57,9 +62,16 @@ impl LongLayout {
     /// Returns the labels of a row: all nonempty cells outside the structural columns.
     fn labels<'r>(&'r self, cells: &'r [String]) -> impl Iterator<Item = (&'r str, &'r str)> {
         let own = [Some(self.name), Some(self.value), self.field, self.time];
-        let all = self.heads.iter().zip(cells).enumerate().filter(move |(at, _)| !own.contains(&Some(*at)));
+        let all = self
+            .heads
+            .iter()
+            .zip(cells)
+            .enumerate()
+            .filter(move |(at, _)| !own.contains(&Some(*at)));
         let labels = all.map(|(_, (head, cell))| (head.as_str(), cell.as_str()));
-        labels.filter(|(head, cell)| !cell.is_empty() && !head.is_empty() && !INFLUX_METADATA_COLUMNS.contains(head))
+        labels.filter(|(head, cell)| {
+            !cell.is_empty() && !head.is_empty() && !INFLUX_METADATA_COLUMNS.contains(head)
+        })
     }
 }
 
@@ -85,8 +97,13 @@ impl Exposition {
         }
         if let Some((head, why)) = &columns.unread {
             // A log can have such a header too.
-            let has_value = |at: usize| cells.get(at).is_some_and(|cell| exposition::parse_number(cell).is_some());
-            if columns.rows == 0 && *why == Unread::Nameless && !columns.value.map_or_else(|| are_values(&cells), has_value) {
+            let has_value = |at: usize| {
+                cells.get(at).is_some_and(|cell| exposition::parse_number(cell).is_some())
+            };
+            if columns.rows == 0
+                && *why == Unread::Nameless
+                && !columns.value.map_or_else(|| are_values(&cells), has_value)
+            {
                 return false;
             }
             self.record_metric_lines(*head..=*head);
@@ -96,7 +113,8 @@ impl Exposition {
         }
         self.record_metric_lines(line.number()..=line.number());
         columns.rows += 1;
-        // A date without a time zone is not a timestamp; fall back to the row number, since rows are in time order.
+        // A date without a time zone is not a timestamp; fall back to the row number, since rows
+        // are in time order.
         let at = cells.first().and_then(|time| time.parse().ok()).unwrap_or(columns.rows);
         if let Some(long) = &columns.long {
             self.long_row(long, &cells, line);
@@ -105,7 +123,10 @@ impl Exposition {
             let Some((name, labels)) = series else { continue };
             match exposition::parse_number(cell) {
                 Some(value) => self.keep(name, labels.clone(), value, Some(at), || line.quote()),
-                None if !cell.is_empty() => self.unread = self.unread.take().or_else(|| Some((Unread::Formatted, line.quote()))),
+                None if !cell.is_empty() => {
+                    self.unread =
+                        self.unread.take().or_else(|| Some((Unread::Formatted, line.quote())))
+                }
                 None => {}
             }
         }
@@ -117,11 +138,18 @@ impl Exposition {
     fn long_row(&mut self, long: &LongLayout, cells: &[String], line: Line<'_>) {
         let cell = |at: usize| cells.get(at).map(String::as_str).unwrap_or_default();
         let time = long.time.map(cell).unwrap_or_default();
-        let time = time.parse::<Timestamp>().ok().map(Timestamp::as_millisecond).or_else(|| time.parse().ok());
+        let time = time
+            .parse::<Timestamp>()
+            .ok()
+            .map(Timestamp::as_millisecond)
+            .or_else(|| time.parse().ok());
         let name = cell(long.name);
-        let (field, value) = (long.field.map_or("value", cell), exposition::parse_number(cell(long.value)));
+        let (field, value) =
+            (long.field.map_or("value", cell), exposition::parse_number(cell(long.value)));
         match value {
-            Some(value) => drop(self.field(name, long.labels(cells), (field, value), time, || Some(line.quote()))),
+            Some(value) => drop(
+                self.field(name, long.labels(cells), (field, value), time, || Some(line.quote())),
+            ),
             None if name.starts_with("etcd_") => {
                 self.unread = self.unread.take().or_else(|| Some((Unread::Formatted, line.quote())))
             }
@@ -143,40 +171,68 @@ impl Columns {
             return None;
         };
         let heads = cells(text, delimiter);
-        Some(Self { series: vec![None; heads.len()], long: Some(LongLayout::read(heads)?), ..Self::new(delimiter) })
+        Some(Self {
+            series: vec![None; heads.len()],
+            long: Some(LongLayout::read(heads)?),
+            ..Self::new(delimiter)
+        })
     }
 
     fn new(delimiter: char) -> Self {
-        Self { delimiter, series: Vec::new(), long: None, unread: None, value: None, header_mentions_etcd: false, rows: 0 }
+        Self {
+            delimiter,
+            series: Vec::new(),
+            long: None,
+            unread: None,
+            value: None,
+            header_mentions_etcd: false,
+            rows: 0,
+        }
     }
 
-    /// Recognises a table that lacks etcd's metric names: a Grafana panel with legend names, or Zabbix data.
+    /// Recognises a table that lacks etcd's metric names: a Grafana panel with legend names, or
+    /// Zabbix data.
     fn unreadable(line: Line<'_>) -> Option<Self> {
         let text = line.text().trim();
-        // Grafana's export with series as rows, in the current format and in that of version 6 and earlier.
+        // Grafana's export with series as rows, in the current format and in that of version 6 and
+        // earlier.
         let is_short = text.len() <= "\"Series\",\"Time\",\"Value\"".len();
-        if let Some(delimiter) =
-            text.chars().find(|c| matches!(c, ',' | ';' | '\t')).filter(|_| is_short && text.contains("Value"))
+        if let Some(delimiter) = text
+            .chars()
+            .find(|c| matches!(c, ',' | ';' | '\t'))
+            .filter(|_| is_short && text.contains("Value"))
         {
             let heads = cells(text, delimiter);
-            if [["Time", "Metric", "Value"], ["Series", "Time", "Value"]].iter().any(|known| heads == known) {
-                let (series, unread) = (vec![None; heads.len()], Some((line.number(), Unread::Nameless)));
+            if [["Time", "Metric", "Value"], ["Series", "Time", "Value"]]
+                .iter()
+                .any(|known| heads == known)
+            {
+                let (series, unread) =
+                    (vec![None; heads.len()], Some((line.number(), Unread::Nameless)));
                 return Some(Self { series, unread, value: Some(2), ..Self::new(delimiter) });
             }
         }
         let (delimiter, why) = match delimiter_behind_time(text) {
             Some(delimiter) => (delimiter, Unread::Nameless),
-            None if ZABBIX_COLUMNS.iter().all(|head| text.contains(head)) => ('\t', Unread::Formatted),
+            None if ZABBIX_COLUMNS.iter().all(|head| text.contains(head)) => {
+                ('\t', Unread::Formatted)
+            }
             None => return None,
         };
         let series = vec![None; cells(text, delimiter).len()];
         let unread = Some((line.number(), why));
-        (series.len() > 1).then(|| Self { series, unread, header_mentions_etcd: mentions_etcd(text), ..Self::new(delimiter) })
+        (series.len() > 1).then(|| Self {
+            series,
+            unread,
+            header_mentions_etcd: mentions_etcd(text),
+            ..Self::new(delimiter)
+        })
     }
 
     fn wide(text: &str) -> Option<Self> {
         let delimiter = delimiter_behind_time(text)?;
-        let series: Vec<_> = cells(text, delimiter).iter().take(MAX_COLUMNS).map(|cell| series(cell)).collect();
+        let series: Vec<_> =
+            cells(text, delimiter).iter().take(MAX_COLUMNS).map(|cell| series(cell)).collect();
         series.iter().any(Option::is_some).then_some(Self { series, ..Self::new(delimiter) })
     }
 }
@@ -195,8 +251,10 @@ fn mentions_etcd(text: &str) -> bool {
 fn are_values(cells: &[String]) -> bool {
     let is_unit = |unit: &str| unit.len() <= 8 && !unit.contains(|c: char| c.is_ascii_digit());
     let is_value = |cell: &String| {
-        let end = cell.find(|c: char| !c.is_ascii_digit() && !"+-.e".contains(c)).unwrap_or(cell.len());
-        cell.split_at_checked(end).is_some_and(|(value, unit)| value.parse::<f64>().is_ok() && is_unit(unit.trim()))
+        let end =
+            cell.find(|c: char| !c.is_ascii_digit() && !"+-.e".contains(c)).unwrap_or(cell.len());
+        cell.split_at_checked(end)
+            .is_some_and(|(value, unit)| value.parse::<f64>().is_ok() && is_unit(unit.trim()))
     };
     let mut values = cells.iter().skip(1).filter(|cell| !cell.is_empty()).peekable();
     values.peek().is_some() && values.all(is_value)

@@ -1,6 +1,8 @@
-//! Parses the metrics in an etcd-diagnosis report. Each endpoint has several metric families, each a list of exposition lines as JSON strings.
+//! Parses the metrics in an etcd-diagnosis report. Each endpoint has several metric families, each
+//! a list of exposition lines as JSON strings.
 //!
-//! The report has one string per line, so it is parsed as a stream and each sample is quoted at its own line.
+//! The report has one string per line, so it is parsed as a stream and each sample is quoted at its
+//! own line.
 
 use super::Exposition;
 use crate::{bundle::Line, text::Untrusted};
@@ -36,7 +38,8 @@ impl ReportMetrics {
             self.is_open = false;
         } else if text.starts_with("\"epMetrics\": {") && self.found.len() < MAX_ENDPOINTS {
             self.is_open = self.endpoint.is_some();
-            self.found.extend(self.endpoint.take().map(|endpoint| (endpoint, Exposition::default())));
+            self.found
+                .extend(self.endpoint.take().map(|endpoint| (endpoint, Exposition::default())));
         } else if self.is_open
             && let Some((_, exposition)) = self.found.last_mut()
             && let Ok(sample) = serde_json::from_str::<String>(text.trim_end_matches(','))

@@ -1,6 +1,9 @@
 //! Parses one line of the Prometheus text format, intact or garbled by curl's progress meter.
 //!
-//! With `curl http://…/metrics | grep fsync`, two processes write to the terminal: grep writes its lines, and curl writes its meter to stderr, piece by piece. Pasted output therefore has meter fragments in front of the lines: `36# TYPE …`, `ketcd_wal_fsync…`. Losing a bucket only widens a bound, but misreading one causes a false finding, so ambiguous lines count as broken.
+//! With `curl http://…/metrics | grep fsync`, two processes write to the terminal: grep writes its
+//! lines, and curl writes its meter to stderr, piece by piece. Pasted output therefore has meter
+//! fragments in front of the lines: `36# TYPE …`, `ketcd_wal_fsync…`. Losing a bucket only widens a
+//! bound, but misreading one causes a false finding, so ambiguous lines count as broken.
 
 mod plain;
 
@@ -14,21 +17,46 @@ use crate::text::Untrusted;
 const PREFIXES: [&str; 7] = ["etcd_", "process_", "go_", "grpc_", "promhttp_", "http_", "os_fd"];
 
 /// Types a `# TYPE` line can name.
-const TYPES: [&str; 9] = ["counter", "gauge", "histogram", "summary", "untyped", "unknown", "info", "stateset", "gaugehistogram"];
+const TYPES: [&str; 9] = [
+    "counter",
+    "gauge",
+    "histogram",
+    "summary",
+    "untyped",
+    "unknown",
+    "info",
+    "stateset",
+    "gaugehistogram",
+];
 
 /// The maximum number of labels in one sample. gRPC's metrics have five.
 const MAX_LABELS: usize = 64;
 
-/// The labels with which databases and collectors identify a sample's source, most reliable first. etcd itself writes none of them.
-pub(in crate::parse) const INSTANCE_LABELS: [&str; 5] = ["instance", "pod", "node", "host", "hostname"];
+/// The labels with which databases and collectors identify a sample's source, most reliable first.
+/// etcd itself writes none of them.
+pub(in crate::parse) const INSTANCE_LABELS: [&str; 5] =
+    ["instance", "pod", "node", "host", "hostname"];
 
 /// Parsed labels. Names are plain identifiers; values can contain anything.
 pub(in crate::parse) type Labels = Vec<(Cow<'static, str>, Untrusted)>;
 
 /// Returns a label name, without allocating for the common ones.
 pub(in crate::parse) fn label_name(name: &str) -> Cow<'static, str> {
-    const NAMES: &[&str] = &["le", "quantile", "grpc_code", "grpc_method", "grpc_service", "grpc_type", "To", "From", "version"];
-    NAMES.iter().find(|known| **known == name).map_or_else(|| name.to_owned().into(), |known| (*known).into())
+    const NAMES: &[&str] = &[
+        "le",
+        "quantile",
+        "grpc_code",
+        "grpc_method",
+        "grpc_service",
+        "grpc_type",
+        "To",
+        "From",
+        "version",
+    ];
+    NAMES
+        .iter()
+        .find(|known| **known == name)
+        .map_or_else(|| name.to_owned().into(), |known| (*known).into())
 }
 
 /// The result of parsing one line.
@@ -36,7 +64,8 @@ pub(in crate::parse) fn label_name(name: &str) -> Cow<'static, str> {
 pub(in crate::parse) enum Parsed<'a> {
     /// A `# HELP` or `# TYPE` line.
     Comment { repaired: bool },
-    /// One sample. `at` is its timestamp in milliseconds since 1970, which databases write but etcd does not.
+    /// One sample. `at` is its timestamp in milliseconds since 1970, which databases write but etcd
+    /// does not.
     Sample { name: &'a str, labels: Labels, value: f64, at: Option<i64>, repaired: bool },
     /// A metric line that cannot be used.
     Broken,
@@ -64,9 +93,11 @@ pub(in crate::parse) fn read(text: &str, after_metric_line: bool) -> Parsed<'_> 
     Parsed::NotMetric
 }
 
-/// Parses a sample from `promtool tsdb dump`, which has the name among the labels: `{__name__="etcd_server_has_leader", instance="10.0.0.1:2379"} 1`.
+/// Parses a sample from `promtool tsdb dump`, which has the name among the labels:
+/// `{__name__="etcd_server_has_leader", instance="10.0.0.1:2379"} 1`.
 fn read_with_name_label(text: &str) -> Option<Parsed<'_>> {
-    let from_name = text.starts_with('{').then(|| text.split_once("__name__=\""))?.map(|(_, behind)| behind)?;
+    let from_name =
+        text.starts_with('{').then(|| text.split_once("__name__=\""))?.map(|(_, behind)| behind)?;
     let (name, _) = from_name.split_once('"').filter(|(name, _)| is_known(name))?;
     let mut sample = read_sample(name, text, true, false);
     if let Parsed::Sample { labels, .. } = &mut sample {
@@ -75,7 +106,8 @@ fn read_with_name_label(text: &str) -> Option<Parsed<'_>> {
     Some(sample)
 }
 
-/// Whether a line contains only curl's progress meter: one of its two header lines, or a row of numbers. A fragment too short to identify (`0`, `k`) does not count.
+/// Whether a line contains only curl's progress meter: one of its two header lines, or a row of
+/// numbers. A fragment too short to identify (`0`, `k`) does not count.
 pub fn is_progress_meter(text: &str) -> bool {
     let text = text.trim();
     if text.starts_with('%') {
@@ -84,10 +116,13 @@ pub fn is_progress_meter(text: &str) -> bool {
     if text.starts_with("Dload") {
         return text.contains("Upload") && text.contains("Speed");
     }
-    is_meter(text) && !contains_date(text) && (text.contains(":--") || text.contains("--:") || is_meter_start(text))
+    is_meter(text)
+        && !contains_date(text)
+        && (text.contains(":--") || text.contains("--:") || is_meter_start(text))
 }
 
-/// Whether a line is a meter row cut off before its time columns: `100 33358  100 33358`, where every second number is a percentage.
+/// Whether a line is a meter row cut off before its time columns: `100 33358  100 33358`, where
+/// every second number is a percentage.
 fn is_meter_start(text: &str) -> bool {
     let figures: Vec<&str> = text.split_whitespace().collect();
     let percent = |figure: &&str| figure.parse::<u8>().is_ok_and(|percent| percent <= 100);
@@ -95,29 +130,39 @@ fn is_meter_start(text: &str) -> bool {
 }
 
 fn is_meter_byte(byte: u8) -> bool {
-    matches!(byte, b'0'..=b'9' | b' ' | b'\t' | b'\r' | b'.' | b':' | b'-' | b'k' | b'M' | b'G' | b'T' | b'P')
+    matches!(
+        byte,
+        b'0'..=b'9' | b' ' | b'\t' | b'\r' | b'.' | b':' | b'-' | b'k' | b'M' | b'G' | b'T' | b'P'
+    )
 }
 
 fn is_meter(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(is_meter_byte)
 }
 
-/// Returns the JSON that follows a progress meter on the same line: `100    17  100    17 … --:--:--  4250{"health":"true"}`.
+/// Returns the JSON that follows a progress meter on the same line:
+/// `100    17  100    17 … --:--:--  4250{"health":"true"}`.
 pub fn json_behind_meter(text: &str) -> Option<&str> {
     let (before, json) = text.split_at_checked(text.find("{\"")?)?;
     let before = before.trim_matches(['\r', ' ']);
-    let is_row =
-        before.contains(":--") || before.split_whitespace().filter(|word| word.bytes().all(|b| b.is_ascii_digit())).count() >= 4;
+    let is_row = before.contains(":--")
+        || before
+            .split_whitespace()
+            .filter(|word| word.bytes().all(|b| b.is_ascii_digit()))
+            .count()
+            >= 4;
     let is_of_meter = before.split('\r').all(|row| row.trim().is_empty() || is_meter(row.trim()));
     (is_row && is_of_meter).then_some(json)
 }
 
-/// Splits possible meter output off the front. No known prefix starts with a character that the meter uses.
+/// Splits possible meter output off the front. No known prefix starts with a character that the
+/// meter uses.
 fn split_meter(text: &str) -> (&str, &str) {
     cut(text, text.bytes().position(|byte| !is_meter_byte(byte)).unwrap_or(text.len()))
 }
 
-/// Whether a text contains a date such as `2018-08-28`. A meter never does, so such a line is from a log.
+/// Whether a text contains a date such as `2018-08-28`. A meter never does, so such a line is from
+/// a log.
 fn contains_date(text: &str) -> bool {
     text.as_bytes().windows(3).any(|three| match three {
         [before, b'-', behind] => before.is_ascii_digit() && behind.is_ascii_digit(),
@@ -144,7 +189,10 @@ pub(in crate::parse) fn is_known(name: &str) -> bool {
 
 fn read_comment(comment: &str, repaired: bool) -> Parsed<'_> {
     let words = comment.trim_start();
-    let keyword = ["HELP ", "UNIT "].iter().find_map(|word| words.strip_prefix(word)).map(|rest| (rest, false));
+    let keyword = ["HELP ", "UNIT "]
+        .iter()
+        .find_map(|word| words.strip_prefix(word))
+        .map(|rest| (rest, false));
     let keyword = keyword.or_else(|| words.strip_prefix("TYPE ").map(|rest| (rest, true)));
     let Some((rest, is_type)) = keyword else { return Parsed::NotMetric };
     let (name, after) = split_name(rest.trim_start());
@@ -162,7 +210,12 @@ fn read_type(after: &str, repaired: bool) -> Parsed<'_> {
     }
 }
 
-fn read_sample<'a>(name: &'a str, after: &'a str, after_metric_line: bool, repaired: bool) -> Parsed<'a> {
+fn read_sample<'a>(
+    name: &'a str,
+    after: &'a str,
+    after_metric_line: bool,
+    repaired: bool,
+) -> Parsed<'a> {
     let labelled = after.starts_with('{');
     let (labels, rest) = match read_labels(after) {
         Ok(read) => read,
@@ -180,10 +233,12 @@ fn read_sample<'a>(name: &'a str, after: &'a str, after_metric_line: bool, repai
     }
 }
 
-/// Classifies text after a name. It is prose, unless it ends like a sample, in which case the name was garbled.
+/// Classifies text after a name. It is prose, unless it ends like a sample, in which case the name
+/// was garbled.
 fn prose_or_broken(rest: &str) -> Parsed<'static> {
     let ends_as_sample = rest.rfind("\"}").and_then(|at| rest.get(at + 2..)).is_some_and(|value| {
-        value.starts_with(char::is_whitespace) && number(value.trim_start()).is_some_and(|(_, behind)| behind.is_empty())
+        value.starts_with(char::is_whitespace)
+            && number(value.trim_start()).is_some_and(|(_, behind)| behind.is_empty())
     });
     if ends_as_sample && rest.contains("=\"") { Parsed::Broken } else { Parsed::NotMetric }
 }
@@ -196,7 +251,8 @@ fn is_valid_sample(name: &str, labels: &Labels, value: f64) -> bool {
     is_valid_value(name, value) && labels.iter().all(is_figure)
 }
 
-/// Whether a value is valid for the metric's name: counts are integers, and counts and sums are not negative.
+/// Whether a value is valid for the metric's name: counts are integers, and counts and sums are not
+/// negative.
 fn is_valid_value(name: &str, value: f64) -> bool {
     let is_count = name.ends_with("_bucket") || (name.ends_with("_count") && is_known(name));
     let is_sum = name.ends_with("_sum") && is_known(name);
@@ -296,8 +352,10 @@ fn read_value(rest: &str, labelled: bool) -> Value {
         return Value::Absent;
     }
     if field.len() == rest.len() {
-        // Without a space this is a sentence's `.` or YAML's `:`. It is meter output only if it follows labels and contains a digit or a dash.
-        let garbled = labelled && is_meter(field) && field.contains(|c: char| c.is_ascii_digit() || c == '-');
+        // Without a space this is a sentence's `.` or YAML's `:`. It is meter output only if it
+        // follows labels and contains a digit or a dash.
+        let garbled =
+            labelled && is_meter(field) && field.contains(|c: char| c.is_ascii_digit() || c == '-');
         return if garbled { Value::Garbled } else { Value::Words };
     }
     // `promtool query` writes `NAME{…} => 5 @[1781000000.123]`.
@@ -346,7 +404,8 @@ impl Trailer {
             return Self::Time(at);
         }
         if is_meter(words) && !contains_date(words) {
-            // `k`, `.` and `:` are parts of the meter's numbers, so if they touch the value, the meter has added digits to it.
+            // `k`, `.` and `:` are parts of the meter's numbers, so if they touch the value, the
+            // meter has added digits to it.
             let apart = gap || words.starts_with('-');
             return if apart && !can_end_value(words) { Self::Meter } else { Self::Garbled };
         }
@@ -357,11 +416,15 @@ impl Trailer {
     }
 }
 
-/// Parses a sample's timestamp into milliseconds since 1970. etcd never writes one. Prometheus federation writes milliseconds (13 digits starting with 1, from 2001 to 2033); OpenMetrics and `promtool` write seconds with decimals. The check is strict because the tail of a garbled sum can have 13 digits too.
+/// Parses a sample's timestamp into milliseconds since 1970. etcd never writes one. Prometheus
+/// federation writes milliseconds (13 digits starting with 1, from 2001 to 2033); OpenMetrics and
+/// `promtool` write seconds with decimals. The check is strict because the tail of a garbled sum
+/// can have 13 digits too.
 fn time_of(word: &str) -> Option<i64> {
     let word = word.strip_prefix("@[").and_then(|word| word.strip_suffix(']')).unwrap_or(word);
     let after_digits = word.starts_with('1').then(|| word.get(digits(word)..))??;
-    let is_seconds = after_digits.starts_with('.') && (word.len() - after_digits.len() == 10 || word.ends_with("e+09"));
+    let is_seconds = after_digits.starts_with('.')
+        && (word.len() - after_digits.len() == 10 || word.ends_with("e+09"));
     match after_digits {
         "" if word.len() == 13 => word.parse().ok(),
         _ if is_seconds => parse_number(word).map(|seconds| (seconds * 1e3).round() as i64),
@@ -369,20 +432,27 @@ fn time_of(word: &str) -> Option<i64> {
     }
 }
 
-/// Whether the last word may be the rest of a value that the meter split: `29 0 --:--1947`, `29 1947`. A lone `0` or `100` does not count, since the meter prints many of them.
+/// Whether the last word may be the rest of a value that the meter split: `29 0 --:--1947`,
+/// `29 1947`. A lone `0` or `100` does not count, since the meter prints many of them.
 fn can_end_value(words: &str) -> bool {
     let last = words.split_whitespace().next_back().unwrap_or_default();
     last.ends_with(|c: char| c.is_ascii_digit()) && !matches!(last, "0" | "100")
 }
 
-/// Splits a number off the front, accepting only the forms that Go writes: no leading zeros, and digits on both sides of the point. Rust would also parse `291947.` and `0291947`, which occur only in garbled lines.
+/// Splits a number off the front, accepting only the forms that Go writes: no leading zeros, and
+/// digits on both sides of the point. Rust would also parse `291947.` and `0291947`, which occur
+/// only in garbled lines.
 fn number(text: &str) -> Option<(f64, &str)> {
     if let Some(read) = small_count(text) {
         return Some(read);
     }
-    for (word, value) in
-        [("NaN", f64::NAN), ("nan", f64::NAN), ("Inf", f64::INFINITY), ("+Inf", f64::INFINITY), ("-Inf", -f64::INFINITY)]
-    {
+    for (word, value) in [
+        ("NaN", f64::NAN),
+        ("nan", f64::NAN),
+        ("Inf", f64::INFINITY),
+        ("+Inf", f64::INFINITY),
+        ("-Inf", -f64::INFINITY),
+    ] {
         if let Some(behind) = text.strip_prefix(word) {
             return Some((value, behind));
         }
@@ -402,7 +472,8 @@ fn number(text: &str) -> Option<(f64, &str)> {
     number.parse().ok().map(|value| (value, behind))
 }
 
-/// A fast path for most values: a text that is only an integer, small enough to be exact as a float.
+/// A fast path for most values: a text that is only an integer, small enough to be exact as a
+/// float.
 fn small_count(text: &str) -> Option<(f64, &str)> {
     const MAX_DIGITS: usize = 9;
     if text.is_empty() || text.len() > MAX_DIGITS || (text.len() > 1 && text.starts_with('0')) {
@@ -415,7 +486,8 @@ fn small_count(text: &str) -> Option<(f64, &str)> {
     Some((f64::from(count), ""))
 }
 
-/// Returns the length of a fraction or exponent including its marker, or 0 if no digits follow the marker.
+/// Returns the length of a fraction or exponent including its marker, or 0 if no digits follow the
+/// marker.
 fn part(rest: &str, mark: impl Fn(&str) -> Option<&str>) -> usize {
     match mark(rest) {
         Some(after) if digits(after) > 0 => rest.len() - after.len() + digits(after),

@@ -1,4 +1,5 @@
-//! Tests that the same three samples give the same values for the same member in every format that people and programs save them in.
+//! Tests that the same three samples give the same values for the same member in every format that
+//! people and programs save them in.
 
 use super::{Exposition, Metric, Unread};
 use crate::{
@@ -183,29 +184,55 @@ fn members_in_one_text_are_separated_and_scraper_labels_are_ignored() {
             "etcd_disk_wal_fsync_duration_seconds_bucket{{instance=\"{ip}:9979\",job=\"etcd\",pod=\"etcd-{ip}\",le=\"{le}\"}} {n}\n"
         )
     };
-    let text = [row("10.0.0.1", "0.008", 7), row("10.0.0.2", "0.008", 1), row("10.0.0.1", "+Inf", 9), row("10.0.0.2", "+Inf", 5)];
+    let text = [
+        row("10.0.0.1", "0.008", 7),
+        row("10.0.0.2", "0.008", 1),
+        row("10.0.0.1", "+Inf", 9),
+        row("10.0.0.2", "+Inf", 5),
+    ];
     let expected = |ip: &str, n, all| (format!("{ip}:9979"), all, Some((n, all)));
-    assert_eq!(fsync_summaries(&text.concat()), [expected("10.0.0.1", 7, 9), expected("10.0.0.2", 1, 5)]);
+    assert_eq!(
+        fsync_summaries(&text.concat()),
+        [expected("10.0.0.1", 7, 9), expected("10.0.0.2", 1, 5)]
+    );
 }
 
 #[test]
 fn recognised_but_unusable_formats_are_reported() {
-    let unread = |text: &str| passages(text).iter().find_map(|passage| passage.metrics.unread().map(|(why, _)| *why));
+    let unread = |text: &str| {
+        passages(text).iter().find_map(|passage| passage.metrics.unread().map(|(why, _)| *why))
+    };
     let computed = "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[{\"metric\":{\"instance\":\"a\"},\"value\":[1781000000,\"0.6\"]}]}}";
     assert_eq!(unread(computed), Some(Unread::Nameless));
-    assert_eq!(unread("\"Time\",\"etcd_server_has_leader\"\n2026-06-09 10:13:20,1.2 K\n"), Some(Unread::Formatted));
+    assert_eq!(
+        unread("\"Time\",\"etcd_server_has_leader\"\n2026-06-09 10:13:20,1.2 K\n"),
+        Some(Unread::Formatted)
+    );
     let others = "x etcd_server_has_leader -> 1\nx etcd_server_is_leader -> 1\nx etcd_server_slow_apply_total -> 4\n";
     assert_eq!(unread(others), Some(Unread::Unknown));
-    assert_eq!(unread(&format!("{others}etcd_server_has_leader 1\n")), None, "who sends metrics may speak of them");
+    assert_eq!(
+        unread(&format!("{others}etcd_server_has_leader 1\n")),
+        None,
+        "who sends metrics may speak of them"
+    );
     assert_eq!(unread("look at etcd_server_has_leader"), None);
     assert_eq!(unread("{\"events\":10000,\"pods\":300}"), None);
     let beat = "{\"etcd\":{\"server\":{\"has_leader\":1}},\"metricset\":{\"name\":\"metrics\"}}";
     assert_eq!(unread(beat), Some(Unread::Partial));
-    assert_eq!(unread("{\"Label\":\"etcd_server_has_leader\",\"Datapoints\":[{\"Average\":0.0}]}"), Some(Unread::Unknown));
-    assert_eq!(unread("\"Time\",\"10.0.0.1:2379 WAL fsync\"\n2026-06-09 10:13:20,501 ms\n"), Some(Unread::Nameless));
+    assert_eq!(
+        unread("{\"Label\":\"etcd_server_has_leader\",\"Datapoints\":[{\"Average\":0.0}]}"),
+        Some(Unread::Unknown)
+    );
+    assert_eq!(
+        unread("\"Time\",\"10.0.0.1:2379 WAL fsync\"\n2026-06-09 10:13:20,501 ms\n"),
+        Some(Unread::Nameless)
+    );
     assert_eq!(unread("Time,Message\n2026-06-09 10:13:20,etcd has no leader\n"), None, "a log");
     assert_eq!(unread("Time,Load\n2026-06-09 10:13:20,0.5\n"), None, "of others");
-    assert_eq!(unread("Host\tName\tLast check\tLast value\na\tEtcd: DB size\t26s\t0.30 MB\n"), Some(Unread::Formatted));
+    assert_eq!(
+        unread("Host\tName\tLast check\tLast value\na\tEtcd: DB size\t26s\t0.30 MB\n"),
+        Some(Unread::Formatted)
+    );
 }
 
 #[test]
@@ -215,9 +242,15 @@ fn metric_lines_are_distinguished_from_prose() {
         (1..).zip(text.lines()).for_each(|(number, line)| reader.line(source.line(number, line)));
         reader.finish().measured
     };
-    let influx = "grpc_server_handled_total,grpc_code=Unauthenticated counter=0 1781000000000000000\n";
-    assert_eq!(measured(&format!("we are stuck\n{influx}{influx}since today\n{influx}")), [2..=3, 5..=5]);
-    let answer = |words: &str| format!("{{\n\"stdout\": \"etcd_server_has_leader 0\",\n\"stderr\": \"{words}\"\n}}\n");
+    let influx =
+        "grpc_server_handled_total,grpc_code=Unauthenticated counter=0 1781000000000000000\n";
+    assert_eq!(
+        measured(&format!("we are stuck\n{influx}{influx}since today\n{influx}")),
+        [2..=3, 5..=5]
+    );
+    let answer = |words: &str| {
+        format!("{{\n\"stdout\": \"etcd_server_has_leader 0\",\n\"stderr\": \"{words}\"\n}}\n")
+    };
     assert_eq!(measured(&answer("")), [1..=4]);
     assert_eq!(measured(&answer("Error: etcdserver: no leader")), []);
 }
@@ -226,9 +259,14 @@ fn metric_lines_are_distinguished_from_prose() {
 fn unrelated_json_has_no_metrics() {
     let mut metrics = Exposition::default();
     let source = Source::new("x");
-    for text in
-        ["{\"a\":\"see etcd_server_has_leader\"}", "{\"metric\":1,\"b\":\"etcd_\"}", "{\"a\":[1,2]}", "[]", "{\"etcd_", "text"]
-    {
+    for text in [
+        "{\"a\":\"see etcd_server_has_leader\"}",
+        "{\"metric\":1,\"b\":\"etcd_\"}",
+        "{\"a\":[1,2]}",
+        "[]",
+        "{\"etcd_",
+        "text",
+    ] {
         assert!(!metrics.json_line(source.line(1, text)), "{text}");
     }
     assert!(metrics.take_stored().is_empty() && metrics.is_empty());

@@ -1,6 +1,8 @@
 //! Prometheus histograms and summaries, which may have missing lines.
 //!
-//! Buckets are cumulative, so each is meaningful without its neighbours. Nothing is interpolated: there is no evidence between two bounds, and the linear interpolation of `histogram_quantile` is a guess that looks like a measurement.
+//! Buckets are cumulative, so each is meaningful without its neighbours. Nothing is interpolated:
+//! there is no evidence between two bounds, and the linear interpolation of `histogram_quantile` is
+//! a guess that looks like a measurement.
 
 use crate::bundle::Citation;
 
@@ -10,7 +12,8 @@ const MAX_BUCKETS: usize = 256;
 /// The number of observations at or below a bound.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Bucket {
-    /// The upper bound, inclusive; in the unit of the metric. Never infinite: that bucket is the total.
+    /// The upper bound, inclusive; in the unit of the metric. Never infinite: that bucket is the
+    /// total.
     pub le: f64,
     /// Observations up to the bound, those of all lower buckets included.
     pub count: u64,
@@ -42,7 +45,8 @@ pub struct Histogram {
 pub enum Difference {
     /// The observations made in between.
     Histogram(Histogram),
-    /// A count decreased: the process restarted in between, or the samples come from different processes.
+    /// A count decreased: the process restarted in between, or the samples come from different
+    /// processes.
     Reset,
     /// The samples share no bound.
     Incomparable,
@@ -60,23 +64,39 @@ pub(in crate::parse) struct Parts {
 }
 
 impl Histogram {
-    /// Builds a histogram, dropping lines that contradict the others. If the total was cut off or filtered out, the highest bucket replaces it; nothing is known about observations beyond that bucket.
+    /// Builds a histogram, dropping lines that contradict the others. If the total was cut off or
+    /// filtered out, the highest bucket replaces it; nothing is known about observations beyond
+    /// that bucket.
     ///
-    /// etcd up to 3.3 (client_golang before 0.9) does not lock a histogram while it is read: under load its top buckets can be a few
-    /// observations ahead of the total. Such buckets count as broken too.
+    /// etcd up to 3.3 (client_golang before 0.9) does not lock a histogram while it is read: under
+    /// load its top buckets can be a few observations ahead of the total. Such buckets count as
+    /// broken too.
     pub(in crate::parse) fn build(parts: Parts, citation: Citation) -> Option<Self> {
-        let infinite = parts.buckets.iter().rfind(|(le, _)| *le == f64::INFINITY).map(|(_, count)| *count);
-        let mut buckets: Vec<Bucket> =
-            parts.buckets.iter().filter(|(le, _)| le.is_finite()).map(|&(le, count)| Bucket { le, count }).collect();
+        let infinite =
+            parts.buckets.iter().rfind(|(le, _)| *le == f64::INFINITY).map(|(_, count)| *count);
+        let mut buckets: Vec<Bucket> = parts
+            .buckets
+            .iter()
+            .filter(|(le, _)| le.is_finite())
+            .map(|&(le, count)| Bucket { le, count })
+            .collect();
         buckets.sort_by(|a, b| a.le.total_cmp(&b.le));
         let all = buckets.len();
         buckets.dedup_by(|a, b| a.le == b.le);
         buckets.truncate(MAX_BUCKETS);
         let is_cut = parts.count.or(infinite).is_none();
-        let infinite = infinite.or_else(|| buckets.iter().map(|bucket| bucket.count).max().filter(|_| is_cut));
+        let infinite =
+            infinite.or_else(|| buckets.iter().map(|bucket| bucket.count).max().filter(|_| is_cut));
         let (count, kept, misfit) = reconcile_total(&buckets, parts.count, infinite)?;
         let broken = u64::from(misfit) + (all - kept.len()) as u64;
-        Some(Self { buckets: kept, count, sum: parts.sum.filter(|sum| !sum.is_nan()), broken, is_truncated: is_cut, citation })
+        Some(Self {
+            buckets: kept,
+            count,
+            sum: parts.sum.filter(|sum| !sum.is_nan()),
+            broken,
+            is_truncated: is_cut,
+            citation,
+        })
     }
 
     /// How many observations were made.
@@ -94,7 +114,8 @@ impl Histogram {
         self.sum.filter(|_| self.count > 0 && !self.is_truncated).map(|sum| sum / self.count as f64)
     }
 
-    /// Whether the total is missing. If so, counts, shares over a bound and lower bounds of quantiles are minimum values.
+    /// Whether the total is missing. If so, counts, shares over a bound and lower bounds of
+    /// quantiles are minimum values.
     pub fn is_truncated(&self) -> bool {
         self.is_truncated
     }
@@ -114,31 +135,40 @@ impl Histogram {
         &self.citation
     }
 
-    /// Returns the number of observations at or below a bound, and the total. Returns `None` if the histogram has no such bound.
+    /// Returns the number of observations at or below a bound, and the total. Returns `None` if the
+    /// histogram has no such bound.
     pub fn within(&self, le: f64) -> Option<(u64, u64)> {
         self.buckets.iter().find(|bucket| bucket.le == le).map(|bucket| (bucket.count, self.count))
     }
 
-    /// The share of observations above a bound, 0 to 1. Only for a bound that the histogram has, and if there were observations.
+    /// The share of observations above a bound, 0 to 1. Only for a bound that the histogram has,
+    /// and if there were observations.
     pub fn share_over(&self, bound: f64) -> Option<f64> {
         let (within, total) = self.within(bound)?;
         (total > 0).then(|| (total - within) as f64 / total as f64)
     }
 
-    /// Returns the bucket that contains a quantile (0 to 1), using the same rank as `histogram_quantile`. Missing buckets widen the result. Returns `None` without observations.
+    /// Returns the bucket that contains a quantile (0 to 1), using the same rank as
+    /// `histogram_quantile`. Missing buckets widen the result. Returns `None` without observations.
     pub fn quantile_bounds(&self, quantile: f64) -> Option<Bounds> {
         if self.count == 0 || !(0.0..=1.0).contains(&quantile) {
             return None;
         }
         let rank = (quantile * self.count as f64).max(f64::MIN_POSITIVE);
         let reaches = |bucket: &&Bucket| bucket.count as f64 >= rank;
-        let le = self.buckets.iter().find(reaches).filter(|_| !self.is_truncated).map_or(f64::INFINITY, |bucket| bucket.le);
-        let gt = self.buckets.iter().rfind(|bucket| !reaches(bucket)).map_or(0.0, |bucket| bucket.le);
+        let le = self
+            .buckets
+            .iter()
+            .find(reaches)
+            .filter(|_| !self.is_truncated)
+            .map_or(f64::INFINITY, |bucket| bucket.le);
+        let gt =
+            self.buckets.iter().rfind(|bucket| !reaches(bucket)).map_or(0.0, |bucket| bucket.le);
         Some(Bounds { gt, le })
     }
 
-    /// The observations made after an earlier sample of the same process. Bounds that only one of the two has are left out.
-    /// The result cites this sample, not the earlier one.
+    /// The observations made after an earlier sample of the same process. Bounds that only one of
+    /// the two has are left out. The result cites this sample, not the earlier one.
     pub fn since(&self, earlier: &Self) -> Difference {
         let is_less = self.count < earlier.count && !self.is_truncated && !earlier.is_truncated;
         if is_less || self.sum.zip(earlier.sum).is_some_and(|(now, then)| now < then) {
@@ -154,14 +184,22 @@ impl Histogram {
             return Difference::Incomparable;
         }
         let sum = self.sum.zip(earlier.sum).map(|(now, then)| now - then);
-        let count = (!self.is_truncated && !earlier.is_truncated).then(|| self.count - earlier.count);
+        let count =
+            (!self.is_truncated && !earlier.is_truncated).then(|| self.count - earlier.count);
         let parts = Parts { buckets, count, sum };
-        Self::build(parts, self.citation.clone()).map_or(Difference::Incomparable, Difference::Histogram)
+        Self::build(parts, self.citation.clone())
+            .map_or(Difference::Incomparable, Difference::Histogram)
     }
 }
 
-/// Chooses the total from `_count` and `+Inf`, which are equal unless one is garbled. Returns the total, the buckets that fit it, and whether the two differed. A total that most buckets exceed is rejected as garbled.
-fn reconcile_total(buckets: &[Bucket], count: Option<u64>, infinite: Option<u64>) -> Option<(u64, Vec<Bucket>, bool)> {
+/// Chooses the total from `_count` and `+Inf`, which are equal unless one is garbled. Returns the
+/// total, the buckets that fit it, and whether the two differed. A total that most buckets exceed
+/// is rejected as garbled.
+fn reconcile_total(
+    buckets: &[Bucket],
+    count: Option<u64>,
+    infinite: Option<u64>,
+) -> Option<(u64, Vec<Bucket>, bool)> {
     let total = count.or(infinite)?;
     let kept = rising(buckets, total);
     let other = infinite.unwrap_or(total);
@@ -178,9 +216,11 @@ fn plausible(buckets: &[Bucket], kept: Vec<Bucket>) -> Option<Vec<Bucket>> {
     (kept.len() * 2 >= buckets.len()).then_some(kept)
 }
 
-/// Returns the longest subsequence of buckets whose counts never decrease or exceed the total. This drops a garbled count and keeps its neighbours.
+/// Returns the longest subsequence of buckets whose counts never decrease or exceed the total. This
+/// drops a garbled count and keeps its neighbours.
 fn rising(buckets: &[Bucket], total: u64) -> Vec<Bucket> {
-    // For each bucket: the length of the longest chain that ends in it, and its predecessor in that chain.
+    // For each bucket: the length of the longest chain that ends in it, and its predecessor in that
+    // chain.
     let mut chains: Vec<(usize, Option<usize>)> = Vec::with_capacity(buckets.len());
     for bucket in buckets {
         let before = chains
@@ -196,8 +236,12 @@ fn rising(buckets: &[Bucket], total: u64) -> Vec<Bucket> {
         });
     }
     let mut kept = Vec::new();
-    let mut next =
-        chains.iter().enumerate().filter(|(_, (length, _))| *length > 0).max_by_key(|(_, (length, _))| *length).map(|(at, _)| at);
+    let mut next = chains
+        .iter()
+        .enumerate()
+        .filter(|(_, (length, _))| *length > 0)
+        .max_by_key(|(_, (length, _))| *length)
+        .map(|(at, _)| at);
     while let Some(at) = next {
         kept.extend(buckets.get(at));
         next = chains.get(at).and_then(|(_, before)| *before);
@@ -222,7 +266,8 @@ mod tests {
 
     #[test]
     fn buckets_are_sorted_by_bound() {
-        let histogram = build(&[(f64::INFINITY, 9), (0.004, 9), (0.001, 3), (0.002, 5)], Some(9)).unwrap();
+        let histogram =
+            build(&[(f64::INFINITY, 9), (0.004, 9), (0.001, 3), (0.002, 5)], Some(9)).unwrap();
         assert_eq!(les(&histogram), [0.001, 0.002, 0.004]);
         assert_eq!((histogram.count(), histogram.sum(), histogram.broken()), (9, Some(1.5), 0));
         assert_eq!(histogram.mean(), Some(1.5 / 9.0));
@@ -230,22 +275,27 @@ mod tests {
 
     #[test]
     fn a_count_with_missing_digits_is_dropped_and_its_neighbours_are_kept() {
-        let histogram = build(&[(0.001, 291808), (0.002, 291899), (0.004, 29), (0.008, 292001)], Some(292136)).unwrap();
+        let histogram =
+            build(&[(0.001, 291808), (0.002, 291899), (0.004, 29), (0.008, 292001)], Some(292136))
+                .unwrap();
         assert_eq!(les(&histogram), [0.001, 0.002, 0.008]);
         assert_eq!((histogram.broken(), histogram.within(0.004)), (1, None));
     }
 
     #[test]
     fn a_count_with_extra_digits_is_dropped() {
-        let histogram = build(&[(0.001, 5), (0.002, 60), (0.004, 7), (0.008, 1000)], Some(100)).unwrap();
+        let histogram =
+            build(&[(0.001, 5), (0.002, 60), (0.004, 7), (0.008, 1000)], Some(100)).unwrap();
         assert_eq!((les(&histogram), histogram.broken()), (vec![0.001, 0.004], 2));
     }
 
     #[test]
     fn the_total_is_whichever_of_count_and_infinity_fits_the_buckets() {
-        let truncated_infinity = build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 8)], Some(10)).unwrap();
+        let truncated_infinity =
+            build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 8)], Some(10)).unwrap();
         assert_eq!((truncated_infinity.count(), truncated_infinity.broken()), (10, 1));
-        let truncated_count = build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 10)], Some(1)).unwrap();
+        let truncated_count =
+            build(&[(0.001, 5), (0.002, 7), (f64::INFINITY, 10)], Some(1)).unwrap();
         assert_eq!((truncated_count.count(), truncated_count.broken()), (10, 1));
         let only_infinity = build(&[(0.001, 5), (f64::INFINITY, 10)], None).unwrap();
         assert_eq!((only_infinity.count(), only_infinity.broken()), (10, 0));
@@ -260,7 +310,10 @@ mod tests {
         assert_eq!(cut.share_over(0.256), Some(0.4));
         let later = build(&[(0.008, 60), (0.256, 70), (1.024, 190)], None).unwrap();
         let Difference::Histogram(between) = later.since(&cut) else { panic!("not comparable") };
-        assert_eq!((between.count(), between.is_truncated(), between.share_over(0.256)), (90, true, Some(80.0 / 90.0)));
+        assert_eq!(
+            (between.count(), between.is_truncated(), between.share_over(0.256)),
+            (90, true, Some(80.0 / 90.0))
+        );
         assert_eq!(build(&[], None), None);
     }
 
@@ -287,15 +340,23 @@ mod tests {
         assert_eq!(histogram.within(0.008), None);
         assert_eq!(histogram.share_over(0.008), None);
         assert_eq!(histogram.share_over(0.001), Some(0.5));
-        assert_eq!(build(&[], Some(3)).unwrap().quantile_bounds(0.5), Some(Bounds { gt: 0.0, le: f64::INFINITY }));
+        assert_eq!(
+            build(&[], Some(3)).unwrap().quantile_bounds(0.5),
+            Some(Bounds { gt: 0.0, le: f64::INFINITY })
+        );
     }
 
     #[test]
     fn the_difference_of_two_samples_is_what_came_in_between() {
         let earlier = build(&[(0.001, 50), (0.002, 60), (0.004, 70)], Some(100)).unwrap();
         let later = build(&[(0.001, 50), (0.004, 75), (0.008, 130)], Some(140)).unwrap();
-        let Difference::Histogram(between) = later.since(&earlier) else { panic!("not comparable") };
-        assert_eq!(between.buckets(), [Bucket { le: 0.001, count: 0 }, Bucket { le: 0.004, count: 5 }]);
+        let Difference::Histogram(between) = later.since(&earlier) else {
+            panic!("not comparable")
+        };
+        assert_eq!(
+            between.buckets(),
+            [Bucket { le: 0.001, count: 0 }, Bucket { le: 0.004, count: 5 }]
+        );
         assert_eq!((between.count(), between.sum()), (40, Some(0.0)));
         assert_eq!(between.quantile_bounds(0.99), Some(Bounds { gt: 0.004, le: f64::INFINITY }));
     }
@@ -310,7 +371,8 @@ mod tests {
     #[test]
     fn a_truncated_later_sample_with_a_lower_total_does_not_underflow() {
         let earlier = build(&[(0.001, 50), (0.002, 90)], Some(100)).unwrap();
-        let Difference::Histogram(between) = build(&[(0.001, 60)], None).unwrap().since(&earlier) else {
+        let Difference::Histogram(between) = build(&[(0.001, 60)], None).unwrap().since(&earlier)
+        else {
             panic!("not comparable")
         };
         assert_eq!(between.buckets(), [Bucket { le: 0.001, count: 10 }]);
@@ -319,13 +381,19 @@ mod tests {
     #[test]
     fn samples_without_a_common_bound_are_incomparable() {
         let earlier = build(&[(0.001, 50)], Some(100)).unwrap();
-        assert_eq!(build(&[(0.0005, 60)], Some(200)).unwrap().since(&earlier), Difference::Incomparable);
+        assert_eq!(
+            build(&[(0.0005, 60)], Some(200)).unwrap().since(&earlier),
+            Difference::Incomparable
+        );
     }
 
     #[test]
     fn thousands_of_buckets_are_cut_to_a_bound() {
         let buckets: Vec<_> = (0..10_000).map(|n| (f64::from(n), 1)).collect();
         let histogram = build(&buckets, Some(1)).unwrap();
-        assert_eq!((histogram.buckets().len(), histogram.broken()), (MAX_BUCKETS, 10_000 - MAX_BUCKETS as u64));
+        assert_eq!(
+            (histogram.buckets().len(), histogram.broken()),
+            (MAX_BUCKETS, 10_000 - MAX_BUCKETS as u64)
+        );
     }
 }

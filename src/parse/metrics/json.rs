@@ -1,4 +1,5 @@
-//! Parses metrics in JSON: Prometheus API responses, VictoriaMetrics and Grafana exports, `prom2json` output, and an exposition inside a string.
+//! Parses metrics in JSON: Prometheus API responses, VictoriaMetrics and Grafana exports,
+//! `prom2json` output, and an exposition inside a string.
 
 use std::collections::BTreeMap;
 
@@ -33,14 +34,23 @@ pub enum Unread {
 }
 
 /// Any JSON with metrics contains at least one of these strings.
-const MARKS: [&str; 7] = ["etcd_", "\"resultType\"", "\"__name__\"", "\"fields\"", "\"etcd.", "\"metricset\"", "\"lastvalue\""];
+const MARKS: [&str; 7] = [
+    "etcd_",
+    "\"resultType\"",
+    "\"__name__\"",
+    "\"fields\"",
+    "\"etcd.",
+    "\"metricset\"",
+    "\"lastvalue\"",
+];
 
 /// The maximum JSON nesting depth that is searched. Grafana's values are six levels deep.
 const MAX_DEPTH: usize = 12;
 
 type Object<'a> = BTreeMap<String, &'a RawValue>;
 
-/// A series with one or more values from the Prometheus API, or from a VictoriaMetrics export, which lists the timestamps separately.
+/// A series with one or more values from the Prometheus API, or from a VictoriaMetrics export,
+/// which lists the timestamps separately.
 #[derive(Deserialize)]
 struct Series {
     metric: BTreeMap<String, String>,
@@ -116,7 +126,8 @@ impl Exposition {
         text.starts_with(['{', '[']) && self.json(text, &Place::Line(line.with_text(text)))
     }
 
-    /// Extracts metrics from a JSON text, or from the complete parts of a truncated one. Returns true if the format was recognised, even if its values are unusable.
+    /// Extracts metrics from a JSON text, or from the complete parts of a truncated one. Returns
+    /// true if the format was recognised, even if its values are unusable.
     pub(in crate::parse) fn json(&mut self, text: &str, place: &Place<'_>) -> bool {
         let has = |words: &str| memmem::find(text.as_bytes(), words.as_bytes()).is_some();
         if has_only_inactive_alerts(text) {
@@ -127,11 +138,15 @@ impl Exposition {
         if !MARKS.iter().any(|words| has(words)) {
             return has("\"events\"") && counts_objects(text);
         }
-        let mut walk = Walk { metrics: self, place, instance: None, is_known: false, has_prose: false };
+        let mut walk =
+            Walk { metrics: self, place, instance: None, is_known: false, has_prose: false };
         if serde_json::from_str::<&RawValue>(text.trim()).is_ok() {
             walk.value(text.trim(), 0);
         } else {
-            elements(text).into_iter().filter_map(|span| text.get(span)).for_each(|part| walk.value(part, 1));
+            elements(text)
+                .into_iter()
+                .filter_map(|span| text.get(span))
+                .for_each(|part| walk.value(part, 1));
         }
         let (is_known, is_mixed) = (walk.is_known, walk.has_prose);
         if !is_known {
@@ -144,9 +159,11 @@ impl Exposition {
     }
 }
 
-/// Whether a text is must-gather's `object_count.json`, the number of Kubernetes objects of each kind in etcd. It is recognised but contains no metrics.
+/// Whether a text is must-gather's `object_count.json`, the number of Kubernetes objects of each
+/// kind in etcd. It is recognised but contains no metrics.
 fn counts_objects(text: &str) -> bool {
-    serde_json::from_str::<BTreeMap<String, u64>>(text).is_ok_and(|counts| counts.contains_key("pods"))
+    serde_json::from_str::<BTreeMap<String, u64>>(text)
+        .is_ok_and(|counts| counts.contains_key("pods"))
 }
 
 struct Walk<'w> {
@@ -202,8 +219,14 @@ impl Walk<'_> {
         if self.agents(raw, has) {
             return;
         }
-        let of_resource = || agents::resource(&serde_json::from_str::<Resource>(object.get("resource")?.get()).ok()?.attributes);
-        let labelled = INSTANCE_LABELS.iter().find_map(|name| serde_json::from_str::<String>(object.get(*name)?.get()).ok());
+        let of_resource = || {
+            agents::resource(
+                &serde_json::from_str::<Resource>(object.get("resource")?.get()).ok()?.attributes,
+            )
+        };
+        let labelled = INSTANCE_LABELS
+            .iter()
+            .find_map(|name| serde_json::from_str::<String>(object.get(*name)?.get()).ok());
         let before = self.instance.clone();
         self.instance = labelled.or_else(of_resource).or(self.instance.take());
         object.values().for_each(|value| self.value(value.get(), depth + 1));
@@ -243,7 +266,11 @@ impl Walk<'_> {
     fn samples(&mut self, raw: &str, samples: Vec<agents::Sample>) {
         for agents::Sample { name, mut labels, value, at } in samples {
             let Some(quote) = self.place.quote_part(raw, raw) else { continue };
-            if let Some(subject) = self.instance.as_deref().filter(|_| super::stored::instance_label(&labels).is_none()) {
+            if let Some(subject) = self
+                .instance
+                .as_deref()
+                .filter(|_| super::stored::instance_label(&labels).is_none())
+            {
                 labels.push((label_name("instance"), subject.into()));
             }
             labels.sort();
@@ -254,17 +281,27 @@ impl Walk<'_> {
     fn series(&mut self, raw: &str, series: Series) {
         let Some(name) = series.metric.get("__name__").cloned() else {
             self.is_known = true;
-            self.metrics.unread =
-                self.metrics.unread.take().or_else(|| Some((Unread::Nameless, self.place.quote_part(raw, raw)?)));
+            self.metrics.unread = self
+                .metrics
+                .unread
+                .take()
+                .or_else(|| Some((Unread::Nameless, self.place.quote_part(raw, raw)?)));
             return;
         };
         let times = series.timestamps.iter().map(|at| Some(*at));
-        let with_times = series.values.iter().zip(times).filter_map(|(value, at)| Some((at, json_number(value)?)));
+        let with_times = series
+            .values
+            .iter()
+            .zip(times)
+            .filter_map(|(value, at)| Some((at, json_number(value)?)));
         let pairs = series.values.iter().filter_map(|pair| {
             let [at, value] = pair.as_array()?.as_slice() else { return None };
             Some((at.as_f64().map(in_ms), json_number(value)?))
         });
-        let alone = series.value.iter().filter_map(|(at, value)| Some((Some(in_ms(*at)), exposition::parse_number(value)?)));
+        let alone = series
+            .value
+            .iter()
+            .filter_map(|(at, value)| Some((Some(in_ms(*at)), exposition::parse_number(value)?)));
         for (at, value) in alone.chain(with_times).chain(pairs) {
             self.sample(&name, &series.metric, value, at, raw);
         }
@@ -273,17 +310,27 @@ impl Walk<'_> {
     fn frame(&mut self, raw: &str, frame: Frame) {
         // Grafana shows the result of a query, so only the query names the metrics.
         let is_named = |field: &Field| {
-            let name = field.labels.as_ref().and_then(|labels| labels.get("__name__")).unwrap_or(&field.name);
+            let name = field
+                .labels
+                .as_ref()
+                .and_then(|labels| labels.get("__name__"))
+                .unwrap_or(&field.name);
             exposition::is_known(name)
         };
         if raw.contains("etcd_") && !frame.schema.fields.iter().any(is_named) {
             self.is_known = true;
-            self.metrics.unread =
-                self.metrics.unread.take().or_else(|| Some((Unread::Nameless, self.place.quote_part(raw, raw)?)));
+            self.metrics.unread = self
+                .metrics
+                .unread
+                .take()
+                .or_else(|| Some((Unread::Nameless, self.place.quote_part(raw, raw)?)));
             return;
         }
         let columns = || frame.schema.fields.iter().zip(&frame.data.values);
-        let times = columns().find(|(field, _)| field.name == "Time").map(|(_, times)| times.as_slice()).unwrap_or_default();
+        let times = columns()
+            .find(|(field, _)| field.name == "Time")
+            .map(|(_, times)| times.as_slice())
+            .unwrap_or_default();
         for (field, values) in columns() {
             let Some(labels) = &field.labels else { continue };
             let name = labels.get("__name__").unwrap_or(&field.name);
@@ -319,15 +366,25 @@ impl Walk<'_> {
             let Some(value) = json_number(value) else { continue };
             let tags = point.tags.iter().map(|(name, value)| (name.as_str(), value.as_str()));
             let place = self.place;
-            self.is_known |= self.metrics.field(&point.name, tags, (field, value), at, || place.quote_part(raw, raw));
+            self.is_known |= self
+                .metrics
+                .field(&point.name, tags, (field, value), at, || place.quote_part(raw, raw));
         }
     }
 
-    fn sample(&mut self, name: &str, labels: &BTreeMap<String, String>, value: f64, at: Option<i64>, raw: &str) {
+    fn sample(
+        &mut self,
+        name: &str,
+        labels: &BTreeMap<String, String>,
+        value: f64,
+        at: Option<i64>,
+        raw: &str,
+    ) {
         let place = self.place;
         let Some(quote) = place.quote_part(raw, raw) else { return };
         let labels = labels.iter().filter(|(label, _)| *label != "__name__");
-        let mut labels: Labels = labels.map(|(label, value)| (label_name(label), value.as_str().into())).collect();
+        let mut labels: Labels =
+            labels.map(|(label, value)| (label_name(label), value.as_str().into())).collect();
         labels.sort();
         self.is_known |= exposition::is_known(name);
         self.metrics.keep(name, labels, value, at, || quote);
@@ -341,13 +398,19 @@ impl Walk<'_> {
                 Parsed::Sample { name, labels, value, at, .. } => (name, labels, value, at),
                 other => {
                     // A query does not count as prose either.
-                    let is_query = || line.contains("rate(") || line.contains("histogram_quantile(");
-                    self.has_prose |= other == Parsed::NotMetric && !line.trim().is_empty() && !is_query();
+                    let is_query =
+                        || line.contains("rate(") || line.contains("histogram_quantile(");
+                    self.has_prose |=
+                        other == Parsed::NotMetric && !line.trim().is_empty() && !is_query();
                     continue;
                 }
             };
             let Some(quote) = self.place.quote_part(raw, line) else { continue };
-            if let Some(subject) = self.instance.as_deref().filter(|_| super::stored::instance_label(&labels).is_none()) {
+            if let Some(subject) = self
+                .instance
+                .as_deref()
+                .filter(|_| super::stored::instance_label(&labels).is_none())
+            {
                 labels.push((label_name("host"), subject.into()));
             }
             self.is_known = true;

@@ -8,7 +8,8 @@ include!(concat!(env!("OUT_DIR"), "/metrics.rs"));
 pub struct MetricName {
     /// The name; histograms and summaries add `_bucket`, `_sum` and `_count`.
     pub name: &'static str,
-    /// The first release with this name in each minor series. Later series have it from their first release. An entry without a patch level covers the whole series.
+    /// The first release with this name in each minor series. Later series have it from their first
+    /// release. An entry without a patch level covers the whole series.
     pub since: &'static [&'static str],
     /// The last minor series with this name, if it has since been removed.
     pub until: Option<&'static str>,

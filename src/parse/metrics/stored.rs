@@ -1,4 +1,6 @@
-//! Collects samples from a time series database, where one text has several members and many timestamps. Only the first and last value of each series are kept, as if each member had been scraped twice.
+//! Collects samples from a time series database, where one text has several members and many
+//! timestamps. Only the first and last value of each series are kept, as if each member had been
+//! scraped twice.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -10,7 +12,8 @@ use super::{
 };
 use crate::{bundle::Quote, parse::log::When, text::Untrusted};
 
-/// The labels that etcd writes itself. All others were added by the scraper and differ between sites.
+/// The labels that etcd writes itself. All others were added by the scraper and differ between
+/// sites.
 const ETCD_LABELS: &[&str] = &[
     "le",
     "quantile",
@@ -81,11 +84,21 @@ pub(super) struct Stored {
 
 /// Returns the label value that identifies a sample's source.
 pub(super) fn instance_label(labels: &Labels) -> Option<&Untrusted> {
-    INSTANCE_LABELS.iter().find_map(|name| labels.iter().find(|(label, _)| label == name)).map(|(_, value)| value)
+    INSTANCE_LABELS
+        .iter()
+        .find_map(|name| labels.iter().find(|(label, _)| label == name))
+        .map(|(_, value)| value)
 }
 
 impl Stored {
-    pub(super) fn add(&mut self, name: &str, mut labels: Labels, value: f64, at: Option<i64>, quote: impl FnOnce() -> Quote) {
+    pub(super) fn add(
+        &mut self,
+        name: &str,
+        mut labels: Labels,
+        value: f64,
+        at: Option<i64>,
+        quote: impl FnOnce() -> Quote,
+    ) {
         // A NaN follows the last value of a series that has ended.
         if value.is_nan() {
             return;
@@ -117,7 +130,8 @@ impl Stored {
             let first = series.values().filter_map(|ends| ends.first.at).min();
             let last = series.values().filter_map(|ends| ends.last.at).max();
             if first != last {
-                let earlier = |ends: &Ends| (ends.first.at != ends.last.at).then(|| ends.first.clone());
+                let earlier =
+                    |ends: &Ends| (ends.first.at != ends.last.at).then(|| ends.first.clone());
                 all.push(MemberMetrics {
                     instance: instance.clone(),
                     taken: instant(first),
@@ -138,7 +152,9 @@ impl Stored {
 const MIN_TIMESTAMP_MILLIS: i64 = 1_000_000_000_000;
 
 fn instant(at: Option<i64>) -> Option<When> {
-    Timestamp::from_millisecond(at.filter(|at| *at >= MIN_TIMESTAMP_MILLIS)?).ok().map(When::from_instant)
+    Timestamp::from_millisecond(at.filter(|at| *at >= MIN_TIMESTAMP_MILLIS)?)
+        .ok()
+        .map(When::from_instant)
 }
 
 fn exposition(series: &Series, point: impl Fn(&Ends) -> Option<Point>) -> Exposition {

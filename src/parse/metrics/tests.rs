@@ -45,7 +45,10 @@ fn fragment(text: &str) -> Exposition {
 #[test]
 fn the_articles_histogram_is_read_despite_the_progress_meter() {
     let article = fragment(ARTICLE);
-    assert_eq!((article.intact(), article.repaired(), article.broken_count(), article.len()), (9, 10, 0, 17));
+    assert_eq!(
+        (article.intact(), article.repaired(), article.broken_count(), article.len()),
+        (9, 10, 0, 17)
+    );
     let fsync = article.histogram(Metric::WalFsync, &[]).unwrap();
     assert_eq!((fsync.buckets().len() + 1, fsync.count(), fsync.broken()), (15, 292136, 0));
     assert_eq!(fsync.sum(), Some(104.93636339099864));
@@ -80,7 +83,10 @@ fn single_characters_of_the_progress_meter_are_removed() {
          -etcd_wal_fsync_durations_seconds_sum 2.5465495319999953\n\
          --:--:-- --:--:-- 10.6M",
     );
-    assert_eq!((interleaved.intact(), interleaved.repaired(), interleaved.broken_count()), (1, 8, 0));
+    assert_eq!(
+        (interleaved.intact(), interleaved.repaired(), interleaved.broken_count()),
+        (1, 8, 0)
+    );
     assert_eq!(interleaved.gauge(Metric::DbTotalSize).unwrap().0, 0.0);
     let fsync = interleaved.histogram(Metric::WalFsync, &[]).unwrap();
     assert_eq!((fsync.within(0.016), fsync.within(0.008)), (Some((2816, 2825)), None));
@@ -91,7 +97,10 @@ fn single_characters_of_the_progress_meter_are_removed() {
 fn broken_lines_are_counted_and_the_first_cited() {
     let cut = fragment(&"etcd_wal_fsync_durations_seconds_bucket{le=\"0.0\n".repeat(20));
     assert_eq!((cut.broken().len(), cut.broken_count()), (8, 20));
-    assert_eq!(cut.broken().first().map(|citation| (citation.path(), citation.line())), Some(("metrics.txt", 1)));
+    assert_eq!(
+        cut.broken().first().map(|citation| (citation.path(), citation.line())),
+        Some(("metrics.txt", 1))
+    );
 }
 
 #[test]
@@ -103,7 +112,10 @@ fn a_last_line_that_was_cut_off_is_broken() {
 #[test]
 fn the_newest_name_that_is_present_is_read() {
     let text = "etcd_debugging_mvcc_db_total_size_in_bytes 1.08544e+06\n";
-    let (value, quote) = fragment(text).gauge(Metric::DbTotalSize).map(|(value, quote)| (value, quote.clone())).unwrap();
+    let (value, quote) = fragment(text)
+        .gauge(Metric::DbTotalSize)
+        .map(|(value, quote)| (value, quote.clone()))
+        .unwrap();
     assert_eq!((value, quote.citation().line()), (1085440.0, 1));
     let both = fragment(&format!("{text}etcd_mvcc_db_total_size_in_bytes 724992"));
     assert_eq!(both.gauge(Metric::DbTotalSize).unwrap().0, 724992.0);
@@ -111,7 +123,9 @@ fn the_newest_name_that_is_present_is_read() {
 
 #[test]
 fn info_metrics_are_read_from_their_labels() {
-    let info = fragment("etcd_server_id{server_id=\"8211f1d0f64f3269\"} 1\netcd_server_version{server_version=\"3.5.30\"} 1");
+    let info = fragment(
+        "etcd_server_id{server_id=\"8211f1d0f64f3269\"} 1\netcd_server_version{server_version=\"3.5.30\"} 1",
+    );
     assert_eq!(info.label(Metric::ServerId, "server_id").unwrap().0, &"8211f1d0f64f3269");
     assert_eq!(info.label(Metric::ServerVersion, "server_version").unwrap().0, &"3.5.30");
     assert_eq!(info.label(Metric::ServerVersion, "server_id"), None);
@@ -119,7 +133,9 @@ fn info_metrics_are_read_from_their_labels() {
 
 #[test]
 fn alarms_are_listed_with_their_labels() {
-    let alarms = fragment("etcd_debugging_server_alarms{alarm_type=\"NOSPACE\",server_id=\"8211f1d0f64f3269\"} 1");
+    let alarms = fragment(
+        "etcd_debugging_server_alarms{alarm_type=\"NOSPACE\",server_id=\"8211f1d0f64f3269\"} 1",
+    );
     let alarm = alarms.labelled(Metric::Alarms).first().unwrap();
     assert_eq!((alarm.name(), alarm.value()), ("etcd_debugging_server_alarms", 1.0));
     assert_eq!(alarm.label("alarm_type").unwrap(), &"NOSPACE");
@@ -131,13 +147,21 @@ fn a_peers_histogram_is_selected_by_its_label() {
     let mut text = String::new();
     for (to, first, all) in [("a", 3, 9), ("b", 1, 2)] {
         for (le, count) in [("0.0001", first), ("+Inf", all)] {
-            text += &format!("etcd_network_peer_round_trip_time_seconds_bucket{{To=\"{to}\",le=\"{le}\"}} {count}\n");
+            text += &format!(
+                "etcd_network_peer_round_trip_time_seconds_bucket{{To=\"{to}\",le=\"{le}\"}} {count}\n"
+            );
         }
         text += &format!("etcd_network_peer_round_trip_time_seconds_count{{To=\"{to}\"}} {all}\n");
     }
     let peers = fragment(&text);
-    assert_eq!(peers.label_values(Metric::PeerRoundTrip, "To"), [&Untrusted::from("a"), &Untrusted::from("b")]);
-    assert_eq!(peers.histogram(Metric::PeerRoundTrip, &[("To", "b")]).unwrap().within(0.0001), Some((1, 2)));
+    assert_eq!(
+        peers.label_values(Metric::PeerRoundTrip, "To"),
+        [&Untrusted::from("a"), &Untrusted::from("b")]
+    );
+    assert_eq!(
+        peers.histogram(Metric::PeerRoundTrip, &[("To", "b")]).unwrap().within(0.0001),
+        Some((1, 2))
+    );
     assert_eq!(peers.histogram(Metric::PeerRoundTrip, &[]), None, "two series");
     assert_eq!(peers.histogram(Metric::PeerRoundTrip, &[("To", "c")]), None);
 }
@@ -151,10 +175,20 @@ fn the_last_output_of_a_command_pasted_twice_wins() {
     };
     let twice = fragment(&(paste(5, 9) + &paste(7, 12)));
     let fsync = twice.histogram(Metric::WalFsync, &[]).unwrap();
-    assert_eq!((fsync.within(0.001), fsync.citation().line(), fsync.citation().end_line()), (Some((7, 12)), 3, 4));
-    let cut = fragment(&(paste(5, 9) + "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.001\"} 7"));
+    assert_eq!(
+        (fsync.within(0.001), fsync.citation().line(), fsync.citation().end_line()),
+        (Some((7, 12)), 3, 4)
+    );
+    let cut =
+        fragment(&(paste(5, 9) + "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.001\"} 7"));
     assert_eq!(cut.histogram(Metric::WalFsync, &[]).unwrap().within(0.001), Some((5, 9)));
-    assert_eq!(fragment("etcd_server_has_leader 0\netcd_server_has_leader 1").gauge(Metric::HasLeader).unwrap().0, 1.0);
+    assert_eq!(
+        fragment("etcd_server_has_leader 0\netcd_server_has_leader 1")
+            .gauge(Metric::HasLeader)
+            .unwrap()
+            .0,
+        1.0
+    );
 }
 
 #[test]
@@ -194,19 +228,28 @@ fn samples_beyond_the_bound_are_dropped_and_counted() {
 
 #[test]
 fn every_metric_has_names_from_the_newest_to_the_oldest() {
-    let minor = |version: &str| version.split('.').take(2).map(|n| n.parse::<u32>().unwrap()).collect::<Vec<_>>();
+    let minor = |version: &str| {
+        version.split('.').take(2).map(|n| n.parse::<u32>().unwrap()).collect::<Vec<_>>()
+    };
     for metric in Metric::ALL {
-        let newest: Vec<_> = metric.names().iter().map(|name| minor(name.since.first().unwrap())).collect();
+        let newest: Vec<_> =
+            metric.names().iter().map(|name| minor(name.since.first().unwrap())).collect();
         assert!(!newest.is_empty() && newest.is_sorted_by(|a, b| a > b), "{metric:?}");
         for name in metric.names() {
-            assert!(name.until.is_none_or(|until| minor(until) >= minor(name.since.last().unwrap())), "{}", name.name);
+            assert!(
+                name.until.is_none_or(|until| minor(until) >= minor(name.since.last().unwrap())),
+                "{}",
+                name.name
+            );
         }
     }
 }
 
 #[test]
 fn only_the_first_zero_grpc_counter_is_kept() {
-    let row = |code: &str, n: u32| format!("grpc_server_handled_total{{grpc_code=\"{code}\",grpc_method=\"Put\"}} {n}\n");
+    let row = |code: &str, n: u32| {
+        format!("grpc_server_handled_total{{grpc_code=\"{code}\",grpc_method=\"Put\"}} {n}\n")
+    };
     let none = fragment(&(row("OK", 0) + &row("Aborted", 0) + &row("Canceled", 0)));
     assert_eq!((none.intact(), none.len()), (3, 1));
     let some = fragment(&(row("OK", 7) + &row("Aborted", 0) + &row("Canceled", 2)));

@@ -1,4 +1,5 @@
-//! Matches the text between a line's date and its record: host, process, and a PID that changes with each start.
+//! Matches the text between a line's date and its record: host, process, and a PID that changes
+//! with each start.
 
 use super::literal::Literal;
 use crate::{catalog::messages::compare::strip_prefix, line::digits::leading_digits};
@@ -47,7 +48,9 @@ impl AfterDate {
         while let Some(open) = text.get(at..).and_then(|rest| rest.find('[')) {
             let inside = at + open + 1;
             at = inside;
-            let Some((number, length)) = text.as_bytes().get(inside..).and_then(number) else { continue };
+            let Some((number, length)) = text.as_bytes().get(inside..).and_then(number) else {
+                continue;
+            };
             close(inside, &mut more, begin);
             more.push((number, [].into()));
             (begin, at) = (inside + length, inside + length);
@@ -89,7 +92,8 @@ fn number(text: &[u8]) -> Option<(Number, usize)> {
     let seconds = leading_digits(text.get(blanks..)?);
     let point = blanks + seconds;
     let fraction = text.get(point..)?.strip_prefix(b".").map(leading_digits)?;
-    (seconds > 0 && fraction == 6 && text.get(point + 7) == Some(&b']')).then_some((Number::Boot, point + 7))
+    (seconds > 0 && fraction == 6 && text.get(point + 7) == Some(&b']'))
+        .then_some((Number::Boot, point + 7))
 }
 
 #[cfg(test)]
@@ -114,7 +118,11 @@ mod tests {
             ("", "", true),
         ] {
             let line = format!("{other}words");
-            assert_eq!(AfterDate::new(one).strip_from(line.as_bytes()), is_met.then_some(&b"words"[..]), "{one:?} {other:?}");
+            assert_eq!(
+                AfterDate::new(one).strip_from(line.as_bytes()),
+                is_met.then_some(&b"words"[..]),
+                "{one:?} {other:?}"
+            );
             assert_eq!(AfterDate::new(one) == AfterDate::new(other), is_met, "{one:?} {other:?}");
         }
     }

@@ -14,14 +14,17 @@ static ARGS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"args\":["));
 /// Starts of etcd and Go messages that begin with punctuation but are not headers.
 const PUNCTUATED_STARTS: [&str; 3] = ["[WARNING] ", "[signal ", "/health "];
 
-/// Whether a text begins with a message rather than a header or date. A header's first word has no lowercase letter or is followed by a digit, and compose puts `|` after its names. Programs other than etcd may begin with an address.
+/// Whether a text begins with a message rather than a header or date. A header's first word has no
+/// lowercase letter or is followed by a digit, and compose puts `|` after its names. Programs other
+/// than etcd may begin with an address.
 pub(super) fn begins_as_words(text: &[u8], is_etcd: bool) -> bool {
     let blank = memchr::memchr(b' ', text).unwrap_or(text.len());
     let behind_word = || text.get(blank..)?.iter().find(|byte| **byte != b' ').copied();
     match text {
         [first, ..] if first.is_ascii_lowercase() => behind_word() != Some(b'|'),
         [first, ..] if first.is_ascii_uppercase() => {
-            let has_small = text.get(..blank).is_some_and(|word| word.iter().any(u8::is_ascii_lowercase));
+            let has_small =
+                text.get(..blank).is_some_and(|word| word.iter().any(u8::is_ascii_lowercase));
             has_small && behind_word().is_some_and(|next| next.is_ascii_alphabetic())
         }
         [first, ..] if first.is_ascii_digit() => {
@@ -32,7 +35,8 @@ pub(super) fn begins_as_words(text: &[u8], is_etcd: bool) -> bool {
             }
         }
         [b'[' | b'/', ..] => {
-            PUNCTUATED_STARTS.iter().any(|word| text.starts_with(word.as_bytes())) && behind_word() != Some(b'|')
+            PUNCTUATED_STARTS.iter().any(|word| text.starts_with(word.as_bytes()))
+                && behind_word() != Some(b'|')
         }
         [b' ' | b'\t', ..] => is_source_location(text.trim_ascii_start()),
         _ => false,
@@ -42,7 +46,10 @@ pub(super) fn begins_as_words(text: &[u8], is_etcd: bool) -> bool {
 /// Whether a stack line is a source location: `raft/log.go:237 +0x1ff`, `sync/once.go:45`.
 fn is_source_location(text: &[u8]) -> bool {
     let blank = memchr::memchr(b' ', text).unwrap_or(text.len());
-    let number = text.get(..blank).and_then(|place| place.rsplit(|byte| *byte == b':').next()).unwrap_or_default();
+    let number = text
+        .get(..blank)
+        .and_then(|place| place.rsplit(|byte| *byte == b':').next())
+        .unwrap_or_default();
     let file = text.get(..blank - number.len()).unwrap_or_default();
     file.ends_with(b".go:")
         && !number.is_empty()
@@ -50,7 +57,8 @@ fn is_source_location(text: &[u8]) -> bool {
         && text.get(blank..).is_some_and(|rest| rest.is_empty() || rest.starts_with(b" +0x"))
 }
 
-/// Whether no other parser needs the line: it has no JSON after a date, starts no multi-line error, and has no etcd flags.
+/// Whether no other parser needs the line: it has no JSON after a date, starts no multi-line error,
+/// and has no etcd flags.
 pub(super) fn is_plain(line: &str, words: &str, header: &Header) -> bool {
     const MAX_DATE_LEN: usize = 41;
     let is_whole = match (words.as_bytes().last(), words.chars().next_back()) {

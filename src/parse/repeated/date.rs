@@ -1,4 +1,5 @@
-//! Matches the dates of similar lines quickly: parses the part that changed since the last line and compares the rest.
+//! Matches the dates of similar lines quickly: parses the part that changed since the last line and
+//! compares the rest.
 
 use crate::{
     catalog::messages::compare::strip_prefix,
@@ -13,7 +14,8 @@ pub(super) struct Dates {
     minute: Box<[u8]>,
     /// The pattern for the next date in that minute; `None` until one has matched.
     next: Option<DatePattern>,
-    /// The length of `minute` and its parsed value. Taken from a complete date, because a truncated one may lack its zone.
+    /// The length of `minute` and its parsed value. Taken from a complete date, because a truncated
+    /// one may lack its zone.
     when: Option<(usize, When)>,
     /// The decimal separator, if the seconds have a fraction.
     point: Option<u8>,
@@ -25,7 +27,8 @@ pub(super) struct Dates {
 pub(super) type Layout<'a> = (usize, Option<u8>, &'a [u8]);
 
 impl Dates {
-    /// Learns the layout of a date. Returns `None` if the seconds cannot be separated from the minute.
+    /// Learns the layout of a date. Returns `None` if the seconds cannot be separated from the
+    /// minute.
     pub(super) fn from_date(date: &str) -> Option<Self> {
         // `10:15:02`: the seconds follow the second colon; a zone may have a third.
         let (second, _) = date.match_indices(':').nth(1)?;
@@ -37,9 +40,18 @@ impl Dates {
         let has_digits = zone.len() < fraction.len();
         let is_valid = seconds.bytes().all(|b| b.is_ascii_digit()) && has_digits == point.is_some();
         // The whole string must be the date.
-        let when = read_date(date).filter(|stamp| is_valid && stamp.as_read() == date)?.when().round_down(MINUTE);
+        let when = read_date(date)
+            .filter(|stamp| is_valid && stamp.as_read() == date)?
+            .when()
+            .round_down(MINUTE);
         let (minute, zone) = (minute.as_bytes(), zone.as_bytes());
-        Some(Self { minute: minute.into(), next: None, when: Some((minute.len(), when)), point, zone: zone.into() })
+        Some(Self {
+            minute: minute.into(),
+            next: None,
+            when: Some((minute.len(), when)),
+            point,
+            zone: zone.into(),
+        })
     }
 
     /// Returns the length of the leading date, if it has this layout.
@@ -48,20 +60,25 @@ impl Dates {
         self.next.as_ref().and_then(|next| next.match_len(text)).or_else(|| self.read(text))
     }
 
-    /// The slow path of [`Self::match_len`], for a date that differs from the last in more than its seconds.
+    /// The slow path of [`Self::match_len`], for a date that differs from the last in more than its
+    /// seconds.
     #[inline(never)]
     fn read(&mut self, text: &[u8]) -> Option<usize> {
         let seconds = strip_prefix(text, &self.minute).or_else(|| self.next_minute(text))?;
         let [b'0'..=b'5', b'0'..=b'9', rest @ ..] = seconds else { return None };
         let fraction = match (self.point, rest) {
-            (Some(point), [first, fraction @ ..]) if *first == point => 1 + Some(leading_digits(fraction)).filter(|n| *n > 0)?,
+            (Some(point), [first, fraction @ ..]) if *first == point => {
+                1 + Some(leading_digits(fraction)).filter(|n| *n > 0)?
+            }
             (Some(_), _) => return None,
             (None, _) => 0,
         };
         let length = text.len() - self.strip_zone(rest.get(fraction..)?)?.len();
         if self.when.is_none() {
             let date = text.get(..length).and_then(|date| std::str::from_utf8(date).ok());
-            self.when = date.and_then(read_date).map(|stamp| (self.minute.len(), stamp.when().round_down(MINUTE)));
+            self.when = date
+                .and_then(read_date)
+                .map(|stamp| (self.minute.len(), stamp.when().round_down(MINUTE)));
         }
         self.next = DatePattern::from_text(text, self.minute.len(), fraction, length);
         Some(length)
@@ -82,7 +99,8 @@ impl Dates {
         is_over.then_some(after)
     }
 
-    /// Whether a text has this layout's separator between day and time. The date before another format may have a `T`.
+    /// Whether a text has this layout's separator between day and time. The date before another
+    /// format may have a `T`.
     pub(super) fn may_begin(&self, text: &[u8]) -> bool {
         const SEPARATOR_OFFSET: usize = "2026-11-22".len();
         text.get(SEPARATOR_OFFSET) == self.minute.get(SEPARATOR_OFFSET)
@@ -106,11 +124,14 @@ impl Dates {
     /// Advances to the text's minute if it is in the same hour, which needs no date parsing.
     fn advance_within_hour(&mut self, text: &[u8]) -> Option<()> {
         let hour = self.minute.len().checked_sub(b"46:".len())?;
-        let [tens @ b'0'..=b'5', ones @ b'0'..=b'9', b':', ..] = strip_prefix(text, self.minute.get(..hour)?)? else {
+        let [tens @ b'0'..=b'5', ones @ b'0'..=b'9', b':', ..] =
+            strip_prefix(text, self.minute.get(..hour)?)?
+        else {
             return None;
         };
         let minute = u16::from((tens - b'0') * 10 + (ones - b'0'));
-        self.when = self.when.map(|(length, when)| (length, when.round_down(HOUR).after(minute * 60, 0)));
+        self.when =
+            self.when.map(|(length, when)| (length, when.round_down(HOUR).after(minute * 60, 0)));
         self.minute.get_mut(hour..hour + 2)?.copy_from_slice(&[*tens, *ones]);
         self.next = None;
         Some(())
@@ -122,7 +143,10 @@ impl Dates {
             return text.get(self.minute.len()..);
         }
         let end = text.len().min(MAX_DATE_LEN);
-        let head = text.get(..end).and_then(|head| head.utf8_chunks().next()).map(|chunk| chunk.valid())?;
+        let head = text
+            .get(..end)
+            .and_then(|head| head.utf8_chunks().next())
+            .map(|chunk| chunk.valid())?;
         let date = read_date(head)?.as_read();
         let (second, _) = date.match_indices(':').nth(1)?;
         if second + 1 != self.minute.len() {
@@ -134,7 +158,8 @@ impl Dates {
     }
 }
 
-/// A byte pattern for equally long dates of one minute and the character after them. All bytes are checked at once.
+/// A byte pattern for equally long dates of one minute and the character after them. All bytes are
+/// checked at once.
 #[derive(Debug)]
 struct DatePattern {
     /// The minimum of each byte.
@@ -145,7 +170,8 @@ struct DatePattern {
 }
 
 impl DatePattern {
-    /// Builds the pattern for the leading date from the offset of its seconds, the length of its fraction with the separator, and its total length.
+    /// Builds the pattern for the leading date from the offset of its seconds, the length of its
+    /// fraction with the separator, and its total length.
     fn from_text(text: &[u8], seconds: usize, fraction: usize, length: usize) -> Option<Self> {
         let (mut least, mut more) = (*text.first_chunk()?, [u8::MAX; MAX_DATE_LEN]);
         more.get_mut(..=length)?.fill(0);
@@ -159,7 +185,9 @@ impl DatePattern {
     #[inline]
     fn match_len(&self, text: &[u8]) -> Option<usize> {
         let bytes = text.first_chunk::<MAX_DATE_LEN>()?.iter().zip(&self.min).zip(&self.range);
-        let beyond = bytes.fold(0, |beyond, ((byte, least), more)| beyond | byte.wrapping_sub(*least).saturating_sub(*more));
+        let beyond = bytes.fold(0, |beyond, ((byte, least), more)| {
+            beyond | byte.wrapping_sub(*least).saturating_sub(*more)
+        });
         (beyond == 0).then_some(self.length)
     }
 }

@@ -23,8 +23,13 @@ pub(super) struct Unwrapped {
     pub date: (usize, usize),
 }
 
-/// Copies the unescaped inner line to the start of `inner`. Returns `None` if the line continues in the next object, has rare escapes, or has another layout.
-pub(super) fn unwrap(line: &str, inner: &mut Vec<u8>, dates: &mut Option<Dates>) -> Option<Unwrapped> {
+/// Copies the unescaped inner line to the start of `inner`. Returns `None` if the line continues in
+/// the next object, has rare escapes, or has another layout.
+pub(super) fn unwrap(
+    line: &str,
+    inner: &mut Vec<u8>,
+    dates: &mut Option<Dates>,
+) -> Option<Unwrapped> {
     let line = line.as_bytes();
     // The inner line is never longer than the outer one.
     if inner.len() < line.len() {
@@ -47,7 +52,10 @@ pub(super) fn unwrap(line: &str, inner: &mut Vec<u8>, dates: &mut Option<Dates>)
             [b'\\', b'u', behind @ ..] => {
                 let (hex, behind) = behind.split_at_checked(4)?;
                 let hex = std::str::from_utf8(hex).ok().filter(|hex| !hex.starts_with('+'))?;
-                (u8::from_str_radix(hex, 16).ok().filter(|sign| (b' '..0x7f).contains(sign))?, behind)
+                (
+                    u8::from_str_radix(hex, 16).ok().filter(|sign| (b' '..0x7f).contains(sign))?,
+                    behind,
+                )
             }
             // A partial line, or several lines.
             _ => return None,
@@ -87,7 +95,8 @@ pub(super) fn escaped(text: &[u8]) -> Option<Vec<u8>> {
     Some(escaped)
 }
 
-/// Returns the offset of the escaped closing quote of an open JSON string nested in Docker's string. Returns `None` for rare escapes, and for any escape if `is_plain`.
+/// Returns the offset of the escaped closing quote of an open JSON string nested in Docker's
+/// string. Returns `None` for rare escapes, and for any escape if `is_plain`.
 #[inline]
 pub(super) fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
     let mut at = 0;
@@ -100,7 +109,8 @@ pub(super) fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
             [b'\\', b'\\', b'\\', b'"' | b'\\', ..] => 4,
             [b'\\', b'\\', b'\\', ..] => return None,
             [b'\\', b'\\', sign, ..] if *sign >= b' ' && *sign != b'"' => 3,
-            [b'\\', b'u', b'0', b'0', b'3', b'c' | b'e', ..] | [b'\\', b'u', b'0', b'0', b'2', b'6', ..] => 6,
+            [b'\\', b'u', b'0', b'0', b'3', b'c' | b'e', ..]
+            | [b'\\', b'u', b'0', b'0', b'2', b'6', ..] => 6,
             _ => return None,
         };
     }
@@ -109,7 +119,9 @@ pub(super) fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
 /// Like [`string_end`], for a value that is not a string.
 pub(super) fn value_end(text: &[u8]) -> Option<usize> {
     if text.first() != Some(&b'[') {
-        return record::value_end(text).filter(|_| text.first() != Some(&b'"')).map(|(length, _)| length);
+        return record::value_end(text)
+            .filter(|_| text.first() != Some(&b'"'))
+            .map(|(length, _)| length);
     }
     let mut at = 1;
     loop {
@@ -134,7 +146,8 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
         }
         at += match rest {
             [b'\\', b'"' | b'\\', ..] if !rest.starts_with(MSG_KEY) => 2,
-            [b'\\', b'u', b'0', b'0', b'3', b'c' | b'e', ..] | [b'\\', b'u', b'0', b'0', b'2', b'6', ..] => 6,
+            [b'\\', b'u', b'0', b'0', b'3', b'c' | b'e', ..]
+            | [b'\\', b'u', b'0', b'0', b'2', b'6', ..] => 6,
             [b'\\' | b'"' | b'{' | b'[', ..] => return None,
             [sign, ..] if *sign >= below => 1,
             _ => return None,
@@ -142,7 +155,8 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
     }
 }
 
-/// Matches the end of a Docker line after the inner line. Returns its length and the byte range of Docker's date.
+/// Matches the end of a Docker line after the inner line. Returns its length and the byte range of
+/// Docker's date.
 pub(super) fn end(text: &[u8], dates: &mut Dates) -> Option<(usize, (usize, usize))> {
     let rest = strip_prefix(text, b"\\n\"")?;
     let rest = STREAMS.iter().find_map(|begin| strip_prefix(rest, begin))?;
@@ -153,9 +167,11 @@ pub(super) fn end(text: &[u8], dates: &mut Dates) -> Option<(usize, (usize, usiz
 }
 
 /// The text that precedes Docker's date, for each stream.
-const STREAMS: [&[u8]; 2] = [b",\"stream\":\"stderr\",\"time\":\"", b",\"stream\":\"stdout\",\"time\":\""];
+const STREAMS: [&[u8]; 2] =
+    [b",\"stream\":\"stderr\",\"time\":\"", b",\"stream\":\"stdout\",\"time\":\""];
 
-/// Maps an offset in the inner line to the outer line. `shift` caches the number of bytes that escapes added last time.
+/// Maps an offset in the inner line to the outer line. `shift` caches the number of bytes that
+/// escapes added last time.
 pub(super) fn outer_offset(line: &str, inner: usize, shift: &mut usize) -> Option<usize> {
     let bytes = line.as_bytes();
     if is_shifted_by(bytes, inner, *shift) {
@@ -178,7 +194,9 @@ fn is_shifted_by(line: &[u8], inner: usize, shift: usize) -> bool {
     let Some(before) = line.get(BEGIN.len()..BEGIN.len() + inner + shift) else { return false };
     let escapes = before.iter().filter(|byte| **byte == b'\\').count();
     let pairs = before.iter().zip(before.get(1..).unwrap_or_default());
-    let others = pairs.filter(|(byte, next)| (**byte == b'\\') & ((**next == b'\\') | (**next == b'u'))).count();
+    let others = pairs
+        .filter(|(byte, next)| (**byte == b'\\') & ((**next == b'\\') | (**next == b'u')))
+        .count();
     escapes == shift && others == 0 && before.last() != Some(&b'\\')
 }
 
@@ -191,7 +209,10 @@ mod tests {
         let whole = r#"{"log":"a \"b\" \u003e c\n","stream":"stderr","time":"2026-11-22T15:46:32.123456789Z"}"#;
         let (mut inner, mut dates) = (Vec::new(), None);
         let Unwrapped { length, date: (from, to) } = unwrap(whole, &mut inner, &mut dates).unwrap();
-        assert_eq!((&inner[..length], &whole[from..to]), (&b"a \"b\" > c"[..], "2026-11-22T15:46:32.123456789Z"));
+        assert_eq!(
+            (&inner[..length], &whole[from..to]),
+            (&b"a \"b\" > c"[..], "2026-11-22T15:46:32.123456789Z")
+        );
         for line in [
             r#"{"log":"a piece","stream":"stderr","time":"2026-11-22T15:46:32.1Z"}"#,
             r#"{"log":"a\nb\n","stream":"stderr","time":"2026-11-22T15:46:32.1Z"}"#,
@@ -210,9 +231,14 @@ mod tests {
     }
     #[test]
     fn inner_offsets_map_to_outer_offsets_with_any_cached_shift() {
-        for inner in
-            ["{\"level\":\"warn\",\"ts\":\"2026\"}", "a > b \\ \"c\"", "\\\\\\\\n", "plain", "\"\"\"\"\"\"u\"u", "<<<<\t\"<"]
-        {
+        for inner in [
+            "{\"level\":\"warn\",\"ts\":\"2026\"}",
+            "a > b \\ \"c\"",
+            "\\\\\\\\n",
+            "plain",
+            "\"\"\"\"\"\"u\"u",
+            "<<<<\t\"<",
+        ] {
             let escaped = serde_json::to_string(inner).unwrap().replace('<', "\\u003c");
             let line = format!("{{\"log\":{escaped},\"stream\":\"stderr\"}}");
             for at in 0..inner.len() {
@@ -220,7 +246,11 @@ mod tests {
                 let expected_offset = BEGIN.len() + before.len() - 2;
                 for last in 0..12 {
                     let mut shift = last;
-                    assert_eq!(outer_offset(&line, at, &mut shift), Some(expected_offset), "{line} {at} {last}");
+                    assert_eq!(
+                        outer_offset(&line, at, &mut shift),
+                        Some(expected_offset),
+                        "{line} {at} {last}"
+                    );
                 }
             }
         }
@@ -228,16 +258,33 @@ mod tests {
 
     #[test]
     fn the_end_of_a_nested_value_is_found() {
-        let values =
-            [r#""a \"b\" > c \\ d""#, r#""plain""#, r#"["a","b \"c\" [d]"]"#, "[]", "1234", "true", r#""""#, r#""ends with \\""#];
+        let values = [
+            r#""a \"b\" > c \\ d""#,
+            r#""plain""#,
+            r#"["a","b \"c\" [d]"]"#,
+            "[]",
+            "1234",
+            "true",
+            r#""""#,
+            r#""ends with \\""#,
+        ];
         for value in values {
             let rest = r#","next":1}"#;
-            let (twice, behind) = (escaped(value.as_bytes()).unwrap(), escaped(rest.as_bytes()).unwrap());
+            let (twice, behind) =
+                (escaped(value.as_bytes()).unwrap(), escaped(rest.as_bytes()).unwrap());
             let text = [twice.as_slice(), &behind, b"\\n\",\"stream\""].concat();
-            assert_eq!(serde_json::to_string(value).unwrap().replace('>', "\\u003e").as_bytes()[1..=twice.len()], twice);
+            assert_eq!(
+                serde_json::to_string(value).unwrap().replace('>', "\\u003e").as_bytes()
+                    [1..=twice.len()],
+                twice
+            );
             if value.starts_with('"') {
                 assert_eq!(string_end(&text[2..], false), Some(twice.len() - 4), "{value}");
-                assert_eq!(string_end(&text[2..], true).is_some(), !value.contains(['\\', '>']), "{value}");
+                assert_eq!(
+                    string_end(&text[2..], true).is_some(),
+                    !value.contains(['\\', '>']),
+                    "{value}"
+                );
             } else {
                 assert_eq!(value_end(&text), Some(twice.len()), "{value}");
             }

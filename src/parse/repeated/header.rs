@@ -1,4 +1,5 @@
-//! Matches the header before a line's record. Except for the date, it is the same on all lines of one writer.
+//! Matches the header before a line's record. Except for the date, it is the same on all lines of
+//! one writer.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -78,7 +79,8 @@ pub(super) enum RecordFormat {
 }
 
 impl RecordFormat {
-    /// Returns the offset and layout of the record's date. `is_wrapped` means the record is inside Docker's string.
+    /// Returns the offset and layout of the record's date. `is_wrapped` means the record is inside
+    /// Docker's string.
     #[inline]
     pub(super) fn dates(&mut self, record: &[u8], is_wrapped: bool) -> Option<(usize, &mut Dates)> {
         match self {
@@ -102,15 +104,17 @@ impl RecordFormat {
 
     fn layout(&self) -> Option<Layout<'_>> {
         match self {
-            RecordFormat::Zap(dates) | RecordFormat::Capnslog(dates) | RecordFormat::Raft(dates) | RecordFormat::Dated(dates) => {
-                Some(dates.layout())
-            }
+            RecordFormat::Zap(dates)
+            | RecordFormat::Capnslog(dates)
+            | RecordFormat::Raft(dates)
+            | RecordFormat::Dated(dates) => Some(dates.layout()),
             RecordFormat::Words | RecordFormat::Others => None,
         }
     }
 }
 
-/// Returns the offset of the date in a zap record with a level of four or five letters: `{"level":"warn","ts":"`.
+/// Returns the offset of the date in a zap record with a level of four or five letters:
+/// `{"level":"warn","ts":"`.
 #[inline]
 fn date_of_zap(record: &[u8], is_wrapped: bool) -> Option<usize> {
     // In Docker's string, each quote is preceded by a backslash.
@@ -123,7 +127,8 @@ fn date_of_zap(record: &[u8], is_wrapped: bool) -> Option<usize> {
     Some(level + word + date)
 }
 
-/// Whether a text begins with an IPv4 address, as proxy logs do. Other leading digits are taken for a date.
+/// Whether a text begins with an IPv4 address, as proxy logs do. Other leading digits are taken for
+/// a date.
 pub(super) fn begins_with_address(text: &[u8]) -> bool {
     const MAX_ADDRESS_LEN: usize = 16;
     let begin = text.get(..MAX_ADDRESS_LEN).unwrap_or(text);
@@ -144,15 +149,17 @@ fn is_raft_line(text: &[u8]) -> bool {
 pub(super) fn begins_with_id(text: &[u8]) -> bool {
     const MIN_ID_LEN: usize = 12;
     let id = text.iter().take_while(|byte| byte.is_ascii_hexdigit());
-    let (length, letters) =
-        id.fold((0, 0), |(length, letters), byte| (length + 1, letters + usize::from(!byte.is_ascii_digit())));
+    let (length, letters) = id.fold((0, 0), |(length, letters), byte| {
+        (length + 1, letters + usize::from(!byte.is_ascii_digit()))
+    });
     length >= MIN_ID_LEN && letters > 0 && text.get(length) == Some(&b' ')
 }
 
 /// The start of a logrus `key=value` line.
 const FIELDS: &[u8] = b"time=";
 
-/// Whether a text may begin with a klog or logrus header: `E1122 15:46:43.826693`, `time="2026-11-22T15:46:43Z"`.
+/// Whether a text may begin with a klog or logrus header: `E1122 15:46:43.826693`,
+/// `time="2026-11-22T15:46:43Z"`.
 #[inline]
 fn may_be_klog_or_logrus(text: &[u8]) -> bool {
     match text {
@@ -179,11 +186,16 @@ impl Header {
             let from = (part.as_ptr() as usize).checked_sub(text.as_ptr() as usize)?;
             text.get(from..from + part.len()).filter(|there| *there == part).map(|_| from)
         };
-        let dates: Vec<(usize, &str)> =
-            [read.stamp, read.other].into_iter().flatten().filter_map(|s| Some((place(s.as_read())?, s.as_read()))).collect();
+        let dates: Vec<(usize, &str)> = [read.stamp, read.other]
+            .into_iter()
+            .flatten()
+            .filter_map(|s| Some((place(s.as_read())?, s.as_read())))
+            .collect();
         let inner = dates.iter().max_by_key(|(from, _)| *from).copied();
         let (own, begin) = match (&read.body, read.form) {
-            (Body::Zap(zap), Form::Zap) => (RecordFormat::Zap(Dates::from_date(inner?.1)?), place(zap.record())?),
+            (Body::Zap(zap), Form::Zap) => {
+                (RecordFormat::Zap(Dates::from_date(inner?.1)?), place(zap.record())?)
+            }
             (Body::Text(_), Form::Capnslog) if read.repeats == 1 => {
                 (RecordFormat::Capnslog(Dates::from_date(inner?.1)?), inner?.0)
             }
@@ -197,7 +209,9 @@ impl Header {
             (Body::Text(words), Form::Bare) if read.process.is_some() && read.level.is_none() => {
                 (RecordFormat::Words, place(words)?)
             }
-            (Body::Text(_), Form::Dated) => (RecordFormat::Dated(Dates::from_date(inner?.1)?), inner?.0),
+            (Body::Text(_), Form::Dated) => {
+                (RecordFormat::Dated(Dates::from_date(inner?.1)?), inner?.0)
+            }
             (Body::Text(_), Form::Klog | Form::Logfmt) => {
                 let before = text.get(..inner?.0)?;
                 // A letter before klog's date, and the key before logrus's.
@@ -205,7 +219,12 @@ impl Header {
                     Some(outer) => outer.len(),
                     None => before.len().checked_sub(1)?,
                 };
-                (RecordFormat::Others, text.get(begin..).filter(|own| parse_klog_or_logrus(own).is_some()).map(|_| begin)?)
+                (
+                    RecordFormat::Others,
+                    text.get(begin..)
+                        .filter(|own| parse_klog_or_logrus(own).is_some())
+                        .map(|_| begin)?,
+                )
             }
             _ => return None,
         };
@@ -219,7 +238,8 @@ impl Header {
             None => None,
         };
         let (from, to) = outer.map_or((0, 0), |(from, date)| (from, from + date.len()));
-        let is_inner_date = has_inner && read.stamp.and_then(|s| place(s.as_read())).is_some_and(|from| from >= begin);
+        let is_inner_date = has_inner
+            && read.stamp.and_then(|s| place(s.as_read())).is_some_and(|from| from >= begin);
         let writer = Writer::from_line(read, host);
         let is_etcd = is_etcd_line(&writer, read.form);
         if matches!(own, RecordFormat::Zap(_)) && !is_etcd {
@@ -246,7 +266,8 @@ impl Header {
 
     /// Whether `other` matches the same lines.
     pub(super) fn is_like(&self, other: &Self) -> bool {
-        let is_same_own = std::mem::discriminant(&self.format) == std::mem::discriminant(&other.format);
+        let is_same_own =
+            std::mem::discriminant(&self.format) == std::mem::discriminant(&other.format);
         is_same_own
             && self.wrap == other.wrap
             && self.before == other.before
@@ -255,21 +276,27 @@ impl Header {
             && self.format.layout() == other.format.layout()
     }
 
-    /// Matches a line against this header. Returns the offset of the record and the range of the outer date, which is empty if there is none.
+    /// Matches a line against this header. Returns the offset of the record and the range of the
+    /// outer date, which is empty if there is none.
     #[inline(always)]
     pub(super) fn match_line(&mut self, line: &[u8]) -> Option<(usize, (usize, usize))> {
         let rest = if self.before.is_empty() { line } else { strip_prefix(line, &self.before)? };
         let from = self.before.len();
         let (own, date) = match &mut self.dates {
             Some(dates) => {
-                // Writers of one journal share the date layout. If dates have a fixed length, check the writer first to fail early.
+                // Writers of one journal share the date layout. If dates have a fixed length, check
+                // the writer first to fail early.
                 let expected = dates.fixed_length();
                 let own = match expected {
                     Some(length) => self.after.strip_from(rest.get(length..)?)?,
                     None => rest,
                 };
                 let length = dates.match_len(rest)?;
-                let own = if expected == Some(length) { own } else { self.after.strip_from(rest.get(length..)?)? };
+                let own = if expected == Some(length) {
+                    own
+                } else {
+                    self.after.strip_from(rest.get(length..)?)?
+                };
                 (own, (from, from + length))
             }
             None => (self.after.strip_from(rest)?, (0, 0)),
@@ -282,7 +309,10 @@ impl Header {
             RecordFormat::Words => {
                 let may_begin = if self.is_etcd { begins_with_id } else { begins_with_address };
                 let is_dated = own.first().is_some_and(u8::is_ascii_digit) && !may_begin(own);
-                !is_dated && own.first() != Some(&b'{') && !may_be_klog_or_logrus(own) && !is_raft_line(own)
+                !is_dated
+                    && own.first() != Some(&b'{')
+                    && !may_be_klog_or_logrus(own)
+                    && !is_raft_line(own)
             }
             RecordFormat::Raft(_) => is_raft_line(own),
             RecordFormat::Others => may_be_klog_or_logrus(own),
@@ -290,8 +320,13 @@ impl Header {
         begins.then_some((line.len() - own.len(), date))
     }
 
-    /// Reserves a bucket for the shape of a record whose date ends at `date_to`, if the limits allow.
-    pub(super) fn reserve_bucket(&mut self, record: &str, date_to: usize) -> Option<ReservedBucket> {
+    /// Reserves a bucket for the shape of a record whose date ends at `date_to`, if the limits
+    /// allow.
+    pub(super) fn reserve_bucket(
+        &mut self,
+        record: &str,
+        date_to: usize,
+    ) -> Option<ReservedBucket> {
         /// The number of bytes needed to compute the bucket.
         const HASHED_BYTES: usize = 128;
         let text = record.as_bytes().get(date_to..)?;
@@ -303,7 +338,8 @@ impl Header {
         }
     }
 
-    /// Stores the shape of a record. `mark_varying` marks the parts that may differ in other records.
+    /// Stores the shape of a record. `mark_varying` marks the parts that may differ in other
+    /// records.
     pub(super) fn learn(
         &mut self,
         bucket: ReservedBucket,
@@ -319,10 +355,18 @@ impl Header {
         }
         let mut varying = VaryingParts::new(record);
         mark_varying(&mut varying)?;
-        let names = (!varying.names.is_empty() || varying.spans.iter().any(|span| span.named.is_some())).then_some(varying.names);
+        let names = (!varying.names.is_empty()
+            || varying.spans.iter().any(|span| span.named.is_some()))
+        .then_some(varying.names);
         self.shapes.learn(
             bucket,
-            Shape::new(record, date, &varying.spans, ShapeMeaning { names, ..meaning }, is_wrapped)?,
+            Shape::new(
+                record,
+                date,
+                &varying.spans,
+                ShapeMeaning { names, ..meaning },
+                is_wrapped,
+            )?,
             record.len(),
         );
         Some(())

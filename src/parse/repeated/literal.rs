@@ -1,4 +1,5 @@
-//! Matches a literal prefix against many texts, sixteen bytes at a time. Short literals, the usual case, need no loop.
+//! Matches a literal prefix against many texts, sixteen bytes at a time. Short literals, the usual
+//! case, need no loop.
 
 /// A literal prepared for fast prefix matching.
 #[derive(Debug)]
@@ -23,12 +24,16 @@ impl Literal {
         let (chunks, rest) = text.as_chunks::<CHUNK>();
         let mut short = [0; CHUNK];
         short.iter_mut().zip(rest).for_each(|(to, byte)| *to = *byte);
-        let counts = Chunk::MAX.checked_shr(u32::try_from(8 * (CHUNK - rest.len())).unwrap_or_default()).unwrap_or_default();
+        let counts = Chunk::MAX
+            .checked_shr(u32::try_from(8 * (CHUNK - rest.len())).unwrap_or_default())
+            .unwrap_or_default();
         // The last sixteen bytes are compared separately.
         let between = (text.len().saturating_sub(1) / CHUNK).saturating_sub(1);
         let mut chunks = chunks.iter().map(|chunk| Chunk::from_le_bytes(*chunk));
         Self {
-            first: chunks.next().map_or((Chunk::from_le_bytes(short), counts), |first| (first, Chunk::MAX)),
+            first: chunks
+                .next()
+                .map_or((Chunk::from_le_bytes(short), counts), |first| (first, Chunk::MAX)),
             last: text.last_chunk().map_or(0, |last| Chunk::from_le_bytes(*last)),
             between: chunks.take(between).collect(),
             length: text.len(),
@@ -38,10 +43,13 @@ impl Literal {
     /// Whether a text may begin with the literal, checking only the last chunk.
     #[inline]
     pub(super) fn may_begin(&self, text: &[u8]) -> bool {
-        text.get(..self.length).and_then(<[u8]>::last_chunk).is_none_or(|last| Chunk::from_le_bytes(*last) == self.last)
+        text.get(..self.length)
+            .and_then(<[u8]>::last_chunk)
+            .is_none_or(|last| Chunk::from_le_bytes(*last) == self.last)
     }
 
-    /// Returns the rest of a text that begins with the literal. Also returns `None` for a text shorter than one chunk, which is left to the slow path.
+    /// Returns the rest of a text that begins with the literal. Also returns `None` for a text
+    /// shorter than one chunk, which is left to the slow path.
     #[inline]
     pub(super) fn strip_from<'t>(&self, text: &'t [u8]) -> Option<&'t [u8]> {
         let (first, rest) = text.split_first_chunk()?;

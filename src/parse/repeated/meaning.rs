@@ -13,7 +13,8 @@ use super::{
 };
 use crate::{
     catalog::messages::{
-        Hit, MeasureIndexes, Measures, Message, MessageMatch, MsgCapture, Role, Wording, Wordings, peer_among, wordings_of_zap,
+        Hit, MeasureIndexes, Measures, Message, MessageMatch, MsgCapture, Role, Wording, Wordings,
+        peer_among, wordings_of_zap,
     },
     line::digits::leading_digits,
 };
@@ -38,10 +39,15 @@ const KEYS_OF_OTHERS: &[&str] = &[
 ];
 
 /// Fields that rarely have more than one value in a log. They are compared as constant text.
-const CONSTANT_FIELDS: &[&str] = &["expected-duration", "heartbeat-interval", "prefix", "server-name", "stream-reader-type"];
+const CONSTANT_FIELDS: &[&str] =
+    &["expected-duration", "heartbeat-interval", "prefix", "server-name", "stream-reader-type"];
 
 /// The logger names of etcdctl's client, and its message where it has no logger name.
-const CLIENTS: &[&str] = &["\"logger\":\"etcd-client\"", "\"logger\":\"client\"", "\"msg\":\"retrying of unary invoker failed\""];
+const CLIENTS: &[&str] = &[
+    "\"logger\":\"etcd-client\"",
+    "\"logger\":\"client\"",
+    "\"msg\":\"retrying of unary invoker failed\"",
+];
 
 /// The properties shared by all records of a kind.
 #[derive(Debug)]
@@ -110,8 +116,9 @@ impl MessageMatch for PlainMatch<'_, '_> {
     }
 
     fn captures(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        let fields =
-            self.only.captures.iter().filter_map(|(capture, at)| Some((*capture, bare(self.values.get(*at)?.raw(self.opened)?))));
+        let fields = self.only.captures.iter().filter_map(|(capture, at)| {
+            Some((*capture, bare(self.values.get(*at)?.raw(self.opened)?)))
+        });
         fields.chain(self.only.msg_captures.iter().map(|(name, text)| (*name, text.as_str())))
     }
 
@@ -119,7 +126,12 @@ impl MessageMatch for PlainMatch<'_, '_> {
     fn capture(&self, name: &str) -> Option<&str> {
         match self.only.captures.iter().find(|(capture, _)| *capture == name) {
             Some((_, at)) => self.values.get(*at)?.raw(self.opened).map(bare),
-            None => self.only.msg_captures.iter().find(|(capture, _)| *capture == name).map(|(_, text)| text.as_str()),
+            None => self
+                .only
+                .msg_captures
+                .iter()
+                .find(|(capture, _)| *capture == name)
+                .map(|(_, text)| text.as_str()),
         }
     }
 
@@ -135,7 +147,8 @@ impl MessageMatch for PlainMatch<'_, '_> {
     }
 
     fn hit(&self) -> Cow<'_, Hit<'_>> {
-        let captures = self.captures().map(|(capture, text)| (capture, Cow::Borrowed(text))).collect();
+        let captures =
+            self.captures().map(|(capture, text)| (capture, Cow::Borrowed(text))).collect();
         Cow::Owned(Hit::new(self.only.message, self.only.wording, captures))
     }
 }
@@ -154,20 +167,40 @@ impl Meaning {
             return None;
         }
         let wordings = wordings_of_zap(msg);
-        let only = wordings.only().filter(|(.., from_msg)| from_msg.iter().all(|(name, _)| !SIGHTING_CAPTURES.contains(name)));
+        let only = wordings.only().filter(|(.., from_msg)| {
+            from_msg.iter().all(|(name, _)| !SIGHTING_CAPTURES.contains(name))
+        });
         let only = only.map(|(message, wording, from_msg)| {
             // Extract only the captures that are used.
-            let counts =
-                |capture: &str| ProvidedFacts::of(message) != ProvidedFacts::NOTHING || SIGHTING_CAPTURES.contains(&capture);
+            let counts = |capture: &str| {
+                ProvidedFacts::of(message) != ProvidedFacts::NOTHING
+                    || SIGHTING_CAPTURES.contains(&capture)
+            };
             let fields = wording.fields.iter().filter(|(capture, _)| counts(capture));
-            let captures: Vec<_> = fields.filter_map(|(capture, field)| Some((*capture, is_of(field)?))).collect();
+            let captures: Vec<_> =
+                fields.filter_map(|(capture, field)| Some((*capture, is_of(field)?))).collect();
             let names: Vec<&str> = captures.iter().map(|(capture, _)| *capture).collect();
             let peer = peer_among(&names).and_then(|at| captures.get(at)).map(|(_, field)| *field);
             let measured = MeasureIndexes::from_names(&names);
-            FixedMessage { message, wording, captures, msg_captures: from_msg.to_vec(), peer, measured }
+            FixedMessage {
+                message,
+                wording,
+                captures,
+                msg_captures: from_msg.to_vec(),
+                peer,
+                measured,
+            }
         });
         let (own_id, error, args) = (is_of("local-member-id"), is_of("error"), is_of("args"));
-        Some(Self { level, is_bad: suggests_failure(msg), own_id, error, args, wordings, fixed: only })
+        Some(Self {
+            level,
+            is_bad: suggests_failure(msg),
+            own_id,
+            error,
+            args,
+            wordings,
+            fixed: only,
+        })
     }
 }
 
@@ -185,13 +218,20 @@ impl<'r> Record<'r> {
     /// Looks up the record in the catalogue. Returns `None` if that needs the full parse.
     pub(super) fn look_up<'a>(&self, opened: &'a str) -> Option<Known<'r, 'a>> {
         if let Some(only) = &self.meaning.fixed {
-            let values = || only.captures.iter().filter_map(|(capture, at)| Some((*capture, self.values.get(*at)?)));
+            let values = || {
+                only.captures
+                    .iter()
+                    .filter_map(|(capture, at)| Some((*capture, self.values.get(*at)?)))
+            };
             if values().all(|(_, value)| value.is_plain) {
                 return Some(Known::Plain(PlainMatch { only, values: self.values, opened }));
             }
-            let msg_captures = only.msg_captures.iter().map(|(name, text)| (*name, Cow::Owned(text.clone())));
-            let captures =
-                values().filter_map(|(capture, value)| Some((capture, value.text(opened)?))).chain(msg_captures).collect();
+            let msg_captures =
+                only.msg_captures.iter().map(|(name, text)| (*name, Cow::Owned(text.clone())));
+            let captures = values()
+                .filter_map(|(capture, value)| Some((capture, value.text(opened)?)))
+                .chain(msg_captures)
+                .collect();
             return Some(Known::Hit(Hit::new(only.message, only.wording, captures)));
         }
         let field = |name: &str| {
@@ -214,7 +254,8 @@ impl Record<'_> {
         text.get(..to)?.rfind(MSG).map(|at| (at + MSG.len(), to))
     }
 
-    /// Marks the parts that may differ in other records with this wording. The record starts `before` bytes ahead of `opened`, and its date ends at `date_to`.
+    /// Marks the parts that may differ in other records with this wording. The record starts
+    /// `before` bytes ahead of `opened`, and its date ends at `date_to`.
     pub(super) fn mark_varying(
         &self,
         varying: &mut VaryingParts<'_>,
@@ -225,7 +266,8 @@ impl Record<'_> {
         if let Some(number) = self.kind.number {
             // Skip the date's closing quote and the comma.
             let from = date_to + 2 + number;
-            varying.numbers(from, from + leading_digits(opened.as_bytes().get(from - before..)?))?;
+            varying
+                .numbers(from, from + leading_digits(opened.as_bytes().get(from - before..)?))?;
         }
         let needed = self.meaning.wordings.needed(wording)?;
         // The values to record may be inside the message itself.
@@ -239,13 +281,18 @@ impl Record<'_> {
             let key = std::str::from_utf8(name_of(key)).ok()?;
             let text = value.raw(opened)?;
             let (from, to) = (before + value.from, before + value.to);
-            let (hole, from, to) =
-                if text.starts_with('"') { (Placeholder::Quoted, from + 1, to - 1) } else { (Placeholder::Value, from, to) };
-            let mut captures =
-                fields.iter().enumerate().filter(|(_, (capture, field))| *field == key && SIGHTING_CAPTURES.contains(capture));
+            let (hole, from, to) = if text.starts_with('"') {
+                (Placeholder::Quoted, from + 1, to - 1)
+            } else {
+                (Placeholder::Value, from, to)
+            };
+            let mut captures = fields.iter().enumerate().filter(|(_, (capture, field))| {
+                *field == key && SIGHTING_CAPTURES.contains(capture)
+            });
             match captures.next() {
                 Some(_) if captures.next().is_some() => return None,
-                // An error with escapes must match exactly: `Get \"http://10.0.0.1:2380/version\": dial tcp …`.
+                // An error with escapes must match exactly:
+                // `Get \"http://10.0.0.1:2380/version\": dial tcp …`.
                 Some((place, (capture, _))) if !value.is_plain => {
                     if measured.role(place) != Role::Name || *capture != "error" {
                         return None;
@@ -254,10 +301,13 @@ impl Record<'_> {
                 }
                 Some((place, (capture, _))) => {
                     // A field that determines the message must not vary.
-                    let free = Some(hole).filter(|hole| *hole == Placeholder::Quoted && !needed.contains(&key));
+                    let free = Some(hole)
+                        .filter(|hole| *hole == Placeholder::Quoted && !needed.contains(&key));
                     varying.counted(measured.role(place), capture, (from, to), free)?;
                 }
-                None if self.meaning.own_id == Some(at) || needed.contains(&key) || CONSTANT_FIELDS.contains(&key) => {}
+                None if self.meaning.own_id == Some(at)
+                    || needed.contains(&key)
+                    || CONSTANT_FIELDS.contains(&key) => {}
                 None => varying.spans.push(Span::new(from, to, hole)),
             }
         }

@@ -1,8 +1,10 @@
-//! Finds the end of a JSON string, eight bytes at a time. Most strings in a log are short, and those that contain JSON have many escapes.
+//! Finds the end of a JSON string, eight bytes at a time. Most strings in a log are short, and
+//! those that contain JSON have many escapes.
 
 use crate::catalog::messages::compare::strip_prefix;
 
-/// Masks for testing eight bytes at once. Only the lowest marked byte is reliable: the borrow can mark higher ones.
+/// Masks for testing eight bytes at once. Only the lowest marked byte is reliable: the borrow can
+/// mark higher ones.
 const ONES: u64 = 0x0101_0101_0101_0101;
 const HIGHS: u64 = 0x8080_8080_8080_8080;
 
@@ -35,10 +37,12 @@ pub(super) fn quote_or_escape(text: &[u8]) -> Option<usize> {
     Some(at + memchr::memchr2(b'"', b'\\', text.get(at..)?)?)
 }
 
-/// zap's message key. A text line that contains it may be a truncated record, and is parsed in full.
+/// zap's message key. A text line that contains it may be a truncated record, and is parsed in
+/// full.
 const MSG_KEY: &[u8] = b"\"msg\":\"";
 
-/// Returns the offset of the first occurrence of `words`. Returns `None` if `{`, `[`, a byte less than `below`, or zap's message key comes first.
+/// Returns the offset of the first occurrence of `words`. Returns `None` if `{`, `[`, a byte less
+/// than `below`, or zap's message key comes first.
 #[inline]
 pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize> {
     let first_of_words = *words.first()?;
@@ -46,10 +50,13 @@ pub(super) fn text_before(text: &[u8], words: &[u8], below: u8) -> Option<usize>
     loop {
         let rest = text.get(at..)?;
         let word = u64::from_le_bytes(*rest.first_chunk()?);
-        // `words` usually begins with a quote, which is searched for anyway. `{` and `[` differ in one bit.
+        // `words` usually begins with a quote, which is searched for anyway. `{` and `[` differ in
+        // one bit.
         let begins = if first_of_words == b'"' { 0 } else { bytes_equal_to(word, first_of_words) };
-        let stops =
-            begins | bytes_equal_to(word, b'"') | bytes_equal_to(word | (ONES * 0x20), b'{') | bytes_less_than(word, below);
+        let stops = begins
+            | bytes_equal_to(word, b'"')
+            | bytes_equal_to(word | (ONES * 0x20), b'{')
+            | bytes_less_than(word, below);
         let Some(plain) = first(stops) else {
             at += size_of::<u64>();
             continue;
@@ -82,12 +89,15 @@ pub(super) fn plain(text: &[u8]) -> Option<usize> {
 /// Marks quotation marks, backslashes and control characters.
 #[inline]
 fn special_bytes(word: u64) -> u64 {
-    // Flipping this bit moves the quote directly after the control characters, and the space after the quote.
+    // Flipping this bit moves the quote directly after the control characters, and the space after
+    // the quote.
     const TURNED: u64 = ONES * 2;
     bytes_less_than(word ^ TURNED, b'!') | bytes_equal_to(word, b'\\')
 }
 
-/// Copies the bytes before the next quote or backslash to the start of `to` and returns their number. Returns `None` if there is neither, if a control character (invalid in JSON strings) comes first, or if `to` is too short.
+/// Copies the bytes before the next quote or backslash to the start of `to` and returns their
+/// number. Returns `None` if there is neither, if a control character (invalid in JSON strings)
+/// comes first, or if `to` is too short.
 ///
 /// Later bytes of `to` may be overwritten.
 #[inline]
@@ -122,9 +132,17 @@ mod tests {
                         text[at] = sign;
                         let mut copied = vec![0; length];
                         let is_end = matches!(sign, b'"' | b'\\');
-                        assert_eq!(copy_plain(&text, &mut copied), is_end.then_some(at), "{around} {length} {sign} {at}");
+                        assert_eq!(
+                            copy_plain(&text, &mut copied),
+                            is_end.then_some(at),
+                            "{around} {length} {sign} {at}"
+                        );
                         assert!(!is_end || copied[..at] == text[..at]);
-                        assert_eq!(quote_or_escape(&text), is_end.then_some(at), "{around} {length} {sign} {at}");
+                        assert_eq!(
+                            quote_or_escape(&text),
+                            is_end.then_some(at),
+                            "{around} {length} {sign} {at}"
+                        );
                     }
                 }
                 assert_eq!(quote_or_escape(&vec![around; length]), None);

@@ -1,4 +1,5 @@
-//! Parses zap records that have the same message and keys as an earlier one, so that only the values are new.
+//! Parses zap records that have the same message and keys as an earlier one, so that only the
+//! values are new.
 
 use std::borrow::Cow;
 
@@ -42,13 +43,15 @@ pub(super) struct Value {
 #[derive(Debug)]
 pub(super) struct Kind {
     level_word: Box<[u8]>,
-    /// The text from the date to the end of the message: logger, caller, message. A trace's number is omitted.
+    /// The text from the date to the end of the message: logger, caller, message. A trace's number
+    /// is omitted.
     head: Box<[u8]>,
     /// The offset of the omitted trace number in `head`.
     pub number: Option<usize>,
     /// `,"key":` of each field.
     pub keys: Vec<Box<[u8]>>,
-    /// The fields of an earlier record, to match those that differ only in digits, as between two starts. `alike` has the positions of their values.
+    /// The fields of an earlier record, to match those that differ only in digits, as between two
+    /// starts. `alike` has the positions of their values.
     other_digits: DigitPattern,
     alike: Vec<Value>,
     /// `None` if such records must be parsed in full.
@@ -56,8 +59,13 @@ pub(super) struct Kind {
 }
 
 impl Records {
-    /// Parses the text after `{"level":"`. Returns the offset and length of the date, and the record; `None` if it must be parsed in full.
-    pub(super) fn record<'r>(&'r mut self, opened: &str, dates: &mut Dates) -> Option<((usize, usize), Record<'r>)> {
+    /// Parses the text after `{"level":"`. Returns the offset and length of the date, and the
+    /// record; `None` if it must be parsed in full.
+    pub(super) fn record<'r>(
+        &'r mut self,
+        opened: &str,
+        dates: &mut Dates,
+    ) -> Option<((usize, usize), Record<'r>)> {
         let opened = opened.as_bytes();
         let level = memchr::memchr(b'"', opened.get(..MAX_LEVEL_LEN).unwrap_or(opened))?;
         let from_date = opened.get(level..)?.strip_prefix(b"\",\"ts\":\"")?;
@@ -72,12 +80,16 @@ impl Records {
         }
         let guess = self.guesses.get_mut(guess_of(after_date)?)?;
         let guessed = self.places.get_mut(*guess)?.as_mut();
-        let is_guessed = guessed.is_some_and(|kind| kind.matches(level_word, opened, head_from, &mut self.values));
+        let is_guessed = guessed
+            .is_some_and(|kind| kind.matches(level_word, opened, head_from, &mut self.values));
         if !is_guessed {
             let head = Head::parse(after_date)?;
             *guess = head.slot(level_word);
             let slot = self.places.get_mut(*guess)?;
-            if !slot.as_mut().is_some_and(|kind| kind.matches(level_word, opened, head_from, &mut self.values)) {
+            if !slot
+                .as_mut()
+                .is_some_and(|kind| kind.matches(level_word, opened, head_from, &mut self.values))
+            {
                 let fields_from = head_from + head.length;
                 *slot = Kind::from_record(level_word, &head, opened, fields_from).map(Box::new);
                 if !slot.as_mut()?.values(opened, fields_from, &mut self.values) {
@@ -87,7 +99,13 @@ impl Records {
         }
         let kind = self.places.get(*guess)?.as_ref()?;
         let meaning = kind.meaning.as_ref()?;
-        let record = Record { kind, meaning, values: &self.values, level: meaning.level, is_bad: meaning.is_bad };
+        let record = Record {
+            kind,
+            meaning,
+            values: &self.values,
+            level: meaning.level,
+            is_bad: meaning.is_bad,
+        };
         Some(((date_from, date), record))
     }
 }
@@ -95,7 +113,8 @@ impl Records {
 /// The size of the guess table: several times the number of callers in a log.
 const GUESSES: usize = 256;
 
-/// Hashes the end of a record's caller (`"caller":"etcdserver/util.go:170"`) to an index into the guess table.
+/// Hashes the end of a record's caller (`"caller":"etcdserver/util.go:170"`) to an index into the
+/// guess table.
 fn guess_of(behind: &[u8]) -> Option<usize> {
     const CALLER: usize = 16;
     let place = behind.get(CALLER..)?.first_chunk::<16>()?;
@@ -109,7 +128,8 @@ fn guess_of(behind: &[u8]) -> Option<usize> {
 /// Fits `critical` and its closing quote.
 const MAX_LEVEL_LEN: usize = 10;
 
-/// The logger, caller and message of a record. For etcd's traces, the two parts are the text before and after the trace number.
+/// The logger, caller and message of a record. For etcd's traces, the two parts are the text before
+/// and after the trace number.
 struct Head<'a> {
     parts: [&'a [u8]; 2],
     length: usize,
@@ -124,7 +144,9 @@ impl<'a> Head<'a> {
         let mut at = 0;
         loop {
             let rest = text.get(at..)?;
-            let key = [&b"\"msg\":\""[..], b"\"caller\":\"", b"\"logger\":\""].into_iter().find(|key| rest.starts_with(key))?;
+            let key = [&b"\"msg\":\""[..], b"\"caller\":\"", b"\"logger\":\""]
+                .into_iter()
+                .find(|key| rest.starts_with(key))?;
             let value = rest.get(key.len()..)?;
             let end = quote_or_escape(value).filter(|end| value.get(*end) == Some(&b'"'))?;
             if key.starts_with(b"\"msg") {
@@ -132,7 +154,10 @@ impl<'a> Head<'a> {
                 let trace = value.strip_prefix(TRACE).map_or(0, leading_digits);
                 let number = at + key.len() + TRACE.len();
                 let cut = if trace > 0 { (number, number + trace) } else { (length, length) };
-                return Some(Self { parts: [text.get(..cut.0)?, text.get(cut.1..length)?], length });
+                return Some(Self {
+                    parts: [text.get(..cut.0)?, text.get(cut.1..length)?],
+                    length,
+                });
             }
             at += key.len() + end + 1;
             text.get(at..)?.strip_prefix(b",")?;
@@ -142,12 +167,15 @@ impl<'a> Head<'a> {
 
     /// Returns the cache slot for records with this head.
     fn slot(&self, level: &[u8]) -> usize {
-        // An FNV-style hash, eight bytes at a time: the table is small, and a collision costs only time.
+        // An FNV-style hash, eight bytes at a time: the table is small, and a collision costs only
+        // time.
         let mut hash = 0xcbf2_9ce4_8422_2325_u64 ^ level.first().copied().map_or(0, u64::from);
         for part in self.parts {
             let (whole, rest) = part.as_chunks::<8>();
             for chunk in whole {
-                hash = (hash ^ u64::from_le_bytes(*chunk)).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(23);
+                hash = (hash ^ u64::from_le_bytes(*chunk))
+                    .wrapping_mul(0x9e37_79b9_7f4a_7c15)
+                    .rotate_left(23);
             }
             for byte in rest {
                 hash = (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
@@ -167,7 +195,8 @@ impl Kind {
                 break;
             }
             let name = rest.strip_prefix(b",\"")?;
-            let end = memchr::memchr2(b'"', b'\\', name).filter(|end| name.get(*end..*end + 2) == Some(b"\":"))?;
+            let end = memchr::memchr2(b'"', b'\\', name)
+                .filter(|end| name.get(*end..*end + 2) == Some(b"\":"))?;
             let key = rest.get(..end + 4)?;
             at += key.len() + value_end(rest.get(key.len()..)?)?.0;
             keys.push(key.into());
@@ -191,14 +220,23 @@ impl Kind {
     }
 
     /// Whether a record is of this kind. If so, fills `values` with the positions of its values.
-    fn matches(&mut self, level_word: &[u8], opened: &[u8], head_from: usize, values: &mut Vec<Value>) -> bool {
+    fn matches(
+        &mut self,
+        level_word: &[u8],
+        opened: &[u8],
+        head_from: usize,
+        values: &mut Vec<Value>,
+    ) -> bool {
         let length = opened.get(head_from..).and_then(|text| self.head_in(text));
-        is_equal(&self.level_word, level_word) && length.is_some_and(|length| self.values(opened, head_from + length, values))
+        is_equal(&self.level_word, level_word)
+            && length.is_some_and(|length| self.values(opened, head_from + length, values))
     }
 
     /// Returns the length of this kind's head, if the text begins with it.
     fn head_in(&self, text: &[u8]) -> Option<usize> {
-        let Some(number) = self.number else { return strip_prefix(text, &self.head).map(|_| self.head.len()) };
+        let Some(number) = self.number else {
+            return strip_prefix(text, &self.head).map(|_| self.head.len());
+        };
         let (first, second) = self.head.split_at_checked(number)?;
         let rest = strip_prefix(text, first)?;
         let digits = leading_digits(rest);
@@ -212,7 +250,11 @@ impl Kind {
         values.clear();
         let Some(fields) = opened.get(from..) else { return false };
         if self.other_digits.match_len(fields) == Some(fields.len()) {
-            values.extend(self.alike.iter().map(|value| Value { from: from + value.from, to: from + value.to, ..*value }));
+            values.extend(self.alike.iter().map(|value| Value {
+                from: from + value.from,
+                to: from + value.to,
+                ..*value
+            }));
             return true;
         }
         let mut rest = fields;
@@ -224,7 +266,11 @@ impl Kind {
             rest = value.get(length..).unwrap_or_default();
         }
         if rest == b"}" && self.other_digits.miss() && fields.len() < MAX_FIELDS_LEN {
-            let within = values.iter().map(|value| Value { from: value.from - from, to: value.to - from, ..*value });
+            let within = values.iter().map(|value| Value {
+                from: value.from - from,
+                to: value.to - from,
+                ..*value
+            });
             self.alike = within.collect();
             self.other_digits.remember(fields, self.alike.iter().map(|value| value.from..value.to));
         }
@@ -258,7 +304,8 @@ pub(super) fn bare(value: &str) -> &str {
     value.strip_prefix('"').and_then(|inner| inner.strip_suffix('"')).unwrap_or(value)
 }
 
-/// Returns the length of the leading value and whether it has no escapes. Returns `None` for objects, which are parsed in full, and for truncated values.
+/// Returns the length of the leading value and whether it has no escapes. Returns `None` for
+/// objects, which are parsed in full, and for truncated values.
 #[inline]
 pub(super) fn value_end(text: &[u8]) -> Option<(usize, bool)> {
     match text.first()? {
@@ -275,7 +322,9 @@ pub(super) fn value_end(text: &[u8]) -> Option<(usize, bool)> {
             }
         }
         // A number or a word like `true`. etcd never writes spaces here.
-        b'-' | b'0'..=b'9' | b'a'..=b'z' => Some((text.iter().position(|b| matches!(b, b',' | b'}'))?, true)),
+        b'-' | b'0'..=b'9' | b'a'..=b'z' => {
+            Some((text.iter().position(|b| matches!(b, b',' | b'}'))?, true))
+        }
         _ => None,
     }
 }

@@ -41,8 +41,15 @@ impl<'a> RunLine<'a> {
         self.run.text.get(self.position.from..self.position.to)
     }
 
-    /// Uses the date at offset `from` of the unwrapped line. For Docker lines, `shift` is passed to [`docker::outer_offset`].
-    pub(super) fn use_date_at(&mut self, dates: &Dates, from: usize, length: usize, shift: Option<&mut usize>) -> Option<()> {
+    /// Uses the date at offset `from` of the unwrapped line. For Docker lines, `shift` is passed to
+    /// [`docker::outer_offset`].
+    pub(super) fn use_date_at(
+        &mut self,
+        dates: &Dates,
+        from: usize,
+        length: usize,
+        shift: Option<&mut usize>,
+    ) -> Option<()> {
         let from = match shift {
             Some(shift) => docker::outer_offset(self.line()?, from, shift)?,
             None => from,
@@ -52,12 +59,16 @@ impl<'a> RunLine<'a> {
         Some(())
     }
 
-    /// Returns the time from the cached minute, unless the journal's time range must supply the year.
+    /// Returns the time from the cached minute, unless the journal's time range must supply the
+    /// year.
     #[inline]
     fn within_minute(&self) -> Option<When> {
         let (seconds, minute) = self.minute.filter(|_| self.run.span.is_none())?;
         // The character after the date is never a digit.
-        within_minute(&minute, self.run.text.as_bytes().get(self.position.from + self.position.date.0 + seconds..)?)
+        within_minute(
+            &minute,
+            self.run.text.as_bytes().get(self.position.from + self.position.date.0 + seconds..)?,
+        )
     }
 
     fn stamp(&self) -> Option<Stamp<'a>> {

@@ -1,4 +1,6 @@
-//! Selects the lines of a long log that the heuristics scan: the first and the last of each kind. The first may be the only evidence of a fault; the last shows whether it continues or what ended it.
+//! Selects the lines of a long log that the heuristics scan: the first and the last of each kind.
+//! The first may be the only evidence of a fault; the last shows whether it continues or what ended
+//! it.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +9,8 @@ use super::{
     shape_hash::mask_digits,
 };
 
-/// Maximum number of kinds, counted separately for etcd and for other programs, so that they cannot crowd out etcd.
+/// Maximum number of kinds, counted separately for etcd and for other programs, so that they cannot
+/// crowd out etcd.
 const MAX_KINDS: usize = 2048;
 
 /// Maximum number of bytes kept of a last line.
@@ -24,7 +27,11 @@ pub(super) struct Beginning([u64; 4]);
 impl Beginning {
     pub(super) fn of(words: &str) -> Self {
         let mut bytes = [[0; 8]; 4];
-        bytes.as_flattened_mut().iter_mut().zip(words.as_bytes()).for_each(|(to, byte)| *to = *byte);
+        bytes
+            .as_flattened_mut()
+            .iter_mut()
+            .zip(words.as_bytes())
+            .for_each(|(to, byte)| *to = *byte);
         Self(bytes.map(|word| mask_digits(u64::from_le_bytes(word))))
     }
 }
@@ -67,7 +74,11 @@ pub struct Sample<'t> {
 impl Samples {
     /// Adds a kind, unless the limit is reached.
     pub(super) fn open(&mut self, is_etcd: bool) -> Option<KindIndex> {
-        let taken = if is_etcd { self.lasts.len() - self.other_program_kinds } else { self.other_program_kinds };
+        let taken = if is_etcd {
+            self.lasts.len() - self.other_program_kinds
+        } else {
+            self.other_program_kinds
+        };
         (taken < MAX_KINDS).then(|| {
             self.other_program_kinds += usize::from(!is_etcd);
             self.lasts.push(Last::default());
@@ -104,7 +115,11 @@ impl Samples {
                 && let Some(line) = run.text.get(place.from..place.to)
             {
                 *number = place.number;
-                (0..=line.len().min(MAX_SAMPLE_BYTES)).rev().find_map(|end| line.get(..end)).unwrap_or_default().clone_into(text);
+                (0..=line.len().min(MAX_SAMPLE_BYTES))
+                    .rev()
+                    .find_map(|end| line.get(..end))
+                    .unwrap_or_default()
+                    .clone_into(text);
             }
         }
     }
@@ -112,8 +127,9 @@ impl Samples {
     /// Returns the last line of each repeated kind, in line order.
     pub(super) fn lasts(&self) -> Vec<Sample<'_>> {
         let again = self.lasts.iter().filter(|last| !last.held.1.is_empty());
-        let mut all: Vec<_> =
-            again.map(|last| Sample { number: last.held.0, text: &last.held.1, count: last.times + 1 }).collect();
+        let mut all: Vec<_> = again
+            .map(|last| Sample { number: last.held.0, text: &last.held.1, count: last.times + 1 })
+            .collect();
         all.sort_unstable();
         all
     }

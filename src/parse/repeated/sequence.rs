@@ -1,10 +1,12 @@
 //! Predicts the shape of the next line from the order in which shapes appeared before.
 //!
-//! An election, a start and a crash print the same lines in the same order each time. One successor per shape is not enough to predict
-//! them, because the same frame appears in several goroutines and the same message for several peers. So the prediction replays the recent
-//! sequence for as long as it matches. A wrong prediction only costs time.
+//! An election, a start and a crash print the same lines in the same order each time. One successor
+//! per shape is not enough to predict them, because the same frame appears in several goroutines
+//! and the same message for several peers. So the prediction replays the recent sequence for as
+//! long as it matches. A wrong prediction only costs time.
 
-/// The number of recent lines that are remembered. A start and a crash with all its goroutines usually take a few hundred.
+/// The number of recent lines that are remembered. A start and a crash with all its goroutines
+/// usually take a few hundred.
 const CAPACITY: usize = 4096;
 
 /// The shapes of the most recent lines.
@@ -32,7 +34,8 @@ impl<T: Copy + PartialEq> Sequence<T> {
         self.predicted
     }
 
-    /// Appends a shape. The caller keeps one `last_index` per shape, from which the replay restarts after a wrong prediction.
+    /// Appends a shape. The caller keeps one `last_index` per shape, from which the replay restarts
+    /// after a wrong prediction.
     #[inline(always)]
     pub(super) fn push(&mut self, shape: T, last_index: &mut Option<usize>) {
         let earlier = if self.predicted == Some(shape) { Some(self.cursor) } else { *last_index };

@@ -1,6 +1,8 @@
-//! Shapes: patterns of constant text and placeholders for lines that differ only in date and values.
+//! Shapes: patterns of constant text and placeholders for lines that differ only in date and
+//! values.
 //!
-//! A shape is learned from a line that was matched by its header and its wording or keys. Later lines of that kind are matched against the shape in a single pass.
+//! A shape is learned from a line that was matched by its header and its wording or keys. Later
+//! lines of that kind are matched against the shape in a single pass.
 
 use std::{cell::Cell, ops::Range, rc::Rc};
 
@@ -29,7 +31,8 @@ const MAX_ATTEMPTS_PER_BUCKET: usize = 16;
 /// Maximum number of varying parts in a shape.
 const MAX_SPANS: usize = 64;
 
-/// Maximum size of all shapes of a text, excluding spare capacity. Beyond it, new kinds of lines take the slower path.
+/// Maximum size of all shapes of a text, excluding spare capacity. Beyond it, new kinds of lines
+/// take the slower path.
 const MAX_SHAPE_BYTES: usize = 12 << 20;
 
 /// Maximum number of lines that the shapes of a text cache, and maximum bytes of each.
@@ -56,7 +59,8 @@ pub(super) enum Placeholder {
     QuotedInDocker,
     /// Any other JSON value inside Docker's string.
     ValueInDocker,
-    /// Any text without brackets, up to the next constant part. Holds the number of bytes of that part to search for.
+    /// Any text without brackets, up to the next constant part. Holds the number of bytes of that
+    /// part to search for.
     Text(usize),
     /// Like `Text`, without spaces.
     Word(usize),
@@ -117,11 +121,13 @@ pub(super) enum ShapeMessage {
     Nothing,
     /// A message that only updates this sighting.
     Counts(SightingSlot),
-    /// A wording that is matched again in each line. Holds its distance in bytes from the date and from the end of the line.
+    /// A wording that is matched again in each line. Holds its distance in bytes from the date and
+    /// from the end of the line.
     Words(SameWording, usize, usize),
 }
 
-/// A shape. The fields needed for every line come first, because hundreds of shapes do not fit in the CPU's nearest cache.
+/// A shape. The fields needed for every line come first, because hundreds of shapes do not fit in
+/// the CPU's nearest cache.
 #[derive(Debug)]
 #[repr(C)]
 pub(super) struct Shape {
@@ -181,7 +187,9 @@ pub(super) struct Found {
 }
 
 impl Shape {
-    /// Builds the shape of a record that extends to the end of its line. `date` is the range of its date, `spans` are the varying parts after it in order, and `is_wrapped` means that such records are inside Docker's string.
+    /// Builds the shape of a record that extends to the end of its line. `date` is the range of its
+    /// date, `spans` are the varying parts after it in order, and `is_wrapped` means that such
+    /// records are inside Docker's string.
     pub(super) fn new(
         record: &str,
         date: (usize, usize),
@@ -194,23 +202,33 @@ impl Shape {
         }
         let words = |from: usize, to: usize| {
             let words = record.as_bytes().get(from..to)?;
-            Some(if is_wrapped { Literal::new(&docker::escaped(words)?) } else { Literal::new(words) })
+            Some(if is_wrapped {
+                Literal::new(&docker::escaped(words)?)
+            } else {
+                Literal::new(words)
+            })
         };
         let ends = spans.iter().skip(1).map(|span| span.from).chain([record.len()]);
-        let steps = spans.iter().zip(ends).map(|(Span { to, placeholder: hole, named, .. }, end)| {
-            let length = if let Placeholder::Text(length) | Placeholder::Word(length) = hole { *length } else { 0 };
-            let sought = record.as_bytes().get(*to..to + length)?;
-            let sought = if is_wrapped { docker::escaped(sought)?.into() } else { sought.into() };
-            let hole = match hole {
-                hole if !is_wrapped => *hole,
-                Placeholder::Quoted => Placeholder::QuotedInDocker,
-                Placeholder::Value => Placeholder::ValueInDocker,
-                Placeholder::Text(_) => Placeholder::TextInDocker,
-                Placeholder::Word(_) => Placeholder::WordInDocker,
-                hole => *hole,
-            };
-            Some(Step { placeholder: hole, named: *named, words: words(*to, end)?, sought })
-        });
+        let steps =
+            spans.iter().zip(ends).map(|(Span { to, placeholder: hole, named, .. }, end)| {
+                let length = if let Placeholder::Text(length) | Placeholder::Word(length) = hole {
+                    *length
+                } else {
+                    0
+                };
+                let sought = record.as_bytes().get(*to..to + length)?;
+                let sought =
+                    if is_wrapped { docker::escaped(sought)?.into() } else { sought.into() };
+                let hole = match hole {
+                    hole if !is_wrapped => *hole,
+                    Placeholder::Quoted => Placeholder::QuotedInDocker,
+                    Placeholder::Value => Placeholder::ValueInDocker,
+                    Placeholder::Text(_) => Placeholder::TextInDocker,
+                    Placeholder::Word(_) => Placeholder::WordInDocker,
+                    hole => *hole,
+                };
+                Some(Step { placeholder: hole, named: *named, words: words(*to, end)?, sought })
+            });
         Some(Self {
             begin: words(0, date.0)?,
             first: words(date.1, spans.first().map_or(record.len(), |span| span.from))?,
@@ -225,25 +243,49 @@ impl Shape {
     }
 
     /// Returns the shape's named values, with the address and error of the current line.
-    pub(super) fn named<'n>(&'n self, remote: Option<&'n str>, error: Option<&'n str>) -> Option<NamedValues<'n>> {
+    pub(super) fn named<'n>(
+        &'n self,
+        remote: Option<&'n str>,
+        error: Option<&'n str>,
+    ) -> Option<NamedValues<'n>> {
         let names = self.meaning.names.as_ref()?.iter().map(|(name, text)| (*name, &**text));
         Some(NamedValues::from_captures(
-            names.chain(remote.map(|remote| ("remote", remote))).chain(error.map(|error| ("error", error))),
+            names
+                .chain(remote.map(|remote| ("remote", remote)))
+                .chain(error.map(|error| ("error", error))),
         ))
     }
 
     /// Whether the text from the date to the end of the line has this shape. If so, fills `found`.
     fn matches(&mut self, text: &[u8], found: &mut Found, remembered: &mut usize) -> bool {
         // Literals cannot be matched at the very end of the buffer.
-        if let Some(length) = self.other_digits.match_len(text).filter(|length| text.len() >= length + CHUNK) {
-            let [remote, error] = self.named.as_deref().filter(|_| self.meaning.names.is_some()).copied().unwrap_or_default();
-            *found = Found { end: length - 1, is_alike: true, amounts: Amounts::default(), remote, error };
+        if let Some(length) =
+            self.other_digits.match_len(text).filter(|length| text.len() >= length + CHUNK)
+        {
+            let [remote, error] = self
+                .named
+                .as_deref()
+                .filter(|_| self.meaning.names.is_some())
+                .copied()
+                .unwrap_or_default();
+            *found = Found {
+                end: length - 1,
+                is_alike: true,
+                amounts: Amounts::default(),
+                remote,
+                error,
+            };
             return true;
         }
         // In Docker's string the newline is escaped.
-        let is_met = self.match_steps(text, found, |_, _| {}).is_some() && matches!(text.get(found.end), Some(b'\n' | b'\\'));
+        let is_met = self.match_steps(text, found, |_, _| {}).is_some()
+            && matches!(text.get(found.end), Some(b'\n' | b'\\'));
         // Lines with amounts are not cached, because these must be parsed each time.
-        if is_met && self.other_digits.miss() && found.end < MAX_CACHED_LINES_AND_BYTES.1 && found.amounts == Amounts::default() {
+        if is_met
+            && self.other_digits.miss()
+            && found.end < MAX_CACHED_LINES_AND_BYTES.1
+            && found.amounts == Amounts::default()
+        {
             self.remember(text, found, remembered);
         }
         is_met
@@ -259,17 +301,27 @@ impl Shape {
         let mut parts = Vec::new();
         self.match_steps(text, found, |step, part| {
             // Other digits could match the searched text or form a different escape.
-            let has_escape = text.get(part.clone()).is_some_and(|part| part.windows(2).any(|pair| pair == b"\\u"));
-            parts.extend((!has_escape && !step.sought.iter().any(u8::is_ascii_digit)).then_some(part));
+            let has_escape = text
+                .get(part.clone())
+                .is_some_and(|part| part.windows(2).any(|pair| pair == b"\\u"));
+            parts.extend(
+                (!has_escape && !step.sought.iter().any(u8::is_ascii_digit)).then_some(part),
+            );
         });
         self.other_digits.remember(text.get(..=found.end).unwrap_or_default(), parts.into_iter());
         found.is_alike = true;
         (self.named, self.fit) = (Some(Box::new([found.remote, found.error])), None);
     }
 
-    /// Matches the start of a text against the shape, and calls `each` with the range of every placeholder.
+    /// Matches the start of a text against the shape, and calls `each` with the range of every
+    /// placeholder.
     #[inline]
-    fn match_steps(&self, text: &[u8], found: &mut Found, mut each: impl FnMut(&Step, Range<usize>)) -> Option<()> {
+    fn match_steps(
+        &self,
+        text: &[u8],
+        found: &mut Found,
+        mut each: impl FnMut(&Step, Range<usize>),
+    ) -> Option<()> {
         let mut rest = self.first.strip_from(text)?;
         *found = Found::default();
         for step in &self.steps {
@@ -290,16 +342,22 @@ impl Shape {
                     length
                 }
                 Placeholder::Keys | Placeholder::Bytes => {
-                    let (number, length) = leading_number(rest).filter(|(_, length)| *length > 0)?;
+                    let (number, length) =
+                        leading_number(rest).filter(|(_, length)| *length > 0)?;
                     let amounts = &mut found.amounts;
-                    *(if step.placeholder == Placeholder::Keys { &mut amounts.keys } else { &mut amounts.bytes }) = Some(number);
+                    *(if step.placeholder == Placeholder::Keys {
+                        &mut amounts.keys
+                    } else {
+                        &mut amounts.bytes
+                    }) = Some(number);
                     length
                 }
             };
             let from = text.len() - rest.len();
             each(step, from..from + length);
             if let Some(naming) = step.named {
-                let place = if naming == Naming::Remote { &mut found.remote } else { &mut found.error };
+                let place =
+                    if naming == Naming::Remote { &mut found.remote } else { &mut found.error };
                 *place = Some((from, from + length));
             }
             rest = step.words.strip_from(rest.get(length..)?)?;
@@ -309,7 +367,8 @@ impl Shape {
     }
 }
 
-/// Returns the offset of the closing quote of an open string. With `is_plain`, for values that are recorded, any escape fails.
+/// Returns the offset of the closing quote of an open string. With `is_plain`, for values that are
+/// recorded, any escape fails.
 #[inline]
 fn string_end(text: &[u8], is_plain: bool) -> Option<usize> {
     let mut at = 0;
@@ -354,7 +413,13 @@ struct Bucket {
 impl Shapes {
     /// Creates an empty set.
     pub(super) fn new(key: HashKey, all_bytes: &Rc<Cell<usize>>) -> Self {
-        Self { all: Vec::new(), buckets: Vec::new(), hash_key: key, bytes: 0, all_bytes: Rc::clone(all_bytes) }
+        Self {
+            all: Vec::new(),
+            buckets: Vec::new(),
+            hash_key: key,
+            bytes: 0,
+            all_bytes: Rc::clone(all_bytes),
+        }
     }
 
     /// Returns the number of shapes.
@@ -367,7 +432,8 @@ impl Shapes {
         self.all.get_mut(at)
     }
 
-    /// Returns the index of the record's shape, trying `expected` first. Fills `found` with offsets from the end of `date`. `remembered` counts the lines that shapes cache.
+    /// Returns the index of the record's shape, trying `expected` first. Fills `found` with offsets
+    /// from the end of `date`. `remembered` counts the lines that shapes cache.
     #[inline(always)]
     pub(super) fn find(
         &mut self,
@@ -380,30 +446,45 @@ impl Shapes {
         let text = record.get(date.1..)?;
         // If the date is at the same offset, the text before it has the same length.
         let mut is_match = |at: usize| {
-            let shape =
-                self.all.get_mut(at).filter(|shape| shape.first.may_begin(text) && shape.begin.strip_from(record).is_some());
+            let shape = self.all.get_mut(at).filter(|shape| {
+                shape.first.may_begin(text) && shape.begin.strip_from(record).is_some()
+            });
             shape.is_some_and(|shape| shape.matches(text, found, remembered))
         };
         if expected.is_some_and(&mut is_match) {
             return expected;
         }
         let (alike, count) = &self.buckets.get(self.hash_key.bucket(text)?)?.shapes;
-        alike.iter().take((*count).into()).map(|at| usize::from(*at)).find(|at| Some(*at) != expected && is_match(*at))
+        alike
+            .iter()
+            .take((*count).into())
+            .map(|at| usize::from(*at))
+            .find(|at| Some(*at) != expected && is_match(*at))
     }
 
-    /// Reserves a bucket for one more shape, if the limits allow. `text` is the record after its date.
+    /// Reserves a bucket for one more shape, if the limits allow. `text` is the record after its
+    /// date.
     pub(super) fn reserve_bucket(&mut self, text: &[u8]) -> Option<ReservedBucket> {
         self.buckets.resize_with(BUCKETS, Bucket::default);
         let at = self.hash_key.bucket(text).filter(|_| self.all_bytes.get() < MAX_SHAPE_BYTES)?;
-        let place = self.buckets.get_mut(at).filter(|place| usize::from(place.tried) < MAX_ATTEMPTS_PER_BUCKET)?;
+        let place = self
+            .buckets
+            .get_mut(at)
+            .filter(|place| usize::from(place.tried) < MAX_ATTEMPTS_PER_BUCKET)?;
         place.tried += 1;
         Some(ReservedBucket(at))
     }
 
     /// Stores the shape of a record of `length` bytes.
-    pub(super) fn learn(&mut self, ReservedBucket(at): ReservedBucket, shape: Shape, length: usize) {
+    pub(super) fn learn(
+        &mut self,
+        ReservedBucket(at): ReservedBucket,
+        shape: Shape,
+        length: usize,
+    ) {
         if let Some(Bucket { shapes: (alike, count), .. }) = self.buckets.get_mut(at)
-            && let (Some(place), Ok(at)) = (alike.get_mut(usize::from(*count)), self.all.len().try_into())
+            && let (Some(place), Ok(at)) =
+                (alike.get_mut(usize::from(*count)), self.all.len().try_into())
         {
             (*place, *count) = (at, *count + 1);
             let bytes = size_of::<Shape>() + size_of_val(&*shape.steps) + length;

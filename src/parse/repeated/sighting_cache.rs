@@ -1,4 +1,5 @@
-//! Caches which sighting of which log the lines of a run belong to, and defers updating their last lines.
+//! Caches which sighting of which log the lines of a run belong to, and defers updating their last
+//! lines.
 
 use super::{
     header::Header,
@@ -70,7 +71,11 @@ impl SightingCache {
             if let Some(place) = last.line.take()
                 && let Some(log) = book.log_at(last.log)
             {
-                log.last_of_run(last.sighting, last.reason, RunLine { run, position: place, minute: None }.mark());
+                log.last_of_run(
+                    last.sighting,
+                    last.reason,
+                    RunLine { run, position: place, minute: None }.mark(),
+                );
             }
         }
     }
@@ -102,12 +107,16 @@ impl SightingCache {
         here: &RunLine<'_>,
     ) -> Option<()> {
         let place = header.log(book)?;
-        let log = book.log_at(place).filter(|log| log.accepts_runs() && !log.is_echo_of_panic(says.message().id))?;
+        let log = book
+            .log_at(place)
+            .filter(|log| log.accepts_runs() && !log.is_echo_of_panic(says.message().id))?;
         let peer = says.peer();
         let known = self.position(says.message(), place);
-        let peers = known.and_then(|known| self.messages.get_mut(known)).map(|known| &mut known.peers);
+        let peers =
+            known.and_then(|known| self.messages.get_mut(known)).map(|known| &mut known.peers);
         let is_full = peers.as_ref().is_some_and(|peers| peers.len() >= MAX_PEERS);
-        if let Some(found) = peers.into_iter().flatten().find(|found| found.peer.as_deref() == peer) {
+        if let Some(found) = peers.into_iter().flatten().find(|found| found.peer.as_deref() == peer)
+        {
             let (_, reason) = log.note_repeated_known(says, Some(found.sighting), again, here);
             note_last_line(&mut self.lasts, found, place, reason, here)?;
         } else {
@@ -115,35 +124,71 @@ impl SightingCache {
                 return None;
             }
             let (sighting, reason) = log.note_repeated_known(says, None, again, here);
-            let mut entry = PeerEntry { peer: peer.map(Box::from), sighting, last: self.lasts.len(), reasons: Vec::new() };
-            self.lasts.push(Last { log: place, sighting: Some(sighting), reason: None, line: Some(here.position) });
-            if let Some(last) = reason.map(|reason| reason_last(&mut self.lasts, &mut entry, place, reason)) {
+            let mut entry = PeerEntry {
+                peer: peer.map(Box::from),
+                sighting,
+                last: self.lasts.len(),
+                reasons: Vec::new(),
+            };
+            self.lasts.push(Last {
+                log: place,
+                sighting: Some(sighting),
+                reason: None,
+                line: Some(here.position),
+            });
+            if let Some(last) =
+                reason.map(|reason| reason_last(&mut self.lasts, &mut entry, place, reason))
+            {
                 self.lasts.get_mut(last)?.line = Some(here.position);
             }
             match known.and_then(|known| self.messages.get_mut(known)) {
                 Some(known) => known.peers.push(entry),
-                None => self.messages.push(MessageEntry { message: says.message(), log: place, peers: vec![entry] }),
+                None => self.messages.push(MessageEntry {
+                    message: says.message(),
+                    log: place,
+                    peers: vec![entry],
+                }),
             }
         }
         self.last_of_log(book, header, again, here)
     }
 
     /// Whether `args` are those of etcd's last start. Changed arguments need a full parse.
-    pub(super) fn is_start_again(&self, book: &mut Logbook, header: &mut Header, args: &str, here: &RunLine<'_>) -> bool {
-        let ends_so = here.run.args.zip(here.line()).is_some_and(|(known, line)| line.ends_with(known));
-        ends_so && header.log(book).and_then(|at| book.log_at(at)).is_some_and(|log| log.has_args(args))
+    pub(super) fn is_start_again(
+        &self,
+        book: &mut Logbook,
+        header: &mut Header,
+        args: &str,
+        here: &RunLine<'_>,
+    ) -> bool {
+        let ends_so =
+            here.run.args.zip(here.line()).is_some_and(|(known, line)| line.ends_with(known));
+        ends_so
+            && header.log(book).and_then(|at| book.log_at(at)).is_some_and(|log| log.has_args(args))
     }
 
-    /// Returns the slot for further lines like one already recorded, or `None` if they may affect more than the sighting.
-    pub(super) fn slot(&mut self, book: &mut Logbook, header: &mut Header, says: &impl MessageMatch) -> Option<SightingSlot> {
+    /// Returns the slot for further lines like one already recorded, or `None` if they may affect
+    /// more than the sighting.
+    pub(super) fn slot(
+        &mut self,
+        book: &mut Logbook,
+        header: &mut Header,
+        says: &impl MessageMatch,
+    ) -> Option<SightingSlot> {
         let log = header.log(book)?;
         book.log_at(log).filter(|log| log.only_affects_sighting(says))?;
         let (message, peer) = (self.position(says.message(), log)?, says.peer());
-        let peer = self.messages.get(message)?.peers.iter().position(|known| known.peer.as_deref() == peer)?;
+        let peer = self
+            .messages
+            .get(message)?
+            .peers
+            .iter()
+            .position(|known| known.peer.as_deref() == peer)?;
         Some(SightingSlot { message, peer })
     }
 
-    /// Records a line that differs from an earlier one only in its values. Returns `None` if it must be parsed in full.
+    /// Records a line that differs from an earlier one only in its values. Returns `None` if it
+    /// must be parsed in full.
     #[inline]
     pub(super) fn note_in_slot(
         &mut self,
@@ -155,14 +200,18 @@ impl SightingCache {
     ) -> Option<()> {
         let MessageEntry { message, log: place, peers } = self.messages.get_mut(seat.message)?;
         let found = peers.get_mut(seat.peer)?;
-        let log = book.log_at(*place).filter(|log| log.accepts_runs() && !log.is_echo_of_panic(message.id))?;
-        let reason = log.note_repeated_values(message, found.sighting, (amounts, named), again, here);
+        let log = book
+            .log_at(*place)
+            .filter(|log| log.accepts_runs() && !log.is_echo_of_panic(message.id))?;
+        let reason =
+            log.note_repeated_values(message, found.sighting, (amounts, named), again, here);
         note_last_line(&mut self.lasts, found, *place, reason, here)
     }
 
     /// Returns the index in `messages` for a message of a log.
     fn position(&mut self, message: &'static Message, log: usize) -> Option<usize> {
-        let is_match = |known: &MessageEntry| std::ptr::eq(known.message, message) && known.log == log;
+        let is_match =
+            |known: &MessageEntry| std::ptr::eq(known.message, message) && known.log == log;
         if self.found.is_empty() {
             self.found.resize(CACHE_SLOTS, 0);
         }
@@ -183,7 +232,8 @@ impl SightingCache {
         here: &RunLine<'_>,
     ) -> Option<()> {
         if again.is_dated {
-            let last = if let Some(last) = header.last { last } else { self.log_last(book, header)? };
+            let last =
+                if let Some(last) = header.last { last } else { self.log_last(book, header)? };
             self.lasts.get_mut(last)?.line = Some(here.position);
         }
         Some(())
@@ -194,10 +244,14 @@ impl SightingCache {
     fn log_last(&mut self, book: &mut Logbook, header: &mut Header) -> Option<usize> {
         let log = header.log(book)?;
         // Several headers may belong to one log.
-        let last = self.lasts.iter().position(|last| last.log == log && last.sighting.is_none()).unwrap_or_else(|| {
-            self.lasts.push(Last { log, sighting: None, reason: None, line: None });
-            self.lasts.len() - 1
-        });
+        let last = self
+            .lasts
+            .iter()
+            .position(|last| last.log == log && last.sighting.is_none())
+            .unwrap_or_else(|| {
+                self.lasts.push(Last { log, sighting: None, reason: None, line: None });
+                self.lasts.len() - 1
+            });
         header.last = Some(last);
         Some(last)
     }

@@ -1,4 +1,5 @@
-//! Determines which parts of a line may differ in other lines with the same meaning: the fields of a zap record, or the placeholders of a wording.
+//! Determines which parts of a line may differ in other lines with the same meaning: the fields of
+//! a zap record, or the placeholders of a wording.
 
 use super::{
     super::logbook::SIGHTING_CAPTURES,
@@ -41,7 +42,8 @@ impl<'t> VaryingParts<'t> {
         Some(())
     }
 
-    /// Marks decimal and hexadecimal (`0xc0001a2070`) numbers as varying, in a text at offset `from` of the record.
+    /// Marks decimal and hexadecimal (`0xc0001a2070`) numbers as varying, in a text at offset
+    /// `from` of the record.
     pub(super) fn numbers_and_hex(&mut self, from: usize, text: &str) -> Option<()> {
         const HEX: &str = "0x";
         let mut at = 0;
@@ -54,7 +56,8 @@ impl<'t> VaryingParts<'t> {
         self.numbers(from + at, from + text.len())
     }
 
-    /// Marks a capture that the sighting records. Returns `None` if the fast path cannot interpret it.
+    /// Marks a capture that the sighting records. Returns `None` if the fast path cannot interpret
+    /// it.
     pub(super) fn counted(
         &mut self,
         role: Role,
@@ -65,8 +68,12 @@ impl<'t> VaryingParts<'t> {
         let text = self.text.get(from..to)?;
         match role {
             Role::Took => self.spans.push(Span::new(from, to, Placeholder::Took)),
-            Role::Count if is_number(text) => self.spans.push(Span::new(from, to, Placeholder::Keys)),
-            Role::Size if is_number(text) => self.spans.push(Span::new(from, to, Placeholder::Bytes)),
+            Role::Count if is_number(text) => {
+                self.spans.push(Span::new(from, to, Placeholder::Keys))
+            }
+            Role::Size if is_number(text) => {
+                self.spans.push(Span::new(from, to, Placeholder::Bytes))
+            }
             Role::Result => self.size(text, from)?,
             // The remote address differs in each line.
             Role::Name if name == "remote" => {
@@ -83,7 +90,8 @@ impl<'t> VaryingParts<'t> {
         Some(())
     }
 
-    /// Marks the numbers in `range_response_count:500 size:1048576`, or only the size after other text.
+    /// Marks the numbers in `range_response_count:500 size:1048576`, or only the size after other
+    /// text.
     fn size(&mut self, result: &str, from: usize) -> Option<()> {
         let (before, bytes) = result.rsplit_once(BYTES)?;
         if !is_number(bytes) || before.contains(BYTES) {
@@ -91,7 +99,11 @@ impl<'t> VaryingParts<'t> {
         }
         match before.strip_prefix(KEYS).and_then(|keys| keys.strip_suffix(' ')) {
             Some(keys) if is_number(keys) => {
-                self.spans.push(Span::new(from + KEYS.len(), from + KEYS.len() + keys.len(), Placeholder::Keys));
+                self.spans.push(Span::new(
+                    from + KEYS.len(),
+                    from + KEYS.len() + keys.len(),
+                    Placeholder::Keys,
+                ));
             }
             _ if before.contains(KEYS) => return None,
             _ => {}
@@ -102,7 +114,8 @@ impl<'t> VaryingParts<'t> {
     }
 }
 
-/// Marks the placeholders of a wording that is matched again in each line. IDs stay fixed, because there are few. The text is at offset `from` of the record.
+/// Marks the placeholders of a wording that is matched again in each line. IDs stay fixed, because
+/// there are few. The text is at offset `from` of the record.
 pub(super) fn mark_placeholders(
     varying: &mut VaryingParts<'_>,
     from: usize,
@@ -125,22 +138,37 @@ pub(super) fn mark_placeholders(
     Some(())
 }
 
-/// Returns the pattern for a placeholder that may hold any text, in a wording at offset `begin`. Returns `None` if this text does not fit the pattern; then only numbers may vary, which still avoids a full parse.
-fn free_text_pattern(scope: Scope, hole: &PlaceholderSpan, begin: usize, text: &str) -> Option<Placeholder> {
+/// Returns the pattern for a placeholder that may hold any text, in a wording at offset `begin`.
+/// Returns `None` if this text does not fit the pattern; then only numbers may vary, which still
+/// avoids a full parse.
+fn free_text_pattern(
+    scope: Scope,
+    hole: &PlaceholderSpan,
+    begin: usize,
+    text: &str,
+) -> Option<Placeholder> {
     let (fixed_len, below, free) = match scope {
         Scope::Texts(told) => (told, b' ', Placeholder::Text(hole.next_literal_len)),
         // Some errors have a wording of their own: `(error "EOF", …)`.
-        Scope::Words(told) if hole.name != Some("error") => (told, b' ' + 1, Placeholder::Word(hole.next_literal_len)),
+        Scope::Words(told) if hole.name != Some("error") => {
+            (told, b' ' + 1, Placeholder::Word(hole.next_literal_len))
+        }
         _ => return None,
     };
     // A placeholder at the very start must be one word, which other lines may violate.
     let is_free = hole.from > 0 && hole.next_literal_len > 0 && begin + hole.from >= fixed_len;
     let placeholder_bytes = text.as_bytes().get(begin + hole.from..begin + hole.to)?;
-    (is_free && placeholder_bytes.iter().all(|sign| *sign >= below && !matches!(sign, b'{' | b'['))).then_some(free)
+    (is_free && placeholder_bytes.iter().all(|sign| *sign >= below && !matches!(sign, b'{' | b'[')))
+        .then_some(free)
 }
 
-/// Marks the numbers and addresses of a stack frame, which differ in each crash. The frame is at offset `from` of the record.
-pub(super) fn mark_stack_frame(varying: &mut VaryingParts<'_>, from: usize, frame: &str) -> Option<()> {
+/// Marks the numbers and addresses of a stack frame, which differ in each crash. The frame is at
+/// offset `from` of the record.
+pub(super) fn mark_stack_frame(
+    varying: &mut VaryingParts<'_>,
+    from: usize,
+    frame: &str,
+) -> Option<()> {
     Scope::of(frame, None)?;
     varying.numbers_and_hex(from, frame)
 }
@@ -150,8 +178,14 @@ fn is_id(text: &str) -> bool {
     text.len() >= MIN_ID_LEN && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// Marks the varying parts of a message, with or without a known wording. `from` is its offset in the record.
-pub(super) fn mark_message(varying: &mut VaryingParts<'_>, from: usize, words: &str, fit: Option<&Fit<'_>>) -> Option<()> {
+/// Marks the varying parts of a message, with or without a known wording. `from` is its offset in
+/// the record.
+pub(super) fn mark_message(
+    varying: &mut VaryingParts<'_>,
+    from: usize,
+    words: &str,
+    fit: Option<&Fit<'_>>,
+) -> Option<()> {
     // A text with a brace may be JSON, depending on its position in the line.
     if words.contains('{') {
         return None;
@@ -161,7 +195,8 @@ pub(super) fn mark_message(varying: &mut VaryingParts<'_>, from: usize, words: &
     let (begin, mut named) = (fit.offset_in(words), 0);
     let holes = fit.placeholder_spans();
     let counts = |name: &&str| {
-        SIGHTING_CAPTURES.contains(name) && (*name != "last" || holes.iter().any(|hole| hole.name == Some("tocommit")))
+        SIGHTING_CAPTURES.contains(name)
+            && (*name != "last" || holes.iter().any(|hole| hole.name == Some("tocommit")))
     };
     for hole in &holes {
         let free = free_text_pattern(scope, hole, begin, words);

@@ -11,9 +11,12 @@ use crate::{
 /// Maximum number of command lines per passage.
 const MAX_COMMAND_LINES: usize = 256;
 
-/// Stores a command line. Of identical ones from a log, keeps only the first and the last: a crash-looping member logs it at each start.
+/// Stores a command line. Of identical ones from a log, keeps only the first and the last: a
+/// crash-looping member logs it at each start.
 pub(super) fn keep_flags(all: &mut Vec<Quoted<EtcdFlags>>, command_line: Quoted<EtcdFlags>) {
-    let is_same = |other: &Quoted<EtcdFlags>| command_line.value.origin == Origin::Log && other.value == command_line.value;
+    let is_same = |other: &Quoted<EtcdFlags>| {
+        command_line.value.origin == Origin::Log && other.value == command_line.value
+    };
     let again = all.iter().enumerate().filter(|(_, other)| is_same(other)).nth(1).map(|(at, _)| at);
     // Always keep the newest, which matters most.
     if let Some(at) = again.or((all.len() >= MAX_COMMAND_LINES).then(|| all.len() - 1)) {
@@ -43,10 +46,15 @@ mod tests {
         let source = Source::new("etcd.log");
         let quoted_flags = |name: &str, origin| {
             let text = format!("etcd --name={name} --data-dir=/d");
-            Quoted { value: EtcdFlags { origin, ..etcd_flags(&text).unwrap() }, quote: source.line(1, &text).quote() }
+            Quoted {
+                value: EtcdFlags { origin, ..etcd_flags(&text).unwrap() },
+                quote: source.line(1, &text).quote(),
+            }
         };
         let mut all = Vec::new();
-        (0..1000).for_each(|n| keep_flags(&mut all, quoted_flags(if n % 2 == 0 { "a" } else { "b" }, Origin::Log)));
+        (0..1000).for_each(|n| {
+            keep_flags(&mut all, quoted_flags(if n % 2 == 0 { "a" } else { "b" }, Origin::Log))
+        });
         assert_eq!(all.len(), 4);
         let mut again = all.clone();
         keep_flags_again(&mut again, source.line(7, "x").quote());
@@ -54,6 +62,9 @@ mod tests {
         keep_flags(&mut all, Quoted { value: newest, quote: source.line(7, "x").quote() });
         assert!(again == all && again[3].quote.citation().line() == 7);
         (0..1000).for_each(|n| keep_flags(&mut all, quoted_flags(&n.to_string(), Origin::Ps)));
-        assert_eq!((all.len(), all.last().and_then(|last| last.value.name.clone())), (MAX_COMMAND_LINES, Some("999".into())));
+        assert_eq!(
+            (all.len(), all.last().and_then(|last| last.value.name.clone())),
+            (MAX_COMMAND_LINES, Some("999".into()))
+        );
     }
 }

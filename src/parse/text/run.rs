@@ -2,7 +2,9 @@
 
 use std::ops::Range;
 
-use super::{LeadingRows, LineContext, MAX_MISSED_LINES, Reader, Row, flags::keep_flags_again, row};
+use super::{
+    LeadingRows, LineContext, MAX_MISSED_LINES, Reader, Row, flags::keep_flags_again, row,
+};
 use crate::{
     bundle::{Block, Line},
     parse::repeated::Sample,
@@ -42,7 +44,9 @@ impl Reader {
             LineContext { metrics: true, .. } => self.run_of(block, Self::sample),
             // After its header, the `ps` parser must count all lines.
             LineContext { row: Some(last), .. } if self.passage.ps.header.is_none() => {
-                self.run_of(block, |reader, line| reader.row(row(line.text()).filter(|next| next.is_like(last))?, line))
+                self.run_of(block, |reader, line| {
+                    reader.row(row(line.text()).filter(|next| next.is_like(last))?, line)
+                })
             }
             _ => Taken::default(),
         }
@@ -53,7 +57,8 @@ impl Reader {
         self.repeated.finish_block(block, &mut self.extract.logbook);
     }
 
-    /// Consumes the first part of a text if it has only metrics or only rows of kernel files, as most files of a bundle do. On `None`, discard this reader and start again with a new one.
+    /// Consumes the first part of a text if it has only metrics or only rows of kernel files, as
+    /// most files of a bundle do. On `None`, discard this reader and start again with a new one.
     pub fn begin(&mut self, block: &Block<'_>) -> Option<Taken> {
         let is_metrics = block.text.starts_with("# ");
         let mut opening = LeadingRows::default();
@@ -69,7 +74,9 @@ impl Reader {
         (taken.bytes == block.text.len() && !self.is_full).then_some(taken)
     }
 
-    /// Returns the numbers and byte ranges of the last run's lines that the heuristics scan even in a long text: the first of each kind, repeats of etcd's arguments, and lines whose shape was learned from a fully parsed unknown line.
+    /// Returns the numbers and byte ranges of the last run's lines that the heuristics scan even in
+    /// a long text: the first of each kind, repeats of etcd's arguments, and lines whose shape was
+    /// learned from a fully parsed unknown line.
     pub fn lines_to_scan(&self) -> &[(u64, Range<usize>)] {
         &self.to_scan
     }
@@ -81,7 +88,8 @@ impl Reader {
 
     fn run_of_log(&mut self, block: &Block<'_>) -> Taken {
         let from = (self.span, self.args.as_deref());
-        let (bytes, lines) = self.repeated.run(block, &mut self.extract.logbook, from, self.context.text);
+        let (bytes, lines) =
+            self.repeated.run(block, &mut self.extract.logbook, from, self.context.text);
         self.tally(lines, lines);
         self.to_scan = self.repeated.take_lines_to_scan();
         if let Some(last) = self.repeated.start().and_then(|place| line_at(block, &place)) {
@@ -90,11 +98,19 @@ impl Reader {
         Taken { bytes, lines }
     }
 
-    /// Consumes lines while `take` accepts them. After a metrics line or a row, no other parser has anything open.
-    fn run_of(&mut self, block: &Block<'_>, mut take: impl FnMut(&mut Self, Line<'_>) -> Option<Quick>) -> Taken {
+    /// Consumes lines while `take` accepts them. After a metrics line or a row, no other parser has
+    /// anything open.
+    fn run_of(
+        &mut self,
+        block: &Block<'_>,
+        mut take: impl FnMut(&mut Self, Line<'_>) -> Option<Quick>,
+    ) -> Taken {
         let (mut taken, mut known, mut blank) = (Taken::default(), 0, 0);
         for text in block.whole_lines() {
-            let Some(quick) = take(self, block.source.line(block.number + taken.lines + 1, text)) else { break };
+            let Some(quick) = take(self, block.source.line(block.number + taken.lines + 1, text))
+            else {
+                break;
+            };
             known += u64::from(quick == Quick::Known);
             blank += u64::from(quick == Quick::Blank);
             taken = Taken { bytes: taken.bytes + text.len() + 1, lines: taken.lines + 1 };

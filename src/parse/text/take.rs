@@ -24,7 +24,8 @@ use crate::{
 const MAX_SETTINGS: usize = 64;
 
 impl Reader {
-    /// Offers a line to the parsers, strictest format first. A server's log line is never etcdctl output.
+    /// Offers a line to the parsers, strictest format first. A server's log line is never etcdctl
+    /// output.
     pub(super) fn take(&mut self, line: Line<'_>) -> bool {
         self.screens.observe(line);
         self.reported.line(line);
@@ -122,7 +123,9 @@ impl Reader {
         let Some(read) = LogLine::read(line.text()) else { return false };
         let container = self.passage.container.clone();
         let read = match &container {
-            Some(container) if read.process.is_none() => LogLine { process: Some(container.raw()), ..read },
+            Some(container) if read.process.is_none() => {
+                LogLine { process: Some(container.raw()), ..read }
+            }
             _ => read,
         };
         // klog and others write JSON too; require a message or a level.
@@ -138,14 +141,22 @@ impl Reader {
 
     /// Trains the fast path on a log line.
     fn learn(&mut self, line: Line<'_>, read: &LogLine<'_>) {
-        self.context = LineContext { log: true, text: matches!(read.body, Body::Text(_)), ..LineContext::default() };
+        self.context = LineContext {
+            log: true,
+            text: matches!(read.body, Body::Text(_)),
+            ..LineContext::default()
+        };
         self.repeated.learn(line.text(), None, read, Wrap::Bare, self.passage.host.as_ref());
     }
 
     /// Like [`Self::learn`], for a line wrapped by a container runtime.
     pub(super) fn learn_wrapped(&mut self, line: Line<'_>, inner: &str, read: &LogLine<'_>) {
         self.context.log = true;
-        let (inner, wrap) = if line.text().starts_with('{') { (Some(inner), Wrap::Docker) } else { (None, Wrap::Cri) };
+        let (inner, wrap) = if line.text().starts_with('{') {
+            (Some(inner), Wrap::Docker)
+        } else {
+            (None, Wrap::Cri)
+        };
         self.repeated.learn(line.text(), inner, read, wrap, self.passage.host.as_ref());
     }
 
@@ -155,7 +166,9 @@ impl Reader {
         let read = dated.as_ref().unwrap_or(read);
         let taken = self.extract.logbook.line(line, read, self.passage.host.as_ref());
         // etcd 3.4 and later log their own command line when they start.
-        if taken && let Some(args) = line.text().find("\"args\":[").and_then(|at| line.text().get(at..)) {
+        if taken
+            && let Some(args) = line.text().find("\"args\":[").and_then(|at| line.text().get(at..))
+        {
             self.take_logged_flags(args, line);
         }
         taken
@@ -165,7 +178,11 @@ impl Reader {
         if self.args.as_deref() == Some(args) {
             keep_flags_again(&mut self.passage.flags, line.quote());
         } else if self.take_flags(line)
-            && self.passage.flags.last().is_some_and(|last_flags| last_flags.value.origin == Origin::Log)
+            && self
+                .passage
+                .flags
+                .last()
+                .is_some_and(|last_flags| last_flags.value.origin == Origin::Log)
         {
             self.args = Some(args.into());
         }
@@ -173,7 +190,9 @@ impl Reader {
 
     /// Parses a log line that follows prose: `error: Aug 28 09:36:01 host etcd: …`.
     fn take_quoted_log(&mut self, line: Line<'_>) -> bool {
-        let Some(inner) = find_syslog(line.text()).filter(|at| *at > 0).and_then(|at| line.text().get(at..)) else {
+        let Some(inner) =
+            find_syslog(line.text()).filter(|at| *at > 0).and_then(|at| line.text().get(at..))
+        else {
             return false;
         };
         self.take_log(line.with_text(inner))
@@ -181,11 +200,17 @@ impl Reader {
 
     /// Parses a record inside a sentence or after markup, if it has a known message.
     fn take_quoted_record(&mut self, line: Line<'_>) -> bool {
-        let Some(inner) = find_record(line.text()).and_then(|(from, to)| line.text().get(from..to)) else { return false };
-        LogLine::read(inner).is_some_and(|read| read.message().is_some() && self.keep_log(line.with_text(inner), &read))
+        let Some(inner) = find_record(line.text()).and_then(|(from, to)| line.text().get(from..to))
+        else {
+            return false;
+        };
+        LogLine::read(inner).is_some_and(|read| {
+            read.message().is_some() && self.keep_log(line.with_text(inner), &read)
+        })
     }
 
-    /// Records prose, which does not count as understood. Messages quoted in it are kept separate from logs.
+    /// Records prose, which does not count as understood. Messages quoted in it are kept separate
+    /// from logs.
     fn take_prose(&mut self, line: Line<'_>) -> bool {
         self.extract.prose.line(line);
         self.passage.metrics.record_mentions(line.text(), || Some(line.quote()));

@@ -1,4 +1,5 @@
-//! Parses certificates from `openssl x509 -text`, `-dates` and `-enddate`, and from the certificate lists of kubeadm and kubectl.
+//! Parses certificates from `openssl x509 -text`, `-dates` and `-enddate`, and from the certificate
+//! lists of kubeadm and kubectl.
 
 use std::collections::BTreeSet;
 
@@ -93,7 +94,9 @@ impl Reader {
             return true;
         }
         let distinguished_name = |keys: [&str; 2]| {
-            keys.iter().find_map(|key| text.strip_prefix(key)).filter(|name| name.contains('=') || name.starts_with('/'))
+            keys.iter()
+                .find_map(|key| text.strip_prefix(key))
+                .filter(|name| name.contains('=') || name.starts_with('/'))
         };
         if let Some(subject) = distinguished_name(["subject=", "Subject: "]) {
             self.next_if(self.open.subject.is_some(), out);
@@ -123,8 +126,15 @@ impl Reader {
 
     /// `DNS:etcd-a, IP Address:10.0.0.1` below `X509v3 Subject Alternative Name:`.
     fn names(&mut self, text: &str) -> bool {
-        let was_in_names = std::mem::replace(&mut self.in_names, text.starts_with("X509v3 Subject Alternative Name:"));
-        if !was_in_names || !(text.starts_with("DNS:") || text.starts_with("IP Address:") || text.starts_with("URI:")) {
+        let was_in_names = std::mem::replace(
+            &mut self.in_names,
+            text.starts_with("X509v3 Subject Alternative Name:"),
+        );
+        if !was_in_names
+            || !(text.starts_with("DNS:")
+                || text.starts_with("IP Address:")
+                || text.starts_with("URI:"))
+        {
             return self.in_names;
         }
         let names = text.split(", ").filter_map(|part| Some(part.split_once(':')?.1.trim()));
@@ -132,7 +142,8 @@ impl Reader {
         true
     }
 
-    /// `etcd-peer   Dec 26, 2026 01:13 UTC   29d   etcd-ca   no` of `kubeadm certs check-expiration`.
+    /// `etcd-peer   Dec 26, 2026 01:13 UTC   29d   etcd-ca   no` of
+    /// `kubeadm certs check-expiration`.
     fn list(&mut self, text: &str, line: Line<'_>, out: &mut Out<'_>) -> bool {
         let has = |wanted: &[&str]| wanted.iter().all(|w| text.contains(w));
         if has(&["EXPIRES", "RESIDUAL TIME"]) {
@@ -149,7 +160,8 @@ impl Reader {
         };
         let date = format!("{month} {} {time}:00 {year} GMT", day.trim_end_matches(','));
         let as_read = format!("{month} {day} {year} {time} UTC");
-        // The list also contains the CAs and Kubernetes' own certificates; etcd's have `etcd` in their names.
+        // The list also contains the CAs and Kubernetes' own certificates; etcd's have `etcd` in
+        // their names.
         if name.contains("etcd") {
             let certificate = Certificate {
                 subject: Some((*name).into()),
@@ -169,8 +181,13 @@ fn dated(text: &str) -> Option<(When, Untrusted)> {
 
 /// Whether a line is other `openssl x509 -text` output: hex bytes or the headings between them.
 fn is_x509_text_line(text: &str) -> bool {
-    let is_hex = text.contains(':') && text.split(':').all(|byte| byte.len() <= 2 && byte.bytes().all(|b| b.is_ascii_hexdigit()));
-    is_hex || X509_TEXT_PREFIXES.iter().any(|start| text.starts_with(start)) || text.ends_with("WithRSAEncryption")
+    let is_hex = text.contains(':')
+        && text
+            .split(':')
+            .all(|byte| byte.len() <= 2 && byte.bytes().all(|b| b.is_ascii_hexdigit()));
+    is_hex
+        || X509_TEXT_PREFIXES.iter().any(|start| text.starts_with(start))
+        || text.ends_with("WithRSAEncryption")
 }
 
 #[cfg(test)]
@@ -179,7 +196,9 @@ mod tests {
     use crate::parse::tool_output::tests::{read, unknown};
 
     fn certificates(text: &str) -> Vec<Certificate> {
-        let only = |screen| if let ToolOutput::Certificate(certificate) = screen { Some(certificate) } else { None };
+        let only = |screen| {
+            if let ToolOutput::Certificate(certificate) = screen { Some(certificate) } else { None }
+        };
         read("", text).into_iter().filter_map(only).collect()
     }
 
@@ -194,16 +213,25 @@ mod tests {
             \x20               DNS:etcd-a, IP Address:10.0.0.1\n    Signature Value:\n        3c:1f\n";
         for text in [short, text] {
             let [one] = certificates(text).try_into().unwrap();
-            assert_eq!(one.not_after.unwrap().0.instant().unwrap().to_string(), "2026-12-26T01:13:00Z");
-            assert_eq!(one.not_before.unwrap().0.instant().unwrap().to_string(), "2025-11-26T01:13:00Z");
-            assert!(one.issuer.unwrap() == "CN = etcd-ca" && one.names.contains(&"10.0.0.1".into()));
+            assert_eq!(
+                one.not_after.unwrap().0.instant().unwrap().to_string(),
+                "2026-12-26T01:13:00Z"
+            );
+            assert_eq!(
+                one.not_before.unwrap().0.instant().unwrap().to_string(),
+                "2025-11-26T01:13:00Z"
+            );
+            assert!(
+                one.issuer.unwrap() == "CN = etcd-ca" && one.names.contains(&"10.0.0.1".into())
+            );
             assert!(unknown(text).is_empty(), "{:?}", unknown(text));
         }
     }
 
     #[test]
     fn consecutive_end_dates_are_separate_certificates() {
-        let all = certificates("notAfter=Nov 26 01:13:00 2025 GMT\nnotAfter=Nov 26 01:13:00 2027 GMT\n");
+        let all =
+            certificates("notAfter=Nov 26 01:13:00 2025 GMT\nnotAfter=Nov 26 01:13:00 2027 GMT\n");
         assert_eq!(all.len(), 2);
     }
 
@@ -213,6 +241,10 @@ mod tests {
             admin.conf                 Dec 26, 2026 01:13 UTC   29d             ca                      no      \n\
             etcd-peer                  Nov 06, 2026 01:13 UTC   <invalid>       etcd-ca                 no      \n";
         let [one] = certificates(text).try_into().unwrap();
-        assert!(one.is_expired && one.not_after.unwrap().0.instant().unwrap().to_string() == "2026-11-06T01:13:00Z");
+        assert!(
+            one.is_expired
+                && one.not_after.unwrap().0.instant().unwrap().to_string()
+                    == "2026-11-06T01:13:00Z"
+        );
     }
 }

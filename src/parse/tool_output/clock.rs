@@ -74,7 +74,9 @@ const TIMEDATECTL: &[&str] = &[
 impl Reader {
     pub(super) fn line(&mut self, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
         let text = line.text().trim();
-        let known = self.chrony(text, line) || self.timedatectl(text, line, command, out) || self.ntpq(text, line);
+        let known = self.chrony(text, line)
+            || self.timedatectl(text, line, command, out)
+            || self.ntpq(text, line);
         if known {
             return true;
         }
@@ -90,7 +92,8 @@ impl Reader {
         }
     }
 
-    /// Records an offset or synchronisation state. The offset's line is quoted if there is one, otherwise the state's line.
+    /// Records an offset or synchronisation state. The offset's line is quoted if there is one,
+    /// otherwise the state's line.
     fn note(&mut self, line: Line<'_>, ahead_us: Option<i64>, synchronised: Option<bool>) {
         self.clock.synchronised = synchronised.or(self.clock.synchronised);
         if ahead_us.is_some() {
@@ -102,10 +105,13 @@ impl Reader {
 
     fn chrony(&mut self, text: &str, line: Line<'_>) -> bool {
         let has_key = CHRONY.iter().any(|key| text.starts_with(key));
-        let Some((_, value)) = has_key.then(|| text.split_once(" : ")).flatten() else { return false };
+        let Some((_, value)) = has_key.then(|| text.split_once(" : ")).flatten() else {
+            return false;
+        };
         if text.starts_with("Reference ID ") {
             self.in_chrony = true;
-        } else if let Some((seconds, behind)) = value.trim().split_once(" seconds ").filter(|_| text.starts_with("System time "))
+        } else if let Some((seconds, behind)) =
+            value.trim().split_once(" seconds ").filter(|_| text.starts_with("System time "))
         {
             let sign = if behind.starts_with("fast") { 1.0 } else { -1.0 };
             self.in_chrony = true;
@@ -116,16 +122,28 @@ impl Reader {
         self.in_chrony
     }
 
-    fn timedatectl(&mut self, text: &str, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
+    fn timedatectl(
+        &mut self,
+        text: &str,
+        line: Line<'_>,
+        command: &str,
+        out: &mut Out<'_>,
+    ) -> bool {
         let has_key = TIMEDATECTL.iter().any(|key| text.starts_with(key));
-        let Some((key, value)) = has_key.then(|| text.split_once(": ")).flatten() else { return false };
+        let Some((key, value)) = has_key.then(|| text.split_once(": ")).flatten() else {
+            return false;
+        };
         let value = value.trim();
         match key {
             "Local time" | "Universal time" => {
                 self.in_timedatectl = true;
                 // `Sun 2026-11-22 22:46:30 UTC`.
                 let when = (key == "Universal time")
-                    .then(|| value.split_once(' ').and_then(|(_, date)| parse_printed_date(&date.replace(" UTC", "Z"))))
+                    .then(|| {
+                        value
+                            .split_once(' ')
+                            .and_then(|(_, date)| parse_printed_date(&date.replace(" UTC", "Z")))
+                    })
                     .flatten();
                 if let Some(when) = when {
                     out.push(ToolOutput::Date(when), line.quote());
@@ -147,7 +165,8 @@ impl Reader {
         self.in_timedatectl || command.contains("timedatectl")
     }
 
-    /// Parses `*ntp1.example.org 10.0.0.9 2 u 33 64 377 0.5 -12.3 0.1`. The offset is the correction to add, in milliseconds.
+    /// Parses `*ntp1.example.org 10.0.0.9 2 u 33 64 377 0.5 -12.3 0.1`. The offset is the
+    /// correction to add, in milliseconds.
     fn ntpq(&mut self, text: &str, line: Line<'_>) -> bool {
         if !self.in_ntpq && !text.starts_with("remote") {
             return false;
@@ -164,7 +183,9 @@ impl Reader {
             return true;
         }
         let is_row = words.len() == 10
-            && words.get(7..).is_some_and(|rest| rest.iter().all(|w| number(w.trim_start_matches('+')).is_some()));
+            && words.get(7..).is_some_and(|rest| {
+                rest.iter().all(|w| number(w.trim_start_matches('+')).is_some())
+            });
         if is_row && text.starts_with(['*', 'o']) {
             let offset = words.get(8).and_then(|word| number(word.trim_start_matches('+')));
             self.note(line, offset.map(|ms| -micros(ms / 1e3)), Some(true));
@@ -200,10 +221,13 @@ fn span_us(text: &str) -> Option<i64> {
 /// `chronyc sources`: `^* ntp1 2 6 377 30 -12us[ -15us] +/- 20ms`.
 fn is_chrony_sources_line(text: &str) -> bool {
     let is_row = text.starts_with(['^', '=', '#']) && text.contains("] +/- ");
-    is_row || text.starts_with("MS Name/IP address ") || (text.len() > 60 && text.bytes().all(|b| b == b'='))
+    is_row
+        || text.starts_with("MS Name/IP address ")
+        || (text.len() > 60 && text.bytes().all(|b| b == b'='))
 }
 
-/// Parses a line that contains only a date. A bare ISO date is accepted only as the output of `date`.
+/// Parses a line that contains only a date. A bare ISO date is accepted only as the output of
+/// `date`.
 fn date(text: &str, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
     let is_date_command = command.split_whitespace().any(|word| word == "date");
     if !is_date_command && !text.starts_with(|c: char| c.is_ascii_uppercase()) {
@@ -246,7 +270,10 @@ mod tests {
         );
         assert_eq!(outputs.get(1), Some(&clock(None, Some(false))));
         assert!(unknown(text).is_empty());
-        assert_eq!(read("timedatectl timesync-status", "       Offset: -1min 2.300s"), [clock(Some(62_300_000), None)]);
+        assert_eq!(
+            read("timedatectl timesync-status", "       Offset: -1min 2.300s"),
+            [clock(Some(62_300_000), None)]
+        );
         let ntpq = "     remote           refid      st t when poll reach   delay   offset  jitter\n\
             ==============================================================================\n\
             *10.0.0.9        10.0.0.1         2 u   33   64  377    0.512  -1512.300   0.104\n\
@@ -257,8 +284,14 @@ mod tests {
 
     #[test]
     fn a_bare_date_is_the_hosts_time() {
-        assert!(matches!(read("", "Thu Nov 26 01:12:53 UTC 2026").as_slice(), [ToolOutput::Date(_)]));
-        assert!(matches!(read("date -u +%FT%T.%N", "2026-11-26T01:12:53.123456789").as_slice(), [ToolOutput::Date(_)]));
+        assert!(matches!(
+            read("", "Thu Nov 26 01:12:53 UTC 2026").as_slice(),
+            [ToolOutput::Date(_)]
+        ));
+        assert!(matches!(
+            read("date -u +%FT%T.%N", "2026-11-26T01:12:53.123456789").as_slice(),
+            [ToolOutput::Date(_)]
+        ));
         assert!(read("cat x", "2026-11-26T01:12:53.123456789").is_empty());
     }
 }

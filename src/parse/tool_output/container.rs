@@ -1,4 +1,5 @@
-//! Parses the state and last termination of an etcd container from `docker inspect` and its podman and nerdctl equivalents. The JSON may be pretty-printed, on one line or truncated.
+//! Parses the state and last termination of an etcd container from `docker inspect` and its podman
+//! and nerdctl equivalents. The JSON may be pretty-printed, on one line or truncated.
 
 use super::{Out, ToolOutput};
 use crate::{
@@ -99,7 +100,10 @@ impl Reader {
         let Some((key, value)) = pair.split_once("\":") else { return };
         let (key, value) = (key.trim_start_matches('"'), value.trim().trim_end_matches(','));
         let word = value.trim_matches('"');
-        let when = || Some((parse_printed_date(word)?, Untrusted::from(word))).filter(|(when, _)| when.year() != Some(1));
+        let when = || {
+            Some((parse_printed_date(word)?, Untrusted::from(word)))
+                .filter(|(when, _)| when.year() != Some(1))
+        };
         match key {
             "Status" if self.in_state => {
                 let run = match word {
@@ -109,12 +113,17 @@ impl Reader {
                 };
                 self.run = Some((run, line.quote()));
             }
-            "OOMKilled" if self.in_state => self.oom_killed = (value == "true").then(|| line.quote()),
-            "ExitCode" if self.in_state => self.exit = value.parse().ok().map(|code| (code, line.quote())),
+            "OOMKilled" if self.in_state => {
+                self.oom_killed = (value == "true").then(|| line.quote())
+            }
+            "ExitCode" if self.in_state => {
+                self.exit = value.parse().ok().map(|code| (code, line.quote()))
+            }
             "StartedAt" if self.in_state => self.started = when(),
             "FinishedAt" if self.in_state => self.finished = when(),
             "RestartCount" => self.restarts = value.parse().ok(),
-            // Docker's names begin with a slash, podman's do not. Networks and mounts have names too.
+            // Docker's names begin with a slash, podman's do not. Networks and mounts have names
+            // too.
             "Name" if self.run.is_some() && is_etcd(word.trim_start_matches('/')) => {
                 self.is_etcd = true;
                 self.name = Some(word.trim_start_matches('/').into());
@@ -125,7 +134,8 @@ impl Reader {
         }
     }
 
-    /// Sets the command that produced the output. It may identify the container when the output is partial.
+    /// Sets the command that produced the output. It may identify the container when the output is
+    /// partial.
     pub(super) fn set_command(&mut self, command: &str) {
         let mut words = command.split(['|', ';']).next().unwrap_or_default().split_whitespace();
         self.command_names_etcd = words.any(|word| word == "inspect") && words.any(is_etcd);
@@ -134,10 +144,13 @@ impl Reader {
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         let command_names_etcd = self.command_names_etcd;
         let open = std::mem::replace(self, Self { command_names_etcd, ..Self::default() });
-        let Some((run, quote)) = open.run.filter(|_| open.is_etcd || command_names_etcd) else { return };
+        let Some((run, quote)) = open.run.filter(|_| open.is_etcd || command_names_etcd) else {
+            return;
+        };
         let oom_killed = open.oom_killed.is_some();
         let exit = open.exit.clone().filter(|(code, _)| *code != 0 || run == RunState::Down);
-        let termination_quote = open.oom_killed.or_else(|| exit.as_ref().map(|(_, quote)| quote.clone()));
+        let termination_quote =
+            open.oom_killed.or_else(|| exit.as_ref().map(|(_, quote)| quote.clone()));
         let ended = termination_quote.map(|quote| Termination {
             oom_killed,
             exit_code: exit.map(|(code, _)| code),
@@ -161,13 +174,17 @@ impl Reader {
     }
 }
 
-/// Whether a container is named after etcd: `etcd`, `etcd-db-1`, `etcd1`, `k8s_etcd_etcd-master-1_…`, but not `etcd-exporter`.
+/// Whether a container is named after etcd: `etcd`, `etcd-db-1`, `etcd1`,
+/// `k8s_etcd_etcd-master-1_…`, but not `etcd-exporter`.
 pub(super) fn is_etcd(name: &str) -> bool {
-    const OTHERS: &[&str] = &["exporter", "backup", "defrag", "operator", "metrics", "keeper", "browser", "POD"];
-    (name.starts_with("etcd") || name.starts_with("k8s_etcd_")) && !OTHERS.iter().any(|other| name.contains(other))
+    const OTHERS: &[&str] =
+        &["exporter", "backup", "defrag", "operator", "metrics", "keeper", "browser", "POD"];
+    (name.starts_with("etcd") || name.starts_with("k8s_etcd_"))
+        && !OTHERS.iter().any(|other| name.contains(other))
 }
 
-/// Whether an image is etcd's: `quay.io/coreos/etcd:v3.5.9`, `registry.k8s.io/etcd:3.5.15-0`, `bitnami/etcd`.
+/// Whether an image is etcd's: `quay.io/coreos/etcd:v3.5.9`, `registry.k8s.io/etcd:3.5.15-0`,
+/// `bitnami/etcd`.
 pub(super) fn is_etcd_image(image: &str) -> bool {
     let last = image.rsplit('/').next().unwrap_or(image);
     last.split([':', '@']).next() == Some("etcd")
@@ -211,7 +228,9 @@ mod tests {
 
     #[test]
     fn the_termination_is_read_from_full_output_or_the_state_alone() {
-        let ToolOutput::Container(container) = one("docker inspect etcd", INSPECT) else { panic!() };
+        let ToolOutput::Container(container) = one("docker inspect etcd", INSPECT) else {
+            panic!()
+        };
         let ended = container.ended.unwrap();
         assert_eq!(
             (container.run, container.restarts, ended.oom_killed, ended.exit_code),
@@ -226,6 +245,12 @@ mod tests {
     #[test]
     fn other_containers_and_etcdctl_json_are_ignored() {
         assert!(read("", &INSPECT.replace("etcd", "nginx")).is_empty());
-        assert!(read("", "{\n\"members\": [\n{\n\"Name\": \"/etcd\",\n\"Status\": \"running\"\n}\n]\n}\n").is_empty());
+        assert!(
+            read(
+                "",
+                "{\n\"members\": [\n{\n\"Name\": \"/etcd\",\n\"Status\": \"running\"\n}\n]\n}\n"
+            )
+            .is_empty()
+        );
     }
 }

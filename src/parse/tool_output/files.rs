@@ -1,4 +1,5 @@
-//! Parses open-file limits from `/proc/PID/limits`, `ulimit` and `LimitNOFILE`, and open-file counts from `lsof` and `/proc/PID/fd`.
+//! Parses open-file limits from `/proc/PID/limits`, `ulimit` and `LimitNOFILE`, and open-file
+//! counts from `lsof` and `/proc/PID/fd`.
 
 use super::{Out, ToolOutput};
 use crate::bundle::{Line, Quote};
@@ -31,16 +32,27 @@ impl Reader {
     pub(super) fn line(&mut self, line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
         let text = line.text().trim();
         let mut record = |files| out.push(ToolOutput::Files(files), line.quote());
-        let limit = |word: &str| word.parse::<u64>().ok().map(|limit| OpenFiles { limit: Some(limit), ..OpenFiles::default() });
+        let limit = |word: &str| {
+            word.parse::<u64>()
+                .ok()
+                .map(|limit| OpenFiles { limit: Some(limit), ..OpenFiles::default() })
+        };
         let as_shell_limit = |files: OpenFiles| OpenFiles { is_shell_limit: true, ..files };
         if let Some(rest) = text.strip_prefix("Max open files") {
             rest.split_whitespace().next().and_then(limit).into_iter().for_each(&mut record);
             return true;
         }
         // `open files                          (-n) 20000`; dash prints `nofiles`.
-        if let Some(rest) = text.strip_prefix("open files ").or_else(|| text.strip_prefix("nofiles ")) {
+        if let Some(rest) =
+            text.strip_prefix("open files ").or_else(|| text.strip_prefix("nofiles "))
+        {
             self.in_ulimit = true;
-            rest.split_whitespace().next_back().and_then(limit).map(as_shell_limit).into_iter().for_each(&mut record);
+            rest.split_whitespace()
+                .next_back()
+                .and_then(limit)
+                .map(as_shell_limit)
+                .into_iter()
+                .for_each(&mut record);
             return true;
         }
         if let Some(rest) = text.strip_prefix("LimitNOFILE=") {
@@ -60,11 +72,15 @@ impl Reader {
 
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         if let Some((open, quote)) = self.lsof_rows.take() {
-            out.push(ToolOutput::Files(OpenFiles { open: Some(open), ..OpenFiles::default() }), quote);
+            out.push(
+                ToolOutput::Files(OpenFiles { open: Some(open), ..OpenFiles::default() }),
+                quote,
+            );
         }
     }
 
-    /// Parses `etcd 812 root 7u IPv4 …` below `COMMAND PID USER FD TYPE …`. Only numeric FDs count; `cwd`, `txt` and `mem` are not descriptors.
+    /// Parses `etcd 812 root 7u IPv4 …` below `COMMAND PID USER FD TYPE …`. Only numeric FDs count;
+    /// `cwd`, `txt` and `mem` are not descriptors.
     fn lsof(&mut self, text: &str, line: Line<'_>) -> bool {
         if !self.in_lsof_output && !text.starts_with("COMMAND") {
             return false;
@@ -74,7 +90,8 @@ impl Reader {
             self.in_lsof_output = true;
             return true;
         }
-        self.in_lsof_output &= words.len() >= 5 && words.get(1).is_some_and(|pid| pid.bytes().all(|b| b.is_ascii_digit()));
+        self.in_lsof_output &= words.len() >= 5
+            && words.get(1).is_some_and(|pid| pid.bytes().all(|b| b.is_ascii_digit()));
         let is_open = words.get(3).is_some_and(|fd| fd.starts_with(|c: char| c.is_ascii_digit()));
         if self.in_lsof_output && is_open && words.first() == Some(&"etcd") {
             self.lsof_rows.get_or_insert_with(|| (0, line.quote())).0 += 1;
@@ -89,7 +106,11 @@ fn interpret_number(command: &str, number: u64) -> Option<OpenFiles> {
     if counts {
         Some(OpenFiles { open: Some(number), ..OpenFiles::default() })
     } else {
-        command.contains("ulimit -n").then_some(OpenFiles { limit: Some(number), is_shell_limit: true, open: None })
+        command.contains("ulimit -n").then_some(OpenFiles {
+            limit: Some(number),
+            is_shell_limit: true,
+            open: None,
+        })
     }
 }
 
@@ -97,12 +118,15 @@ fn interpret_number(command: &str, number: u64) -> Option<OpenFiles> {
 fn is_ulimit(text: &str) -> bool {
     let Some((_, rest)) = text.split_once('(') else { return false };
     let Some((inside, value)) = rest.split_once(") ") else { return false };
-    let is_flag = inside.rsplit(' ').next().is_some_and(|flag| flag.len() == 2 && flag.starts_with('-'));
+    let is_flag =
+        inside.rsplit(' ').next().is_some_and(|flag| flag.len() == 2 && flag.starts_with('-'));
     is_flag && (value == "unlimited" || value.bytes().all(|b| b.is_ascii_digit()))
 }
 
 fn has_unit(text: &str) -> bool {
-    ["seconds", "bytes", "processes", "files", "locks", "signals", "us"].iter().any(|unit| text.ends_with(unit))
+    ["seconds", "bytes", "processes", "files", "locks", "signals", "us"]
+        .iter()
+        .any(|unit| text.ends_with(unit))
         && (text.contains("unlimited") || text.contains(|c: char| c.is_ascii_digit()))
 }
 
@@ -113,13 +137,20 @@ mod tests {
 
     #[test]
     fn the_soft_limit_is_read_from_every_source() {
-        let expected = |is_shell_limit| [ToolOutput::Files(OpenFiles { limit: Some(1024), open: None, is_shell_limit })];
+        let expected = |is_shell_limit| {
+            [ToolOutput::Files(OpenFiles { limit: Some(1024), open: None, is_shell_limit })]
+        };
         let limits = "Limit                     Soft Limit           Hard Limit           Units     \n\
             Max cpu time              unlimited            unlimited            seconds   \n\
             Max open files            1024                 4096                 files     \n\
             Max nice priority         0                    0                    \n";
         let ulimit = "core file size              (blocks, -c) 0\nopen files                          (-n) 1024\ncpu time                   (seconds, -t) unlimited\n";
-        let all = [("", limits, false), ("", ulimit, true), ("", "LimitNOFILE=1024", false), ("ulimit -n", "1024", true)];
+        let all = [
+            ("", limits, false),
+            ("", ulimit, true),
+            ("", "LimitNOFILE=1024", false),
+            ("ulimit -n", "1024", true),
+        ];
         for (command, text, is_shell_limit) in all {
             assert_eq!(read(command, text), expected(is_shell_limit), "{text}");
         }
@@ -131,7 +162,10 @@ mod tests {
     fn open_files_are_counted_from_lsof_or_wc() {
         let text = "COMMAND PID USER   FD      TYPE DEVICE SIZE/OFF    NODE NAME\netcd    812 root  cwd       DIR    8,1     4096       2 /\n\
             etcd    812 root    7u     IPv4  18273      0t0     TCP db-1:2379 (LISTEN)\netcd    812 root    8u     IPv4  18274      0t0     TCP db-1:2380 (LISTEN)\n";
-        assert_eq!(read("lsof -p 812", text), [ToolOutput::Files(OpenFiles { open: Some(2), ..OpenFiles::default() })]);
+        assert_eq!(
+            read("lsof -p 812", text),
+            [ToolOutput::Files(OpenFiles { open: Some(2), ..OpenFiles::default() })]
+        );
         assert_eq!(
             read("ls /proc/812/fd | wc -l", "1020\n"),
             [ToolOutput::Files(OpenFiles { open: Some(1020), ..OpenFiles::default() })]

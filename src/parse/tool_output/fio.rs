@@ -1,4 +1,5 @@
-//! Parses fsync latency from `fio`. etcd's own guide runs it with `--fdatasync=1` and reads the values below `sync percentiles`.
+//! Parses fsync latency from `fio`. etcd's own guide runs it with `--fdatasync=1` and reads the
+//! values below `sync percentiles`.
 
 use std::time::Duration;
 
@@ -54,11 +55,15 @@ const JOB_LINE_PREFIXES: &[&str] = &[
 impl Reader {
     pub(super) fn line(&mut self, line: Line<'_>, out: &mut Out<'_>) -> bool {
         let text = line.text().trim();
-        if text.contains(": (g=") && text.contains("ioengine=") || text.contains(": (groupid=") && text.contains("jobs=") {
+        if text.contains(": (g=") && text.contains("ioengine=")
+            || text.contains(": (groupid=") && text.contains("jobs=")
+        {
             *self = Self { in_job: true, ..Self::default() };
             return true;
         }
-        if let Some(unit) = text.strip_prefix("sync percentiles (").and_then(|rest| rest.strip_suffix("):")) {
+        if let Some(unit) =
+            text.strip_prefix("sync percentiles (").and_then(|rest| rest.strip_suffix("):"))
+        {
             self.unit = nanos_of(unit);
             return true;
         }
@@ -69,8 +74,8 @@ impl Reader {
             return true;
         }
         self.unit = None;
-        let is_job_line =
-            JOB_LINE_PREFIXES.iter().any(|start| text.starts_with(start)) || text.ends_with('%') && text.contains("ios=");
+        let is_job_line = JOB_LINE_PREFIXES.iter().any(|start| text.starts_with(start))
+            || text.ends_with('%') && text.contains("ios=");
         self.in_job && (is_job_line || text.contains(": ios="))
     }
 
@@ -78,10 +83,14 @@ impl Reader {
     fn percentiles(&mut self, row: &str, unit: u64, line: Line<'_>, out: &mut Out<'_>) {
         for pair in row.split("],") {
             let Some((percentile, value)) = pair.split_once("th=[") else { continue };
-            let value = number(value.trim_end_matches(']').trim()).map(|n| Duration::from_nanos((n * unit as f64) as u64));
+            let value = number(value.trim_end_matches(']').trim())
+                .map(|n| Duration::from_nanos((n * unit as f64) as u64));
             match (percentile.trim(), value) {
                 ("50.00", value) => self.p50 = value,
-                ("99.00", Some(p99)) => out.push(ToolOutput::Sync(SyncLatency { p50: self.p50.take(), p99 }), line.quote()),
+                ("99.00", Some(p99)) => out.push(
+                    ToolOutput::Sync(SyncLatency { p50: self.p50.take(), p99 }),
+                    line.quote(),
+                ),
                 _ => {}
             }
         }
@@ -129,13 +138,19 @@ Disk stats (read/write):
 
     #[test]
     fn sync_percentiles_are_read_and_write_percentiles_are_not() {
-        let tail = SyncLatency { p50: Some(Duration::from_micros(1893)), p99: Duration::from_micros(8717) };
+        let tail = SyncLatency {
+            p50: Some(Duration::from_micros(1893)),
+            p99: Duration::from_micros(8717),
+        };
         assert_eq!(read("", RUN), [ToolOutput::Sync(tail)]);
         assert!(unknown(RUN).is_empty());
         let slow = RUN.replace("sync percentiles (usec)", "sync percentiles (msec)");
         assert_eq!(
             read("", &slow),
-            [ToolOutput::Sync(SyncLatency { p50: Some(Duration::from_millis(1893)), p99: Duration::from_millis(8717) })]
+            [ToolOutput::Sync(SyncLatency {
+                p50: Some(Duration::from_millis(1893)),
+                p99: Duration::from_millis(8717)
+            })]
         );
     }
 }

@@ -16,13 +16,16 @@ pub(super) struct Reader {
 impl Reader {
     pub(super) fn line(&mut self, line: Line<'_>, out: &mut Out<'_>) -> bool {
         let text = line.text().trim();
-        if self.columns.is_empty() && !["avg-cpu:", "Device"].iter().any(|word| text.starts_with(word)) {
+        if self.columns.is_empty()
+            && !["avg-cpu:", "Device"].iter().any(|word| text.starts_with(word))
+        {
             return false;
         }
         let words: Vec<&str> = text.split_whitespace().collect();
         let first = words.first().copied().unwrap_or_default();
         let is_cpu = first == "avg-cpu:";
-        let is_device = first.trim_end_matches(':') == "Device" && words.iter().any(|w| w.contains("/s") || *w == "tps");
+        let is_device = first.trim_end_matches(':') == "Device"
+            && words.iter().any(|w| w.contains("/s") || *w == "tps");
         if is_cpu || is_device {
             self.columns = words.iter().skip(1).map(|word| (*word).to_owned()).collect();
             self.is_cpu = is_cpu;
@@ -32,18 +35,28 @@ impl Reader {
         if self.columns.is_empty() {
             return false;
         }
-        let values = if self.is_cpu { words.as_slice() } else { words.get(1..).unwrap_or_default() };
+        let values =
+            if self.is_cpu { words.as_slice() } else { words.get(1..).unwrap_or_default() };
         let numbers: Option<Vec<f64>> = values.iter().map(|word| number(word)).collect();
         let Some(numbers) = numbers.filter(|numbers| numbers.len() == self.columns.len()) else {
             self.columns.clear();
             return false;
         };
-        let value = |name: &str| numbers.get(self.columns.iter().position(|column| column == name)?).copied();
+        let value = |name: &str| {
+            numbers.get(self.columns.iter().position(|column| column == name)?).copied()
+        };
         if self.is_cpu {
             let percent = |name| value(name).unwrap_or_default();
             let since_boot = self.reports < 2;
             let (user, system, iowait) = (percent("%user"), percent("%system"), percent("%iowait"));
-            let shares = CpuShares { user, system, iowait, steal: percent("%steal"), idle: percent("%idle"), since_boot };
+            let shares = CpuShares {
+                user,
+                system,
+                iowait,
+                steal: percent("%steal"),
+                idle: percent("%idle"),
+                since_boot,
+            };
             out.push(ToolOutput::Cpu(shares), line.quote());
             self.columns.clear();
             return true;
@@ -101,6 +114,10 @@ vda              0.00      0.00     0.00   0.00    0.00     0.00   20.00    215.
     #[test]
     fn plain_counters_and_truncated_rows_are_ignored() {
         assert!(read("", "Device             tps    kB_read/s    kB_wrtn/s    kB_dscd/s    kB_read    kB_wrtn    kB_dscd\nvda             118.89      5048.89     11215.53       415.78    2824401    6274080     232592\n").is_empty());
-        assert!(read("", &NEW.replace("  99.80", "").replace("   2.47", "")).iter().all(|s| !matches!(s, ToolOutput::Device)));
+        assert!(
+            read("", &NEW.replace("  99.80", "").replace("   2.47", ""))
+                .iter()
+                .all(|s| !matches!(s, ToolOutput::Device))
+        );
     }
 }

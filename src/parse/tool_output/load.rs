@@ -1,4 +1,5 @@
-//! Parses load averages and CPU usage from `uptime`, `w` and the summary of `top` (including busybox's), and the number of CPUs from sysstat and `lscpu`.
+//! Parses load averages and CPU usage from `uptime`, `w` and the summary of `top` (including
+//! busybox's), and the number of CPUs from sysstat and `lscpu`.
 
 use std::sync::LazyLock;
 
@@ -72,10 +73,12 @@ static AVERAGE: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("oad average
 /// Finds `PID`, which every process list header contains.
 static PID: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("PID"));
 
-/// Parses `16:07:14 up 52 min,  0 user,  load average: 21.84, 21.55, 14.79`, alone or after `top - `, and busybox's `Load average: 0.1 0.2 0.3 …`.
+/// Parses `16:07:14 up 52 min,  0 user,  load average: 21.84, 21.55, 14.79`, alone or after
+/// `top - `, and busybox's `Load average: 0.1 0.2 0.3 …`.
 fn load(text: &str) -> Option<Load> {
     AVERAGE.find(text.as_bytes())?;
-    let (before, behind) = text.split_once("load average: ").or_else(|| text.split_once("Load average: "))?;
+    let (before, behind) =
+        text.split_once("load average: ").or_else(|| text.split_once("Load average: "))?;
     if !before.is_empty() && !before.contains(" up ") {
         return None;
     }
@@ -88,7 +91,8 @@ fn load(text: &str) -> Option<Load> {
     at(1).and(at(2)).and(at(0)).map(|one| Load { one })
 }
 
-/// Parses `%Cpu(s):  0.0 us,  0.0 sy, …`, `Cpu(s):  0.5%us, …` (procps before 3.3) and `CPU:   0% usr …` (busybox). Lines for single CPUs (`%Cpu0`) are ignored.
+/// Parses `%Cpu(s):  0.0 us,  0.0 sy, …`, `Cpu(s):  0.5%us, …` (procps before 3.3) and
+/// `CPU:   0% usr …` (busybox). Lines for single CPUs (`%Cpu0`) are ignored.
 fn cpu_line(text: &str) -> Option<CpuShares> {
     let heads = ["%Cpu(s):", "%CPU(s):", "Cpu(s):", "CPU(s):", "CPU:"];
     let after_head = heads.iter().find_map(|head| text.strip_prefix(head))?;
@@ -118,13 +122,18 @@ fn words(text: &str) -> Vec<String> {
     let mut out: Vec<String> = vec![String::new()];
     let chars: Vec<char> = text.chars().collect();
     for (at, c) in chars.iter().enumerate() {
-        let is_digit = |at: Option<usize>| at.and_then(|at| chars.get(at)).is_some_and(char::is_ascii_digit);
+        let is_digit =
+            |at: Option<usize>| at.and_then(|at| chars.get(at)).is_some_and(char::is_ascii_digit);
         let is_part = |c: char| c.is_ascii_digit() || c == '.';
         let last_is_part = out.last().and_then(|word| word.chars().last()).map(is_part);
         match c {
-            ',' if is_digit(at.checked_sub(1)) && is_digit(Some(at + 1)) => out.last_mut().into_iter().for_each(|w| w.push('.')),
+            ',' if is_digit(at.checked_sub(1)) && is_digit(Some(at + 1)) => {
+                out.last_mut().into_iter().for_each(|w| w.push('.'))
+            }
             ',' | '%' | ' ' | '\t' => out.push(String::new()),
-            c if last_is_part.is_none_or(|part| part == is_part(*c)) => out.last_mut().into_iter().for_each(|w| w.push(*c)),
+            c if last_is_part.is_none_or(|part| part == is_part(*c)) => {
+                out.last_mut().into_iter().for_each(|w| w.push(*c))
+            }
             c => out.push(c.to_string()),
         }
     }
@@ -144,8 +153,10 @@ fn is_process_header(text: &str) -> bool {
     if PID.find(text.as_bytes()).is_none() {
         return false;
     }
-    let has = |wanted: &[&str]| wanted.iter().all(|w| text.split_whitespace().any(|word| word == *w));
-    has(&["PID", "USER", "PR", "NI", "VIRT", "RES"]) || has(&["PID", "PPID", "USER", "STAT", "VSZ", "%VSZ"])
+    let has =
+        |wanted: &[&str]| wanted.iter().all(|w| text.split_whitespace().any(|word| word == *w));
+    has(&["PID", "USER", "PR", "NI", "VIRT", "RES"])
+        || has(&["PID", "PPID", "USER", "STAT", "VSZ", "%VSZ"])
 }
 
 fn is_process(text: &str) -> bool {
@@ -153,12 +164,14 @@ fn is_process(text: &str) -> bool {
     words.next().is_some_and(|pid| pid.bytes().all(|b| b.is_ascii_digit())) && words.count() >= 7
 }
 
-/// Whether a line is another part of `top`'s summary: `Tasks: …`, `MiB Mem : …`, `KiB Swap: …`, `Mem:  16331616k total, …`, `%Cpu0  : …`.
+/// Whether a line is another part of `top`'s summary: `Tasks: …`, `MiB Mem : …`, `KiB Swap: …`,
+/// `Mem:  16331616k total, …`, `%Cpu0  : …`.
 fn is_top_summary(text: &str) -> bool {
-    let is_memory =
-        ["MiB Mem ", "KiB Mem ", "GiB Mem ", "MiB Swap:", "KiB Swap:", "GiB Swap:"].iter().any(|s| text.starts_with(s));
-    let is_old =
-        text.starts_with("Mem:  ") && text.contains("k total,") || text.starts_with("Swap: ") && text.contains("k total,");
+    let is_memory = ["MiB Mem ", "KiB Mem ", "GiB Mem ", "MiB Swap:", "KiB Swap:", "GiB Swap:"]
+        .iter()
+        .any(|s| text.starts_with(s));
+    let is_old = text.starts_with("Mem:  ") && text.contains("k total,")
+        || text.starts_with("Swap: ") && text.contains("k total,");
     let is_busybox = text.starts_with("Mem: ") && text.contains("K used, ");
     (text.starts_with("Tasks: ") || text.starts_with("Threads: ")) && text.contains(" total,")
         || (is_memory && text.contains("total,"))
@@ -189,7 +202,14 @@ mod tests {
 
     #[test]
     fn cpu_shares_are_read_from_four_variants_of_top() {
-        let expected = CpuShares { user: 12.5, system: 3.1, iowait: 20.0, steal: 30.4, idle: 34.0, since_boot: false };
+        let expected = CpuShares {
+            user: 12.5,
+            system: 3.1,
+            iowait: 20.0,
+            steal: 30.4,
+            idle: 34.0,
+            since_boot: false,
+        };
         for text in [
             "%Cpu(s): 12.5 us,  3.1 sy,  0.0 ni, 34.0 id, 20.0 wa,  0.0 hi,  0.0 si, 30.4 st",
             "%Cpu(s): 12,5 us,  3,1 sy,  0,0 ni,34,0 id, 20,0 wa,  0,0 hi,  0,0 si, 30,4 st",
@@ -197,10 +217,17 @@ mod tests {
         ] {
             assert_eq!(read("", text), [ToolOutput::Cpu(expected)], "{text}");
         }
-        let busybox = read("", "CPU:  12% usr   3% sys   0% nic  65% idle  20% io   0% irq   0% sirq");
+        let busybox =
+            read("", "CPU:  12% usr   3% sys   0% nic  65% idle  20% io   0% irq   0% sirq");
         assert_eq!(
             busybox,
-            [ToolOutput::Cpu(CpuShares { user: 12.0, system: 3.0, iowait: 20.0, idle: 65.0, ..expected_zero() })]
+            [ToolOutput::Cpu(CpuShares {
+                user: 12.0,
+                system: 3.0,
+                iowait: 20.0,
+                idle: 65.0,
+                ..expected_zero()
+            })]
         );
         let top = "top - 01:12:52 up 9 min,  0 user,  load average: 2.52, 1.34, 0.64\n\
             Tasks:  85 total,   1 running,  84 sleeping,   0 stopped,   0 zombie\n\
@@ -223,7 +250,10 @@ mod tests {
 
     #[test]
     fn the_number_of_cpus_is_read_from_sysstat_and_lscpu() {
-        assert_eq!(read("", "Linux 6.1.0-18-amd64 (db-1) \t11/26/26 \t_x86_64_\t(2 CPU)"), [ToolOutput::Cpus(2)]);
+        assert_eq!(
+            read("", "Linux 6.1.0-18-amd64 (db-1) \t11/26/26 \t_x86_64_\t(2 CPU)"),
+            [ToolOutput::Cpus(2)]
+        );
         assert_eq!(read("", "CPU(s):                          16"), [ToolOutput::Cpus(16)]);
         assert!(read("", "Linux is great (CPU)").is_empty());
     }

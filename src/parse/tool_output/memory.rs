@@ -7,7 +7,8 @@ use crate::bundle::Line;
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     is_open: bool,
-    /// The index of the `available` column, which includes the cache. procps has had it since 3.3.10.
+    /// The index of the `available` column, which includes the cache. procps has had it since
+    /// 3.3.10.
     available: Option<usize>,
 }
 
@@ -26,7 +27,8 @@ impl Reader {
         if !self.is_open {
             return false;
         }
-        let Some((name, values)) = words.split_first().filter(|(name, _)| name.ends_with(':')) else {
+        let Some((name, values)) = words.split_first().filter(|(name, _)| name.ends_with(':'))
+        else {
             // `-/+ buffers/cache: …` of procps before 3.3.10.
             self.is_open = text.starts_with("-/+ buffers/cache:");
             return self.is_open;
@@ -34,8 +36,14 @@ impl Reader {
         let sizes: Vec<f64> = values.iter().filter_map(|word| size(word)).collect();
         self.is_open = sizes.len() == values.len();
         if self.is_open && *name == "Mem:" && values.len() > 2 {
-            let left = sizes.first().zip(self.available.and_then(|at| sizes.get(at))).filter(|(total, _)| **total > 0.0);
-            out.push(ToolOutput::Memory(left.map(|(total, available)| available * 100.0 / total)), line.quote());
+            let left = sizes
+                .first()
+                .zip(self.available.and_then(|at| sizes.get(at)))
+                .filter(|(total, _)| **total > 0.0);
+            out.push(
+                ToolOutput::Memory(left.map(|(total, available)| available * 100.0 / total)),
+                line.quote(),
+            );
         }
         self.is_open
     }
@@ -47,7 +55,9 @@ fn size(word: &str) -> Option<f64> {
     let digits = word.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let unit = word.get(digits.len()..).unwrap_or_default();
     let power = UNITS.iter().position(|names| names.contains(&unit))?;
-    number(digits).filter(|value| *value >= 0.0).map(|value| value * 1024_f64.powi(i32::try_from(power).unwrap_or(0)))
+    number(digits)
+        .filter(|value| *value >= 0.0)
+        .map(|value| value * 1024_f64.powi(i32::try_from(power).unwrap_or(0)))
 }
 
 #[cfg(test)]

@@ -1,4 +1,5 @@
-//! Parses the output of other tools that users paste along with etcd's: load, disks, sockets, clocks, certificates, limits and containers.
+//! Parses the output of other tools that users paste along with etcd's: load, disks, sockets,
+//! clocks, certificates, limits and containers.
 //!
 //! Each output is recognised by its content, whether or not its command was pasted too.
 
@@ -67,9 +68,11 @@ pub enum ToolOutput {
     Certificate(Certificate),
     /// The limit or number of open files: `/proc/PID/limits`, `ulimit`, `lsof`.
     Files(OpenFiles),
-    /// The state of an etcd container: `kubectl describe pod`, `kubectl get pod -o yaml`, `docker inspect`.
+    /// The state of an etcd container: `kubectl describe pod`, `kubectl get pod -o yaml`,
+    /// `docker inspect`.
     Container(Container),
-    /// The kubelet restarted etcd because a probe failed: `kubectl get events`, `kubectl describe pod`.
+    /// The kubelet restarted etcd because a probe failed: `kubectl get events`,
+    /// `kubectl describe pod`.
     Restart(Restart),
     /// Whether etcd is running, according to a service manager.
     Service(Service),
@@ -153,7 +156,11 @@ impl ToolOutputParser {
 
     /// Parses a row of a process's limits. Returns true if it is one, as [`Self::line`] would.
     pub fn limit(&mut self, line: Line<'_>) -> bool {
-        self.files.line(line, self.command.as_deref().unwrap_or_default(), &mut Out(&mut self.records))
+        self.files.line(
+            line,
+            self.command.as_deref().unwrap_or_default(),
+            &mut Out(&mut self.records),
+        )
     }
 
     /// Ends the passage and returns all records.

@@ -1,4 +1,5 @@
-//! Parses `kubectl describe pod`: the state of etcd's container, its last termination, and failed probes.
+//! Parses `kubectl describe pod`: the state of etcd's container, its last termination, and failed
+//! probes.
 
 use super::{
     Out, ToolOutput,
@@ -17,13 +18,15 @@ pub(super) struct Reader {
     pod: Option<Untrusted>,
     namespace: Option<Untrusted>,
     node: Option<Untrusted>,
-    /// Whether the parser is below `Containers:`, where each container's name is alone on a line, indented by two spaces.
+    /// Whether the parser is below `Containers:`, where each container's name is alone on a line,
+    /// indented by two spaces.
     in_containers: bool,
     in_events: bool,
     /// The current section of the container, to which `Reason:` and similar keys belong.
     part: Part,
     open: Option<PartialContainer>,
-    /// For a partial description: the indentation and text of the last line that may name a container.
+    /// For a partial description: the indentation and text of the last line that may name a
+    /// container.
     name_candidate: Option<(usize, String)>,
     container_indent: Option<usize>,
     /// The name of the etcd pod in the command.
@@ -76,7 +79,10 @@ impl Reader {
         if self.in_containers {
             if indent == 2 && text.ends_with(':') && !text.contains(' ') {
                 self.end_container();
-                self.open = Some(PartialContainer { name: text.trim_end_matches(':').to_owned(), ..PartialContainer::default() });
+                self.open = Some(PartialContainer {
+                    name: text.trim_end_matches(':').to_owned(),
+                    ..PartialContainer::default()
+                });
                 self.part = Part::None;
             } else {
                 self.container_line(text, line);
@@ -89,11 +95,14 @@ impl Reader {
     pub(super) fn set_command(&mut self, command: &str) {
         let mut words = command.split_whitespace().skip_while(|word| *word != "describe");
         // StatefulSet pods are prefixed with the application's name.
-        let is_etcd_pod = |word: &&str| word.find("etcd").and_then(|at| word.get(at..)).is_some_and(is_etcd);
-        self.requested_pod = words.find(is_etcd_pod).map(|pod| pod.trim_start_matches("pod/").to_owned());
+        let is_etcd_pod =
+            |word: &&str| word.find("etcd").and_then(|at| word.get(at..)).is_some_and(is_etcd);
+        self.requested_pod =
+            words.find(is_etcd_pod).map(|pod| pod.trim_start_matches("pod/").to_owned());
     }
 
-    /// Parses an excerpt that describes one container: its name, directly followed by `Container ID:  containerd://…`.
+    /// Parses an excerpt that describes one container: its name, directly followed by
+    /// `Container ID:  containerd://…`.
     fn excerpt(&mut self, text: &str, indent: usize, line: Line<'_>, out: &mut Out<'_>) -> bool {
         if self.container_indent.is_some_and(|name| indent > name) {
             self.container_line(text, line);
@@ -103,16 +112,26 @@ impl Reader {
             self.close(out);
         }
         // If the command names an etcd pod, the user may have pasted only its state.
-        if self.requested_pod.is_some() && indent > 0 && (text.starts_with("State: ") || text.starts_with("Last State: ")) {
-            (self.open, self.container_indent) =
-                (Some(PartialContainer { name: "etcd".to_owned(), ..PartialContainer::default() }), Some(indent - 1));
+        if self.requested_pod.is_some()
+            && indent > 0
+            && (text.starts_with("State: ") || text.starts_with("Last State: "))
+        {
+            (self.open, self.container_indent) = (
+                Some(PartialContainer { name: "etcd".to_owned(), ..PartialContainer::default() }),
+                Some(indent - 1),
+            );
             self.container_line(text, line);
             return true;
         }
         let id = text.strip_prefix("Container ID:").filter(|id| id.contains("://"));
-        if let Some((at, name)) = self.name_candidate.take().filter(|(at, _)| id.is_some() && *at < indent) {
-            (self.open, self.part, self.container_indent) =
-                (Some(PartialContainer { name, ..PartialContainer::default() }), Part::None, Some(at));
+        if let Some((at, name)) =
+            self.name_candidate.take().filter(|(at, _)| id.is_some() && *at < indent)
+        {
+            (self.open, self.part, self.container_indent) = (
+                Some(PartialContainer { name, ..PartialContainer::default() }),
+                Part::None,
+                Some(at),
+            );
             return true;
         }
         let name = text.strip_suffix(':').filter(|name| !name.is_empty() && !name.contains(' '));
@@ -120,7 +139,8 @@ impl Reader {
         false
     }
 
-    /// Parses a top-level key of a pod, such as `Name:   etcd-master-1`, `Node:   master-1/10.0.0.11`, `Containers:` or `Events:`.
+    /// Parses a top-level key of a pod, such as `Name:   etcd-master-1`,
+    /// `Node:   master-1/10.0.0.11`, `Containers:` or `Events:`.
     fn top_level_line(&mut self, text: &str, out: &mut Out<'_>) -> bool {
         let Some((key, value)) = text.split_once(':').filter(|(key, _)| is_key(key)) else {
             self.close(out);
@@ -142,7 +162,11 @@ impl Reader {
             self.namespace = Some(value.into());
         }
         if key == "Node" {
-            self.node = value.split('/').next().filter(|node| !node.is_empty() && !node.starts_with('<')).map(Untrusted::from);
+            self.node = value
+                .split('/')
+                .next()
+                .filter(|node| !node.is_empty() && !node.starts_with('<'))
+                .map(Untrusted::from);
         }
         true
     }
@@ -160,7 +184,10 @@ impl Reader {
             ("Image", _) => open.is_image = is_etcd_image(value),
             ("State", _) => {
                 self.part = Part::State;
-                open.run = Some((if value == "Running" { RunState::Running } else { RunState::Down }, line.quote()));
+                open.run = Some((
+                    if value == "Running" { RunState::Running } else { RunState::Down },
+                    line.quote(),
+                ));
                 open.ended = (value == "Terminated").then(|| ended(line));
             }
             ("Last State", _) => {
@@ -173,16 +200,21 @@ impl Reader {
                 if part == Part::State {
                     open.reason = Some(value.into());
                 }
-                if let Some(ended) = open.ended.as_mut().filter(|ended| value == "OOMKilled" && !ended.oom_killed) {
+                if let Some(ended) =
+                    open.ended.as_mut().filter(|ended| value == "OOMKilled" && !ended.oom_killed)
+                {
                     (ended.oom_killed, ended.quote) = (true, line.quote());
                 }
             }
-            ("Exit Code", _) => open.ended.iter_mut().for_each(|ended| ended.exit_code = value.parse().ok()),
+            ("Exit Code", _) => {
+                open.ended.iter_mut().for_each(|ended| ended.exit_code = value.parse().ok())
+            }
             ("Started", Part::State) => open.since = when(),
             ("Finished", _) => open.ended.iter_mut().for_each(|ended| ended.at = when()),
             ("Ready", _) => {
                 self.part = Part::None;
-                open.ready = ["False", "True"].iter().position(|word| *word == value).map(|at| at == 1);
+                open.ready =
+                    ["False", "True"].iter().position(|word| *word == value).map(|at| at == 1);
             }
             ("Restart Count", _) => open.restarts = value.parse().ok(),
             _ => {}
@@ -193,7 +225,8 @@ impl Reader {
         let Some(open) = self.open.take() else { return };
         let pod = self.pod.as_ref().map(Untrusted::raw).unwrap_or_default();
         // etcd's pod may also contain an exporter or a backup container.
-        let is_etcd_container = is_etcd(&open.name) && (open.is_image || open.name == "etcd") || (is_etcd(pod) && open.is_image);
+        let is_etcd_container = is_etcd(&open.name) && (open.is_image || open.name == "etcd")
+            || (is_etcd(pod) && open.is_image);
         let Some((run, quote)) = open.run.filter(|_| is_etcd_container) else { return };
         let container = Container {
             name: self.pod.clone().or_else(|| self.requested_pod.as_deref().map(Untrusted::from)),
@@ -211,8 +244,8 @@ impl Reader {
         self.done.push((container, quote));
     }
 
-    /// `Warning  Unhealthy  3m (x12 over 20m)  kubelet  Liveness probe failed: …`, `Normal  Killing  2m (x3 over 19m)  kubelet  Container etcd failed
-    /// liveness probe, will be restarted`.
+    /// `Warning  Unhealthy  3m (x12 over 20m)  kubelet  Liveness probe failed: …`, `Normal  Killing
+    /// 2m (x3 over 19m)  kubelet  Container etcd failed liveness probe, will be restarted`.
     fn event(&mut self, text: &str, line: Line<'_>) {
         let Some((container, _)) = self.done.first_mut() else { return };
         if text.starts_with("Warning") && text.contains(" probe failed: ") {
@@ -220,26 +253,38 @@ impl Reader {
         }
         let reported = restarted_for(text).filter(|_| text.contains("Container etcd "));
         let is_known = self.restart.is_some();
-        let Some(probe) = reported.or_else(|| inferred_failed_probe(text, container).filter(|_| !is_known)) else { return };
-        let (pod, namespace, node) = (container.name.clone(), container.namespace.clone(), container.node.clone());
-        self.restart = Some((Restart { probe, pod, namespace, node, recurs: recurs(text) }, line.quote()));
+        let Some(probe) =
+            reported.or_else(|| inferred_failed_probe(text, container).filter(|_| !is_known))
+        else {
+            return;
+        };
+        let (pod, namespace, node) =
+            (container.name.clone(), container.namespace.clone(), container.node.clone());
+        self.restart =
+            Some((Restart { probe, pod, namespace, node, recurs: recurs(text) }, line.quote()));
     }
 
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         self.end_container();
         let asked = self.requested_pod.take();
-        let Self { done, restart, .. } = std::mem::replace(self, Self { requested_pod: asked, ..Self::default() });
-        done.into_iter().for_each(|(container, quote)| out.push(ToolOutput::Container(container), quote));
-        restart.into_iter().for_each(|(restart, quote)| out.push(ToolOutput::Restart(restart), quote));
+        let Self { done, restart, .. } =
+            std::mem::replace(self, Self { requested_pod: asked, ..Self::default() });
+        done.into_iter()
+            .for_each(|(container, quote)| out.push(ToolOutput::Container(container), quote));
+        restart
+            .into_iter()
+            .for_each(|(restart, quote)| out.push(ToolOutput::Restart(restart), quote));
     }
 }
 
-/// Returns the failed probe if the container was repeatedly killed by a signal, and not for lack of memory. The kubelet's own restart event is kept for only an hour, and may not have been pasted.
+/// Returns the failed probe if the container was repeatedly killed by a signal, and not for lack of
+/// memory. The kubelet's own restart event is kept for only an hour, and may not have been pasted.
 fn inferred_failed_probe(text: &str, container: &Container) -> Option<&'static str> {
     const MIN_RESTARTS: u64 = 3;
-    let by_signal = |ended: &Termination| matches!(ended.exit_code, Some(137 | 143)) && !ended.oom_killed;
-    let is_killed =
-        container.ended.as_ref().is_some_and(by_signal) && container.restarts.is_some_and(|count| count >= MIN_RESTARTS);
+    let by_signal =
+        |ended: &Termination| matches!(ended.exit_code, Some(137 | 143)) && !ended.oom_killed;
+    let is_killed = container.ended.as_ref().is_some_and(by_signal)
+        && container.restarts.is_some_and(|count| count >= MIN_RESTARTS);
     let probes = [("Liveness probe failed: ", "liveness"), ("Startup probe failed: ", "startup")];
     probes.into_iter().find(|(words, _)| is_killed && text.contains(words)).map(|(_, probe)| probe)
 }
@@ -253,7 +298,8 @@ fn is_key(key: &str) -> bool {
     !key.is_empty()
         && key.len() <= 32
         && key.split(' ').all(|word| {
-            word.starts_with(|c: char| c.is_ascii_uppercase()) && word.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
+            word.starts_with(|c: char| c.is_ascii_uppercase())
+                && word.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
         })
 }
 
@@ -268,7 +314,11 @@ mod tests {
         let outputs = read("", part);
         let [ToolOutput::Container(container)] = outputs.as_slice() else { panic!("{outputs:?}") };
         assert_eq!(
-            (container.run, container.restarts, container.ended.as_ref().map(|ended| ended.oom_killed)),
+            (
+                container.run,
+                container.restarts,
+                container.ended.as_ref().map(|ended| ended.oom_killed)
+            ),
             (RunState::Down, Some(43), Some(true))
         );
         assert!(read("", &part.replace("etcd", "web")).is_empty());
@@ -325,7 +375,10 @@ Events:
 ";
 
     fn one(text: &str) -> Container {
-        let ToolOutput::Container(container) = crate::parse::tool_output::tests::one("", text) else { panic!() };
+        let ToolOutput::Container(container) = crate::parse::tool_output::tests::one("", text)
+        else {
+            panic!()
+        };
         container
     }
 
@@ -333,10 +386,19 @@ Events:
     fn state_last_end_probes_and_node_are_read() {
         let container = one(POD);
         let ended = container.ended.unwrap();
-        assert_eq!((container.run, container.restarts, container.ready), (RunState::Down, Some(7), Some(false)));
-        assert_eq!((ended.oom_killed, ended.exit_code, ended.quote.citation().line()), (true, Some(137), 23));
+        assert_eq!(
+            (container.run, container.restarts, container.ready),
+            (RunState::Down, Some(7), Some(false))
+        );
+        assert_eq!(
+            (ended.oom_killed, ended.exit_code, ended.quote.citation().line()),
+            (true, Some(137), 23)
+        );
         assert_eq!(ended.at.unwrap().0.instant().unwrap().to_string(), "2026-11-22T16:07:47Z");
-        assert_eq!((container.node.unwrap().raw(), container.member.unwrap().raw()), ("master-1", "master-1"));
+        assert_eq!(
+            (container.node.unwrap().raw(), container.member.unwrap().raw()),
+            ("master-1", "master-1")
+        );
         assert_eq!(container.reason.unwrap().raw(), "CrashLoopBackOff");
         assert!(container.probe.is_some() && unknown(POD).is_empty());
     }
@@ -348,14 +410,22 @@ Events:
             "    State:          Running\n      Started:      Sun, 22 Nov 2026 16:08:00 +0000\n",
         );
         let container = one(&text.replace("Ready:          False", "Ready:          True"));
-        assert_eq!((container.run, container.ready, container.reason), (RunState::Running, Some(true), None));
-        assert_eq!(container.since.unwrap().0.instant().unwrap().to_string(), "2026-11-22T16:08:00Z");
+        assert_eq!(
+            (container.run, container.ready, container.reason),
+            (RunState::Running, Some(true), None)
+        );
+        assert_eq!(
+            container.since.unwrap().0.instant().unwrap().to_string(),
+            "2026-11-22T16:08:00Z"
+        );
     }
 
     #[test]
     fn repeated_kills_by_signal_are_attributed_to_the_failed_probe() {
         let restart = |text: &str| match read("", text).pop() {
-            Some(ToolOutput::Restart(restart)) => Some((restart.probe, restart.recurs, restart.node.unwrap().raw().to_owned())),
+            Some(ToolOutput::Restart(restart)) => {
+                Some((restart.probe, restart.recurs, restart.node.unwrap().raw().to_owned()))
+            }
             _ => None,
         };
         let killed = POD.replace("OOMKilled", "Error");
@@ -368,6 +438,9 @@ Events:
     #[test]
     fn other_pods_and_prose_are_ignored() {
         assert!(read("", &POD.replace("etcd", "nginx")).is_empty());
-        assert_eq!(unknown("Name: a\nState: we do not know\n"), ["Name: a", "State: we do not know"]);
+        assert_eq!(
+            unknown("Name: a\nState: we do not know\n"),
+            ["Name: a", "State: we do not know"]
+        );
     }
 }

@@ -32,7 +32,8 @@ pub struct Connected {
     pub process: Option<Untrusted>,
     /// The number of connections.
     pub connections: u64,
-    /// The bytes that etcd has sent over these connections; zero if the output has no connection details.
+    /// The bytes that etcd has sent over these connections; zero if the output has no connection
+    /// details.
     pub bytes: u64,
 }
 
@@ -95,12 +96,16 @@ impl Reader {
         let first = text.split_whitespace().next().unwrap_or_default();
         // `ss` omits the state column when it filters by state.
         let is_number = self.in_table && first.bytes().all(|b| b.is_ascii_digit());
-        if !is_number && !STATES.contains(&first) && !matches!(first, "tcp" | "tcp6" | "udp" | "udp6" | "unix" | "u_str") {
+        if !is_number
+            && !STATES.contains(&first)
+            && !matches!(first, "tcp" | "tcp6" | "udp" | "udp6" | "unix" | "u_str")
+        {
             self.in_table = false;
             return false;
         }
         let words: Vec<&str> = text.split_whitespace().collect();
-        let is_row = words.len() >= 4 && self.in_table || words.len() >= 5 && words.contains(&"LISTEN");
+        let is_row =
+            words.len() >= 4 && self.in_table || words.len() >= 5 && words.contains(&"LISTEN");
         if !is_row {
             self.in_table = false;
             return false;
@@ -116,13 +121,20 @@ impl Reader {
     }
 
     fn connection(&mut self, words: &[&str], line: Line<'_>) {
-        let mut ends = words.iter().filter(|word| word.contains(':') && !word.starts_with("users:"));
+        let mut ends =
+            words.iter().filter(|word| word.contains(':') && !word.starts_with("users:"));
         let (Some(local), Some(peer)) = (ends.next(), ends.next()) else { return };
         if self.open.len() < MAX_CONNECTIONS {
             // The process may follow the address without a blank.
             let peer = peer.split("users:").next().unwrap_or(peer).into();
             let process = process(words).map(Into::into);
-            self.open.push(Connection { local: (*local).into(), peer, process, sent: 0, quote: line.quote() });
+            self.open.push(Connection {
+                local: (*local).into(),
+                peer,
+                process,
+                sent: 0,
+                quote: line.quote(),
+            });
         }
     }
 
@@ -142,13 +154,25 @@ impl Reader {
     pub(super) fn close(&mut self, out: &mut Out<'_>) {
         let open = std::mem::take(&mut self.open);
         // `collect` lists the connections of a single port, which need not be 2379.
-        let is_in = |port: &str, open: &Connection| port_of(&open.local) == port || port_of(&open.peer) == port;
+        let is_in = |port: &str, open: &Connection| {
+            port_of(&open.local) == port || port_of(&open.peer) == port
+        };
         let ends = open.first().into_iter().flat_map(|first| [&first.local, &first.peer]);
-        let shared = ends.map(|end| port_of(end)).find(|port| *port != PEER_PORT && open.iter().all(|open| is_in(port, open)));
-        let port = if open.iter().any(|open| is_in(CLIENT_PORT, open)) { CLIENT_PORT } else { shared.unwrap_or(CLIENT_PORT) };
-        // A client on the same host is also listed from its own end, and only that row names its program.
-        let programs: BTreeMap<_, _> =
-            open.iter().filter(|open| port_of(&open.peer) == port).map(|open| (&open.local, &open.process)).collect();
+        let shared = ends
+            .map(|end| port_of(end))
+            .find(|port| *port != PEER_PORT && open.iter().all(|open| is_in(port, open)));
+        let port = if open.iter().any(|open| is_in(CLIENT_PORT, open)) {
+            CLIENT_PORT
+        } else {
+            shared.unwrap_or(CLIENT_PORT)
+        };
+        // A client on the same host is also listed from its own end, and only that row names its
+        // program.
+        let programs: BTreeMap<_, _> = open
+            .iter()
+            .filter(|open| port_of(&open.peer) == port)
+            .map(|open| (&open.local, &open.process))
+            .collect();
         let mut all: BTreeMap<(&str, Option<&str>), Connected> = BTreeMap::new();
         let mut quotes = Vec::new();
         for at in open.iter().filter(|open| port_of(&open.local) == port) {
@@ -156,13 +180,21 @@ impl Reader {
             let process = programs.get(&at.peer).and_then(|process| process.as_deref());
             let client = all.entry((address, process)).or_insert_with(|| {
                 quotes.push(((address, process), at.quote.clone()));
-                Connected { address: address.into(), process: process.map(Untrusted::from), connections: 0, bytes: 0 }
+                Connected {
+                    address: address.into(),
+                    process: process.map(Untrusted::from),
+                    connections: 0,
+                    bytes: 0,
+                }
             });
             client.connections += 1;
             client.bytes += at.sent;
         }
         for (client, quote) in quotes {
-            out.0.extend(all.remove(&client).map(|client| Quoted { value: ToolOutput::Connected(client), quote }));
+            out.0.extend(
+                all.remove(&client)
+                    .map(|client| Quoted { value: ToolOutput::Connected(client), quote }),
+            );
         }
     }
 }
@@ -177,8 +209,8 @@ fn process<'w>(words: &[&'w str]) -> Option<&'w str> {
     from_ss.or_else(|| words.last()?.split_once('/').map(|(_, name)| name))
 }
 
-/// `LISTEN 0 4096 10.0.0.1:2380 0.0.0.0:* users:(("etcd",pid=11907,fd=7))` of ss, also behind `tcp`;
-/// `tcp 0 0 0.0.0.0:2379 0.0.0.0:* LISTEN 812/etcd` of netstat.
+/// `LISTEN 0 4096 10.0.0.1:2380 0.0.0.0:* users:(("etcd",pid=11907,fd=7))` of ss, also behind
+/// `tcp`; `tcp 0 0 0.0.0.0:2379 0.0.0.0:* LISTEN 812/etcd` of netstat.
 fn listener(words: &[&str]) -> Option<Listener> {
     // The process may follow the last address without a blank.
     let local = words.iter().find(|word| word.contains(':') && !word.starts_with("users:"))?;
@@ -188,12 +220,18 @@ fn listener(words: &[&str]) -> Option<Listener> {
         Some(rest) => {
             let (name, rest) = rest.split_once('"')?;
             // iproute2 before 4 prints `("etcd",812,6)`.
-            let pid = rest.trim_start_matches(",pid=").trim_start_matches(',').split(',').next().and_then(|pid| pid.parse().ok());
+            let pid = rest
+                .trim_start_matches(",pid=")
+                .trim_start_matches(',')
+                .split(',')
+                .next()
+                .and_then(|pid| pid.parse().ok());
             (Some(name), pid)
         }
         None => {
             let at = words.iter().position(|word| *word == "LISTEN")?;
-            let pid_and_name = words.get(at + 1).and_then(|word| word.split_once('/')).filter(|_| at > 0);
+            let pid_and_name =
+                words.get(at + 1).and_then(|word| word.split_once('/')).filter(|_| at > 0);
             (pid_and_name.map(|(_, name)| name), pid_and_name.and_then(|(pid, _)| pid.parse().ok()))
         }
     };
@@ -201,15 +239,24 @@ fn listener(words: &[&str]) -> Option<Listener> {
     let state = words.iter().position(|word| *word == "LISTEN")?;
     let number = |at: usize| words.get(at).and_then(|word| word.parse::<u64>().ok());
     let waiting = number(state + 1).or_else(|| number(1)).unwrap_or_default();
-    Some(Listener { address: (*local).into(), port, process: process.map(Untrusted::from), pid, waiting })
+    Some(Listener {
+        address: (*local).into(),
+        port,
+        process: process.map(Untrusted::from),
+        pid,
+        waiting,
+    })
 }
 
 /// `ss -s`.
 fn is_summary(text: &str) -> bool {
     text.starts_with("TCP: ") && text.contains("(estab ")
-        || text.starts_with("Total: ") && text.split_whitespace().nth(1).is_some_and(|n| n.bytes().all(|b| b.is_ascii_digit()))
+        || text.starts_with("Total: ")
+            && text.split_whitespace().nth(1).is_some_and(|n| n.bytes().all(|b| b.is_ascii_digit()))
         || text.starts_with("Transport ") && text.contains("IPv6")
-        || ["RAW\t", "UDP\t", "TCP\t", "INET\t", "FRAG\t"].iter().any(|start| text.starts_with(start))
+        || ["RAW\t", "UDP\t", "TCP\t", "INET\t", "FRAG\t"]
+            .iter()
+            .any(|start| text.starts_with(start))
 }
 
 #[cfg(test)]
@@ -233,7 +280,12 @@ mod tests {
             Some(ToolOutput::Listener(listener)) => listener.waiting,
             _ => panic!("nobody listens in {table}"),
         };
-        assert_eq!(waiting("LISTEN 81     4096    10.60.144.12:2379      0.0.0.0:*    users:((\"etcd\",pid=11917,fd=6))"), 81);
+        assert_eq!(
+            waiting(
+                "LISTEN 81     4096    10.60.144.12:2379      0.0.0.0:*    users:((\"etcd\",pid=11917,fd=6))"
+            ),
+            81
+        );
         let netstat = "Active Internet connections (only servers)\n";
         assert_eq!(
             waiting(&format!(
@@ -260,9 +312,13 @@ mod tests {
             \t cubic wscale:7,7 rto:204 rtt:0.025/0.012 bytes_sent:100001 bytes_acked:100000 segs_out:4\n\
             0      0          10.0.0.1:2379    10.0.0.9:40000 users:((\"etcd\",pid=812,fd=6))\n\
             0      0          10.0.0.1:2380    10.0.0.2:40001 users:((\"etcd\",pid=812,fd=7))\n";
-        let clients = [client("10.0.0.1", Some("kube-apiserver"), 1, 100_000), client("10.0.0.9", None, 1, 0)];
+        let clients = [
+            client("10.0.0.1", Some("kube-apiserver"), 1, 100_000),
+            client("10.0.0.9", None, 1, 0),
+        ];
         assert_eq!(read("ss -tnpi", ss), clients);
-        let without_peers = ss.rsplit_once("0      0          10.0.0.1:2380").unwrap().0.replace(":2379", ":4001");
+        let without_peers =
+            ss.rsplit_once("0      0          10.0.0.1:2380").unwrap().0.replace(":2379", ":4001");
         assert_eq!(read("ss -tnpi", &without_peers), clients);
         assert!(unknown(ss).is_empty());
         let netstat = "Active Internet connections (w/o servers)\n\
@@ -279,15 +335,26 @@ mod tests {
         assert_eq!(read("ss -tnp", ss), [listener("10.65.81.13:2380", 2380, "etcd", 11907)]);
         assert!(unknown(ss).is_empty());
         assert_eq!(
-            read("ss -lntp", "LISTEN     0      128         :::2379                    :::*      users:((\"java\",812,6))"),
+            read(
+                "ss -lntp",
+                "LISTEN     0      128         :::2379                    :::*      users:((\"java\",812,6))"
+            ),
             [listener(":::2379", 2379, "java", 812)]
         );
         let netstat = "Active Internet connections (only servers)\nProto Recv-Q Send-Q Local Address           Foreign Address         State       PID/Program name    \n\
             tcp        0      0 0.0.0.0:2379            0.0.0.0:*               LISTEN      812/etcd            \n\
             tcp6       0      0 :::22                   :::*                    LISTEN      -                   \n";
-        let without_process =
-            ToolOutput::Listener(Listener { address: ":::22".into(), port: 22, process: None, pid: None, waiting: 0 });
-        assert_eq!(read("netstat -lntp", netstat), [listener("0.0.0.0:2379", 2379, "etcd", 812), without_process]);
+        let without_process = ToolOutput::Listener(Listener {
+            address: ":::22".into(),
+            port: 22,
+            process: None,
+            pid: None,
+            waiting: 0,
+        });
+        assert_eq!(
+            read("netstat -lntp", netstat),
+            [listener("0.0.0.0:2379", 2379, "etcd", 812), without_process]
+        );
         assert!(unknown(netstat).is_empty());
         assert!(unknown("Total: 24\nTCP:   433 (estab 18, closed 412, orphaned 40, timewait 70)\n\nTransport Total     IP        IPv6\nRAW\t  0         0         0        \n").is_empty());
     }

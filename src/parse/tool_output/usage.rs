@@ -47,7 +47,8 @@ impl Reader {
     }
 }
 
-/// Locates the columns in a header. Rejects headers with `STARTED`, whose multi-word date would shift the later columns.
+/// Locates the columns in a header. Rejects headers with `STARTED`, whose multi-word date would
+/// shift the later columns.
 fn columns(header: &str) -> Option<Columns> {
     let names: Vec<&str> = header.split_whitespace().collect();
     let at = |wanted: &[&str]| names.iter().position(|name| wanted.contains(name));
@@ -65,7 +66,11 @@ impl Columns {
         let words: Vec<&str> = row.split_whitespace().collect();
         words.get(self.command).filter(|program| program.rsplit('/').next() == Some("etcd"))?;
         let percent = |at: Option<usize>| number(words.get(at?)?);
-        Some(Usage { memory: size(words.get(self.memory)?)?, share: percent(self.share), cpu: percent(self.cpu) })
+        Some(Usage {
+            memory: size(words.get(self.memory)?)?,
+            share: percent(self.share),
+            cpu: percent(self.cpu),
+        })
     }
 }
 
@@ -101,6 +106,9 @@ mod tests {
             assert_eq!(read("", text), [ToolOutput::Usage(usage)], "{text}");
         }
         let shifted = "USER PID PPID STAT STARTED RSS %CPU COMMAND\nroot 19059 1 Ssl Sun Nov 22 15:46:31 2026 370728 8.5 /usr/bin/etcd --name=db02\n";
-        assert!(read("", shifted).is_empty() && read("", " 9427 root 20 0 82g 79g 2g S 10 63 7:50 etcd\n").is_empty());
+        assert!(
+            read("", shifted).is_empty()
+                && read("", " 9427 root 20 0 82g 79g 2g S 10 63 7:50 etcd\n").is_empty()
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Parses the output of `etcdutl check v2store`: whether v2 API data remains, which etcd 3.6 rejects.
+//! Parses the output of `etcdutl check v2store`: whether v2 API data remains, which etcd 3.6
+//! rejects.
 
 use super::{Out, ToolOutput};
 use crate::bundle::Line;
@@ -25,8 +26,17 @@ mod tests {
 
     #[test]
     fn both_answers_are_read() {
-        assert_eq!(one("", "No custom content found in both v2store and WAL records.\n"), ToolOutput::V2Data(false));
-        assert_eq!(one("", "Error: detected custom content in v2store\n"), ToolOutput::V2Data(true));
-        assert_eq!(one("", "Error: detected custom v2 content in both v2store and WAL records\n"), ToolOutput::V2Data(true));
+        assert_eq!(
+            one("", "No custom content found in both v2store and WAL records.\n"),
+            ToolOutput::V2Data(false)
+        );
+        assert_eq!(
+            one("", "Error: detected custom content in v2store\n"),
+            ToolOutput::V2Data(true)
+        );
+        assert_eq!(
+            one("", "Error: detected custom v2 content in both v2store and WAL records\n"),
+            ToolOutput::V2Data(true)
+        );
     }
 }

@@ -13,7 +13,10 @@ pub(super) struct Reader {
 impl Reader {
     pub(super) fn line(&mut self, line: Line<'_>, out: &mut Out<'_>) -> bool {
         let text = line.text().trim();
-        if text.starts_with("procs ---") || text.starts_with("procs -") || text.starts_with("--procs-- ---") {
+        if text.starts_with("procs ---")
+            || text.starts_with("procs -")
+            || text.starts_with("--procs-- ---")
+        {
             return true;
         }
         if self.columns.is_empty() && !text.starts_with('r') {
@@ -30,7 +33,8 @@ impl Reader {
             self.columns.clear();
             return false;
         }
-        let numbers: Option<Vec<u64>> = words.iter().take(self.columns.len()).map(|word| word.parse().ok()).collect();
+        let numbers: Option<Vec<u64>> =
+            words.iter().take(self.columns.len()).map(|word| word.parse().ok()).collect();
         let Some(numbers) = numbers else {
             self.columns.clear();
             return false;
@@ -43,7 +47,10 @@ impl Reader {
             (column_value("us"), column_value("sy"), column_value("id"), column_value("wa"))
         {
             let (steal, since_boot) = (column_value("st").unwrap_or_default(), self.rows == 0);
-            out.push(ToolOutput::Cpu(CpuShares { user, system, iowait, steal, idle, since_boot }), line.quote());
+            out.push(
+                ToolOutput::Cpu(CpuShares { user, system, iowait, steal, idle, since_boot }),
+                line.quote(),
+            );
         }
         self.rows += 1;
         true
@@ -71,7 +78,10 @@ mod tests {
                 since_boot,
             })
         };
-        assert_eq!(read("vmstat 1 2", text), [share(42, 7, 50, 1, 0, true), share(2, 8, 10, 60, 20, false)]);
+        assert_eq!(
+            read("vmstat 1 2", text),
+            [share(42, 7, 50, 1, 0, true), share(2, 8, 10, 60, 20, false)]
+        );
         assert!(unknown(text).is_empty());
         assert!(read("", &text.replace(" 60 20", "")).len() == 1, "a torn row says nothing");
     }

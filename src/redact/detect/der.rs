@@ -9,7 +9,8 @@ const MIN_KEY_LEN: usize = 40;
 pub(super) fn is_private_label(line: &[u8], _: usize, end: usize) -> bool {
     let rest = line.get(end..).unwrap_or_default();
     let label = rest.get(..rest.len().min(MAX_LABEL_LEN)).unwrap_or_default();
-    let label = memchr::memmem::find(label, b"-----").and_then(|end| label.get(..end)).unwrap_or_default();
+    let label =
+        memchr::memmem::find(label, b"-----").and_then(|end| label.get(..end)).unwrap_or_default();
     memchr::memmem::find(label, b"PRIVATE").is_some()
 }
 
@@ -19,10 +20,19 @@ pub(super) fn is_private_pem_in_base64(line: &[u8], at: usize, _: usize) -> bool
     memchr::memmem::find(&decoded(text), b"PRIVATE").is_some()
 }
 
-/// Matches base64 of DER that starts like a PKCS#1, PKCS#8 or SEC 1 key or a PKCS#12 store: a sequence whose first element is a small integer, the version. A certificate's first element is another sequence.
+/// Matches base64 of DER that starts like a PKCS#1, PKCS#8 or SEC 1 key or a PKCS#12 store: a
+/// sequence whose first element is a small integer, the version. A certificate's first element is
+/// another sequence.
 pub(super) fn is_key(line: &[u8], at: usize, _: usize) -> bool {
-    let is_inside = at.checked_sub(1).and_then(|at| line.get(at)).is_some_and(|b| digit_value(*b).is_some());
-    let run = line.get(at..).unwrap_or_default().iter().take(MIN_KEY_LEN).take_while(|b| digit_value(**b).is_some()).count();
+    let is_inside =
+        at.checked_sub(1).and_then(|at| line.get(at)).is_some_and(|b| digit_value(*b).is_some());
+    let run = line
+        .get(at..)
+        .unwrap_or_default()
+        .iter()
+        .take(MIN_KEY_LEN)
+        .take_while(|b| digit_value(**b).is_some())
+        .count();
     if is_inside || run < MIN_KEY_LEN {
         return false;
     }
@@ -53,7 +63,8 @@ pub(super) fn decoded(text: &[u8]) -> Vec<u8> {
     let values: Vec<u8> = text.iter().map_while(|b| digit_value(*b)).collect();
     let mut out = Vec::with_capacity(values.len());
     for four in values.chunks(4) {
-        let number = four.iter().fold(0_u32, |number, value| (number << 6) | u32::from(*value)) << (6 * (4 - four.len()));
+        let number = four.iter().fold(0_u32, |number, value| (number << 6) | u32::from(*value))
+            << (6 * (4 - four.len()));
         out.extend(number.to_be_bytes().iter().skip(1).take((6 * four.len()) / 8));
     }
     out

@@ -11,10 +11,12 @@ fn near(line: &[u8], from: usize) -> &[u8] {
     line.get(from..line.len().min(from + CONTEXT_BYTES)).unwrap_or_default()
 }
 
-/// Matches `NAME=VALUE` in the message about an unknown variable. A one-character value is not a secret: etcdctl 3.6 prints that message for the collector's own `ETCDCTL_API=3`.
+/// Matches `NAME=VALUE` in the message about an unknown variable. A one-character value is not a
+/// secret: etcdctl 3.6 prints that message for the collector's own `ETCDCTL_API=3`.
 pub(super) fn is_variable(line: &[u8], _: usize, end: usize) -> bool {
     let rest = near(line, end);
-    let is_before = |b: &&u8| b.is_ascii_alphanumeric() || matches!(b, b'_' | b'"' | b'\\' | b':' | b' ');
+    let is_before =
+        |b: &&u8| b.is_ascii_alphanumeric() || matches!(b, b'_' | b'"' | b'\\' | b':' | b' ');
     let sign = rest.iter().take_while(is_before).count();
     let is_end = |b: &u8| matches!(b, b'[' | b'"' | b'\\') || b.is_ascii_whitespace();
     let value = rest.get(sign + 1..).unwrap_or_default();
@@ -24,13 +26,15 @@ pub(super) fn is_variable(line: &[u8], _: usize, end: usize) -> bool {
 /// Matches `http2: Framer … DATA … data="…"`.
 pub(super) fn is_frame(line: &[u8], at: usize, end: usize) -> bool {
     let before = line.get(at.saturating_sub(CONTEXT_BYTES)..at).unwrap_or_default();
-    memchr::memmem::find(before, b"http2: ").is_some() && matches!(line.get(end), Some(b'"' | b'\\'))
+    memchr::memmem::find(before, b"http2: ").is_some()
+        && matches!(line.get(end), Some(b'"' | b'\\'))
 }
 
 /// Matches ` a1="…"` in a kernel audit record.
 pub(super) fn is_audited(line: &[u8], _: usize, end: usize) -> bool {
     let rest = near(line, end);
-    memchr::memmem::find(rest, b" a1=").is_some_and(|at| rest.get(at + 4).is_some_and(|b| *b != b'['))
+    memchr::memmem::find(rest, b" a1=")
+        .is_some_and(|at| rest.get(at + 4).is_some_and(|b| *b != b'['))
 }
 
 /// Whether a word is long and mixes letters and digits, unlike ordinary words.
@@ -42,12 +46,17 @@ fn looks_like_secret(word: &[u8]) -> bool {
 /// Matches `'WORD' is not a valid flag`.
 pub(super) fn is_invalid_flag(line: &[u8], at: usize, _: usize) -> bool {
     let before = line.get(at.saturating_sub(CONTEXT_BYTES)..at).unwrap_or_default();
-    before.strip_suffix(b"' ").and_then(|before| before.rsplit(|b| *b == b'\'').next()).is_some_and(looks_like_secret)
+    before
+        .strip_suffix(b"' ")
+        .and_then(|before| before.rsplit(|b| *b == b'\'').next())
+        .is_some_and(looks_like_secret)
 }
 
-/// Matches `invalid boolean value "WORD"`, `unknown token type: WORD` and `"unknown token type","type":"WORD"`.
+/// Matches `invalid boolean value "WORD"`, `unknown token type: WORD` and
+/// `"unknown token type","type":"WORD"`.
 pub(super) fn is_invalid_value(line: &[u8], _: usize, end: usize) -> bool {
-    let mut words = near(line, end).split(|b| b.is_ascii_whitespace() || matches!(b, b'"' | b'\\' | b',' | b':'));
+    let mut words = near(line, end)
+        .split(|b| b.is_ascii_whitespace() || matches!(b, b'"' | b'\\' | b',' | b':'));
     words.find(|word| !word.is_empty() && *word != b"type").is_some_and(looks_like_secret)
 }
 
@@ -55,10 +64,17 @@ pub(super) fn is_invalid_value(line: &[u8], _: usize, end: usize) -> bool {
 pub(super) fn is_discovery(line: &[u8], _: usize, end: usize) -> bool {
     const MAX_SCHEME_OFFSET: usize = 24;
     let rest = near(line, end);
-    let Some(scheme) = memchr::memmem::find(rest, b"://").filter(|scheme| *scheme < MAX_SCHEME_OFFSET) else { return false };
+    let Some(scheme) =
+        memchr::memmem::find(rest, b"://").filter(|scheme| *scheme < MAX_SCHEME_OFFSET)
+    else {
+        return false;
+    };
     let url = rest.get(scheme + 3..).unwrap_or_default();
-    let url =
-        url.get(..super::tokens::token_len(url, 0).max(url.iter().take_while(|b| !is_end(**b)).count())).unwrap_or_default();
+    let url = url
+        .get(
+            ..super::tokens::token_len(url, 0).max(url.iter().take_while(|b| !is_end(**b)).count()),
+        )
+        .unwrap_or_default();
     url.split(|b| *b == b'/').skip(1).any(is_identifier)
 }
 

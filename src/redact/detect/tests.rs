@@ -1,4 +1,5 @@
-//! Lines of ordinary evidence, which no detector may take for a secret. What each must see, `tests/daily/privacy/secrets.rs` has.
+//! Lines of ordinary evidence, which no detector may take for a secret. What each must see,
+//! `tests/daily/privacy/secrets.rs` has.
 
 use super::detect_secret;
 
@@ -47,11 +48,21 @@ fn placeholders_and_harmless_values_are_not_secrets() {
 #[test]
 fn keys_are_recognised_without_a_pem_header() {
     for (line, detector) in [
-        // PKCS#8, PKCS#1, SEC 1, and a store of PKCS#12: the first bytes decide, the rest is made up.
-        ("x MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIB", "private key or key store in base64"),
-        ("MIIEpAIBAAKCAQEA0000000000000000000000000000000000", "private key or key store in base64"),
+        // PKCS#8, PKCS#1, SEC 1, and a store of PKCS#12: the first bytes decide, the rest is made
+        // up.
+        (
+            "x MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIB",
+            "private key or key store in base64",
+        ),
+        (
+            "MIIEpAIBAAKCAQEA0000000000000000000000000000000000",
+            "private key or key store in base64",
+        ),
         ("MHcCAQEEIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA", "private key or key store in base64"),
-        ("p12: MIIKEAIBAzCCCdYGCSqGSIb3DQEHAaCCCccEggnDMIIJvz", "private key or key store in base64"),
+        (
+            "p12: MIIKEAIBAzCCCdYGCSqGSIb3DQEHAaCCCccEggnDMIIJvz",
+            "private key or key store in base64",
+        ),
         ("PuTTY-User-Key-File-3: ssh-ed25519", "PuTTY private key"),
         ("b3BlbnNzaC1rZXktdjEAAAAABG5vbmUAAAAEbm9uZQAAAAAAAAAB", "OpenSSH private key"),
     ] {

@@ -6,12 +6,16 @@ use std::{
     ops::Range,
 };
 
-/// The maximum number of addresses with their own pseudonym. Internet scanners leave many addresses in a log.
+/// The maximum number of addresses with their own pseudonym. Internet scanners leave many addresses
+/// in a log.
 const MAX_ADDRESSES: usize = 32_000;
 /// The pseudonyms shared by all addresses beyond that limit.
-const FALLBACK_PSEUDONYMS: [IpAddr; 2] =
-    [IpAddr::V4(Ipv4Addr::new(255, 255, 255, 254)), IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0xffff, 0, 0, 0, 0, 1))];
-/// The first octets of pseudonyms: 240.0.0.0/4 is reserved (RFC 1112, section 4). Under 255, only addresses that are not netmasks are used.
+const FALLBACK_PSEUDONYMS: [IpAddr; 2] = [
+    IpAddr::V4(Ipv4Addr::new(255, 255, 255, 254)),
+    IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0xffff, 0, 0, 0, 0, 1)),
+];
+/// The first octets of pseudonyms: 240.0.0.0/4 is reserved (RFC 1112, section 4). Under 255, only
+/// addresses that are not netmasks are used.
 const FIRST_OCTETS: std::ops::RangeInclusive<u8> = 240..=254;
 /// The first octet for further /8 networks once `FIRST_OCTETS` is used up.
 const OVERFLOW: u8 = 255;
@@ -35,7 +39,10 @@ impl Addresses {
         let (given, new) = (&self.to_pseudonym, &mut self.new);
         find(line, |_, address, _| {
             let address = canonical(address);
-            if !is_exempt(address) && !given.contains_key(&address) && given.len() + new.len() < MAX_ADDRESSES {
+            if !is_exempt(address)
+                && !given.contains_key(&address)
+                && given.len() + new.len() < MAX_ADDRESSES
+            {
                 new.insert(address);
             }
         });
@@ -43,7 +50,8 @@ impl Addresses {
 
     /// Assigns pseudonyms in the text order of the addresses.
     pub(super) fn assign_pseudonyms(&mut self) {
-        let mut new: Vec<(String, IpAddr)> = std::mem::take(&mut self.new).into_iter().map(|a| (a.to_string(), a)).collect();
+        let mut new: Vec<(String, IpAddr)> =
+            std::mem::take(&mut self.new).into_iter().map(|a| (a.to_string(), a)).collect();
         new.sort();
         for (_, address) in new {
             let with = match address {
@@ -64,7 +72,8 @@ impl Addresses {
         self.to_pseudonym.iter()
     }
 
-    /// Adds a pair from a saved map. Returns false if the pseudonym is taken or of another IP version.
+    /// Adds a pair from a saved map. Returns false if the pseudonym is taken or of another IP
+    /// version.
     pub(super) fn restore(&mut self, address: IpAddr, with: IpAddr) -> bool {
         if self.to_real.contains_key(&with) {
             return false;
@@ -84,7 +93,8 @@ impl Addresses {
             (IpAddr::V6(address), IpAddr::V6(with)) => {
                 let (a, w) = (address.segments(), with.segments());
                 for (length, upto, with) in [(0, 3, w[2]), (3, 4, w[3]), (4, 8, w[7])] {
-                    let below = self.groups.entry(a.iter().take(length).copied().collect()).or_default();
+                    let below =
+                        self.groups.entry(a.iter().take(length).copied().collect()).or_default();
                     below.insert(a.get(length..upto).unwrap_or_default().to_vec(), with);
                 }
             }
@@ -97,7 +107,11 @@ impl Addresses {
     fn v4(&mut self, address: Ipv4Addr) -> Ipv4Addr {
         let a = address.octets();
         let known = self.octets.get(&Vec::new()).and_then(|first| first.get(&a[0])).copied();
-        let used: BTreeSet<u8> = self.octets.get(&Vec::new()).map(|first| first.values().copied().collect()).unwrap_or_default();
+        let used: BTreeSet<u8> = self
+            .octets
+            .get(&Vec::new())
+            .map(|first| first.values().copied().collect())
+            .unwrap_or_default();
         let first = known.or_else(|| FIRST_OCTETS.clone().find(|octet| !used.contains(octet)));
         let Some(first) = first else {
             let number = u16::try_from(self.beyond.len() + 256).unwrap_or(u16::MAX).to_be_bytes();
@@ -105,12 +119,14 @@ impl Addresses {
             return Ipv4Addr::new(OVERFLOW, pair.0, pair.1, self.octet(prefix(&a, 3), a[3]));
         };
         self.octets.entry(Vec::new()).or_default().insert(a[0], first);
-        let [second, third, fourth] =
-            [(1, a[1]), (2, a[2]), (3, a[3])].map(|(length, octet)| self.octet(prefix(&a, length), octet));
+        let [second, third, fourth] = [(1, a[1]), (2, a[2]), (3, a[3])]
+            .map(|(length, octet)| self.octet(prefix(&a, length), octet));
         Ipv4Addr::new(first, second, third, fourth)
     }
 
-    /// Returns the pseudonym of an octet after `prefix`. 0 and 255, the network and broadcast addresses, are kept. Three-digit values are used first, so that numeric and text order agree.
+    /// Returns the pseudonym of an octet after `prefix`. 0 and 255, the network and broadcast
+    /// addresses, are kept. Three-digit values are used first, so that numeric and text order
+    /// agree.
     fn octet(&mut self, prefix: Vec<u8>, octet: u8) -> u8 {
         let known = self.octets.entry(prefix).or_default();
         if let Some(with) = known.get(&octet) {
@@ -188,7 +204,11 @@ fn is_exempt(address: IpAddr) -> bool {
             let groups = address.segments();
             let is_link_local = groups[0] & 0xffc0 == 0xfe80;
             let is_documentation = groups[0] == 0x2001 && groups[1] == 0xdb8;
-            address.is_loopback() || address.is_unspecified() || address.is_multicast() || is_link_local || is_documentation
+            address.is_loopback()
+                || address.is_unspecified()
+                || address.is_multicast()
+                || is_link_local
+                || is_documentation
         }
     }
 }
@@ -218,7 +238,8 @@ impl Form {
 fn find(line: &[u8], mut take: impl FnMut(Range<usize>, IpAddr, Form)) {
     let is_of_run = |b: u8| b.is_ascii_hexdigit() || matches!(b, b'.' | b':');
     let mut at = 0;
-    while let Some(begin) = line.get(at..).and_then(|rest| rest.iter().position(|b| is_of_run(*b))) {
+    while let Some(begin) = line.get(at..).and_then(|rest| rest.iter().position(|b| is_of_run(*b)))
+    {
         let begin = at + begin;
         let run = line.get(begin..).unwrap_or_default();
         let length = run.iter().take_while(|b| is_of_run(**b)).count();
@@ -233,7 +254,8 @@ fn find(line: &[u8], mut take: impl FnMut(Range<usize>, IpAddr, Form)) {
         at += found + 3;
         let rest = line.get(at..).unwrap_or_default();
         let length = rest.iter().take(16).take_while(|b| b.is_ascii_digit() || **b == b'-').count();
-        let word = String::from_utf8_lossy(rest.get(..length).unwrap_or_default()).replace('-', ".");
+        let word =
+            String::from_utf8_lossy(rest.get(..length).unwrap_or_default()).replace('-', ".");
         if let Ok(address) = word.parse::<Ipv4Addr>() {
             take(at..at + length, IpAddr::V4(address), Form::Dashes);
         }
@@ -250,11 +272,17 @@ fn reference(line: &[u8]) -> Option<(Range<usize>, IpAddr)> {
     let from = "Reference ID".len() + before.len() + 1 + (behind.len() - behind.trim_start().len());
     let (hex, rest) = behind.trim_start().split_once(" (")?;
     let address: Ipv4Addr = rest.split(')').next()?.parse().ok()?;
-    (u32::from_str_radix(hex, 16) == Ok(address.to_bits())).then(|| (from..from + hex.len(), IpAddr::V4(address)))
+    (u32::from_str_radix(hex, 16) == Ok(address.to_bits()))
+        .then(|| (from..from + hex.len(), IpAddr::V4(address)))
 }
 
 /// Finds addresses in a run of hexadecimal digits, dots and colons.
-fn in_run(line: &[u8], begin: usize, run: &[u8], take: &mut impl FnMut(Range<usize>, IpAddr, Form)) {
+fn in_run(
+    line: &[u8],
+    begin: usize,
+    run: &[u8],
+    take: &mut impl FnMut(Range<usize>, IpAddr, Form),
+) {
     let count = |sign: u8| run.iter().filter(|b| **b == sign).count();
     let before = begin.checked_sub(1).and_then(|at| line.get(at)).copied();
     let after = line.get(begin + run.len()).copied();
@@ -262,7 +290,9 @@ fn in_run(line: &[u8], begin: usize, run: &[u8], take: &mut impl FnMut(Range<usi
     if count(b':') >= 2 && !is_letter(before) && !is_letter(after) {
         let text = run.strip_suffix(b".").unwrap_or(run);
         let text = text.strip_suffix(b":").filter(|text| !text.ends_with(b":")).unwrap_or(text);
-        if let Some(address) = std::str::from_utf8(text).ok().and_then(|text| text.parse::<Ipv6Addr>().ok()) {
+        if let Some(address) =
+            std::str::from_utf8(text).ok().and_then(|text| text.parse::<Ipv6Addr>().ok())
+        {
             take(begin..begin + text.len(), IpAddr::V6(address), Form::Plain);
             return;
         }
@@ -277,11 +307,16 @@ fn in_run(line: &[u8], begin: usize, run: &[u8], take: &mut impl FnMut(Range<usi
         let end = word.iter().rev().take_while(|b| **b == b'.').count();
         let text = word.get(..word.len() - end).unwrap_or_default();
         // Next to a letter, the digits are a version or part of a name.
-        let edges = [span.start.checked_sub(1).and_then(|at| line.get(at)).copied(), line.get(span.end - end).copied()];
+        let edges = [
+            span.start.checked_sub(1).and_then(|at| line.get(at)).copied(),
+            line.get(span.end - end).copied(),
+        ];
         if edges.iter().any(|edge| is_letter(*edge)) {
             continue;
         }
-        if let Some(address) = std::str::from_utf8(text).ok().and_then(|text| text.parse::<Ipv4Addr>().ok()) {
+        if let Some(address) =
+            std::str::from_utf8(text).ok().and_then(|text| text.parse::<Ipv4Addr>().ok())
+        {
             take(span.start..span.end - end, IpAddr::V4(address), Form::Plain);
         }
     }

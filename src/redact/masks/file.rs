@@ -1,4 +1,5 @@
-//! The pseudonym map as a JSON file. It lists the real names, so only its owner can unmask a report.
+//! The pseudonym map as a JSON file. It lists the real names, so only its owner can unmask a
+//! report.
 
 use std::{collections::BTreeMap, net::IpAddr};
 
@@ -41,7 +42,11 @@ impl Masks {
     pub fn to_text(&self) -> Result<String, serde_json::Error> {
         let map = Map {
             format: FORMAT.to_owned(),
-            addresses: self.addresses.pairs().map(|(real, with)| (real.to_string(), with.to_string())).collect(),
+            addresses: self
+                .addresses
+                .pairs()
+                .map(|(real, with)| (real.to_string(), with.to_string()))
+                .collect(),
             hosts: self.hosts.clone(),
             domains: self.domains.clone(),
             names: self.names.clone(),
@@ -54,11 +59,13 @@ impl Masks {
     /// # Errors
     /// Fails if `text` is not a pseudonym map or is damaged.
     pub fn read(text: &str) -> Result<Self, MapError> {
-        let map: Map = serde_json::from_str(text).map_err(|error| MapError::InvalidFormat(error.to_string()))?;
+        let map: Map = serde_json::from_str(text)
+            .map_err(|error| MapError::InvalidFormat(error.to_string()))?;
         if map.format != FORMAT {
             return Err(MapError::InvalidFormat(format!("its format is {}", map.format)));
         }
-        let mut masks = Self { hosts: map.hosts, domains: map.domains, names: map.names, ..Self::default() };
+        let mut masks =
+            Self { hosts: map.hosts, domains: map.domains, names: map.names, ..Self::default() };
         let mut seen = std::collections::BTreeSet::new();
         for with in masks.hosts.values().chain(masks.domains.values()).chain(masks.names.values()) {
             if !words::is_pseudonym(with) || !seen.insert(with) {

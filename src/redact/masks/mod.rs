@@ -1,4 +1,5 @@
-//! Stable pseudonyms for addresses, hosts and members. A collection has one table of them, which stays with the customer.
+//! Stable pseudonyms for addresses, hosts and members. A collection has one table of them, which
+//! stays with the customer.
 
 mod addresses;
 mod file;
@@ -20,7 +21,8 @@ use addresses::Addresses;
 pub use file::MapError;
 use places::NameKind;
 
-/// The maximum number of hosts, of domains and of members that get a pseudonym. Further names stay unmasked; no cluster has that many.
+/// The maximum number of hosts, of domains and of members that get a pseudonym. Further names stay
+/// unmasked; no cluster has that many.
 const MAX_NAMES: usize = 4096;
 
 /// A kind of identifier that can be masked.
@@ -45,15 +47,17 @@ impl Hide {
     }
 }
 
-/// The table of pseudonyms. Pass every line to `learn`, call `assign_pseudonyms`, then `mask` the lines.
+/// The table of pseudonyms. Pass every line to `learn`, call `assign_pseudonyms`, then `mask` the
+/// lines.
 ///
-/// - A host becomes `host-1`, its domain `site-1.example`, a member `member-1`. If any member is named
-///   after its host, all members get host pseudonyms, even if their hosts are unknown, so that they
-///   keep their sort order.
-/// - An IPv4 address maps into the unused range 240.0.0.0/4, preserving shared prefixes of 8, 16 or 24
-///   bits. An IPv6 address maps into 2001:db8::/32 (RFC 3849), preserving shared prefixes of 48 or 64
-///   bits. Loopback, link-local, multicast and unspecified addresses are kept.
-/// - Pseudonyms that were assigned together sort like the real names, so a report keeps its row order.
+/// - A host becomes `host-1`, its domain `site-1.example`, a member `member-1`. If any member is
+///   named after its host, all members get host pseudonyms, even if their hosts are unknown, so
+///   that they keep their sort order.
+/// - An IPv4 address maps into the unused range 240.0.0.0/4, preserving shared prefixes of 8, 16 or
+///   24 bits. An IPv6 address maps into 2001:db8::/32 (RFC 3849), preserving shared prefixes of 48
+///   or 64 bits. Loopback, link-local, multicast and unspecified addresses are kept.
+/// - Pseudonyms that were assigned together sort like the real names, so a report keeps its row
+///   order.
 /// - Text that looks like a pseudonym is kept, so masking again, with any table, changes nothing.
 #[derive(Clone, Debug, Default)]
 pub struct Masks {
@@ -117,19 +121,30 @@ impl Masks {
     fn learn_name(&mut self, name: &[u8], place: NameKind) {
         let Ok(name) = std::str::from_utf8(name) else { return };
         match place {
-            NameKind::Host if self.hides.contains(&Hide::Hosts) && words::is_site_specific(name) => {
+            NameKind::Host
+                if self.hides.contains(&Hide::Hosts) && words::is_site_specific(name) =>
+            {
                 let name = name.to_ascii_lowercase();
-                let (label, domain) = name.split_once('.').map_or((&*name, None), |(label, domain)| (label, Some(domain)));
+                let (label, domain) = name
+                    .split_once('.')
+                    .map_or((&*name, None), |(label, domain)| (label, Some(domain)));
                 let room = |set: &BTreeSet<String>| set.len() < MAX_NAMES;
-                if !self.hosts.contains_key(label) && room(&self.new_hosts) && words::is_label(label) {
+                if !self.hosts.contains_key(label)
+                    && room(&self.new_hosts)
+                    && words::is_label(label)
+                {
                     self.new_hosts.insert(label.to_owned());
                 }
-                if let Some(domain) = domain.filter(|domain| !self.domains.contains_key(*domain) && room(&self.new_domains)) {
+                if let Some(domain) = domain
+                    .filter(|domain| !self.domains.contains_key(*domain) && room(&self.new_domains))
+                {
                     self.new_domains.insert(domain.to_owned());
                 }
             }
             NameKind::Member
-                if self.hides.contains(&Hide::Names) && words::is_member(name) && self.new_names.len() < MAX_NAMES =>
+                if self.hides.contains(&Hide::Names)
+                    && words::is_member(name)
+                    && self.new_names.len() < MAX_NAMES =>
             {
                 self.new_names.insert(name.to_owned());
             }
@@ -144,33 +159,57 @@ impl Masks {
         let mut names = std::mem::take(&mut self.new_names);
         let is_host = |name: &str| self.hosts.contains_key(name) || self.new_hosts.contains(name);
         if names.iter().any(|name| is_host(&name.to_ascii_lowercase())) {
-            self.new_hosts.extend(names.iter().map(|name| name.to_ascii_lowercase()).filter(|name| words::is_label(name)));
+            self.new_hosts.extend(
+                names
+                    .iter()
+                    .map(|name| name.to_ascii_lowercase())
+                    .filter(|name| words::is_label(name)),
+            );
         }
-        number(&mut self.hosts, std::mem::take(&mut self.new_hosts), |n| format!("host-{n}"), &taken);
-        number(&mut self.domains, std::mem::take(&mut self.new_domains), |n| format!("site-{n}.example"), &taken);
+        number(
+            &mut self.hosts,
+            std::mem::take(&mut self.new_hosts),
+            |n| format!("host-{n}"),
+            &taken,
+        );
+        number(
+            &mut self.domains,
+            std::mem::take(&mut self.new_domains),
+            |n| format!("site-{n}.example"),
+            &taken,
+        );
         names.retain(|name| !self.is_covered_by_host(name));
         number(&mut self.names, names, |n| format!("member-{n}"), &taken);
         self.taken = taken;
         self.search = self.search();
     }
 
-    /// Whether a member's name is a host name, possibly combined with generic words. Masking the host then covers it.
+    /// Whether a member's name is a host name, possibly combined with generic words. Masking the
+    /// host then covers it.
     fn is_covered_by_host(&self, name: &str) -> bool {
         let lower = name.to_ascii_lowercase();
         if self.hosts.contains_key(&lower) {
             return true;
         }
         let parts = lower.split_once('.');
-        if parts.is_some_and(|(label, domain)| self.hosts.contains_key(label) && self.domains.contains_key(domain)) {
+        if parts.is_some_and(|(label, domain)| {
+            self.hosts.contains_key(label) && self.domains.contains_key(domain)
+        }) {
             return true;
         }
         let with_host = |host: &String| {
             let (before, after) = lower.split_once(host.as_str())?;
-            let is_edge = |text: &str, end: Option<char>| text.is_empty() || matches!(end, Some('-' | '_' | '.'));
-            let edges = is_edge(before, before.chars().next_back()) && is_edge(after, after.chars().next());
+            let is_edge = |text: &str, end: Option<char>| {
+                text.is_empty() || matches!(end, Some('-' | '_' | '.'))
+            };
+            let edges =
+                is_edge(before, before.chars().next_back()) && is_edge(after, after.chars().next());
             (edges && words::is_generic(before) && words::is_generic(after)).then_some(())
         };
-        self.hosts.keys().filter(|host| words::is_distinctive(host)).any(|host| with_host(host).is_some())
+        self.hosts
+            .keys()
+            .filter(|host| words::is_distinctive(host))
+            .any(|host| with_host(host).is_some())
     }
 
     fn search(&self) -> Option<Search> {
@@ -180,7 +219,9 @@ impl Masks {
         };
         let hosts = distinctive_names(&self.hosts, Hide::Hosts);
         // A single-label domain is replaced only after a host name.
-        let domains = distinctive_names(&self.domains, Hide::Hosts).into_iter().filter(|(name, _)| name.contains('.'));
+        let domains = distinctive_names(&self.domains, Hide::Hosts)
+            .into_iter()
+            .filter(|(name, _)| name.contains('.'));
         let (words, with): (Vec<_>, Vec<_>) = hosts
             .into_iter()
             .chain(domains)
@@ -200,7 +241,11 @@ impl Masks {
         self.words(line, &mut swaps);
         if self.hides.contains(&Hide::Hosts) || self.hides.contains(&Hide::Names) {
             for (span, place) in places::find_names(line) {
-                let Some(name) = line.get(span.clone()).and_then(|name| std::str::from_utf8(name).ok()) else { continue };
+                let Some(name) =
+                    line.get(span.clone()).and_then(|name| std::str::from_utf8(name).ok())
+                else {
+                    continue;
+                };
                 if let Some((with, hide)) = self.name(name, place) {
                     swaps.push((span, with, hide));
                 }
@@ -239,7 +284,11 @@ impl Masks {
     fn words(&self, line: &[u8], swaps: &mut Vec<Replacement>) {
         let Some(search) = &self.search else { return };
         for found in search.words.find_overlapping_iter(line) {
-            let (mut span, Some((with, hide))) = (found.range(), search.with.get(found.pattern().as_usize())) else { continue };
+            let (mut span, Some((with, hide))) =
+                (found.range(), search.with.get(found.pattern().as_usize()))
+            else {
+                continue;
+            };
             if !words::is_word(line, &span) {
                 continue;
             }
@@ -264,7 +313,10 @@ impl Masks {
         let mut swaps: Vec<Replacement> = Vec::new();
         self.addresses.find_back(line, |span, with| swaps.push((span, with, Hide::Addresses)));
         words::pseudonym_spans(line, |span| {
-            let Some(word) = line.get(span.clone()).and_then(|word| std::str::from_utf8(word).ok()) else { return };
+            let Some(word) = line.get(span.clone()).and_then(|word| std::str::from_utf8(word).ok())
+            else {
+                return;
+            };
             let tables = [&self.hosts, &self.domains, &self.names];
             let real = tables.iter().find_map(|table| table.iter().find(|(_, with)| *with == word));
             if let Some((real, _)) = real {

@@ -1,4 +1,5 @@
-//! Finds the positions in a line that hold a host or member name: URLs, DNS lookups, certificates and etcd's settings.
+//! Finds the positions in a line that hold a host or member name: URLs, DNS lookups, certificates
+//! and etcd's settings.
 
 use std::{ops::Range, sync::LazyLock};
 
@@ -24,7 +25,8 @@ enum Lead {
     Host,
     /// `Node:  HOST/ADDRESS`, as kubectl describes a pod.
     Node,
-    /// `CN = HOST` in a certificate, but only with a dot in it: CAs and clients have names there too.
+    /// `CN = HOST` in a certificate, but only with a dot in it: CAs and clients have names there
+    /// too.
     Subject,
     /// `"server-name":"HOST"`, `ServerName "HOST"`.
     QuotedHost,
@@ -36,7 +38,8 @@ enum Lead {
     Port,
     /// `--name NAME`, `name = NAME`, `"name":"NAME"`, `Name:NAME`, ` name=NAME`.
     Name,
-    /// `, started, NAME,` or `| started | NAME |`, also with the box-drawing characters of etcdctl 3.6 and later.
+    /// `, started, NAME,` or `| started | NAME |`, also with the box-drawing characters of etcdctl
+    /// 3.6 and later.
     Listed,
     /// `member NAME has already been bootstrapped`.
     Member,
@@ -69,8 +72,12 @@ const LEADS: &[(&str, Lead)] = &[
 ];
 
 /// The matcher for `LEADS`. It is never `None` in practice: the patterns are few and constant.
-static SEARCH: LazyLock<Option<AhoCorasick>> =
-    LazyLock::new(|| AhoCorasick::builder().ascii_case_insensitive(true).build(LEADS.iter().map(|(word, _)| word)).ok());
+static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
+    AhoCorasick::builder()
+        .ascii_case_insensitive(true)
+        .build(LEADS.iter().map(|(word, _)| word))
+        .ok()
+});
 
 /// The suffixes of settings that take URLs. Such a name before `=` is not a member name.
 const URL_SETTING_SUFFIXES: &[&str] = &[
@@ -146,7 +153,10 @@ pub(super) fn find_names(line: &[u8]) -> Vec<(Range<usize>, NameKind)> {
             Lead::Name => add(member_of_setting(line, start, end), NameKind::Member),
             Lead::Listed => {
                 let blanks = rest(line, end).iter().take_while(|b| **b == b' ').count();
-                add(until(line, end + blanks, |b| matches!(b, b',' | b' ' | b'|')), NameKind::Member);
+                add(
+                    until(line, end + blanks, |b| matches!(b, b',' | b' ' | b'|')),
+                    NameKind::Member,
+                );
             }
             Lead::Member => {
                 let span = word(line, end);
@@ -174,7 +184,13 @@ fn until(line: &[u8], from: usize, ends: impl Fn(u8) -> bool) -> Range<usize> {
 /// Returns the name that starts at `from`, without trailing dots or dashes.
 fn word(line: &[u8], from: usize) -> Range<usize> {
     let span = until(line, from, |b| !is_name_byte(b));
-    let points = line.get(span.clone()).unwrap_or_default().iter().rev().take_while(|b| matches!(b, b'.' | b'-')).count();
+    let points = line
+        .get(span.clone())
+        .unwrap_or_default()
+        .iter()
+        .rev()
+        .take_while(|b| matches!(b, b'.' | b'-'))
+        .count();
     span.start..span.end - points
 }
 
@@ -185,7 +201,10 @@ fn word_before(line: &[u8], end: usize) -> Range<usize> {
 
 /// Returns the host after `://` and any credentials. The span is empty for a bracketed address.
 fn host_of_url(line: &[u8], from: usize) -> Range<usize> {
-    let ends = |b: u8| b.is_ascii_whitespace() || matches!(b, b'/' | b'"' | b'\'' | b'\\' | b'<' | b'>' | b'`' | b',');
+    let ends = |b: u8| {
+        b.is_ascii_whitespace()
+            || matches!(b, b'/' | b'"' | b'\'' | b'\\' | b'<' | b'>' | b'`' | b',')
+    };
     let authority = until(line, from, ends);
     let user = line.get(authority.clone()).and_then(|all| memchr::memrchr(b'@', all));
     word(line, user.map_or(from, |at| from + at + 1))
@@ -201,16 +220,25 @@ fn is_http(line: &[u8], colon: usize) -> bool {
 fn member_before(line: &[u8], colon: usize) -> Range<usize> {
     let none = colon..colon;
     let length = if line.get(..colon).is_some_and(|text| text.ends_with(b"s")) { 5 } else { 4 };
-    let Some(sign) = (colon - length).checked_sub(1).filter(|at| byte(line, *at) == Some(b'=')) else { return none };
+    let Some(sign) = (colon - length).checked_sub(1).filter(|at| byte(line, *at) == Some(b'='))
+    else {
+        return none;
+    };
     let span = word_before(line, sign);
-    let name = String::from_utf8_lossy(line.get(span.clone()).unwrap_or_default()).to_ascii_lowercase();
-    let is_setting = name.starts_with('-') || URL_SETTING_SUFFIXES.iter().any(|end| name.ends_with(end));
+    let name =
+        String::from_utf8_lossy(line.get(span.clone()).unwrap_or_default()).to_ascii_lowercase();
+    let is_setting =
+        name.starts_with('-') || URL_SETTING_SUFFIXES.iter().any(|end| name.ends_with(end));
     if is_setting { none } else { span }
 }
 
 /// Returns the quoted text after a name and its separator, at any depth of escaping.
 fn in_quotes(line: &[u8], from: usize) -> Range<usize> {
-    let marks = rest(line, from).iter().take(12).take_while(|b| matches!(b, b'"' | b'\\' | b':' | b' ' | b'=')).count();
+    let marks = rest(line, from)
+        .iter()
+        .take(12)
+        .take_while(|b| matches!(b, b'"' | b'\\' | b':' | b' ' | b'='))
+        .count();
     let begin = from + marks;
     match begin.checked_sub(1).and_then(|at| byte(line, at)) {
         Some(b'"') if marks > 0 => until(line, begin, |b| matches!(b, b'"' | b'\\')),
@@ -265,17 +293,37 @@ fn member_of_setting(line: &[u8], start: usize, end: usize) -> Range<usize> {
     match byte(line, end) {
         Some(b'=') if is_flag || is_variable => quoted_or_word(line, end + 1),
         Some(b' ') if is_flag => quoted_or_word(line, end + 1),
-        Some(b'"') if is_flag => in_quotes(line, end + if rest(line, end).starts_with(b"\",\"") { 2 } else { 0 }),
-        Some(b'=') if is_edge(before) && memchr::memmem::find(rest(line, end), b" peerURLs=").is_some() => {
+        Some(b'"') if is_flag => {
+            in_quotes(line, end + if rest(line, end).starts_with(b"\",\"") { 2 } else { 0 })
+        }
+        Some(b'=')
+            if is_edge(before)
+                && memchr::memmem::find(rest(line, end), b" peerURLs=").is_some() =>
+        {
             until(line, end + 1, |b| b == b' ')
         }
-        Some(b' ') if rest(line, end).starts_with(b" = ") && before.ends_with(b": ") && has(line, b"etcd") => word(line, end + 3),
-        Some(b':') if before.ends_with(b"{") && has(line, b"ClientURLs") => until(line, end + 1, |b| matches!(b, b' ' | b'}')),
+        Some(b' ')
+            if rest(line, end).starts_with(b" = ")
+                && before.ends_with(b": ")
+                && has(line, b"etcd") =>
+        {
+            word(line, end + 3)
+        }
+        Some(b':') if before.ends_with(b"{") && has(line, b"ClientURLs") => {
+            until(line, end + 1, |b| matches!(b, b' ' | b'}'))
+        }
         Some(b'"' | b'\\') => {
             let whole = before.ends_with(b"\"") || before.ends_with(b"-member-");
-            let is_etcds =
-                || ["peerURLs", "peer-urls", "clientURLs", "etcd-version"].iter().any(|word| has(line, word.as_bytes()));
-            if whole && (before.ends_with(b"-member-") || is_etcds()) { in_quotes(line, end) } else { none }
+            let is_etcds = || {
+                ["peerURLs", "peer-urls", "clientURLs", "etcd-version"]
+                    .iter()
+                    .any(|word| has(line, word.as_bytes()))
+            };
+            if whole && (before.ends_with(b"-member-") || is_etcds()) {
+                in_quotes(line, end)
+            } else {
+                none
+            }
         }
         _ => none,
     }
@@ -284,7 +332,9 @@ fn member_of_setting(line: &[u8], start: usize, end: usize) -> Range<usize> {
 fn quoted_or_word(line: &[u8], from: usize) -> Range<usize> {
     match byte(line, from) {
         Some(sign @ (b'"' | b'\'')) => until(line, from + 1, |b| b == sign),
-        _ => until(line, from, |b| b.is_ascii_whitespace() || matches!(b, b'"' | b'\'' | b',' | b'\\')),
+        _ => until(line, from, |b| {
+            b.is_ascii_whitespace() || matches!(b, b'"' | b'\'' | b',' | b'\\')
+        }),
     }
 }
 
@@ -292,7 +342,8 @@ fn has(line: &[u8], word: &[u8]) -> bool {
     memchr::memmem::find(line, word).is_some()
 }
 
-/// Returns the host at the start of a line. In syslog and `journalctl -o short-iso` it is between the date and `PROGRAM[NUMBER]:`.
+/// Returns the host at the start of a line. In syslog and `journalctl -o short-iso` it is between
+/// the date and `PROGRAM[NUMBER]:`.
 fn leading_host(line: &[u8]) -> Option<Range<usize>> {
     let head = line.get(..line.len().min(2 * MAX_NAME_LEN)).unwrap_or_default();
     if head.starts_with(b"host: ") {
@@ -312,7 +363,8 @@ fn leading_host(line: &[u8]) -> Option<Range<usize>> {
         let is_date = date >= 19 && head.get(10) == Some(&b'T') && head.get(4) == Some(&b'-');
         is_date.then_some(date + 1)?
     } else {
-        let is_date = head.get(3) == Some(&b' ') && head.get(6) == Some(&b' ') && head.get(9) == Some(&b':');
+        let is_date =
+            head.get(3) == Some(&b' ') && head.get(6) == Some(&b' ') && head.get(9) == Some(&b':');
         is_date.then(|| memchr::memchr(b' ', rest(head, 7)).map(|end| 7 + end + 1))??
     };
     let span = until(line, at, |b| b == b' ');
@@ -320,5 +372,8 @@ fn leading_host(line: &[u8]) -> Option<Range<usize>> {
     let level = ["info", "warn", "error", "debug", "fatal", "panic", "warning"];
     let name = line.get(span.clone())?;
     let is_level = level.iter().any(|level| name.eq_ignore_ascii_case(level.as_bytes()));
-    (byte(line, next.end.checked_sub(1)?) == Some(b':') && !is_level && name.iter().all(|b| is_name_byte(*b))).then_some(span)
+    (byte(line, next.end.checked_sub(1)?) == Some(b':')
+        && !is_level
+        && name.iter().all(|b| is_name_byte(*b)))
+    .then_some(span)
 }

@@ -14,10 +14,14 @@ fn learnt(lines: &str, hides: &[Hide]) -> Masks {
     masks
 }
 
-/// Masks lines. Asserts that a second pass changes nothing, with this table or a new one, and that unmasking restores them.
+/// Masks lines. Asserts that a second pass changes nothing, with this table or a new one, and that
+/// unmasking restores them.
 fn masked(masks: &Masks, lines: &str) -> String {
     let with = |masks: &Masks, lines: &str| {
-        let mask = |line: &str| String::from_utf8(masks.mask(line.as_bytes(), &mut BTreeMap::new()).into_owned()).unwrap();
+        let mask = |line: &str| {
+            String::from_utf8(masks.mask(line.as_bytes(), &mut BTreeMap::new()).into_owned())
+                .unwrap()
+        };
         lines.lines().map(mask).collect::<Vec<_>>().join("\n")
     };
     let first_pass = with(masks, lines);
@@ -27,8 +31,10 @@ fn masked(masks: &Masks, lines: &str) -> String {
         first_pass,
         "a second pass with a table of its own"
     );
-    let back: Vec<String> =
-        first_pass.lines().map(|line| String::from_utf8(masks.unmask(line.as_bytes()).into_owned()).unwrap()).collect();
+    let back: Vec<String> = first_pass
+        .lines()
+        .map(|line| String::from_utf8(masks.unmask(line.as_bytes()).into_owned()).unwrap())
+        .collect();
     assert_eq!(back.join("\n"), lines, "turned back");
     first_pass
 }
@@ -71,7 +77,10 @@ fn dashed_and_hexadecimal_addresses_get_the_same_pseudonym() {
     let text = "Reference ID    : 0A000035 (10.0.0.53)\nkubelet ip-10-0-0-53 is ready";
     let masks = learnt(text, &[Hide::Addresses]);
     let masked_text = masked(&masks, text);
-    assert_eq!(masked_text, "Reference ID    : F0000064 (240.0.0.100)\nkubelet ip-240-0-0-100 is ready");
+    assert_eq!(
+        masked_text,
+        "Reference ID    : F0000064 (240.0.0.100)\nkubelet ip-240-0-0-100 is ready"
+    );
 }
 
 const JOURNAL: &str = r#"2026-11-22T10:00:00+0000 db-1 etcd[9]: {"level":"info","msg":"starting an etcd server","etcd-version":"3.5.16","name":"infra0","initial-cluster":"infra0=https://db-1.corp.example.com:2380,infra1=https://db-1-a.corp.example.com:2380,infra2=https://10.0.0.3:2380"}
@@ -98,7 +107,10 @@ fn short_qualified_and_embedded_host_names_are_masked_consistently() {
 
 #[test]
 fn a_name_that_is_learnt_late_is_replaced_in_earlier_lines_too() {
-    assert_eq!(all("paris is slow\nGet https://paris:2380/raft"), "host-1 is slow\nGet https://host-1:2380/raft");
+    assert_eq!(
+        all("paris is slow\nGet https://paris:2380/raft"),
+        "host-1 is slow\nGet https://host-1:2380/raft"
+    );
 }
 
 #[test]
@@ -135,19 +147,24 @@ fn public_hosts_and_settings_stay() {
 fn only_what_was_asked_for_is_replaced() {
     let names_masked = masked(&learnt(JOURNAL, &[Hide::Names]), JOURNAL);
     assert!(
-        names_masked.contains("member-1=https://db-1.corp.example.com:2380") && names_masked.contains("https://10.0.0.3"),
+        names_masked.contains("member-1=https://db-1.corp.example.com:2380")
+            && names_masked.contains("https://10.0.0.3"),
         "{names_masked}"
     );
     let addresses_masked = masked(&learnt(JOURNAL, &[Hide::Addresses]), JOURNAL);
     assert!(
-        addresses_masked.contains("infra2=https://240.0.0.100:2380") && addresses_masked.contains("db-1"),
+        addresses_masked.contains("infra2=https://240.0.0.100:2380")
+            && addresses_masked.contains("db-1"),
         "{addresses_masked}"
     );
 }
 
 #[test]
 fn a_host_named_like_a_pseudonym_is_kept_and_its_number_is_not_reused() {
-    assert_eq!(all("https://host-1:2380 https://berlin:2380"), "https://host-1:2380 https://host-2:2380");
+    assert_eq!(
+        all("https://host-1:2380 https://berlin:2380"),
+        "https://host-1:2380 https://host-2:2380"
+    );
 }
 
 #[test]
@@ -179,7 +196,9 @@ fn a_file_that_is_no_map_is_refused() {
 
 #[test]
 fn of_many_addresses_each_has_a_pseudonym_of_its_own() {
-    let lines: Vec<String> = (0..5000_u32).map(|n| std::net::Ipv4Addr::from(n * 700_000 + 0x0100_0000).to_string()).collect();
+    let lines: Vec<String> = (0..5000_u32)
+        .map(|n| std::net::Ipv4Addr::from(n * 700_000 + 0x0100_0000).to_string())
+        .collect();
     let masks = learnt(&lines.join("\n"), &ALL);
     masked(&masks, &lines.join("\n"));
 }

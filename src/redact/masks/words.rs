@@ -4,7 +4,8 @@ use std::{ops::Range, sync::LazyLock};
 
 use aho_corasick::AhoCorasick;
 
-/// Words that are common in the logs of etcd and related programs. A host or member with such a name is masked only in name positions; otherwise half of a log would be replaced.
+/// Words that are common in the logs of etcd and related programs. A host or member with such a
+/// name is masked only in name positions; otherwise half of a log would be replaced.
 const GENERIC_WORDS: &str = "admin agent alpha api apiserver app auth backup base beta boot bootstrap cache client cloud cluster compute control \
     controller controlplane core coreos data database debian default dev disk docker etc etcd etcdctl etcdmain etcdserver \
     event events example external file follower front gateway grpc head health host http https infra ingress internal \
@@ -14,7 +15,8 @@ const GENERIC_WORDS: &str = "admin agent alpha api apiserver app auth backup bas
     snapshot stage staging standby start started state status storage store system systemd test three true two ubuntu \
     unknown user var worker zone";
 
-/// Public hosts and domains, and names that every site has. They reveal nothing about the site. `MEMBERS` is the manifest's placeholder for other members.
+/// Public hosts and domains, and names that every site has. They reveal nothing about the site.
+/// `MEMBERS` is the manifest's placeholder for other members.
 const PUBLIC: &str = "members localhost localhost.localdomain localdomain kubernetes kubernetes.default kubernetes.default.svc \
     kubernetes.default.svc.cluster.local etcd.io k8s.io kubernetes.io github.com githubusercontent.com golang.org \
     google.golang.org go.dev coreos.com quay.io gcr.io docker.io docker.com redhat.com freedesktop.org systemd.io \
@@ -28,7 +30,8 @@ const PSEUDONYM_PREFIXES: [&str; 3] = ["host-", "site-", "member-"];
 const DOMAIN_SUFFIX: &str = ".example";
 
 /// The matcher for the prefixes. It is never `None` in practice: the patterns are few and constant.
-static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| AhoCorasick::new(PSEUDONYM_PREFIXES).ok());
+static SEARCH: LazyLock<Option<AhoCorasick>> =
+    LazyLock::new(|| AhoCorasick::new(PSEUDONYM_PREFIXES).ok());
 
 /// Whether a byte can be in a name.
 pub(super) fn is_name_byte(byte: u8) -> bool {
@@ -40,9 +43,12 @@ pub(super) fn is_label(label: &str) -> bool {
     !label.is_empty() && label.len() <= 63 && label.bytes().any(|b| b.is_ascii_alphabetic())
 }
 
-/// Whether a word is a generated hexadecimal ID, like etcd's member IDs: 16 digits, or fewer without leading zeros.
+/// Whether a word is a generated hexadecimal ID, like etcd's member IDs: 16 digits, or fewer
+/// without leading zeros.
 pub(super) fn is_hex_id(word: &str) -> bool {
-    word.len() >= 12 && word.bytes().all(|b| b.is_ascii_hexdigit()) && word.bytes().any(|b| b.is_ascii_digit())
+    word.len() >= 12
+        && word.bytes().all(|b| b.is_ascii_hexdigit())
+        && word.bytes().any(|b| b.is_ascii_digit())
 }
 
 /// Whether `name` is a member name that needs a pseudonym.
@@ -53,7 +59,9 @@ pub(super) fn is_member(name: &str) -> bool {
 /// Whether a host name is specific to the site: not an address, a pseudonym or a public host.
 pub(super) fn is_site_specific(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
-    let is_public = |public: &str| lower.strip_suffix(public).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'));
+    let is_public = |public: &str| {
+        lower.strip_suffix(public).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+    };
     name.len() <= 253
         && name.bytes().all(is_name_byte)
         && name.bytes().any(|b| b.is_ascii_alphabetic())
@@ -67,14 +75,19 @@ pub(super) fn is_site_specific(name: &str) -> bool {
 /// Whether a name has the form `host-1`, `member-03` or `site-1.example`.
 pub(super) fn is_pseudonym(name: &str) -> bool {
     PSEUDONYM_PREFIXES.iter().any(|beginning| {
-        let number = name.strip_prefix(beginning).map(|rest| rest.strip_suffix(DOMAIN_SUFFIX).unwrap_or(rest));
-        number.is_some_and(|number| !number.is_empty() && number.bytes().all(|b| b.is_ascii_digit()))
+        let number = name
+            .strip_prefix(beginning)
+            .map(|rest| rest.strip_suffix(DOMAIN_SUFFIX).unwrap_or(rest));
+        number
+            .is_some_and(|number| !number.is_empty() && number.bytes().all(|b| b.is_ascii_digit()))
     })
 }
 
 /// Calls `take` with each string in a line that looks like a pseudonym.
 pub(super) fn pseudonyms(line: &[u8], mut take: impl FnMut(String)) {
-    pseudonym_spans(line, |span| take(String::from_utf8_lossy(line.get(span).unwrap_or_default()).into_owned()));
+    pseudonym_spans(line, |span| {
+        take(String::from_utf8_lossy(line.get(span).unwrap_or_default()).into_owned())
+    });
 }
 
 /// Calls `take` with the span of each string that looks like a pseudonym.
@@ -90,7 +103,10 @@ pub(super) fn pseudonym_spans(line: &[u8], mut take: impl FnMut(Range<usize>)) {
             }
             end += DOMAIN_SUFFIX.len();
         }
-        if digits > 0 && is_edge_before(line, found.start()) && !line.get(end).is_some_and(u8::is_ascii_alphanumeric) {
+        if digits > 0
+            && is_edge_before(line, found.start())
+            && !line.get(end).is_some_and(u8::is_ascii_alphanumeric)
+        {
             take(found.start()..end);
         }
     }
@@ -120,8 +136,11 @@ pub(super) fn is_generic(name: &str) -> bool {
 /// Whether a span is a whole word. A program name before its PID, as in `db[17]:`, does not count.
 pub(super) fn is_word(line: &[u8], span: &Range<usize>) -> bool {
     let next_byte = line.get(span.end).copied();
-    let is_program = next_byte == Some(b'[') && line.get(span.end + 1).is_some_and(u8::is_ascii_digit);
-    is_edge_before(line, span.start) && !next_byte.is_some_and(|b| b.is_ascii_alphanumeric()) && !is_program
+    let is_program =
+        next_byte == Some(b'[') && line.get(span.end + 1).is_some_and(u8::is_ascii_digit);
+    is_edge_before(line, span.start)
+        && !next_byte.is_some_and(|b| b.is_ascii_alphanumeric())
+        && !is_program
 }
 
 /// Whether a word can start at `at`. The `n` of an escaped `\n` in JSON is not a letter.

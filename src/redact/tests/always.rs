@@ -48,16 +48,28 @@ fn an_ordinary_line_is_borrowed_and_invalid_utf8_is_kept() {
     let mut redactor = Redactor::new(b"salt");
     let gbk = b"\xcf\xb5\xcd\xb3 etcd[1]: ready";
     assert!(matches!(redactor.line(gbk), Cow::Borrowed(line) if line == gbk));
-    assert_eq!(&*redactor.line(b"\xcf\xb5 password=x\xcd \xb3"), b"\xcf\xb5 password=[password removed] \xb3");
+    assert_eq!(
+        &*redactor.line(b"\xcf\xb5 password=x\xcd \xb3"),
+        b"\xcf\xb5 password=[password removed] \xb3"
+    );
 }
 
-/// Processor time of this thread in clock ticks. Unlike wall time, it does not grow on a busy machine.
-#[expect(clippy::disallowed_methods, reason = "the kernel reports a thread's processor time in /proc")]
+/// Processor time of this thread in clock ticks. Unlike wall time, it does not grow on a busy
+/// machine.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the kernel reports a thread's processor time in /proc"
+)]
 fn cpu_ticks() -> u64 {
     let stat = std::fs::read_to_string("/proc/thread-self/stat").expect("/proc is mounted");
     let (_, after_name) = stat.rsplit_once(')').expect("the thread's name is in parentheses");
     // utime and stime, fields 14 and 15 in proc_pid_stat(5).
-    after_name.split_whitespace().skip(11).take(2).map(|ticks| ticks.parse::<u64>().expect("a number")).sum()
+    after_name
+        .split_whitespace()
+        .skip(11)
+        .take(2)
+        .map(|ticks| ticks.parse::<u64>().expect("a number"))
+        .sum()
 }
 
 /// With an unbounded search for the end of a secret, each of these lines takes a minute.
@@ -114,7 +126,11 @@ fn a_line_full_of_triggers_takes_linear_time() {
             cpu_ticks() - start
         };
         let (short, long) = (ticks_for(12_500), ticks_for(100_000));
-        // Eight times the length takes 8 times as long in linear time, 64 times in quadratic. Two ticks cover rounding.
-        assert!(long <= 24 * (short + 2), "{piece:?}: {short} ticks for 12,500 bytes, {long} for 100,000");
+        // Eight times the length takes 8 times as long in linear time, 64 times in quadratic. Two
+        // ticks cover rounding.
+        assert!(
+            long <= 24 * (short + 2),
+            "{piece:?}: {short} ticks for 12,500 bytes, {long} for 100,000"
+        );
     }
 }

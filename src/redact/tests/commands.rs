@@ -9,8 +9,14 @@ fn a_two_word_password_is_removed_from_a_joined_command_line() {
             "COMMAND=/usr/bin/etcdctl --user root --password hu sh endpoint health",
             "COMMAND=/usr/bin/etcdctl --user root --password HERE endpoint health",
         ),
-        ("COMMAND=/usr/bin/etcdctl --user root:hu sh member list", "COMMAND=/usr/bin/etcdctl --user root:HERE member list"),
-        ("COMMAND=/usr/bin/etcdctl member list --password=hu sh", "COMMAND=/usr/bin/etcdctl member list --password=HERE"),
+        (
+            "COMMAND=/usr/bin/etcdctl --user root:hu sh member list",
+            "COMMAND=/usr/bin/etcdctl --user root:HERE member list",
+        ),
+        (
+            "COMMAND=/usr/bin/etcdctl member list --password=hu sh",
+            "COMMAND=/usr/bin/etcdctl member list --password=HERE",
+        ),
         (
             "Process: 11 ExecStartPre=/usr/bin/etcdctl --password hu sh --user root alarm list (code=exited)",
             "Process: 11 ExecStartPre=/usr/bin/etcdctl --password HERE --user root alarm list (code=exited)",
@@ -32,12 +38,18 @@ fn a_two_word_password_is_removed_from_a_joined_command_line() {
 #[test]
 fn audit_records_lose_their_arguments_but_keep_the_program() {
     for (line, expected) in [
-        ("audit: type=1327 audit(1.2:3): proctitle=68757368", "audit: type=1327 audit(1.2:3): proctitle=HERE"),
+        (
+            "audit: type=1327 audit(1.2:3): proctitle=68757368",
+            "audit: type=1327 audit(1.2:3): proctitle=HERE",
+        ),
         (
             r#"audit: type=1309 audit(1.2:3): argc=3 a0="etcdctl" a1="--user" a2="root:hush""#,
             r#"audit: type=1309 audit(1.2:3): argc=3 a0="etcdctl" a1=HERE"#,
         ),
-        ("audit[9]: EXECVE argc=2 a0=\"x\" a1_len=9 a1[0]=6875", "audit[9]: EXECVE argc=2 a0=\"x\" a1_len=HERE"),
+        (
+            "audit[9]: EXECVE argc=2 a0=\"x\" a1_len=9 a1[0]=6875",
+            "audit[9]: EXECVE argc=2 a0=\"x\" a1_len=HERE",
+        ),
         (
             r#"{"MESSAGE":"audit: type=1309 audit(1.2:3): argc=2 a0=\"etcdctl\" a1=\"hush\"","_PID":"1"}"#,
             r#"{"MESSAGE":"audit: type=1309 audit(1.2:3): argc=2 a0=\"etcdctl\" a1=HERE","_PID":"1"}"#,
@@ -46,7 +58,10 @@ fn audit_records_lose_their_arguments_but_keep_the_program() {
             "audit: type=1123 audit(1.2:3): msg='cwd=\"/root\" cmd=68757368 terminal=pts/0 res=success'",
             "audit: type=1123 audit(1.2:3): msg='cwd=\"/root\" cmd=HERE terminal=pts/0 res=success'",
         ),
-        ("audit: type=1319 audit(1.2:3): tty pid=9 data=687573680D", "audit: type=1319 audit(1.2:3): tty pid=9 data=HERE"),
+        (
+            "audit: type=1319 audit(1.2:3): tty pid=9 data=687573680D",
+            "audit: type=1319 audit(1.2:3): tty pid=9 data=HERE",
+        ),
     ] {
         assert_eq!(redacted(line), expected.replace("HERE", "[value removed]"));
     }
@@ -66,7 +81,8 @@ fn ignored_unit_text_is_removed_but_other_ignoring_messages_are_kept() {
 
 #[test]
 fn a_login_in_the_name_of_a_file_loses_its_password_and_times_stay() {
-    let listed = |name: &str| format!("-rw-r--r-- 1 root root 0 2026-12-23 23:03:04.026103003 +0000 {name}");
+    let listed =
+        |name: &str| format!("-rw-r--r-- 1 root root 0 2026-12-23 23:03:04.026103003 +0000 {name}");
     for (name, says) in [
         ("snapshot-root:hush.db", "snapshot-root:[password removed].db"),
         ("root:hu sh", "root:[password removed]"),

@@ -39,7 +39,10 @@ fn unknown_words_are_removed_and_etcds_own_are_kept() {
             r#"invalid boolean value "hush" for -force-new-cluster: parse error"#,
             r#"invalid boolean value "HERE" for -force-new-cluster: parse error"#,
         ),
-        (r#"invalid value "hush" for flag -max-wals: parse error"#, r#"invalid value "HERE" for flag -max-wals: parse error"#),
+        (
+            r#"invalid value "hush" for flag -max-wals: parse error"#,
+            r#"invalid value "HERE" for flag -max-wals: parse error"#,
+        ),
         (
             r#"{"msg":"Running: ","args":["/usr/bin/etcd","--name","db-1","--enable-v2","true","hush"]}"#,
             r#"{"msg":"Running: ","args":["/usr/bin/etcd","--name","db-1","--enable-v2","true","HERE"]}"#,
@@ -67,7 +70,10 @@ fn unknown_words_are_removed_and_etcds_own_are_kept() {
 #[test]
 fn discovery_tokens_and_passwords_are_removed_from_urls_and_paths() {
     for (line, expected) in [
-        ("embed: discovery URL= http://10.0.0.9:2379/cd43", "embed: discovery URL= http://10.0.0.9:2379/[token removed]"),
+        (
+            "embed: discovery URL= http://10.0.0.9:2379/cd43",
+            "embed: discovery URL= http://10.0.0.9:2379/[token removed]",
+        ),
         (
             r#"{"discovery-url":"https://d.example","path":"/cd43/_config/size"}"#,
             r#"{"discovery-url":"https://d.example","path":"/[token removed]"}"#,
@@ -76,18 +82,27 @@ fn discovery_tokens_and_passwords_are_removed_from_urls_and_paths() {
             r#"{"initial-cluster-token":"http://d.example/cd43"}"#,
             r#"{"initial-cluster-token":"http://d.example/[token removed]"}"#,
         ),
-        (r#"["etcd","--discovery","http://a:9/cd43"]"#, r#"["etcd","--discovery","http://a:9/[token removed]"]"#),
+        (
+            r#"["etcd","--discovery","http://a:9/cd43"]"#,
+            r#"["etcd","--discovery","http://a:9/[token removed]"]"#,
+        ),
         (
             r#"{"variable-name":"ETCD_DISCOVERY_PASSWORD","variable-value":"hush"}"#,
             r#"{"variable-name":"ETCD_DISCOVERY_PASSWORD","variable-value":"[password removed]"}"#,
         ),
-        ("url: \"ftp://ftp:hush/x@ftp.example.com/\"", "url: \"ftp://ftp:[password removed]@ftp.example.com/\""),
+        (
+            "url: \"ftp://ftp:hush/x@ftp.example.com/\"",
+            "url: \"ftp://ftp:[password removed]@ftp.example.com/\"",
+        ),
         (
             "data directory: /mnt/nas:hush@backup/etcd (process 1)",
             "data directory: /mnt/nas:[password removed]@backup/etcd (process 1)",
         ),
         // Partly redacted by the script of an older release.
-        ("auth: invalid auth token: [token removed] cm9vdDpodXNo", "auth: invalid auth token: [token removed] [token removed]"),
+        (
+            "auth: invalid auth token: [token removed] cm9vdDpodXNo",
+            "auth: invalid auth token: [token removed] [token removed]",
+        ),
         (
             "unrecognized environment variable ETCD_PASSPHRASE=[password removed]\"a\" hush",
             "unrecognized environment variable ETCD_PASSPHRASE=[password removed][password removed]",
@@ -116,12 +131,19 @@ fn a_configuration_file_keeps_only_etcds_settings() {
                 experimental-max-learners: 2\nETCD_DATA_DIR=/a\nnote=HERE\nHERE\n";
     let left = |file: &str| {
         let mut config = ConfigFilter::default();
-        file.lines().map(|line| String::from_utf8(config.line(line.as_bytes()).into_owned()).unwrap() + "\n").collect::<String>()
+        file.lines()
+            .map(|line| {
+                String::from_utf8(config.line(line.as_bytes()).into_owned()).unwrap() + "\n"
+            })
+            .collect::<String>()
     };
     let first_pass = left(file);
     assert_eq!(first_pass, says.replace("HERE", "[value removed]"));
     assert_eq!(left(&first_pass), first_pass);
-    assert_eq!(left(r#"{"name":"db-1","pin":"hush"}"#), "{\"name\":\"db-1\",\"pin\":\"[value removed]\"}\n");
+    assert_eq!(
+        left(r#"{"name":"db-1","pin":"hush"}"#),
+        "{\"name\":\"db-1\",\"pin\":\"[value removed]\"}\n"
+    );
     assert_eq!(
         left("{\n  \"name\":\"db-1\",\n  \"pin\":\"hush\",\n}"),
         "{\n  \"name\":\"db-1\",\n  \"pin\": \"[value removed]\",\n}\n"

@@ -11,7 +11,10 @@ fn a_resource_stays_readable_and_the_rest_of_a_key_does_not() {
         ("/registry/pods0", "/registry/pods0"),
         ("/registry/pods/default/", "/registry/pods/[key]"),
         ("/registry/masterleases/10.0.0.1", "/registry/masterleases/[key]"),
-        ("/registry/apiregistration.k8s.io/apiservices/x", "/registry/apiregistration.k8s.io/apiservices/[key]"),
+        (
+            "/registry/apiregistration.k8s.io/apiservices/x",
+            "/registry/apiregistration.k8s.io/apiservices/[key]",
+        ),
         ("/registry/cilium.io/ciliumendpoints/ns/x", "/registry/cilium.io/ciliumendpoints/[key]"),
         ("/registry/cilium.io/ciliumendpoints/", "/registry/cilium.io/ciliumendpoints/"),
         ("/registry/My Secret/x", "/registry/[key]"),
@@ -33,7 +36,10 @@ fn a_resource_stays_readable_and_the_rest_of_a_key_does_not() {
             (r#"{"MESSAGE":"{\"request\":\"key:\\\""#, r#"\\\" \",\"took\":\"1s\"}"}"#),
             (r#"{"detail":"{key:"#, r#"; req_size:266; response_revision:5; }"}"#),
         ] {
-            assert_eq!(nameless(&format!("{before}{key}{after}")), format!("{before}{expected}{after}"));
+            assert_eq!(
+                nameless(&format!("{before}{key}{after}")),
+                format!("{before}{expected}{after}")
+            );
         }
     }
 }
@@ -67,7 +73,10 @@ fn every_generation_of_etcd_keeps_its_numbers_and_loses_its_names() {
         ),
         ("req_content:put key:/a/b;", "req_content:put key:[key];"),
         (r#"key:"\000" range_end:"\000" "#, r#"key:"\000" range_end:"\000" "#),
-        (r#"delete_range:<key:"/skydns/\022\"x" range_end:"/skydns0">"#, r#"delete_range:<key:"[key]" range_end:"[key]">"#),
+        (
+            r#"delete_range:<key:"/skydns/\022\"x" range_end:"/skydns0">"#,
+            r#"delete_range:<key:"[key]" range_end:"[key]">"#,
+        ),
         (
             r#"key:"/registry/pods/default/a\000" range_end:"/registry/pods0" limit:500"#,
             r#"key:"/registry/pods/[key]" range_end:"/registry/pods0" limit:500"#,
@@ -76,7 +85,10 @@ fn every_generation_of_etcd_keeps_its_numbers_and_loses_its_names() {
             r#"kvs:<key:"a" create_revision:2 value:"b\"c" > count:1"#,
             r#"kvs:<key:"[key]" create_revision:2 value:"[value removed]" > count:1"#,
         ),
-        (r#"watch create_request:<key:"jobs/" range_end:"jobs0" >"#, r#"watch create_request:<key:"[key]" range_end:"[key]" >"#),
+        (
+            r#"watch create_request:<key:"jobs/" range_end:"jobs0" >"#,
+            r#"watch create_request:<key:"[key]" range_end:"[key]" >"#,
+        ),
         (r#"keys:<key:"a" > keys:"b""#, r#"keys:<key:"[key]" > keys:"[key]""#),
         (
             r#"lease 694d77aa9e38260f granted with TTL(100s), remaining(98s), attached keys([foo bar])"#,
@@ -111,10 +123,17 @@ fn a_key_in_a_trace_can_contain_delimiters() {
     ] {
         for (before, after) in [
             (r#"{"detail":"{key:"#, r#"; req_size:9; response_revision:5; }","took":"1s"}"#),
-            (r#"{"detail":"{range_begin:/a; range_end:"#, r#"; response_count:0; response_revision:5; }","took":"1s"}"#),
-            (r#"{"steps":["trace[1] 'x' {req_type:put; key:"#, r#"; req_size:9; } (duration: 7µs)"],"took":"1s"}"#),
+            (
+                r#"{"detail":"{range_begin:/a; range_end:"#,
+                r#"; response_count:0; response_revision:5; }","took":"1s"}"#,
+            ),
+            (
+                r#"{"steps":["trace[1] 'x' {req_type:put; key:"#,
+                r#"; req_size:9; } (duration: 7µs)"],"took":"1s"}"#,
+            ),
         ] {
-            let says = format!("{before}[key]{after}").replace("range_begin:/a;", "range_begin:[key];");
+            let says =
+                format!("{before}[key]{after}").replace("range_begin:/a;", "range_begin:[key];");
             assert_eq!(nameless(&format!("{before}{key}{after}")), says);
         }
     }
@@ -122,10 +141,8 @@ fn a_key_in_a_trace_can_contain_delimiters() {
 
 #[test]
 fn keys_are_found_after_dockers_escaped_brackets() {
-    let line =
-        r#"{"log":"{\"request\":\"put:\u003ckey:\\\"/registry/secrets/a/b\\\" value_size:1 \u003e\"}\n","stream":"stderr"}"#;
-    let says =
-        r#"{"log":"{\"request\":\"put:\u003ckey:\\\"/registry/secrets/[key]\\\" value_size:1 \u003e\"}\n","stream":"stderr"}"#;
+    let line = r#"{"log":"{\"request\":\"put:\u003ckey:\\\"/registry/secrets/a/b\\\" value_size:1 \u003e\"}\n","stream":"stderr"}"#;
+    let says = r#"{"log":"{\"request\":\"put:\u003ckey:\\\"/registry/secrets/[key]\\\" value_size:1 \u003e\"}\n","stream":"stderr"}"#;
     assert_eq!(nameless(line), says);
 }
 
@@ -152,7 +169,10 @@ fn requests_and_answers_of_etcd_2_lose_keys_and_values() {
             r#"Method:"PUT" Path:"/0/members/8e9e05c5/attributes" Dir:false"#,
             r#"Method:"PUT" Path:"/0/members/8e9e05c5/attributes" Dir:false"#,
         ),
-        (r#"{"method":"PUT","path":"/foo","took":"1s"}"#, r#"{"method":"PUT","path":"[key]","took":"1s"}"#),
+        (
+            r#"{"method":"PUT","path":"/foo","took":"1s"}"#,
+            r#"{"method":"PUT","path":"[key]","took":"1s"}"#,
+        ),
         (
             r#"{"action":"get","node":{"key":"/message","value":"Hello \"world\"","modifiedIndex":4,"createdIndex":4}}"#,
             r#"{"action":"get","node":{"key":"[key]","value":"[value removed]","modifiedIndex":4,"createdIndex":4}}"#,
@@ -162,7 +182,10 @@ fn requests_and_answers_of_etcd_2_lose_keys_and_values() {
             r#"{"errorCode":100,"message":"Key not found","cause":"[key]","index":12}"#,
         ),
         ("Error:  100: Key not found (/foo/bar) [5]", "Error:  100: Key not found ([key]) [5]"),
-        ("Error:  101: Compare failed ([one != two]) [9]", "Error:  101: Compare failed ([value removed]) [9]"),
+        (
+            "Error:  101: Compare failed ([one != two]) [9]",
+            "Error:  101: Compare failed ([value removed]) [9]",
+        ),
         (
             "curl http://127.0.0.1:2379/v2/keys/a -XPUT -d value=\"b c\"",
             "curl http://127.0.0.1:2379/v2/keys/[key] -XPUT -d value=\"[value removed]\"",
@@ -211,7 +234,8 @@ fn one_key_has_one_pseudonym_in_all_forms_and_another_under_another_salt() {
 
 #[test]
 fn a_truncated_line_reveals_no_key_name() {
-    let line = r#"{"level":"warn","request":"put:<key:\"/vault/core/master\" value:\"hush-hush\" >"}"#;
+    let line =
+        r#"{"level":"warn","request":"put:<key:\"/vault/core/master\" value:\"hush-hush\" >"}"#;
     for cut in 0..line.len() {
         let out = redacted(&line[..cut]);
         assert!(!out.contains("vault") && !out.contains("hush"), "{out}");

@@ -11,7 +11,8 @@ pub(super) mod stays;
 
 use super::Redactor;
 
-/// Redacts a line with a fixed salt. Asserts that a second pass changes nothing and that valid JSON stays valid.
+/// Redacts a line with a fixed salt. Asserts that a second pass changes nothing and that valid JSON
+/// stays valid.
 fn redacted(line: &str) -> String {
     let mut redactor = Redactor::new(b"salt");
     let first_pass = String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap();
@@ -32,17 +33,22 @@ fn is_json(text: &str) -> bool {
 /// Redacts the lines of one file with one redactor.
 fn file(lines: &str) -> String {
     let mut redactor = Redactor::new(b"salt");
-    let lines = lines.lines().map(|line| String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap());
+    let lines = lines
+        .lines()
+        .map(|line| String::from_utf8(redactor.line(line.as_bytes()).into_owned()).unwrap());
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// Redacts a line and shortens each pseudonym to `[key]`. A separate test checks the pseudonyms themselves.
+/// Redacts a line and shortens each pseudonym to `[key]`. A separate test checks the pseudonyms
+/// themselves.
 fn nameless(line: &str) -> String {
     let mut rest = &*redacted(line);
     let mut out = String::new();
     while let Some((before, after)) = rest.split_once("[key ") {
         assert!(
-            after.len() > 10 && after[..10].chars().all(|c| c.is_ascii_hexdigit()) && after[10..].starts_with(']'),
+            after.len() > 10
+                && after[..10].chars().all(|c| c.is_ascii_hexdigit())
+                && after[10..].starts_with(']'),
             "{after}"
         );
         out.push_str(before);

@@ -2,9 +2,13 @@
 
 use super::{Redactor, file, is_json};
 
-/// Redacts each piece as a line, then joins the pieces without their headers, as a reader of the log would.
+/// Redacts each piece as a line, then joins the pieces without their headers, as a reader of the
+/// log would.
 fn joined(pieces: &[String], header: usize) -> String {
-    file(&pieces.join("\n")).lines().map(|line| line.get(header..).unwrap_or_default().to_owned()).collect()
+    file(&pieces.join("\n"))
+        .lines()
+        .map(|line| line.get(header..).unwrap_or_default().to_owned())
+        .collect()
 }
 
 #[test]
@@ -27,7 +31,11 @@ fn wherever_a_line_is_cut_no_piece_gives_a_secret_away() {
 #[test]
 fn a_secret_across_many_pieces_is_removed_and_later_text_is_kept() {
     let date = "2026-11-26T09:00:00.000000001Z";
-    let (a, b, c) = ("{\"request\":\"put:<key:\\\"/a\\\" value:\\\"", "hush/".repeat(1000), "hush\\\" >\",\"took\":\"1s\"}");
+    let (a, b, c) = (
+        "{\"request\":\"put:<key:\\\"/a\\\" value:\\\"",
+        "hush/".repeat(1000),
+        "hush\\\" >\",\"took\":\"1s\"}",
+    );
     let other = format!("{date} stdout F password: of another stream");
     let pieces = [
         format!("{date} stderr P {a}{b}"),
@@ -39,14 +47,22 @@ fn a_secret_across_many_pieces_is_removed_and_later_text_is_kept() {
     ];
     let left = file(&pieces.join("\n"));
     assert!(!left.contains("hush"), "{left}");
-    assert!(left.ends_with(&format!("stderr F \\\" >\",\"took\":\"1s\"}}\n{date} stderr F ready")), "{left}");
+    assert!(
+        left.ends_with(&format!("stderr F \\\" >\",\"took\":\"1s\"}}\n{date} stderr F ready")),
+        "{left}"
+    );
 }
 
 #[test]
 fn dockers_pieces_stay_json() {
-    let piece =
-        |text: &str| format!("{}\n", serde_json::json!({ "log": text, "stream": "stderr", "time": "2026-11-26T09:00:00Z" }));
-    let text = "{\"request\":\"put:<key:\\\"/vault/hush1\\\" value:\\\"hush2\\\" >\",\"took\":\"1s\"}\n";
+    let piece = |text: &str| {
+        format!(
+            "{}\n",
+            serde_json::json!({ "log": text, "stream": "stderr", "time": "2026-11-26T09:00:00Z" })
+        )
+    };
+    let text =
+        "{\"request\":\"put:<key:\\\"/vault/hush1\\\" value:\\\"hush2\\\" >\",\"took\":\"1s\"}\n";
     for at in 1..text.len() - 1 {
         let left = file(&(piece(&text[..at]) + &piece(&text[at..])));
         assert!(!left.contains("hush") && left.lines().all(is_json), "{left}");

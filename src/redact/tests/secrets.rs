@@ -11,8 +11,14 @@ fn passwords_are_removed_and_surrounding_text_is_kept() {
         ("redis://:hunter2@10.0.0.1:6379", "redis://:HERE@10.0.0.1:6379"),
         ("Environment=ETCD_PASSWORD=x ETCD_NAME=a", "Environment=ETCD_PASSWORD=HERE ETCD_NAME=a"),
         ("https://root:hunter2@10.0.0.1:2379/health", "https://root:HERE@10.0.0.1:2379/health"),
-        ("http://a:2379,http://u:p@ss@b:2379,http://c:2379", "http://a:2379,http://u:HERE@b:2379,http://c:2379"),
-        ("etcdctl --user root --password hunter2 member list", "etcdctl --user root --password HERE member list"),
+        (
+            "http://a:2379,http://u:p@ss@b:2379,http://c:2379",
+            "http://a:2379,http://u:HERE@b:2379,http://c:2379",
+        ),
+        (
+            "etcdctl --user root --password hunter2 member list",
+            "etcdctl --user root --password HERE member list",
+        ),
         ("etcdctl --password=hunter2 member list", "etcdctl --password=HERE member list"),
         ("etcdctl --password='a b' --endpoints=x", "etcdctl --password='HERE' --endpoints=x"),
         ("etcdctl --user root:hunter2 get", "etcdctl --user root:HERE get"),
@@ -20,13 +26,19 @@ fn passwords_are_removed_and_surrounding_text_is_kept() {
         ("curl -u root:hunter2 http://a", "curl -u root:HERE http://a"),
         ("curl -u 'root:hunter 2' http://a", "curl -u 'root:HERE' http://a"),
         ("etcdctl user add root:hunter2", "etcdctl user add root:HERE"),
-        ("app --root-password hunter2 --passphrase x&y z", "app --root-password HERE --passphrase HERE z"),
+        (
+            "app --root-password hunter2 --passphrase x&y z",
+            "app --root-password HERE --passphrase HERE z",
+        ),
         ("etcdctl\0--password\0hunter2\0get", "etcdctl\0--password\0HERE\0get"),
         (
             r#""args":["etcdctl","--password","a\"b","--user","root:c","get"]"#,
             r#""args":["etcdctl","--password","HERE","--user","root:HERE","get"]"#,
         ),
-        (r#""args":["--password=a b","--user=root:c"]"#, r#""args":["--password=HERE","--user=root:HERE"]"#),
+        (
+            r#""args":["--password=a b","--user=root:c"]"#,
+            r#""args":["--password=HERE","--user=root:HERE"]"#,
+        ),
         (
             r#"{"request":"auth_user_add:<name:\"bob\" password:\"x\" hashed_password:\"$2a$10\" options:<no_password:true > >"}"#,
             r#"{"request":"auth_user_add:<name:\"bob\" password:\"HERE\" hashed_password:\"HERE\" options:<no_password:true > >"}"#,
@@ -41,11 +53,20 @@ fn passwords_are_removed_and_surrounding_text_is_kept() {
         ("AWS_SECRET_ACCESS_KEY=abc/def+ghi", "AWS_SECRET_ACCESS_KEY=HERE"),
         ("client_secret=abc&grant_type=x", "client_secret=HERE"),
         ("GET /login?client_secret=abc&grant_type=x", "GET /login?client_secret=HERE&grant_type=x"),
-        (r#"{"clientSecret":"abc","n":1,"password":1234}"#, r#"{"clientSecret":"HERE","n":1,"password":"HERE"}"#),
+        (
+            r#"{"clientSecret":"abc","n":1,"password":1234}"#,
+            r#"{"clientSecret":"HERE","n":1,"password":"HERE"}"#,
+        ),
         (r#"{\"password\": 1234, \"n\": 1}"#, r#"{\"password\": \"HERE\", \"n\": 1}"#),
-        (r#"{"passwords":{"password":["a","b"]}}"#, r#"{"passwords":{"password":["HERE","HERE"]}}"#),
+        (
+            r#"{"passwords":{"password":["a","b"]}}"#,
+            r#"{"passwords":{"password":["HERE","HERE"]}}"#,
+        ),
         (r#"{"name":"DB_PASSWORD","value":"x"}"#, r#"{"name":"DB_PASSWORD","value":"HERE"}"#),
-        ("unrecognized environment variable ETCD_ROOT_PASSWORD=a b", "unrecognized environment variable ETCD_ROOT_PASSWORD=HERE"),
+        (
+            "unrecognized environment variable ETCD_ROOT_PASSWORD=a b",
+            "unrecognized environment variable ETCD_ROOT_PASSWORD=HERE",
+        ),
         (
             r#"{"msg":"unrecognized environment variable","environment-variable":"ETCD_ROOT_PASSWORD=a b"}"#,
             r#"{"msg":"unrecognized environment variable","environment-variable":"ETCD_ROOT_PASSWORD=HERE"}"#,
@@ -61,8 +82,14 @@ fn tokens_are_removed_but_cluster_names_and_token_types_are_kept() {
     let gone = "[token removed]";
     for (line, says) in [
         ("Authorization: Bearer abc.def", "Authorization: Bearer HERE"),
-        ("curl -H 'Authorization: Basic cm9vdDpodW50ZXIy' http://a", "curl -H 'Authorization: Basic HERE' http://a"),
-        ("map[Authorization:[LxQhTpAoSdMnBvCx.12] Accept:[x]]", "map[Authorization:[HERE] Accept:[x]]"),
+        (
+            "curl -H 'Authorization: Basic cm9vdDpodW50ZXIy' http://a",
+            "curl -H 'Authorization: Basic HERE' http://a",
+        ),
+        (
+            "map[Authorization:[LxQhTpAoSdMnBvCx.12] Accept:[x]]",
+            "map[Authorization:[HERE] Accept:[x]]",
+        ),
         (r#"{"Authorization":"LxQhTpAoSdMnBvCx.12"}"#, r#"{"Authorization":"HERE"}"#),
         ("sent Bearer 0123456789abcdef0123 to it", "sent Bearer HERE to it"),
         ("got eyJhbGciOiJSUzI1NiJ9.eyJ1c2VybmFtZSI6InIifQ.c2ln-_x, stop", "got HERE, stop"),
@@ -73,17 +100,26 @@ fn tokens_are_removed_but_cluster_names_and_token_types_are_kept() {
         ("auth: invalid auth token: LxQhTpAoSdMnBvCx.12", "auth: invalid auth token: HERE"),
         ("auth: invalid auth token: hush", "auth: invalid auth token: HERE"),
         ("auth: invalid auth token: Bearer hush", "auth: invalid auth token: Bearer HERE"),
-        ("auth: deleting token LxQhTpAoSdMnBvCx.12 for user root", "auth: deleting token HERE for user root"),
+        (
+            "auth: deleting token LxQhTpAoSdMnBvCx.12 for user root",
+            "auth: deleting token HERE for user root",
+        ),
         (
             r#"{"msg":"deleted a simple token","user-name":"root","token":"LxQhTpAoSdMnBvCx.12"}"#,
             r#"{"msg":"deleted a simple token","user-name":"root","token":"HERE"}"#,
         ),
         ("kubeadm join --token abcdef.0123456789abcdef --x", "kubeadm join --token HERE --x"),
-        ("the bootstrap token \"abcdef.0123456789abcdef\" is gone", "the bootstrap token \"HERE\" is gone"),
+        (
+            "the bootstrap token \"abcdef.0123456789abcdef\" is gone",
+            "the bootstrap token \"HERE\" is gone",
+        ),
         ("kubectl --bearer-token=abc get", "kubectl --bearer-token=HERE get"),
         ("GET /x?token=abc&y=1", "GET /x?token=HERE&y=1"),
         ("curl -sS -H X-Vault-Token: hush http://a", "curl -sS -H X-Vault-Token: HERE http://a"),
-        ("with secret access key mqsKs3U9i5kkGtpNo1kRSHEe2oeFWzEa5JBSbxa3, done", "with secret access key HERE, done"),
+        (
+            "with secret access key mqsKs3U9i5kkGtpNo1kRSHEe2oeFWzEa5JBSbxa3, done",
+            "with secret access key HERE, done",
+        ),
         ("K3S_TOKEN=K10abc::server:def", "K3S_TOKEN=HERE"),
         ("    token: abc", "    token: HERE"),
         ("id AKIAIOSFODNN7EXAMPLE used", "id HERE used"),
@@ -92,7 +128,10 @@ fn tokens_are_removed_but_cluster_names_and_token_types_are_kept() {
             "etcd --discovery https://discovery.etcd.io/3e86b59982e49066c5d813af1c2e2579cbf573de --name a",
             "etcd --discovery https://discovery.etcd.io/HERE --name a",
         ),
-        ("etcd --discovery=https://disc.example/a/3e86b599", "etcd --discovery=https://disc.example/a/HERE"),
+        (
+            "etcd --discovery=https://disc.example/a/3e86b599",
+            "etcd --discovery=https://disc.example/a/HERE",
+        ),
         (
             "registered with discovery service token (https://discovery.etcd.io/3e86b599).",
             "registered with discovery service token (https://discovery.etcd.io/HERE).",
@@ -101,7 +140,10 @@ fn tokens_are_removed_but_cluster_names_and_token_types_are_kept() {
             r#"{"name":"a","discovery-token":"https://d.example/3e86b599","error":""}"#,
             r#"{"name":"a","discovery-token":"https://d.example/HERE","error":""}"#,
         ),
-        ("ETCD_DISCOVERY=https://u:p@d.example/3e86b599", "ETCD_DISCOVERY=https://u:[password removed]@d.example/HERE"),
+        (
+            "ETCD_DISCOVERY=https://u:p@d.example/3e86b599",
+            "ETCD_DISCOVERY=https://u:[password removed]@d.example/HERE",
+        ),
     ] {
         assert_eq!(redacted(line), says.replace("HERE", gone), "{line}");
     }
@@ -142,8 +184,14 @@ fn private_keys_are_removed_on_one_or_many_lines_and_certificates_are_kept() {
             r#"{"key.pem":"-----BEGIN EC PRIVATE KEY-----\nMHcC\n-----END EC PRIVATE KEY-----\n","n":1}"#,
             r#"{"key.pem":"[private key removed]\n","n":1}"#,
         ),
-        (r#"{"key.pem":"-----BEGIN EC PRIVATE KEY-----\nMHcC"}"#, r#"{"key.pem":"[private key removed]"}"#),
-        ("    client-key-data: LS0tLS1CRUdJTiBSU0EgUFJJVkFURSBLRVk=", "    client-key-data: [private key removed]"),
+        (
+            r#"{"key.pem":"-----BEGIN EC PRIVATE KEY-----\nMHcC"}"#,
+            r#"{"key.pem":"[private key removed]"}"#,
+        ),
+        (
+            "    client-key-data: LS0tLS1CRUdJTiBSU0EgUFJJVkFURSBLRVk=",
+            "    client-key-data: [private key removed]",
+        ),
         ("  tls.key: LS0tLS1CRUdJTiBQUklWQVRFIEtFWS0tLS0t", "  tls.key: [private key removed]"),
     ] {
         assert_eq!(redacted(line), says);
@@ -167,11 +215,11 @@ fn an_open_private_key_does_not_reach_into_the_next_file() {
 
 #[test]
 fn a_secret_on_the_line_after_its_name_is_removed() {
-    let yaml =
-        "- name: DB_PASSWORD\n  value: hunter 2\n- name: ETCD_NAME\n  value: etcd-a\n- --password\n- hunter2\n- --user\n- root";
+    let yaml = "- name: DB_PASSWORD\n  value: hunter 2\n- name: ETCD_NAME\n  value: etcd-a\n- --password\n- hunter2\n- --user\n- root";
     let says = "- name: DB_PASSWORD\n  value: [password removed]\n- name: ETCD_NAME\n  value: etcd-a\n- --password\n- [password removed]\n- --user\n- root";
     assert_eq!(file(yaml), says);
-    let json = "    \"--token\",\n    \"abc\",\n    \"x\"\n  \"name\": \"A_SECRET\",\n  \"value\": \"y\"";
+    let json =
+        "    \"--token\",\n    \"abc\",\n    \"x\"\n  \"name\": \"A_SECRET\",\n  \"value\": \"y\"";
     assert_eq!(
         file(json),
         "    \"--token\",\n    \"[token removed]\",\n    \"x\"\n  \"name\": \"A_SECRET\",\n  \"value\": \"[password removed]\""
@@ -192,7 +240,8 @@ fn redactions_are_counted_by_kind() {
         redactor.line(line.as_bytes());
     }
     let counts = redactor.take_counts();
-    let expected = [("key name", 1), ("password", 2), ("private key", 1), ("token", 1), ("value", 1)];
+    let expected =
+        [("key name", 1), ("password", 2), ("private key", 1), ("token", 1), ("value", 1)];
     assert_eq!(counts, expected.into());
     assert!(redactor.take_counts().is_empty());
 }

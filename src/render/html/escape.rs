@@ -1,4 +1,5 @@
-//! The only way to write to the page. Markup must be a literal of this program; everything else is escaped for both text and attributes.
+//! The only way to write to the page. Markup must be a literal of this program; everything else is
+//! escaped for both text and attributes.
 
 use std::fmt::Write as _;
 
@@ -56,7 +57,10 @@ impl Html {
     pub(super) fn prose(&mut self, words: &str) -> &mut Self {
         let mut rest = words;
         while let Some((before, behind)) = rest.split_once('`') {
-            let Some((code, after)) = behind.split_once('`').filter(|(code, _)| !code.is_empty()) else { break };
+            let Some((code, after)) = behind.split_once('`').filter(|(code, _)| !code.is_empty())
+            else {
+                break;
+            };
             self.text(before).tag("<code>").text(code).tag("</code>");
             rest = after;
         }
@@ -78,7 +82,12 @@ impl Html {
     }
 
     /// Appends an element that contains only text.
-    pub(super) fn element(&mut self, open: &'static str, words: &str, close: &'static str) -> &mut Self {
+    pub(super) fn element(
+        &mut self,
+        open: &'static str,
+        words: &str,
+        close: &'static str,
+    ) -> &mut Self {
         self.tag(open).text(words).tag(close)
     }
 
@@ -163,6 +172,9 @@ mod tests {
             }),
             "0.33 0 12"
         );
-        assert_eq!([grouped(999), grouped(1234), grouped(292_136)], ["999", "1234", "292\u{202f}136"]);
+        assert_eq!(
+            [grouped(999), grouped(1234), grouped(292_136)],
+            ["999", "1234", "292\u{202f}136"]
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Renders the findings: each cause with its evidence, steps and checks, and its consequences folded below.
+//! Renders the findings: each cause with its evidence, steps and checks, and its consequences
+//! folded below.
 
 use super::{Html, Report, lookup_text, severity_name, state_name, to_the_second};
 use crate::{
@@ -33,20 +34,27 @@ fn group(finding: &Finding) -> Group {
 
 /// Returns the findings of a group, each with all of its consequences.
 pub(super) fn of_group(all: &[Finding], wanted: Group) -> Vec<(&Finding, Vec<&Finding>)> {
-    let tops = tree(all).into_iter().filter_map(|top| Some((all.get(top.finding)?, top.below(all))));
+    let tops =
+        tree(all).into_iter().filter_map(|top| Some((all.get(top.finding)?, top.below(all))));
     tops.filter(|(finding, _)| group(finding) == wanted).collect()
 }
 
 pub(super) fn causes(html: &mut Html, report: &Report<'_>) {
-    of_group(&report.diagnosis.findings, Group::Cause).iter().for_each(|(finding, below)| detailed(html, report, finding, below));
+    of_group(&report.diagnosis.findings, Group::Cause)
+        .iter()
+        .for_each(|(finding, below)| detailed(html, report, finding, below));
 }
 
 pub(super) fn past(html: &mut Html, report: &Report<'_>) {
-    of_group(&report.diagnosis.findings, Group::Past).iter().for_each(|(finding, below)| detailed(html, report, finding, below));
+    of_group(&report.diagnosis.findings, Group::Past)
+        .iter()
+        .for_each(|(finding, below)| detailed(html, report, finding, below));
 }
 
 pub(super) fn notes(html: &mut Html, report: &Report<'_>) {
-    of_group(&report.diagnosis.findings, Group::Note).iter().for_each(|(finding, _)| brief(html, report, finding));
+    of_group(&report.diagnosis.findings, Group::Note)
+        .iter()
+        .for_each(|(finding, _)| brief(html, report, finding));
 }
 
 fn detailed(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&Finding]) {
@@ -60,7 +68,9 @@ fn detailed(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&
     html.element("<h4>", report.words.evidence, "</h4>\n");
     quotes_of(html, report, finding);
     // The steps of the finding that the verdict names are already in the answer.
-    if !finding.steps.is_empty() && !report.answer.finding().is_some_and(|named| std::ptr::eq(named, finding)) {
+    if !finding.steps.is_empty()
+        && !report.answer.finding().is_some_and(|named| std::ptr::eq(named, finding))
+    {
         html.element("<h4>", report.text.do_, "</h4>\n<ol class=\"steps\">\n");
         finding.steps.iter().for_each(|step| self::step(html, report, step));
         html.tag("</ol>\n");
@@ -70,7 +80,9 @@ fn detailed(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&
         finding.confirm.iter().for_each(|line| confirm(html, line));
         html.tag("</ul>\n");
     }
-    html.element("<h4>", report.text.means, "</h4>\n<p class=\"means\">").prose(&finding.means).tag("</p>\n");
+    html.element("<h4>", report.text.means, "</h4>\n<p class=\"means\">")
+        .prose(&finding.means)
+        .tag("</p>\n");
     consequences(html, report, follow);
     html.tag("</article>\n");
 }
@@ -113,14 +125,21 @@ fn tone(finding: &Finding) -> &'static str {
 }
 
 fn heading(html: &mut Html, report: &Report<'_>, finding: &Finding) {
-    // The first finding with each code gets the code as its anchor, so that a ticket can link to it.
-    let is_first = report.diagnosis.findings.iter().find(|f| f.code == finding.code).is_some_and(|f| std::ptr::eq(f, finding));
+    // The first finding with each code gets the code as its anchor, so that a ticket can link to
+    // it.
+    let is_first = report
+        .diagnosis
+        .findings
+        .iter()
+        .find(|f| f.code == finding.code)
+        .is_some_and(|f| std::ptr::eq(f, finding));
     html.tag(if is_first { "<h3 id=\"" } else { "<h3" });
     if is_first {
         html.text(finding.code.as_str()).tag("\"");
     }
     html.tag("><code>").text(finding.code.as_str()).tag("</code> <span class=\"mark severity\">");
-    html.text(lookup_text(report.text.severities, severity_name(finding.severity))).tag("</span> <span class=\"mark state\">");
+    html.text(lookup_text(report.text.severities, severity_name(finding.severity)))
+        .tag("</span> <span class=\"mark state\">");
     html.text(lookup_text(report.text.states, state_name(finding.state))).tag("</span></h3>\n");
 }
 
@@ -131,8 +150,10 @@ fn meta(html: &mut Html, report: &Report<'_>, finding: &Finding) {
     if !finding.members.is_empty() {
         parts.push(finding.members.iter().map(shown).collect::<Vec<_>>().join(", "));
     }
-    let moment = |m: &Moment| m.at.map_or_else(|| shown(&m.as_read), |at| to_the_second(&at.to_string()));
-    let (first, last) = (finding.first_seen.as_ref().map(moment), finding.last_seen.as_ref().map(moment));
+    let moment =
+        |m: &Moment| m.at.map_or_else(|| shown(&m.as_read), |at| to_the_second(&at.to_string()));
+    let (first, last) =
+        (finding.first_seen.as_ref().map(moment), finding.last_seen.as_ref().map(moment));
     if let Some(from) = first.clone().or(last.clone()) {
         let to = last.filter(|to| *to != from);
         let sentence = if to.is_some() { report.words.seen } else { report.words.seen_once };
@@ -142,8 +163,11 @@ fn meta(html: &mut Html, report: &Report<'_>, finding: &Finding) {
         parts.push(fill(report.words.times, &Values::from([("n", n.to_string())])));
     }
     if !finding.links.is_empty() {
-        let links: Vec<String> =
-            finding.links.iter().map(|link| format!("{} → {}", shown(&link.from), shown(&link.to))).collect();
+        let links: Vec<String> = finding
+            .links
+            .iter()
+            .map(|link| format!("{} → {}", shown(&link.from), shown(&link.to)))
+            .collect();
         parts.push(fill(report.words.links, &Values::from([("links", links.join(", "))])));
     }
     if !finding.clients.is_empty() {
@@ -187,12 +211,29 @@ pub(super) fn step(html: &mut Html, report: &Report<'_>, step: &Step) {
 }
 
 /// Writes the codes of a member's active faults in one family, to follow its name.
-pub(super) fn codes_at(html: &mut Html, report: &Report<'_>, family: &str, member: Option<&Untrusted>) {
+pub(super) fn codes_at(
+    html: &mut Html,
+    report: &Report<'_>,
+    family: &str,
+    member: Option<&Untrusted>,
+) {
     let is_at = |f: &&Finding| {
-        f.state == State::Active && f.severity > Severity::Info && member.is_some_and(|key| f.members.contains(key))
+        f.state == State::Active
+            && f.severity > Severity::Info
+            && member.is_some_and(|key| f.members.contains(key))
     };
-    for finding in report.diagnosis.findings.iter().filter(is_at).filter(|f| f.code.as_str().starts_with(family)) {
-        html.tag(" <code class=\"mark ").tag(tone(finding)).tag(" severity\">").text(finding.code.as_str()).tag("</code>");
+    for finding in report
+        .diagnosis
+        .findings
+        .iter()
+        .filter(is_at)
+        .filter(|f| f.code.as_str().starts_with(family))
+    {
+        html.tag(" <code class=\"mark ")
+            .tag(tone(finding))
+            .tag(" severity\">")
+            .text(finding.code.as_str())
+            .tag("</code>");
     }
 }
 
@@ -203,10 +244,15 @@ pub(super) fn risk(html: &mut Html, report: &Report<'_>, risk: Risk) {
         Risk::Careful => "careful",
         Risk::Dangerous => "dangerous",
     };
-    html.tag("<strong class=\"risk ").tag(name).tag("\">").text(lookup_text(report.text.risks, name)).tag("</strong> ");
+    html.tag("<strong class=\"risk ")
+        .tag(name)
+        .tag("\">")
+        .text(lookup_text(report.text.risks, name))
+        .tag("</strong> ");
 }
 
-/// Writes a command that one click selects. The prompt comes from the stylesheet, so that it is not copied.
+/// Writes a command that one click selects. The prompt comes from the stylesheet, so that it is not
+/// copied.
 pub(super) fn command(html: &mut Html, command: &str) {
     for line in commands::lines(command) {
         html.element("<pre class=\"command\"><code>", line, "</code></pre>");
@@ -214,7 +260,8 @@ pub(super) fn command(html: &mut Html, command: &str) {
 }
 
 fn quotes_of(html: &mut Html, report: &Report<'_>, finding: &Finding) {
-    let visible = if finding.state == State::Recovered { VISIBLE_PAST_QUOTES } else { VISIBLE_QUOTES };
+    let visible =
+        if finding.state == State::Recovered { VISIBLE_PAST_QUOTES } else { VISIBLE_QUOTES };
     folded(html, report, &finding.evidence, visible);
 }
 
@@ -225,10 +272,15 @@ pub(super) fn quotes(html: &mut Html, report: &Report<'_>, evidence: &[Evidence]
 
 fn folded(html: &mut Html, report: &Report<'_>, evidence: &[Evidence], visible: usize) {
     // A single extra quote takes no more space than its fold would.
-    let (visible, more) = if evidence.len() <= visible + 1 { (evidence, [].as_slice()) } else { evidence.split_at(visible) };
+    let (visible, more) = if evidence.len() <= visible + 1 {
+        (evidence, [].as_slice())
+    } else {
+        evidence.split_at(visible)
+    };
     list(html, visible);
     if !more.is_empty() {
-        let title = fill(report.words.more_evidence, &Values::from([("n", more.len().to_string())]));
+        let title =
+            fill(report.words.more_evidence, &Values::from([("n", more.len().to_string())]));
         html.element("<details class=\"more\"><summary>", &title, "</summary>\n");
         list(html, more);
         html.tag("</details>\n");
@@ -246,10 +298,18 @@ fn list(html: &mut Html, evidence: &[Evidence]) {
 
 fn quote(html: &mut Html, shown: &Evidence) {
     let place = shown.quote.citation();
-    html.element("<li><pre class=\"quote\">", shown.quote.excerpt().raw(), "</pre><p class=\"place\"><span class=\"path\">");
-    html.path(place.path()).tag("</span>:<span class=\"line\">").text(&place.line().to_string()).tag("</span>");
-    let when =
-        shown.when.as_ref().map(|m| m.at.map_or_else(|| m.as_read.escaped().to_string(), |at| to_the_second(&at.to_string())));
+    html.element(
+        "<li><pre class=\"quote\">",
+        shown.quote.excerpt().raw(),
+        "</pre><p class=\"place\"><span class=\"path\">",
+    );
+    html.path(place.path())
+        .tag("</span>:<span class=\"line\">")
+        .text(&place.line().to_string())
+        .tag("</span>");
+    let when = shown.when.as_ref().map(|m| {
+        m.at.map_or_else(|| m.as_read.escaped().to_string(), |at| to_the_second(&at.to_string()))
+    });
     if let Some(when) = when {
         html.element(" · <span class=\"time\">", &when, "</span>");
     }

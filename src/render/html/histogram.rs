@@ -1,6 +1,8 @@
-//! Draws the histograms of one metric: a chart per member, showing the windows since start and between two samples.
+//! Draws the histograms of one metric: a chart per member, showing the windows since start and
+//! between two samples.
 //!
-//! Both axes are logarithmic: the x-axis because etcd's buckets double, and the y-axis because one operation in a thousand matters.
+//! Both axes are logarithmic: the x-axis because etcd's buckets double, and the y-axis because one
+//! operation in a thousand matters.
 
 use super::{
     Html, Report, findings,
@@ -29,7 +31,9 @@ const SINCE_START: &str = "since start";
 
 pub(super) fn legend(html: &mut Html, report: &Report<'_>) {
     let words = &report.all.charts;
-    let is_drawn = |is_past: bool| report.diagnosis.measurements.iter().any(|m| (m.window == SINCE_START) == is_past);
+    let is_drawn = |is_past: bool| {
+        report.diagnosis.measurements.iter().any(|m| (m.window == SINCE_START) == is_past)
+    };
     html.tag("<ul class=\"legend\">\n");
     if is_drawn(true) {
         html.element("<li><span class=\"swatch past\"></span> ", words.past, "</li>\n");
@@ -41,11 +45,16 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>) {
 }
 
 pub(super) fn group(html: &mut Html, report: &Report<'_>, kind: &Kind, all: &[&Measurement]) {
-    html.element("<h3>", kind.title, "</h3>\n<p class=\"note\">").prose(kind.note).tag("</p>\n<div class=\"plots\">\n");
+    html.element("<h3>", kind.title, "</h3>\n<p class=\"note\">")
+        .prose(kind.note)
+        .tag("</p>\n<div class=\"plots\">\n");
     let bounds = bounds(all);
     for windows in figures(all) {
         let member = windows.first().and_then(|m| m.member.as_ref());
-        let name = member.map_or_else(|| report.all.charts.some_member.to_owned(), |key| key.escaped().to_string());
+        let name = member.map_or_else(
+            || report.all.charts.some_member.to_owned(),
+            |key| key.escaped().to_string(),
+        );
         html.tag("<figure class=\"plot\">\n<figcaption>").element("<strong>", &name, "</strong>");
         findings::codes_at(html, report, "disk.", member);
         windows.iter().for_each(|m| caption(html, report, kind, m));
@@ -57,12 +66,19 @@ pub(super) fn group(html: &mut Html, report: &Report<'_>, kind: &Kind, all: &[&M
     html.tag("</div>\n");
 }
 
-/// Groups measurements into charts, one for the windows of each member. Unidentified members each get their own.
+/// Groups measurements into charts, one for the windows of each member. Unidentified members each
+/// get their own.
 fn figures<'a>(all: &[&'a Measurement]) -> Vec<Vec<&'a Measurement>> {
     let mut out: Vec<Vec<&Measurement>> = Vec::new();
     for m in all {
         match out.last_mut() {
-            Some(last) if last.iter().all(|other| other.member == m.member && other.window != m.window) => last.push(m),
+            Some(last)
+                if last
+                    .iter()
+                    .all(|other| other.member == m.member && other.window != m.window) =>
+            {
+                last.push(m)
+            }
             _ => out.push(vec![m]),
         }
     }
@@ -71,13 +87,19 @@ fn figures<'a>(all: &[&'a Measurement]) -> Vec<Vec<&'a Measurement>> {
 
 /// Returns the bucket bounds of all members, so that their charts share one axis.
 fn bounds(all: &[&Measurement]) -> Vec<f64> {
-    let mut out: Vec<f64> = all.iter().flat_map(|m| &m.buckets).map(|b| b.le).filter(|le| *le > 0.0 && le.is_finite()).collect();
+    let mut out: Vec<f64> = all
+        .iter()
+        .flat_map(|m| &m.buckets)
+        .map(|b| b.le)
+        .filter(|le| *le > 0.0 && le.is_finite())
+        .collect();
     out.sort_by(f64::total_cmp);
     out.dedup();
     out
 }
 
-/// The position of a 99th percentile relative to a threshold. A histogram gives only a bucket, which may straddle the threshold.
+/// The position of a 99th percentile relative to a threshold. A histogram gives only a bucket,
+/// which may straddle the threshold.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Comparison {
     Within,
@@ -93,7 +115,8 @@ fn compare_to_threshold(quantile: Quantile, threshold: f64) -> Comparison {
     }
 }
 
-/// Minimum number of operations for a meaningful 99th percentile (`docs/contracts.md`, "Histograms").
+/// Minimum number of operations for a meaningful 99th percentile (`docs/contracts.md`,
+/// "Histograms").
 const MIN_OPERATIONS: u64 = 100;
 
 /// Compares a window's p99 with a threshold. Returns `None` if there are too few operations.
@@ -101,7 +124,8 @@ fn compare_p99(m: &Measurement, threshold: f64) -> Option<Comparison> {
     m.p99.filter(|_| m.count >= MIN_OPERATIONS).map(|p99| compare_to_threshold(p99, threshold))
 }
 
-/// Returns the CSS class: `bad` above the mixin's alert threshold, `warn` above the recommended one.
+/// Returns the CSS class: `bad` above the mixin's alert threshold, `warn` above the recommended
+/// one.
 fn tone(m: &Measurement, kind: &Kind) -> &'static str {
     match (compare_p99(m, kind.recommended), compare_p99(m, kind.alert)) {
         (_, Some(Comparison::Beyond)) => "bad",
@@ -125,7 +149,8 @@ fn caption(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
     let words = &report.all.charts;
     let [within, beyond, around, too_few] = words.against;
     // Mention the alert threshold rather than the recommended one if both are exceeded.
-    let (sentence, threshold) = match (compare_p99(m, kind.alert), compare_p99(m, kind.recommended)) {
+    let (sentence, threshold) = match (compare_p99(m, kind.alert), compare_p99(m, kind.recommended))
+    {
         (Some(Comparison::Beyond), _) => (beyond, kind.alert),
         (_, Some(Comparison::Beyond)) => (beyond, kind.recommended),
         (_, Some(Comparison::Within)) => (within, kind.recommended),
@@ -134,8 +159,16 @@ fn caption(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
     };
     html.tag("<span class=\"told ").tag(tone(m, kind)).tag("\">");
     if let Some(p99) = m.p99 {
-        html.element("<b>", &fill(words.p99, &Values::from([("p99", bucket(p99))])), "</b> <span class=\"against\">");
-        html.element("", &fill(sentence, &Values::from([("wish", seconds(threshold))])), "</span><br>");
+        html.element(
+            "<b>",
+            &fill(words.p99, &Values::from([("p99", bucket(p99))])),
+            "</b> <span class=\"against\">",
+        );
+        html.element(
+            "",
+            &fill(sentence, &Values::from([("wish", seconds(threshold))])),
+            "</span><br>",
+        );
     }
     let mut values = Values::from([
         ("window", if m.window == SINCE_START { words.past } else { words.recent }.to_owned()),
@@ -145,7 +178,8 @@ fn caption(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
     html.text(&fill(words.told, &values)).tag("</span>");
 }
 
-/// Returns the x position of a duration, in percent of the width. The axis extends one doubling below the first bound and one beyond the last.
+/// Returns the x position of a duration, in percent of the width. The axis extends one doubling
+/// below the first bound and one beyond the last.
 fn x_percent(duration: f64, bounds: &[f64]) -> f64 {
     let (Some(first), Some(last)) = (bounds.first(), bounds.last()) else { return LEFT };
     let steps = (last / first).log2() + 2.0;
@@ -158,10 +192,20 @@ fn bar_height(share: f64) -> f64 {
     if share <= 0.0 { 0.0 } else { ((share.log10() + DECADES) / DECADES).clamp(0.02, 1.0) }
 }
 
-fn draw(html: &mut Html, report: &Report<'_>, kind: &Kind, name: &str, windows: &[&Measurement], bounds: &[f64]) {
+fn draw(
+    html: &mut Html,
+    report: &Report<'_>,
+    kind: &Kind,
+    name: &str,
+    windows: &[&Measurement],
+    bounds: &[f64],
+) {
     html.tag("<svg role=\"img\" width=\"100%\" height=\"").number(HEIGHT).tag("\"><title>");
     let values = Values::from([("name", kind.title.to_owned()), ("member", name.to_owned())]);
-    html.text(&fill(report.all.charts.label, &values)).tag("</title>\n<desc>").text(kind.note).tag("</desc>\n");
+    html.text(&fill(report.all.charts.label, &values))
+        .tag("</title>\n<desc>")
+        .text(kind.note)
+        .tag("</desc>\n");
     grid(html);
     let words = &report.all.charts;
     shapes::label(html, "axis-name", Anchor::Start, (0.0, 9.0), words.up);
@@ -178,7 +222,9 @@ fn draw(html: &mut Html, report: &Report<'_>, kind: &Kind, name: &str, windows: 
 }
 
 fn grid(html: &mut Html) {
-    for (share, name) in [(1.0, "100 %"), (0.1, "10 %"), (0.01, "1 %"), (0.001, "0.1 %"), (0.0001, "0.01 %")] {
+    for (share, name) in
+        [(1.0, "100 %"), (0.1, "10 %"), (0.01, "1 %"), (0.001, "0.1 %"), (0.0001, "0.01 %")]
+    {
         let y = TOP_MARGIN_PX + PLOT_HEIGHT_PX * (1.0 - bar_height(share));
         shapes::line(html, "grid", (LEFT, y), (100.0, y));
         shapes::label(html, "scale", Anchor::End, (LEFT - 1.5, y + 4.0), name);
@@ -186,7 +232,8 @@ fn grid(html: &mut Html) {
     html.tag("\n");
 }
 
-/// Draws a bar for each non-empty bucket of a window. Bars above the recommended threshold are coloured if they hold more than 1 %.
+/// Draws a bar for each non-empty bucket of a window. Bars above the recommended threshold are
+/// coloured if they hold more than 1 %.
 fn bars(html: &mut Html, kind: &Kind, m: &Measurement, bounds: &[f64]) {
     let Some(last) = bounds.last().copied() else { return };
     let (mut below, mut from) = (0_u64, 0.0_f64);
@@ -227,7 +274,13 @@ fn ticks(html: &mut Html, bounds: &[f64]) {
 }
 
 /// Writes the cumulative bucket counts as a table.
-fn numbers(html: &mut Html, report: &Report<'_>, name: &str, windows: &[&Measurement], bounds: &[f64]) {
+fn numbers(
+    html: &mut Html,
+    report: &Report<'_>,
+    name: &str,
+    windows: &[&Measurement],
+    bounds: &[f64],
+) {
     let words = &report.all.charts;
     html.element(
         "<details class=\"table\"><summary>",
@@ -235,7 +288,11 @@ fn numbers(html: &mut Html, report: &Report<'_>, name: &str, windows: &[&Measure
         "</summary><div class=\"wide\" tabindex=\"0\" role=\"group\" aria-label=\"",
     );
     html.text(words.numbers).tag(": ").text(name).tag("\"><table><caption>");
-    html.text(name).tag("</caption>\n<thead><tr>").element("<th scope=\"col\">", words.took, "</th>");
+    html.text(name).tag("</caption>\n<thead><tr>").element(
+        "<th scope=\"col\">",
+        words.took,
+        "</th>",
+    );
     for m in windows {
         let window = if m.window == SINCE_START { words.past } else { words.recent };
         html.element("<th scope=\"col\" colspan=\"2\">", window, "</th>");
@@ -281,7 +338,10 @@ mod tests {
     fn both_axes_are_logarithmic() {
         let bounds = [0.001, 0.002, 0.004, 0.008];
         let places: Vec<f64> = bounds.iter().map(|le| x_percent(*le, &bounds)).collect();
-        assert!(places.windows(2).all(|w| (w[1] - w[0] - (100.0 - LEFT) / 5.0).abs() < 1e-9), "{places:?}");
+        assert!(
+            places.windows(2).all(|w| (w[1] - w[0] - (100.0 - LEFT) / 5.0).abs() < 1e-9),
+            "{places:?}"
+        );
         assert_eq!((x_percent(0.0005, &bounds), x_percent(1e9, &bounds)), (LEFT, 100.0));
         assert!(
             (bar_height(0.1) - bar_height(0.01) - 0.2).abs() < 1e-9

@@ -1,4 +1,5 @@
-//! Draws the timeline chart. Its x coordinates are shares of the width, so that text keeps its size on a phone and on paper.
+//! Draws the timeline chart. Its x coordinates are shares of the width, so that text keeps its size
+//! on a phone and on paper.
 
 use super::{
     Html, Report, lookup_text,
@@ -25,13 +26,15 @@ fn top(picture: &Picture<'_>) -> f64 {
 /// Marks closer than `1 / SLOTS` of the width are merged. That is the width of a mark on a phone.
 const SLOTS: f64 = 36.0;
 
-/// The shape of a merged mark, which shows the number of events. It differs from all other shapes, since the events can be of any kind. It is hollow if all are ordinary.
+/// The shape of a merged mark, which shows the number of events. It differs from all other shapes,
+/// since the events can be of any kind. It is hollow if all are ordinary.
 const MERGED_MARK: &str = "<rect x=\"-11\" y=\"-8\" width=\"22\" height=\"16\" rx=\"8\"/>";
 
 /// Minimum distance between axis labels, as a share of the width.
 const MIN_LABEL_DISTANCE: f64 = 0.24;
 
-/// Converts a position from 0 to 1 into percent of the width, leaving half a mark of margin on both sides.
+/// Converts a position from 0 to 1 into percent of the width, leaving half a mark of margin on both
+/// sides.
 fn x_percent(place: f64) -> f64 {
     1.5 + 97.0 * place
 }
@@ -69,7 +72,9 @@ fn name_of(report: &Report<'_>, lane: Option<&Untrusted>) -> String {
 fn described(report: &Report<'_>) -> String {
     let words = &report.all.timeline;
     let placed = || report.diagnosis.timeline.iter().filter(|event| event.elapsed_us.is_some());
-    let time = |event: Option<&Event>| event.map_or_else(String::new, |event| time_of(event, report.words.unknown));
+    let time = |event: Option<&Event>| {
+        event.map_or_else(String::new, |event| time_of(event, report.words.unknown))
+    };
     let values = Values::from([
         ("n", placed().count().to_string()),
         ("from", time(placed().min_by_key(|event| event.elapsed_us))),
@@ -81,7 +86,8 @@ fn described(report: &Report<'_>) -> String {
 /// Draws the band that highlights the incident.
 fn band(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     let Some(window) = picture.window else { return };
-    let (left, right) = (x_percent(picture.scale.place(window.from)), x_percent(picture.scale.place(window.to)));
+    let (left, right) =
+        (x_percent(picture.scale.place(window.from)), x_percent(picture.scale.place(window.to)));
     // Widen the band so that a single moment is visible too.
     let left = (left - 1.0).max(0.0);
     let width = (right + 1.0 - left).min(100.0 - left);
@@ -101,7 +107,13 @@ fn axis(html: &mut Html, diagnosis: &Diagnosis, picture: &Picture<'_>) {
     for (left, right, gap) in picture.scale.cuts() {
         let (left, right) = (x_percent(left), x_percent(right));
         shapes::line(html, "cut", (left, y), (right, y));
-        shapes::label(html, "cut", Anchor::Middle, ((left + right) / 2.0, y + 32.0), &units::span(gap));
+        shapes::label(
+            html,
+            "cut",
+            Anchor::Middle,
+            ((left + right) / 2.0, y + 32.0),
+            &units::span(gap),
+        );
     }
     let labels = labels(diagnosis, picture);
     for Label { place, words, .. } in &labels {
@@ -122,10 +134,12 @@ struct Label {
     words: String,
 }
 
-/// Returns the labels that fit, preferring the starts of stretches, then the ends, then round times. Adds precision if two labels would be identical.
+/// Returns the labels that fit, preferring the starts of stretches, then the ends, then round
+/// times. Adds precision if two labels would be identical.
 fn labels(diagnosis: &Diagnosis, picture: &Picture<'_>) -> Vec<Label> {
     let labels = labels_with(diagnosis, picture, false);
-    let are_alike = |pair: &[Label]| pair.iter().zip(pair.iter().skip(1)).any(|(a, b)| a.words == b.words);
+    let are_alike =
+        |pair: &[Label]| pair.iter().zip(pair.iter().skip(1)).any(|(a, b)| a.words == b.words);
     if are_alike(&labels) { labels_with(diagnosis, picture, true) } else { labels }
 }
 
@@ -139,18 +153,28 @@ fn labels_with(diagnosis: &Diagnosis, picture: &Picture<'_>, is_fine: bool) -> V
     for at in wanted {
         let place = picture.scale.place(at);
         if out.iter().all(|label| (label.place - place).abs() > MIN_LABEL_DISTANCE) {
-            out.extend(label_text(diagnosis, picture, at, is_fine).map(|words| Label { place, words }));
+            out.extend(
+                label_text(diagnosis, picture, at, is_fine).map(|words| Label { place, words }),
+            );
         }
     }
     out.sort_by(|a, b| a.place.total_cmp(&b.place));
     out
 }
 
-/// Formats an axis label: the time of day, with the date if the axis spans a day or more. Without absolute times, uses the time as written in the log.
-fn label_text(diagnosis: &Diagnosis, picture: &Picture<'_>, at: u64, is_fine: bool) -> Option<String> {
+/// Formats an axis label: the time of day, with the date if the axis spans a day or more. Without
+/// absolute times, uses the time as written in the log.
+fn label_text(
+    diagnosis: &Diagnosis,
+    picture: &Picture<'_>,
+    at: u64,
+    is_fine: bool,
+) -> Option<String> {
     if let Some(base) = picture.base_us {
-        let instant = jiff::Timestamp::from_microsecond(base.checked_add(i64::try_from(at).ok()?)?).ok()?;
-        let is_on_one_day = picture.scale.stretches.iter().map(|s| s.to).max().unwrap_or(0) < 86_400_000_000;
+        let instant =
+            jiff::Timestamp::from_microsecond(base.checked_add(i64::try_from(at).ok()?)?).ok()?;
+        let is_on_one_day =
+            picture.scale.stretches.iter().map(|s| s.to).max().unwrap_or(0) < 86_400_000_000;
         let format = match (is_on_one_day, is_fine) {
             (true, false) => "%H:%M:%S",
             (true, true) => "%H:%M:%S%.3f",
@@ -164,24 +188,34 @@ fn label_text(diagnosis: &Diagnosis, picture: &Picture<'_>, at: u64, is_fine: bo
 }
 
 /// Steps between round times, in seconds.
-const STEPS: [u64; 16] = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 43_200, 86_400];
+const STEPS: [u64; 16] =
+    [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 43_200, 86_400];
 
 fn round_times(picture: &Picture<'_>, from: u64, to: u64) -> Vec<u64> {
     let Some(base) = picture.base_us else { return Vec::new() };
-    let Some(step) = STEPS.iter().map(|step| step * 1_000_000).find(|step| (to - from) / step <= 6) else { return Vec::new() };
-    let Ok(begins) = u64::try_from(base.saturating_add(i64::try_from(from).unwrap_or(i64::MAX))) else { return Vec::new() };
+    let Some(step) = STEPS.iter().map(|step| step * 1_000_000).find(|step| (to - from) / step <= 6)
+    else {
+        return Vec::new();
+    };
+    let Ok(begins) = u64::try_from(base.saturating_add(i64::try_from(from).unwrap_or(i64::MAX)))
+    else {
+        return Vec::new();
+    };
     let first = from + (step - begins % step) % step;
     (0..8).map(|n| first + n * step).filter(|at| *at <= to).collect()
 }
 
-/// Ranks an event: 0 ordinary, 1 an error without a fault finding, 2 recovered, 3 warning, 4 critical.
+/// Ranks an event: 0 ordinary, 1 an error without a fault finding, 2 recovered, 3 warning, 4
+/// critical.
 fn weight(diagnosis: &Diagnosis, event: &Event) -> u8 {
     let finding_for = |code| diagnosis.findings.iter().find(|f| f.code == code);
     match event.code.and_then(finding_for).map(|f| (f.state, f.severity)) {
         Some((State::Recovered, _)) => 2,
         Some((State::Active, Severity::Critical)) => 4,
         Some((State::Active, Severity::Warning)) => 3,
-        Some((State::Active, Severity::Info)) | None => u8::from(matches!(event.kind, "fault" | "peer-down")),
+        Some((State::Active, Severity::Info)) | None => {
+            u8::from(matches!(event.kind, "fault" | "peer-down"))
+        }
     }
 }
 
@@ -189,7 +223,8 @@ fn marks(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>, events: &[
     let placed = || events.iter().filter_map(|event| Some((*event, event.elapsed_us?)));
     for (event, at) in placed() {
         let Some(lasted) = event.lasted_us.filter(|lasted| *lasted > 0) else { continue };
-        let (left, right) = (picture.scale.place(at), picture.scale.place(at.saturating_add(lasted)));
+        let (left, right) =
+            (picture.scale.place(at), picture.scale.place(at.saturating_add(lasted)));
         let classes = [class(weight(report.diagnosis, event)), "lasted"];
         shapes::bar(html, classes, (x_percent(left), y - 2.0), (right - left) * 97.0, 4.0);
     }
@@ -206,7 +241,8 @@ struct Slot<'e> {
 }
 
 fn slots<'e>(picture: &Picture<'_>, events: &[&'e Event]) -> Vec<Slot<'e>> {
-    let placed = events.iter().filter_map(|event| Some((*event, picture.scale.place(event.elapsed_us?))));
+    let placed =
+        events.iter().filter_map(|event| Some((*event, picture.scale.place(event.elapsed_us?))));
     let mut in_order: Vec<(&Event, f64)> = placed.collect();
     in_order.sort_by(|a, b| a.1.total_cmp(&b.1));
     let mut slots: Vec<Slot<'e>> = Vec::new();
@@ -231,7 +267,9 @@ fn class(weight: u8) -> &'static str {
 
 /// Draws the mark for one or more events, in the colour of the worst one and with a tooltip.
 fn mark(html: &mut Html, report: &Report<'_>, place: f64, slot: &[&Event], y: f64) {
-    let Some(worst) = slot.iter().max_by_key(|event| weight(report.diagnosis, event)) else { return };
+    let Some(worst) = slot.iter().max_by_key(|event| weight(report.diagnosis, event)) else {
+        return;
+    };
     html.tag("<svg class=\"mark ")
         .tag(class(weight(report.diagnosis, worst)))
         .tag("\" x=\"")
@@ -242,7 +280,8 @@ fn mark(html: &mut Html, report: &Report<'_>, place: f64, slot: &[&Event], y: f6
     if slot.len() > 1 {
         let mut descriptions: Vec<&str> = slot.iter().map(|event| event.what.as_str()).collect();
         descriptions.dedup();
-        let values = Values::from([("n", slot.len().to_string()), ("what", descriptions.join(" "))]);
+        let values =
+            Values::from([("n", slot.len().to_string()), ("what", descriptions.join(" "))]);
         html.text(&format!("{time} · {}", fill(report.all.timeline.several, &values)));
         html.tag("</title>")
             .tag(MERGED_MARK)
@@ -251,7 +290,10 @@ fn mark(html: &mut Html, report: &Report<'_>, place: f64, slot: &[&Event], y: f6
             .tag("</text></svg>");
         return;
     }
-    html.text(&format!("{time} · {}", worst.what)).tag("</title>").tag(shape(worst.kind)).tag("</svg>");
+    html.text(&format!("{time} · {}", worst.what))
+        .tag("</title>")
+        .tag(shape(worst.kind))
+        .tag("</svg>");
 }
 
 /// Returns the shape for a kind of event, so that kinds do not differ by colour alone.
@@ -274,7 +316,8 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>
         html.tag("</svg> ").text(lookup_text(report.all.timeline.kinds, kind)).tag("</li>\n");
     }
     legend_of_several(html, report, picture);
-    let weights = |w: u8| report.diagnosis.timeline.iter().any(|event| weight(report.diagnosis, event) == w);
+    let weights =
+        |w: u8| report.diagnosis.timeline.iter().any(|event| weight(report.diagnosis, event) == w);
     let colours = [(4, "critical", ""), (3, "warning", ""), (2, "", "recovered")];
     for (w, severity, state) in colours.into_iter().filter(|(w, ..)| weights(*w)) {
         html.tag("<li><svg class=\"mark ")
@@ -293,13 +336,20 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>
 /// Writes the legend entries for hollow and filled merged marks.
 fn legend_of_several(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     let of_lane = |lane: &Option<&Untrusted>| slots(picture, &of_lane(report.diagnosis, *lane));
-    let several: Vec<Slot<'_>> = picture.lanes.iter().flat_map(of_lane).filter(|slot| slot.events.len() > 1).collect();
-    let is_ordinary = |slot: &Slot<'_>| slot.events.iter().all(|event| weight(report.diagnosis, event) == 0);
+    let several: Vec<Slot<'_>> =
+        picture.lanes.iter().flat_map(of_lane).filter(|slot| slot.events.len() > 1).collect();
+    let is_ordinary =
+        |slot: &Slot<'_>| slot.events.iter().all(|event| weight(report.diagnosis, event) == 0);
     for (of_ordinary, name) in [true, false].into_iter().zip(report.all.timeline.together) {
         if several.iter().any(|slot| is_ordinary(slot) == of_ordinary) {
             html.tag("<li><svg class=\"mark ").tag(class(u8::from(!of_ordinary)));
-            html.tag("\" width=\"24\" height=\"18\" viewBox=\"-12 -9 24 18\" aria-hidden=\"true\">").tag(MERGED_MARK);
-            html.tag("<text text-anchor=\"middle\" y=\"4\">2</text></svg> ").text(name).tag("</li>\n");
+            html.tag(
+                "\" width=\"24\" height=\"18\" viewBox=\"-12 -9 24 18\" aria-hidden=\"true\">",
+            )
+            .tag(MERGED_MARK);
+            html.tag("<text text-anchor=\"middle\" y=\"4\">2</text></svg> ")
+                .text(name)
+                .tag("</li>\n");
         }
     }
 }

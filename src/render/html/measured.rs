@@ -16,7 +16,9 @@ const MAX_NAME_CHARS: usize = 80;
 
 /// Whether there is anything to show.
 pub(super) fn has_any(diagnosis: &Diagnosis) -> bool {
-    !diagnosis.measurements.is_empty() || !diagnosis.round_trips.is_empty() || sizes::has_any(diagnosis)
+    !diagnosis.measurements.is_empty()
+        || !diagnosis.round_trips.is_empty()
+        || sizes::has_any(diagnosis)
 }
 
 /// A histogram metric with its thresholds.
@@ -32,11 +34,14 @@ pub(super) struct Kind {
     pub(super) alert: f64,
 }
 
-/// The limits that etcd's FAQ recommends for the 99th percentile of `wal_fsync_duration_seconds` and `backend_commit_duration_seconds` (`faq.md` of 3.3 to 3.5, on warnings about late heartbeats and slow applies).
+/// The limits that etcd's FAQ recommends for the 99th percentile of `wal_fsync_duration_seconds`
+/// and `backend_commit_duration_seconds` (`faq.md` of 3.3 to 3.5, on warnings about late heartbeats
+/// and slow applies).
 const RECOMMENDED_FSYNC_SECS: f64 = 0.010;
 const RECOMMENDED_COMMIT_SECS: f64 = 0.025;
 
-/// The mixin's `etcdHighFsyncDurations` and `etcdHighCommitDurations` (3.4 to 3.7) warn above these 99th percentiles, in seconds.
+/// The mixin's `etcdHighFsyncDurations` and `etcdHighCommitDurations` (3.4 to 3.7) warn above these
+/// 99th percentiles, in seconds.
 const FSYNC_ALERT_SECS: f64 = 0.5;
 const COMMIT_ALERT_SECS: f64 = 0.25;
 
@@ -77,7 +82,8 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     }
 }
 
-/// Writes the table above the charts, which compares each member's most recent p99 with the recommended limit.
+/// Writes the table above the charts, which compares each member's most recent p99 with the
+/// recommended limit.
 fn p99_table(html: &mut Html, report: &Report<'_>, kinds: &[Kind]) {
     let (words, all) = (&report.all.charts, &report.diagnosis.measurements);
     let mut members: Vec<&Untrusted> = Vec::new();
@@ -95,7 +101,9 @@ fn p99_table(html: &mut Html, report: &Report<'_>, kinds: &[Kind]) {
     html.element("<th scope=\"col\">", member, "</th>");
     for (column, kind) in columns.iter().zip(kinds) {
         let limit = fill(words.limit, &Values::from([("wish", seconds(kind.recommended))]));
-        html.element("<th scope=\"col\">", column, "<br><span class=\"limit\">").text(&limit).tag("</span></th>");
+        html.element("<th scope=\"col\">", column, "<br><span class=\"limit\">")
+            .text(&limit)
+            .tag("</span></th>");
     }
     html.tag("</tr></thead>\n<tbody>\n");
     for key in members {

@@ -29,7 +29,9 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         for (cell, at) in row.cells.iter().zip(0..) {
             let (open, close) = match at {
                 0 => ("<th scope=\"row\">", "</th>"),
-                at if row.is_unhealthy && state == Some(at) => ("<td class=\"health bad\">", "</td>"),
+                at if row.is_unhealthy && state == Some(at) => {
+                    ("<td class=\"health bad\">", "</td>")
+                }
                 _ => ("<td>", "</td>"),
             };
             html.element(open, if cell.is_empty() { report.words.unknown } else { cell }, close);
@@ -42,7 +44,8 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     }
     let Some(row) = &report.diagnosis.cluster else { return };
     let is_recovery = matches!(report.diagnosis.verdict.impact, Impact::Outage | Impact::DataRisk);
-    let sentences = cluster::sentences(row, is_recovery, cluster::ListLimits::DEFAULT, &report.all.cluster);
+    let sentences =
+        cluster::sentences(row, is_recovery, cluster::ListLimits::DEFAULT, &report.all.cluster);
     if !sentences.is_empty() {
         html.element("<h3>", report.all.cluster.title, "</h3>\n<ul class=\"sentences\">\n");
         sentences.iter().for_each(|sentence| {
@@ -78,7 +81,10 @@ pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
     ]);
     if let (Some(from), Some(to)) = (&coverage.from, &coverage.to) {
         let time = |time: &Untrusted| to_the_second(&time.escaped().to_string());
-        values.insert("window", fill(report.text.window, &Values::from([("from", time(from)), ("to", time(to))])));
+        values.insert(
+            "window",
+            fill(report.text.window, &Values::from([("from", time(from)), ("to", time(to))])),
+        );
     }
     html.element("<p>", &fill(report.text.coverage_line, &values), "</p>\n");
     if !coverage.gaps.is_empty() {
@@ -104,7 +110,11 @@ pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
             html.prose(&unread.why).tag("</li>\n");
         }
         if let Some(more) = coverage.unread.len().checked_sub(MAX_UNREAD).filter(|more| *more > 0) {
-            html.element("<li>", &fill(report.text.more, &Values::from([("n", more.to_string())])), "</li>\n");
+            html.element(
+                "<li>",
+                &fill(report.text.more, &Values::from([("n", more.to_string())])),
+                "</li>\n",
+            );
         }
         html.tag("</ul></details>\n");
     }

@@ -1,6 +1,8 @@
-//! Renders the diagnosis as one HTML page: the verdict, then causes, steps, charts of the measurements, and open questions.
+//! Renders the diagnosis as one HTML page: the verdict, then causes, steps, charts of the
+//! measurements, and open questions.
 //!
-//! The page has no scripts and loads no external resources, and its Content Security Policy forbids both. The numbers of each chart are also given as text.
+//! The page has no scripts and loads no external resources, and its Content Security Policy forbids
+//! both. The numbers of each chart are also given as text.
 
 mod escape;
 mod findings;
@@ -49,7 +51,8 @@ struct Report<'a> {
     text: &'a TextWords,
 }
 
-/// Formats an RFC 3339 time to the second, as `2026-11-22 16:22:24`. Other text is returned unchanged.
+/// Formats an RFC 3339 time to the second, as `2026-11-22 16:22:24`. Other text is returned
+/// unchanged.
 fn to_the_second(time: &str) -> String {
     to_the_digits(time, 0)
 }
@@ -60,7 +63,9 @@ fn to_the_millisecond(time: &str) -> String {
 }
 
 fn to_the_digits(time: &str, digits: usize) -> String {
-    let Some((day, clock)) = time.strip_suffix('Z').and_then(|time| time.split_once('T')) else { return time.to_owned() };
+    let Some((day, clock)) = time.strip_suffix('Z').and_then(|time| time.split_once('T')) else {
+        return time.to_owned();
+    };
     let (whole, fraction) = clock.split_once('.').unwrap_or((clock, ""));
     match fraction.get(..digits.min(fraction.len())) {
         None | Some("") => format!("{day} {whole}"),
@@ -75,8 +80,14 @@ mod tests {
     #[test]
     fn fractional_seconds_are_truncated_and_other_text_is_unchanged() {
         let time = "2026-11-22T16:22:24.123456Z";
-        assert_eq!([to_the_second(time), to_the_millisecond(time)], ["2026-11-22 16:22:24", "2026-11-22 16:22:24.123"]);
+        assert_eq!(
+            [to_the_second(time), to_the_millisecond(time)],
+            ["2026-11-22 16:22:24", "2026-11-22 16:22:24.123"]
+        );
         assert_eq!(to_the_millisecond("2026-11-22T16:22:24Z"), "2026-11-22 16:22:24");
-        assert_eq!([to_the_second("Aug 28 09:36:01"), to_the_millisecond("T.é")], ["Aug 28 09:36:01", "T.é"]);
+        assert_eq!(
+            [to_the_second("Aug 28 09:36:01"), to_the_millisecond("T.é")],
+            ["Aug 28 09:36:01", "T.é"]
+        );
     }
 }

@@ -1,6 +1,10 @@
-//! Assembles the page: the head with its Content Security Policy, the landmarks, and the sections in order.
+//! Assembles the page: the head with its Content Security Policy, the landmarks, and the sections
+//! in order.
 
-use super::{Report, escape::Html, findings, findings::Group, measured, members, style, timeline, verdict, why};
+use super::{
+    Report, escape::Html, findings, findings::Group, measured, members, style, timeline, verdict,
+    why,
+};
 use crate::{
     diagnosis::Code,
     render::lines::evidence_title,
@@ -42,7 +46,8 @@ fn head(html: &mut Html, report: &Report<'_>) {
     ]);
     html.tag("<!DOCTYPE html>\n<html lang=\"").text(report.words.lang);
     html.tag("\">\n<head>\n<meta charset=\"utf-8\">\n");
-    // Allow only this page's own style: no scripts, and no images, fonts or other requests from anywhere.
+    // Allow only this page's own style: no scripts, and no images, fonts or other requests from
+    // anywhere.
     html.tag("<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'sha256-");
     html.text(&style::digest());
     html.tag("'; img-src data:; base-uri 'none'; form-action 'none'\">\n");
@@ -50,13 +55,19 @@ fn head(html: &mut Html, report: &Report<'_>) {
     html.tag("<meta name=\"color-scheme\" content=\"light dark\">\n<meta name=\"referrer\" content=\"no-referrer\">\n");
     html.element("<title>", &fill(report.words.title, &values), "</title>\n");
     // Without an icon of its own a browser would ask the server for one.
-    html.tag("<link rel=\"icon\" href=\"data:,\">\n<style>").tag(style::STYLE).tag("</style>\n</head>\n");
+    html.tag("<link rel=\"icon\" href=\"data:,\">\n<style>")
+        .tag(style::STYLE)
+        .tag("</style>\n</head>\n");
 }
 
 /// Writes the header, with the hosts and time range of the evidence.
 fn header(html: &mut Html, report: &Report<'_>) {
     html.tag("<header class=\"top\"><span class=\"brand\">").text(report.diagnosis.tool.name);
-    html.element("</span> <span class=\"source\">", &evidence_title(report.diagnosis, report.text), "</span></header>\n");
+    html.element(
+        "</span> <span class=\"source\">",
+        &evidence_title(report.diagnosis, report.text),
+        "</span></header>\n",
+    );
 }
 
 fn footer(html: &mut Html, report: &Report<'_>) {
@@ -67,12 +78,15 @@ fn footer(html: &mut Html, report: &Report<'_>) {
         ("id", report.diagnosis.id.clone()),
         ("digest", report.diagnosis.input.digest.clone()),
     ]);
-    html.tag("<footer>\n<p class=\"last\">").text(&report.answer.last_line(LAST_LINE_COLUMNS)).tag("</p>\n<p>");
+    html.tag("<footer>\n<p class=\"last\">")
+        .text(&report.answer.last_line(LAST_LINE_COLUMNS))
+        .tag("</p>\n<p>");
     html.text(&fill(report.words.footer, &values)).tag("</p>\n</footer>\n");
 }
 
 struct Section {
-    /// The opening tag with the id that the table of contents links to. It ends inside the `class` attribute.
+    /// The opening tag with the id that the table of contents links to. It ends inside the `class`
+    /// attribute.
     body: &'static str,
     link: &'static str,
     title: &'static str,
@@ -87,27 +101,79 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         out.extend(is_there.then_some(Section { body, link, title, write }));
     };
     let has = |group| !findings::of_group(&diagnosis.findings, group).is_empty();
-    add(has(Group::Cause), "<section id=\"causes\" class=\"causes", "#causes", text.cause, findings::causes);
-    add(has(Group::Past), "<section id=\"past\" class=\"causes", "#past", text.what_it_was, findings::past);
+    add(
+        has(Group::Cause),
+        "<section id=\"causes\" class=\"causes",
+        "#causes",
+        text.cause,
+        findings::causes,
+    );
+    add(
+        has(Group::Past),
+        "<section id=\"past\" class=\"causes",
+        "#past",
+        text.what_it_was,
+        findings::past,
+    );
     let members = !diagnosis.members.is_empty();
-    add(members, "<section id=\"members\" class=\"members", "#members", text.members, members::section);
+    add(
+        members,
+        "<section id=\"members\" class=\"members",
+        "#members",
+        text.members,
+        members::section,
+    );
     let events = !diagnosis.timeline.is_empty();
-    add(events, "<section id=\"timeline\" class=\"timeline", "#timeline", report.all.timeline.title, timeline::section);
+    add(
+        events,
+        "<section id=\"timeline\" class=\"timeline",
+        "#timeline",
+        report.all.timeline.title,
+        timeline::section,
+    );
     let measured = measured::has_any(diagnosis);
-    add(measured, "<section id=\"measured\" class=\"measured", "#measured", report.all.charts.title, measured::section);
+    add(
+        measured,
+        "<section id=\"measured\" class=\"measured",
+        "#measured",
+        report.all.charts.title,
+        measured::section,
+    );
     let grounds = !diagnosis.verdict.grounds.is_empty();
-    add(grounds, "<section id=\"health\" class=\"health", "#health", text.why_healthy, verdict::grounds);
+    add(
+        grounds,
+        "<section id=\"health\" class=\"health",
+        "#health",
+        text.why_healthy,
+        verdict::grounds,
+    );
     let open = !diagnosis.undecided.is_empty();
     add(open, "<section id=\"open\" class=\"open", "#open", text.open, members::open_questions);
-    add(has(Group::Note), "<section id=\"notes\" class=\"causes", "#notes", text.notes, findings::notes);
-    add(true, "<section id=\"coverage\" class=\"coverage", "#coverage", text.coverage, members::coverage);
+    add(
+        has(Group::Note),
+        "<section id=\"notes\" class=\"causes",
+        "#notes",
+        text.notes,
+        findings::notes,
+    );
+    add(
+        true,
+        "<section id=\"coverage\" class=\"coverage",
+        "#coverage",
+        text.coverage,
+        members::coverage,
+    );
     out
 }
 
 fn contents(html: &mut Html, report: &Report<'_>, sections: &[Section]) {
     html.tag("<nav class=\"contents\" aria-label=\"").text(report.words.contents).tag("\"><ul>\n");
     for section in sections {
-        html.tag("<li><a href=\"").tag(section.link).tag("\">").text(section.title).tag("</a></li>\n");
+        html.tag("<li><a href=\"")
+            .tag(section.link)
+            .tag("\">")
+            .text(section.title)
+            .tag("</a></li>\n");
     }
     html.tag("</ul></nav>\n");
 }

@@ -3,7 +3,8 @@
 /// Maximum number of cuts in the axis. More would leave no space for the events between them.
 const MAX_CUTS: usize = 3;
 
-/// A gap is cut out if it exceeds this share of the remaining time. The rest then gets four times as much space.
+/// A gap is cut out if it exceeds this share of the remaining time. The rest then gets four times
+/// as much space.
 const MIN_GAP_SHARE: f64 = 0.75;
 
 /// The width of a cut and the minimum width of a stretch, as shares of the axis.
@@ -44,7 +45,8 @@ impl Scale {
         let total: u64 = ends.iter().map(|(from, to)| to - from).sum();
         let mut left = 0.0;
         let stretch = |(from, to): (u64, u64)| {
-            let share = if total > 0 { (to - from) as f64 / total as f64 } else { 1.0 / ends.len() as f64 };
+            let share =
+                if total > 0 { (to - from) as f64 / total as f64 } else { 1.0 / ends.len() as f64 };
             let (begins, right) = (left, left + MIN_STRETCH_WIDTH + spare * share);
             left = right + CUT_WIDTH;
             Stretch { from, to, left: begins, right }
@@ -52,10 +54,13 @@ impl Scale {
         Some(Self { stretches: ends.iter().copied().map(stretch).collect() })
     }
 
-    /// Returns the position of a time, from 0 to 1. A time inside a cut maps to the start of the next stretch.
+    /// Returns the position of a time, from 0 to 1. A time inside a cut maps to the start of the
+    /// next stretch.
     pub(super) fn place(&self, time: u64) -> f64 {
         let after = |s: &&Stretch| time <= s.to;
-        let Some(stretch) = self.stretches.iter().find(after).or(self.stretches.last()) else { return 0.5 };
+        let Some(stretch) = self.stretches.iter().find(after).or(self.stretches.last()) else {
+            return 0.5;
+        };
         let time = time.clamp(stretch.from, stretch.to);
         let share = match stretch.to - stretch.from {
             0 => 0.5,
@@ -73,7 +78,8 @@ impl Scale {
 
 /// Returns the gaps that are long enough to cut out, longest first.
 fn cuts(times: &[u64], span: u64) -> Vec<(u64, u64)> {
-    let mut gaps: Vec<(u64, u64)> = times.iter().copied().zip(times.iter().copied().skip(1)).collect();
+    let mut gaps: Vec<(u64, u64)> =
+        times.iter().copied().zip(times.iter().copied().skip(1)).collect();
     gaps.sort_by_key(|(before, after)| std::cmp::Reverse(after - before));
     let mut left = span as f64;
     let mut out = Vec::new();
@@ -98,8 +104,12 @@ mod tests {
         let day = 86_400_000_000;
         let scale = Scale::of(vec![0, 1_000_000, 2_000_000, day, day + 1_000_000]).unwrap();
         assert_eq!(scale.stretches.len(), 2);
-        let places: Vec<f64> = [0, 1_000_000, 2_000_000, day, day + 1_000_000].map(|time| scale.place(time)).to_vec();
-        assert!(places.is_sorted() && places[0] == 0.0 && (places[4] - 1.0).abs() < 1e-9, "{places:?}");
+        let places: Vec<f64> =
+            [0, 1_000_000, 2_000_000, day, day + 1_000_000].map(|time| scale.place(time)).to_vec();
+        assert!(
+            places.is_sorted() && places[0] == 0.0 && (places[4] - 1.0).abs() < 1e-9,
+            "{places:?}"
+        );
         assert!(places[2] - places[0] > 0.4, "{places:?}");
         let [(left, right, gap)] = scale.cuts()[..] else { panic!("one cut") };
         assert!(left < right && gap == day - 2_000_000);

@@ -1,4 +1,5 @@
-//! Draws the SVG lines, bars and labels of charts. The x coordinates are in percent and the y coordinates in pixels, so a chart fits both a phone and paper while its text keeps its size.
+//! Draws the SVG lines, bars and labels of charts. The x coordinates are in percent and the y
+//! coordinates in pixels, so a chart fits both a phone and paper while its text keeps its size.
 
 use super::Html;
 
@@ -25,9 +26,26 @@ pub(super) fn line(html: &mut Html, class: &'static str, from: Point, to: Point)
 }
 
 /// Draws a bar from its top left corner, with `width` in percent and `height` in pixels.
-pub(super) fn bar(html: &mut Html, classes: [&'static str; 2], corner: Point, width: f64, height: f64) {
-    html.tag("<rect class=\"").tag(classes[0]).tag(" ").tag(classes[1]).tag("\" x=\"").number(corner.0).tag("%\" y=\"");
-    html.number(corner.1).tag("\" width=\"").number(width).tag("%\" height=\"").number(height).tag("\"/>");
+pub(super) fn bar(
+    html: &mut Html,
+    classes: [&'static str; 2],
+    corner: Point,
+    width: f64,
+    height: f64,
+) {
+    html.tag("<rect class=\"")
+        .tag(classes[0])
+        .tag(" ")
+        .tag(classes[1])
+        .tag("\" x=\"")
+        .number(corner.0)
+        .tag("%\" y=\"");
+    html.number(corner.1)
+        .tag("\" width=\"")
+        .number(width)
+        .tag("%\" height=\"")
+        .number(height)
+        .tag("\"/>");
 }
 
 pub(super) fn label(html: &mut Html, class: &'static str, anchor: Anchor, at: Point, words: &str) {
@@ -36,7 +54,12 @@ pub(super) fn label(html: &mut Html, class: &'static str, anchor: Anchor, at: Po
         Anchor::Middle => "\" text-anchor=\"middle\" x=\"",
         Anchor::End => "\" text-anchor=\"end\" x=\"",
     });
-    html.number(at.0).tag("%\" y=\"").number(at.1).tag("\">").short(words, MAX_LABEL_CHARS).tag("</text>");
+    html.number(at.0)
+        .tag("%\" y=\"")
+        .number(at.1)
+        .tag("\">")
+        .short(words, MAX_LABEL_CHARS)
+        .tag("</text>");
 }
 
 /// Maximum number of characters in a label.

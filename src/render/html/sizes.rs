@@ -17,12 +17,18 @@ pub(super) fn has_any(diagnosis: &Diagnosis) -> bool {
 pub(super) fn draw(html: &mut Html, report: &Report<'_>) {
     let rows = || report.diagnosis.members.iter().filter_map(|row| Some((row, row.db_bytes?)));
     // Use one scale for all members, so that the bars are comparable.
-    let all = rows().map(|(row, file)| file.max(row.db_quota_bytes.unwrap_or(0))).max().unwrap_or(1).max(1);
+    let all = rows()
+        .map(|(row, file)| file.max(row.db_quota_bytes.unwrap_or(0)))
+        .max()
+        .unwrap_or(1)
+        .max(1);
     html.element("<h3>", report.all.charts.sizes, "</h3>\n<ul class=\"legend\">\n");
-    for (open, words) in
-        [("<li><span class=\"swatch used\"></span> ", "in_use"), ("<li><span class=\"swatch file\"></span> ", "file")]
-    {
-        let sentence = if words == "in_use" { report.all.charts.in_use } else { report.all.charts.file };
+    for (open, words) in [
+        ("<li><span class=\"swatch used\"></span> ", "in_use"),
+        ("<li><span class=\"swatch file\"></span> ", "file"),
+    ] {
+        let sentence =
+            if words == "in_use" { report.all.charts.in_use } else { report.all.charts.file };
         html.element(open, fill(sentence, &Values::new()).trim(), "</li>\n");
     }
     if rows().any(|(row, _)| row.db_quota_bytes.is_some()) {
@@ -42,11 +48,18 @@ fn bar(html: &mut Html, report: &Report<'_>, row: &MemberRow, file: u64, all: u6
     let size = |sentence: &str, of: u64| fill(sentence, &Values::from([("size", bytes(of))]));
     let mut parts = vec![size(words.file, file)];
     parts.extend(row.db_in_use_bytes.map(|of| size(words.in_use, of)));
-    parts.push(row.db_quota_bytes.map_or_else(|| words.no_quota.to_owned(), |of| size(words.quota, of)));
-    html.tag("<figure class=\"size\"><figcaption><strong>").short(row.key.raw(), MAX_NAME_CHARS).tag("</strong>");
+    parts.push(
+        row.db_quota_bytes.map_or_else(|| words.no_quota.to_owned(), |of| size(words.quota, of)),
+    );
+    html.tag("<figure class=\"size\"><figcaption><strong>")
+        .short(row.key.raw(), MAX_NAME_CHARS)
+        .tag("</strong>");
     findings::codes_at(html, report, "db.", Some(&row.key));
-    html.tag(" ").text(&parts.join(" · ")).tag("</figcaption>\n<svg role=\"img\" width=\"100%\" height=\"18\"><title>");
-    let mut values = Values::from([("member", row.key.escaped().to_string()), ("file", bytes(file))]);
+    html.tag(" ")
+        .text(&parts.join(" · "))
+        .tag("</figcaption>\n<svg role=\"img\" width=\"100%\" height=\"18\"><title>");
+    let mut values =
+        Values::from([("member", row.key.escaped().to_string()), ("file", bytes(file))]);
     values.extend(row.db_in_use_bytes.map(|of| ("in_use", size(words.in_use, of))));
     values.extend(row.db_quota_bytes.map(|of| ("quota", size(words.quota, of))));
     html.text(&fill(words.sizes_label, &values)).tag("</title>");

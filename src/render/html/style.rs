@@ -1,4 +1,5 @@
-//! The page's stylesheet, and the digest by which the Content Security Policy allows only this stylesheet.
+//! The page's stylesheet, and the digest by which the Content Security Policy allows only this
+//! stylesheet.
 
 use sha2::{Digest as _, Sha256};
 
@@ -14,7 +15,8 @@ fn base64(bytes: &[u8]) -> String {
     const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     let mut out = String::new();
     for three in bytes.chunks(3) {
-        let bits = (0..3).fold(0_usize, |bits, at| bits << 8 | usize::from(three.get(at).copied().unwrap_or(0)));
+        let bits = (0..3)
+            .fold(0_usize, |bits, at| bits << 8 | usize::from(three.get(at).copied().unwrap_or(0)));
         for at in 0..4 {
             let digit = DIGITS.get(bits >> (18 - 6 * at) & 63).copied().unwrap_or(b'=');
             out.push(if at > three.len() { '=' } else { char::from(digit) });
@@ -29,7 +31,8 @@ mod tests {
 
     #[test]
     fn base64_is_that_of_rfc_4648() {
-        let examples = [("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foobar", "Zm9vYmFy")];
+        let examples =
+            [("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foobar", "Zm9vYmFy")];
         for (plain, coded) in examples {
             assert_eq!(base64(plain.as_bytes()), coded);
         }

@@ -22,7 +22,8 @@ pub(super) struct Window {
 /// The data needed to draw the timeline chart.
 pub(super) struct Picture<'a> {
     pub(super) scale: Scale,
-    /// The member of each lane, in the order of the member table. The lane for unknown members is last.
+    /// The member of each lane, in the order of the member table. The lane for unknown members is
+    /// last.
     pub(super) lanes: Vec<Option<&'a Untrusted>>,
     pub(super) window: Option<Window>,
     /// The start of the axis in microseconds since 1970, if the events have absolute times.
@@ -62,10 +63,14 @@ fn picture(diagnosis: &Diagnosis) -> Option<Picture<'_>> {
     let window = window(diagnosis, base_us);
     let mut times: Vec<u64> = placed().map(|(elapsed, _)| elapsed).collect();
     let last = times.iter().max().copied()?;
-    times.extend(placed().map(|(elapsed, event)| elapsed.saturating_add(event.lasted_us.unwrap_or(0))));
-    // Extend the axis for an incident that ends after the last event, but not for one that begins before the first.
+    times.extend(
+        placed().map(|(elapsed, event)| elapsed.saturating_add(event.lasted_us.unwrap_or(0))),
+    );
+    // Extend the axis for an incident that ends after the last event, but not for one that begins
+    // before the first.
     times.extend(window.map(|w| w.to).filter(|to| *to > last));
-    let has_events = |key: &Untrusted| placed().any(|(_, event)| event.member.as_ref() == Some(key));
+    let has_events =
+        |key: &Untrusted| placed().any(|(_, event)| event.member.as_ref() == Some(key));
     let rows = diagnosis.members.iter().map(|row| &row.key).filter(|key| has_events(key));
     let mut lanes: Vec<Option<&Untrusted>> = Vec::new();
     let others = placed().filter_map(|(_, event)| event.member.as_ref());
@@ -80,11 +85,13 @@ fn picture(diagnosis: &Diagnosis) -> Option<Picture<'_>> {
 
 /// Derives the start of the axis from an event that has an absolute time and no clock offset.
 fn base(event: &Event, elapsed: u64) -> Option<i64> {
-    let at: Timestamp = event.time.as_ref().filter(|_| event.clock_offset_us.is_none())?.parse().ok()?;
+    let at: Timestamp =
+        event.time.as_ref().filter(|_| event.clock_offset_us.is_none())?.parse().ok()?;
     at.as_microsecond().checked_sub(i64::try_from(elapsed).ok()?)
 }
 
-/// Returns the incident's window, from the first to the last sign of the verdict's findings. An active fault extends to the end of the axis.
+/// Returns the incident's window, from the first to the last sign of the verdict's findings. An
+/// active fault extends to the end of the axis.
 fn window(diagnosis: &Diagnosis, base_us: Option<i64>) -> Option<Window> {
     let because = &diagnosis.verdict.because;
     let supports_verdict = |f: &&Finding| because.contains(&f.code);
@@ -93,28 +100,46 @@ fn window(diagnosis: &Diagnosis, base_us: Option<i64>) -> Option<Window> {
         u64::try_from(us).ok()
     };
     let of_findings = diagnosis.findings.iter().filter(supports_verdict);
-    let signs = of_findings.flat_map(|f| [moment(f.first_seen.as_ref()), moment(f.last_seen.as_ref())]).flatten();
-    let of_events = diagnosis.timeline.iter().filter(|event| event.code.is_some_and(|code| because.contains(&code)));
-    let spans =
-        of_events.filter_map(|event| Some([event.elapsed_us?, event.elapsed_us? + event.lasted_us.unwrap_or(0)])).flatten();
+    let signs = of_findings
+        .flat_map(|f| [moment(f.first_seen.as_ref()), moment(f.last_seen.as_ref())])
+        .flatten();
+    let of_events = diagnosis
+        .timeline
+        .iter()
+        .filter(|event| event.code.is_some_and(|code| because.contains(&code)));
+    let spans = of_events
+        .filter_map(|event| {
+            Some([event.elapsed_us?, event.elapsed_us? + event.lasted_us.unwrap_or(0)])
+        })
+        .flatten();
     let mut all: Vec<u64> = signs.chain(spans).collect();
     if all.is_empty() {
         all = lasting_errors(diagnosis);
     }
     let (from, last) = (all.iter().min().copied()?, all.iter().max().copied()?);
-    let goes_on = diagnosis.findings.iter().any(|f| supports_verdict(&f) && f.state == State::Active);
+    let goes_on =
+        diagnosis.findings.iter().any(|f| supports_verdict(&f) && f.state == State::Active);
     let end = diagnosis.timeline.iter().filter_map(|event| event.elapsed_us).max().unwrap_or(last);
     Some(Window { from, to: if goes_on { last.max(end) } else { last } })
 }
 
-/// Returns the start and end times of errors that last until the end, for faults that only metrics or answers show. Prefers errors on the members that the findings name.
+/// Returns the start and end times of errors that last until the end, for faults that only metrics
+/// or answers show. Prefers errors on the members that the findings name.
 fn lasting_errors(diagnosis: &Diagnosis) -> Vec<u64> {
     let because = &diagnosis.verdict.because;
     let supports_verdict = |f: &&Finding| f.state == State::Active && because.contains(&f.code);
-    let named: Vec<&Untrusted> = diagnosis.findings.iter().filter(supports_verdict).flat_map(|f| &f.members).collect();
-    let span = |event: &Event| Some((event.elapsed_us?, event.elapsed_us?.saturating_add(event.lasted_us.filter(|us| *us > 0)?)));
-    let errors = diagnosis.timeline.iter().filter(|event| matches!(event.kind, "fault" | "peer-down"));
-    let spans: Vec<(&Event, (u64, u64))> = errors.filter_map(|event| Some((event, span(event)?))).collect();
+    let named: Vec<&Untrusted> =
+        diagnosis.findings.iter().filter(supports_verdict).flat_map(|f| &f.members).collect();
+    let span = |event: &Event| {
+        Some((
+            event.elapsed_us?,
+            event.elapsed_us?.saturating_add(event.lasted_us.filter(|us| *us > 0)?),
+        ))
+    };
+    let errors =
+        diagnosis.timeline.iter().filter(|event| matches!(event.kind, "fault" | "peer-down"));
+    let spans: Vec<(&Event, (u64, u64))> =
+        errors.filter_map(|event| Some((event, span(event)?))).collect();
     let end = spans.iter().map(|(_, (_, to))| *to).max().unwrap_or(0);
     let goes_on = |(_, (_, to)): &&(&Event, (u64, u64))| *to >= end - end / 10;
     let is_named = |event: &Event| event.member.as_ref().is_some_and(|key| named.contains(&key));
@@ -145,7 +170,10 @@ fn notes(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
     }
     let mut off: Vec<String> = Vec::new();
     for event in events.iter().filter(|event| event.clock_offset_us.is_some()) {
-        let key = event.member.as_ref().map_or_else(|| words.nobody.to_owned(), |key| key.escaped().to_string());
+        let key = event
+            .member
+            .as_ref()
+            .map_or_else(|| words.nobody.to_owned(), |key| key.escaped().to_string());
         if !off.contains(&key) {
             off.push(key);
         }
@@ -179,7 +207,9 @@ fn row(html: &mut Html, report: &Report<'_>, event: &Event, has_codes: bool) {
         "peer-down" => "<span class=\"kind peer\">",
         _ => "<span class=\"kind fault\">",
     });
-    html.text(lookup_text(report.all.timeline.kinds, event.kind)).tag("</span> ").prose(&event.what);
+    html.text(lookup_text(report.all.timeline.kinds, event.kind))
+        .tag("</span> ")
+        .prose(&event.what);
     if has_codes {
         html.tag("</td><td>");
     }
@@ -193,5 +223,10 @@ fn row(html: &mut Html, report: &Report<'_>, event: &Event, has_codes: bool) {
 /// Formats an event's date and time to the millisecond, or else as written in the evidence.
 pub(super) fn time_of(event: &Event, unknown: &str) -> String {
     let as_read = || event.time_as_read.as_ref().map(|time| time.escaped().to_string());
-    event.time.as_deref().map(to_the_millisecond).or_else(as_read).unwrap_or_else(|| unknown.to_owned())
+    event
+        .time
+        .as_deref()
+        .map(to_the_millisecond)
+        .or_else(as_read)
+        .unwrap_or_else(|| unknown.to_owned())
 }

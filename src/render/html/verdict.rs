@@ -1,4 +1,5 @@
-//! Renders the answer (problem, impact, certainty and next steps) and the reasons for a healthy verdict.
+//! Renders the answer (problem, impact, certainty and next steps) and the reasons for a healthy
+//! verdict.
 
 use super::{Html, Report, findings};
 use crate::{
@@ -12,8 +13,12 @@ const MAX_NAME_CHARS: usize = 80;
 /// Writes the answer at the top of the page.
 pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     let answer = &report.answer;
-    html.tag("<section id=\"verdict\" aria-labelledby=\"headline\" class=\"verdict ").tag(tone(report)).tag("\">\n");
-    html.tag("<h1 id=\"headline\"><span class=\"state-word\">").text(answer.state()).tag("</span> ");
+    html.tag("<section id=\"verdict\" aria-labelledby=\"headline\" class=\"verdict ")
+        .tag(tone(report))
+        .tag("\">\n");
+    html.tag("<h1 id=\"headline\"><span class=\"state-word\">")
+        .text(answer.state())
+        .tag("</span> ");
     html.prose(&answer.headline()).tag("</h1>\n");
     answer.sentences().iter().for_each(|says| labelled_sentence(html, says));
     fsync_share(html, report);
@@ -22,7 +27,9 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         html.element("<h2>", report.text.do_, "</h2>\n<ol class=\"steps\">\n");
         steps.iter().for_each(|step| findings::step(html, report, step));
         html.tag("</ol>\n");
-    } else if let Some(gap) = report.diagnosis.undecided.first().filter(|_| report.diagnosis.verdict.primary.is_none()) {
+    } else if let Some(gap) =
+        report.diagnosis.undecided.first().filter(|_| report.diagnosis.verdict.primary.is_none())
+    {
         html.element("<h2>", report.text.do_, "</h2>\n<p>").text(report.text.ask).tag("</p>");
         findings::command(html, &gap.ask);
     }
@@ -31,11 +38,17 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
 
 /// For a healthy verdict, writes the share of fast fsyncs on the slowest disk.
 fn fsync_share(html: &mut Html, report: &Report<'_>) {
-    let Some(measured) = fsync::slowest(report.diagnosis).filter(|_| report.answer.is_healthy()) else { return };
+    let Some(measured) = fsync::slowest(report.diagnosis).filter(|_| report.answer.is_healthy())
+    else {
+        return;
+    };
     let Some(share) = fsync::share(measured, report.text) else { return };
     html.tag("<p class=\"said\">");
     if let Some(member) = &measured.member {
-        html.tag("<strong>").short(member.raw(), MAX_NAME_CHARS).tag("</strong>").text(report.all.marks.colon);
+        html.tag("<strong>")
+            .short(member.raw(), MAX_NAME_CHARS)
+            .tag("</strong>")
+            .text(report.all.marks.colon);
     }
     html.text(&share).tag("</p>\n");
 }

@@ -5,7 +5,9 @@ use crate::render::why::{Item, parts};
 
 pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     let Some(why) = &report.diagnosis.why else { return };
-    html.tag("<section id=\"why\" class=\"why\">\n<details><summary>").text(report.all.why.title).tag("</summary>\n");
+    html.tag("<section id=\"why\" class=\"why\">\n<details><summary>")
+        .text(report.all.why.title)
+        .tag("</summary>\n");
     for part in parts(report.diagnosis, why, &report.answer, report.all) {
         html.element("<h2>", part.title, "</h2>\n");
         list(html, report, &part.items);

@@ -1,4 +1,5 @@
-//! Prints the sections of the full report besides the findings: reasons for health, open questions, the cluster and the coverage.
+//! Prints the sections of the full report besides the findings: reasons for health, open questions,
+//! the cluster and the coverage.
 
 use std::io::{self, Write};
 
@@ -22,14 +23,19 @@ impl Page<'_> {
         if !grounds.is_empty() {
             self.title(out, self.words.text.why_healthy)?;
         }
-        let (proofs, supports): (Vec<&Ground>, Vec<&Ground>) = grounds.iter().partition(|g| g.weight == Weight::Proof);
+        let (proofs, supports): (Vec<&Ground>, Vec<&Ground>) =
+            grounds.iter().partition(|g| g.weight == Weight::Proof);
         for ground in &proofs {
             self.item(out, "  + ", &ground.says)?;
             self.quotes(out, "    ", &ground.evidence, MAX_QUOTES)?;
         }
         let limit = self.limit(MAX_SUPPORTS);
         for ground in supports.iter().take(limit) {
-            self.item(out, "  + ", &format!("{}{}", ground.says, self.words.marks.aside(self.words.text.support)))?;
+            self.item(
+                out,
+                "  + ",
+                &format!("{}{}", ground.says, self.words.marks.aside(self.words.text.support)),
+            )?;
             self.brief_quote(out, "    ", &ground.evidence)?;
         }
         self.more(out, "  ", supports.len(), limit)
@@ -40,7 +46,11 @@ impl Page<'_> {
             self.title(out, self.words.text.open)?;
         }
         for Gap { code, why, ask, .. } in &self.diagnosis.undecided {
-            self.item(out, "  ? ", &format!("{code}{}{}", self.words.marks.colon, instant::in_sentence(why)))?;
+            self.item(
+                out,
+                "  ? ",
+                &format!("{code}{}{}", self.words.marks.colon, instant::in_sentence(why)),
+            )?;
             writeln!(out, "    {}", self.words.text.ask)?;
             command_line(out, "     ", ask)?;
         }
@@ -49,7 +59,8 @@ impl Page<'_> {
 
     pub(super) fn cluster(&self, out: &mut dyn Write) -> io::Result<()> {
         let Some(row) = &self.diagnosis.cluster else { return Ok(()) };
-        let is_recovery = matches!(self.diagnosis.verdict.impact, Impact::Outage | Impact::DataRisk);
+        let is_recovery =
+            matches!(self.diagnosis.verdict.impact, Impact::Outage | Impact::DataRisk);
         let limits = cluster::ListLimits {
             elections: self.limit(cluster::ListLimits::DEFAULT.elections),
             links: self.limit(cluster::ListLimits::DEFAULT.links),
@@ -68,7 +79,10 @@ impl Page<'_> {
             ("artifacts", coverage.artifacts.to_string()),
             ("layout", scale::lookup_text(words.layouts, self.diagnosis.input.layout).to_owned()),
             ("seen", coverage.members_seen.to_string()),
-            ("expected", coverage.members_expected.map_or_else(|| "?".to_owned(), |n| n.to_string())),
+            (
+                "expected",
+                coverage.members_expected.map_or_else(|| "?".to_owned(), |n| n.to_string()),
+            ),
         ]);
         if let (Some(from), Some(to)) = (&coverage.from, &coverage.to) {
             let [from, to] = instant::span(&from.escaped().to_string(), &to.escaped().to_string());
@@ -84,12 +98,14 @@ impl Page<'_> {
         self.unread(out, &coverage.unread.iter().collect::<Vec<_>>())
     }
 
-    /// Lists unread files on the first page if the verdict is missing or healthy, since they may contain the fault. Truncated inputs are already named in the answer.
+    /// Lists unread files on the first page if the verdict is missing or healthy, since they may
+    /// contain the fault. Truncated inputs are already named in the answer.
     pub(super) fn missing(&self, out: &mut dyn Write) -> io::Result<()> {
         let is_open = self.diagnosis.verdict.primary.is_none();
         let is_healthy = self.answer.is_healthy();
         let is_shown = |row: &&Unreadable| !row.is_cut && (is_open || is_healthy && row.is_lost);
-        let missing: Vec<&Unreadable> = self.diagnosis.coverage.unread.iter().filter(is_shown).collect();
+        let missing: Vec<&Unreadable> =
+            self.diagnosis.coverage.unread.iter().filter(is_shown).collect();
         if missing.is_empty() {
             return Ok(());
         }

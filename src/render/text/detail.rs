@@ -28,10 +28,16 @@ impl Page<'_> {
         self.diagnosis.timeline.iter().try_for_each(|event| self.event(out, event))
     }
 
-    /// Writes an event's time, member and description. Its location follows on the same line if it fits, otherwise below.
+    /// Writes an event's time, member and description. Its location follows on the same line if it
+    /// fits, otherwise below.
     fn event(&self, out: &mut dyn Write, event: &Event) -> io::Result<()> {
-        let shown = |text: Option<&Untrusted>| text.map_or_else(|| "-".to_owned(), |text| text.escaped().to_string());
-        let time = event.time.as_deref().map_or_else(|| shown(event.time_as_read.as_ref()), instant::readable);
+        let shown = |text: Option<&Untrusted>| {
+            text.map_or_else(|| "-".to_owned(), |text| text.escaped().to_string())
+        };
+        let time = event
+            .time
+            .as_deref()
+            .map_or_else(|| shown(event.time_as_read.as_ref()), instant::readable);
         let code = event.code.map_or_else(String::new, |code| format!(" [{code}]"));
         let sentence = format!("{time}  {}: {}{code}", shown(event.member.as_ref()), event.what);
         let place = format!("{}:{}", escape(&event.path), event.line);
@@ -50,10 +56,14 @@ impl Page<'_> {
         self.title(out, words.measurements)?;
         let row = |measured: &Measurement| {
             // Each share is one word, so that a narrow column breaks between them.
-            let share = |w: &Within| format!("≤{}:{}/{}", seconds(w.le).replace(' ', ""), w.n, w.of);
+            let share =
+                |w: &Within| format!("≤{}:{}/{}", seconds(w.le).replace(' ', ""), w.n, w.of);
             let within: Vec<String> = measured.within.iter().map(share).collect();
             [
-                measured.member.as_ref().map_or_else(|| "-".to_owned(), |key| key.escaped().to_string()),
+                measured
+                    .member
+                    .as_ref()
+                    .map_or_else(|| "-".to_owned(), |key| key.escaped().to_string()),
                 scale::lookup_text(words.metrics, measured.name).to_owned(),
                 scale::lookup_text(words.windows, measured.window).to_owned(),
                 measured.count.to_string(),
@@ -68,7 +78,12 @@ impl Page<'_> {
         self.table(out, &words.measurement_columns, self.diagnosis.measurements.iter().map(row))
     }
 
-    fn table(&self, out: &mut dyn Write, head: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> io::Result<()> {
+    fn table(
+        &self,
+        out: &mut dyn Write,
+        head: &[&str],
+        rows: impl Iterator<Item = Vec<Cell>>,
+    ) -> io::Result<()> {
         let head = head.iter().map(|name| Cell::styled(name, FAINT)).collect();
         let mut rows: Vec<Vec<Cell>> = std::iter::once(head).chain(rows).collect();
         if self.width < MIN_COLUMNS_FOR_SHARES {

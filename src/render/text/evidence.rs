@@ -16,7 +16,12 @@ const MIN_FACT_COLUMNS: usize = 16;
 
 impl Page<'_> {
     /// Writes the evidence section, with at most `max_lines` output lines per entry.
-    pub(super) fn evidence(&self, out: &mut dyn Write, lines: &[Line], max_lines: usize) -> io::Result<()> {
+    pub(super) fn evidence(
+        &self,
+        out: &mut dyn Write,
+        lines: &[Line],
+        max_lines: usize,
+    ) -> io::Result<()> {
         let words = &self.words.text;
         let source = evidence_title(self.diagnosis, words);
         if source == words.evidence && lines.is_empty() {
@@ -28,15 +33,30 @@ impl Page<'_> {
     }
 
     /// Writes the table of evidence lines, without its title.
-    pub(super) fn facts(&self, out: &mut dyn Write, lines: &[Line], max_lines: usize) -> io::Result<()> {
+    pub(super) fn facts(
+        &self,
+        out: &mut dyn Write,
+        lines: &[Line],
+        max_lines: usize,
+    ) -> io::Result<()> {
         if lines.is_empty() {
             return Ok(());
         }
         writeln!(out)?;
-        let width = |of: fn(&Line) -> &String| lines.iter().map(|line| of(line).width() + 2).max().unwrap_or(0);
-        let room = self.width.saturating_sub(2 + width(|line| &line.member) + width(|line| &line.place)).max(MIN_FACT_COLUMNS);
+        let width = |of: fn(&Line) -> &String| {
+            lines.iter().map(|line| of(line).width() + 2).max().unwrap_or(0)
+        };
+        let room = self
+            .width
+            .saturating_sub(2 + width(|line| &line.member) + width(|line| &line.place))
+            .max(MIN_FACT_COLUMNS);
         // Prefer messages over raw data, and lines that fit over truncated ones.
-        let rank = |line: &Line| (line.fact.starts_with('{') || line.fact.contains(" | "), line.fact.width() > room * max_lines);
+        let rank = |line: &Line| {
+            (
+                line.fact.starts_with('{') || line.fact.contains(" | "),
+                line.fact.width() > room * max_lines,
+            )
+        };
         let mut order: Vec<usize> = (0..lines.len()).collect();
         order.sort_by_key(|at| lines.get(*at).map(rank));
         order.truncate(MAX_EVIDENCE_LINES);
@@ -47,15 +67,23 @@ impl Page<'_> {
             if facts.len() > max_lines {
                 facts = wrap::quoted(&line.fact, room);
                 let rest = facts.split_off(max_lines.saturating_sub(1).min(facts.len())).join(" ");
-                facts.push(format!("{}{tail}", wrap::cut_keeping_reason(&rest, room - tail.width())));
+                facts.push(format!(
+                    "{}{tail}",
+                    wrap::cut_keeping_reason(&rest, room - tail.width())
+                ));
             }
             let row = |(at, fact): (usize, String)| match at {
-                0 => vec![Cell::from(line.member.as_str()), Cell::from(fact.as_str()), Cell::styled(&line.place, FAINT)],
+                0 => vec![
+                    Cell::from(line.member.as_str()),
+                    Cell::from(fact.as_str()),
+                    Cell::styled(&line.place, FAINT),
+                ],
                 _ => vec![Cell::default(), Cell::from(fact.as_str()), Cell::default()],
             };
             facts.into_iter().enumerate().map(row).collect::<Vec<_>>()
         };
-        let rows: Vec<Vec<Cell>> = order.iter().filter_map(|at| lines.get(*at)).flat_map(rows_of).collect();
+        let rows: Vec<Vec<Cell>> =
+            order.iter().filter_map(|at| lines.get(*at)).flat_map(rows_of).collect();
         table::write(out, "  ", self.width, &table::without_empty_columns(&rows))
     }
 }

@@ -16,11 +16,15 @@ impl Page<'_> {
     /// Writes the causes with their consequences, then the recovered faults, then the notes.
     pub(super) fn findings(&self, out: &mut dyn Write) -> io::Result<()> {
         let all = &self.diagnosis.findings;
-        let tops = tree(all).into_iter().filter_map(|top| Some((all.get(top.finding)?, top.below(all))));
-        let (notes, faults): (Vec<_>, Vec<_>) = tops.partition(|(finding, _)| finding.severity == Severity::Info);
-        let (causes, past): (Vec<_>, Vec<_>) = faults.into_iter().partition(|(finding, _)| finding.state == State::Active);
+        let tops =
+            tree(all).into_iter().filter_map(|top| Some((all.get(top.finding)?, top.below(all))));
+        let (notes, faults): (Vec<_>, Vec<_>) =
+            tops.partition(|(finding, _)| finding.severity == Severity::Info);
+        let (causes, past): (Vec<_>, Vec<_>) =
+            faults.into_iter().partition(|(finding, _)| finding.state == State::Active);
         let mut before: Vec<&Finding> = Vec::new();
-        for (title, group) in [(self.words.text.cause, causes), (self.words.text.what_it_was, past)] {
+        for (title, group) in [(self.words.text.cause, causes), (self.words.text.what_it_was, past)]
+        {
             if !group.is_empty() {
                 self.title(out, title)?;
             }
@@ -38,7 +42,13 @@ impl Page<'_> {
         notes.into_iter().try_for_each(|(note, _)| self.in_brief(out, "  ", note))
     }
 
-    fn finding(&self, out: &mut dyn Write, finding: &Finding, follow: &[&Finding], before: &[&Finding]) -> io::Result<()> {
+    fn finding(
+        &self,
+        out: &mut dyn Write,
+        finding: &Finding,
+        follow: &[&Finding],
+        before: &[&Finding],
+    ) -> io::Result<()> {
         let words = &self.words.text;
         self.code_line(out, "  ", finding)?;
         // Do not repeat the headline.
@@ -52,7 +62,8 @@ impl Page<'_> {
         }
         follow.iter().try_for_each(|symptom| self.in_brief(out, "    ", symptom))?;
         // Causes with the same code share their advice, so print it only once.
-        let was_printed = |same: fn(&Finding, &Finding) -> bool| before.iter().any(|other| same(other, finding));
+        let was_printed =
+            |same: fn(&Finding, &Finding) -> bool| before.iter().any(|other| same(other, finding));
         if !finding.steps.is_empty() && !was_printed(|a, b| a.steps == b.steps) {
             self.subtitle(out, words.do_)?;
             finding.steps.iter().zip(1..).try_for_each(|(step, n)| self.step(out, n, step))?;
@@ -77,10 +88,15 @@ impl Page<'_> {
     fn code_line(&self, out: &mut dyn Write, indent: &str, finding: &Finding) -> io::Result<()> {
         let words = &self.words.text;
         let style = scale::style(finding);
-        let mut parts = vec![scale::lookup_text(words.severities, scale::severity(finding.severity)).to_owned()];
+        let mut parts = vec![
+            scale::lookup_text(words.severities, scale::severity(finding.severity)).to_owned(),
+        ];
         // Omit the state of an active note.
         let shows_state = finding.severity != Severity::Info || finding.state == State::Recovered;
-        parts.extend(shows_state.then(|| scale::lookup_text(words.states, scale::state(finding.state)).to_owned()));
+        parts.extend(
+            shows_state
+                .then(|| scale::lookup_text(words.states, scale::state(finding.state)).to_owned()),
+        );
         let members: Vec<String> = finding.members.iter().map(name).collect();
         parts.extend((!members.is_empty()).then(|| members.join(", ")));
         writeln!(out, "{indent}{style}{}{style:#} · {}", finding.code, parts.join(" · "))
@@ -91,9 +107,12 @@ impl Page<'_> {
         step.command.as_ref().map_or(Ok(()), |command| command_line(out, "     ", command))
     }
 
-    /// Writes `command: expected result` with the command on its own line, so that it can be pasted.
+    /// Writes `command: expected result` with the command on its own line, so that it can be
+    /// pasted.
     fn confirm(&self, out: &mut dyn Write, line: &str) -> io::Result<()> {
-        let Some((command, see)) = commands::split(line) else { return self.item(out, "  - ", line) };
+        let Some((command, see)) = commands::split(line) else {
+            return self.item(out, "  - ", line);
+        };
         command_line(out, "     ", command)?;
         self.item(out, "       ", see)
     }

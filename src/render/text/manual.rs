@@ -1,4 +1,5 @@
-//! Prints the Markdown page of a diagnosis on a terminal. Text is wrapped, and each command gets its own line so that it can be pasted.
+//! Prints the Markdown page of a diagnosis on a terminal. Text is wrapped, and each command gets
+//! its own line so that it can be pasted.
 
 use std::io::{self, Write};
 
@@ -15,7 +16,9 @@ const COMMAND_INDENT: &str = "     ";
 pub fn write_manual(page: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
     let (width, mut open, mut fence) = (width.min(MAX_PROSE_COLUMNS), String::new(), None);
     for line in page.lines() {
-        let marks = line.get(..line.len() - line.trim_start_matches('`').len()).filter(|marks| marks.len() >= 3);
+        let marks = line
+            .get(..line.len() - line.trim_start_matches('`').len())
+            .filter(|marks| marks.len() >= 3);
         if fence.is_some() || marks.is_some() {
             block(&std::mem::take(&mut open), width, out)?;
             writeln!(out, "{line}")?;
@@ -52,7 +55,8 @@ pub fn write_manual(page: &str, width: usize, out: &mut dyn Write) -> io::Result
 fn split_list_item(line: &str) -> Option<(&str, &str)> {
     let number = line.len() - line.trim_start_matches(|c: char| c.is_ascii_digit()).len();
     let mark = if number > 0 { number + ". ".len() } else { "- ".len() };
-    line.split_at_checked(mark).filter(|(mark, _)| mark.ends_with(if number > 0 { ". " } else { "- " }))
+    line.split_at_checked(mark)
+        .filter(|(mark, _)| mark.ends_with(if number > 0 { ". " } else { "- " }))
 }
 
 /// Writes a paragraph or a list item.
@@ -69,9 +73,12 @@ fn block(text: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
         return item(out, width, "       ", see);
     }
     let end = words.strip_suffix('`').and_then(|words| words.rsplit_once('`'));
-    // Trailing code is a command if it ends a numbered step, follows a colon or stands alone. Otherwise it is only a name.
-    let is_to_paste =
-        |says: &str| mark.ends_with(". ") || mark.is_empty() && (says.is_empty() || says.trim_end().ends_with([':', '：']));
+    // Trailing code is a command if it ends a numbered step, follows a colon or stands alone.
+    // Otherwise it is only a name.
+    let is_to_paste = |says: &str| {
+        mark.ends_with(". ")
+            || mark.is_empty() && (says.is_empty() || says.trim_end().ends_with([':', '：']))
+    };
     match end.filter(|(says, _)| is_to_paste(says)) {
         Some((says, command)) => {
             if !says.is_empty() {

@@ -1,4 +1,5 @@
-//! Renders the diagnosis as text. The answer, steps, evidence and members fit on one screen; `-v` prints everything.
+//! Renders the diagnosis as text. The answer, steps, evidence and members fit on one screen; `-v`
+//! prints everything.
 
 mod context;
 mod detail;
@@ -29,7 +30,8 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// Maximum width of prose, since longer lines are hard to read. Quotes and tables use the full width.
+/// Maximum width of prose, since longer lines are hard to read. Quotes and tables use the full
+/// width.
 const MAX_PROSE_COLUMNS: usize = 100;
 
 const BAD: Style = AnsiColor::Red.on_default().bold();
@@ -46,7 +48,8 @@ const SCREEN_LINES: usize = 45;
 const MIN_STEPS: usize = 3;
 const MAX_FACT_LINES: usize = 3;
 
-/// Maximum display width of a name. Real host and member names are shorter, but a hostile bundle can supply a megabyte.
+/// Maximum display width of a name. Real host and member names are shorter, but a hostile bundle
+/// can supply a megabyte.
 const MAX_NAME_COLUMNS: usize = 80;
 
 /// Escapes a name for display, truncating it if it is implausibly long.
@@ -54,11 +57,17 @@ fn name(name: &Untrusted) -> String {
     wrap::cut(&name.escaped().to_string(), MAX_NAME_COLUMNS)
 }
 
-/// Writes the one-screen report for `width` columns. Colours are written as escape sequences, which the output stream strips if they are not wanted.
+/// Writes the one-screen report for `width` columns. Colours are written as escape sequences, which
+/// the output stream strips if they are not wanted.
 ///
 /// # Errors
 /// When the output cannot be written.
-pub fn write(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
+pub fn write(
+    diagnosis: &Diagnosis,
+    words: &Words,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     Page::new(diagnosis, words, width, false).report(out)
 }
 
@@ -66,7 +75,12 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut dyn W
 ///
 /// # Errors
 /// When the output cannot be written.
-pub fn write_all(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
+pub fn write_all(
+    diagnosis: &Diagnosis,
+    words: &Words,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     Page::new(diagnosis, words, width, true).whole_report(out)
 }
 
@@ -74,7 +88,12 @@ pub fn write_all(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut d
 ///
 /// # Errors
 /// When the output cannot be written.
-pub fn write_verdict(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
+pub fn write_verdict(
+    diagnosis: &Diagnosis,
+    words: &Words,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let page = Page::new(diagnosis, words, width, false);
     page.summary(out)?;
     page.last_line(out)
@@ -84,7 +103,12 @@ pub fn write_verdict(diagnosis: &Diagnosis, words: &Words, width: usize, out: &m
 ///
 /// # Errors
 /// When the output cannot be written.
-pub fn write_why(diagnosis: &Diagnosis, words: &Words, width: usize, out: &mut dyn Write) -> io::Result<()> {
+pub fn write_why(
+    diagnosis: &Diagnosis,
+    words: &Words,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     match &diagnosis.why {
         Some(why) => Page::new(diagnosis, words, width, false).why(out, why),
         None => write_verdict(diagnosis, words, width, out),
@@ -104,12 +128,21 @@ struct Page<'a> {
 
 impl<'a> Page<'a> {
     fn new(diagnosis: &'a Diagnosis, words: &'a Words, width: usize, is_verbose: bool) -> Self {
-        Page { words, width, prose: width.min(MAX_PROSE_COLUMNS), is_verbose, diagnosis, answer: Answer::of(diagnosis, words) }
+        Page {
+            words,
+            width,
+            prose: width.min(MAX_PROSE_COLUMNS),
+            is_verbose,
+            diagnosis,
+            answer: Answer::of(diagnosis, words),
+        }
     }
 
-    /// Writes the first page. To fit the screen, it first shortens the evidence lines and then drops steps. Each part is laid out at most once per length.
+    /// Writes the first page. To fit the screen, it first shortens the evidence lines and then
+    /// drops steps. Each part is laid out at most once per length.
     fn report(&self, out: &mut dyn Write) -> io::Result<()> {
-        let (all, facts) = (self.answer.steps().len(), lines(self.diagnosis, &self.answer, &self.words.text));
+        let (all, facts) =
+            (self.answer.steps().len(), lines(self.diagnosis, &self.answer, &self.words.text));
         let (mut head, mut questions, mut foot) = (Vec::new(), Vec::new(), Vec::new());
         self.summary(&mut head)?;
         self.missing(&mut head)?;
@@ -157,7 +190,10 @@ impl<'a> Page<'a> {
     fn summary(&self, out: &mut dyn Write) -> io::Result<()> {
         let words = &self.words.answer;
         let state = self.answer.state();
-        let first = fill(words.first, &Values::from([("state", state.to_owned()), ("headline", self.answer.headline())]));
+        let first = fill(
+            words.first,
+            &Values::from([("state", state.to_owned()), ("headline", self.answer.headline())]),
+        );
         self.highlighted(out, state, self.style(), &first)?;
         let sentences = self.answer.sentences();
         if !sentences.is_empty() {
@@ -167,11 +203,21 @@ impl<'a> Page<'a> {
     }
 
     /// Writes a paragraph with its leading words, `mark`, highlighted.
-    fn highlighted(&self, out: &mut dyn Write, mark: &str, style: Style, text: &str) -> io::Result<()> {
+    fn highlighted(
+        &self,
+        out: &mut dyn Write,
+        mark: &str,
+        style: Style,
+        text: &str,
+    ) -> io::Result<()> {
         let mut written = Vec::new();
         self.item(&mut written, "", text)?;
         // Add the colour after wrapping. The mark is on the first line.
-        write!(out, "{}", String::from_utf8_lossy(&written).replacen(mark, &format!("{style}{mark}{style:#}"), 1))
+        write!(
+            out,
+            "{}",
+            String::from_utf8_lossy(&written).replacen(mark, &format!("{style}{mark}{style:#}"), 1)
+        )
     }
 
     fn style(&self) -> Style {
@@ -185,7 +231,8 @@ impl<'a> Page<'a> {
     fn last_line(&self, out: &mut dyn Write) -> io::Result<()> {
         let line = self.answer.last_line(self.prose);
         // If the line is too long, move the id to the next line so that the step stays whole.
-        let (answer, id) = line.rsplit_once(" · ").filter(|_| line.width() > self.prose).unwrap_or((&line, ""));
+        let (answer, id) =
+            line.rsplit_once(" · ").filter(|_| line.width() > self.prose).unwrap_or((&line, ""));
         self.highlighted(out, self.answer.state(), self.style(), answer)?;
         if id.is_empty() { Ok(()) } else { writeln!(out, "{}", crate::text::escape(id)) }
     }
@@ -209,11 +256,21 @@ impl<'a> Page<'a> {
     }
 
     /// Writes the number of omitted items, if there are any.
-    fn more(&self, out: &mut dyn Write, indent: &str, total: usize, shown: usize) -> io::Result<()> {
+    fn more(
+        &self,
+        out: &mut dyn Write,
+        indent: &str,
+        total: usize,
+        shown: usize,
+    ) -> io::Result<()> {
         match total.checked_sub(shown) {
             None | Some(0) => Ok(()),
             Some(n) => {
-                writeln!(out, "{indent}{FAINT}{}{FAINT:#}", fill(self.words.text.more, &Values::from([("n", n.to_string())])))
+                writeln!(
+                    out,
+                    "{indent}{FAINT}{}{FAINT:#}",
+                    fill(self.words.text.more, &Values::from([("n", n.to_string())]))
+                )
             }
         }
     }

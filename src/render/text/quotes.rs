@@ -1,4 +1,5 @@
-//! Prints quoted evidence with its path and line number, and with its time if the text does not contain it.
+//! Prints quoted evidence with its path and line number, and with its time if the text does not
+//! contain it.
 
 use std::io::{self, Write};
 
@@ -19,7 +20,13 @@ const MIN_QUOTE_COLUMNS: usize = 40;
 
 impl Page<'_> {
     /// Writes up to `limit` quotes, each on a few lines.
-    pub(super) fn quotes(&self, out: &mut dyn Write, indent: &str, evidence: &[Evidence], limit: usize) -> io::Result<()> {
+    pub(super) fn quotes(
+        &self,
+        out: &mut dyn Write,
+        indent: &str,
+        evidence: &[Evidence],
+        limit: usize,
+    ) -> io::Result<()> {
         let (limit, lines) = (self.limit(limit), self.limit(MAX_LINES_PER_QUOTE));
         let mut path = "";
         for shown in evidence.iter().take(limit) {
@@ -30,24 +37,40 @@ impl Page<'_> {
     }
 
     /// Writes the first quote on one or two lines, or all quotes in verbose mode.
-    pub(super) fn brief_quote(&self, out: &mut dyn Write, indent: &str, evidence: &[Evidence]) -> io::Result<()> {
+    pub(super) fn brief_quote(
+        &self,
+        out: &mut dyn Write,
+        indent: &str,
+        evidence: &[Evidence],
+    ) -> io::Result<()> {
         if self.is_verbose {
             return self.quotes(out, indent, evidence, usize::MAX);
         }
-        evidence.first().map_or(Ok(()), |shown| self.quote(out, indent, shown, &place(shown, ""), 1))
+        evidence
+            .first()
+            .map_or(Ok(()), |shown| self.quote(out, indent, shown, &place(shown, ""), 1))
     }
 
-    fn quote(&self, out: &mut dyn Write, indent: &str, shown: &Evidence, place: &str, max_lines: usize) -> io::Result<()> {
+    fn quote(
+        &self,
+        out: &mut dyn Write,
+        indent: &str,
+        shown: &Evidence,
+        place: &str,
+        max_lines: usize,
+    ) -> io::Result<()> {
         let whole = shown.quote.excerpt().escaped().to_string();
         let words = if max_lines == 1 { from_message(&whole) } else { whole };
         let time = time_beside(shown, &words).map_or_else(String::new, |time| format!("  {time}"));
-        let note = shown
-            .note
-            .as_ref()
-            .map_or_else(String::new, |note| format!(" {}", self.words.marks.aside(&escape(note).to_string())));
+        let note = shown.note.as_ref().map_or_else(String::new, |note| {
+            format!(" {}", self.words.marks.aside(&escape(note).to_string()))
+        });
         let taken = indent.width() + place.width() + time.width() + 2;
         if taken + words.width() + note.width() <= self.width {
-            return writeln!(out, "{indent}{FAINT}{place}{time}{FAINT:#}  {words}{FAINT}{note}{FAINT:#}");
+            return writeln!(
+                out,
+                "{indent}{FAINT}{place}{time}{FAINT:#}  {words}{FAINT}{note}{FAINT:#}"
+            );
         }
         if max_lines == 1 && note.is_empty() && taken + MIN_QUOTE_COLUMNS <= self.width {
             let words = wrap::cut(&words, self.width - taken);
@@ -68,10 +91,15 @@ impl Page<'_> {
         } else if lines.len() > max_lines {
             lines.truncate(max_lines);
             // The ellipsis replaces the last character if the line is full.
-            lines.iter_mut().skip(max_lines - 1).for_each(|line| *line = wrap::cut(&format!("{line}…"), room));
+            lines
+                .iter_mut()
+                .skip(max_lines - 1)
+                .for_each(|line| *line = wrap::cut(&format!("{line}…"), room));
         }
         lines.iter().try_for_each(|line| writeln!(out, "{inner}{line}"))?;
-        wrap::lines(&below, room).iter().try_for_each(|line| writeln!(out, "{inner}{FAINT}{line}{FAINT:#}"))
+        wrap::lines(&below, room)
+            .iter()
+            .try_for_each(|line| writeln!(out, "{inner}{FAINT}{line}{FAINT:#}"))
     }
 }
 

@@ -3,7 +3,9 @@
 use anstyle::Style;
 
 use super::{BAD, GOOD, HEAD, WARN};
-pub(super) use crate::render::names::{lookup_text, severity_name as severity, state_name as state};
+pub(super) use crate::render::names::{
+    lookup_text, severity_name as severity, state_name as state,
+};
 
 use crate::diagnosis::{Finding, Severity, State};
 

@@ -21,12 +21,17 @@ impl Page<'_> {
             return Ok(());
         }
         self.title(out, self.words.text.do_)?;
-        // A step that sets up etcdctl precedes the command that needs it and does not count towards the limit.
+        // A step that sets up etcdctl precedes the command that needs it and does not count towards
+        // the limit.
         let is_setup_step = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
         let mut limit = limit + (0..steps.len().min(limit)).filter(is_setup_step).count();
-        // Never end on a risky step: after removing a member, the user must see how to add it again.
+        // Never end on a risky step: after removing a member, the user must see how to add it
+        // again.
         while limit < steps.len()
-            && limit.checked_sub(1).and_then(|last| steps.get(last)).is_some_and(|step| step.risk != Risk::None)
+            && limit
+                .checked_sub(1)
+                .and_then(|last| steps.get(last))
+                .is_some_and(|step| step.risk != Risk::None)
         {
             limit += 1;
         }
@@ -46,7 +51,12 @@ impl Page<'_> {
     }
 
     /// Writes the sentence of a step, preceded by its risk.
-    pub(super) fn step_line(&self, out: &mut dyn Write, number: &str, step: &Step) -> io::Result<()> {
+    pub(super) fn step_line(
+        &self,
+        out: &mut dyn Write,
+        number: &str,
+        step: &Step,
+    ) -> io::Result<()> {
         let (risk, style) = match step.risk {
             Risk::None => return self.item(out, number, &in_sentence(&step.step)),
             Risk::Careful => ("careful", HEAD),
@@ -54,9 +64,17 @@ impl Page<'_> {
         };
         let mark = scale::lookup_text(self.words.text.risks, risk);
         let mut written = Vec::new();
-        self.item(&mut written, number, &format!("{mark}{}{}", self.words.marks.colon, in_sentence(&step.step)))?;
+        self.item(
+            &mut written,
+            number,
+            &format!("{mark}{}{}", self.words.marks.colon, in_sentence(&step.step)),
+        )?;
         // Add the colour after wrapping. The mark is the first word, so it is on the first line.
-        write!(out, "{}", String::from_utf8_lossy(&written).replacen(mark, &format!("{style}{mark}{style:#}"), 1))
+        write!(
+            out,
+            "{}",
+            String::from_utf8_lossy(&written).replacen(mark, &format!("{style}{mark}{style:#}"), 1)
+        )
     }
 
     /// Writes the open questions with the commands that settle them.
@@ -71,10 +89,15 @@ impl Page<'_> {
         }
         for (n, gap) in self.diagnosis.undecided.iter().take(MAX_QUESTIONS).enumerate() {
             writeln!(out)?;
-            // If the verdict is missing or an uncertain healthy one, the first question is already shown at the top as the reason.
+            // If the verdict is missing or an uncertain healthy one, the first question is already
+            // shown at the top as the reason.
             if n > 0 || !(is_open || is_healthy) {
                 let why = in_sentence(&gap.why);
-                let says = if gap.is_possible_cause { why } else { fill(words.open_question, &Values::from([("why", why)])) };
+                let says = if gap.is_possible_cause {
+                    why
+                } else {
+                    fill(words.open_question, &Values::from([("why", why)]))
+                };
                 self.item(out, "", &says)?;
             }
             self.item(out, "", words.ask)?;
@@ -89,7 +112,11 @@ impl Page<'_> {
         let words = &self.words.text;
         writeln!(out)?;
         match self.answer.finding() {
-            Some(finding) => self.item(out, "", &fill(words.more_of_code, &Values::from([("code", finding.code.to_string())]))),
+            Some(finding) => self.item(
+                out,
+                "",
+                &fill(words.more_of_code, &Values::from([("code", finding.code.to_string())])),
+            ),
             None => self.item(out, "", words.more_in_report),
         }
     }
@@ -97,5 +124,7 @@ impl Page<'_> {
 
 /// Writes a command without wrapping or a prompt, so that it can be pasted.
 pub(super) fn command_line(out: &mut dyn Write, indent: &str, command: &str) -> io::Result<()> {
-    commands::lines(command).into_iter().try_for_each(|line| writeln!(out, "{indent}{HEAD}{}{HEAD:#}", escape(line)))
+    commands::lines(command)
+        .into_iter()
+        .try_for_each(|line| writeln!(out, "{indent}{HEAD}{}{HEAD:#}", escape(line)))
 }

@@ -23,7 +23,10 @@ impl Page<'_> {
     pub(super) fn why(&self, out: &mut dyn Write, why: &Why) -> io::Result<()> {
         let words = &self.words.answer;
         let state = self.answer.state();
-        let first = fill(words.first, &Values::from([("state", state.to_owned()), ("headline", self.answer.headline())]));
+        let first = fill(
+            words.first,
+            &Values::from([("state", state.to_owned()), ("headline", self.answer.headline())]),
+        );
         self.highlighted(out, state, self.style(), &first)?;
         self.answer.certainty_sentence().iter().try_for_each(|says| self.item(out, "", says))?;
         let signs = signs(self.diagnosis, &self.answer, &self.words.text);
@@ -41,10 +44,17 @@ impl Page<'_> {
         self.last_line(out)
     }
 
-    fn reasons(&self, out: &mut dyn Write, mark: &str, items: &[Item], commands: &mut usize) -> io::Result<()> {
+    fn reasons(
+        &self,
+        out: &mut dyn Write,
+        mark: &str,
+        items: &[Item],
+        commands: &mut usize,
+    ) -> io::Result<()> {
         let marks = self.words.marks;
         for item in items {
-            let place = if item.place.is_empty() { String::new() } else { marks.aside(&item.place) };
+            let place =
+                if item.place.is_empty() { String::new() } else { marks.aside(&item.place) };
             self.item(out, mark, &format!("{}{}{place}", item.title(marks), item.text))?;
             if let Some(command) = item.command.as_ref().filter(|_| *commands > 0) {
                 *commands -= 1;

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use super::prelude::*;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    // Peer traffic also uses a proxy set in the member's environment (`http.ProxyFromEnvironment`, `pkg/transport/transport.go`, 3.1 to 3.7).
+    // Peer traffic also uses a proxy set in the member's environment (`http.ProxyFromEnvironment`,
+    // `pkg/transport/transport.go`, 3.1 to 3.7).
     let complaints = peer_complaints::with_reason(facts, &[Reason::Proxied]);
     let Some(first) = complaints.first() else {
         return RuleResult::from_logs(facts, by_clients(facts));

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use super::prelude::*;
 
-/// Logged by etcd 2.2 and later for a difference of one second or more (`rafthttp/probing_status.go`). Only the member whose clock is ahead logs it: a fast member blames correct peers, and a slow one is blamed by the others.
+/// Logged by etcd 2.2 and later for a difference of one second or more
+/// (`rafthttp/probing_status.go`). Only the member whose clock is ahead logs it: a fast member
+/// blames correct peers, and a slow one is blamed by the others.
 const MESSAGE: MessageId = msg::PEER_CLOCK_DIFFERENCE;
 
 /// etcd's one-second threshold, applied to the offset that a time service reports.
@@ -13,17 +15,25 @@ const MIN_SKEW_US: u64 = 1_000_000;
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = Vec::from_iter(by_peers(facts));
     by_time_service(facts, &mut drafts);
-    let is_synchronized = || facts.clocks().any(|(_, clock)| clock.ahead_us.is_some() && clock.synchronised != Some(false));
+    let is_synchronized = || {
+        facts
+            .clocks()
+            .any(|(_, clock)| clock.ahead_us.is_some() && clock.synchronised != Some(false))
+    };
     RuleResult::from_findings(drafts, facts.has_logs() || is_synchronized())
 }
 
 /// Adds the offsets that time services report. They confirm a finding if peers complain too.
 fn by_time_service(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (shown, clock) in facts.clocks() {
-        let Some(ahead_us) = clock.ahead_us.filter(|us| us.unsigned_abs() >= MIN_SKEW_US) else { continue };
+        let Some(ahead_us) = clock.ahead_us.filter(|us| us.unsigned_abs() >= MIN_SKEW_US) else {
+            continue;
+        };
         let line = tool_output::line(facts, shown).note("status of its time service");
         let member = tool_output::member_of(facts, shown);
-        if let Some(draft) = drafts.iter_mut().find(|draft| member.is_some_and(|at| draft.members.contains(&at))) {
+        if let Some(draft) =
+            drafts.iter_mut().find(|draft| member.is_some_and(|at| draft.members.contains(&at)))
+        {
             // The time service shows which of the two clocks is wrong.
             if draft.values.remove("unclear").is_some() {
                 draft.reword_active("active").members = Vec::from_iter(member);
@@ -31,7 +41,8 @@ fn by_time_service(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             draft.confirm([line]);
             continue;
         }
-        let mut draft = tool_output::draft(facts, if ahead_us > 0 { "ahead" } else { "behind" }, shown, line);
+        let mut draft =
+            tool_output::draft(facts, if ahead_us > 0 { "ahead" } else { "behind" }, shown, line);
         draft.harms(Harm::None).number("ahead_us", ahead_us);
         draft.value("seconds", format!("{:.1}", ahead_us.unsigned_abs() as f64 / 1e6));
         drafts.push(draft);
@@ -41,11 +52,14 @@ fn by_time_service(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
 /// Builds a finding from the clock differences that members log about their peers.
 fn by_peers(facts: &Facts) -> Option<FindingBuilder> {
     let mut all = peer_complaints::with_message(facts, MESSAGE);
-    // etcd estimates the difference from the response time and half the round trip (`probing_status.go`), so a slow link can fake one.
+    // etcd estimates the difference from the response time and half the round trip
+    // (`probing_status.go`), so a slow link can fake one.
     let pinged = round_trips::pinged(facts);
     all.retain(|complaint| {
         !round_trips::is_of_slow_link(&pinged, complaint)
-            && !complaint.log.repeats_difference(complaint.peer.as_ref(), [complaint.first, complaint.last])
+            && !complaint
+                .log
+                .repeats_difference(complaint.peer.as_ref(), [complaint.first, complaint.last])
     });
     let first = all.first()?;
     let mut named = peer_complaints::outliers(&all);
@@ -55,7 +69,9 @@ fn by_peers(facts: &Facts) -> Option<FindingBuilder> {
         named = all.iter().flat_map(|a| [a.reporter.clone(), a.target.clone()]).flatten().collect();
     }
     // A single log cannot show it either if the cluster size is unknown.
-    let is_alone = facts.voters().is_none() && named.len() == 1 && all.iter().all(|a| std::ptr::eq(a.log, first.log));
+    let is_alone = facts.voters().is_none()
+        && named.len() == 1
+        && all.iter().all(|a| std::ptr::eq(a.log, first.log));
     let is_over = all.iter().all(|a| is_long_over(a.log, a.last));
     let mut draft = peer_complaints::describe(facts, first, &all, &named);
     let is_one_pair = draft.links.len() <= 1;
@@ -64,17 +80,22 @@ fn by_peers(facts: &Facts) -> Option<FindingBuilder> {
         [at] => offsets.get(at).map_or("active", |us| if *us > 0 { "fast" } else { "slow" }),
         _ => "active",
     };
-    draft.harms(Harm::None).uncertain_if(is_one_pair).recovered_if(is_over).reword(match (is_over, is_pair, is_alone) {
-        (true, ..) => "over",
-        (false, true, _) => "pair",
-        (false, false, true) => "alone",
-        (false, false, false) => active,
-    });
+    draft.harms(Harm::None).uncertain_if(is_one_pair).recovered_if(is_over).reword(
+        match (is_over, is_pair, is_alone) {
+            (true, ..) => "over",
+            (false, true, _) => "pair",
+            (false, false, true) => "alone",
+            (false, false, false) => active,
+        },
+    );
     if is_pair || is_alone {
         draft.value("unclear", 1);
     }
-    let differences = facts.sightings(MESSAGE).filter_map(|(_, sighting)| sighting.longest.as_ref());
-    draft.values.extend(differences.map(|(difference, _)| *difference).max().map(|most| ("by", readable(most))));
+    let differences =
+        facts.sightings(MESSAGE).filter_map(|(_, sighting)| sighting.longest.as_ref());
+    draft.values.extend(
+        differences.map(|(difference, _)| *difference).max().map(|most| ("by", readable(most))),
+    );
     Some(draft)
 }
 

@@ -12,7 +12,9 @@ const MEMBER_CHECKS: [MemberCheck; 2] = [
 ];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    let (Some(voters), Some(membership)) = (facts.voters(), &facts.membership) else { return RuleResult::Unknown(None) };
+    let (Some(voters), Some(membership)) = (facts.voters(), &facts.membership) else {
+        return RuleResult::Unknown(None);
+    };
     if facts.is_membership_inferred {
         return RuleResult::Unknown(None);
     }

@@ -16,10 +16,20 @@ fn add_port_owner(facts: &Facts, drafts: &mut [FindingBuilder]) {
     }
     for (shown, listener) in facts.listeners() {
         let taken = format!(":{}: bind: address already in use", listener.port);
-        let is_here = |log: &&MemberLog| log.writer.host == shown.host || log.member == tool_output::member_of(facts, shown);
-        let marks = facts.logs.iter().filter(is_here).flat_map(|log| log.log.sightings()).flat_map(|s| [&s.first, &s.last]);
-        let is_same_port = marks.into_iter().any(|mark| mark.quote.excerpt().raw().contains(&taken));
-        if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts).filter(|_| is_same_port) {
+        let is_here = |log: &&MemberLog| {
+            log.writer.host == shown.host || log.member == tool_output::member_of(facts, shown)
+        };
+        let marks = facts
+            .logs
+            .iter()
+            .filter(is_here)
+            .flat_map(|log| log.log.sightings())
+            .flat_map(|s| [&s.first, &s.last]);
+        let is_same_port =
+            marks.into_iter().any(|mark| mark.quote.excerpt().raw().contains(&taken));
+        if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts)
+            .filter(|_| is_same_port)
+        {
             draft.confirm([tool_output::line(facts, shown).note("the process on that port")]);
         }
     }

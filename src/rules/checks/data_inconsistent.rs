@@ -12,7 +12,8 @@ use crate::{
 /// Whether a member runs 3.5.0 to 3.5.2 (etcd-io/etcd#13766), or no version is known.
 fn may_run_early_3_5(facts: &Facts) -> bool {
     let mut versions = facts.members.iter().filter_map(|member| member.version.as_ref()).peekable();
-    versions.peek().is_none() || versions.any(|version| ["3.5.0", "3.5.1", "3.5.2"].contains(&version.raw()))
+    versions.peek().is_none()
+        || versions.any(|version| ["3.5.0", "3.5.1", "3.5.2"].contains(&version.raw()))
 }
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
@@ -27,42 +28,70 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         Some((outrunning, entries)) if revisions.is_empty() => (outrunning, Some(entries)),
         _ => (revisions, None),
     };
-    let outliers = if outliers.is_empty() && entries.is_some() { outnumbered(&revisions) } else { outliers };
-    let alarms: Vec<_> = facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
+    let outliers =
+        if outliers.is_empty() && entries.is_some() { outnumbered(&revisions) } else { outliers };
+    let alarms: Vec<_> =
+        facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
     let logged: Vec<_> = named_lines(facts, Code::DATA_INCONSISTENT).collect();
-    let client_errors = facts.errors.iter().filter(|error| error.text.raw().contains("etcdserver: corrupt cluster"));
+    let client_errors = facts
+        .errors
+        .iter()
+        .filter(|error| error.text.raw().contains("etcdserver: corrupt cluster"));
     let failures = facts.answered_failures();
     let lacking: Vec<_> = failures.iter().filter(|failure| failure.lacks_data()).collect();
 
     let dissent = facts.hash_outlier().filter(|_| hashed.is_empty());
     let sure = dissent.as_ref().filter(|dissent| dissent.is_sure);
-    let outliers = if outliers.is_empty() { sure.map(|dissent| dissent.member).into_iter().collect() } else { outliers };
+    let outliers = if outliers.is_empty() {
+        sure.map(|dissent| dissent.member).into_iter().collect()
+    } else {
+        outliers
+    };
 
-    let mut shown: Vec<Evidence> = hashed.iter().map(|h| member_evidence(facts, h.member, &h.quote)).collect();
+    let mut shown: Vec<Evidence> =
+        hashed.iter().map(|h| member_evidence(facts, h.member, &h.quote)).collect();
     shown.extend(revisions.iter().map(|r| member_evidence(facts, r.member, &r.quote)));
-    shown.extend(sure.iter().flat_map(|dissent| &dissent.hashes).map(|h| member_evidence(facts, h.member, &h.quote)));
+    shown.extend(
+        sure.iter()
+            .flat_map(|dissent| &dissent.hashes)
+            .map(|h| member_evidence(facts, h.member, &h.quote)),
+    );
     shown.extend(alarms.iter().map(|alarm| member_evidence(facts, alarm.member, &alarm.quote)));
-    shown.extend(lacking.iter().map(|failure| member_evidence(facts, failure.asked, failure.quote)));
+    shown
+        .extend(lacking.iter().map(|failure| member_evidence(facts, failure.asked, failure.quote)));
     shown.extend(client_errors.map(|error| Evidence::of(error.quote.clone())));
     shown.extend(logged.iter().map(|(log, sighting)| line_of(facts, log, &sighting.last)));
     let variant = match (hashed.is_empty(), revisions.is_empty(), entries) {
         _ if none_agree => "revisions",
-        _ if are_alarms_stale(facts, &alarms) && hashed.is_empty() && revisions.is_empty() && sure.is_none() => "left",
+        _ if are_alarms_stale(facts, &alarms)
+            && hashed.is_empty()
+            && revisions.is_empty()
+            && sure.is_none() =>
+        {
+            "left"
+        }
         (false, ..) => "hashes",
         (true, false, None) => "revisions",
         (true, false, Some(_)) => "outrun",
         (true, true, _) if sure.is_some() => "alone",
-        (true, true, _) if !lacking.is_empty() && alarms.is_empty() && logged.is_empty() => "lacking",
+        (true, true, _) if !lacking.is_empty() && alarms.is_empty() && logged.is_empty() => {
+            "lacking"
+        }
         (true, true, _) => "told",
     };
     let Some(mut draft) = FindingBuilder::from_lines(variant, shown.into_iter().take(9)) else {
         if let Some(draft) = by_failed_compactions(facts) {
             return RuleResult::Fail(vec![draft]);
         }
-        if let Some(open) = dissent.map(|dissent| unsure(facts, dissent.member)).or_else(|| future_revision_question(facts)) {
+        if let Some(open) = dissent
+            .map(|dissent| unsure(facts, dissent.member))
+            .or_else(|| future_revision_question(facts))
+        {
             return RuleResult::Unknown(Some(open));
         }
-        let is_compared = |group: &Vec<&KeyspaceHash>| group.iter().any(|h| group.iter().any(|other| h.member != other.member));
+        let is_compared = |group: &Vec<&KeyspaceHash>| {
+            group.iter().any(|h| group.iter().any(|other| h.member != other.member))
+        };
         return RuleResult::from_findings(None, facts.comparable_hashes().iter().any(is_compared));
     };
     // A healthy response does not resolve this: each member works, but with different data.
@@ -77,14 +106,27 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     }
     draft.values.extend(entries.map(|entries| ("entries", entries.to_string())));
     if let Some(r) = revisions.first() {
-        let format_revision = |r: &RevisionAt| format!("{} {}", facts.key(r.member).escaped(), r.revision);
+        let format_revision =
+            |r: &RevisionAt| format!("{} {}", facts.key(r.member).escaped(), r.revision);
         draft.value("index", r.index);
-        draft.value("revisions", revisions.iter().map(format_revision).collect::<Vec<_>>().join(&ITEM_SEPARATOR.to_string()));
+        draft.value(
+            "revisions",
+            revisions
+                .iter()
+                .map(format_revision)
+                .collect::<Vec<_>>()
+                .join(&ITEM_SEPARATOR.to_string()),
+        );
     }
     if let Some(h) = hashed.first() {
         draft.value("revision", h.revision).number("revision", h.revision);
     }
-    let named = || alarms.iter().filter_map(|alarm| alarm.member).chain(lacking.iter().filter_map(|failure| failure.asked));
+    let named = || {
+        alarms
+            .iter()
+            .filter_map(|alarm| alarm.member)
+            .chain(lacking.iter().filter_map(|failure| failure.asked))
+    };
     draft.for_members(if outliers.is_empty() { named().collect() } else { outliers });
     draft.confirmed_if(are_several([
         !hashed.is_empty() || sure.is_some(),
@@ -100,13 +142,19 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 
 /// Whether all alarms belong to removed members, and the remaining members have the same data.
 fn are_alarms_stale(facts: &Facts, alarms: &[&AlarmSeen]) -> bool {
-    let is_gone = |alarm: &&AlarmSeen| alarm.member.and_then(|at| facts.member(at)).is_some_and(|member| !member.expected);
-    let members = |group: &Vec<&KeyspaceHash>| group.iter().map(|hash| hash.member).collect::<BTreeSet<_>>().len();
-    let are_equal =
-        |group: &Vec<&KeyspaceHash>| group.iter().all(|hash| group.first().is_some_and(|first| first.hash == hash.hash));
+    let is_gone = |alarm: &&AlarmSeen| {
+        alarm.member.and_then(|at| facts.member(at)).is_some_and(|member| !member.expected)
+    };
+    let members = |group: &Vec<&KeyspaceHash>| {
+        group.iter().map(|hash| hash.member).collect::<BTreeSet<_>>().len()
+    };
+    let are_equal = |group: &Vec<&KeyspaceHash>| {
+        group.iter().all(|hash| group.first().is_some_and(|first| first.hash == hash.hash))
+    };
     let all = facts.expected().count();
     // A rejected request shows only that there is an alarm. The alarm list names the member.
-    let mut listed = alarms.iter().filter(|alarm| alarm.quote.excerpt().raw().contains("memberID")).peekable();
+    let mut listed =
+        alarms.iter().filter(|alarm| alarm.quote.excerpt().raw().contains("memberID")).peekable();
     listed.peek().is_some()
         && facts.listed
         && listed.all(is_gone)
@@ -115,13 +163,18 @@ fn are_alarms_stale(facts: &Facts, alarms: &[&AlarmSeen]) -> bool {
 
 /// Returns the open question for one differing hash that a concurrent write could explain.
 fn unsure(facts: &Facts, member: MemberIndex) -> OpenQuestion {
-    OpenQuestion::new("unsure", Values::new(), vec!["etcdctl endpoint hashkv at one revision"]).for_members(facts, [member])
+    OpenQuestion::new("unsure", Values::new(), vec!["etcdctl endpoint hashkv at one revision"])
+        .for_members(facts, [member])
 }
 
-/// Minimum number of compactions that fail on one member only; fewer can be client errors. Each API server that outlives a restore requests one missing revision (`compact`, apiserver/pkg/storage/etcd3/compact.go).
+/// Minimum number of compactions that fail on one member only; fewer can be client errors. Each API
+/// server that outlives a restore requests one missing revision (`compact`,
+/// apiserver/pkg/storage/etcd3/compact.go).
 const MIN_FAILED_COMPACTIONS: u64 = 3;
 
-/// Reports a member that repeatedly fails to compact to ever higher revisions that it has not reached. Members apply the same entries in the same order (`applierV3backend.Compaction`, 3.0 to 3.7), so it has less data than the others.
+/// Reports a member that repeatedly fails to compact to ever higher revisions that it has not
+/// reached. Members apply the same entries in the same order (`applierV3backend.Compaction`, 3.0 to
+/// 3.7), so it has less data than the others.
 fn by_failed_compactions(facts: &Facts) -> Option<FindingBuilder> {
     let revision = |mark: &Mark| {
         let (_, behind) = mark.quote.excerpt().raw().split_once("compaction:<revision:")?;
@@ -134,17 +187,30 @@ fn by_failed_compactions(facts: &Facts) -> Option<FindingBuilder> {
         return None;
     }
     let mut draft = FindingBuilder::new("outpaced", line_of(facts, log, &sighting.first));
-    draft.show([line_of(facts, log, &sighting.last)]).for_members(log.member).harms(Harm::Data).counted(sighting.count);
-    draft.value("from", first).value("to", last).time_range(moment(&sighting.first), moment(&sighting.last));
+    draft
+        .show([line_of(facts, log, &sighting.last)])
+        .for_members(log.member)
+        .harms(Harm::Data)
+        .counted(sighting.count);
+    draft
+        .value("from", first)
+        .value("to", last)
+        .time_range(moment(&sighting.first), moment(&sighting.last));
     draft.values.extend(may_run_early_3_5(facts).then(|| ("early", String::new())));
     Some(draft)
 }
 
-/// Returns the open question for a compaction to a future revision. Either a client is wrong, which all members log, or this member lacks data.
+/// Returns the open question for a compaction to a future revision. Either a client is wrong, which
+/// all members log, or this member lacks data.
 fn future_revision_question(facts: &Facts) -> Option<OpenQuestion> {
-    let seen: Vec<&MemberLog> = facts.sightings(msg::REVISION_NOT_REACHED).map(|(log, _)| log).collect();
+    let seen: Vec<&MemberLog> =
+        facts.sightings(msg::REVISION_NOT_REACHED).map(|(log, _)| log).collect();
     let log = seen.first()?;
-    if seen.len() > 1 && facts.logs.iter().all(|log| log.log.understood == 0 || seen.iter().any(|same| std::ptr::eq(*same, log)))
+    if seen.len() > 1
+        && facts
+            .logs
+            .iter()
+            .all(|log| log.log.understood == 0 || seen.iter().any(|same| std::ptr::eq(*same, log)))
     {
         return None;
     }
@@ -152,19 +218,28 @@ fn future_revision_question(facts: &Facts) -> Option<OpenQuestion> {
     Some(OpenQuestion::new("behind", Values::new(), missing).for_members(facts, log.member))
 }
 
-/// Returns the members with a minority revision at the same raft index, and every member's revision.
+/// Returns the members with a minority revision at the same raft index, and every member's
+/// revision.
 fn by_revisions(facts: &Facts) -> (Vec<MemberIndex>, Vec<RevisionAt>) {
     let revisions = facts.contradicting_revisions();
     let with = |revision: i64| revisions.iter().filter(|r| r.revision == revision).count();
     let most = revisions.iter().map(|r| with(r.revision)).max().unwrap_or(0);
-    let of_most: BTreeSet<i64> = revisions.iter().map(|r| r.revision).filter(|revision| with(*revision) == most).collect();
-    let outliers = revisions.iter().filter(|r| of_most.len() > 1 || !of_most.contains(&r.revision)).map(|r| r.member).collect();
+    let of_most: BTreeSet<i64> =
+        revisions.iter().map(|r| r.revision).filter(|revision| with(*revision) == most).collect();
+    let outliers = revisions
+        .iter()
+        .filter(|r| of_most.len() > 1 || !of_most.contains(&r.revision))
+        .map(|r| r.member)
+        .collect();
     (outliers, revisions)
 }
 
-/// Returns the members whose revision contradicts the most others: the outlier of three, or both of two.
+/// Returns the members whose revision contradicts the most others: the outlier of three, or both of
+/// two.
 fn outnumbered(revisions: &[RevisionAt]) -> Vec<MemberIndex> {
-    let contradicts = |a: &RevisionAt, b: &RevisionAt| a.revision.abs_diff(b.revision) > a.index.abs_diff(b.index) + 10;
+    let contradicts = |a: &RevisionAt, b: &RevisionAt| {
+        a.revision.abs_diff(b.revision) > a.index.abs_diff(b.index) + 10
+    };
     let with = |a: &RevisionAt| revisions.iter().filter(|b| contradicts(a, b)).count();
     let most = revisions.iter().map(with).max().unwrap_or(0);
     revisions.iter().filter(|a| most > 0 && with(a) == most).map(|a| a.member).collect()
@@ -185,7 +260,12 @@ fn by_hashes(facts: &Facts) -> (Vec<MemberIndex>, Vec<&KeyspaceHash>) {
         }
         let most = by_hash.values().map(Vec::len).max().unwrap_or(0);
         let is_one_right = by_hash.values().filter(|same| same.len() == most).count() == 1;
-        let outliers = by_hash.values().filter(|same| !is_one_right || same.len() < most).flatten().map(|h| h.member).collect();
+        let outliers = by_hash
+            .values()
+            .filter(|same| !is_one_right || same.len() < most)
+            .flatten()
+            .map(|h| h.member)
+            .collect();
         return (outliers, by_hash.values().flatten().copied().collect());
     }
     (Vec::new(), Vec::new())

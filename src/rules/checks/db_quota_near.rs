@@ -1,9 +1,11 @@
-//! `db.quota-near`: the database is close to its quota; at the quota the cluster takes no more writes.
+//! `db.quota-near`: the database is close to its quota; at the quota the cluster takes no more
+//! writes.
 
 use super::prelude::*;
 use crate::parse::etcdctl::AlarmKind;
 
-/// Share of the quota that triggers a warning. The mixin (`etcdDatabaseQuotaLowSpace`, 3.5 to 3.7) alerts at 95% as critical; a bundle is examined only once, so this warns earlier.
+/// Share of the quota that triggers a warning. The mixin (`etcdDatabaseQuotaLowSpace`, 3.5 to 3.7)
+/// alerts at 95% as critical; a bundle is examined only once, so this warns earlier.
 const WARNING_SHARE: f64 = 0.85;
 const CRITICAL_SHARE: f64 = 0.95;
 
@@ -22,14 +24,23 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let is_reached = facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
     seen.retain(|s| s.share >= WARNING_SHARE && !is_reached);
     let max_share = seen.iter().map(|s| s.share).fold(0.0, f64::max);
-    let shown = seen.iter().flat_map(|s| s.quotes.iter().map(|quote| member_evidence(facts, s.member, quote)));
+    let shown = seen
+        .iter()
+        .flat_map(|s| s.quotes.iter().map(|quote| member_evidence(facts, s.member, quote)));
     let mut draft = FindingBuilder::from_lines("active", shown.take(9));
     if let Some(draft) = &mut draft {
         draft.for_members(seen.iter().filter_map(|s| s.member)).harms(Harm::None).value("near", "");
-        draft.at_most(if max_share >= CRITICAL_SHARE { Severity::Critical } else { Severity::Warning });
+        draft.at_most(if max_share >= CRITICAL_SHARE {
+            Severity::Critical
+        } else {
+            Severity::Warning
+        });
         draft.value("share", format!("{:.0} %", (max_share * 100.0).floor()));
         draft.number("percent_of_quota", (max_share * 100.0).floor() as i64);
-        quotas::mark_if_maximal(draft, seen.iter().map(|s| s.quota as u64).max().unwrap_or_default());
+        quotas::mark_if_maximal(
+            draft,
+            seen.iter().map(|s| s.quota as u64).max().unwrap_or_default(),
+        );
         quotas::compare(facts, &draft.members.clone(), draft);
         answering::add_responding_members(facts, draft);
     }
@@ -39,7 +50,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 fn by_metrics(facts: &Facts) -> impl Iterator<Item = QuotaUsage> {
     facts.measured.iter().filter_map(|measured| {
         let (total, shows_total) = measured.last()?.gauge(Metric::DbTotalSize)?;
-        let (quota, shows_quota) = measured.last()?.gauge(Metric::QuotaBackendBytes).filter(|(quota, _)| *quota > 0.0)?;
+        let (quota, shows_quota) =
+            measured.last()?.gauge(Metric::QuotaBackendBytes).filter(|(quota, _)| *quota > 0.0)?;
         let quotes = vec![shows_total.clone(), shows_quota.clone()];
         Some(QuotaUsage { member: measured.member, share: total / quota, quota, quotes })
     })
@@ -51,6 +63,11 @@ fn by_status(facts: &Facts) -> impl Iterator<Item = QuotaUsage> {
         let size = status.value.db_size?.bytes as f64;
         let reported_quota = status.value.quota.map(|quota| quota.bytes).filter(|bytes| *bytes > 0);
         let quota = reported_quota.or_else(|| quotas::by_flags(facts, *at))? as f64;
-        Some(QuotaUsage { member: Some(*at), share: size / quota, quota, quotes: vec![status.quote.clone()] })
+        Some(QuotaUsage {
+            member: Some(*at),
+            share: size / quota,
+            quota,
+            quotes: vec![status.quote.clone()],
+        })
     })
 }

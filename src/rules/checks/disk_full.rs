@@ -17,7 +17,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let rows = etcd_file_systems(facts);
     // A file needs both space and an inode, so running out of either fills the file system.
     let lacks = |host, row: &FileSystem, inodes: bool| {
-        let is_twin = |twin: &FileSystem| twin.mount == row.mount && twin.inodes == inodes && twin.used >= 100;
+        let is_twin = |twin: &FileSystem| {
+            twin.mount == row.mount && twin.inodes == inodes && twin.used >= 100
+        };
         rows.iter().any(|(other, twin)| *other == host && is_twin(twin))
     };
     for (host, row) in &rows {
@@ -44,27 +46,43 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     }
 }
 
-/// Returns an open question if a member does not respond, and a file system was full but has space in a later `df`.
+/// Returns an open question if a member does not respond, and a file system was full but has space
+/// in a later `df`.
 fn was_full(facts: &Facts, rows: &[(Option<&Untrusted>, &FileSystem)]) -> Option<OpenQuestion> {
-    let is_missing = |at: MemberIndex| facts.answers_of(at).next().is_some() && facts.healthy_answer(at).is_none();
+    let is_missing = |at: MemberIndex| {
+        facts.answers_of(at).next().is_some() && facts.healthy_answer(at).is_none()
+    };
     let (host, then) = facts.file_systems.iter().find(|(host, then)| {
         let is_same = |(other, now): &(Option<&Untrusted>, &FileSystem)| {
-            *other == host.as_ref() && now.mount == then.mount && now.inodes == then.inodes && now.used <= MAX_WRITABLE_PERCENT
+            *other == host.as_ref()
+                && now.mount == then.mount
+                && now.inodes == then.inodes
+                && now.used <= MAX_WRITABLE_PERCENT
         };
         then.used >= 100 && rows.iter().any(is_same)
     })?;
-    let values = Values::from([("mount", then.mount.escaped().to_string()), ("place", then.quote.place())]);
+    let values =
+        Values::from([("mount", then.mount.escaped().to_string()), ("place", then.quote.place())]);
     let member = host.as_ref().and_then(|host| facts.member_on(host));
-    let open =
-        OpenQuestion::new("was-full", values, vec!["etcd log"]).for_host(facts, member, host.as_ref()).raised_by(&then.quote);
+    let open = OpenQuestion::new("was-full", values, vec!["etcd log"])
+        .for_host(facts, member, host.as_ref())
+        .raised_by(&then.quote);
     facts.expected().any(is_missing).then_some(open)
 }
 
-/// Highest usage at which etcd can write again. Above it, only the space reserved for root may be left.
+/// Highest usage at which etcd can write again. Above it, only the space reserved for root may be
+/// left.
 const MAX_WRITABLE_PERCENT: u8 = 95;
 
-/// Updates a finding if a newer `df` shows free space. The fault is then over, unless etcd exited and was not restarted.
-fn freed(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Evidence, drafts: &mut [FindingBuilder]) {
+/// Updates a finding if a newer `df` shows free space. The fault is then over, unless etcd exited
+/// and was not restarted.
+fn freed(
+    facts: &Facts,
+    host: Option<&Untrusted>,
+    row: &FileSystem,
+    line: Evidence,
+    drafts: &mut [FindingBuilder],
+) {
     let member = host.and_then(|host| facts.member_on(host));
     // Output pasted next to an unattributed log is assumed to come from the same host.
     let is_known = member.is_some() || host.is_none() && is_mentioned_in_logs(facts, row);
@@ -72,24 +90,44 @@ fn freed(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Eviden
         return;
     }
     let is_same_member = |draft: &&mut FindingBuilder| {
-        !draft.is_over() && member.map_or(draft.members.is_empty(), |at| draft.members.contains(&at))
+        !draft.is_over()
+            && member.map_or(draft.members.is_empty(), |at| draft.members.contains(&at))
     };
-    let Some(draft) = drafts.iter_mut().find(is_same_member).filter(|draft| !draft.values.contains_key("mount")) else { return };
-    let by_it =
-        |log: &MemberLog, end: &Mark| log.log.sightings().any(|s| s.last == *end && lines::DISK_FULL.proves(facts, log, s));
+    let Some(draft) =
+        drafts.iter_mut().find(is_same_member).filter(|draft| !draft.values.contains_key("mount"))
+    else {
+        return;
+    };
+    let by_it = |log: &MemberLog, end: &Mark| {
+        log.log.sightings().any(|s| s.last == *end && lines::DISK_FULL.proves(facts, log, s))
+    };
     let has_ended = final_exit(facts, member).is_some_and(|(log, end)| by_it(log, end));
-    draft.show([line]).value("used", row.used).recovered_if(!has_ended).reword(if has_ended { "freed-ended" } else { "freed" });
+    draft.show([line]).value("used", row.used).recovered_if(!has_ended).reword(if has_ended {
+        "freed-ended"
+    } else {
+        "freed"
+    });
 }
 
 /// Whether etcd's log mentions a data file under this mount point, other than `/`.
 fn is_mentioned_in_logs(facts: &Facts, row: &FileSystem) -> bool {
     let folder = format!("{}/", row.mount.raw());
-    let mut lines = facts.logs.iter().flat_map(|log| log.log.sightings()).map(|sighting| sighting.last.quote.excerpt().raw());
-    row.mount.raw().len() > 1 && lines.any(|line| line.contains("/member/") && line.contains(&folder))
+    let mut lines = facts
+        .logs
+        .iter()
+        .flat_map(|log| log.log.sightings())
+        .map(|sighting| sighting.last.quote.excerpt().raw());
+    row.mount.raw().len() > 1
+        && lines.any(|line| line.contains("/member/") && line.contains(&folder))
 }
 
 /// Reports a full file system that etcd has not logged yet. Its next write will fail.
-fn by_df(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Evidence) -> FindingBuilder {
+fn by_df(
+    facts: &Facts,
+    host: Option<&Untrusted>,
+    row: &FileSystem,
+    line: Evidence,
+) -> FindingBuilder {
     let mut draft = FindingBuilder::new(if row.inodes { "inodes" } else { "df" }, line);
     let member = host.and_then(|host| facts.member_on(host));
     draft.for_host(member, host).harms(Harm::Missing).value("mount", row.mount.escaped());
@@ -102,22 +140,30 @@ fn by_df(facts: &Facts, host: Option<&Untrusted>, row: &FileSystem, line: Eviden
     draft
 }
 
-/// Returns the file system that most likely holds etcd's data, per host and per kind of row (space or inodes). It prefers one that etcd's log mentions or that is named after etcd, then the closest parent of the default directory, then the only one listed. Mounted images (snaps, CD-ROMs) are always full.
+/// Returns the file system that most likely holds etcd's data, per host and per kind of row (space
+/// or inodes). It prefers one that etcd's log mentions or that is named after etcd, then the
+/// closest parent of the default directory, then the only one listed. Mounted images (snaps,
+/// CD-ROMs) are always full.
 fn etcd_file_systems(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
     // If a file lists a file system twice, the later row counts.
     let is_outdated = |host: Option<&Untrusted>, row: &FileSystem| {
         let place = row.quote.citation();
         facts.file_systems.iter().any(|(other, later)| {
-            let is_same = other.as_ref() == host && later.mount == row.mount && later.inodes == row.inodes;
-            is_same && later.quote.citation().path() == place.path() && later.quote.citation().line() > place.line()
+            let is_same =
+                other.as_ref() == host && later.mount == row.mount && later.inodes == row.inodes;
+            is_same
+                && later.quote.citation().path() == place.path()
+                && later.quote.citation().line() > place.line()
         })
     };
     let all = || facts.file_systems.iter().map(|(host, row)| (host.as_ref(), row));
     let rows = || all().filter(|(host, row)| !is_outdated(*host, row));
     let rank = |row: &FileSystem| {
         let mount = row.mount.raw();
-        let is_above =
-            mount == "/" || DEFAULT_DATA_DIR.strip_prefix(mount).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+        let is_above = mount == "/"
+            || DEFAULT_DATA_DIR
+                .strip_prefix(mount)
+                .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
         match () {
             () if is_mentioned_in_logs(facts, row) => 1_000 + mount.len(),
             () if mount.contains("etcd") => 1_000 - mount.len().min(900),

@@ -5,11 +5,14 @@ use jiff::SignedDuration;
 use super::prelude::*;
 use crate::rules::queries::disk_errors::{KERNEL, by_kernel, device_in};
 
-/// Kernel errors that concern etcd: the line names the process, or `df` shows etcd's data on the device.
+/// Kernel errors that concern etcd: the line names the process, or `df` shows etcd's data on the
+/// device.
 const OF_KERNEL: Lines = Lines {
     worded: &[Line {
         messages: KERNEL,
-        only: Some(|facts, _, seen| [&seen.first, &seen.last].iter().any(|mark| names_etcd(facts, mark))),
+        only: Some(|facts, _, seen| {
+            [&seen.first, &seen.last].iter().any(|mark| names_etcd(facts, mark))
+        }),
         variant: "kernel",
         ..LINE
     }],
@@ -20,20 +23,34 @@ const OF_KERNEL: Lines = Lines {
 /// Storage hangs if no WAL fsync completes for this long. A disk that is merely slow takes less.
 const MIN_HANG_DURATION: SignedDuration = SignedDuration::from_secs(5);
 
-/// Reports members that serve metrics and have a leader and pending proposals, but complete no write. The file system is frozen, or its storage does not respond.
+/// Reports members that serve metrics and have a leader and pending proposals, but complete no
+/// write. The file system is frozen, or its storage does not respond.
 fn by_hung_writes(facts: &Facts) -> impl Iterator<Item = FindingBuilder> {
     facts.measured.iter().filter_map(|measured| {
-        let syncs = |sample: &Exposition| sample.histogram(Metric::WalFsync, &[]).map(|syncs| syncs.count());
-        let has = |sample: &Exposition, metric| sample.gauge(metric).is_some_and(|(value, _)| value > 0.0);
-        let waits = measured.samples.iter().all(|sample| has(sample, Metric::ProposalsPending) && has(sample, Metric::HasLeader));
+        let syncs = |sample: &Exposition| {
+            sample.histogram(Metric::WalFsync, &[]).map(|syncs| syncs.count())
+        };
+        let has = |sample: &Exposition, metric| {
+            sample.gauge(metric).is_some_and(|(value, _)| value > 0.0)
+        };
+        let waits = measured
+            .samples
+            .iter()
+            .all(|sample| has(sample, Metric::ProposalsPending) && has(sample, Metric::HasLeader));
         let last = measured.last()?;
         let is_stuck = syncs(last).is_some() && syncs(measured.samples.first()?) == syncs(last);
-        let fails = measured.rise(Metric::ProposalsFailed, &|_| true).is_some_and(|failed| failed > 0.0);
-        if !(waits && is_stuck && fails && measured.between.is_none_or(|between| between >= MIN_HANG_DURATION)) {
+        let fails =
+            measured.rise(Metric::ProposalsFailed, &|_| true).is_some_and(|failed| failed > 0.0);
+        if !(waits
+            && is_stuck
+            && fails
+            && measured.between.is_none_or(|between| between >= MIN_HANG_DURATION))
+        {
             return None;
         }
         let pending = last.gauge(Metric::ProposalsPending).map(|(_, quote)| quote.clone());
-        let lines = [last.total_quote(Metric::WalFsync), pending].into_iter().flatten().map(Evidence::of);
+        let lines =
+            [last.total_quote(Metric::WalFsync), pending].into_iter().flatten().map(Evidence::of);
         let mut draft = FindingBuilder::from_lines("frozen", lines)?;
         draft.for_members(measured.member).harms(Harm::Missing).value("frozen", "yes");
         Some(draft)
@@ -67,20 +84,33 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             draft.values.extend(failing.map(|device| ("failing", device)));
         }
     }
-    let Some((log, sighting)) = open.filter(|_| drafts.is_empty()) else { return RuleResult::from_logs(facts, drafts) };
+    let Some((log, sighting)) = open.filter(|_| drafts.is_empty()) else {
+        return RuleResult::from_logs(facts, drafts);
+    };
     let host = log.writer.host.as_ref();
     let member = log.member.or_else(|| facts.member_on(host?));
-    let open = OpenQuestion::new("open", Values::from([("count", sighting.count.to_string())]), vec!["df", "etcd log"]);
+    let open = OpenQuestion::new(
+        "open",
+        Values::from([("count", sighting.count.to_string())]),
+        vec!["df", "etcd log"],
+    );
     RuleResult::Unknown(Some(open.for_host(facts, member, host)))
 }
 
-/// Whether a kernel's line is about etcd: it names the process, or the device on which `df` shows etcd's directory.
+/// Whether a kernel's line is about etcd: it names the process, or the device on which `df` shows
+/// etcd's directory.
 fn names_etcd(facts: &Facts, mark: &Mark) -> bool {
     let words = mark.quote.excerpt().raw();
     let is_named = |device: &Untrusted| {
         let name = device.raw().rsplit('/').next().unwrap_or_default();
-        name.len() > 2 && words.split(|c: char| !c.is_ascii_alphanumeric() && c != '-').any(|word| word == name)
+        name.len() > 2
+            && words
+                .split(|c: char| !c.is_ascii_alphanumeric() && c != '-')
+                .any(|word| word == name)
     };
     words.contains("comm etcd")
-        || facts.file_systems.iter().any(|(_, row)| row.mount.raw().contains("etcd") && is_named(&row.device))
+        || facts
+            .file_systems
+            .iter()
+            .any(|(_, row)| row.mount.raw().contains("etcd") && is_named(&row.device))
 }

@@ -3,8 +3,9 @@
 use super::prelude::*;
 use crate::parse::metrics::histogram::Histogram;
 
-/// p99 above which the etcd mixin warns, in seconds (`etcdHighCommitDurations`, contrib/mixin of 3.4 to 3.7: 0.25). The bucket below
-/// it ends at 0.256; only one that begins there is surely slower.
+/// p99 above which the etcd mixin warns, in seconds (`etcdHighCommitDurations`, contrib/mixin of
+/// 3.4 to 3.7: 0.25). The bucket below it ends at 0.256; only one that begins there is surely
+/// slower.
 const SLOW_P99: f64 = 0.25;
 
 /// Highest acceptable p99 of WAL fsyncs, in seconds: two buckets below the mixin's 0.5.
@@ -20,7 +21,8 @@ const FINE_FSYNC_MEDIAN_SECS: f64 = 0.064;
 const MIN_COMMITS_FOR_P99: u64 = 100;
 const MIN_COMMITS_FOR_MEDIAN: u64 = 30;
 
-/// Minimum number of commits between two samples if half of them were slow. A slow disk commits rarely.
+/// Minimum number of commits between two samples if half of them were slow. A slow disk commits
+/// rarely.
 const MIN_RECENT_COMMITS: u64 = 5;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
@@ -36,10 +38,17 @@ fn assess(measured: &SampledMetrics) -> Option<Option<FindingBuilder>> {
     let (commit, sync) = (commits.quantile_bounds(0.99)?, syncs.quantile_bounds(0.99)?);
     // If both are slow, the cause is the whole disk or CPU starvation, which other rules report.
     let is_share = commits.share_over(0.256).is_some_and(|share| share >= SLOW_SHARE);
-    let by_tail = commit.gt >= SLOW_P99 && sync.le <= FINE_FSYNC && is_share && commits.count() >= MIN_COMMITS_FOR_P99;
+    let by_tail = commit.gt >= SLOW_P99
+        && sync.le <= FINE_FSYNC
+        && is_share
+        && commits.count() >= MIN_COMMITS_FOR_P99;
     // A busy host causes occasional spikes in both, but not in half of all commits.
     let halves = commits.quantile_bounds(0.5).zip(syncs.quantile_bounds(0.5));
-    if !by_tail && !halves.is_some_and(|(commit, sync)| commit.gt >= SLOW_P99 && sync.le <= FINE_FSYNC_MEDIAN_SECS) {
+    if !by_tail
+        && !halves.is_some_and(|(commit, sync)| {
+            commit.gt >= SLOW_P99 && sync.le <= FINE_FSYNC_MEDIAN_SECS
+        })
+    {
         return Some(None);
     }
     let last = measured.last()?;
@@ -49,17 +58,28 @@ fn assess(measured: &SampledMetrics) -> Option<Option<FindingBuilder>> {
     let mut draft = FindingBuilder::from_lines("measured", lines)?;
     draft.for_members(measured.member).harms(Harm::Slow).at_most(Severity::Warning);
     draft.value("window", window.as_str()).value("count", commits.count());
-    draft.value("p99", format!("{:.0} ms", commit.gt * 1e3)).value("fsync", format!("{:.0} ms", sync.le * 1e3));
-    draft.number("commits", commits.count()).number("p99_over_us", (commit.gt * 1e6).round() as i64);
+    draft
+        .value("p99", format!("{:.0} ms", commit.gt * 1e3))
+        .value("fsync", format!("{:.0} ms", sync.le * 1e3));
+    draft
+        .number("commits", commits.count())
+        .number("p99_over_us", (commit.gt * 1e6).round() as i64);
     Some(Some(draft))
 }
 
 /// Returns the histogram between samples if there is one, or else the one since the start.
 fn newest(measured: &SampledMetrics, metric: Metric) -> Option<(Histogram, Window)> {
     let are_slow = |few: &Histogram| {
-        few.count() >= MIN_RECENT_COMMITS && few.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_P99)
+        few.count() >= MIN_RECENT_COMMITS
+            && few.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_P99)
     };
-    let recent = measured.histogram(metric, Window::BetweenSamples).or_else(|| measured.difference(metric).filter(are_slow));
-    let whole = || measured.histogram(metric, Window::SinceStart).filter(|h| h.count() >= MIN_COMMITS_FOR_MEDIAN);
+    let recent = measured
+        .histogram(metric, Window::BetweenSamples)
+        .or_else(|| measured.difference(metric).filter(are_slow));
+    let whole = || {
+        measured
+            .histogram(metric, Window::SinceStart)
+            .filter(|h| h.count() >= MIN_COMMITS_FOR_MEDIAN)
+    };
     recent.map(|h| (h, Window::BetweenSamples)).or_else(|| whole().map(|h| (h, Window::SinceStart)))
 }

@@ -1,4 +1,5 @@
-//! `disk.slow-fsync`: syncing the write-ahead log takes so long that heartbeats, elections and writes suffer.
+//! `disk.slow-fsync`: syncing the write-ahead log takes so long that heartbeats, elections and
+//! writes suffer.
 
 use std::time::Duration;
 
@@ -24,16 +25,19 @@ const CRITICAL_P99: f64 = 1.0;
 /// p99 of fio's fdatasync above which etcd's guide to hardware calls a disk too slow (3.x: 10 ms).
 const FIO_RECOMMENDED_P99: Duration = Duration::from_millis(10);
 
-/// Ten times the recommendation: too slow for any etcd. fio shows one moment and not which disk etcd uses, so it counts only without metrics.
+/// Ten times the recommendation: too slow for any etcd. fio shows one moment and not which disk
+/// etcd uses, so it counts only without metrics.
 const FIO_SLOW: Duration = Duration::from_millis(100);
 
 /// Messages about slow requests. None of them gives a cause.
-const REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::APPLY_ENTRIES_TOO_LONG, msg::REQUEST_STATS];
+const REQUESTS: &[MessageId] =
+    &[msg::APPLY_TOO_LONG, msg::APPLY_ENTRIES_TOO_LONG, msg::REQUEST_STATS];
 
 /// An unexplained request this slow, after a slow fsync, is attributed to the same disk.
 const STILL_SLOW: Duration = Duration::from_millis(500);
 
-/// Minimum count and duration of slow requests. Early releases warned from 10 ms on, which is noise.
+/// Minimum count and duration of slow requests. Early releases warned from 10 ms on, which is
+/// noise.
 const MIN_SLOW_REQUESTS: u64 = 3;
 const SLOW_REQUEST: Duration = Duration::from_millis(100);
 
@@ -45,9 +49,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     for measured in &facts.measured {
         let Some(syncs) = wal_syncs::newest(facts, measured) else { continue };
         match syncs.kind {
-            Kind::Fine => drafts.extend(past(facts, measured).or_else(|| by_late_heartbeats(facts, measured, &syncs))),
-            Kind::Slow => slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.p99.gt, draft))),
-            // A process suspended by a signal resumes in the middle of an fsync and measures the pause.
+            Kind::Fine => drafts.extend(
+                past(facts, measured).or_else(|| by_late_heartbeats(facts, measured, &syncs)),
+            ),
+            Kind::Slow => {
+                slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.p99.gt, draft)))
+            }
+            // A process suspended by a signal resumes in the middle of an fsync and measures the
+            // pause.
             Kind::Stalls if measured.member.is_some_and(|at| facts.halted(at).is_some()) => {}
             Kind::Stalls => stalls = stalls.or_else(|| Some(question(facts, measured, &syncs))),
             Kind::Starved => {}
@@ -56,7 +65,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     drafts.extend(merge_if_all_slow(facts, slow));
     by_log(facts, &mut drafts);
     by_fio(facts, &mut drafts);
-    let is_measured = facts.measured.iter().any(|m| m.histogram(Metric::WalFsync, Window::SinceStart).is_some());
+    let is_measured =
+        facts.measured.iter().any(|m| m.histogram(Metric::WalFsync, Window::SinceStart).is_some());
     match stalls {
         _ if !drafts.is_empty() => RuleResult::Fail(drafts),
         Some(open) => RuleResult::Unknown(Some(open)),
@@ -72,37 +82,55 @@ fn requests(log: &MemberLog) -> impl Iterator<Item = &Sighting> {
 
 /// The slowest request of each kind, if it was as slow as a slow disk makes it.
 fn slowest(log: &MemberLog) -> impl Iterator<Item = &Mark> {
-    requests(log).filter_map(|s| s.longest.as_ref()).filter(|(took, _)| *took >= STILL_SLOW).map(|(_, mark)| mark)
+    requests(log)
+        .filter_map(|s| s.longest.as_ref())
+        .filter(|(took, _)| *took >= STILL_SLOW)
+        .map(|(_, mark)| mark)
 }
 
-/// Returns an open question for slow requests that nothing else explains. The disk is the first thing to check.
+/// Returns an open question for slow requests that nothing else explains. The disk is the first
+/// thing to check.
 fn slow_requests(facts: &Facts) -> Option<OpenQuestion> {
     let seen = || facts.logs.iter().flat_map(|log| log.log.sightings());
     let any_sighting = |is_it: &dyn Fn(&Sighting) -> bool| seen().any(is_it);
-    let is_explained =
-        any_sighting(&|s| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.message.id == msg::AUTH_AUTHORIZED);
+    let is_explained = any_sighting(&|s| {
+        matches!(s.message.class, Class::PeerDown | Class::Fault)
+            || s.message.id == msg::AUTH_AUTHORIZED
+    });
     if is_explained || facts.all_healthy().is_some() {
         return None;
     }
     let slow = || facts.logs.iter().flat_map(requests);
-    let are_brief_spikes = || facts.logs.iter().all(|log| requests(log).all(|s| is_brief_spike(log, s)));
+    let are_brief_spikes =
+        || facts.logs.iter().all(|log| requests(log).all(|s| is_brief_spike(log, s)));
     let count: u64 = slow().map(|s| s.count).sum();
     let large: u64 = slow().map(|s| s.large).sum();
     let longest = slow().filter_map(|s| s.longest.as_ref()).map(|(took, _)| *took).max()?;
-    if count < MIN_SLOW_REQUESTS || large * 4 >= count || longest < SLOW_REQUEST || are_brief_spikes() {
+    if count < MIN_SLOW_REQUESTS
+        || large * 4 >= count
+        || longest < SLOW_REQUEST
+        || are_brief_spikes()
+    {
         return None;
     }
-    let values = Values::from([("count", count.to_string()), ("longest", seconds(longest.as_secs_f64()))]);
-    Some(OpenQuestion::new("requests", values, vec!["metrics, twice", "disk statistics", "cpu pressure"]))
+    let values =
+        Values::from([("count", count.to_string()), ("longest", seconds(longest.as_secs_f64()))]);
+    Some(OpenQuestion::new(
+        "requests",
+        values,
+        vec!["metrics, twice", "disk statistics", "cpu pressure"],
+    ))
 }
 
-/// Merges the findings if all members' disks are slow in the same way. Shared storage is then the first thing to check.
+/// Merges the findings if all members' disks are slow in the same way. Shared storage is then the
+/// first thing to check.
 fn merge_if_all_slow(facts: &Facts, mut slow: Vec<(f64, FindingBuilder)>) -> Vec<FindingBuilder> {
     let are_all = slow.len() > 1
         && slow.len() >= facts.voters().unwrap_or_default()
         && slow.len() >= facts.measured.iter().filter(|measured| measured.member.is_some()).count();
-    let are_alike =
-        ["measured", "measured-recent"].iter().any(|variant| slow.iter().all(|(_, draft)| draft.has_variant(variant)));
+    let are_alike = ["measured", "measured-recent"]
+        .iter()
+        .any(|variant| slow.iter().all(|(_, draft)| draft.has_variant(variant)));
     // The figures of the fastest member are a lower bound for all.
     slow.sort_by(|(a, _), (b, _)| a.total_cmp(b));
     let mut drafts: Vec<FindingBuilder> = slow.into_iter().map(|(_, draft)| draft).collect();
@@ -122,14 +150,16 @@ fn merge_if_all_slow(facts: &Facts, mut slow: Vec<(f64, FindingBuilder)>) -> Vec
 fn question(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> OpenQuestion {
     let mut values = figures(syncs);
     let machine = measured.member.and_then(|at| facts.machine_of(at));
-    let has_pressure = machine.is_some_and(|machine| machine.pressure(Resource::Io, Amount::Some).is_some());
+    let has_pressure =
+        machine.is_some_and(|machine| machine.pressure(Resource::Io, Amount::Some).is_some());
     let ask = match (measured.samples.len() > 1, has_pressure) {
         (false, _) => None,
         (true, false) => Some("iostat -x 1 10; cat /proc/pressure/cpu /proc/pressure/io"),
         (true, true) => Some("iostat -x 1 10"),
     };
     values.extend(ask.map(|ask| ("ask", ask.to_owned())));
-    OpenQuestion::new("stalls", values, vec!["disk statistics", "cpu pressure"]).for_members(facts, measured.member)
+    OpenQuestion::new("stalls", values, vec!["disk statistics", "cpu pressure"])
+        .for_members(facts, measured.member)
 }
 
 /// Returns the fsync count and p99 as page values.
@@ -137,23 +167,40 @@ fn figures(syncs: &Syncs) -> Values {
     Values::from([("p99", seconds(syncs.p99.gt)), ("count", syncs.histogram.count().to_string())])
 }
 
-/// Reports a disk that was slow until minutes ago: the leader's heartbeats were late, but the latest metrics are normal.
+/// Reports a disk that was slow until minutes ago: the leader's heartbeats were late, but the
+/// latest metrics are normal.
 fn past(facts: &Facts, measured: &SampledMetrics) -> Option<FindingBuilder> {
     let before = wal_syncs::slow_before(facts, measured)?;
     let lates = LateHeartbeats::all(facts);
-    let late = lates.iter().find(|late| late.log.member == measured.member && measured.member.is_some() && !late.is_over)?;
-    let buckets =
-        [SLOW_FSYNC_SECS, 0.512, 1.024].into_iter().filter_map(|le| measured.samples.first()?.bucket_quote(Metric::WalFsync, le));
+    let late = lates.iter().find(|late| {
+        late.log.member == measured.member && measured.member.is_some() && !late.is_over
+    })?;
+    let buckets = [SLOW_FSYNC_SECS, 0.512, 1.024]
+        .into_iter()
+        .filter_map(|le| measured.samples.first()?.bucket_quote(Metric::WalFsync, le));
     let mut draft = FindingBuilder::from_lines("measured-over", buckets.map(Evidence::of))?;
     draft.values = figures(&before);
-    draft.show([line_of(facts, late.log, late.last)]).for_members(measured.member).recovered_if(true).at_most(Severity::Warning);
-    draft.time_range(moment(late.first), moment(late.last)).number("p99_over_us", micros(before.p99.gt));
+    draft
+        .show([line_of(facts, late.log, late.last)])
+        .for_members(measured.member)
+        .recovered_if(true)
+        .at_most(Severity::Warning);
+    draft
+        .time_range(moment(late.first), moment(late.last))
+        .number("p99_over_us", micros(before.p99.gt));
     Some(draft)
 }
 
-/// Reports a p99 below the mixin's threshold, which many healthy clusters tolerate, if heartbeats are currently late and it is ten times etcd's recommendation.
-fn by_late_heartbeats(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<FindingBuilder> {
-    let is_late = |late: &LateHeartbeats<'_>| !late.is_over && (late.log.member == measured.member || facts.logs.len() == 1);
+/// Reports a p99 below the mixin's threshold, which many healthy clusters tolerate, if heartbeats
+/// are currently late and it is ten times etcd's recommendation.
+fn by_late_heartbeats(
+    facts: &Facts,
+    measured: &SampledMetrics,
+    syncs: &Syncs,
+) -> Option<FindingBuilder> {
+    let is_late = |late: &LateHeartbeats<'_>| {
+        !late.is_over && (late.log.member == measured.member || facts.logs.len() == 1)
+    };
     // With the few fsyncs of a new process, the p99 is a single fsync.
     let are_few = syncs.histogram.count() < MIN_FSYNCS;
     if are_few
@@ -169,8 +216,16 @@ fn by_late_heartbeats(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -
 }
 
 fn present(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<FindingBuilder> {
-    let Syncs { histogram, window, p99: tail, slow_median, slow_p90: slow_tenth, highest_peer_median: peers, slow_mean, .. } =
-        syncs;
+    let Syncs {
+        histogram,
+        window,
+        p99: tail,
+        slow_median,
+        slow_p90: slow_tenth,
+        highest_peer_median: peers,
+        slow_mean,
+        ..
+    } = syncs;
     let p99 = tail.gt;
     let steady = slow_median.filter(|_| p99 < SLOW_FSYNC_P99_SECS);
     let variant = match (steady, window) {
@@ -184,7 +239,9 @@ fn present(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<Fi
     };
     // Quote the bucket of the exceeded bound first.
     let passed = steady.or(*slow_tenth).map_or(SLOW_FSYNC_SECS, |bounds| bounds.gt);
-    let buckets = [passed, 0.512, 1.024, 0.008].into_iter().filter_map(|le| measured.last()?.bucket_quote(Metric::WalFsync, le));
+    let buckets = [passed, 0.512, 1.024, 0.008]
+        .into_iter()
+        .filter_map(|le| measured.last()?.bucket_quote(Metric::WalFsync, le));
     let total = measured.last()?.total_quote(Metric::WalFsync).filter(|_| slow_mean.is_some());
     let mut draft = FindingBuilder::from_lines(variant, buckets.chain(total).map(Evidence::of))?;
     draft.values = figures(syncs);
@@ -192,7 +249,10 @@ fn present(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<Fi
     draft.values.extend(slow_tenth.map(|tenth| ("p90", seconds(tenth.gt))));
     draft.values.extend(peers.map(|peers| ("peers", seconds(peers))));
     draft.values.extend(slow_mean.map(|mean| ("mean", seconds(mean))));
-    draft.for_members(measured.member).harms(Harm::Slow).confirmed_if(has_slow_lines(facts, measured.member));
+    draft
+        .for_members(measured.member)
+        .harms(Harm::Slow)
+        .confirmed_if(has_slow_lines(facts, measured.member));
     draft.at_most(if p99 >= CRITICAL_P99 { Severity::Critical } else { Severity::Warning });
     draft.number("fsyncs", histogram.count()).number("p99_over_us", micros(p99));
     Some(draft)
@@ -203,21 +263,28 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (log, sighting) in facts.sightings(SLOW_FSYNC_MESSAGE) {
         // One or two lines alongside rare measured stalls belong to the open question.
         let kind = wal_syncs::of_member(facts, log.member).map(|(_, syncs)| syncs.kind);
-        if kind == Some(Kind::Starved) || sighting.count <= MAX_IGNORED_SLOW_FSYNCS && kind == Some(Kind::Stalls) {
+        if kind == Some(Kind::Starved)
+            || sighting.count <= MAX_IGNORED_SLOW_FSYNCS && kind == Some(Kind::Stalls)
+        {
             continue;
         }
         if sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_caused_by_pause(facts, log, sighting) {
             continue;
         }
-        if let Some(draft) = drafts.iter_mut().find(|d| log.member.is_some_and(|at| d.members.contains(&at))) {
+        if let Some(draft) =
+            drafts.iter_mut().find(|d| log.member.is_some_and(|at| d.members.contains(&at)))
+        {
             draft.show([line_of(facts, log, &sighting.last)]).counted(sighting.count);
             draft.time_range(moment(&sighting.first), moment(&sighting.last));
             continue;
         }
-        // Normal recent metrics show a recovery. Normal totals do not: a good month hides a bad hour.
+        // Normal recent metrics show a recovery. Normal totals do not: a good month hides a bad
+        // hour.
         let recent = facts.measured.iter().filter(|m| m.member.is_some() && m.member == log.member);
         let cured = recent
-            .filter_map(|m| m.histogram(Metric::WalFsync, Window::BetweenSamples)?.quantile_bounds(0.99))
+            .filter_map(|m| {
+                m.histogram(Metric::WalFsync, Window::BetweenSamples)?.quantile_bounds(0.99)
+            })
             .any(|tail| tail.le <= SLOW_FSYNC_P99_SECS);
         // One or two slow fsyncs are a spike on a busy host; a slow disk causes more.
         let is_short = sighting.longest.as_ref().is_none_or(|(took, _)| *took < REQUEST_TIMEOUT);
@@ -225,18 +292,27 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             && is_short
             && is_long_over(log, &sighting.last)
             && !is_still_slow(facts, log, sighting);
-        let is_moment = sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_short && facts.all_healthy().is_some()
-            || is_single_in_hours(log, sighting);
-        // A slow disk does not terminate etcd, and does not affect a stopped one. The exit has another cause.
+        let is_moment =
+            sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_short && facts.all_healthy().is_some()
+                || is_single_in_hours(log, sighting);
+        // A slow disk does not terminate etcd, and does not affect a stopped one. The exit has
+        // another cause.
         let has_ended = log.member.is_some_and(|at| {
-            let is_refused = || facts.healthy_answer(at).is_none() && peer_complaints::refused(facts, at).is_some();
+            let is_refused = || {
+                facts.healthy_answer(at).is_none() && peer_complaints::refused(facts, at).is_some()
+            };
             facts.member(at).is_some_and(|member| member.not_running.is_some()) || is_refused()
         });
         let (variant, severity) = match (cured, is_old) {
             (true, _) => ("logged-recovered", Severity::Warning),
-            (false, _) if has_ended => {
-                ("logged-ended", if sighting.count <= MAX_IGNORED_SLOW_FSYNCS { Severity::Info } else { Severity::Warning })
-            }
+            (false, _) if has_ended => (
+                "logged-ended",
+                if sighting.count <= MAX_IGNORED_SLOW_FSYNCS {
+                    Severity::Info
+                } else {
+                    Severity::Warning
+                },
+            ),
             (false, true) => ("logged-once", Severity::Info),
             (false, false) if is_moment => ("logged-moment", Severity::Info),
             (false, false) => ("logged", Severity::Warning),
@@ -253,7 +329,8 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             .at_most(severity);
         draft.harms(if is_old || is_moment || has_ended { Harm::None } else { Harm::Slow });
         draft.counted(sighting.count).time_range(moment(&sighting.first), moment(&sighting.last));
-        let operator_p99 = draft.lines().find_map(parse_operator_p99).filter(|_| draft.has_variant("logged"));
+        let operator_p99 =
+            draft.lines().find_map(parse_operator_p99).filter(|_| draft.has_variant("logged"));
         if let Some(p99) = operator_p99 {
             draft.reword("operator").value("p99", seconds(p99)).number("p99_over_us", micros(p99));
         }
@@ -261,35 +338,50 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     }
 }
 
-/// Parses the recent p99 in seconds, which OpenShift's operator logs after a leader change (`fsync_controller.go`):
-/// `etcd disk metrics exceeded known tresholds: fsync duration value: 3.671040`.
+/// Parses the recent p99 in seconds, which OpenShift's operator logs after a leader change
+/// (`fsync_controller.go`): `etcd disk metrics exceeded known tresholds: fsync duration value:
+/// 3.671040`.
 fn parse_operator_p99(line: &str) -> Option<f64> {
-    let (_, value) = line.split_once("etcd disk metrics exceeded known ")?.1.split_once("fsync duration value: ")?;
-    value.split(|c: char| !c.is_ascii_digit() && c != '.').next()?.trim_end_matches('.').parse().ok()
+    let (_, value) = line
+        .split_once("etcd disk metrics exceeded known ")?
+        .1
+        .split_once("fsync duration value: ")?;
+    value
+        .split(|c: char| !c.is_ascii_digit() && c != '.')
+        .next()?
+        .trim_end_matches('.')
+        .parse()
+        .ok()
 }
 
-/// A single fsync below `MAX_SPIKE_DURATION` in a log this long is a spike, not evidence of slow writes.
+/// A single fsync below `MAX_SPIKE_DURATION` in a log this long is a spike, not evidence of slow
+/// writes.
 const MIN_LOG_SPAN_FOR_SPIKE: SignedDuration = SignedDuration::from_hours(6);
 const MAX_SPIKE_DURATION: Duration = Duration::from_secs(2);
 
 fn is_single_in_hours(log: &MemberLog, sync: &Sighting) -> bool {
     let when = |mark: &Option<Mark>| mark.as_ref().and_then(|mark| mark.when);
-    let spans = when(&log.log.last).zip(when(&log.log.first)).and_then(|(last, first)| last.difference(&first));
+    let spans = when(&log.log.last)
+        .zip(when(&log.log.first))
+        .and_then(|(last, first)| last.difference(&first));
     sync.count == 1
         && sync.longest.as_ref().is_some_and(|(took, _)| *took < MAX_SPIKE_DURATION)
         && spans.is_some_and(|spans| spans >= MIN_LOG_SPAN_FOR_SPIKE)
         && slowest(log).next().is_none()
 }
 
-/// A sync that takes longer fails the writes that wait for it: etcd gives a request 5 s and two election timeouts (`ReqTimeout`).
+/// A sync that takes longer fails the writes that wait for it: etcd gives a request 5 s and two
+/// election timeouts (`ReqTimeout`).
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
 
 /// A leader stall of this many election timeouts is a pause rather than a slow write.
 const PAUSE_ELECTION_TIMEOUTS: u32 = 3;
 
-/// Whether the slow fsync matches one long stall of the leader. A paused process or machine resumes in the middle of an fsync and measures the pause, so that line is no evidence about the disk.
+/// Whether the slow fsync matches one long stall of the leader. A paused process or machine resumes
+/// in the middle of an fsync and measures the pause, so that line is no evidence about the disk.
 fn is_caused_by_pause(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
-    let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).saturating_mul(PAUSE_ELECTION_TIMEOUTS);
+    let limit =
+        facts.election_of(log.member).max(DEFAULT_ELECTION).saturating_mul(PAUSE_ELECTION_TIMEOUTS);
     let Some((took, _)) = &sync.longest else { return false };
     let is_same = |away: Duration| away >= limit && away.abs_diff(*took) <= away / 10;
     LateHeartbeats::all(facts)
@@ -299,18 +391,29 @@ fn is_caused_by_pause(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
         .any(|(away, _)| is_same(away))
 }
 
-/// Adds fio results from the same host as independent evidence. Alone they show one moment of a disk that may not hold the data directory.
+/// Adds fio results from the same host as independent evidence. Alone they show one moment of a
+/// disk that may not hold the data directory.
 fn by_fio(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
-    let is_measured = facts.measured.iter().any(|measured| wal_syncs::newest(facts, measured).is_some());
-    let slowest = facts.sync_tails().filter(|(_, tail)| tail.p99 >= FIO_SLOW).max_by_key(|(_, tail)| tail.p99);
-    if let Some((shown, tail)) = slowest.filter(|_| drafts.is_empty() && !is_measured && facts.all_healthy().is_none()) {
+    let is_measured =
+        facts.measured.iter().any(|measured| wal_syncs::newest(facts, measured).is_some());
+    let slowest = facts
+        .sync_tails()
+        .filter(|(_, tail)| tail.p99 >= FIO_SLOW)
+        .max_by_key(|(_, tail)| tail.p99);
+    if let Some((shown, tail)) =
+        slowest.filter(|_| drafts.is_empty() && !is_measured && facts.all_healthy().is_none())
+    {
         let mut draft = tool_output::draft(facts, "fio", shown, tool_output::line(facts, shown));
-        draft.uncertain_if(true).at_most(Severity::Warning).value("p99", seconds(tail.p99.as_secs_f64()));
+        draft
+            .uncertain_if(true)
+            .at_most(Severity::Warning)
+            .value("p99", seconds(tail.p99.as_secs_f64()));
         return drafts.push(draft);
     }
     for (shown, tail) in facts.sync_tails().filter(|(_, tail)| tail.p99 > FIO_RECOMMENDED_P99) {
         if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts) {
-            draft.confirm([tool_output::line(facts, shown).note(format!("fio: p99 fsync {} ms", tail.p99.as_millis()))]);
+            draft.confirm([tool_output::line(facts, shown)
+                .note(format!("fio: p99 fsync {} ms", tail.p99.as_millis()))]);
         }
     }
 }
@@ -318,8 +421,11 @@ fn by_fio(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
 /// Whether requests stay slow after the fsync, and no metrics or other log lines explain them.
 fn is_still_slow(facts: &Facts, log: &MemberLog, sync: &Sighting) -> bool {
     let is_later = |mark: &Mark| sync.last.is_before(mark) && !is_long_over(log, mark);
-    let shows_other_problem = |s: &Sighting| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.large > 0;
-    facts.measured.is_empty() && slowest(log).any(is_later) && !log.log.sightings().any(shows_other_problem)
+    let shows_other_problem =
+        |s: &Sighting| matches!(s.message.class, Class::PeerDown | Class::Fault) || s.large > 0;
+    facts.measured.is_empty()
+        && slowest(log).any(is_later)
+        && !log.log.sightings().any(shows_other_problem)
 }
 
 fn micros(seconds: f64) -> i64 {

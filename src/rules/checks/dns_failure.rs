@@ -9,7 +9,8 @@ use crate::{
 };
 
 /// Messages of a start that fails or waits because a name does not resolve.
-const NAMES: &[MessageId] = &[msg::START_HOST_UNRESOLVED, msg::START_HOST_GAVE_UP, msg::START_SRV_FAILED];
+const NAMES: &[MessageId] =
+    &[msg::START_HOST_UNRESOLVED, msg::START_HOST_GAVE_UP, msg::START_SRV_FAILED];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::NameUnresolved]);
@@ -17,15 +18,25 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let is_found = facts.sightings(msg::START_SRV_FOUND).next().is_some();
     let names = NAMES.iter().filter(|id| !is_found || **id != msg::START_SRV_FAILED);
     complaints.extend(names.flat_map(|id| peer_complaints::with_message(facts, *id)));
-    let Some(first) = complaints.first() else { return RuleResult::from_logs(facts, by_clients(facts)) };
+    let Some(first) = complaints.first() else {
+        return RuleResult::from_logs(facts, by_clients(facts));
+    };
     // The fix belongs on the host that does the lookup.
     let named: BTreeSet<Party> = complaints.iter().filter_map(|a| a.reporter.clone()).collect();
     let cures = peer_complaints::recoveries(facts, &complaints, &named);
     let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
     // The quoted lines may be truncated before the name.
-    let errors = facts.logs.iter().flat_map(|log| log.log.sightings()).filter_map(|seen| seen.error.as_ref());
+    let errors = facts
+        .logs
+        .iter()
+        .flat_map(|log| log.log.sightings())
+        .filter_map(|seen| seen.error.as_ref());
     let mut texts = complaints.iter().map(|complaint| complaint.last.quote.excerpt()).chain(errors);
-    draft.values.extend(texts.find_map(|text| clients::unresolved_name(text.raw())).map(|name| ("host-name", name.to_owned())));
+    draft.values.extend(
+        texts
+            .find_map(|text| clients::unresolved_name(text.raw()))
+            .map(|name| ("host-name", name.to_owned())),
+    );
     if has_ip_addresses(facts) {
         draft.value("addressed", "");
     }
@@ -35,19 +46,28 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 /// Whether the list of members has addresses and not only the names that cannot be looked up.
 fn has_ip_addresses(facts: &Facts) -> bool {
     let urls = facts.members.iter().flat_map(|member| member.peers.iter().chain(&member.endpoints));
-    urls.map(|url| host_of(address_of(url.raw()))).any(|host| host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok())
+    urls.map(|url| host_of(address_of(url.raw())))
+        .any(|host| host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok())
 }
 
-/// Reports clients that cannot resolve etcd's name, if there is no evidence from etcd itself. In Kubernetes a name disappears with its pod, so an etcd fault or a stopped container is the real cause.
+/// Reports clients that cannot resolve etcd's name, if there is no evidence from etcd itself. In
+/// Kubernetes a name disappears with its pod, so an etcd fault or a stopped container is the real
+/// cause.
 fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
-    let is_of_etcd = |s: &Sighting| matches!(s.message.class, Class::Start | Class::Serving | Class::Fault) || s.message.fatal;
+    let is_of_etcd = |s: &Sighting| {
+        matches!(s.message.class, Class::Start | Class::Serving | Class::Fault) || s.message.fatal
+    };
     let has_etcd_lines = facts.logs.iter().flat_map(|log| log.log.sightings()).any(is_of_etcd);
     let mut failures = facts.failures();
-    failures.retain(|failure| failure.reason == Some(Reason::NameUnresolved) && client_failures::is_present(failure));
+    failures.retain(|failure| {
+        failure.reason == Some(Reason::NameUnresolved) && client_failures::is_present(failure)
+    });
     if failures.is_empty() || are_names_of_stopped_members(facts, &failures) {
         return None;
     }
-    if has_etcd_lines || facts.containers().any(|(_, container)| container.run == RunState::Down) || facts.all_healthy().is_some()
+    if has_etcd_lines
+        || facts.containers().any(|(_, container)| container.run == RunState::Down)
+        || facts.all_healthy().is_some()
     {
         return None;
     }
@@ -58,8 +78,10 @@ fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
-/// Whether the names do not exist and a reachable member has no leader. Docker also drops the name of a stopped container, so stopped members explain both.
+/// Whether the names do not exist and a reachable member has no leader. Docker also drops the name
+/// of a stopped container, so stopped members explain both.
 fn are_names_of_stopped_members(facts: &Facts, failures: &[Failure<'_>]) -> bool {
-    let has_no_leader = facts.statuses.iter().any(|(_, status)| status.value.has_leader == Some(false));
+    let has_no_leader =
+        facts.statuses.iter().any(|(_, status)| status.value.has_leader == Some(false));
     has_no_leader && failures.iter().all(|failure| failure.words.raw().contains("no such host"))
 }

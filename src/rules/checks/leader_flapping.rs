@@ -2,28 +2,40 @@
 
 use super::prelude::*;
 
-/// Minimum number of changes between two metrics samples, usually seconds apart. One can be a leader transfer.
+/// Minimum number of changes between two metrics samples, usually seconds apart. One can be a
+/// leader transfer.
 const MIN_CHANGES_BETWEEN_SAMPLES: f64 = 2.0;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    let logged = leader_changes::most_changes(facts).filter(|changes| changes.count >= leader_changes::MIN_CHANGES);
+    let logged = leader_changes::most_changes(facts)
+        .filter(|changes| changes.count >= leader_changes::MIN_CHANGES);
     // Each member's samples cover a different period, so use the member with the most changes.
-    let measured = facts.measured.iter().filter_map(|measured| Some((measured, changes_between_samples(measured)?)));
+    let measured = facts
+        .measured
+        .iter()
+        .filter_map(|measured| Some((measured, changes_between_samples(measured)?)));
     let measured = measured.reduce(|most, other| if other.1 > most.1 { other } else { most });
-    let measured = measured.filter(|(measured, changes)| *changes == 0.0 || !rediscovers_same_leader(facts, measured));
+    let measured = measured
+        .filter(|(measured, changes)| *changes == 0.0 || !rediscovers_same_leader(facts, measured));
     let rising = measured.filter(|(_, changes)| *changes >= MIN_CHANGES_BETWEEN_SAMPLES);
     let draft = match (&logged, rising) {
         (Some(changes), _) => {
-            let mut draft = FindingBuilder::new("logged", line_of(facts, changes.log, changes.first));
+            let mut draft =
+                FindingBuilder::new("logged", line_of(facts, changes.log, changes.first));
             draft.show([line_of(facts, changes.log, changes.last)]).counted(changes.count);
-            draft.time_range(moment(changes.first), moment(changes.last)).recovered_if(changes.is_over && rising.is_none());
+            draft
+                .time_range(moment(changes.first), moment(changes.last))
+                .recovered_if(changes.is_over && rising.is_none());
             draft.seen_by = Vec::from_iter(changes.log.member);
             Some(draft)
         }
         (None, Some((measured, changes))) => {
-            let quotes = measured.samples.iter().filter_map(|sample| sample.gauge(Metric::LeaderChanges));
-            let draft =
-                FindingBuilder::from_lines("measured", quotes.map(|(_, quote)| member_evidence(facts, measured.member, quote)));
+            let quotes =
+                measured.samples.iter().filter_map(|sample| sample.gauge(Metric::LeaderChanges));
+            let draft = FindingBuilder::from_lines(
+                "measured",
+                quotes.map(|(_, quote)| member_evidence(facts, measured.member, quote)),
+            );
             draft.map(|mut draft| {
                 draft.value("count", changes);
                 draft.seen_by = Vec::from_iter(measured.member);
@@ -32,9 +44,16 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         }
         (None, None) => leader_changes::term_rise(facts).map(|run_up| {
             let (log, mark) = run_up.last;
-            let mut draft = FindingBuilder::new("terms", line_of(facts, run_up.first.0, run_up.first.1));
-            draft.show([line_of(facts, log, mark)]).uncertain_if(!run_up.names_lost).recovered_if(is_long_over(log, mark));
-            draft.value("terms", run_up.terms).value("hours", run_up.hours).number("hours", run_up.hours);
+            let mut draft =
+                FindingBuilder::new("terms", line_of(facts, run_up.first.0, run_up.first.1));
+            draft
+                .show([line_of(facts, log, mark)])
+                .uncertain_if(!run_up.names_lost)
+                .recovered_if(is_long_over(log, mark));
+            draft
+                .value("terms", run_up.terms)
+                .value("hours", run_up.hours)
+                .number("hours", run_up.hours);
             draft.time_range(moment(run_up.first.1), moment(mark));
             draft
         }),
@@ -46,25 +65,39 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     RuleResult::from_findings(draft, facts.has_logs() || measured.is_some())
 }
 
-/// Whether a member only reconnects to the same leader, which etcd counts as a change (`etcdserver/raft.go`, 3.0 to 3.7). Either its log shows a single term, or another member was leader throughout the same period.
+/// Whether a member only reconnects to the same leader, which etcd counts as a change
+/// (`etcdserver/raft.go`, 3.0 to 3.7). Either its log shows a single term, or another member was
+/// leader throughout the same period.
 fn rediscovers_same_leader(facts: &Facts, measured: &SampledMetrics) -> bool {
-    let own = facts.sightings(msg::RAFT_LEADER_ELECTED).filter(|(log, _)| log.member.is_some() && log.member == measured.member);
-    let mut terms = own.flat_map(|(_, found)| found.pace.recent()).map(|found| found.term).collect::<Vec<_>>();
+    let own = facts
+        .sightings(msg::RAFT_LEADER_ELECTED)
+        .filter(|(log, _)| log.member.is_some() && log.member == measured.member);
+    let mut terms =
+        own.flat_map(|(_, found)| found.pace.recent()).map(|found| found.term).collect::<Vec<_>>();
     let count = terms.len();
     terms.dedup();
     let led = |other: &SampledMetrics| {
         let leads = |sample: Option<&Exposition>| {
-            sample.and_then(|sample| sample.gauge(Metric::IsLeader)).is_some_and(|(leads, _)| leads > 0.0)
+            sample
+                .and_then(|sample| sample.gauge(Metric::IsLeader))
+                .is_some_and(|(leads, _)| leads > 0.0)
         };
-        leads(other.samples.first()) && leads(other.last()) && changes_between_samples(other) == Some(0.0)
+        leads(other.samples.first())
+            && leads(other.last())
+            && changes_between_samples(other) == Some(0.0)
     };
     let is_one_term = count > 1 && terms.len() == 1 && terms.first().is_some_and(Option::is_some);
-    is_one_term || facts.measured.iter().any(|other| other.member != measured.member && led(other) && other.overlaps(measured))
+    is_one_term
+        || facts
+            .measured
+            .iter()
+            .any(|other| other.member != measured.member && led(other) && other.overlaps(measured))
 }
 
 /// Changes between the first and the last sample of one process.
 fn changes_between_samples(measured: &SampledMetrics) -> Option<f64> {
-    let (first, last) = (measured.samples.first().filter(|_| measured.samples.len() > 1)?, measured.last()?);
+    let (first, last) =
+        (measured.samples.first().filter(|_| measured.samples.len() > 1)?, measured.last()?);
     let value = |metric| Some((first.gauge(metric)?.0, last.gauge(metric)?.0));
     let (start, same) = value(Metric::ProcessStartTime)?;
     let (then, now) = value(Metric::LeaderChanges)?;

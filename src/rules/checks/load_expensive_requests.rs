@@ -10,45 +10,71 @@ const SIZED: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
 /// Minimum number of slow requests with a large response. Fewer can be a client's initial list.
 const MIN_LARGE_REQUESTS: u64 = 10;
 
-/// A response with this many keys or bytes delays other requests by itself: it needs many copies and holds the lock for seconds.
+/// A response with this many keys or bytes delays other requests by itself: it needs many copies
+/// and holds the lock for seconds.
 const HUGE_KEYS: u64 = 100_000;
 const HUGE_BYTES: u64 = 32 << 20;
 
 /// Messages of slow requests, and of a leader that is late itself.
-const SLOW: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::APPLY_ENTRIES_TOO_LONG, msg::HEARTBEAT_LATE, msg::SERVER_OVERLOADED];
+const SLOW: &[MessageId] = &[
+    msg::APPLY_TOO_LONG,
+    msg::APPLY_ENTRIES_TOO_LONG,
+    msg::HEARTBEAT_LATE,
+    msg::SERVER_OVERLOADED,
+];
 
 /// A full read this slow is attributed to its size, if nothing else is slow.
 const MIN_SLOW_READ: Duration = Duration::from_secs(1);
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    RuleResult::from_logs(facts, lists(facts).or_else(|| full_reads(facts)).into_iter().chain(refused(facts)))
+    RuleResult::from_logs(
+        facts,
+        lists(facts).or_else(|| full_reads(facts)).into_iter().chain(refused(facts)),
+    )
 }
 
-/// Reports lists that fail because the response exceeds gRPC's size limit, as logged by etcd or a client.
+/// Reports lists that fail because the response exceeds gRPC's size limit, as logged by etcd or a
+/// client.
 fn refused(facts: &Facts) -> Option<FindingBuilder> {
     let mut seen: Vec<(&MemberLog, u64, &Mark)> = Vec::new();
     for log in &facts.logs {
         seen.extend(log.log.sightings().filter_map(|s| {
-            let reasoned = s.reasons.get(&Reason::AnswerTooLarge).map(|reasoned| (log, reasoned.count, &reasoned.last));
+            let reasoned = s
+                .reasons
+                .get(&Reason::AnswerTooLarge)
+                .map(|reasoned| (log, reasoned.count, &reasoned.last));
             (s.message.id == msg::ANSWER_TOO_LARGE).then_some((log, s.count, &s.last)).or(reasoned)
         }));
     }
-    let mut draft = FindingBuilder::from_lines("refused", seen.iter().map(|(log, _, last)| line_of(facts, log, last)))?;
-    draft.harms(Harm::Slow).counted(seen.iter().map(|(_, count, _)| count).sum()).time_range(None, moment(seen.last()?.2));
+    let mut draft = FindingBuilder::from_lines(
+        "refused",
+        seen.iter().map(|(log, _, last)| line_of(facts, log, last)),
+    )?;
+    draft
+        .harms(Harm::Slow)
+        .counted(seen.iter().map(|(_, count, _)| count).sum())
+        .time_range(None, moment(seen.last()?.2));
     Some(draft)
 }
 
-/// Reports reads of all keys. Their response is large even if the release does not log its size (3.3).
+/// Reports reads of all keys. Their response is large even if the release does not log its size
+/// (3.3).
 fn full_reads(facts: &Facts) -> Option<FindingBuilder> {
-    let is_whole = |text: &str| clients::reads_all(text) && !["limit:", "count_only:"].iter().any(|less| text.contains(less));
+    let is_whole = |text: &str| {
+        clients::reads_all(text)
+            && !["limit:", "count_only:"].iter().any(|less| text.contains(less))
+    };
     let (mut count, mut is_active, mut most, mut lines) = (0, false, Duration::ZERO, Vec::new());
-    for (log, seen) in facts.logs.iter().flat_map(|log| log.log.sightings().map(move |seen| (log, seen))) {
+    for (log, seen) in
+        facts.logs.iter().flat_map(|log| log.log.sightings().map(move |seen| (log, seen)))
+    {
         if !SLOW.contains(&seen.message.id) {
             continue;
         }
         let (longest, mark) = seen.longest.as_ref()?;
         // If anything else is slow too, the host may be the cause.
-        if ![&seen.first, &seen.last, mark].iter().all(|mark| is_whole(mark.quote.excerpt().raw())) {
+        if ![&seen.first, &seen.last, mark].iter().all(|mark| is_whole(mark.quote.excerpt().raw()))
+        {
             return None;
         }
         count += seen.count;
@@ -57,7 +83,8 @@ fn full_reads(facts: &Facts) -> Option<FindingBuilder> {
         lines.push((line_of(facts, log, mark), moment(&seen.last)));
     }
     let last = lines.last().filter(|_| most >= MIN_SLOW_READ)?.1.clone();
-    let mut draft = FindingBuilder::from_lines("whole", lines.into_iter().map(|(line, _)| line).take(6))?;
+    let mut draft =
+        FindingBuilder::from_lines("whole", lines.into_iter().map(|(line, _)| line).take(6))?;
     draft
         .harms(Harm::Slow)
         .uncertain_if(true)
@@ -78,10 +105,13 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
             all += sighting.count;
             let most = sighting.max_keys.as_ref().or(sighting.max_bytes.as_ref());
             let Some((keys, mark)) = most.filter(|_| sighting.large > 0) else { continue };
-            let reaches = |most: &Option<(u64, _)>, least| most.as_ref().is_some_and(|(n, _)| *n >= least);
-            is_huge |= reaches(&sighting.max_keys, HUGE_KEYS) || reaches(&sighting.max_bytes, HUGE_BYTES);
+            let reaches =
+                |most: &Option<(u64, _)>, least| most.as_ref().is_some_and(|(n, _)| *n >= least);
+            is_huge |=
+                reaches(&sighting.max_keys, HUGE_KEYS) || reaches(&sighting.max_bytes, HUGE_BYTES);
             is_active |= !is_long_over(log, &sighting.last);
-            longest = longest.max(sighting.longest.as_ref().map_or(Duration::ZERO, |(took, _)| *took));
+            longest =
+                longest.max(sighting.longest.as_ref().map_or(Duration::ZERO, |(took, _)| *took));
             let line = line_of(facts, log, mark);
             let draft = draft.get_or_insert_with(|| FindingBuilder::new("active", line.clone()));
             draft.show([line]).value("keys", keys).time_range(None, moment(&sighting.last));
@@ -89,7 +119,9 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
     }
     // One huge request is enough if nothing else is slow.
     let is_lone = is_huge && all == 1 && longest >= MIN_SLOW_READ;
-    let mut draft = draft.filter(|_| (large >= MIN_LARGE_REQUESTS && large * 4 >= all) || (is_huge && large >= 2) || is_lone)?;
+    let mut draft = draft.filter(|_| {
+        (large >= MIN_LARGE_REQUESTS && large * 4 >= all) || (is_huge && large >= 2) || is_lone
+    })?;
     draft.harms(Harm::Slow).recovered_if(!is_active).counted(large).value("all", all);
     Some(draft)
 }

@@ -7,17 +7,20 @@ use crate::{
 };
 
 /// Out-of-memory messages of the kernel, systemd and the Go runtime.
-const MESSAGES: &[MessageId] = &[KILLED, msg::KERNEL_OOM_INVOKED, msg::SYSTEMD_OOM_KILLED, msg::GO_OUT_OF_MEMORY];
+const MESSAGES: &[MessageId] =
+    &[KILLED, msg::KERNEL_OOM_INVOKED, msg::SYSTEMD_OOM_KILLED, msg::GO_OUT_OF_MEMORY];
 const KILLED: MessageId = msg::KERNEL_OOM_KILLED;
 
-/// The kernel message that names the cgroup at its limit. The killed process is in a later line, which may be missing.
+/// The kernel message that names the cgroup at its limit. The killed process is in a later line,
+/// which may be missing.
 const GROUP: MessageId = msg::KERNEL_OOM_GROUP;
 
 /// Names of etcd and of programs that embed it. The kernel truncates names to 15 characters.
 const ETCD: &[&str] = &["etcd", "k3s", "rke2", "k0s"];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    let mut drafts: Vec<FindingBuilder> = facts.logs.iter().filter_map(|log| by_log(facts, log)).collect();
+    let mut drafts: Vec<FindingBuilder> =
+        facts.logs.iter().filter_map(|log| by_log(facts, log)).collect();
     for (shown, container) in facts.containers() {
         if let Some(ended) = container.ended.as_ref().filter(|ended| ended.oom_killed) {
             by_container(facts, shown, container, ended, &mut drafts);
@@ -45,21 +48,28 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     RuleResult::from_findings(drafts, is_seen(KILLED))
 }
 
-/// Memory use below this is never suspicious. Large clusters use several times their memory-mapped database size for keys and responses.
+/// Memory use below this is never suspicious. Large clusters use several times their memory-mapped
+/// database size for keys and responses.
 const MIN_EXCESSIVE_BYTES: f64 = 4.0 * 1_073_741_824.0;
 const MIN_MEMORY_TO_DB_RATIO: f64 = 4.0;
 /// A share of the host's memory, in percent.
 const MIN_HOST_MEMORY_PERCENT: f64 = 50.0;
-/// The threshold if the database size is unknown: twice the largest recommended quota (`quotaWarn`, 8 GiB, 3.2 to 3.7).
+/// The threshold if the database size is unknown: twice the largest recommended quota (`quotaWarn`,
+/// 8 GiB, 3.2 to 3.7).
 const MIN_EXCESSIVE_BYTES_WITHOUT_DB_SIZE: f64 = 16.0 * 1_073_741_824.0;
 
-/// Returns an open question if etcd uses most of its host's memory and the database size does not explain it.
+/// Returns an open question if etcd uses most of its host's memory and the database size does not
+/// explain it.
 fn excessive_memory(facts: &Facts) -> Option<OpenQuestion> {
-    let sizes = facts.statuses.iter().filter_map(|(_, status)| Some(status.value.db_size?.bytes as f64));
-    let database = sizes.chain(facts.measured.iter().filter_map(|m| m.gauge(Metric::DbTotalSize))).reduce(f64::max);
+    let sizes =
+        facts.statuses.iter().filter_map(|(_, status)| Some(status.value.db_size?.bytes as f64));
+    let database = sizes
+        .chain(facts.measured.iter().filter_map(|m| m.gauge(Metric::DbTotalSize)))
+        .reduce(f64::max);
     let is_much = |usage: &Usage| {
-        let least =
-            database.map_or(MIN_EXCESSIVE_BYTES_WITHOUT_DB_SIZE, |size| MIN_EXCESSIVE_BYTES.max(MIN_MEMORY_TO_DB_RATIO * size));
+        let least = database.map_or(MIN_EXCESSIVE_BYTES_WITHOUT_DB_SIZE, |size| {
+            MIN_EXCESSIVE_BYTES.max(MIN_MEMORY_TO_DB_RATIO * size)
+        });
         usage.memory >= least && usage.share.is_some_and(|share| share >= MIN_HOST_MEMORY_PERCENT)
     };
     let (shown, usage) = facts.usages().find(|(_, usage)| is_much(usage))?;
@@ -68,8 +78,14 @@ fn excessive_memory(facts: &Facts) -> Option<OpenQuestion> {
         ("share", format!("{:.0} %", usage.share.unwrap_or_default())),
     ]);
     values.extend(database.map(|size| ("database", quotas::format_size(size as u64))));
-    let counts = "process_resident|heap_inuse|mvcc_(keys|watcher|slow_watcher)_total|client_grpc_sent_bytes";
-    values.insert("ask", format!("{{metrics}} | grep -E '{counts}'; {{full-logs}} | grep 'took too long' | tail -50"));
+    let counts =
+        "process_resident|heap_inuse|mvcc_(keys|watcher|slow_watcher)_total|client_grpc_sent_bytes";
+    values.insert(
+        "ask",
+        format!(
+            "{{metrics}} | grep -E '{counts}'; {{full-logs}} | grep 'took too long' | tail -50"
+        ),
+    );
     let open = OpenQuestion::new("swollen", values, vec!["metrics", "etcd log"]);
     Some(open.for_host(facts, tool_output::member_of(facts, shown), shown.host.as_ref()))
 }
@@ -97,10 +113,16 @@ fn by_log(facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
     }
     let host = || peer_complaints::member_of_host(facts, log.writer.host.as_ref()?);
     let own = MemberLog { member: log.member.or_else(host), ..log.clone() };
-    let is_stopped = own.member.is_some_and(|at| facts.member(at).is_some_and(|m| m.not_running.is_some()));
+    let is_stopped =
+        own.member.is_some_and(|at| facts.member(at).is_some_and(|m| m.not_running.is_some()));
     let cure = facts.recovery_after(&own, &killed.last).filter(|_| !is_stopped);
-    let mut draft = FindingBuilder::new(cure.as_ref().map_or("active", recovery_variant), line_of(facts, &own, &killed.last));
-    draft.show(seen.iter().map(|s| line_of(facts, &own, &s.first))).show(cure.iter().flat_map(recovery_evidence));
+    let mut draft = FindingBuilder::new(
+        cure.as_ref().map_or("active", recovery_variant),
+        line_of(facts, &own, &killed.last),
+    );
+    draft
+        .show(seen.iter().map(|s| line_of(facts, &own, &s.first)))
+        .show(cure.iter().flat_map(recovery_evidence));
     draft
         .for_host(own.member, log.writer.host.as_ref())
         .harms(Harm::Missing)
@@ -133,10 +155,17 @@ fn by_container(
         return;
     }
     let is_back = container.run == RunState::Running && container.ready != Some(false);
-    let mut draft = tool_output::draft(facts, if is_back { "container-back" } else { "container" }, shown, end);
-    draft.show([tool_output::line(facts, shown).note("present state")]).harms(Harm::Missing).recovered_if(is_back);
+    let mut draft =
+        tool_output::draft(facts, if is_back { "container-back" } else { "container" }, shown, end);
+    draft
+        .show([tool_output::line(facts, shown).note("present state")])
+        .harms(Harm::Missing)
+        .recovered_if(is_back);
     draft.values.extend(container.restarts.map(|restarts| ("restarts", restarts.to_string())));
-    let at = ended.at.as_ref().map(|(when, as_read)| Moment { at: when.instant(), as_read: as_read.clone() });
+    let at = ended
+        .at
+        .as_ref()
+        .map(|(when, as_read)| Moment { at: when.instant(), as_read: as_read.clone() });
     draft.time_range(at.clone(), at);
     drafts.push(draft);
 }

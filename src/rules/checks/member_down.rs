@@ -3,8 +3,8 @@
 mod host;
 
 use host::{
-    by_container, by_crash, by_kubelet, by_manager, by_neighbour, by_own_end, by_past_end, by_restarts, by_sigkill, by_signal,
-    find_sigkill,
+    by_container, by_crash, by_kubelet, by_manager, by_neighbour, by_own_end, by_past_end,
+    by_restarts, by_sigkill, by_signal, find_sigkill,
 };
 use jiff::SignedDuration;
 
@@ -62,36 +62,65 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 /// Returns the open question when only a closed port was queried, and etcd listens on another.
 fn wrong_port_question(facts: &Facts, wrong: &WrongPort) -> RuleResult {
     let url = format!("127.0.0.1:{}", wrong.serves);
-    let ask = format!("etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster");
-    let values = Values::from([("asked-port", wrong.asked.to_string()), ("port", wrong.serves.to_string()), ("ask", ask)]);
-    let open = OpenQuestion::new("asked-elsewhere", values, vec!["etcdctl endpoint health at the right port"]);
+    let ask = format!(
+        "etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster"
+    );
+    let values = Values::from([
+        ("asked-port", wrong.asked.to_string()),
+        ("port", wrong.serves.to_string()),
+        ("ask", ask),
+    ]);
+    let open = OpenQuestion::new(
+        "asked-elsewhere",
+        values,
+        vec!["etcdctl endpoint health at the right port"],
+    );
     RuleResult::Unknown(Some(open.for_host(facts, facts.member_on(&wrong.host), Some(&wrong.host))))
 }
 
-/// Returns the open question when only an unusable URL was queried, and etcd on that host listens at another.
+/// Returns the open question when only an unusable URL was queried, and etcd on that host listens
+/// at another.
 fn wrong_url_question(facts: &Facts, wrong: &WrongUrl) -> RuleResult {
     let url = wrong.serves.escaped().to_string();
-    let ask = format!("etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster");
-    let values = Values::from([("asked-url", wrong.asked.escaped().to_string()), ("url", url), ("ask", ask)]);
-    let open = OpenQuestion::new("asked-otherwise", values, vec!["etcdctl endpoint health at the right URL"]);
+    let ask = format!(
+        "etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster"
+    );
+    let values = Values::from([
+        ("asked-url", wrong.asked.escaped().to_string()),
+        ("url", url),
+        ("ask", ask),
+    ]);
+    let open = OpenQuestion::new(
+        "asked-otherwise",
+        values,
+        vec!["etcdctl endpoint health at the right URL"],
+    );
     RuleResult::Unknown(Some(open.for_host(facts, facts.member_on(&wrong.host), Some(&wrong.host))))
 }
 
 /// Variants whose sentence names all members, and whose steps are the same for each.
 const MERGEABLE_VARIANTS: &[&str] = &["still", "refused", "silent"];
 
-/// Merges members that are down in the same way, so that the headline names them all. If quorum is lost, that finding is the headline and already names them.
+/// Merges members that are down in the same way, so that the headline names them all. If quorum is
+/// lost, that finding is the headline and already names them.
 fn join_alike(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
-    let all: Vec<MemberIndex> = drafts.iter().filter(|draft| !draft.is_over()).flat_map(|draft| draft.members.clone()).collect();
+    let all: Vec<MemberIndex> = drafts
+        .iter()
+        .filter(|draft| !draft.is_over())
+        .flat_map(|draft| draft.members.clone())
+        .collect();
     if impact_without(facts, &all) == Impact::Outage {
         return;
     }
     let mut joined: Vec<FindingBuilder> = Vec::with_capacity(drafts.len());
     for draft in drafts.drain(..) {
         let is_alike = |known: &&mut FindingBuilder| {
-            MERGEABLE_VARIANTS.iter().any(|variant| known.has_variant(variant) && draft.has_variant(variant))
+            MERGEABLE_VARIANTS
+                .iter()
+                .any(|variant| known.has_variant(variant) && draft.has_variant(variant))
         };
-        match joined.iter_mut().find(is_alike).filter(|known| !known.is_over() && !draft.is_over()) {
+        match joined.iter_mut().find(is_alike).filter(|known| !known.is_over() && !draft.is_over())
+        {
             Some(known) => known.join(draft),
             None => joined.push(draft),
         }
@@ -99,10 +128,16 @@ fn join_alike(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     *drafts = joined;
 }
 
-/// Whether the unreachable members are voters whose health was never queried. `--cluster` skips members that never started.
+/// Whether the unreachable members are voters whose health was never queried. `--cluster` skips
+/// members that never started.
 fn is_never_asked(facts: &Facts, draft: &FindingBuilder) -> bool {
-    let is_voter = |at| facts.member(at).is_some_and(|m| m.expected && !m.learner.as_ref().is_some_and(|learner| learner.value));
-    !draft.is_over() && draft.members.iter().all(|at| is_voter(*at) && facts.answers_of(*at).next().is_none())
+    let is_voter = |at| {
+        facts
+            .member(at)
+            .is_some_and(|m| m.expected && !m.learner.as_ref().is_some_and(|learner| learner.value))
+    };
+    !draft.is_over()
+        && draft.members.iter().all(|at| is_voter(*at) && facts.answers_of(*at).next().is_none())
 }
 
 /// Whether the query went to loopback, where etcd often does not listen.
@@ -110,26 +145,34 @@ fn is_of_loopback(answer: &HealthAnswer) -> bool {
     answer.error.as_ref().is_some_and(|error| mentions_loopback(error.raw()))
 }
 
-/// Reports a member that gave no healthy response and is not shown running on its host. Without a member list, an endpoint is only a presumed member, and only a refused connection counts.
+/// Reports a member that gave no healthy response and is not shown running on its host. Without a
+/// member list, an endpoint is only a presumed member, and only a refused connection counts.
 fn by_answers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
-    let is_guess =
-        facts.membership.is_none() && facts.answers_of(at).any(|answer| answer.is_refused() && !is_of_loopback(answer));
-    // Its port refuses connections and its host has no etcd process, so it is down whatever the membership.
+    let is_guess = facts.membership.is_none()
+        && facts.answers_of(at).any(|answer| answer.is_refused() && !is_of_loopback(answer));
+    // Its port refuses connections and its host has no etcd process, so it is down whatever the
+    // membership.
     let is_stopped = facts.membership.is_none()
         && facts.member(at).is_some_and(|member| member.not_running.is_some())
         && facts.answers_of(at).any(HealthAnswer::is_refused);
-    let member = facts.member(at).filter(|m| (m.expected || is_guess || is_stopped) && m.runs.is_none())?;
+    let member =
+        facts.member(at).filter(|m| (m.expected || is_guess || is_stopped) && m.runs.is_none())?;
     if facts.healthy_answer(at).is_some() {
         return None;
     }
-    if facts.answers_of(at).any(|answer| answer.is_answer()) || facts.backlog_rejection(at).is_some() {
+    if facts.answers_of(at).any(|answer| answer.is_answer())
+        || facts.backlog_rejection(at).is_some()
+    {
         return None;
     }
     // etcdctl reports a timeout, and gives the reason only in a separate warning.
     let failures = facts.answered_failures();
-    let warned = failures.iter().find(|failure| failure.asked == Some(at) && failure.reason == Some(Reason::Refused));
+    let warned = failures
+        .iter()
+        .find(|failure| failure.asked == Some(at) && failure.reason == Some(Reason::Refused));
     let refused = facts.answers_of(at).find(|answer| answer.is_refused());
-    let answer = refused.or_else(|| facts.answers_of(at).find(|answer| answer.health != Health::Healthy));
+    let answer =
+        refused.or_else(|| facts.answers_of(at).find(|answer| answer.health != Health::Healthy));
     let not_running = member.not_running.as_ref();
     let variant = match (&not_running, refused.is_some() || warned.is_some()) {
         (Some(_), _) => "still",
@@ -145,7 +188,12 @@ fn by_answers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
         return None;
     }
     // If no member responds, one member's silence proves nothing about it.
-    let knows_leader = |other| facts.statuses.iter().any(|(of, status)| *of == other && status.value.has_leader == Some(true));
+    let knows_leader = |other| {
+        facts
+            .statuses
+            .iter()
+            .any(|(of, status)| *of == other && status.value.has_leader == Some(true))
+    };
     let answers = |other| facts.healthy_answer(other).is_some() || knows_leader(other);
     if variant == "silent" && (!facts.expected().any(answers) || are_too_many_silent(facts)) {
         return None;
@@ -157,19 +205,33 @@ fn by_answers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
         refused.confirm(answer.map(|answer| member_evidence(facts, at, &answer.quote)));
         return Some(refused);
     }
-    let shown = not_running.into_iter().chain(answer.map(|answer| &answer.quote)).chain(warned.map(|failure| failure.quote));
-    let mut draft = FindingBuilder::from_lines(variant, shown.map(|quote| member_evidence(facts, at, quote)))?;
+    let shown = not_running
+        .into_iter()
+        .chain(answer.map(|answer| &answer.quote))
+        .chain(warned.map(|failure| failure.quote));
+    let mut draft =
+        FindingBuilder::from_lines(variant, shown.map(|quote| member_evidence(facts, at, quote)))?;
     let port = member.endpoints.first().and_then(|url| address_of(url.raw()).rsplit_once(':'));
-    draft.values.extend(port.filter(|(_, port)| port.parse::<u16>().is_ok()).map(|(_, port)| ("port", port.to_owned())));
+    draft.values.extend(
+        port.filter(|(_, port)| port.parse::<u16>().is_ok())
+            .map(|(_, port)| ("port", port.to_owned())),
+    );
     // Without a member list, it may not belong to the cluster.
     let are_both = not_running.is_some() && refused.is_some();
     let is_listed = !is_stopped || member.expected;
-    draft.for_members([at]).confirmed_if(are_both && is_listed).uncertain_if(!are_both && (is_guess || variant == "silent"));
+    draft
+        .for_members([at])
+        .confirmed_if(are_both && is_listed)
+        .uncertain_if(!are_both && (is_guess || variant == "silent"));
     if let Some((log, mark)) = final_exit(facts, at) {
-        draft.show([line_of(facts, log, mark).note("the last line of its log")]).time_range(None, moment(mark));
+        draft
+            .show([line_of(facts, log, mark).note("the last line of its log")])
+            .time_range(None, moment(mark));
     } else if let Some((log, sighting)) = find_sigkill(facts, at) {
         let last = &sighting.last;
-        draft.show([line_of(facts, log, last).note("the last state in systemd")]).time_range(None, moment(last));
+        draft
+            .show([line_of(facts, log, last).note("the last state in systemd")])
+            .time_range(None, moment(last));
     }
     Some(draft)
 }
@@ -178,15 +240,21 @@ fn by_answers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
 fn is_followed(facts: &Facts, at: MemberIndex) -> bool {
     let id = facts.member(at).and_then(|member| member.id);
     let follows = |(of, status): &(MemberIndex, Known<Status>)| {
-        *of != at && id.is_some() && status.value.leader == id && facts.healthy_answer(*of).is_some()
+        *of != at
+            && id.is_some()
+            && status.value.leader == id
+            && facts.healthy_answer(*of).is_some()
     };
     facts.statuses.iter().any(follows)
 }
 
-/// Whether too many members timed out for any member to be healthy, although one is. Health needs a quorum, so the client's connections are broken, not the members.
+/// Whether too many members timed out for any member to be healthy, although one is. Health needs a
+/// quorum, so the client's connections are broken, not the members.
 fn are_too_many_silent(facts: &Facts) -> bool {
     let Some(voters) = facts.voters() else { return false };
-    let is_voter = |at: &MemberIndex| facts.member(*at).is_some_and(|m| m.learner.as_ref().is_none_or(|learner| !learner.value));
+    let is_voter = |at: &MemberIndex| {
+        facts.member(*at).is_some_and(|m| m.learner.as_ref().is_none_or(|learner| !learner.value))
+    };
     let is_healthy = |at: &MemberIndex| facts.healthy_answer(*at).is_some();
     let is_silent = |at: &MemberIndex| !is_healthy(at) && facts.answers_of(*at).next().is_some();
     let silent = facts.expected().filter(|at| is_voter(at) && is_silent(at)).count();
@@ -198,8 +266,14 @@ fn by_inactivity(facts: &Facts) -> Option<FindingBuilder> {
     // An error message is more specific, and other rules handle it.
     let has_error = |link: &LostLink| {
         let id = facts.member(link.to).and_then(|member| member.id);
-        let of_log = facts.logs.iter().filter(|log| log.member == Some(link.from)).flat_map(|log| log.log.sightings());
-        of_log.filter(|s| s.message.class == Class::PeerDown && s.peer_id() == id).any(|s| s.error.is_some())
+        let of_log = facts
+            .logs
+            .iter()
+            .filter(|log| log.member == Some(link.from))
+            .flat_map(|log| log.log.sightings());
+        of_log
+            .filter(|s| s.message.class == Class::PeerDown && s.peer_id() == id)
+            .any(|s| s.error.is_some())
     };
     let is_gone = |link: &&LostLink| {
         let speaks = has_error(link) || facts.logs.iter().any(|log| log.member == Some(link.to));
@@ -215,7 +289,11 @@ fn by_inactivity(facts: &Facts) -> Option<FindingBuilder> {
     let [link] = gone.as_slice() else { return None };
     let log = facts.logs.iter().find(|log| log.member == Some(link.from))?;
     let mut draft = FindingBuilder::new("inactive", line_of(facts, log, &link.last));
-    draft.for_members([link.to]).uncertain_if(true).counted(link.count).time_range(moment(&link.first), moment(&link.last));
+    draft
+        .for_members([link.to])
+        .uncertain_if(true)
+        .counted(link.count)
+        .time_range(moment(&link.first), moment(&link.last));
     draft.seen_by = vec![link.from];
     Some(draft)
 }
@@ -230,7 +308,11 @@ fn by_list(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     if speaks || facts.healthy_answer(at).is_some() {
         return None;
     }
-    let (variant, severity) = if is_learner { ("unstarted-learner", Severity::Info) } else { ("unstarted", Severity::Warning) };
+    let (variant, severity) = if is_learner {
+        ("unstarted-learner", Severity::Info)
+    } else {
+        ("unstarted", Severity::Warning)
+    };
     let mut draft = FindingBuilder::new(variant, Evidence::of(started.quote.clone()));
     draft.for_members([at]).at_most(severity);
     Some(draft)
@@ -249,11 +331,17 @@ fn by_peers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let is_it = |s: &&Sighting| s.peer_id() == Some(id);
     let own = || facts.logs.iter().filter(|log| log.member == Some(at) && log.log.understood > 0);
     // Its own log is no sign of life if it ends before the peers' errors.
-    let goes_on = |last: &Mark| own().any(|log| log.log.last.as_ref().is_none_or(|end| !end.is_before(last)));
+    let goes_on =
+        |last: &Mark| own().any(|log| log.log.last.as_ref().is_none_or(|end| !end.is_before(last)));
     let others = || facts.logs.iter().filter(|log| log.member != Some(at));
-    let of_peer = || others().flat_map(|log| log.log.sightings().filter(is_it).map(move |s| (log, s)));
+    let of_peer =
+        || others().flat_map(|log| log.log.sightings().filter(is_it).map(move |s| (log, s)));
     let refusals = others().filter_map(|log| {
-        let refused = log.log.sightings().filter(is_it).filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
+        let refused = log
+            .log
+            .sightings()
+            .filter(is_it)
+            .filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
         let sighting = refused.max_by_key(|s| s.refused)?;
         let last = sighting.last_refused();
         // The whole cluster was being stopped.
@@ -277,25 +365,39 @@ fn by_peers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
         (true, true) => "nameless-back",
     };
     let mut draft = FindingBuilder::new(variant, line_of(facts, log, sighting.last_refused()));
-    draft.counted(sighting.count).time_range(moment(&sighting.first), moment(sighting.last_refused()));
-    // Vote requests in two terms, with refusals until the end of the log, rule out a brief interruption.
-    let is_to_it = |mark: &Mark| mark.quote.excerpt().raw().contains(&format!(" request to {id:x} "));
-    let mut votes = log.log.sightings().filter(|s| s.message.id == msg::RAFT_VOTE_ASKED && s.count > 1);
-    let is_missed = votes.any(|s| is_to_it(&s.first) && is_to_it(&s.last)) && peer_complaints::ends_in_failed_election(log);
+    draft
+        .counted(sighting.count)
+        .time_range(moment(&sighting.first), moment(sighting.last_refused()));
+    // Vote requests in two terms, with refusals until the end of the log, rule out a brief
+    // interruption.
+    let is_to_it =
+        |mark: &Mark| mark.quote.excerpt().raw().contains(&format!(" request to {id:x} "));
+    let mut votes =
+        log.log.sightings().filter(|s| s.message.id == msg::RAFT_VOTE_ASKED && s.count > 1);
+    let is_missed = votes.any(|s| is_to_it(&s.first) && is_to_it(&s.last))
+        && peer_complaints::ends_in_failed_election(log);
     // A single line from one peer can be a brief outage or a firewall reset.
-    draft.for_members([at]).uncertain_if(sighting.refused < MIN_REFUSALS && !is_missed).recovered_if(back.is_some());
-    draft.show(back.map(|(other, up)| line_of(facts, other, &up.last).note("a later sign of health")));
+    draft
+        .for_members([at])
+        .uncertain_if(sighting.refused < MIN_REFUSALS && !is_missed)
+        .recovered_if(back.is_some());
+    draft.show(
+        back.map(|(other, up)| line_of(facts, other, &up.last).note("a later sign of health")),
+    );
     draft.seen_by = Vec::from_iter(log.member);
     Some(draft)
 }
 
-/// Reports a member without a log to which snapshots repeatedly fail within a second. Sending to a slow member takes longer to fail.
+/// Reports a member without a log to which snapshots repeatedly fail within a second. Sending to a
+/// slow member takes longer to fail.
 fn by_snapshots(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let id = facts.member(at).filter(|m| m.runs.is_none())?.id?;
     if facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0) {
         return None;
     }
-    let failed = facts.sightings(msg::SNAP_RAFT_PROGRESS_FAILED).find(|(_, s)| s.peer_id() == Some(id) && is_at_once(s))?;
+    let failed = facts
+        .sightings(msg::SNAP_RAFT_PROGRESS_FAILED)
+        .find(|(_, s)| s.peer_id() == Some(id) && is_at_once(s))?;
     let (log, sighting) = failed;
     let is_back = |s: &&Sighting| s.message.class == Class::PeerUp && s.peer_id() == Some(id);
     let last = &sighting.last;
@@ -313,16 +415,21 @@ fn by_snapshots(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
 fn is_at_once(sighting: &Sighting) -> bool {
     let beats: Vec<_> = sighting.pace.recent().collect();
     beats.windows(2).any(|pair| match pair {
-        [a, b] => b.when.difference(&a.when).is_some_and(|gap| gap.abs() <= SignedDuration::from_secs(1)),
+        [a, b] => {
+            b.when.difference(&a.when).is_some_and(|gap| gap.abs() <= SignedDuration::from_secs(1))
+        }
         _ => false,
     })
 }
 
-/// Reports a rejected membership change. etcd rejects one while a member is disconnected or was added but never started (`isConnectedFullySince` and `IsReadyToAddVotingMember`, `server.go` of 3.0 to 3.7). That also holds for a few seconds after another change, and then a retry succeeds.
+/// Reports a rejected membership change. etcd rejects one while a member is disconnected or was
+/// added but never started (`isConnectedFullySince` and `IsReadyToAddVotingMember`, `server.go` of
+/// 3.0 to 3.7). That also holds for a few seconds after another change, and then a retry succeeds.
 fn by_change(facts: &Facts) -> Option<FindingBuilder> {
     const REFUSED: MessageId = msg::MEMBER_CHANGE_REFUSED;
     const WORDS: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members"];
-    let has_good_answer = !facts.statuses.is_empty() || facts.health.iter().any(|answer| answer.health == Health::Healthy);
+    let has_good_answer = !facts.statuses.is_empty()
+        || facts.health.iter().any(|answer| answer.health == Health::Healthy);
     let goes_on = |s: &Sighting| {
         s.message.fatal
             || matches!(s.message.class, Class::Fault | Class::Serving | Class::PeerUp)
@@ -337,10 +444,13 @@ fn by_change(facts: &Facts) -> Option<FindingBuilder> {
         .find(|(_, sighting)| !is_of_stop(sighting))
         .map(|(log, sighting)| by_line(facts, "refused-change", log, sighting));
     // A stopping leader logs the same error if no member can take over.
-    let is_one = |text: &str| WORDS.iter().any(|words| text.contains(words)) && !text.contains("transfer leadership");
+    let is_one = |text: &str| {
+        WORDS.iter().any(|words| text.contains(words)) && !text.contains("transfer leadership")
+    };
     let client_error = || facts.errors.iter().rfind(|error| is_one(error.text.raw()));
-    let mut draft =
-        logged.or_else(|| Some(FindingBuilder::new("refused-change", Evidence::of(client_error()?.quote.clone()))))?;
+    let mut draft = logged.or_else(|| {
+        Some(FindingBuilder::new("refused-change", Evidence::of(client_error()?.quote.clone())))
+    })?;
     draft.uncertain_if(true);
     Some(draft)
 }
@@ -348,9 +458,13 @@ fn by_change(facts: &Facts) -> Option<FindingBuilder> {
 /// Reports a member that was unhealthy and, later in the same file, healthy.
 fn by_outdated(facts: &Facts) -> Option<FindingBuilder> {
     // Errors from a wrong certificate or address are the client's fault and are left out.
-    const UNWELL: &[&str] = &["got unhealthy result", "no leader", "NO LEADER", "request timed out"];
-    let is_unwell =
-        |bad: &&HealthAnswer| bad.error.as_ref().is_some_and(|error| UNWELL.iter().any(|words| error.raw().contains(words)));
+    const UNWELL: &[&str] =
+        &["got unhealthy result", "no leader", "NO LEADER", "request timed out"];
+    let is_unwell = |bad: &&HealthAnswer| {
+        bad.error
+            .as_ref()
+            .is_some_and(|error| UNWELL.iter().any(|words| error.raw().contains(words)))
+    };
     let bad = facts.outdated.iter().find(is_unwell)?;
     let good = facts.healthy_answer(bad.member)?;
     let mut draft = FindingBuilder::new("wavered", member_evidence(facts, bad.member, &bad.quote));
@@ -359,7 +473,8 @@ fn by_outdated(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
-/// The kubelet's maximum delay before it restarts a crashed container (`MaxContainerBackOff`, `pkg/kubelet/kubelet.go`).
+/// The kubelet's maximum delay before it restarts a crashed container (`MaxContainerBackOff`,
+/// `pkg/kubelet/kubelet.go`).
 const MAX_BACK_OFF: SignedDuration = SignedDuration::from_mins(5);
 
 /// Reports a container that keeps restarting until the end of the kubelet's log.
@@ -368,7 +483,8 @@ fn by_back_off(facts: &Facts) -> Option<FindingBuilder> {
         let end = log.log.last.as_ref().and_then(|end| end.since(&s.last));
         end.is_none_or(|gap| gap.abs() <= MAX_BACK_OFF)
     };
-    let (log, sighting) = facts.sightings(msg::KUBELET_BACK_OFF).find(|(log, s)| s.count > 1 && is_last(log, s))?;
+    let (log, sighting) =
+        facts.sightings(msg::KUBELET_BACK_OFF).find(|(log, s)| s.count > 1 && is_last(log, s))?;
     let host = log.writer.host.as_ref();
     let member = host.and_then(|host| facts.member_on(host));
     if member.is_some_and(|at| facts.healthy_answer(at).is_some()) {
@@ -382,15 +498,21 @@ fn by_back_off(facts: &Facts) -> Option<FindingBuilder> {
 /// Reports a start that is still retrying a discovery service.
 fn by_discovery(facts: &Facts) -> Option<FindingBuilder> {
     let (log, sighting) = facts.sightings(msg::START_DISCOVERY_WAITS).next()?;
-    facts.recovery_after(log, &sighting.last).is_none().then(|| by_line(facts, "discovery", log, sighting))
+    facts
+        .recovery_after(log, &sighting.last)
+        .is_none()
+        .then(|| by_line(facts, "discovery", log, sighting))
 }
 
-/// Reports a joining member that exited because all peers refused its connections. None of them was listening at that moment.
+/// Reports a joining member that exited because all peers refused its connections. None of them was
+/// listening at that moment.
 fn by_joiner(facts: &Facts) -> Option<FindingBuilder> {
     let (ended, end) = facts.sightings(msg::START_NO_CLUSTER).next()?;
-    let mut asked = facts.sightings(msg::CLUSTER_RESPONSE_FAILED).filter(|(log, _)| std::ptr::eq(*log, ended));
-    let (log, sighting) =
-        asked.next().filter(|(_, s)| s.reasons.keys().all(|reason| *reason == Reason::Refused) && !s.reasons.is_empty())?;
+    let mut asked =
+        facts.sightings(msg::CLUSTER_RESPONSE_FAILED).filter(|(log, _)| std::ptr::eq(*log, ended));
+    let (log, sighting) = asked.next().filter(|(_, s)| {
+        s.reasons.keys().all(|reason| *reason == Reason::Refused) && !s.reasons.is_empty()
+    })?;
     if asked.next().is_some() || facts.recovery_after(ended, &end.last).is_some() {
         return None;
     }
@@ -400,7 +522,12 @@ fn by_joiner(facts: &Facts) -> Option<FindingBuilder> {
 }
 
 /// Builds a finding from one sighting, without naming a member.
-fn by_line(facts: &Facts, variant: &'static str, log: &MemberLog, sighting: &Sighting) -> FindingBuilder {
+fn by_line(
+    facts: &Facts,
+    variant: &'static str,
+    log: &MemberLog,
+    sighting: &Sighting,
+) -> FindingBuilder {
     let mut draft = FindingBuilder::new(variant, line_of(facts, log, &sighting.last));
     draft.counted(sighting.count).time_range(moment(&sighting.first), moment(&sighting.last));
     draft
@@ -409,7 +536,8 @@ fn by_line(facts: &Facts, variant: &'static str, log: &MemberLog, sighting: &Sig
 /// Ports on which etcd serves clients, the older one in its first releases.
 const CLIENT_PORTS: &[&str] = &[":2379", ":4001", "port=2379"];
 
-/// Reports refused client connections when there is no evidence from etcd itself. A single refusal, or one after which a member's log continues, is only a matter of start order.
+/// Reports refused client connections when there is no evidence from etcd itself. A single refusal,
+/// or one after which a member's log continues, is only a matter of start order.
 fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
     let failures = facts.failures();
     let is_it = |f: &&Failure<'_>| {
@@ -423,7 +551,9 @@ fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
     let refused: Vec<&Failure<'_>> = failures.iter().filter(is_it).collect();
     let count = refused.iter().map(|failure| failure.count).sum::<u64>();
     let of_etcd = |s: &Sighting| {
-        matches!(s.message.class, Class::Serving | Class::Start | Class::PeerUp | Class::Fault) || s.message.fatal || is_alive(s)
+        matches!(s.message.class, Class::Serving | Class::Start | Class::PeerUp | Class::Fault)
+            || s.message.fatal
+            || is_alive(s)
     };
     let has_etcd_lines = facts.logs.iter().flat_map(|log| log.log.sightings()).any(of_etcd);
     if count < 2
@@ -438,7 +568,10 @@ fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
     let variant = if first.log.is_some() { "refused-clients" } else { "refused-etcdctl" };
     let others = refused.iter().skip(1).filter(|failure| failure.log.is_none()).take(4);
     let mut draft = FindingBuilder::new(variant, client_failures::evidence(facts, first));
-    draft.show(others.map(|failure| client_failures::evidence(facts, failure))).uncertain_if(true).counted(count);
+    draft
+        .show(others.map(|failure| client_failures::evidence(facts, failure)))
+        .uncertain_if(true)
+        .counted(count);
     draft.time_range(None, first.log.and_then(|(_, mark)| moment(mark)));
     Some(draft)
 }

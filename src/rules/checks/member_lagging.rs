@@ -1,4 +1,5 @@
-//! `member.lagging`: a follower is so far behind that it needs a snapshot, or its responses are dropped.
+//! `member.lagging`: a follower is so far behind that it needs a snapshot, or its responses are
+//! dropped.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +9,8 @@ use super::prelude::*;
 use crate::parse::etcdctl::Status;
 use crate::rules::thresholds::SNAPSHOT_CATCH_UP_ENTRIES;
 
-/// Maximum index difference in one command's output for a healthy cluster, whose members are queried one after another.
+/// Maximum index difference in one command's output for a healthy cluster, whose members are
+/// queried one after another.
 const MAX_NORMAL_INDEX_GAP: u64 = 1000;
 
 /// Minimum number of snapshots to one follower. A restart or repair explains fewer.
@@ -21,8 +23,13 @@ const FOLLOWER_RESPONSES: &[&str] = &["MsgAppResp", "MsgHeartbeatResp"];
 const MIN_DROPPED: u64 = 2;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    let drafts: Vec<FindingBuilder> = (0..facts.members.len()).filter_map(|at| assess(facts, at)).collect();
-    let others = facts.logs.iter().filter(|log| log.member.is_none()).filter_map(|log| by_dropped(facts, log));
+    let drafts: Vec<FindingBuilder> =
+        (0..facts.members.len()).filter_map(|at| assess(facts, at)).collect();
+    let others = facts
+        .logs
+        .iter()
+        .filter(|log| log.member.is_none())
+        .filter_map(|log| by_dropped(facts, log));
     let is_compared = statuses_by_text(facts).values().any(|same| same.len() > 1);
     RuleResult::from_findings(drafts.into_iter().chain(others), is_compared)
 }
@@ -39,21 +46,35 @@ fn assess(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     }
     let snapshots = snapshots(facts, at);
     let gap = gap(facts, at);
-    let is_leader = facts.member(at).and_then(|m| m.leader.as_ref()).is_some_and(|leads| leads.value);
-    if let Some((behind, lines)) =
-        unapplied(facts, at).or(gap.clone()).filter(|(behind, _)| *behind > SNAPSHOT_CATCH_UP_ENTRIES && !is_leader)
+    let is_leader =
+        facts.member(at).and_then(|m| m.leader.as_ref()).is_some_and(|leads| leads.value);
+    if let Some((behind, lines)) = unapplied(facts, at)
+        .or(gap.clone())
+        .filter(|(behind, _)| *behind > SNAPSHOT_CATCH_UP_ENTRIES && !is_leader)
     {
         let mut draft = FindingBuilder::from_lines("behind", lines)?;
-        draft.value("behind", behind).number("entries_behind", behind).confirmed_if(snapshots.count > 0);
+        draft
+            .value("behind", behind)
+            .number("entries_behind", behind)
+            .confirmed_if(snapshots.count > 0);
         if let Some(quote) = facts.halted(at) {
             draft.show([member_evidence(facts, at, quote)]).value("halted", "");
         }
         return Some(with_snapshots(facts, at, draft, &snapshots));
     }
     if let Some(quote) = facts.backlog_rejection(at) {
-        return Some(with_snapshots(facts, at, FindingBuilder::new("refusing", member_evidence(facts, at, quote)), &snapshots));
+        return Some(with_snapshots(
+            facts,
+            at,
+            FindingBuilder::new("refusing", member_evidence(facts, at, quote)),
+            &snapshots,
+        ));
     }
-    let own = facts.logs.iter().filter(|log| log.member == Some(at)).find_map(|log| by_dropped(facts, log));
+    let own = facts
+        .logs
+        .iter()
+        .filter(|log| log.member == Some(at))
+        .find_map(|log| by_dropped(facts, log));
     if own.is_some() {
         return own;
     }
@@ -77,15 +98,19 @@ fn by_snapshots(
     let is_healthy = !good.is_empty() && bad.len() <= good.len();
     let is_close = gap.as_ref().map(|(behind, _)| *behind <= MAX_NORMAL_INDEX_GAP);
     let is_asked = facts.health.iter().any(|answer| answer.health == Health::Healthy);
-    // Each further snapshot means that it fell behind again, so a healthy response in between is no recovery.
+    // Each further snapshot means that it fell behind again, so a healthy response in between is no
+    // recovery.
     let is_again = snapshots.count >= MANY_SNAPSHOTS && is_collected_soon(facts, &newest.last);
     let has_caught_up = is_healthy && is_close != Some(false) && !is_again;
     // If it was not queried, its own log can show that it applied the snapshot.
-    let is_taken =
-        facts.answers_of(at).next().is_none() && snapshots.count < MANY_SNAPSHOTS && has_taken(facts, at, &newest.last);
+    let is_taken = facts.answers_of(at).next().is_none()
+        && snapshots.count < MANY_SNAPSHOTS
+        && has_taken(facts, at, &newest.last);
     let is_over = has_caught_up || is_taken || is_long_over(log, &newest.last);
-    let is_bad =
-        is_close == Some(false) || is_dropped_to(facts, at) || is_asked && !is_healthy || snapshots.count >= MANY_SNAPSHOTS;
+    let is_bad = is_close == Some(false)
+        || is_dropped_to(facts, at)
+        || is_asked && !is_healthy
+        || snapshots.count >= MANY_SNAPSHOTS;
     if !is_over && !is_bad {
         return None;
     }
@@ -112,8 +137,17 @@ fn has_taken(facts: &Facts, at: MemberIndex, begin: &Mark) -> bool {
     own.into_iter().any(|(_, taken)| begin.is_before(&taken.last))
 }
 
-fn with_snapshots(facts: &Facts, at: MemberIndex, mut draft: FindingBuilder, snapshots: &Snapshots<'_>) -> FindingBuilder {
-    let seen = snapshots.seen.iter().take(4).flat_map(|(log, s)| [line_of(facts, log, &s.first), line_of(facts, log, &s.last)]);
+fn with_snapshots(
+    facts: &Facts,
+    at: MemberIndex,
+    mut draft: FindingBuilder,
+    snapshots: &Snapshots<'_>,
+) -> FindingBuilder {
+    let seen = snapshots
+        .seen
+        .iter()
+        .take(4)
+        .flat_map(|(log, s)| [line_of(facts, log, &s.first), line_of(facts, log, &s.last)]);
     draft.show(seen).for_members([at]).harms(Harm::Slow).value("count", snapshots.count);
     if let Some((_, sighting)) = snapshots.seen.first() {
         draft.counted(snapshots.count).time_range(moment(&sighting.first), moment(&sighting.last));
@@ -121,24 +155,32 @@ fn with_snapshots(facts: &Facts, at: MemberIndex, mut draft: FindingBuilder, sna
     draft
 }
 
-/// Returns the snapshots sent to or received by a member. Both describe the same transfers, so the larger count is used.
+/// Returns the snapshots sent to or received by a member. Both describe the same transfers, so the
+/// larger count is used.
 fn snapshots(facts: &Facts, at: MemberIndex) -> Snapshots<'_> {
     let id = facts.member(at).and_then(|m| m.id);
     let sightings_of = |message: MessageId, own: bool| -> Vec<(&MemberLog, &Sighting)> {
         let seen = facts.sightings(message);
-        seen.filter(|(log, s)| if own { log.member == Some(at) } else { id.is_some() && s.peer_id() == id }).collect()
+        seen.filter(
+            |(log, s)| if own { log.member == Some(at) } else { id.is_some() && s.peer_id() == id },
+        )
+        .collect()
     };
-    let (sent, received) = (sightings_of(msg::SNAP_SENDING, false), sightings_of(msg::SNAP_RECEIVING, true));
+    let (sent, received) =
+        (sightings_of(msg::SNAP_SENDING, false), sightings_of(msg::SNAP_RECEIVING, true));
     let count = |seen: &[(&MemberLog, &Sighting)]| seen.iter().map(|(_, s)| s.count).sum::<u64>();
     let count = count(&sent).max(count(&received));
     Snapshots { count, seen: received.into_iter().chain(sent).collect() }
 }
 
-/// Whether a log shows both a snapshot to the member and dropped messages to it, so it cannot keep up.
+/// Whether a log shows both a snapshot to the member and dropped messages to it, so it cannot keep
+/// up.
 fn is_dropped_to(facts: &Facts, at: MemberIndex) -> bool {
     let Some(id) = facts.member(at).and_then(|m| m.id) else { return false };
     facts.logs.iter().filter(|log| log.member != Some(at)).any(|log| {
-        let to_it = |message: MessageId| log.log.sightings().filter(move |s| s.message.id == message && s.peer_id() == Some(id));
+        let to_it = |message: MessageId| {
+            log.log.sightings().filter(move |s| s.message.id == message && s.peer_id() == Some(id))
+        };
         to_it(msg::SNAP_SENDING).next().is_some()
             && to_it(msg::PEER_SEND_BUFFER_FULL).map(|s| s.count).sum::<u64>() >= MIN_DROPPED
     })
@@ -150,7 +192,10 @@ fn gap(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
     for same in statuses_by_text(facts).values() {
         let index = |status: &Known<Status>| status.value.index;
         let Some((_, own)) = same.iter().rfind(|(member, _)| *member == at) else { continue };
-        let Some((_, most)) = same.iter().filter(|(_, status)| index(status).is_some()).max_by_key(|(_, status)| index(status))
+        let Some((_, most)) = same
+            .iter()
+            .filter(|(_, status)| index(status).is_some())
+            .max_by_key(|(_, status)| index(status))
         else {
             continue;
         };
@@ -170,18 +215,21 @@ fn statuses_by_text(facts: &Facts) -> BTreeMap<&str, Vec<&(MemberIndex, Known<St
     texts
 }
 
-/// Returns the unapplied entries from the member's last `endpoint status`, which has both indexes from 3.4 on.
+/// Returns the unapplied entries from the member's last `endpoint status`, which has both indexes
+/// from 3.4 on.
 fn unapplied_by_status(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
     let (_, status) = facts.statuses.iter().rfind(|(member, _)| *member == at)?;
     let unapplied_entries = status.value.index?.checked_sub(status.value.applied?)?;
-    (unapplied_entries > 0).then(|| (unapplied_entries, vec![member_evidence(facts, at, &status.quote)]))
+    (unapplied_entries > 0)
+        .then(|| (unapplied_entries, vec![member_evidence(facts, at, &status.quote)]))
 }
 
 /// Returns the number of entries that the member has committed but not applied.
 fn unapplied(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
     let measured = |at: MemberIndex| {
         let sample = facts.measured.iter().find(|m| m.member == Some(at))?.last()?;
-        let ((committed, a), (applied, b)) = (sample.gauge(Metric::Committed)?, sample.gauge(Metric::Applied)?);
+        let ((committed, a), (applied, b)) =
+            (sample.gauge(Metric::Committed)?, sample.gauge(Metric::Applied)?);
         let lines = [b, a].map(|quote| member_evidence(facts, at, quote));
         // Indexes of raft: whole numbers far below 2^53.
         ((committed - applied) > 0.0).then(|| ((committed - applied) as u64, lines.to_vec()))
@@ -198,10 +246,17 @@ fn unapplied(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
 /// Reports a follower whose responses to the leader are dropped although the connection is up.
 fn by_dropped(facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
     let is_answer = |s: &&Sighting| {
-        s.message.id == msg::PEER_SEND_BUFFER_FULL && s.kinds.iter().any(|kind| FOLLOWER_RESPONSES.contains(&kind.raw()))
+        s.message.id == msg::PEER_SEND_BUFFER_FULL
+            && s.kinds.iter().any(|kind| FOLLOWER_RESPONSES.contains(&kind.raw()))
     };
-    let dropped = log.log.sightings().filter(is_answer).max_by_key(|s| s.count).filter(|s| s.count >= MIN_DROPPED)?;
-    let is_link_down = log.log.sightings().any(|s| s.message.class == Class::PeerDown && s.peer == dropped.peer);
+    let dropped = log
+        .log
+        .sightings()
+        .filter(is_answer)
+        .max_by_key(|s| s.count)
+        .filter(|s| s.count >= MIN_DROPPED)?;
+    let is_link_down =
+        log.log.sightings().any(|s| s.message.class == Class::PeerDown && s.peer == dropped.peer);
     if is_link_down || is_long_over(log, &dropped.last) || facts.all_healthy().is_some() {
         return None;
     }
@@ -217,34 +272,53 @@ fn by_dropped(facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
 
 /// Whether the member is down rather than behind, according to its host or its peers' logs.
 fn is_gone(facts: &Facts, at: MemberIndex) -> bool {
-    facts.member(at).is_none_or(|member| member.not_running.is_some()) || peer_complaints::refused(facts, at).is_some()
+    facts.member(at).is_none_or(|member| member.not_running.is_some())
+        || peer_complaints::refused(facts, at).is_some()
 }
 
-/// Whether the member is a learner or has just started. One snapshot is then the normal way to catch up.
+/// Whether the member is a learner or has just started. One snapshot is then the normal way to
+/// catch up.
 fn is_joining(facts: &Facts, at: MemberIndex) -> bool {
-    let is_learner = facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|learns| learns.value);
+    let is_learner =
+        facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|learns| learns.value);
     let own = facts.logs.iter().filter(|log| log.member == Some(at));
-    let started = own.clone().flat_map(|log| log.log.sightings()).filter(|s| s.message.class == Class::Start);
-    let received = || own.clone().flat_map(|log| log.log.sightings()).filter(|s| s.message.id == msg::SNAP_RECEIVING);
+    let started =
+        own.clone().flat_map(|log| log.log.sightings()).filter(|s| s.message.class == Class::Start);
+    let received = || {
+        own.clone()
+            .flat_map(|log| log.log.sightings())
+            .filter(|s| s.message.id == msg::SNAP_RECEIVING)
+    };
     let is_soon = |start: &Sighting, snap: &Sighting| {
-        snap.first.since(&start.last).is_some_and(|between| !between.is_negative() && between <= MAX_FIRST_SNAPSHOT_DELAY)
+        snap.first
+            .since(&start.last)
+            .is_some_and(|between| !between.is_negative() && between <= MAX_FIRST_SNAPSHOT_DELAY)
     };
     is_learner || started.into_iter().any(|start| received().any(|snap| is_soon(start, snap)))
 }
 
-/// Whether every snapshot sent to the member belongs to its first start: it was added while the senders were serving, and the snapshot followed the first connection. A restarting member also logs all members as added, but before it serves.
+/// Whether every snapshot sent to the member belongs to its first start: it was added while the
+/// senders were serving, and the snapshot followed the first connection. A restarting member also
+/// logs all members as added, but before it serves.
 fn has_joined(facts: &Facts, at: MemberIndex) -> bool {
     let Some(id) = facts.member(at).and_then(|m| m.id) else { return false };
     let is_first = |log: &MemberLog, sent: &Sighting| {
         let mut serving = log.log.sightings().filter(|s| s.message.class == Class::Serving);
         let mut has_served = |added: &Mark| serving.any(|s| s.first.is_before(added));
-        let met = log.log.sightings().find(|s| s.message.id == msg::PEER_ACTIVE && s.peer_id() == Some(id));
+        let met = log
+            .log
+            .sightings()
+            .find(|s| s.message.id == msg::PEER_ACTIVE && s.peer_id() == Some(id));
         log.log.membership.arrival_of(id).is_some_and(&mut has_served)
-            && met.and_then(|met| sent.last.since(&met.first)).is_some_and(|between| between.abs() <= MAX_FIRST_SNAPSHOT_DELAY)
+            && met
+                .and_then(|met| sent.last.since(&met.first))
+                .is_some_and(|between| between.abs() <= MAX_FIRST_SNAPSHOT_DELAY)
     };
-    let mut sent = facts.sightings(msg::SNAP_SENDING).filter(|(_, s)| s.peer_id() == Some(id)).peekable();
+    let mut sent =
+        facts.sightings(msg::SNAP_SENDING).filter(|(_, s)| s.peer_id() == Some(id)).peekable();
     sent.peek().is_some() && sent.all(|(log, sent)| is_first(log, sent))
 }
 
-/// Maximum time from a member's start to its first snapshot. Connections come up within a second, and the snapshot follows.
+/// Maximum time from a member's start to its first snapshot. Connections come up within a second,
+/// and the snapshot follows.
 const MAX_FIRST_SNAPSHOT_DELAY: SignedDuration = SignedDuration::from_secs(30);

@@ -1,4 +1,5 @@
-//! `member.mismatch`: a member belongs to, or is configured for, a different cluster than its peers.
+//! `member.mismatch`: a member belongs to, or is configured for, a different cluster than its
+//! peers.
 
 mod address;
 mod founded;
@@ -19,7 +20,10 @@ use crate::{
 /// Messages of starts that conflict with the cluster's member list, each with its reason.
 const REFUSED: &[(MessageId, &str)] = &[
     (emptied::BOOTSTRAPPED, EMPTIED),
-    (msg::START_DISCOVERY_REGISTERED, "the discovery service knows this name already, but the data directory is empty"),
+    (
+        msg::START_DISCOVERY_REGISTERED,
+        "the discovery service knows this name already, but the data directory is empty",
+    ),
     (emptied::MEMBER_COUNT, "its initial cluster does not match the members of the cluster"),
     (msg::START_NAMES_TWICE, "two members in its initial cluster have the same name"),
     (msg::START_NOT_LISTED, "its own data does not name it as a member"),
@@ -30,7 +34,8 @@ const EMPTIED: &str = "its data directory is empty, but the cluster knows this m
 /// A member that serves as a cluster of its own, as after a restore on one host.
 const OWN: &str = "own";
 
-/// Peer URLs that differ from the cluster's. Failed name lookups are a different fault and are excluded.
+/// Peer URLs that differ from the cluster's. Failed name lookups are a different fault and are
+/// excluded.
 const OTHER_URLS: Lines = Lines {
     worded: &[Line {
         messages: &[msg::START_PEER_URLS],
@@ -40,35 +45,57 @@ const OTHER_URLS: Lines = Lines {
     ..LINES
 };
 
-/// Peers that reach a different member ID than they expect: two members share an address, or a member returned with a new ID. The line does not show which ID is right.
+/// Peers that reach a different member ID than they expect: two members share an address, or a
+/// member returned with a new ID. The line does not show which ID is right.
 const OTHER_IDS: Lines = Lines {
     // A removed member also sees the ID of its replacement at its address.
-    worded: &[Line { messages: &[msg::PEER_ID_MISMATCH], without: &[msg::PEER_SAYS_REMOVED], ..LINE }],
+    worded: &[Line {
+        messages: &[msg::PEER_ID_MISMATCH],
+        without: &[msg::PEER_SAYS_REMOVED],
+        ..LINE
+    }],
     course: Course::StopsLater,
     ..LINES
 };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = refused_starts(facts);
-    // Without enough data for a quorum no setting helps and no member can be replaced: `quorum.lost` reports that.
+    // Without enough data for a quorum no setting helps and no member can be replaced:
+    // `quorum.lost` reports that.
     if let Some((gone, _)) = emptied::without_quorum(facts) {
         drafts.retain(|draft| !gone.iter().any(|emptied| draft.members.contains(&emptied.member)));
         if drafts.is_empty() {
             return RuleResult::Pass;
         }
     }
-    for draft in drafts.iter_mut().filter(|draft| draft.members.iter().any(|at| facts.is_non_member(*at))) {
+    for draft in
+        drafts.iter_mut().filter(|draft| draft.members.iter().any(|at| facts.is_non_member(*at)))
+    {
         draft.at_most(Severity::Warning);
     }
-    drafts.extend(by_ids(facts).into_iter().chain(by_copy(facts)).chain(by_swap(facts)).chain(by_old_name(facts)));
+    drafts.extend(
+        by_ids(facts)
+            .into_iter()
+            .chain(by_copy(facts))
+            .chain(by_swap(facts))
+            .chain(by_old_name(facts)),
+    );
     if drafts.is_empty() {
-        drafts.extend(by_row(facts).into_iter().chain(by_split(facts)).chain(by_first_start(facts)).chain(by_versions(facts)));
+        drafts.extend(
+            by_row(facts)
+                .into_iter()
+                .chain(by_split(facts))
+                .chain(by_first_start(facts))
+                .chain(by_versions(facts)),
+        );
     }
     if drafts.is_empty() {
         drafts = OTHER_IDS.search(facts);
         let pairs = unequal_ids(facts);
         for draft in &mut drafts {
-            draft.at_most(Severity::Warning).demote_members_to_observers("peer-ids", "peer-ids-over");
+            draft
+                .at_most(Severity::Warning)
+                .demote_members_to_observers("peer-ids", "peer-ids-over");
             if let [(own, other)] = pairs.as_slice() {
                 draft
                     .reword_active("two-ids")
@@ -102,21 +129,27 @@ fn refused_starts(facts: &Facts) -> Vec<FindingBuilder> {
                 draft.value("reason", EMPTIED).value("wiped", "");
                 setups::add_earlier_data_dir(facts, &mut draft);
             } else {
-                draft.value("reason", reason).values.extend(UNEQUAL.contains(id).then(|| ("unequal", String::new())));
+                draft
+                    .value("reason", reason)
+                    .values
+                    .extend(UNEQUAL.contains(id).then(|| ("unequal", String::new())));
             }
             add_address_change(facts, &mut draft);
             drafts.push(draft);
         }
     }
-    // Report one reason per start: for differing lists, 3.5 logs both the difference and a peer URL error.
+    // Report one reason per start: for differing lists, 3.5 logs both the difference and a peer URL
+    // error.
     let mut by_urls = OTHER_URLS.search(facts);
     by_urls.retain(|draft| {
-        !drafts
-            .iter()
-            .any(|existing: &FindingBuilder| existing.members == draft.members && existing.other_hosts == draft.other_hosts)
+        !drafts.iter().any(|existing: &FindingBuilder| {
+            existing.members == draft.members && existing.other_hosts == draft.other_hosts
+        })
     });
     for draft in &mut by_urls {
-        draft.value("reason", "its peer address is not the one that the cluster knows").value("unequal", "");
+        draft
+            .value("reason", "its peer address is not the one that the cluster knows")
+            .value("unequal", "");
     }
     drafts.extend(by_urls);
     drafts
@@ -130,24 +163,34 @@ fn unequal_ids(facts: &Facts) -> Vec<(Untrusted, Untrusted)> {
 
 const STATE: &str = "initial-cluster-state";
 
-/// Whether members that should have joined bootstrapped their own cluster with state `new`. The others then list an unstarted member.
+/// Whether members that should have joined bootstrapped their own cluster with state `new`. The
+/// others then list an unstarted member.
 fn bootstrapped_instead_of_joining(facts: &Facts, odd: &BTreeSet<MemberIndex>) -> bool {
     let is_new = |at: &MemberIndex| facts.flag_of(*at, STATE).is_some_and(|state| *state == *"new");
-    let is_awaited = facts.members.iter().any(|member| member.started.as_ref().is_some_and(|started| !started.value));
+    let is_awaited = facts
+        .members
+        .iter()
+        .any(|member| member.started.as_ref().is_some_and(|started| !started.value));
     is_awaited && !odd.is_empty() && odd.iter().all(is_new)
 }
 
 /// Adds the correct `--initial-cluster-state` for members that bootstrapped instead of joining.
 fn add_cluster_state_fix(facts: &Facts, draft: &mut FindingBuilder) {
     if bootstrapped_instead_of_joining(facts, &draft.members.iter().copied().collect()) {
-        draft.value("setting", format!("--{STATE}=new")).value("theirs", "existing").value("formed", "yes");
+        draft
+            .value("setting", format!("--{STATE}=new"))
+            .value("theirs", "existing")
+            .value("formed", "yes");
     }
 }
 
 /// Adds a host's old and new address, if the lines of a failed start name them.
 fn add_address_change(facts: &Facts, draft: &mut FindingBuilder) {
-    let hosts: Vec<Untrusted> = draft.members.iter().map(|at| facts.key(*at)).chain(draft.other_hosts.clone()).collect();
-    let Some((old, new)) = draft.lines().find_map(|line| parse_address_change(line, &hosts)) else { return };
+    let hosts: Vec<Untrusted> =
+        draft.members.iter().map(|at| facts.key(*at)).chain(draft.other_hosts.clone()).collect();
+    let Some((old, new)) = draft.lines().find_map(|line| parse_address_change(line, &hosts)) else {
+        return;
+    };
     let word = |url: &str| Untrusted::from(url).escaped().to_string();
     let old_host = host_of(address_of(&old)).to_owned();
     draft.value("moved-away", "yes").value("old", word(&old_host)).reword_active("moved");
@@ -160,20 +203,36 @@ fn add_address_change(facts: &Facts, draft: &mut FindingBuilder) {
     }
 }
 
-/// Parses the old and new peer URL from the k3s or RKE2 error that lists the found members and the expected entry (`ETCD.Test`, pkg/etcd/etcd.go). Older releases omit scheme and port. If the line is truncated, the member is found by its name, which starts with the host name.
+/// Parses the old and new peer URL from the k3s or RKE2 error that lists the found members and the
+/// expected entry (`ETCD.Test`, pkg/etcd/etcd.go). Older releases omit scheme and port. If the line
+/// is truncated, the member is found by its name, which starts with the host name.
 fn parse_address_change(line: &str, hosts: &[Untrusted]) -> Option<(String, Option<String>)> {
     let (_, found) = line.split_once("Found [")?;
     let (found, wanted) = found.split_once("], expect: ").unwrap_or((found, ""));
-    let wanted = wanted.split(['"', ' ']).next().filter(|wanted| !wanted.ends_with('…')).and_then(|row| row.split_once('='));
-    let is_of_host = |name: &str| hosts.iter().any(|host| name.strip_prefix(host.raw()).is_some_and(|id| id.starts_with('-')));
+    let wanted = wanted
+        .split(['"', ' '])
+        .next()
+        .filter(|wanted| !wanted.ends_with('…'))
+        .and_then(|row| row.split_once('='));
+    let is_of_host = |name: &str| {
+        hosts.iter().any(|host| name.strip_prefix(host.raw()).is_some_and(|id| id.starts_with('-')))
+    };
     let is_own = |name: &str| wanted.map_or_else(|| is_of_host(name), |(own, _)| own == name);
-    let mut rows = found.split(' ').filter(|row| !row.ends_with('…')).filter_map(|row| row.split_once('='));
+    let mut rows =
+        found.split(' ').filter(|row| !row.ends_with('…')).filter_map(|row| row.split_once('='));
     let (_, old) = rows.find(|(name, _)| is_own(name))?;
-    let whole = |new: &str| if new.contains("://") { new.to_owned() } else { old.replace(host_of(address_of(old)), new) };
+    let whole = |new: &str| {
+        if new.contains("://") {
+            new.to_owned()
+        } else {
+            old.replace(host_of(address_of(old)), new)
+        }
+    };
     Some((old.to_owned(), wanted.map(|(_, new)| whole(new))))
 }
 
-/// Reports a member that runs on a copy of another's data, and so votes and acknowledges under that member's ID.
+/// Reports a member that runs on a copy of another's data, and so votes and acknowledges under that
+/// member's ID.
 fn by_copy(facts: &Facts) -> Option<FindingBuilder> {
     // Two members with one address also cause ID mismatches.
     if facts.doubled_member().is_some() {
@@ -185,56 +244,95 @@ fn by_copy(facts: &Facts) -> Option<FindingBuilder> {
     let has_stopped = final_exit(facts, copy.member).is_some();
     let (variant, harm) = if has_stopped { ("clone", Harm::None) } else { ("copy", Harm::Data) };
     let mut draft = FindingBuilder::new(variant, line_of(facts, copy.log, &seen.last));
-    draft.for_members([copy.member]).harms(harm).time_range(moment(&seen.first), moment(&seen.last));
-    draft.value("other", facts.key(copy.original).escaped()).value("copied", "yes").value("other-way", "");
+    draft
+        .for_members([copy.member])
+        .harms(harm)
+        .time_range(moment(&seen.first), moment(&seen.last));
+    draft
+        .value("other", facts.key(copy.original).escaped())
+        .value("copied", "yes")
+        .value("other-way", "");
     Some(draft)
 }
 
-/// Reports members that became separate single-member clusters, because a snapshot was restored on each host on its own. All are healthy, but writes are not replicated.
+/// Reports members that became separate single-member clusters, because a snapshot was restored on
+/// each host on its own. All are healthy, but writes are not replicated.
 fn by_split(facts: &Facts) -> Option<FindingBuilder> {
     let alone: Vec<(MemberIndex, &Quote)> = facts
         .sole_members()
         .into_iter()
-        .filter_map(|(id, quote)| Some((facts.members.iter().position(|member| member.id == Some(id))?, quote)))
+        .filter_map(|(id, quote)| {
+            Some((facts.members.iter().position(|member| member.id == Some(id))?, quote))
+        })
         .collect();
     // Their logs must show that they shared a cluster before.
-    let clusters =
-        |at: MemberIndex| facts.logs.iter().filter(move |log| log.member == Some(at)).flat_map(|log| &log.log.clusters);
-    let is_parted =
-        |at: MemberIndex| alone.iter().any(|(other, _)| *other != at && clusters(at).any(|id| clusters(*other).any(|c| c == id)));
-    let parted: Vec<_> = alone.iter().filter(|(at, _)| clusters(*at).count() > 1 && is_parted(*at)).collect();
+    let clusters = |at: MemberIndex| {
+        facts
+            .logs
+            .iter()
+            .filter(move |log| log.member == Some(at))
+            .flat_map(|log| &log.log.clusters)
+    };
+    let is_parted = |at: MemberIndex| {
+        alone.iter().any(|(other, _)| {
+            *other != at && clusters(at).any(|id| clusters(*other).any(|c| c == id))
+        })
+    };
+    let parted: Vec<_> =
+        alone.iter().filter(|(at, _)| clusters(*at).count() > 1 && is_parted(*at)).collect();
     if parted.len() < 2 {
         return None;
     }
-    let mut draft = FindingBuilder::from_lines("split", parted.iter().map(|(at, quote)| member_evidence(facts, *at, quote)))?;
-    draft.for_members(parted.iter().map(|(at, _)| *at)).harms(Harm::Data).value("split", "yes").value("other-way", "");
+    let mut draft = FindingBuilder::from_lines(
+        "split",
+        parted.iter().map(|(at, quote)| member_evidence(facts, *at, quote)),
+    )?;
+    draft
+        .for_members(parted.iter().map(|(at, _)| *at))
+        .harms(Harm::Data)
+        .value("split", "yes")
+        .value("other-way", "");
     Some(draft)
 }
 
-/// How long a member must serve before refusals from its downtime stop, and how close to the end of a log a current fault appears. The prober retries every few seconds.
+/// How long a member must serve before refusals from its downtime stop, and how close to the end of
+/// a log a current fault appears. The prober retries every few seconds.
 const MIN_SERVING_TIME: SignedDuration = SignedDuration::from_secs(10);
 const MAX_CURRENT_FAULT_AGE: SignedDuration = SignedDuration::from_mins(1);
 
-/// Reports two leaders of one term in one status output. Raft allows one leader per term, so they belong to two clusters. Repeated hosts are ignored: some platforms run two clusters on the same hosts.
+/// Reports two leaders of one term in one status output. Raft allows one leader per term, so they
+/// belong to two clusters. Repeated hosts are ignored: some platforms run two clusters on the same
+/// hosts.
 fn by_leaders(facts: &Facts) -> Option<FindingBuilder> {
-    let lines: BTreeSet<(&str, u64)> = facts.statuses.iter().map(|(_, status)| line_and_path(status)).collect();
-    let is_one_answer = |a: (&str, u64), b: (&str, u64)| a.0 == b.0 && (a.1..=b.1).all(|line| lines.contains(&(a.0, line)));
+    let lines: BTreeSet<(&str, u64)> =
+        facts.statuses.iter().map(|(_, status)| line_and_path(status)).collect();
+    let is_one_answer = |a: (&str, u64), b: (&str, u64)| {
+        a.0 == b.0 && (a.1..=b.1).all(|line| lines.contains(&(a.0, line)))
+    };
     let leads = |status: &&(MemberIndex, Known<Status>)| status.1.value.is_leader == Some(true);
     let leaders: Vec<_> = facts.statuses.iter().filter(leads).collect();
     let pairs = leaders.iter().flat_map(|a| leaders.iter().map(move |b| (a, b)));
     let ((one, first), (other, second)) = pairs.into_iter().find(|((one, a), (other, b))| {
         let (x, y) = (line_and_path(a), line_and_path(b));
-        let is_distinct = one != other && a.value.member_id.zip(b.value.member_id).is_some_and(|(a, b)| a != b);
-        is_distinct && a.value.term.is_some() && a.value.term == b.value.term && x <= y && is_one_answer(x, y)
+        let is_distinct =
+            one != other && a.value.member_id.zip(b.value.member_id).is_some_and(|(a, b)| a != b);
+        is_distinct
+            && a.value.term.is_some()
+            && a.value.term == b.value.term
+            && x <= y
+            && is_one_answer(x, y)
     })?;
     let host = |status: &Known<Status>| host_of(address_of(status.value.endpoint.raw())).to_owned();
-    let hosts: BTreeMap<MemberIndex, String> = facts.statuses.iter().map(|(at, status)| (*at, host(status))).collect();
+    let hosts: BTreeMap<MemberIndex, String> =
+        facts.statuses.iter().map(|(at, status)| (*at, host(status))).collect();
     let is_twice = |host: &String| hosts.values().filter(|other| *other == host).count() > 1;
     if hosts.values().any(is_twice) {
         return None;
     }
     let mut draft = FindingBuilder::new("leaders", member_evidence(facts, *one, &first.quote));
-    draft.show([member_evidence(facts, *other, &second.quote)]).value("term", first.value.term.unwrap_or_default());
+    draft
+        .show([member_evidence(facts, *other, &second.quote)])
+        .value("term", first.value.term.unwrap_or_default());
     draft.value("leaders", list(&[facts.key(*one), facts.key(*other)])).value("other-way", "");
     draft.seen_by = vec![*one, *other];
     Some(draft)
@@ -245,7 +343,8 @@ fn line_and_path(status: &Known<Status>) -> (&str, u64) {
     (place.path(), place.line())
 }
 
-/// One cluster in an ID mismatch: the members that log its ID as their own, and the peers that others attribute to it.
+/// One cluster in an ID mismatch: the members that log its ID as their own, and the peers that
+/// others attribute to it.
 #[derive(Default)]
 struct Side {
     writers: BTreeSet<MemberIndex>,
@@ -266,24 +365,36 @@ impl Side {
 }
 
 fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
-    let seen: Vec<(&MemberLog, &Sighting)> = facts.sightings(msg::PEER_CLUSTER_ID_MISMATCH).collect();
+    let seen: Vec<(&MemberLog, &Sighting)> =
+        facts.sightings(msg::PEER_CLUSTER_ID_MISMATCH).collect();
     let sides = sides(facts, &seen);
     let right = right_side(facts, &sides);
     // If the log's member is unknown, the only peer it names may just as well be the correct one.
     let is_side_known = right.is_some() || sides.values().any(|side| !side.writers.is_empty());
     let others = sides.iter().filter(|(id, _)| is_side_known && Some(*id) != right);
     let outliers: BTreeSet<MemberIndex> = others.flat_map(|(_, side)| side.members()).collect();
-    let (log, newest) = seen.iter().map(|(log, s)| (*log, &s.last)).reduce(|a, b| if a.1.is_before(b.1) { b } else { a })?;
-    let (first_log, first) =
-        seen.iter().map(|(log, s)| (*log, &s.first)).reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
+    let (log, newest) = seen
+        .iter()
+        .map(|(log, s)| (*log, &s.last))
+        .reduce(|a, b| if a.1.is_before(b.1) { b } else { a })?;
+    let (first_log, first) = seen
+        .iter()
+        .map(|(log, s)| (*log, &s.first))
+        .reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
     let is_over = is_over(facts, &outliers, log, newest);
-    // A recreated member has a second entry with the same host and a new ID, so the cluster still depends on that host.
-    let is_counted = |at: MemberIndex| facts.expected().any(|other| other == at || facts.key(other) == facts.key(at));
-    let are_foreign = !outliers.is_empty() && outliers.iter().all(|at| facts.is_non_member(*at) && !is_counted(*at));
+    // A recreated member has a second entry with the same host and a new ID, so the cluster still
+    // depends on that host.
+    let is_counted = |at: MemberIndex| {
+        facts.expected().any(|other| other == at || facts.key(other) == facts.key(at))
+    };
+    let are_foreign = !outliers.is_empty()
+        && outliers.iter().all(|at| facts.is_non_member(*at) && !is_counted(*at));
     // A rejected member that is still healthy has its own quorum, and clients write to it.
     let serves = |at: &MemberIndex| facts.healthy_answer(*at).is_some();
-    let is_own =
-        !are_foreign && !outliers.is_empty() && outliers.iter().all(serves) && !bootstrapped_instead_of_joining(facts, &outliers);
+    let is_own = !are_foreign
+        && !outliers.is_empty()
+        && outliers.iter().all(serves)
+        && !bootstrapped_instead_of_joining(facts, &outliers);
     // The rejected member may be completely unknown.
     let callees: Vec<Untrusted> = right
         .and_then(|id| sides.get(id))
@@ -295,21 +406,34 @@ fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
         (false, Some(_)) if !callees.is_empty() => "stranger",
         (false, Some(_)) if is_own => OWN,
         (false, Some(_)) => "ids",
-        // A wiped member also bootstraps a cluster, next to an old one. Only the lines of both sides show that both are new.
-        (false, None) if is_first_term(facts) && seen.iter().any(|(log, _)| has_both_sides(&seen, log)) => "founding",
+        // A wiped member also bootstraps a cluster, next to an old one. Only the lines of both
+        // sides show that both are new.
+        (false, None)
+            if is_first_term(facts) && seen.iter().any(|(log, _)| has_both_sides(&seen, log)) =>
+        {
+            "founding"
+        }
         (false, None) => "ids-unclear",
     };
     let line = |log: &MemberLog, mark: &Mark| {
-        if has_both_sides(&seen, log) { Evidence::of(mark.quote.clone()) } else { line_of(facts, log, mark) }
+        if has_both_sides(&seen, log) {
+            Evidence::of(mark.quote.clone())
+        } else {
+            line_of(facts, log, mark)
+        }
     };
     let mut draft = FindingBuilder::new(variant, line(first_log, first));
     draft.show(seen.iter().map(|(log, sighting)| line(log, &sighting.last))).recovered_if(is_over);
     draft.values.extend((variant == "founding").then(|| ("other-way", String::new())));
-    let is_asked = |log: &MemberLog| log.member.is_some_and(|at| facts.answers_of(at).next().is_some());
+    let is_asked =
+        |log: &MemberLog| log.member.is_some_and(|at| facts.answers_of(at).next().is_some());
     draft.confirmed_if(right.is_some() && seen.iter().any(|(log, _)| is_asked(log)));
-    draft
-        .values
-        .extend((variant == OWN).then(|| [("serves", String::new()), ("other-way", String::new())]).into_iter().flatten());
+    draft.values.extend(
+        (variant == OWN)
+            .then(|| [("serves", String::new()), ("other-way", String::new())])
+            .into_iter()
+            .flatten(),
+    );
     if variant == "stranger" {
         draft.value("callee", list(&callees)).value("other-way", "");
     }
@@ -319,14 +443,21 @@ fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
         Some(_) if variant == OWN => Harm::Data,
         Some(_) => Harm::Missing,
     });
-    draft.for_members(outliers).counted(seen.iter().map(|(_, s)| s.count).sum()).time_range(moment(first), moment(newest));
+    draft
+        .for_members(outliers)
+        .counted(seen.iter().map(|(_, s)| s.count).sum())
+        .time_range(moment(first), moment(newest));
     draft.values.extend(right.map(|id| ("cluster", id.escaped().to_string())));
     Some(draft)
 }
 
 /// Whether one log contains lines of two members that reject each other's cluster ID.
 fn has_both_sides(seen: &[(&MemberLog, &Sighting)], log: &MemberLog) -> bool {
-    let own = || seen.iter().filter(|(of, _)| std::ptr::eq(*of, log)).flat_map(|(_, sighting)| &sighting.mismatched_ids);
+    let own = || {
+        seen.iter()
+            .filter(|(of, _)| std::ptr::eq(*of, log))
+            .flat_map(|(_, sighting)| &sighting.mismatched_ids)
+    };
     own().any(|(a, b)| own().any(|(c, d)| a == d && b == c))
 }
 
@@ -336,8 +467,12 @@ fn is_first_term(facts: &Facts) -> bool {
         let (_, term) = mark.quote.excerpt().raw().split_once(" at term ")?;
         term.split(|c: char| !c.is_ascii_digit()).next()?.parse::<u64>().ok()
     };
-    let mut terms = facts.sightings(msg::RAFT_BECAME_CANDIDATE).map(|(_, seen)| term(&seen.last)).peekable();
-    terms.peek().is_some() && terms.all(|term| term == Some(2)) && facts.health.is_empty() && facts.statuses.is_empty()
+    let mut terms =
+        facts.sightings(msg::RAFT_BECAME_CANDIDATE).map(|(_, seen)| term(&seen.last)).peekable();
+    terms.peek().is_some()
+        && terms.all(|term| term == Some(2))
+        && facts.health.is_empty()
+        && facts.statuses.is_empty()
 }
 
 fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted, Side> {
@@ -354,12 +489,17 @@ fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted,
     sides
 }
 
-/// The cluster that is to be kept: the only one with a healthy member, else the one that has more members than any other.
+/// The cluster that is to be kept: the only one with a healthy member, else the one that has more
+/// members than any other.
 fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option<&'a Untrusted> {
     // A member that was restored alone is healthy too, but its log shows the cluster it left.
     let has_left = |at: &MemberIndex| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
-        own.flat_map(|log| &log.log.clusters).filter(|id| sides.contains_key(*id)).collect::<BTreeSet<_>>().len() > 1
+        own.flat_map(|log| &log.log.clusters)
+            .filter(|id| sides.contains_key(*id))
+            .collect::<BTreeSet<_>>()
+            .len()
+            > 1
     };
     let is_healthy = |at: &MemberIndex| facts.healthy_answer(*at).is_some() && !has_left(at);
     let mut healthy = sides.iter().filter(|(_, side)| side.writers.iter().any(is_healthy));
@@ -374,7 +514,8 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
     // A member that just received a snapshot is in the leader's cluster.
     let received_snapshot = |at: &MemberIndex| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
-        own.flat_map(|log| log.log.sightings()).any(|seen| SNAPSHOT_RECEIVED.contains(&seen.message.id))
+        own.flat_map(|log| log.log.sightings())
+            .any(|seen| SNAPSHOT_RECEIVED.contains(&seen.message.id))
     };
     let mut fed = sides.iter().filter(|(_, side)| side.writers.iter().any(received_snapshot));
     match (fed.next(), fed.next()) {
@@ -384,24 +525,32 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
 }
 
 /// Messages of a member that receives a snapshot from its leader.
-const SNAPSHOT_RECEIVED: &[MessageId] = &[msg::RAFT_RESTORED_SNAPSHOT, msg::SNAP_RECEIVED, msg::SNAP_APPLIED];
+const SNAPSHOT_RECEIVED: &[MessageId] =
+    &[msg::RAFT_RESTORED_SNAPSHOT, msg::SNAP_RECEIVED, msg::SNAP_APPLIED];
 
-/// Whether the mismatch is over: all members are healthy and it is old, or the rejected members have served since.
+/// Whether the mismatch is over: all members are healthy and it is old, or the rejected members
+/// have served since.
 fn is_over(facts: &Facts, odd: &BTreeSet<MemberIndex>, log: &MemberLog, newest: &Mark) -> bool {
     let serves = |at: &MemberIndex| {
         let own = facts.logs.iter().filter(|log| log.member == Some(*at));
-        let published = own.flat_map(|log| log.log.sightings()).filter(|s| s.message.id == msg::SERVING_PUBLISHED);
-        // Peers retry every few seconds, so a period without rejections shows that they have stopped. With timestamps in whole seconds, the last rejection and the start can coincide.
+        let published = own
+            .flat_map(|log| log.log.sightings())
+            .filter(|s| s.message.id == msg::SERVING_PUBLISHED);
+        // Peers retry every few seconds, so a period without rejections shows that they have
+        // stopped. With timestamps in whole seconds, the last rejection and the start can coincide.
         published.filter(|s| !s.last.is_before(newest)).any(|s| {
             let ends = [log.until, facts.collected.as_ref().map(|(when, _)| *when)];
-            let goes_on = ends
-                .into_iter()
-                .flatten()
-                .any(|end| newest.when.and_then(|last| end.difference(&last)).is_some_and(|since| since >= MIN_SERVING_TIME));
+            let goes_on = ends.into_iter().flatten().any(|end| {
+                newest
+                    .when
+                    .and_then(|last| end.difference(&last))
+                    .is_some_and(|since| since >= MIN_SERVING_TIME)
+            });
             facts.healthy_answer(*at).is_some() || goes_on && s.last.when.is_some()
         })
     };
-    facts.all_healthy().is_some() && !is_fresh(facts, log, newest) || !odd.is_empty() && odd.iter().all(serves)
+    facts.all_healthy().is_some() && !is_fresh(facts, log, newest)
+        || !odd.is_empty() && odd.iter().all(serves)
 }
 
 #[cfg(test)]
@@ -413,7 +562,9 @@ mod tests {
         let moved = |line: &str| parse_address_change(line, &["srv-a".into()]);
         let both = |old: &str, new: &str| Some((old.to_owned(), Some(new.to_owned())));
         assert_eq!(
-            moved("Found [srv-b-1=https://10.0.0.2:2380 srv-a-2=https://10.0.0.1:2380], expect: srv-a-2=https://10.0.0.9:2380\""),
+            moved(
+                "Found [srv-b-1=https://10.0.0.2:2380 srv-a-2=https://10.0.0.1:2380], expect: srv-a-2=https://10.0.0.9:2380\""
+            ),
             both("https://10.0.0.1:2380", "https://10.0.0.9:2380")
         );
         assert_eq!(
@@ -422,7 +573,10 @@ mod tests {
         );
         let cut = "Found [srv-b-1=https://10.0.0.2:2380 srv-a-2=https://10.0.0.1:2380 srv-c-3=https://10.0…";
         assert_eq!(moved(cut), Some(("https://10.0.0.1:2380".to_owned(), None)));
-        assert_eq!(moved("Found [srv-b-1=https://10.0.0.2:2380], expect: srv-a-2=https://10.0.0.1:2380\""), None);
+        assert_eq!(
+            moved("Found [srv-b-1=https://10.0.0.2:2380], expect: srv-a-2=https://10.0.0.1:2380\""),
+            None
+        );
         assert_eq!(moved("failed to find local ID in cluster members"), None);
     }
 }

@@ -10,7 +10,9 @@ const REJECTED: MessageId = msg::PEER_REMOVED_REJECTED;
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::MEMBER_REMOVED.search(facts);
     drafts.retain(|draft| {
-        !draft.members.iter().any(|at| removals::entry_if_still_listed(facts, *at).is_some() || is_of_other_cluster(facts, *at))
+        !draft.members.iter().any(|at| {
+            removals::entry_if_still_listed(facts, *at).is_some() || is_of_other_cluster(facts, *at)
+        })
     });
     for (log, sighting) in facts.sightings(REJECTED) {
         by_other(facts, log, sighting, &mut drafts);
@@ -20,15 +22,24 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         draft.harms(Harm::None);
         // The member was added again, and the new entry needs an empty data directory.
         let is_awaited = |at: &MemberIndex| {
-            facts.member(*at).is_some_and(|m| m.expected && m.started.as_ref().is_some_and(|started| !started.value))
+            facts.member(*at).is_some_and(|m| {
+                m.expected && m.started.as_ref().is_some_and(|started| !started.value)
+            })
         };
-        if draft.has_variant("active") && !draft.members.is_empty() && draft.members.iter().all(is_awaited) {
+        if draft.has_variant("active")
+            && !draft.members.is_empty()
+            && draft.members.iter().all(is_awaited)
+        {
             draft.reword("again").value("again", "yes");
         }
-        // OpenShift removes the member of its bootstrap machine (`bootstrapteardown`, cluster-etcd-operator), which runs until the installer deletes it.
-        let is_of_installer = facts.platform.as_ref().is_some_and(|known| known.value.id == "openshift");
-        // A must-gather never has the bootstrap member's log, so a member that logs its own removal is a different one.
-        let is_rejected_by_peers = draft.has_variant("rejected") || draft.has_variant("rejected-over");
+        // OpenShift removes the member of its bootstrap machine (`bootstrapteardown`,
+        // cluster-etcd-operator), which runs until the installer deletes it.
+        let is_of_installer =
+            facts.platform.as_ref().is_some_and(|known| known.value.id == "openshift");
+        // A must-gather never has the bootstrap member's log, so a member that logs its own removal
+        // is a different one.
+        let is_rejected_by_peers =
+            draft.has_variant("rejected") || draft.has_variant("rejected-over");
         if is_of_installer
             && is_rejected_by_peers
             && facts.all_healthy().is_some()
@@ -44,7 +55,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     RuleResult::from_logs(facts, drafts)
 }
 
-/// Whether a member exited because its peers are a different cluster. etcd 2.0 then also asks to remove the data directory (`etcdserver/server.go`); only the reason distinguishes a removal.
+/// Whether a member exited because its peers are a different cluster. etcd 2.0 then also asks to
+/// remove the data directory (`etcdserver/server.go`); only the reason distinguishes a removal.
 fn is_of_other_cluster(facts: &Facts, at: MemberIndex) -> bool {
     let says = |id: MessageId| facts.sightings(id).any(|(log, _)| log.member == Some(at));
     says(msg::PEER_CLUSTER_ID_MISMATCH) && !says(msg::PEER_SAYS_REMOVED)
@@ -60,9 +72,14 @@ fn by_other(facts: &Facts, log: &MemberLog, sighting: &Sighting, drafts: &mut Ve
     };
     let Some(at) = facts.members.iter().position(|m| m.id == Some(id)) else { return };
     // A member that was removed, wiped and added again has a new ID, and its log shows both.
-    let had_id = |log: &&MemberLog| log.log.ids.iter().any(|own| u64::from_str_radix(own.raw(), 16) == Ok(id));
-    let now: Vec<MemberIndex> = facts.logs.iter().filter(had_id).filter_map(|log| log.member).chain([at]).collect();
-    let Some(draft) = drafts.iter_mut().find(|draft| draft.members.iter().any(|member| now.contains(member))) else {
+    let had_id = |log: &&MemberLog| {
+        log.log.ids.iter().any(|own| u64::from_str_radix(own.raw(), 16) == Ok(id))
+    };
+    let now: Vec<MemberIndex> =
+        facts.logs.iter().filter(had_id).filter_map(|log| log.member).chain([at]).collect();
+    let Some(draft) =
+        drafts.iter_mut().find(|draft| draft.members.iter().any(|member| now.contains(member)))
+    else {
         // Rejected streams are normal during a removal.
         if !is_part_of_removal(facts, log, sighting) {
             drafts.push(rejected(facts, log, sighting, Some(at)));
@@ -73,7 +90,8 @@ fn by_other(facts: &Facts, log: &MemberLog, sighting: &Sighting, drafts: &mut Ve
     draft.seen_by.extend(log.member.filter(|by| !draft.seen_by.contains(by)));
 }
 
-/// Time within which a removed member exits; its streams are rejected until then (`etcdserver/server.go`: one second after the removal is applied, 2.1 to 3.7).
+/// Time within which a removed member exits; its streams are rejected until then
+/// (`etcdserver/server.go`: one second after the removal is applied, 2.1 to 3.7).
 const MAX_EXIT_DELAY: SignedDuration = SignedDuration::from_secs(5);
 
 /// Time within which systemd or the kubelet would restart the member, causing new rejections.
@@ -82,21 +100,41 @@ const MAX_RESTART_DELAY: SignedDuration = SignedDuration::from_secs(15);
 /// Whether the last rejection belongs to the removal itself, and the member did not return.
 fn is_part_of_removal(facts: &Facts, log: &MemberLog, refusals: &Sighting) -> bool {
     let removal = refusals.peer_id().and_then(|id| log.log.membership.removal_of(id));
-    let (Some(removal), Some(last)) = (removal.and_then(|removal| removal.when), refusals.last.when) else { return false };
+    let (Some(removal), Some(last)) =
+        (removal.and_then(|removal| removal.when), refusals.last.when)
+    else {
+        return false;
+    };
     let ends = [log.until, facts.collected.as_ref().map(|(when, _)| *when)];
     last.difference(&removal).is_some_and(|since| since.abs() <= MAX_EXIT_DELAY)
-        && ends.into_iter().flatten().any(|end| end.difference(&last).is_some_and(|since| since >= MAX_RESTART_DELAY))
+        && ends
+            .into_iter()
+            .flatten()
+            .any(|end| end.difference(&last).is_some_and(|since| since >= MAX_RESTART_DELAY))
 }
 
-fn rejected(facts: &Facts, log: &MemberLog, sighting: &Sighting, at: Option<MemberIndex>) -> FindingBuilder {
+fn rejected(
+    facts: &Facts,
+    log: &MemberLog,
+    sighting: &Sighting,
+    at: Option<MemberIndex>,
+) -> FindingBuilder {
     let (first, last) = (&sighting.first, &sighting.last);
-    let is_back =
-        log.log.sightings().any(|s| s.message.class == Class::PeerUp && s.peer == sighting.peer && last.is_before(&s.last));
+    let is_back = log.log.sightings().any(|s| {
+        s.message.class == Class::PeerUp && s.peer == sighting.peer && last.is_before(&s.last)
+    });
     let removal = sighting.peer_id().and_then(|id| log.log.membership.removal_of(id));
     let is_over = is_back || !is_fresh(facts, log, last);
-    let mut draft = FindingBuilder::new(if is_over { "rejected-over" } else { "rejected" }, line_of(facts, log, first));
+    let mut draft = FindingBuilder::new(
+        if is_over { "rejected-over" } else { "rejected" },
+        line_of(facts, log, first),
+    );
     draft.show([last].into_iter().chain(removal).map(|mark| line_of(facts, log, mark)));
-    draft.for_members(at).recovered_if(is_over).counted(sighting.count).time_range(moment(first), moment(last));
+    draft
+        .for_members(at)
+        .recovered_if(is_over)
+        .counted(sighting.count)
+        .time_range(moment(first), moment(last));
     draft.seen_by = Vec::from_iter(log.member);
     draft
 }

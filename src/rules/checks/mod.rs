@@ -1,4 +1,5 @@
-//! Diagnoses that need measurements or comparisons, which a row of `rows.toml` cannot express. Each has a file with a `decide` function, and its row gives the reason.
+//! Diagnoses that need measurements or comparisons, which a row of `rows.toml` cannot express. Each
+//! has a file with a `decide` function, and its row gives the reason.
 //!
 //! A check reads facts only. It refers to no other diagnosis code, no parser and no path.
 

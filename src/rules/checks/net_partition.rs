@@ -10,44 +10,67 @@ use crate::{
     parse::log::When,
 };
 
-/// Minimum number of dial timeouts; fewer can be a lost packet. "No route" comes from the network itself, so one is enough.
+/// Minimum number of dial timeouts; fewer can be a lost packet. "No route" comes from the network
+/// itself, so one is enough.
 const MIN_TIMEOUTS: u64 = 3;
 
-/// Errors that mean the host or the route is gone. The kernel still accepts connections for a hung, paused or starved process, and refuses them for a stopped one.
+/// Errors that mean the host or the route is gone. The kernel still accepts connections for a hung,
+/// paused or starved process, and refuses them for a stopped one.
 const REASONS: &[Reason] = &[Reason::DialTimeout, Reason::NoRoute];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut unreached = peer_complaints::with_reason(facts, REASONS);
-    unreached.retain(|complaint| !is_from_stopped_member(facts, complaint) && complaint.old_address(facts).is_none());
-    let (refused, lost) = (peer_complaints::with_reason(facts, &[Reason::Refused]), facts.lost_links());
-    unreached.retain(|complaint| !refused.iter().any(|later| is_reached_since(complaint, later, &lost)));
+    unreached.retain(|complaint| {
+        !is_from_stopped_member(facts, complaint) && complaint.old_address(facts).is_none()
+    });
+    let (refused, lost) =
+        (peer_complaints::with_reason(facts, &[Reason::Refused]), facts.lost_links());
+    unreached
+        .retain(|complaint| !refused.iter().any(|later| is_reached_since(complaint, later, &lost)));
     let mut slow = round_trips::pinged(facts);
     // Slow round trips between members that are healthy now mean a slow link, not a partition.
     let is_healthy = |at: MemberIndex| facts.healthy_answer(at).is_some();
-    slow.extend(round_trips::probed(facts).slow.into_iter().filter(|way| way.by.is_some_and(is_healthy) && is_healthy(way.to)));
-    if !unreached.is_empty() && unreached.iter().all(|complaint| round_trips::is_of_slow_link(&slow, complaint)) {
+    slow.extend(
+        round_trips::probed(facts)
+            .slow
+            .into_iter()
+            .filter(|way| way.by.is_some_and(is_healthy) && is_healthy(way.to)),
+    );
+    if !unreached.is_empty()
+        && unreached.iter().all(|complaint| round_trips::is_of_slow_link(&slow, complaint))
+    {
         return RuleResult::Pass;
     }
     let is_silent = unreached.is_empty();
     if is_silent {
         unreached = cut_silently(facts);
     }
-    let Some(first) = unreached.first() else { return RuleResult::from_logs(facts, by_client_timeouts(facts)) };
+    let Some(first) = unreached.first() else {
+        return RuleResult::from_logs(facts, by_client_timeouts(facts));
+    };
     let is_rejected = !peer_complaints::with_reason(facts, &[Reason::NoRoute]).is_empty();
     let is_many = unreached.iter().map(|a| a.count).sum::<u64>() >= MIN_TIMEOUTS;
-    let is_few =
-        !(is_silent || is_many || is_rejected || lasts(&unreached) || unreached.iter().any(|a| timed_out_for_client(facts, a)));
+    let is_few = !(is_silent
+        || is_many
+        || is_rejected
+        || lasts(&unreached)
+        || unreached.iter().any(|a| timed_out_for_client(facts, a)));
     // Two unreachable peers also rule out a lost packet.
     let others: BTreeSet<&Party> = unreached.iter().filter_map(|a| a.target.as_ref()).collect();
-    let is_decisive = |a: &Complaint<'_>| peer_complaints::ends_in_failed_election(a.log) || gave_up(a);
+    let is_decisive =
+        |a: &Complaint<'_>| peer_complaints::ends_in_failed_election(a.log) || gave_up(a);
     if is_few && others.len() < 2 && !unreached.iter().any(is_decisive) {
         return RuleResult::Pass;
     }
     let named = cut_off(facts, &unreached);
     // A member that is stopped or never started has no process to reach.
     let has_begun = |member: &Member| member.started.as_ref().is_none_or(|started| started.value);
-    let is_stopped = |at: MemberIndex| facts.member(at).is_some_and(|member| member.not_running.is_some() || !has_begun(member));
-    if !named.is_empty() && named.iter().all(|party| matches!(party, Party::Member(at) if is_stopped(*at))) {
+    let is_stopped = |at: MemberIndex| {
+        facts.member(at).is_some_and(|member| member.not_running.is_some() || !has_begun(member))
+    };
+    if !named.is_empty()
+        && named.iter().all(|party| matches!(party, Party::Member(at) if is_stopped(*at)))
+    {
         return RuleResult::Pass;
     }
     let flaps = flaps(facts, &unreached);
@@ -66,10 +89,12 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     RuleResult::Fail(vec![draft])
 }
 
-/// Adds the elections caused by a flapping link. Each reconnect can depose the leader, which clients notice.
+/// Adds the elections caused by a flapping link. Each reconnect can depose the leader, which
+/// clients notice.
 fn add_elections(facts: &Facts, unreached: &[Complaint<'_>], draft: &mut FindingBuilder) {
     let first = unreached.iter().map(|a| a.first).reduce(|a, b| if b.is_before(a) { b } else { a });
-    let elections = first.and_then(|first| leader_changes::elections_since(facts, first, &draft.members));
+    let elections =
+        first.and_then(|first| leader_changes::elections_since(facts, first, &draft.members));
     if let Some((count, without)) = elections.filter(|(count, _)| *count > 1) {
         draft.value("elections", count);
         if without >= SignedDuration::from_secs(1) {
@@ -78,54 +103,83 @@ fn add_elections(facts: &Facts, unreached: &[Complaint<'_>], draft: &mut Finding
     }
 }
 
-/// Whether the complaining member has stopped, so that its errors are outdated. A joining member that exited because of the error still counts.
+/// Whether the complaining member has stopped, so that its errors are outdated. A joining member
+/// that exited because of the error still counts.
 fn is_from_stopped_member(facts: &Facts, complaint: &Complaint<'_>) -> bool {
-    let is_gone = |at: MemberIndex| facts.member(at).is_some_and(|member| member.not_running.is_some());
+    let is_gone =
+        |at: MemberIndex| facts.member(at).is_some_and(|member| member.not_running.is_some());
     complaint.log.member.is_some_and(is_gone) && !gave_up(complaint)
 }
 
-/// Whether the same peer later refused a connection and the link stayed down. Packets arrive again, but no process listens.
+/// Whether the same peer later refused a connection and the link stayed down. Packets arrive again,
+/// but no process listens.
 fn is_reached_since(complaint: &Complaint<'_>, refused: &Complaint<'_>, lost: &[LostLink]) -> bool {
-    let (Some(Party::Member(by)), Some(Party::Member(of))) = (&complaint.reporter, &complaint.target) else { return false };
+    let (Some(Party::Member(by)), Some(Party::Member(of))) =
+        (&complaint.reporter, &complaint.target)
+    else {
+        return false;
+    };
     (&complaint.reporter, &complaint.target) == (&refused.reporter, &refused.target)
         && complaint.last.is_before(refused.last)
         && lost.iter().any(|link| (link.from, link.to) == (*by, *of) && link.up_again.is_none())
 }
 
-/// Reports members that respond locally but time out for remote clients that can reach other members. Something in between drops client traffic.
+/// Reports members that respond locally but time out for remote clients that can reach other
+/// members. Something in between drops client traffic.
 fn by_client_timeouts(facts: &Facts) -> Vec<FindingBuilder> {
     let is_healthy = |answer: &HealthAnswer| answer.health == Health::Healthy;
-    let reaches_others = |by: MemberIndex| facts.health.iter().any(|a| a.asked_by == Some(by) && a.member != by && is_healthy(a));
+    let reaches_others = |by: MemberIndex| {
+        facts.health.iter().any(|a| a.asked_by == Some(by) && a.member != by && is_healthy(a))
+    };
     let draft = |at: MemberIndex| {
         let by_own = || facts.answers_of(at).filter(move |a| a.asked_by == Some(at));
         let own = by_own().find(|a| is_healthy(a))?;
-        // If local requests time out too, the member is busy or pausing, and the network is not the cause.
+        // If local requests time out too, the member is busy or pausing, and the network is not the
+        // cause.
         if by_own().any(|a| !is_healthy(a) && !a.is_refused() && !a.is_answer()) {
             return None;
         }
         let from_elsewhere = || facts.answers_of(at).filter(move |a| a.asked_by != Some(at));
-        let is_missed =
-            |a: &&HealthAnswer| !is_healthy(a) && !a.is_refused() && !a.is_answer() && a.asked_by.is_some_and(reaches_others);
+        let is_missed = |a: &&HealthAnswer| {
+            !is_healthy(a)
+                && !a.is_refused()
+                && !a.is_answer()
+                && a.asked_by.is_some_and(reaches_others)
+        };
         let mut missed = from_elsewhere().filter(is_missed);
         let first = missed.next().filter(|_| !from_elsewhere().any(is_healthy))?;
         let answers = [first].into_iter().chain(missed.take(4)).chain([own]);
-        let mut draft = FindingBuilder::from_lines("clients", answers.map(|answer| member_evidence(facts, at, &answer.quote)))?;
+        let mut draft = FindingBuilder::from_lines(
+            "clients",
+            answers.map(|answer| member_evidence(facts, at, &answer.quote)),
+        )?;
         draft.for_members([at]).harms(Harm::Slow).at_most(Severity::Warning);
-        let port = facts.member(at)?.endpoints.first().and_then(|url| address_of(url.raw()).rsplit_once(':'));
+        let port = facts
+            .member(at)?
+            .endpoints
+            .first()
+            .and_then(|url| address_of(url.raw()).rsplit_once(':'));
         draft.value("port", port.map_or("2379", |(_, port)| port));
         Some(draft)
     };
     facts.expected().filter_map(draft).collect()
 }
 
-/// Returns the links that timed out while both sides were running; a paused process logs no errors. Either both ends report the loss and no recovery, or one keeps starting elections without success.
+/// Returns the links that timed out while both sides were running; a paused process logs no errors.
+/// Either both ends report the loss and no recovery, or one keeps starting elections without
+/// success.
 ///
-/// Open streams detect a partition within seconds, but the prober redials only after 30 s (`statusMonitoringInterval`, `rafthttp/probing_status.go`, 3.1 to 3.7). The prober of 2.3 and 3.0 never gives a reason.
+/// Open streams detect a partition within seconds, but the prober redials only after 30 s
+/// (`statusMonitoringInterval`, `rafthttp/probing_status.go`, 3.1 to 3.7). The prober of 2.3 and
+/// 3.0 never gives a reason.
 fn cut_silently(facts: &Facts) -> Vec<Complaint<'_>> {
     let mut silent = peer_complaints::with_reason(facts, &[Reason::SilentTimeout]);
-    let pairs: BTreeSet<(Party, Party)> = silent.iter().filter_map(|a| Some((a.reporter.clone()?, a.target.clone()?))).collect();
-    let callers: BTreeSet<Party> = silent.iter().filter(|a| keeps_campaigning(a)).filter_map(|a| a.reporter.clone()).collect();
-    let answers = |party: &Party| matches!(party, Party::Member(at) if facts.healthy_answer(*at).is_some());
+    let pairs: BTreeSet<(Party, Party)> =
+        silent.iter().filter_map(|a| Some((a.reporter.clone()?, a.target.clone()?))).collect();
+    let callers: BTreeSet<Party> =
+        silent.iter().filter(|a| keeps_campaigning(a)).filter_map(|a| a.reporter.clone()).collect();
+    let answers =
+        |party: &Party| matches!(party, Party::Member(at) if facts.healthy_answer(*at).is_some());
     let lost = facts.lost_links();
     silent.retain(|complaint| {
         let (Some(by), Some(of)) = (&complaint.reporter, &complaint.target) else { return false };
@@ -138,14 +192,18 @@ fn cut_silently(facts: &Facts) -> Vec<Complaint<'_>> {
     silent
 }
 
-/// Whether at least three links of a member time out within a second and none recovers. That many hosts do not fail at once, so its own network is at fault. After a pause, links recover at once.
+/// Whether at least three links of a member time out within a second and none recovers. That many
+/// hosts do not fail at once, so its own network is at fault. After a pause, links recover at once.
 fn loses_all_at_once(lost: &[LostLink], by: &Party) -> bool {
     const MANY: usize = 3;
     const AT_ONCE: SignedDuration = SignedDuration::from_secs(1);
     let Party::Member(by) = by else { return false };
     let own = || lost.iter().filter(|link| link.from == *by);
-    let silent: Vec<&LostLink> = own().filter(|link| link.reasons.contains(&Reason::SilentTimeout)).collect();
-    let is_near = |a: &LostLink, b: &LostLink| a.first.since(&b.first).is_some_and(|between| between.abs() <= AT_ONCE);
+    let silent: Vec<&LostLink> =
+        own().filter(|link| link.reasons.contains(&Reason::SilentTimeout)).collect();
+    let is_near = |a: &LostLink, b: &LostLink| {
+        a.first.since(&b.first).is_some_and(|between| between.abs() <= AT_ONCE)
+    };
     silent.len() >= MANY
         && own().all(|link| link.up_again.is_none())
         && silent.iter().zip(silent.iter().skip(1)).all(|(a, b)| is_near(a, b))
@@ -154,41 +212,59 @@ fn loses_all_at_once(lost: &[LostLink], by: &Party) -> bool {
 fn is_lost_at_both_ends(facts: &Facts, lost: &[LostLink], by: &Party, of: &Party) -> bool {
     let (Party::Member(by), Party::Member(of)) = (by, of) else { return false };
     let is_silent = |from: MemberIndex, to: MemberIndex| {
-        let is_it = |link: &&LostLink| (link.from, link.to) == (from, to) && link.up_again.is_none();
-        lost.iter()
-            .find(is_it)
-            .is_some_and(|link| link.reasons.contains(&Reason::SilentTimeout) && !link.reasons.contains(&Reason::Refused))
+        let is_it =
+            |link: &&LostLink| (link.from, link.to) == (from, to) && link.up_again.is_none();
+        lost.iter().find(is_it).is_some_and(|link| {
+            link.reasons.contains(&Reason::SilentTimeout)
+                && !link.reasons.contains(&Reason::Refused)
+        })
     };
     // A follower without a leader has nothing to send, and may log nothing about its links.
-    let calls =
-        |at: MemberIndex| facts.logs.iter().any(|log| log.member == Some(at) && peer_complaints::ends_in_failed_election(log));
+    let calls = |at: MemberIndex| {
+        facts
+            .logs
+            .iter()
+            .any(|log| log.member == Some(at) && peer_complaints::ends_in_failed_election(log))
+    };
     is_silent(*by, *of) && (is_silent(*of, *by) || calls(*of))
 }
 
-/// Elections started per elected leader that indicate an isolated member. A ten-second partition causes about eight, and a brief pause of one of three members one or two (recordings of 2.3.8 and 3.0.17).
+/// Elections started per elected leader that indicate an isolated member. A ten-second partition
+/// causes about eight, and a brief pause of one of three members one or two (recordings of 2.3.8
+/// and 3.0.17).
 const MIN_ELECTIONS_PER_LEADER: u64 = 4;
 
-/// Whether the complaining member keeps starting elections without success, either continuously since the timeout or repeatedly while the link flaps.
+/// Whether the complaining member keeps starting elections without success, either continuously
+/// since the timeout or repeatedly while the link flaps.
 fn keeps_campaigning(complaint: &Complaint<'_>) -> bool {
     let log = complaint.log;
-    let sightings_of = |id: MessageId| log.log.sightings().filter(move |sighting| sighting.message.id == id);
+    let sightings_of =
+        |id: MessageId| log.log.sightings().filter(move |sighting| sighting.message.id == id);
     let count = |id| sightings_of(id).map(|sighting| sighting.count).sum::<u64>();
-    let mut calls = sightings_of(msg::RAFT_ELECTION_STARTED).flat_map(|sighting| [&sighting.first, &sighting.last]);
-    let lasts = calls.any(|called| called.since(complaint.first).is_some_and(|since| since >= MIN_FAULT_DURATION));
-    let is_alone = count(msg::RAFT_ELECTION_STARTED) >= MIN_ELECTIONS_PER_LEADER * count(msg::RAFT_LEADER_ELECTED).max(1);
+    let mut calls = sightings_of(msg::RAFT_ELECTION_STARTED)
+        .flat_map(|sighting| [&sighting.first, &sighting.last]);
+    let lasts = calls.any(|called| {
+        called.since(complaint.first).is_some_and(|since| since >= MIN_FAULT_DURATION)
+    });
+    let is_alone = count(msg::RAFT_ELECTION_STARTED)
+        >= MIN_ELECTIONS_PER_LEADER * count(msg::RAFT_LEADER_ELECTED).max(1);
     lasts && (is_alone || peer_complaints::ends_in_failed_election(log))
 }
 
-/// Minimum time between two failed connections of a lasting fault. The prober retries after five seconds (`rafthttp/probing_status.go`, 2.1 to 3.7).
+/// Minimum time between two failed connections of a lasting fault. The prober retries after five
+/// seconds (`rafthttp/probing_status.go`, 2.1 to 3.7).
 const MIN_FAULT_DURATION: SignedDuration = SignedDuration::from_secs(4);
 
 /// Whether connections were not answered for longer than a moment.
 fn lasts(unreached: &[Complaint<'_>]) -> bool {
     let marks = || unreached.iter().flat_map(|a| [a.first, a.last]);
-    marks().any(|first| marks().any(|last| last.since(first).is_some_and(|between| between >= MIN_FAULT_DURATION)))
+    marks().any(|first| {
+        marks().any(|last| last.since(first).is_some_and(|between| between >= MIN_FAULT_DURATION))
+    })
 }
 
-/// Whether a joining member exited because of the error. It queries each peer only once (`GetClusterFromRemotePeers`, 2.1 to 3.7).
+/// Whether a joining member exited because of the error. It queries each peer only once
+/// (`GetClusterFromRemotePeers`, 2.1 to 3.7).
 fn gave_up(complaint: &Complaint<'_>) -> bool {
     complaint.message.id == msg::CLUSTER_RESPONSE_FAILED
         && complaint.log.log.sightings().any(|s| s.message.id == msg::START_NO_CLUSTER)
@@ -197,17 +273,22 @@ fn gave_up(complaint: &Complaint<'_>) -> bool {
 /// Whether the unreachable member also timed out for a client.
 fn timed_out_for_client(facts: &Facts, complaint: &Complaint<'_>) -> bool {
     let Some(Party::Member(at)) = &complaint.target else { return false };
-    facts.healthy_answer(*at).is_none() && facts.answers_of(*at).any(|answer| !answer.is_refused() && !answer.is_answer())
+    facts.healthy_answer(*at).is_none()
+        && facts.answers_of(*at).any(|answer| !answer.is_refused() && !answer.is_answer())
 }
 
 /// Returns the isolated members or, if they are unknown, the unreachable ones.
 fn cut_off(facts: &Facts, unreached: &[Complaint<'_>]) -> BTreeSet<Party> {
     let outlier_parties = peer_complaints::outliers(unreached);
-    // A member that reaches no peer is isolated or the last survivor. If others are healthy, it is isolated.
+    // A member that reaches no peer is isolated or the last survivor. If others are healthy, it is
+    // isolated.
     let silent = |at: MemberIndex| facts.healthy_answer(at).is_none();
     let healthy = facts.expected().filter(|at| !silent(*at)).count();
-    let asked: BTreeSet<Party> =
-        outlier_parties.iter().filter(|party| matches!(party, Party::Member(at) if silent(*at))).cloned().collect();
+    let asked: BTreeSet<Party> = outlier_parties
+        .iter()
+        .filter(|party| matches!(party, Party::Member(at) if silent(*at)))
+        .cloned()
+        .collect();
     if healthy > 0 && !asked.is_empty() { asked } else { outlier_parties }
 }
 
@@ -218,7 +299,9 @@ fn is_running(facts: &Facts, party: &Party) -> bool {
     has_log || facts.member(*at).is_some_and(|m| m.runs.is_some())
 }
 
-/// For this long after a partition ends, an earlier dial can still fail and briefly drop the link. rafthttp's dialer gives up one second after an election timeout, and its streams after five (`ConnReadTimeout`, 2.1 to 3.7).
+/// For this long after a partition ends, an earlier dial can still fail and briefly drop the link.
+/// rafthttp's dialer gives up one second after an election timeout, and its streams after five
+/// (`ConnReadTimeout`, 2.1 to 3.7).
 const SETTLING_TIME: SignedDuration = SignedDuration::from_secs(5);
 
 /// Counts the losses of a link that had been stable. Without timestamps, every loss counts.
@@ -229,18 +312,25 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
         .filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer)
         .flat_map(|s| s.pace.recent().map(|beat| beat.when))
         .collect();
-    let had_just_come =
-        |when: &When| ups.iter().filter_map(|up| when.difference(up)).any(|since| !since.is_negative() && since < SETTLING_TIME);
+    let had_just_come = |when: &When| {
+        ups.iter()
+            .filter_map(|up| when.difference(up))
+            .any(|since| !since.is_negative() && since < SETTLING_TIME)
+    };
     let brief = lost.pace.recent().filter(|beat| had_just_come(&beat.when)).count();
     // The first loss ended an older link; a connection in the same second is its recovery.
-    let is_after = |first: &When| ups.iter().filter_map(|up| first.difference(up)).any(|since| since.is_positive());
-    let is_first_brief = lost.first.when.as_ref().is_some_and(|first| had_just_come(first) && !is_after(first));
+    let is_after = |first: &When| {
+        ups.iter().filter_map(|up| first.difference(up)).any(|since| since.is_positive())
+    };
+    let is_first_brief =
+        lost.first.when.as_ref().is_some_and(|first| had_just_come(first) && !is_after(first));
     let brief = brief.saturating_sub(usize::from(is_first_brief));
     // Simultaneous lines count as one loss.
     lost.pace.occurrences.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX))
 }
 
-/// How often a link went down that had come up again, where the last time is no more than ten minutes before the end of that log.
+/// How often a link went down that had come up again, where the last time is no more than ten
+/// minutes before the end of that log.
 fn flaps(facts: &Facts, unreached: &[Complaint<'_>]) -> Option<u64> {
     let mut most = None;
     for (log, lost) in facts.sightings(msg::PEER_INACTIVE) {

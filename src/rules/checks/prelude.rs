@@ -8,15 +8,18 @@ pub(in crate::rules) use crate::{
         msg,
     },
     diagnosis::{Code, Evidence, Severity},
-    facts::{Facts, Health, HealthAnswer, HostToolOutput, Known, LostLink, MemberIndex, MemberLog, SampledMetrics, Window},
+    facts::{
+        Facts, Health, HealthAnswer, HostToolOutput, Known, LostLink, MemberIndex, MemberLog,
+        SampledMetrics, Window,
+    },
     parse::{
         logbook::{Mark, Sighting},
         metrics::{Exposition, Metric, Sample},
     },
     rules::{
         finding_builder::{
-            FindingBuilder, Harm, OpenQuestion, RuleResult, add_for_remaining_members, are_several, line_of, list,
-            member_evidence, moment, recovery_evidence,
+            FindingBuilder, Harm, OpenQuestion, RuleResult, add_for_remaining_members, are_several,
+            line_of, list, member_evidence, moment, recovery_evidence,
         },
         named_lines,
         page::Values,
@@ -25,7 +28,10 @@ pub(in crate::rules) use crate::{
             log_lines::{Course, LINE, LINES, Line, Lines, recovery_variant},
             majority::{impact_without, quorum},
             peer_complaints::{Complaint, Party},
-            presence::{final_exit, is_alive, is_collected_soon, is_during_shutdown, is_fresh, is_long_over, was_ending},
+            presence::{
+                final_exit, is_alive, is_collected_soon, is_during_shutdown, is_fresh,
+                is_long_over, was_ending,
+            },
             *,
         },
         row::lines,

@@ -7,13 +7,19 @@ use jiff::SignedDuration;
 use super::prelude::*;
 use crate::facts::{Crash, Failure, WithoutLeader};
 
-/// Whether a member's connections were closed, as the kernel does when a process exits. A partition causes timeouts instead.
+/// Whether a member's connections were closed, as the kernel does when a process exits. A partition
+/// causes timeouts instead.
 fn has_hung_up(lost: &[LostLink], at: MemberIndex) -> bool {
     const CUT: [Reason; 3] = [Reason::SilentTimeout, Reason::DialTimeout, Reason::NoRoute];
-    lost.iter().any(|link| link.to == at && link.up_again.is_none() && !CUT.iter().any(|reason| link.reasons.contains(reason)))
+    lost.iter().any(|link| {
+        link.to == at
+            && link.up_again.is_none()
+            && !CUT.iter().any(|reason| link.reasons.contains(reason))
+    })
 }
 
-/// Minimum number of logged elections to rule out a normal leader change, which takes one or two timeouts (1 s by default).
+/// Minimum number of logged elections to rule out a normal leader change, which takes one or two
+/// timeouts (1 s by default).
 const MIN_ELECTIONS: u64 = 5;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
@@ -37,13 +43,20 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 /// So many members have lost their data that the quorum cannot come back by itself.
 fn by_lost_data(facts: &Facts) -> Option<FindingBuilder> {
     let (gone, voters) = emptied::without_quorum(facts)?;
-    let mut draft =
-        FindingBuilder::from_lines("emptied", gone.iter().map(|emptied| line_of(facts, emptied.log, emptied.refusal)))?;
+    let mut draft = FindingBuilder::from_lines(
+        "emptied",
+        gone.iter().map(|emptied| line_of(facts, emptied.log, emptied.refusal)),
+    )?;
     let missing: Vec<MemberIndex> = gone.iter().map(|emptied| emptied.member).collect();
     let leaderless = leaderless(facts);
     draft.confirmed_if(!leaderless.is_empty()).show(leaderless).harms(Harm::All).value("wiped", "");
-    draft.value("voters", voters).value("missing", missing.len()).number("voters", voters).number("missing", missing.len());
-    let left: Vec<Untrusted> = facts.expected().filter(|at| !missing.contains(at)).map(|at| facts.key(at)).collect();
+    draft
+        .value("voters", voters)
+        .value("missing", missing.len())
+        .number("voters", voters)
+        .number("missing", missing.len());
+    let left: Vec<Untrusted> =
+        facts.expected().filter(|at| !missing.contains(at)).map(|at| facts.key(at)).collect();
     draft.values.extend((!left.is_empty()).then(|| ("left", list(&left))));
     draft.time_range(leader_lost(facts, &missing).and_then(moment), None).for_members(missing);
     Some(draft)
@@ -70,19 +83,27 @@ fn past_outage(facts: &Facts, time: &WithoutLeader<'_>) -> FindingBuilder {
 /// Members that start within this time of each other were down together.
 const MAX_START_GAP: SignedDuration = SignedDuration::from_secs(2);
 
-/// Reports a past outage in which too many members for a quorum crashed and restarted together, followed by an election.
+/// Reports a past outage in which too many members for a quorum crashed and restarted together,
+/// followed by an election.
 fn crashed_together(facts: &Facts) -> Option<FindingBuilder> {
     let voters = facts.voters()?;
-    let crashes: Vec<Crash<'_>> = facts.crashes().filter(|crash| facts.expected().any(|at| at == crash.member)).collect();
+    let crashes: Vec<Crash<'_>> =
+        facts.crashes().filter(|crash| facts.expected().any(|at| at == crash.member)).collect();
     let last = Mark::latest(crashes.iter().map(|crash| crash.start))?;
-    let is_one = |crash: &&Crash<'_>| last.since(crash.start).is_some_and(|gap| gap.abs() <= MAX_START_GAP);
+    let is_one =
+        |crash: &&Crash<'_>| last.since(crash.start).is_some_and(|gap| gap.abs() <= MAX_START_GAP);
     let gone: Vec<&Crash<'_>> = crashes.iter().filter(is_one).collect();
-    let elections = gone.iter().flat_map(|crash| crash.log.log.raft.elections().map(|(_, election)| (crash.log, &election.mark)));
-    let (log, until) =
-        elections.filter(|(_, mark)| last.is_before(mark)).reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
+    let elections = gone.iter().flat_map(|crash| {
+        crash.log.log.raft.elections().map(|(_, election)| (crash.log, &election.mark))
+    });
+    let (log, until) = elections
+        .filter(|(_, mark)| last.is_before(mark))
+        .reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
     let is_lost = voters.saturating_sub(gone.len()) < quorum(voters);
-    let mut draft =
-        FindingBuilder::from_lines("over", gone.iter().map(|crash| line_of(facts, crash.log, crash.start)).filter(|_| is_lost))?;
+    let mut draft = FindingBuilder::from_lines(
+        "over",
+        gone.iter().map(|crash| line_of(facts, crash.log, crash.start)).filter(|_| is_lost),
+    )?;
     draft
         .show([line_of(facts, log, until).note("a later sign of health")])
         .recovered_if(true)
@@ -94,7 +115,8 @@ fn crashed_together(facts: &Facts) -> Option<FindingBuilder> {
 /// Decides whether quorum is lost at the end of the evidence.
 fn at_the_end(facts: &Facts) -> RuleResult {
     let Some(voters) = facts.voters() else { return by_log_alone(facts) };
-    let answered: Vec<MemberIndex> = facts.expected().filter(|at| facts.answers_of(*at).next().is_some()).collect();
+    let answered: Vec<MemberIndex> =
+        facts.expected().filter(|at| facts.answers_of(*at).next().is_some()).collect();
     if facts.expected().any(|at| facts.healthy_answer(at).is_some()) {
         // A linearizable read, or v2's health, needs a leader that reaches a majority.
         return RuleResult::Pass;
@@ -104,106 +126,171 @@ fn at_the_end(facts: &Facts) -> RuleResult {
     let missing = without_waiting(facts, missing(facts, &leaderless, &lost), voters);
     let too_many = voters - missing.len().min(voters) < quorum(voters);
     let mut unavailable = unavailable(facts);
-    let unstarted = facts.expected().any(|at| facts.member(at).is_some_and(|m| m.started.as_ref().is_some_and(|s| !s.value)));
+    let unstarted = facts
+        .expected()
+        .any(|at| facts.member(at).is_some_and(|m| m.started.as_ref().is_some_and(|s| !s.value)));
     if unstarted {
         unavailable.extend(undecided_requests(facts));
         unavailable.extend(timed_out_removals(facts));
     }
     let is_silent = answered.is_empty() && leaderless.is_empty();
-    let in_vain: Vec<Evidence> =
-        if unstarted { failed_elections(facts, MIN_ELECTIONS).map(|vain| vain.line).collect() } else { Vec::new() };
+    let in_vain: Vec<Evidence> = if unstarted {
+        failed_elections(facts, MIN_ELECTIONS).map(|vain| vain.line).collect()
+    } else {
+        Vec::new()
+    };
     if is_silent && (unavailable.is_empty() && in_vain.is_empty() || !unstarted) {
         return by_log_alone(facts);
     }
     if too_many && !unstarted && is_seen_from_one_host(facts, &missing, &lost) {
         let vain = failed_elections(facts, MIN_ELECTIONS).next();
         return RuleResult::Unknown(
-            vain.map(|vain| finds_no_leader(facts, &vain)).or_else(|| leaderless_alone(facts, &leaderless)),
+            vain.map(|vain| finds_no_leader(facts, &vain))
+                .or_else(|| leaderless_alone(facts, &leaderless)),
         );
     }
-    // Timeouts alone can be the client's fault: a missing certificate or a broken link makes etcdctl time out.
+    // Timeouts alone can be the client's fault: a missing certificate or a broken link makes
+    // etcdctl time out.
     let is_shown = !leaderless.is_empty()
         || !unavailable.is_empty()
         || !in_vain.is_empty()
         || missing.iter().any(|at| is_confirmed_down(facts, *at));
     if too_many && !is_shown {
         // A member returns its status with or without a quorum.
-        let answered = facts.expected().filter(|at| facts.statuses.iter().any(|(of, _)| of == at)).count();
+        let answered =
+            facts.expected().filter(|at| facts.statuses.iter().any(|(of, _)| of == at)).count();
         let variant = if answered > 0 { "few" } else { "silent" };
-        let values = Values::from([("answered", answered.to_string()), ("voters", voters.to_string())]);
-        return RuleResult::open(variant, values, vec!["etcdctl endpoint status from a member's host"]);
+        let values =
+            Values::from([("answered", answered.to_string()), ("voters", voters.to_string())]);
+        return RuleResult::open(
+            variant,
+            values,
+            vec!["etcdctl endpoint status from a member's host"],
+        );
     }
-    // A leaderless member that reaches no peer is isolated or the last survivor. Only another member can show which.
-    let speakers: BTreeSet<&Untrusted> = leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
-    let is_known_down =
-        |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(&lost, *at);
-    if too_many && speakers.len() == 1 && unavailable.is_empty() && in_vain.is_empty() && !missing.iter().any(is_known_down) {
+    // A leaderless member that reaches no peer is isolated or the last survivor. Only another
+    // member can show which.
+    let speakers: BTreeSet<&Untrusted> =
+        leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
+    let is_known_down = |at: &MemberIndex| {
+        is_confirmed_down(facts, *at)
+            || refuses_peers(facts, *at).is_some()
+            || has_hung_up(&lost, *at)
+    };
+    if too_many
+        && speakers.len() == 1
+        && unavailable.is_empty()
+        && in_vain.is_empty()
+        && !missing.iter().any(is_known_down)
+    {
         return RuleResult::Unknown(leaderless_alone(facts, &leaderless));
     }
-    let of_missing = missing.iter().filter_map(|at| evidence_of_absence(facts, *at).or_else(|| refuses_peers(facts, *at)));
+    let of_missing = missing
+        .iter()
+        .filter_map(|at| evidence_of_absence(facts, *at).or_else(|| refuses_peers(facts, *at)));
     let open = leaderless_alone(facts, &leaderless);
     let shown = leaderless.into_iter().chain(in_vain).chain(of_missing).chain(unavailable);
-    let Some(mut draft) = FindingBuilder::from_lines("active", shown.filter(|_| too_many).take(11)) else {
+    let Some(mut draft) = FindingBuilder::from_lines("active", shown.filter(|_| too_many).take(11))
+    else {
         return RuleResult::Unknown(open);
     };
-    // If several members' names resolve to the querying host, the responses describe only that host.
-    let led_back =
-        missing.iter().filter(|at| facts.answers_of(**at).any(|answer| answer.refused_loopback_port().is_some())).count();
+    // If several members' names resolve to the querying host, the responses describe only that
+    // host.
+    let led_back = missing
+        .iter()
+        .filter(|at| facts.answers_of(**at).any(|answer| answer.refused_loopback_port().is_some()))
+        .count();
     // Members that share a host have ports of their own there.
-    let ports: BTreeSet<&str> =
-        missing.iter().flat_map(|at| facts.answers_of(*at)).filter_map(HealthAnswer::refused_loopback_port).collect();
+    let ports: BTreeSet<&str> = missing
+        .iter()
+        .flat_map(|at| facts.answers_of(*at))
+        .filter_map(HealthAnswer::refused_loopback_port)
+        .collect();
     let is_misled = led_back > 1 && led_back == missing.len() && ports.len() == 1;
-    // Evidence from the missing members' hosts is conclusive; one member's view could be its own isolation.
-    let is_sure = !is_misled && !missing.is_empty() && missing.iter().all(|at| is_confirmed_down(facts, *at));
-    draft.harms(if is_misled { Harm::Untold } else { Harm::All }).confirmed_if(is_sure).uncertain_if(is_misled);
-    if facts.expected().all(|at| facts.member(at).is_some_and(|m| m.started.as_ref().is_some_and(|s| !s.value))) {
+    // Evidence from the missing members' hosts is conclusive; one member's view could be its own
+    // isolation.
+    let is_sure =
+        !is_misled && !missing.is_empty() && missing.iter().all(|at| is_confirmed_down(facts, *at));
+    draft
+        .harms(if is_misled { Harm::Untold } else { Harm::All })
+        .confirmed_if(is_sure)
+        .uncertain_if(is_misled);
+    if facts
+        .expected()
+        .all(|at| facts.member(at).is_some_and(|m| m.started.as_ref().is_some_and(|s| !s.value)))
+    {
         // The list came from a running member that it does not include.
         draft.reword("added");
     } else {
         if is_misled {
             draft.reword("misled").value("misled", "");
         }
-        draft.value("voters", voters).value("missing", missing.len()).value("quorum", quorum(voters));
+        draft
+            .value("voters", voters)
+            .value("missing", missing.len())
+            .value("quorum", quorum(voters));
         draft.number("voters", voters).number("missing", missing.len());
     }
     draft.time_range(leader_lost(facts, &missing).and_then(moment), None);
     if let Some(furthest) = facts.furthest(&facts.expected().collect::<Vec<_>>()) {
         draft.value("best", facts.key(furthest.member).escaped());
-        draft.show([member_evidence(facts, furthest.member, &furthest.quote).note("its last log entry")]);
+        draft.show([
+            member_evidence(facts, furthest.member, &furthest.quote).note("its last log entry")
+        ]);
     }
     draft.for_members(missing);
     restart_order::order_by_recovery_time(facts, &mut draft);
     RuleResult::Fail(vec![draft])
 }
 
-/// Returns the members that are missing from the quorum. If a member has no leader, that includes those that refuse or closed peer connections. If any is certainly down, the leaderless member is not isolated, so every peer it has lost counts too.
+/// Returns the members that are missing from the quorum. If a member has no leader, that includes
+/// those that refuse or closed peer connections. If any is certainly down, the leaderless member is
+/// not isolated, so every peer it has lost counts too.
 fn missing(facts: &Facts, leaderless: &[Evidence], lost: &[LostLink]) -> Vec<MemberIndex> {
     let is_over = |at: MemberIndex| {
-        !leaderless.is_empty() && (refuses_peers(facts, at).is_some() || has_hung_up(lost, at) && !runs(facts, at))
+        !leaderless.is_empty()
+            && (refuses_peers(facts, at).is_some() || has_hung_up(lost, at) && !runs(facts, at))
     };
-    let gone: Vec<MemberIndex> = facts.expected().filter(|at| is_missing(facts, *at) || is_over(*at)).collect();
-    let speaks = |at: MemberIndex| leaderless.iter().any(|evidence| evidence.member.as_ref() == Some(&facts.key(at)));
-    let is_surely_gone = |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some();
+    let gone: Vec<MemberIndex> =
+        facts.expected().filter(|at| is_missing(facts, *at) || is_over(*at)).collect();
+    let speaks = |at: MemberIndex| {
+        leaderless.iter().any(|evidence| evidence.member.as_ref() == Some(&facts.key(at)))
+    };
+    let is_surely_gone =
+        |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some();
     if !gone.iter().any(is_surely_gone) {
         return gone;
     }
-    let is_unheard = |at: MemberIndex| lost.iter().any(|link| link.to == at && link.up_again.is_none() && speaks(link.from));
+    let is_unheard = |at: MemberIndex| {
+        lost.iter().any(|link| link.to == at && link.up_again.is_none() && speaks(link.from))
+    };
     facts.expected().filter(|at| gone.contains(at) || !speaks(*at) && is_unheard(*at)).collect()
 }
 
-/// Drops members that report themselves unhealthy, if the rest explain the lost quorum. Such members are running and waiting for the others.
+/// Drops members that report themselves unhealthy, if the rest explain the lost quorum. Such
+/// members are running and waiting for the others.
 fn without_waiting(facts: &Facts, missing: Vec<MemberIndex>, voters: usize) -> Vec<MemberIndex> {
-    let says_so = |answer: &HealthAnswer| answer.error.as_ref().is_some_and(|e| e.raw().contains("got unhealthy result"));
-    let gone: Vec<MemberIndex> = missing.iter().copied().filter(|at| !facts.answers_of(*at).any(says_so)).collect();
+    let says_so = |answer: &HealthAnswer| {
+        answer.error.as_ref().is_some_and(|e| e.raw().contains("got unhealthy result"))
+    };
+    let gone: Vec<MemberIndex> =
+        missing.iter().copied().filter(|at| !facts.answers_of(*at).any(says_so)).collect();
     if voters.saturating_sub(gone.len()) < quorum(voters) { gone } else { missing }
 }
 
 /// Returns the line where the remaining members lost their leader for good.
 fn leader_lost<'f>(facts: &'f Facts, gone: &[MemberIndex]) -> Option<&'f Mark> {
-    let is_found = |s: &Sighting| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER);
-    let is_open = |log: &MemberLog, lost: &Mark| !log.log.sightings().filter(|s| is_found(s)).any(|s| lost.is_before(&s.last));
-    let left = facts.sightings(msg::RAFT_LEADER_LOST).filter(|(log, _)| log.member.is_some_and(|at| !gone.contains(&at)));
-    left.filter(|(log, s)| is_open(log, &s.last)).map(|(_, s)| &s.last).reduce(|a, b| if b.is_before(a) { b } else { a })
+    let is_found =
+        |s: &Sighting| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER);
+    let is_open = |log: &MemberLog, lost: &Mark| {
+        !log.log.sightings().filter(|s| is_found(s)).any(|s| lost.is_before(&s.last))
+    };
+    let left = facts
+        .sightings(msg::RAFT_LEADER_LOST)
+        .filter(|(log, _)| log.member.is_some_and(|at| !gone.contains(&at)));
+    left.filter(|(log, s)| is_open(log, &s.last))
+        .map(|(_, s)| &s.last)
+        .reduce(|a, b| if b.is_before(a) { b } else { a })
 }
 
 /// Whether the member's host shows it running and not suspended.
@@ -211,31 +298,50 @@ fn runs(facts: &Facts, at: MemberIndex) -> bool {
     facts.member(at).is_some_and(|member| member.runs.is_some() && facts.halted(at).is_none())
 }
 
-/// Whether all evidence comes from one member's host, and the others did not respond. Either they are down or this host is isolated; only another host can show which.
+/// Whether all evidence comes from one member's host, and the others did not respond. Either they
+/// are down or this host is isolated; only another host can show which.
 fn is_seen_from_one_host(facts: &Facts, missing: &[MemberIndex], lost: &[LostLink]) -> bool {
-    let askers: BTreeSet<Option<MemberIndex>> =
-        facts.health.iter().map(|answer| answer.asked_by).chain(facts.errors.iter().map(|error| error.host)).collect();
+    let askers: BTreeSet<Option<MemberIndex>> = facts
+        .health
+        .iter()
+        .map(|answer| answer.asked_by)
+        .chain(facts.errors.iter().map(|error| error.host))
+        .collect();
     let Some(Some(asker)) = askers.first().filter(|_| askers.len() == 1) else { return false };
-    let is_known_down =
-        |at: &MemberIndex| is_confirmed_down(facts, *at) || refuses_peers(facts, *at).is_some() || has_hung_up(lost, *at);
-    let has_other_logs = facts.logs.iter().any(|log| log.log.understood > 0 && log.member != Some(*asker));
+    let is_known_down = |at: &MemberIndex| {
+        is_confirmed_down(facts, *at)
+            || refuses_peers(facts, *at).is_some()
+            || has_hung_up(lost, *at)
+    };
+    let has_other_logs =
+        facts.logs.iter().any(|log| log.log.understood > 0 && log.member != Some(*asker));
     let is_another = missing.iter().any(|at| at != asker);
     !has_other_logs && is_another && !missing.iter().any(is_known_down)
 }
 
 /// Returns an open question if a member has no leader and the state of the others is unknown.
 fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<OpenQuestion> {
-    let keys: BTreeSet<&Untrusted> = leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
+    let keys: BTreeSet<&Untrusted> =
+        leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
     // If a majority has no leader, the state of the others no longer matters.
     let is_majority = facts.voters().is_some_and(|voters| keys.len() >= quorum(voters));
-    let has_one =
-        |m: &SampledMetrics| m.last().and_then(|sample| sample.gauge(Metric::HasLeader)).is_some_and(|(value, _)| value > 0.0);
+    let has_one = |m: &SampledMetrics| {
+        m.last()
+            .and_then(|sample| sample.gauge(Metric::HasLeader))
+            .is_some_and(|(value, _)| value > 0.0)
+    };
     let is_settled = facts.statuses.iter().any(|(_, status)| status.value.has_leader == Some(true))
         || facts.measured.iter().any(has_one)
         || leaderless.is_empty()
         || is_majority;
     let members = (0..facts.members.len()).filter(|at| keys.contains(&facts.key(*at)));
-    let open = || OpenQuestion::new("leaderless", Values::new(), vec!["etcdctl endpoint status of all members"]);
+    let open = || {
+        OpenQuestion::new(
+            "leaderless",
+            Values::new(),
+            vec!["etcdctl endpoint status of all members"],
+        )
+    };
     (!is_settled).then(|| open().for_members(facts, members))
 }
 
@@ -252,7 +358,8 @@ fn leaderless(facts: &Facts) -> Vec<Evidence> {
     status.chain(health).chain(measured).collect()
 }
 
-/// Whether a query to the member failed on a certificate. etcd is then running, and the fault is in the TLS setup.
+/// Whether a query to the member failed on a certificate. etcd is then running, and the fault is in
+/// the TLS setup.
 fn speaks_tls(facts: &Facts, at: MemberIndex) -> bool {
     const OF_TLS: &[Reason] = &[
         Reason::CertEcho,
@@ -265,55 +372,82 @@ fn speaks_tls(facts: &Facts, at: MemberIndex) -> bool {
         Reason::CertUnfit,
     ];
     let failures = facts.answered_failures();
-    failures.iter().any(|failure| failure.asked == Some(at) && failure.reason.is_some_and(|reason| OF_TLS.contains(&reason)))
+    failures.iter().any(|failure| {
+        failure.asked == Some(at) && failure.reason.is_some_and(|reason| OF_TLS.contains(&reason))
+    })
 }
 
 /// Whether the member is unhealthy or stopped, with no sign that it is running.
 fn is_missing(facts: &Facts, at: MemberIndex) -> bool {
     let asked = facts.answers_of(at).any(|answer| answer.health != Health::Healthy);
-    let runs = runs(facts, at) || facts.answers_of(at).any(|answer| answer.is_answer()) || speaks_tls(facts, at);
-    let still = facts
-        .member(at)
-        .is_some_and(|m| m.not_running.is_some() || facts.halted(at).is_some() || m.started.as_ref().is_some_and(|s| !s.value));
+    let runs = runs(facts, at)
+        || facts.answers_of(at).any(|answer| answer.is_answer())
+        || speaks_tls(facts, at);
+    let still = facts.member(at).is_some_and(|m| {
+        m.not_running.is_some()
+            || facts.halted(at).is_some()
+            || m.started.as_ref().is_some_and(|s| !s.value)
+    });
     !runs && (asked || still)
 }
 
 /// Returns a peer's refused connection to the member, if the member responded to no client either.
 fn refuses_peers(facts: &Facts, at: MemberIndex) -> Option<Evidence> {
-    peer_complaints::refused(facts, at).filter(|_| !facts.answers_of(at).any(|answer| answer.is_answer()))
+    peer_complaints::refused(facts, at)
+        .filter(|_| !facts.answers_of(at).any(|answer| answer.is_answer()))
 }
 
-/// Whether the member is certainly down: its host shows that, it refuses connections, or its log ends with an exit.
+/// Whether the member is certainly down: its host shows that, it refuses connections, or its log
+/// ends with an exit.
 fn is_confirmed_down(facts: &Facts, at: MemberIndex) -> bool {
     facts.member(at).is_some_and(|m| {
-        m.not_running.is_some() || facts.halted(at).is_some() || m.runs.is_none() && final_exit(facts, at).is_some()
+        m.not_running.is_some()
+            || facts.halted(at).is_some()
+            || m.runs.is_none() && final_exit(facts, at).is_some()
     }) || facts.answers_of(at).any(|answer| answer.is_refused())
 }
 
 fn evidence_of_absence(facts: &Facts, at: MemberIndex) -> Option<Evidence> {
-    let answer = facts.answers_of(at).find(|answer| answer.is_refused()).or_else(|| facts.answers_of(at).next());
-    let still =
-        facts.member(at).and_then(|m| m.halted.clone().or(m.not_running.clone()).or(m.started.as_ref().map(|s| s.quote.clone())));
+    let answer = facts
+        .answers_of(at)
+        .find(|answer| answer.is_refused())
+        .or_else(|| facts.answers_of(at).next());
+    let still = facts.member(at).and_then(|m| {
+        m.halted.clone().or(m.not_running.clone()).or(m.started.as_ref().map(|s| s.quote.clone()))
+    });
     answer.map(|a| a.quote.clone()).or(still).map(|quote| member_evidence(facts, at, &quote))
 }
 
-/// Returns the client errors that report the whole cluster as unavailable, without a more specific reason.
+/// Returns the client errors that report the whole cluster as unavailable, without a more specific
+/// reason.
 fn unavailable(facts: &Facts) -> Vec<Evidence> {
     let says = |failure: &&Failure<'_>| {
-        failure.words.raw().contains("cluster is unavailable or misconfigured") && failure.reason.is_none()
+        failure.words.raw().contains("cluster is unavailable or misconfigured")
+            && failure.reason.is_none()
     };
-    facts.answered_failures().iter().filter(says).map(|failure| client_failures::evidence(facts, failure)).collect()
+    facts
+        .answered_failures()
+        .iter()
+        .filter(says)
+        .map(|failure| client_failures::evidence(facts, failure))
+        .collect()
 }
 
-/// Reports requests that time out after a `member add`. The new member counts as a voter at once, and a cluster of two needs both. The addition succeeded, so the client's address and certificate are correct.
+/// Reports requests that time out after a `member add`. The new member counts as a voter at once,
+/// and a cluster of two needs both. The addition succeeded, so the client's address and certificate
+/// are correct.
 fn by_addition(facts: &Facts) -> Option<FindingBuilder> {
     const LATE: &[&str] = &["context deadline exceeded", "etcdserver: request timed out"];
     if !facts.statuses.is_empty() || !facts.health.is_empty() {
         return None;
     }
-    let is_behind =
-        |a: &Quote, b: &Quote| a.citation().path() == b.citation().path() && a.citation().line() < b.citation().line();
-    let added = facts.typed_commands.iter().find(|echo| echo.command.raw().contains("member add ") && echo.output_lines > 0)?;
+    let is_behind = |a: &Quote, b: &Quote| {
+        a.citation().path() == b.citation().path() && a.citation().line() < b.citation().line()
+    };
+    let added = facts
+        .typed_commands
+        .iter()
+        .find(|echo| echo.command.raw().contains("member add ") && echo.output_lines > 0)?;
     let next = facts
         .typed_commands
         .iter()
@@ -332,16 +466,28 @@ fn by_addition(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
-/// Reports a leader that loses its quorum right after adding a member, which counts at once but is not running yet.
+/// Reports a leader that loses its quorum right after adding a member, which counts at once but is
+/// not running yet.
 fn alone_since_added(facts: &Facts) -> Option<FindingBuilder> {
     const SOON: SignedDuration = SignedDuration::from_secs(30);
     facts.sightings(msg::RAFT_QUORUM_INACTIVE).find_map(|(log, left)| {
-        let sightings_of = |ids: &'static [MessageId]| log.log.sightings().filter(move |s| ids.contains(&s.message.id));
-        let is_back = sightings_of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).any(|s| left.last.is_before(&s.last));
-        let is_soon = |added: &Mark| left.last.since(added).is_some_and(|gap| gap >= SignedDuration::ZERO && gap <= SOON);
-        let added = sightings_of(&[msg::MEMBER_ADDED]).map(|s| &s.last).find(|added| is_soon(added)).filter(|_| !is_back)?;
+        let sightings_of = |ids: &'static [MessageId]| {
+            log.log.sightings().filter(move |s| ids.contains(&s.message.id))
+        };
+        let is_back = sightings_of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER])
+            .any(|s| left.last.is_before(&s.last));
+        let is_soon = |added: &Mark| {
+            left.last.since(added).is_some_and(|gap| gap >= SignedDuration::ZERO && gap <= SOON)
+        };
+        let added = sightings_of(&[msg::MEMBER_ADDED])
+            .map(|s| &s.last)
+            .find(|added| is_soon(added))
+            .filter(|_| !is_back)?;
         let mut draft = FindingBuilder::new("added", line_of(facts, log, &left.last));
-        draft.show([line_of(facts, log, added)]).harms(Harm::All).time_range(moment(&left.first), moment(&left.last));
+        draft
+            .show([line_of(facts, log, added)])
+            .harms(Harm::All)
+            .time_range(moment(&left.first), moment(&left.last));
         draft.seen_by = Vec::from_iter(log.member);
         Some(draft)
     })
@@ -349,29 +495,50 @@ fn alone_since_added(facts: &Facts) -> Option<FindingBuilder> {
 
 /// Returns the requests that timed out on the server rather than on the client.
 fn undecided_requests(facts: &Facts) -> Vec<Evidence> {
-    let says = |failure: &&Failure<'_>| failure.words.raw().contains("etcdserver: request timed out");
-    facts.answered_failures().iter().filter(says).map(|failure| client_failures::evidence(facts, failure)).collect()
+    let says =
+        |failure: &&Failure<'_>| failure.words.raw().contains("etcdserver: request timed out");
+    facts
+        .answered_failures()
+        .iter()
+        .filter(says)
+        .map(|failure| client_failures::evidence(facts, failure))
+        .collect()
 }
 
-/// Returns the member removals that timed out. The client got the member list, so its address and certificate are correct.
+/// Returns the member removals that timed out. The client got the member list, so its address and
+/// certificate are correct.
 fn timed_out_removals(facts: &Facts) -> impl Iterator<Item = Evidence> {
-    let says = |text: &str| text.contains("trying to remove member") && text.contains("context deadline exceeded");
-    facts.errors.iter().filter(move |error| says(error.text.raw())).map(|error| Evidence::of(error.quote.clone()))
+    let says = |text: &str| {
+        text.contains("trying to remove member") && text.contains("context deadline exceeded")
+    };
+    facts
+        .errors
+        .iter()
+        .filter(move |error| says(error.text.raw()))
+        .map(|error| Evidence::of(error.quote.clone()))
 }
 
-/// Reports clients that repeatedly received `etcdserver: no leader`. A normal election causes that once or twice.
+/// Reports clients that repeatedly received `etcdserver: no leader`. A normal election causes that
+/// once or twice.
 fn by_no_leader_errors(facts: &Facts) -> Option<FindingBuilder> {
     let failures = facts.answered_failures();
-    let no_leader_errors: Vec<&Failure<'_>> =
-        failures.iter().filter(|failure| failure.words.raw().contains("etcdserver: no leader")).collect();
+    let no_leader_errors: Vec<&Failure<'_>> = failures
+        .iter()
+        .filter(|failure| failure.words.raw().contains("etcdserver: no leader"))
+        .collect();
     let count = no_leader_errors.iter().map(|failure| failure.count).sum::<u64>();
-    let shown = no_leader_errors.into_iter().take(5).map(|failure| client_failures::evidence(facts, failure));
-    let mut draft = FindingBuilder::from_lines("clients", shown.filter(|_| count >= MIN_NO_LEADER_ERRORS))?;
+    let shown = no_leader_errors
+        .into_iter()
+        .take(5)
+        .map(|failure| client_failures::evidence(facts, failure));
+    let mut draft =
+        FindingBuilder::from_lines("clients", shown.filter(|_| count >= MIN_NO_LEADER_ERRORS))?;
     draft.harms(Harm::All).counted(count);
     Some(draft)
 }
 
-/// Minimum number of `no leader` errors to rule out an election, since clients pause before they retry.
+/// Minimum number of `no leader` errors to rule out an election, since clients pause before they
+/// retry.
 const MIN_NO_LEADER_ERRORS: u64 = 2;
 
 /// The elections in a log that ends without a leader.
@@ -385,7 +552,10 @@ struct FailedElections<'a> {
 fn failed_elections(facts: &Facts, fewest: u64) -> impl Iterator<Item = FailedElections<'_>> {
     facts.logs.iter().filter_map(move |log| {
         let started = || log.log.sightings().filter(|s| s.message.id == msg::RAFT_ELECTION_STARTED);
-        let elected = log.log.sightings().filter(|s| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER));
+        let elected = log
+            .log
+            .sightings()
+            .filter(|s| matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_BECAME_LEADER));
         let count = started().map(|s| s.count).sum::<u64>();
         let last = started().next().map(|s| &s.last).filter(|_| count >= fewest)?;
         let is_over = elected.into_iter().any(|s| last.is_before(&s.last));
@@ -396,12 +566,18 @@ fn failed_elections(facts: &Facts, fewest: u64) -> impl Iterator<Item = FailedEl
 /// Whether `etcdctl --cluster` failed to fetch the member list, which needs a quorum (3.3 to 3.7).
 fn is_unlisted(facts: &Facts) -> bool {
     const UNLISTED: &str = "fetch endpoints from etcd cluster member list";
-    !facts.has_answers() && !facts.has_logs() && facts.errors.iter().any(|error| error.text.raw().contains(UNLISTED))
+    !facts.has_answers()
+        && !facts.has_logs()
+        && facts.errors.iter().any(|error| error.text.raw().contains(UNLISTED))
 }
 
-/// Decides from logs and client errors alone. One member's log does not show whether the others have a leader.
+/// Decides from logs and client errors alone. One member's log does not show whether the others
+/// have a leader.
 fn by_log_alone(facts: &Facts) -> RuleResult {
-    if let Some(draft) = by_no_leader_errors(facts).or_else(|| by_addition(facts)).or_else(|| alone_since_added(facts)) {
+    if let Some(draft) = by_no_leader_errors(facts)
+        .or_else(|| by_addition(facts))
+        .or_else(|| alone_since_added(facts))
+    {
         return RuleResult::Fail(vec![draft]);
     }
     if is_unlisted(facts) {
@@ -416,8 +592,10 @@ fn by_log_alone(facts: &Facts) -> RuleResult {
     // If clients cannot reach the cluster either, this is not just one isolated member.
     let fewest = if unavailable.is_empty() { MIN_ELECTIONS } else { 2 };
     let Some(vain) = failed_elections(facts, fewest).next() else {
-        let long = failed_elections(facts, 1).filter(|vain| vain.log.log.elections.terms_without_leader() >= MIN_ELECTIONS);
-        // An excerpt may end after the first vote request, which leaves the number of voters unknown.
+        let long = failed_elections(facts, 1)
+            .filter(|vain| vain.log.log.elections.terms_without_leader() >= MIN_ELECTIONS);
+        // An excerpt may end after the first vote request, which leaves the number of voters
+        // unknown.
         let is_whole = |vain: &FailedElections<'_>| vain.log.log.membership.voters().count() > 1;
         return match long.filter(is_whole).find_map(|vain| refused_by_most(facts, &vain)) {
             Some(draft) => RuleResult::Fail(vec![draft]),
@@ -438,9 +616,11 @@ fn by_log_alone(facts: &Facts) -> RuleResult {
     }
 }
 
-/// Reports a member whose voters refuse so many connections that no quorum is left. A refusal comes from the peer's host, so the network works and etcd is down.
+/// Reports a member whose voters refuse so many connections that no quorum is left. A refusal comes
+/// from the peer's host, so the network works and etcd is down.
 fn refused_by_most(facts: &Facts, vain: &FailedElections<'_>) -> Option<FindingBuilder> {
-    let asked: Vec<Option<MemberIndex>> = vain.log.log.membership.voters().map(|(id, _)| facts.member_of_id(id.raw())).collect();
+    let asked: Vec<Option<MemberIndex>> =
+        vain.log.log.membership.voters().map(|(id, _)| facts.member_of_id(id.raw())).collect();
     let gone: Vec<(MemberIndex, Evidence)> =
         asked.iter().flatten().filter_map(|at| Some((*at, refuses_peers(facts, *at)?))).collect();
     let voters = asked.len() + 1;
@@ -453,12 +633,22 @@ fn refused_by_most(facts: &Facts, vain: &FailedElections<'_>) -> Option<FindingB
     is_lost.then_some(draft)
 }
 
-/// Returns the open question for a log with failed elections, when the state of the other members is unknown.
+/// Returns the open question for a log with failed elections, when the state of the other members
+/// is unknown.
 fn finds_no_leader(facts: &Facts, vain: &FailedElections<'_>) -> OpenQuestion {
     let mut values = Values::from([("count", vain.count.to_string())]);
     let open = vain.log.log.elections.leaderless().find(|time| time.until.is_none());
-    values.extend(open.and_then(|time| Some(("since", time.from.as_read.as_ref()?.escaped().to_string()))));
-    let failed = vain.log.log.sightings().filter(|s| s.message.id == msg::SERVER_ERROR_RESPONSE).map(|s| s.count).sum::<u64>();
+    values.extend(
+        open.and_then(|time| Some(("since", time.from.as_read.as_ref()?.escaped().to_string()))),
+    );
+    let failed = vain
+        .log
+        .log
+        .sightings()
+        .filter(|s| s.message.id == msg::SERVER_ERROR_RESPONSE)
+        .map(|s| s.count)
+        .sum::<u64>();
     values.extend((failed > 0).then(|| ("failed", failed.to_string())));
-    OpenQuestion::new("alone", values, vec!["etcdctl endpoint status of all members"]).for_members(facts, vain.log.member)
+    OpenQuestion::new("alone", values, vec!["etcdctl endpoint status of all members"])
+        .for_members(facts, vain.log.member)
 }

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use super::prelude::*;
 
-/// TLS alerts received by the side whose certificate is rejected. It may have expired; only the rejecting side knows.
+/// TLS alerts received by the side whose certificate is rejected. It may have expired; only the
+/// rejecting side knows.
 const REMOTE_ALERTS: &[Reason] = &[Reason::CertEcho, Reason::CertEchoOutsideTime];
 
 /// The missing evidence when etcd rejected the collector's certificate.
@@ -15,12 +16,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         return RuleResult::Fail(vec![draft]);
     }
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertRefused]);
-    let of_gateway: Vec<_> = complaints.extract_if(.., |complaint| complaint.is_of_gateway(facts)).collect();
+    let of_gateway: Vec<_> =
+        complaints.extract_if(.., |complaint| complaint.is_of_gateway(facts)).collect();
     if let Some(draft) = by_own_settings(facts) {
         return RuleResult::Fail(vec![draft]);
     }
     complaints.extend(peer_complaints::with_reason(facts, &[Reason::CertAuthority]));
-    // If etcd rejects the collector's certificate, the bundle shows only that error and nothing about the cluster.
+    // If etcd rejects the collector's certificate, the bundle shows only that error and nothing
+    // about the cluster.
     if !facts.collections.is_empty()
         && !complaints.is_empty()
         && complaints.iter().all(|complaint| complaint.is_of_commands(facts))
@@ -42,19 +45,34 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             .or_else(|| by_gateway_alone(facts, &of_gateway));
         let found = found.or_else(|| by_remote_alerts_alone(facts));
         // The collector uses the server's certificate, so it is rejected like etcd's own gateway.
-        if found.is_none() && !of_gateway.is_empty() && !facts.collections.is_empty() && !facts.has_answers() {
+        if found.is_none()
+            && !of_gateway.is_empty()
+            && !facts.collections.is_empty()
+            && !facts.has_answers()
+        {
             let ask = "etcd-triage collect --cert <CLIENT_CERT> --key <CLIENT_KEY>".to_owned();
-            return RuleResult::open("for-servers", Values::from([("ask", ask)]), vec![OTHER_CERTIFICATE]);
+            return RuleResult::open(
+                "for-servers",
+                Values::from([("ask", ask)]),
+                vec![OTHER_CERTIFICATE],
+            );
         }
         return RuleResult::from_logs(facts, found);
     };
     let named = at_fault(facts);
     let cures = peer_complaints::recoveries(facts, &complaints, &named);
     let of_members = peer_complaints::draft(facts, first, &complaints, &named, cures);
-    RuleResult::from_logs(facts, client_certificates::choose(Some(of_members), client_certificates::draft(facts, &of_clients)))
+    RuleResult::from_logs(
+        facts,
+        client_certificates::choose(
+            Some(of_members),
+            client_certificates::draft(facts, &of_clients),
+        ),
+    )
 }
 
-/// Returns the members whose certificates have the wrong names or usage. For an unknown CA it returns the outlier, which trusts no peer or is trusted by none.
+/// Returns the members whose certificates have the wrong names or usage. For an unknown CA it
+/// returns the outlier, which trusts no peer or is trusted by none.
 fn at_fault(facts: &Facts) -> BTreeSet<Party> {
     let of_members = |reason| {
         let mut complaints = peer_complaints::with_reason(facts, &[reason]);
@@ -73,24 +91,33 @@ fn at_fault(facts: &Facts) -> BTreeSet<Party> {
 /// Go's error for a connection without a required client certificate.
 const NO_CERTIFICATE: &str = "didn't provide a certificate";
 
-/// Reports clients and health checks that present no certificate. Peers that use TLS always have one.
-fn by_clients_without_certificate(facts: &Facts, complaints: &[peer_complaints::Complaint<'_>]) -> Option<FindingBuilder> {
+/// Reports clients and health checks that present no certificate. Peers that use TLS always have
+/// one.
+fn by_clients_without_certificate(
+    facts: &Facts,
+    complaints: &[peer_complaints::Complaint<'_>],
+) -> Option<FindingBuilder> {
     let lost = facts.lost_links();
-    let is_bare =
-        |a: &peer_complaints::Complaint<'_>| a.last.quote.excerpt().raw().contains(NO_CERTIFICATE) && a.is_of_client(&lost);
-    let first =
-        complaints.first().filter(|_| complaints.iter().all(is_bare) && lost.iter().all(|link| link.up_again.is_some()))?;
+    let is_bare = |a: &peer_complaints::Complaint<'_>| {
+        a.last.quote.excerpt().raw().contains(NO_CERTIFICATE) && a.is_of_client(&lost)
+    };
+    let first = complaints.first().filter(|_| {
+        complaints.iter().all(is_bare) && lost.iter().all(|link| link.up_again.is_some())
+    })?;
     let mut draft = peer_complaints::describe(facts, first, complaints, &BTreeSet::new());
     draft.harms(Harm::None).recovered_if(complaints.iter().all(|a| is_long_over(a.log, a.last)));
     draft.reword("bare").at_most(Severity::Warning);
     Some(draft)
 }
 
-/// Reports members that have no TLS version in common. A client with an old version, such as a scanner, causes the same error and is ignored.
+/// Reports members that have no TLS version in common. A client with an old version, such as a
+/// scanner, causes the same error and is ignored.
 fn by_versions(facts: &Facts) -> Option<FindingBuilder> {
     let lost = facts.lost_links();
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::TlsVersions]);
-    complaints.retain(|complaint| matches!(complaint.target, Some(Party::Member(_))) && !complaint.is_of_client(&lost));
+    complaints.retain(|complaint| {
+        matches!(complaint.target, Some(Party::Member(_))) && !complaint.is_of_client(&lost)
+    });
     let first = complaints.first()?;
     let named = peer_complaints::outliers(&complaints);
     let cures = peer_complaints::recoveries(facts, &complaints, &named);
@@ -99,20 +126,25 @@ fn by_versions(facts: &Facts) -> Option<FindingBuilder> {
     // Show each member's configured TLS versions.
     let version_flags = facts.flags.iter().filter_map(|(at, known)| {
         let flag = |name| Some(format!("--{name}={}", known.value.value(name)?.escaped()));
-        let set: Vec<String> = ["tls-min-version", "tls-max-version"].into_iter().filter_map(flag).collect();
+        let set: Vec<String> =
+            ["tls-min-version", "tls-max-version"].into_iter().filter_map(flag).collect();
         (!set.is_empty()).then(|| member_evidence(facts, *at, &known.quote).note(set.join(" ")))
     });
     draft.show_first(version_flags);
     Some(draft)
 }
 
-/// Reports a member that rejects all peers because of its own settings: a mismatched key, or required names that their certificates lack.
+/// Reports a member that rejects all peers because of its own settings: a mismatched key, or
+/// required names that their certificates lack.
 fn by_own_settings(facts: &Facts) -> Option<FindingBuilder> {
     let lost = facts.lost_links();
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertUnfit]);
-    complaints.retain(|complaint| matches!(complaint.target, Some(Party::Member(_))) && !complaint.is_of_client(&lost));
+    complaints.retain(|complaint| {
+        matches!(complaint.target, Some(Party::Member(_))) && !complaint.is_of_client(&lost)
+    });
     let first = complaints.first()?;
-    let named: BTreeSet<Party> = complaints.iter().filter_map(|complaint| complaint.reporter.clone()).collect();
+    let named: BTreeSet<Party> =
+        complaints.iter().filter_map(|complaint| complaint.reporter.clone()).collect();
     let cures = peer_complaints::recoveries(facts, &complaints, &named);
     let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
     if !draft.is_over() {
@@ -125,25 +157,37 @@ fn by_own_settings(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
-/// Reports certificate errors seen by clients. A member whose certificate lacks the queried name or address needs a new one. Every etcdctl repeats Go's error text, unchanged since 1.0.
+/// Reports certificate errors seen by clients. A member whose certificate lacks the queried name or
+/// address needs a new one. Every etcdctl repeats Go's error text, unchanged since 1.0.
 fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
     const REASONS: &[Reason] = &[Reason::CertRefused, Reason::CertAuthority, Reason::CertEcho];
     let mut draft = client_failures::draft(facts, REASONS)?;
     if draft.lines().all(|line| line.contains(UNKNOWN_CA)) {
         draft.reword("distrusts").value("clients", "");
     }
-    // etcd's own gateway dials the wildcard address. Only two lines are kept, so more cannot be checked; klog lines come from an API server.
+    // etcd's own gateway dials the wildcard address. Only two lines are kept, so more cannot be
+    // checked; klog lines come from an API server.
     let is_seen = facts.failures().iter().map(|failure| failure.count).sum::<u64>() <= 2;
-    let is_own =
-        |line: &str| ["Addr: \"0.0.0.0:", "Addr: \"[::]:"].iter().any(|all| line.contains(all)) && !line.contains(" logging.go:");
-    if is_seen && draft.lines().all(|line| is_own(line) && line.contains("remote error: tls: bad certificate")) {
+    let is_own = |line: &str| {
+        ["Addr: \"0.0.0.0:", "Addr: \"[::]:"].iter().any(|all| line.contains(all))
+            && !line.contains(" logging.go:")
+    };
+    if is_seen
+        && draft
+            .lines()
+            .all(|line| is_own(line) && line.contains("remote error: tls: bad certificate"))
+    {
         draft.reword("own-client").harms(Harm::None).value("own-client", "").value("own", "");
         draft.values.remove("clients");
     }
-    let is_of_names =
-        |words: &str| words.contains("x509: certificate is valid for ") || words.contains("doesn't contain any IP SANs");
+    let is_of_names = |words: &str| {
+        words.contains("x509: certificate is valid for ")
+            || words.contains("doesn't contain any IP SANs")
+    };
     let failures = facts.failures();
-    let named = failures.iter().filter(|f| f.reason == Some(Reason::CertRefused) && is_of_names(f.words.raw()));
+    let named = failures
+        .iter()
+        .filter(|f| f.reason == Some(Reason::CertRefused) && is_of_names(f.words.raw()));
     draft.for_members(named.filter_map(|failure| failure.asked));
     Some(draft)
 }
@@ -151,41 +195,61 @@ fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
 /// The error of a side that lacks the CA certificate. The rejected certificate may be valid.
 pub(in crate::rules) const UNKNOWN_CA: &str = "certificate signed by unknown authority";
 
-/// Reports a log that contains only etcd's rejections of its own gateway. A user who sends only these lines is asking about them.
-fn by_gateway_alone(facts: &Facts, of_gateway: &[peer_complaints::Complaint<'_>]) -> Option<FindingBuilder> {
-    let is_gateway_line =
-        |s: &Sighting| s.message.id == msg::GRPC_RECONNECT || of_gateway.iter().any(|of| of.message.id == s.message.id);
-    let has_other_lines = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_gateway_line(s));
+/// Reports a log that contains only etcd's rejections of its own gateway. A user who sends only
+/// these lines is asking about them.
+fn by_gateway_alone(
+    facts: &Facts,
+    of_gateway: &[peer_complaints::Complaint<'_>],
+) -> Option<FindingBuilder> {
+    let is_gateway_line = |s: &Sighting| {
+        s.message.id == msg::GRPC_RECONNECT
+            || of_gateway.iter().any(|of| of.message.id == s.message.id)
+    };
+    let has_other_lines =
+        facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_gateway_line(s));
     if has_other_lines || !facts.health.is_empty() || !facts.statuses.is_empty() {
         return None;
     }
-    let mut draft =
-        FindingBuilder::from_lines("own-client", of_gateway.iter().take(5).map(|of| line_of(facts, of.log, of.last)))?;
+    let mut draft = FindingBuilder::from_lines(
+        "own-client",
+        of_gateway.iter().take(5).map(|of| line_of(facts, of.log, of.last)),
+    )?;
     draft.at_most(Severity::Warning).harms(Harm::None).value("own-client", "").value("own", "");
     Some(draft)
 }
 
-/// Minimum number of connections in which the remote side rejected this member's certificate; fewer can be a scanner.
+/// Minimum number of connections in which the remote side rejected this member's certificate; fewer
+/// can be a scanner.
 const MIN_REMOTE_ALERTS: u64 = 3;
 
-/// Reports a log that contains only TLS alerts from the remote side. A user who sends only these lines is asking about them; on a serving member they are the clients' problem.
+/// Reports a log that contains only TLS alerts from the remote side. A user who sends only these
+/// lines is asking about them; on a serving member they are the clients' problem.
 fn by_remote_alerts_alone(facts: &Facts) -> Option<FindingBuilder> {
     let echoes = peer_complaints::with_reason(facts, REMOTE_ALERTS);
     let count = echoes.iter().map(|echo| echo.count).sum::<u64>();
     let is_echo = |id: MessageId| echoes.iter().any(|echo| echo.message.id == id);
-    let is_plain = |s: &Sighting| matches!(s.message.class, Class::Harmless | Class::Start) || is_echo(s.message.id);
+    let is_plain = |s: &Sighting| {
+        matches!(s.message.class, Class::Harmless | Class::Start) || is_echo(s.message.id)
+    };
     let says_more = facts.logs.iter().flat_map(|log| log.log.sightings()).any(|s| !is_plain(s));
     // A single alert can be a scanner, unless there is also a client error.
-    if count < 2 && facts.errors.is_empty() || says_more || !facts.health.is_empty() || !facts.statuses.is_empty() {
+    if count < 2 && facts.errors.is_empty()
+        || says_more
+        || !facts.health.is_empty()
+        || !facts.statuses.is_empty()
+    {
         return None;
     }
-    let mut draft =
-        FindingBuilder::from_lines("echo-alone", echoes.iter().take(5).map(|echo| line_of(facts, echo.log, echo.last)))?;
+    let mut draft = FindingBuilder::from_lines(
+        "echo-alone",
+        echoes.iter().take(5).map(|echo| line_of(facts, echo.log, echo.last)),
+    )?;
     draft.uncertain_if(true).at_most(Severity::Warning).counted(count);
     Some(draft)
 }
 
-/// Reports a member that receives certificate alerts and finds no leader. The reason is in its peers' logs. Alerts from clients alone (an API server, a monitor) are the clients' problem.
+/// Reports a member that receives certificate alerts and finds no leader. The reason is in its
+/// peers' logs. Alerts from clients alone (an API server, a monitor) are the clients' problem.
 fn by_remote_alerts(facts: &Facts) -> Option<FindingBuilder> {
     let validity_reasons = [Reason::CertExpired, Reason::CertNotYetValid, Reason::CertOutsideTime];
     if !peer_complaints::with_reason(facts, &validity_reasons).is_empty() {
@@ -196,7 +260,8 @@ fn by_remote_alerts(facts: &Facts) -> Option<FindingBuilder> {
         let own = || echoes.iter().filter(|echo| std::ptr::eq(echo.log, log));
         let count = own().map(|echo| echo.count).sum::<u64>();
         let lines = own().take(5).map(|echo| line_of(facts, log, echo.last));
-        let mut draft = FindingBuilder::from_lines("echo", lines.filter(|_| count >= MIN_REMOTE_ALERTS))?;
+        let mut draft =
+            FindingBuilder::from_lines("echo", lines.filter(|_| count >= MIN_REMOTE_ALERTS))?;
         draft.for_members(log.member).harms(Harm::Missing).uncertain_if(true).counted(count);
         Some(draft)
     })

@@ -6,7 +6,8 @@ use super::prelude::*;
 use crate::rules::{Rule, exact_sentence::exact};
 
 /// Client errors for a member or client certificate outside its validity period.
-const OUTSIDE_VALIDITY: &[Reason] = &[Reason::CertExpired, Reason::CertOutsideTime, Reason::CertEchoOutsideTime];
+const OUTSIDE_VALIDITY: &[Reason] =
+    &[Reason::CertExpired, Reason::CertOutsideTime, Reason::CertEchoOutsideTime];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let from_errors = by_lines(facts).or_else(|| client_failures::draft(facts, OUTSIDE_VALIDITY));
@@ -16,13 +17,17 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 /// Builds a finding from the logs of the members that verify the certificate.
 fn by_lines(facts: &Facts) -> Option<FindingBuilder> {
     // Without dates the error can mean expired or not yet valid. Expired is far more common.
-    let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertExpired, Reason::CertOutsideTime]);
+    let mut complaints =
+        peer_complaints::with_reason(facts, &[Reason::CertExpired, Reason::CertOutsideTime]);
     let mut clear = peer_complaints::with_reason(facts, &[Reason::CertExpired]);
-    if clear.is_empty() && !peer_complaints::with_reason(facts, &[Reason::CertNotYetValid]).is_empty() {
+    if clear.is_empty()
+        && !peer_complaints::with_reason(facts, &[Reason::CertNotYetValid]).is_empty()
+    {
         return None;
     }
     let of_clients = client_certificates::extract_client_rejections(facts, &mut complaints);
-    let are_clients_dated = !client_certificates::extract_client_rejections(facts, &mut clear).is_empty();
+    let are_clients_dated =
+        !client_certificates::extract_client_rejections(facts, &mut clear).is_empty();
     let mut of_clients = client_certificates::draft(facts, &of_clients);
     if let Some(draft) = &mut of_clients {
         if !are_clients_dated {
@@ -35,7 +40,11 @@ fn by_lines(facts: &Facts) -> Option<FindingBuilder> {
 }
 
 /// Builds a finding from rejections between members. `clear` holds those that name the expiry date.
-fn of_members(facts: &Facts, complaints: &[Complaint<'_>], clear: &[Complaint<'_>]) -> Option<FindingBuilder> {
+fn of_members(
+    facts: &Facts,
+    complaints: &[Complaint<'_>],
+    clear: &[Complaint<'_>],
+) -> Option<FindingBuilder> {
     let first = clear.first().or(complaints.first())?;
     // Each of them has a certificate of its own that is refused.
     let named = peer_complaints::blamed(complaints);
@@ -46,11 +55,16 @@ fn of_members(facts: &Facts, complaints: &[Complaint<'_>], clear: &[Complaint<'_
     }
     // Each member has its own certificate, so a date is given only for a single member.
     let ends = end_dates(&draft);
-    draft.values.extend(ends.into_iter().next().filter(|_| draft.members.len() == 1).map(|end| ("end", end)));
+    draft.values.extend(
+        ends.into_iter().next().filter(|_| draft.members.len() == 1).map(|end| ("end", end)),
+    );
     Some(draft)
 }
 
 /// The end dates of the certificates that the quoted lines refuse.
 fn end_dates(draft: &FindingBuilder) -> BTreeSet<String> {
-    draft.lines().filter_map(|line| exact(Rule::of(Code::TLS_EXPIRED)?, &[line])?.values.remove("end")).collect()
+    draft
+        .lines()
+        .filter_map(|line| exact(Rule::of(Code::TLS_EXPIRED)?, &[line])?.values.remove("end"))
+        .collect()
 }

@@ -3,7 +3,8 @@
 use super::prelude::*;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    let from_errors = by_lines(facts).or_else(|| client_failures::draft(facts, &[Reason::CertNotYetValid]));
+    let from_errors =
+        by_lines(facts).or_else(|| client_failures::draft(facts, &[Reason::CertNotYetValid]));
     certificates::check_validity(facts, certificates::Side::Before, from_errors)
 }
 
@@ -14,6 +15,8 @@ fn by_lines(facts: &Facts) -> Option<FindingBuilder> {
     // All peers reject a new certificate, and a member whose clock is behind rejects all peers.
     let named = peer_complaints::outliers(&complaints);
     let cures = peer_complaints::recoveries(facts, &complaints, &named);
-    let of_members = complaints.first().map(|first| peer_complaints::draft(facts, first, &complaints, &named, cures));
+    let of_members = complaints
+        .first()
+        .map(|first| peer_complaints::draft(facts, first, &complaints, &named, cures));
     client_certificates::choose(of_members, client_certificates::draft(facts, &of_clients))
 }

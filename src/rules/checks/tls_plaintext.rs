@@ -8,7 +8,10 @@ use crate::facts::{host_of, is_local};
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let complaints = peer_complaints::with_reason(facts, &[Reason::Plaintext]);
     let Some(first) = complaints.first() else {
-        return RuleResult::from_logs(facts, by_schemes(facts).or_else(|| client_failures::draft(facts, &[Reason::Plaintext])));
+        return RuleResult::from_logs(
+            facts,
+            by_schemes(facts).or_else(|| client_failures::draft(facts, &[Reason::Plaintext])),
+        );
     };
     // If no peer was rejected, only clients or probes are affected.
     let lost = facts.lost_links();
@@ -16,31 +19,54 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if !is_client {
         let named = peer_complaints::outliers(&complaints);
         let cures = peer_complaints::recoveries(facts, &complaints, &named);
-        return RuleResult::Fail(vec![peer_complaints::draft(facts, first, &complaints, &named, cures)]);
+        return RuleResult::Fail(vec![peer_complaints::draft(
+            facts,
+            first,
+            &complaints,
+            &named,
+            cures,
+        )]);
     }
-    // A few commands on a member's own host, this program's among them, are no fault of the cluster.
+    // A few commands on a member's own host, this program's among them, are no fault of the
+    // cluster.
     let is_typed = facts.has_answers() && complaints.iter().all(|a| a.is_of_commands(facts));
     let mut draft = peer_complaints::describe(facts, first, &complaints, &BTreeSet::new());
     draft.harms(Harm::None).recovered_if(complaints.iter().all(|a| is_long_over(a.log, a.last)));
-    let (variant, severity) = if is_typed { ("typed", Severity::Info) } else { ("client", Severity::Warning) };
+    let (variant, severity) =
+        if is_typed { ("typed", Severity::Info) } else { ("client", Severity::Warning) };
     draft.reword(variant).at_most(severity);
-    let refused = facts.logs.iter().flat_map(|log| log.log.sightings()).filter_map(|seen| seen.reasons.get(&Reason::Plaintext));
-    let remotes: BTreeSet<&str> = refused.flat_map(|of| &of.remotes).map(|remote| host_of(remote.raw())).collect();
-    draft.clients = remotes.into_iter().filter(|remote| !is_local(remote)).map(Untrusted::from).collect();
+    let refused = facts
+        .logs
+        .iter()
+        .flat_map(|log| log.log.sightings())
+        .filter_map(|seen| seen.reasons.get(&Reason::Plaintext));
+    let remotes: BTreeSet<&str> =
+        refused.flat_map(|of| &of.remotes).map(|remote| host_of(remote.raw())).collect();
+    draft.clients =
+        remotes.into_iter().filter(|remote| !is_local(remote)).map(Untrusted::from).collect();
     RuleResult::Fail(vec![draft])
 }
 
-/// Reports a member that failed over `https://` but responds, or logs that it serves, over `http://` at the same address. A TLS client then waits for a handshake that never comes.
+/// Reports a member that failed over `https://` but responds, or logs that it serves, over
+/// `http://` at the same address. A TLS client then waits for a handshake that never comes.
 fn by_schemes(facts: &Facts) -> Option<FindingBuilder> {
     let address = |answer: &HealthAnswer, scheme: &str| {
         let (_, rest) = answer.quote.excerpt().raw().split_once(scheme)?;
-        Some(rest.split(|c: char| c.is_whitespace() || c == '/').next()?.trim_end_matches([',', ';', '"']).to_owned())
+        Some(
+            rest.split(|c: char| c.is_whitespace() || c == '/')
+                .next()?
+                .trim_end_matches([',', ';', '"'])
+                .to_owned(),
+        )
     };
-    let (asked, served) = facts.outdated.iter().filter(|bad| !bad.is_refused()).find_map(|bad| {
-        let asked = address(bad, "https://")?;
-        let good = facts.healthy_answer(bad.member).filter(|good| address(good, "http://") == Some(asked));
-        Some((bad, good.map(|good| &good.quote).or_else(|| facts.serves_plainly(bad))?))
-    })?;
+    let (asked, served) =
+        facts.outdated.iter().filter(|bad| !bad.is_refused()).find_map(|bad| {
+            let asked = address(bad, "https://")?;
+            let good = facts
+                .healthy_answer(bad.member)
+                .filter(|good| address(good, "http://") == Some(asked));
+            Some((bad, good.map(|good| &good.quote).or_else(|| facts.serves_plainly(bad))?))
+        })?;
     let is_served = facts.healthy_answer(asked.member).is_some();
     let mut draft = FindingBuilder::new("asked", Evidence::of(asked.quote.clone()));
     // A wrong scheme passed to the collector is not a cluster fault.

@@ -1,4 +1,5 @@
-//! `version.known-bug`: this etcd release has a published defect, and the evidence matches its symptoms.
+//! `version.known-bug`: this etcd release has a published defect, and the evidence matches its
+//! symptoms.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +7,9 @@ use jiff::SignedDuration;
 
 use super::prelude::*;
 use crate::{
-    catalog::{Defect, Event, Harm as Effect, Need, Release, State as Shows, format_release, release},
+    catalog::{
+        Defect, Event, Harm as Effect, Need, Release, State as Shows, format_release, release,
+    },
     diagnosis::DefectRow,
     facts::DefectLine,
     rules::queries::defect_needs::{is_used, line_of_event, line_of_state},
@@ -17,7 +20,8 @@ const MAX_NOTED_DEFECTS: usize = 5;
 /// Maximum number of lines in a finding.
 const MAX_LINES: usize = 8;
 
-/// How long after a start every release refuses to add members: it must connect to all peers and stay connected for 5 s (`HealthInterval`, `server.go`).
+/// How long after a start every release refuses to add members: it must connect to all peers and
+/// stay connected for 5 s (`HealthInterval`, `server.go`).
 const SETTLING: SignedDuration = SignedDuration::from_secs(15);
 
 /// A release, the member that runs it, and the evidence.
@@ -37,12 +41,14 @@ struct DefectMatch<'f> {
     /// Whether all preconditions of the defect were seen.
     is_complete: bool,
     release: Option<Release>,
-    /// Whether the release is known to have the defect or to hit an older release's leftovers, or the crash message is unique to the defect.
+    /// Whether the release is known to have the defect or to hit an older release's leftovers, or
+    /// the crash message is unique to the defect.
     is_release_confirmed: bool,
     members: Vec<MemberIndex>,
 }
 
-/// Returns findings for the defects seen on affected releases. If several match one line, the most likely one is kept.
+/// Returns findings for the defects seen on affected releases. If several match one line, the most
+/// likely one is kept.
 fn shown(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
     let by_line = facts.defects.lines.iter().filter_map(|line| by_line(facts, running, line));
     let by_state = facts.defects.all.iter().filter_map(|defect| by_state(facts, running, defect));
@@ -61,8 +67,13 @@ fn shown(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
 /// A release with its member.
 type MemberRelease = (Release, Option<MemberIndex>);
 
-/// Returns the release that has the defect, or `None` if none has it. Leftovers of an old release can stop the next minor release; if the old release is unknown, returns `Some(None)`.
-fn affected(running: &[Running], defect: &Defect, near: &[MemberRelease]) -> Option<Option<MemberRelease>> {
+/// Returns the release that has the defect, or `None` if none has it. Leftovers of an old release
+/// can stop the next minor release; if the old release is unknown, returns `Some(None)`.
+fn affected(
+    running: &[Running],
+    defect: &Defect,
+    near: &[MemberRelease],
+) -> Option<Option<MemberRelease>> {
     let has_it = |(release, _): &MemberRelease| defect.affects(*release);
     if defect.harms != Effect::Upgrade {
         return near.iter().copied().find(has_it).map(Some);
@@ -76,15 +87,23 @@ fn affected(running: &[Running], defect: &Defect, near: &[MemberRelease]) -> Opt
     (found.is_some() || !is_known).then_some(found)
 }
 
-/// Returns the release that wrote a line, if the member has restarted since. A log keeps only the first and last start.
+/// Returns the release that wrote a line, if the member has restarted since. A log keeps only the
+/// first and last start.
 fn release_before(facts: &Facts, quote: &Quote) -> Option<MemberRelease> {
     let is_it = |mark: &&Mark| mark.quote.citation() == quote.citation();
-    let find = |log: &MemberLog| log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]).find(is_it).cloned();
+    let find = |log: &MemberLog| {
+        log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]).find(is_it).cloned()
+    };
     let (log, fault) = facts.logs.iter().find_map(|log| Some((log, find(log)?)))?;
-    let mut starts = log.log.sightings().filter(|seen| matches!(seen.message.id, msg::START_SERVER | msg::START_VERSION));
+    let mut starts = log
+        .log
+        .sightings()
+        .filter(|seen| matches!(seen.message.id, msg::START_SERVER | msg::START_VERSION));
     let start = starts.find(|seen| seen.first.is_before(&fault) && fault.is_before(&seen.last))?;
     let line = start.first.quote.excerpt().raw();
-    let (_, version) = ["\"etcd-version\":\"", "etcd Version: "].iter().find_map(|before| line.split_once(before))?;
+    let (_, version) = ["\"etcd-version\":\"", "etcd Version: "]
+        .iter()
+        .find_map(|before| line.split_once(before))?;
     Some((release(version.split(['"', ' ']).next()?)?, log.member))
 }
 
@@ -93,24 +112,41 @@ fn needed_line(facts: &Facts, need: &Need) -> Option<Evidence> {
     if let Need::Event(event) = need { line_of_event(facts, *event) } else { None }
 }
 
-/// Whether a rejected membership change is not a defect: all members are healthy, the member had just started, or a retry succeeded.
+/// Whether a rejected membership change is not a defect: all members are healthy, the member had
+/// just started, or a retry succeeded.
 fn is_settled(facts: &Facts, quote: &Quote) -> bool {
     let is_it = |mark: &Mark| mark.quote.citation() == quote.citation();
     let mut refused = facts.sightings(msg::MEMBER_CHANGE_REFUSED);
-    let Some((log, refused)) = refused.find(|(_, seen)| is_it(&seen.first) || is_it(&seen.last)) else { return false };
+    let Some((log, refused)) = refused.find(|(_, seen)| is_it(&seen.first) || is_it(&seen.last))
+    else {
+        return false;
+    };
     // The time from the last rejection to a line, if both have timestamps.
     let later = |mark: &Mark| mark.since(&refused.last);
-    let starts =
-        || log.log.sightings().filter(|seen| seen.message.class == Class::Start).flat_map(|seen| [&seen.first, &seen.last]);
-    let is_young = starts().filter_map(later).any(|gap| -SETTLING <= gap && gap <= SignedDuration::ZERO);
+    let starts = || {
+        log.log
+            .sightings()
+            .filter(|seen| seen.message.class == Class::Start)
+            .flat_map(|seen| [&seen.first, &seen.last])
+    };
+    let is_young =
+        starts().filter_map(later).any(|gap| -SETTLING <= gap && gap <= SignedDuration::ZERO);
     // A restart replays the additions of members.
     let is_restarted = starts().filter_map(later).any(|gap| gap > SignedDuration::ZERO);
-    let is_added =
-        || facts.sightings(msg::MEMBER_ADDED).filter_map(|(_, seen)| later(&seen.last)).any(|gap| gap > SignedDuration::ZERO);
+    let is_added = || {
+        facts
+            .sightings(msg::MEMBER_ADDED)
+            .filter_map(|(_, seen)| later(&seen.last))
+            .any(|gap| gap > SignedDuration::ZERO)
+    };
     facts.is_all_healthy() || is_young || (!is_restarted && is_added())
 }
 
-fn by_line<'f>(facts: &'f Facts, running: &[Running], line: &'f DefectLine) -> Option<DefectMatch<'f>> {
+fn by_line<'f>(
+    facts: &'f Facts,
+    running: &[Running],
+    line: &'f DefectLine,
+) -> Option<DefectMatch<'f>> {
     let defect = facts.defects.all.get(line.defect)?;
     let quote = line.quotes.first()?;
     if is_settled(facts, quote) {
@@ -127,24 +163,38 @@ fn by_line<'f>(facts: &'f Facts, running: &[Running], line: &'f DefectLine) -> O
         near = facts.defects.releases.iter().map(|release| (*release, None)).collect();
     }
     // A unique crash is recognized by its message alone.
-    let is_unlike_others = line.is_unique_panic && matches!(defect.harms, Effect::Start | Effect::Crash);
-    let affected = if near.is_empty() && is_unlike_others { None } else { affected(running, defect, &near)? };
-    // A user's description also fits other causes, unless a known release has the defect or hits an older release's leftovers.
-    if line.is_from_prose && affected.is_none() && (defect.harms != Effect::Upgrade || near.is_empty()) {
+    let is_unlike_others =
+        line.is_unique_panic && matches!(defect.harms, Effect::Start | Effect::Crash);
+    let affected =
+        if near.is_empty() && is_unlike_others { None } else { affected(running, defect, &near)? };
+    // A user's description also fits other causes, unless a known release has the defect or hits an
+    // older release's leftovers.
+    if line.is_from_prose
+        && affected.is_none()
+        && (defect.harms != Effect::Upgrade || near.is_empty())
+    {
         return None;
     }
-    let is_met =
-        |need: &Need| if matches!(need, Need::Event(_)) { needed_line(facts, need).is_some() } else { is_used(facts, need) };
+    let is_met = |need: &Need| {
+        if matches!(need, Need::Event(_)) {
+            needed_line(facts, need).is_some()
+        } else {
+            is_used(facts, need)
+        }
+    };
     let is_complete = defect.needs.iter().all(is_met);
     if !line.is_unique && !is_complete {
         return None;
     }
-    let writer = facts.writer_of(quote).or(affected.and_then(|(_, at)| at).filter(|_| running.len() == 1));
+    let writer =
+        facts.writer_of(quote).or(affected.and_then(|(_, at)| at).filter(|_| running.len() == 1));
     let key = writer.map(|at| facts.key(at));
     let quoted = line.quotes.iter().map(|quote| Evidence::of(quote.clone()).member(key.clone()));
     Some(DefectMatch {
         defect,
-        lines: quoted.chain(defect.needs.iter().filter_map(|need| needed_line(facts, need))).collect(),
+        lines: quoted
+            .chain(defect.needs.iter().filter_map(|need| needed_line(facts, need)))
+            .collect(),
         is_complete,
         release: affected.map(|(release, _)| release),
         is_release_confirmed: !near.is_empty() || is_unlike_others,
@@ -186,7 +236,8 @@ fn by_state<'f>(facts: &Facts, running: &[Running], defect: &'f Defect) -> Optio
     })
 }
 
-/// Returns `Some(true)` if the defect leaves learners behind, and `Some(false)` if it leaves voters behind.
+/// Returns `Some(true)` if the defect leaves learners behind, and `Some(false)` if it leaves voters
+/// behind.
 fn leaves_learners(defect: &Defect) -> Option<bool> {
     match defect.state? {
         Shows::VotersLeft => Some(false),
@@ -196,10 +247,15 @@ fn leaves_learners(defect: &Defect) -> Option<bool> {
 }
 
 fn draft(facts: &Facts, shown: DefectMatch<'_>) -> Option<FindingBuilder> {
-    let DefectMatch { defect, lines, release, is_release_confirmed: is_placed, members, .. } = shown;
+    let DefectMatch { defect, lines, release, is_release_confirmed: is_placed, members, .. } =
+        shown;
     let first = lines.first()?.quote.clone();
     let mut draft = FindingBuilder::from_lines("shown", lines.into_iter().take(MAX_LINES + 1))?;
-    draft.at_most(if defect.harms <= Effect::Upgrade { Severity::Critical } else { Severity::Warning });
+    draft.at_most(if defect.harms <= Effect::Upgrade {
+        Severity::Critical
+    } else {
+        Severity::Warning
+    });
     draft.harms(match defect.harms {
         Effect::DataLoss | Effect::Inconsistency => Harm::Data,
         Effect::Start | Effect::Crash | Effect::Upgrade => Harm::Untold,
@@ -207,15 +263,22 @@ fn draft(facts: &Facts, shown: DefectMatch<'_>) -> Option<FindingBuilder> {
     });
     let is_end = matches!(defect.harms, Effect::Start | Effect::Crash);
     // Leftover members stay until they are removed.
-    draft.recovered_if(is_end && leaves_learners(defect).is_none() && is_over(facts, &first, &members));
-    // A newer release's own error shows that it hit the defect. Without any known release this is a guess.
+    draft.recovered_if(
+        is_end && leaves_learners(defect).is_none() && is_over(facts, &first, &members),
+    );
+    // A newer release's own error shows that it hit the defect. Without any known release this is a
+    // guess.
     draft
         .uncertain_if(release.is_none() && !is_placed)
         .for_members(members)
         .value("harm", &defect.harm)
         .value("cure", with_safe_releases(&defect.cure, &facts.defects.all));
     // The exact 0.4 release cannot be determined.
-    draft.values.extend(release.filter(|[major, ..]| *major > 0).map(|release| ("version", format_release(release))));
+    draft.values.extend(
+        release
+            .filter(|[major, ..]| *major > 0)
+            .map(|release| ("version", format_release(release))),
+    );
     if matches!(defect.harms, Effect::DataLoss | Effect::Inconsistency) {
         draft.value("compare", "");
     }
@@ -227,9 +290,12 @@ fn draft(facts: &Facts, shown: DefectMatch<'_>) -> Option<FindingBuilder> {
     Some(draft)
 }
 
-/// Rewrites the advice so that it names no release in which a crash alone makes members inconsistent. Such a release is replaced by the next safe one.
+/// Rewrites the advice so that it names no release in which a crash alone makes members
+/// inconsistent. Such a release is replaced by the next safe one.
 fn with_safe_releases(cure: &str, all: &[Defect]) -> String {
-    let is_harmful = |defect: &&Defect| defect.harms <= Effect::Inconsistency && defect.needs == [Need::Event(Event::Crash)];
+    let is_harmful = |defect: &&Defect| {
+        defect.harms <= Effect::Inconsistency && defect.needs == [Need::Event(Event::Crash)]
+    };
     let better = |named: Release| {
         let worse = all.iter().filter(is_harmful).filter(|defect| defect.affects(named));
         worse.filter_map(|defect| defect.fixed_in(named)).max()
@@ -242,13 +308,19 @@ fn with_safe_releases(cure: &str, all: &[Defect]) -> String {
         }
         Some(format!("{}{}", format_release(named), word.get(plain.len()..)?))
     };
-    cure.split(' ').map(|part| word(part).unwrap_or_else(|| part.to_owned())).collect::<Vec<_>>().join(" ")
+    cure.split(' ')
+        .map(|part| word(part).unwrap_or_else(|| part.to_owned()))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[test]
 fn advice_never_names_a_release_that_corrupts_data() {
     let all = &crate::catalog::defects::built_in();
-    assert_eq!(with_safe_releases("Upgrade to 3.5.1 or later.", all), "Upgrade to 3.5.14 or later.");
+    assert_eq!(
+        with_safe_releases("Upgrade to 3.5.1 or later.", all),
+        "Upgrade to 3.5.14 or later."
+    );
     assert_eq!(
         with_safe_releases("Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix.", all),
         "Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix."
@@ -259,13 +331,20 @@ fn advice_never_names_a_release_that_corrupts_data() {
 fn is_over(facts: &Facts, line: &Quote, members: &[MemberIndex]) -> bool {
     // A process that ends at every start serves for a moment between two ends.
     let marks = |seen: &Sighting| {
-        let is_it = [&seen.first, &seen.last].iter().any(|mark| mark.quote.citation() == line.citation());
+        let is_it =
+            [&seen.first, &seen.last].iter().any(|mark| mark.quote.citation() == line.citation());
         is_it.then(|| seen.last.clone())
     };
-    let seen = facts.logs.iter().find_map(|log| log.log.sightings().find_map(marks).map(|mark| (log, mark)));
+    let seen = facts
+        .logs
+        .iter()
+        .find_map(|log| log.log.sightings().find_map(marks).map(|mark| (log, mark)));
     match seen {
         Some((log, mark)) => facts.recovery_after(log, &mark).is_some(),
-        None => members.first().is_some_and(|at| facts.healthy_answer(*at).is_some()) || facts.is_all_healthy(),
+        None => {
+            members.first().is_some_and(|at| facts.healthy_answer(*at).is_some())
+                || facts.is_all_healthy()
+        }
     }
 }
 
@@ -291,7 +370,8 @@ fn notes(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
 /// Defects of the releases that run, where the cluster uses what they need; the worst first.
 fn noted<'f>(facts: &'f Facts, running: &[Running]) -> Vec<&'f Defect> {
     let concerns = |defect: &&Defect| {
-        running.iter().any(|(release, ..)| defect.affects(*release)) && defect.needs.iter().all(|need| is_used(facts, need))
+        running.iter().any(|(release, ..)| defect.affects(*release))
+            && defect.needs.iter().all(|need| is_used(facts, need))
     };
     let mut all: Vec<&Defect> = facts.defects.all.iter().filter(concerns).collect();
     all.sort_by_key(|defect| defect.harms);
@@ -300,23 +380,40 @@ fn noted<'f>(facts: &'f Facts, running: &[Running]) -> Vec<&'f Defect> {
 
 fn note(running: &[Running], variant: &'static str, all: &[&Defect]) -> Option<FindingBuilder> {
     let worst = all.first()?;
-    let affected: Vec<&Running> =
-        running.iter().filter(|(release, ..)| all.iter().any(|defect| defect.affects(*release))).collect();
+    let affected: Vec<&Running> = running
+        .iter()
+        .filter(|(release, ..)| all.iter().any(|defect| defect.affects(*release)))
+        .collect();
     let lines = affected.iter().map(|(.., line)| line.clone());
     let variant = if variant == "note" && all.len() > 1 { "notes" } else { variant };
     let mut draft = FindingBuilder::from_lines(variant, lines.take(MAX_LINES + 1))?;
-    draft.harms(Harm::None).at_most(Severity::Info).for_members(affected.iter().filter_map(|(_, at, _)| *at));
+    draft
+        .harms(Harm::None)
+        .at_most(Severity::Info)
+        .for_members(affected.iter().filter_map(|(_, at, _)| *at));
     let (oldest, ..) = affected.iter().min_by_key(|(release, ..)| *release)?;
     // One upgrade covers all defects that are fixed in this series.
-    let fixed = all.iter().filter(|defect| defect.affects(*oldest)).filter_map(|defect| defect.fixed_in(*oldest)).max();
+    let fixed = all
+        .iter()
+        .filter(|defect| defect.affects(*oldest))
+        .filter_map(|defect| defect.fixed_in(*oldest))
+        .max();
     draft.values.extend(fixed.map(|fixed| ("fixed", format_release(fixed))));
-    let ids: Vec<Untrusted> = all.iter().filter_map(|defect| Some(defect.source.split(',').next()?.trim().into())).collect();
-    draft.value("version", format_release(*oldest)).value("n", all.len()).value("harm", &worst.harm).value("ids", list(&ids));
+    let ids: Vec<Untrusted> = all
+        .iter()
+        .filter_map(|defect| Some(defect.source.split(',').next()?.trim().into()))
+        .collect();
+    draft
+        .value("version", format_release(*oldest))
+        .value("n", all.len())
+        .value("harm", &worst.harm)
+        .value("ids", list(&ids));
     draft.defects = all.iter().take(MAX_NOTED_DEFECTS).map(|defect| row(defect)).collect();
     Some(draft)
 }
 
-/// Returns the releases that members report in their status, latest start or metrics, with the evidence.
+/// Returns the releases that members report in their status, latest start or metrics, with the
+/// evidence.
 fn running(facts: &Facts) -> Vec<Running> {
     let mut seen: BTreeMap<(Option<MemberIndex>, Release), Evidence> = BTreeMap::new();
     let mut note = |version: &Untrusted, at: Option<MemberIndex>, shown: Evidence| {
@@ -329,13 +426,18 @@ fn running(facts: &Facts) -> Vec<Running> {
         }
     }
     for log in &facts.logs {
-        let start = log.log.sightings().find(|s| s.message.class == Class::Start && s.message.id != msg::START_ARGS);
+        let start = log
+            .log
+            .sightings()
+            .find(|s| s.message.class == Class::Start && s.message.id != msg::START_ARGS);
         if let Some((version, start)) = log.log.start.version.as_ref().zip(start) {
             note(version, log.member, line_of(facts, log, &start.last));
         }
     }
     for measured in &facts.measured {
-        if let Some((version, quote)) = measured.last().and_then(|m| m.label(Metric::ServerVersion, "server_version")) {
+        if let Some((version, quote)) =
+            measured.last().and_then(|m| m.label(Metric::ServerVersion, "server_version"))
+        {
             note(version, measured.member, Evidence::of(quote.clone()));
         }
     }

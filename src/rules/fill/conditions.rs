@@ -11,15 +11,21 @@ impl StepContext<'_> {
             "spared" => self.members.len() == 1 && !self.is_outage && self.keeps_quorum(),
             "stopped" => self.is_outage,
             "none-healthy" => {
-                let fails = |at| self.facts.answers_of(at).next().is_some() && self.facts.healthy_answer(at).is_none();
+                let fails = |at| {
+                    self.facts.answers_of(at).next().is_some()
+                        && self.facts.healthy_answer(at).is_none()
+                };
                 self.is_outage || self.facts.voters().is_some() && self.facts.expected().all(fails)
             }
             // A snapshot needs a member that runs.
             "unanswered" => {
-                let has_healthy_answer = self.facts.health.iter().any(|answer| answer.health == Health::Healthy);
-                let mut services = self.facts.services().map(|(_, service)| service.running).peekable();
+                let has_healthy_answer =
+                    self.facts.health.iter().any(|answer| answer.health == Health::Healthy);
+                let mut services =
+                    self.facts.services().map(|(_, service)| service.running).peekable();
                 let all_stopped = services.peek().is_some() && services.all(|runs| !runs);
-                !has_healthy_answer && (all_stopped || (0..self.facts.members.len()).any(|at| self.is_down(at)))
+                !has_healthy_answer
+                    && (all_stopped || (0..self.facts.members.len()).any(|at| self.is_down(at)))
             }
             "removed" => {
                 let mut own = self.members.iter().filter_map(|at| self.facts.member(*at));
@@ -30,25 +36,30 @@ impl StepContext<'_> {
             "needless" => self.facts.holds_kubernetes() && self.in_words("enabled").is_some(),
             // `_etcd-server._tcp.example.org` has no address.
             "srv" => self.values.get("host-name").is_some_and(|name| name.starts_with('_')),
-            // The API server compacts every five minutes. Without compaction, old revisions fill the database.
+            // The API server compacts every five minutes. Without compaction, old revisions fill
+            // the database.
             "history" => !self.facts.holds_kubernetes() || self.facts.was_never_compacted(),
             "own-root" => self.facts.data_root.is_some(),
             "uncompacted" => self.facts.was_never_compacted(),
             // If there is history, compaction frees space first.
             "full" => !self.holds("history") && self.is_full(),
-            // If the quota is raised through the API server, that must come last: it cannot write during the alarm.
+            // If the quota is raised through the API server, that must come last: it cannot write
+            // during the alarm.
             "raise-first" => self.holds("full") && self.commands("raise-quota").is_empty(),
             "match-quota" => {
-                let others_quota = self.values.get("their-bytes").and_then(|bytes| bytes.parse::<u64>().ok());
+                let others_quota =
+                    self.values.get("their-bytes").and_then(|bytes| bytes.parse::<u64>().ok());
                 // A low quota is not worth copying from the other members.
                 !self.holds("leftover") && others_quota.is_some_and(|bytes| bytes > quotas::LOW)
             }
             "frees-space" => {
-                let is_settings = ["leftover", "tiny", "match-quota"].iter().any(|name| self.holds(name));
+                let is_settings =
+                    ["leftover", "tiny", "match-quota"].iter().any(|name| self.holds(name));
                 !is_settings && (!self.holds("raise-first") || self.holds("largest"))
             }
             "raises-quota" => {
-                let is_excluded = ["match-quota", "raise-quota", "largest"].iter().any(|name| self.holds(name));
+                let is_excluded =
+                    ["match-quota", "raise-quota", "largest"].iter().any(|name| self.holds(name));
                 !is_excluded && (self.holds("small") || !self.holds("leftover"))
             }
             "platform-known" => self.facts.platform.is_some(),
@@ -57,7 +68,9 @@ impl StepContext<'_> {
             "no-majority" => self.lacks_majority(),
             "has-majority" => self.has_majority(),
             "member-runs" => self.subject().is_some_and(|at| self.facts.is_running(at)),
-            "corrupt-alarm" => self.facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::Corrupt),
+            "corrupt-alarm" => {
+                self.facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::Corrupt)
+            }
             "bump-revision" => self.can_bump_revision(),
             "needs-restart" => {
                 !self.has_command("renewal-restarts")

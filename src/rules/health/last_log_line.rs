@@ -1,4 +1,5 @@
-//! Reports the last line before etcd exited when no rule recognizes it. The reader can usually act on it.
+//! Reports the last line before etcd exited when no rule recognizes it. The reader can usually act
+//! on it.
 
 use super::unexplained::{Trouble, trouble_at};
 use crate::{
@@ -11,25 +12,38 @@ use crate::{
     words::Words,
 };
 
-/// The maximum number of characters quoted from a line. The reason for an exit is at the start of the line.
+/// The maximum number of characters quoted from a line. The reason for an exit is at the start of
+/// the line.
 const MAX_LINE_CHARS: usize = 200;
 
 /// Returns the last line of a log that ends with an unexplained exit. It usually gives the reason.
 pub(super) fn unexplained_exit(facts: &Facts, words: &Words) -> Option<Trouble> {
     const FATAL_LEVEL_MARKERS: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", " C | "];
     let precedes_exit = |log: &MemberLog, last: &Mark| {
-        let failed = facts.sightings(msg::SYSTEMD_FAILED).filter(|(unit, _)| unit.writer.host == log.writer.host);
+        let failed = facts
+            .sightings(msg::SYSTEMD_FAILED)
+            .filter(|(unit, _)| unit.writer.host == log.writer.host);
         let mut ends = failed.filter_map(|(_, failed)| failed.last.since(last));
         ends.any(|since| !since.is_negative() && since <= UNIT_FAILURE_DELAY)
             || FATAL_LEVEL_MARKERS.iter().any(|level| last.quote.excerpt().raw().contains(level))
     };
-    let is_etcd = |log: &MemberLog| log.writer.process.as_ref().is_none_or(|name| name.raw().to_lowercase().starts_with("etcd"));
+    let is_etcd = |log: &MemberLog| {
+        log.writer.process.as_ref().is_none_or(|name| name.raw().to_lowercase().starts_with("etcd"))
+    };
     // If the member serves again, the exit is over. It is usually in the log of the previous run.
-    let is_unresolved =
-        |log: &MemberLog, last: &Mark| is_etcd(log) && precedes_exit(log, last) && facts.recovery_after(log, last).is_none();
-    let open_last_line = |log: &'_ MemberLog| log.log.last.as_ref().filter(|last| is_unresolved(log, last)).cloned();
+    let is_unresolved = |log: &MemberLog, last: &Mark| {
+        is_etcd(log) && precedes_exit(log, last) && facts.recovery_after(log, last).is_none()
+    };
+    let open_last_line =
+        |log: &'_ MemberLog| log.log.last.as_ref().filter(|last| is_unresolved(log, last)).cloned();
     let (log, last) = facts.logs.iter().find_map(|log| Some((log, open_last_line(log)?)))?;
-    Some(trouble_at(facts, words.trouble.ended, &last.quote, log.member, [("line", truncated(last.quote.excerpt().raw()))]))
+    Some(trouble_at(
+        facts,
+        words.trouble.ended,
+        &last.quote,
+        log.member,
+        [("line", truncated(last.quote.excerpt().raw()))],
+    ))
 }
 
 fn truncated(line: &str) -> String {

@@ -1,4 +1,5 @@
-//! Problems with membership and running state: contradictory member lists, and logs that end with a stop.
+//! Problems with membership and running state: contradictory member lists, and logs that end with a
+//! stop.
 
 use super::unexplained::{Trouble, answered_since, trouble_at};
 use crate::{
@@ -11,29 +12,50 @@ use crate::{
 /// Reports member lists that contradict each other, or a list with a duplicate member.
 pub(super) fn inconsistent_lists(facts: &Facts, words: &Words) -> Option<Trouble> {
     if let Some((shared, quote)) = facts.doubled_member() {
-        return Some(trouble_at(facts, words.trouble.doubled, quote, None, [("shared", shared.escaped().to_string())]));
+        return Some(trouble_at(
+            facts,
+            words.trouble.doubled,
+            quote,
+            None,
+            [("shared", shared.escaped().to_string())],
+        ));
     }
     let (a, b) = facts.contradicting_lists()?;
-    let why = fill(words.trouble.lists, &Values::from([("a", a.quote.place()), ("b", b.quote.place())]));
+    let why =
+        fill(words.trouble.lists, &Values::from([("a", a.quote.place()), ("b", b.quote.place())]));
     Some(Trouble { why, shown: Some(a.quote.clone()) })
 }
 
 /// Reports a member that was stopped and shows no later activity.
 pub(super) fn stopped_member(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let (log, mark) = facts.logs.iter().filter(|log| !log.is_prose).find_map(|log| Some((log, final_stop(facts, log)?)))?;
+    let (log, mark) = facts
+        .logs
+        .iter()
+        .filter(|log| !log.is_prose)
+        .find_map(|log| Some((log, final_stop(facts, log)?)))?;
     Some(match &mark.as_read {
-        Some(when) => trouble_at(facts, words.trouble.stopped, &mark.quote, log.member, [("when", when.escaped().to_string())]),
+        Some(when) => trouble_at(
+            facts,
+            words.trouble.stopped,
+            &mark.quote,
+            log.member,
+            [("when", when.escaped().to_string())],
+        ),
         None => trouble_at(facts, words.trouble.stopped, &mark.quote, log.member, []),
     })
 }
 
 /// Returns the stop with which a member's logs end. All logs of one host belong to one member.
 fn final_stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
-    let stop = Mark::latest(log.log.sightings().filter(|s| s.message.class == Class::Stop).map(|s| &s.last))?;
+    let stop = Mark::latest(
+        log.log.sightings().filter(|s| s.message.class == Class::Stop).map(|s| &s.last),
+    )?;
     if answered_since(facts, log, stop.when) || log.member.is_some_and(|at| is_running(facts, at)) {
         return None;
     }
-    let is_own = |other: &&MemberLog| std::ptr::eq(*other, log) || log.member.is_some() && other.member == log.member;
+    let is_own = |other: &&MemberLog| {
+        std::ptr::eq(*other, log) || log.member.is_some() && other.member == log.member
+    };
     let runs = |class: Class| matches!(class, Class::Start | Class::Serving | Class::PeerUp);
     let mut signs = facts.logs.iter().filter(is_own).flat_map(|own| own.log.sightings());
     let has_restarted = signs.any(|s| runs(s.message.class) && stop.is_before(&s.last));
@@ -42,5 +64,6 @@ fn final_stop<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<&'a Mark> {
 
 /// Whether the member was running when the evidence was collected.
 fn is_running(facts: &Facts, at: usize) -> bool {
-    facts.healthy_answer(at).is_some() || facts.member(at).is_some_and(|member| member.runs.is_some())
+    facts.healthy_answer(at).is_some()
+        || facts.member(at).is_some_and(|member| member.runs.is_some())
 }

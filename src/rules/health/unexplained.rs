@@ -26,10 +26,11 @@ use crate::{
         tool_output::{RunState, Usage},
     },
     rules::thresholds::{
-        APPLY_BACKLOG_ENTRIES, BOOT_DURATION, BUSY_ETCD_CPU_PERCENT, IGNORED_SLOW_REQUEST_US, MANY_LEADER_LOSSES,
-        MANY_UNAPPLIED_ENTRIES, MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS, MAX_IGNORED_SLOW_REQUESTS, MAX_PAST_SLOW_REQUESTS,
-        MIN_HEALTH_CHECKS, MIN_SLOW_APPLY_US, PAST_SLOW_REQUEST_US, QUIET_AFTER_BOOT, SLIGHTLY_SLOW_REQUEST_US,
-        SLOW_HEALTH_CHECK, SLOW_HEALTH_CHECK_MEDIAN, SNAPSHOT_CATCH_UP_ENTRIES, VERY_SLOW_HEALTH_CHECK,
+        APPLY_BACKLOG_ENTRIES, BOOT_DURATION, BUSY_ETCD_CPU_PERCENT, IGNORED_SLOW_REQUEST_US,
+        MANY_LEADER_LOSSES, MANY_UNAPPLIED_ENTRIES, MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS,
+        MAX_IGNORED_SLOW_REQUESTS, MAX_PAST_SLOW_REQUESTS, MIN_HEALTH_CHECKS, MIN_SLOW_APPLY_US,
+        PAST_SLOW_REQUEST_US, QUIET_AFTER_BOOT, SLIGHTLY_SLOW_REQUEST_US, SLOW_HEALTH_CHECK,
+        SLOW_HEALTH_CHECK_MEDIAN, SNAPSHOT_CATCH_UP_ENTRIES, VERY_SLOW_HEALTH_CHECK,
     },
     rules::{
         finding_builder::line_of,
@@ -39,7 +40,9 @@ use crate::{
             leader_changes::{self, STARTS},
             log_lines::is_of_etcdctl,
             peer_complaints::{REFUSALS, are_of_gateway, ends_in_failed_election, is_brief},
-            presence::{CURRENT_FAULT_WINDOW, is_collected_soon, is_during_shutdown, was_reached_since},
+            presence::{
+                CURRENT_FAULT_WINDOW, is_collected_soon, is_during_shutdown, was_reached_since,
+            },
         },
     },
     text::Untrusted,
@@ -56,7 +59,8 @@ pub(super) struct Trouble {
 /// A function that looks for one kind of problem.
 type Check = fn(&Facts, &Words) -> Option<Trouble>;
 
-/// The checks, most serious first. The flag marks those that rest on more than a single log line, which no known harmless line can excuse.
+/// The checks, most serious first. The flag marks those that rest on more than a single log line,
+/// which no known harmless line can excuse.
 const CHECKS: &[(Check, bool)] = &[
     (dropped_evidence, true),
     (differing_hashes, true),
@@ -83,7 +87,8 @@ const CHECKS: &[(Check, bool)] = &[
     (user_reported_fault, false),
 ];
 
-/// Returns the first problem, such as contradictory responses, differing data, metrics beyond the mixin's thresholds, or logged errors without a later recovery.
+/// Returns the first problem, such as contradictory responses, differing data, metrics beyond the
+/// mixin's thresholds, or logged errors without a later recovery.
 pub(super) fn first_trouble(facts: &Facts, words: &Words) -> Option<Trouble> {
     CHECKS.iter().find_map(|(check, _)| check(facts, words))
 }
@@ -113,13 +118,15 @@ fn alarm(facts: &Facts, words: &Words) -> Option<Trouble> {
 /// Reports responses of one `endpoint status` that cannot all come from one healthy cluster.
 fn contradictory_statuses(facts: &Facts, words: &Words) -> Option<Trouble> {
     // If a member was queried twice, the later response counts.
-    let mut statuses_by_file: BTreeMap<&str, BTreeMap<MemberIndex, &Known<Status>>> = BTreeMap::new();
+    let mut statuses_by_file: BTreeMap<&str, BTreeMap<MemberIndex, &Known<Status>>> =
+        BTreeMap::new();
     for (at, status) in &facts.statuses {
         statuses_by_file.entry(status.quote.citation().path()).or_default().insert(*at, status);
     }
     for same in statuses_by_file.values().map(|same| same.values().copied().collect::<Vec<_>>()) {
-        let distinct =
-            |ids: &dyn Fn(&Status) -> Option<u64>| same.iter().filter_map(|s| ids(&s.value)).collect::<BTreeSet<u64>>().len();
+        let distinct = |ids: &dyn Fn(&Status) -> Option<u64>| {
+            same.iter().filter_map(|s| ids(&s.value)).collect::<BTreeSet<u64>>().len()
+        };
         let clusters = distinct(&|s| s.cluster_id);
         let leaders = distinct(&|s| s.member_id.filter(|_| s.is_leader == Some(true)));
         let index = || same.iter().filter_map(|s| s.value.index);
@@ -133,19 +140,33 @@ fn contradictory_statuses(facts: &Facts, words: &Words) -> Option<Trouble> {
         } else {
             continue;
         };
-        return Some(trouble_at(facts, sentence, &same.first()?.quote, None, [("n", gap.to_string())]));
+        return Some(trouble_at(
+            facts,
+            sentence,
+            &same.first()?.quote,
+            None,
+            [("n", gap.to_string())],
+        ));
     }
     None
 }
 
 /// Reports a member that repeatedly loses its leader.
 fn leaderless(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let (log, mark, count) =
-        leader_changes::losses(facts).filter(|(_, _, count)| *count >= MANY_LEADER_LOSSES).or_else(|| leaderless_again(facts))?;
-    Some(trouble_at(facts, words.trouble.leaderless, &mark.quote, log.member, [("count", count.to_string())]))
+    let (log, mark, count) = leader_changes::losses(facts)
+        .filter(|(_, _, count)| *count >= MANY_LEADER_LOSSES)
+        .or_else(|| leaderless_again(facts))?;
+    Some(trouble_at(
+        facts,
+        words.trouble.leaderless,
+        &mark.quote,
+        log.member,
+        [("count", count.to_string())],
+    ))
 }
 
-/// Returns a member that was leaderless more than once, most recently just before the collection. A recurring fault is not over.
+/// Returns a member that was leaderless more than once, most recently just before the collection. A
+/// recurring fault is not over.
 fn leaderless_again(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
     let times = facts.times_without_leader();
     let last = times.iter().rfind(|time| is_collected_soon(facts, time.until))?;
@@ -153,9 +174,11 @@ fn leaderless_again(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
     (count > 1).then_some((last.log, last.until, count))
 }
 
-/// Whether a client found no member, but all were healthy in a later command in the same file. The user then corrected the address or certificate.
+/// Whether a client found no member, but all were healthy in a later command in the same file. The
+/// user then corrected the address or certificate.
 fn was_retried_successfully(facts: &Facts, text: &Untrusted, quote: &Quote) -> bool {
-    const NO_MEMBER_FOUND_ERRORS: &[&str] = &["cluster is unavailable or misconfigured", "failed to list members"];
+    const NO_MEMBER_FOUND_ERRORS: &[&str] =
+        &["cluster is unavailable or misconfigured", "failed to list members"];
     let at = quote.citation();
     let is_below = |answer: &&HealthAnswer| {
         let own = answer.quote.citation();
@@ -167,29 +190,57 @@ fn was_retried_successfully(facts: &Facts, text: &Untrusted, quote: &Quote) -> b
 
 /// Reports an etcdctl request that failed because of the cluster.
 fn failed_request(facts: &Facts, words: &Words) -> Option<Trouble> {
-    const CLUSTER_ERRORS: &[&str] =
-        &["may be unhealthy", "request timed out", "no leader", "leader changed", "too many requests", "unavailable", "corrupt"];
+    const CLUSTER_ERRORS: &[&str] = &[
+        "may be unhealthy",
+        "request timed out",
+        "no leader",
+        "leader changed",
+        "too many requests",
+        "unavailable",
+        "corrupt",
+    ];
     // A new member is refused, or cannot become a voter yet.
-    const MEMBERSHIP_CHANGE_ERRORS: &[&str] = &["etcdserver: unhealthy cluster", "not enough started members", "learner"];
-    let contains_any = |text: &Untrusted, words: &[&str]| words.iter().any(|words| text.raw().contains(words));
+    const MEMBERSHIP_CHANGE_ERRORS: &[&str] =
+        &["etcdserver: unhealthy cluster", "not enough started members", "learner"];
+    let contains_any =
+        |text: &Untrusted, words: &[&str]| words.iter().any(|words| text.raw().contains(words));
     let errors = facts.errors.iter().map(|error| (&error.text, &error.quote));
     // kubeadm retries until a new member has caught up, and its client warns each time.
-    let is_promotion_retry = |text: &Untrusted| contains_any(text, &["learner member which is in sync with leader"]);
-    let warnings =
-        facts.warnings.iter().map(|warning| (&warning.error, &warning.quote)).filter(|(text, _)| !is_promotion_retry(text));
+    let is_promotion_retry =
+        |text: &Untrusted| contains_any(text, &["learner member which is in sync with leader"]);
+    let warnings = facts
+        .warnings
+        .iter()
+        .map(|warning| (&warning.error, &warning.quote))
+        .filter(|(text, _)| !is_promotion_retry(text));
     let are_all_healthy = facts.all_healthy().is_some();
     // The command uses the etcd 2 API, which is no longer served.
-    let is_v2_api_absent =
-        || facts.is_served() && errors.clone().any(|(text, _)| contains_any(text, &["unexpected status code 404"]));
-    let is_v2_api_error =
-        |text: &Untrusted| contains_any(text, &["failed to list members"]) && (are_all_healthy || is_v2_api_absent());
+    let is_v2_api_absent = || {
+        facts.is_served()
+            && errors.clone().any(|(text, _)| contains_any(text, &["unexpected status code 404"]))
+    };
+    let is_v2_api_error = |text: &Untrusted| {
+        contains_any(text, &["failed to list members"]) && (are_all_healthy || is_v2_api_absent())
+    };
     let (text, quote) = errors
         .clone()
         .find(|(text, quote)| {
-            contains_any(text, CLUSTER_ERRORS) && !is_v2_api_error(text) && !was_retried_successfully(facts, text, quote)
+            contains_any(text, CLUSTER_ERRORS)
+                && !is_v2_api_error(text)
+                && !was_retried_successfully(facts, text, quote)
         })
-        .or_else(|| errors.chain(warnings).find(|(text, _)| !are_all_healthy && contains_any(text, MEMBERSHIP_CHANGE_ERRORS)))?;
-    Some(trouble_at(facts, words.trouble.error, quote, None, [("error", text.escaped().to_string())]))
+        .or_else(|| {
+            errors
+                .chain(warnings)
+                .find(|(text, _)| !are_all_healthy && contains_any(text, MEMBERSHIP_CHANGE_ERRORS))
+        })?;
+    Some(trouble_at(
+        facts,
+        words.trouble.error,
+        quote,
+        None,
+        [("error", text.escaped().to_string())],
+    ))
 }
 
 /// Reports a fault that the user describes in prose although all queries succeeded.
@@ -220,84 +271,142 @@ fn differing_hashes(facts: &Facts, words: &Words) -> Option<Trouble> {
 }
 
 fn unhealthy_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let is_learner = |at| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
+    let is_learner =
+        |at| facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value);
     // A host that can only be a learner that has not started yet.
     let is_learner_host = |at| {
-        facts
-            .member(at)
-            .is_some_and(|m| !m.possible_matches.is_empty() && m.possible_matches.iter().all(|other| is_learner(*other)))
+        facts.member(at).is_some_and(|m| {
+            !m.possible_matches.is_empty()
+                && m.possible_matches.iter().all(|other| is_learner(*other))
+        })
     };
     let is_voter = |at| !is_learner(at) && !is_learner_host(at);
     // Ignore the collector's attempts with wrong certificates if another attempt succeeded.
     let is_collector_error = |answer: &HealthAnswer| {
         let reason = answer.reason();
         // A TLS port closes a plain HTTP request without a response.
-        let is_empty_reply = answer.error.as_ref().is_some_and(|error| error.raw().contains("Empty reply from server"));
+        let is_empty_reply = answer
+            .error
+            .as_ref()
+            .is_some_and(|error| error.raw().contains("Empty reply from server"));
         let is_client_side = is_empty_reply
             || matches!(
                 reason,
-                Some(Reason::CertAuthority | Reason::CertRefused | Reason::CertEcho | Reason::Plaintext | Reason::AuthRefused)
+                Some(
+                    Reason::CertAuthority
+                        | Reason::CertRefused
+                        | Reason::CertEcho
+                        | Reason::Plaintext
+                        | Reason::AuthRefused
+                )
             );
-        is_client_side && !facts.collections.is_empty() && facts.healthy_answer(answer.member).is_some()
+        is_client_side
+            && !facts.collections.is_empty()
+            && facts.healthy_answer(answer.member).is_some()
     };
-    let is_bad =
-        |answer: &&HealthAnswer| answer.health != Health::Healthy && is_voter(answer.member) && !is_collector_error(answer);
+    let is_bad = |answer: &&HealthAnswer| {
+        answer.health != Health::Healthy && is_voter(answer.member) && !is_collector_error(answer)
+    };
     let bad = facts.health.iter().find(is_bad)?;
     Some(trouble_at(facts, words.trouble.bad_answer, &bad.quote, Some(bad.member), []))
 }
 
 /// Reports a slow healthy response, if at least half of all responses were slow.
 fn mostly_slow_answers(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let took = || facts.health.iter().filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took);
+    let took = || {
+        facts
+            .health
+            .iter()
+            .filter(|answer| answer.health == Health::Healthy)
+            .filter_map(|answer| answer.took)
+    };
     let slow = took().filter(|took| *took >= SLOW_HEALTH_CHECK_MEDIAN).count();
     (slow > 1 && slow * 2 >= took().count()).then(|| slow_answer(facts, words)).flatten()
 }
 
-/// Reports a healthy response that took a second or more. For a member queried often, it is only a spike if at least half of its responses were fast.
+/// Reports a healthy response that took a second or more. For a member queried often, it is only a
+/// spike if at least half of its responses were fast.
 fn slow_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let is_good = |answer: &&HealthAnswer| answer.health == Health::Healthy && answer.took.is_some();
+    let is_good =
+        |answer: &&HealthAnswer| answer.health == Health::Healthy && answer.took.is_some();
     let is_slow = |answer: &&HealthAnswer| answer.took >= Some(VERY_SLOW_HEALTH_CHECK);
     let is_spike = |at: MemberIndex| {
         let all = || facts.answers_of(at).filter(is_good);
         all().count() >= MIN_HEALTH_CHECKS && all().filter(is_slow).count() * 2 <= all().count()
     };
-    let slow = facts.health.iter().filter(is_good).filter(is_slow).filter(|answer| !is_spike(answer.member));
+    let slow = facts
+        .health
+        .iter()
+        .filter(is_good)
+        .filter(is_slow)
+        .filter(|answer| !is_spike(answer.member));
     let slowest = slow.max_by_key(|answer| answer.took)?;
     let took = format!("{:.1} s", slowest.took.unwrap_or_default().as_secs_f64());
-    Some(trouble_at(facts, words.trouble.slow_answer, &slowest.quote, Some(slowest.member), [("took", took)]))
+    Some(trouble_at(
+        facts,
+        words.trouble.slow_answer,
+        &slowest.quote,
+        Some(slowest.member),
+        [("took", took)],
+    ))
 }
 
 /// Reports a member that is far behind in applying, or slightly behind and slow to respond.
 fn apply_backlog(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.statuses.iter().find_map(|(at, status)| {
-        let unapplied_entries =
-            status.value.index?.checked_sub(status.value.applied?).filter(|behind| *behind >= MANY_UNAPPLIED_ENTRIES)?;
-        let Some(took) = facts.healthy_answer(*at).and_then(|answer| answer.took).filter(|took| *took >= SLOW_HEALTH_CHECK)
+        let unapplied_entries = status
+            .value
+            .index?
+            .checked_sub(status.value.applied?)
+            .filter(|behind| *behind >= MANY_UNAPPLIED_ENTRIES)?;
+        let Some(took) = facts
+            .healthy_answer(*at)
+            .and_then(|answer| answer.took)
+            .filter(|took| *took >= SLOW_HEALTH_CHECK)
         else {
             return (unapplied_entries > APPLY_BACKLOG_ENTRIES).then(|| {
-                trouble_at(facts, words.trouble.backlog, &status.quote, Some(*at), [("n", unapplied_entries.to_string())])
+                trouble_at(
+                    facts,
+                    words.trouble.backlog,
+                    &status.quote,
+                    Some(*at),
+                    [("n", unapplied_entries.to_string())],
+                )
             });
         };
-        let values = [("n", unapplied_entries.to_string()), ("took", format!("{} ms", took.as_millis()))];
+        let values =
+            [("n", unapplied_entries.to_string()), ("took", format!("{} ms", took.as_millis()))];
         Some(trouble_at(facts, words.trouble.applies_late, &status.quote, Some(*at), values))
     })
 }
 
 /// Reports a member whose log ends in a failed election, with no later sign of health.
 fn failed_election(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let is_from_healthy_member =
-        |log: &MemberLog| log.member.is_some_and(|at| facts.healthy_answer(at).is_some()) || facts.all_healthy().is_some();
-    let log = facts.logs.iter().find(|log| ends_in_failed_election(log) && !is_from_healthy_member(log))?;
+    let is_from_healthy_member = |log: &MemberLog| {
+        log.member.is_some_and(|at| facts.healthy_answer(at).is_some())
+            || facts.all_healthy().is_some()
+    };
+    let log = facts
+        .logs
+        .iter()
+        .find(|log| ends_in_failed_election(log) && !is_from_healthy_member(log))?;
     Some(trouble_at(facts, words.trouble.in_vain, &log.log.last.as_ref()?.quote, log.member, []))
 }
 
 /// Reports a running container whose readiness probe fails.
 fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let (shown, _) =
-        facts.containers().find(|(_, container)| container.run == RunState::Running && container.ready == Some(false))?;
+    let (shown, _) = facts.containers().find(|(_, container)| {
+        container.run == RunState::Running && container.ready == Some(false)
+    })?;
     let sentence = words.trouble.not_ready;
     Some(match &shown.host {
-        Some(host) => trouble_at(facts, sentence, &shown.quote, None, [("member", host.escaped().to_string())]),
+        Some(host) => trouble_at(
+            facts,
+            sentence,
+            &shown.quote,
+            None,
+            [("member", host.escaped().to_string())],
+        ),
         None => trouble_at(facts, sentence, &shown.quote, None, []),
     })
 }
@@ -305,8 +414,12 @@ fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
 /// Reports an etcd that keeps several CPUs busy, unless all members responded as healthy.
 fn high_cpu_usage(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_busy = |usage: &Usage| usage.cpu.is_some_and(|cpu| cpu >= BUSY_ETCD_CPU_PERCENT);
-    let (shown, usage) = facts.usages().find(|(_, usage)| is_busy(usage)).filter(|_| facts.all_healthy().is_none())?;
-    let mut values = Values::from([("n", format!("{:.0}", usage.cpu? / 100.0)), ("place", shown.quote.place())]);
+    let (shown, usage) = facts
+        .usages()
+        .find(|(_, usage)| is_busy(usage))
+        .filter(|_| facts.all_healthy().is_none())?;
+    let mut values =
+        Values::from([("n", format!("{:.0}", usage.cpu? / 100.0)), ("place", shown.quote.place())]);
     values.extend(shown.host.as_ref().map(|host| ("member", host.escaped().to_string())));
     Some(Trouble { why: fill(words.trouble.busy, &values), shown: Some(shown.quote.clone()) })
 }
@@ -314,16 +427,40 @@ fn high_cpu_usage(facts: &Facts, words: &Words) -> Option<Trouble> {
 /// Reports a failure of `etcdctl check perf`.
 fn failed_perf_check(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (shown, check) = facts.perf_failures().next()?;
-    Some(trouble_at(facts, words.trouble.checked, &shown.quote, None, [("what", check.failed.escaped().to_string())]))
+    Some(trouble_at(
+        facts,
+        words.trouble.checked,
+        &shown.quote,
+        None,
+        [("what", check.failed.escaped().to_string())],
+    ))
 }
 
 fn logged_problem(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let unknown = if facts.all_healthy().is_none() { facts.logs.iter().map(|log| log.log.unknown_count).sum() } else { 0 };
-    let count: u64 = facts.logs.iter().flat_map(|log| troubles(facts, log)).map(|sighting| sighting.count).sum::<u64>() + unknown;
+    let unknown = if facts.all_healthy().is_none() {
+        facts.logs.iter().map(|log| log.log.unknown_count).sum()
+    } else {
+        0
+    };
+    let count: u64 = facts
+        .logs
+        .iter()
+        .flat_map(|log| troubles(facts, log))
+        .map(|sighting| sighting.count)
+        .sum::<u64>()
+        + unknown;
     let (_, mark, sighting) = problem_lines(facts).next()?;
-    let means = sighting.map(|seen| words.message(seen.message.id.as_str()).unwrap_or(seen.message.means).to_owned());
+    let means = sighting.map(|seen| {
+        words.message(seen.message.id.as_str()).unwrap_or(seen.message.means).to_owned()
+    });
     let means = means.unwrap_or_else(|| message_text(&mark.quote));
-    Some(trouble_at(facts, words.trouble.logged, &mark.quote, None, [("count", count.to_string()), ("means", means)]))
+    Some(trouble_at(
+        facts,
+        words.trouble.logged,
+        &mark.quote,
+        None,
+        [("count", count.to_string()), ("means", means)],
+    ))
 }
 
 /// Returns the sightings in a log that indicate a problem.
@@ -331,12 +468,19 @@ fn troubles<'f>(facts: &'f Facts, log: &'f MemberLog) -> impl Iterator<Item = &'
     log.log.sightings().filter(|sighting| is_trouble(facts, log, sighting))
 }
 
-/// Returns the problem lines of all logs: the last line of each message, and the first unrecognized line.
+/// Returns the problem lines of all logs: the last line of each message, and the first unrecognized
+/// line.
 fn problem_lines(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<&Sighting>)> {
     let include_unrecognized = facts.all_healthy().is_none();
     facts.logs.iter().flat_map(move |log| {
         let known = troubles(facts, log).map(move |sighting| (log, &sighting.last, Some(sighting)));
-        known.chain(log.log.unknown.first().filter(|_| include_unrecognized).map(move |mark| (log, mark, None)))
+        known.chain(
+            log.log
+                .unknown
+                .first()
+                .filter(|_| include_unrecognized)
+                .map(move |mark| (log, mark, None)),
+        )
     })
 }
 
@@ -345,12 +489,14 @@ pub fn complaints(facts: &Facts) -> impl Iterator<Item = Evidence> {
     problem_lines(facts).map(|(log, mark, _)| line_of(facts, log, mark))
 }
 
-/// Whether a sighting indicates a problem that is not over. A later healthy response resolves faults that stop a member from starting, being reached or serving. It does not resolve faults with which a member can serve.
+/// Whether a sighting indicates a problem that is not over. A later healthy response resolves
+/// faults that stop a member from starting, being reached or serving. It does not resolve faults
+/// with which a member can serve.
 fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let last = &sighting.last;
     // A rule may skip a message because of its error text, but an exit is still a problem.
-    let is_handled_by_rule =
-        is_read(sighting.message.id) && !(sighting.message.fatal && facts.recovery_after(log, last).is_none());
+    let is_handled_by_rule = is_read(sighting.message.id)
+        && !(sighting.message.fatal && facts.recovery_after(log, last).is_none());
     if is_handled_by_rule
         || has_recovered(facts, log, sighting)
         || is_of_etcdctl(log, sighting)
@@ -374,27 +520,41 @@ fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
 fn is_gateway_rejection(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let (is_refused, line) = (REFUSALS.contains(&sighting.message.id), &sighting.last.quote);
     // A server-only certificate cannot be used as a client certificate.
-    let is_gateway_certificate_error =
-        || line.excerpt().raw().contains("certificate") && client_failures::is_of_gateway(facts, log, line);
+    let is_gateway_certificate_error = || {
+        line.excerpt().raw().contains("certificate")
+            && client_failures::is_of_gateway(facts, log, line)
+    };
     let is_client_side = sighting.message.id == msg::GRPC_RECONNECT;
-    (is_refused || is_client_side) && are_of_gateway(facts) || is_client_side && is_gateway_certificate_error()
+    (is_refused || is_client_side) && are_of_gateway(facts)
+        || is_client_side && is_gateway_certificate_error()
 }
 
-/// Whether a few commands closed their connections because they distrust etcd's certificate. With TLS 1.3, etcd logs that alert as corrupted data.
+/// Whether a few commands closed their connections because they distrust etcd's certificate. With
+/// TLS 1.3, etcd logs that alert as corrupted data.
 fn is_brief_certificate_distrust(sighting: &Sighting) -> bool {
-    let tls_reasons = [Reason::CertEcho, Reason::Altered].iter().filter_map(|reason| sighting.reasons.get(reason));
+    let tls_reasons = [Reason::CertEcho, Reason::Altered]
+        .iter()
+        .filter_map(|reason| sighting.reasons.get(reason));
     let count = tls_reasons.map(|told| told.count).sum::<u64>();
     sighting.message.id == msg::CLIENT_TLS_REJECTED && count == sighting.count && is_brief(sighting)
 }
 
-/// Whether all members responded as healthy at or after `when`. Always false for the log of a non-member.
+/// Whether all members responded as healthy at or after `when`. Always false for the log of a
+/// non-member.
 pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
-    let is_member = log.member.is_none_or(|at| facts.member(at).is_none_or(|m| m.expected || !m.possible_matches.is_empty()));
+    let is_member = log.member.is_none_or(|at| {
+        facts.member(at).is_none_or(|m| m.expected || !m.possible_matches.is_empty())
+    });
     let is_at_or_after = |answered: Option<When>| match (answered, when) {
-        (Some(answered), Some(when)) => answered.order_within(&when) != Some(std::cmp::Ordering::Less),
+        (Some(answered), Some(when)) => {
+            answered.order_within(&when) != Some(std::cmp::Ordering::Less)
+        }
         _ => true,
     };
-    is_member && facts.all_healthy().is_some_and(|answers| answers.iter().all(|answer| is_at_or_after(answer.when)))
+    is_member
+        && facts
+            .all_healthy()
+            .is_some_and(|answers| answers.iter().all(|answer| is_at_or_after(answer.when)))
 }
 
 /// Messages of a slow request: one when it is applied and, from 3.4 on, one with its details.
@@ -403,23 +563,37 @@ const SLOW_REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
 /// Whether all logged slow requests are brief spikes.
 pub fn are_all_brief_spikes(facts: &Facts) -> bool {
     let mut logs = facts.logs.iter();
-    logs.all(|log| log.log.sightings().filter(|s| SLOW_REQUESTS.contains(&s.message.id)).all(|s| is_brief_spike(log, s)))
+    logs.all(|log| {
+        log.log
+            .sightings()
+            .filter(|s| SLOW_REQUESTS.contains(&s.message.id))
+            .all(|s| is_brief_spike(log, s))
+    })
 }
 
-/// Whether a sighting is only a few requests of some hundred milliseconds, overall or recently, as is normal on a busy host. Slow batches of writes never count as such.
+/// Whether a sighting is only a few requests of some hundred milliseconds, overall or recently, as
+/// is normal on a busy host. Slow batches of writes never count as such.
 pub(in crate::rules) fn is_brief_spike(log: &MemberLog, sighting: &Sighting) -> bool {
     let is_negligible = |count: u64, longest: Option<Duration>| {
-        let is_below = |max_count: u64, limit: u128| count <= max_count && longest.is_none_or(|took| took.as_micros() < limit);
+        let is_below = |max_count: u64, limit: u128| {
+            count <= max_count && longest.is_none_or(|took| took.as_micros() < limit)
+        };
         is_below(MAX_IGNORED_SLOW_REQUESTS, IGNORED_SLOW_REQUEST_US)
             || is_below(MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS, SLIGHTLY_SLOW_REQUEST_US)
     };
-    let Some(longest) = sighting.longest.as_ref().map(|(took, _)| *took).filter(|_| SLOW_REQUESTS.contains(&sighting.message.id))
+    let Some(longest) = sighting
+        .longest
+        .as_ref()
+        .map(|(took, _)| *took)
+        .filter(|_| SLOW_REQUESTS.contains(&sighting.message.id))
     else {
         return false;
     };
     // A log of several days has more of them, so look at the recent ones.
     let is_recent = |occurrence: &&Occurrence| {
-        log.until.and_then(|until| until.difference(&occurrence.when)).is_none_or(|age| age <= CURRENT_FAULT_WINDOW)
+        log.until
+            .and_then(|until| until.difference(&occurrence.when))
+            .is_none_or(|age| age <= CURRENT_FAULT_WINDOW)
             && !is_past_startup_event(log, occurrence)
     };
     let lately = || sighting.pace.recent().filter(is_recent);
@@ -427,45 +601,67 @@ pub(in crate::rules) fn is_brief_spike(log: &MemberLog, sighting: &Sighting) -> 
         && longest.as_micros() < PAST_SLOW_REQUEST_US
         && sighting.pace.recent().next().is_some();
     is_negligible(sighting.count, Some(longest))
-        || is_mild && is_negligible(lately().count() as u64, lately().filter_map(|occurrence| occurrence.longest).max())
+        || is_mild
+            && is_negligible(
+                lately().count() as u64,
+                lately().filter_map(|occurrence| occurrence.longest).max(),
+            )
 }
 
 /// Whether an event occurred soon after etcd started, and some time ago.
 fn is_past_startup_event(log: &MemberLog, occurrence: &Occurrence) -> bool {
-    let start = Mark::latest(log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last));
+    let start = Mark::latest(
+        log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last),
+    );
     let since = start.and_then(|start| occurrence.when.difference(&start.when?));
     let age = log.until.and_then(|until| until.difference(&occurrence.when));
-    since.is_some_and(|since| !since.is_negative() && since <= BOOT_DURATION) && age.is_some_and(|age| age >= QUIET_AFTER_BOOT)
+    since.is_some_and(|since| !since.is_negative() && since <= BOOT_DURATION)
+        && age.is_some_and(|age| age >= QUIET_AFTER_BOOT)
 }
 
 fn is_noise(log: &MemberLog, sighting: &Sighting) -> bool {
     let small =
-        sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < MIN_SLOW_APPLY_US) || is_brief_spike(log, sighting);
+        sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < MIN_SLOW_APPLY_US)
+            || is_brief_spike(log, sighting);
     // The advice that etcd prints after each slow apply or late heartbeat means nothing by itself.
     small || [msg::AVOID_LARGE_RANGE, msg::SERVER_OVERLOADED].contains(&sighting.message.id)
 }
 
-/// Whether the member's logs show a later recovery: the peer connected, the member serves again, or a leader was elected. A systemd failure is over once etcd on that host serves again.
+/// Whether the member's logs show a later recovery: the peer connected, the member serves again, or
+/// a leader was elected. A systemd failure is over once etcd on that host serves again.
 fn has_recovered(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     let serves_again = || {
-        let of_host = |other: &&MemberLog| log.writer.host.is_some() && other.writer.host == log.writer.host;
+        let of_host =
+            |other: &&MemberLog| log.writer.host.is_some() && other.writer.host == log.writer.host;
         let serving = |other: &&Sighting| other.message.class == Class::Serving;
         let logs = facts.logs.iter().filter(of_host);
-        logs.flat_map(|other| other.log.sightings().filter(serving).map(|s| &s.last)).any(|mark| sighting.last.is_before(mark))
+        logs.flat_map(|other| other.log.sightings().filter(serving).map(|s| &s.last))
+            .any(|mark| sighting.last.is_before(mark))
     };
-    if was_reached_since(log, sighting) || sighting.message.id.as_str().starts_with("systemd-") && serves_again() {
+    if was_reached_since(log, sighting)
+        || sighting.message.id.as_str().starts_with("systemd-") && serves_again()
+    {
         return true;
     }
-    let own = |other: &&MemberLog| std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member);
-    let mut sightings = facts.logs.iter().filter(own).flat_map(|own| own.log.sightings().map(move |s| (own, s)));
+    let own = |other: &&MemberLog| {
+        std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member)
+    };
+    let mut sightings =
+        facts.logs.iter().filter(own).flat_map(|own| own.log.sightings().map(move |s| (own, s)));
     sightings.any(|(own, other)| {
         let shows_recovery = match other.message.class {
             Class::PeerUp => {
-                sighting.message.class == Class::PeerDown && (other.peer == sighting.peer || sighting.peer.is_none())
+                sighting.message.class == Class::PeerDown
+                    && (other.peer == sighting.peer || sighting.peer.is_none())
             }
             Class::Serving => sighting.message.fatal || sighting.message.class == Class::Symptom,
-            _ if sighting.message.id == msg::SNAP_RECEIVING => matches!(other.message.id, msg::SNAP_RECEIVED | msg::SNAP_APPLIED),
-            _ => other.message.id == msg::RAFT_LEADER_ELECTED && sighting.message.id.as_str().starts_with("raft-"),
+            _ if sighting.message.id == msg::SNAP_RECEIVING => {
+                matches!(other.message.id, msg::SNAP_RECEIVED | msg::SNAP_APPLIED)
+            }
+            _ => {
+                other.message.id == msg::RAFT_LEADER_ELECTED
+                    && sighting.message.id.as_str().starts_with("raft-")
+            }
         };
         let last = &sighting.last;
         shows_recovery && (last.is_before(&other.last) || sign_of_link(own, other, last).is_some())

@@ -1,4 +1,5 @@
-//! Recent unexplained events that lower the confidence of a healthy verdict without contradicting it.
+//! Recent unexplained events that lower the confidence of a healthy verdict without contradicting
+//! it.
 
 use std::time::Duration;
 
@@ -8,12 +9,14 @@ use crate::{
     facts::{DEFAULT_ELECTION, Facts, Health, MemberIndex, MemberLog},
     parse::logbook::Sighting,
     rules::thresholds::{
-        ELECTION_TIMEOUTS_OF_PAUSED_PROCESS, ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP, MIN_OUTLIER_HEALTH_CHECK,
-        OUTLIER_HEALTH_CHECK_FACTOR,
+        ELECTION_TIMEOUTS_OF_PAUSED_PROCESS, ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP,
+        MIN_OUTLIER_HEALTH_CHECK, OUTLIER_HEALTH_CHECK_FACTOR,
     },
     rules::{
         fill::question,
-        queries::{late_heartbeats::LateHeartbeats, leader_changes::STARTS, presence::is_collected_soon},
+        queries::{
+            late_heartbeats::LateHeartbeats, leader_changes::STARTS, presence::is_collected_soon,
+        },
     },
     words::{Kinds, Values, Words, fill},
 };
@@ -28,7 +31,12 @@ struct Doubt {
 /// A function that looks for one kind of doubt.
 type Check = fn(&Facts) -> Option<Doubt>;
 
-const CHECKS: &[Check] = &[lost_member_without_log, slow_member_without_metrics, stalled_leader, restart_without_data_check];
+const CHECKS: &[Check] = &[
+    lost_member_without_log,
+    slow_member_without_metrics,
+    stalled_leader,
+    restart_without_data_check,
+];
 
 /// Returns the first doubt, with the evidence that would resolve it.
 pub(super) fn first_doubt(facts: &Facts, words: &Words) -> Option<Gap> {
@@ -36,45 +44,75 @@ pub(super) fn first_doubt(facts: &Facts, words: &Words) -> Option<Gap> {
     let missing = (doubt.missing)(&words.kinds);
     let why = fill(words.gap_evidence, &Values::from([("missing", missing.to_owned())]));
     let ask = question(facts, doubt.at, doubt.ask, words);
-    Some(Gap { code: Code::HEALTHY, why, missing: vec![missing], ask, of: Vec::new(), shown: None, is_possible_cause: false })
+    Some(Gap {
+        code: Code::HEALTHY,
+        why,
+        missing: vec![missing],
+        ask,
+        of: Vec::new(),
+        shown: None,
+        is_possible_cause: false,
+    })
 }
 
-/// The error of a member that started without the cluster's members and does not know its peer (`rafthttp`, stream.go, 3.1 to 3.7).
+/// The error of a member that started without the cluster's members and does not know its peer
+/// (`rafthttp`, stream.go, 3.1 to 3.7).
 const UNKNOWN_PEER_ERROR: &str = "failed to find local node";
 
-/// Returns a doubt if a peer recently lost a member that has no log in the evidence. A member that reconnected was usually just restarted, which is no doubt unless it no longer knows its peers.
+/// Returns a doubt if a peer recently lost a member that has no log in the evidence. A member that
+/// reconnected was usually just restarted, which is no doubt unless it no longer knows its peers.
 fn lost_member_without_log(facts: &Facts) -> Option<Doubt> {
-    let has_log = |at: MemberIndex| facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0);
+    let has_log = |at: MemberIndex| {
+        facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0)
+    };
     let has_reconnected = |log: &MemberLog, lost: &Sighting| {
         if lost.error.as_ref().is_some_and(|error| error.raw().contains(UNKNOWN_PEER_ERROR)) {
             return false;
         }
-        let mut reconnection = log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
+        let mut reconnection =
+            log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
         reconnection.any(|heard| lost.last.is_before(&heard.last))
     };
     let lost = facts.sightings(msg::PEER_INACTIVE);
-    let lost = lost.filter(|(log, lost)| is_collected_soon(facts, &lost.last) && !has_reconnected(log, lost));
-    let members = lost.filter_map(|(_, lost)| facts.members.iter().position(|m| m.id.is_some() && m.id == lost.peer_id()));
-    let at = members.into_iter().find(|at| facts.member(*at).is_some_and(|m| m.expected) && !has_log(*at))?;
+    let lost = lost
+        .filter(|(log, lost)| is_collected_soon(facts, &lost.last) && !has_reconnected(log, lost));
+    let members = lost.filter_map(|(_, lost)| {
+        facts.members.iter().position(|m| m.id.is_some() && m.id == lost.peer_id())
+    });
+    let at = members
+        .into_iter()
+        .find(|at| facts.member(*at).is_some_and(|m| m.expected) && !has_log(*at))?;
     Some(Doubt { missing: |kinds| kinds.log, ask: "{last-logs}", at: Some(at) })
 }
 
-/// Returns a doubt if a member without metrics always responds several times slower than the others.
+/// Returns a doubt if a member without metrics always responds several times slower than the
+/// others.
 fn slow_member_without_metrics(facts: &Facts) -> Option<Doubt> {
     let took = |at: MemberIndex| -> Vec<Duration> {
-        facts.answers_of(at).filter(|answer| answer.health == Health::Healthy).filter_map(|answer| answer.took).collect()
+        facts
+            .answers_of(at)
+            .filter(|answer| answer.health == Health::Healthy)
+            .filter_map(|answer| answer.took)
+            .collect()
     };
-    let is_measured = |at: MemberIndex| facts.measured.iter().any(|measured| measured.member == Some(at));
+    let is_measured =
+        |at: MemberIndex| facts.measured.iter().any(|measured| measured.member == Some(at));
     let at = facts.expected().find(|at| {
         let own = took(*at);
         let others = facts.expected().filter(|other| other != at).flat_map(took).max();
         let is_slower = |others: Duration| {
-            own.iter()
-                .all(|took| *took >= MIN_OUTLIER_HEALTH_CHECK && *took >= others.saturating_mul(OUTLIER_HEALTH_CHECK_FACTOR))
+            own.iter().all(|took| {
+                *took >= MIN_OUTLIER_HEALTH_CHECK
+                    && *took >= others.saturating_mul(OUTLIER_HEALTH_CHECK_FACTOR)
+            })
         };
         own.len() > 1 && others.is_some_and(is_slower) && !is_measured(*at)
     })?;
-    Some(Doubt { missing: |kinds| kinds.metrics_twice, ask: "{metrics}; sleep 15; {metrics}", at: Some(at) })
+    Some(Doubt {
+        missing: |kinds| kinds.metrics_twice,
+        ask: "{metrics}; sleep 15; {metrics}",
+        at: Some(at),
+    })
 }
 
 /// Returns a doubt if a leader recently stalled long enough to be replaced, but shows no cause now.
@@ -83,7 +121,8 @@ fn stalled_leader(facts: &Facts) -> Option<Doubt> {
         let election = facts.election_of(late.log.member).max(DEFAULT_ELECTION);
         let unexplained_stall_range = election.saturating_mul(ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP)
             ..election.saturating_mul(ELECTION_TIMEOUTS_OF_PAUSED_PROCESS);
-        late.longest.is_some_and(|(stall, _)| unexplained_stall_range.contains(&stall)) && is_collected_soon(facts, late.last)
+        late.longest.is_some_and(|(stall, _)| unexplained_stall_range.contains(&stall))
+            && is_collected_soon(facts, late.last)
     };
     let late = LateHeartbeats::all(facts).into_iter().find(is_long)?;
     let ask = "cat /proc/pressure/cpu /proc/pressure/io; journalctl -k --since -1h --no-pager";
@@ -93,16 +132,21 @@ fn stalled_leader(facts: &Facts) -> Option<Doubt> {
 /// Releases whose `etcdctl` cannot compare data (`endpoint hashkv`, from 3.3 on).
 const VERSIONS_WITHOUT_HASHKV: &[&str] = &["2.", "3.0.", "3.1.", "3.2."];
 
-/// Returns a doubt if a member just restarted and only `/health` was checked since. A member reports healthy with whatever data it found.
+/// Returns a doubt if a member just restarted and only `/health` was checked since. A member
+/// reports healthy with whatever data it found.
 fn restart_without_data_check(facts: &Facts) -> Option<Doubt> {
-    let is_data_checked =
-        !facts.hashes.is_empty() || !facts.bare_hashes.is_empty() || !facts.statuses.is_empty() || facts.no_alarms.is_some();
+    let is_data_checked = !facts.hashes.is_empty()
+        || !facts.bare_hashes.is_empty()
+        || !facts.statuses.is_empty()
+        || facts.no_alarms.is_some();
     if is_data_checked || !facts.alarms.is_empty() {
         return None;
     }
     let is_old = |version: &str| VERSIONS_WITHOUT_HASHKV.iter().any(|old| version.starts_with(old));
     let starts = STARTS.iter().flat_map(|id| facts.sightings(*id));
-    let (log, _) = starts.into_iter().find(|(_, start)| start.count > 1 && is_collected_soon(facts, &start.last))?;
+    let (log, _) = starts
+        .into_iter()
+        .find(|(_, start)| start.count > 1 && is_collected_soon(facts, &start.last))?;
     let member = facts.member(log.member?)?;
     let has_hashes = member.version.as_ref().is_some_and(|version| !is_old(version.raw()));
     has_hashes.then_some(Doubt { missing: |kinds| kinds.hashes, ask: "{hashkv}", at: None })

@@ -8,7 +8,8 @@ use crate::{
 };
 
 /// The health check for an etcd that requires TLS.
-const ASK_HEALTH_WITH_TLS: &str = "etcdctl --cacert={ca} --cert={cert} --key={key} endpoint health --cluster";
+const ASK_HEALTH_WITH_TLS: &str =
+    "etcdctl --cacert={ca} --cert={cert} --key={key} endpoint health --cluster";
 
 /// Returns the request to repeat the health check with certificates, if it was run without them.
 pub(super) fn missing_certificates_gap(facts: &Facts, words: &Words) -> Option<Gap> {

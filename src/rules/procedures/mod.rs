@@ -1,4 +1,5 @@
-//! Repair procedures: each is written once, in a file of this folder, with its variants by platform. Pages refer to them by name.
+//! Repair procedures: each is written once, in a file of this folder, with its variants by
+//! platform. Pages refer to them by name.
 //!
 //! `docs/architecture.md` describes the files.
 
@@ -49,7 +50,10 @@ macro_rules! procedure {
         Procedure {
             name: $name,
             subject: Subject::$subject,
-            files: [("en", include_str!(concat!($name, ".md"))), ("zh", include_str!(concat!($name, ".zh.md")))],
+            files: [
+                ("en", include_str!(concat!($name, ".md"))),
+                ("zh", include_str!(concat!($name, ".zh.md"))),
+            ],
         }
     };
 }
@@ -69,7 +73,8 @@ pub static PROCEDURES: [Procedure; 6] = [
 pub struct Document {
     /// The paragraph that says what the procedure does.
     pub summary: String,
-    /// The sections by their headings: `Requires`, `Instead`, `Do`, `Do on k3s, rke2`, `Do elsewhere`, `Part NAME`.
+    /// The sections by their headings: `Requires`, `Instead`, `Do`, `Do on k3s, rke2`,
+    /// `Do elsewhere`, `Part NAME`.
     pub sections: BTreeMap<&'static str, Section>,
 }
 
@@ -85,7 +90,10 @@ pub struct Section {
 /// The parsed files, by language and name.
 static DOCUMENTS: LazyLock<BTreeMap<(&str, &str), Document>> = LazyLock::new(|| {
     let parse = |procedure: &'static Procedure| {
-        procedure.files.iter().map(move |(language, text)| ((*language, procedure.name), Document::parse(text)))
+        procedure
+            .files
+            .iter()
+            .map(move |(language, text)| ((*language, procedure.name), Document::parse(text)))
     };
     PROCEDURES.iter().flat_map(parse).collect()
 });
@@ -95,7 +103,8 @@ impl Document {
         let mut document = Self::default();
         for (heading, body) in sections(text) {
             if heading.is_empty() {
-                document.summary = paragraph(body.split_once('\n').map_or("", |(_title, summary)| summary));
+                document.summary =
+                    paragraph(body.split_once('\n').map_or("", |(_title, summary)| summary));
             } else {
                 let source = body.lines().find_map(|line| line.strip_prefix("Source: "));
                 let steps = items(body).iter().map(|item| planned(item)).collect();
@@ -105,14 +114,20 @@ impl Document {
         document
     }
 
-    /// The heading and the steps of a platform's variant. A platform that manages etcd itself never gets the steps for doing it by hand.
+    /// The heading and the steps of a platform's variant. A platform that manages etcd itself never
+    /// gets the steps for doing it by hand.
     pub fn variant(&self, platform: &Platform) -> Option<(&'static str, &Section)> {
-        let is_own =
-            |heading: &str| heading.strip_prefix("Do on ").is_some_and(|ids| ids.split(", ").any(|id| id == platform.id));
+        let is_own = |heading: &str| {
+            heading
+                .strip_prefix("Do on ")
+                .is_some_and(|ids| ids.split(", ").any(|id| id == platform.id))
+        };
         let is_self_managed = !platform.commands("self-managed", false).is_empty();
         let own = self.sections.iter().find(|(heading, _)| is_own(heading));
         let elsewhere = || self.sections.get_key_value("Do elsewhere").filter(|_| !is_self_managed);
-        own.or_else(elsewhere).or_else(|| self.sections.get_key_value("Do")).map(|(heading, section)| (*heading, section))
+        own.or_else(elsewhere)
+            .or_else(|| self.sections.get_key_value("Do"))
+            .map(|(heading, section)| (*heading, section))
     }
 }
 
@@ -136,7 +151,10 @@ impl Procedure {
     /// Its file in a language, or in English if there is no translation.
     pub fn document(&self, words: &Words) -> &'static Document {
         static EMPTY: LazyLock<Document> = LazyLock::new(Document::default);
-        DOCUMENTS.get(&(words.name, self.name)).or_else(|| DOCUMENTS.get(&(EN.name, self.name))).unwrap_or(&EMPTY)
+        DOCUMENTS
+            .get(&(words.name, self.name))
+            .or_else(|| DOCUMENTS.get(&(EN.name, self.name)))
+            .unwrap_or(&EMPTY)
     }
 
     pub(super) fn is_for_faulty_member(&self) -> bool {
@@ -154,6 +172,8 @@ impl Procedure {
 /// The steps of a part, which any procedure can use.
 fn part(name: &str, words: &Words) -> &'static [Planned] {
     let heading = format!("Part {name}");
-    let section = PROCEDURES.iter().find_map(|procedure| procedure.document(words).sections.get(heading.as_str()));
+    let section = PROCEDURES
+        .iter()
+        .find_map(|procedure| procedure.document(words).sections.get(heading.as_str()));
     section.map_or(&[], |section| &section.steps)
 }

@@ -1,4 +1,5 @@
-//! Turns a procedure into the steps for one cluster: chooses the variant, puts in the parts, and repeats steps for each member.
+//! Turns a procedure into the steps for one cluster: chooses the variant, puts in the parts, and
+//! repeats steps for each member.
 
 use super::{Procedure, Subject, part};
 use crate::{
@@ -20,7 +21,8 @@ pub struct Plan {
     pub requires: Vec<String>,
     /// The guide that the steps follow.
     pub source: Option<&'static str>,
-    /// The steps. If the evidence contradicts a precondition, there is one step that says what to do instead.
+    /// The steps. If the evidence contradicts a precondition, there is one step that says what to
+    /// do instead.
     pub steps: Vec<PlannedStep>,
     /// The host on which etcdctl can be run throughout.
     pub shell_host: Option<Untrusted>,
@@ -39,15 +41,21 @@ impl Procedure {
     /// The procedure for the cluster of the evidence.
     pub fn plan(&self, read: PageEvidence<'_>, words: &Words) -> Plan {
         let values = Values::new();
-        let context =
-            StepContext { members: read.members, ..StepContext::of_cluster(read.facts, &values, read.is_outage, words) };
+        let context = StepContext {
+            members: read.members,
+            ..StepContext::of_cluster(read.facts, &values, read.is_outage, words)
+        };
         if let Some(step) = self.instead(&context) {
             let steps = vec![PlannedStep { step, is_check: false }];
             return Plan { requires: Vec::new(), source: None, steps, shell_host: None };
         }
         let document = self.document(words);
         let requires = document.sections.get("Requires").map_or(&[][..], |section| &section.steps);
-        let shell_host = if self.is_for_faulty_member() { context.other_member() } else { read.members.first().copied() };
+        let shell_host = if self.is_for_faulty_member() {
+            context.other_member()
+        } else {
+            read.members.first().copied()
+        };
         Plan {
             requires: context.steps(requires).into_iter().map(|step| step.step).collect(),
             source: document.variant(context.platform()).and_then(|(_, section)| section.source),
@@ -58,9 +66,12 @@ impl Procedure {
 
     /// The steps of the platform's variant.
     pub(in crate::rules) fn steps(&self, context: &StepContext<'_>) -> Vec<PlannedStep> {
-        let Some((_, variant)) = self.document(context.words).variant(context.platform()) else { return Vec::new() };
+        let Some((_, variant)) = self.document(context.words).variant(context.platform()) else {
+            return Vec::new();
+        };
         let all = context.all_members();
-        let others: Vec<MemberIndex> = all.iter().copied().filter(|at| !context.is_chosen(*at)).collect();
+        let others: Vec<MemberIndex> =
+            all.iter().copied().filter(|at| !context.is_chosen(*at)).collect();
         let chosen = context.members.get(..1).unwrap_or_default();
         let mut values = context.values.clone();
         let cluster = match self.subject {
@@ -70,14 +81,21 @@ impl Procedure {
             Subject::Survivor => {
                 // Members that answered before the recovery belong to the old cluster.
                 let endpoint = chosen.first().and_then(|at| context.endpoint(*at));
-                values.insert("healthy-endpoints", endpoint.unwrap_or_else(|| "<ENDPOINT>".to_owned()));
+                values.insert(
+                    "healthy-endpoints",
+                    endpoint.unwrap_or_else(|| "<ENDPOINT>".to_owned()),
+                );
                 chosen.to_vec()
             }
         };
         // Without a chosen member, the other members are unknown.
         let others = if chosen.is_empty() { Vec::new() } else { others };
         let mut planner = Planner { all, others, is_stopped: false, steps: Vec::new() };
-        planner.add(&variant.steps, StepContext { values: &values, cluster: &cluster, ..*context }, false);
+        planner.add(
+            &variant.steps,
+            StepContext { values: &values, cluster: &cluster, ..*context },
+            false,
+        );
         planner.steps
     }
 }
@@ -94,7 +112,8 @@ struct Planner {
 }
 
 impl Planner {
-    /// Adds the steps that apply. With `for_each_member`, each of them is done on all members before the next.
+    /// Adds the steps that apply. With `for_each_member`, each of them is done on all members
+    /// before the next.
     fn add(&mut self, steps: &[Planned], context: StepContext<'_>, for_each_member: bool) {
         for planned in steps.iter().filter(|planned| context.applies(planned)) {
             let for_each_member = for_each_member || planned.marks.contains(&Mark::EachMember);
@@ -116,7 +135,8 @@ impl Planner {
         }
     }
 
-    /// Adds all the steps for one other member, then for the next. The cluster grows by one member each time.
+    /// Adds all the steps for one other member, then for the next. The cluster grows by one member
+    /// each time.
     fn add_member_by_member(&mut self, steps: &[Planned], context: StepContext<'_>) {
         if self.others.is_empty() {
             self.add(steps, StepContext { members: &[], cluster: &[], ..context }, false);
@@ -128,10 +148,20 @@ impl Planner {
         }
     }
 
-    /// Adds a step for several members: once if its command is the same on all of them, else once for each.
-    fn add_for_each(&mut self, planned: &Planned, context: StepContext<'_>, members: &[MemberIndex]) {
+    /// Adds a step for several members: once if its command is the same on all of them, else once
+    /// for each.
+    fn add_for_each(
+        &mut self,
+        planned: &Planned,
+        context: StepContext<'_>,
+        members: &[MemberIndex],
+    ) {
         let command_of = |at: &MemberIndex| {
-            let mut of_member = StepContext { members: std::slice::from_ref(at), is_stopped: self.is_stopped, ..context };
+            let mut of_member = StepContext {
+                members: std::slice::from_ref(at),
+                is_stopped: self.is_stopped,
+                ..context
+            };
             of_member.next_step(&planned.step).command
         };
         let commands: Vec<Option<String>> = members.iter().map(command_of).collect();

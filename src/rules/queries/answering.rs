@@ -7,10 +7,15 @@ use crate::{
     text::Untrusted,
 };
 
-/// Adds the unresponsive members (`silent`) and the endpoints of the rest, the leader's last (`answering`). A hung member would otherwise end the loop before the leader's turn. Adds nothing if all respond, a member's state is unknown, or the platform has its own command.
+/// Adds the unresponsive members (`silent`) and the endpoints of the rest, the leader's last
+/// (`answering`). A hung member would otherwise end the loop before the leader's turn. Adds nothing
+/// if all respond, a member's state is unknown, or the platform has its own command.
 pub(in crate::rules) fn add_responding_members(facts: &Facts, draft: &mut FindingBuilder) {
     let platform = facts.platform.as_ref().map_or(&PLAIN, |known| known.value);
-    let goes_round = platform.commands("defrag", false).first().is_some_and(|command| command.contains("{each}"));
+    let goes_round = platform
+        .commands("defrag", false)
+        .first()
+        .is_some_and(|command| command.contains("{each}"));
     let mut answering: Vec<(bool, MemberIndex, &str)> = Vec::new();
     for (at, status) in &facts.statuses {
         let url = status.value.endpoint.raw();
@@ -24,7 +29,8 @@ pub(in crate::rules) fn add_responding_members(facts: &Facts, draft: &mut Findin
         let mut answers = facts.answers_of(*at).peekable();
         !has_status(*at) && answers.peek().is_some() && !answers.any(|answer| answer.is_answer())
     };
-    let silent: Vec<Untrusted> = facts.expected().filter(is_silent).map(|at| facts.key(at)).collect();
+    let silent: Vec<Untrusted> =
+        facts.expected().filter(is_silent).map(|at| facts.key(at)).collect();
     let are_all_known = facts.expected().count() == silent.len() + answering.len();
     if !goes_round || silent.is_empty() || answering.is_empty() || !are_all_known {
         return;

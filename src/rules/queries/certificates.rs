@@ -1,4 +1,5 @@
-//! Certificates outside their validity period, from errors of members and clients and from the certificates' own dates.
+//! Certificates outside their validity period, from errors of members and clients and from the
+//! certificates' own dates.
 
 use jiff::SignedDuration;
 
@@ -23,22 +24,40 @@ pub(in crate::rules) enum Side {
     Before,
 }
 
-/// Combines the finding from errors with the certificates that are outside their validity period. Each joins the finding of its member, or gets its own with the variant `shown`. The current time comes from the evidence, never from the system clock.
-pub(in crate::rules) fn check_validity(facts: &Facts, side: Side, from_errors: Option<FindingBuilder>) -> RuleResult {
+/// Combines the finding from errors with the certificates that are outside their validity period.
+/// Each joins the finding of its member, or gets its own with the variant `shown`. The current time
+/// comes from the evidence, never from the system clock.
+pub(in crate::rules) fn check_validity(
+    facts: &Facts,
+    side: Side,
+    from_errors: Option<FindingBuilder>,
+) -> RuleResult {
     let mut drafts = Vec::from_iter(from_errors);
     let are_all_healthy = facts.all_healthy().is_some();
-    let outside = facts.certificates().filter(|(_, certificate)| is_outside(facts, certificate, side));
-    let (of_api_server, mut others): (Vec<_>, Vec<_>) = outside.partition(|(shown, one)| is_of_api_server(shown, one));
+    let outside =
+        facts.certificates().filter(|(_, certificate)| is_outside(facts, certificate, side));
+    let (of_api_server, mut others): (Vec<_>, Vec<_>) =
+        outside.partition(|(shown, one)| is_of_api_server(shown, one));
     let is_clients = |draft: &FindingBuilder| draft.values.contains_key(CLIENT);
-    if others.iter().any(|(shown, certificate)| is_of_etcd(shown, certificate) || owner_of(facts, shown, certificate).is_some()) {
-        // etcd's own certificates need renewal, and its probes and gateway also use them as clients. One renewal covers all.
+    if others.iter().any(|(shown, certificate)| {
+        is_of_etcd(shown, certificate) || owner_of(facts, shown, certificate).is_some()
+    }) {
+        // etcd's own certificates need renewal, and its probes and gateway also use them as
+        // clients. One renewal covers all.
         drafts.retain(|draft| !is_clients(draft));
         others.extend(of_api_server);
-    } else if let Some((shown, _)) = of_api_server.first().filter(|_| drafts.iter().all(is_clients)) {
+    } else if let Some((shown, _)) = of_api_server.first().filter(|_| drafts.iter().all(is_clients))
+    {
         let line = tool_output::line(facts, shown);
-        let mut draft =
-            drafts.pop().filter(|draft| !draft.is_over()).unwrap_or_else(|| FindingBuilder::new("api-server", line.clone()));
-        draft.confirmed_if(draft.has_variant(CLIENT)).show([line]).value(CLIENT, "yes").value(API_SERVER, "yes");
+        let mut draft = drafts
+            .pop()
+            .filter(|draft| !draft.is_over())
+            .unwrap_or_else(|| FindingBuilder::new("api-server", line.clone()));
+        draft
+            .confirmed_if(draft.has_variant(CLIENT))
+            .show([line])
+            .value(CLIENT, "yes")
+            .value(API_SERVER, "yes");
         if let Some(host) = &shown.host {
             draft.values.entry("client-host").or_insert_with(|| host.escaped().to_string());
         }
@@ -52,7 +71,8 @@ pub(in crate::rules) fn check_validity(facts: &Facts, side: Side, from_errors: O
         let member = owner_of(facts, shown, certificate);
         // When members reject each other, each log blames only the peers.
         let own = member.filter(|_| is_of_etcd(shown, certificate));
-        if let (Some(at), Some(draft)) = (own, drafts.first_mut().filter(|draft| draft.has_variant("active")))
+        if let (Some(at), Some(draft)) =
+            (own, drafts.first_mut().filter(|draft| draft.has_variant("active")))
             && !draft.members.contains(&at)
         {
             draft.members.push(at);
@@ -72,17 +92,26 @@ pub(in crate::rules) fn check_validity(facts: &Facts, side: Side, from_errors: O
         }
         let mut draft = FindingBuilder::new("shown", tool_output::line(facts, shown));
         // Open connections outlive a certificate.
-        draft.for_host(member, shown.host.as_ref().filter(|_| !is_remote(shown))).uncertain_if(!is_etcds);
+        draft
+            .for_host(member, shown.host.as_ref().filter(|_| !is_remote(shown)))
+            .uncertain_if(!is_etcds);
         if are_all_healthy {
             draft.harms(Harm::None).at_most(Severity::Warning);
         }
-        let date = if side == Side::After { &certificate.not_after } else { &certificate.not_before };
-        draft.values.extend(date.as_ref().map(|(_, as_read)| ("date", as_read.escaped().to_string())));
-        draft.values.extend(certificate.subject.as_ref().map(|subject| ("subject", subject.escaped().to_string())));
+        let date =
+            if side == Side::After { &certificate.not_after } else { &certificate.not_before };
+        draft
+            .values
+            .extend(date.as_ref().map(|(_, as_read)| ("date", as_read.escaped().to_string())));
+        draft.values.extend(
+            certificate.subject.as_ref().map(|subject| ("subject", subject.escaped().to_string())),
+        );
         drafts.push(draft);
     }
     for draft in &mut drafts {
-        draft.values.extend(are_others_good(facts, &draft.members).then(|| ("others-good", String::new())));
+        draft
+            .values
+            .extend(are_others_good(facts, &draft.members).then(|| ("others-good", String::new())));
     }
     RuleResult::from_logs(facts, drafts)
 }
@@ -97,10 +126,12 @@ fn are_others_good(facts: &Facts, members: &[MemberIndex]) -> bool {
         let end = certificate.not_after.as_ref().and_then(|(when, _)| when.instant());
         end.is_some_and(|end| end.duration_since(now) > MIN_REMAINING_VALIDITY)
     };
-    let certificates_of =
-        |at: MemberIndex| facts.certificates().filter(move |(shown, one)| owner_of(facts, shown, one) == Some(at));
+    let certificates_of = |at: MemberIndex| {
+        facts.certificates().filter(move |(shown, one)| owner_of(facts, shown, one) == Some(at))
+    };
     let is_good = |at: MemberIndex| {
-        certificates_of(at).next().is_some() && certificates_of(at).all(|(_, certificate)| is_long(certificate))
+        certificates_of(at).next().is_some()
+            && certificates_of(at).all(|(_, certificate)| is_long(certificate))
     };
     let mut others = facts.expected().filter(|at| !members.contains(at)).peekable();
     others.peek().is_some() && others.all(is_good)
@@ -108,22 +139,39 @@ fn are_others_good(facts: &Facts, members: &[MemberIndex]) -> bool {
 
 fn is_outside(facts: &Facts, certificate: &Certificate, side: Side) -> bool {
     let now = facts.latest_instant();
-    let instant = |date: &Option<(crate::parse::log::When, Untrusted)>| date.as_ref().and_then(|(when, _)| when.instant());
+    let instant = |date: &Option<(crate::parse::log::When, Untrusted)>| {
+        date.as_ref().and_then(|(when, _)| when.instant())
+    };
     match side {
-        Side::After => certificate.is_expired || instant(&certificate.not_after).zip(now).is_some_and(|(end, now)| end < now),
-        Side::Before => instant(&certificate.not_before).zip(now).is_some_and(|(begin, now)| now < begin),
+        Side::After => {
+            certificate.is_expired
+                || instant(&certificate.not_after).zip(now).is_some_and(|(end, now)| end < now)
+        }
+        Side::Before => {
+            instant(&certificate.not_before).zip(now).is_some_and(|(begin, now)| now < begin)
+        }
     }
 }
 
 /// Whether the command, subject, issuer or names mention etcd.
 fn is_of_etcd(shown: &HostToolOutput, certificate: &Certificate) -> bool {
-    let words = shown.command.iter().chain(&certificate.subject).chain(&certificate.issuer).chain(&certificate.names);
+    let words = shown
+        .command
+        .iter()
+        .chain(&certificate.subject)
+        .chain(&certificate.issuer)
+        .chain(&certificate.names);
     words.map(Untrusted::raw).any(|words| words.to_ascii_lowercase().contains("etcd"))
 }
 
-/// Whether this is the API server's client certificate for etcd. kubeadm uses this name for the file, the subject and its listing.
+/// Whether this is the API server's client certificate for etcd. kubeadm uses this name for the
+/// file, the subject and its listing.
 fn is_of_api_server(shown: &HostToolOutput, certificate: &Certificate) -> bool {
-    certificate.subject.as_ref().or(shown.command.as_ref()).is_some_and(|words| words.raw().contains("apiserver-etcd-client"))
+    certificate
+        .subject
+        .as_ref()
+        .or(shown.command.as_ref())
+        .is_some_and(|words| words.raw().contains("apiserver-etcd-client"))
 }
 
 /// `openssl s_client -connect` looks at another host's certificate.
@@ -131,12 +179,22 @@ fn is_remote(shown: &HostToolOutput) -> bool {
     shown.command.as_ref().is_some_and(|command| command.raw().contains("-connect"))
 }
 
-/// Returns the certificate's owner: the only member that matches its names, or else the member on whose host it was inspected.
-fn owner_of(facts: &Facts, shown: &HostToolOutput, certificate: &Certificate) -> Option<MemberIndex> {
-    let is_named = |words: &str| certificate.names.iter().any(|name| name.raw().eq_ignore_ascii_case(words));
+/// Returns the certificate's owner: the only member that matches its names, or else the member on
+/// whose host it was inspected.
+fn owner_of(
+    facts: &Facts,
+    shown: &HostToolOutput,
+    certificate: &Certificate,
+) -> Option<MemberIndex> {
+    let is_named =
+        |words: &str| certificate.names.iter().any(|name| name.raw().eq_ignore_ascii_case(words));
     let fits = |at: &MemberIndex| {
         facts.member(*at).is_some_and(|member| {
-            let urls = member.peers.iter().chain(&member.endpoints).map(|url| host_of(address_of(url.raw())));
+            let urls = member
+                .peers
+                .iter()
+                .chain(&member.endpoints)
+                .map(|url| host_of(address_of(url.raw())));
             urls.chain(member.name.iter().chain(&member.host).map(Untrusted::raw)).any(is_named)
         })
     };

@@ -1,4 +1,5 @@
-//! Certificates of clients that etcd refuses. The members' own certificates are not at fault then, and etcd needs no restart.
+//! Certificates of clients that etcd refuses. The members' own certificates are not at fault then,
+//! and etcd needs no restart.
 
 use std::collections::BTreeSet;
 
@@ -21,27 +22,39 @@ pub(in crate::rules) const CLIENT: &str = "client";
 /// The value that marks the client as the API server of Kubernetes.
 pub(in crate::rules) const API_SERVER: &str = "api-server";
 
-/// Takes the refusals of clients out of the complaints. The rest concern the certificates of members.
-pub(in crate::rules) fn extract_client_rejections<'a>(facts: &Facts, complaints: &mut Vec<Complaint<'a>>) -> Vec<Complaint<'a>> {
+/// Takes the refusals of clients out of the complaints. The rest concern the certificates of
+/// members.
+pub(in crate::rules) fn extract_client_rejections<'a>(
+    facts: &Facts,
+    complaints: &mut Vec<Complaint<'a>>,
+) -> Vec<Complaint<'a>> {
     complaints.extract_if(.., |complaint| is_of_client(facts, complaint)).collect()
 }
 
 fn is_of_client(facts: &Facts, complaint: &Complaint<'_>) -> bool {
-    // etcd's JSON gateway connects to the client port with the member's own certificate, and logs its failures beside the refusals.
-    let gateway_tries: u64 =
-        client_side_rejections(facts).filter(|(log, ..)| std::ptr::eq(*log, complaint.log)).map(|(.., n)| n).sum();
+    // etcd's JSON gateway connects to the client port with the member's own certificate, and logs
+    // its failures beside the refusals.
+    let gateway_tries: u64 = client_side_rejections(facts)
+        .filter(|(log, ..)| std::ptr::eq(*log, complaint.log))
+        .map(|(.., n)| n)
+        .sum();
     if !REFUSALS.contains(&complaint.message.id) || gateway_tries * 2 > complaint.count.max(1) {
         return false;
     }
     if complaint.message.id == CLIENT_REJECTED {
         return true;
     }
-    // Before 3.5 the line does not name the port. A peer behind a proxy can have any address, so require that all peer links are up.
+    // Before 3.5 the line does not name the port. A peer behind a proxy can have any address, so
+    // require that all peer links are up.
     let is_peer_port = complaint.last.quote.excerpt().raw().contains("on peer endpoint");
     if is_peer_port || facts.lost_links().iter().any(|link| link.up_again.is_none()) {
         return false;
     }
-    let has_local_peers = facts.members.iter().flat_map(|member| &member.peers).any(|url| is_local(address_of(url.raw())));
+    let has_local_peers = facts
+        .members
+        .iter()
+        .flat_map(|member| &member.peers)
+        .any(|url| is_local(address_of(url.raw())));
     let remotes = remotes(complaint);
     let is_no_peer = |remote: &&str| match is_local(remote) {
         true => !has_local_peers,
@@ -52,37 +65,49 @@ fn is_of_client(facts: &Facts, complaint: &Complaint<'_>) -> bool {
 
 /// The hosts from which the refused connections came.
 fn remotes<'a>(complaint: &Complaint<'a>) -> BTreeSet<&'a str> {
-    let sightings = complaint.log.log.sightings().filter(|seen| seen.message.id == complaint.message.id);
-    let reasons =
-        sightings.flat_map(|seen| seen.reasons.values()).filter(|reasoned| std::ptr::eq(&reasoned.last, complaint.last));
+    let sightings =
+        complaint.log.log.sightings().filter(|seen| seen.message.id == complaint.message.id);
+    let reasons = sightings
+        .flat_map(|seen| seen.reasons.values())
+        .filter(|reasoned| std::ptr::eq(&reasoned.last, complaint.last));
     reasons.flat_map(|reasoned| &reasoned.remotes).map(|remote| host_of(remote.raw())).collect()
 }
 
-/// Returns the log lines in which a gRPC client reports that its certificate was rejected, with their count.
+/// Returns the log lines in which a gRPC client reports that its certificate was rejected, with
+/// their count.
 fn client_side_rejections(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, u64)> {
     facts.sightings(msg::GRPC_RECONNECT).flat_map(|(log, seen)| {
-        let echoes = [Reason::CertEcho, Reason::CertEchoOutsideTime].into_iter().filter_map(|reason| seen.reasons.get(&reason));
+        let echoes = [Reason::CertEcho, Reason::CertEchoOutsideTime]
+            .into_iter()
+            .filter_map(|reason| seen.reasons.get(&reason));
         echoes.map(move |echo| (log, &echo.last, echo.count))
     })
 }
 
-/// Returns a recent rejection from a client's own log. Such a client is a running program, not a typed command.
+/// Returns a recent rejection from a client's own log. Such a client is a running program, not a
+/// typed command.
 pub(in crate::rules) fn recent_client_rejection(facts: &Facts) -> Option<Evidence> {
-    let is_servers = |log: &MemberLog| log.log.sightings().any(|seen| REFUSALS.contains(&seen.message.id));
-    let mut recent_rejections =
-        client_side_rejections(facts).filter(|(log, last, _)| !is_servers(log) && is_fresh(facts, log, last));
+    let is_servers =
+        |log: &MemberLog| log.log.sightings().any(|seen| REFUSALS.contains(&seen.message.id));
+    let mut recent_rejections = client_side_rejections(facts)
+        .filter(|(log, last, _)| !is_servers(log) && is_fresh(facts, log, last));
     recent_rejections.next().map(|(log, last, _)| line_of(facts, log, last))
 }
 
-/// Chooses what to report: a fault of the members comes first, unless it is over while clients are still refused.
-pub(in crate::rules) fn choose(of_members: Option<FindingBuilder>, of_clients: Option<FindingBuilder>) -> Option<FindingBuilder> {
+/// Chooses what to report: a fault of the members comes first, unless it is over while clients are
+/// still refused.
+pub(in crate::rules) fn choose(
+    of_members: Option<FindingBuilder>,
+    of_clients: Option<FindingBuilder>,
+) -> Option<FindingBuilder> {
     match (of_members, of_clients) {
         (Some(members), Some(clients)) if members.is_over() && !clients.is_over() => Some(clients),
         (members, clients) => members.or(clients),
     }
 }
 
-/// The finding for refused clients. It names no member. The page's variants are `client` and `client-over`.
+/// The finding for refused clients. It names no member. The page's variants are `client` and
+/// `client-over`.
 pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Option<FindingBuilder> {
     let mut draft = peer_complaints::describe(facts, refusals.first()?, refusals, &BTreeSet::new());
     // A client on a member's host does not make it a fault of the link between two members.
@@ -92,7 +117,14 @@ pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Opti
     for refusal in refusals {
         for remote in remotes(refusal) {
             is_beside_member |= is_local(remote) || by_address(facts, remote).is_some();
-            let own_host = || refusal.log.writer.host.clone().or_else(|| refusal.log.member.map(|at| facts.key(at)));
+            let own_host = || {
+                refusal
+                    .log
+                    .writer
+                    .host
+                    .clone()
+                    .or_else(|| refusal.log.member.map(|at| facts.key(at)))
+            };
             hosts.extend(if is_local(remote) { own_host() } else { Some(remote.into()) });
         }
     }
@@ -105,7 +137,11 @@ pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Opti
     } else {
         draft.harms(Harm::None).at_most(Severity::Warning);
     }
-    draft.confirmed_if(client_rejection.is_some()).show(client_rejection).recovered_if(is_over).value(CLIENT, "yes");
+    draft
+        .confirmed_if(client_rejection.is_some())
+        .show(client_rejection)
+        .recovered_if(is_over)
+        .value(CLIENT, "yes");
     draft.reword(if is_over { "client-over" } else { CLIENT });
     Some(draft)
 }

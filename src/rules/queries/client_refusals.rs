@@ -31,9 +31,11 @@ pub(in crate::rules) struct Refusal {
     pub(in crate::rules) fewest: u64,
     /// The gRPC status code of the refusal.
     pub(in crate::rules) code: &'static str,
-    /// The methods for which the code means this refusal (`grpc_server_handled_total`). Empty means all.
+    /// The methods for which the code means this refusal (`grpc_server_handled_total`). Empty means
+    /// all.
     pub(in crate::rules) methods: &'static [&'static str],
-    /// A method that returns the code for other reasons. If it is in use, the counters alone prove nothing.
+    /// A method that returns the code for other reasons. If it is in use, the counters alone prove
+    /// nothing.
     pub(in crate::rules) unless: &'static str,
     /// Refines the finding when more is known.
     pub(in crate::rules) more: Option<fn(&Facts, &mut FindingBuilder)>,
@@ -43,7 +45,8 @@ pub(in crate::rules) struct Refusal {
 const MIN_RESPONSES: u64 = 3;
 
 impl Refusal {
-    /// One finding for the whole cluster: it concerns clients, and no member. The page's variants are `active`, `counted` and `over`.
+    /// One finding for the whole cluster: it concerns clients, and no member. The page's variants
+    /// are `active`, `counted` and `over`.
     pub(in crate::rules) fn evaluate(&self, facts: &Facts) -> RuleResult {
         let Lines { count: lines, is_leaders, is_active, seen } = self.lines(facts);
         // A client's error is as good as etcd's own log line.
@@ -51,29 +54,47 @@ impl Refusal {
         let client_errors: Vec<_> = all_failures
             .iter()
             .filter(|f| {
-                f.reason == Some(self.reason) && !f.lacks_data() && !is_from_collector(facts, f) && !is_late(facts, f.words)
+                f.reason == Some(self.reason)
+                    && !f.lacks_data()
+                    && !is_from_collector(facts, f)
+                    && !is_late(facts, f.words)
             })
             .collect();
         let (answers, counted) = answers(facts, self.code, self.methods);
-        let is_counted = answers >= MIN_RESPONSES && !is_used(facts, self.unless) && !are_of_etcdctl(facts, self.code);
-        let is_logged = (lines >= self.fewest || is_leaders) && !seen.is_empty() || !client_errors.is_empty();
+        let is_counted = answers >= MIN_RESPONSES
+            && !is_used(facts, self.unless)
+            && !are_of_etcdctl(facts, self.code);
+        let is_logged =
+            (lines >= self.fewest || is_leaders) && !seen.is_empty() || !client_errors.is_empty();
         // etcd's log and the clients report the same errors, so count them once.
-        let lines = if lines >= self.fewest { lines } else { lines.max(client_errors.iter().map(|failure| failure.count).sum()) };
+        let lines = if lines >= self.fewest {
+            lines
+        } else {
+            lines.max(client_errors.iter().map(|failure| failure.count).sum())
+        };
         let is_over = is_logged && !is_active && client_errors.is_empty();
         let last = seen.last().map(|(_, mark)| mark.clone()).filter(|_| is_logged);
         // Quote both sides: one shows the client's address, the other the keys.
         let most = if seen.is_empty() { usize::MAX } else { 3 };
-        let client_evidence = client_errors.into_iter().take(most).map(|failure| client_failures::evidence(facts, failure));
-        let shown = client_evidence.chain(seen.into_iter().map(|(line, _)| line)).filter(|_| is_logged);
+        let client_evidence = client_errors
+            .into_iter()
+            .take(most)
+            .map(|failure| client_failures::evidence(facts, failure));
+        let shown =
+            client_evidence.chain(seen.into_iter().map(|(line, _)| line)).filter(|_| is_logged);
         let variant = if is_logged { "active" } else { "counted" };
-        let Some(mut draft) =
-            FindingBuilder::from_lines(variant, shown.chain(counted.into_iter().filter(|_| is_counted)).take(6))
-        else {
+        let Some(mut draft) = FindingBuilder::from_lines(
+            variant,
+            shown.chain(counted.into_iter().filter(|_| is_counted)).take(6),
+        ) else {
             // The collector was rejected because it was given no user name.
             let is_open = self.reason == Reason::AuthRefused && facts.all_healthy().is_none();
             let own = facts.answered_failures();
-            let own =
-                || own.iter().filter(|failure| failure.reason != Some(Reason::Compacted) && is_from_collector(facts, failure));
+            let own = || {
+                own.iter().filter(|failure| {
+                    failure.reason != Some(Reason::Compacted) && is_from_collector(facts, failure)
+                })
+            };
             if is_open && own().next().is_some() {
                 let is_powerless = own().all(|failure| failure.words.raw().contains(NO_RIGHTS));
                 let (variant, missing) = if is_powerless {
@@ -88,11 +109,11 @@ impl Refusal {
         if is_over {
             draft.reword("over");
         }
-        draft.harms(Harm::None).recovered_if(is_over).confirmed_if(is_logged && is_counted).counted(if is_logged {
-            lines
-        } else {
-            answers
-        });
+        draft
+            .harms(Harm::None)
+            .recovered_if(is_over)
+            .confirmed_if(is_logged && is_counted)
+            .counted(if is_logged { lines } else { answers });
         if let Some(last) = last {
             draft.time_range(None, moment(&last));
         }
@@ -104,12 +125,19 @@ impl Refusal {
     fn lines(&self, facts: &Facts) -> Lines {
         let mut out = Lines::default();
         let mut most = 0;
-        for (log, sighting) in facts.logs.iter().flat_map(|log| log.log.sightings().map(move |seen| (log, seen))) {
+        for (log, sighting) in
+            facts.logs.iter().flat_map(|log| log.log.sightings().map(move |seen| (log, seen)))
+        {
             let id = sighting.message.id;
             let reasoned = sighting.reasons.get(&self.reason).filter(|_| FAILED.contains(&id));
             let plain = self.messages.contains(&id).then_some((sighting.count, &sighting.last));
-            let Some((count, last)) = plain.or(reasoned.map(|reasoned| (reasoned.count, &reasoned.last))) else { continue };
-            let is_passing = count < MIN_INVALID_TOKEN_LINES && (facts.is_served() || facts.lines > MAX_EXCERPT_LINES);
+            let Some((count, last)) =
+                plain.or(reasoned.map(|reasoned| (reasoned.count, &reasoned.last)))
+            else {
+                continue;
+            };
+            let is_passing = count < MIN_INVALID_TOKEN_LINES
+                && (facts.is_served() || facts.lines > MAX_EXCERPT_LINES);
             if id == INVALID_TOKEN && (is_passing || late_login(facts).is_some()) {
                 continue;
             }
@@ -119,7 +147,8 @@ impl Refusal {
             out.is_active |= !is_long_over(log, last);
             out.seen.push((line_of(facts, log, last), last.clone()));
         }
-        // etcd logs two lines per failed login, and querying all members fails once on each. An expired token is never a typo.
+        // etcd logs two lines per failed login, and querying all members fails once on each. An
+        // expired token is never a typo.
         if self.reason == Reason::AuthRefused && most == 1 && !is_token_expired(facts) {
             out.count = 1;
         }
@@ -137,7 +166,8 @@ struct Lines {
     seen: Vec<(Evidence, Mark)>,
 }
 
-/// An API server's error when a watch falls behind a compaction. It lists again and recovers by itself.
+/// An API server's error when a watch falls behind a compaction. It lists again and recovers by
+/// itself.
 const WATCH: &str = "watch chan error";
 
 /// Evidence up to this many lines counts as an excerpt that the user selected.
@@ -146,9 +176,13 @@ const MAX_EXCERPT_LINES: u64 = 100;
 /// Whether only API server watches were refused.
 pub(in crate::rules) fn are_watches(facts: &Facts) -> bool {
     let failures = facts.failures();
-    let from_clients = failures.iter().filter(|failure| failure.reason == Some(Reason::Compacted)).map(|failure| failure.quote);
+    let from_clients = failures
+        .iter()
+        .filter(|failure| failure.reason == Some(Reason::Compacted))
+        .map(|failure| failure.quote);
     let logged = facts.sightings(msg::CLIENT_COMPACTED).map(|(_, sighting)| &sighting.last.quote);
-    let mut lines = from_clients.chain(logged).map(|quote| quote.excerpt().raw().contains(WATCH)).peekable();
+    let mut lines =
+        from_clients.chain(logged).map(|quote| quote.excerpt().raw().contains(WATCH)).peekable();
     lines.peek().is_some() && lines.all(|is_watch| is_watch)
 }
 
@@ -163,11 +197,15 @@ pub(in crate::rules) fn of_watches(facts: &Facts, draft: &mut FindingBuilder) {
     }
 }
 
-/// Whether a client keeps using an expired JWT. `clientv3` requests a new one at once, so a few such lines in a full log are routine.
+/// Whether a client keeps using an expired JWT. `clientv3` requests a new one at once, so a few
+/// such lines in a full log are routine.
 pub(in crate::rules) fn is_token_expired(facts: &Facts) -> bool {
     let says_so = |line: &str| EXPIRED.iter().any(|words| line.contains(words));
     let is_chosen = facts.lines <= MAX_EXCERPT_LINES && !facts.is_served();
-    is_chosen && facts.sightings(msg::AUTH_TOKEN_UNREADABLE).any(|(_, seen)| says_so(seen.last.quote.excerpt().raw()))
+    is_chosen
+        && facts
+            .sightings(msg::AUTH_TOKEN_UNREADABLE)
+            .any(|(_, seen)| says_so(seen.last.quote.excerpt().raw()))
 }
 
 /// The JWT library's errors for an expired token (`jwt-go` in 3.2 to 3.5, `golang-jwt` since).
@@ -183,8 +221,11 @@ pub(in crate::rules) fn of_tokens(facts: &Facts, draft: &mut FindingBuilder) {
 /// Rewords the finding if a transaction has too many operations rather than too many bytes.
 pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut FindingBuilder) {
     let is_seen = |id: MessageId| facts.sightings(id).next().is_some();
-    let has_client_error = || facts.errors.iter().any(|error| error.text.raw().contains("too many operations in txn"));
-    if (is_seen(msg::CLIENT_TOO_MANY_OPERATIONS) || has_client_error()) && !is_seen(msg::CLIENT_REQUEST_TOO_LARGE) {
+    let has_client_error =
+        || facts.errors.iter().any(|error| error.text.raw().contains("too many operations in txn"));
+    if (is_seen(msg::CLIENT_TOO_MANY_OPERATIONS) || has_client_error())
+        && !is_seen(msg::CLIENT_REQUEST_TOO_LARGE)
+    {
         draft.reword_active("operations");
     }
 }
@@ -192,7 +233,9 @@ pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut FindingBuilder)
 /// etcd's errors for a client without a user name, or whose certificate matches no user.
 const UNNAMED: &[&str] = &["user name is empty", "user name not found", "auth: user not found"];
 
-/// etcd's error for an unknown token. Members learn of tokens through raft (`applierV3backend.Authenticate`, 3.1 to 3.6). A client that logs in on one member and immediately queries another, like `etcdctl --cluster`, can be faster than that.
+/// etcd's error for an unknown token. Members learn of tokens through raft
+/// (`applierV3backend.Authenticate`, 3.1 to 3.6). A client that logs in on one member and
+/// immediately queries another, like `etcdctl --cluster`, can be faster than that.
 const UNKNOWN_TOKEN: &str = "invalid auth token";
 
 /// The message for an unknown token in a member's log.
@@ -201,7 +244,8 @@ const INVALID_TOKEN: MessageId = msg::CLIENT_INVALID_TOKEN;
 /// Minimum number of invalid-token lines in one log for a client that does not recover.
 const MIN_INVALID_TOKEN_LINES: u64 = 5;
 
-/// Returns the line that shows a member rejecting valid tokens because it applies logins late (`isValidSimpleToken`, etcdserver/v3_server.go, 3.0).
+/// Returns the line that shows a member rejecting valid tokens because it applies logins late
+/// (`isValidSimpleToken`, etcdserver/v3_server.go, 3.0).
 pub(in crate::rules) fn late_login(facts: &Facts) -> Option<&Quote> {
     facts.sightings(msg::AUTH_LOGIN_LATE).next().map(|(_, seen)| &seen.last.quote)
 }
@@ -214,22 +258,32 @@ pub(in crate::rules) fn is_late(facts: &Facts, line: &Untrusted) -> bool {
 /// etcd's error when a user other than root queries the state of members.
 const NO_RIGHTS: &str = "permission denied";
 
-/// Whether the collector itself was refused: it had no user name or no permission, its token was too new, or the revision to compare was just compacted. That is a gap in the bundle, not a client problem.
+/// Whether the collector itself was refused: it had no user name or no permission, its token was
+/// too new, or the revision to compare was just compacted. That is a gap in the bundle, not a
+/// client problem.
 fn is_from_collector(facts: &Facts, failure: &Failure<'_>) -> bool {
     let says = |words: &str| failure.words.raw().contains(words);
     let is_early = || facts.is_served() && says(UNKNOWN_TOKEN);
     let is_refused = || UNNAMED.iter().any(|words| says(words)) || says(NO_RIGHTS);
     let is_compacted = failure.reason == Some(Reason::Compacted);
-    facts.collected.is_some() && failure.log.is_none() && (is_compacted || is_refused() || is_early())
+    facts.collected.is_some()
+        && failure.log.is_none()
+        && (is_compacted || is_refused() || is_early())
 }
 
 /// Requests for the state of members, which applications do not send.
 const STATE_METHODS: &[&str] = &["Status", "HashKV", "Hash", "Alarm", "MemberList"];
 
-/// Whether the refusals come from `etcdctl` querying member state as a user other than root. With each such request it reads one key as a health check, and it never writes or watches.
+/// Whether the refusals come from `etcdctl` querying member state as a user other than root. With
+/// each such request it reads one key as a health check, and it never writes or watches.
 fn are_of_etcdctl(facts: &Facts, code: &str) -> bool {
     let (mut of_state, mut reads) = (0.0, 0.0);
-    for row in facts.measured.iter().filter_map(|m| m.last()).flat_map(|sample| sample.labelled(Metric::GrpcHandled)) {
+    for row in facts
+        .measured
+        .iter()
+        .filter_map(|m| m.last())
+        .flat_map(|sample| sample.labelled(Metric::GrpcHandled))
+    {
         let label = |name: &str| row.label(name).map(Untrusted::raw);
         if label("grpc_code") == Some(code) && row.value() > 0.0 {
             match label("grpc_method") {
@@ -249,18 +303,34 @@ const FAILED: &[MessageId] = &[msg::REQUEST_FAILED, REVOKED];
 const REVOKED: MessageId = msg::LEASE_REVOKE_FAILED;
 
 fn is_used(facts: &Facts, method: &str) -> bool {
-    let rows = facts.measured.iter().filter_map(|m| m.last()).flat_map(|sample| sample.labelled(Metric::GrpcHandled));
-    rows.into_iter().any(|row| row.value() >= 1.0 && row.label("grpc_method").is_some_and(|found| found.raw() == method))
+    let rows = facts
+        .measured
+        .iter()
+        .filter_map(|m| m.last())
+        .flat_map(|sample| sample.labelled(Metric::GrpcHandled));
+    rows.into_iter().any(|row| {
+        row.value() >= 1.0 && row.label("grpc_method").is_some_and(|found| found.raw() == method)
+    })
 }
 
-/// Whether a counter is current: the process started minutes ago, or the counter rose between two samples. An API server occasionally requests a compacted revision, which adds up harmlessly over a month.
+/// Whether a counter is current: the process started minutes ago, or the counter rose between two
+/// samples. An API server occasionally requests a compacted revision, which adds up harmlessly over
+/// a month.
 fn is_current(facts: &Facts, measured: &SampledMetrics, row: &Sample) -> bool {
     let same = |other: &&Sample| other.labels().eq(row.labels());
     let before = measured.samples.first().filter(|_| measured.samples.len() > 1);
-    let earlier = before.map(|sample| sample.labelled(Metric::GrpcHandled).iter().find(same).map_or(0.0, Sample::value));
-    let collected = facts.collected.as_ref().and_then(|(when, _)| when.instant()).map(|at| at.as_duration().as_secs_f64());
-    let age = collected.zip(measured.gauge(Metric::ProcessStartTime)).map(|(now, start)| now - start);
-    age.is_some_and(|age| age < CURRENT_FAULT_WINDOW.as_secs_f64()) || earlier.is_some_and(|earlier| row.value() > earlier)
+    let earlier = before.map(|sample| {
+        sample.labelled(Metric::GrpcHandled).iter().find(same).map_or(0.0, Sample::value)
+    });
+    let collected = facts
+        .collected
+        .as_ref()
+        .and_then(|(when, _)| when.instant())
+        .map(|at| at.as_duration().as_secs_f64());
+    let age =
+        collected.zip(measured.gauge(Metric::ProcessStartTime)).map(|(now, start)| now - start);
+    age.is_some_and(|age| age < CURRENT_FAULT_WINDOW.as_secs_f64())
+        || earlier.is_some_and(|earlier| row.value() > earlier)
 }
 
 /// Returns the count of current gRPC responses with this code, and the evidence.
@@ -268,11 +338,21 @@ fn answers(facts: &Facts, code: &str, methods: &[&str]) -> (u64, Vec<Evidence>) 
     let (mut count, mut lines) = (0, Vec::new());
     for measured in &facts.measured {
         let fits = |row: &&Sample| {
-            let is_it = |name: &str, wanted: &[&str]| row.label(name).is_some_and(|found| wanted.contains(&found.raw()));
+            let is_it = |name: &str, wanted: &[&str]| {
+                row.label(name).is_some_and(|found| wanted.contains(&found.raw()))
+            };
             let is_of_method = methods.is_empty() || is_it("grpc_method", methods);
-            is_it("grpc_code", &[code]) && is_of_method && row.value() >= 1.0 && is_current(facts, measured, row)
+            is_it("grpc_code", &[code])
+                && is_of_method
+                && row.value() >= 1.0
+                && is_current(facts, measured, row)
         };
-        for row in measured.last().into_iter().flat_map(|sample| sample.labelled(Metric::GrpcHandled)).filter(fits) {
+        for row in measured
+            .last()
+            .into_iter()
+            .flat_map(|sample| sample.labelled(Metric::GrpcHandled))
+            .filter(fits)
+        {
             // A counter: whole numbers.
             count += row.value() as u64;
             lines.push(member_evidence(facts, measured.member, row.quote()));

@@ -1,4 +1,5 @@
-//! Identifies the client behind a request: its address, user agent or name, the requested keys, and the most frequent method.
+//! Identifies the client behind a request: its address, user agent or name, the requested keys, and
+//! the most frequent method.
 
 use crate::{
     catalog::msg,
@@ -15,7 +16,8 @@ use crate::{
 /// Maximum number of clients that a sentence names.
 const MAX_CLIENTS: usize = 3;
 
-/// The prefix and terminators of a client's name in lines of etcd and the API server, with backslashes removed.
+/// The prefix and terminators of a client's name in lines of etcd and the API server, with
+/// backslashes removed.
 const NAMES: &[(&str, &[char])] = &[
     ("user-agent:", &[' ', ',']),
     ("\"userAgent\":\"", &['"', ' ']),
@@ -27,7 +29,8 @@ const NAMES: &[(&str, &[char])] = &[
 ];
 
 /// Sentences that only one program writes.
-const PROGRAMS: &[(&str, &str)] = &[("apiserver received an error that is not an metav1.Status", "kube-apiserver")];
+const PROGRAMS: &[(&str, &str)] =
+    &[("apiserver received an error that is not an metav1.Status", "kube-apiserver")];
 
 /// Log levels that precede the module name in logs of Rust programs: `WARN app::store: …`.
 const LEVELS: &[&str] = &[" ERROR ", " WARN ", " INFO "];
@@ -62,10 +65,15 @@ fn writer(text: &str) -> Option<&str> {
     let of_module = || {
         let (_, rest) = LEVELS.iter().find_map(|level| text.split_once(level))?;
         let (program, _) = rest.trim_start().split_once("::")?;
-        let is_name = !program.is_empty() && program.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+        let is_name =
+            !program.is_empty() && program.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
         is_name.then_some(program)
     };
-    PROGRAMS.iter().find(|(words, _)| text.contains(words)).map(|(_, program)| *program).or_else(of_module)
+    PROGRAMS
+        .iter()
+        .find(|(words, _)| text.contains(words))
+        .map(|(_, program)| *program)
+        .or_else(of_module)
 }
 
 /// A client's weight: the bytes that etcd sent it, or its number of connections.
@@ -78,43 +86,59 @@ const BY_CONNECTIONS: &[(Code, Weight)] = &[
     (Code::LOAD_TOO_MANY_REQUESTS, |client| client.bytes),
 ];
 
-/// Returns the clients behind a finding: from its lines, or else from a typed command, or else from the open connections.
-pub(in crate::rules) fn behind_load(facts: &Facts, code: Code, evidence: &[Evidence]) -> Vec<Untrusted> {
+/// Returns the clients behind a finding: from its lines, or else from a typed command, or else from
+/// the open connections.
+pub(in crate::rules) fn behind_load(
+    facts: &Facts,
+    code: Code,
+    evidence: &[Evidence],
+) -> Vec<Untrusted> {
     let mut clients = named(evidence, &[]);
     if clients.is_empty() {
         clients.extend(typed(facts, evidence));
     }
-    if let Some((_, weight)) = BY_CONNECTIONS.iter().find(|(of, _)| clients.is_empty() && *of == code) {
+    if let Some((_, weight)) =
+        BY_CONNECTIONS.iter().find(|(of, _)| clients.is_empty() && *of == code)
+    {
         clients = busy(facts, *weight);
     }
     clients
 }
 
-/// Returns the clients with at least a quarter of the total weight, busiest first. If the list has no byte counts, connections are counted.
+/// Returns the clients with at least a quarter of the total weight, busiest first. If the list has
+/// no byte counts, connections are counted.
 fn busy(facts: &Facts, weight: Weight) -> Vec<Untrusted> {
     let total = |weight: Weight| facts.connected().map(|(_, client)| weight(client)).sum::<u64>();
     let weight = if total(weight) > 0 { weight } else { |client: &Connected| client.connections };
     let all = total(weight);
-    let mut found: Vec<_> = facts.connected().filter(|(_, client)| weight(client) * 4 >= all).collect();
+    let mut found: Vec<_> =
+        facts.connected().filter(|(_, client)| weight(client) * 4 >= all).collect();
     found.sort_by_key(|(_, client)| std::cmp::Reverse(weight(client)));
     let name = |client: &Connected| match &client.process {
         Some(process) => Untrusted::from(format!("{} on {}", process.raw(), client.address.raw())),
         None => client.address.clone(),
     };
-    let mut names: Vec<_> =
-        found.into_iter().filter(|(_, client)| !is_local(client.address.raw())).map(|(_, client)| name(client)).collect();
+    let mut names: Vec<_> = found
+        .into_iter()
+        .filter(|(_, client)| !is_local(client.address.raw()))
+        .map(|(_, client)| name(client))
+        .collect();
     names.dedup();
     names.truncate(MAX_CLIENTS);
     names
 }
 
-/// Returns the clients in the quoted lines by name, or else by address, or else by the program that wrote the line, followed by `further`.
+/// Returns the clients in the quoted lines by name, or else by address, or else by the program that
+/// wrote the line, followed by `further`.
 pub(in crate::rules) fn named(evidence: &[Evidence], further: &[Untrusted]) -> Vec<Untrusted> {
     let mut clients: Vec<Untrusted> = Vec::new();
     for text in evidence.iter().map(|shown| shown.quote.excerpt().raw().replace('\\', "")) {
         let names = values_after(&text, NAMES);
         // A local address identifies no client.
-        let addresses = values_after(&text, ADDRESSES).into_iter().map(host_of).filter(|address| !is_local(address));
+        let addresses = values_after(&text, ADDRESSES)
+            .into_iter()
+            .map(host_of)
+            .filter(|address| !is_local(address));
         let mut of_line: Vec<&str> = if names.is_empty() { addresses.collect() } else { names };
         if of_line.is_empty() {
             of_line.extend(writer(&text));
@@ -138,7 +162,8 @@ const DESCRIPTIVE_FLAGS: &[&str] = &["-f", "--filename", "--rev", "--prefix"];
 
 /// Subcommands, which are never a flag's value.
 const VERBS: &[&str] = &[
-    "get", "put", "del", "watch", "txn", "lease", "apply", "create", "replace", "patch", "edit", "delete", "install", "upgrade",
+    "get", "put", "del", "watch", "txn", "lease", "apply", "create", "replace", "patch", "edit",
+    "delete", "install", "upgrade",
 ];
 
 /// Returns the typed client command that produced the first quoted line, if it is in the same file.
@@ -149,11 +174,14 @@ fn typed(facts: &Facts, evidence: &[Evidence]) -> Option<Untrusted> {
         typed.path() == at.path() && typed.line() < at.line()
     });
     let command = above.max_by_key(|echo| echo.quote.citation().line())?.command.raw();
-    let is_client = ["etcdctl", "kubectl", "oc", "helm"].iter().any(|name| command.split(' ').any(|word| word == *name));
+    let is_client = ["etcdctl", "kubectl", "oc", "helm"]
+        .iter()
+        .any(|name| command.split(' ').any(|word| word == *name));
     is_client.then(|| Untrusted::from(without_flags(command)))
 }
 
-/// A typed command without the flags that name servers, certificates and users, and without what sets variables for it.
+/// A typed command without the flags that name servers, certificates and users, and without what
+/// sets variables for it.
 fn without_flags(command: &str) -> String {
     let mut shown: Vec<&str> = Vec::new();
     let mut words = command.split_whitespace().peekable();
@@ -175,7 +203,8 @@ fn without_flags(command: &str) -> String {
     shown.join(" ")
 }
 
-/// The kind of objects that the first line with a key asks for: `/registry/pods` of `/registry/pods/default/web-1`.
+/// The kind of objects that the first line with a key asks for: `/registry/pods` of
+/// `/registry/pods/default/web-1`.
 pub(in crate::rules) fn keys(evidence: &[Evidence]) -> Option<String> {
     let key = |text: &str| {
         let text = text.replace('\\', "");
@@ -186,19 +215,26 @@ pub(in crate::rules) fn keys(evidence: &[Evidence]) -> Option<String> {
     let key = evidence.iter().find_map(|shown| key(shown.quote.excerpt().raw()))?;
     // Custom resources are stored under their group: `/registry/kyverno.io/reports`.
     let has_group = key.split('/').nth(2).is_some_and(|part| part.contains('.'));
-    let end = key.match_indices('/').nth(if has_group { 3 } else { 2 }).map_or(key.len(), |(at, _)| at);
+    let end =
+        key.match_indices('/').nth(if has_group { 3 } else { 2 }).map_or(key.len(), |(at, _)| at);
     key.get(..end).map(|kind| crate::text::escape(kind).to_string())
 }
 
 /// Returns a slow request from a member's log that names its keys.
-pub(in crate::rules) fn slow_request(facts: &Facts, member: Option<MemberIndex>) -> Option<Evidence> {
-    let of_member = [msg::APPLY_TOO_LONG, msg::REQUEST_STATS].into_iter().flat_map(|id| facts.sightings(id));
+pub(in crate::rules) fn slow_request(
+    facts: &Facts,
+    member: Option<MemberIndex>,
+) -> Option<Evidence> {
+    let of_member =
+        [msg::APPLY_TOO_LONG, msg::REQUEST_STATS].into_iter().flat_map(|id| facts.sightings(id));
     let of_member = of_member.filter(|(log, _)| log.member == member);
-    let mut lines = of_member.flat_map(|(log, seen)| [&seen.last, &seen.first].map(|mark| line_of(facts, log, mark)));
+    let mut lines = of_member
+        .flat_map(|(log, seen)| [&seen.last, &seen.first].map(|mark| line_of(facts, log, mark)));
     lines.find(|line| keys(std::slice::from_ref(line)).is_some())
 }
 
-/// Whether a line asks for every key, as etcdctl's empty prefix and a list of everything do: from the first possible key on, without an end.
+/// Whether a line asks for every key, as etcdctl's empty prefix and a list of everything do: from
+/// the first possible key on, without an end.
 pub(in crate::rules) fn reads_all(text: &str) -> bool {
     text.replace('\\', "").contains(r#"key:"000" range_end:"000""#)
 }
@@ -209,14 +245,26 @@ pub(in crate::rules) fn asks_for_all(evidence: &[Evidence]) -> bool {
 }
 
 /// Text that precedes an unresolved name in Go's errors and in etcd's startup errors.
-const UNRESOLVED: &[&str] =
-    &["lookup ", "could not resolve host ", "failed resolving host ", "failed to resolve http://", "failed to resolve https://"];
+const UNRESOLVED: &[&str] = &[
+    "lookup ",
+    "could not resolve host ",
+    "failed resolving host ",
+    "failed to resolve http://",
+    "failed to resolve https://",
+];
 
-/// The name that could not be resolved: `lookup db-1 on 10.0.0.1:53: no such host`, `"failed to resolve URL Host",…,"host":"db-1:2380"`.
+/// The name that could not be resolved: `lookup db-1 on 10.0.0.1:53: no such host`,
+/// `"failed to resolve URL Host",…,"host":"db-1:2380"`.
 pub(in crate::rules) fn unresolved_name(error: &str) -> Option<&str> {
     let is_of_name = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
     let text_after = |words: &&str| error.split_once(*words).map(|(_, rest)| rest);
-    let of_zap = || error.split_once("failed to resolve URL Host")?.1.split_once("\"host\":\"").map(|(_, rest)| rest);
+    let of_zap = || {
+        error
+            .split_once("failed to resolve URL Host")?
+            .1
+            .split_once("\"host\":\"")
+            .map(|(_, rest)| rest)
+    };
     let rest = UNRESOLVED.iter().find_map(text_after).or_else(of_zap)?;
     // A name at the end of the text may be truncated.
     let (name, behind) = rest.split_at(rest.find(|c| !is_of_name(c))?);
@@ -224,7 +272,8 @@ pub(in crate::rules) fn unresolved_name(error: &str) -> Option<&str> {
     (!name.is_empty() && behind.starts_with([' ', ':', '"', ','])).then_some(name)
 }
 
-/// Pod and namespace by a name in Kubernetes: `http://db-etcd-1.db-etcd-headless.db.svc:2379`; a service alone has no pod.
+/// Pod and namespace by a name in Kubernetes: `http://db-etcd-1.db-etcd-headless.db.svc:2379`; a
+/// service alone has no pod.
 pub(in crate::rules) fn in_cluster(text: &str) -> Option<(Option<&str>, &str)> {
     let (before, _) = text.split_once(".svc")?;
     let name = before.rsplit(|c: char| !(c.is_ascii_alphanumeric() || "-.".contains(c))).next()?;
@@ -235,10 +284,12 @@ pub(in crate::rules) fn in_cluster(text: &str) -> Option<(Option<&str>, &str)> {
     }
 }
 
-/// Returns the pod and namespace if the name belongs to a StatefulSet pod. Such a name exists only while the pod is ready.
+/// Returns the pod and namespace if the name belongs to a StatefulSet pod. Such a name exists only
+/// while the pod is ready.
 pub(in crate::rules) fn pod_of(name: &str) -> Option<(&str, &str)> {
     let (pod, namespace) = in_cluster(name)?;
-    let pod = pod.filter(|pod| pod.rsplit_once('-').is_some_and(|(_, number)| is_number(number)))?;
+    let pod =
+        pod.filter(|pod| pod.rsplit_once('-').is_some_and(|(_, number)| is_number(number)))?;
     Some((pod, namespace))
 }
 
@@ -251,10 +302,12 @@ pub(in crate::rules) fn dialed_host(error: &str) -> Option<&str> {
     (!host.is_empty() && is_plain && !is_local(address)).then_some(host)
 }
 
-/// Parses the host and port of a client's first configured endpoint: `"endpoints":["http://10.0.0.1:2379"]`.
+/// Parses the host and port of a client's first configured endpoint:
+/// `"endpoints":["http://10.0.0.1:2379"]`.
 pub(in crate::rules) fn configured_endpoint(line: &str) -> Option<(&str, u16)> {
     let (_, behind) = line.split_once("endpoint")?;
-    let url = behind.split(['"', ' ', '\\', '[', ']', ',', '=']).find(|word| word.contains("://"))?;
+    let url =
+        behind.split(['"', ' ', '\\', '[', ']', ',', '=']).find(|word| word.contains("://"))?;
     let (host, port) = address_of(url).rsplit_once(':')?;
     let is_plain = host.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c));
     (is_plain && !is_local(host)).then_some((host, port.parse().ok()?))
@@ -262,9 +315,14 @@ pub(in crate::rules) fn configured_endpoint(line: &str) -> Option<(&str, u16)> {
 
 /// Extracts a client's certificate error from a line. Returns `None` for errors between peers.
 pub(in crate::rules) fn refused_certificate(line: &str) -> Option<&str> {
-    const BEGINS: &[&str] =
-        &["x509: ", "certificate host mismatch", "certificate verify failed", "unable to get local issuer certificate"];
-    const OF_PEERS: &[&str] = &["rafthttp", "remote-peer", "rejected connection", "to peer", ":2380"];
+    const BEGINS: &[&str] = &[
+        "x509: ",
+        "certificate host mismatch",
+        "certificate verify failed",
+        "unable to get local issuer certificate",
+    ];
+    const OF_PEERS: &[&str] =
+        &["rafthttp", "remote-peer", "rejected connection", "to peer", ":2380"];
     let from = BEGINS
         .iter()
         .filter_map(|begin| line.find(begin))
@@ -281,10 +339,15 @@ pub(in crate::rules) fn refused_certificate(line: &str) -> Option<&str> {
 
 #[test]
 fn parses_the_endpoint_from_a_client_error() {
-    let error_line_for = |endpoint: &str| format!(r#"{{"endpoints":["http://{endpoint}"],"error":"context deadline exceeded"}}"#);
+    let error_line_for = |endpoint: &str| {
+        format!(r#"{{"endpoints":["http://{endpoint}"],"error":"context deadline exceeded"}}"#)
+    };
     assert_eq!(configured_endpoint(&error_line_for("10.0.0.1:2379")), Some(("10.0.0.1", 2379)));
     assert_eq!(
-        [configured_endpoint(&error_line_for("127.0.0.1:2379")), configured_endpoint("see http://10.0.0.1:2379")],
+        [
+            configured_endpoint(&error_line_for("127.0.0.1:2379")),
+            configured_endpoint("see http://10.0.0.1:2379")
+        ],
         [None; 2]
     );
 }
@@ -293,15 +356,24 @@ fn parses_the_endpoint_from_a_client_error() {
 fn extracts_a_clients_certificate_error() {
     let of_lua = "sync_local_conf_to_etcd(): failed: https://10.0.0.1:2379: certificate host mismatch, context: ngx.timer";
     assert_eq!(refused_certificate(of_lua), Some("certificate host mismatch"));
-    let of_go = r#"Get "https://10.0.0.1:2379/health": x509: certificate signed by unknown authority"#;
+    let of_go =
+        r#"Get "https://10.0.0.1:2379/health": x509: certificate signed by unknown authority"#;
     assert_eq!(refused_certificate(of_go), Some("x509: certificate signed by unknown authority"));
-    assert_eq!(refused_certificate(r#"rejected connection from "10.0.0.2:4" (error "x509: certificate has expired")"#), None);
+    assert_eq!(
+        refused_certificate(
+            r#"rejected connection from "10.0.0.2:4" (error "x509: certificate has expired")"#
+        ),
+        None
+    );
 }
 
-/// Returns the address that a process failed to bind: `listen tcp 10.0.0.1:2380: bind: address already in use`.
+/// Returns the address that a process failed to bind:
+/// `listen tcp 10.0.0.1:2380: bind: address already in use`.
 pub(in crate::rules) fn refused_address(evidence: &[Evidence]) -> Option<String> {
     let mut texts = evidence.iter().map(|shown| shown.quote.excerpt().raw());
-    let address = texts.find_map(|text| text.split_once("listen tcp ")?.1.split_once(": bind")).map(|(address, _)| address)?;
+    let address = texts
+        .find_map(|text| text.split_once("listen tcp ")?.1.split_once(": bind"))
+        .map(|(address, _)| address)?;
     let is_plain = address.chars().all(|c| c.is_ascii_alphanumeric() || ".:-_[]".contains(c));
     is_plain.then(|| address.to_owned())
 }
@@ -312,8 +384,12 @@ pub(in crate::rules) fn busiest(facts: &Facts) -> Option<String> {
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
         for method in sample.label_values(Metric::GrpcHandled, "grpc_method") {
-            let is_it = |row: &Sample| row.label("grpc_method").is_some_and(|found| found.raw() == method.raw());
-            let count = measured.rise(Metric::GrpcHandled, &is_it).or_else(|| measured.since_start(Metric::GrpcHandled, &is_it));
+            let is_it = |row: &Sample| {
+                row.label("grpc_method").is_some_and(|found| found.raw() == method.raw())
+            };
+            let count = measured
+                .rise(Metric::GrpcHandled, &is_it)
+                .or_else(|| measured.since_start(Metric::GrpcHandled, &is_it));
             all.push((count.unwrap_or_default() as u64, method.escaped().to_string()));
         }
     }
@@ -327,7 +403,10 @@ mod tests {
 
     fn shown(lines: &[&str]) -> Vec<Evidence> {
         let source = Source::new("etcd.log");
-        (1..).zip(lines).map(|(number, line)| Evidence::of(source.line(number, line).quote())).collect()
+        (1..)
+            .zip(lines)
+            .map(|(number, line)| Evidence::of(source.line(number, line).quote()))
+            .collect()
     }
 
     #[test]
@@ -342,8 +421,9 @@ mod tests {
             "2022-05-03T15:52:55.666572Z  WARN app_meta::store: status: InvalidArgument, message: \"etcdserver: request is too large\"",
             "E0813 12:29:22.402217 12 status.go:71] apiserver received an error that is not an metav1.Status: etcdserver: request is too large",
         ]);
-        let named =
-            |lines: &[Evidence]| -> Vec<String> { named(lines, &[]).iter().map(|client| client.raw().to_owned()).collect() };
+        let named = |lines: &[Evidence]| -> Vec<String> {
+            named(lines, &[]).iter().map(|client| client.raw().to_owned()).collect()
+        };
         assert_eq!(named(lines.get(3..6).unwrap()), ["app", "root", "backup"]);
         assert_eq!(named(lines.get(6..).unwrap()), ["app_meta", "kube-apiserver"]);
         let named = named(&lines);
@@ -352,8 +432,14 @@ mod tests {
 
     #[test]
     fn typed_command_is_shown_without_passwords() {
-        assert_eq!(without_flags("sudo ETCDCTL_API=3 etcdctl --user root:secret put /app/blob0 < big"), "etcdctl put /app/blob0");
-        assert_eq!(without_flags("kubectl apply -f crd.yaml --server-side"), "kubectl apply -f crd.yaml");
+        assert_eq!(
+            without_flags("sudo ETCDCTL_API=3 etcdctl --user root:secret put /app/blob0 < big"),
+            "etcdctl put /app/blob0"
+        );
+        assert_eq!(
+            without_flags("kubectl apply -f crd.yaml --server-side"),
+            "kubectl apply -f crd.yaml"
+        );
         assert_eq!(
             without_flags("etcdctl get /registry/x --rev=2 --endpoints=https://a:2379"),
             "etcdctl get /registry/x --rev=2"
@@ -362,24 +448,47 @@ mod tests {
 
     #[test]
     fn keys_are_reduced_to_their_resource_kind() {
-        let kind = |key: &str| keys(&shown(&[&format!(r#"read-only range request "key:\"{key}\" range_end:\"x\" ""#)]));
+        let kind = |key: &str| {
+            keys(&shown(&[&format!(r#"read-only range request "key:\"{key}\" range_end:\"x\" ""#)]))
+        };
         assert_eq!(kind("/registry/pods/default/web-1").as_deref(), Some("/registry/pods"));
-        assert_eq!(kind("/registry/kyverno.io/reports/a").as_deref(), Some("/registry/kyverno.io/reports"));
+        assert_eq!(
+            kind("/registry/kyverno.io/reports/a").as_deref(),
+            Some("/registry/kyverno.io/reports")
+        );
         assert_eq!(kind("jobs").as_deref(), Some("jobs"));
         assert_eq!(kind("health"), None);
         assert_eq!(kind(r"\\000"), None);
         // A line of a journal that was exported as JSON has its marks escaped once more.
-        assert_eq!(keys(&shown(&[r#""put:<key:\\\"/registry/pods/a/b\\\" >""#])).as_deref(), Some("/registry/pods"));
+        assert_eq!(
+            keys(&shown(&[r#""put:<key:\\\"/registry/pods/a/b\\\" >""#])).as_deref(),
+            Some("/registry/pods")
+        );
         let listed = r#"msg="error while range on /registry/namespaces/ /registry/namespaces/: revision has been compact""#;
         assert_eq!(keys(&shown(&[listed])).as_deref(), Some("/registry/namespaces"));
-        assert_eq!(unresolved_name("dial tcp: lookup db-1.example.org on 10.0.0.1:53: no such host"), Some("db-1.example.org"));
+        assert_eq!(
+            unresolved_name("dial tcp: lookup db-1.example.org on 10.0.0.1:53: no such host"),
+            Some("db-1.example.org")
+        );
         assert_eq!(unresolved_name("dial tcp: lookup db-1.exa"), None);
-        let of_start =
-            r#""msg":"failed to resolve URL Host","url":"http://db-1.db:2380","host":"db-1.db:2380","error":"i/o timeout"}"#;
-        assert_eq!([unresolved_name(of_start), unresolved_name("could not resolve host db-1.db:2380")], [Some("db-1.db"); 2]);
-        assert_eq!(pod_of("db-etcd-1.db-etcd-headless.db.svc.cluster.local"), Some(("db-etcd-1", "db")));
-        assert_eq!([pod_of("db-etcd.db.svc.cluster.local"), pod_of("db-1.example.org")], [None, None]);
-        assert!(asks_for_all(&shown(&[r#"request "key:\"\\000\" range_end:\"\\000\" " took too long"#])));
-        assert!(!asks_for_all(&shown(&[r#"request "key:\"a\" range_end:\"\\000\" " took too long"#])));
+        let of_start = r#""msg":"failed to resolve URL Host","url":"http://db-1.db:2380","host":"db-1.db:2380","error":"i/o timeout"}"#;
+        assert_eq!(
+            [unresolved_name(of_start), unresolved_name("could not resolve host db-1.db:2380")],
+            [Some("db-1.db"); 2]
+        );
+        assert_eq!(
+            pod_of("db-etcd-1.db-etcd-headless.db.svc.cluster.local"),
+            Some(("db-etcd-1", "db"))
+        );
+        assert_eq!(
+            [pod_of("db-etcd.db.svc.cluster.local"), pod_of("db-1.example.org")],
+            [None, None]
+        );
+        assert!(asks_for_all(&shown(&[
+            r#"request "key:\"\\000\" range_end:\"\\000\" " took too long"#
+        ])));
+        assert!(!asks_for_all(&shown(&[
+            r#"request "key:\"a\" range_end:\"\\000\" " took too long"#
+        ])));
     }
 }

@@ -9,21 +9,32 @@ use crate::{
 pub(in crate::rules) const KERNEL: &[MessageId] = &[msg::KERNEL_IO_ERROR, msg::KERNEL_FS_ERROR];
 
 pub(in crate::rules) fn by_kernel(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
-    KERNEL.iter().flat_map(move |id| facts.sightings(*id)).filter(|(log, sighting)| !is_of_detached(log, sighting))
+    KERNEL
+        .iter()
+        .flat_map(move |id| facts.sightings(*id))
+        .filter(|(log, sighting)| !is_of_detached(log, sighting))
 }
 
 /// Parses the device name from a kernel line.
 pub(in crate::rules) fn device_in(words: &str) -> Option<String> {
-    let (_, behind) = ["dev ", "device ", " for ", "EXT4-fs (", "on "].iter().find_map(|before| words.split_once(before))?;
+    let (_, behind) = ["dev ", "device ", " for ", "EXT4-fs (", "on "]
+        .iter()
+        .find_map(|before| words.split_once(before))?;
     let name: String = behind.chars().take_while(char::is_ascii_alphanumeric).collect();
     (!name.is_empty()).then_some(name)
 }
 
-/// Whether the errors concern a disk that WSL2 detached before unmounting it, as it does at every shutdown.
+/// Whether the errors concern a disk that WSL2 detached before unmounting it, as it does at every
+/// shutdown.
 fn is_of_detached(log: &MemberLog, sighting: &Sighting) -> bool {
     let device = |mark: &Mark| device_in(mark.quote.excerpt().raw());
-    let detached =
-        log.log.sightings().filter(|seen| seen.message.id == msg::KERNEL_DISK_DETACHED).flat_map(|s| [&s.first, &s.last]);
+    let detached = log
+        .log
+        .sightings()
+        .filter(|seen| seen.message.id == msg::KERNEL_DISK_DETACHED)
+        .flat_map(|s| [&s.first, &s.last]);
     let detached: Vec<Option<String>> = detached.map(device).collect();
-    [&sighting.first, &sighting.last].iter().all(|mark| device(mark).is_some_and(|name| detached.contains(&Some(name))))
+    [&sighting.first, &sighting.last]
+        .iter()
+        .all(|mark| device(mark).is_some_and(|name| detached.contains(&Some(name))))
 }

@@ -1,7 +1,8 @@
 //! Members that have lost their data directory, as shown by a start that the cluster refused.
 //!
-//! etcd checks its settings against the cluster only when it finds no WAL (`NewServer` in 2.1 to 3.5, `bootstrapCluster` since 3.6). A member that has
-//! run before and is refused by this check has therefore lost its data, whichever setting the error names.
+//! etcd checks its settings against the cluster only when it finds no WAL (`NewServer` in 2.1 to
+//! 3.5, `bootstrapCluster` since 3.6). A member that has run before and is refused by this check
+//! has therefore lost its data, whichever setting the error names.
 
 use super::majority::quorum;
 use crate::{
@@ -10,10 +11,12 @@ use crate::{
     parse::logbook::{Mark, Sighting},
 };
 
-/// The refusal with `--initial-cluster-state=new`. etcd prints it only for a member that has run before.
+/// The refusal with `--initial-cluster-state=new`. etcd prints it only for a member that has run
+/// before.
 pub(in crate::rules) const BOOTSTRAPPED: MessageId = msg::START_ALREADY_BOOTSTRAPPED;
 
-/// The refusal with `--initial-cluster-state=existing` and an old `--initial-cluster`. kubeadm leaves such a list on every node but the last to join.
+/// The refusal with `--initial-cluster-state=existing` and an old `--initial-cluster`. kubeadm
+/// leaves such a list on every node but the last to join.
 pub(in crate::rules) const MEMBER_COUNT: MessageId = msg::START_MEMBER_COUNT;
 
 /// A member without its data.
@@ -46,20 +49,31 @@ pub(in crate::rules) fn members(facts: &Facts) -> Vec<Emptied<'_>> {
     found
 }
 
-/// The voting members without data and the number of all voters, if too few have data for a quorum. No member can be replaced then.
+/// The voting members without data and the number of all voters, if too few have data for a quorum.
+/// No member can be replaced then.
 pub(in crate::rules) fn without_quorum(facts: &Facts) -> Option<(Vec<Emptied<'_>>, usize)> {
     let mut gone = members(facts);
     // `--initial-cluster` alone does not give the size of a cluster: it may have grown since.
-    let listed = facts.voters().filter(|_| facts.listed || facts.health.iter().any(|answer| answer.has_no_leader()));
+    let listed = facts
+        .voters()
+        .filter(|_| facts.listed || facts.health.iter().any(|answer| answer.has_no_leader()));
     let voters = gone.iter().filter_map(|emptied| emptied.voters).chain(listed).max()?;
-    let votes = |at| facts.member(at).is_some_and(|m| m.expected && !m.learner.as_ref().is_some_and(|learner| learner.value));
+    let votes = |at| {
+        facts
+            .member(at)
+            .is_some_and(|m| m.expected && !m.learner.as_ref().is_some_and(|learner| learner.value))
+    };
     // A member that was started with the wrong `--data-dir` still has its data.
-    gone.retain(|emptied| votes(emptied.member) && facts.earlier_data_dir_of(emptied.member).is_none());
+    gone.retain(|emptied| {
+        votes(emptied.member) && facts.earlier_data_dir_of(emptied.member).is_none()
+    });
     let is_served = facts.expected().any(|at| facts.healthy_answer(at).is_some());
-    (!is_served && !gone.is_empty() && voters.saturating_sub(gone.len()) < quorum(voters)).then_some((gone, voters))
+    (!is_served && !gone.is_empty() && voters.saturating_sub(gone.len()) < quorum(voters))
+        .then_some((gone, voters))
 }
 
-/// Whether the cluster has client URLs of a member. A member publishes them at its first start, so one that was only added has none.
+/// Whether the cluster has client URLs of a member. A member publishes them at its first start, so
+/// one that was only added has none.
 fn has_published(facts: &Facts, at: MemberIndex, refusal: &Sighting) -> bool {
     let Some(member) = facts.member(at) else { return false };
     let row = member.name.as_ref().map(|name| format!("{{Name:{} ClientURLs:[http", name.raw()));
@@ -67,9 +81,11 @@ fn has_published(facts: &Facts, at: MemberIndex, refusal: &Sighting) -> bool {
         || member.id.is_some_and(|id| facts.lists_client_urls(id))
 }
 
-/// Counts the voters in `{ClusterID:… Members:[&{ID:…} &{ID:…}] RemovedMemberIDs:[]}`, unless the list is cut off.
+/// Counts the voters in `{ClusterID:… Members:[&{ID:…} &{ID:…}] RemovedMemberIDs:[]}`, unless the
+/// list is cut off.
 fn printed_voters(refusal: &Sighting) -> Option<usize> {
-    let (rows, _) = texts(refusal).find_map(|text| text.split_once("Members:[")?.1.split_once("] RemovedMemberIDs"))?;
+    let (rows, _) = texts(refusal)
+        .find_map(|text| text.split_once("Members:[")?.1.split_once("] RemovedMemberIDs"))?;
     rows.matches("&{ID:").count().checked_sub(rows.matches("IsLearner:true").count())
 }
 

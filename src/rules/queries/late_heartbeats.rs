@@ -1,4 +1,5 @@
-//! Late heartbeats: how often and how long a leader stalled, and how close that came to an election.
+//! Late heartbeats: how often and how long a leader stalled, and how close that came to an
+//! election.
 
 use std::time::Duration;
 
@@ -20,7 +21,8 @@ pub(in crate::rules) struct LateHeartbeats<'a> {
     pub(in crate::rules) lines: u64,
     /// The number of stalls that lasted nearly an election timeout or longer.
     pub(in crate::rules) severe: u64,
-    /// Whether the leader stalled so often within minutes that it hardly ran, even if never long enough to be replaced.
+    /// Whether the leader stalled so often within minutes that it hardly ran, even if never long
+    /// enough to be replaced.
     pub(in crate::rules) is_dense: bool,
     /// The longest time between two heartbeats, and its line.
     pub(in crate::rules) longest: Option<(Duration, &'a Mark)>,
@@ -32,15 +34,18 @@ pub(in crate::rules) struct LateHeartbeats<'a> {
     pub(in crate::rules) is_over: bool,
 }
 
-/// The share of the election timeout at which a stall is severe. Followers wait one to two timeouts. Healthy clusters on a busy shared machine occasionally stall for up to 0.7 s.
+/// The share of the election timeout at which a stall is severe. Followers wait one to two
+/// timeouts. Healthy clusters on a busy shared machine occasionally stall for up to 0.7 s.
 const SEVERE_STALL_SHARE: f64 = 0.75;
 
-/// This many stalls of this share of the election timeout within this time are not noise either. At most a dozen were seen on a machine with twelve times more load than CPUs.
+/// This many stalls of this share of the election timeout within this time are not noise either. At
+/// most a dozen were seen on a machine with twelve times more load than CPUs.
 const MIN_DENSE_STALLS: usize = 20;
 const DENSE_SHARE: f64 = 0.4;
 const DENSE_WITHIN: SignedDuration = SignedDuration::from_mins(5);
 
-/// etcd logs a late heartbeat after two intervals, and prints only the delay beyond them (`NewTimeoutDetector(2*heartbeat)`, etcdserver/raft.go, 2.3 to 3.7).
+/// etcd logs a late heartbeat after two intervals, and prints only the delay beyond them
+/// (`NewTimeoutDetector(2*heartbeat)`, etcdserver/raft.go, 2.3 to 3.7).
 const INTERVALS_BEFORE: u32 = 2;
 
 impl<'a> LateHeartbeats<'a> {
@@ -50,20 +55,33 @@ impl<'a> LateHeartbeats<'a> {
     }
 
     fn from_log(facts: &'a Facts, log: &'a MemberLog) -> Option<Self> {
-        let seen: Vec<&Sighting> = log.log.sightings().filter(|s| s.message.id == msg::HEARTBEAT_LATE).collect();
+        let seen: Vec<&Sighting> =
+            log.log.sightings().filter(|s| s.message.id == msg::HEARTBEAT_LATE).collect();
         let timing = facts.timing_of(log.member);
-        let heartbeat = timing.and_then(|timing| timing.heartbeat.as_ref()).map_or(DEFAULT_HEARTBEAT, |known| known.value);
-        // Use at least the default timeout: a stall that the default would tolerate is the fault of a shorter setting.
+        let heartbeat = timing
+            .and_then(|timing| timing.heartbeat.as_ref())
+            .map_or(DEFAULT_HEARTBEAT, |known| known.value);
+        // Use at least the default timeout: a stall that the default would tolerate is the fault of
+        // a shorter setting.
         let limit = facts.election_of(log.member).max(DEFAULT_ELECTION).mul_f64(SEVERE_STALL_SHARE);
         let away = |late: Duration| heartbeat.saturating_mul(INTERVALS_BEFORE).saturating_add(late);
-        // Each follower gets its own lines. The one with the most shows how often the leader was late.
+        // Each follower gets its own lines. The one with the most shows how often the leader was
+        // late.
         let worst = seen.iter().max_by_key(|s| s.pace.occurrences)?;
-        let grave = worst.pace.recent().filter(|beat| beat.longest.is_some_and(|late| away(late) >= limit)).count();
-        let is_long =
-            |beat: &&Occurrence| beat.longest.is_some_and(|late| away(late) >= limit.mul_f64(DENSE_SHARE / SEVERE_STALL_SHARE));
+        let grave = worst
+            .pace
+            .recent()
+            .filter(|beat| beat.longest.is_some_and(|late| away(late) >= limit))
+            .count();
+        let is_long = |beat: &&Occurrence| {
+            beat.longest
+                .is_some_and(|late| away(late) >= limit.mul_f64(DENSE_SHARE / SEVERE_STALL_SHARE))
+        };
         let long: Vec<&Occurrence> = worst.pace.recent().filter(is_long).collect();
         let is_dense = long.windows(MIN_DENSE_STALLS).any(|window| match window {
-            [first, .., last] => last.when.difference(&first.when).is_some_and(|gap| gap.abs() <= DENSE_WITHIN),
+            [first, .., last] => {
+                last.when.difference(&first.when).is_some_and(|gap| gap.abs() <= DENSE_WITHIN)
+            }
             _ => false,
         });
         let longest = seen.iter().filter_map(|s| s.longest.as_ref()).max_by_key(|(late, _)| *late);

@@ -1,4 +1,5 @@
-//! Counts leader changes within 15 minutes, excluding those explained by starts, stops and leader transfers.
+//! Counts leader changes within 15 minutes, excluding those explained by starts, stops and leader
+//! transfers.
 
 use std::collections::BTreeSet;
 
@@ -21,12 +22,14 @@ const WINDOW: SignedDuration = SignedDuration::from_mins(15);
 pub(in crate::rules) const MIN_CHANGES: u64 = 4;
 
 /// Messages of a leader change. Each change starts a new term.
-const CHANGES: &[MessageId] = &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_LEADER_LOST];
+const CHANGES: &[MessageId] =
+    &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_LEADER_LOST];
 
 /// Lines that each start writes, before 3.5 and since.
 pub(in crate::rules) const STARTS: &[MessageId] = &[msg::START_VERSION, msg::START_SERVER];
 
-/// Changes that one restart can cause: one when a leader stops, and one when it returns without pre-vote.
+/// Changes that one restart can cause: one when a leader stops, and one when it returns without
+/// pre-vote.
 const CHANGES_PER_RESTART: u64 = 2;
 
 /// Changes of the leader in the worst quarter of an hour of a log.
@@ -42,39 +45,71 @@ pub(in crate::rules) struct Changes<'a> {
 
 /// Returns the changes of the log with the most unexplained ones, if there are any.
 pub(in crate::rules) fn most_changes(facts: &Facts) -> Option<Changes<'_>> {
-    facts.logs.iter().filter_map(|log| changes_in_log(facts, log)).max_by_key(|changes| changes.count)
+    facts
+        .logs
+        .iter()
+        .filter_map(|log| changes_in_log(facts, log))
+        .max_by_key(|changes| changes.count)
 }
 
 fn changes_in_log<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<Changes<'a>> {
-    let seen: Vec<&Sighting> = log.log.sightings().filter(|s| CHANGES.contains(&s.message.id)).collect();
-    let beats: Vec<&Occurrence> = seen.iter().flat_map(|s| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
+    let seen: Vec<&Sighting> =
+        log.log.sightings().filter(|s| CHANGES.contains(&s.message.id)).collect();
+    let beats: Vec<&Occurrence> =
+        seen.iter().flat_map(|s| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
     let occurrences_of = |ids: &[MessageId]| -> Vec<&Occurrence> {
-        let seen = facts.logs.iter().flat_map(|log| log.log.sightings()).filter(|s| ids.contains(&s.message.id));
+        let seen = facts
+            .logs
+            .iter()
+            .flat_map(|log| log.log.sightings())
+            .filter(|s| ids.contains(&s.message.id));
         seen.flat_map(|s| s.pace.recent()).collect()
     };
-    let reasons =
-        [occurrences_of(STARTS), occurrences_of(&[msg::RAFT_TRANSFER_STARTED]), occurrences_of(&[msg::RAFT_TRANSFER_TAKEN])];
-    let count = beats.iter().map(|end| in_window(&beats, &reasons, end)).max().filter(|count| *count > 0)?;
+    let reasons = [
+        occurrences_of(STARTS),
+        occurrences_of(&[msg::RAFT_TRANSFER_STARTED]),
+        occurrences_of(&[msg::RAFT_TRANSFER_TAKEN]),
+    ];
+    let count = beats
+        .iter()
+        .map(|end| in_window(&beats, &reasons, end))
+        .max()
+        .filter(|count| *count > 0)?;
     let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.position())?;
     let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.position())?;
     Some(Changes { log, count, first, last, is_over: is_long_over(log, last) })
 }
 
-/// Terms that began in the window which ends with a change, less those that starts and transfers of the leadership account for.
-fn in_window(beats: &[&Occurrence], [starts, handed, taken]: &[Vec<&Occurrence>; 3], end: &Occurrence) -> u64 {
-    let terms: BTreeSet<u64> =
-        beats.iter().filter(|beat| is_within(&beat.when, &end.when)).filter_map(|beat| beat.term).collect();
-    let known = |beats: &[&Occurrence]| beats.iter().filter(|beat| is_within(&beat.when, &end.when)).count() as u64;
+/// Terms that began in the window which ends with a change, less those that starts and transfers of
+/// the leadership account for.
+fn in_window(
+    beats: &[&Occurrence],
+    [starts, handed, taken]: &[Vec<&Occurrence>; 3],
+    end: &Occurrence,
+) -> u64 {
+    let terms: BTreeSet<u64> = beats
+        .iter()
+        .filter(|beat| is_within(&beat.when, &end.when))
+        .filter_map(|beat| beat.term)
+        .collect();
+    let known = |beats: &[&Occurrence]| {
+        beats.iter().filter(|beat| is_within(&beat.when, &end.when)).count() as u64
+    };
     let by_starts = known(starts) * CHANGES_PER_RESTART;
     // Both the old and the new leader log a transfer.
     let handed_over = known(handed).max(known(taken));
     (terms.len() as u64).saturating_sub(by_starts + handed_over)
 }
 
-/// Whether a member's log covers all changes since its start. Unlike the counter, the log also shows leader transfers.
+/// Whether a member's log covers all changes since its start. Unlike the counter, the log also
+/// shows leader transfers.
 pub(in crate::rules) fn are_logged(facts: &Facts, member: Option<MemberIndex>) -> bool {
     let is_member_log = |log: &&MemberLog| log.member.is_some() && log.member == member;
-    facts.logs.iter().filter(is_member_log).any(|log| log.log.sightings().any(|seen| STARTS.contains(&seen.message.id)))
+    facts
+        .logs
+        .iter()
+        .filter(is_member_log)
+        .any(|log| log.log.sightings().any(|seen| STARTS.contains(&seen.message.id)))
 }
 
 /// A term that rose over hours, even if few lines of the elections were provided.
@@ -95,7 +130,8 @@ const MIN_TERM_RISE: u64 = 5;
 /// A rise over a longer time does not count.
 const MAX_RISE_DURATION: SignedDuration = SignedDuration::from_hours(24);
 
-/// Detects rising terms in etcd 0.4, whose leader lines have no term, if several different leaders were lost. An isolated member that campaigns alone has no further leader to lose.
+/// Detects rising terms in etcd 0.4, whose leader lines have no term, if several different leaders
+/// were lost. An isolated member that campaigns alone has no further leader to lose.
 fn by_etcd_0_4_lines(facts: &Facts) -> Option<TermRise<'_>> {
     let lost = |mark: &Mark| {
         let (_, leader) = mark.quote.excerpt().raw().split_once(": leader changed from '")?;
@@ -103,12 +139,17 @@ fn by_etcd_0_4_lines(facts: &Facts) -> Option<TermRise<'_>> {
     };
     let log = facts.logs.iter().find(|log| {
         let losses = log.log.sightings().filter(|s| s.message.id == msg::RAFT_LEADER_LOST);
-        losses.into_iter().any(|s| lost(&s.first).zip(lost(&s.last)).is_some_and(|(first, last)| first != last))
+        losses
+            .into_iter()
+            .any(|s| lost(&s.first).zip(lost(&s.last)).is_some_and(|(first, last)| first != last))
     })?;
     let terms = log.log.sightings().find(|s| s.message.id == msg::RAFT_TERM_STARTED)?;
     let (start, end) = (terms.pace.recent().next()?, terms.pace.recent().next_back()?);
     let risen = end.term?.saturating_sub(start.term?);
-    let lasted = end.when.difference(&start.when).filter(|lasted| risen >= MIN_TERM_RISE && *lasted <= MAX_RISE_DURATION)?;
+    let lasted = end
+        .when
+        .difference(&start.when)
+        .filter(|lasted| risen >= MIN_TERM_RISE && *lasted <= MAX_RISE_DURATION)?;
     Some(TermRise {
         terms: risen,
         hours: lasted.as_hours() + 1,
@@ -123,7 +164,8 @@ pub(in crate::rules) fn term_rise(facts: &Facts) -> Option<TermRise<'_>> {
     by_terms(facts).or_else(|| by_etcd_0_4_lines(facts))
 }
 
-/// Detects rising terms from lines that name a leader and its term. A single jump is an isolated member that rejoined with a higher term.
+/// Detects rising terms from lines that name a leader and its term. A single jump is an isolated
+/// member that rejoined with a higher term.
 fn by_terms(facts: &Facts) -> Option<TermRise<'_>> {
     const APART: SignedDuration = SignedDuration::from_mins(10);
     let seen = || {
@@ -133,7 +175,8 @@ fn by_terms(facts: &Facts) -> Option<TermRise<'_>> {
             .flat_map(|log| log.log.sightings().map(move |s| (log, s)))
             .filter(|(_, s)| CHANGES.contains(&s.message.id))
     };
-    let mut beats: Vec<&Occurrence> = seen().flat_map(|(_, s)| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
+    let mut beats: Vec<&Occurrence> =
+        seen().flat_map(|(_, s)| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
     let key = When::sort_key_among(&mut beats.iter().map(|beat| beat.when));
     beats.sort_by_key(|beat| key(beat.when));
     let (start, end) = (beats.first()?, beats.last()?);
@@ -144,7 +187,10 @@ fn by_terms(facts: &Facts) -> Option<TermRise<'_>> {
             (known, rises) = (*beat, rises + 1);
         }
     }
-    let lasted = end.when.difference(&start.when).filter(|lasted| rises > 1 && *lasted <= MAX_RISE_DURATION)?;
+    let lasted = end
+        .when
+        .difference(&start.when)
+        .filter(|lasted| rises > 1 && *lasted <= MAX_RISE_DURATION)?;
     let marks = || seen().flat_map(|(log, s)| [(log, &s.first), (log, &s.last)]);
     Some(TermRise {
         terms: end.term?.saturating_sub(start.term?),
@@ -155,21 +201,37 @@ fn by_terms(facts: &Facts) -> Option<TermRise<'_>> {
     })
 }
 
-/// Returns the number of elections since `first` among the members not in `but`, and the longest time without a leader.
-pub(in crate::rules) fn elections_since(facts: &Facts, first: &Mark, but: &[MemberIndex]) -> Option<(usize, SignedDuration)> {
+/// Returns the number of elections since `first` among the members not in `but`, and the longest
+/// time without a leader.
+pub(in crate::rules) fn elections_since(
+    facts: &Facts,
+    first: &Mark,
+    but: &[MemberIndex],
+) -> Option<(usize, SignedDuration)> {
     let start = first.when?;
     let seen = |log: &MemberLog, id: MessageId| -> Vec<When> {
-        let beats = log.log.sightings().filter(|s| s.message.id == id).flat_map(|s| s.pace.recent()).map(|beat| beat.when);
-        beats.filter(|when| when.difference(&start).is_some_and(|since| !since.is_negative())).collect()
+        let beats = log
+            .log
+            .sightings()
+            .filter(|s| s.message.id == id)
+            .flat_map(|s| s.pace.recent())
+            .map(|beat| beat.when);
+        beats
+            .filter(|when| when.difference(&start).is_some_and(|since| !since.is_negative()))
+            .collect()
     };
-    let per_log = facts.logs.iter().filter(|log| log.member.is_some_and(|at| !but.contains(&at))).map(|log| {
-        let (lost, found) = (seen(log, msg::RAFT_LEADER_LOST), seen(log, msg::RAFT_LEADER_ELECTED));
-        let without = |found: &When| {
-            let gaps = lost.iter().filter_map(|lost| found.difference(lost));
-            gaps.filter(|gap| !gap.is_negative()).min()
-        };
-        (found.len(), found.iter().filter_map(without).max().unwrap_or_default())
-    });
+    let per_log =
+        facts.logs.iter().filter(|log| log.member.is_some_and(|at| !but.contains(&at))).map(
+            |log| {
+                let (lost, found) =
+                    (seen(log, msg::RAFT_LEADER_LOST), seen(log, msg::RAFT_LEADER_ELECTED));
+                let without = |found: &When| {
+                    let gaps = lost.iter().filter_map(|lost| found.difference(lost));
+                    gaps.filter(|gap| !gap.is_negative()).min()
+                };
+                (found.len(), found.iter().filter_map(without).max().unwrap_or_default())
+            },
+        );
     per_log.max()
 }
 
@@ -177,11 +239,14 @@ fn is_within(when: &When, end: &When) -> bool {
     end.difference(when).is_some_and(|before| !before.is_negative() && before <= WINDOW)
 }
 
-/// Returns the log, last line and count for the member that lost its leader most often in the 15 minutes before its last loss, unless that is long over. Losses within one term are not leader changes: only this member cannot reach the leader.
+/// Returns the log, last line and count for the member that lost its leader most often in the 15
+/// minutes before its last loss, unless that is long over. Losses within one term are not leader
+/// changes: only this member cannot reach the leader.
 pub(in crate::rules) fn losses(facts: &Facts) -> Option<(&MemberLog, &Mark, u64)> {
     let lost = facts.sightings(msg::RAFT_LEADER_LOST).filter_map(|(log, sighting)| {
         let end = sighting.last.when?;
-        let count = sighting.pace.recent().filter(|beat| is_within(&beat.when, &end)).count() as u64;
+        let count =
+            sighting.pace.recent().filter(|beat| is_within(&beat.when, &end)).count() as u64;
         (!is_long_over(log, &sighting.last)).then_some((log, &sighting.last, count))
     });
     lost.max_by_key(|(_, _, count)| *count)

@@ -1,4 +1,5 @@
-//! Faults that log lines prove: matches the lines, decides whether the fault is over, and builds the finding.
+//! Faults that log lines prove: matches the lines, decides whether the fault is over, and builds
+//! the finding.
 
 use jiff::SignedDuration;
 
@@ -17,18 +18,22 @@ use crate::{
     text::Untrusted,
 };
 
-/// How etcd behaves with the fault, which determines when it is over (`docs/contracts.md`, "recovered").
+/// How etcd behaves with the fault, which determines when it is over (`docs/contracts.md`,
+/// "recovered").
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::rules) enum Course {
     /// The fault prevents etcd from starting, so it is over once the member starts or responds.
     Stops,
-    /// The fault lets etcd start and strikes again later: it is over only if its log goes on for a while without it.
+    /// The fault lets etcd start and strikes again later: it is over only if its log goes on for a
+    /// while without it.
     StopsLater,
-    /// etcd keeps running and logs the fault repeatedly. It needs at least `fewest` lines, and is over after `minutes` without one.
+    /// etcd keeps running and logs the fault repeatedly. It needs at least `fewest` lines, and is
+    /// over after `minutes` without one.
     RunsOn { fewest: u64, minutes: i64 },
 }
 
-/// A function that finds a fault in the data directory listing of a host, or of any host if none is given.
+/// A function that finds a fault in the data directory listing of a host, or of any host if none is
+/// given.
 pub(in crate::rules) type Listing = for<'f> fn(&'f Facts, Option<&Untrusted>) -> Listed<'f>;
 
 /// Lines that prove a fault.
@@ -36,13 +41,16 @@ pub(in crate::rules) type Listing = for<'f> fn(&'f Facts, Option<&Untrusted>) ->
 pub(in crate::rules) struct Lines {
     /// Messages that prove the fault by themselves, unless `worded` restricts them.
     pub(in crate::rules) messages: &'static [MessageId],
-    /// Messages that prove the fault under conditions. Those listed only here remain unexplained problems otherwise.
+    /// Messages that prove the fault under conditions. Those listed only here remain unexplained
+    /// problems otherwise.
     pub(in crate::rules) worded: &'static [Line],
     /// The message that counts only where etcd wrote it.
     pub(in crate::rules) of_etcd: Option<MessageId>,
     pub(in crate::rules) course: Course,
     pub(in crate::rules) harm: Harm,
-    /// Whether the lines can come from a second process that finds the port or data directory in use. The member's health then does not resolve the fault, and the page also has the variants `beside` and `beside-over`.
+    /// Whether the lines can come from a second process that finds the port or data directory in
+    /// use. The member's health then does not resolve the fault, and the page also has the variants
+    /// `beside` and `beside-over`.
     pub(in crate::rules) is_beside: bool,
     /// A listing that shows it too.
     pub(in crate::rules) listing: Option<Listing>,
@@ -102,9 +110,14 @@ const ACTIVE: &str = "active";
 
 impl Line {
     fn fits(&self, facts: &Facts, log: &MemberLog, seen: &Sighting, is_listed: bool) -> bool {
-        let has = |words: &[&str]| seen.error.as_ref().is_some_and(|error| words.iter().any(|word| error.raw().contains(word)));
+        let has = |words: &[&str]| {
+            seen.error
+                .as_ref()
+                .is_some_and(|error| words.iter().any(|word| error.raw().contains(word)))
+        };
         let ends = |other: &Sighting| {
-            self.without.contains(&other.message.id) || self.until.contains(&other.message.id) && seen.last.is_before(&other.last)
+            self.without.contains(&other.message.id)
+                || self.until.contains(&other.message.id) && seen.last.is_before(&other.last)
         };
         (self.messages.is_empty() || self.messages.contains(&seen.message.id))
             && (self.says.is_empty() || has(self.says) || self.or_nothing && seen.error.is_none())
@@ -127,13 +140,23 @@ impl Lines {
     }
 
     /// Returns the page sentence for a sighting that proves the fault.
-    fn variant(&self, facts: &Facts, log: &MemberLog, seen: &Sighting, is_listed: bool) -> Option<&'static str> {
+    fn variant(
+        &self,
+        facts: &Facts,
+        log: &MemberLog,
+        seen: &Sighting,
+        is_listed: bool,
+    ) -> Option<&'static str> {
         let is_others = self.of_etcd == Some(seen.message.id) && !log.is_of_etcd();
-        if is_others || OF_ANY_PROGRAM.contains(&seen.message.id) && (!is_written_by_etcd(log) || is_of_etcdctl(log, seen)) {
+        if is_others
+            || OF_ANY_PROGRAM.contains(&seen.message.id)
+                && (!is_written_by_etcd(log) || is_of_etcdctl(log, seen))
+        {
             return None;
         }
         let is_plain = || {
-            self.messages.contains(&seen.message.id) && !self.worded.iter().any(|line| line.messages.contains(&seen.message.id))
+            self.messages.contains(&seen.message.id)
+                && !self.worded.iter().any(|line| line.messages.contains(&seen.message.id))
         };
         let worded = self.worded.iter().find(|line| line.fits(facts, log, seen, is_listed));
         worded.map(|line| line.variant).or_else(|| is_plain().then_some(ACTIVE))
@@ -142,7 +165,10 @@ impl Lines {
     fn draft(&self, facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
         let host = log.writer.host.clone().or_else(|| facts.member(log.member?)?.host.clone());
         let listed = self.listing.and_then(|shows| shows(facts, host.as_ref()));
-        let proofs = log.log.sightings().filter_map(|seen| Some((seen, self.variant(facts, log, seen, listed.is_some())?)));
+        let proofs = log
+            .log
+            .sightings()
+            .filter_map(|seen| Some((seen, self.variant(facts, log, seen, listed.is_some())?)));
         let (seen, variants): (Vec<&Sighting>, Vec<&'static str>) = proofs.unzip();
         let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.position())?;
         let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.position())?;
@@ -152,23 +178,35 @@ impl Lines {
         let count = seen.iter().map(|s| s.count).sum();
         let variant = variants.into_iter().find(|variant| *variant != ACTIVE).unwrap_or(ACTIVE);
         let mut draft = FindingBuilder::new(variant, line_of(facts, log, first));
-        draft.show([line_of(facts, log, last)]).counted(count).time_range(moment(first), moment(last)).harms(self.harm);
+        draft
+            .show([line_of(facts, log, last)])
+            .counted(count)
+            .time_range(moment(first), moment(last))
+            .harms(self.harm);
         match self.course {
             Course::RunsOn { fewest, .. } if count < fewest => return None,
             Course::RunsOn { minutes, .. } => {
                 // A client's host is not a cluster member.
                 draft.for_host(log.member, log.writer.host.as_ref().filter(|_| log.is_of_etcd()));
                 // A fault that is logged once an hour is not over after ten minutes.
-                let apart = last.since(first).zip(i32::try_from(count - 1).ok()).and_then(|(all, gaps)| all.checked_div(gaps));
-                let span = SignedDuration::from_mins(minutes).max(apart.unwrap_or_default().saturating_mul(2));
+                let apart = last
+                    .since(first)
+                    .zip(i32::try_from(count - 1).ok())
+                    .and_then(|(all, gaps)| all.checked_div(gaps));
+                let span = SignedDuration::from_mins(minutes)
+                    .max(apart.unwrap_or_default().saturating_mul(2));
                 if is_silent_for(facts, log, last, span) {
                     draft.recovered_if(true).reword("over");
                 }
             }
-            Course::Stops | Course::StopsLater => self.add_outcome(facts, log, &seen, last, &mut draft),
+            Course::Stops | Course::StopsLater => {
+                self.add_outcome(facts, log, &seen, last, &mut draft)
+            }
         }
         // The page's steps can depend on it.
-        draft.values.extend((variant != ACTIVE && draft.has_variant(variant)).then(|| (variant, String::new())));
+        draft.values.extend(
+            (variant != ACTIVE && draft.has_variant(variant)).then(|| (variant, String::new())),
+        );
         draft.values.extend(facts.voters().map(|voters| ("voters", voters.to_string())));
         if let Some((quote, note)) = listed {
             draft.confirm([Evidence::of(quote.clone()).note(note)]);
@@ -177,13 +215,23 @@ impl Lines {
     }
 
     /// Records whether the process recovered after exiting with the last of these lines.
-    fn add_outcome(&self, facts: &Facts, log: &MemberLog, seen: &[&Sighting], last: &Mark, draft: &mut FindingBuilder) {
-        let cure = facts.recovery_after(log, last).filter(|_| self.course == Course::Stops || is_long_over(log, last));
+    fn add_outcome(
+        &self,
+        facts: &Facts,
+        log: &MemberLog,
+        seen: &[&Sighting],
+        last: &Mark,
+        draft: &mut FindingBuilder,
+    ) {
+        let cure = facts
+            .recovery_after(log, last)
+            .filter(|_| self.course == Course::Stops || is_long_over(log, last));
         let is_healthy = matches!(cure, Some(Recovery::Healthy(_) | Recovery::AllHealthy(_)));
         let answers = || log.member.is_some_and(|at| facts.answers_of(at).next().is_some());
         let member = log.member.and_then(|at| facts.member(at));
         // Without an answer, a process that runs although this one ended is another one.
-        let runs = member.and_then(|member| member.runs.clone()).filter(|_| cure.is_none() && !answers());
+        let runs =
+            member.and_then(|member| member.runs.clone()).filter(|_| cure.is_none() && !answers());
         let is_another = is_healthy || runs.is_some() && seen.iter().all(|s| s.message.fatal);
         let is_beside = self.is_beside && is_another && !was_stopped(log, last);
         let is_over = if is_beside { !is_fresh(facts, log, last) } else { cure.is_some() };
@@ -192,7 +240,9 @@ impl Lines {
             Some(cure) => draft.reword(recovery_variant(cure)),
             None => draft,
         };
-        draft.show(runs.filter(|_| is_beside).map(Evidence::of)).show(cure.iter().flat_map(recovery_evidence));
+        draft
+            .show(runs.filter(|_| is_beside).map(Evidence::of))
+            .show(cure.iter().flat_map(recovery_evidence));
         draft.for_host(log.member, log.writer.host.as_ref()).recovered_if(is_over);
         if is_beside || log.member.is_some_and(|at| facts.is_non_member(at)) {
             draft.harms(Harm::None);
@@ -202,7 +252,8 @@ impl Lines {
     }
 }
 
-/// Returns the page variant for a recovery: the member is healthy, its log continues, or all members are healthy and the affected one is unknown.
+/// Returns the page variant for a recovery: the member is healthy, its log continues, or all
+/// members are healthy and the affected one is unknown.
 pub(in crate::rules) fn recovery_variant(cure: &Recovery) -> &'static str {
     match cure {
         Recovery::Healthy(_) => "recovered",
@@ -211,21 +262,25 @@ pub(in crate::rules) fn recovery_variant(cure: &Recovery) -> &'static str {
     }
 }
 
-/// Messages that may be no more than `open FILE: permission denied`, as any program of a journal may write it.
+/// Messages that may be no more than `open FILE: permission denied`, as any program of a journal
+/// may write it.
 const OF_ANY_PROGRAM: &[MessageId] = &[msg::START_PERMISSION, msg::START_CERT_MISSING];
 
 pub(super) fn is_written_by_etcd(log: &MemberLog) -> bool {
-    log.member.is_some() || log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"))
+    log.member.is_some()
+        || log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"))
 }
 
-/// Whether a certificate error comes from etcdctl, which uses the same text as etcd. Its lines have no timestamp and no other etcd lines around them.
+/// Whether a certificate error comes from etcdctl, which uses the same text as etcd. Its lines have
+/// no timestamp and no other etcd lines around them.
 pub(in crate::rules) fn is_of_etcdctl(log: &MemberLog, sighting: &Sighting) -> bool {
     let is_dated = sighting.last.as_read.is_some() || sighting.first.as_read.is_some();
     let is_alone = || log.log.sightings().all(|other| OF_ANY_PROGRAM.contains(&other.message.id));
     OF_ANY_PROGRAM.contains(&sighting.message.id) && !is_dated && is_alone()
 }
 
-/// Whether the member received a stop signal before this line and did not serve in between. The failure is then its own, not a second process's.
+/// Whether the member received a stop signal before this line and did not serve in between. The
+/// failure is then its own, not a second process's.
 fn was_stopped(log: &MemberLog, fault: &Mark) -> bool {
     let before = |is_it: &dyn Fn(&Sighting) -> bool| {
         let marks = log.log.sightings().filter(|s| is_it(s)).flat_map(|s| [&s.first, &s.last]);

@@ -17,18 +17,24 @@ pub(in crate::rules) fn has_no_copy_source(facts: &Facts) -> bool {
 
 /// Returns the impact on clients when these members do not serve.
 ///
-/// It is degraded while a quorum is healthy, an outage if no quorum can remain, and unknown if the other members or their state are unknown.
+/// It is degraded while a quorum is healthy, an outage if no quorum can remain, and unknown if the
+/// other members or their state are unknown.
 pub(in crate::rules) fn impact_without(facts: &Facts, missing: &[MemberIndex]) -> Impact {
     let Some(voters) = facts.voters() else { return Impact::Unknown };
     // A recreated member has a second entry with the same host and a new ID.
-    let is_missing = |at: &MemberIndex| missing.iter().any(|gone| gone == at || facts.key(*gone) == facts.key(*at));
-    // An affected member that is healthy still serves, for example on connections opened before its certificate expired.
+    let is_missing = |at: &MemberIndex| {
+        missing.iter().any(|gone| gone == at || facts.key(*gone) == facts.key(*at))
+    };
+    // An affected member that is healthy still serves, for example on connections opened before its
+    // certificate expired.
     let serves = |at: &MemberIndex| facts.healthy_answer(*at).is_some();
     let healthy = facts.expected().filter(serves).count();
     // A learner has no vote: without it the cluster is what it was.
-    let is_learner =
-        |at: &MemberIndex| facts.member(*at).is_some_and(|m| m.learner.as_ref().is_some_and(|learner| learner.value));
-    let gone = facts.expected().filter(|at| is_missing(at) && !is_learner(at) && !serves(at)).count();
+    let is_learner = |at: &MemberIndex| {
+        facts.member(*at).is_some_and(|m| m.learner.as_ref().is_some_and(|learner| learner.value))
+    };
+    let gone =
+        facts.expected().filter(|at| is_missing(at) && !is_learner(at) && !serves(at)).count();
     if healthy >= quorum(voters) && !missing.is_empty() && missing.iter().all(is_learner) {
         return Impact::None;
     }

@@ -14,7 +14,10 @@ use crate::{
         msg,
     },
     diagnosis::{Evidence, Link},
-    facts::{Facts, Health, LostLink, MemberIndex, MemberLog, address_of, host_of, is_local, sign_of_link},
+    facts::{
+        Facts, Health, LostLink, MemberIndex, MemberLog, address_of, host_of, is_local,
+        sign_of_link,
+    },
     parse::{
         log::When,
         logbook::{Mark, Sighting},
@@ -44,8 +47,12 @@ const LINK_MESSAGES: &[MessageId] = &[
 pub(super) const CLIENT_REJECTED: MessageId = msg::CLIENT_TLS_REJECTED;
 
 /// Messages of connections that the accepting side rejected.
-pub(in crate::rules) const REFUSALS: &[MessageId] =
-    &[msg::PEER_TLS_REJECTED, CLIENT_REJECTED, msg::TLS_HANDSHAKE_FAILED, msg::HTTP2_BOGUS_GREETING];
+pub(in crate::rules) const REFUSALS: &[MessageId] = &[
+    msg::PEER_TLS_REJECTED,
+    CLIENT_REJECTED,
+    msg::TLS_HANDSHAKE_FAILED,
+    msg::HTTP2_BOGUS_GREETING,
+];
 
 /// A member, or an unidentified party known only by a name or ID.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -70,12 +77,16 @@ pub(in crate::rules) struct Complaint<'a> {
 }
 
 /// Lines that carry one of these reasons.
-pub(in crate::rules) fn with_reason<'a>(facts: &'a Facts, reasons: &[Reason]) -> Vec<Complaint<'a>> {
+pub(in crate::rules) fn with_reason<'a>(
+    facts: &'a Facts,
+    reasons: &[Reason],
+) -> Vec<Complaint<'a>> {
     let mut out = Vec::new();
     for log in &facts.logs {
         let sightings = log.log.sightings().filter(|s| LINK_MESSAGES.contains(&s.message.id));
         for sighting in sightings {
-            for (_, seen) in sighting.reasons.iter().filter(|(reason, _)| reasons.contains(reason)) {
+            for (_, seen) in sighting.reasons.iter().filter(|(reason, _)| reasons.contains(reason))
+            {
                 let whole = |of, count| Complaint {
                     log,
                     message: sighting.message,
@@ -90,29 +101,43 @@ pub(in crate::rules) fn with_reason<'a>(facts: &'a Facts, reasons: &[Reason]) ->
                 if seen.remotes.is_empty() {
                     out.push(whole(blamed_peer(facts, sighting), seen.count));
                 }
-                // Lines are not counted per remote, so the first party gets the whole count. A member never connects to itself as a peer, so its own address means a local client.
+                // Lines are not counted per remote, so the first party gets the whole count. A
+                // member never connects to itself as a peer, so its own address means a local
+                // client.
                 let party = |remote: &Untrusted| {
-                    by_address(facts, remote.raw()).filter(|party| Some(party) != author(facts, log).as_ref())
+                    by_address(facts, remote.raw())
+                        .filter(|party| Some(party) != author(facts, log).as_ref())
                 };
                 let parties: BTreeSet<Option<Party>> = seen.remotes.iter().map(party).collect();
                 let counts = std::iter::once(seen.count).chain(std::iter::repeat(0));
-                out.extend(parties.into_iter().zip(counts).map(|(party, count)| whole(party, count)));
+                out.extend(
+                    parties.into_iter().zip(counts).map(|(party, count)| whole(party, count)),
+                );
             }
         }
     }
     out
 }
 
-/// Returns the prober's later line about the same peer, if it gives no reason. In 2.2 to 3.0 the prober reports a down link every 30 seconds, but the reason is logged only once (`rafthttp/probing_status.go`, `peer_status.go`).
+/// Returns the prober's later line about the same peer, if it gives no reason. In 2.2 to 3.0 the
+/// prober reports a down link every 30 seconds, but the reason is logged only once
+/// (`rafthttp/probing_status.go`, `peer_status.go`).
 fn later_probe_failure<'a>(log: &'a MemberLog, failed: &Sighting, last: &Mark) -> Option<&'a Mark> {
-    let is_silent = |s: &&Sighting| s.message.id == msg::PEER_UNREACHABLE && s.peer == failed.peer && s.reasons.is_empty();
-    log.log.sightings().find(is_silent).map(|probed| &probed.last).filter(|until| last.is_before(until))
+    let is_silent = |s: &&Sighting| {
+        s.message.id == msg::PEER_UNREACHABLE && s.peer == failed.peer && s.reasons.is_empty()
+    };
+    log.log
+        .sightings()
+        .find(is_silent)
+        .map(|probed| &probed.last)
+        .filter(|until| last.is_before(until))
 }
 
 /// Probes and applications retry within this time.
 const MAX_CLIENT_RETRY_INTERVAL: SignedDuration = SignedDuration::from_mins(1);
 
-/// Maximum number of rejections attributed to a few commands. One collection with wrong certificates caused fifteen.
+/// Maximum number of rejections attributed to a few commands. One collection with wrong
+/// certificates caused fifteen.
 const MAX_BURST_REJECTIONS: usize = 30;
 
 /// Whether the latest rejections are a short burst after a quiet period, as typed commands cause.
@@ -120,37 +145,58 @@ pub(in crate::rules) fn is_brief(sighting: &Sighting) -> bool {
     let newest: Vec<When> = sighting.pace.recent().rev().map(|beat| beat.when).collect();
     let gap = |a: &When, b: &When| a.difference(b).map_or(SignedDuration::ZERO, |gap| gap.abs());
     let pairs = newest.iter().zip(newest.iter().skip(1));
-    let length = 1 + pairs.take_while(|(late, early)| gap(late, early) <= MAX_CLIENT_RETRY_INTERVAL).count();
+    let length =
+        1 + pairs.take_while(|(late, early)| gap(late, early) <= MAX_CLIENT_RETRY_INTERVAL).count();
     let burst = newest.first().zip(newest.get(length - 1));
-    burst.is_some_and(|(last, first)| length <= MAX_BURST_REJECTIONS && gap(last, first) <= MAX_CLIENT_RETRY_INTERVAL)
+    burst.is_some_and(|(last, first)| {
+        length <= MAX_BURST_REJECTIONS && gap(last, first) <= MAX_CLIENT_RETRY_INTERVAL
+    })
 }
 
 impl Complaint<'_> {
-    /// Returns the dialed and the actual address of a member whose name still resolves to its old address.
+    /// Returns the dialed and the actual address of a member whose name still resolves to its old
+    /// address.
     pub(in crate::rules) fn old_address(&self, facts: &Facts) -> Option<(String, String)> {
         let Some(Party::Member(at)) = self.target else { return None };
         let member = facts.member(at).filter(|_| facts.healthy_answer(at).is_some())?;
         let (_, behind) = self.last.quote.excerpt().raw().split_once("dial tcp ")?;
-        let dialled = host_of(behind.split([' ', '"', '\\']).next()?.trim_end_matches(':')).parse::<IpAddr>().ok()?;
-        let hosts = |urls: &[Untrusted]| urls.iter().map(|url| host_of(address_of(url.raw())).to_owned()).collect::<Vec<_>>();
+        let dialled = host_of(behind.split([' ', '"', '\\']).next()?.trim_end_matches(':'))
+            .parse::<IpAddr>()
+            .ok()?;
+        let hosts = |urls: &[Untrusted]| {
+            urls.iter().map(|url| host_of(address_of(url.raw())).to_owned()).collect::<Vec<_>>()
+        };
         let is_named = hosts(&member.peers).iter().any(|host| host.parse::<IpAddr>().is_err());
-        let known: Vec<IpAddr> = hosts(&member.endpoints).iter().filter_map(|host| host.parse().ok()).collect();
+        let known: Vec<IpAddr> =
+            hosts(&member.endpoints).iter().filter_map(|host| host.parse().ok()).collect();
         let now = known.first().filter(|_| is_named && !known.contains(&dialled))?;
         Some((dialled.to_string(), now.to_string()))
     }
 
-    /// Whether the complaint concerns a short-lived client on a member's host, such as typed commands or this program.
+    /// Whether the complaint concerns a short-lived client on a member's host, such as typed
+    /// commands or this program.
     pub(in crate::rules) fn is_of_commands(&self, facts: &Facts) -> bool {
-        let mut seen = self.log.log.sightings().filter(|s| s.message.id == self.message.id && s.peer == self.peer);
-        let is_near = |remote: &Untrusted| is_local(remote.raw()) || by_address(facts, remote.raw()).is_some();
-        REFUSALS.contains(&self.message.id) && seen.all(|s| !s.remotes.is_empty() && s.remotes.iter().all(is_near) && is_brief(s))
+        let mut seen = self
+            .log
+            .log
+            .sightings()
+            .filter(|s| s.message.id == self.message.id && s.peer == self.peer);
+        let is_near = |remote: &Untrusted| {
+            is_local(remote.raw()) || by_address(facts, remote.raw()).is_some()
+        };
+        REFUSALS.contains(&self.message.id)
+            && seen.all(|s| !s.remotes.is_empty() && s.remotes.iter().all(is_near) && is_brief(s))
     }
 
-    /// Whether etcd rejected its own JSON gateway, which connects with a server certificate that may lack client usage (`embed/serve.go`). Up to 3.3 this happens at each start; later the gateway keeps retrying and logs that too. Other clients are not affected.
+    /// Whether etcd rejected its own JSON gateway, which connects with a server certificate that
+    /// may lack client usage (`embed/serve.go`). Up to 3.3 this happens at each start; later the
+    /// gateway keeps retrying and logs that too. Other clients are not affected.
     pub(in crate::rules) fn is_of_gateway(&self, facts: &Facts) -> bool {
         const WORDS: &str = "incompatible key usage";
         let own = author(facts, self.log);
-        let is_own = |remote: &Untrusted| is_local(remote.raw()) || own.is_some() && by_address(facts, remote.raw()) == own;
+        let is_own = |remote: &Untrusted| {
+            is_local(remote.raw()) || own.is_some() && by_address(facts, remote.raw()) == own
+        };
         let is_one = |s: &Sighting| {
             let is_of_usage = s.error.as_ref().is_some_and(|error| error.raw().contains(WORDS));
             is_of_usage
@@ -158,18 +204,22 @@ impl Complaint<'_> {
                 && s.remotes.iter().all(is_own)
                 && (is_brief(s) || own_tries(self.log) * 2 > s.count)
         };
-        REFUSALS.contains(&self.message.id) && self.log.log.sightings().filter(|s| s.message.id == self.message.id).all(is_one)
+        REFUSALS.contains(&self.message.id)
+            && self.log.log.sightings().filter(|s| s.message.id == self.message.id).all(is_one)
     }
 
-    /// Whether the rejected party is a client rather than a peer, judging by the port or because the peer links are up.
+    /// Whether the rejected party is a client rather than a peer, judging by the port or because
+    /// the peer links are up.
     pub(in crate::rules) fn is_of_client(&self, lost: &[LostLink]) -> bool {
         let is_up = |of: &Party| {
             let (Party::Member(of), Some(by)) = (of, self.log.member) else { return false };
-            !lost
-                .iter()
-                .any(|link| link.up_again.is_none() && ((link.from, link.to) == (by, *of) || (link.from, link.to) == (*of, by)))
+            !lost.iter().any(|link| {
+                link.up_again.is_none()
+                    && ((link.from, link.to) == (by, *of) || (link.from, link.to) == (*of, by))
+            })
         };
-        self.message.id == CLIENT_REJECTED || REFUSALS.contains(&self.message.id) && self.target.as_ref().is_none_or(is_up)
+        self.message.id == CLIENT_REJECTED
+            || REFUSALS.contains(&self.message.id) && self.target.as_ref().is_none_or(is_up)
     }
 }
 
@@ -210,7 +260,10 @@ fn author(facts: &Facts, log: &MemberLog) -> Option<Party> {
 
 /// The member of a host, by the host's own name or address.
 pub(in crate::rules) fn member_of_host(facts: &Facts, host: &Untrusted) -> Option<MemberIndex> {
-    facts.members.iter().position(|m| m.host.as_ref() == Some(host) || m.name.as_ref() == Some(host))
+    facts
+        .members
+        .iter()
+        .position(|m| m.host.as_ref() == Some(host) || m.name.as_ref() == Some(host))
 }
 
 fn blamed_peer(facts: &Facts, sighting: &Sighting) -> Option<Party> {
@@ -226,17 +279,23 @@ pub(in crate::rules) fn by_address(facts: &Facts, address: &str) -> Option<Party
         return None;
     }
     let is_it = |url: &Untrusted| host_of(crate::facts::address_of(url.raw())) == host;
-    facts.members.iter().position(|m| m.peers.iter().chain(&m.endpoints).any(is_it)).map(Party::Member)
+    facts
+        .members
+        .iter()
+        .position(|m| m.peers.iter().chain(&m.endpoints).any(is_it))
+        .map(Party::Member)
 }
 
-/// Returns the party involved in the most complaining pairs: of three clocks, the fast one blames two and the slow one is blamed by two. On a tie, returns the most blamed parties.
+/// Returns the party involved in the most complaining pairs: of three clocks, the fast one blames
+/// two and the slow one is blamed by two. On a tie, returns the most blamed parties.
 pub(in crate::rules) fn outliers(complaints: &[Complaint<'_>]) -> BTreeSet<Party> {
     let mut touched: BTreeMap<&Party, usize> = BTreeMap::new();
     for party in pairs(complaints).into_iter().flat_map(<[&Party; 2]>::from) {
         *touched.entry(party).or_default() += 1;
     }
     let most = touched.values().max().copied().unwrap_or(0);
-    let most_involved: BTreeSet<Party> = touched.iter().filter(|(_, n)| **n == most).map(|(party, _)| (*party).clone()).collect();
+    let most_involved: BTreeSet<Party> =
+        touched.iter().filter(|(_, n)| **n == most).map(|(party, _)| (*party).clone()).collect();
     if most_involved.len() == 1 { most_involved } else { blamed(complaints) }
 }
 
@@ -252,77 +311,118 @@ pub(in crate::rules) fn blamed(complaints: &[Complaint<'_>]) -> BTreeSet<Party> 
     by.into_iter().filter(|(_, by)| by.len() == most).map(|(of, _)| of.clone()).collect()
 }
 
-/// Whether a log's last election has no winner. An unanswered connection is then more than a lost packet.
+/// Whether a log's last election has no winner. An unanswered connection is then more than a lost
+/// packet.
 pub(in crate::rules) fn ends_in_failed_election(log: &MemberLog) -> bool {
-    let latest_of =
-        |ids: &[MessageId]| Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last));
-    let Some(called) = latest_of(&[msg::RAFT_ELECTION_STARTED, msg::RAFT_BECAME_CANDIDATE, msg::RAFT_VOTE_REFUSED]) else {
+    let latest_of = |ids: &[MessageId]| {
+        Mark::latest(log.log.sightings().filter(|s| ids.contains(&s.message.id)).map(|s| &s.last))
+    };
+    let Some(called) = latest_of(&[
+        msg::RAFT_ELECTION_STARTED,
+        msg::RAFT_BECAME_CANDIDATE,
+        msg::RAFT_VOTE_REFUSED,
+    ]) else {
         return false;
     };
-    latest_of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER]).is_none_or(|elected| elected.is_before(called))
+    latest_of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER])
+        .is_none_or(|elected| elected.is_before(called))
 }
 
-/// Returns a peer's refused connection to the member, if the link never recovered and the member's host does not show it running.
+/// Returns a peer's refused connection to the member, if the link never recovered and the member's
+/// host does not show it running.
 pub(in crate::rules) fn refused(facts: &Facts, at: MemberIndex) -> Option<Evidence> {
     let member = facts.member(at).filter(|member| member.runs.is_none() && member.id.is_some())?;
     facts.logs.iter().filter(|log| log.member != Some(at)).find_map(|log| {
-        let of_class = |class| log.log.sightings().filter(move |s| s.peer_id() == member.id && s.message.class == class);
+        let of_class = |class| {
+            log.log
+                .sightings()
+                .filter(move |s| s.peer_id() == member.id && s.message.class == class)
+        };
         let refused = of_class(Class::PeerDown).find(|s| s.refused > 0)?;
         let is_back = of_class(Class::PeerUp).any(|up| refused.last_refused().is_before(&up.last));
         (!is_back).then(|| line_of(facts, log, refused.last_refused()))
     })
 }
 
-/// Returns the later line in the same log that shows the link working again. A rejected peer is known only by its address.
+/// Returns the later line in the same log that shows the link working again. A rejected peer is
+/// known only by its address.
 fn link_recovery<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
     let refused = match &complaint.target {
-        Some(Party::Member(at)) if complaint.peer.is_none() => facts.member(*at).and_then(|member| member.id),
+        Some(Party::Member(at)) if complaint.peer.is_none() => {
+            facts.member(*at).and_then(|member| member.id)
+        }
         _ => None,
     };
-    let is_it = |s: &&Sighting| s.peer.is_some() && s.peer == complaint.peer || refused.is_some() && s.peer_id() == refused;
+    let is_it = |s: &&Sighting| {
+        s.peer.is_some() && s.peer == complaint.peer || refused.is_some() && s.peer_id() == refused
+    };
     let of_peer = complaint.log.log.sightings().filter(is_it);
     of_peer.filter_map(|s| sign_of_link(complaint.log, s, complaint.until)).next()
 }
 
-/// A failing link is logged again within this time, since the prober and the streams retry every few seconds.
+/// A failing link is logged again within this time, since the prober and the streams retry every
+/// few seconds.
 const MAX_LINK_ERROR_INTERVAL: SignedDuration = SignedDuration::from_mins(1);
 
 /// Minimum number of rejections to rule out chance. A peer retries several times a second.
 const MIN_REFUSALS: u64 = 10;
 
-/// Three of the prober's five-second reports of an unreachable peer (`statusErrorInterval`, rafthttp/probing_status.go, 3.1 to 3.7). After this much silence, the peer was reached.
+/// Three of the prober's five-second reports of an unreachable peer (`statusErrorInterval`,
+/// rafthttp/probing_status.go, 3.1 to 3.7). After this much silence, the peer was reached.
 const MAX_PROBER_SILENCE: SignedDuration = SignedDuration::from_secs(15);
 
-/// Whether the complaints continue to the end of the evidence although the named member is serving. A healthy response then proves no recovery (`docs/contracts.md`): the link may work in one direction.
-fn continue_while_serving(facts: &Facts, complaints: &[Complaint<'_>], named: &BTreeSet<Party>) -> bool {
+/// Whether the complaints continue to the end of the evidence although the named member is serving.
+/// A healthy response then proves no recovery (`docs/contracts.md`): the link may work in one
+/// direction.
+fn continue_while_serving(
+    facts: &Facts,
+    complaints: &[Complaint<'_>],
+    named: &BTreeSet<Party>,
+) -> bool {
     let collected = facts.collected.as_ref().map(|(when, _)| *when);
     let is_present = |a: &Complaint<'_>| {
-        let shows_again = if a.message.id == msg::PEER_UNREACHABLE { MAX_PROBER_SILENCE } else { MAX_LINK_ERROR_INTERVAL };
+        let shows_again = if a.message.id == msg::PEER_UNREACHABLE {
+            MAX_PROBER_SILENCE
+        } else {
+            MAX_LINK_ERROR_INTERVAL
+        };
         let ends = [a.log.log.last.as_ref().and_then(|end| end.when), collected];
         a.until.when.is_some_and(|last| {
-            ends.into_iter().flatten().all(|end| end.difference(&last).is_none_or(|since| since <= shows_again))
+            ends.into_iter()
+                .flatten()
+                .all(|end| end.difference(&last).is_none_or(|since| since <= shows_again))
         })
     };
     let serves_since_before = |last: &Mark| {
         named.iter().any(|party| {
-            let logs = facts.logs.iter().filter(|log| matches!(party, Party::Member(at) if log.member == Some(*at)));
-            let serving = logs.flat_map(|log| log.log.sightings()).filter(|s| s.message.class == Class::Serving);
+            let logs = facts
+                .logs
+                .iter()
+                .filter(|log| matches!(party, Party::Member(at) if log.member == Some(*at)));
+            let serving = logs
+                .flat_map(|log| log.log.sightings())
+                .filter(|s| s.message.class == Class::Serving);
             Mark::latest(serving.map(|s| &s.last)).is_some_and(|up| up.is_before(last))
         })
     };
     // If its streams stayed up, it was serving despite the failed dials.
     let is_linked = |a: &Complaint<'_>| {
         let of_peer = |class| {
-            a.log
-                .log
-                .sightings()
-                .filter(move |s| s.message.class == class && s.peer == a.peer && s.message.id != msg::PEER_UNREACHABLE)
+            a.log.log.sightings().filter(move |s| {
+                s.message.class == class
+                    && s.peer == a.peer
+                    && s.message.id != msg::PEER_UNREACHABLE
+            })
         };
         let ups = || of_peer(Class::PeerUp).filter_map(|s| s.last.when);
         let key = When::sort_key_among(&mut ups());
         let up = ups().max_by_key(|when| key(*when));
-        let is_since =
-            |up: When| a.last.when.and_then(|last| last.difference(&up)).is_some_and(|since| since >= MAX_PROBER_SILENCE);
+        let is_since = |up: When| {
+            a.last
+                .when
+                .and_then(|last| last.difference(&up))
+                .is_some_and(|since| since >= MAX_PROBER_SILENCE)
+        };
         let is_lost = |up: When| {
             of_peer(Class::PeerDown)
                 .filter_map(|s| s.last.when)
@@ -332,13 +432,18 @@ fn continue_while_serving(facts: &Facts, complaints: &[Complaint<'_>], named: &B
     };
     // The rejecting side knows the peer only by its address.
     let is_of_peer = |a: &Complaint<'_>| a.peer.is_some() || a.message.id == msg::PEER_TLS_REJECTED;
-    let goes_on = |a: &Complaint<'_>| is_of_peer(a) && link_recovery(facts, a).is_none() && is_present(a);
+    let goes_on =
+        |a: &Complaint<'_>| is_of_peer(a) && link_recovery(facts, a).is_none() && is_present(a);
     // A member that peers still reject has not recovered, even if it answers clients.
-    let is_refused = |a: &Complaint<'_>| a.message.id == msg::PEER_TLS_REJECTED && a.count >= MIN_REFUSALS;
-    complaints.iter().any(|a| goes_on(a) && (serves_since_before(a.until) || is_linked(a) || is_refused(a)))
+    let is_refused =
+        |a: &Complaint<'_>| a.message.id == msg::PEER_TLS_REJECTED && a.count >= MIN_REFUSALS;
+    complaints
+        .iter()
+        .any(|a| goes_on(a) && (serves_since_before(a.until) || is_linked(a) || is_refused(a)))
 }
 
-/// Returns the evidence of recovery if all complaints are over: the named members were healthy later, or every link came back.
+/// Returns the evidence of recovery if all complaints are over: the named members were healthy
+/// later, or every link came back.
 pub(in crate::rules) fn recoveries(
     facts: &Facts,
     complaints: &[Complaint<'_>],
@@ -351,10 +456,17 @@ pub(in crate::rules) fn recoveries(
             Party::Member(at) => healthy_since(facts, *at, complaints),
         })
         .collect();
-    if let Some(answered) = answered.filter(|a| !a.is_empty() && !continue_while_serving(facts, complaints, named)) {
+    if let Some(answered) =
+        answered.filter(|a| !a.is_empty() && !continue_while_serving(facts, complaints, named))
+    {
         return Some(answered);
     }
-    complaints.iter().map(|a| Some(line_of(facts, a.log, link_recovery(facts, a)?).note("a later sign of health"))).collect()
+    complaints
+        .iter()
+        .map(|a| {
+            Some(line_of(facts, a.log, link_recovery(facts, a)?).note("a later sign of health"))
+        })
+        .collect()
 }
 
 fn healthy_since(facts: &Facts, at: MemberIndex, complaints: &[Complaint<'_>]) -> Option<Evidence> {
@@ -363,7 +475,9 @@ fn healthy_since(facts: &Facts, at: MemberIndex, complaints: &[Complaint<'_>]) -
     }
     let is_late = |answer: &&crate::facts::HealthAnswer| {
         complaints.iter().all(|a| match (answer.when, a.until.when) {
-            (Some(answer), Some(last)) => answer.order_within(&last) != Some(std::cmp::Ordering::Less),
+            (Some(answer), Some(last)) => {
+                answer.order_within(&last) != Some(std::cmp::Ordering::Less)
+            }
             _ => true,
         })
     };
@@ -381,12 +495,17 @@ pub(in crate::rules) fn draft(
 ) -> FindingBuilder {
     let mut draft = describe(facts, first, complaints, named);
     // A log line and an unhealthy response from the named member are independent evidence.
-    let is_missed = |at: &MemberIndex| facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
+    let is_missed =
+        |at: &MemberIndex| facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
     let are_missed = !draft.members.is_empty() && draft.members.iter().all(is_missed);
     // A single member that complains about several may be the isolated one.
     let is_one_view = named.len() > 1 && complaints.iter().all(|a| std::ptr::eq(a.log, first.log));
-    let is_untold = is_one_view && !are_missed && !facts.expected().any(|at| facts.healthy_answer(at).is_some());
-    draft.harms(if is_untold { Harm::Untold } else { Harm::Missing }).confirmed_if(are_missed && cures.is_none());
+    let is_untold = is_one_view
+        && !are_missed
+        && !facts.expected().any(|at| facts.healthy_answer(at).is_some());
+    draft
+        .harms(if is_untold { Harm::Untold } else { Harm::Missing })
+        .confirmed_if(are_missed && cures.is_none());
     if let Some(cures) = cures {
         draft.reword("recovered").recovered_if(true).show(cures.into_iter().take(8));
     }
@@ -411,12 +530,23 @@ pub(in crate::rules) fn describe(
         Party::Member(at) => facts.key(*at),
         Party::Other(word) => word.clone(),
     };
-    draft.links = pairs(complaints).into_iter().map(|(by, of)| Link { from: key(by), to: key(of) }).collect();
-    draft.seen_by = complaints.iter().filter_map(|a| a.log.member).collect::<BTreeSet<_>>().into_iter().collect();
-    let begin = complaints.iter().map(|a| a.first).reduce(|a, b| if b.is_before(a) { b } else { a });
+    draft.links =
+        pairs(complaints).into_iter().map(|(by, of)| Link { from: key(by), to: key(of) }).collect();
+    draft.seen_by = complaints
+        .iter()
+        .filter_map(|a| a.log.member)
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .collect();
+    let begin =
+        complaints.iter().map(|a| a.first).reduce(|a, b| if b.is_before(a) { b } else { a });
     let end = Mark::latest(complaints.iter().map(|a| a.last));
-    draft.time_range(begin.and_then(moment), end.and_then(moment)).counted(complaints.iter().map(|a| a.count).sum());
-    draft.show(complaints.iter().take(8).map(|complaint| line_of(facts, complaint.log, complaint.last)));
+    draft
+        .time_range(begin.and_then(moment), end.and_then(moment))
+        .counted(complaints.iter().map(|a| a.count).sum());
+    draft.show(
+        complaints.iter().take(8).map(|complaint| line_of(facts, complaint.log, complaint.last)),
+    );
     draft
 }
 

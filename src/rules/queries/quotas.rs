@@ -12,7 +12,8 @@ pub(in crate::rules) const DEFAULT: u64 = 2 << 30;
 /// A quarter of the default. A cluster that reaches such a quota has it set too low.
 pub(in crate::rules) const LOW: u64 = DEFAULT / 4;
 
-/// The largest quota that etcd's documentation suggests ("Storage size limit"). etcd warns at startup about a larger one.
+/// The largest quota that etcd's documentation suggests ("Storage size limit"). etcd warns at
+/// startup about a larger one.
 const MAX_SUGGESTED_BYTES: u64 = 8 << 30;
 
 /// The quota to which a step raises it on OpenShift.
@@ -22,13 +23,25 @@ const MAX_OPENSHIFT_BYTES: u64 = 16 << 30;
 const ROUNDED: f64 = 0.98;
 
 /// The quota of a member, where the evidence names it.
-pub(in crate::rules) fn of_member(facts: &Facts, at: MemberIndex, status: &Known<Status>) -> Option<u64> {
-    let measured = facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(Metric::QuotaBackendBytes));
-    let reported = measured.map(|bytes| bytes as u64).or(status.value.quota.map(|size| size.bytes)).filter(|bytes| *bytes > 0);
+pub(in crate::rules) fn of_member(
+    facts: &Facts,
+    at: MemberIndex,
+    status: &Known<Status>,
+) -> Option<u64> {
+    let measured = facts
+        .measured
+        .iter()
+        .find(|m| m.member == Some(at))
+        .and_then(|m| m.gauge(Metric::QuotaBackendBytes));
+    let reported = measured
+        .map(|bytes| bytes as u64)
+        .or(status.value.quota.map(|size| size.bytes))
+        .filter(|bytes| *bytes > 0);
     reported.or_else(|| by_flags(facts, at))
 }
 
-/// Returns the quota from the member's flags, or else the one that all members share, since they are usually configured alike.
+/// Returns the quota from the member's flags, or else the one that all members share, since they
+/// are usually configured alike.
 pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberIndex) -> Option<u64> {
     let configured_quota_of = |at: MemberIndex| facts.flags_of(Some(at))?.value.quota;
     let common = || {
@@ -39,23 +52,44 @@ pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberIndex) -> Option<u64> 
     in_bytes(configured_quota_of(at).or_else(common)?)
 }
 
-/// Adds the other members' quota (`theirs` and `their-bytes`) if the given members have a smaller one. All databases hold the same data, so the smallest quota blocks the cluster.
-pub(in crate::rules) fn compare(facts: &Facts, members: &[MemberIndex], draft: &mut FindingBuilder) {
-    let own_flag = |at: MemberIndex| in_bytes(facts.flags_of(Some(at))?.value.quota.unwrap_or_default());
+/// Adds the other members' quota (`theirs` and `their-bytes`) if the given members have a smaller
+/// one. All databases hold the same data, so the smallest quota blocks the cluster.
+pub(in crate::rules) fn compare(
+    facts: &Facts,
+    members: &[MemberIndex],
+    draft: &mut FindingBuilder,
+) {
+    let own_flag =
+        |at: MemberIndex| in_bytes(facts.flags_of(Some(at))?.value.quota.unwrap_or_default());
     let member_quota = |at: MemberIndex| {
-        let measured = facts.measured.iter().find(|m| m.member == Some(at)).and_then(|m| m.gauge(Metric::QuotaBackendBytes));
-        let from_status = facts.statuses.iter().rfind(|(of, _)| *of == at).and_then(|(_, status)| status.value.quota);
+        let measured = facts
+            .measured
+            .iter()
+            .find(|m| m.member == Some(at))
+            .and_then(|m| m.gauge(Metric::QuotaBackendBytes));
+        let from_status = facts
+            .statuses
+            .iter()
+            .rfind(|(of, _)| *of == at)
+            .and_then(|(_, status)| status.value.quota);
         measured
             .map(|bytes| bytes as u64)
             .or(from_status.map(|size| size.bytes))
             .filter(|bytes| *bytes > 0)
             .or_else(|| own_flag(at))
     };
-    let (own, others): (Vec<MemberIndex>, Vec<MemberIndex>) = facts.expected().partition(|at| members.contains(at));
-    let largest = own.into_iter().map(member_quota).try_fold(0, |most, quota| Some(quota?.max(most)));
+    let (own, others): (Vec<MemberIndex>, Vec<MemberIndex>) =
+        facts.expected().partition(|at| members.contains(at));
+    let largest =
+        own.into_iter().map(member_quota).try_fold(0, |most, quota| Some(quota?.max(most)));
     let others_quota = others.into_iter().filter_map(member_quota).min();
-    if let Some((own, theirs)) = largest.zip(others_quota).filter(|(own, theirs)| *own > 0 && own < theirs) {
-        draft.value("theirs", format_size(theirs)).value("their-bytes", theirs).number("quota_bytes", own);
+    if let Some((own, theirs)) =
+        largest.zip(others_quota).filter(|(own, theirs)| *own > 0 && own < theirs)
+    {
+        draft
+            .value("theirs", format_size(theirs))
+            .value("their-bytes", theirs)
+            .number("quota_bytes", own);
     }
 }
 
@@ -75,7 +109,11 @@ fn in_bytes(flag: i64) -> Option<u64> {
 
 /// Returns the smallest quota in any member's metrics or flags.
 pub(in crate::rules) fn smallest(facts: &Facts) -> Option<u64> {
-    let measured = facts.measured.iter().filter_map(|m| m.gauge(Metric::QuotaBackendBytes)).map(|bytes| bytes as u64);
+    let measured = facts
+        .measured
+        .iter()
+        .filter_map(|m| m.gauge(Metric::QuotaBackendBytes))
+        .map(|bytes| bytes as u64);
     let from_flags = facts.flags.iter().filter_map(|(_, known)| in_bytes(known.value.quota?));
     measured.filter(|bytes| *bytes > 0).chain(from_flags).min()
 }
@@ -85,15 +123,19 @@ pub(in crate::rules) fn reaches(bytes: u64, quota: u64) -> bool {
     bytes as f64 >= quota as f64 * ROUNDED
 }
 
-/// Whether a quota, or the size at which a database of an unknown one was full, is more than the default. A file can outgrow its quota a little:
-/// compactions and deletions are written while the alarm is on.
+/// Whether a quota, or the size at which a database of an unknown one was full, is more than the
+/// default. A file can outgrow its quota a little: compactions and deletions are written while the
+/// alarm is on.
 pub(in crate::rules) fn is_raised(bytes: u64) -> bool {
     bytes > DEFAULT + DEFAULT / 5
 }
 
-/// Marks a quota that is already at the suggested maximum (`largest`, `largest-of-openshift`), so that no step advises raising it to that.
+/// Marks a quota that is already at the suggested maximum (`largest`, `largest-of-openshift`), so
+/// that no step advises raising it to that.
 pub(in crate::rules) fn mark_if_maximal(draft: &mut FindingBuilder, quota: u64) {
-    for (name, size) in [("largest", MAX_SUGGESTED_BYTES), ("largest-of-openshift", MAX_OPENSHIFT_BYTES)] {
+    for (name, size) in
+        [("largest", MAX_SUGGESTED_BYTES), ("largest-of-openshift", MAX_OPENSHIFT_BYTES)]
+    {
         draft.values.extend(reaches(quota, size).then(|| (name, "yes".to_owned())));
     }
 }

@@ -1,4 +1,5 @@
-//! Round trips between members, from etcd's probes and from ping: slow links, and members that respond late on fast links.
+//! Round trips between members, from etcd's probes and from ping: slow links, and members that
+//! respond late on fast links.
 
 use std::time::Duration;
 
@@ -13,15 +14,18 @@ use crate::{
     text::Untrusted,
 };
 
-/// The first bucket bound above the mixin's threshold (`etcdMemberCommunicationSlow`, 3.4 to 3.7: p99 over 0.15 s), in seconds. The bounds are 0.0001 × 2^n (`rafthttp/metrics.go`).
+/// The first bucket bound above the mixin's threshold (`etcdMemberCommunicationSlow`, 3.4 to 3.7:
+/// p99 over 0.15 s), in seconds. The bounds are 0.0001 × 2^n (`rafthttp/metrics.go`).
 const SLOW_TRIP_SECS: f64 = 0.2048;
 
 /// Minimum share of slow probes. One probe every 30 s gives too few samples for a p99.
 const MIN_SLOW_SHARE: f64 = 0.4;
-/// Minimum number of slow probes. Each round sends two, one per round tripper (`rafthttp/transport.go`), and a single pause of the process delays both.
+/// Minimum number of slow probes. Each round sends two, one per round tripper
+/// (`rafthttp/transport.go`), and a single pause of the process delays both.
 const MIN_SLOW_PROBES: f64 = 3.0;
 
-/// Minimum number of trips to show that a link is fast, and the share of slow ones that any link can have.
+/// Minimum number of trips to show that a link is fast, and the share of slow ones that any link
+/// can have.
 const MIN_REVERSE_TRIPS: u64 = 5;
 const MAX_REVERSE_SLOW_SHARE: f64 = 0.1;
 
@@ -55,14 +59,21 @@ pub(in crate::rules) fn probed(facts: &Facts) -> Probed {
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
         for peer in sample.label_values(Metric::PeerRoundTrip, "To") {
-            let Some(trips) = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())]) else { continue };
+            let Some(trips) = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())]) else {
+                continue;
+            };
             out.has_any = true;
             let share = trips.share_over(SLOW_TRIP_SECS).unwrap_or(0.0);
             // Counts of probes are small.
             let slow = share * trips.count() as f64;
             let at = facts.member_of_id(peer.raw());
-            let line = sample.labelled_bucket(Metric::PeerRoundTrip, SLOW_TRIP_SECS, ("To", peer.raw()));
-            let (true, Some(to), Some(line)) = (share >= MIN_SLOW_SHARE && slow >= MIN_SLOW_PROBES, at, line) else { continue };
+            let line =
+                sample.labelled_bucket(Metric::PeerRoundTrip, SLOW_TRIP_SECS, ("To", peer.raw()));
+            let (true, Some(to), Some(line)) =
+                (share >= MIN_SLOW_SHARE && slow >= MIN_SLOW_PROBES, at, line)
+            else {
+                continue;
+            };
             let key = measured.member.map(|at| facts.key(at));
             let way = SlowPath { by: measured.member, to, line: Evidence::of(line).member(key) };
             if is_fast_back(facts, at, measured.member) {
@@ -76,55 +87,84 @@ pub(in crate::rules) fn probed(facts: &Facts) -> Probed {
     out
 }
 
-/// Whether the late member itself measured fast trips in the opposite direction. A round trip covers both directions, so the link is fast and the process is slow.
+/// Whether the late member itself measured fast trips in the opposite direction. A round trip
+/// covers both directions, so the link is fast and the process is slow.
 fn is_fast_back(facts: &Facts, from: Option<MemberIndex>, to: Option<MemberIndex>) -> bool {
     let Some((from, to)) = from.zip(to) else { return false };
-    let measured = facts.measured.iter().filter(|m| m.member == Some(from)).filter_map(|m| m.last());
+    let measured =
+        facts.measured.iter().filter(|m| m.member == Some(from)).filter_map(|m| m.last());
     let back = measured.flat_map(|sample| {
-        let to_it =
-            sample.label_values(Metric::PeerRoundTrip, "To").into_iter().filter(|id| facts.member_of_id(id.raw()) == Some(to));
-        to_it.filter_map(|id| sample.histogram(Metric::PeerRoundTrip, &[("To", id.raw())])).collect::<Vec<_>>()
+        let to_it = sample
+            .label_values(Metric::PeerRoundTrip, "To")
+            .into_iter()
+            .filter(|id| facts.member_of_id(id.raw()) == Some(to));
+        to_it
+            .filter_map(|id| sample.histogram(Metric::PeerRoundTrip, &[("To", id.raw())]))
+            .collect::<Vec<_>>()
     });
     let is_fast = |trips: Histogram| {
-        trips.count() >= MIN_REVERSE_TRIPS && trips.share_over(SLOW_TRIP_SECS).is_some_and(|share| share < MAX_REVERSE_SLOW_SHARE)
+        trips.count() >= MIN_REVERSE_TRIPS
+            && trips.share_over(SLOW_TRIP_SECS).is_some_and(|share| share < MAX_REVERSE_SLOW_SHARE)
     };
     back.into_iter().any(is_fast)
 }
 
-/// Returns the prompt healthy response that shows a member has resumed after a pause: it knows the leader and has applied all commits. Metrics cannot show this, because counters keep a pause until the next start and probes average it over 15 minutes.
+/// Returns the prompt healthy response that shows a member has resumed after a pause: it knows the
+/// leader and has applied all commits. Metrics cannot show this, because counters keep a pause
+/// until the next start and probes average it over 15 minutes.
 pub(in crate::rules) fn prompt_answer(facts: &Facts, at: MemberIndex) -> Option<&HealthAnswer> {
-    let is_prompt =
-        |answer: &HealthAnswer| answer.health == Health::Healthy && answer.took.is_none_or(|took| took < MAX_PROMPT_RESPONSE);
+    let is_prompt = |answer: &HealthAnswer| {
+        answer.health == Health::Healthy
+            && answer.took.is_none_or(|took| took < MAX_PROMPT_RESPONSE)
+    };
     facts.healthy_answer(at).filter(|_| facts.answers_of(at).all(is_prompt))
 }
 
-/// Whether slow trips to a peer are those of a stop that is over: the link is fast, and the peer answers at once.
-pub(in crate::rules) fn is_of_past_stop(facts: &Facts, by: Option<MemberIndex>, peer: &Untrusted) -> bool {
+/// Whether slow trips to a peer are those of a stop that is over: the link is fast, and the peer
+/// answers at once.
+pub(in crate::rules) fn is_of_past_stop(
+    facts: &Facts,
+    by: Option<MemberIndex>,
+    peer: &Untrusted,
+) -> bool {
     let to = facts.member_of_id(peer.raw());
     to.is_some_and(|at| prompt_answer(facts, at).is_some()) && is_fast_back(facts, to, by)
 }
 
 /// Pings of members, with the member that is asked.
-pub(in crate::rules) fn member_pings(facts: &Facts) -> impl Iterator<Item = (&Option<Untrusted>, MemberIndex, &Ping)> {
-    facts.pings.iter().filter_map(|(host, ping)| match peer_complaints::by_address(facts, ping.target.raw())? {
-        Party::Member(to) => Some((host, to, ping)),
-        Party::Other(_) => None,
+pub(in crate::rules) fn member_pings(
+    facts: &Facts,
+) -> impl Iterator<Item = (&Option<Untrusted>, MemberIndex, &Ping)> {
+    facts.pings.iter().filter_map(|(host, ping)| {
+        match peer_complaints::by_address(facts, ping.target.raw())? {
+            Party::Member(to) => Some((host, to, ping)),
+            Party::Other(_) => None,
+        }
     })
 }
 
 /// Returns the paths on which even the fastest ping was slow. etcd 2.3 has no round trip metrics.
 pub(in crate::rules) fn pinged(facts: &Facts) -> Vec<SlowPath> {
-    let slow =
-        member_pings(facts).filter(|(_, _, ping)| ping.answers >= MIN_PING_REPLIES && ping.fastest_ms >= SLOW_TRIP_SECS * 1e3);
+    let slow = member_pings(facts).filter(|(_, _, ping)| {
+        ping.answers >= MIN_PING_REPLIES && ping.fastest_ms >= SLOW_TRIP_SECS * 1e3
+    });
     slow.map(|(host, to, ping)| {
         let by = host.as_ref().and_then(|host| peer_complaints::member_of_host(facts, host));
-        SlowPath { by, to, line: Evidence::of(ping.quote.clone()).member(by.map(|at| facts.key(at))) }
+        SlowPath {
+            by,
+            to,
+            line: Evidence::of(ping.quote.clone()).member(by.map(|at| facts.key(at))),
+        }
     })
     .collect()
 }
 
-/// Whether the two parties of a complaint are connected by a slow path. Timeouts on it are then delays or losses rather than a partition, and clocks compared over it appear to differ.
+/// Whether the two parties of a complaint are connected by a slow path. Timeouts on it are then
+/// delays or losses rather than a partition, and clocks compared over it appear to differ.
 pub(in crate::rules) fn is_of_slow_link(ways: &[SlowPath], complaint: &Complaint<'_>) -> bool {
-    let (Some(Party::Member(a)), Some(Party::Member(b))) = (&complaint.reporter, &complaint.target) else { return false };
+    let (Some(Party::Member(a)), Some(Party::Member(b))) = (&complaint.reporter, &complaint.target)
+    else {
+        return false;
+    };
     ways.iter().any(|way| (way.by, way.to) == (Some(*a), *b) || (way.by, way.to) == (Some(*b), *a))
 }

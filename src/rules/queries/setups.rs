@@ -1,4 +1,5 @@
-//! Settings with which members cannot form a cluster: lists of members, tokens and names that do not fit together.
+//! Settings with which members cannot form a cluster: lists of members, tokens and names that do
+//! not fit together.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,11 +21,17 @@ struct Outlier<'a> {
 }
 
 impl<'a> Outlier<'a> {
-    /// Returns the first kind of difference found. Its consequences would look like the later kinds.
+    /// Returns the first kind of difference found. Its consequences would look like the later
+    /// kinds.
     fn all(facts: &'a Facts) -> Vec<Self> {
-        let is_neighbour = |setup: &MemberSetup| setup.member.is_some_and(|at| facts.colocated_main_member(at).is_some());
-        let setups: Vec<&MemberSetup> = facts.setups.iter().filter(|setup| !setup.joins() && !is_neighbour(setup)).collect();
-        let of_names = setups.iter().filter_map(|setup| Self::by_name(setup, &setups).or_else(|| Self::unlisted(setup, &setups)));
+        let is_neighbour = |setup: &MemberSetup| {
+            setup.member.is_some_and(|at| facts.colocated_main_member(at).is_some())
+        };
+        let setups: Vec<&MemberSetup> =
+            facts.setups.iter().filter(|setup| !setup.joins() && !is_neighbour(setup)).collect();
+        let of_names = setups.iter().filter_map(|setup| {
+            Self::by_name(setup, &setups).or_else(|| Self::unlisted(setup, &setups))
+        });
         let mut all: Vec<Self> = of_names.collect();
         if all.is_empty() {
             all = Self::by_lists(&setups);
@@ -35,10 +42,13 @@ impl<'a> Outlier<'a> {
         all
     }
 
-    /// Detects two members with one name. The name belongs to the member whose address is listed for it.
+    /// Detects two members with one name. The name belongs to the member whose address is listed
+    /// for it.
     fn by_name(setup: &'a MemberSetup, all: &[&'a MemberSetup]) -> Option<Self> {
         let name = setup.value("name")?;
-        let place = |of: &MemberSetup| Some(of.advertised()?.iter().map(|url| (*url).to_owned()).collect::<BTreeSet<_>>());
+        let place = |of: &MemberSetup| {
+            Some(of.advertised()?.iter().map(|url| (*url).to_owned()).collect::<BTreeSet<_>>())
+        };
         let twin = all.iter().find(|other| {
             let are_apart = place(setup).zip(place(other)).is_some_and(|(a, b)| a.is_disjoint(&b));
             !std::ptr::eq(**other, setup) && other.value("name") == Some(name) && are_apart
@@ -63,10 +73,15 @@ impl<'a> Outlier<'a> {
         setup.cluster().filter(|list| !list.contains_key(name))?;
         // The name under which the others list its address.
         let called = |of: &MemberSetup| {
-            let shares_url = |urls: &BTreeSet<&str>| place.as_ref().is_some_and(|place| !place.is_disjoint(urls));
+            let shares_url = |urls: &BTreeSet<&str>| {
+                place.as_ref().is_some_and(|place| !place.is_disjoint(urls))
+            };
             Some(of.cluster()?.into_iter().find(|(_, urls)| shares_url(urls))?.0.to_owned())
         };
-        let other = all.iter().copied().find(|other| !std::ptr::eq(*other, setup) && called(other).is_some());
+        let other = all
+            .iter()
+            .copied()
+            .find(|other| !std::ptr::eq(*other, setup) && called(other).is_some());
         Some(Self {
             setup,
             flag: "name",
@@ -77,16 +92,25 @@ impl<'a> Outlier<'a> {
         })
     }
 
-    /// Detects lists that differ in an entry. The majority decides, and each member's advertised address counts as a vote.
+    /// Detects lists that differ in an entry. The majority decides, and each member's advertised
+    /// address counts as a vote.
     fn by_lists(all: &[&'a MemberSetup]) -> Vec<Self> {
-        let lists: Vec<(&'a MemberSetup, List<'a>)> = all.iter().filter_map(|setup| Some((*setup, setup.cluster()?))).collect();
-        let names: BTreeSet<&str> = lists.iter().flat_map(|(_, list)| list.keys().copied()).collect();
+        let lists: Vec<(&'a MemberSetup, List<'a>)> =
+            all.iter().filter_map(|setup| Some((*setup, setup.cluster()?))).collect();
+        let names: BTreeSet<&str> =
+            lists.iter().flat_map(|(_, list)| list.keys().copied()).collect();
         let mut mismatches: Vec<Self> = Vec::new();
         for name in names {
-            let own = all.iter().filter(|setup| setup.value("name") == Some(name)).filter_map(|setup| setup.advertised());
+            let own = all
+                .iter()
+                .filter(|setup| setup.value("name") == Some(name))
+                .filter_map(|setup| setup.advertised());
             let votes = lists.iter().map(|(_, list)| list.get(name).cloned()).chain(own.map(Some));
             let Some((right, is_clear)) = most_frequent(votes) else { continue };
-            let Some((other, _)) = lists.iter().find(|(_, list)| list.get(name) == right.as_ref()) else { continue };
+            let Some((other, _)) = lists.iter().find(|(_, list)| list.get(name) == right.as_ref())
+            else {
+                continue;
+            };
             let entry = |urls: Option<&BTreeSet<&str>>| {
                 let rows = urls.into_iter().flatten().map(|url| format!("{name}={url}"));
                 rows.collect::<Vec<_>>().join(",")
@@ -108,7 +132,14 @@ impl<'a> Outlier<'a> {
                 };
                 let (own, theirs) = (entry(list.get(name)), entry(right.as_ref()));
                 let other = Some((*other, "initial-cluster"));
-                mismatches.push(Self { setup, flag: "initial-cluster", variant, own, theirs, other });
+                mismatches.push(Self {
+                    setup,
+                    flag: "initial-cluster",
+                    variant,
+                    own,
+                    theirs,
+                    other,
+                });
             }
         }
         mismatches
@@ -116,27 +147,38 @@ impl<'a> Outlier<'a> {
 
     /// Detects cluster tokens that differ from the most common one.
     fn by_tokens(all: &[&'a MemberSetup]) -> Vec<Self> {
-        let with_tokens: Vec<(&'a MemberSetup, &str)> =
-            all.iter().filter(|setup| setup.cluster().is_some()).filter_map(|setup| Some((*setup, setup.token()?))).collect();
-        let Some((token, is_clear)) = most_frequent(with_tokens.iter().map(|(_, token)| *token)) else { return Vec::new() };
-        let Some((right, _)) = with_tokens.iter().find(|(_, other)| *other == token) else { return Vec::new() };
+        let with_tokens: Vec<(&'a MemberSetup, &str)> = all
+            .iter()
+            .filter(|setup| setup.cluster().is_some())
+            .filter_map(|setup| Some((*setup, setup.token()?)))
+            .collect();
+        let Some((token, is_clear)) = most_frequent(with_tokens.iter().map(|(_, token)| *token))
+        else {
+            return Vec::new();
+        };
+        let Some((right, _)) = with_tokens.iter().find(|(_, other)| *other == token) else {
+            return Vec::new();
+        };
         let line = if right.quote(TOKEN).is_some() { TOKEN } else { "initial-cluster" };
-        let differ = with_tokens.iter().filter(|(_, other)| *other != token).map(|(setup, own)| Self {
-            setup,
-            flag: TOKEN,
-            variant: if is_clear { "differs" } else { "apart" },
-            own: (*own).to_owned(),
-            theirs: token.to_owned(),
-            other: Some((right, line)),
-        });
+        let differ =
+            with_tokens.iter().filter(|(_, other)| *other != token).map(|(setup, own)| Self {
+                setup,
+                flag: TOKEN,
+                variant: if is_clear { "differs" } else { "apart" },
+                own: (*own).to_owned(),
+                theirs: token.to_owned(),
+                other: Some((right, line)),
+            });
         differ.collect()
     }
 
     /// Whether a finding is about this member.
     fn is_of(&self, facts: &Facts, draft: &FindingBuilder) -> bool {
         let (at, name) = (member_of(facts, self.setup), self.name());
-        let is_member = |member: &MemberIndex| Some(*member) == at || Some(*member) == self.setup.member;
-        draft.members.iter().any(is_member) || draft.other_hosts.iter().any(|other| Some(other) == name.as_ref())
+        let is_member =
+            |member: &MemberIndex| Some(*member) == at || Some(*member) == self.setup.member;
+        draft.members.iter().any(is_member)
+            || draft.other_hosts.iter().any(|other| Some(other) == name.as_ref())
     }
 
     fn name(&self) -> Option<Untrusted> {
@@ -149,7 +191,8 @@ impl<'a> Outlier<'a> {
 
     /// The line with a flag of a member. A log has all settings in one long line.
     fn shown(&self, setup: &MemberSetup, flag: &str) -> Option<Evidence> {
-        let line = Evidence::of(setup.quote(flag)?.clone()).member(setup.display_name(self.is_twin()));
+        let line =
+            Evidence::of(setup.quote(flag)?.clone()).member(setup.display_name(self.is_twin()));
         let value = setup.value(flag).filter(|_| setup.is_logged);
         Some(match value {
             Some(value) => line.note(format!("--{flag}={}", word(value))),
@@ -176,7 +219,8 @@ fn word(text: &str) -> String {
     Untrusted::from(text).escaped().to_string()
 }
 
-/// Adds the fix for a member whose `--initial-cluster` entry differs from its advertised address. etcd prints both without knowing which is wrong.
+/// Adds the fix for a member whose `--initial-cluster` entry differs from its advertised address.
+/// etcd prints both without knowing which is wrong.
 pub(in crate::rules) fn add_address_fix(facts: &Facts, draft: &mut FindingBuilder) {
     let name = draft.lines().find_map(shared_name).map(word);
     if let Some(name) = name {
@@ -186,7 +230,9 @@ pub(in crate::rules) fn add_address_fix(facts: &Facts, draft: &mut FindingBuilde
     let Some([name, listed, advertised]) = draft.lines().find_map(two_addresses) else { return };
     let others = || facts.setups.iter().filter(|setup| setup.value("name") != Some(&name));
     let is_known = |url: &str| {
-        others().filter_map(MemberSetup::cluster).any(|list| list.get(name.as_str()).is_some_and(|urls| urls.contains(url)))
+        others()
+            .filter_map(MemberSetup::cluster)
+            .any(|list| list.get(name.as_str()).is_some_and(|urls| urls.contains(url)))
             || facts.listed_peers().any(|(_, urls, _)| urls.iter().any(|known| *known == *url))
     };
     // Prefer the address that the peers know, and otherwise a non-local one.
@@ -201,22 +247,30 @@ pub(in crate::rules) fn add_address_fix(facts: &Facts, draft: &mut FindingBuilde
     } else if is_single && is_better(&advertised, &listed) {
         draft.value("entry", format!("{}={}", word(&name), word(&advertised)));
     }
-    draft.reword_active("advertised").value("own", word(&advertised)).value("listed", word(&listed)).value("advertised", "");
+    draft
+        .reword_active("advertised")
+        .value("own", word(&advertised))
+        .value("listed", word(&listed))
+        .value("advertised", "");
 }
 
-/// Returns the name that etcd's error lists with several different hosts, which means that all members were given the same name.
+/// Returns the name that etcd's error lists with several different hosts, which means that all
+/// members were given the same name.
 pub(in crate::rules) fn shared_name(line: &str) -> Option<&str> {
     let (listed, _) = line.split_once("--initial-cluster has ")?.1.split_once(" but missing")?;
     let mut entries = listed.split(',').map(|entry| entry.trim().split_once('='));
     let (name, first) = entries.next()??;
     let is_another = |entry: Option<(&str, &str)>| {
-        entry.is_some_and(|(other, url)| other == name && host_of(address_of(url)) != host_of(address_of(first)))
+        entry.is_some_and(|(other, url)| {
+            other == name && host_of(address_of(url)) != host_of(address_of(first))
+        })
     };
     let mut others = entries.map(is_another).peekable();
     (others.peek().is_some() && others.all(|is_another| is_another)).then_some(name)
 }
 
-/// Name, listed and advertised address in `--initial-cluster has db-1=URL but missing from --initial-advertise-peer-urls=URL (…)`, as etcd says from 3.3 on.
+/// Name, listed and advertised address in `--initial-cluster has db-1=URL but missing from
+/// --initial-advertise-peer-urls=URL (…)`, as etcd says from 3.3 on.
 fn two_addresses(line: &str) -> Option<[String; 3]> {
     let (_, rest) = line.split_once("--initial-cluster has ")?;
     let (listed, rest) = rest.split_once(" but missing from --initial-advertise-peer-urls=")?;
@@ -227,23 +281,39 @@ fn two_addresses(line: &str) -> Option<[String; 3]> {
 
 /// Adds the specific mistake to findings about starts that failed on the initial cluster list.
 pub(in crate::rules) fn complete_refused(facts: &Facts, drafts: &mut [FindingBuilder]) {
-    let names_list =
-        |draft: &FindingBuilder| draft.lines().any(|line| line.contains("initial-cluster") || line.contains("initial cluster"));
-    for odd in Outlier::all(facts).into_iter().filter(|odd| matches!(odd.variant, "unlisted" | "named-alike")) {
-        let Some(draft) = drafts.iter_mut().find(|draft| odd.is_of(facts, draft) && names_list(draft)) else { continue };
+    let names_list = |draft: &FindingBuilder| {
+        draft
+            .lines()
+            .any(|line| line.contains("initial-cluster") || line.contains("initial cluster"))
+    };
+    for odd in Outlier::all(facts)
+        .into_iter()
+        .filter(|odd| matches!(odd.variant, "unlisted" | "named-alike"))
+    {
+        let Some(draft) =
+            drafts.iter_mut().find(|draft| odd.is_of(facts, draft) && names_list(draft))
+        else {
+            continue;
+        };
         odd.add_to(draft);
         // The peers expect it under the name in their lists.
-        if let Some(at) = member_of(facts, odd.setup).filter(|at| facts.member(*at).is_some_and(|member| member.expected)) {
+        if let Some(at) = member_of(facts, odd.setup)
+            .filter(|at| facts.member(*at).is_some_and(|member| member.expected))
+        {
             draft.members = vec![at];
         }
     }
 }
 
-/// Reports members that cannot form a cluster with the others because of a different list or token, or a duplicate name.
+/// Reports members that cannot form a cluster with the others because of a different list or token,
+/// or a duplicate name.
 pub(in crate::rules) fn add_outliers(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for odd in Outlier::all(facts).into_iter().filter(|odd| odd.variant != "unlisted") {
         // If etcd itself rejects the settings, the fault is an invalid configuration.
-        if own_logs(facts, odd.setup).flat_map(|log| log.log.sightings()).any(|seen| seen.message.id == msg::START_NAME_UNKNOWN) {
+        if own_logs(facts, odd.setup)
+            .flat_map(|log| log.log.sightings())
+            .any(|seen| seen.message.id == msg::START_NAME_UNKNOWN)
+        {
             continue;
         }
         let known = drafts.iter().position(|draft| odd.is_of(facts, draft));
@@ -262,9 +332,11 @@ pub(in crate::rules) fn add_outliers(facts: &Facts, drafts: &mut Vec<FindingBuil
         });
         let Some(draft) = drafts.get_mut(place) else { continue };
         odd.add_to(draft);
-        // The member started with these settings and has the data of its own cluster, as its log or WAL shows.
+        // The member started with these settings and has the data of its own cluster, as its log or
+        // WAL shows.
         let names_cluster = |log: &MemberLog| {
-            !log.log.clusters.is_empty() || log.log.sightings().any(|s| s.message.id == msg::PEER_CLUSTER_ID_MISMATCH)
+            !log.log.clusters.is_empty()
+                || log.log.sightings().any(|s| s.message.id == msg::PEER_CLUSTER_ID_MISMATCH)
         };
         let has_wal = || odd.setup.host.as_ref().is_some_and(|host| facts.has_wal(host));
         if own_logs(facts, odd.setup).any(names_cluster) || has_wal() {
@@ -273,9 +345,12 @@ pub(in crate::rules) fn add_outliers(facts: &Facts, drafts: &mut Vec<FindingBuil
     }
 }
 
-/// Whether a member's settings prevent the cluster from forming, which means that it is still being set up.
+/// Whether a member's settings prevent the cluster from forming, which means that it is still being
+/// set up.
 pub(in crate::rules) fn is_being_set_up(facts: &Facts) -> bool {
-    Outlier::all(facts).iter().any(|odd| matches!(odd.variant, "unlisted" | "named-alike") || !takes_part(facts, odd.setup))
+    Outlier::all(facts).iter().any(|odd| {
+        matches!(odd.variant, "unlisted" | "named-alike") || !takes_part(facts, odd.setup)
+    })
 }
 
 const TOKEN: &str = "initial-cluster-token";
@@ -304,19 +379,25 @@ fn own_logs<'a>(facts: &'a Facts, setup: &'a MemberSetup) -> impl Iterator<Item 
     })
 }
 
-/// Whether the member belongs to the cluster that the others formed, so that its data overrides its settings. Settings files alone prove nothing against a serving cluster.
+/// Whether the member belongs to the cluster that the others formed, so that its data overrides its
+/// settings. Settings files alone prove nothing against a serving cluster.
 fn takes_part(facts: &Facts, setup: &MemberSetup) -> bool {
     if member_of(facts, setup).is_some_and(|at| facts.healthy_answer(at).is_some()) {
         return true;
     }
     let is_own = |log: &MemberLog| own_logs(facts, setup).any(|own| std::ptr::eq(own, log));
     let others: Vec<&MemberLog> = facts.logs.iter().filter(|log| !is_own(log)).collect();
-    let own: BTreeSet<&Untrusted> = own_logs(facts, setup).flat_map(|log| &log.log.clusters).collect();
-    let shared = own.iter().filter(|cluster| others.iter().any(|log| log.log.clusters.contains(**cluster))).count();
+    let own: BTreeSet<&Untrusted> =
+        own_logs(facts, setup).flat_map(|log| &log.log.clusters).collect();
+    let shared = own
+        .iter()
+        .filter(|cluster| others.iter().any(|log| log.log.clusters.contains(**cluster)))
+        .count();
     if shared == 0 {
         return !setup.is_logged && facts.is_served();
     }
-    // A cluster recreated with the same settings gets the same ID, so the member must have published itself since.
+    // A cluster recreated with the same settings gets the same ID, so the member must have
+    // published itself since.
     let marks = |log: &'_ MemberLog, id: MessageId| -> Vec<Mark> {
         log.log
             .sightings()
@@ -324,12 +405,15 @@ fn takes_part(facts: &Facts, setup: &MemberSetup) -> bool {
             .flat_map(|seen| [seen.first.clone(), seen.last.clone()])
             .collect()
     };
-    let formed: Vec<Mark> = others.iter().flat_map(|log| marks(log, msg::MEMBER_STARTING_NEW)).collect();
+    let formed: Vec<Mark> =
+        others.iter().flat_map(|log| marks(log, msg::MEMBER_STARTING_NEW)).collect();
     let published = own_logs(facts, setup).flat_map(|log| marks(log, msg::SERVING_PUBLISHED));
-    shared == own.len() || published.into_iter().any(|mark| formed.iter().all(|formed| formed.is_before(&mark)))
+    shared == own.len()
+        || published.into_iter().any(|mark| formed.iter().all(|formed| formed.is_before(&mark)))
 }
 
-/// Rewords a finding about missing data if the member previously ran with a different data directory.
+/// Rewords a finding about missing data if the member previously ran with a different data
+/// directory.
 pub(in crate::rules) fn add_earlier_data_dir(facts: &Facts, draft: &mut FindingBuilder) {
     if let [at] = *draft.members
         && !draft.is_over()

@@ -18,7 +18,8 @@ pub(in crate::rules) fn line(facts: &Facts, shown: &HostToolOutput) -> Evidence 
     Evidence::of(shown.quote.clone()).member(member)
 }
 
-/// Returns the finding about the member on a host. For an unknown member, returns a finding that names no member and no other host.
+/// Returns the finding about the member on a host. For an unknown member, returns a finding that
+/// names no member and no other host.
 pub(in crate::rules) fn finding_on_host<'d>(
     facts: &Facts,
     host: Option<&Untrusted>,
@@ -27,13 +28,20 @@ pub(in crate::rules) fn finding_on_host<'d>(
     let member = host.and_then(|host| facts.member_on(host));
     let is_same_member = |draft: &&mut FindingBuilder| match member {
         Some(at) => draft.members.contains(&at),
-        None => draft.members.is_empty() && draft.other_hosts.iter().all(|other| Some(other) == host),
+        None => {
+            draft.members.is_empty() && draft.other_hosts.iter().all(|other| Some(other) == host)
+        }
     };
     drafts.iter_mut().find(is_same_member)
 }
 
 /// Starts a finding about the host of the tool output.
-pub(in crate::rules) fn draft(facts: &Facts, variant: &'static str, shown: &HostToolOutput, line: Evidence) -> FindingBuilder {
+pub(in crate::rules) fn draft(
+    facts: &Facts,
+    variant: &'static str,
+    shown: &HostToolOutput,
+    line: Evidence,
+) -> FindingBuilder {
     let mut draft = FindingBuilder::new(variant, line);
     draft.for_host(member_of(facts, shown), shown.host.as_ref());
     draft

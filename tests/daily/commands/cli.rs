@@ -70,18 +70,28 @@ fn the_readmes_first_command_ends_with_0_and_says_that_the_cluster_is_healthy() 
 #[test]
 fn a_truncated_bundle_is_reported_on_the_first_page() {
     #[expect(clippy::disallowed_methods, reason = "the test reads a fixture")]
-    let whole = std::fs::read("fixtures/lab-quota-3.5.16/input.tar.gz").expect("the fixture is there");
+    let whole =
+        std::fs::read("fixtures/lab-quota-3.5.16/input.tar.gz").expect("the fixture is there");
     let report = |bytes: &[u8]| out(&with_stdin(&["analyze", "-"], bytes));
     assert!(!report(&whole).contains("cut off"), "{}", report(&whole));
     let half = report(whole.get(..5000).expect("it is longer"));
-    assert!(half.starts_with("OUTAGE: ") && half.contains("the archive is cut off or damaged behind"), "{half}");
+    assert!(
+        half.starts_with("OUTAGE: ") && half.contains("the archive is cut off or damaged behind"),
+        "{half}"
+    );
 }
 
 #[test]
 fn an_active_finding_ends_with_1_and_the_threshold_can_be_moved() {
     assert_eq!(code(&with_stdin(&["analyze", "-"], ONE_MEMBER_DOWN.as_bytes())), 1);
-    assert_eq!(code(&with_stdin(&["analyze", "--fail-on", "critical", "-"], ONE_MEMBER_DOWN.as_bytes())), 0);
-    assert_eq!(code(&with_stdin(&["analyze", "--fail-on", "never", "-"], ONE_MEMBER_DOWN.as_bytes())), 0);
+    assert_eq!(
+        code(&with_stdin(&["analyze", "--fail-on", "critical", "-"], ONE_MEMBER_DOWN.as_bytes())),
+        0
+    );
+    assert_eq!(
+        code(&with_stdin(&["analyze", "--fail-on", "never", "-"], ONE_MEMBER_DOWN.as_bytes())),
+        0
+    );
 }
 
 #[test]
@@ -89,7 +99,11 @@ fn nothing_understood_ends_with_3_and_is_never_called_healthy() {
     for words in ["", "Dear support, the cluster is broken, see the picture.\n", "\n\n\n"] {
         let output = with_stdin(&["analyze", "--format", "json", "-"], words.as_bytes());
         let diagnosis: serde_json::Value = serde_json::from_str(&out(&output)).unwrap();
-        assert_eq!((code(&output), &diagnosis["verdict"]["primary"]), (3, &serde_json::Value::Null), "{words:?}");
+        assert_eq!(
+            (code(&output), &diagnosis["verdict"]["primary"]),
+            (3, &serde_json::Value::Null),
+            "{words:?}"
+        );
         assert!(diagnosis["undecided"][0]["ask"].as_str().unwrap().contains("etcdctl"));
     }
 }
@@ -107,7 +121,11 @@ fn an_input_that_cannot_be_opened_exits_with_2_and_is_named() {
     ] {
         let output = run(&["analyze", &input]);
         assert_eq!(code(&output), 2, "{input}");
-        assert!(err(&output).starts_with("etcd-triage: ") && err(&output).contains(says), "{input}: {}", err(&output));
+        assert!(
+            err(&output).starts_with("etcd-triage: ") && err(&output).contains(says),
+            "{input}: {}",
+            err(&output)
+        );
         assert_eq!(out(&output), "");
     }
 }
@@ -116,10 +134,20 @@ fn an_input_that_cannot_be_opened_exits_with_2_and_is_named() {
 fn an_unreadable_folder_is_not_treated_as_empty() {
     use std::{fs, os::unix::fs::PermissionsExt, os::unix::process::CommandExt};
     let folder = tempfile::tempdir().unwrap();
-    let allow = |path: &Path, mode: u32| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
+    let allow = |path: &Path, mode: u32| {
+        fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap()
+    };
     let (program_copy, inputs) = (folder.path().join("program"), folder.path().join("node"));
-    // `cp` makes the copy: a process that another test starts would inherit our open file, and exec would fail with ETXTBSY.
-    assert!(command(Path::new("cp")).arg(env!("CARGO_BIN_EXE_etcd-triage")).arg(&program_copy).status().unwrap().success());
+    // `cp` makes the copy: a process that another test starts would inherit our open file, and exec
+    // would fail with ETXTBSY.
+    assert!(
+        command(Path::new("cp"))
+            .arg(env!("CARGO_BIN_EXE_etcd-triage"))
+            .arg(&program_copy)
+            .status()
+            .unwrap()
+            .success()
+    );
     fs::create_dir(&inputs).unwrap();
     let log = file(&inputs, "etcd.log", ONE_MEMBER_DOWN.as_bytes());
     allow(folder.path(), 0o755);
@@ -133,9 +161,10 @@ fn an_unreadable_folder_is_not_treated_as_empty() {
         }
         command.output().expect("the program starts")
     };
-    for (input, says) in
-        [(&log, "Permission denied: run this as root"), (&inputs, "Permission denied for all of its files: run this as root")]
-    {
+    for (input, says) in [
+        (&log, "Permission denied: run this as root"),
+        (&inputs, "Permission denied for all of its files: run this as root"),
+    ] {
         let output = denied(input);
         assert_eq!((code(&output), out(&output).as_str()), (2, ""), "{}", err(&output));
         assert!(err(&output).contains(says), "{}", err(&output));
@@ -150,7 +179,8 @@ fn a_report_never_overwrites_an_input() {
     let folder = tempfile::tempdir().unwrap();
     let log = file(folder.path(), "etcd.log", ONE_MEMBER_DOWN.as_bytes());
     let map = file(folder.path(), "map.json", b"{}");
-    let (log, map, inputs) = (log.display().to_string(), map.display().to_string(), folder.path().display().to_string());
+    let (log, map, inputs) =
+        (log.display().to_string(), map.display().to_string(), folder.path().display().to_string());
     // A different spelling of the same path.
     let same = format!("{inputs}/./etcd.log");
     for arguments in [
@@ -163,7 +193,10 @@ fn a_report_never_overwrites_an_input() {
         assert_eq!(code(&output), 2, "{arguments:?}");
         assert!(!err(&output).is_empty() && out(&output).is_empty(), "{arguments:?}");
     }
-    assert!(err(&run(&["analyze", &log, "-o", &same])).contains("would be overwritten: name another file with -o"));
+    assert!(
+        err(&run(&["analyze", &log, "-o", &same]))
+            .contains("would be overwritten: name another file with -o")
+    );
     for to in [&log, &map] {
         let output = run(&["unmask", &log, "--map", &map, "-o", to]);
         assert_eq!(code(&output), 2, "{}", err(&output));
@@ -172,16 +205,24 @@ fn a_report_never_overwrites_an_input() {
     let left = [&log, &map].map(|path| std::fs::read(path).unwrap());
     assert_eq!(left, [ONE_MEMBER_DOWN.as_bytes(), b"{}"]);
     let new = format!("{inputs}/report.txt");
-    assert_eq!(code(&run(&["analyze", &inputs, "-o", &new])), 1, "a new file is none of the inputs");
+    assert_eq!(
+        code(&run(&["analyze", &inputs, "-o", &new])),
+        1,
+        "a new file is none of the inputs"
+    );
 }
 
 #[test]
 fn an_output_extension_that_does_not_match_the_format_gets_a_hint() {
     let folder = tempfile::tempdir().unwrap();
     let to = |name: &str| folder.path().join(name).display().to_string();
-    let stderr =
-        |name: &str, more: &[&str]| err(&run(&[&["analyze", "fixtures/cloudos-wal-not-found", "-o", &to(name)], more].concat()));
-    assert!(stderr("r.html", &[]).ends_with("r.html has plain text: for another format, add --format html\n"));
+    let stderr = |name: &str, more: &[&str]| {
+        err(&run(&[&["analyze", "fixtures/cloudos-wal-not-found", "-o", &to(name)], more].concat()))
+    };
+    assert!(
+        stderr("r.html", &[])
+            .ends_with("r.html has plain text: for another format, add --format html\n")
+    );
     assert!(stderr("r.json", &[]).contains("--format json"));
     for quiet in [
         stderr("r.txt", &[]),
@@ -198,7 +239,11 @@ fn help_and_manual_pages_list_the_exit_codes() {
     for command in ["analyze", "collect"] {
         let help = out(&run(&[command, "--help"]));
         let codes = help.split("Exit codes:").nth(1).unwrap_or_default();
-        assert!((0..5).all(|code| codes.contains(&format!("\n  {code}  "))) && codes.contains("Examples:"), "{help}");
+        assert!(
+            (0..5).all(|code| codes.contains(&format!("\n  {code}  ")))
+                && codes.contains("Examples:"),
+            "{help}"
+        );
         let page = out(&run(&["man", command]));
         assert!(page.contains(".SH \"EXIT STATUS\"") && page.contains(".SH EXAMPLES"), "{page}");
     }
@@ -211,22 +256,34 @@ fn help_and_manual_pages_list_the_exit_codes() {
 fn a_missing_subcommand_gets_a_hint() {
     let output = run(&["Cargo.toml"]);
     assert_eq!(code(&output), 2);
-    assert!(err(&output).ends_with("To diagnose Cargo.toml, write: etcd-triage analyze Cargo.toml\n"), "{}", err(&output));
+    assert!(
+        err(&output).ends_with("To diagnose Cargo.toml, write: etcd-triage analyze Cargo.toml\n"),
+        "{}",
+        err(&output)
+    );
     assert!(!err(&run(&["analyse", "x"])).contains("To diagnose"));
 }
 
 #[test]
 fn wrong_usage_ends_with_2_and_a_hint() {
-    for arguments in
-        [&["analyze"][..], &["analyse", "x"], &["analyze", "--fromat", "json", "x"], &["explain"], &["analyze", "-", "-"]]
-    {
+    for arguments in [
+        &["analyze"][..],
+        &["analyse", "x"],
+        &["analyze", "--fromat", "json", "x"],
+        &["explain"],
+        &["analyze", "-", "-"],
+    ] {
         let output = run(arguments);
         assert_eq!((code(&output), out(&output).as_str()), (2, ""), "{arguments:?}");
         assert!(!err(&output).is_empty());
     }
     assert!(err(&run(&["explain", "wal.misssing"])).contains("wal.missing"));
     let output = run(&["--lang", "xx", "rules"]);
-    assert!(code(&output) == 2 && err(&output).contains("[possible values: en"), "{}", err(&output));
+    assert!(
+        code(&output) == 2 && err(&output).contains("[possible values: en"),
+        "{}",
+        err(&output)
+    );
 }
 
 #[test]
@@ -256,12 +313,20 @@ fn no_command_fails_on_a_closed_pipe() {
         &["--help"],
         &["analyze", "--help"],
     ] {
-        let mut child =
-            program().args(arguments).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the program starts");
+        let mut child = program()
+            .args(arguments)
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .expect("the program starts");
         drop(child.stdout.take());
         let output = child.wait_with_output().unwrap();
         // With `-v` the program reports its sandbox. A broken pipe must add no message.
-        let messages: Vec<String> = err(&output).lines().filter(|line| !line.contains("confined: ")).map(str::to_owned).collect();
+        let messages: Vec<String> = err(&output)
+            .lines()
+            .filter(|line| !line.contains("confined: "))
+            .map(str::to_owned)
+            .collect();
         assert_eq!((code(&output), messages), (0, Vec::new()), "{arguments:?}");
     }
 }
@@ -275,7 +340,9 @@ fn completions_and_manual_pages_know_every_command() {
         .skip(1)
         .take_while(|line| !line.is_empty())
         // Skip the continuation lines of a description, which are indented further.
-        .filter_map(|line| line.strip_prefix("  ").filter(|line| !line.starts_with(' '))?.split_whitespace().next())
+        .filter_map(|line| {
+            line.strip_prefix("  ").filter(|line| !line.starts_with(' '))?.split_whitespace().next()
+        })
         .filter(|word| *word != "help")
         .collect();
     assert!(commands.contains(&"analyze") && commands.contains(&"man"), "{help}");
@@ -288,8 +355,10 @@ fn completions_and_manual_pages_know_every_command() {
     let offered = |line: &str| {
         let words: Vec<String> = line.split(' ').map(|word| format!("'{word}'")).collect();
         let cursor = words.len() - 1;
-        let test =
-            format!("{script}\nCOMP_WORDS=({}); COMP_CWORD={cursor}; _etcd_triage; echo \"${{COMPREPLY[*]}}\"", words.join(" "));
+        let test = format!(
+            "{script}\nCOMP_WORDS=({}); COMP_CWORD={cursor}; _etcd_triage; echo \"${{COMPREPLY[*]}}\"",
+            words.join(" ")
+        );
         let output = command(Path::new("bash")).args(["-c", &test]).output().expect("bash starts");
         assert_eq!(err(&output), "");
         out(&output).trim_end().to_owned()
@@ -309,7 +378,8 @@ fn completions_and_manual_pages_know_every_command() {
         assert_eq!(offered(line), offers, "{line}");
     }
     assert!(
-        offered("etcd-triage ").starts_with("analyze collect explain") && offered("etcd-triage collect ").contains("--endpoints")
+        offered("etcd-triage ").starts_with("analyze collect explain")
+            && offered("etcd-triage collect ").contains("--endpoints")
     );
     let folder = tempfile::tempdir().unwrap();
     assert_eq!(code(&run(&["man", "-o", &folder.path().display().to_string()])), 0);
@@ -336,7 +406,9 @@ fn colours_are_written_only_when_asked_for_or_to_a_terminal() {
 fn a_truncated_archive_is_read_in_part_and_the_gap_is_reported() {
     let folder = tempfile::tempdir().unwrap();
     let mut builder = tar::Builder::new(Vec::new());
-    for (name, text) in [("a/cluster-health.txt", ONE_MEMBER_DOWN.to_owned()), ("a/etcd.log", "x".repeat(20_000))] {
+    for (name, text) in
+        [("a/cluster-health.txt", ONE_MEMBER_DOWN.to_owned()), ("a/etcd.log", "x".repeat(20_000))]
+    {
         let mut header = tar::Header::new_gnu();
         header.set_size(text.len() as u64);
         header.set_mode(0o644);
@@ -354,11 +426,19 @@ fn a_truncated_archive_is_read_in_part_and_the_gap_is_reported() {
 #[test]
 fn several_inputs_give_one_diagnosis_whatever_their_order() {
     let folder = tempfile::tempdir().unwrap();
-    let health = file(folder.path(), "health.txt", ONE_MEMBER_DOWN.as_bytes()).display().to_string();
-    let log = file(folder.path(), "etcd.log", b"Nov 22 15:46:57 db-1 etcd[1]: open wal error: wal: file not found\n")
-        .display()
-        .to_string();
-    let (one, two) = (run(&["analyze", "--format", "json", &health, &log]), run(&["analyze", "--format", "json", &log, &health]));
+    let health =
+        file(folder.path(), "health.txt", ONE_MEMBER_DOWN.as_bytes()).display().to_string();
+    let log = file(
+        folder.path(),
+        "etcd.log",
+        b"Nov 22 15:46:57 db-1 etcd[1]: open wal error: wal: file not found\n",
+    )
+    .display()
+    .to_string();
+    let (one, two) = (
+        run(&["analyze", "--format", "json", &health, &log]),
+        run(&["analyze", "--format", "json", &log, &health]),
+    );
     assert_eq!(out(&one), out(&two));
     let diagnosis: serde_json::Value = serde_json::from_str(&out(&one)).unwrap();
     let path = diagnosis["findings"][0]["evidence"][0]["path"].as_str().unwrap();
@@ -368,10 +448,17 @@ fn several_inputs_give_one_diagnosis_whatever_their_order() {
 #[test]
 fn explain_knows_codes_and_alerts_and_rules_lists_them() {
     let page = out(&run(&["explain", "quorum.lost"]));
-    assert!(page.starts_with("# quorum.lost") && page.contains("## Misleads when") && !page.contains("## Cases"));
+    assert!(
+        page.starts_with("# quorum.lost")
+            && page.contains("## Misleads when")
+            && !page.contains("## Cases")
+    );
     assert_eq!(out(&run(&["explain", "etcdNoLeader"])), page);
     let rules = out(&run(&["rules"]));
-    assert!(etcd_triage::rules::RULES.iter().all(|entry| rules.contains(entry.code.as_str())), "{rules}");
+    assert!(
+        etcd_triage::rules::RULES.iter().all(|entry| rules.contains(entry.code.as_str())),
+        "{rules}"
+    );
 }
 
 /// Runs the program in a 72-column terminal, types `typed`, and returns the screen text.
@@ -397,8 +484,14 @@ fn a_page_fits_the_terminal_and_says_how_to_fill_it_in() {
     assert!(page.starts_with("# disk.full\n") && page.trim_end().ends_with(hint), "{page}");
     let shown = on_terminal("explain disk.full", b"");
     let is_command = |line: &&str| line.starts_with("     ");
-    assert!(shown.lines().filter(|line| !is_command(line)).all(|line| line.chars().count() <= 72), "{shown}");
-    assert!(shown.lines().any(|line| line.trim() == "du -axh <MOUNT> 2>/dev/null | sort -h | tail -30"), "{shown}");
+    assert!(
+        shown.lines().filter(|line| !is_command(line)).all(|line| line.chars().count() <= 72),
+        "{shown}"
+    );
+    assert!(
+        shown.lines().any(|line| line.trim() == "du -axh <MOUNT> 2>/dev/null | sort -h | tail -30"),
+        "{shown}"
+    );
     assert!(shown.starts_with("disk.full\n") && !shown.contains("\n#"), "{shown}");
     let filled = out(&run(&["explain", "disk.full", "fixtures/lab-disk-full-3.5.1"]));
     assert!(!filled.contains("With evidence,"), "{filled}");
@@ -408,29 +501,46 @@ fn a_page_fits_the_terminal_and_says_how_to_fill_it_in() {
 #[ignore = "needs script: tests/run runs it"]
 fn reading_from_a_terminal_explains_how_to_end_the_input() {
     let shown = on_terminal("analyze -", format!("{ONE_MEMBER_DOWN}\u{4}").as_bytes());
-    assert!(shown.contains("Paste the text, then press Ctrl-D.") && !shown.contains("reading:"), "{shown}");
+    assert!(
+        shown.contains("Paste the text, then press Ctrl-D.") && !shown.contains("reading:"),
+        "{shown}"
+    );
     assert!(shown.contains("OUTAGE") || shown.contains("DEGRADED"), "{shown}");
 }
 
 #[test]
 fn inspect_lists_the_contents_without_a_verdict() {
     let text = out(&run(&["inspect", "--hashes", "fixtures/cloudos-wal-not-found-files"]));
-    assert!(text.contains("layout loose, 4 entries") && text.contains("metrics-fsync.txt") && text.contains("crc32"), "{text}");
+    assert!(
+        text.contains("layout loose, 4 entries")
+            && text.contains("metrics-fsync.txt")
+            && text.contains("crc32"),
+        "{text}"
+    );
     assert!(text.contains("journalctl -u kube-proxy | grep unhealthy (0 lines)"), "{text}");
     assert!(!text.contains("healthy.transient"));
 }
 
 #[test]
 fn inspect_lists_log_messages_on_request() {
-    let inspect = |flags: &[&str]| out(&run(&[&["inspect", "fixtures/cloudos-wal-not-found-files"], flags].concat()));
-    assert!(inspect(&["--messages"]).contains("    wal-file-not-found: 1×, last in line "), "{}", inspect(&["--messages"]));
+    let inspect = |flags: &[&str]| {
+        out(&run(&[&["inspect", "fixtures/cloudos-wal-not-found-files"], flags].concat()))
+    };
+    assert!(
+        inspect(&["--messages"]).contains("    wal-file-not-found: 1×, last in line "),
+        "{}",
+        inspect(&["--messages"])
+    );
     assert!(!inspect(&[]).contains("wal-file-not-found"));
 }
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn verify_passes_on_all_fixtures() {
-    let output = command(&program::program()).args(["verify", "--strict", "fixtures"]).output().expect("the program starts");
+    let output = command(&program::program())
+        .args(["verify", "--strict", "fixtures"])
+        .output()
+        .expect("the program starts");
     assert_eq!(code(&output), 0, "{}", out(&output));
 }
 
@@ -459,12 +569,19 @@ fn verify_reports_a_changed_result() {
     file(folder.path(), "input.txt", ONE_MEMBER_DOWN.replace("10.0.0.1", "10.0.0.9").as_bytes());
     let output = run(&["verify", &path]);
     assert_eq!(code(&output), 1);
-    assert!(out(&output).contains("findings[member.down 10.0.0.1]") && out(&output).contains("got nothing"), "{}", out(&output));
+    assert!(
+        out(&output).contains("findings[member.down 10.0.0.1]")
+            && out(&output).contains("got nothing"),
+        "{}",
+        out(&output)
+    );
 }
 
 #[test]
 fn the_help_of_deep_says_that_writes_wait() {
-    let help = |language| out(&run(&["--lang", language, "collect", "--help"])).split_whitespace().collect::<String>();
+    let help = |language| {
+        out(&run(&["--lang", language, "collect", "--help"])).split_whitespace().collect::<String>()
+    };
     assert!(help("en").contains("itswriteswaitmeanwhile"), "{}", help("en"));
     assert!(help("zh").contains("写入会被阻塞"), "{}", help("zh"));
 }

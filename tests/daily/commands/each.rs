@@ -13,8 +13,15 @@ use serde_json::Value;
 use crate::program;
 
 fn analyze_each(arguments: &[&str]) -> (Option<i32>, Vec<Value>, Output) {
-    let output = Command::new(program::program()).args(["analyze", "--each"]).args(arguments).output().unwrap();
-    let lines = String::from_utf8_lossy(&output.stdout).lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let output = Command::new(program::program())
+        .args(["analyze", "--each"])
+        .args(arguments)
+        .output()
+        .unwrap();
+    let lines = String::from_utf8_lossy(&output.stdout)
+        .lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect();
     (output.status.code(), lines, output)
 }
 
@@ -37,7 +44,10 @@ fn each_input_gets_the_diagnosis_that_it_gets_alone_and_a_broken_one_stops_no_ot
     assert_eq!(lines.len(), inputs.len());
     assert!(output.stderr.is_empty(), "{}", String::from_utf8_lossy(&output.stderr));
     for (input, line) in inputs.iter().zip(&lines) {
-        let alone = Command::new(program::program()).args(["analyze", "--format", "json", input]).output().unwrap();
+        let alone = Command::new(program::program())
+            .args(["analyze", "--format", "json", input])
+            .output()
+            .unwrap();
         assert_eq!(line["given"], **input);
         assert_eq!(line["exit"].as_i64(), alone.status.code().map(i64::from), "{input}");
         match serde_json::from_slice::<Value>(&alone.stdout) {

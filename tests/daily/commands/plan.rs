@@ -23,13 +23,24 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
         ],
     ),
     ("systemd's log of the unit", &["host/unit-etcd.txt", "journal/kubelet.log"]),
-    ("a client's log", &["journal/kube-apiserver.log", "journal/kube-proxy.log", "logs/kube-apiserver-container.log"]),
+    (
+        "a client's log",
+        &[
+            "journal/kube-apiserver.log",
+            "journal/kube-proxy.log",
+            "logs/kube-apiserver-container.log",
+        ],
+    ),
     ("kernel log", &["journal/kernel.log"]),
     ("metrics", &["metrics/1.prom", "metrics/2.prom", "metrics/pod-1.prom", "metrics/pod-2.prom"]),
     ("/health", &["http/health.json", "http/health-MEMBERS.json", "http/health-pod.json"]),
     (
         "etcdctl endpoint health",
-        &["etcdctl/endpoint-health.txt", "etcdctl/endpoint-health-cluster.txt", "etcdctl/endpoint-health-members.txt"],
+        &[
+            "etcdctl/endpoint-health.txt",
+            "etcdctl/endpoint-health-cluster.txt",
+            "etcdctl/endpoint-health-members.txt",
+        ],
     ),
     (
         "etcdctl endpoint status",
@@ -44,7 +55,14 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
         ],
     ),
     ("etcdctl endpoint hashkv", &["etcdctl/endpoint-hashkv.json"]),
-    ("etcdctl member list", &["etcdctl/member-list.json", "etcdctl/member-list-members.json", "etcdctl/member-list-v2.txt"]),
+    (
+        "etcdctl member list",
+        &[
+            "etcdctl/member-list.json",
+            "etcdctl/member-list-members.json",
+            "etcdctl/member-list-v2.txt",
+        ],
+    ),
     ("etcdctl alarm list", &["etcdctl/alarm-list.json"]),
     ("etcdctl cluster-health", &["etcdctl/cluster-health.txt"]),
     ("kubectl describe pod", &["kubernetes/describe-pod.txt"]),
@@ -74,8 +92,11 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
     ("timedatectl", &["host/timedatectl.txt"]),
 ];
 
-/// Bundle paths that no rule reads. The bundle format promises them to human readers: which disk etcd uses and how busy it is. `login.txt` shows whether etcd requires a login, which decides the collector's further requests.
-const READ_BY_PEOPLE: &[&str] = &["host/mounts.txt", "host/diskstats-1.txt", "host/diskstats-2.txt", "etcdctl/login.txt"];
+/// Bundle paths that no rule reads. The bundle format promises them to human readers: which disk
+/// etcd uses and how busy it is. `login.txt` shows whether etcd requires a login, which decides the
+/// collector's further requests.
+const READ_BY_PEOPLE: &[&str] =
+    &["host/mounts.txt", "host/diskstats-1.txt", "host/diskstats-2.txt", "etcdctl/login.txt"];
 
 /// The files of a host that runs etcd as a systemd unit.
 const SYSTEMD_HOST: &[(&str, &str)] = &[
@@ -91,7 +112,10 @@ const SYSTEMD_HOST: &[(&str, &str)] = &[
 const KUBEADM_HOST: &[(&str, &str)] = &[
     ("proc/812/comm", "etcd\n"),
     ("proc/812/cmdline", "etcd\0--data-dir=/var/lib/etcd\0"),
-    ("proc/812/cgroup", "0::/kubepods/podab/0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef\n"),
+    (
+        "proc/812/cgroup",
+        "0::/kubepods/podab/0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef\n",
+    ),
     ("var/log/pods/kube-system_etcd-db-1_77/etcd/0.log", ""),
     ("var/log/pods/kube-system_kube-apiserver-db-1_78/kube-apiserver/0.log", ""),
     ("var/lib/kubelet/config.yaml", ""),
@@ -102,18 +126,21 @@ fn paths_of_plan(tools: &[&str], files: &[(&str, &str)]) -> Vec<String> {
     let root = tempfile::tempdir().expect("a folder can be made");
     let write = |path: &str, text: &str| {
         let file = root.path().join(path.trim_start_matches('/'));
-        fs::create_dir_all(file.parent().expect("it is below the root")).expect("a folder can be made");
+        fs::create_dir_all(file.parent().expect("it is below the root"))
+            .expect("a folder can be made");
         fs::write(&file, text).expect("a file can be written");
         file
     };
     files.iter().for_each(|(path, text)| drop(write(path, text)));
     for tool in tools {
         let file = write(&format!("usr/bin/{tool}"), "#!/bin/sh\n");
-        fs::set_permissions(file, fs::Permissions::from_mode(0o755)).expect("it can be made a program");
+        fs::set_permissions(file, fs::Permissions::from_mode(0o755))
+            .expect("it can be made a program");
     }
     let window = Window::between(None, None, jiff::Timestamp::UNIX_EPOCH);
     let time = Duration::from_secs(2);
-    let options = Options { window, dial_timeout: time, command_timeout: time, ..Options::default() };
+    let options =
+        Options { window, dial_timeout: time, command_timeout: time, ..Options::default() };
     let site = Site::inspect_root(root.path(), None);
     let mut plan = Plan::new(&site, &options);
     // Add the steps of `--kubectl`, both with a pod and with none found.
@@ -126,15 +153,37 @@ fn paths_of_plan(tools: &[&str], files: &[(&str, &str)]) -> Vec<String> {
 fn the_plan_collects_exactly_the_evidence_that_is_read() {
     let reads: Vec<&str> = RULES.iter().flat_map(|entry| entry.reads.iter().copied()).collect();
     for (words, _) in READ_BY_RULES {
-        assert!(reads.iter().any(|read| read.contains(words)), "no rule reads {words}: the rows for it are to go");
+        assert!(
+            reads.iter().any(|read| read.contains(words)),
+            "no rule reads {words}: the rows for it are to go"
+        );
     }
-    let tools = ["curl", "etcdctl", "crictl", "journalctl", "openssl", "ss", "systemctl", "ps", "date", "chronyc"];
+    let tools = [
+        "curl",
+        "etcdctl",
+        "crictl",
+        "journalctl",
+        "openssl",
+        "ss",
+        "systemctl",
+        "ps",
+        "date",
+        "chronyc",
+    ];
     let mut rows = BTreeSet::new();
-    for (tools, files) in [(&tools[..], KUBEADM_HOST), (&tools[..], SYSTEMD_HOST), (&[][..], &[("var/log/messages", "")][..])] {
+    for (tools, files) in [
+        (&tools[..], KUBEADM_HOST),
+        (&tools[..], SYSTEMD_HOST),
+        (&[][..], &[("var/log/messages", "")][..]),
+    ] {
         rows.extend(paths_of_plan(tools, files));
     }
-    let known: BTreeSet<String> =
-        READ_BY_RULES.iter().flat_map(|(_, rows)| rows.iter()).chain(READ_BY_PEOPLE).map(|row| (*row).to_owned()).collect();
+    let known: BTreeSet<String> = READ_BY_RULES
+        .iter()
+        .flat_map(|(_, rows)| rows.iter())
+        .chain(READ_BY_PEOPLE)
+        .map(|row| (*row).to_owned())
+        .collect();
     let unread: Vec<&String> = rows.difference(&known).collect();
     assert!(unread.is_empty(), "rows that no rule reads: {unread:?}");
     let missing: Vec<&String> = known.difference(&rows).collect();

@@ -1,4 +1,5 @@
-//! Tests generated from the table of published defects. A defect is the cause when an affected release shows its sign, and never on a fixed release.
+//! Tests generated from the table of published defects. A defect is the cause when an affected
+//! release shows its sign, and never on a fixed release.
 
 use std::sync::Arc;
 
@@ -27,11 +28,21 @@ struct Row {
 }
 
 fn rows() -> Vec<Row> {
-    let mut lines = include_str!("../../../src/catalog/defects.tsv").lines().map(|line| line.split('\t').collect::<Vec<_>>());
+    let mut lines = include_str!("../../../src/catalog/defects.tsv")
+        .lines()
+        .map(|line| line.split('\t').collect::<Vec<_>>());
     let head = lines.next().expect("the table has a head");
-    let list = |cell: &'static str, by: &str| cell.split(by).map(str::trim).filter(|item| !item.is_empty()).collect::<Vec<_>>();
+    let list = |cell: &'static str, by: &str| {
+        cell.split(by).map(str::trim).filter(|item| !item.is_empty()).collect::<Vec<_>>()
+    };
     let rows = lines.map(|cells| {
-        let get = |name: &str| head.iter().position(|column| *column == name).and_then(|at| cells.get(at)).copied().unwrap_or("");
+        let get = |name: &str| {
+            head.iter()
+                .position(|column| *column == name)
+                .and_then(|at| cells.get(at))
+                .copied()
+                .unwrap_or("")
+        };
         let own = list(get("signs"), ";;").into_iter().map(|text| (text, text.starts_with('(')));
         let hints = list(get("hints"), ";;").into_iter().map(|text| (text, true));
         Row {
@@ -48,7 +59,9 @@ fn rows() -> Vec<Row> {
 
 /// Returns a JSON log line with the timestamp 16:00:`second`.
 fn line(second: usize, level: &str, rest: &str) -> String {
-    format!("{{\"level\":\"{level}\",\"ts\":\"2026-11-22T16:00:{second:02}.929Z\",\"caller\":\"x/y.go:1\",{rest}}}\n")
+    format!(
+        "{{\"level\":\"{level}\",\"ts\":\"2026-11-22T16:00:{second:02}.929Z\",\"caller\":\"x/y.go:1\",{rest}}}\n"
+    )
 }
 
 fn start(release: &str) -> String {
@@ -90,7 +103,11 @@ fn lines_for_need(need: &str) -> String {
 }
 
 fn flag(name: &str) -> String {
-    line(5, "info", &format!("\"msg\":\"Running: \",\"args\":[\"etcd\",\"--name=db-1\",\"--{name}=x\"]"))
+    line(
+        5,
+        "info",
+        &format!("\"msg\":\"Running: \",\"args\":[\"etcd\",\"--name=db-1\",\"--{name}=x\"]"),
+    )
 }
 
 /// Returns the log line that shows a sign, given as a text or a state.
@@ -134,18 +151,29 @@ const UNFINISHED_MEMBER_LIST: &str = "\
 91bc3c398fb3c146, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, ";
 
 fn diagnose(files: &[(&str, String)], knowledge: &Arc<Knowledge>) -> Diagnosis {
-    let read = analyze::read_with(&[input_of(files)], &Limits::default(), knowledge).expect("memory can be read");
+    let read = analyze::read_with(&[input_of(files)], &Limits::default(), knowledge)
+        .expect("memory can be read");
     analyze::judge(&read, &EN)
 }
 
-/// Diagnoses evidence with a defect's sign on `release`. If `needs_more` is set, the log also meets the defect's `needs`.
+/// Diagnoses evidence with a defect's sign on `release`. If `needs_more` is set, the log also meets
+/// the defect's `needs`.
 fn diagnose_sign(row: &Row, text: &str, needs_more: bool, release: &str) -> Diagnosis {
-    let needs: String = if needs_more { row.needs.iter().map(|need| lines_for_need(need)).collect() } else { String::new() };
+    let needs: String = if needs_more {
+        row.needs.iter().map(|need| lines_for_need(need)).collect()
+    } else {
+        String::new()
+    };
     let mut files = vec![];
     if let "(voters-left)" | "(learners-left)" = text {
         let forced = "\"msg\":\"forcing restart member\",\"cluster-id\":\"50006427b7308f\",\"local-member-id\":\"8e9e05c52164694d\",\"commit-index\":16";
-        files
-            .push(("member-list.txt", format!("$ etcdctl member list\n{UNFINISHED_MEMBER_LIST}{}\n", text == "(learners-left)")));
+        files.push((
+            "member-list.txt",
+            format!(
+                "$ etcdctl member list\n{UNFINISHED_MEMBER_LIST}{}\n",
+                text == "(learners-left)"
+            ),
+        ));
         files.push(("etcd.log", start(release) + &line(12, "info", forced)));
     } else if let Some(list) = member_list_for(text) {
         files.push(("member-list.txt", list));
@@ -158,30 +186,43 @@ fn diagnose_sign(row: &Row, text: &str, needs_more: bool, release: &str) -> Diag
     diagnose(&files, &Knowledge::built_in())
 }
 
-/// Returns a user's description of a sign that no program prints. A sign that is missing here fails the test of its row.
+/// Returns a user's description of a sign that no program prints. A sign that is missing here fails
+/// the test of its row.
 fn user_description(sign: &str) -> &'static str {
     match sign {
-        "[removed-return]" => "Since yesterday's reboot the removed members are back in the list, and nothing can be written.",
-        "[defrag-crashes]" => "It panics when I run defrag against all members while our clients write.",
+        "[removed-return]" => {
+            "Since yesterday's reboot the removed members are back in the list, and nothing can be written."
+        }
+        "[defrag-crashes]" => {
+            "It panics when I run defrag against all members while our clients write."
+        }
         "[grown-by-defrag]" => "After etcdctl defrag the database was twice as large as before.",
-        "[followers-swell]" => "The memory of the two followers grows and grows, but the leader is fine.",
+        "[followers-swell]" => {
+            "The memory of the two followers grows and grows, but the leader is fine."
+        }
         "[not-in-own-list]" => {
             "The variables that etcdctl member add prints have an ETCD_INITIAL_CLUSTER without the new member."
         }
         "[proxy-ends-watches]" => {
             "Through the grpc-proxy each watch ends at once with context canceled. Sent directly to a member, it stays open."
         }
-        "[tracing-swells]" => "Since we switched on distributed tracing the memory of etcd grows until it is killed.",
+        "[tracing-swells]" => {
+            "Since we switched on distributed tracing the memory of etcd grows until it is killed."
+        }
         _ => "",
     }
 }
 
 fn blamed_defects(diagnosis: &Diagnosis) -> Vec<&str> {
-    let warnings = diagnosis.findings.iter().filter(|f| f.code.as_str() == CODE && f.severity >= Severity::Warning);
+    let warnings = diagnosis
+        .findings
+        .iter()
+        .filter(|f| f.code.as_str() == CODE && f.severity >= Severity::Warning);
     warnings.flat_map(|finding| &finding.defects).map(|defect| defect.id.as_str()).collect()
 }
 
-/// Returns the release that shows the defect. For an upgrade defect, that is the minor release after `release`.
+/// Returns the release that shows the defect. For an upgrade defect, that is the minor release
+/// after `release`.
 fn failing_release(row: &Row, release: &str) -> String {
     if row.kind != "upgrade" {
         return release.to_owned();
@@ -198,13 +239,19 @@ fn a_defect_with_its_sign_is_the_cause_on_a_release_that_has_it() {
         for (text, needs_more) in &row.signs {
             for release in &row.since {
                 tried += 1;
-                let diagnosis = diagnose_sign(row, text, *needs_more, &failing_release(row, release));
+                let diagnosis =
+                    diagnose_sign(row, text, *needs_more, &failing_release(row, release));
                 // Two defects can print the same text. Either one is accepted.
-                let alike =
-                    |id: &&str| rows.iter().any(|other| other.id == *id && other.signs.iter().any(|(own, _)| own == text));
-                let is_named = blamed_defects(&diagnosis).iter().any(|id| *id == row.id || alike(id));
+                let alike = |id: &&str| {
+                    rows.iter().any(|other| {
+                        other.id == *id && other.signs.iter().any(|(own, _)| own == text)
+                    })
+                };
+                let is_named =
+                    blamed_defects(&diagnosis).iter().any(|id| *id == row.id || alike(id));
                 // The full disk is the cause; the defect only turns it into a crash.
-                let cause = if text.ends_with("no space left on device") { "disk.full" } else { CODE };
+                let cause =
+                    if text.ends_with("no space left on device") { "disk.full" } else { CODE };
                 if diagnosis.verdict.primary.map(|code| code.as_str()) != Some(cause) || !is_named {
                     wrong.push(format!(
                         "{} on {release}, {text}: {:?}, {:?}",
@@ -240,11 +287,18 @@ fn a_fixed_release_is_never_blamed() {
 fn a_failed_upgrade_is_not_blamed_on_a_fixed_old_release() {
     for row in rows().iter().filter(|row| row.kind == "upgrade") {
         assert!(!row.signs.is_empty(), "{}: what stops an upgrade has a sign", row.id);
-        for (release, (text, _)) in row.fixed.iter().flat_map(|release| row.signs.iter().map(move |sign| (release, sign))) {
+        for (release, (text, _)) in
+            row.fixed.iter().flat_map(|release| row.signs.iter().map(move |sign| (release, sign)))
+        {
             let other = start(release).replace("db-1", "db-2");
             let list = member_list_for(text);
-            let log = start(&failing_release(row, release)) + &if list.is_some() { String::new() } else { sign_line(text) };
-            let files = [("db-1/etcd.log", log), ("db-2/etcd.log", other), ("db-1/member-list.txt", list.unwrap_or_default())];
+            let log = start(&failing_release(row, release))
+                + &if list.is_some() { String::new() } else { sign_line(text) };
+            let files = [
+                ("db-1/etcd.log", log),
+                ("db-2/etcd.log", other),
+                ("db-1/member-list.txt", list.unwrap_or_default()),
+            ];
             let diagnosis = diagnose(&files, &Knowledge::built_in());
             assert!(!blamed_defects(&diagnosis).contains(&row.id), "{} with {release}", row.id);
         }
@@ -256,7 +310,10 @@ fn noted_defects(defect: &Defect, files: &[(&str, String)]) -> Vec<String> {
     let mut only = (*Knowledge::built_in()).clone();
     only.defects = vec![defect.clone()].into();
     let diagnosis = diagnose(files, &Arc::new(only));
-    let notes = diagnosis.findings.iter().filter(|f| f.code.as_str() == CODE && f.severity == Severity::Info);
+    let notes = diagnosis
+        .findings
+        .iter()
+        .filter(|f| f.code.as_str() == CODE && f.severity == Severity::Info);
     notes.flat_map(|note| &note.defects).map(|defect| defect.id.clone()).collect()
 }
 
@@ -282,7 +339,12 @@ fn a_defect_without_a_sign_is_noted_only_if_its_preconditions_are_met() {
             "{}: a cluster that uses nothing in particular",
             row.id
         );
-        assert_eq!(!noted_defects(defect, &using).is_empty(), !is_hidden, "{}: a cluster that uses what it needs", row.id);
+        assert_eq!(
+            !noted_defects(defect, &using).is_empty(),
+            !is_hidden,
+            "{}: a cluster that uses what it needs",
+            row.id
+        );
     }
     assert!(known.defects.iter().any(|defect| defect.harms == Harm::Security));
 }
@@ -291,11 +353,15 @@ fn a_defect_without_a_sign_is_noted_only_if_its_preconditions_are_met() {
 fn a_site_adds_a_defect_without_a_compiler() {
     let table = "id\tsince\tfixed\tkind\tneeds\tsigns\thints\tharm\tcure\tsource\n\
                  ours-1\t3.5.9\t3.5.10\tcrash\t\tour own patch gave up\t\tThe patch of our build crashes etcd.\tUse build 7.\tticket 12\n";
-    let known = Arc::new(Knowledge::built_in().with("site.tsv", table).expect("the table can be read"));
+    let known =
+        Arc::new(Knowledge::built_in().with("site.tsv", table).expect("the table can be read"));
     let log = |release: &str| [("etcd.log", start(release) + &sign_line("our own patch gave up"))];
     let diagnosis = diagnose(&log("3.5.9"), &known);
     assert_eq!(blamed_defects(&diagnosis), ["ours-1"]);
-    assert_eq!(diagnosis.verdict.headline, "This is a known defect of etcd 3.5.9. The patch of our build crashes etcd.");
+    assert_eq!(
+        diagnosis.verdict.headline,
+        "This is a known defect of etcd 3.5.9. The patch of our build crashes etcd."
+    );
     assert!(blamed_defects(&diagnose(&log("3.5.10"), &known)).is_empty());
 }
 
@@ -306,16 +372,27 @@ type Releases<'a> = (&'a str, &'a [[u8; 3]], &'a [[u8; 3]]);
 fn assert_releases(cases: &[Releases<'_>]) {
     let known = Knowledge::built_in();
     for (id, with, without) in cases {
-        let defect = known.defects.iter().find(|defect| &*defect.id == *id).expect("the defect is in the table");
+        let defect = known
+            .defects
+            .iter()
+            .find(|defect| &*defect.id == *id)
+            .expect("the defect is in the table");
         assert!(with.iter().all(|release| defect.affects(*release)), "{id} is in {with:?}");
-        assert!(!without.iter().any(|release| defect.affects(*release)), "{id} is not in {without:?}");
+        assert!(
+            !without.iter().any(|release| defect.affects(*release)),
+            "{id} is not in {without:?}"
+        );
     }
 }
 
 #[test]
 fn a_fix_counts_in_the_series_that_got_it_and_in_no_other() {
     assert_releases(&[
-        ("snapshot-directory-not-synced", &[[3, 5, 34], [3, 6, 14], [3, 7, 1]], &[[3, 5, 35], [3, 6, 15], [3, 7, 2]]),
+        (
+            "snapshot-directory-not-synced",
+            &[[3, 5, 34], [3, 6, 14], [3, 7, 1]],
+            &[[3, 5, 35], [3, 6, 15], [3, 7, 2]],
+        ),
         ("txn-lease-panic", &[[3, 5, 37], [3, 7, 5]], &[[3, 6, 16]]),
     ]);
 }

@@ -1,4 +1,5 @@
-//! Tests the healthy verdict. It requires a healthy answer from every voter and no contrary evidence. Harmless or resolved problems raise no alarm.
+//! Tests the healthy verdict. It requires a healthy answer from every voter and no contrary
+//! evidence. Harmless or resolved problems raise no alarm.
 
 use etcd_triage::{
     diagnosis::{Code, Confidence, Diagnosis, Severity},
@@ -32,7 +33,11 @@ fn healthy_answers_from_all_voters_give_a_healthy_verdict() {
     // Only a log reveals intermittent problems.
     assert_eq!(verdict.confidence, Confidence::Low);
     let log = "May 01 10:00:00 db-1 etcd[812]: ready to serve client requests\n";
-    let verdict = diagnose_files(&[("a.txt", format!("{MEMBERS}{HEALTHY}")), ("journal.txt", log.to_owned())]).verdict;
+    let verdict = diagnose_files(&[
+        ("a.txt", format!("{MEMBERS}{HEALTHY}")),
+        ("journal.txt", log.to_owned()),
+    ])
+    .verdict;
     assert_eq!(verdict.confidence, Confidence::Medium);
 }
 
@@ -40,13 +45,24 @@ fn healthy_answers_from_all_voters_give_a_healthy_verdict() {
 fn a_single_member_that_writes_until_the_end_of_its_log_is_healthy() {
     let log = |last: &str, members: &str| {
         let line = |time: &str, msg: &str| {
-            format!("{{\"level\":\"info\",\"ts\":\"2026-10-31T{time}Z\",\"caller\":\"etcdserver/server.go:1\",\"msg\":{msg}}}\n")
+            format!(
+                "{{\"level\":\"info\",\"ts\":\"2026-10-31T{time}Z\",\"caller\":\"etcdserver/server.go:1\",\"msg\":{msg}}}\n"
+            )
         };
-        let mut log = line("18:00:12.102898", "\"starting an etcd server\",\"etcd-version\":\"3.5.21\",\"name\":\"db-1\"");
+        let mut log = line(
+            "18:00:12.102898",
+            "\"starting an etcd server\",\"etcd-version\":\"3.5.21\",\"name\":\"db-1\"",
+        );
         log += &line("18:00:13.100000", members);
-        log += &line("18:00:17.200000", "\"raft.node: b733f0822b44ee75 elected leader b733f0822b44ee75 at term 14\"");
+        log += &line(
+            "18:00:17.200000",
+            "\"raft.node: b733f0822b44ee75 elected leader b733f0822b44ee75 at term 14\"",
+        );
         for time in ["18:05:20.300000", "18:30:20.300000", "19:05:20.300000"] {
-            log += &line(time, "\"finished scheduled compaction\",\"compact-revision\":877,\"took\":\"20.1ms\"");
+            log += &line(
+                time,
+                "\"finished scheduled compaction\",\"compact-revision\":877,\"took\":\"20.1ms\"",
+            );
         }
         log + &line(last, "\"store.index: compact\",\"revision\":900")
     };
@@ -64,13 +80,19 @@ fn a_single_member_that_writes_until_the_end_of_its_log_is_healthy() {
 #[test]
 fn a_member_that_reads_and_cannot_write_is_not_healthy() {
     let node = |n: u8, path: &str| format!("nodes/db-{n}/{path}");
-    let mut files: Vec<(String, String)> =
-        (1..=3).map(|n| (node(n, "http/health.json"), "{\"health\":\"true\",\"reason\":\"\"}".to_owned())).collect();
+    let mut files: Vec<(String, String)> = (1..=3)
+        .map(|n| (node(n, "http/health.json"), "{\"health\":\"true\",\"reason\":\"\"}".to_owned()))
+        .collect();
     files.push((node(1, "etcdctl/member-list.txt"), MEMBERS.to_owned()));
     let state = |files: &[(String, String)]| {
-        let files: Vec<(&str, String)> = files.iter().map(|(path, text)| (path.as_str(), text.clone())).collect();
+        let files: Vec<(&str, String)> =
+            files.iter().map(|(path, text)| (path.as_str(), text.clone())).collect();
         let diagnosis = diagnose_files(&files);
-        let row = diagnosis.members.iter().find(|row| row.key.escaped().to_string() == "db-3").and_then(|row| row.health);
+        let row = diagnosis
+            .members
+            .iter()
+            .find(|row| row.key.escaped().to_string() == "db-3")
+            .and_then(|row| row.health);
         (diagnosis.verdict.primary == Some(Code::HEALTHY), row)
     };
     assert_eq!(state(&files), (true, Some("healthy")));
@@ -84,7 +106,8 @@ fn fragmentation_is_not_urgent_far_below_the_quota() {
     let is_calm = |quota: &str| {
         let sizes = "etcd_mvcc_db_total_size_in_bytes 1.5e+08\netcd_mvcc_db_total_size_in_use_in_bytes 1e+07\n";
         let metrics = format!("{sizes}etcd_server_quota_backend_bytes {quota}\n");
-        let files = [("nodes/db-1/metrics.txt", metrics), ("terminal.txt", format!("{MEMBERS}{HEALTHY}"))];
+        let files =
+            [("nodes/db-1/metrics.txt", metrics), ("terminal.txt", format!("{MEMBERS}{HEALTHY}"))];
         diagnose_files(&files).verdict.is_calm
     };
     assert!(is_calm("2.147483648e+09") && !is_calm("2e+08"));
@@ -93,12 +116,16 @@ fn fragmentation_is_not_urgent_far_below_the_quota() {
 #[test]
 fn a_restart_of_all_members_just_before_the_collection_is_reported() {
     let journal = |n: u8| {
-        let line = |second: u8, words: &str| format!("2026-11-22T15:4{n}:{second}+0000 db-{n} etcd[81{n}]: {words}\n");
+        let line = |second: u8, words: &str| {
+            format!("2026-11-22T15:4{n}:{second}+0000 db-{n} etcd[81{n}]: {words}\n")
+        };
         line(34, "received terminated signal, shutting down...")
             + &line(38, "etcd Version: 3.4.23")
             + &line(39, "ready to serve client requests")
     };
-    let table = |minute: u8| format!("file\tcommand\trc\tstart\nuptime.txt\tuptime\t0\t2026-11-22T15:{minute}:00.000Z\n");
+    let table = |minute: u8| {
+        format!("file\tcommand\trc\tstart\nuptime.txt\tuptime\t0\t2026-11-22T15:{minute}:00.000Z\n")
+    };
     let headline = |minute: u8| {
         let files = [
             ("nodes/db-1/journal/etcd.log", journal(1)),
@@ -117,7 +144,11 @@ fn a_restart_of_all_members_just_before_the_collection_is_reported() {
 fn the_request_for_a_missing_log_names_its_host() {
     let log = "May 01 10:00:00 db-1 etcd[812]: ready to serve client requests\n".repeat(2);
     let found = diagnose_files(&[("a.txt", format!("{MEMBERS}{HEALTHY}")), ("journal.txt", log)]);
-    assert!(found.undecided.iter().any(|gap| gap.ask.ends_with(" # on db-2")), "{:?}", found.undecided);
+    assert!(
+        found.undecided.iter().any(|gap| gap.ask.ends_with(" # on db-2")),
+        "{:?}",
+        found.undecided
+    );
 }
 
 #[test]
@@ -140,8 +171,13 @@ fn normal_host_output_is_not_a_problem() {
 
 #[test]
 fn unexplained_evidence_prevents_a_healthy_verdict() {
-    let more: String =
-        (4..12).map(|n| format!("{n}c05e4, started, db-{n}, http://10.0.0.{n}:2380, http://10.0.0.{n}:2379, false\n")).collect();
+    let more: String = (4..12)
+        .map(|n| {
+            format!(
+                "{n}c05e4, started, db-{n}, http://10.0.0.{n}:2380, http://10.0.0.{n}:2379, false\n"
+            )
+        })
+        .collect();
     let twin = "4b88c1, started, db-3, http://10.0.0.3:2380, http://10.0.0.3:2379, false\n";
     for (what, text, why) in [
         ("eleven members, of which three answer", format!("{MEMBERS}{more}{HEALTHY}"), "Only 3 of 11 members"),
@@ -174,15 +210,28 @@ fn unexplained_evidence_prevents_a_healthy_verdict() {
 
 #[test]
 fn a_panic_reported_by_the_user_prevents_a_healthy_verdict() {
-    let found = diagnose(&format!("Since yesterday our etcd logs panic: failed to open database, and restarts.\n\n{HEALTHY}"));
-    assert_eq!((found.verdict.primary, found.verdict.confidence), (Some(Code::new("db.corrupt")), Confidence::Low));
+    let found = diagnose(&format!(
+        "Since yesterday our etcd logs panic: failed to open database, and restarts.\n\n{HEALTHY}"
+    ));
+    assert_eq!(
+        (found.verdict.primary, found.verdict.confidence),
+        (Some(Code::new("db.corrupt")), Confidence::Low)
+    );
 }
 
 #[test]
 fn conflicting_member_lists_prevent_a_healthy_verdict() {
     let other = MEMBERS.replace("3a77b0, started, db-3", "4b88c1, started, db-4");
-    let found = diagnose_files(&[("nodes/db-1/a.txt", format!("{MEMBERS}{HEALTHY}")), ("nodes/db-2/a.txt", other)]);
-    assert_eq!(found.verdict.primary, Some(Code::new("member.mismatch")), "{}", found.verdict.headline);
+    let found = diagnose_files(&[
+        ("nodes/db-1/a.txt", format!("{MEMBERS}{HEALTHY}")),
+        ("nodes/db-2/a.txt", other),
+    ]);
+    assert_eq!(
+        found.verdict.primary,
+        Some(Code::new("member.mismatch")),
+        "{}",
+        found.verdict.headline
+    );
 }
 
 #[test]
@@ -192,7 +241,12 @@ fn a_member_that_restarted_after_a_stop_is_healthy() {
          May 01 12:00:05 db-1 etcd[901]: etcd Version: 3.4.23\n\
          May 01 12:00:06 db-1 etcd[901]: ready to serve client requests\n",
     );
-    assert_eq!(found.verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"), "{}", found.verdict.headline);
+    assert_eq!(
+        found.verdict.primary.map(|code| code.to_string()).as_deref(),
+        Some("healthy"),
+        "{}",
+        found.verdict.headline
+    );
 }
 
 #[test]
@@ -210,7 +264,10 @@ fn harmless_lines_are_named_with_the_reason_and_raise_no_alarm() {
             r#"2020-05-01 10:00:00.000000 W | etcdmain: check file permission: directory "/var/lib/etcd" exist, but the permission is "drwxr-xr-x". The recommended permission is "-rwx------" to prevent possible unprivileged access to the data."#,
             "",
         ),
-        ("2016-09-01 10:00:00.000000 W | etcdmain: expected IP in URL for binding (http://etcd-0:2380)", "host name"),
+        (
+            "2016-09-01 10:00:00.000000 W | etcdmain: expected IP in URL for binding (http://etcd-0:2380)",
+            "host name",
+        ),
         (
             r#"{"level":"info","ts":"2024-05-01T10:00:00.000Z","caller":"etcdserver/corrupt.go:95","msg":"initial corruption checking passed; no corruption","local-member-id":"8e9e05c52164694d"}"#,
             "compare their data",
@@ -222,7 +279,11 @@ fn harmless_lines_are_named_with_the_reason_and_raise_no_alarm() {
     ] {
         let found = diagnose(&format!("{text}\n"));
         let verdict = &found.verdict;
-        assert_eq!(verdict.headline, "No problem found in the evidence provided.", "{text}: {:?}", found.undecided);
+        assert_eq!(
+            verdict.headline, "No problem found in the evidence provided.",
+            "{text}: {:?}",
+            found.undecided
+        );
         assert_eq!(verdict.confidence, Confidence::Low, "{text}");
         assert!(!found.has_active(Severity::Warning), "{text}");
         assert!(
@@ -230,18 +291,31 @@ fn harmless_lines_are_named_with_the_reason_and_raise_no_alarm() {
             "{text}: {:?}",
             verdict.grounds
         );
-        assert!(found.undecided.iter().any(|gap| gap.why.contains("health of all members")), "{text}: {:?}", found.undecided);
+        assert!(
+            found.undecided.iter().any(|gap| gap.why.contains("health of all members")),
+            "{text}: {:?}",
+            found.undecided
+        );
     }
 }
 
 #[test]
 fn an_auth_error_shows_that_a_member_serves_but_gives_no_healthy_verdict() {
-    let answer =
-        |n: u8| format!("http://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: etcdserver: user name is empty\n");
+    let answer = |n: u8| {
+        format!(
+            "http://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: etcdserver: user name is empty\n"
+        )
+    };
     let answers: String = (1..=3).map(answer).collect();
-    let found = diagnose(&format!("{MEMBERS}$ etcdctl endpoint health --cluster\n{answers}Error: unhealthy cluster\n"));
+    let found = diagnose(&format!(
+        "{MEMBERS}$ etcdctl endpoint health --cluster\n{answers}Error: unhealthy cluster\n"
+    ));
     assert_ne!(found.verdict.primary, Some(Code::HEALTHY));
-    assert!(found.members.iter().all(|member| member.health == Some("healthy")), "{:?}", found.members);
+    assert!(
+        found.members.iter().all(|member| member.health == Some("healthy")),
+        "{:?}",
+        found.members
+    );
     assert_eq!(found.cluster.and_then(|cluster| cluster.healthy), Some(3));
 }
 
@@ -249,7 +323,9 @@ fn an_auth_error_shows_that_a_member_serves_but_gives_no_healthy_verdict() {
 fn of_two_answers_the_newer_one_counts() {
     let status = |term: u32, leads: [bool; 3]| {
         let row = |n: usize, leads: bool| {
-            format!("http://10.0.0.{n}:2379, {n}d05e4, 3.5.9, 20 MB, {leads}, false, {term}, 900{term}00, 900{term}00, \n")
+            format!(
+                "http://10.0.0.{n}:2379, {n}d05e4, 3.5.9, 20 MB, {leads}, false, {term}, 900{term}00, 900{term}00, \n"
+            )
         };
         (1..).zip(leads).map(|(n, leads)| row(n, leads)).collect::<String>()
     };
@@ -259,7 +335,12 @@ fn of_two_answers_the_newer_one_counts() {
         status(6, [false, true, false])
     );
     let found = diagnose(&moved);
-    assert_eq!(found.verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"), "{:?}", found.undecided);
+    assert_eq!(
+        found.verdict.primary.map(|code| code.to_string()).as_deref(),
+        Some("healthy"),
+        "{:?}",
+        found.undecided
+    );
 }
 
 /// Returns two outputs of `endpoint health`, with the given latencies for db-3.
@@ -273,9 +354,15 @@ const SERVES: &str = "2026-03-04T09:00:00+0000 db-1 etcd[81]: ready to serve cli
 fn a_minority_of_slow_health_checks_is_not_a_problem() {
     let asked = |slow: usize| {
         let took = |n: usize| if n < slow { "1.2s" } else { "4ms" };
-        let files: Vec<_> = (0..4).map(|n| (format!("nodes/db-1/health-{n}.txt"), HEALTHY.replace("2.2ms", took(n)))).collect();
-        let mut files: Vec<(&str, String)> = files.iter().map(|(path, text)| (path.as_str(), text.clone())).collect();
-        files.extend([("nodes/db-1/members.txt", MEMBERS.to_owned()), ("nodes/db-1/journal.txt", SERVES.to_owned())]);
+        let files: Vec<_> = (0..4)
+            .map(|n| (format!("nodes/db-1/health-{n}.txt"), HEALTHY.replace("2.2ms", took(n))))
+            .collect();
+        let mut files: Vec<(&str, String)> =
+            files.iter().map(|(path, text)| (path.as_str(), text.clone())).collect();
+        files.extend([
+            ("nodes/db-1/members.txt", MEMBERS.to_owned()),
+            ("nodes/db-1/journal.txt", SERVES.to_owned()),
+        ]);
         diagnose_files(&files).undecided.iter().any(|gap| gap.why.contains("took 1.2 s"))
     };
     assert!(!asked(2));
@@ -291,16 +378,23 @@ fn a_command_that_does_not_trust_the_certificate_of_etcd_is_no_trouble_of_the_cl
         )
     };
     let serves = "{\"level\":\"info\",\"ts\":\"2026-12-21T02:00:00Z\",\"caller\":\"embed/serve.go:103\",\"msg\":\"ready to serve client requests\"}\n";
-    let is_troubled = |lines: String| diagnose(&format!("{serves}{lines}")).verdict.primary.is_none();
-    for error in ["local error: tls: bad record MAC", "remote error: tls: unknown certificate authority"] {
+    let is_troubled =
+        |lines: String| diagnose(&format!("{serves}{lines}")).verdict.primary.is_none();
+    for error in
+        ["local error: tls: bad record MAC", "remote error: tls: unknown certificate authority"]
+    {
         assert!(!is_troubled(line(5, error)), "{error}");
-        assert!(is_troubled((5..59).map(|minute| line(minute, error)).collect()), "an application: {error}");
+        assert!(
+            is_troubled((5..59).map(|minute| line(minute, error)).collect()),
+            "an application: {error}"
+        );
     }
 }
 
 #[test]
 fn a_recent_unexplained_event_lowers_the_confidence() {
-    const ASKED: &str = "file\tcommand\trc\tstart\nmembers.txt\tetcdctl member list\t0\t2026-03-04T09:05:00.000Z\n";
+    const ASKED: &str =
+        "file\tcommand\trc\tstart\nmembers.txt\tetcdctl member list\t0\t2026-03-04T09:05:00.000Z\n";
     const LOST: &str = "2026-03-04T09:04:00+0000 db-1 etcd[81]: peer 3a77b0 became inactive (message send to peer failed)\n";
     const BACK: &str = "2026-03-04T09:04:01+0000 db-1 etcd[81]: peer 3a77b0 became active\n";
     const AGAIN: &str = "2026-03-04T09:00:00+0000 db-1 etcd[81]: etcd Version: 3.4.23\n\
@@ -320,7 +414,11 @@ fn a_recent_unexplained_event_lowers_the_confidence() {
     };
     for calm in [SERVES.to_owned(), format!("{SERVES}{LOST}{BACK}")] {
         let verdict = found(&calm, ["2ms", "3ms"]).verdict;
-        assert_eq!((verdict.primary, verdict.confidence), (Some(Code::HEALTHY), Confidence::Medium), "{calm}");
+        assert_eq!(
+            (verdict.primary, verdict.confidence),
+            (Some(Code::HEALTHY), Confidence::Medium),
+            "{calm}"
+        );
     }
     let stranger = r#"2026-03-04T09:04:00+0000 db-1 etcd[81]: {"level":"warn","ts":"2026-03-04T09:04:00.000Z","caller":"rafthttp/peer_status.go:66","msg":"peer became inactive (message send to peer failed)","peer-id":"3a77b0","error":"failed to dial 3a77b0 on stream Message (peer 3a77b0 failed to find local node 1d05e4)"}"#;
     for (what, log, took, ask) in [
@@ -330,22 +428,45 @@ fn a_recent_unexplained_event_lowers_the_confidence() {
             ["2ms", "3ms"],
             "journalctl -u etcd --no-pager -n 200 # on db-3",
         ),
-        ("a peer that is not back", format!("{SERVES}{LOST}"), ["2ms", "3ms"], "journalctl -u etcd --no-pager -n 200 # on db-3"),
-        ("a member that is always slower", SERVES.to_owned(), ["240ms", "130ms"], "metrics # on db-3"),
+        (
+            "a peer that is not back",
+            format!("{SERVES}{LOST}"),
+            ["2ms", "3ms"],
+            "journalctl -u etcd --no-pager -n 200 # on db-3",
+        ),
+        (
+            "a member that is always slower",
+            SERVES.to_owned(),
+            ["240ms", "130ms"],
+            "metrics # on db-3",
+        ),
         ("a start whose data nobody compared", AGAIN.to_owned(), ["2ms", "3ms"], "endpoint hashkv"),
     ] {
         let found = found(&log, took);
         let verdict = &found.verdict;
-        assert_eq!((verdict.primary, verdict.confidence), (Some(Code::HEALTHY), Confidence::Low), "{what}: {}", verdict.headline);
-        assert!(found.undecided.iter().any(|gap| gap.ask.contains(ask)), "{what}: {:?}", found.undecided);
+        assert_eq!(
+            (verdict.primary, verdict.confidence),
+            (Some(Code::HEALTHY), Confidence::Low),
+            "{what}: {}",
+            verdict.headline
+        );
+        assert!(
+            found.undecided.iter().any(|gap| gap.ask.contains(ask)),
+            "{what}: {:?}",
+            found.undecided
+        );
     }
 }
 
 #[test]
 fn a_member_that_repeatedly_loses_its_leader_has_not_recovered() {
     let lost = |minute: u32| {
-        let line = |second: u32, says: &str| format!("2026-03-04T09:0{minute}:{second:02}+0000 db-1 etcd[81]: {says}\n");
-        let elections: String = (1..9).map(|n| line(n * 3, &format!("1d05e4 is starting a new election at term {n}"))).collect();
+        let line = |second: u32, says: &str| {
+            format!("2026-03-04T09:0{minute}:{second:02}+0000 db-1 etcd[81]: {says}\n")
+        };
+        let elections: String = (1..9)
+            .map(|n| line(n * 3, &format!("1d05e4 is starting a new election at term {n}")))
+            .collect();
         format!("{elections}{}", line(28, "raft.node: 1d05e4 elected leader 2f1c8a at term 9"))
     };
     let found = |times: &[u32]| {
@@ -371,15 +492,23 @@ fn requested_output_without_a_host_name_is_matched_by_member_id() {
 {"level":"info","ts":"2026-03-04T09:00:00.403Z","caller":"etcdserver/raft.go:507","msg":"starting local member","local-member-id":"8e9e05c52164694d","cluster-id":"cdf818194e3a8c32"}
 {"level":"info","ts":"2026-03-04T09:00:00.706Z","caller":"embed/serve.go:125","msg":"ready to serve client requests"}
 "#;
-    let health = "http://localhost:2379 is healthy: successfully committed proposal: took = 1.07ms\n";
+    let health =
+        "http://localhost:2379 is healthy: successfully committed proposal: took = 1.07ms\n";
     let status = |id: &str| {
         format!(
             "[{{\"Endpoint\":\"http://localhost:2379\",\"Status\":{{\"header\":{{\"member_id\":{id}}},\"version\":\"3.5.30\",\"leader\":{id},\"raftTerm\":2}}}}]\n"
         )
     };
-    let found = |answer: String| diagnose_files(&[("nodes/box/etcd.log", log.to_owned()), ("asked.txt", answer)]).verdict;
+    let found = |answer: String| {
+        diagnose_files(&[("nodes/box/etcd.log", log.to_owned()), ("asked.txt", answer)]).verdict
+    };
     let verdict = found(format!("{health}{}", status("10276657743932975437")));
-    assert_eq!((verdict.primary, verdict.confidence), (Some(Code::HEALTHY), Confidence::Medium), "{}", verdict.headline);
+    assert_eq!(
+        (verdict.primary, verdict.confidence),
+        (Some(Code::HEALTHY), Confidence::Medium),
+        "{}",
+        verdict.headline
+    );
     let of_another = found(format!("{health}{}", status("4711")));
     assert_ne!(
         (of_another.primary, of_another.confidence),
@@ -412,9 +541,14 @@ fn with_complete_evidence_slow_fsyncs_are_named_as_the_reason_for_doubt() {
         render::text::write(&found, &EN, 140, &mut text).expect("memory takes it");
         String::from_utf8_lossy(&text).into_owned()
     };
-    assert!(found([215, 215]).contains("Certain: all members answered healthy"), "{}", found([215, 215]));
     assert!(
-        found([214, 215]).contains("Likely: all members answered healthy, but a few WAL fsyncs were slow."),
+        found([215, 215]).contains("Certain: all members answered healthy"),
+        "{}",
+        found([215, 215])
+    );
+    assert!(
+        found([214, 215])
+            .contains("Likely: all members answered healthy, but a few WAL fsyncs were slow."),
         "{}",
         found([214, 215])
     );
@@ -424,10 +558,14 @@ fn with_complete_evidence_slow_fsyncs_are_named_as_the_reason_for_doubt() {
 fn a_member_that_was_removed_is_no_row_of_the_table() {
     let log = "2026-03-04T09:00:00+0000 db-1 etcd[81]: added member 4b88c1 [http://10.0.0.4:2380] to cluster c1\n\
         2026-03-04T09:04:00+0000 db-1 etcd[81]: removed member 4b88c1 from cluster c1\n";
-    let setup = "etcd --name db-1 --initial-cluster db-1=http://10.0.0.1:2380,db-4=http://10.0.0.4:2380\n";
+    let setup =
+        "etcd --name db-1 --initial-cluster db-1=http://10.0.0.1:2380,db-4=http://10.0.0.4:2380\n";
     let keys = |log: &str| -> Vec<String> {
         let texts = [MEMBERS, HEALTHY, setup].concat();
-        let found = diagnose_files(&[("nodes/db-1/asked.txt", texts), ("nodes/db-1/journal.txt", format!("{SERVES}{log}"))]);
+        let found = diagnose_files(&[
+            ("nodes/db-1/asked.txt", texts),
+            ("nodes/db-1/journal.txt", format!("{SERVES}{log}")),
+        ]);
         found.members.iter().map(|row| row.key.raw().to_owned()).collect()
     };
     assert_eq!(keys(log), ["db-1", "db-2", "db-3"]);
@@ -453,8 +591,16 @@ fn startup_and_shutdown_messages_of_3_6_are_harmless() {
         r#"{"level":"error","ts":"2026-12-24T04:02:29.610Z","caller":"embed/etcd.go:912","msg":"setting up serving from embedded etcd failed.","error":"accept tcp 127.0.0.1:34042: use of closed network connection","stacktrace":"go.etcd.io/etcd/server/v3/embed.(*Etcd).errHandler"}"#,
     ] {
         let found = diagnose(&format!("{text}\n"));
-        assert!(found.findings.iter().all(|finding| finding.severity == Severity::Info), "{text}{:?}", found.verdict);
-        assert!(found.verdict.headline.starts_with("No problem found"), "{text}{:?}", found.verdict);
+        assert!(
+            found.findings.iter().all(|finding| finding.severity == Severity::Info),
+            "{text}{:?}",
+            found.verdict
+        );
+        assert!(
+            found.verdict.headline.starts_with("No problem found"),
+            "{text}{:?}",
+            found.verdict
+        );
     }
 }
 
@@ -476,7 +622,10 @@ fn diagnose_failed_command(command: &str, answer: &str) -> Diagnosis {
 fn errors_returned_to_the_collector_are_not_client_problems() {
     for (command, answer) in [
         ("endpoint-hashkv.json", "Error: etcdserver: mvcc: required revision has been compacted\n"),
-        ("endpoint-status.json", "Failed to get the status of endpoint http://10.0.0.1:2379 (etcdserver: permission denied)\n"),
+        (
+            "endpoint-status.json",
+            "Failed to get the status of endpoint http://10.0.0.1:2379 (etcdserver: permission denied)\n",
+        ),
     ] {
         let found = diagnose_failed_command(command, answer);
         assert_eq!(found.verdict.primary, None, "{command}: {:?}", found.verdict);
@@ -490,7 +639,10 @@ fn a_log_that_ends_with_a_crash_is_not_healthy() {
                {\"level\":\"info\",\"ts\":\"2026-11-22T16:00:02.240Z\",\"caller\":\"embed/serve.go:103\",\"msg\":\"ready to serve client requests\"}\n";
     let primary = |text: String| diagnose(&text).verdict.primary.map(|code| code.to_string());
     assert_eq!(primary(log.to_owned()).as_deref(), Some("healthy"));
-    assert_eq!(primary(format!("{log}panic: nobody knows these words\n\ngoroutine 31 [running]:\n")), None);
+    assert_eq!(
+        primary(format!("{log}panic: nobody knows these words\n\ngoroutine 31 [running]:\n")),
+        None
+    );
 }
 
 #[test]
@@ -512,31 +664,46 @@ fn a_retry_with_the_right_certificate_overrides_the_failed_check() {
 fn a_member_that_has_hundreds_of_entries_to_apply_is_not_called_healthy() {
     let table = |applied: u64| {
         let row = |host: u8, id: &str, leads: bool, applied: u64| {
-            format!("http://10.0.0.{host}:2379, {id}, 3.4.7, 3.2 GB, {leads}, false, 9, 70000, {applied}, \n")
+            format!(
+                "http://10.0.0.{host}:2379, {id}, 3.4.7, 3.2 GB, {leads}, false, 9, 70000, {applied}, \n"
+            )
         };
-        let rows = [row(1, "1d05e4", true, 70000), row(2, "2f1c8a", false, applied), row(3, "3a77b0", false, 70000)];
+        let rows = [
+            row(1, "1d05e4", true, 70000),
+            row(2, "2f1c8a", false, applied),
+            row(3, "3a77b0", false, 70000),
+        ];
         format!("$ etcdctl endpoint status --cluster\n{}", rows.concat())
     };
     assert_eq!(diagnose(&table(69_997)).verdict.primary, Some(Code::HEALTHY));
     let verdict = diagnose(&table(69_100)).verdict;
-    assert!(verdict.primary.is_none() && verdict.headline.contains("900 entries behind in applying"), "{verdict:?}");
+    assert!(
+        verdict.primary.is_none() && verdict.headline.contains("900 entries behind in applying"),
+        "{verdict:?}"
+    );
 }
 
 #[test]
 fn a_minor_warning_does_not_hide_a_member_without_a_leader() {
-    let warning =
-        "2026-03-02 17:32:07.000000 W | etcdserver: 80% of the file descriptor limit is used [used = 898, limit = 1024]\n";
+    let warning = "2026-03-02 17:32:07.000000 W | etcdserver: 80% of the file descriptor limit is used [used = 898, limit = 1024]\n";
     let election = |term: u32| {
-        format!("2026-03-02 17:32:{term}.000000 I | raft: f508e663f151ce09 is starting a new election at term {term}\n")
+        format!(
+            "2026-03-02 17:32:{term}.000000 I | raft: f508e663f151ce09 is starting a new election at term {term}\n"
+        )
     };
     assert_eq!(diagnose(warning).verdict.primary.map(|code| code.as_str()), Some("fd.exhausted"));
-    let verdict = diagnose(&(10..20).map(election).fold(warning.to_owned(), |log, line| log + &line)).verdict;
-    assert!(verdict.headline.contains("no leader") || verdict.headline.contains("quorum"), "{verdict:?}");
+    let verdict =
+        diagnose(&(10..20).map(election).fold(warning.to_owned(), |log, line| log + &line)).verdict;
+    assert!(
+        verdict.headline.contains("no leader") || verdict.headline.contains("quorum"),
+        "{verdict:?}"
+    );
 }
 
 #[test]
 fn harmless_evidence_does_not_dismiss_a_complaint() {
-    const HARMLESS: &str = "2026-03-02 17:32:07.000000 W | auth: simple token is not cryptographically signed\n";
+    const HARMLESS: &str =
+        "2026-03-02 17:32:07.000000 W | auth: simple token is not cryptographically signed\n";
     const TABLE: &str = "https://10.0.0.1:2379, 1d05e4, 3.3.25, 136 MB, false, 9, 70000
 https://10.0.0.2:2379, 2f1c8a, 3.3.25, 136 MB, true, 9, 70000
 https://10.0.0.3:2379, 3a77b0, 3.3.25, 136 MB, false, 9, 70000
@@ -545,24 +712,31 @@ https://10.0.0.3:2379, 3a77b0, 3.3.25, 136 MB, false, 9, 70000
         The first two return exactly the same. The last still has objects which I had deleted with kubectl.\n";
     let question = "We have three etcd nodes, and all of them work. This is what I see. Is that normal, or should we worry?\n";
     for beside in [HARMLESS, TABLE] {
-        let with = |words: &str| diagnose_files(&[("mail.txt", words.to_owned()), ("more.txt", beside.to_owned())]);
+        let with = |words: &str| {
+            diagnose_files(&[("mail.txt", words.to_owned()), ("more.txt", beside.to_owned())])
+        };
         let diagnosis = with(complaint);
-        let mut causes = diagnosis.verdict.primary.into_iter().chain(diagnosis.undecided.iter().map(|gap| gap.code));
+        let mut causes = diagnosis
+            .verdict
+            .primary
+            .into_iter()
+            .chain(diagnosis.undecided.iter().map(|gap| gap.code));
         assert!(causes.any(|code| code.as_str() == "data.inconsistent"), "{beside}");
         assert!(!diagnosis.verdict.primary.is_some_and(Code::is_healthy), "{beside}");
         assert_eq!(with(question).verdict.primary, Some(Code::HEALTHY), "{beside}");
     }
     let done = "We renewed the certificates and restarted all of our etcd members. Is the cluster in order now?\n";
     assert_eq!(
-        diagnose_files(&[("mail.txt", done.to_owned()), ("more.txt", HEALTHY.to_owned())]).verdict.primary,
+        diagnose_files(&[("mail.txt", done.to_owned()), ("more.txt", HEALTHY.to_owned())])
+            .verdict
+            .primary,
         Some(Code::HEALTHY)
     );
 }
 
 #[test]
 fn managed_kubernetes_explains_only_false_alerts() {
-    let alerts =
-        "We run our cluster on EKS, and there the alert etcdInsufficientMembers is firing since we installed Prometheus.";
+    let alerts = "We run our cluster on EKS, and there the alert etcdInsufficientMembers is firing since we installed Prometheus.";
     assert_eq!(diagnose(alerts).verdict.primary, Some(Code::HEALTHY));
     let growth = "Our cluster on GKE was quiet for two weeks. Then the database of etcd began to grow, and our alert says 4 GB.";
     let own = "We run our own etcd on EKS as a StatefulSet. Since this morning the alert etcdInsufficientMembers is firing.";

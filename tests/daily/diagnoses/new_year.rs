@@ -12,10 +12,15 @@ fn diagnose(lines: &[&str]) -> Diagnosis {
     diagnose_file("etcd.log", lines.join("\n") + "\n")
 }
 
-/// Returns the cause, the findings, and whether no problem was found. The diagnosis id would be stricter, but month names affect the classifier's suggestions.
+/// Returns the cause, the findings, and whether no problem was found. The diagnosis id would be
+/// stricter, but month names affect the classifier's suggestions.
 fn answer(lines: &[&str]) -> (Option<Code>, Vec<(Code, State)>, bool) {
     let Diagnosis { verdict, findings, .. } = diagnose(lines);
-    (verdict.primary, findings.iter().map(|f| (f.code, f.state)).collect(), verdict.headline.starts_with("No "))
+    (
+        verdict.primary,
+        findings.iter().map(|f| (f.code, f.state)).collect(),
+        verdict.headline.starts_with("No "),
+    )
 }
 
 fn line(day: &str, time: &str, message: &str) -> String {
@@ -28,7 +33,10 @@ fn line(day: &str, time: &str, message: &str) -> String {
 
 #[test]
 fn a_fault_on_1_january_is_not_ended_by_a_line_of_31_december() {
-    let diagnosis = diagnose(&[&line("2025-12-31", "23:50:00", SERVES), &line("2026-01-01", "00:10:00", LOCKED)]);
+    let diagnosis = diagnose(&[
+        &line("2025-12-31", "23:50:00", SERVES),
+        &line("2026-01-01", "00:10:00", LOCKED),
+    ]);
     assert_eq!(diagnosis.verdict.primary, Some(Code::new("config.data-dir-locked")));
 }
 
@@ -36,7 +44,9 @@ fn a_fault_on_1_january_is_not_ended_by_a_line_of_31_december() {
 fn the_answer_is_that_of_a_month_earlier_in_either_order_of_lines() {
     let dated = [["2025-11-30", "2025-12-01"], ["2025-12-31", "2026-01-01"]];
     for days in [dated, [["Nov 30", "Dec  1"], ["Dec 31", "Jan  1"]]] {
-        for (first, second) in [(SERVES, LOCKED), (LOCKED, SERVES), (SERVES, NO_WAL), (NO_WAL, SERVES)] {
+        for (first, second) in
+            [(SERVES, LOCKED), (LOCKED, SERVES), (SERVES, NO_WAL), (NO_WAL, SERVES)]
+        {
             let [usual, new_year] = days.map(|[eve, day]| {
                 let (first, second) = (line(eve, "23:50:00", first), line(day, "00:10:00", second));
                 [answer(&[&first, &second]), answer(&[&second, &first])]
@@ -48,12 +58,21 @@ fn the_answer_is_that_of_a_month_earlier_in_either_order_of_lines() {
 
 #[test]
 fn a_fault_in_december_is_not_ended_by_the_start_in_january_before_it() {
-    let diagnosis = diagnose(&[&line("Jan 15", "10:00:00", SERVES), &line("Dec 20", "10:00:00", NO_WAL)]);
-    assert_eq!((diagnosis.findings[0].code, diagnosis.findings[0].state), (Code::new("wal.missing"), State::Active));
+    let diagnosis =
+        diagnose(&[&line("Jan 15", "10:00:00", SERVES), &line("Dec 20", "10:00:00", NO_WAL)]);
+    assert_eq!(
+        (diagnosis.findings[0].code, diagnosis.findings[0].state),
+        (Code::new("wal.missing"), State::Active)
+    );
 }
 
 #[test]
 fn the_window_of_the_evidence_begins_in_december() {
-    let coverage = diagnose(&[&line("Dec 31", "23:50:00", SERVES), &line("Jan  1", "00:10:00", NO_WAL)]).coverage;
-    assert_eq!((coverage.from, coverage.to), (Some("Dec 31 23:50:00".into()), Some("Jan  1 00:10:00".into())));
+    let coverage =
+        diagnose(&[&line("Dec 31", "23:50:00", SERVES), &line("Jan  1", "00:10:00", NO_WAL)])
+            .coverage;
+    assert_eq!(
+        (coverage.from, coverage.to),
+        (Some("Dec 31 23:50:00".into()), Some("Jan  1 00:10:00".into()))
+    );
 }

@@ -20,24 +20,41 @@ fn word(value: impl serde::Serialize) -> String {
 /// Returns the actual value for one key of a case's expectations.
 fn actual(key: &str, page_case: &PageCase, rule: &Rule) -> String {
     let found = finding(page_case, rule);
-    let list = |words: Vec<String>| if words.is_empty() { "none".to_owned() } else { words.join(", ") };
+    let list =
+        |words: Vec<String>| if words.is_empty() { "none".to_owned() } else { words.join(", ") };
     match key {
-        "primary" => page_case.diagnosis.verdict.primary.map_or("none".into(), |code| code.to_string()),
+        "primary" => {
+            page_case.diagnosis.verdict.primary.map_or("none".into(), |code| code.to_string())
+        }
         "says" => found.map_or("none".into(), |f| f.says.clone()),
         "state" => found.map_or("none".into(), |f| word(f.state)),
         "impact" => found.map_or("none".into(), |f| word(f.impact)),
         "severity" => found.map_or("none".into(), |f| word(f.severity)),
         "confidence" => found.map_or("none".into(), |f| word(f.confidence)),
-        "members" => list(found.map(|f| f.members.iter().map(|m| m.escaped().to_string()).collect()).unwrap_or_default()),
-        "clients" => {
-            list(found.map(|f| f.clients.iter().map(|client| client.escaped().to_string()).collect()).unwrap_or_default())
-        }
-        "explains" => list(found.map(|f| f.explains.iter().map(ToString::to_string).collect()).unwrap_or_default()),
+        "members" => list(
+            found
+                .map(|f| f.members.iter().map(|m| m.escaped().to_string()).collect())
+                .unwrap_or_default(),
+        ),
+        "clients" => list(
+            found
+                .map(|f| f.clients.iter().map(|client| client.escaped().to_string()).collect())
+                .unwrap_or_default(),
+        ),
+        "explains" => list(
+            found.map(|f| f.explains.iter().map(ToString::to_string).collect()).unwrap_or_default(),
+        ),
         "count" => found.and_then(|f| f.count).map_or("none".into(), |count| count.to_string()),
-        "findings" => page_case.diagnosis.findings.iter().filter(|f| f.code == rule.code).count().to_string(),
-        "first-step" => found.and_then(|f| f.steps.first()).map_or("none".into(), |step| step.step.clone()),
+        "findings" => {
+            page_case.diagnosis.findings.iter().filter(|f| f.code == rule.code).count().to_string()
+        }
+        "first-step" => {
+            found.and_then(|f| f.steps.first()).map_or("none".into(), |step| step.step.clone())
+        }
         "rows" => page_case.diagnosis.members.len().to_string(),
-        "undecided" => list(page_case.diagnosis.undecided.iter().map(|gap| gap.code.to_string()).collect()),
+        "undecided" => {
+            list(page_case.diagnosis.undecided.iter().map(|gap| gap.code.to_string()).collect())
+        }
         "outcome" => match page_case.outcome {
             Outcome::Pass => "pass".into(),
             Outcome::Fail(_) => "fail".into(),
@@ -48,18 +65,33 @@ fn actual(key: &str, page_case: &PageCase, rule: &Rule) -> String {
     }
 }
 
-/// Returns `words` if a command in the finding's steps contains them, and otherwise all those commands.
+/// Returns `words` if a command in the finding's steps contains them, and otherwise all those
+/// commands.
 fn run_by_steps(page_case: &PageCase, rule: &Rule, words: &str) -> String {
-    let commands: Vec<&str> =
-        finding(page_case, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_deref()).collect();
-    if commands.iter().any(|command| command.contains(words)) { words.to_owned() } else { commands.join("; ") }
+    let commands: Vec<&str> = finding(page_case, rule)
+        .into_iter()
+        .flat_map(|f| &f.steps)
+        .filter_map(|step| step.command.as_deref())
+        .collect();
+    if commands.iter().any(|command| command.contains(words)) {
+        words.to_owned()
+    } else {
+        commands.join("; ")
+    }
 }
 
-/// The expected list, if no step and no confirming command has any of its items; else the first command that has one.
+/// The expected list, if no step and no confirming command has any of its items; else the first
+/// command that has one.
 fn never_run(page_case: &PageCase, rule: &Rule, list: &str) -> String {
-    let steps = finding(page_case, rule).into_iter().flat_map(|f| &f.steps).filter_map(|step| step.command.as_ref());
+    let steps = finding(page_case, rule)
+        .into_iter()
+        .flat_map(|f| &f.steps)
+        .filter_map(|step| step.command.as_ref());
     let mut commands = steps.chain(finding(page_case, rule).into_iter().flat_map(|f| &f.confirm));
-    commands.find(|command| list.split(", ").any(|words| command.contains(words))).map_or(list, String::as_str).to_owned()
+    commands
+        .find(|command| list.split(", ").any(|words| command.contains(words)))
+        .map_or(list, String::as_str)
+        .to_owned()
 }
 
 /// Returns the reason why a case fails, if it does.
@@ -68,7 +100,9 @@ fn failure(page_case: &PageCase) -> Option<String> {
     let active = finding(page_case, rule).is_some_and(|f| f.state == State::Active);
     let by_kind = match case.kind.as_str() {
         "fires" if !active => Some("no active finding".to_owned()),
-        "quiet" if active => Some(format!("an active finding: {}", finding(page_case, rule).map_or("", |f| &f.says))),
+        "quiet" if active => {
+            Some(format!("an active finding: {}", finding(page_case, rule).map_or("", |f| &f.says)))
+        }
         "unknown" if !matches!(page_case.outcome, Outcome::Unknown(_)) => {
             Some(format!("the outcome is {}", actual("outcome", page_case, rule)))
         }
@@ -90,9 +124,17 @@ fn failure(page_case: &PageCase) -> Option<String> {
 fn every_case_of_every_page_comes_out_as_it_says() {
     let mut complaints = Vec::new();
     for page_case @ PageCase { rule, case, .. } in page_cases::all() {
-        assert!(!case.files.is_empty(), "{}.md, {}: a case without evidence proves nothing", rule.code, case.title);
+        assert!(
+            !case.files.is_empty(),
+            "{}.md, {}: a case without evidence proves nothing",
+            rule.code,
+            case.title
+        );
         if let Some(complaint) = failure(page_case) {
-            complaints.push(format!("src/rules/pages/{}.md, \"{}: {}\": {complaint}", rule.code, case.kind, case.title));
+            complaints.push(format!(
+                "src/rules/pages/{}.md, \"{}: {}\": {complaint}",
+                rule.code, case.kind, case.title
+            ));
         }
     }
     assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
@@ -106,29 +148,51 @@ fn a_wrong_expectation_is_noticed() {
     page_case.case.expect = BTreeMap::from([("members".to_owned(), "somebody else".to_owned())]);
     assert!(failure(&page_case).is_some());
     page_case.case.kind = "quiet".into();
-    assert!(failure(&page_case).is_some_and(|complaint| complaint.starts_with("an active finding: ")));
+    assert!(
+        failure(&page_case).is_some_and(|complaint| complaint.starts_with("an active finding: "))
+    );
 }
 
 #[test]
 fn every_finding_has_text_without_empty_placeholders() {
     for page_case @ PageCase { rule, case, .. } in page_cases::all() {
         for finding in &page_case.diagnosis.findings {
-            let words = std::iter::once(&finding.says).chain(finding.steps.iter().map(|s| &s.step)).chain(&finding.confirm);
+            let words = std::iter::once(&finding.says)
+                .chain(finding.steps.iter().map(|s| &s.step))
+                .chain(&finding.confirm);
             for sentence in words {
-                let at = format!("{} of src/rules/pages/{}.md, {}", finding.code, rule.code, case.title);
+                let at =
+                    format!("{} of src/rules/pages/{}.md, {}", finding.code, rule.code, case.title);
                 assert!(!sentence.trim().is_empty(), "{at}: an empty sentence");
-                assert!(!sentence.contains("  ") && !sentence.contains("``") && !sentence.contains("()"), "{at}: {sentence}");
+                assert!(
+                    !sentence.contains("  ")
+                        && !sentence.contains("``")
+                        && !sentence.contains("()"),
+                    "{at}: {sentence}"
+                );
             }
             assert!(!finding.evidence.is_empty(), "{}: a finding without evidence", finding.code);
             assert!(!finding.means.is_empty() && !finding.confirm.is_empty());
-            assert!(finding.state == State::Active || !finding.steps.is_empty(), "{}: what to do afterwards?", finding.code);
+            assert!(
+                finding.state == State::Active || !finding.steps.is_empty(),
+                "{}: what to do afterwards?",
+                finding.code
+            );
         }
     }
 }
 
 /// Parts of commands that can destroy data.
-const DESTRUCTIVE_COMMANDS: &[&str] =
-    &["member remove", "force-new-cluster", "snapshot restore", "remove-member", "rm -", "mv ", "fsck", "mkfs"];
+const DESTRUCTIVE_COMMANDS: &[&str] = &[
+    "member remove",
+    "force-new-cluster",
+    "snapshot restore",
+    "remove-member",
+    "rm -",
+    "mv ",
+    "fsck",
+    "mkfs",
+];
 
 fn destroys(command: &str) -> bool {
     DESTRUCTIVE_COMMANDS.iter().any(|words| command.contains(words))
@@ -139,9 +203,17 @@ fn no_step_of_a_report_can_destroy_data() {
     assert!(destroys("etcdctl member remove 8e9e05c52164694d") && !destroys("etcdctl member list"));
     for rule in RULES {
         let page = rule.page();
-        let commands = page.steps.iter().chain(&page.steps_afterwards).filter_map(|planned| planned.step.command.as_ref());
+        let commands = page
+            .steps
+            .iter()
+            .chain(&page.steps_afterwards)
+            .filter_map(|planned| planned.step.command.as_ref());
         for command in commands.chain(&page.confirm).chain([&page.ask]) {
-            assert!(!destroys(command), "src/rules/pages/{}.md: `{command}` belongs under \"Last resort\"", rule.code);
+            assert!(
+                !destroys(command),
+                "src/rules/pages/{}.md: `{command}` belongs under \"Last resort\"",
+                rule.code
+            );
         }
     }
 }
@@ -153,11 +225,14 @@ fn a_primary_finding_is_at_least_a_warning_and_explains_has_no_cycles() {
             let mut seen = vec![code];
             let mut at = 0;
             while let Some(next) = seen.get(at).copied() {
-                let explains = RULES.iter().find(|e| e.code == next).map_or(&[][..], |e| e.explains);
+                let explains =
+                    RULES.iter().find(|e| e.code == next).map_or(&[][..], |e| e.explains);
                 if explains.contains(&code) {
                     return true;
                 }
-                seen.extend(explains.iter().filter(|c| !seen.contains(c)).copied().collect::<Vec<_>>());
+                seen.extend(
+                    explains.iter().filter(|c| !seen.contains(c)).copied().collect::<Vec<_>>(),
+                );
                 at += 1;
             }
             false
@@ -165,8 +240,16 @@ fn a_primary_finding_is_at_least_a_warning_and_explains_has_no_cycles() {
         assert!(!reaches_itself(rule.code), "{} explains itself", rule.code);
         for page_case in page_cases::all().iter().filter(|came| came.rule.code == rule.code) {
             let primary = page_case.diagnosis.verdict.primary;
-            let is_active_primary = |f: &&Finding| Some(f.code) == primary && f.state == State::Active;
-            assert!(page_case.diagnosis.findings.iter().find(is_active_primary).is_none_or(|f| f.severity >= Severity::Warning));
+            let is_active_primary =
+                |f: &&Finding| Some(f.code) == primary && f.state == State::Active;
+            assert!(
+                page_case
+                    .diagnosis
+                    .findings
+                    .iter()
+                    .find(is_active_primary)
+                    .is_none_or(|f| f.severity >= Severity::Warning)
+            );
         }
     }
 }
@@ -175,10 +258,11 @@ fn a_primary_finding_is_at_least_a_warning_and_explains_has_no_cycles() {
 fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_log() {
     for rule in RULES {
         for id in rule.messages {
-            let message =
-                etcd_triage::catalog::messages::by_id(*id).unwrap_or_else(|| panic!("{}: no message is called {id}", rule.code));
+            let message = etcd_triage::catalog::messages::by_id(*id)
+                .unwrap_or_else(|| panic!("{}: no message is called {id}", rule.code));
             let seen = message.wordings.iter().any(|wording| !wording.sample.is_empty());
-            // Errors returned to clients are recorded from client output. Messages without a recorded sample are listed here until they have one.
+            // Errors returned to clients are recorded from client output. Messages without a
+            // recorded sample are listed here until they have one.
             let not_recorded = [
                 "answer-too-large",
                 "auth-revision-old",
@@ -237,7 +321,8 @@ fn every_message_that_a_rule_names_is_in_the_catalogue_and_was_seen_in_a_real_lo
 
 #[test]
 fn every_alert_of_the_etcd_mixin_leads_to_a_page() {
-    // From contrib/mixin and Documentation/etcd-mixin of 3.3 to 3.7. The last three are from 2.3 to 3.2 and lack the `etcd` prefix.
+    // From contrib/mixin and Documentation/etcd-mixin of 3.3 to 3.7. The last three are from 2.3 to
+    // 3.2 and lack the `etcd` prefix.
     let alerts = [
         "etcdMembersDown",
         "etcdInsufficientMembers",

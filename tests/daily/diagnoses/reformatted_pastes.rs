@@ -1,4 +1,5 @@
-//! Checks that reformatting by mail, chats, documents and terminals does not change the diagnosis, and that quotes match the file.
+//! Checks that reformatting by mail, chats, documents and terminals does not change the diagnosis,
+//! and that quotes match the file.
 
 use etcd_triage::diagnosis::{Code, Diagnosis};
 use proptest::{prelude::*, test_runner::RngSeed};
@@ -19,7 +20,11 @@ fn diagnose(text: &str) -> Diagnosis {
         let place = evidence.quote.citation();
         let line = text.split('\n').nth(index(place.line()) - 1).unwrap_or_default();
         let excerpt = evidence.quote.excerpt().raw().trim_end_matches('…');
-        assert!(line.contains(excerpt), "line {} is {line:?} and does not say {excerpt:?}", place.line());
+        assert!(
+            line.contains(excerpt),
+            "line {} is {line:?} and does not say {excerpt:?}",
+            place.line()
+        );
         assert!(index(place.end_line()) <= text.split('\n').count());
     }
     diagnosis
@@ -41,9 +46,13 @@ fn assert_same_diagnosis(disguised: &str) {
 
 /// Summarizes the members and measurements, without their source locations.
 fn identities(diagnosis: &Diagnosis) -> String {
-    let members: Vec<_> =
-        diagnosis.members.iter().map(|m| (&m.key, &m.id, &m.host, &m.addresses, &m.endpoints, m.health)).collect();
-    let measured: Vec<_> = diagnosis.measurements.iter().map(|m| (m.count, m.within.len())).collect();
+    let members: Vec<_> = diagnosis
+        .members
+        .iter()
+        .map(|m| (&m.key, &m.id, &m.host, &m.addresses, &m.endpoints, m.health))
+        .collect();
+    let measured: Vec<_> =
+        diagnosis.measurements.iter().map(|m| (m.count, m.within.len())).collect();
     format!("{members:?} {measured:?}")
 }
 
@@ -76,11 +85,23 @@ fn escape_html(line: &str) -> String {
 
 /// Formats the paste as a chat: each code fence becomes a message header with the sender's name.
 fn as_chat() -> String {
-    let headers = ["张三 14:03", "李四 2026/11/22 14:03:05", "张三 昨天 下午2:03", "[14:03] 王五:", "Alice, Nov 22, 2:03 PM"];
+    let headers = [
+        "张三 14:03",
+        "李四 2026/11/22 14:03:05",
+        "张三 昨天 下午2:03",
+        "[14:03] 王五:",
+        "Alice, Nov 22, 2:03 PM",
+    ];
     let mut next = headers.iter().cycle();
     each_line(|line| line.to_owned())
         .lines()
-        .map(|line| if line.starts_with("```") { format!("{}\n", next.next().unwrap_or(&"")) } else { format!("{line}\n") })
+        .map(|line| {
+            if line.starts_with("```") {
+                format!("{}\n", next.next().unwrap_or(&""))
+            } else {
+                format!("{line}\n")
+            }
+        })
         .collect()
 }
 
@@ -117,7 +138,8 @@ fn entities_and_tags_of_a_page_change_nothing() {
 #[test]
 fn numbers_before_the_lines_change_nothing() {
     for sign in [": ", "\t", " | "] {
-        let numbered: String = PASTE.lines().zip(8..).map(|(line, n)| format!("{n:>4}{sign}{line}\n")).collect();
+        let numbered: String =
+            PASTE.lines().zip(8..).map(|(line, n)| format!("{n:>4}{sign}{line}\n")).collect();
         assert_same_diagnosis(&numbered);
     }
 }
@@ -125,16 +147,24 @@ fn numbers_before_the_lines_change_nothing() {
 #[test]
 fn characters_that_an_input_method_and_a_word_processor_swap_change_nothing() {
     assert_same_diagnosis(&each_line(|line| {
-        let wide =
-            if line.starts_with("member") { line.replace(": got", "：got").replace("://", "：//") } else { line.to_owned() };
+        let wide = if line.starts_with("member") {
+            line.replace(": got", "：got").replace("://", "：//")
+        } else {
+            line.to_owned()
+        };
         let curly = wide.replace("le=\"", "le=“").replace("\"}", "”}");
-        curly.replace("# ", "#\u{a0}").replace("etcd_wal", "etcd\u{200b}_wal").replace("healthy", "heal\u{ad}thy")
+        curly
+            .replace("# ", "#\u{a0}")
+            .replace("etcd_wal", "etcd\u{200b}_wal")
+            .replace("healthy", "heal\u{ad}thy")
     }));
 }
 
 #[test]
 fn combined_reformatting_changes_nothing() {
-    assert_same_diagnosis(&wrapped(&as_chat(), 80).lines().map(|line| format!("> {line}\r\n")).collect::<String>());
+    assert_same_diagnosis(
+        &wrapped(&as_chat(), 80).lines().map(|line| format!("> {line}\r\n")).collect::<String>(),
+    );
 }
 
 #[test]
@@ -154,10 +184,16 @@ fn the_prompt_style_affects_only_the_host_name() {
         "(venv) [root@cloudos18803 ~]# ",
         "cloudos18803 wal # ",
     ] {
-        assert_same_diagnosis(&PASTE.replace("[root@cloudos18803 ~]# ", prompt).replace("[root@cloudos18803 ~]#", prompt));
+        assert_same_diagnosis(
+            &PASTE
+                .replace("[root@cloudos18803 ~]# ", prompt)
+                .replace("[root@cloudos18803 ~]#", prompt),
+        );
     }
     for prompt in ["bash-5.1# ", "sh-4.4$ ", "➜  ~ ", "$ ", "PS C:\\Users\\ops> ", "/ # "] {
-        let nameless = PASTE.replace("[root@cloudos18803 ~]# ", prompt).replace("[root@cloudos18803 ~]#", prompt);
+        let nameless = PASTE
+            .replace("[root@cloudos18803 ~]# ", prompt)
+            .replace("[root@cloudos18803 ~]#", prompt);
         assert_eq!(codes(&diagnose(&nameless)), codes(&undisguised()), "{prompt}");
     }
 }
@@ -169,7 +205,8 @@ fn a_wrapped_line_is_cited_with_all_its_lines() {
     assert_eq!(place.end_line(), place.line() + 1);
 }
 
-/// A typical session on a host that is not a member: a three-line `kubectl exec` command and a pod's log.
+/// A typical session on a host that is not a member: a three-line `kubectl exec` command and a
+/// pod's log.
 const SESSION: &str = r#"ops@jump:~$ kubectl -n kube-system exec etcd-node1 -- etcdctl \
 >   --endpoints=https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.3:2379 \
 >   endpoint health
@@ -185,8 +222,16 @@ ops@jump:~$
 #[test]
 fn a_pod_log_is_not_attributed_to_the_host_in_the_prompt() {
     let whole = diagnose(SESSION);
-    let slow = whole.findings.iter().find(|f| f.code == Code::new("disk.slow-fsync")).expect("the slow sync is found");
-    assert!(matches!(slow.members.as_slice(), [member] if *member == "etcd-node3"), "{:?}", slow.members);
+    let slow = whole
+        .findings
+        .iter()
+        .find(|f| f.code == Code::new("disk.slow-fsync"))
+        .expect("the slow sync is found");
+    assert!(
+        matches!(slow.members.as_slice(), [member] if *member == "etcd-node3"),
+        "{:?}",
+        slow.members
+    );
     assert!(whole.members.iter().all(|member| member.key != "jump"));
 }
 
@@ -196,8 +241,13 @@ fn a_session_that_was_wrapped_quoted_and_typeset_gets_the_same_answer() {
     for columns in [80, 100, 120] {
         let narrow = wrapped(SESSION, columns);
         assert_eq!(diagnose(&narrow).id, expected, "{narrow}");
-        let chat: String = narrow.lines().map(|line| format!("> {}\n", line.replace('"', "“"))).collect();
-        assert_eq!(diagnose(&format!("张三 14:03\n集群有问题\n李四 14:04\n{chat}")).id, expected, "{chat}");
+        let chat: String =
+            narrow.lines().map(|line| format!("> {}\n", line.replace('"', "“"))).collect();
+        assert_eq!(
+            diagnose(&format!("张三 14:03\n集群有问题\n李四 14:04\n{chat}")).id,
+            expected,
+            "{chat}"
+        );
     }
 }
 

@@ -6,14 +6,18 @@ use etcd_triage::{catalog::messages, rules::RULES};
 
 use crate::analysis::read_files;
 
-/// Returns the samples that begin with etcd's own header, as on its standard error. These fit into any wrapper.
+/// Returns the samples that begin with etcd's own header, as on its standard error. These fit into
+/// any wrapper.
 fn samples() -> Vec<(&'static str, &'static str)> {
     let is_bare = |sample: &str| {
-        let is_capnslog = sample.get(..20).is_some_and(|head| head.starts_with("20") && head.as_bytes().get(10) == Some(&b' '));
+        let is_capnslog = sample
+            .get(..20)
+            .is_some_and(|head| head.starts_with("20") && head.as_bytes().get(10) == Some(&b' '));
         sample.starts_with("{\"level\"") || is_capnslog
     };
-    let of =
-        |message: &'static messages::Message| message.wordings.iter().map(move |wording| (message.id.as_str(), wording.sample));
+    let of = |message: &'static messages::Message| {
+        message.wordings.iter().map(move |wording| (message.id.as_str(), wording.sample))
+    };
     messages::all().flat_map(of).filter(|(_, sample)| is_bare(sample)).collect()
 }
 
@@ -32,9 +36,15 @@ fn no_wrapper_hides_a_recorded_line() {
     let wrappers: Vec<Wrap<'_>> = vec![
         ("as it stands", Box::new(str::to_owned)),
         ("journalctl", Box::new(|line| format!("Nov 22 16:00:01 db-1 etcd[812]: {line}"))),
-        ("journalctl -o short-iso", Box::new(|line| format!("2026-11-22T16:00:01+0000 db-1 etcd[812]: {line}"))),
+        (
+            "journalctl -o short-iso",
+            Box::new(|line| format!("2026-11-22T16:00:01+0000 db-1 etcd[812]: {line}")),
+        ),
         ("containerd", Box::new(|line| format!("2026-11-22T16:00:01.123456789Z stderr F {line}"))),
-        ("kubectl logs --timestamps", Box::new(|line| format!("2026-11-22T16:00:01.123456789Z {line}"))),
+        (
+            "kubectl logs --timestamps",
+            Box::new(|line| format!("2026-11-22T16:00:01.123456789Z {line}")),
+        ),
         ("compose", Box::new(|line| format!("etcd1_1  | {line}"))),
         (
             "docker's json-file",
@@ -69,11 +79,18 @@ fn no_wrapper_hides_a_recorded_line() {
 fn the_keyword_filter_skips_no_wording_that_a_rule_needs() {
     let is_needed = |id| RULES.iter().any(|entry| entry.messages.contains(&id));
     for message in messages::all().filter(|message| is_needed(message.id)) {
-        for wording in message.wordings.iter().filter(|wording| wording.form == messages::Form::Text) {
+        for wording in
+            message.wordings.iter().filter(|wording| wording.form == messages::Form::Text)
+        {
             let text = filled(wording.text);
-            let hit = messages::find_text(&text).unwrap_or_else(|| panic!("{}: nothing is found in {text}", message.id));
+            let hit = messages::find_text(&text)
+                .unwrap_or_else(|| panic!("{}: nothing is found in {text}", message.id));
             // If several messages match, the longest and most specific wording wins.
-            assert!(hit.message.id == message.id || hit.wording.text.len() > wording.text.len(), "{text}: {}", hit.message.id);
+            assert!(
+                hit.message.id == message.id || hit.wording.text.len() > wording.text.len(),
+                "{text}: {}",
+                hit.message.id
+            );
         }
     }
 }
@@ -82,5 +99,7 @@ fn the_keyword_filter_skips_no_wording_that_a_rule_needs() {
 fn filled(template: &str) -> String {
     let mut parts = template.split('{');
     let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |text, part| text + "x1" + part.split_once('}').map_or(part, |(_, after)| after))
+    parts.fold(first, |text, part| {
+        text + "x1" + part.split_once('}').map_or(part, |(_, after)| after)
+    })
 }

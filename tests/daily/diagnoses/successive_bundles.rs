@@ -1,4 +1,5 @@
-//! Tests bundles collected from one cluster at different times. The newest gives the current state, and earlier findings are still reported.
+//! Tests bundles collected from one cluster at different times. The newest gives the current state,
+//! and earlier findings are still reported.
 
 use etcd_triage::{
     analyze,
@@ -31,7 +32,9 @@ fn bundle(host: &str, minute: u32, health: &str, ps: &str) -> Input {
         (format!("nodes/{host}/etcdctl/endpoint-health-cluster.txt"), health.to_owned()),
         (
             format!("nodes/{host}/host/ps.txt"),
-            format!("USER         PID    PPID STAT                  STARTED   RSS %CPU COMMAND\n{ps}"),
+            format!(
+                "USER         PID    PPID STAT                  STARTED   RSS %CPU COMMAND\n{ps}"
+            ),
         ),
     ];
     input_of(&files)
@@ -40,9 +43,13 @@ fn bundle(host: &str, minute: u32, health: &str, ps: &str) -> Input {
 fn health(down: Option<u32>) -> String {
     let line = |n: u32| match down {
         Some(gone) if gone == n => {
-            format!("http://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n")
+            format!(
+                "http://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n"
+            )
         }
-        _ => format!("http://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 2.1ms\n"),
+        _ => format!(
+            "http://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 2.1ms\n"
+        ),
     };
     (1..=3).map(line).collect()
 }
@@ -61,13 +68,29 @@ fn diagnosis(inputs: &[Input]) -> Diagnosis {
 fn an_outage_in_an_earlier_bundle_is_reported_as_recovered() {
     let during = || bundle("db-1", 2, &health(Some(3)), &etcd_ps_line(1));
     let there = || bundle("db-3", 2, "", "");
-    assert_eq!(diagnosis(&[during(), there()]).verdict.primary.map(|code| code.to_string()).as_deref(), Some("member.down"));
+    assert_eq!(
+        diagnosis(&[during(), there()]).verdict.primary.map(|code| code.to_string()).as_deref(),
+        Some("member.down")
+    );
     let later = bundle("db-3", 9, &health(None), &etcd_ps_line(3));
     let both = diagnosis(&[during(), there(), later]);
-    assert_eq!(both.verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy.transient"), "{:#?}", both.findings);
-    let outage = both.findings.iter().find(|finding| finding.code.as_str() == "member.down").expect("the outage stays told");
+    assert_eq!(
+        both.verdict.primary.map(|code| code.to_string()).as_deref(),
+        Some("healthy.transient"),
+        "{:#?}",
+        both.findings
+    );
+    let outage = both
+        .findings
+        .iter()
+        .find(|finding| finding.code.as_str() == "member.down")
+        .expect("the outage stays told");
     assert_eq!((outage.state, outage.members.len()), (State::Recovered, 1));
-    assert!(outage.says.starts_with("An earlier collection (2026-12-21T10:02:20Z) found: "), "{}", outage.says);
+    assert!(
+        outage.says.starts_with("An earlier collection (2026-12-21T10:02:20Z) found: "),
+        "{}",
+        outage.says
+    );
 }
 
 #[test]

@@ -1,7 +1,11 @@
-//! Checks that input unrelated to etcd gives no verdict, least of all a healthy one, and that no year is guessed for a date without one.
+//! Checks that input unrelated to etcd gives no verdict, least of all a healthy one, and that no
+//! year is guessed for a date without one.
 
 #![expect(clippy::disallowed_methods, reason = "these tests run the program on standard input")]
-#![expect(clippy::indexing_slicing, reason = "what fails here fails the test, with the text's name")]
+#![expect(
+    clippy::indexing_slicing,
+    reason = "what fails here fails the test, with the text's name"
+)]
 
 use std::{
     io::Write,
@@ -34,7 +38,10 @@ const UNRELATED_INPUTS: &[(&str, &str)] = &[
         "nginx",
         "10.0.0.9 - - [22/Nov/2026:16:01:36 +0000] \"GET /cart HTTP/1.1\" 200 512 \"-\" \"curl/7.88.1\"\n2026/11/22 16:01:37 [error] 31#31: *7 connect() failed (111: Connection refused) while connecting to upstream, client: 10.0.0.9\n",
     ),
-    ("Go's log of another program", "2026/11/22 16:01:37 shop: listening on :8080\n2026/11/22 16:01:38 shop: ready\n"),
+    (
+        "Go's log of another program",
+        "2026/11/22 16:01:37 shop: listening on :8080\n2026/11/22 16:01:38 shop: ready\n",
+    ),
     (
         "zap's JSON of another program",
         "{\"level\":\"info\",\"ts\":\"2026-11-22T16:01:37.123Z\",\"caller\":\"shop/main.go:21\",\"msg\":\"the shop is open\"}\n",
@@ -57,15 +64,22 @@ const UNRELATED_INPUTS: &[(&str, &str)] = &[
 fn unrelated_input_gives_no_verdict_and_asks_for_evidence() {
     for (name, text) in UNRELATED_INPUTS {
         let (out, code) = run(&["analyze", "--format", "json"], text.as_bytes());
-        let diagnosis: Value = serde_json::from_str(&out).unwrap_or_else(|error| panic!("{name}: {error}: {out}"));
+        let diagnosis: Value =
+            serde_json::from_str(&out).unwrap_or_else(|error| panic!("{name}: {error}: {out}"));
         assert_eq!(code, 3, "{name}: {diagnosis:#}");
         assert!(diagnosis["verdict"]["primary"].is_null(), "{name}: {diagnosis:#}");
-        assert!(diagnosis["findings"].as_array().is_none_or(Vec::is_empty), "{name}: {diagnosis:#}");
+        assert!(
+            diagnosis["findings"].as_array().is_none_or(Vec::is_empty),
+            "{name}: {diagnosis:#}"
+        );
         assert_eq!(diagnosis["verdict"]["impact"], "unknown", "{name}");
         let ask = diagnosis["undecided"][0]["ask"].as_str().unwrap_or_default();
         assert!(ask.contains("etcdctl endpoint health --cluster"), "{name}: {ask}");
         let (report, _) = run(&["analyze"], text.as_bytes());
-        assert!(report.contains("etcdctl endpoint health --cluster") && !report.contains("is healthy"), "{name}: {report}");
+        assert!(
+            report.contains("etcdctl endpoint health --cluster") && !report.contains("is healthy"),
+            "{name}: {report}"
+        );
     }
 }
 
@@ -89,7 +103,10 @@ fn binary_input_is_identified_with_advice_on_what_to_send() {
         (b"\xff\xd8\xff\xe0\0\x10JFIF".to_vec(), "ask for the text"),
         (b"%PDF-1.7\n".to_vec(), "ask for the text"),
         (b"\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0".to_vec(), "a write-ahead log of etcd"),
-        (b"\x08\xf5\xd3\xf9\xd9\x0b\x12\xca7\x0a\xb27{\"Root\":{\"Path\":\"/\"}}".to_vec(), "a snapshot of etcd"),
+        (
+            b"\x08\xf5\xd3\xf9\xd9\x0b\x12\xca7\x0a\xb27{\"Root\":{\"Path\":\"/\"}}".to_vec(),
+            "a snapshot of etcd",
+        ),
         (database, "snapshot status"),
         (docx, "a document of an office program"),
     ] {
@@ -115,7 +132,9 @@ fn times(files: &[(&str, &str)]) -> Vec<(String, Option<String>)> {
     let diagnosis = serde_json::to_value(analyze::judge(&evidence, &EN)).expect("JSON");
     let rows = diagnosis["findings"][0]["evidence"].as_array().cloned().unwrap_or_default();
     let words = |value: &Value| value.as_str().map(str::to_owned);
-    rows.iter().filter_map(|row| Some((words(&row["time_as_read"])?, words(&row["time"])))).collect()
+    rows.iter()
+        .filter_map(|row| Some((words(&row["time_as_read"])?, words(&row["time"]))))
+        .collect()
 }
 
 #[test]
@@ -124,9 +143,14 @@ fn a_short_date_gets_no_year_from_the_texts_beside_it() {
     let iso = "2026-11-22T15:40:00.000001Z db-1 etcd[811]: {\"level\":\"info\",\"ts\":\"2026-11-22T15:40:00.000001Z\",\"caller\":\"embed/serve.go:125\",\"msg\":\"ready to serve client requests\"}\n";
     let listing = "-rw------- 1 root root 64000000 2026-11-22 15:46:02.104512345 +0000 0000000000000000-0000000000000000.wal\n";
     // A journal that was never rotated can contain that day in several years.
-    for beside in [&[][..], &[("nodes/db-1/iso.log", iso)], &[("nodes/db-1/iso.log", iso), ("nodes/db-1/ls.txt", listing)]] {
+    for beside in [
+        &[][..],
+        &[("nodes/db-1/iso.log", iso)],
+        &[("nodes/db-1/iso.log", iso), ("nodes/db-1/ls.txt", listing)],
+    ] {
         let all = [&[("nodes/db-1/journal.txt", short)], beside].concat();
-        let of_short: Vec<_> = times(&all).into_iter().filter(|(read, _)| read.starts_with("Nov")).collect();
+        let of_short: Vec<_> =
+            times(&all).into_iter().filter(|(read, _)| read.starts_with("Nov")).collect();
         assert_eq!(of_short, [("Nov 22 15:46:57".to_owned(), None)], "{} texts", all.len());
     }
     // The JSON record has the year, although the journal's prefix does not.
@@ -137,12 +161,18 @@ fn a_short_date_gets_no_year_from_the_texts_beside_it() {
     );
 }
 
-/// A complete log also contains the errors of other programs, because the user did not select its lines.
+/// A complete log also contains the errors of other programs, because the user did not select its
+/// lines.
 #[test]
 fn errors_of_other_programs_in_a_complete_log_are_ignored() {
-    let words = ["alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta", "iota", "kappa", "lambda"];
+    let words = [
+        "alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta", "iota", "kappa",
+        "lambda",
+    ];
     let pairs = words.iter().flat_map(|first| words.iter().map(move |second| (first, second)));
-    let quiet = pairs.map(|(a, b)| format!("I1130 16:30:00.000000       1 shop.go:21] {a} opened {b}\n")).collect::<String>();
+    let quiet = pairs
+        .map(|(a, b)| format!("I1130 16:30:00.000000       1 shop.go:21] {a} opened {b}\n"))
+        .collect::<String>();
     let troubles = [
         "2026/11/30 16:35:04 [emerg] 133#133: bind() to unix:/usr/local/shop/events.sock failed (98: Address already in use)",
         "I1130 16:37:19.116302    5920 driver.go:133] Error:exec: \"vmrun\": executable file not found in $PATH",
@@ -151,7 +181,8 @@ fn errors_of_other_programs_in_a_complete_log_are_ignored() {
     ];
     let etcd = "{\"level\":\"info\",\"ts\":\"2026-11-30T16:38:00.000Z\",\"caller\":\"embed/serve.go:187\",\"msg\":\"ready to serve client requests\"}\n";
     for trouble in troubles {
-        let (json, _) = run(&["analyze", "--format", "json"], format!("{quiet}{trouble}\n{etcd}").as_bytes());
+        let (json, _) =
+            run(&["analyze", "--format", "json"], format!("{quiet}{trouble}\n{etcd}").as_bytes());
         let answer: Value = serde_json::from_str(&json).expect("JSON");
         let primary = answer["verdict"]["primary"].as_str();
         assert!(matches!(primary, None | Some("healthy")), "{trouble}: {primary:?}");
@@ -161,7 +192,9 @@ fn errors_of_other_programs_in_a_complete_log_are_ignored() {
 #[test]
 fn a_key_with_the_value_false_is_not_a_sign() {
     for (value, primary) in [("true", Some("mem.oom")), ("false", None)] {
-        let text = format!("docker inspect etcd\n    \"State\": {{\n        \"OOMKilled\": {value},\n    }}\n");
+        let text = format!(
+            "docker inspect etcd\n    \"State\": {{\n        \"OOMKilled\": {value},\n    }}\n"
+        );
         let (json, _) = run(&["analyze", "--format", "json"], text.as_bytes());
         let answer: Value = serde_json::from_str(&json).expect("JSON");
         assert_eq!(answer["verdict"]["primary"].as_str(), primary, "{value}");
@@ -171,5 +204,8 @@ fn a_key_with_the_value_false_is_not_a_sign() {
 #[test]
 fn an_empty_section_has_no_heading() {
     let (report, _) = run(&["analyze"], b"good morning\n");
-    assert!(report.starts_with("UNKNOWN") && !report.lines().any(|line| line == EN.text.evidence), "{report}");
+    assert!(
+        report.starts_with("UNKNOWN") && !report.lines().any(|line| line == EN.text.evidence),
+        "{report}"
+    );
 }

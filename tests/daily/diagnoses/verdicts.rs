@@ -22,7 +22,10 @@ fn primary(text: &str) -> String {
 /// Asserts that the verdict is not healthy and the impact is not `Impact::None`.
 fn assert_not_healthy(text: &str) {
     let verdict = diagnose(text).verdict;
-    assert!(verdict.primary.is_none_or(|code| !code.as_str().starts_with("healthy")), "{text}\n{verdict:?}");
+    assert!(
+        verdict.primary.is_none_or(|code| !code.as_str().starts_with("healthy")),
+        "{text}\n{verdict:?}"
+    );
     assert_ne!(verdict.impact, Impact::None, "{text}");
 }
 
@@ -34,14 +37,21 @@ fn three_healthy_endpoints_are_a_healthy_cluster() {
 
 #[test]
 fn after_a_check_of_all_members_the_unhealthy_members_log_is_requested() {
-    let asked = THREE_HEALTHY.replace("3:2379 is healthy: successfully committed", "3:2379 is unhealthy: failed to commit");
+    let asked = THREE_HEALTHY.replace(
+        "3:2379 is healthy: successfully committed",
+        "3:2379 is unhealthy: failed to commit",
+    );
     let runs = "USER       PID  PPID STAT                  STARTED   RSS %CPU COMMAND\n\
         root     12233     1 Ssl  Fri Dec 18 16:42:30 2026 30336  7.8 /usr/bin/etcd --name=c --data-dir=/data --advertise-client-urls=https://10.0.0.3:2379\n";
     let open = diagnose(&format!(
         "$ etcdctl endpoint health --cluster\n{asked}$ ps -C etcd -o user,pid,ppid,stat,lstart,rss,pcpu,args\n{runs}"
     ))
     .undecided;
-    assert!(open[0].ask.starts_with("journalctl -u etcd") && open[0].ask.ends_with("# on c"), "{}", open[0].ask);
+    assert!(
+        open[0].ask.starts_with("journalctl -u etcd") && open[0].ask.ends_with("# on c"),
+        "{}",
+        open[0].ask
+    );
 }
 
 #[test]
@@ -62,7 +72,12 @@ fn one_endpoint_says_nothing_about_a_cluster() {
     let healthy = diagnose(
         "[root@db-1 ~]# etcdctl endpoint health\n127.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n",
     );
-    assert!(healthy.verdict.primary.is_none_or(|_| healthy.verdict.confidence == etcd_triage::diagnosis::Confidence::Low));
+    assert!(
+        healthy
+            .verdict
+            .primary
+            .is_none_or(|_| healthy.verdict.confidence == etcd_triage::diagnosis::Confidence::Low)
+    );
     assert!(healthy.findings.is_empty(), "no note on a cluster of one");
     let refused = diagnose(
         "[root@db-1 ~]# etcdctl endpoint health\n127.0.0.1:2379 is unhealthy: failed to connect: dial tcp 127.0.0.1:2379: connect: connection refused\n",
@@ -76,19 +91,25 @@ fn a_later_answer_overrides_an_earlier_one_in_the_same_terminal() {
         https://10.0.0.2:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n\
         https://10.0.0.3:2379 is unhealthy: failed to connect: dial tcp 10.0.0.3:2379: connect: connection refused\n";
     assert_not_healthy(&format!("$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}{later}"));
-    assert_eq!(primary(&format!("{later}$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}")), "healthy");
+    assert_eq!(
+        primary(&format!("{later}$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}")),
+        "healthy"
+    );
 }
 
 #[test]
 fn a_health_check_on_one_host_does_not_override_one_on_another() {
     let name = |n: u8| format!("http://db0{n}.etcd.internal:2379");
-    let say = |words: &str| (1..=3).map(|n| format!("{} is {words}\n", name(n))).collect::<String>();
+    let say =
+        |words: &str| (1..=3).map(|n| format!("{} is {words}\n", name(n))).collect::<String>();
     let lookup = "Nov 22 15:56:54 db02 etcd[5273]: {\"level\":\"warn\",\"ts\":\"2026-11-22T15:56:54.712200Z\",\"msg\":\"prober detected unhealthy \
         status\",\"remote-peer-id\":\"b0c124a611bb1ed\",\"error\":\"dial tcp: lookup db01.etcd.internal on 127.0.0.53:53: connection refused\"}\n";
     let members = "b0c124a611bb1ed, started, db01, http://db01.etcd.internal:2380, http://db01.etcd.internal:2379, false\n\
         ff5ca13ba3051b79, started, db02, http://db02.etcd.internal:2380, http://db02.etcd.internal:2379, false\n\
         8663d34610292f2f, started, db03, http://db03.etcd.internal:2380, http://db03.etcd.internal:2379, false\n";
-    let there = format!("ops@db02:~$ journalctl -u etcd | grep lookup\n{lookup}ops@db02:~$ etcdctl endpoint health --cluster\n");
+    let there = format!(
+        "ops@db02:~$ journalctl -u etcd | grep lookup\n{lookup}ops@db02:~$ etcdctl endpoint health --cluster\n"
+    );
     let text = there
         + &say("unhealthy: failed to commit proposal: context deadline exceeded")
         + "ops@db01:~$ etcdctl endpoint health --cluster\n"
@@ -101,22 +122,30 @@ fn a_health_check_on_one_host_does_not_override_one_on_another() {
 #[test]
 fn a_line_that_proves_a_fault_forbids_a_healthy_verdict_whoever_wrote_it() {
     let serving = "2026-07-15 17:46:50.872609 I | etcdserver: published {Name:a ClientURLs:[http://10.0.0.1:2379]} to cluster cdf818194e3a8c32\n";
-    let diagnosis = diagnose(&format!("{serving}log: cannot create log: open /tmp/a.log: no space left on device\n"));
-    assert_eq!((diagnosis.verdict.primary, diagnosis.undecided[0].code), (None, Code::new("disk.full")));
+    let diagnosis = diagnose(&format!(
+        "{serving}log: cannot create log: open /tmp/a.log: no space left on device\n"
+    ));
+    assert_eq!(
+        (diagnosis.verdict.primary, diagnosis.undecided[0].code),
+        (None, Code::new("disk.full"))
+    );
 }
 
 #[test]
 fn healthy_answers_do_not_hide_that_members_differ_in_their_data() {
     assert_eq!(primary(THREE_HEALTHY), "healthy");
     assert_eq!(
-        primary(&format!("hashkv differs between the endpoints, everything else says healthy:\n\n{THREE_HEALTHY}")),
+        primary(&format!(
+            "hashkv differs between the endpoints, everything else says healthy:\n\n{THREE_HEALTHY}"
+        )),
         "data.inconsistent"
     );
 }
 
 #[test]
 fn a_statement_that_there_is_no_problem_is_not_a_complaint() {
-    for thing in ["证书", "磁盘", "网络", "防火墙", "内存", "时钟", "数据库", "配置"] {
+    for thing in ["证书", "磁盘", "网络", "防火墙", "内存", "时钟", "数据库", "配置"]
+    {
         let diagnosis = diagnose(&format!("etcd 的{thing}没有问题。\n"));
         assert!(diagnosis.findings.is_empty(), "{thing}: {:?}", diagnosis.verdict);
         assert_ne!(diagnosis.verdict.headline, EN.nothing, "it speaks of etcd");
@@ -145,8 +174,15 @@ fn answers_that_take_a_second_and_leaders_that_change_forbid_a_healthy_verdict()
             go_memstats_last_gc_time_seconds {last}\nprocess_start_time_seconds 1784000000\n"
         )
     };
-    assert_eq!(primary(&measured(5, 600)), "none", "four changes after the first election, within a quarter of an hour");
-    assert_eq!((primary(&measured(2, 600)), primary(&measured(5, 9000))), ("healthy".into(), "healthy".into()));
+    assert_eq!(
+        primary(&measured(5, 600)),
+        "none",
+        "four changes after the first election, within a quarter of an hour"
+    );
+    assert_eq!(
+        (primary(&measured(2, 600)), primary(&measured(5, 9000))),
+        ("healthy".into(), "healthy".into())
+    );
 }
 
 #[test]
@@ -168,7 +204,9 @@ fn an_unstarted_voter_is_down_although_the_health_check_skips_it() {
 
 #[test]
 fn a_request_that_the_cluster_failed_forbids_a_healthy_verdict() {
-    assert_not_healthy(&format!("{THREE_HEALTHY}$ etcdctl put a b\nError: etcdserver: request timed out\n"));
+    assert_not_healthy(&format!(
+        "{THREE_HEALTHY}$ etcdctl put a b\nError: etcdserver: request timed out\n"
+    ));
 }
 
 #[test]
@@ -180,8 +218,12 @@ fn a_member_that_answers_that_it_has_no_leader_is_not_among_the_missing() {
         https://10.0.0.3:2379 is unhealthy: failed to connect: dial tcp 10.0.0.3:2379: connect: connection refused\n",
     );
     assert_eq!(lost.verdict.primary, Some(Code::new("quorum.lost")));
-    let named: Vec<_> = lost.findings.iter().flat_map(|f| &f.members).map(|m| m.raw().to_owned()).collect();
-    assert!(!named.contains(&"10.0.0.1".to_owned()) && named.contains(&"10.0.0.2".to_owned()), "{named:?}");
+    let named: Vec<_> =
+        lost.findings.iter().flat_map(|f| &f.members).map(|m| m.raw().to_owned()).collect();
+    assert!(
+        !named.contains(&"10.0.0.1".to_owned()) && named.contains(&"10.0.0.2".to_owned()),
+        "{named:?}"
+    );
 }
 
 #[test]
@@ -206,14 +248,16 @@ fn a_client_that_cannot_reach_etcd_is_not_a_healthy_cluster() {
 
 #[test]
 fn many_other_programs_in_a_log_do_not_displace_etcd() {
-    let mut log: String = (0..200).map(|n| format!("Mar 03 09:00:00 db-1 prog{n}[1]: hello\n")).collect();
+    let mut log: String =
+        (0..200).map(|n| format!("Mar 03 09:00:00 db-1 prog{n}[1]: hello\n")).collect();
     log.push_str("Mar 03 10:00:01 db-1 etcd[812]: open wal error: wal: file not found\n");
     assert_eq!(primary(&log), "wal.missing");
 }
 
 #[test]
 fn incomparable_dates_do_not_panic() {
-    let months = ["Jan", "Sep", "Apr", "Dec", "Jun", "Oct", "Mar", "Aug", "Feb", "Nov", "May", "Jul"];
+    let months =
+        ["Jan", "Sep", "Apr", "Dec", "Jun", "Oct", "Mar", "Aug", "Feb", "Nov", "May", "Jul"];
     let lines = (0..600).map(|n| {
         let date = match n % 3 {
             0 => format!("{} {:2} 10:00:00", months[n * 7 % 12], n % 28 + 1),
@@ -259,11 +303,14 @@ fn a_cluster_on_one_machine_is_told_apart_by_its_ports() {
     let list = "1d05e4, started, a, http://127.0.0.1:12380, http://127.0.0.1:12379, false\n\
         2f1c8a, started, b, http://127.0.0.1:22380, http://127.0.0.1:22379, false\n\
         3a77b0, started, c, http://127.0.0.1:32380, http://127.0.0.1:32379, false\n";
-    let healthy = |port: u32| format!("http://127.0.0.1:{port}2379 is healthy: successfully committed proposal: took = 2.1ms\n");
+    let healthy = |port: u32| {
+        format!(
+            "http://127.0.0.1:{port}2379 is healthy: successfully committed proposal: took = 2.1ms\n"
+        )
+    };
     let all = format!("{}{}{}{list}", healthy(1), healthy(2), healthy(3));
     assert_eq!(primary(&all), "healthy");
-    let refused =
-        "http://127.0.0.1:32379 is unhealthy: failed to connect: dial tcp 127.0.0.1:32379: connect: connection refused\n";
+    let refused = "http://127.0.0.1:32379 is unhealthy: failed to connect: dial tcp 127.0.0.1:32379: connect: connection refused\n";
     let one_down = diagnose(&format!("{}{}{refused}{list}", healthy(1), healthy(2)));
     assert_eq!(one_down.verdict.primary, Some(Code::new("member.down")));
     assert_eq!(one_down.findings[0].members, ["c".into()] as [etcd_triage::text::Untrusted; 1]);
@@ -277,7 +324,11 @@ fn a_filter_that_lets_nothing_through_is_no_proof_that_there_is_no_alarm() {
         diagnosis.findings.iter().find(|f| f.code.as_str() == "db.quota-exceeded").map(|f| f.state)
     };
     assert_eq!(state("etcdctl alarm list"), Some(State::Recovered));
-    for command in ["etcdctl alarm list | grep CORRUPT", "etcdctl alarm list 2>/dev/null", "etcdctl alarm list > alarms.txt"] {
+    for command in [
+        "etcdctl alarm list | grep CORRUPT",
+        "etcdctl alarm list 2>/dev/null",
+        "etcdctl alarm list > alarms.txt",
+    ] {
         assert_eq!(state(command), Some(State::Active), "{command}");
     }
 }
@@ -288,7 +339,9 @@ fn the_first_members_of_a_list_that_was_cut_are_not_all_members() {
         2c2b493165507658, started, b, http://10.0.0.2:2380, https://10.0.0.2:2379, false\n";
     let healthy: String = THREE_HEALTHY.lines().take(2).map(|line| format!("{line}\n")).collect();
     let expected = |filter: &str| {
-        let text = format!("$ etcdctl member list{filter}\n{list}$ etcdctl endpoint health --cluster{filter}\n{healthy}$ date\n");
+        let text = format!(
+            "$ etcdctl member list{filter}\n{list}$ etcdctl endpoint health --cluster{filter}\n{healthy}$ date\n"
+        );
         diagnose(&text).verdict.headline
     };
     assert_eq!(expected(""), "All 2 members are healthy.");
@@ -322,7 +375,9 @@ fn a_member_that_still_sends_to_its_peers_is_not_down() {
             http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n\
             http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.4ms\n\
             http://10.0.0.3:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n";
-        let received_metric = |bytes: u32| format!("etcd_network_peer_received_bytes_total{{From=\"3a77b0\"}} {bytes}\n");
+        let received_metric = |bytes: u32| {
+            format!("etcd_network_peer_received_bytes_total{{From=\"3a77b0\"}} {bytes}\n")
+        };
         let files = [
             ("nodes/db-1/answers.txt", answers.to_owned()),
             ("nodes/db-1/metrics/1.prom", received_metric(49_011)),
@@ -340,8 +395,7 @@ fn a_log_that_ends_during_startup_is_not_healthy() {
     let begins = "2014/12/02 11:36:00 etcdserver: name = infra2\n2014/12/02 11:36:00 etcdserver: data dir = infra2.etcd\n\
         2014/12/02 11:36:00 etcdserver: added member 364843a1b0f40e2d [http://10.0.0.1:2380] to cluster 576a477204773295\n";
     assert_not_healthy(begins);
-    let serves =
-        "2014/12/02 11:36:02 etcdserver: published {Name:infra2 ClientURLs:[http://10.0.0.3:2379]} to cluster 576a477204773295\n";
+    let serves = "2014/12/02 11:36:02 etcdserver: published {Name:infra2 ClientURLs:[http://10.0.0.3:2379]} to cluster 576a477204773295\n";
     assert_eq!(primary(&format!("{begins}{serves}")), "healthy");
 }
 
@@ -352,7 +406,10 @@ fn the_classifier_names_a_cause_for_a_complaint_but_not_for_quoted_documentation
         from etcd and nobody finds the service any more.\n",
     );
     let finding = complaint.findings.first().expect("a cause is named");
-    assert_eq!((finding.code, finding.confidence), (Code::new("client.lease"), etcd_triage::diagnosis::Confidence::Low));
+    assert_eq!(
+        (finding.code, finding.confidence),
+        (Code::new("client.lease"), etcd_triage::diagnosis::Confidence::Low)
+    );
     assert!(finding.evidence.iter().all(|line| line.is_alike), "{:?}", finding.evidence);
     let read = diagnose(
         "According to the documentation, whoever keeps an entry in etcd under a lease of ten seconds and does not renew it in time loses \

@@ -1,6 +1,10 @@
-//! Checks that equal evidence gives identical output: as a folder or an archive, in any order, under any name, and in any time zone, locale and width.
+//! Checks that equal evidence gives identical output: as a folder or an archive, in any order,
+//! under any name, and in any time zone, locale and width.
 
-#![expect(clippy::disallowed_methods, reason = "this test makes archives, and runs the program on them")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "this test makes archives, and runs the program on them"
+)]
 
 use std::{
     fs::{self, File},
@@ -28,11 +32,15 @@ fn evidence() -> PathBuf {
 
 /// The files of the fixture, in the order of names.
 fn files() -> Files {
-    let entries = fs::read_dir(evidence()).expect("the folder fixtures/cloudos-wal-not-found-files/input can be listed");
+    let entries = fs::read_dir(evidence())
+        .expect("the folder fixtures/cloudos-wal-not-found-files/input can be listed");
     let mut out: Files = entries
         .map(|entry| entry.expect("an entry of the fixture can be read"))
         .map(|entry| {
-            (entry.file_name().to_string_lossy().into_owned(), fs::read(entry.path()).expect("a file of the fixture can be read"))
+            (
+                entry.file_name().to_string_lossy().into_owned(),
+                fs::read(entry.path()).expect("a file of the fixture can be read"),
+            )
         })
         .collect();
     out.sort();
@@ -53,15 +61,20 @@ fn below(top: &str, files: Files) -> Files {
 fn packed_by(program: &str, bytes: &[u8]) -> Vec<u8> {
     let at = TempDir::new().expect("a folder for temporary files can be made");
     let input = written(&at, "x", bytes);
-    let output =
-        Command::new(program).arg("-c").arg(input).output().expect("xz, zstd and bzip2 are installed: tests/run does it");
+    let output = Command::new(program)
+        .arg("-c")
+        .arg(input)
+        .output()
+        .expect("xz, zstd and bzip2 are installed: tests/run does it");
     assert!(output.status.success(), "{program}: {}", String::from_utf8_lossy(&output.stderr));
     output.stdout
 }
 
 fn written(at: &TempDir, name: &str, bytes: &[u8]) -> PathBuf {
     let path = at.path().join(name);
-    File::create(&path).and_then(|mut file| file.write_all(bytes)).expect("an archive can be written");
+    File::create(&path)
+        .and_then(|mut file| file.write_all(bytes))
+        .expect("an archive can be written");
     path
 }
 
@@ -70,7 +83,11 @@ fn analysed(input: &Path, format: &str, environment: &[(&str, &str)]) -> (String
     let mut command = Command::new(program::program());
     command.args(["analyze", "--format", format]).arg(input).envs(environment.iter().copied());
     let output = command.output().expect("the program can be started");
-    assert!(output.stderr.is_empty(), "the program complains: {}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.stderr.is_empty(),
+        "the program complains: {}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     (String::from_utf8_lossy(&output.stdout).into_owned(), output.status.code())
 }
 
@@ -102,21 +119,34 @@ fn a_folder_and_its_archives_give_the_same_output() {
             let name = |(path, content): (String, Vec<u8>)| (path, packed_by("xz", &content));
             let mut files: Files = plain.iter().cloned().map(name).collect();
             files.sort();
-            // Compression changes the sizes and checksums, and so the digest. The rest of the report must be equal.
+            // Compression changes the sizes and checksums, and so the digest. The rest of the
+            // report must be equal.
             let path = written(&at, "packed.tar", &tar(&files));
             let (got, exit) = analysed(&path, "text", &[]);
             let (expected, code) = analysed(&evidence(), "text", &[]);
-            let lines =
-                |text: &str| text.lines().filter(|line| !line.starts_with("Evidence ")).map(str::to_owned).collect::<Vec<_>>();
+            let lines = |text: &str| {
+                text.lines()
+                    .filter(|line| !line.starts_with("Evidence "))
+                    .map(str::to_owned)
+                    .collect::<Vec<_>>()
+            };
             assert_eq!((lines(&got), exit), (lines(&expected), code), "compressed files");
             written(&at, "i.tar", &tar(&plain))
         }),
         ("zip", written(&at, "f.zip", &zip(&plain, deflated))),
         ("zip with a top folder", written(&at, "g.zip", &zip(&inside, deflated))),
-        ("zip in another order, stored, under another name", written(&at, "h.dat", &zip(&reversed(plain.clone()), stored))),
+        (
+            "zip in another order, stored, under another name",
+            written(&at, "h.dat", &zip(&reversed(plain.clone()), stored)),
+        ),
     ] {
         let got = analysed(&path, "json", &[]);
-        assert!(got == expected, "{what} does not say what the folder says:\n{}\n---\n{}", got.0, expected.0);
+        assert!(
+            got == expected,
+            "{what} does not say what the folder says:\n{}\n---\n{}",
+            got.0,
+            expected.0
+        );
     }
 }
 
@@ -148,11 +178,15 @@ fn entry_order_and_archive_format_do_not_change_the_output() {
         ("zip", written(&at, "c.zip", &zip(&orders[2], CompressionMethod::Deflated))),
         ("tar.xz", written(&at, "d.tar.xz", &packed_by("xz", &tar(&orders[3])))),
     ] {
-        assert!(analysed(&path, "json", &[]) == expected, "{what} in another order does not say what the folder says");
+        assert!(
+            analysed(&path, "json", &[]) == expected,
+            "{what} in another order does not say what the folder says"
+        );
     }
 }
 
-/// Packs the files like a support ticket: three archives in three formats, each with a third of the files, plus a note.
+/// Packs the files like a support ticket: three archives in three formats, each with a third of the
+/// files, plus a note.
 fn ticket(files: &Files) -> Files {
     let part = |n: usize| -> Files { files.iter().skip(n).step_by(3).cloned().collect() };
     vec![
@@ -177,9 +211,15 @@ fn the_outer_format_and_order_of_nested_archives_do_not_change_the_output() {
         ("tar.xz", written(&at, "d.tar.xz", &packed_by("xz", &tar(&turned)))),
         ("tar.zst", written(&at, "e.tar.zst", &packed_by("zstd", &tar(&files)))),
         ("zip", written(&at, "c.zip", &zip(&files, CompressionMethod::Deflated))),
-        ("zip in another order, stored", written(&at, "f.zip", &zip(&turned, CompressionMethod::Stored))),
+        (
+            "zip in another order, stored",
+            written(&at, "f.zip", &zip(&turned, CompressionMethod::Stored)),
+        ),
     ] {
-        assert!(analysed(&path, "json", &[]) == expected, "{what} does not say what the folder says");
+        assert!(
+            analysed(&path, "json", &[]) == expected,
+            "{what} does not say what the folder says"
+        );
     }
 }
 
@@ -202,13 +242,27 @@ fn the_thread_count_does_not_change_the_output_for_nested_archives() {
         (Limits { total_bytes: half, ..Limits::default() }, true),
         (Limits { ratio: 2, free_bytes: half, ..Limits::default() }, true),
         (Limits { entries: recorded.len() * 2 / 3, ..Limits::default() }, true),
-        (Limits { paths_bytes: recorded.iter().map(|(path, _)| path.len()).sum::<usize>() / 2, ..Limits::default() }, true),
+        (
+            Limits {
+                paths_bytes: recorded.iter().map(|(path, _)| path.len()).sum::<usize>() / 2,
+                ..Limits::default()
+            },
+            true,
+        ),
     ];
-    for (input, (limits, is_cut)) in inputs.iter().flat_map(|input| limits.iter().map(move |limits| (input, limits))) {
-        let [one, two, eight] = [1, 2, 8].map(|threads| diagnosed(input, &Limits { threads, ..limits.clone() }));
+    for (input, (limits, is_cut)) in
+        inputs.iter().flat_map(|input| limits.iter().map(move |limits| (input, limits)))
+    {
+        let [one, two, eight] =
+            [1, 2, 8].map(|threads| diagnosed(input, &Limits { threads, ..limits.clone() }));
         assert!(one == two && one == eight, "{} under {limits:?}", input.display());
         assert_eq!(one != whole, *is_cut, "{} under {limits:?}", input.display());
-        assert_eq!(one.contains("the rest was not read"), *is_cut, "{} under {limits:?}: {one}", input.display());
+        assert_eq!(
+            one.contains("the rest was not read"),
+            *is_cut,
+            "{} under {limits:?}: {one}",
+            input.display()
+        );
     }
 }
 
@@ -216,12 +270,18 @@ fn the_thread_count_does_not_change_the_output_for_nested_archives() {
 fn diagnosed(input: &Path, limits: &Limits) -> String {
     let limits = Limits { meter: Meter::default(), ..limits.clone() };
     let input = Input::Path(input.to_owned());
-    let diagnosis = analyze::analyze(std::slice::from_ref(&input), &limits, &EN).expect("the input can be opened");
+    let diagnosis = analyze::analyze(std::slice::from_ref(&input), &limits, &EN)
+        .expect("the input can be opened");
     // The progress meter never counts more bytes than exist, even if entries are read twice.
     if let Input::Path(path) = &input
         && path.is_dir()
     {
-        assert!(Some(limits.meter.bytes()) <= input.bytes(), "{} of {:?} bytes", limits.meter.bytes(), input.bytes());
+        assert!(
+            Some(limits.meter.bytes()) <= input.bytes(),
+            "{} of {:?} bytes",
+            limits.meter.bytes(),
+            input.bytes()
+        );
     }
     let mut out = Vec::new();
     render::json::write(&diagnosis, &mut out).expect("memory takes it");
@@ -244,16 +304,20 @@ fn the_thread_count_does_not_change_the_output() {
     let bytes: usize = files.iter().map(|(_, content)| content.len()).sum();
     let half = u64::try_from(bytes / 2).expect("some megabytes");
     for input in &inputs {
-        let seen = [1, 2, 8].map(|threads| diagnosed(input, &Limits { threads, ..Limits::default() }));
+        let seen =
+            [1, 2, 8].map(|threads| diagnosed(input, &Limits { threads, ..Limits::default() }));
         assert!(seen.iter().all(|seen| *seen == whole), "{}", input.display());
         // Truncation by a limit must not depend on the thread count either.
-        for limits in
-            [Limits { total_bytes: half, ..Limits::default() }, Limits { ratio: 2, free_bytes: half, ..Limits::default() }]
-        {
-            let [one, two, eight] = [1, 2, 8].map(|threads| diagnosed(input, &Limits { threads, ..limits.clone() }));
+        for limits in [
+            Limits { total_bytes: half, ..Limits::default() },
+            Limits { ratio: 2, free_bytes: half, ..Limits::default() },
+        ] {
+            let [one, two, eight] =
+                [1, 2, 8].map(|threads| diagnosed(input, &Limits { threads, ..limits.clone() }));
             let is_cut = one.contains("the rest was not read") || one.contains("read in part");
-            let can_be_cut =
-                limits.total_bytes == half || input.extension().is_some_and(|kind| kind == "gz") || input.ends_with("a.zip");
+            let can_be_cut = limits.total_bytes == half
+                || input.extension().is_some_and(|kind| kind == "gz")
+                || input.ends_with("a.zip");
             assert_eq!(is_cut, can_be_cut, "{}: {one}", input.display());
             assert!(one == two && one == eight, "{} under a limit", input.display());
         }
@@ -312,5 +376,8 @@ fn different_evidence_gives_different_output() {
     let at = TempDir::new().unwrap();
     let mut changed = files();
     changed[0].1.extend_from_slice(b"one more line\n");
-    assert_ne!(analysed(&folder(at.path(), &changed), "json", &[]), analysed(&evidence(), "json", &[]));
+    assert_ne!(
+        analysed(&folder(at.path(), &changed), "json", &[]),
+        analysed(&evidence(), "json", &[])
+    );
 }

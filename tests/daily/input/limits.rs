@@ -1,4 +1,5 @@
-//! Tests the byte limits on every kind of input, using small values because no small input reaches the defaults. Also checks that the defaults match the documentation.
+//! Tests the byte limits on every kind of input, using small values because no small input reaches
+//! the defaults. Also checks that the defaults match the documentation.
 
 #![expect(
     clippy::disallowed_methods,
@@ -30,7 +31,12 @@ const MAX_TOTAL_BYTES: u64 = 100_000;
 type Unread = Vec<(String, String)>;
 
 fn log() -> Vec<u8> {
-    let line = |n: usize| format!("2026-11-22 15:46:38.{n:06} I | mvcc: store.index: compact {}\n", n * 7919 % 100_003);
+    let line = |n: usize| {
+        format!(
+            "2026-11-22 15:46:38.{n:06} I | mvcc: store.index: compact {}\n",
+            n * 7919 % 100_003
+        )
+    };
     let mut text: Vec<u8> = (0..).flat_map(|n| line(n).into_bytes()).take(LOG_BYTES - 1).collect();
     text.push(b'\n');
     text
@@ -53,7 +59,8 @@ fn unread(input: Input, limits: &Limits) -> Unread {
     evidence.unread.into_iter().map(|unread| (unread.path.raw().to_owned(), unread.why)).collect()
 }
 
-/// Returns the same logs in every kind of input except standard input, each with a label and the prefix of its paths.
+/// Returns the same logs in every kind of input except standard input, each with a label and the
+/// prefix of its paths.
 fn input_kinds(at: &TempDir) -> Vec<(&'static str, Input, &'static str)> {
     let files = logs();
     let written = |name: &str, bytes: Vec<u8>| -> PathBuf {
@@ -71,7 +78,11 @@ fn input_kinds(at: &TempDir) -> Vec<(&'static str, Input, &'static str)> {
         ("tar.gz", Input::Path(written("b.tar.gz", gzip(&tar(&files)))), ""),
         ("zip", Input::Path(written("c.zip", zip(&files, CompressionMethod::Deflated))), ""),
         ("stored zip", Input::Path(written("d.zip", zip(&files, CompressionMethod::Stored))), ""),
-        ("zip in zip", Input::Path(written("e.zip", zip(&within, CompressionMethod::Deflated))), "case.zip/"),
+        (
+            "zip in zip",
+            Input::Path(written("e.zip", zip(&within, CompressionMethod::Deflated))),
+            "case.zip/",
+        ),
         ("zip in tar.gz", Input::Path(written("f.tar.gz", gzip(&tar(&within)))), "case.zip/"),
     ]
 }
@@ -102,12 +113,20 @@ fn at_the_total_limit_the_truncated_entry_is_named_and_the_rest_is_skipped() {
             // A nested archive is truncated together with its entry.
             let cut: Vec<&str> = unread
                 .iter()
-                .filter(|(path, why)| path.ends_with(".log") && why.contains("more than 100000 bytes come out of the input"))
+                .filter(|(path, why)| {
+                    path.ends_with(".log")
+                        && why.contains("more than 100000 bytes come out of the input")
+                })
                 .map(|(path, _)| path.as_str())
                 .collect();
             let logs = ["db-1", "db-2"].map(|node| format!("{before}{node}/etcd.log"));
-            assert!(cut.len() == 1 && logs.iter().any(|log| cut == [log]), "{kind}, {threads} threads: {unread:?}");
-            let is_rest_reported = unread.iter().any(|(_, why)| why.ends_with("come out of the input: the rest was not read"));
+            assert!(
+                cut.len() == 1 && logs.iter().any(|log| cut == [log]),
+                "{kind}, {threads} threads: {unread:?}"
+            );
+            let is_rest_reported = unread
+                .iter()
+                .any(|(_, why)| why.ends_with("come out of the input: the rest was not read"));
             assert!(is_rest_reported, "{kind}, {threads} threads: {unread:?}");
         }
     }
@@ -116,14 +135,19 @@ fn at_the_total_limit_the_truncated_entry_is_named_and_the_rest_is_skipped() {
 #[test]
 fn within_the_limits_nothing_is_cut_off() {
     let at = TempDir::new().expect("a folder");
-    let wide = Limits { entry_bytes: LOG_BYTES as u64, total_bytes: 5 * LOG_BYTES as u64, ..Limits::default() };
+    let wide = Limits {
+        entry_bytes: LOG_BYTES as u64,
+        total_bytes: 5 * LOG_BYTES as u64,
+        ..Limits::default()
+    };
     for (kind, input, _) in input_kinds(&at) {
         let unread = unread(input, &wide);
         assert!(unread.is_empty(), "{kind}: {unread:?}");
     }
 }
 
-/// The environment variable that names the file to which the child process writes its unread entries.
+/// The environment variable that names the file to which the child process writes its unread
+/// entries.
 const RESULT_FILE_VAR: &str = "ETCD_TRIAGE_ANSWER";
 const LIMIT_VAR: &str = "ETCD_TRIAGE_LIMIT";
 
@@ -131,8 +155,15 @@ const LIMIT_VAR: &str = "ETCD_TRIAGE_LIMIT";
 #[ignore = "it reads standard input, for the test below"]
 fn standard_input_is_read_under_a_limit() {
     let Some(answer) = env::var_os(RESULT_FILE_VAR) else { return };
-    let limits = if env::var_os(LIMIT_VAR).is_some_and(|limit| limit == "entry") { entry_limit() } else { total_limit() };
-    let unread_report: String = unread(Input::Stdin, &limits).into_iter().map(|(path, why)| format!("{path}: {why}\n")).collect();
+    let limits = if env::var_os(LIMIT_VAR).is_some_and(|limit| limit == "entry") {
+        entry_limit()
+    } else {
+        total_limit()
+    };
+    let unread_report: String = unread(Input::Stdin, &limits)
+        .into_iter()
+        .map(|(path, why)| format!("{path}: {why}\n"))
+        .collect();
     fs::write(answer, unread_report).expect("the answer can be written");
 }
 
@@ -160,18 +191,32 @@ fn the_limits_apply_to_standard_input() {
     let archive = gzip(&tar(&logs()));
     let unread_report = unread_from_stdin(&archive, "entry");
     for n in 1..=3 {
-        let is_reported =
-            |line: &str| line.starts_with(&format!("db-{n}/etcd.log: ")) && line.contains("longer than 50000 bytes");
+        let is_reported = |line: &str| {
+            line.starts_with(&format!("db-{n}/etcd.log: "))
+                && line.contains("longer than 50000 bytes")
+        };
         assert!(unread_report.lines().any(is_reported), "{unread_report}");
     }
     let unread_report = unread_from_stdin(&archive, "all");
-    let is_reported = |line: &str| line.starts_with("db-2/etcd.log: ") && line.contains("more than 100000 bytes come out");
-    assert!(unread_report.lines().any(is_reported) && unread_report.contains("the rest was not read"), "{unread_report}");
+    let is_reported = |line: &str| {
+        line.starts_with("db-2/etcd.log: ") && line.contains("more than 100000 bytes come out")
+    };
+    assert!(
+        unread_report.lines().any(is_reported) && unread_report.contains("the rest was not read"),
+        "{unread_report}"
+    );
     // Plain text on standard input has no file name.
     let unread_report = unread_from_stdin(&log(), "entry");
-    assert!(unread_report.starts_with("input: ") && unread_report.contains("longer than 50000 bytes"), "{unread_report}");
+    assert!(
+        unread_report.starts_with("input: ") && unread_report.contains("longer than 50000 bytes"),
+        "{unread_report}"
+    );
     let unread_report = unread_from_stdin(&log().repeat(2), "all");
-    assert!(unread_report.contains("input: ") && unread_report.contains("more than 100000 bytes come out"), "{unread_report}");
+    assert!(
+        unread_report.contains("input: ")
+            && unread_report.contains("more than 100000 bytes come out"),
+        "{unread_report}"
+    );
 }
 
 #[test]
@@ -206,7 +251,10 @@ fn the_default_limits_match_the_documentation() {
         format!("| a long name or PAX records of an entry | {} |", format_size(header_bytes)),
         format!("| an entry, unpacked | {} |", format_size(entry_bytes)),
         format!("| an input, unpacked | {} |", format_size(total_bytes)),
-        format!("| growth of an input by unpacking, from {} on | {ratio} times |", format_size(free_bytes)),
+        format!(
+            "| growth of an input by unpacking, from {} on | {ratio} times |",
+            format_size(free_bytes)
+        ),
         format!("| a line | {} |", small(line_bytes)),
         format!("| a zip archive in an archive, held in memory | {} for", format_size(held_bytes)),
     ] {

@@ -27,11 +27,16 @@ impl LogLine {
         self.at.strftime(format).to_string()
     }
 
-    /// Formats the line as etcd writes it without journald: JSON and raft lines unchanged, others with a capnslog header.
+    /// Formats the line as etcd writes it without journald: JSON and raft lines unchanged, others
+    /// with a capnslog header.
     fn native(&self) -> String {
         let has_header = self.message.starts_with('{') || self.message.starts_with("raft20");
         let date = self.date("%Y-%m-%d %H:%M:%S.000000");
-        if has_header { self.message.clone() } else { format!("{date} I | etcdserver: {}", self.message) }
+        if has_header {
+            self.message.clone()
+        } else {
+            format!("{date} I | etcdserver: {}", self.message)
+        }
     }
 
     fn syslog(&self, date: &str) -> String {
@@ -53,11 +58,18 @@ impl LogLine {
     fn pretty(&self, message: &serde_json::Value) -> String {
         let object = self.json(message);
         let value = |value: &serde_json::Value| match value.as_array() {
-            Some(bytes) => format!("[\n\t\t{}\n\t]", bytes.iter().map(ToString::to_string).collect::<Vec<_>>().join(",\n\t\t")),
+            Some(bytes) => format!(
+                "[\n\t\t{}\n\t]",
+                bytes.iter().map(ToString::to_string).collect::<Vec<_>>().join(",\n\t\t")
+            ),
             None => value.to_string(),
         };
-        let fields: Vec<_> =
-            object.as_object().expect("an entry is an object").iter().map(|(k, v)| format!("\t\"{k}\" : {}", value(v))).collect();
+        let fields: Vec<_> = object
+            .as_object()
+            .expect("an entry is an object")
+            .iter()
+            .map(|(k, v)| format!("\t\"{k}\" : {}", value(v)))
+            .collect();
         format!("{{\n{}\n}}\n", fields.join(",\n"))
     }
 
@@ -78,11 +90,15 @@ impl LogLine {
         )
     }
 
-    /// Splits the line as a container runtime does, and marks the last piece. Real runtimes split at 16 KiB; this splits at 100 bytes.
+    /// Splits the line as a container runtime does, and marks the last piece. Real runtimes split
+    /// at 16 KiB; this splits at 100 bytes.
     fn pieces(&self) -> Vec<(String, bool)> {
         let own = self.native();
-        let pieces: Vec<_> =
-            own.as_bytes().chunks(100).map(|piece| String::from_utf8(piece.to_vec()).expect("the fixtures are ASCII")).collect();
+        let pieces: Vec<_> = own
+            .as_bytes()
+            .chunks(100)
+            .map(|piece| String::from_utf8(piece.to_vec()).expect("the fixtures are ASCII"))
+            .collect();
         let last = pieces.len() - 1;
         pieces.into_iter().enumerate().map(|(n, piece)| (piece, n == last)).collect()
     }
@@ -107,7 +123,9 @@ impl LogLine {
 
     fn cri(&self) -> String {
         let time = self.date("%Y-%m-%dT%H:%M:%S.000000001Z");
-        let line = |(piece, is_last)| format!("{time} stderr {} {piece}\n", if is_last { "F" } else { "P" });
+        let line = |(piece, is_last)| {
+            format!("{time} stderr {} {piece}\n", if is_last { "F" } else { "P" })
+        };
         self.pieces().into_iter().map(line).collect()
     }
 }
@@ -121,7 +139,11 @@ const WRAPPERS: &[Wrapper] = &[
     ("short-precise", |s| s.syslog(&s.date("%b %d %H:%M:%S.000000")), true),
     ("short-iso-precise", |s| s.syslog(&s.date("%Y-%m-%dT%H:%M:%S.000000+0000")), true),
     ("short-full", |s| s.syslog(&s.date("%a %Y-%m-%d %H:%M:%S UTC")), true),
-    ("with-unit", |s| s.syslog(&s.date("%a %Y-%m-%d %H:%M:%S UTC")).replacen(" etcd[", " etcd.service[", 1), true),
+    (
+        "with-unit",
+        |s| s.syslog(&s.date("%a %Y-%m-%d %H:%M:%S UTC")).replacen(" etcd[", " etcd.service[", 1),
+        true,
+    ),
     ("short-unix", |s| s.syslog(&s.date("%s.000000")), true),
     // Seconds since boot are not a date.
     ("short-monotonic", |s| s.syslog("[    0.001023]"), false),
@@ -138,12 +160,23 @@ const WRAPPERS: &[Wrapper] = &[
     ("rsyslog with ISO dates", |s| s.syslog(&s.date("%Y-%m-%dT%H:%M:%S.000000+00:00")), true),
     (
         "rsyslog with doubled headers",
-        |s| s.syslog(&s.date("%b %d %H:%M:%S")).replace(" etcd[", &s.date(" etcd[1]: %b %d %H:%M:%S h etcd[")),
+        |s| {
+            s.syslog(&s.date("%b %d %H:%M:%S"))
+                .replace(" etcd[", &s.date(" etcd[1]: %b %d %H:%M:%S h etcd["))
+        },
         true,
     ),
     (
         "RFC 5424",
-        |s| format!("<30>1 {} {} etcd {} - - {}\n", s.date("%Y-%m-%dT%H:%M:%S.000000+00:00"), s.host, s.pid, s.message),
+        |s| {
+            format!(
+                "<30>1 {} {} etcd {} - - {}\n",
+                s.date("%Y-%m-%dT%H:%M:%S.000000+00:00"),
+                s.host,
+                s.pid,
+                s.message
+            )
+        },
         true,
     ),
     ("docker's json-file", LogLine::docker, true),
@@ -152,22 +185,45 @@ const WRAPPERS: &[Wrapper] = &[
     ("Elastic", |s| s.shipped("message", "@timestamp"), true),
     (
         "a hit of Elastic",
-        |s| format!("{{\"_index\":\"x\",\"_source\":{}}}\n", s.shipped("message", "@timestamp").trim_end()),
+        |s| {
+            format!(
+                "{{\"_index\":\"x\",\"_source\":{}}}\n",
+                s.shipped("message", "@timestamp").trim_end()
+            )
+        },
         true,
     ),
     ("a cloud's console", |s| s.shipped("textPayload", "timestamp"), true),
     ("Loki", |s| s.shipped("line", "timestamp"), true),
-    ("Splunk", |s| format!("{{\"preview\":false,\"result\":{}}}\n", s.shipped("_raw", "_time").trim_end()), true),
+    (
+        "Splunk",
+        |s| format!("{{\"preview\":false,\"result\":{}}}\n", s.shipped("_raw", "_time").trim_end()),
+        true,
+    ),
     ("etcd's own", |s| s.native() + "\n", true),
-    ("kubectl --timestamps", |s| format!("{} {}\n", s.date("%Y-%m-%dT%H:%M:%S.000000001Z"), s.native()), true),
+    (
+        "kubectl --timestamps",
+        |s| format!("{} {}\n", s.date("%Y-%m-%dT%H:%M:%S.000000001Z"), s.native()),
+        true,
+    ),
     ("compose", |s| format!("etcd-1  | {}\n", s.native()), true),
     ("compose in colour", |s| format!("\u{1b}[33metcd-1  | \u{1b}[0m{}\n", s.native()), true),
-    ("a service of Windows", |s| format!("{} {}\n", s.date("%Y-%m-%d %H:%M:%S.000"), s.native()), true),
+    (
+        "a service of Windows",
+        |s| format!("{} {}\n", s.date("%Y-%m-%d %H:%M:%S.000"), s.native()),
+        true,
+    ),
     ("NSSM", |s| format!("{}: {}\n", s.date("%Y-%m-%d %H:%M:%S.000"), s.native()), true),
     ("a recorded console", |s| format!("copying 10%\rcopying 20%\r{}\r\r\n", s.native()), true),
     (
         "klog around it",
-        |s| format!("{}W{}       1 a.go:12] other words\n", s.native() + "\n", s.date("%m%d %H:%M:%S.000000")),
+        |s| {
+            format!(
+                "{}W{}       1 a.go:12] other words\n",
+                s.native() + "\n",
+                s.date("%m%d %H:%M:%S.000000")
+            )
+        },
         true,
     ),
 ];
@@ -181,8 +237,12 @@ const ENCODINGS: &[(&str, Encode)] = &[
     ("UTF-8", |text| text.as_bytes().to_vec()),
     ("UTF-8 with a mark", |text| format!("\u{feff}{text}").into_bytes()),
     ("UTF-8 with CRLF", |text| text.replace("\r\n", "\n").replace('\n', "\r\n").into_bytes()),
-    ("UTF-16", |text| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()),
-    ("UTF-16, big end first", |text| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_be_bytes).collect()),
+    ("UTF-16", |text| {
+        format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()
+    }),
+    ("UTF-16, big end first", |text| {
+        format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_be_bytes).collect()
+    }),
     ("UTF-16 without a mark", |text| text.encode_utf16().flat_map(u16::to_le_bytes).collect()),
     ("GBK", |text| encoding_rs::GBK.encode(text).0.into_owned()),
 ];
@@ -190,7 +250,9 @@ const ENCODINGS: &[(&str, Encode)] = &[
 /// Returns etcd's lines from the journal of a fixture's first member.
 fn log_of(fixture: &str) -> Vec<LogLine> {
     let mut files = recorded::files_of(format!("fixtures/{fixture}")).into_iter();
-    let (_, text) = files.find(|(path, _)| path.ends_with("journal/etcd.log")).expect("the fixture has a journal");
+    let (_, text) = files
+        .find(|(path, _)| path.ends_with("journal/etcd.log"))
+        .expect("the fixture has a journal");
     let text = String::from_utf8(text).expect("a journal is text");
     let parse = |line: &str| {
         let mut words = line.splitn(4, ' ');
@@ -213,17 +275,28 @@ fn input(name: &str, bytes: Vec<u8>) -> Input {
     Input::Memory(vec![(name.to_owned(), bytes)])
 }
 
-/// Parses a log. Returns the sightings by message id and peer, and the number of unrecognized warnings.
+/// Parses a log. Returns the sightings by message id and peer, and the number of unrecognized
+/// warnings.
 fn summarize(bytes: Vec<u8>) -> (BTreeMap<(String, String), SightingSummary>, u64) {
-    let evidence = analyze::read(&[input("nodes/a/etcd.log", bytes)], &Limits::default()).expect("memory can always be read");
+    let evidence = analyze::read(&[input("nodes/a/etcd.log", bytes)], &Limits::default())
+        .expect("memory can always be read");
     assert_eq!(evidence.unread, []);
     // Compare to the second, because the wrappers have less precise timestamps than etcd.
-    let shown = |when: Option<When>| when.map(|w| format!("{:?} {}", w.month_day(), w.time().strftime("%H:%M:%S")));
+    let shown = |when: Option<When>| {
+        when.map(|w| format!("{:?} {}", w.month_day(), w.time().strftime("%H:%M:%S")))
+    };
     let mut all = BTreeMap::new();
     for log in &evidence.facts.logs {
         for s in log.log.sightings() {
-            let key = (s.message.id.as_str().to_owned(), s.peer.as_ref().map(|p| p.raw().to_owned()).unwrap_or_default());
-            let seen = SightingSummary { count: s.count, first: shown(s.first.when), last: shown(s.last.when) };
+            let key = (
+                s.message.id.as_str().to_owned(),
+                s.peer.as_ref().map(|p| p.raw().to_owned()).unwrap_or_default(),
+            );
+            let seen = SightingSummary {
+                count: s.count,
+                first: shown(s.first.when),
+                last: shown(s.last.when),
+            };
             assert!(all.insert(key.clone(), seen).is_none(), "{key:?} is told by two writers");
         }
     }
@@ -232,7 +305,8 @@ fn summarize(bytes: Vec<u8>) -> (BTreeMap<(String, String), SightingSummary>, u6
 
 fn assert_same_in_every_wrapper(fixture: &str) {
     let log = log_of(fixture);
-    let as_recorded: String = log.iter().map(|s| s.syslog(&s.date("%Y-%m-%dT%H:%M:%S+0000"))).collect();
+    let as_recorded: String =
+        log.iter().map(|s| s.syslog(&s.date("%Y-%m-%dT%H:%M:%S+0000"))).collect();
     let (expected, unknown) = summarize(as_recorded.into_bytes());
     assert!(expected.len() > 5, "{expected:?}");
     let mut wrong = Vec::new();
@@ -242,17 +316,26 @@ fn assert_same_in_every_wrapper(fixture: &str) {
             let (mut found, unrecognized) = summarize(encode(&text));
             for (key, want) in &expected {
                 let got = found.remove(key);
-                let is_same = |got: &Option<String>, want: &Option<String>| got == want || (got.is_none() && !holds_time);
-                let agrees =
-                    |s: &SightingSummary| s.count == want.count && is_same(&s.first, &want.first) && is_same(&s.last, &want.last);
+                let is_same = |got: &Option<String>, want: &Option<String>| {
+                    got == want || (got.is_none() && !holds_time)
+                };
+                let agrees = |s: &SightingSummary| {
+                    s.count == want.count
+                        && is_same(&s.first, &want.first)
+                        && is_same(&s.last, &want.last)
+                };
                 if !got.as_ref().is_some_and(agrees) {
                     wrong.push(format!("{form} in {encoding}: {key:?} is {got:?}, not {want:?}"));
                 }
             }
             if unrecognized > unknown {
-                wrong.push(format!("{form} in {encoding}: {unrecognized} warnings that nobody knows, not {unknown}"));
+                wrong.push(format!(
+                    "{form} in {encoding}: {unrecognized} warnings that nobody knows, not {unknown}"
+                ));
             }
-            wrong.extend(found.keys().map(|key| format!("{form} in {encoding}: {key:?} was never said")));
+            wrong.extend(
+                found.keys().map(|key| format!("{form} in {encoding}: {key:?} was never said")),
+            );
         }
     }
     assert!(wrong.is_empty(), "{} differ:\n{}", wrong.len(), wrong.join("\n"));
@@ -294,13 +377,28 @@ created by go.etcd.io/etcd/raft.StartNode
 #[test]
 fn a_panic_with_its_stack_counts_once_forwards_and_backwards() {
     let backwards: String = CRASH.lines().rev().map(|line| format!("{line}\n")).collect();
-    let in_journal = |text: &str| text.lines().map(|line| format!("Nov 22 16:09:26 h etcd[9]: {line}\n")).collect::<String>();
-    let in_cri = |text: &str| text.lines().map(|line| format!("2026-11-22T16:09:26.8Z stderr F {line}\n")).collect::<String>();
-    for text in
-        [CRASH.to_owned(), backwards.clone(), in_journal(CRASH), in_journal(&backwards), in_cri(CRASH), in_cri(&backwards)]
-    {
+    let in_journal = |text: &str| {
+        text.lines().map(|line| format!("Nov 22 16:09:26 h etcd[9]: {line}\n")).collect::<String>()
+    };
+    let in_cri = |text: &str| {
+        text.lines()
+            .map(|line| format!("2026-11-22T16:09:26.8Z stderr F {line}\n"))
+            .collect::<String>()
+    };
+    for text in [
+        CRASH.to_owned(),
+        backwards.clone(),
+        in_journal(CRASH),
+        in_journal(&backwards),
+        in_cri(CRASH),
+        in_cri(&backwards),
+    ] {
         let (found, unknown) = summarize(text.clone().into_bytes());
-        assert_eq!((found.values().map(|s| s.count).collect::<Vec<_>>(), unknown), (vec![1], 0), "{text}");
+        assert_eq!(
+            (found.values().map(|s| s.count).collect::<Vec<_>>(), unknown),
+            (vec![1], 0),
+            "{text}"
+        );
     }
     let twice = summarize(CRASH.repeat(2).into_bytes()).0;
     assert_eq!(twice.values().map(|s| s.count).sum::<u64>(), 2, "two crashes are two");
@@ -308,13 +406,18 @@ fn a_panic_with_its_stack_counts_once_forwards_and_backwards() {
 
 #[test]
 fn every_line_of_a_stack_is_understood() {
-    let evidence = analyze::read(&[input("etcd.log", CRASH.as_bytes().to_vec())], &Limits::default()).unwrap();
+    let evidence =
+        analyze::read(&[input("etcd.log", CRASH.as_bytes().to_vec())], &Limits::default()).unwrap();
     assert_eq!((evidence.entries[0].lines, evidence.entries[0].understood), (7, 7));
 }
 
 #[test]
 fn a_rotated_log_gives_the_same_findings_packed_or_not_alone_or_in_a_folder() {
-    let text: String = log_of("lab-member-killed-3.4.23").iter().map(|s| s.native() + "\n").chain([CRASH.to_owned()]).collect();
+    let text: String = log_of("lab-member-killed-3.4.23")
+        .iter()
+        .map(|s| s.native() + "\n")
+        .chain([CRASH.to_owned()])
+        .collect();
     let mut packed = GzEncoder::new(Vec::new(), Compression::default());
     packed.write_all(text.as_bytes()).unwrap();
     let (packed, folder) = (packed.finish().unwrap(), tempfile::tempdir().unwrap());
@@ -332,5 +435,8 @@ fn a_rotated_log_gives_the_same_findings_packed_or_not_alone_or_in_a_folder() {
         diagnosis.id
     };
     let plain = id(input("etcd.log.1", text.into_bytes()));
-    assert_eq!([id(Input::Path(alone)), id(Input::Path(inside)), id(input("etcd.log.1.gz", packed))], [&*plain; 3]);
+    assert_eq!(
+        [id(Input::Path(alone)), id(Input::Path(inside)), id(input("etcd.log.1.gz", packed))],
+        [&*plain; 3]
+    );
 }

@@ -1,6 +1,10 @@
-//! Checks the documentation: commands exist, manifest fields are explained, links resolve, and the manual stays short.
+//! Checks the documentation: commands exist, manifest fields are explained, links resolve, and the
+//! manual stays short.
 
-#![expect(clippy::disallowed_methods, reason = "the test reads pages and a bundle, and runs the program")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the test reads pages and a bundle, and runs the program"
+)]
 
 use std::{fs, path::Path, process::Command};
 
@@ -22,7 +26,8 @@ const PAGES: [&str; 13] = [
     "releasing.md",
 ];
 
-/// The maximum word count of the README, `CONTRIBUTING.md` and all pages together. A longer manual would not be read.
+/// The maximum word count of the README, `CONTRIBUTING.md` and all pages together. A longer manual
+/// would not be read.
 const MAX_WORDS: usize = 13_500;
 
 fn root() -> &'static Path {
@@ -34,15 +39,24 @@ fn page(name: &str) -> String {
 }
 
 fn help(command: &str) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_etcd-triage")).args([command, "--help"]).output().expect("the program starts");
+    let output = Command::new(env!("CARGO_BIN_EXE_etcd-triage"))
+        .args([command, "--help"])
+        .output()
+        .expect("the program starts");
     assert!(output.status.success(), "there is no command {command}");
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
 #[test]
 fn the_manual_stays_short() {
-    let others = ["README.md", "CONTRIBUTING.md"].map(|name| fs::read_to_string(root().join(name)).expect("the page is there"));
-    let words: usize = PAGES.iter().map(|name| page(name)).chain(others).map(|text| text.split_whitespace().count()).sum();
+    let others = ["README.md", "CONTRIBUTING.md"]
+        .map(|name| fs::read_to_string(root().join(name)).expect("the page is there"));
+    let words: usize = PAGES
+        .iter()
+        .map(|name| page(name))
+        .chain(others)
+        .map(|text| text.split_whitespace().count())
+        .sum();
     assert!(words <= MAX_WORDS, "{words} words: shorten what is outdated, and say each thing once");
 }
 
@@ -50,9 +64,18 @@ fn the_manual_stays_short() {
 fn every_command_and_flag_of_the_pages_exists() {
     for name in PAGES {
         let text = page(name);
-        for typed in text.split("etcd-triage ").skip(1).map(|rest| rest.split(['`', '\n', '|']).next().unwrap_or_default()) {
-            let mut words = typed.split_whitespace().map(|word| word.trim_end_matches(['.', ',', ':']));
-            let Some(command) = words.next().filter(|word| word.bytes().all(|b| b.is_ascii_lowercase())) else { continue };
+        for typed in text
+            .split("etcd-triage ")
+            .skip(1)
+            .map(|rest| rest.split(['`', '\n', '|']).next().unwrap_or_default())
+        {
+            let mut words =
+                typed.split_whitespace().map(|word| word.trim_end_matches(['.', ',', ':']));
+            let Some(command) =
+                words.next().filter(|word| word.bytes().all(|b| b.is_ascii_lowercase()))
+            else {
+                continue;
+            };
             let help = help(command);
             for flag in words.filter(|word| word.starts_with("--")) {
                 assert!(help.contains(flag), "docs/{name}: {command} has no {flag}");
@@ -64,25 +87,41 @@ fn every_command_and_flag_of_the_pages_exists() {
 #[test]
 fn every_link_of_the_pages_and_of_the_readme_leads_to_a_file() {
     let readme = fs::read_to_string(root().join("README.md")).expect("there is a README");
-    let pages = PAGES.iter().map(|name| (root().join("docs"), page(name))).chain([(root().to_path_buf(), readme.clone())]);
+    let pages = PAGES
+        .iter()
+        .map(|name| (root().join("docs"), page(name)))
+        .chain([(root().to_path_buf(), readme.clone())]);
     for (folder, text) in pages {
         for target in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
-            assert!(target.contains("://") || folder.join(target).exists(), "{target} is not there");
+            assert!(
+                target.contains("://") || folder.join(target).exists(),
+                "{target} is not there"
+            );
         }
     }
-    assert!(PAGES.iter().all(|name| readme.contains(&format!("docs/{name}"))), "the README links all pages");
+    assert!(
+        PAGES.iter().all(|name| readme.contains(&format!("docs/{name}"))),
+        "the README links all pages"
+    );
 }
 
 #[test]
 fn every_field_of_a_manifest_is_explained() {
     let files = recorded::files_of(root().join("fixtures/lab-idle-3.5.1"));
-    let (_, manifest) = files.iter().find(|(path, _)| path.ends_with("/manifest.json")).expect("a manifest");
+    let (_, manifest) =
+        files.iter().find(|(path, _)| path.ends_with("/manifest.json")).expect("a manifest");
     let manifest: serde_json::Value = serde_json::from_slice(manifest).expect("JSON");
     let rows = manifest["rows"].as_array().expect("rows");
-    let fields =
-        [&manifest, &manifest["cost"]].into_iter().chain(rows).filter_map(|value| value.as_object()).flat_map(|o| o.keys());
+    let fields = [&manifest, &manifest["cost"]]
+        .into_iter()
+        .chain(rows)
+        .filter_map(|value| value.as_object())
+        .flat_map(|o| o.keys());
     let explained = page("bundle.md");
     for field in fields {
-        assert!(explained.contains(&format!("`{field}`")), "docs/bundle.md does not explain {field}");
+        assert!(
+            explained.contains(&format!("`{field}`")),
+            "docs/bundle.md does not explain {field}"
+        );
     }
 }

@@ -5,8 +5,9 @@ use std::sync::OnceLock;
 use etcd_triage::{
     bundle::Limits,
     diagnosis::{
-        ClockRow, ClusterRow, Coverage, Diagnosis, ElectionRow, Event, Evidence, Finding, Gap, Ground, InputFacts, Link, LinkRow,
-        Measurement, MemberRow, Moment, ReachRow, RoundTrip, Step, Unreadable, Verdict,
+        ClockRow, ClusterRow, Coverage, Diagnosis, ElectionRow, Event, Evidence, Finding, Gap,
+        Ground, InputFacts, Link, LinkRow, Measurement, MemberRow, Moment, ReachRow, RoundTrip,
+        Step, Unreadable, Verdict,
     },
     text::Untrusted,
 };
@@ -14,7 +15,8 @@ use etcd_triage::{
 const PAYLOAD: &str = "1. \u{1b}[31m\u{9b}2J\u{202e}\u{200b}<script>alert(1)</script><b-evil onclick=\"x\">\"'&amp;</title></style></svg></pre>--> \
                  ![a](http://evil.example/b) *x* _y_ ~~z~~ $a$ |b|\n| - | - |\n# head\r\n```\n`````` `code` <img src=x onerror=y> https://evil.example";
 
-/// Returns text with escape sequences, C1 controls, bidi overrides, closing tags and quotes, markup, tables and fences. It is longer than any report keeps of a line.
+/// Returns text with escape sequences, C1 controls, bidi overrides, closing tags and quotes,
+/// markup, tables and fences. It is longer than any report keeps of a line.
 fn hostile_text() -> String {
     format!("{PAYLOAD}{}", "x".repeat(Limits::default().line_bytes / 16))
 }
@@ -23,7 +25,8 @@ fn untrusted() -> Untrusted {
     hostile_text().into()
 }
 
-/// Puts hostile text into every field. The fields are destructured by name, so a new one causes a compile error here.
+/// Puts hostile text into every field. The fields are destructured by name, so a new one causes a
+/// compile error here.
 pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
     let Diagnosis {
         schema,
@@ -42,8 +45,19 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         upgrade: _,
         why: _,
     } = diagnosis;
-    let Verdict { primary, also, impact, confidence, is_slowed, is_calm, headline: _, because, compare, grounds, signs: _ } =
-        verdict;
+    let Verdict {
+        primary,
+        also,
+        impact,
+        confidence,
+        is_slowed,
+        is_calm,
+        headline: _,
+        because,
+        compare,
+        grounds,
+        signs: _,
+    } = verdict;
     let mut grounds: Vec<Ground> = grounds;
     grounds.push(Ground {
         says: String::new(),
@@ -68,7 +82,12 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             compare,
             grounds: grounds
                 .into_iter()
-                .map(|g| Ground { says: hostile_text(), weight: g.weight, evidence: vec![evidence()], is_excuse: g.is_excuse })
+                .map(|g| Ground {
+                    says: hostile_text(),
+                    weight: g.weight,
+                    evidence: vec![evidence()],
+                    is_excuse: g.is_excuse,
+                })
                 .collect(),
             signs: vec![evidence()],
         },
@@ -76,8 +95,14 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         undecided: undecided.into_iter().chain(some_gap()).map(gap).collect(),
         members: members.into_iter().map(member).collect(),
         cluster: cluster.map(self::cluster),
-        measurements: measurements.into_iter().map(|m| Measurement { member: Some(untrusted()), ..m }).collect(),
-        round_trips: round_trips.into_iter().map(|trip| RoundTrip { from: Some(untrusted()), to: untrusted(), ..trip }).collect(),
+        measurements: measurements
+            .into_iter()
+            .map(|m| Measurement { member: Some(untrusted()), ..m })
+            .collect(),
+        round_trips: round_trips
+            .into_iter()
+            .map(|trip| RoundTrip { from: Some(untrusted()), to: untrusted(), ..trip })
+            .collect(),
         timeline: timeline.into_iter().map(event).collect(),
         upgrade: None,
         why: None,
@@ -85,7 +110,12 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             from: Some(untrusted()),
             to: Some(untrusted()),
             gaps: vec![hostile_text(), hostile_text()],
-            unread: vec![Unreadable { path: untrusted(), why: hostile_text(), is_lost: true, is_cut: true }],
+            unread: vec![Unreadable {
+                path: untrusted(),
+                why: hostile_text(),
+                is_lost: true,
+                is_cut: true,
+            }],
             ..coverage
         },
     }
@@ -93,7 +123,15 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
 
 fn some_gap() -> Option<Gap> {
     let code = etcd_triage::diagnosis::Code::HEALTHY;
-    Some(Gap { code, why: String::new(), missing: vec![], ask: String::new(), of: vec![], shown: None, is_possible_cause: false })
+    Some(Gap {
+        code,
+        why: String::new(),
+        missing: vec![],
+        ask: String::new(),
+        of: vec![],
+        shown: None,
+        is_possible_cause: false,
+    })
 }
 
 fn moment() -> Moment {
@@ -101,10 +139,16 @@ fn moment() -> Moment {
 }
 
 fn evidence() -> Evidence {
-    Evidence { when: Some(moment()), member: Some(untrusted()), note: Some(hostile_text()), ..hostile_evidence().clone() }
+    Evidence {
+        when: Some(moment()),
+        member: Some(untrusted()),
+        note: Some(hostile_text()),
+        ..hostile_evidence().clone()
+    }
 }
 
-/// Returns evidence with a hostile line from a file with a hostile name. A `Quote` can only be created by reading input.
+/// Returns evidence with a hostile line from a file with a hostile name. A `Quote` can only be
+/// created by reading input.
 fn hostile_evidence() -> &'static Evidence {
     static READ: OnceLock<Evidence> = OnceLock::new();
     READ.get_or_init(|| {
@@ -163,7 +207,12 @@ fn member(row: MemberRow) -> MemberRow {
 }
 
 fn cluster(row: ClusterRow) -> ClusterRow {
-    let election = |row: ElectionRow| ElectionRow { leader: untrusted(), time: Some(untrusted()), path: hostile_text(), ..row };
+    let election = |row: ElectionRow| ElectionRow {
+        leader: untrusted(),
+        time: Some(untrusted()),
+        path: hostile_text(),
+        ..row
+    };
     let link = LinkRow {
         from: untrusted(),
         to: untrusted(),
@@ -179,8 +228,18 @@ fn cluster(row: ClusterRow) -> ClusterRow {
     ClusterRow {
         elections: row.elections.into_iter().map(election).collect(),
         links: vec![link],
-        clocks: vec![ClockRow { by: untrusted(), behind: untrusted(), most_us: 1, path: hostile_text(), line: 1 }],
-        reach: row.reach.into_iter().map(|reach| ReachRow { member: untrusted(), path: hostile_text(), ..reach }).collect(),
+        clocks: vec![ClockRow {
+            by: untrusted(),
+            behind: untrusted(),
+            most_us: 1,
+            path: hostile_text(),
+            line: 1,
+        }],
+        reach: row
+            .reach
+            .into_iter()
+            .map(|reach| ReachRow { member: untrusted(), path: hostile_text(), ..reach })
+            .collect(),
         reach_unknown: vec![untrusted()],
         furthest: Some(untrusted()),
         ..row

@@ -1,6 +1,9 @@
 //! Checks that every procedure on every platform, and the steps of every page, are safe to paste.
 
-#![expect(clippy::disallowed_methods, reason = "the test reads the tables of commands, and has bash check the syntax")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the test reads the tables of commands, and has bash check the syntax"
+)]
 
 use std::{fs, path::Path, process::Command};
 
@@ -27,31 +30,53 @@ a3, started, db-3, https://10.0.0.3:2380, https://10.0.0.3:2379, false
 
 const DATA_LOST: &str = "panic: tocommit(170018) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?";
 
-/// The evidence of a cluster of `size` members in which the last `down` do not answer. The last member has lost its data.
+/// The evidence of a cluster of `size` members in which the last `down` do not answer. The last
+/// member has lost its data.
 fn cluster(size: usize, down: usize, version: &str) -> Evidence {
     let health = |n: usize| match n > size - down {
-        true => format!("https://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: connect: connection refused\n"),
+        true => format!(
+            "https://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: connect: connection refused\n"
+        ),
         false if down * 2 >= size => {
-            format!("https://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: etcdserver: no leader\n")
+            format!(
+                "https://10.0.0.{n}:2379 is unhealthy: failed to commit proposal: etcdserver: no leader\n"
+            )
         }
-        false => format!("https://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 5ms\n"),
+        false => format!(
+            "https://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 5ms\n"
+        ),
     };
-    let line =
-        |rest: &str| format!(r#"{{"level":"info","ts":"2026-11-22T16:09:10.856Z","caller":"etcdmain/etcd.go:73",{rest}}}"#);
+    let line = |rest: &str| {
+        format!(
+            r#"{{"level":"info","ts":"2026-11-22T16:09:10.856Z","caller":"etcdmain/etcd.go:73",{rest}}}"#
+        )
+    };
     let log = [
-        line(&format!(r#""msg":"Running: ","args":["etcd","--name=db-{size}","--data-dir=/srv/etcd"]"#)),
-        line(&format!(r#""msg":"starting an etcd server","etcd-version":"{version}","name":"db-{size}","data-dir":"/srv/etcd""#)),
+        line(&format!(
+            r#""msg":"Running: ","args":["etcd","--name=db-{size}","--data-dir=/srv/etcd"]"#
+        )),
+        line(&format!(
+            r#""msg":"starting an etcd server","etcd-version":"{version}","name":"db-{size}","data-dir":"/srv/etcd""#
+        )),
         format!("{DATA_LOST}\n"),
     ];
     let files = [
-        ("member-list.txt".to_owned(), MEMBER_LIST.split_inclusive('\n').take(size).collect::<String>()),
+        (
+            "member-list.txt".to_owned(),
+            MEMBER_LIST.split_inclusive('\n').take(size).collect::<String>(),
+        ),
         ("health.txt".to_owned(), (1..=size).map(health).collect()),
         (format!("nodes/db-{size}/logs/etcd.log"), log.join("\n")),
     ];
     read_files(&files)
 }
 
-fn printed(name: &str, evidence: &Evidence, member: Option<&str>, platform: Option<&str>) -> String {
+fn printed(
+    name: &str,
+    evidence: &Evidence,
+    member: Option<&str>,
+    platform: Option<&str>,
+) -> String {
     let choice = Choice { member, platform: platform.and_then(Platform::of_id) };
     let procedure = Procedure::named(name).expect("the procedure exists");
     analyze::procedure(procedure, Some(evidence), choice, &EN).expect("the member exists")
@@ -85,7 +110,8 @@ const DESTRUCTIVE_COMMANDS: &[&str] = &[
     "rm -",
 ];
 
-/// Commands that stop or disable something, each with the commands that undo it. A later step must contain one of those.
+/// Commands that stop or disable something, each with the commands that undo it. A later step must
+/// contain one of those.
 const UNDONE_BY: &[(&str, &[&str])] = &[
     ("systemctl stop ", &["systemctl start "]),
     ("/root/etcd.yaml.stopped; fi", &["mv -n /root/etcd.yaml.stopped", "forceRedeploymentReason"]),
@@ -102,42 +128,77 @@ const UNDONE_BY: &[(&str, &[&str])] = &[
 
 /// Returns the kubectl and oc calls in `text` that depend on the current namespace.
 fn without_namespace(text: &str) -> Vec<&str> {
-    const CLUSTER_WIDE: &[&str] =
-        &["get node", "delete node", "drain ", "get --raw", "delete controlnode", "patch etcd cluster", "adm wait-for"];
+    const CLUSTER_WIDE: &[&str] = &[
+        "get node",
+        "delete node",
+        "drain ",
+        "get --raw",
+        "delete controlnode",
+        "patch etcd cluster",
+        "adm wait-for",
+    ];
     let starts = ["kubectl ", "oc "].into_iter().flat_map(|program| text.match_indices(program));
-    let is_word = |(at, _): &(usize, &str)| !text[..*at].ends_with(|c: char| c.is_alphanumeric() || c == '-');
-    let calls = starts.filter(is_word).filter_map(|(at, program)| text[at + program.len()..].split([';', '|', '&', '\n']).next());
-    let has_scope =
-        |call: &&str| call.starts_with("-n ") || call.contains(" -A") || CLUSTER_WIDE.iter().any(|start| call.starts_with(start));
+    let is_word =
+        |(at, _): &(usize, &str)| !text[..*at].ends_with(|c: char| c.is_alphanumeric() || c == '-');
+    let calls = starts
+        .filter(is_word)
+        .filter_map(|(at, program)| text[at + program.len()..].split([';', '|', '&', '\n']).next());
+    let has_scope = |call: &&str| {
+        call.starts_with("-n ")
+            || call.contains(" -A")
+            || CLUSTER_WIDE.iter().any(|start| call.starts_with(start))
+    };
     calls.filter(|call| !has_scope(call)).collect()
 }
 
-/// Whether a sentence still has a `{name}` placeholder. YAML braces, as in `{name: value}`, do not count.
+/// Whether a sentence still has a `{name}` placeholder. YAML braces, as in `{name: value}`, do not
+/// count.
 fn has_unfilled_name(sentence: &str) -> bool {
     let is_of_name = |c: char| c.is_ascii_lowercase() || c == '-';
-    sentence.split('{').skip(1).any(|rest| rest.trim_start_matches(is_of_name).starts_with(['}', '|', '?', '#']))
+    sentence
+        .split('{')
+        .skip(1)
+        .any(|rest| rest.trim_start_matches(is_of_name).starts_with(['}', '|', '?', '#']))
 }
 
 /// The rules that the steps of a procedure break.
 fn violations(steps: &[PlannedStep]) -> Vec<String> {
     let command = |planned: &PlannedStep| planned.step.command.clone().unwrap_or_default();
-    let texts: Vec<String> = steps.iter().map(|planned| format!("{}\n{}\n", planned.step.step, command(planned))).collect();
+    let texts: Vec<String> = steps
+        .iter()
+        .map(|planned| format!("{}\n{}\n", planned.step.step, command(planned)))
+        .collect();
     let mut found = Vec::new();
     for (at, (planned, text)) in steps.iter().zip(&texts).enumerate() {
-        let (before, from_here) = (steps.get(..at).unwrap_or_default(), texts.get(at..).unwrap_or_default().concat());
-        let mut require = |holds: bool, rule: &str| found.extend((!holds).then(|| format!("step {}: {rule}: {text}", at + 1)));
+        let (before, from_here) =
+            (steps.get(..at).unwrap_or_default(), texts.get(at..).unwrap_or_default().concat());
+        let mut require = |holds: bool, rule: &str| {
+            found.extend((!holds).then(|| format!("step {}: {rule}: {text}", at + 1)))
+        };
         if DESTRUCTIVE_COMMANDS.iter().any(|words| command(planned).contains(words)) {
             require(planned.step.risk != Risk::None, "it can destroy data and has no mark");
-            require(before.iter().any(|step| step.is_check && step.step.command.is_some()), "no check comes before it");
+            require(
+                before.iter().any(|step| step.is_check && step.step.command.is_some()),
+                "no check comes before it",
+            );
         }
-        for (_, starts) in UNDONE_BY.iter().filter(|(stop, _)| text.contains(stop) && !planned.is_check) {
-            require(starts.iter().any(|start| from_here.contains(start)), "no later step starts what it stops");
+        for (_, starts) in
+            UNDONE_BY.iter().filter(|(stop, _)| text.contains(stop) && !planned.is_check)
+        {
+            require(
+                starts.iter().any(|start| from_here.contains(start)),
+                "no later step starts what it stops",
+            );
         }
         require(without_namespace(&command(planned)).is_empty(), "it names no namespace");
-        require(!planned.step.step.is_empty() && !has_unfilled_name(&planned.step.step), "its sentence has a hole");
+        require(
+            !planned.step.step.is_empty() && !has_unfilled_name(&planned.step.step),
+            "its sentence has a hole",
+        );
     }
     let last_change = steps.iter().rposition(|planned| planned.step.risk != Risk::None);
-    let last_check = steps.iter().rposition(|planned| planned.is_check && planned.step.command.is_some());
+    let last_check =
+        steps.iter().rposition(|planned| planned.is_check && planned.step.command.is_some());
     found.extend((last_change > last_check).then(|| "no check follows the last change".to_owned()));
     found
 }
@@ -146,15 +207,25 @@ fn violations(steps: &[PlannedStep]) -> Vec<String> {
 fn all_plans() -> Vec<(String, Vec<PlannedStep>)> {
     let (one_down, two_down) = (cluster(3, 1, "3.5.30").facts, cluster(3, 2, "3.5.30").facts);
     let mut plans = Vec::new();
-    for (procedure, platform) in PROCEDURES.iter().flat_map(|procedure| platforms().map(move |platform| (procedure, platform))) {
-        let (known, member) = if procedure.name == "recover-from-member" { (&two_down, 0) } else { (&one_down, 2) };
-        for (evidence, facts, members) in [("no evidence", &Facts::default(), &[][..]), ("evidence", known, &[member][..])] {
+    for (procedure, platform) in PROCEDURES
+        .iter()
+        .flat_map(|procedure| platforms().map(move |platform| (procedure, platform)))
+    {
+        let (known, member) =
+            if procedure.name == "recover-from-member" { (&two_down, 0) } else { (&one_down, 2) };
+        for (evidence, facts, members) in
+            [("no evidence", &Facts::default(), &[][..]), ("evidence", known, &[member][..])]
+        {
             let quote = known.membership.clone().expect("the evidence has a member list");
             let facts = Facts { platform: Some(Known { value: platform, quote }), ..facts.clone() };
-            let plan = procedure.plan(PageEvidence { facts: &facts, members, is_outage: false }, &EN);
+            let plan =
+                procedure.plan(PageEvidence { facts: &facts, members, is_outage: false }, &EN);
             let label = format!("{} on {} with {evidence}", procedure.name, platform.id);
             let destroys = plan.steps.iter().any(|planned| planned.step.risk != Risk::None);
-            assert!(plan.source.is_some() || !destroys, "{label} changes something and names no source");
+            assert!(
+                plan.source.is_some() || !destroys,
+                "{label} changes something and names no source"
+            );
             plans.push((label, plan.steps));
         }
     }
@@ -174,28 +245,48 @@ fn on_every_platform_each_stop_has_its_start_and_each_destroying_step_its_check_
 
 #[test]
 fn each_kind_of_violation_is_found() {
-    let plan = |label: &str| all_plans().into_iter().find(|(known, _)| known == label).expect("the plan exists").1;
+    let plan = |label: &str| {
+        all_plans().into_iter().find(|(known, _)| known == label).expect("the plan exists").1
+    };
     let sound = plan("restore-backup on kubeadm with evidence");
     let found = |change: &dyn Fn(&mut Vec<PlannedStep>)| {
         let mut steps = sound.clone();
         change(&mut steps);
         violations(&steps).concat()
     };
-    assert!(found(&|steps| steps.retain(|planned| !planned.step.step.ends_with("start etcd."))).contains("no later step starts"));
-    assert!(found(&|steps| steps.iter_mut().for_each(|planned| planned.step.risk = Risk::None)).contains("has no mark"));
+    assert!(
+        found(&|steps| steps.retain(|planned| !planned.step.step.ends_with("start etcd.")))
+            .contains("no later step starts")
+    );
+    assert!(
+        found(&|steps| steps.iter_mut().for_each(|planned| planned.step.risk = Risk::None))
+            .contains("has no mark")
+    );
     let unchecked = found(&|steps| steps.retain(|planned| !planned.is_check));
-    assert!(unchecked.contains("no check comes before") && unchecked.contains("no check follows"), "{unchecked}");
-    assert_eq!(without_namespace("kubectl -n a get pods && kubectl delete pvc data-0; oc get nodes"), ["delete pvc data-0"]);
+    assert!(
+        unchecked.contains("no check comes before") && unchecked.contains("no check follows"),
+        "{unchecked}"
+    );
+    assert_eq!(
+        without_namespace("kubectl -n a get pods && kubectl delete pvc data-0; oc get nodes"),
+        ["delete pvc data-0"]
+    );
 }
 
 #[test]
 fn every_command_of_a_procedure_is_valid_shell() {
-    let commands = all_plans().into_iter().flat_map(|(_, steps)| steps).filter_map(|planned| planned.step.command);
+    let commands = all_plans()
+        .into_iter()
+        .flat_map(|(_, steps)| steps)
+        .filter_map(|planned| planned.step.command);
     let commands: std::collections::BTreeSet<String> = commands.collect();
-    let without_placeholders = |command: &String| command.replace(" > /dev/null", "").replace("2>", "").replace(['<', '>'], "");
+    let without_placeholders = |command: &String| {
+        command.replace(" > /dev/null", "").replace("2>", "").replace(['<', '>'], "")
+    };
     let folder = tempfile::tempdir().expect("a temporary folder can be made");
     let script = folder.path().join("commands.sh");
-    fs::write(&script, commands.iter().map(without_placeholders).collect::<Vec<_>>().join("\n")).expect("it can be written");
+    fs::write(&script, commands.iter().map(without_placeholders).collect::<Vec<_>>().join("\n"))
+        .expect("it can be written");
     let output = Command::new("bash").arg("-n").arg(&script).output().expect("bash starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
@@ -203,34 +294,58 @@ fn every_command_of_a_procedure_is_valid_shell() {
 #[test]
 fn no_kubectl_of_a_platform_or_a_page_lacks_its_namespace() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/platform");
-    let tables =
-        ["kinds.txt", "kubernetes.txt", "hosts.txt"].map(|name| fs::read_to_string(folder.join(name)).expect("it exists"));
-    let of_tables = tables.iter().flat_map(|table| table.lines()).filter(|line| !line.starts_with(['#', '-']));
+    let tables = ["kinds.txt", "kubernetes.txt", "hosts.txt"]
+        .map(|name| fs::read_to_string(folder.join(name)).expect("it exists"));
+    let of_tables =
+        tables.iter().flat_map(|table| table.lines()).filter(|line| !line.starts_with(['#', '-']));
     let of_tables = of_tables.filter_map(|line| Some(line.split_once(": ")?.1.to_owned()));
     let of_pages = RULES.iter().map(|rule| rule.page()).flat_map(|page| {
-        let steps = page.steps.iter().chain(&page.steps_afterwards).filter_map(|planned| planned.step.command.clone());
+        let steps = page
+            .steps
+            .iter()
+            .chain(&page.steps_afterwards)
+            .filter_map(|planned| planned.step.command.clone());
         steps.chain(page.confirm.iter().cloned()).chain([page.ask.clone()])
     });
-    let found: Vec<String> = of_tables.chain(of_pages).filter(|command| !without_namespace(command).is_empty()).collect();
+    let found: Vec<String> = of_tables
+        .chain(of_pages)
+        .filter(|command| !without_namespace(command).is_empty())
+        .collect();
     assert!(found.is_empty(), "{found:#?}");
 }
 
 #[test]
 fn on_every_page_a_step_that_stops_etcd_is_marked_and_followed_by_a_start() {
     let has = |planned: &Planned, parts: &[&str]| {
-        planned.step.command.as_deref().is_some_and(|command| parts.iter().any(|part| command.contains(part)))
+        planned
+            .step
+            .command
+            .as_deref()
+            .is_some_and(|command| parts.iter().any(|part| command.contains(part)))
     };
     let mut stops = 0;
     for rule in RULES {
         let steps = &rule.page().steps;
-        for (at, stop) in steps.iter().enumerate().filter(|(_, planned)| has(planned, &["{stop}", "{put-data-aside}"])) {
+        for (at, stop) in steps
+            .iter()
+            .enumerate()
+            .filter(|(_, planned)| has(planned, &["{stop}", "{put-data-aside}"]))
+        {
             stops += 1;
             // The later step must not depend on the opposite of a condition of this one.
             let agrees = |later: &&Planned| {
-                later.conditions.iter().all(|(wanted, name)| !stop.conditions.contains(&(!wanted, name.clone())))
+                later
+                    .conditions
+                    .iter()
+                    .all(|(wanted, name)| !stop.conditions.contains(&(!wanted, name.clone())))
             };
             let mut later = steps.iter().skip(at).filter(agrees);
-            assert!(later.any(|planned| has(planned, &["{start}", "{restart}"])), "{}: {}", rule.code, stop.step.step);
+            assert!(
+                later.any(|planned| has(planned, &["{start}", "{restart}"])),
+                "{}: {}",
+                rule.code,
+                stop.step.step
+            );
             assert_ne!(stop.step.risk, Risk::None, "{}: {}", rule.code, stop.step.step);
         }
     }
@@ -244,30 +359,56 @@ fn every_part_and_every_reference_exists() {
     for planned in sections().flat_map(|(_, section)| &section.steps).chain(of_pages) {
         for mark in &planned.marks {
             let Mark::Part(name) = mark else { continue };
-            assert_eq!(sections().filter(|(heading, _)| **heading == format!("Part {name}")).count(), 1, "{name}");
+            assert_eq!(
+                sections().filter(|(heading, _)| **heading == format!("Part {name}")).count(),
+                1,
+                "{name}"
+            );
         }
-        let name = planned.step.command.as_deref().and_then(|command| command.strip_prefix(analyze::EXPLAIN));
+        let name = planned
+            .step
+            .command
+            .as_deref()
+            .and_then(|command| command.strip_prefix(analyze::EXPLAIN));
         assert!(name.is_none_or(|name| Procedure::named(name).is_some()), "{name:?}");
     }
-    let ids = sections().filter_map(|(heading, _)| heading.strip_prefix("Do on ")).flat_map(|ids| ids.split(", "));
+    let ids = sections()
+        .filter_map(|(heading, _)| heading.strip_prefix("Do on "))
+        .flat_map(|ids| ids.split(", "));
     ids.for_each(|id| assert!(Platform::of_id(id).is_some(), "{id}"));
 }
 
 #[test]
 fn every_translation_has_the_steps_and_commands_of_the_english_procedure() {
     let outline = |procedure: &Procedure, words| {
-        let of_step =
-            |planned: &Planned| format!("{:?}", (&planned.conditions, &planned.marks, planned.step.risk, &planned.step.command));
+        let of_step = |planned: &Planned| {
+            format!(
+                "{:?}",
+                (&planned.conditions, &planned.marks, planned.step.risk, &planned.step.command)
+            )
+        };
         let sections = procedure.document(words).sections.iter();
         sections
-            .map(|(heading, section)| (*heading, section.source, section.steps.iter().map(of_step).collect::<Vec<_>>()))
+            .map(|(heading, section)| {
+                (*heading, section.source, section.steps.iter().map(of_step).collect::<Vec<_>>())
+            })
             .collect::<Vec<_>>()
     };
-    for (procedure, (_, words)) in
-        PROCEDURES.iter().flat_map(|procedure| LANGUAGES.iter().map(move |language| (procedure, language)))
+    for (procedure, (_, words)) in PROCEDURES
+        .iter()
+        .flat_map(|procedure| LANGUAGES.iter().map(move |language| (procedure, language)))
     {
-        assert_eq!(outline(procedure, words), outline(procedure, &EN), "{} in {}", procedure.name, words.name);
-        assert!(words.name == EN.name || procedure.document(words).summary != procedure.document(&EN).summary);
+        assert_eq!(
+            outline(procedure, words),
+            outline(procedure, &EN),
+            "{} in {}",
+            procedure.name,
+            words.name
+        );
+        assert!(
+            words.name == EN.name
+                || procedure.document(words).summary != procedure.document(&EN).summary
+        );
     }
 }
 
@@ -276,7 +417,8 @@ fn a_member_is_removed_by_its_listed_id_after_the_others_have_shown_a_quorum() {
     let evidence = cluster(3, 1, "3.5.30");
     let steps = analyze::judge(&evidence, &EN).findings.remove(0).steps;
     assert!(
-        steps.iter().any(|step| step.command.as_deref() == Some("etcd-triage explain replace-member --member db-3")),
+        steps.iter().any(|step| step.command.as_deref()
+            == Some("etcd-triage explain replace-member --member db-3")),
         "{steps:?}"
     );
     let page = printed("replace-member", &evidence, None, None);
@@ -301,16 +443,25 @@ fn the_only_member_and_a_member_without_a_majority_are_not_replaced() {
     ] {
         for platform in platforms() {
             let page = printed("replace-member", &evidence, Some(member), Some(platform.id));
-            assert!(page.contains(instead) && !DESTRUCTIVE_COMMANDS.iter().any(|words| page.contains(words)), "{page}");
+            assert!(
+                page.contains(instead)
+                    && !DESTRUCTIVE_COMMANDS.iter().any(|words| page.contains(words)),
+                "{page}"
+            );
         }
         let diagnosis = analyze::judge(&evidence, &EN);
-        let commands: String =
-            diagnosis.findings.iter().flat_map(|finding| &finding.steps).flat_map(|step| step.command.clone()).collect();
+        let commands: String = diagnosis
+            .findings
+            .iter()
+            .flat_map(|finding| &finding.steps)
+            .flat_map(|step| step.command.clone())
+            .collect();
         assert!(commands.contains(instead) && !commands.contains("replace-member"), "{commands}");
     }
 }
 
-/// The evidence of a member of etcd 3.4 that cannot open its database, and so prints no member list. `earlier` is its log before that.
+/// The evidence of a member of etcd 3.4 that cannot open its database, and so prints no member
+/// list. `earlier` is its log before that.
 fn damaged_member(earlier: &[String]) -> Evidence {
     let crash = [
         "I | etcdmain: etcd Version: 3.4.23",
@@ -320,7 +471,9 @@ fn damaged_member(earlier: &[String]) -> Evidence {
         "C | mvcc/backend: cannot open database at /var/lib/etcd/member/snap/db (invalid database)",
     ];
     let lines = earlier.iter().map(String::as_str).chain(crash).enumerate();
-    let log: String = lines.map(|(second, line)| format!("2026-11-22 16:09:{second:02}.000000 {line}\n")).collect();
+    let log: String = lines
+        .map(|(second, line)| format!("2026-11-22 16:09:{second:02}.000000 {line}\n"))
+        .collect();
     let health = "http://10.0.0.1:2379 is unhealthy: failed to commit proposal: connect: connection refused\n".to_owned();
     read_files(&[("nodes/db-1/logs/etcd.log", log), ("nodes/db-1/health.txt", health)])
 }
@@ -328,15 +481,25 @@ fn damaged_member(earlier: &[String]) -> Evidence {
 #[test]
 fn without_a_member_list_the_log_tells_whether_a_member_is_the_only_one() {
     let founded_with = |size: usize| {
-        let added = |n| format!("I | etcdserver/membership: added member a{n} [http://10.0.0.{n}:2380] to cluster c1");
+        let added = |n| {
+            format!(
+                "I | etcdserver/membership: added member a{n} [http://10.0.0.{n}:2380] to cluster c1"
+            )
+        };
         let start = "I | etcdserver: starting member a1 in cluster c1".to_owned();
         damaged_member(&[start].into_iter().chain((1..=size).map(added)).collect::<Vec<_>>())
     };
     let alone = founded_with(1);
     let page = printed("replace-member", &alone, Some("db-1"), None);
-    assert_in_order(&page, &["it is the only member", "No member list confirms this", "explain restore-backup"]);
+    assert_in_order(
+        &page,
+        &["it is the only member", "No member list confirms this", "explain restore-backup"],
+    );
     assert!(!page.contains("member remove"), "{page}");
-    assert_in_order(&printed("restore-backup", &alone, None, None), &["--initial-cluster='db-1=http://10.0.0.1:2380'"]);
+    assert_in_order(
+        &printed("restore-backup", &alone, None, None),
+        &["--initial-cluster='db-1=http://10.0.0.1:2380'"],
+    );
     let page = printed("replace-member", &founded_with(3), Some("db-1"), None);
     assert!(page.contains("member remove a1") && !page.contains("only member"), "{page}");
 }
@@ -344,14 +507,22 @@ fn without_a_member_list_the_log_tells_whether_a_member_is_the_only_one() {
 #[test]
 fn where_the_other_members_are_unknown_a_replacement_asks_for_them_before_it_changes_anything() {
     let page = printed("replace-member", &damaged_member(&[]), Some("db-1"), None);
-    let checks = ["If db-1 is the only member, stop here", "explain restore-backup", "there are other members", "member list"];
+    let checks = [
+        "If db-1 is the only member, stop here",
+        "explain restore-backup",
+        "there are other members",
+        "member list",
+    ];
     assert_in_order(page.split("(careful)").next().unwrap_or_default(), &checks);
 }
 
 #[test]
 fn a_cluster_with_a_quorum_is_not_recovered_from_one_member() {
     let page = printed("recover-from-member", &cluster(3, 1, "3.5.30"), Some("db-1"), None);
-    assert!(page.contains("the cluster has a quorum") && !page.contains("snapshot restore"), "{page}");
+    assert!(
+        page.contains("the cluster has a quorum") && !page.contains("snapshot restore"),
+        "{page}"
+    );
 }
 
 #[test]
@@ -374,12 +545,18 @@ fn a_restore_on_kubeadm_stops_the_api_servers_and_puts_the_data_where_the_volume
 
 #[test]
 fn a_release_that_cannot_raise_the_revision_has_its_watchers_restarted() {
-    for (version, tool, can_bump) in
-        [("3.4.26", "env etcdctl", false), ("3.4.27", "env etcdctl", true), ("3.5.9", "etcdutl", false)]
-    {
+    for (version, tool, can_bump) in [
+        ("3.4.26", "env etcdctl", false),
+        ("3.4.27", "env etcdctl", true),
+        ("3.5.9", "etcdutl", false),
+    ] {
         let page = printed("restore-backup", &cluster(3, 2, version), None, None);
         assert!(page.contains(&format!("{tool} snapshot restore")), "{page}");
-        assert_eq!((page.contains("--bump-revision"), page.contains("Restart every client")), (can_bump, !can_bump), "{page}");
+        assert_eq!(
+            (page.contains("--bump-revision"), page.contains("Restart every client")),
+            (can_bump, !can_bump),
+            "{page}"
+        );
     }
 }
 
@@ -399,19 +576,56 @@ fn after_a_recovery_the_others_join_one_by_one() {
 fn each_platform_replaces_a_member_in_its_own_way_or_points_to_its_guide() {
     let evidence = cluster(3, 1, "3.5.30");
     for (platform, parts, foreign) in [
-        ("kubeadm", &["member remove a3", "--initial-cluster-state=existing#' /root/etcd.yaml.stopped"][..], "kubeadm reset"),
+        (
+            "kubeadm",
+            &["member remove a3", "--initial-cluster-state=existing#' /root/etcd.yaml.stopped"][..],
+            "kubeadm reset",
+        ),
         (
             "k3s",
-            &["kubectl delete node db-3", "server: https://10.0.0.1:6443", "'^token(-file)?:'", "start --no-block k3s"],
+            &[
+                "kubectl delete node db-3",
+                "server: https://10.0.0.1:6443",
+                "'^token(-file)?:'",
+                "start --no-block k3s",
+            ],
             "member add",
         ),
-        ("rke2", &["rke2-killall.sh", "server: https://10.0.0.1:9345", "systemctl start rke2-server"], "member add"),
-        ("openshift", &["UnstableEtcd", "etcd-serving-metrics-db-3", "forceRedeploymentReason"], "member add"),
-        ("talos", &["talosctl -n 10.0.0.1 etcd remove-member a3", "talosctl -n 10.0.0.3 reset --graceful=false"], "systemctl"),
-        ("k0s", &["--enable-worker", "drain", "delete controlnode", "k0s etcd leave --peer-address 10.0.0.3"], "member add"),
+        (
+            "rke2",
+            &["rke2-killall.sh", "server: https://10.0.0.1:9345", "systemctl start rke2-server"],
+            "member add",
+        ),
+        (
+            "openshift",
+            &["UnstableEtcd", "etcd-serving-metrics-db-3", "forceRedeploymentReason"],
+            "member add",
+        ),
+        (
+            "talos",
+            &[
+                "talosctl -n 10.0.0.1 etcd remove-member a3",
+                "talosctl -n 10.0.0.3 reset --graceful=false",
+            ],
+            "systemctl",
+        ),
+        (
+            "k0s",
+            &[
+                "--enable-worker",
+                "drain",
+                "delete controlnode",
+                "k0s etcd leave --peer-address 10.0.0.3",
+            ],
+            "member add",
+        ),
         ("rke1", &["docker exec ${ETCDCTL_ENDPOINTS:+", "rke up --config cluster.yml"], "env -u"),
         ("bitnami", &["ETCDCTL_USER", "kubectl -n <NAMESPACE> delete pvc data-db-3"], "systemctl"),
-        ("docker", &["DATA_DIR=$(docker inspect", "docker stop etcd", "member add db-3"], "systemctl"),
+        (
+            "docker",
+            &["DATA_DIR=$(docker inspect", "docker stop etcd", "member add db-3"],
+            "systemctl",
+        ),
         ("kops", &["kops.sigs.k8s.io"], "member remove"),
     ] {
         let page = printed("replace-member", &evidence, None, Some(platform));
@@ -424,24 +638,36 @@ fn each_platform_replaces_a_member_in_its_own_way_or_points_to_its_guide() {
 fn a_low_quota_that_all_members_share_is_raised_on_all_before_the_alarm_is_disarmed() {
     let metrics = "etcd_mvcc_db_total_size_in_bytes 1.6777216e+07\netcd_server_quota_backend_bytes 1.6777216e+07\n";
     let status = |n: u8| {
-        format!("https://10.0.0.{n}:2379, a{n}, 3.5.30, 17 MB, {}, false, 5, 3809, 3809, memberID:161 alarm:NOSPACE \n", n == 2)
+        format!(
+            "https://10.0.0.{n}:2379, a{n}, 3.5.30, 17 MB, {}, false, 5, 3809, 3809, memberID:161 alarm:NOSPACE \n",
+            n == 2
+        )
     };
-    let mut files =
-        vec![("member-list.txt".to_owned(), MEMBER_LIST.to_owned()), ("status.txt".to_owned(), (1..=3).map(status).collect())];
+    let mut files = vec![
+        ("member-list.txt".to_owned(), MEMBER_LIST.to_owned()),
+        ("status.txt".to_owned(), (1..=3).map(status).collect()),
+    ];
     files.push(("alarms.txt".to_owned(), "memberID:161 alarm:NOSPACE \n".to_owned()));
     files.extend((1..=3).map(|n| (format!("nodes/db-{n}/metrics.txt"), metrics.to_owned())));
     let evidence = read_files(&files);
     let page = printed("free-quota", &evidence, None, None);
     assert_in_order(
         &page,
-        &["On db-1, db-2 and db-3, raise the quota", "alarm disarm", "\"Version\"", "alarm list", "\"Count\""],
+        &[
+            "On db-1, db-2 and db-3, raise the quota",
+            "alarm disarm",
+            "\"Version\"",
+            "alarm list",
+            "\"Count\"",
+        ],
     );
 }
 
 #[test]
 fn the_pod_that_runs_etcdctl_has_another_placeholder_than_the_pod_that_is_deleted() {
     let choice = Choice { member: None, platform: Platform::of_id("bitnami") };
-    let page = analyze::procedure(Procedure::named("replace-member").unwrap(), None, choice, &EN).unwrap();
+    let page =
+        analyze::procedure(Procedure::named("replace-member").unwrap(), None, choice, &EN).unwrap();
     assert_in_order(&page, &["exec <HEALTHY_POD> -c etcd", "delete pvc data-<POD>"]);
 }
 
@@ -449,11 +675,16 @@ fn the_pod_that_runs_etcdctl_has_another_placeholder_than_the_pod_that_is_delete
 fn a_failed_guard_stops_the_whole_command_that_swaps_the_data() {
     let plans = all_plans().into_iter().filter(|(label, _)| label.ends_with("with evidence"));
     let commands = plans.flat_map(|(_, steps)| steps).filter_map(|planned| planned.step.command);
-    let swaps: std::collections::BTreeSet<String> = commands.filter(|command| command.contains("/*.snap && ")).collect();
+    let swaps: std::collections::BTreeSet<String> =
+        commands.filter(|command| command.contains("/*.snap && ")).collect();
     assert!(swaps.len() > 3);
     for swap in swaps {
-        // The guard fails, and an empty PATH lets no program run: any other command would print an error.
-        let script = format!("PATH=; DATA_DIR=/nonexistent; ls() {{ false; }}; {}", swap.replace("[ -e ", "[ -n "));
+        // The guard fails, and an empty PATH lets no program run: any other command would print an
+        // error.
+        let script = format!(
+            "PATH=; DATA_DIR=/nonexistent; ls() {{ false; }}; {}",
+            swap.replace("[ -e ", "[ -n ")
+        );
         let output = Command::new("bash").args(["-c", &script]).output().expect("bash starts");
         assert!(!output.status.success() && output.stderr.is_empty(), "{swap}");
     }
@@ -462,6 +693,10 @@ fn a_failed_guard_stops_the_whole_command_that_swaps_the_data() {
 #[test]
 fn an_unknown_member_is_refused_with_a_list_of_the_known_ones() {
     let choice = Choice { member: Some("db-9"), platform: None };
-    let error = analyze::procedure(&PROCEDURES[0], Some(&cluster(3, 1, "3.5.30")), choice, &EN).expect_err("there is no db-9");
-    assert_eq!(error.to_string(), "the evidence has no member db-9; its members: db-1, db-2 and db-3");
+    let error = analyze::procedure(&PROCEDURES[0], Some(&cluster(3, 1, "3.5.30")), choice, &EN)
+        .expect_err("there is no db-9");
+    assert_eq!(
+        error.to_string(),
+        "the evidence has no member db-9; its members: db-1, db-2 and db-3"
+    );
 }

@@ -1,4 +1,5 @@
-//! Validates diagnoses against `docs/diagnosis.schema.json`, for all cases on the rule pages and for empty input.
+//! Validates diagnoses against `docs/diagnosis.schema.json`, for all cases on the rule pages and
+//! for empty input.
 
 #![expect(clippy::disallowed_methods, reason = "a test of the schema reads the schema")]
 
@@ -39,7 +40,10 @@ fn diagnose(label: &str, files: &[(String, String)]) -> LabeledDiagnosis {
 fn as_json(of: &str, diagnosis: &etcd_triage::diagnosis::Diagnosis) -> LabeledDiagnosis {
     let mut out = Vec::new();
     render::json::write(diagnosis, &mut out).expect("a buffer can be written");
-    LabeledDiagnosis { label: of.to_owned(), json: serde_json::from_slice(&out).expect("the output is JSON") }
+    LabeledDiagnosis {
+        label: of.to_owned(),
+        json: serde_json::from_slice(&out).expect("the output is JSON"),
+    }
 }
 
 /// The diagnoses of all cases on all pages.
@@ -47,13 +51,18 @@ fn diagnose_all_cases() -> Vec<LabeledDiagnosis> {
     let to_labeled = |PageCase { rule, case, why, diagnosis, .. }: &PageCase| {
         let mut diagnosis = diagnosis.clone();
         diagnosis.why = Some(why.clone());
-        as_json(&format!("src/rules/pages/{}.md, {}: {}", rule.code, case.kind, case.title), &diagnosis)
+        as_json(
+            &format!("src/rules/pages/{}.md, {}: {}", rule.code, case.kind, case.title),
+            &diagnosis,
+        )
     };
     page_cases::all().iter().map(to_labeled).collect()
 }
 
 fn complaints(validator: &Validator, diagnosis: &LabeledDiagnosis) -> Vec<String> {
-    let describe = |e: jsonschema::ValidationError<'_>| format!("{}: at {}: {e}", diagnosis.label, e.instance_path());
+    let describe = |e: jsonschema::ValidationError<'_>| {
+        format!("{}: at {}: {e}", diagnosis.label, e.instance_path())
+    };
     validator.iter_errors(&diagnosis.json).map(describe).collect()
 }
 
@@ -65,7 +74,8 @@ fn assert_no_complaints(complaints: &[String]) {
     );
 }
 
-/// Adds an unknown field to each object in turn. Returns each object's JSON pointer with the changed document.
+/// Adds an unknown field to each object in turn. Returns each object's JSON pointer with the
+/// changed document.
 fn with_unknown_field(whole: &Value) -> Vec<(String, Value)> {
     let mut out = Vec::new();
     let mut open = vec![String::new()];
@@ -81,7 +91,9 @@ fn with_unknown_field(whole: &Value) -> Vec<(String, Value)> {
                 }
                 out.push((place, changed));
             }
-            Some(Value::Array(list)) => open.extend((0..list.len()).map(|at| format!("{place}/{at}"))),
+            Some(Value::Array(list)) => {
+                open.extend((0..list.len()).map(|at| format!("{place}/{at}")))
+            }
             _ => {}
         }
     }
@@ -91,7 +103,10 @@ fn with_unknown_field(whole: &Value) -> Vec<(String, Value)> {
 #[test]
 fn the_schema_is_a_schema() {
     let schema = schema();
-    assert!(jsonschema::meta::is_valid(&schema), "docs/diagnosis.schema.json is no JSON Schema of 2020-12");
+    assert!(
+        jsonschema::meta::is_valid(&schema),
+        "docs/diagnosis.schema.json is no JSON Schema of 2020-12"
+    );
     assert_eq!(schema["properties"]["schema"]["const"], etcd_triage::diagnosis::SCHEMA);
 }
 
@@ -101,7 +116,9 @@ fn every_case_of_every_page_follows_the_schema() {
     let validator = validator();
     let all = diagnose_all_cases();
     assert!(all.len() >= 3 * RULES.len(), "only {} cases were found", all.len());
-    assert_no_complaints(&all.iter().flat_map(|diagnosis| complaints(&validator, diagnosis)).collect::<Vec<_>>());
+    assert_no_complaints(
+        &all.iter().flat_map(|diagnosis| complaints(&validator, diagnosis)).collect::<Vec<_>>(),
+    );
 }
 
 #[test]
@@ -110,7 +127,10 @@ fn the_diagnosis_of_nothing_follows_the_schema() {
     let nothing = diagnose("nothing", &[]);
     assert_no_complaints(&complaints(&validator, &nothing));
     assert_eq!(nothing.json["verdict"]["primary"], Value::Null);
-    assert_no_complaints(&complaints(&validator, &diagnose("an empty file", &[("etcd.log".into(), String::new())])));
+    assert_no_complaints(&complaints(
+        &validator,
+        &diagnose("an empty file", &[("etcd.log".into(), String::new())]),
+    ));
     assert_no_complaints(&complaints(
         &validator,
         &diagnose("no words of etcd", &[("a\u{1b}\u{202e}.log".into(), "\u{9b}2J\n".into())]),
@@ -125,7 +145,8 @@ fn a_field_that_the_schema_does_not_have_is_seen_in_every_object() {
     for diagnosis in diagnose_all_cases() {
         for (place, json) in with_unknown_field(&diagnosis.json) {
             kinds += 1;
-            let errors = complaints(&validator, &LabeledDiagnosis { label: diagnosis.label.clone(), json });
+            let errors =
+                complaints(&validator, &LabeledDiagnosis { label: diagnosis.label.clone(), json });
             assert!(
                 errors.iter().any(|s| s.contains("surprise")),
                 "{}: a new field at `{place}` is not seen: {errors:?}",
@@ -141,7 +162,8 @@ fn a_field_that_the_schema_does_not_have_is_seen_in_every_object() {
 fn a_value_out_of_its_scale_and_a_finding_without_evidence_are_seen() {
     let validator = validator();
     let all = diagnose_all_cases();
-    let with_finding = all.iter().find(|diagnosis| diagnosis.json.pointer("/findings/0").is_some()).unwrap();
+    let with_finding =
+        all.iter().find(|diagnosis| diagnosis.json.pointer("/findings/0").is_some()).unwrap();
     for (place, value) in [
         ("/schema", json!("etcd-triage/diagnosis/2")),
         ("/id", json!("ABCDEF012345")),
@@ -157,7 +179,8 @@ fn a_value_out_of_its_scale_and_a_finding_without_evidence_are_seen() {
     ] {
         let mut json = with_finding.json.clone();
         *json.pointer_mut(place).unwrap() = value;
-        let errors = complaints(&validator, &LabeledDiagnosis { label: with_finding.label.clone(), json });
+        let errors =
+            complaints(&validator, &LabeledDiagnosis { label: with_finding.label.clone(), json });
         assert!(!errors.is_empty(), "a wrong value at {place} is not seen");
     }
 }

@@ -1,4 +1,5 @@
-//! Checks that pseudonyms change no diagnosis. Each recording is analysed with and without them, and the unmasked report must equal the plain one.
+//! Checks that pseudonyms change no diagnosis. Each recording is analysed with and without them,
+//! and the unmasked report must equal the plain one.
 
 #![expect(clippy::disallowed_methods, reason = "recordings are read from `fixtures/`")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
@@ -41,21 +42,29 @@ fn learn_masks(files: &Files) -> Masks {
     masks
 }
 
-/// Masks a path, including a member name used as the file name, as a user who hides that name would.
+/// Masks a path, including a member name used as the file name, as a user who hides that name
+/// would.
 fn renamed(masks: &Masks, path: &str) -> String {
     const FLAG: &str = "--name ";
-    let mask = |text: &str| String::from_utf8(masks.mask(text.as_bytes(), &mut BTreeMap::new()).into_owned()).unwrap();
+    let mask = |text: &str| {
+        String::from_utf8(masks.mask(text.as_bytes(), &mut BTreeMap::new()).into_owned()).unwrap()
+    };
     let (folder, file) = path.rsplit_once('/').unwrap_or_default();
-    let Some((stem, kind)) = file.split_once('.').filter(|(stem, _)| mask(stem) == *stem) else { return mask(path) };
+    let Some((stem, kind)) = file.split_once('.').filter(|(stem, _)| mask(stem) == *stem) else {
+        return mask(path);
+    };
     format!("{}/{}.{kind}", mask(folder), mask(&format!("{FLAG}{stem}")).trim_start_matches(FLAG))
 }
 
 fn masked(masks: &Masks, files: &Files) -> Files {
     let mask = |text: &[u8]| masks.mask(text, &mut BTreeMap::new()).into_owned();
-    let mut files: Files =
-        files.iter().map(|(path, bytes)| (renamed(masks, path), lines(bytes).flat_map(mask).collect())).collect();
+    let mut files: Files = files
+        .iter()
+        .map(|(path, bytes)| (renamed(masks, path), lines(bytes).flat_map(mask).collect()))
+        .collect();
     // Update the file sizes in each manifest.
-    let lengths: BTreeMap<String, u64> = files.iter().map(|(path, bytes)| (path.clone(), bytes.len() as u64)).collect();
+    let lengths: BTreeMap<String, u64> =
+        files.iter().map(|(path, bytes)| (path.clone(), bytes.len() as u64)).collect();
     for (path, bytes) in files.iter_mut().filter(|(path, _)| path.ends_with("manifest.json")) {
         let mut manifest = Manifest::read(&String::from_utf8_lossy(bytes)).unwrap().unwrap();
         manifest.host = masks.host(&manifest.host);
@@ -83,15 +92,21 @@ fn report(files: Files) -> (String, Value) {
 }
 
 fn unmasked(masks: &Masks, text: &str) -> String {
-    String::from_utf8(lines(text.as_bytes()).flat_map(|line| masks.unmask(line).into_owned()).collect()).unwrap()
+    String::from_utf8(
+        lines(text.as_bytes()).flat_map(|line| masks.unmask(line).into_owned()).collect(),
+    )
+    .unwrap()
 }
 
-/// Normalizes the differences that masking may cause: checksums of the raw bytes, the point where a long quote is cut, and the order of members when only some are named after their hosts.
+/// Normalizes the differences that masking may cause: checksums of the raw bytes, the point where a
+/// long quote is cut, and the order of members when only some are named after their hosts.
 fn normalize(value: &mut Value) {
     match value {
         Value::Object(object) => {
             for name in ["id", "digest"] {
-                if object.get(name).is_some_and(|value| value.as_str().is_some_and(|text| matches!(text.len(), 12 | 64))) {
+                if object.get(name).is_some_and(|value| {
+                    value.as_str().is_some_and(|text| matches!(text.len(), 12 | 64))
+                }) {
                     object.remove(name);
                 }
             }
@@ -99,10 +114,14 @@ fn normalize(value: &mut Value) {
                 *excerpt = excerpt.chars().take(150).collect();
             }
             if let Some(Value::Array(members)) = object.get_mut("members") {
-                members.sort_by_key(|member| member["key"].as_str().or(member.as_str()).map(str::to_owned));
+                members.sort_by_key(|member| {
+                    member["key"].as_str().or(member.as_str()).map(str::to_owned)
+                });
             }
             if let Some(Value::Array(trips)) = object.get_mut("round_trips") {
-                trips.sort_by_key(|trip| ["from", "to", "window"].map(|end| trip[end].as_str().map(str::to_owned)));
+                trips.sort_by_key(|trip| {
+                    ["from", "to", "window"].map(|end| trip[end].as_str().map(str::to_owned))
+                });
             }
             object.values_mut().for_each(normalize);
         }
@@ -123,7 +142,11 @@ fn complaints(fixture: &Path) -> Vec<String> {
     for (path, bytes) in &shared {
         for (at, line) in lines(bytes).enumerate() {
             if let Some(detector) = detect_secret(line) {
-                failures.push(format!("{path}:{}: {detector}: {}", at + 1, String::from_utf8_lossy(line)));
+                failures.push(format!(
+                    "{path}:{}: {detector}: {}",
+                    at + 1,
+                    String::from_utf8_lossy(line)
+                ));
             }
         }
     }
@@ -157,17 +180,25 @@ fn recordings() -> Vec<PathBuf> {
 fn assert_same_reports(recordings: &[PathBuf]) {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let part = |n: usize| recordings.iter().skip(n).step_by(threads);
-    let check =
-        |path: &PathBuf| complaints(path).into_iter().map(|failure| format!("{}: {failure}", path.display())).collect::<Vec<_>>();
+    let check = |path: &PathBuf| {
+        complaints(path)
+            .into_iter()
+            .map(|failure| format!("{}: {failure}", path.display()))
+            .collect::<Vec<_>>()
+    };
     let failures: Vec<String> = std::thread::scope(|scope| {
-        let started: Vec<_> = (0..threads).map(|n| scope.spawn(move || part(n).flat_map(check).collect::<Vec<_>>())).collect();
+        let started: Vec<_> = (0..threads)
+            .map(|n| scope.spawn(move || part(n).flat_map(check).collect::<Vec<_>>()))
+            .collect();
         started.into_iter().flat_map(|thread| thread.join().unwrap()).collect()
     });
     assert!(failures.is_empty(), "\n{}\n", failures.join("\n"));
 }
 
-/// Fixtures whose members are identified only by file names. Pseudonyms change those names, so answers can no longer be attributed.
-const BY_FILE_NAMES: &[&str] = &["fixtures/rancher-logs-slow-fsync-3.5.30", "fixtures/rancher-logs-wal-corrupt-3.3.25"];
+/// Fixtures whose members are identified only by file names. Pseudonyms change those names, so
+/// answers can no longer be attributed.
+const BY_FILE_NAMES: &[&str] =
+    &["fixtures/rancher-logs-slow-fsync-3.5.30", "fixtures/rancher-logs-wal-corrupt-3.3.25"];
 
 #[test]
 #[ignore = "takes a minute: tests/run does it"]
@@ -181,7 +212,8 @@ fn recordings_of_all_kinds_have_the_same_report_with_pseudonyms() {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn some_recordings_have_the_same_report_with_pseudonyms() {
-    // These cover names in certificates and DNS, members known only by address, old and new log formats, and a lone member.
+    // These cover names in certificates and DNS, members known only by address, old and new log
+    // formats, and a lone member.
     let some = [
         "tls-3.5.30",
         "names-gone-3.3.25",
@@ -190,6 +222,7 @@ fn some_recordings_have_the_same_report_with_pseudonyms() {
         "quorum-lost-3.5.1",
         "clock-behind-3.3.25",
     ];
-    let some: Vec<PathBuf> = some.iter().map(|name| PathBuf::from(format!("fixtures/lab-{name}"))).collect();
+    let some: Vec<PathBuf> =
+        some.iter().map(|name| PathBuf::from(format!("fixtures/lab-{name}"))).collect();
     assert_same_reports(&some);
 }

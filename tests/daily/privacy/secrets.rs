@@ -1,4 +1,5 @@
-//! Tests the two independent passes for secrets: the first redacts lines, and the second detects any secret that remains.
+//! Tests the two independent passes for secrets: the first redacts lines, and the second detects
+//! any secret that remains.
 
 use etcd_triage::redact::{Redactor, detect_secret};
 
@@ -7,7 +8,9 @@ use crate::secrets::SECRETS;
 /// Runs the redactor over each line of `text`.
 fn redacted(text: &str) -> String {
     let mut redactor = Redactor::new(b"salt");
-    let lines = text.lines().map(|line| String::from_utf8_lossy(&redactor.line(line.as_bytes())).into_owned());
+    let lines = text
+        .lines()
+        .map(|line| String::from_utf8_lossy(&redactor.line(line.as_bytes())).into_owned());
     lines.collect::<Vec<_>>().join("\n")
 }
 
@@ -22,7 +25,9 @@ fn every_kind_of_secret_is_taken_out_and_the_second_pass_sees_nothing_more() {
     }
 }
 
-/// Secrets that the second pass cannot detect. Key names and values are redacted by their position in a request and have no recognizable form. Three others are short words after a secret's name, which could be anything.
+/// Secrets that the second pass cannot detect. Key names and values are redacted by their position
+/// in a request and have no recognizable form. Three others are short words after a secret's name,
+/// which could be anything.
 const REDACTED_BY_POSITION: [&str; 11] = [
     "s15-aws",
     "s18-yaml",
@@ -42,7 +47,8 @@ fn the_second_pass_recognises_by_itself_what_the_first_one_takes_out() {
     let missed: Vec<&str> = SECRETS
         .iter()
         .filter(|(secret, text)| {
-            let is_seen = text.is_empty() || text.lines().any(|line| detect_secret(line.as_bytes()).is_some());
+            let is_seen = text.is_empty()
+                || text.lines().any(|line| detect_secret(line.as_bytes()).is_some());
             !is_seen && !REDACTED_BY_POSITION.contains(secret)
         })
         .map(|(secret, _)| *secret)

@@ -1,7 +1,15 @@
-//! Tests the data that leaves a site: pseudonyms for names and addresses, dropped and withheld files, and unmasking.
+//! Tests the data that leaves a site: pseudonyms for names and addresses, dropped and withheld
+//! files, and unmasking.
 
-#![expect(clippy::disallowed_methods, reason = "these tests run the program among made-up tools, and look at what it wrote")]
-#![expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "what fails here fails the test, with its place")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "these tests run the program among made-up tools, and look at what it wrote"
+)]
+#![expect(
+    clippy::unwrap_used,
+    clippy::indexing_slicing,
+    reason = "what fails here fails the test, with its place"
+)]
 
 use std::{
     fs,
@@ -22,7 +30,8 @@ const JOURNAL: &str = r#"2026-11-22T10:00:00+0000 db-1 etcd[9]: {"level":"info",
 2026-11-22T10:00:02+0000 db-1 systemd[1]: etcd.service: Main process exited, code=killed, status=9/KILL
 "#;
 
-const NAMES: [&str; 8] = ["db-1", "db-2", "berlin", "hamburg", "corp.example.com", "10.0.0.1", "10.0.0.53", "10.0.0.9"];
+const NAMES: [&str; 8] =
+    ["db-1", "db-2", "berlin", "hamburg", "corp.example.com", "10.0.0.1", "10.0.0.53", "10.0.0.9"];
 
 fn site_with_names() -> Site {
     let site = Site::healthy();
@@ -44,7 +53,8 @@ fn site_with_names() -> Site {
 
 fn output_file(site: &Site, ending: &str) -> PathBuf {
     let entries = fs::read_dir(site.out()).unwrap().map(|entry| entry.unwrap().path());
-    let found: Vec<PathBuf> = entries.filter(|path| path.to_string_lossy().ends_with(ending)).collect();
+    let found: Vec<PathBuf> =
+        entries.filter(|path| path.to_string_lossy().ends_with(ending)).collect();
     assert_eq!(found.len(), 1, "{ending}: {found:?}");
     found[0].clone()
 }
@@ -55,7 +65,11 @@ fn this_host() -> String {
 }
 
 fn codes(diagnosis: &Value) -> Vec<String> {
-    let findings = diagnosis["findings"].as_array().into_iter().flatten().filter_map(|finding| finding["code"].as_str());
+    let findings = diagnosis["findings"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(|finding| finding["code"].as_str());
     findings.chain(diagnosis["verdict"]["primary"].as_str()).map(str::to_owned).collect()
 }
 
@@ -67,14 +81,25 @@ fn with_pseudonyms_no_name_and_no_address_is_in_the_bundle_and_the_diagnosis_is_
     let run = site.collect(&["--interval", "0s", "--redact", "ips,hosts,names"]);
     assert_eq!(run.code, 0, "{}", run.describe());
     let whole = site.whole_text();
-    let whole = whole.lines().filter(|line| !line.contains("/unpacked")).collect::<Vec<_>>().join("\n");
+    let whole =
+        whole.lines().filter(|line| !line.contains("/unpacked")).collect::<Vec<_>>().join("\n");
     for name in NAMES {
-        assert!(!whole.contains(name), "{name}: {:?}", whole.lines().find(|line| line.contains(name)));
+        assert!(
+            !whole.contains(name),
+            "{name}: {:?}",
+            whole.lines().find(|line| line.contains(name))
+        );
     }
     let here = this_host();
     let paths = site::names_in(&site.bundle()).concat();
-    assert!(!paths.contains(&format!("/{here}/")) && !paths.contains(&format!("_{here}_")), "{paths}");
-    assert!(!site.bundle().to_string_lossy().contains(&format!("_{here}_")), "the bundle's name has the host's");
+    assert!(
+        !paths.contains(&format!("/{here}/")) && !paths.contains(&format!("_{here}_")),
+        "{paths}"
+    );
+    assert!(
+        !site.bundle().to_string_lossy().contains(&format!("_{here}_")),
+        "the bundle's name has the host's"
+    );
     assert_eq!(site.manifest()["host"], "host-3");
     for kept in [
         "+0000 host-1 etcd[9]:",
@@ -90,7 +115,10 @@ fn with_pseudonyms_no_name_and_no_address_is_in_the_bundle_and_the_diagnosis_is_
     let inspected = site::run(&["inspect", "--hashes", &site.bundle().to_string_lossy()]).stdout;
     assert!(!inspected.contains("altered"), "the sums are those of what is shared: {inspected}");
     let taken = &state_of(&site.manifest(), "journal/etcd.log")["redactions"];
-    assert!(taken["address"].as_u64() > Some(0) && taken["host name"].as_u64() > Some(0), "{taken}");
+    assert!(
+        taken["address"].as_u64() > Some(0) && taken["host name"].as_u64() > Some(0),
+        "{taken}"
+    );
 }
 
 #[test]
@@ -101,18 +129,26 @@ fn the_map_stays_beside_the_bundle_and_turns_a_report_back() {
     let collection = site.collect(&["--interval", "0s", "--redact", "ips,hosts,names"]);
     let map = output_file(&site, ".map.json");
     assert_eq!(fs::metadata(&map).unwrap().permissions().mode() & 0o777, 0o600);
-    assert!(collection.stdout.contains(&*map.to_string_lossy()) && collection.stdout.contains("unmask"), "{}", collection.stdout);
+    assert!(
+        collection.stdout.contains(&*map.to_string_lossy()) && collection.stdout.contains("unmask"),
+        "{}",
+        collection.stdout
+    );
     assert!(!site::names_in(&site.bundle()).concat().contains("map"), "it is not in the bundle");
     let report = site.out().join("report");
     fs::write(&report, site::run_analyze(&site.bundle()).stdout).unwrap();
     let back = run(&["unmask", &report.to_string_lossy(), "--map", &map.to_string_lossy()]);
     assert_eq!(back.code, 0, "{}", back.describe());
-    let (back, real): (Value, Value) = (serde_json::from_str(&back.stdout).unwrap(), analyze(&plain.bundle()));
+    let (back, real): (Value, Value) =
+        (serde_json::from_str(&back.stdout).unwrap(), analyze(&plain.bundle()));
     for key in ["findings", "members", "verdict"] {
         let text = |value: &Value| {
             let text = value[key].to_string();
             // Times differ from run to run.
-            text.split(['_', '/']).filter(|part| !part.starts_with("20")).collect::<Vec<_>>().join("/")
+            text.split(['_', '/'])
+                .filter(|part| !part.starts_with("20"))
+                .collect::<Vec<_>>()
+                .join("/")
         };
         assert_eq!(text(&back), text(&real), "{key}");
     }
@@ -120,7 +156,8 @@ fn the_map_stays_beside_the_bundle_and_turns_a_report_back() {
     // Also unmask from standard input to a file.
     let turned = site.out().join("turned");
     let mut child = Command::new(program::program());
-    let arguments = ["unmask", "-", "--map", &map.to_string_lossy(), "-o", &turned.to_string_lossy()];
+    let arguments =
+        ["unmask", "-", "--map", &map.to_string_lossy(), "-o", &turned.to_string_lossy()];
     let mut child = child.args(arguments).stdin(Stdio::piped()).spawn().unwrap();
     child.stdin.take().unwrap().write_all(b"host-2 is down, host-20 is not").unwrap();
     assert!(child.wait().unwrap().success());
@@ -132,33 +169,43 @@ fn a_second_bundle_with_the_same_map_has_the_same_pseudonyms() {
     let site = site_with_names();
     let map = site.out().join("site.map.json");
     let with = |name: &str| {
-        let (map, to) = (map.to_string_lossy().into_owned(), site.out().join(name).to_string_lossy().into_owned());
+        let (map, to) = (
+            map.to_string_lossy().into_owned(),
+            site.out().join(name).to_string_lossy().into_owned(),
+        );
         site.collect(&["--interval", "0s", "--redact", "hosts,ips,names", "--map", &map, "-o", &to])
     };
     assert_eq!(with("a.tar.gz").code, 0);
     let first = fs::read_to_string(&map).unwrap();
     site.answer("journal", &JOURNAL.replace("hamburg", "aachen").replace("db-2", "db-0"));
     assert_eq!(with("b.tar.gz").code, 0);
-    let (first, second): (Value, Value) =
-        (serde_json::from_str(&first).unwrap(), serde_json::from_str(&fs::read_to_string(&map).unwrap()).unwrap());
+    let (first, second): (Value, Value) = (
+        serde_json::from_str(&first).unwrap(),
+        serde_json::from_str(&fs::read_to_string(&map).unwrap()).unwrap(),
+    );
     for table in ["hosts", "names", "addresses", "domains"] {
         for (real, with) in first[table].as_object().unwrap() {
             assert_eq!(&second[table][real], with, "{real}");
         }
     }
-    assert!(second["hosts"]["db-0"].is_string() && second["names"]["aachen"].is_string(), "{second}");
+    assert!(
+        second["hosts"]["db-0"].is_string() && second["names"]["aachen"].is_string(),
+        "{second}"
+    );
     assert!(site.entries_in_out() == 3, "no other map was written");
 }
 
 #[test]
 fn a_bundle_that_is_packed_again_gets_pseudonyms_too() {
     let site = site_with_names();
-    let [first, second] = ["first.tar.gz", "second.tar.gz"].map(|name| site.out().join(name).to_string_lossy().into_owned());
+    let [first, second] = ["first.tar.gz", "second.tar.gz"]
+        .map(|name| site.out().join(name).to_string_lossy().into_owned());
     site.collect(&["--interval", "0s", "-o", &first]);
     let again = run(&["collect", "--from", &first, "--redact", "ips,hosts,names", "-o", &second]);
     assert!(matches!(again.code, 0 | 3), "{}", again.describe());
     let whole = site::names_in(Path::new(&second)).concat()
-        + &fs::read_to_string(site::find(&site.unpack(Path::new(&second)), "second/manifest.json")).unwrap();
+        + &fs::read_to_string(site::find(&site.unpack(Path::new(&second)), "second/manifest.json"))
+            .unwrap();
     for name in NAMES {
         assert!(!whole.contains(name), "{name} is in {whole}");
     }
@@ -169,9 +216,14 @@ fn a_bundle_that_is_packed_again_gets_pseudonyms_too() {
 #[test]
 fn the_commands_for_an_administrator_have_the_real_names() {
     let site = site_with_names();
-    site.tool("journalctl", "echo 'Hint: You are currently not seeing messages from other users and the system.' >&2");
-    let collection =
-        site.collect_at("https://db-7:2379", &["--interval", "0s", "--redact", "ips,hosts,names", "--unit", "etcd-db-7"]);
+    site.tool(
+        "journalctl",
+        "echo 'Hint: You are currently not seeing messages from other users and the system.' >&2",
+    );
+    let collection = site.collect_at(
+        "https://db-7:2379",
+        &["--interval", "0s", "--redact", "ips,hosts,names", "--unit", "etcd-db-7"],
+    );
     assert!(
         collection.stdout.contains("sudo journalctl") && collection.stdout.contains("etcd-db-7"),
         "{}",
@@ -188,7 +240,11 @@ fn dropped_files_are_omitted_and_recorded_in_the_manifest() {
     let names = site::names_in(&site.bundle()).join("\n");
     assert!(!names.contains("/journal/") && !names.contains("mounts.txt"), "{names}");
     let row = state_of(&site.manifest(), "journal/etcd.log");
-    assert_eq!((&row["state"], &row["why"]), (&"withheld".into(), &"dropped by the operator".into()), "{row}");
+    assert_eq!(
+        (&row["state"], &row["why"]),
+        (&"withheld".into(), &"dropped by the operator".into()),
+        "{row}"
+    );
     assert!(row["sha256"].is_null() && row["bytes"].is_null(), "{row}");
     assert!(run.stdout.contains("dropped by the operator"), "{}", run.stdout);
     assert_eq!(analyze(&site.bundle())["verdict"]["primary"], "healthy");
@@ -216,7 +272,11 @@ fn on_terminal(site: &Site, typed: &str) -> Run {
         .collect();
     let mut script = Command::new("script");
     script.env_clear().envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
-    script.args(["-qefc", &words.join(" "), "/dev/null"]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    script
+        .args(["-qefc", &words.join(" "), "/dev/null"])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
     let mut child = script.spawn().unwrap();
     child.stdin.as_mut().unwrap().write_all(typed.as_bytes()).unwrap();
     Run::of(&child.wait_with_output().unwrap())
@@ -229,15 +289,19 @@ fn on_a_terminal_a_file_can_be_dropped_by_its_number_and_nothing_is_shared_witho
     let listed = on_terminal(&site, "q\n");
     assert_eq!((listed.code, site.entries_in_out()), (4, 0), "{}", listed.describe());
     let number = |path: &str| {
-        let line =
-            listed.stdout.lines().find(|line| line.trim_end().ends_with(path)).unwrap_or_else(|| panic!("{}", listed.describe()));
+        let line = listed
+            .stdout
+            .lines()
+            .find(|line| line.trim_end().ends_with(path))
+            .unwrap_or_else(|| panic!("{}", listed.describe()));
         line.split_whitespace().next().unwrap().to_owned()
     };
     let number = number("/journal/etcd.log");
     let run = on_terminal(&site, &format!("what?\n1\n{number}\n\n"));
     assert_eq!(run.code, 0, "{}", run.describe());
     assert!(
-        run.stdout.contains("enter numbers from the list") && run.stdout.contains("the manifest cannot be left out"),
+        run.stdout.contains("enter numbers from the list")
+            && run.stdout.contains("the manifest cannot be left out"),
         "{}",
         run.stdout
     );
@@ -262,7 +326,11 @@ fn a_file_in_which_a_secret_is_recognised_is_withheld_and_the_others_are_shared(
     assert_eq!(row["state"], "withheld");
     assert_eq!(row["why"], "a secret was recognised in line 4: PuTTY private key");
     let row = state_of(&site.manifest(), "etcdctl/member-list.json");
-    assert!(row["why"].as_str().unwrap().contains("private key or key store in base64") && row["stderr"].is_null(), "{row}");
+    assert!(
+        row["why"].as_str().unwrap().contains("private key or key store in base64")
+            && row["stderr"].is_null(),
+        "{row}"
+    );
     assert!(run.stdout.contains("recognised in line 4"), "{}", run.stdout);
     assert_eq!(state_of(&site.manifest(), "host/mounts.txt")["state"], "collected");
 }

@@ -1,4 +1,5 @@
-//! No crate that opens sockets, brings a runtime or builds C is linked into the program, and each dependency has its reason.
+//! No crate that opens sockets, brings a runtime or builds C is linked into the program, and each
+//! dependency has its reason.
 
 #![expect(clippy::disallowed_methods, reason = "a test of the manifest reads the manifest")]
 
@@ -106,14 +107,17 @@ const REFUSED: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// The first release of tar with no known way to make it list different entries than other programs do (docs/dependencies.md).
+/// The first release of tar with no known way to make it list different entries than other programs
+/// do (docs/dependencies.md).
 const MIN_TAR_VERSION: [u64; 3] = [0, 4, 46];
 
-/// Maps each crate's name and version to its dependencies, each given as a name or as a name and a version.
+/// Maps each crate's name and version to its dependencies, each given as a name or as a name and a
+/// version.
 type Lock = BTreeMap<(String, String), Vec<String>>;
 
 fn text(name: &str) -> String {
-    fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(name)).unwrap_or_else(|e| format!("# {name}: {e}"))
+    fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(name))
+        .unwrap_or_else(|e| format!("# {name}: {e}"))
 }
 
 fn table(text: &str) -> Table {
@@ -121,34 +125,56 @@ fn table(text: &str) -> Table {
 }
 
 fn lock(text: &str) -> Lock {
-    let packages = table(text).remove("package").and_then(|p| p.try_into::<Vec<Table>>().ok()).unwrap_or_default();
-    let word = |package: &Table, key: &str| package.get(key).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let packages = table(text)
+        .remove("package")
+        .and_then(|p| p.try_into::<Vec<Table>>().ok())
+        .unwrap_or_default();
+    let word = |package: &Table, key: &str| {
+        package.get(key).and_then(Value::as_str).unwrap_or_default().to_owned()
+    };
     let needs = |package: &Table| {
-        let list = package.get("dependencies").and_then(Value::as_array).cloned().unwrap_or_default();
+        let list =
+            package.get("dependencies").and_then(Value::as_array).cloned().unwrap_or_default();
         list.iter().filter_map(Value::as_str).map(str::to_owned).collect()
     };
     packages.iter().map(|p| ((word(p, "name"), word(p, "version")), needs(p))).collect()
 }
 
-/// Returns the crates in the manifest's tables of the given `kinds`, including target-specific ones.
+/// Returns the crates in the manifest's tables of the given `kinds`, including target-specific
+/// ones.
 fn direct_dependencies(manifest: &Table, kinds: &[&str]) -> BTreeSet<String> {
-    let targets =
-        manifest.get("target").and_then(Value::as_table).into_iter().flat_map(Table::values).filter_map(Value::as_table);
+    let targets = manifest
+        .get("target")
+        .and_then(Value::as_table)
+        .into_iter()
+        .flat_map(Table::values)
+        .filter_map(Value::as_table);
     let tables = std::iter::once(manifest).chain(targets);
-    let lists = tables.flat_map(|table| kinds.iter().filter_map(|kind| table.get(*kind)?.as_table()));
-    let name = |(key, how): (&String, &Value)| how.get("package").and_then(Value::as_str).unwrap_or(key).to_owned();
+    let lists =
+        tables.flat_map(|table| kinds.iter().filter_map(|kind| table.get(*kind)?.as_table()));
+    let name = |(key, how): (&String, &Value)| {
+        how.get("package").and_then(Value::as_str).unwrap_or(key).to_owned()
+    };
     lists.flatten().map(name).collect()
 }
 
-/// Returns every crate in the program with a dependency chain that leads to it. Dev-dependencies are excluded.
+/// Returns every crate in the program with a dependency chain that leads to it. Dev-dependencies
+/// are excluded.
 fn linked_crates(manifest: &Table, lock: &Lock) -> BTreeMap<(String, String), String> {
     let direct = direct_dependencies(manifest, &["dependencies", "build-dependencies"]);
-    let own = lock.iter().find(|((name, _), _)| name == "etcd-triage").map(|(_, needs)| needs.as_slice()).unwrap_or_default();
+    let own = lock
+        .iter()
+        .find(|((name, _), _)| name == "etcd-triage")
+        .map(|(_, needs)| needs.as_slice())
+        .unwrap_or_default();
     let is_direct = |need: &&String| direct.contains(need.split(' ').next().unwrap_or_default());
-    let mut open: Vec<(String, String)> = own.iter().filter(is_direct).map(|need| (need.clone(), "etcd-triage".into())).collect();
+    let mut open: Vec<(String, String)> =
+        own.iter().filter(is_direct).map(|need| (need.clone(), "etcd-triage".into())).collect();
     let mut out = BTreeMap::new();
     while let Some((need, way)) = open.pop() {
-        for (key, needs) in lock.iter().filter(|((name, version), _)| refers_to(&need, name, version)) {
+        for (key, needs) in
+            lock.iter().filter(|((name, version), _)| refers_to(&need, name, version))
+        {
             let way = format!("{way} → {}", key.0);
             if out.insert(key.clone(), way.clone()).is_none() {
                 open.extend(needs.iter().map(|need| (need.clone(), way.clone())));
@@ -171,7 +197,10 @@ fn matches_pattern(pattern: &str, name: &str) -> bool {
 /// Lists the refused crates that the program depends on.
 fn refused(manifest: &Table, lock: &Lock) -> Vec<String> {
     let why = |name: &str| {
-        REFUSED.iter().find(|(_, names)| names.iter().any(|pattern| matches_pattern(pattern, name))).map(|(why, _)| why)
+        REFUSED
+            .iter()
+            .find(|(_, names)| names.iter().any(|pattern| matches_pattern(pattern, name)))
+            .map(|(why, _)| why)
     };
     let describe = |((name, version), way): ((String, String), String)| {
         let why = why(&name)?;
@@ -185,8 +214,14 @@ choose other features there, or another crate; there are no exceptions"
 
 /// Headings of crates below a heading of `docs/dependencies.md`.
 fn headings(page: &str, section: &str) -> BTreeSet<String> {
-    let body = page.split("\n## ").find(|part| part.split('\n').next() == Some(section)).unwrap_or_default();
-    body.lines().filter_map(|line| line.strip_prefix("### ")).map(|name| name.trim().to_owned()).collect()
+    let body = page
+        .split("\n## ")
+        .find(|part| part.split('\n').next() == Some(section))
+        .unwrap_or_default();
+    body.lines()
+        .filter_map(|line| line.strip_prefix("### "))
+        .map(|name| name.trim().to_owned())
+        .collect()
 }
 
 /// Dependencies without a reason, and reasons without a dependency.
@@ -209,7 +244,13 @@ and Cargo.toml does not ask for it there: take the heading out"
 
 /// Releases of tar that are too old.
 fn old_tar(lock: &Lock) -> Vec<String> {
-    let number = |version: &str| version.split(['.', '-', '+']).filter_map(|n| n.parse::<u64>().ok()).take(3).collect::<Vec<_>>();
+    let number = |version: &str| {
+        version
+            .split(['.', '-', '+'])
+            .filter_map(|n| n.parse::<u64>().ok())
+            .take(3)
+            .collect::<Vec<_>>()
+    };
     let versions = lock.keys().filter(|(name, _)| name == "tar").map(|(_, version)| version);
     versions
         .filter(|version| number(version).as_slice() < MIN_TAR_VERSION.as_slice())
@@ -217,7 +258,8 @@ fn old_tar(lock: &Lock) -> Vec<String> {
         .collect()
 }
 
-/// Complains if `serde_json` keeps insertion order. Dev-dependencies count, because Cargo unifies features in test builds.
+/// Complains if `serde_json` keeps insertion order. Dev-dependencies count, because Cargo unifies
+/// features in test builds.
 fn unsorted_json(lock: &Lock) -> Vec<String> {
     let is_unsorted = |((name, _), needs): &(&(String, String), &Vec<String>)| {
         name == "serde_json" && needs.iter().any(|need| matches_pattern("indexmap*", need))
@@ -254,13 +296,20 @@ fn each_dependency_has_its_reason() {
         &page,
         "In the program",
     ));
-    assert_no_complaints(&unexplained(&direct_dependencies(&manifest, &["dev-dependencies"]), &page, "In the tests"));
+    assert_no_complaints(&unexplained(
+        &direct_dependencies(&manifest, &["dev-dependencies"]),
+        &page,
+        "In the tests",
+    ));
 }
 
 #[test]
 fn tar_sees_the_entries_that_other_programs_see() {
     let lock = lock(&text("Cargo.lock"));
-    assert!(lock.keys().any(|(name, _)| name == "tar"), "tar is not in Cargo.lock: is this test still needed?");
+    assert!(
+        lock.keys().any(|(name, _)| name == "tar"),
+        "tar is not in Cargo.lock: is this test still needed?"
+    );
     assert_no_complaints(&old_tar(&lock));
 }
 
@@ -296,7 +345,9 @@ fn a_refused_crate_is_reported_at_any_depth_with_its_dependency_chain() {
         let errors = refused(&table(MANIFEST), &sample_lock(needs));
         assert_eq!(errors.len(), 1, "{errors:?}");
         assert!(
-            errors[0].starts_with(name) && errors[0].contains(why) && errors[0].contains("etcd-triage → a → b → "),
+            errors[0].starts_with(name)
+                && errors[0].contains(why)
+                && errors[0].contains("etcd-triage → a → b → "),
             "{errors:?}"
         );
     }
@@ -321,21 +372,34 @@ fn crates_for_one_platform_for_building_and_under_another_name_count() {
 #[test]
 fn undocumented_dependencies_and_stale_reasons_are_reported() {
     let asked = BTreeSet::from(["a".to_owned(), "b".to_owned()]);
-    let page = "# X\n\n## In the program\n\n### a\n\nWhy.\n\n### c\n\nWhy.\n\n## In the tests\n\n### b\n";
+    let page =
+        "# X\n\n## In the program\n\n### a\n\nWhy.\n\n### c\n\nWhy.\n\n## In the tests\n\n### b\n";
     let errors = unexplained(&asked, page, "In the program");
     assert_eq!(errors.len(), 2, "{errors:?}");
-    assert!(errors[0].starts_with("b has no heading") && errors[1].contains("explains c"), "{errors:?}");
+    assert!(
+        errors[0].starts_with("b has no heading") && errors[1].contains("explains c"),
+        "{errors:?}"
+    );
 }
 
 #[test]
 fn an_old_tar_is_reported() {
-    let check = |version: &str| old_tar(&Lock::from([(("tar".to_owned(), version.to_owned()), vec![])]));
+    let check =
+        |version: &str| old_tar(&Lock::from([(("tar".to_owned(), version.to_owned()), vec![])]));
     assert_eq!((check("0.4.45").len(), check("0.3.99").len()), (1, 1));
     assert_eq!((check("0.4.46").len(), check("0.5.0").len(), check("1.0.0").len()), (0, 0, 0));
 }
 
 #[test]
 fn json_with_preserve_order_is_reported() {
-    let check = |need: &str| unsorted_json(&Lock::from([(("serde_json".to_owned(), "1.0.0".to_owned()), vec![need.to_owned()])]));
-    assert_eq!((check("indexmap").len(), check("indexmap 2.0.0").len(), check("itoa").len()), (1, 1, 0));
+    let check = |need: &str| {
+        unsorted_json(&Lock::from([(
+            ("serde_json".to_owned(), "1.0.0".to_owned()),
+            vec![need.to_owned()],
+        )]))
+    };
+    assert_eq!(
+        (check("indexmap").len(), check("indexmap 2.0.0").len(), check("itoa").len()),
+        (1, 1, 0)
+    );
 }

@@ -1,8 +1,12 @@
-//! Checks that `docs/rules/`, which is generated from the rule pages for reading in a browser, is up to date. Also checks the number of diagnoses in `README.md` and of defects in `CHANGELOG.md`.
+//! Checks that `docs/rules/`, which is generated from the rule pages for reading in a browser, is
+//! up to date. Also checks the number of diagnoses in `README.md` and of defects in `CHANGELOG.md`.
 //!
 //! `ETCD_TRIAGE_WRITE=1 cargo test --test daily project::rule_docs` regenerates them.
 
-#![expect(clippy::disallowed_methods, reason = "a test of files reads and writes them, where the environment asks for it")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "a test of files reads and writes them, where the environment asks for it"
+)]
 
 use std::{collections::BTreeMap, env, fs, path::PathBuf};
 
@@ -20,10 +24,14 @@ fn folder() -> PathBuf {
 fn document(rule: &Rule) -> String {
     let page = rule.manual(&EN);
     let (title, rest) = page.split_once('\n').unwrap_or((&page, ""));
-    let list = |words: Vec<String>| if words.is_empty() { "nothing".to_owned() } else { words.join(", ") };
+    let list =
+        |words: Vec<String>| if words.is_empty() { "nothing".to_owned() } else { words.join(", ") };
     let explains = list(rule.explains.iter().map(|code| link(code.as_str())).collect());
-    let accounted: Vec<String> =
-        RULES.iter().filter(|other| other.explains.contains(&rule.code)).map(|other| link(other.code.as_str())).collect();
+    let accounted: Vec<String> = RULES
+        .iter()
+        .filter(|other| other.explains.contains(&rule.code))
+        .map(|other| link(other.code.as_str()))
+        .collect();
     let nature = match rule.nature {
         Nature::Why => "says why something is wrong",
         Nature::That => "says that something is wrong, on single members",
@@ -52,7 +60,11 @@ fn index() -> String {
     );
     for rule in RULES {
         let code = link(rule.code.as_str());
-        text.push_str(&format!("| {code} | {} | {} |\n", rule.reads.join(", "), rule.page().alerts.join(", ")));
+        text.push_str(&format!(
+            "| {code} | {} | {} |\n",
+            rule.reads.join(", "),
+            rule.page().alerts.join(", ")
+        ));
     }
     text
 }
@@ -84,7 +96,11 @@ fn the_pages_in_docs_are_those_of_the_rules() {
         }
     }
     let found = found();
-    let differ: Vec<&String> = wanted.keys().chain(found.keys()).filter(|name| wanted.get(*name) != found.get(*name)).collect();
+    let differ: Vec<&String> = wanted
+        .keys()
+        .chain(found.keys())
+        .filter(|name| wanted.get(*name) != found.get(*name))
+        .collect();
     assert!(
         differ.is_empty(),
         "docs/rules is behind the rules; `ETCD_TRIAGE_WRITE=1 cargo test --test daily project::rule_docs` writes it anew: {differ:?}"
@@ -107,7 +123,10 @@ fn the_readme_and_the_changelog_count_what_there_is() {
     let (newest, earlier) = changes.split_at(newest);
     let defects = Knowledge::built_in().defects.len();
     let wanted = [
-        ("README.md", with_count(&read("README.md"), " causes](docs/rules/README.md)", RULES.len())),
+        (
+            "README.md",
+            with_count(&read("README.md"), " causes](docs/rules/README.md)", RULES.len()),
+        ),
         ("CHANGELOG.md", with_count(newest, " published defects of etcd", defects) + earlier),
     ];
     for (name, text) in wanted {

@@ -6,17 +6,25 @@ use crate::{cluster::Cluster, faults::FaultGuard, faults::member::etcdctl, task:
 
 /// The path of a request to the gateway.
 fn gateway(cluster: &Cluster, path: &str) -> String {
-    let gateway = cluster.plan().gateway().expect("the scenario is for versions that have a gateway");
+    let gateway =
+        cluster.plan().gateway().expect("the scenario is for versions that have a gateway");
     format!("{gateway}{path}")
 }
 
 /// Runs a shell command in a loop on a member's node, until the result is dropped.
 fn run_in_loop(cluster: &Cluster, from: usize, command: &str) -> FaultGuard {
     let environment = [("ETCDCTL_API", "3"), ("ETCDCTL_ENDPOINTS", "http://127.0.0.1:2379")];
-    let environment: Vec<_> = environment.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+    let environment: Vec<_> =
+        environment.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
     let script = format!("while :; do {command}; done >/dev/null 2>&1");
     let node = &cluster.members[from].node;
-    Box::new(Task::start(&Arc::clone(node), &["sh", "-c", &script], &environment, Box::new(|_, _, _| {}), Box::new(|_| {})))
+    Box::new(Task::start(
+        &Arc::clone(node),
+        &["sh", "-c", &script],
+        &environment,
+        Box::new(|_, _, _| {}),
+        Box::new(|_| {}),
+    ))
 }
 
 /// Builds a curl config file that sends one request per body.
@@ -26,7 +34,8 @@ fn requests(cluster: &Cluster, to: usize, path: &str, bodies: &[String]) -> Stri
     for (number, body) in bodies.iter().enumerate() {
         let next = if number == 0 { "" } else { "next\n" };
         let body = body.replace('"', "\\\"");
-        write!(out, "{next}url = \"{url}\"\ndata = \"{body}\"\noutput = /dev/null\nmax-time = 5\n").expect("a string takes all");
+        write!(out, "{next}url = \"{url}\"\ndata = \"{body}\"\noutput = /dev/null\nmax-time = 5\n")
+            .expect("a string takes all");
     }
     out
 }
@@ -38,11 +47,18 @@ pub(crate) fn write_keys(cluster: &Cluster, from: usize, keys: usize, bytes: usi
     for first in (0..keys).step_by(500) {
         // The key is `key` in base64, followed by the number as four base-26 letters.
         let letter = |digit: usize| char::from(b'A' + u8::try_from(digit % 26).expect("a letter"));
-        let key = |n: usize| format!("a2V5{}{}{}{}", letter(n / 17576), letter(n / 676), letter(n / 26), letter(n));
-        let bodies: Vec<String> =
-            (first..keys.min(first + 500)).map(|n| format!("{{\"key\":\"{}\",\"value\":\"{value}\"}}", key(n))).collect();
+        let key = |n: usize| {
+            format!("a2V5{}{}{}{}", letter(n / 17576), letter(n / 676), letter(n / 26), letter(n))
+        };
+        let bodies: Vec<String> = (first..keys.min(first + 500))
+            .map(|n| format!("{{\"key\":\"{}\",\"value\":\"{value}\"}}", key(n)))
+            .collect();
         node.write("/tmp/keys", requests(cluster, from, "/kv/put", &bodies).as_bytes());
-        let output = node.run_within(&["curl", "-s", "-K", "/tmp/keys"], &[], std::time::Duration::from_secs(120));
+        let output = node.run_within(
+            &["curl", "-s", "-K", "/tmp/keys"],
+            &[],
+            std::time::Duration::from_secs(120),
+        );
         assert!(output.status.success(), "curl wrote keys");
     }
     format!("{keys} keys of {bytes} bytes were written")
@@ -53,7 +69,8 @@ const WRITERS: usize = 4;
 
 /// Writes `entries` small values to one key as fast as possible. Each becomes a raft log entry.
 pub(crate) fn write_entries(cluster: &Cluster, from: usize, entries: usize) -> String {
-    let bodies = vec!["{\"key\":\"bG9nL2VudHJ5\",\"value\":\"dmFs\"}".to_owned(); entries / WRITERS];
+    let bodies =
+        vec!["{\"key\":\"bG9nL2VudHJ5\",\"value\":\"dmFs\"}".to_owned(); entries / WRITERS];
     let node = &cluster.members[from].node;
     node.write("/tmp/entries", requests(cluster, from, "/kv/put", &bodies).as_bytes());
     let script = format!("for n in $(seq {WRITERS}); do curl -s -K /tmp/entries & done; wait");
@@ -63,8 +80,13 @@ pub(crate) fn write_entries(cluster: &Cluster, from: usize, entries: usize) -> S
 }
 
 /// Several clients list all keys with their values, without a pause.
-pub(crate) fn list_all(cluster: &Cluster, from: usize, clients: usize) -> (String, Vec<FaultGuard>) {
-    let lasting = (0..clients).map(|_| run_in_loop(cluster, from, "etcdctl get '' --prefix")).collect();
+pub(crate) fn list_all(
+    cluster: &Cluster,
+    from: usize,
+    clients: usize,
+) -> (String, Vec<FaultGuard>) {
+    let lasting =
+        (0..clients).map(|_| run_in_loop(cluster, from, "etcdctl get '' --prefix")).collect();
     (
         format!(
             "{clients} clients listed all keys and values of {}, without a pause, from here on",
@@ -78,13 +100,22 @@ pub(crate) fn list_all(cluster: &Cluster, from: usize, clients: usize) -> (Strin
 const GRANTERS: usize = 4;
 
 /// Clients grant leases as fast as they can, and keep none alive.
-pub(crate) fn grant_leases(cluster: &Cluster, from: usize, seconds: u64) -> (String, Vec<FaultGuard>) {
+pub(crate) fn grant_leases(
+    cluster: &Cluster,
+    from: usize,
+    seconds: u64,
+) -> (String, Vec<FaultGuard>) {
     let bodies: Vec<String> = (0..200).map(|_| format!("{{\"TTL\":\"{seconds}\"}}")).collect();
     let node = &cluster.members[from].node;
     node.write("/tmp/leases", requests(cluster, from, "/lease/grant", &bodies).as_bytes());
-    let description =
-        format!("{GRANTERS} clients at {} granted leases of {seconds} s as fast as they could, from here on", node.name());
-    (description, (0..GRANTERS).map(|_| run_in_loop(cluster, from, "curl -s -K /tmp/leases")).collect())
+    let description = format!(
+        "{GRANTERS} clients at {} granted leases of {seconds} s as fast as they could, from here on",
+        node.name()
+    );
+    (
+        description,
+        (0..GRANTERS).map(|_| run_in_loop(cluster, from, "curl -s -K /tmp/leases")).collect(),
+    )
 }
 
 /// Starts a client that writes values above etcd's request size limit.
@@ -93,8 +124,10 @@ pub(crate) fn write_too_much(cluster: &Cluster, from: usize) -> (String, FaultGu
     node.write("/tmp/large", &vec![b'v'; 1_800_000]);
     node.write("/tmp/larger", &vec![b'v'; 3_000_000]);
     let command = "etcdctl put large </tmp/large; etcdctl put larger </tmp/larger; sleep 0.5";
-    let description =
-        format!("a client at {} tried to write values of 1.8 MB and 3 MB again and again, from here on", node.name());
+    let description = format!(
+        "a client at {} tried to write values of 1.8 MB and 3 MB again and again, from here on",
+        node.name()
+    );
     (description, run_in_loop(cluster, from, command))
 }
 
@@ -104,10 +137,18 @@ pub(crate) fn read_compacted_revision(cluster: &Cluster, from: usize) -> (String
         "a client at {} asked for revision 2, and watched from it on, again and again",
         cluster.members[from].node.name()
     );
-    (description, run_in_loop(cluster, from, "etcdctl get key --rev=2; timeout 1 etcdctl watch --rev=2 key; sleep 0.2"))
+    (
+        description,
+        run_in_loop(
+            cluster,
+            from,
+            "etcdctl get key --rev=2; timeout 1 etcdctl watch --rev=2 key; sleep 0.2",
+        ),
+    )
 }
 
-/// Enables authentication and starts three failing clients: without a user, with a wrong password, and without permission.
+/// Enables authentication and starts three failing clients: without a user, with a wrong password,
+/// and without permission.
 pub(crate) fn fail_authentication(cluster: &Cluster, from: usize) -> (String, FaultGuard) {
     for arguments in [
         &["user", "add", "root:secret"][..],
@@ -134,20 +175,35 @@ pub(crate) fn probe_ports(cluster: &Cluster) -> (String, FaultGuard) {
     let mut script = String::new();
     for member in &cluster.members {
         for port in [2379, 2380] {
-            write!(script, "(exec 3<>/dev/tcp/{}/{port}) 2>/dev/null; ", member.node.address()).expect("a string takes all");
+            write!(script, "(exec 3<>/dev/tcp/{}/{port}) 2>/dev/null; ", member.node.address())
+                .expect("a string takes all");
         }
     }
-    // Run it on a member's node, because the clients' host has no member that would outlive the task.
+    // Run it on a member's node, because the clients' host has no member that would outlive the
+    // task.
     let node = &cluster.members[0].node;
     let script = format!("while :; do {script} sleep 1; done");
-    let task = Task::start(&Arc::clone(node), &["bash", "-c", &script], &[], Box::new(|_, _, _| {}), Box::new(|_| {}));
-    let description =
-        format!("from {} something connected to ports 2379 and 2380 of each member every second, and said nothing", node.name());
+    let task = Task::start(
+        &Arc::clone(node),
+        &["bash", "-c", &script],
+        &[],
+        Box::new(|_, _, _| {}),
+        Box::new(|_| {}),
+    );
+    let description = format!(
+        "from {} something connected to ports 2379 and 2380 of each member every second, and said nothing",
+        node.name()
+    );
     (description, Box::new(task))
 }
 
 /// A client at another node opens connections to a member, and keeps them.
-pub(crate) fn hold_connections(cluster: &Cluster, from: usize, to: usize, count: usize) -> (String, FaultGuard) {
+pub(crate) fn hold_connections(
+    cluster: &Cluster,
+    from: usize,
+    to: usize,
+    count: usize,
+) -> (String, FaultGuard) {
     let address = cluster.members[to].node.address();
     let script = format!(
         "i=10; while [ $i -lt {} ]; do eval \"exec $i<>/dev/tcp/{address}/2379\" 2>/dev/null; i=$((i+1)); done; sleep 1000",
@@ -156,7 +212,11 @@ pub(crate) fn hold_connections(cluster: &Cluster, from: usize, to: usize, count:
     let node = &cluster.members[from].node;
     let argv = ["prlimit", "--nofile=4096", "bash", "-c", &script];
     let task = Task::start(&Arc::clone(node), &argv, &[], Box::new(|_, _, _| {}), Box::new(|_| {}));
-    let description = format!("a client at {} opened {count} connections to {}", node.name(), cluster.members[to].node.name());
+    let description = format!(
+        "a client at {} opened {count} connections to {}",
+        node.name(),
+        cluster.members[to].node.name()
+    );
     (description, Box::new(task))
 }
 

@@ -13,9 +13,12 @@ fn folder(cluster: &Cluster, member_index: usize, below: &str) -> PathBuf {
 
 /// Returns the sorted files of a folder that have this extension.
 fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).expect("a folder of the data directory can be listed").flatten();
-    let mut files: Vec<PathBuf> =
-        entries.map(|entry| entry.path()).filter(|path| path.extension().is_some_and(|is| is == ending)).collect();
+    let entries =
+        fs::read_dir(folder).expect("a folder of the data directory can be listed").flatten();
+    let mut files: Vec<PathBuf> = entries
+        .map(|entry| entry.path())
+        .filter(|path| path.extension().is_some_and(|is| is == ending))
+        .collect();
     files.sort();
     files
 }
@@ -108,7 +111,10 @@ pub(crate) fn damage_snapshots(cluster: &Cluster, member_index: usize, empty: bo
 /// Deletes the database.
 pub(crate) fn delete_database(cluster: &Cluster, member_index: usize) -> String {
     fs::remove_file(folder(cluster, member_index, "snap/db")).expect("the database can be deleted");
-    format!("while {} was down, its member/snap/db was deleted", cluster.members[member_index].node.name())
+    format!(
+        "while {} was down, its member/snap/db was deleted",
+        cluster.members[member_index].node.name()
+    )
 }
 
 /// Cuts the database to a third.
@@ -125,7 +131,12 @@ pub(crate) fn cut_database(cluster: &Cluster, member_index: usize) -> String {
 }
 
 /// Overwrites pages of the database with zeros: `count` from `first` on.
-pub(crate) fn zero_pages(cluster: &Cluster, member_index: usize, first: usize, count: usize) -> String {
+pub(crate) fn zero_pages(
+    cluster: &Cluster,
+    member_index: usize,
+    first: usize,
+    count: usize,
+) -> String {
     let path = folder(cluster, member_index, "snap/db");
     let mut content = read(&path);
     content[first * 4096..(first + count) * 4096].fill(0);
@@ -141,14 +152,21 @@ pub(crate) fn change_value(cluster: &Cluster, member_index: usize, old: &str, ne
     assert_eq!(old.len(), new.len());
     let path = folder(cluster, member_index, "snap/db");
     let mut content = read(&path);
-    let places: Vec<usize> =
-        content.windows(old.len()).enumerate().filter(|(_, is)| *is == old.as_bytes()).map(|(at, _)| at).collect();
+    let places: Vec<usize> = content
+        .windows(old.len())
+        .enumerate()
+        .filter(|(_, is)| *is == old.as_bytes())
+        .map(|(at, _)| at)
+        .collect();
     assert!(!places.is_empty(), "`{old}` is in the database");
     for at in places {
         content[at..at + new.len()].copy_from_slice(new.as_bytes());
     }
     write(&path, &content);
-    format!("while {} was down, a value in its member/snap/db was changed", cluster.members[member_index].node.name())
+    format!(
+        "while {} was down, a value in its member/snap/db was changed",
+        cluster.members[member_index].node.name()
+    )
 }
 
 /// Deletes the data directory's content.
@@ -168,6 +186,8 @@ pub(crate) fn keep_copy(cluster: &Cluster, member_index: usize) -> String {
 /// Restores the copy made by `keep_copy`, while the member is down.
 pub(crate) fn restore_copy(cluster: &Cluster, member_index: usize) -> String {
     let node = &cluster.members[member_index].node;
-    node.shell(&format!("rm -rf {DATA}/member; cp -a --sparse=always /tmp/older {DATA}/member; rm -rf /tmp/older"));
+    node.shell(&format!(
+        "rm -rf {DATA}/member; cp -a --sparse=always /tmp/older {DATA}/member; rm -rf /tmp/older"
+    ));
     format!("while {} was down, its data directory was replaced by that copy", node.name())
 }

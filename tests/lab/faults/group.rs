@@ -32,10 +32,12 @@ impl Drop for Group {
 }
 
 impl Group {
-    /// Creates a group for `controller`, given by its cgroup v2 name. Each limit is a file and its content, first for cgroup v1 and then for v2.
+    /// Creates a group for `controller`, given by its cgroup v2 name. Each limit is a file and its
+    /// content, first for cgroup v1 and then for v2.
     pub(crate) fn new(controller: &str, limits: &[[(&str, String); 2]]) -> Self {
         static NUMBER: AtomicU32 = AtomicU32::new(0);
-        let name = format!("{GROUP}{}-{}", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed));
+        let name =
+            format!("{GROUP}{}-{}", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed));
         let first = Path::new(TOP).join(if controller == "io" { "blkio" } else { controller });
         let is_first = first.is_dir();
         let path = if is_first {
@@ -56,12 +58,14 @@ impl Group {
     }
 
     fn write(&self, file: &str, content: &str) {
-        fs::write(self.0.join(file), content).unwrap_or_else(|error| panic!("{}/{file}: {error}", self.0.display()));
+        fs::write(self.0.join(file), content)
+            .unwrap_or_else(|error| panic!("{}/{file}: {error}", self.0.display()));
     }
 
     /// Moves a member's etcd into the group.
     pub(crate) fn add_member(self, cluster: &Cluster, member_index: usize) -> Self {
-        let process = cluster.members[member_index].unit.task().pid_outside().expect("etcd is running");
+        let process =
+            cluster.members[member_index].unit.task().pid_outside().expect("etcd is running");
         self.write("cgroup.procs", &process.to_string());
         self
     }
@@ -79,9 +83,14 @@ fn sweep(groups: &Path) {
 }
 
 /// Limits a member's etcd to `ms_per_second` of CPU time, until the result is dropped.
-pub(crate) fn starve(cluster: &Cluster, member_index: usize, ms_per_second: u32) -> (String, FaultGuard) {
+pub(crate) fn starve(
+    cluster: &Cluster,
+    member_index: usize,
+    ms_per_second: u32,
+) -> (String, FaultGuard) {
     let quota = ms_per_second * 1000;
-    let period = [("cpu.cfs_period_us", "1000000".to_owned()), ("cpu.max", format!("{quota} 1000000"))];
+    let period =
+        [("cpu.cfs_period_us", "1000000".to_owned()), ("cpu.max", format!("{quota} 1000000"))];
     let limit = [("cpu.cfs_quota_us", quota.to_string()), ("cpu.max", format!("{quota} 1000000"))];
     let group = Group::new("cpu", &[period, limit]).add_member(cluster, member_index);
     let description = format!(
@@ -92,12 +101,18 @@ pub(crate) fn starve(cluster: &Cluster, member_index: usize, ms_per_second: u32)
 }
 
 /// Limits the memory of a member's etcd, until the value is dropped.
-pub(crate) fn limit_memory(cluster: &Cluster, member_index: usize, mib: u64) -> (String, FaultGuard) {
+pub(crate) fn limit_memory(
+    cluster: &Cluster,
+    member_index: usize,
+    mib: u64,
+) -> (String, FaultGuard) {
     let bytes = (mib << 20).to_string();
     let limit = [("memory.limit_in_bytes", bytes.clone()), ("memory.max", bytes)];
     let group = Group::new("memory", &[limit]).add_member(cluster, member_index);
-    let description =
-        format!("{}'s etcd got a limit of {mib} MiB of memory, by a control group", cluster.members[member_index].node.name());
+    let description = format!(
+        "{}'s etcd got a limit of {mib} MiB of memory, by a control group",
+        cluster.members[member_index].node.name()
+    );
     (description, Box::new(group))
 }
 
@@ -116,8 +131,14 @@ impl Drop for Freezing {
     }
 }
 
-/// Freezes a member's etcd for `first`, and then for `part` of each second, until the value is dropped.
-pub(crate) fn freeze(cluster: &Cluster, member_index: usize, first: Duration, part: Duration) -> (String, FaultGuard) {
+/// Freezes a member's etcd for `first`, and then for `part` of each second, until the value is
+/// dropped.
+pub(crate) fn freeze(
+    cluster: &Cluster,
+    member_index: usize,
+    first: Duration,
+    part: Duration,
+) -> (String, FaultGuard) {
     let over = Arc::<AtomicBool>::default();
     let until = Arc::clone(&over);
     let state = [("freezer.state", "THAWED".to_owned()), ("cgroup.freeze", "0".to_owned())];

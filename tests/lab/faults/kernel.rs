@@ -1,8 +1,10 @@
-//! Copies this machine's kernel messages about a node to that node's journal, as if it had its own kernel.
+//! Copies this machine's kernel messages about a node to that node's journal, as if it had its own
+//! kernel.
 
 use crate::{node::Node, program::must};
 
-/// Returns the time of the latest kernel message, in microseconds since boot. A line count would not work, because the ring buffer drops old lines.
+/// Returns the time of the latest kernel message, in microseconds since boot. A line count would
+/// not work, because the ring buffer drops old lines.
 pub(crate) fn mark() -> u64 {
     dmesg_lines().iter().rev().find_map(|line| parse_line(line)).map_or(0, |(at_us, ..)| at_us)
 }
@@ -11,7 +13,9 @@ pub(crate) fn mark() -> u64 {
 pub(crate) fn copy(node: &Node, mark: u64, words: &[&str]) -> usize {
     let lines = dmesg_lines();
     let lines = lines.iter().filter_map(|line| parse_line(line));
-    let new: Vec<_> = lines.filter(|(at_us, _, text)| *at_us > mark && words.iter().any(|word| text.contains(word))).collect();
+    let new: Vec<_> = lines
+        .filter(|(at_us, _, text)| *at_us > mark && words.iter().any(|word| text.contains(word)))
+        .collect();
     for (at_us, priority, text) in &new {
         node.journal().kernel_since_boot(*at_us, *priority, text);
     }

@@ -1,4 +1,5 @@
-//! Fault injection. Each function returns a sentence that describes what it did, for the provenance file.
+//! Fault injection. Each function returns a sentence that describes what it did, for the provenance
+//! file.
 
 pub(crate) mod client;
 pub(crate) mod clock;

@@ -23,7 +23,8 @@ pub(crate) enum Way {
     Both,
 }
 
-/// Drops packets at a member's network device with nftables, matching the port as both source and destination.
+/// Drops packets at a member's network device with nftables, matching the port as both source and
+/// destination.
 pub(crate) fn cut(cluster: &Cluster, member_index: usize, traffic: Traffic, way: Way) -> String {
     let (ports, traffic_label) = match traffic {
         Traffic::Peers => ("2380", "between peers (port 2380)"),
@@ -59,7 +60,13 @@ pub(crate) fn heal(cluster: &Cluster, member_index: usize) -> String {
 }
 
 /// Takes a member's link down for `down` and up for `up`, repeatedly. The link is up at the end.
-pub(crate) fn flap(cluster: &Cluster, member_index: usize, times: u32, down: Duration, up: Duration) -> String {
+pub(crate) fn flap(
+    cluster: &Cluster,
+    member_index: usize,
+    times: u32,
+    down: Duration,
+    up: Duration,
+) -> String {
     let node = &cluster.members[member_index].node;
     for _ in 0..times {
         node.shell("ip link set eth0 down");
@@ -76,14 +83,18 @@ pub(crate) fn flap(cluster: &Cluster, member_index: usize, times: u32, down: Dur
     )
 }
 
-/// Breaks name resolution on a member: empties its `/etc/hosts` and sets an unreachable name server.
+/// Breaks name resolution on a member: empties its `/etc/hosts` and sets an unreachable name
+/// server.
 pub(crate) fn forget_names(cluster: &Cluster, member_index: usize) -> String {
     let node = &cluster.members[member_index].node;
     // The clients' host is the gateway, and forwards nothing.
     let server = "192.0.2.53";
     node.write("/etc/hosts", b"127.0.0.1 localhost\n");
     node.write("/etc/nsswitch.conf", b"passwd: files\nhosts: files dns\n");
-    node.write("/etc/resolv.conf", format!("nameserver {server}\noptions timeout:1 attempts:1\n").as_bytes());
+    node.write(
+        "/etc/resolv.conf",
+        format!("nameserver {server}\noptions timeout:1 attempts:1\n").as_bytes(),
+    );
     format!(
         "the names of the members were taken out of {}'s /etc/hosts, and its name server {server} does not answer",
         node.name()

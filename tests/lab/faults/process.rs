@@ -34,7 +34,12 @@ pub(crate) fn start(cluster: &mut Cluster, member_index: usize) -> String {
 /// Sets the limit of open files of a running member.
 pub(crate) fn limit_files(cluster: &Cluster, member_index: usize, files: u32) -> String {
     let pid = cluster.members[member_index].unit.task().pid().to_string();
-    cluster.members[member_index].node.must(&["prlimit", "--pid", &pid, &format!("--nofile={files}")]);
+    cluster.members[member_index].node.must(&[
+        "prlimit",
+        "--pid",
+        &pid,
+        &format!("--nofile={files}"),
+    ]);
     format!("the running {} got a limit of {files} open files", name(cluster, member_index))
 }
 
@@ -60,7 +65,11 @@ pub(crate) fn pause(cluster: &Cluster, member_index: usize, time: Duration) -> S
 }
 
 /// Stops a member with SIGSTOP while `act` runs, and then resumes it.
-pub(crate) fn pause_while(cluster: &Cluster, member_index: usize, act: impl FnOnce() -> String) -> String {
+pub(crate) fn pause_while(
+    cluster: &Cluster,
+    member_index: usize,
+    act: impl FnOnce() -> String,
+) -> String {
     let task = cluster.members[member_index].unit.task();
     task.signal("STOP");
     let done = act();
@@ -75,5 +84,6 @@ pub(crate) fn rolling_restart(cluster: &mut Cluster) -> String {
         cluster.members[member_index].unit.start();
         cluster.await_all();
     }
-    "all members were restarted, one after the other, each once the one before was healthy".to_owned()
+    "all members were restarted, one after the other, each once the one before was healthy"
+        .to_owned()
 }

@@ -2,15 +2,22 @@
 
 use crate::{cluster::Cluster, faults::member::etcdctl, load::put_values};
 
-/// Writes values of `kib` KiB until the cluster refuses one, which raises the NOSPACE alarm. The quota must be small.
+/// Writes values of `kib` KiB until the cluster refuses one, which raises the NOSPACE alarm. The
+/// quota must be small.
 pub(crate) fn fill(cluster: &Cluster, member_index: usize, kib: u64) -> String {
     let put = put_values(cluster, member_index, kib, 2000);
-    let refusal = put.refusal.expect("the quota is reached: give the cluster a smaller --quota-backend-bytes");
+    let refusal = put
+        .refusal
+        .expect("the quota is reached: give the cluster a smaller --quota-backend-bytes");
     assert!(refusal.contains("database space exceeded"), "{refusal}");
-    format!("{} values of {kib} KiB were written, until the cluster refused the next: the quota was reached", put.taken)
+    format!(
+        "{} values of {kib} KiB were written, until the cluster refused the next: the quota was reached",
+        put.taken
+    )
 }
 
-/// Writes values of `kib` KiB until a member reports a database size of `bytes`. Newer bbolt versions grow the file beyond that.
+/// Writes values of `kib` KiB until a member reports a database size of `bytes`. Newer bbolt
+/// versions grow the file beyond that.
 pub(crate) fn fill_up_to(cluster: &Cluster, member_index: usize, kib: u64, bytes: u64) -> String {
     let size = || {
         let status = etcdctl(cluster, member_index, &["endpoint", "status", "-w", "json"]);

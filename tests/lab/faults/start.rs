@@ -1,4 +1,5 @@
-//! Faults that keep a member from starting or from reaching its peers. Each function restarts a member with the fault.
+//! Faults that keep a member from starting or from reaching its peers. Each function restarts a
+//! member with the fault.
 
 use std::{
     net::Ipv4Addr,
@@ -23,11 +24,19 @@ fn restarted(cluster: &mut Cluster, member_index: usize, change: impl FnOnce(&mu
 
 /// Waits for a member to exit after a failed start.
 fn must_fail(cluster: &mut Cluster, member_index: usize) {
-    assert!(cluster.members[member_index].unit.await_end(Duration::from_secs(30)), "etcd should have failed to start");
+    assert!(
+        cluster.members[member_index].unit.await_end(Duration::from_secs(30)),
+        "etcd should have failed to start"
+    );
 }
 
 /// Restarts a member with a setting that makes the start fail.
-pub(crate) fn wrong_value(cluster: &mut Cluster, member_index: usize, flag: &str, value: &str) -> String {
+pub(crate) fn wrong_value(
+    cluster: &mut Cluster,
+    member_index: usize,
+    flag: &str,
+    value: &str,
+) -> String {
     let unit = &mut cluster.members[member_index].unit;
     unit.stop();
     unit.set(flag, value);
@@ -37,7 +46,12 @@ pub(crate) fn wrong_value(cluster: &mut Cluster, member_index: usize, flag: &str
 }
 
 /// Restarts a member with a changed setting that etcd accepts.
-pub(crate) fn other_value(cluster: &mut Cluster, member_index: usize, flag: &str, value: &str) -> String {
+pub(crate) fn other_value(
+    cluster: &mut Cluster,
+    member_index: usize,
+    flag: &str,
+    value: &str,
+) -> String {
     let unit = &mut cluster.members[member_index].unit;
     unit.stop();
     unit.set(flag, value);
@@ -69,24 +83,33 @@ pub(crate) fn taken_port(cluster: &mut Cluster, member_index: usize) -> (String,
     listening.recv_timeout(Duration::from_secs(20)).expect("another server listens");
     member.unit.start();
     must_fail(cluster, member_index);
-    let description =
-        format!("{} was restarted while another server listened on port 2379", cluster.members[member_index].node.name());
+    let description = format!(
+        "{} was restarted while another server listened on port 2379",
+        cluster.members[member_index].node.name()
+    );
     (description, Box::new(task))
 }
 
-/// Restarts a member with a low limit of open files. etcd reserves 150 and does not start with that many or fewer.
+/// Restarts a member with a low limit of open files. etcd reserves 150 and does not start with that
+/// many or fewer.
 pub(crate) fn few_files(cluster: &mut Cluster, member_index: usize, limit: u32) -> String {
     restarted(cluster, member_index, |argv| {
         argv.splice(0..0, ["prlimit".to_owned(), format!("--nofile={limit}")]);
     });
     must_fail(cluster, member_index);
-    format!("{} was restarted with a limit of {limit} open files", cluster.members[member_index].node.name())
+    format!(
+        "{} was restarted with a limit of {limit} open files",
+        cluster.members[member_index].node.name()
+    )
 }
 
 /// Restarts a member as a user without access to the data directory.
 pub(crate) fn other_user(cluster: &mut Cluster, member_index: usize) -> String {
     restarted(cluster, member_index, |argv| {
-        argv.splice(0..0, ["setpriv", "--reuid=64055", "--regid=64055", "--clear-groups"].map(str::to_owned));
+        argv.splice(
+            0..0,
+            ["setpriv", "--reuid=64055", "--regid=64055", "--clear-groups"].map(str::to_owned),
+        );
     });
     must_fail(cluster, member_index);
     format!(
@@ -103,7 +126,8 @@ pub(crate) fn older_version(cluster: &mut Cluster, member_index: usize, version:
     format!("{} was restarted with etcd {version}", cluster.members[member_index].node.name())
 }
 
-/// Starts a second etcd on the data directory of a running member. It logs to the same journal until the result is dropped.
+/// Starts a second etcd on the data directory of a running member. It logs to the same journal
+/// until the result is dropped.
 pub(crate) fn second_process(cluster: &mut Cluster, member_index: usize) -> (String, FaultGuard) {
     let node = Arc::clone(&cluster.members[member_index].node);
     let by_hand = [
@@ -118,7 +142,10 @@ pub(crate) fn second_process(cluster: &mut Cluster, member_index: usize) -> (Str
     let on_line = move |at_us, pid, line: &str| journal.journal().printed(at_us, pid, line);
     let task = Task::start(&node, &by_hand, &[], Box::new(on_line), Box::new(|_| {}));
     (
-        format!("a second etcd was started by hand on {}'s data directory; its log goes to the same journal", node.name()),
+        format!(
+            "a second etcd was started by hand on {}'s data directory; its log goes to the same journal",
+            node.name()
+        ),
         Box::new(task),
     )
 }
@@ -127,21 +154,30 @@ pub(crate) fn second_process(cluster: &mut Cluster, member_index: usize) -> (Str
 pub(crate) fn expired_certificate(cluster: &mut Cluster, member_index: usize) -> String {
     cluster.recertify(member_index, false, EXPIRED);
     restarted(cluster, member_index, |_| {});
-    format!("{} was restarted with a certificate that had expired the day before", cluster.members[member_index].node.name())
+    format!(
+        "{} was restarted with a certificate that had expired the day before",
+        cluster.members[member_index].node.name()
+    )
 }
 
 /// Restarts a member with a certificate from a CA that the others do not trust.
 pub(crate) fn foreign_certificate(cluster: &mut Cluster, member_index: usize) -> String {
     cluster.recertify(member_index, true, GOOD);
     restarted(cluster, member_index, |_| {});
-    format!("{} was restarted with a certificate of another authority", cluster.members[member_index].node.name())
+    format!(
+        "{} was restarted with a certificate of another authority",
+        cluster.members[member_index].node.name()
+    )
 }
 
 /// Restarts a member with a certificate that becomes valid tomorrow.
 pub(crate) fn future_certificate(cluster: &mut Cluster, member_index: usize) -> String {
     cluster.recertify(member_index, false, FUTURE);
     restarted(cluster, member_index, |_| {});
-    format!("{} was restarted with a certificate that is valid from the next day on", cluster.members[member_index].node.name())
+    format!(
+        "{} was restarted with a certificate that is valid from the next day on",
+        cluster.members[member_index].node.name()
+    )
 }
 
 /// Restarts a member with a peer certificate for another host.
@@ -152,7 +188,10 @@ pub(crate) fn mistaken_certificate(cluster: &mut Cluster, member_index: usize) -
     unit.set("peer-key-file", "/etc/etcd/pki/peer.key");
     cluster.certify_as_other_host(member_index, "etcd-old", Ipv4Addr::new(10, 1, 2, 3));
     cluster.members[member_index].unit.start();
-    format!("{} was restarted with a peer certificate for 10.1.2.3 and etcd-old", cluster.members[member_index].node.name())
+    format!(
+        "{} was restarted with a peer certificate for 10.1.2.3 and etcd-old",
+        cluster.members[member_index].node.name()
+    )
 }
 
 /// Restarts a member with a private key that does not match its certificate.
@@ -163,7 +202,10 @@ pub(crate) fn foreign_key(cluster: &mut Cluster, member_index: usize) -> String 
     cluster.certify_as_other_host(member_index, "etcd-old", Ipv4Addr::new(10, 1, 2, 3));
     cluster.members[member_index].unit.start();
     must_fail(cluster, member_index);
-    format!("{} was restarted with the private key of another certificate for peers", cluster.members[member_index].node.name())
+    format!(
+        "{} was restarted with the private key of another certificate for peers",
+        cluster.members[member_index].node.name()
+    )
 }
 
 /// Restarts a member with a plain-text peer port while the others use TLS.

@@ -38,7 +38,8 @@ fn json(text: &str) -> Value {
 impl Client {
     /// Creates a client for each store that the hosts provide.
     pub(super) fn all(hosts: &Hosts) -> Vec<Self> {
-        let stores = [Store::Etcd].into_iter().chain(hosts.control_plane().first().map(|_| Store::Api));
+        let stores =
+            [Store::Etcd].into_iter().chain(hosts.control_plane().first().map(|_| Store::Api));
         stores.map(|store| Self { store, seen: BTreeSet::new(), revision: 0 }).collect()
     }
 
@@ -57,20 +58,32 @@ impl Client {
     pub(super) fn list(&self, hosts: &Hosts, member_index: usize) -> (BTreeSet<String>, u64) {
         let (pairs, revision): (Vec<(String, String)>, _) = match self.store {
             Store::Etcd => {
-                let revision = json(&hosts.must(member_index, "get /lab/ -w json"))["header"]["revision"].as_u64();
+                let revision =
+                    json(&hosts.must(member_index, "get /lab/ -w json"))["header"]["revision"]
+                        .as_u64();
                 let text = hosts.must(member_index, "get /lab/ --prefix");
                 let lines: Vec<&str> = text.lines().collect();
-                (lines.chunks(2).map(|pair| (pair[0].replace("/lab/", ""), pair[1].to_owned())).collect(), revision)
+                (
+                    lines
+                        .chunks(2)
+                        .map(|pair| (pair[0].replace("/lab/", ""), pair[1].to_owned()))
+                        .collect(),
+                    revision,
+                )
             }
             Store::Api => {
                 let list = json(&hosts.nodes[0].shell(&format!("{API}{CONFIG_MAPS}")));
                 let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
                 let items = list["items"].as_array().expect("a list has items").iter();
-                let pairs = items.map(|item| (text(&item["metadata"]["name"]), text(&item["data"]["value"])));
+                let pairs = items
+                    .map(|item| (text(&item["metadata"]["name"]), text(&item["data"]["value"])));
                 (pairs.collect(), text(&list["metadata"]["resourceVersion"]).parse().ok())
             }
         };
-        let names = pairs.into_iter().filter(|(name, value)| *value == value_of(name)).map(|(name, _)| name);
+        let names = pairs
+            .into_iter()
+            .filter(|(name, value)| *value == value_of(name))
+            .map(|(name, _)| name);
         (names.collect(), revision.expect("an answer has a revision"))
     }
 
@@ -79,22 +92,31 @@ impl Client {
         (self.seen, self.revision) = self.list(hosts, member_index);
     }
 
-    /// Resumes the watch until `last` arrives. The copy must then equal the data, unless the watch fails as compacted.
+    /// Resumes the watch until `last` arrives. The copy must then equal the data, unless the watch
+    /// fails as compacted.
     pub(super) fn assert_nothing_missed(mut self, hosts: &Hosts, last: &str) -> &'static str {
         let watch = match self.store {
-            Store::Etcd => format!("{} watch /lab/ --prefix --rev={}", hosts.etcdctl(0), self.revision + 1),
-            Store::Api => format!("{API}{CONFIG_MAPS}'?watch=1&resourceVersion={}' --no-buffer", self.revision),
+            Store::Etcd => {
+                format!("{} watch /lab/ --prefix --rev={}", hosts.etcdctl(0), self.revision + 1)
+            }
+            Store::Api => format!(
+                "{API}{CONFIG_MAPS}'?watch=1&resourceVersion={}' --no-buffer",
+                self.revision
+            ),
         };
         let events = hosts.nodes[0].shell(&format!(
             ": >/run/events; timeout 15 {watch} >/run/events 2>&1 &
              while kill -0 $! && ! grep -q {} /run/events; do sleep 0.2; done; kill $! || true; cat /run/events",
             value_of(last)
         ));
-        if events.contains("required revision has been compacted") || events.contains("\"code\":410") {
+        if events.contains("required revision has been compacted")
+            || events.contains("\"code\":410")
+        {
             return "was told that its revision is compacted";
         }
         let words = events.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
-        self.seen.extend(words.filter_map(|word| word.strip_prefix("value-of-")).map(str::to_owned));
+        self.seen
+            .extend(words.filter_map(|word| word.strip_prefix("value-of-")).map(str::to_owned));
         let (store, revision) = (self.store, self.revision);
         assert_eq!(
             self.seen,

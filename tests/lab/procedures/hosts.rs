@@ -1,4 +1,5 @@
-//! The hosts of a cluster, with stand-ins for systemd or the kubelet, so that printed commands can stop and start etcd.
+//! The hosts of a cluster, with stand-ins for systemd or the kubelet, so that printed commands can
+//! stop and start etcd.
 
 use std::{
     fs,
@@ -21,7 +22,8 @@ use crate::{
 
 const STAND_INS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/procedures/stand-ins");
 
-/// The maximum time to wait for a cluster condition. An API server on a busy machine is the slowest.
+/// The maximum time to wait for a cluster condition. An API server on a busy machine is the
+/// slowest.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// How etcd is installed.
@@ -64,18 +66,29 @@ impl Hosts {
         let node = |index: usize| {
             let name = format!("{}{}", if is_unit { "db" } else { "cp" }, index + 1);
             let (address, disk) = (network.address(index), is_unit.then_some((1024, Disk::Sound)));
-            let node = Node::start(&Blueprint { name: &name, address, programs: Some(&programs), disk }, dice);
+            let node = Node::start(
+                &Blueprint { name: &name, address, programs: Some(&programs), disk },
+                dice,
+            );
             network.connect(&node);
             for file in fs::read_dir(STAND_INS).expect("the stand-ins are there").flatten() {
-                fs::copy(file.path(), node.path("/usr/local/bin").join(file.file_name())).expect("a stand-in can be copied");
+                fs::copy(file.path(), node.path("/usr/local/bin").join(file.file_name()))
+                    .expect("a stand-in can be copied");
             }
             Arc::new(node)
         };
         let nodes: Vec<_> = (0..setup.members).map(node).collect();
-        let mut hosts = Self { layout: setup.layout, supervisors: Vec::new(), nodes, _network: network };
-        hosts.supervisors = hosts.nodes.iter().map(|node| supervise(node, if is_unit { "etcd" } else { "kubelet" })).collect();
+        let mut hosts =
+            Self { layout: setup.layout, supervisors: Vec::new(), nodes, _network: network };
+        hosts.supervisors = hosts
+            .nodes
+            .iter()
+            .map(|node| supervise(node, if is_unit { "etcd" } else { "kubelet" }))
+            .collect();
         hosts.await_that("systemd", || {
-            hosts.nodes.iter().all(|node| node.run(&["sh", "-c", "ls /run/systemd/*/active"], &[]).status.success())
+            hosts.nodes.iter().all(|node| {
+                node.run(&["sh", "-c", "ls /run/systemd/*/active"], &[]).status.success()
+            })
         });
         if is_unit {
             systemd::install(&hosts, setup.flags);
@@ -108,7 +121,9 @@ impl Hosts {
     /// Returns `--initial-cluster` for the first `members` members.
     pub(super) fn initial_cluster(&self, members: usize) -> String {
         (0..members)
-            .map(|member_index| format!("{}={}", self.nodes[member_index].name(), self.url(member_index, 2380)))
+            .map(|member_index| {
+                format!("{}={}", self.nodes[member_index].name(), self.url(member_index, 2380))
+            })
             .collect::<Vec<_>>()
             .join(",")
     }
@@ -120,18 +135,28 @@ impl Hosts {
 
     /// The command line of etcdctl for one member.
     pub(super) fn etcdctl(&self, member_index: usize) -> String {
-        format!("etcdctl --endpoints={} {} --dial-timeout=10s --command-timeout=15s", self.url(member_index, 2379), self.tls())
+        format!(
+            "etcdctl --endpoints={} {} --dial-timeout=10s --command-timeout=15s",
+            self.url(member_index, 2379),
+            self.tls()
+        )
     }
 
     /// Runs etcdctl on a host against its own member. A shell reads the arguments.
     pub(super) fn run_etcdctl(&self, member_index: usize, arguments: &str) -> Output {
-        self.nodes[member_index].run(&["sh", "-c", &format!("{} {arguments}", self.etcdctl(member_index))], &[])
+        self.nodes[member_index]
+            .run(&["sh", "-c", &format!("{} {arguments}", self.etcdctl(member_index))], &[])
     }
 
     /// Like `run_etcdctl`, but must succeed. Returns the standard output.
     pub(super) fn must(&self, member_index: usize, arguments: &str) -> String {
         let output = self.run_etcdctl(member_index, arguments);
-        assert!(output.status.success(), "{}\n{}", describe_output(&["etcdctl", arguments], &output), self.logs());
+        assert!(
+            output.status.success(),
+            "{}\n{}",
+            describe_output(&["etcdctl", arguments], &output),
+            self.logs()
+        );
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
@@ -167,15 +192,20 @@ impl Hosts {
 
     /// Whether a member's `/health` reports healthy.
     pub(super) fn is_healthy(&self, member_index: usize) -> bool {
-        let command = format!("curl -sf --max-time 3 {} {}/health", self.tls(), self.url(member_index, 2379));
+        let command =
+            format!("curl -sf --max-time 3 {} {}/health", self.tls(), self.url(member_index, 2379));
         self.nodes[member_index].run(&["sh", "-c", &command], &[]).status.success()
     }
 
     /// Waits until all members and API servers are healthy.
     pub(super) fn await_health(&self) {
-        self.await_that("healthy members", || (0..self.nodes.len()).all(|member_index| self.is_healthy(member_index)));
+        self.await_that("healthy members", || {
+            (0..self.nodes.len()).all(|member_index| self.is_healthy(member_index))
+        });
         self.await_that("a ready API server", || {
-            self.control_plane().iter().all(|member_index| kubeadm::is_ready(&self.nodes[*member_index]))
+            self.control_plane()
+                .iter()
+                .all(|member_index| kubeadm::is_ready(&self.nodes[*member_index]))
         });
     }
 
@@ -203,8 +233,12 @@ impl Hosts {
 fn supervise(node: &Arc<Node>, unit: &str) -> Task {
     let host = Arc::clone(node);
     let on_line = move |at_us: u64, _: u32, line: &str| match line.split_once(' ') {
-        Some(("systemd", message)) if message.contains("etcd.service") => host.journal().systemd(6, message),
-        Some((pid, message)) => pid.parse().into_iter().for_each(|pid| host.journal().printed(at_us, pid, message)),
+        Some(("systemd", message)) if message.contains("etcd.service") => {
+            host.journal().systemd(6, message)
+        }
+        Some((pid, message)) => {
+            pid.parse().into_iter().for_each(|pid| host.journal().printed(at_us, pid, message))
+        }
         None => {}
     };
     Task::start(node, &["service", unit], &[], Box::new(on_line), Box::new(|_| {}))
@@ -214,7 +248,10 @@ impl Drop for Hosts {
     fn drop(&mut self) {
         // A unit's processes hold the supervisor's output open, and its task would wait for them.
         for node in &self.nodes {
-            node.run(&["sh", "-c", "rm /run/systemd/*/wanted; kill -s KILL $(cat /run/systemd/*/pid)"], &[]);
+            node.run(
+                &["sh", "-c", "rm /run/systemd/*/wanted; kill -s KILL $(cat /run/systemd/*/pid)"],
+                &[],
+            );
         }
     }
 }

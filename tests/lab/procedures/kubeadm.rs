@@ -1,4 +1,5 @@
-//! A control plane as kubeadm lays it out: certificates, manifests of static pods, and members that joined one after the other.
+//! A control plane as kubeadm lays it out: certificates, manifests of static pods, and members that
+//! joined one after the other.
 
 use std::fs;
 
@@ -32,11 +33,18 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
     let (authority, kubernetes) = (Authority::new("etcd-ca"), Authority::new("kubernetes"));
     let kubeconfig = KUBECONFIG.replace("SERVER", &hosts.url(0, 6443));
     for (member_index, node) in hosts.nodes.iter().enumerate() {
-        let files = ["etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"];
+        let files =
+            ["etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"];
         certify(node, &authority, "etcd/ca", &files);
-        node.write("/etc/kubernetes/manifests/etcd.yaml", etcd(hosts, member_index, flags).as_bytes());
+        node.write(
+            "/etc/kubernetes/manifests/etcd.yaml",
+            etcd(hosts, member_index, flags).as_bytes(),
+        );
         node.write("/var/lib/kubelet/config.yaml", b"staticPodPath: /etc/kubernetes/manifests\n");
-        node.write("/etc/systemd/system/kubelet.service", b"[Service]\nExecStart=/usr/local/bin/kubelet\nRestartSec=10\n");
+        node.write(
+            "/etc/systemd/system/kubelet.service",
+            b"[Service]\nExecStart=/usr/local/bin/kubelet\nRestartSec=10\n",
+        );
         copy_binary(node, "kubectl");
         certify(node, &kubernetes, "ca", &[]);
         node.write("/etc/kubernetes/admin.conf", kubeconfig.as_bytes());
@@ -46,8 +54,11 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
         }
         if member_index > 0 {
             // etcd refuses a new member until the others have been connected for five seconds.
-            let add = format!("member add {} --peer-urls={}", node.name(), hosts.url(member_index, 2380));
-            hosts.await_that("a member that is added", || hosts.run_etcdctl(0, &add).status.success());
+            let add =
+                format!("member add {} --peer-urls={}", node.name(), hosts.url(member_index, 2380));
+            hosts.await_that("a member that is added", || {
+                hosts.run_etcdctl(0, &add).status.success()
+            });
         }
         node.shell(&format!(
             "rmdir /var/lib/etcd; mkdir -p /run/systemd/system; install -d -m 0700 {}
@@ -72,9 +83,14 @@ fn certify(node: &Node, authority: &Authority, ca: &str, files: &[&str]) {
     }
 }
 
-/// The manifest of a member. Its `--initial-cluster` ends with itself, and the first has no `--initial-cluster-state`.
+/// The manifest of a member. Its `--initial-cluster` ends with itself, and the first has no
+/// `--initial-cluster-state`.
 fn etcd(hosts: &Hosts, member_index: usize, flags: &[&str]) -> String {
-    let (name, client, peer) = (hosts.nodes[member_index].name(), hosts.url(member_index, 2379), hosts.url(member_index, 2380));
+    let (name, client, peer) = (
+        hosts.nodes[member_index].name(),
+        hosts.url(member_index, 2379),
+        hosts.url(member_index, 2380),
+    );
     let (cluster, flags) = (hosts.initial_cluster(member_index + 1), flags.join(" "));
     let state = if member_index == 0 { "" } else { "--initial-cluster-state=existing" };
     let command = format!(
@@ -86,13 +102,22 @@ fn etcd(hosts: &Hosts, member_index: usize, flags: &[&str]) -> String {
          --peer-trusted-ca-file={PKI}/etcd/ca.crt {flags} --snapshot-count=10000 --trusted-ca-file={PKI}/etcd/ca.crt"
     );
     let certificates = format!("{PKI}/etcd");
-    manifest("etcd", &command, &[("etcd-data", hosts.data_dir(), "/var/lib/etcd"), ("etcd-certs", &certificates, &certificates)])
+    manifest(
+        "etcd",
+        &command,
+        &[
+            ("etcd-data", hosts.data_dir(), "/var/lib/etcd"),
+            ("etcd-certs", &certificates, &certificates),
+        ],
+    )
 }
 
 fn copy_binary(node: &Node, program: &str) {
     let from = unpacked().join("kubernetes").join(program);
     let copied = fs::copy(&from, node.path("/usr/local/bin").join(program));
-    copied.unwrap_or_else(|error| panic!("{}: {error}; tests/lab/etcd-versions fetches it", from.display()));
+    copied.unwrap_or_else(|error| {
+        panic!("{}: {error}; tests/lab/etcd-versions fetches it", from.display())
+    });
 }
 
 fn install_api_server(node: &Node, authority: &Authority) {
@@ -110,21 +135,29 @@ fn install_api_server(node: &Node, authority: &Authority) {
         node.address()
     );
     // The other two are only there to be stopped and started.
-    for (name, command) in
-        [("kube-apiserver", &*command), ("kube-controller-manager", "sleep 1d"), ("kube-scheduler", "sleep 1d")]
-    {
+    for (name, command) in [
+        ("kube-apiserver", &*command),
+        ("kube-controller-manager", "sleep 1d"),
+        ("kube-scheduler", "sleep 1d"),
+    ] {
         let text = manifest(name, command, &[("k8s-certs", PKI, PKI)]);
         node.write(&format!("/etc/kubernetes/manifests/{name}.yaml"), text.as_bytes());
     }
 }
 
-/// A static pod in the form that kubeadm writes. A volume is its name, its path on the host, and its path in the container.
+/// A static pod in the form that kubeadm writes. A volume is its name, its path on the host, and
+/// its path in the container.
 fn manifest(name: &str, command: &str, volumes: &[(&str, &str, &str)]) -> String {
-    let command: String = command.split_whitespace().map(|word| format!("    - {word}\n")).collect();
-    let mounts: String =
-        volumes.iter().map(|(name, _, inner)| format!("    - mountPath: {inner}\n      name: {name}\n")).collect();
+    let command: String =
+        command.split_whitespace().map(|word| format!("    - {word}\n")).collect();
+    let mounts: String = volumes
+        .iter()
+        .map(|(name, _, inner)| format!("    - mountPath: {inner}\n      name: {name}\n"))
+        .collect();
     let volume = |(name, outer, _): &(&str, &str, &str)| {
-        format!("  - hostPath:\n      path: {outer}\n      type: DirectoryOrCreate\n    name: {name}\n")
+        format!(
+            "  - hostPath:\n      path: {outer}\n      type: DirectoryOrCreate\n    name: {name}\n"
+        )
     };
     // kubeadm sorts the volumes by name, and not their mounts.
     let volumes: String = volumes.iter().rev().map(volume).collect();

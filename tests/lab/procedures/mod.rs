@@ -1,9 +1,13 @@
-//! Tests procedures on real clusters: injects a fault, runs `collect`, follows the printed commands, and checks that the old data is back.
+//! Tests procedures on real clusters: injects a fault, runs `collect`, follows the printed
+//! commands, and checks that the old data is back.
 //!
-//! A cell is a scenario on a layout and a version, as `restore-three/kubeadm/3.5.30`. Its bundles and its transcript stay in
-//! `target/tmp/procedures/`.
+//! A cell is a scenario on a layout and a version, as `restore-three/kubeadm/3.5.30`. Its bundles
+//! and its transcript stay in `target/tmp/procedures/`.
 
-#![expect(clippy::disallowed_macros, reason = "a run of the matrix takes long, so each cell is printed as it ends")]
+#![expect(
+    clippy::disallowed_macros,
+    reason = "a run of the matrix takes long, so each cell is printed as it ends"
+)]
 
 mod clients;
 mod hosts;
@@ -18,29 +22,42 @@ use std::{env, fs, path::Path, sync::Mutex, thread, time::Instant};
 
 use hosts::Layout;
 
-const LAYOUTS: [(&str, Layout); 3] =
-    [("systemd", Layout::Systemd), ("kubeadm", Layout::Kubeadm), ("kubeadm-volume", Layout::KubeadmVolume)];
+const LAYOUTS: [(&str, Layout); 3] = [
+    ("systemd", Layout::Systemd),
+    ("kubeadm", Layout::Kubeadm),
+    ("kubeadm-volume", Layout::KubeadmVolume),
+];
 
-/// The first has no `--bump-revision` and no etcdutl; the last has no restore in etcdctl, and is built on demand.
+/// The first has no `--bump-revision` and no etcdutl; the last has no restore in etcdctl, and is
+/// built on demand.
 const VERSIONS: [&str; 3] = ["3.4.23", "3.5.30", "3.6.17"];
 
-/// The number of cells that run in parallel. Cells mostly wait, so this exceeds a small machine's processor count.
+/// The number of cells that run in parallel. Cells mostly wait, so this exceeds a small machine's
+/// processor count.
 const SIDE_BY_SIDE: usize = 4;
 
-/// The whole matrix. The path of the volume does not depend on the version, so it is tried with one.
+/// The whole matrix. The path of the volume does not depend on the version, so it is tried with
+/// one.
 fn matrix() -> Vec<String> {
-    let places = VERSIONS.iter().flat_map(|version| [format!("systemd/{version}"), format!("kubeadm/{version}")]);
+    let places = VERSIONS
+        .iter()
+        .flat_map(|version| [format!("systemd/{version}"), format!("kubeadm/{version}")]);
     let places = places.chain([format!("kubeadm-volume/{}", VERSIONS[1])]);
-    places.flat_map(|place| scenarios::ALL.map(|scenario| format!("{}/{place}", scenario.name))).collect()
+    places
+        .flat_map(|place| scenarios::ALL.map(|scenario| format!("{}/{place}", scenario.name)))
+        .collect()
 }
 
 fn play(cell: &str) -> String {
     let [scenario, layout, version] = cell.split('/').collect::<Vec<_>>()[..] else {
         panic!("{cell} is not SCENARIO/LAYOUT/VERSION")
     };
-    let scenario = scenarios::ALL.iter().find(|known| known.name == scenario).expect("the scenario is known");
-    let (_, layout) = LAYOUTS.iter().find(|(name, _)| *name == layout).expect("the layout is known");
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("procedures").join(cell.replace('/', "-"));
+    let scenario =
+        scenarios::ALL.iter().find(|known| known.name == scenario).expect("the scenario is known");
+    let (_, layout) =
+        LAYOUTS.iter().find(|(name, _)| *name == layout).expect("the layout is known");
+    let folder =
+        Path::new(env!("CARGO_TARGET_TMPDIR")).join("procedures").join(cell.replace('/', "-"));
     fs::create_dir_all(&folder).expect("a folder can be made in the build folder");
     scenario.play(*layout, version, &folder)
 }
@@ -62,7 +79,10 @@ fn assert_cured(cells: &[impl AsRef<str> + Sync]) {
                 if outcome.is_ok() { "ok" } else { "FAILED" },
                 outcome.as_deref().unwrap_or("see above")
             );
-            failed.lock().expect("no cell is played under the lock").extend(outcome.is_err().then_some(cell));
+            failed
+                .lock()
+                .expect("no cell is played under the lock")
+                .extend(outcome.is_err().then_some(cell));
         }
     };
     thread::scope(|scope| (0..SIDE_BY_SIDE).for_each(|_| drop(scope.spawn(work))));

@@ -39,20 +39,32 @@ pub(super) struct Operator<'a> {
 impl<'a> Operator<'a> {
     /// Begins at the first host.
     pub(super) fn new(hosts: &'a Hosts, folder: &'a Path) -> Self {
-        Self { hosts, shells: BTreeMap::new(), default_host: 0, restarted_clients: false, transcript: String::new(), folder }
+        Self {
+            hosts,
+            shells: BTreeMap::new(),
+            default_host: 0,
+            restarted_clients: false,
+            transcript: String::new(),
+            folder,
+        }
     }
 
     fn note(&mut self, text: &str) {
         self.transcript += text;
-        fs::write(self.folder.join("transcript.txt"), &self.transcript).expect("the transcript can be written");
+        fs::write(self.folder.join("transcript.txt"), &self.transcript)
+            .expect("the transcript can be written");
     }
 
-    /// Runs `collect` on every host and `analyze` on all bundles. Gives the code of the diagnosis and its steps.
+    /// Runs `collect` on every host and `analyze` on all bundles. Gives the code of the diagnosis
+    /// and its steps.
     pub(super) fn diagnose(&mut self) -> (String, Vec<Step>) {
         let nodes = &self.hosts.nodes;
         nodes.iter().for_each(|node| node.store_journal());
         let bundles: Vec<Vec<u8>> = thread::scope(|scope| {
-            let asked: Vec<_> = nodes.iter().map(|node| scope.spawn(|| run_collect(node, &["--interval", "1s"]).1)).collect();
+            let asked: Vec<_> = nodes
+                .iter()
+                .map(|node| scope.spawn(|| run_collect(node, &["--interval", "1s"]).1))
+                .collect();
             asked.into_iter().map(|asked| asked.join().expect("a collection ends")).collect()
         });
         for (node, bundle) in nodes.iter().zip(&bundles) {
@@ -65,22 +77,33 @@ impl<'a> Operator<'a> {
         let output = nodes[0].run_within(&["sh", "-c", &analyze], &[], RETRY_TIMEOUT);
         let report: Value = serde_json::from_slice(&output.stdout).expect("the report is JSON");
         let code = report["verdict"]["primary"].as_str().unwrap_or("unknown").to_owned();
-        let finding = report["findings"].as_array().into_iter().flatten().find(|finding| finding["code"] == *code);
+        let finding = report["findings"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .find(|finding| finding["code"] == *code);
         let steps = finding.map(|finding| Step::all_of_json(&finding["do"])).unwrap_or_default();
         self.note(&format!("{:#}\n{steps:#?}\n", report["verdict"]));
         (code, steps)
     }
 
-    /// Runs the report's command that prints `procedure`, and returns its steps. The report may link to it through another page.
+    /// Runs the report's command that prints `procedure`, and returns its steps. The report may
+    /// link to it through another page.
     pub(super) fn look_up(&mut self, procedure: &str) -> Vec<Step> {
         let find = |text: &str, name: &str| {
             let wanted = format!("etcd-triage explain {name}");
-            text.lines().map(str::trim).find(|line| line.starts_with(&wanted) && line.contains(BUNDLES)).map(str::to_owned)
+            text.lines()
+                .map(str::trim)
+                .find(|line| line.starts_with(&wanted) && line.contains(BUNDLES))
+                .map(str::to_owned)
         };
-        // Only the text report includes the bundle paths in these commands. The exit code of analyze reflects its verdict.
+        // Only the text report includes the bundle paths in these commands. The exit code of
+        // analyze reflects its verdict.
         let report = self.read(&format!("etcd-triage analyze -v {BUNDLES}/* || true"));
-        let command = find(&report, procedure).or_else(|| find(&self.read(&find(&report, "")?), procedure));
-        let command = command.unwrap_or_else(|| panic!("the report does not lead to {procedure}:\n{report}"));
+        let command =
+            find(&report, procedure).or_else(|| find(&self.read(&find(&report, "")?), procedure));
+        let command =
+            command.unwrap_or_else(|| panic!("the report does not lead to {procedure}:\n{report}"));
         Step::all_of_markdown(&self.read(&command))
     }
 
@@ -93,7 +116,11 @@ impl<'a> Operator<'a> {
         assert!(!steps.is_empty(), "there are no steps to follow");
         for step in steps {
             let is_skipped = step.has_condition() && !applies(step);
-            self.note(&format!("\n## {}{}\n", if is_skipped { "(does not apply) " } else { "" }, step.sentence));
+            self.note(&format!(
+                "\n## {}{}\n",
+                if is_skipped { "(does not apply) " } else { "" },
+                step.sentence
+            ));
             if is_skipped {
                 continue;
             }
@@ -114,7 +141,12 @@ impl<'a> Operator<'a> {
                     self.hosts.await_that("a member that answers", || {
                         self.hosts.run_etcdctl(member_index, "endpoint status").status.success()
                     });
-                    assert_ne!(self.hosts.process_of(member_index), old, "the old process has answered: {}", step.sentence);
+                    assert_ne!(
+                        self.hosts.process_of(member_index),
+                        old,
+                        "the old process has answered: {}",
+                        step.sentence
+                    );
                 }
             }
         }
@@ -122,21 +154,33 @@ impl<'a> Operator<'a> {
 
     /// Fills in `<INITIAL_CLUSTER>` from the output of the command that the sentence names for it.
     fn with_initial_cluster(&mut self, step: &Step, command: &str, member_index: usize) -> String {
-        let Some(shows) = step.command_that_shows("<INITIAL_CLUSTER>") else { return command.to_owned() };
+        let Some(shows) = step.command_that_shows("<INITIAL_CLUSTER>") else {
+            return command.to_owned();
+        };
         let (Ok(printed) | Err(printed)) = self.paste(member_index, shows);
-        let value = printed.split_whitespace().find_map(|word| word.strip_prefix("--initial-cluster="));
-        command.replace("<INITIAL_CLUSTER>", value.unwrap_or_else(|| panic!("`{shows}` does not show it:\n{printed}")))
+        let value =
+            printed.split_whitespace().find_map(|word| word.strip_prefix("--initial-cluster="));
+        command.replace(
+            "<INITIAL_CLUSTER>",
+            value.unwrap_or_else(|| panic!("`{shows}` does not show it:\n{printed}")),
+        )
     }
 
     fn hosts_of(&self, step: &Step) -> Vec<usize> {
         let index = |name: &&str| {
-            let found = self.hosts.nodes.iter().position(|node| node.name() == *name || node.address().to_string() == *name);
+            let found = self
+                .hosts
+                .nodes
+                .iter()
+                .position(|node| node.name() == *name || node.address().to_string() == *name);
             found.unwrap_or_else(|| panic!("there is no host \"{name}\": {}", step.sentence))
         };
         match step.hosts().as_deref() {
             None | Some(["a member", ..]) => vec![self.default_host],
             Some(["every control plane node", ..]) => self.hosts.control_plane(),
-            Some(["the host of each member" | "each host with restored data", ..]) => (0..self.hosts.nodes.len()).collect(),
+            Some(["the host of each member" | "each host with restored data", ..]) => {
+                (0..self.hosts.nodes.len()).collect()
+            }
             Some(names) => names.iter().map(index).collect(),
         }
     }
@@ -165,7 +209,8 @@ impl<'a> Operator<'a> {
             node.store_journal();
         }
         self.note(&format!("{}# {command}\n", node.name()));
-        let outcome = self.shells.entry(member_index).or_insert_with(|| Shell::open(node)).paste(command);
+        let outcome =
+            self.shells.entry(member_index).or_insert_with(|| Shell::open(node)).paste(command);
         let (Ok(printed) | Err(printed)) = &outcome;
         self.note(printed);
         outcome

@@ -1,4 +1,5 @@
-//! A terminal on a node: one bash that keeps its variables and functions from one command to the next.
+//! A terminal on a node: one bash that keeps its variables and functions from one command to the
+//! next.
 
 use std::{
     fs,
@@ -28,8 +29,13 @@ impl Shell {
     /// Logs in.
     pub(super) fn open(node: &Arc<Node>) -> Self {
         let mut login = command(&node.inside(&["env", "-C", "/root", "bash"]));
-        let mut bash = login.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("bash can be started in a node");
-        let lines = BufReader::new(bash.stdout.take().expect("the standard output was asked for")).lines();
+        let mut bash = login
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("bash can be started in a node");
+        let lines =
+            BufReader::new(bash.stdout.take().expect("the standard output was asked for")).lines();
         let (sender, statuses) = channel();
         let input = bash.stdin.take().expect("the standard input was asked for");
         thread::spawn(move || {
@@ -42,13 +48,19 @@ impl Shell {
     /// Runs a command verbatim and returns its output, as `Err` unless it exits with 0.
     pub(super) fn paste(&mut self, command: &str) -> Result<String, String> {
         self.node.write("/run/pasted", format!("{command}\n").as_bytes());
-        self.input.write_all(b". /run/pasted </dev/null >/run/printed 2>&1; echo $?\n").expect("bash reads its input");
+        self.input
+            .write_all(b". /run/pasted </dev/null >/run/printed 2>&1; echo $?\n")
+            .expect("bash reads its input");
         let status = self.statuses.recv_timeout(COMMAND_TIMEOUT);
-        let printed = String::from_utf8_lossy(&fs::read(self.node.path("/run/printed")).unwrap_or_default()).into_owned();
+        let printed =
+            String::from_utf8_lossy(&fs::read(self.node.path("/run/printed")).unwrap_or_default())
+                .into_owned();
         match status {
             Ok(status) if status == "0" => Ok(printed),
             Ok(status) => Err(format!("{printed}[ended with {status}]\n")),
-            Err(error) => panic!("the command hangs, or ended the shell ({error}):\n{command}\n{printed}"),
+            Err(error) => {
+                panic!("the command hangs, or ended the shell ({error}):\n{command}\n{printed}")
+            }
         }
     }
 }

@@ -14,11 +14,19 @@ impl Step {
     pub(super) fn all_of_markdown(page: &str) -> Vec<Self> {
         let mut steps: Vec<Self> = Vec::new();
         for line in page.lines() {
-            if let Some((_, sentence)) = line.split_once(". ").filter(|(number, _)| number.parse::<u8>().is_ok()) {
-                let sentence = sentence.trim_start_matches("(careful) ").trim_start_matches("(dangerous) ");
+            if let Some((_, sentence)) =
+                line.split_once(". ").filter(|(number, _)| number.parse::<u8>().is_ok())
+            {
+                let sentence =
+                    sentence.trim_start_matches("(careful) ").trim_start_matches("(dangerous) ");
                 steps.push(Self { sentence: sentence.to_owned(), command: None });
-            } else if let (Some(text), Some(step)) = (line.strip_prefix("     "), steps.last_mut()) {
-                step.command = Some(step.command.take().map_or_else(|| text.to_owned(), |above| format!("{above}\n{text}")));
+            } else if let (Some(text), Some(step)) = (line.strip_prefix("     "), steps.last_mut())
+            {
+                step.command = Some(
+                    step.command
+                        .take()
+                        .map_or_else(|| text.to_owned(), |above| format!("{above}\n{text}")),
+                );
             }
         }
         steps
@@ -39,7 +47,9 @@ impl Step {
         let mut hosts = Vec::new();
         for part in rest.split(", ") {
             match part.split_once(" and ") {
-                Some((one, last)) if !one.contains(' ') && !last.contains(' ') => return Some([hosts, vec![one, last]].concat()),
+                Some((one, last)) if !one.contains(' ') && !last.contains(' ') => {
+                    return Some([hosts, vec![one, last]].concat());
+                }
                 _ if hosts.is_empty() || !part.contains(' ') => hosts.push(part),
                 _ => break,
             }
@@ -60,7 +70,8 @@ impl Step {
     /// Whether the sentence quotes this error and instructs the reader to go on.
     pub(super) fn tolerates(&self, printed: &str) -> bool {
         let mut quoted = self.sentence.split('"').skip(1).step_by(2);
-        self.says("go on") && quoted.any(|words| printed.to_lowercase().contains(&words.to_lowercase()))
+        self.says("go on")
+            && quoted.any(|words| printed.to_lowercase().contains(&words.to_lowercase()))
     }
 
     /// The command of `"COMMAND" shows <PLACEHOLDER>`.
@@ -73,7 +84,11 @@ impl Step {
     pub(super) fn edits(&self) -> String {
         let mut removes = false;
         let mut edits = String::new();
-        for word in self.sentence.split_whitespace().map(|word| word.trim_matches(['`', ',', '.', ':', ';'])) {
+        for word in self
+            .sentence
+            .split_whitespace()
+            .map(|word| word.trim_matches(['`', ',', '.', ':', ';']))
+        {
             match word.to_lowercase().as_str() {
                 "remove" => removes = true,
                 "set" | "add" => removes = false,
@@ -90,7 +105,9 @@ impl Step {
 fn a_page_gives_its_steps_with_their_hosts_commands_and_edits() {
     let page = "# A page\n\n1. (careful) On a, b and c, set `--x=1,2`, and remove `--y`.\n\n     one\n       two\n\n\
         2. On a, stop it and wait.\n3. Restart the clients.\n";
-    let [first, second, third] = &Step::all_of_markdown(page)[..] else { panic!("there are three steps") };
+    let [first, second, third] = &Step::all_of_markdown(page)[..] else {
+        panic!("there are three steps")
+    };
     assert_eq!(first.hosts(), Some(vec!["a", "b", "c"]));
     assert_eq!(first.command.as_deref(), Some("one\n  two"));
     assert_eq!(first.edits(), "--x=1,2\nremove --y\n");

@@ -5,8 +5,12 @@ use super::hosts::Hosts;
 /// Writes the unit on each host and starts it.
 pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
     for (member_index, node) in hosts.nodes.iter().enumerate() {
-        let (name, data, client, peer) =
-            (node.name(), hosts.data_dir(), hosts.url(member_index, 2379), hosts.url(member_index, 2380));
+        let (name, data, client, peer) = (
+            node.name(),
+            hosts.data_dir(),
+            hosts.url(member_index, 2379),
+            hosts.url(member_index, 2380),
+        );
         let cluster = hosts.initial_cluster(hosts.nodes.len());
         let flags: String = flags.iter().map(|flag| format!("  {flag} \\\n")).collect();
         let unit = format!(

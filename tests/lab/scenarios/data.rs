@@ -4,7 +4,8 @@ use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{faults::damage, plan::Plan, stage::Stage};
 
 /// Settings for frequent snapshots and few retained files.
-const OFTEN: &[(&str, &str)] = &[("snapshot-count", "50"), ("max-wals", "1"), ("max-snapshots", "2")];
+const OFTEN: &[(&str, &str)] =
+    &[("snapshot-count", "50"), ("max-wals", "1"), ("max-snapshots", "2")];
 /// Members compare their data every few seconds.
 const CHECKED: &[(&str, &str)] = &[("experimental-corrupt-check-time", "5s")];
 
@@ -75,10 +76,13 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     },
 ];
 
-/// Writes until the first WAL files are purged. etcd purges every 30 s after a snapshot, down to `--max-wals`.
+/// Writes until the first WAL files are purged. etcd purges every 30 s after a snapshot, down to
+/// `--max-wals`.
 fn purge_first_logs(stage: &mut Stage, member_index: usize) {
     stage.write_values(member_index, 1300, 110, ", so that the write-ahead log has several files");
-    let log = stage.cluster.members[member_index].node.path("/var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal");
+    let log = stage.cluster.members[member_index]
+        .node
+        .path("/var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal");
     stage.cluster.await_that("the purge of the first log file", || !log.exists());
     stage.note("the first write-ahead log file was purged by etcd");
 }
@@ -95,37 +99,49 @@ fn damaged(stage: &mut Stage, member_index: usize, damage: impl FnOnce(&mut Stag
 fn snapshots_deleted(stage: &mut Stage) {
     let member_index = stage.random_member();
     purge_first_logs(stage, member_index);
-    damaged(stage, member_index, |stage| stage.note(damage::delete_snapshots(&stage.cluster, member_index)));
+    damaged(stage, member_index, |stage| {
+        stage.note(damage::delete_snapshots(&stage.cluster, member_index))
+    });
 }
 
 fn snapshots_emptied(stage: &mut Stage) {
     let member_index = stage.random_member();
     purge_first_logs(stage, member_index);
-    damaged(stage, member_index, |stage| stage.note(damage::damage_snapshots(&stage.cluster, member_index, true)));
+    damaged(stage, member_index, |stage| {
+        stage.note(damage::damage_snapshots(&stage.cluster, member_index, true))
+    });
 }
 
 fn snapshots_damaged(stage: &mut Stage) {
     let member_index = stage.random_member();
     purge_first_logs(stage, member_index);
-    damaged(stage, member_index, |stage| stage.note(damage::damage_snapshots(&stage.cluster, member_index, false)));
+    damaged(stage, member_index, |stage| {
+        stage.note(damage::damage_snapshots(&stage.cluster, member_index, false))
+    });
 }
 
 fn database_deleted(stage: &mut Stage) {
     let member_index = stage.random_member();
     stage.write_values(member_index, 16, 130, "");
-    damaged(stage, member_index, |stage| stage.note(damage::delete_database(&stage.cluster, member_index)));
+    damaged(stage, member_index, |stage| {
+        stage.note(damage::delete_database(&stage.cluster, member_index))
+    });
 }
 
 fn database_cut(stage: &mut Stage) {
     let member_index = stage.random_member();
     stage.write_values(member_index, 64, 120, "");
-    damaged(stage, member_index, |stage| stage.note(damage::cut_database(&stage.cluster, member_index)));
+    damaged(stage, member_index, |stage| {
+        stage.note(damage::cut_database(&stage.cluster, member_index))
+    });
 }
 
 fn database_zeroed(stage: &mut Stage) {
     let member_index = stage.random_member();
     stage.write_values(member_index, 64, 60, "");
-    damaged(stage, member_index, |stage| stage.note(damage::zero_pages(&stage.cluster, member_index, 0, 40)));
+    damaged(stage, member_index, |stage| {
+        stage.note(damage::zero_pages(&stage.cluster, member_index, 0, 40))
+    });
 }
 
 fn wiped(stage: &mut Stage) {
@@ -145,7 +161,9 @@ fn older(stage: &mut Stage) {
     stage.start(member_index);
     stage.all_healthy();
     stage.write_values(member_index, 16, 60, "");
-    damaged(stage, member_index, |stage| stage.note(damage::restore_copy(&stage.cluster, member_index)));
+    damaged(stage, member_index, |stage| {
+        stage.note(damage::restore_copy(&stage.cluster, member_index))
+    });
 }
 
 /// Writes a value to the cluster, and then changes it in one member's database file.
@@ -155,7 +173,12 @@ fn change_one(stage: &mut Stage) -> usize {
     assert!(output.status.success(), "a healthy cluster takes a value");
     stage.write_values(member_index, 16, 20, "");
     stage.stop(member_index);
-    stage.note(damage::change_value(&stage.cluster, member_index, "one-hundred-and-eleven", "two-hundred-and-twelve"));
+    stage.note(damage::change_value(
+        &stage.cluster,
+        member_index,
+        "one-hundred-and-eleven",
+        "two-hundred-and-twelve",
+    ));
     stage.start(member_index);
     member_index
 }

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{
-    faults::disk::{copy_kernel_log, fail_sync, fail_writes, fill, read_only, slow_commit, slow_sync, throttle},
+    faults::disk::{
+        copy_kernel_log, fail_sync, fail_writes, fill, read_only, slow_commit, slow_sync, throttle,
+    },
     load::put_values,
     plan::{Disk, Plan},
     stage::Stage,
@@ -50,7 +52,10 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "disk-io-error",
         about: "the disk of one member's data fails to write.",
-        plans: &[Plan { disk: Disk::Frail, disk_mib: 256, ..TEXT_3_4 }, Plan { disk: Disk::Frail, disk_mib: 256, ..JSON_3_5_30 }],
+        plans: &[
+            Plan { disk: Disk::Frail, disk_mib: 256, ..TEXT_3_4 },
+            Plan { disk: Disk::Frail, disk_mib: 256, ..JSON_3_5_30 },
+        ],
         steps: failing_disk,
     },
     Scenario {
@@ -69,7 +74,11 @@ fn slow_fsync(stage: &mut Stage) {
 
 fn slow_disk(stage: &mut Stage) {
     let (member_index, writes) = (stage.random_member(), stage.between(8, 20));
-    stage.keep(throttle(&stage.cluster, member_index, u32::try_from(writes).expect("a small number")));
+    stage.keep(throttle(
+        &stage.cluster,
+        member_index,
+        u32::try_from(writes).expect("a small number"),
+    ));
     under_load_of_others(stage, member_index);
 }
 
@@ -90,7 +99,10 @@ fn under_load_of_others(stage: &mut Stage, member_index: usize) {
 fn write_by(stage: &mut Stage, member_index: usize, kib: u64, most: u32) {
     let put = put_values(&stage.cluster, member_index, kib, most);
     let end = if put.refusal.is_some() { ", and the next one failed" } else { "" };
-    stage.note(format!("{} values of {kib} KiB were written by way of another member{end}", put.taken));
+    stage.note(format!(
+        "{} values of {kib} KiB were written by way of another member{end}",
+        put.taken
+    ));
 }
 
 fn full(stage: &mut Stage) {

@@ -8,7 +8,12 @@ use crate::{
 };
 
 pub(super) const SCENARIOS: &[Scenario] = &[
-    Scenario { fault: "idle", about: "three healthy members with nothing to do.", plans: &[TEXT_3_3, JSON_3_5_1], steps: idle },
+    Scenario {
+        fault: "idle",
+        about: "three healthy members with nothing to do.",
+        plans: &[TEXT_3_3, JSON_3_5_1],
+        steps: idle,
+    },
     Scenario {
         fault: "load",
         about: "three healthy members under a light load.",

@@ -38,7 +38,12 @@ pub(super) const SCENARIOS: &[Scenario] = &[
         plans: &[TEXT_3_3, JSON_3_5_1],
         steps: out_of_memory,
     },
-    Scenario { fault: "clock-ahead", about: "the clock of one member is ahead.", plans: &[TEXT_3_4, JSON_3_5_16], steps: ahead },
+    Scenario {
+        fault: "clock-ahead",
+        about: "the clock of one member is ahead.",
+        plans: &[TEXT_3_4, JSON_3_5_16],
+        steps: ahead,
+    },
     Scenario {
         fault: "clock-behind",
         about: "the clock of one member is behind.",
@@ -68,7 +73,8 @@ fn paused(stage: &mut Stage) {
 
 fn long_paused(stage: &mut Stage) {
     let member_index = stage.random_member();
-    // No writes, because an fsync interrupted by the pause would look like a slow disk. The prober measures peer latency every 30 s.
+    // No writes, because an fsync interrupted by the pause would look like a slow disk. The prober
+    // measures peer latency every 30 s.
     stage.sleep_between(3000, 5000);
     stage.note(pause(&stage.cluster, member_index, Duration::from_secs(60)));
     stage.all_healthy();
@@ -78,7 +84,12 @@ fn long_paused(stage: &mut Stage) {
 fn out_of_memory(stage: &mut Stage) {
     let member_index = stage.random_member();
     let mark = kernel::mark();
-    let process = stage.cluster.members[member_index].unit.task().pid_outside().expect("etcd is running").to_string();
+    let process = stage.cluster.members[member_index]
+        .unit
+        .task()
+        .pid_outside()
+        .expect("etcd is running")
+        .to_string();
     stage.keep(limit_memory(&stage.cluster, member_index, 48));
     let other = stage.others(member_index)[0];
     stage.note(client::write_keys(&stage.cluster, other, 1500, 30_000));

@@ -72,7 +72,10 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "member-lagging",
         about: "one follower stands still most of the time while much is written, and is sent snapshots again and again.",
-        plans: &[TEXT_3_3.with(&[("snapshot-count", "1000")]), JSON_3_5_30.with(&[("snapshot-count", "1000")])],
+        plans: &[
+            TEXT_3_3.with(&[("snapshot-count", "1000")]),
+            JSON_3_5_30.with(&[("snapshot-count", "1000")]),
+        ],
         steps: lagging,
     },
     Scenario {
@@ -175,7 +178,8 @@ fn removed(stage: &mut Stage) {
     stage.sleep_between(2000, 4000);
 }
 
-/// A leader keeps 5000 entries for slow followers (`DefaultSnapshotCatchUpEntries`), and a few thousand more are in flight.
+/// A leader keeps 5000 entries for slow followers (`DefaultSnapshotCatchUpEntries`), and a few
+/// thousand more are in flight.
 const ENTRIES_TO_FORCE_SNAPSHOT: usize = 10_000;
 
 fn lagging(stage: &mut Stage) {
@@ -188,11 +192,17 @@ fn lagging(stage: &mut Stage) {
         stage.note(description);
         stage.cluster.await_lines(member_index, "received and saved database snapshot", round);
         stage.note("it was sent a snapshot");
-        // For half a minute after a snapshot a leader drops no entries (`releaseDelayAfterSnapshot`, etcdserver/server.go).
+        // For half a minute after a snapshot a leader drops no entries
+        // (`releaseDelayAfterSnapshot`, etcdserver/server.go).
         stage.sleep_between(31_000, 33_000);
     }
     stage.load(others[0], &others);
-    stage.keep(group::freeze(&stage.cluster, member_index, Duration::from_secs(5), Duration::from_millis(900)));
+    stage.keep(group::freeze(
+        &stage.cluster,
+        member_index,
+        Duration::from_secs(5),
+        Duration::from_millis(900),
+    ));
     stage.sleep_between(8000, 12_000);
 }
 

@@ -19,7 +19,8 @@ pub(crate) struct Scenario {
     pub(crate) fault: &'static str,
     /// A one-sentence description.
     pub(crate) about: &'static str,
-    /// The clusters to run on: one version that logs text, one that logs JSON, and old versions if they log less.
+    /// The clusters to run on: one version that logs text, one that logs JSON, and old versions if
+    /// they log less.
     pub(crate) plans: &'static [Plan],
     /// The steps to run once all members are healthy. The evidence is collected afterwards.
     pub(crate) steps: fn(&mut Stage),
@@ -70,5 +71,9 @@ const FAMILIES: &[&[Scenario]] = &[
 /// Returns every scenario on each of its clusters.
 pub(crate) fn all() -> Vec<Recording> {
     let scenarios = FAMILIES.iter().flat_map(|family| family.iter());
-    scenarios.flat_map(|scenario| scenario.plans.iter().map(move |plan| Recording { scenario, plan: *plan })).collect()
+    scenarios
+        .flat_map(|scenario| {
+            scenario.plans.iter().map(move |plan| Recording { scenario, plan: *plan })
+        })
+        .collect()
 }

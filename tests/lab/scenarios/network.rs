@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_2_3, TEXT_3_0, TEXT_3_3, TEXT_3_4};
+use super::{
+    JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_2_3, TEXT_3_0, TEXT_3_3, TEXT_3_4,
+};
 use crate::{
     faults::network::{Traffic, Way, cut, flap, forget_names},
     plan::Plan,
@@ -77,7 +79,13 @@ fn flapping(stage: &mut Stage) {
     let member_index = stage.random_member();
     let others = stage.others(member_index);
     stage.load(others[0], &others);
-    stage.note(flap(&stage.cluster, member_index, 3, Duration::from_secs(12), Duration::from_secs(9)));
+    stage.note(flap(
+        &stage.cluster,
+        member_index,
+        3,
+        Duration::from_secs(12),
+        Duration::from_secs(9),
+    ));
 }
 
 fn names_gone(stage: &mut Stage) {

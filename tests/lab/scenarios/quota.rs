@@ -10,14 +10,20 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
         fault: "quota",
         about: "the database reached its quota, and the NOSPACE alarm was raised.",
-        plans: &[TEXT_3_3.with(&[("quota-backend-bytes", "16777216")]), JSON_3_5_16.with(&[("quota-backend-bytes", "16777216")])],
+        plans: &[
+            TEXT_3_3.with(&[("quota-backend-bytes", "16777216")]),
+            JSON_3_5_16.with(&[("quota-backend-bytes", "16777216")]),
+        ],
         steps: reached,
     },
     Scenario {
         fault: "quota-near",
         about: "the database is close to its quota.",
         // The file grows in steps of 16 MiB, so the quota is a little over two steps.
-        plans: &[TEXT_3_4.with(&[("quota-backend-bytes", "36700160")]), JSON_3_5_30.with(&[("quota-backend-bytes", "36700160")])],
+        plans: &[
+            TEXT_3_4.with(&[("quota-backend-bytes", "36700160")]),
+            JSON_3_5_30.with(&[("quota-backend-bytes", "36700160")]),
+        ],
         steps: near,
     },
     Scenario {

@@ -6,7 +6,9 @@ use crate::{
         client::hold_connections,
         damage::wipe,
         process::limit_files,
-        start::{few_files, other_user, other_value, second_process, taken_port, wrong_flag, wrong_value},
+        start::{
+            few_files, other_user, other_value, second_process, taken_port, wrong_flag, wrong_value,
+        },
     },
     plan::Plan,
     stage::Stage,
@@ -105,7 +107,8 @@ fn unknown_flag(stage: &mut Stage) {
 
 fn wrong_url(stage: &mut Stage) {
     let member_index = stage.random_member();
-    let description = wrong_value(&mut stage.cluster, member_index, "listen-client-urls", "http://0.0.0.0");
+    let description =
+        wrong_value(&mut stage.cluster, member_index, "listen-client-urls", "http://0.0.0.0");
     stage.note(description);
     stage.sleep_between(5000, 8000);
 }
@@ -140,7 +143,10 @@ fn list_mistyped(stage: &mut Stage) {
     let member_index = stage.random_member();
     let other = stage.others(member_index)[0];
     let url = stage.cluster.peer_url(other);
-    let list = stage.cluster.initial(stage.cluster.members.len()).replace(&url, &url.replace(":2380", ":2830"));
+    let list = stage
+        .cluster
+        .initial(stage.cluster.members.len())
+        .replace(&url, &url.replace(":2380", ":2830"));
     bootstrap_with(stage, member_index, "initial-cluster", &list);
 }
 

@@ -3,7 +3,8 @@
 use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
 use crate::{
     faults::start::{
-        expired_certificate, foreign_certificate, foreign_key, future_certificate, mistaken_certificate, plain_peer,
+        expired_certificate, foreign_certificate, foreign_key, future_certificate,
+        mistaken_certificate, plain_peer,
     },
     stage::Stage,
 };

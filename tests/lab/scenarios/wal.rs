@@ -45,7 +45,12 @@ pub(super) const SCENARIOS: &[Scenario] = &[
 
 fn several_files(stage: &mut Stage, member_index: usize, count: u32) {
     // etcd starts a new WAL file at 64 MB.
-    stage.write_values(member_index, 1300, count, ", so that the write-ahead log has several files");
+    stage.write_values(
+        member_index,
+        1300,
+        count,
+        ", so that the write-ahead log has several files",
+    );
 }
 
 fn not_found_once(stage: &mut Stage) {

@@ -1,5 +1,7 @@
-//! Command lines that commit 3a19ae31 added to those of 9a234a5, with their exit codes. `BUNDLE` is a bundle of a healthy cluster, `FULL` of one that
-//! takes no writes, `ZIP` and `SCRIPT` of one that misses a member. `MAP` is the map of `BUNDLE`, `RELEASE` this folder, `OUT` a folder for output.
+//! Command lines that commit 3a19ae31 added to those of 9a234a5, with their exit codes. `BUNDLE` is
+//! a bundle of a healthy cluster, `FULL` of one that takes no writes, `ZIP` and `SCRIPT` of one
+//! that misses a member. `MAP` is the map of `BUNDLE`, `RELEASE` this folder, `OUT` a folder for
+//! output.
 
 /// Commands that contact nothing and write only into `OUT`.
 pub(crate) const OF_THE_DESK: &[(i32, &str)] = &[
@@ -38,4 +40,5 @@ pub(crate) const OF_THE_DESK: &[(i32, &str)] = &[
 pub(crate) const SANDBOXED: &[&str] = &["analyze", "explain", "inspect", "verify", "unmask"];
 
 /// Flags of `collect`. Each is tried with `--dry-run` and with `--print-script`.
-pub(crate) const OF_COLLECT: &[&str] = &["--log-file etcd.log", "--log-file a.log --log-file b.log", "--lang zh"];
+pub(crate) const OF_COLLECT: &[&str] =
+    &["--log-file etcd.log", "--log-file a.log --log-file b.log", "--lang zh"];

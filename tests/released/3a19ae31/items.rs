@@ -14,13 +14,15 @@ const _: fn() = || {
     fields!(analyze::Evidence { earlier: Vec<analyze::Earlier>, heard: _, knowledge: Arc<_> });
     let _: fn(&str) -> bool = analyze::is_report;
     let _: fn(&_, &analyze::Evidence, &_) -> String = analyze::manual;
-    let _: fn(&[bundle::Input], &bundle::Limits, &Arc<_>) -> Result<analyze::Evidence, _> = analyze::read_with;
+    let _: fn(&[bundle::Input], &bundle::Limits, &Arc<_>) -> Result<analyze::Evidence, _> =
+        analyze::read_with;
     let _: fn(&analyze::Evidence, &diagnosis::Diagnosis, &_) -> diagnosis::Why = analyze::why;
 };
 
 // diagnosis: functions
 const _: fn() = || {
-    let _: for<'f> fn(&diagnosis::Branch, &'f [diagnosis::Finding]) -> Vec<&'f diagnosis::Finding> = diagnosis::Branch::below;
+    let _: for<'f> fn(&diagnosis::Branch, &'f [diagnosis::Finding]) -> Vec<&'f diagnosis::Finding> =
+        diagnosis::Branch::below;
     let _: fn(&diagnosis::ClusterRow) -> Option<i64> = diagnosis::ClusterRow::spare;
     let _: diagnosis::Code = diagnosis::Code::BAD_CERT;
     let _: diagnosis::Code = diagnosis::Code::MEMBER_DOWN;
@@ -31,7 +33,11 @@ const _: fn() = || {
     let _: fn(diagnosis::Code) -> bool = diagnosis::Code::is_refusal;
     let _: fn(_) -> diagnosis::Evidence = diagnosis::Evidence::alike;
     let _: fn(&diagnosis::Finding) -> bool = diagnosis::Finding::is_cause;
-    let _: fn(&diagnosis::Finding, &diagnosis::Finding, &dyn diagnosis::Kinship) -> diagnosis::Measure = diagnosis::measure;
+    let _: fn(
+        &diagnosis::Finding,
+        &diagnosis::Finding,
+        &dyn diagnosis::Kinship,
+    ) -> diagnosis::Measure = diagnosis::measure;
     let _: fn(&[diagnosis::Finding]) -> Vec<diagnosis::Branch> = diagnosis::tree;
 };
 
@@ -81,7 +87,13 @@ const _: fn() = || {
     fields!(diagnosis::Verdict {
         is_slowed: bool, is_calm: bool, compare: Option<&'static str>, signs: Vec<diagnosis::Evidence>,
     });
-    fields!(diagnosis::Wellbeing { is_answered: bool, is_slowed: bool, is_contradicted: bool, is_shaken: bool, is_told: bool });
+    fields!(diagnosis::Wellbeing {
+        is_answered: bool,
+        is_slowed: bool,
+        is_contradicted: bool,
+        is_shaken: bool,
+        is_told: bool
+    });
     fields!(diagnosis::Why {
         tree: Vec<diagnosis::Branch>, others: Vec<diagnosis::Other>, leads: Vec<diagnosis::Lead>,
         looked_at: Vec<diagnosis::Looked>,
@@ -117,14 +129,18 @@ const _: fn() = || {
 // render
 const _: fn() = || {
     let _: fn(&str, usize, &mut dyn Write) -> io::Result<()> = render::text::write_manual;
-    let _: fn(&diagnosis::Diagnosis, &_, usize, &mut dyn Write) -> io::Result<()> = render::text::write_why;
-    let _: fn(&diagnosis::Upgrade, &_, &mut dyn Write) -> io::Result<()> = render::upgrade::markdown;
-    let _: fn(&diagnosis::Upgrade, &_, usize, &mut dyn Write) -> io::Result<()> = render::upgrade::text;
+    let _: fn(&diagnosis::Diagnosis, &_, usize, &mut dyn Write) -> io::Result<()> =
+        render::text::write_why;
+    let _: fn(&diagnosis::Upgrade, &_, &mut dyn Write) -> io::Result<()> =
+        render::upgrade::markdown;
+    let _: fn(&diagnosis::Upgrade, &_, usize, &mut dyn Write) -> io::Result<()> =
+        render::upgrade::text;
     let _: fn(&str, usize) -> String = render::wrap::cut;
     let _: fn(&str, usize) -> Vec<String> = render::wrap::lines;
 };
 
-/// A user's implementation of the trait. It stops compiling if a method goes, or if a new one has no default.
+/// A user's implementation of the trait. It stops compiling if a method goes, or if a new one has
+/// no default.
 struct Unrelated;
 
 impl diagnosis::Kinship for Unrelated {

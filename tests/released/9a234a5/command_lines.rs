@@ -1,5 +1,6 @@
-//! Command lines as scripts of the first release have them, and how each ends. `BUNDLE` is a healthy cluster's, `FULL` one that takes no writes, `MAP`
-//! the first one's map, `OUT` a folder for what is written.
+//! Command lines as scripts of the first release have them, and how each ends. `BUNDLE` is a
+//! healthy cluster's, `FULL` one that takes no writes, `MAP` the first one's map, `OUT` a folder
+//! for what is written.
 
 /// What asks nobody and writes nothing but into `OUT`.
 pub(crate) const OF_THE_DESK: &[(i32, &str)] = &[
@@ -52,7 +53,8 @@ pub(crate) const OF_THE_DESK: &[(i32, &str)] = &[
     (0, "help collect"),
 ];
 
-/// Flags of `collect`, on a site where all is answered. Each is tried with `--dry-run` and, where that allows it, with `--print-script`.
+/// Flags of `collect`, on a site where all is answered. Each is tried with `--dry-run` and, where
+/// that allows it, with `--print-script`.
 pub(crate) const OF_COLLECT: &[&str] = &[
     "--endpoints http://10.0.0.1:2379,http://10.0.0.2:2379",
     "--cacert ca.crt --cert client.crt --key client.key",

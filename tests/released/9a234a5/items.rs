@@ -1,5 +1,6 @@
-//! Every stable item of the library at commit 9a234a5. The compiler checks the list: an item that is removed or changes its type fails the build.
-//! `_` stands for a type of a module that is not stable.
+//! Every stable item of the library at commit 9a234a5. The compiler checks the list: an item that
+//! is removed or changes its type fails the build. `_` stands for a type of a module that is not
+//! stable.
 
 use std::{collections::BTreeMap, fmt::Debug, fmt::Display, hash::Hash, io, io::Write};
 
@@ -26,7 +27,8 @@ const _: fn() = || {
     });
     traits!(analyze::Share: Debug);
     fields!(analyze::Share { ids: Vec<String>, evidence: analyze::Evidence });
-    let _: fn(&[bundle::Input], &bundle::Limits, &_) -> Result<diagnosis::Diagnosis, _> = analyze::analyze;
+    let _: fn(&[bundle::Input], &bundle::Limits, &_) -> Result<diagnosis::Diagnosis, _> =
+        analyze::analyze;
     let _: fn(&analyze::Evidence, &_) -> diagnosis::Diagnosis = analyze::judge;
     let _: fn(&[bundle::Input], &bundle::Limits) -> Result<Vec<analyze::Share>, _> = analyze::look;
     let _: fn(&[bundle::Input], &bundle::Limits) -> Result<analyze::Evidence, _> = analyze::read;
@@ -43,8 +45,11 @@ const _: fn() = || {
     };
     let _: fn(&bundle::Input) -> Option<u64> = bundle::Input::bytes;
     let _: fn(&bundle::Input) -> String = bundle::Input::name;
-    let _ = |input: &bundle::Input, limits: &bundle::Limits| input.read(limits, &mut |_| ()).is_ok();
-    let _ = |input: &bundle::Input, limits: &bundle::Limits| input.read_at_once(limits, &|_| ()).is_ok();
+    let _ =
+        |input: &bundle::Input, limits: &bundle::Limits| input.read(limits, &mut |_| ()).is_ok();
+    let _ = |input: &bundle::Input, limits: &bundle::Limits| {
+        input.read_at_once(limits, &|_| ()).is_ok()
+    };
     traits!(bundle::Limits: Clone, Debug, Default);
     fields!(bundle::Limits {
         entries: usize,
@@ -78,15 +83,22 @@ const _: fn() = || {
     let _: diagnosis::Code = diagnosis::Code::TRANSIENT;
     let _: fn(diagnosis::Code) -> &'static str = diagnosis::Code::as_str;
     let _: fn(&'static str) -> diagnosis::Code = diagnosis::Code::new;
-    let _: fn(&diagnosis::Diagnosis, diagnosis::Severity) -> bool = diagnosis::Diagnosis::has_active;
-    let _: fn(diagnosis::Evidence, Option<diagnosis::Moment>) -> diagnosis::Evidence = diagnosis::Evidence::at;
+    let _: fn(&diagnosis::Diagnosis, diagnosis::Severity) -> bool =
+        diagnosis::Diagnosis::has_active;
+    let _: fn(diagnosis::Evidence, Option<diagnosis::Moment>) -> diagnosis::Evidence =
+        diagnosis::Evidence::at;
     let _: fn(diagnosis::Evidence, Option<_>) -> diagnosis::Evidence = diagnosis::Evidence::member;
     let _: fn(diagnosis::Evidence, String) -> diagnosis::Evidence = diagnosis::Evidence::note;
     let _: fn(_) -> diagnosis::Evidence = diagnosis::Evidence::of;
     let _: &str = diagnosis::SCHEMA;
     let _: fn(&Value) -> String = diagnosis::id;
-    let _: fn(&diagnosis::Verdict, &[diagnosis::Finding], &[diagnosis::Gap]) -> Value = diagnosis::meaning;
-    let _: fn(Vec<diagnosis::Finding>, &diagnosis::Wellbeing, &dyn diagnosis::Kinship) -> diagnosis::Ranked = diagnosis::rank;
+    let _: fn(&diagnosis::Verdict, &[diagnosis::Finding], &[diagnosis::Gap]) -> Value =
+        diagnosis::meaning;
+    let _: fn(
+        Vec<diagnosis::Finding>,
+        &diagnosis::Wellbeing,
+        &dyn diagnosis::Kinship,
+    ) -> diagnosis::Ranked = diagnosis::rank;
 };
 
 // diagnosis: traits
@@ -260,14 +272,19 @@ const _: fn() = || {
     let _: fn(&diagnosis::Diagnosis, &mut dyn Write) -> io::Result<()> = render::json::write;
     let _: fn(&Value, &mut dyn Write) -> io::Result<()> = render::json::write_line;
     let _: fn(&Value, &mut dyn Write) -> io::Result<()> = render::json::write_value;
-    let _: fn(&diagnosis::Diagnosis, &_, &mut dyn Write) -> io::Result<()> = render::markdown::write;
+    let _: fn(&diagnosis::Diagnosis, &_, &mut dyn Write) -> io::Result<()> =
+        render::markdown::write;
     traits!(render::table::Cell: Clone, Debug, Default, From<&'static str>);
     let _: fn(&str, Style) -> render::table::Cell = render::table::Cell::styled;
     let _: fn(&[Vec<render::table::Cell>]) -> usize = render::table::natural_width;
-    let _: fn(&mut dyn Write, &str, usize, &[Vec<render::table::Cell>]) -> io::Result<()> = render::table::write;
-    let _: fn(&diagnosis::Diagnosis, &_, usize, &mut dyn Write) -> io::Result<()> = render::text::write;
-    let _: fn(&diagnosis::Diagnosis, &_, usize, &mut dyn Write) -> io::Result<()> = render::text::write_all;
-    let _: fn(&diagnosis::Diagnosis, &_, usize, &mut dyn Write) -> io::Result<()> = render::text::write_verdict;
+    let _: fn(&mut dyn Write, &str, usize, &[Vec<render::table::Cell>]) -> io::Result<()> =
+        render::table::write;
+    let _: fn(&diagnosis::Diagnosis, &_, usize, &mut dyn Write) -> io::Result<()> =
+        render::text::write;
+    let _: fn(&diagnosis::Diagnosis, &_, usize, &mut dyn Write) -> io::Result<()> =
+        render::text::write_all;
+    let _: fn(&diagnosis::Diagnosis, &_, usize, &mut dyn Write) -> io::Result<()> =
+        render::text::write_verdict;
     let _: fn(u64) -> String = render::units::bytes;
     let _: fn(&mut dyn Write, usize, &str, &str) -> io::Result<()> = render::wrap::item;
 };
@@ -277,7 +294,8 @@ const _: fn() = || {
     let _ = &words::EN;
 };
 
-/// A user's implementation of the trait. It stops compiling if a method goes, or if a new one has no default.
+/// A user's implementation of the trait. It stops compiling if a method goes, or if a new one has
+/// no default.
 struct Unrelated;
 
 impl diagnosis::Kinship for Unrelated {

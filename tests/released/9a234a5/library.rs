@@ -1,5 +1,5 @@
-//! A program as somebody wrote it against the first release of the library. It is left as it is: if it does not compile any more, the library broke a
-//! promise, not this file.
+//! A program as somebody wrote it against the first release of the library. It is left as it is: if
+//! it does not compile any more, the library broke a promise, not this file.
 
 use std::path::Path;
 
@@ -20,7 +20,11 @@ pub(crate) fn diagnose(bundle: &Path) -> Result<Diagnosis, OpenError> {
 
 /// Analyses a text that never was a file.
 pub(crate) fn diagnose_text(name: &str, text: &str) -> Result<Diagnosis, OpenError> {
-    analyze(&[Input::Memory(vec![(name.to_owned(), text.as_bytes().to_vec())])], &Limits::default(), &EN)
+    analyze(
+        &[Input::Memory(vec![(name.to_owned(), text.as_bytes().to_vec())])],
+        &Limits::default(),
+        &EN,
+    )
 }
 
 /// A line for a ticket.
@@ -33,10 +37,18 @@ pub(crate) fn summary(diagnosis: &Diagnosis) -> String {
         Impact::None => "fine",
     };
     let is_sure = diagnosis.verdict.confidence >= Confidence::Medium;
-    let active = diagnosis.findings.iter().filter(|finding| finding.state == State::Active && !finding.evidence.is_empty());
+    let active = diagnosis
+        .findings
+        .iter()
+        .filter(|finding| finding.state == State::Active && !finding.evidence.is_empty());
     let worst = if diagnosis.has_active(Severity::Critical) { "critical" } else { "not critical" };
-    let members: Vec<String> = diagnosis.members.iter().map(|member| member.key.escaped().to_string()).collect();
-    format!("{cause}: {impact}, sure: {is_sure}, {} active, {worst}, of {}", active.count(), members.join(" "))
+    let members: Vec<String> =
+        diagnosis.members.iter().map(|member| member.key.escaped().to_string()).collect();
+    format!(
+        "{cause}: {impact}, sure: {is_sure}, {} active, {worst}, of {}",
+        active.count(),
+        members.join(" ")
+    )
 }
 
 /// The report in every form, in the order text, JSON, Markdown, HTML.
@@ -52,7 +64,9 @@ pub(crate) fn reports(diagnosis: &Diagnosis) -> std::io::Result<[String; 4]> {
 
 /// What changed between two diagnoses, a line each.
 pub(crate) fn changes(before: &Diagnosis, after: &Diagnosis) -> Vec<String> {
-    let differences = compare::differences(&compare::expectation(before), &compare::expectation(after));
-    let line = |it: &compare::Difference| format!("{}: {:?} became {:?}", it.at, it.expected, it.got);
+    let differences =
+        compare::differences(&compare::expectation(before), &compare::expectation(after));
+    let line =
+        |it: &compare::Difference| format!("{}: {:?} became {:?}", it.at, it.expected, it.got);
     differences.iter().map(line).collect()
 }

@@ -27,12 +27,18 @@ pub struct CpuShare {
 }
 
 impl CpuTimes {
-    /// Reads `cpu  user nice system idle iowait irq softirq steal guest guest_nice`. The last two are part of the first two.
+    /// Reads `cpu  user nice system idle iowait irq softirq steal guest guest_nice`. The last two
+    /// are part of the first two.
     pub(super) fn read(text: &str, line: Line<'_>) -> Option<Self> {
-        let numbers: Option<Vec<u64>> = text.strip_prefix("cpu ")?.split_whitespace().map(|word| word.parse().ok()).collect();
+        let numbers: Option<Vec<u64>> =
+            text.strip_prefix("cpu ")?.split_whitespace().map(|word| word.parse().ok()).collect();
         let numbers = numbers.filter(|numbers| (8..=12).contains(&numbers.len()))?;
-        let [user, nice, system, idle, iowait, irq, softirq, steal, ..] = *numbers.as_slice() else { return None };
-        let rest = [user, nice, system, idle, irq, softirq].into_iter().fold(0_u64, u64::saturating_add);
+        let [user, nice, system, idle, iowait, irq, softirq, steal, ..] = *numbers.as_slice()
+        else {
+            return None;
+        };
+        let rest =
+            [user, nice, system, idle, irq, softirq].into_iter().fold(0_u64, u64::saturating_add);
         Some(Self { rest, iowait, steal, quote: line.quote() })
     }
 
@@ -41,7 +47,8 @@ impl CpuTimes {
         self.rest.saturating_add(self.iowait).saturating_add(self.steal)
     }
 
-    /// Returns the ticks since an earlier reading of the same host, or `None` if a counter decreased or no ticks passed.
+    /// Returns the ticks since an earlier reading of the same host, or `None` if a counter
+    /// decreased or no ticks passed.
     pub fn since(&self, earlier: &Self) -> Option<CpuShare> {
         let total = self.total().checked_sub(earlier.total()).filter(|total| *total > 0)?;
         // iowait can decrease, as documented in proc(5).
@@ -67,11 +74,17 @@ impl RunQueue {
         }
         let words: Vec<&str> = text.split_whitespace().collect();
         let [one, five, fifteen, tasks, pid] = words.as_slice() else { return None };
-        let load = |text: &str| text.parse::<f64>().ok().filter(|load| text.contains('.') && load.is_finite() && *load >= 0.0);
+        let load = |text: &str| {
+            text.parse::<f64>()
+                .ok()
+                .filter(|load| text.contains('.') && load.is_finite() && *load >= 0.0)
+        };
         let number = |text: &str| text.parse::<u64>().ok();
         let (running, all) = tasks.split_once('/')?;
         let minute = load(one)?;
-        let is_whole = load(five).is_some() && load(fifteen).is_some() && [running, all, pid].iter().all(|n| number(n).is_some());
+        let is_whole = load(five).is_some()
+            && load(fifteen).is_some()
+            && [running, all, pid].iter().all(|n| number(n).is_some());
         is_whole.then(|| Self { minute, quote: line.quote() })
     }
 }
@@ -106,14 +119,19 @@ pub(super) enum Key {
     Ignored,
 }
 
-/// Parses `nr_throttled 52`, with or without grep's path prefix, and recognises the CPU limits that are pasted with it.
+/// Parses `nr_throttled 52`, with or without grep's path prefix, and recognises the CPU limits that
+/// are pasted with it.
 pub(super) fn group_line(text: &str) -> Option<(Option<&str>, Key, u64)> {
     let (path, rest) = match text.split_once(':') {
-        Some((path, rest)) if path.contains("/cpu.") || path.starts_with("cpu.") => (Some(path), rest),
+        Some((path, rest)) if path.contains("/cpu.") || path.starts_with("cpu.") => {
+            (Some(path), rest)
+        }
         _ => (None, text),
     };
     let folder = path.map(|path| path.rsplit_once('/').map_or("", |(folder, _)| folder));
-    if path.is_some_and(|path| ["cpu.cfs_quota_us", "cpu.cfs_period_us", "cpu.max"].iter().any(|name| path.ends_with(name))) {
+    if path.is_some_and(|path| {
+        ["cpu.cfs_quota_us", "cpu.cfs_period_us", "cpu.max"].iter().any(|name| path.ends_with(name))
+    }) {
         return Some((folder, Key::Ignored, 0));
     }
     let (key, value) = rest.split_once(' ')?;
@@ -137,7 +155,14 @@ pub(super) fn group_line(text: &str) -> Option<(Option<&str>, Key, u64)> {
 
 impl Throttle {
     pub(super) fn new(path: String) -> Self {
-        Self { path, periods: None, throttled: None, throttled_us: None, quote: None, periods_quote: None }
+        Self {
+            path,
+            periods: None,
+            throttled: None,
+            throttled_us: None,
+            quote: None,
+            periods_quote: None,
+        }
     }
 
     /// Whether the key has already been read.

@@ -1,4 +1,5 @@
-//! Parses a host's kernel counters: `/proc/pressure`, `/proc/stat`, `/proc/loadavg`, `/proc/net/snmp` and a cgroup's `cpu.stat`.
+//! Parses a host's kernel counters: `/proc/pressure`, `/proc/stat`, `/proc/loadavg`,
+//! `/proc/net/snmp` and a cgroup's `cpu.stat`.
 
 mod cpu;
 mod pressure;
@@ -50,10 +51,12 @@ impl Kernel {
             && self.segments.is_empty()
     }
 
-    /// Parses the next line. Returns true if it belongs to one of these files or is a header for one.
+    /// Parses the next line. Returns true if it belongs to one of these files or is a header for
+    /// one.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim_end();
-        // `head -v`, `tail` and this program's own bundles write such headers; `for i in cpu io memory; do echo $i; …` prints a bare word instead.
+        // `head -v`, `tail` and this program's own bundles write such headers;
+        // `for i in cpu io memory; do echo $i; …` prints a bare word instead.
         if let Some(path) = text.strip_prefix("==> ").and_then(|rest| rest.strip_suffix(" <==")) {
             self.file = Some(path.to_owned());
             return path.starts_with("/proc/") || path.starts_with("/sys/fs/cgroup");
@@ -83,15 +86,20 @@ impl Kernel {
             self.processors = 0;
             return true;
         }
-        let words: Vec<&str> = if self.cpu.is_some() { text.split_whitespace().collect() } else { return false };
+        let words: Vec<&str> =
+            if self.cpu.is_some() { text.split_whitespace().collect() } else { return false };
         let [name, numbers @ ..] = words.as_slice() else { return false };
-        let are_numbers = !numbers.is_empty() && numbers.iter().all(|n| n.bytes().all(|b| b.is_ascii_digit()));
+        let are_numbers =
+            !numbers.is_empty() && numbers.iter().all(|n| n.bytes().all(|b| b.is_ascii_digit()));
         if !are_numbers {
             return false;
         }
-        let number = name.strip_prefix("cpu").filter(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()));
+        let number = name
+            .strip_prefix("cpu")
+            .filter(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()));
         self.processors += u64::from(number.is_some() && numbers.len() >= 4);
-        let other_keys = ["intr", "ctxt", "btime", "processes", "procs_running", "procs_blocked", "softirq"];
+        let other_keys =
+            ["intr", "ctxt", "btime", "processes", "procs_running", "procs_blocked", "softirq"];
         number.is_some() || other_keys.contains(name)
     }
 
@@ -167,7 +175,10 @@ mod tests {
         let (before, after) = (kernel.cpu_before.unwrap(), kernel.cpu.unwrap());
         assert_eq!(kernel.processors, 2);
         assert_eq!((before.total(), after.total()), (1000, 2000));
-        assert_eq!((after.since(&before).unwrap().steal, after.since(&before).unwrap().total), (145, 1000));
+        assert_eq!(
+            (after.since(&before).unwrap().steal, after.since(&before).unwrap().total),
+            (145, 1000)
+        );
         assert!(before.since(&after).is_none());
         assert!(read("cpu usage is high\nctxt 5\n").is_empty());
     }
@@ -181,14 +192,21 @@ mod tests {
              /sys/fs/cgroup/cpu/system.slice/etcd.service/cpu.cfs_quota_us:14000\n",
         );
         let group = &first.groups[0];
-        assert_eq!((group.periods, group.throttled, group.throttled_us), (Some(54), Some(52), Some(64_483_450)));
+        assert_eq!(
+            (group.periods, group.throttled, group.throttled_us),
+            (Some(54), Some(52), Some(64_483_450))
+        );
         assert!(group.path.contains("etcd.service"));
         let second = read(
             "usage_usec 5000\nuser_usec 1\nsystem_usec 2\nnr_periods 100\nnr_throttled 90\nthrottled_usec 7000000\nnr_bursts 0\n\
              burst_usec 0\nusage_usec 6000\nnr_periods 150\nnr_throttled 139\nthrottled_usec 9000000\n",
         );
-        let counts: Vec<_> = second.groups.iter().map(|g| (g.periods, g.throttled, g.throttled_us)).collect();
-        assert_eq!(counts, [(Some(100), Some(90), Some(7_000_000)), (Some(150), Some(139), Some(9_000_000))]);
+        let counts: Vec<_> =
+            second.groups.iter().map(|g| (g.periods, g.throttled, g.throttled_us)).collect();
+        assert_eq!(
+            counts,
+            [(Some(100), Some(90), Some(7_000_000)), (Some(150), Some(139), Some(9_000_000))]
+        );
         assert!(read("nr_periods many\nnr_throttled\n").is_empty());
     }
 

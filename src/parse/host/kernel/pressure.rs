@@ -1,4 +1,5 @@
-//! Parses pressure stall information (Linux 4.20 and later): the share of time in which tasks waited for a resource.
+//! Parses pressure stall information (Linux 4.20 and later): the share of time in which tasks
+//! waited for a resource.
 
 use crate::bundle::{Line, Quote};
 
@@ -24,7 +25,8 @@ impl Resource {
         }
     }
 
-    /// Returns the resource at the end of a path from a command or header: `/proc/pressure/io`, `/sys/fs/cgroup/x/cpu.pressure`.
+    /// Returns the resource at the end of a path from a command or header: `/proc/pressure/io`,
+    /// `/sys/fs/cgroup/x/cpu.pressure`.
     pub fn in_path(path: &str) -> Option<Self> {
         let name = path.rsplit('/').next()?;
         Self::named(name.strip_suffix(".pressure").unwrap_or(name))
@@ -58,7 +60,8 @@ pub struct Pressure {
 }
 
 impl Pressure {
-    /// Reads `some avg10=0.00 avg60=0.00 avg300=0.00 total=0`, with or without grep's path in front.
+    /// Reads `some avg10=0.00 avg60=0.00 avg300=0.00 total=0`, with or without grep's path in
+    /// front.
     pub(super) fn read(text: &str, file: Option<&str>, line: Line<'_>) -> Option<Self> {
         let (path, rest) = match text.split_once(':') {
             Some((path, rest)) if path.starts_with('/') => (Some(path), rest),
@@ -71,10 +74,18 @@ impl Pressure {
             _ => return None,
         };
         let mut value = |name: &str| words.next()?.strip_prefix(name)?.strip_prefix('=');
-        let share = |text: &str| text.parse::<f64>().ok().filter(|share| (0.0..=100.0).contains(share));
+        let share =
+            |text: &str| text.parse::<f64>().ok().filter(|share| (0.0..=100.0).contains(share));
         let (avg10, avg60) = (share(value("avg10")?)?, share(value("avg60")?)?);
         share(value("avg300")?)?;
         let total_us = value("total")?.parse().ok()?;
-        Some(Self { resource: path.and_then(Resource::in_path), amount, avg10, avg60, total_us, quote: line.quote() })
+        Some(Self {
+            resource: path.and_then(Resource::in_path),
+            amount,
+            avg10,
+            avg60,
+            total_us,
+            quote: line.quote(),
+        })
     }
 }

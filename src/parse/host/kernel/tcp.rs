@@ -22,7 +22,8 @@ pub(super) struct Reader {
 }
 
 impl Reader {
-    /// Parses the next line. Returns whether it was recognised, and the counters once both are known.
+    /// Parses the next line. Returns whether it was recognised, and the counters once both are
+    /// known.
     pub(super) fn line(&mut self, line: Line<'_>) -> (bool, Option<Segments>) {
         let text = line.text().trim();
         if let Some(rest) = text.strip_prefix("Tcp: ") {
@@ -31,30 +32,49 @@ impl Reader {
                 self.columns = words.into_iter().map(str::to_owned).collect();
                 return (true, None);
             }
-            let value = |name| words.get(self.columns.iter().position(|column| column == name)?)?.parse().ok();
+            let value = |name| {
+                words.get(self.columns.iter().position(|column| column == name)?)?.parse().ok()
+            };
             let segments = value("OutSegs").zip(value("RetransSegs"));
             return (
                 !self.columns.is_empty(),
-                segments.map(|(sent, again)| Segments { sent, retransmitted: again, quote: line.quote() }),
+                segments.map(|(sent, again)| Segments {
+                    sent,
+                    retransmitted: again,
+                    quote: line.quote(),
+                }),
             );
         }
-        let number = |words: &str| text.strip_suffix(words).and_then(|number| number.trim().parse::<u64>().ok());
+        let number = |words: &str| {
+            text.strip_suffix(words).and_then(|number| number.trim().parse::<u64>().ok())
+        };
         if let Some(sent) = number("segments sent out").or_else(|| number("segments send out")) {
             self.sent = Some(sent);
             return (true, None);
         }
         // Older net-tools spell it `retransmited`.
         match number("segments retransmitted").or_else(|| number("segments retransmited")) {
-            Some(again) => (true, self.sent.take().map(|sent| Segments { sent, retransmitted: again, quote: line.quote() })),
+            Some(again) => (
+                true,
+                self.sent.take().map(|sent| Segments {
+                    sent,
+                    retransmitted: again,
+                    quote: line.quote(),
+                }),
+            ),
             None => (false, None),
         }
     }
 }
 
 impl Segments {
-    /// Returns the segments sent and retransmitted since an earlier reading of the same host, or `None` if a counter decreased.
+    /// Returns the segments sent and retransmitted since an earlier reading of the same host, or
+    /// `None` if a counter decreased.
     pub fn since(&self, earlier: &Self) -> Option<(u64, u64)> {
-        Some((self.sent.checked_sub(earlier.sent)?, self.retransmitted.checked_sub(earlier.retransmitted)?))
+        Some((
+            self.sent.checked_sub(earlier.sent)?,
+            self.retransmitted.checked_sub(earlier.retransmitted)?,
+        ))
     }
 }
 
@@ -66,7 +86,10 @@ mod tests {
     fn read(text: &str) -> Vec<(u64, u64)> {
         let (source, mut reader) = (Source::new("host.txt"), Reader::default());
         let lines = (1..).zip(text.lines());
-        lines.filter_map(|(number, line)| reader.line(source.line(number, line)).1).map(|s| (s.sent, s.retransmitted)).collect()
+        lines
+            .filter_map(|(number, line)| reader.line(source.line(number, line)).1)
+            .map(|s| (s.sent, s.retransmitted))
+            .collect()
     }
 
     #[test]
@@ -84,7 +107,13 @@ mod tests {
 
     #[test]
     fn netstat_is_read_in_its_old_and_new_spelling() {
-        assert_eq!(read("Tcp:\n    88120 segments sent out\n    377 segments retransmitted\n"), [(88120, 377)]);
-        assert_eq!(read("Tcp:\n    88120 segments send out\n    377 segments retransmited\n"), [(88120, 377)]);
+        assert_eq!(
+            read("Tcp:\n    88120 segments sent out\n    377 segments retransmitted\n"),
+            [(88120, 377)]
+        );
+        assert_eq!(
+            read("Tcp:\n    88120 segments send out\n    377 segments retransmited\n"),
+            [(88120, 377)]
+        );
     }
 }

@@ -1,10 +1,15 @@
-//! A fast path for exposition lines exactly as etcd writes them. A text has one or two thousand of them, and no other parser needs any. After one such line has gone through all parsers, the following ones can be handled by this module alone.
+//! A fast path for exposition lines exactly as etcd writes them. A text has one or two thousand of
+//! them, and no other parser needs any. After one such line has gone through all parsers, the
+//! following ones can be handled by this module alone.
 
 use std::fmt;
 
 use memchr::{memchr, memrchr};
 
-use super::{INSTANCE_LABELS, Labels, MAX_LABELS, TYPES, is_known, is_valid_value, label_name, number, parse_number};
+use super::{
+    INSTANCE_LABELS, Labels, MAX_LABELS, TYPES, is_known, is_valid_value, label_name, number,
+    parse_number,
+};
 
 /// A line that is unambiguously part of an exposition.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -35,7 +40,8 @@ impl Sample<'_> {
             Some(word)
         };
         // `name="value",`
-        while let Some((name, value)) = next(b'=', 2).and_then(|name| Some((name, next(b'"', 2)?))) {
+        while let Some((name, value)) = next(b'=', 2).and_then(|name| Some((name, next(b'"', 2)?)))
+        {
             labels.push((label_name(name), value.into()));
         }
         labels.sort();
@@ -64,7 +70,8 @@ impl PreviousSample {
         self.head.clear();
     }
 
-    /// Whether a name with labels differs from the previous one only in label values. If so, it becomes the previous one.
+    /// Whether a name with labels differs from the previous one only in label values. If so, it
+    /// becomes the previous one.
     fn is_like(&mut self, head: &str) -> bool {
         let (next, last) = (head.as_bytes(), self.head.as_bytes());
         if last.is_empty() {
@@ -74,7 +81,9 @@ impl PreviousSample {
         let (mut at, mut previous_at) = (0, 0);
         let mut values = self.values.iter_mut();
         loop {
-            let (Some(rest), Some(before)) = (next.get(at..), last.get(previous_at..)) else { return false };
+            let (Some(rest), Some(before)) = (next.get(at..), last.get(previous_at..)) else {
+                return false;
+            };
             let same = common_prefix_len(rest, before);
             let is_done = same == rest.len() && same == before.len();
             let moved = |place: usize| (place + at).checked_sub(previous_at);
@@ -93,7 +102,9 @@ impl PreviousSample {
             }
             // The new value ends at the first character that is not allowed in a value.
             let Some((from, to, is_figure, begin)) = value else { return false };
-            let Some(length) = rest.iter().skip(same).position(|b| !is_value_byte(*b)) else { return false };
+            let Some(length) = rest.iter().skip(same).position(|b| !is_value_byte(*b)) else {
+                return false;
+            };
             let end = at + same + length;
             let is_whole = next.get(end) == Some(&b'"');
             if !is_whole || is_figure && head.get(begin..end).and_then(parse_number).is_none() {
@@ -104,7 +115,8 @@ impl PreviousSample {
         }
     }
 
-    /// Parses a name with labels. Returns `None` if they contain a character that another parser looks for.
+    /// Parses a name with labels. Returns `None` if they contain a character that another parser
+    /// looks for.
     fn read(&mut self, head: &str) -> Option<()> {
         self.clear();
         self.values.clear();
@@ -122,7 +134,8 @@ impl PreviousSample {
         Some(())
     }
 
-    /// Parses labels up to the closing brace. Their values must not contain characters that another parser looks for.
+    /// Parses labels up to the closing brace. Their values must not contain characters that another
+    /// parser looks for.
     fn labels(&mut self, mut text: &str, mut at: usize) -> Option<()> {
         for _ in 0..MAX_LABELS {
             let (name, behind) = split_identifier(text)?;
@@ -164,8 +177,13 @@ fn common_prefix_len(one: &[u8], other: &[u8]) -> usize {
     whole + one.iter().skip(whole).zip(other.iter().skip(whole)).take_while(|(a, b)| a == b).count()
 }
 
-/// Parses a line, skipping the parts that it shares with the previous sample. Also returns whether both have the same name. Returns `None` if the line contains anything that etcd would not write or that another parser looks for.
-pub(in crate::parse) fn plain<'a>(text: &'a str, before: &mut PreviousSample) -> Option<(Plain<'a>, bool)> {
+/// Parses a line, skipping the parts that it shares with the previous sample. Also returns whether
+/// both have the same name. Returns `None` if the line contains anything that etcd would not write
+/// or that another parser looks for.
+pub(in crate::parse) fn plain<'a>(
+    text: &'a str,
+    before: &mut PreviousSample,
+) -> Option<(Plain<'a>, bool)> {
     if let Some(comment) = text.strip_prefix("# ") {
         return is_comment(comment).then_some((Plain::Comment, false));
     }
@@ -184,14 +202,19 @@ pub(in crate::parse) fn plain<'a>(text: &'a str, before: &mut PreviousSample) ->
     Some((Plain::Sample(Sample { name, labels, value }), is_same))
 }
 
-/// For each byte: whether it is allowed in an identifier, and whether it is allowed in a label value because no other parser looks for it.
-#[expect(clippy::indexing_slicing, reason = "the table is made while the program is built, where an index beyond it is an error")]
+/// For each byte: whether it is allowed in an identifier, and whether it is allowed in a label
+/// value because no other parser looks for it.
+#[expect(
+    clippy::indexing_slicing,
+    reason = "the table is made while the program is built, where an index beyond it is an error"
+)]
 static BYTE_CLASSES: [(bool, bool); 256] = {
     let mut signs = [(false, false); 256];
     let mut sign = 0_u8;
     while sign < 128 {
         let is_letter = sign.is_ascii_alphanumeric() || sign == b'_';
-        signs[sign as usize] = (is_letter, is_letter || matches!(sign, b'.' | b':' | b'/' | b'+' | b'-'));
+        signs[sign as usize] =
+            (is_letter, is_letter || matches!(sign, b'.' | b':' | b'/' | b'+' | b'-'));
         sign += 1;
     }
     signs
@@ -206,7 +229,9 @@ fn is_value_byte(byte: u8) -> bool {
 }
 
 fn is_comment(comment: &str) -> bool {
-    let Some((word, Some((name, rest)))) = comment.split_once(' ').map(|(word, rest)| (word, split_identifier(rest))) else {
+    let Some((word, Some((name, rest)))) =
+        comment.split_once(' ').map(|(word, rest)| (word, split_identifier(rest)))
+    else {
         return false;
     };
     let Some(description) = rest.strip_prefix(' ').filter(|_| is_known(name)) else { return false };
@@ -228,13 +253,17 @@ fn is_help_text_byte(byte: u8) -> bool {
 
 /// Whether a text is a single value that is valid for the metric's name.
 fn is_value(name: &str, text: &str) -> bool {
-    let is_count = text.bytes().all(|b| b.is_ascii_digit()) && (text.len() == 1 || text.len() > 1 && !text.starts_with('0'));
-    is_count || number(text).is_some_and(|(value, behind)| behind.is_empty() && is_valid_value(name, value))
+    let is_count = text.bytes().all(|b| b.is_ascii_digit())
+        && (text.len() == 1 || text.len() > 1 && !text.starts_with('0'));
+    is_count
+        || number(text)
+            .is_some_and(|(value, behind)| behind.is_empty() && is_valid_value(name, value))
 }
 
 fn split_identifier(text: &str) -> Option<(&str, &str)> {
     let end = text.bytes().position(|b| !is_identifier_byte(b)).unwrap_or(text.len());
-    text.split_at_checked(end).filter(|_| end > 0 && !text.starts_with(|first: char| first.is_ascii_digit()))
+    text.split_at_checked(end)
+        .filter(|_| end > 0 && !text.starts_with(|first: char| first.is_ascii_digit()))
 }
 
 #[cfg(test)]
@@ -286,7 +315,8 @@ mod tests {
                         continue;
                     };
                     assert_eq!(alone(third), Some(plain), "{third} behind {first} and {second}");
-                    let name = |text: &str| text.split(['{', ' ']).next().unwrap_or_default().to_owned();
+                    let name =
+                        |text: &str| text.split(['{', ' ']).next().unwrap_or_default().to_owned();
                     let last = [(second, named[1]), (first, named[0])]
                         .into_iter()
                         .find(|(text, is_one)| *is_one && !text.starts_with('#'));
@@ -319,16 +349,28 @@ mod tests {
     #[test]
     fn the_fast_path_agrees_with_the_full_parser_on_etcds_output() {
         for (text, name) in [
-            ("# HELP etcd_server_has_leader Whether or not a leader exists. 1 is existence, 0 is not.", None),
-            ("# HELP etcd_debugging_snap_save_total_duration_seconds The total latency: marshalling + saving.", None),
+            (
+                "# HELP etcd_server_has_leader Whether or not a leader exists. 1 is existence, 0 is not.",
+                None,
+            ),
+            (
+                "# HELP etcd_debugging_snap_save_total_duration_seconds The total latency: marshalling + saving.",
+                None,
+            ),
             ("# TYPE etcd_server_has_leader gauge", None),
             ("etcd_server_has_leader 1", Some("etcd_server_has_leader")),
             (
                 "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.001\"} 291808",
                 Some("etcd_disk_wal_fsync_duration_seconds_bucket"),
             ),
-            ("etcd_disk_wal_fsync_duration_seconds_bucket{le=\"+Inf\"} 0", Some("etcd_disk_wal_fsync_duration_seconds_bucket")),
-            ("etcd_disk_wal_fsync_duration_seconds_sum 0.25", Some("etcd_disk_wal_fsync_duration_seconds_sum")),
+            (
+                "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"+Inf\"} 0",
+                Some("etcd_disk_wal_fsync_duration_seconds_bucket"),
+            ),
+            (
+                "etcd_disk_wal_fsync_duration_seconds_sum 0.25",
+                Some("etcd_disk_wal_fsync_duration_seconds_sum"),
+            ),
             ("go_gc_duration_seconds{quantile=\"0.25\"} 2.5e-05", Some("go_gc_duration_seconds")),
             ("go_info{version=\"go1.23.7\"} 1", Some("go_info")),
             (
@@ -339,10 +381,16 @@ mod tests {
         ] {
             let read = read(text, true);
             match (alone(text).unwrap(), name) {
-                (Plain::Comment, None) => assert_eq!(read, Parsed::Comment { repaired: false }, "{text}"),
+                (Plain::Comment, None) => {
+                    assert_eq!(read, Parsed::Comment { repaired: false }, "{text}")
+                }
                 (Plain::Sample(sample), Some(name)) => {
                     let (labels, value) = (sample.labels(), sample.value().unwrap());
-                    assert_eq!(read, Parsed::Sample { name, labels, value, at: None, repaired: false }, "{text}");
+                    assert_eq!(
+                        read,
+                        Parsed::Sample { name, labels, value, at: None, repaired: false },
+                        "{text}"
+                    );
                 }
                 (plain, _) => panic!("{text}: {plain:?}"),
             }

@@ -27,12 +27,20 @@ fn an_intact_line_is_read() {
     ] {
         assert_eq!(value_of(text), Some((value, false)), "{text}");
     }
-    assert_eq!(fragment("# TYPE etcd_wal_fsync_durations_seconds histogram"), Parsed::Comment { repaired: false });
+    assert_eq!(
+        fragment("# TYPE etcd_wal_fsync_durations_seconds histogram"),
+        Parsed::Comment { repaired: false }
+    );
 }
 
 #[test]
 fn not_a_number_and_the_infinities_are_values() {
-    assert!(value_of(r#"http_request_size_bytes{handler="prometheus",quantile="0.5"} NaN"#).unwrap().0.is_nan());
+    assert!(
+        value_of(r#"http_request_size_bytes{handler="prometheus",quantile="0.5"} NaN"#)
+            .unwrap()
+            .0
+            .is_nan()
+    );
     assert_eq!(value_of("go_x +Inf"), Some((f64::INFINITY, false)));
     assert_eq!(value_of("go_x -Inf"), Some((f64::NEG_INFINITY, false)));
 }
@@ -40,12 +48,16 @@ fn not_a_number_and_the_infinities_are_values() {
 #[test]
 fn a_timestamp_is_no_junk() {
     assert_eq!(value_of("etcd_server_has_leader 1 1535420161000"), Some((1.0, false)));
-    assert_eq!(fragment("etcd_wal_fsync_durations_seconds_sum 104.9 3636339099864"), Parsed::Broken);
+    assert_eq!(
+        fragment("etcd_wal_fsync_durations_seconds_sum 104.9 3636339099864"),
+        Parsed::Broken
+    );
 }
 
 #[test]
 fn labels_are_unescaped_and_sorted() {
-    let Parsed::Sample { labels, .. } = fragment(r#"etcd_x_total{z="a\\b\"c\nd\q", a="{,}=" } 1"#) else {
+    let Parsed::Sample { labels, .. } = fragment(r#"etcd_x_total{z="a\\b\"c\nd\q", a="{,}=" } 1"#)
+    else {
         panic!("not a sample")
     };
     let labels: Vec<_> = labels.iter().map(|(name, value)| (&**name, value.raw())).collect();
@@ -73,7 +85,10 @@ fn leading_meter_fragments_are_removed() {
     ] {
         assert_eq!(value_of(&format!("{head}{row}")), Some((291947.0, true)), "{head}");
     }
-    for text in ["36# TYPE etcd_wal_fsync_durations_seconds histogram", "100 352# HELP etcd_wal_fsync_durations_seconds The"] {
+    for text in [
+        "36# TYPE etcd_wal_fsync_durations_seconds histogram",
+        "100 352# HELP etcd_wal_fsync_durations_seconds The",
+    ] {
         assert_eq!(fragment(text), Parsed::Comment { repaired: true });
     }
 }
@@ -81,7 +96,9 @@ fn leading_meter_fragments_are_removed() {
 #[test]
 fn trailing_meter_fragments_are_removed() {
     let row = r#"etcd_wal_fsync_durations_seconds_bucket{le="0.004"} 291947"#;
-    for tail in [" 0 --:--:--", " 0", "--:--:--", " --:--:-- --:--:-- --:--:-- 3441k", " 100 352k", "-"] {
+    for tail in
+        [" 0 --:--:--", " 0", "--:--:--", " --:--:-- --:--:-- --:--:-- 3441k", " 100 352k", "-"]
+    {
         assert_eq!(value_of(&format!("{row}{tail}")), Some((291947.0, true)), "{tail}");
     }
     assert_eq!(fragment("# TYPE etcd_x histogram 0 --:--"), Parsed::Comment { repaired: true });
@@ -152,7 +169,9 @@ fn a_line_cut_off_is_broken() {
 
 #[test]
 fn a_bare_name_is_broken_only_amid_metric_lines() {
-    for text in ["etcd_disk_wal_fsync_duration_seco", "etcd_disk_wal_fsync_duration_seconds_sum 2.5e-"] {
+    for text in
+        ["etcd_disk_wal_fsync_duration_seco", "etcd_disk_wal_fsync_duration_seconds_sum 2.5e-"]
+    {
         assert_eq!(fragment(text), Parsed::NotMetric, "{text}");
         assert_eq!(read(text, true), Parsed::Broken, "{text}");
     }
@@ -215,7 +234,15 @@ fn rows_of_the_meter_are_known() {
         assert!(is_progress_meter(text), "{text}");
         assert_eq!(fragment(text), Parsed::NotMetric, "{text}");
     }
-    for text in ["", "0", "2018-08-28 09:36:01", "1024 2048 4096", "1 0 0 812 1 2 3 4 5 6 7 8 9", "10.0.0.1:2379", "% of all"] {
+    for text in [
+        "",
+        "0",
+        "2018-08-28 09:36:01",
+        "1024 2048 4096",
+        "1 0 0 812 1 2 3 4 5 6 7 8 9",
+        "10.0.0.1:2379",
+        "% of all",
+    ] {
         assert!(!is_progress_meter(text), "{text}");
     }
 }

@@ -2,7 +2,8 @@
 
 use super::*;
 
-/// The metrics that a diagnosis can use, as named by etcd 2.1 to 3.7, the Prometheus client and go-grpc-prometheus.
+/// The metrics that a diagnosis can use, as named by etcd 2.1 to 3.7, the Prometheus client and
+/// go-grpc-prometheus.
 const USED_NAMES: &[&str] = &[
     "etcd_server_proposals_committed_total",
     "etcd_server_proposals_applied_total",
@@ -83,7 +84,10 @@ const USED_NAMES: &[&str] = &[
 #[test]
 fn every_used_name_belongs_to_exactly_one_metric() {
     for name in USED_NAMES {
-        let matches = Metric::ALL.iter().filter(|metric| metric.names().iter().any(|known| known.name == *name)).count();
+        let matches = Metric::ALL
+            .iter()
+            .filter(|metric| metric.names().iter().any(|known| known.name == *name))
+            .count();
         assert_eq!(matches, 1, "{name}");
     }
     for metric in Metric::ALL {

@@ -1,4 +1,5 @@
-//! Extracts a container's last log lines from `kubectl describe pod`, where they follow `Message:` verbatim and unindented.
+//! Extracts a container's last log lines from `kubectl describe pod`, where they follow `Message:`
+//! verbatim and unindented.
 
 use super::{
     Visibility,
@@ -35,7 +36,8 @@ impl Reader {
         let inner = text.trim_start();
         if let Some(count) = self.message {
             // `Exit Code:` follows the message and marks its end.
-            let is_over = text.starts_with(' ') && inner.starts_with("Exit Code:") || count >= MAX_MESSAGE_LINES;
+            let is_over = text.starts_with(' ') && inner.starts_with("Exit Code:")
+                || count >= MAX_MESSAGE_LINES;
             self.message = Some(count + 1).filter(|_| !is_over);
             if is_over {
                 return Visibility::All;

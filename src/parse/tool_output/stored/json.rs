@@ -31,12 +31,18 @@ pub(super) struct Reader {
 }
 
 impl Reader {
-    /// Returns a parser if an object begins on this trimmed line, or with a lone brace on the previous line.
+    /// Returns a parser if an object begins on this trimmed line, or with a lone brace on the
+    /// previous line.
     pub(super) fn begin(text: &str, is_behind_brace: bool) -> Option<Self> {
         let is_object = |text: &str| FIRST_KEYS.iter().any(|key| text.starts_with(key));
         let is_part = || text.starts_with('"') && text.ends_with('[') && text.contains(STATUSES);
         if is_behind_brace && is_object(text) {
-            return Some(Self { path: vec![Segment::Root], lists: vec![false], is_pretty_printed: true, ..Self::default() });
+            return Some(Self {
+                path: vec![Segment::Root],
+                lists: vec![false],
+                is_pretty_printed: true,
+                ..Self::default()
+            });
         }
         // A partial copy lacks the enclosing keys.
         if is_part() {
@@ -48,7 +54,8 @@ impl Reader {
             });
         }
         let inner = text.strip_prefix('{')?.trim_start();
-        (is_object(inner) && memmem::find(text.as_bytes(), STATUSES.as_bytes()).is_some()).then(Self::default)
+        (is_object(inner) && memmem::find(text.as_bytes(), STATUSES.as_bytes()).is_some())
+            .then(Self::default)
     }
 
     /// Whether the object was read to its end.
@@ -66,7 +73,9 @@ impl Reader {
         (self.is_pod_only, self.is_finished) = (false, false);
         self.shared_ranges.clear();
         let mut at = 0;
-        while let Some(next) = text.get(at..).and_then(|rest| rest.chars().next()).filter(|_| !self.is_finished) {
+        while let Some(next) =
+            text.get(at..).and_then(|rest| rest.chars().next()).filter(|_| !self.is_finished)
+        {
             at += match next {
                 '{' | '[' => self.enter(next == '['),
                 '}' | ']' => self.leave(line, pod),
@@ -122,23 +131,36 @@ impl Reader {
     fn bare(&mut self, line: Line<'_>, at: usize, pod: &mut pod::Reader) -> Option<usize> {
         let rest = line.text().get(at..)?;
         let end = rest.find([',', '}', ']', ' ']).unwrap_or(rest.len());
-        let word = rest.get(..end).filter(|word| matches!(*word, "true" | "false" | "null") || word.parse::<f64>().is_ok())?;
+        let word = rest.get(..end).filter(|word| {
+            matches!(*word, "true" | "false" | "null") || word.parse::<f64>().is_ok()
+        })?;
         self.value(Value::Plain(word), at..at + end, line, pod);
         Some(end)
     }
 
-    fn value(&mut self, value: Value<'_>, place: Range<usize>, line: Line<'_>, pod: &mut pod::Reader) {
+    fn value(
+        &mut self,
+        value: Value<'_>,
+        place: Range<usize>,
+        line: Line<'_>,
+        pod: &mut pod::Reader,
+    ) {
         let key = self.key.take().unwrap_or_default();
         let is_pod_only = pod.visibility(&self.path, &key, value.word()) == Visibility::Pod;
         self.is_pod_only |= is_pod_only;
         // In a line with many values, quote each one separately with its key.
         let text = line.text();
-        let with_key =
-            place.start.checked_sub(key.len() + 3).filter(|from| text.get(*from..).is_some_and(|t| t.starts_with('"')));
+        let with_key = place
+            .start
+            .checked_sub(key.len() + 3)
+            .filter(|from| text.get(*from..).is_some_and(|t| t.starts_with('"')));
         let part = with_key.unwrap_or(place.start)..place.end;
         let quoted = text.get(part.clone()).filter(|_| !self.is_pretty_printed).unwrap_or(text);
         pod.value(&self.path, &key, value, line.with_text(quoted));
-        if !is_pod_only && !self.is_pretty_printed && matches!(key.as_str(), "message" | "image" | "reason") {
+        if !is_pod_only
+            && !self.is_pretty_printed
+            && matches!(key.as_str(), "message" | "image" | "reason")
+        {
             self.shared_ranges.push(part);
         }
     }

@@ -1,4 +1,5 @@
-//! Collects the last lines of a container's log from its pod object, where they are separate lines or one string containing `\n`.
+//! Collects the last lines of a container's log from its pod object, where they are separate lines
+//! or one string containing `\n`.
 
 use crate::bundle::{Line, OwnedLine};
 
@@ -60,7 +61,9 @@ impl LogTail {
     /// Adds a piece of a double-quoted string, splitting it at each `\n`.
     fn escaped(&mut self, line: Line<'_>, raw: &str) {
         // A YAML line break replaces a space, or nothing if the line ends with a backslash.
-        let cut = raw.strip_suffix('\\').filter(|text| text.bytes().rev().take_while(|byte| *byte == b'\\').count() % 2 == 0);
+        let cut = raw
+            .strip_suffix('\\')
+            .filter(|text| text.bytes().rev().take_while(|byte| *byte == b'\\').count() % 2 == 0);
         let mut rest = cut.unwrap_or(raw);
         loop {
             let end = line_end(rest);
@@ -138,7 +141,12 @@ pub(super) fn unescaped(text: &str) -> String {
             }
         };
         let code: String = chars.by_ref().take(digits).collect();
-        out.push(u32::from_str_radix(&code, 16).ok().and_then(char::from_u32).unwrap_or(char::REPLACEMENT_CHARACTER));
+        out.push(
+            u32::from_str_radix(&code, 16)
+                .ok()
+                .and_then(char::from_u32)
+                .unwrap_or(char::REPLACEMENT_CHARACTER),
+        );
     }
     out
 }

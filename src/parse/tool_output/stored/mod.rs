@@ -1,6 +1,10 @@
-//! Parses pod objects from `kubectl get pod -o yaml` and `-o json`: one pod or many, complete or partially copied.
+//! Parses pod objects from `kubectl get pod -o yaml` and `-o json`: one pod or many, complete or
+//! partially copied.
 //!
-//! Such an object consists mostly of settings, which report no problems, and of the last log lines of terminated containers. Only the complete object shows whether those lines are outdated or the best available evidence. They are therefore held back until its end, and other parsers see only the rest of the text.
+//! Such an object consists mostly of settings, which report no problems, and of the last log lines
+//! of terminated containers. Only the complete object shows whether those lines are outdated or the
+//! best available evidence. They are therefore held back until its end, and other parsers see only
+//! the rest of the text.
 
 mod described;
 mod json;

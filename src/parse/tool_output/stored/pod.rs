@@ -1,4 +1,5 @@
-//! Extracts a pod's node, the states and terminations of its containers, and etcd's command line from the pod object.
+//! Extracts a pod's node, the states and terminations of its containers, and etcd's command line
+//! from the pod object.
 
 use std::collections::VecDeque;
 
@@ -36,7 +37,8 @@ pub struct Pod {
     pub container: Option<Quoted<ToolOutput>>,
     /// etcd's command line.
     pub flags: Option<Quoted<EtcdFlags>>,
-    /// The last log lines of unhealthy containers, and other messages about the pod. The log lines of a recovered container are outdated and omitted.
+    /// The last log lines of unhealthy containers, and other messages about the pod. The log lines
+    /// of a recovered container are outdated and omitted.
     pub lines: Vec<OwnedLine>,
 }
 
@@ -54,7 +56,8 @@ pub(super) struct Reader {
     messages: LogTail,
     /// Whether the object is an event about a program other than etcd.
     is_unrelated_event: bool,
-    /// Whether the current value, which may continue on the next line, holds a container's last log lines.
+    /// Whether the current value, which may continue on the next line, holds a container's last log
+    /// lines.
     in_log_tail: bool,
     pods: VecDeque<Pod>,
 }
@@ -88,9 +91,8 @@ pub(super) fn visibility(path: &[Segment], key: &str) -> Visibility {
     match within_object(path) {
         // Other parsers read the etcd version from the image.
         [Segment::Spec, Segment::Containers, Segment::Item] if key == "image" => Visibility::All,
-        [Segment::Spec, Segment::Containers, Segment::Item, ..] | [Segment::Status, Segment::Statuses, Segment::Item, ..] => {
-            Visibility::Pod
-        }
+        [Segment::Spec, Segment::Containers, Segment::Item, ..]
+        | [Segment::Status, Segment::Statuses, Segment::Item, ..] => Visibility::Pod,
         _ => Visibility::All,
     }
 }
@@ -102,14 +104,19 @@ pub(super) fn is_object_root(path: &[Segment]) -> bool {
 
 /// Returns the part of a path within one object, without the enclosing lists.
 fn within_object(path: &[Segment]) -> &[Segment] {
-    let outer = path.iter().take_while(|step| matches!(step, Segment::Root | Segment::Items | Segment::Item)).count();
+    let outer = path
+        .iter()
+        .take_while(|step| matches!(step, Segment::Root | Segment::Items | Segment::Item))
+        .count();
     path.get(outer..).unwrap_or_default()
 }
 
 impl Reader {
-    /// Returns which parsers should see a value. The message of an event about another program, such as "Back-off restarting failed container", is hidden unless it mentions etcd.
+    /// Returns which parsers should see a value. The message of an event about another program,
+    /// such as "Back-off restarting failed container", is hidden unless it mentions etcd.
     pub(super) fn visibility(&self, path: &[Segment], key: &str, value: &str) -> Visibility {
-        let is_event = self.is_unrelated_event && key == "message" && within_object(path).is_empty();
+        let is_event =
+            self.is_unrelated_event && key == "message" && within_object(path).is_empty();
         if is_event && !value.contains("etcd") { Visibility::Pod } else { visibility(path, key) }
     }
 
@@ -121,11 +128,19 @@ impl Reader {
             ([Segment::Metadata], "name") => self.name = Some(word.into()),
             ([Segment::Metadata], "namespace") => self.namespace = Some(word.into()),
             // `spec.containers{etcd}`
-            ([Segment::Involved], "fieldPath" | "name") => self.is_unrelated_event = !word.contains("etcd"),
+            ([Segment::Involved], "fieldPath" | "name") => {
+                self.is_unrelated_event = !word.contains("etcd")
+            }
             ([Segment::Spec], "nodeName") => self.node = Some(word.into()),
-            ([Segment::Spec, Segment::Containers, Segment::Item], "name") => self.settings.name = word.to_owned(),
-            ([Segment::Spec, Segment::Containers, Segment::Item], "image") => self.settings.is_image = is_etcd_image(word),
-            ([Segment::Spec, Segment::Containers, Segment::Item, Segment::Command, ..], "") => self.settings.word(value, line),
+            ([Segment::Spec, Segment::Containers, Segment::Item], "name") => {
+                self.settings.name = word.to_owned()
+            }
+            ([Segment::Spec, Segment::Containers, Segment::Item], "image") => {
+                self.settings.is_image = is_etcd_image(word)
+            }
+            ([Segment::Spec, Segment::Containers, Segment::Item, Segment::Command, ..], "") => {
+                self.settings.word(value, line)
+            }
             ([Segment::Status, Segment::Statuses, Segment::Item, inner @ ..], _) => {
                 self.in_log_tail = key == "message";
                 self.status.value(inner, key, value, line);
@@ -158,7 +173,9 @@ impl Reader {
 
     fn end_settings(&mut self) {
         let settings = std::mem::take(&mut self.settings);
-        if is_etcd(&settings.name) && self.etcd_settings.as_ref().is_none_or(|known| known.name != "etcd") {
+        if is_etcd(&settings.name)
+            && self.etcd_settings.as_ref().is_none_or(|known| known.name != "etcd")
+        {
             self.etcd_settings = Some(settings);
         }
     }
@@ -197,8 +214,10 @@ impl Reader {
 
     fn pod(mut self) -> Option<Pod> {
         let name = self.name.as_ref().map(Untrusted::raw).unwrap_or_default();
-        let is_etcd_container =
-            |state: &State| is_etcd(&state.name) && (state.is_image || state.name == "etcd") || is_etcd(name) && state.is_image;
+        let is_etcd_container = |state: &State| {
+            is_etcd(&state.name) && (state.is_image || state.name == "etcd")
+                || is_etcd(name) && state.is_image
+        };
         let at = self.states.iter().position(is_etcd_container);
         let mut lines = self.messages;
         for state in &mut self.states {
@@ -209,18 +228,27 @@ impl Reader {
         let flags = self.etcd_settings.and_then(Settings::flags);
         let member = flags.as_ref().and_then(|flags| flags.value.name.clone());
         let state = at.map(|at| self.states.swap_remove(at));
-        let container = state.and_then(|state| state.container((self.name, self.namespace), self.node.clone(), member));
+        let container = state.and_then(|state| {
+            state.container((self.name, self.namespace), self.node.clone(), member)
+        });
         let node = self.node.filter(|_| container.is_some());
-        let pod = Pod { node, flags: flags.filter(|_| container.is_some()), container, lines: lines.into_lines() };
+        let pod = Pod {
+            node,
+            flags: flags.filter(|_| container.is_some()),
+            container,
+            lines: lines.into_lines(),
+        };
         (pod.container.is_some() || !pod.lines.is_empty()).then_some(pod)
     }
 }
 
 impl Settings {
-    /// Appends an argument to the command line. Skips scripts, which span several lines, and variables, whose values are unknown.
+    /// Appends an argument to the command line. Skips scripts, which span several lines, and
+    /// variables, whose values are unknown.
     fn word(&mut self, value: Value<'_>, line: Line<'_>) {
         let word = unescaped(value.word());
-        let is_plain = !word.is_empty() && !word.contains(['\n', '$', ' ']) && !value.word().contains("\\n");
+        let is_plain =
+            !word.is_empty() && !word.contains(['\n', '$', ' ']) && !value.word().contains("\\n");
         if is_plain && self.command.len() + word.len() < MAX_COMMAND_LEN {
             if self.quote.is_none() || word.starts_with("--name=") {
                 self.quote = Some(line.quote());
@@ -232,9 +260,13 @@ impl Settings {
 
     /// Returns etcd's flags, if it is started without a shell.
     fn flags(self) -> Option<Quoted<EtcdFlags>> {
-        let is_program = |word: &&str| !word.starts_with('-') && (*word == "etcd" || word.ends_with("/etcd"));
+        let is_program =
+            |word: &&str| !word.starts_with('-') && (*word == "etcd" || word.ends_with("/etcd"));
         let words: Vec<&str> = self.command.split(' ').filter(|word| !is_program(word)).collect();
-        let command = words.first().filter(|word| word.starts_with("--")).map(|_| format!("etcd {}", words.join(" ")))?;
+        let command = words
+            .first()
+            .filter(|word| word.starts_with("--"))
+            .map(|_| format!("etcd {}", words.join(" ")))?;
         Some(Quoted { value: etcd_flags(&command)?, quote: self.quote? })
     }
 }
@@ -254,10 +286,15 @@ impl State {
             ([Segment::State, Segment::Waiting | Segment::Terminated], "reason") => {
                 (self.reason, self.run) = (Some(word.into()), Some((RunState::Down, line.quote())));
             }
-            ([Segment::State, Segment::Waiting | Segment::Terminated], "exitCode") if self.run.is_none() => {
+            ([Segment::State, Segment::Waiting | Segment::Terminated], "exitCode")
+                if self.run.is_none() =>
+            {
                 self.run = Some((RunState::Down, line.quote()));
             }
-            ([Segment::State | Segment::LastState, Segment::Waiting | Segment::Terminated], "message") => {
+            (
+                [Segment::State | Segment::LastState, Segment::Waiting | Segment::Terminated],
+                "message",
+            ) => {
                 self.log_tail.close();
                 self.log_tail.push(value, line);
             }
@@ -285,7 +322,8 @@ impl State {
 
     /// Whether the container is ready or, if that is unknown, running.
     fn is_healthy(&self) -> bool {
-        self.ready.unwrap_or_else(|| self.run.as_ref().is_some_and(|(run, _)| *run == RunState::Running))
+        self.ready
+            .unwrap_or_else(|| self.run.as_ref().is_some_and(|(run, _)| *run == RunState::Running))
     }
 
     fn container(
@@ -296,7 +334,12 @@ impl State {
     ) -> Option<Quoted<ToolOutput>> {
         let [now, before] = self.ended;
         // A partial copy may lack the current state.
-        let is_down = || before.as_ref().filter(|_| self.ready == Some(false)).map(|ended| (RunState::Down, ended.quote.clone()));
+        let is_down = || {
+            before
+                .as_ref()
+                .filter(|_| self.ready == Some(false))
+                .map(|ended| (RunState::Down, ended.quote.clone()))
+        };
         let (run, quote) = self.run.or_else(is_down)?;
         let (name, namespace) = pod;
         let container = Container {

@@ -4,16 +4,25 @@ use super::{Segment, Visibility, log_tail::Value, pod};
 use crate::bundle::Line;
 
 /// The keys that begin an object, or an excerpt with its container statuses.
-const FIRST_KEYS: &[&str] = &["apiVersion: ", "kind: ", "items:", "containerStatuses:", "initContainerStatuses:", "lastState:"];
+const FIRST_KEYS: &[&str] = &[
+    "apiVersion: ",
+    "kind: ",
+    "items:",
+    "containerStatuses:",
+    "initContainerStatuses:",
+    "lastState:",
+];
 
 #[derive(Debug)]
 pub(super) struct Reader {
     /// The indentation of the object's first line.
     base: usize,
-    /// The path to the current line. `places` has the nesting position of each element; a list item ranks between its list's key and its own keys.
+    /// The path to the current line. `places` has the nesting position of each element; a list item
+    /// ranks between its list's key and its own keys.
     path: Vec<Segment>,
     places: Vec<usize>,
-    /// The indentation, style and visibility of a value that continues on more deeply indented lines.
+    /// The indentation, style and visibility of a value that continues on more deeply indented
+    /// lines.
     open: Option<(usize, Style, Visibility)>,
 }
 
@@ -67,7 +76,10 @@ impl Reader {
             return None;
         }
         let (mut rest, mut column) = (inner, indent);
-        while let Some(behind) = rest.strip_prefix("- ").or_else(|| rest.strip_prefix('-').filter(|behind| behind.is_empty())) {
+        while let Some(behind) = rest
+            .strip_prefix("- ")
+            .or_else(|| rest.strip_prefix('-').filter(|behind| behind.is_empty()))
+        {
             self.leave(2 * column + 2, pod);
             self.enter(Segment::Item, 2 * column + 2);
             let item = behind.trim_start();
@@ -89,7 +101,14 @@ impl Reader {
         Some(self.value(key, value, column, line, pod))
     }
 
-    fn value(&mut self, key: &str, value: &str, column: usize, line: Line<'_>, pod: &mut pod::Reader) -> Visibility {
+    fn value(
+        &mut self,
+        key: &str,
+        value: &str,
+        column: usize,
+        line: Line<'_>,
+        pod: &mut pod::Reader,
+    ) -> Visibility {
         let share = pod.visibility(&self.path, key, value);
         let quote = value.chars().next().filter(|c| matches!(c, '"' | '\''));
         let is_block = value.starts_with(['|', '>']) && value.len() <= 3;
@@ -109,7 +128,12 @@ impl Reader {
     }
 
     /// Parses a line that continues the previous value. Returns `None` if it does not.
-    fn continue_value(&mut self, line: Line<'_>, (indent, inner): (usize, &str), pod: &mut pod::Reader) -> Option<Visibility> {
+    fn continue_value(
+        &mut self,
+        line: Line<'_>,
+        (indent, inner): (usize, &str),
+        pod: &mut pod::Reader,
+    ) -> Option<Visibility> {
         let (column, style, share) = self.open?;
         if indent <= column && !inner.is_empty() {
             self.open = None;
@@ -121,7 +145,10 @@ impl Reader {
             Style::Plain => pod.continue_value(Value::Plain(inner), line),
             Style::Quoted(quote) => {
                 let end = closing(inner, quote);
-                pod.continue_value(quoted(end.and_then(|end| inner.get(..end)).unwrap_or(inner), quote), line);
+                pod.continue_value(
+                    quoted(end.and_then(|end| inner.get(..end)).unwrap_or(inner), quote),
+                    line,
+                );
                 if end.is_some() {
                     self.open = None;
                 }
@@ -157,7 +184,8 @@ fn key_of(text: &str) -> Option<(&str, &str)> {
         Some(rest) => rest.split_once("\":")?,
         None => text.split_once(": ").or_else(|| Some((text.strip_suffix(':')?, "")))?,
     };
-    let is_key = !key.is_empty() && !key.contains(' ') && !key.starts_with(['{', '[', '\'', '|', '`', '$']);
+    let is_key =
+        !key.is_empty() && !key.contains(' ') && !key.starts_with(['{', '[', '\'', '|', '`', '$']);
     is_key.then_some((key, value.trim()))
 }
 

@@ -1,4 +1,5 @@
-//! Lists the stable library items of each release, using two macros. Nothing here runs; it only has to compile.
+//! Lists the stable library items of each release, using two macros. Nothing here runs; it only has
+//! to compile.
 
 #![expect(clippy::type_complexity, reason = "a signature is written out as it was released")]
 

@@ -1,6 +1,11 @@
-//! Tests compatibility with earlier releases: the library API, command lines and their exit codes, the schema, and stored bundles. Each released commit has a folder in `tests/released/`, which is never changed to suit a later release.
+//! Tests compatibility with earlier releases: the library API, command lines and their exit codes,
+//! the schema, and stored bundles. Each released commit has a folder in `tests/released/`, which is
+//! never changed to suit a later release.
 
-#![expect(clippy::disallowed_methods, reason = "these tests run the program, and look at what it wrote")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "these tests run the program, and look at what it wrote"
+)]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
 
 #[path = "../../../released/9a234a5/command_lines.rs"]
@@ -46,9 +51,12 @@ fn stored(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(name)
 }
 
-/// Runs `command` with the space-separated arguments in `line`, after replacing the placeholders in `names`.
+/// Runs `command` with the space-separated arguments in `line`, after replacing the placeholders in
+/// `names`.
 fn run_line(mut command: Command, line: &str, names: &[(&str, String)]) -> Run {
-    let word = |word: &str| names.iter().fold(word.to_owned(), |word, (name, path)| word.replace(name, path));
+    let word = |word: &str| {
+        names.iter().fold(word.to_owned(), |word, (name, path)| word.replace(name, path))
+    };
     command.args(line.split(' ').map(word)).stdin(Stdio::null());
     Run::of(&command.output().unwrap())
 }
@@ -57,18 +65,33 @@ fn run_line(mut command: Command, line: &str, names: &[(&str, String)]) -> Run {
 fn a_program_written_against_the_library_compiles_and_works() {
     let healthy = library::diagnose(&stored("9a234a5/healthy.tar.gz")).unwrap();
     let full = library::diagnose(&stored("9a234a5/nospace.tar.gz")).unwrap();
-    assert!(library::summary(&healthy).starts_with("healthy: fine, sure: true, 0 active"), "{}", library::summary(&healthy));
-    assert!(library::summary(&full).starts_with("db.quota-exceeded: page somebody"), "{}", library::summary(&full));
+    assert!(
+        library::summary(&healthy).starts_with("healthy: fine, sure: true, 0 active"),
+        "{}",
+        library::summary(&healthy)
+    );
+    assert!(
+        library::summary(&full).starts_with("db.quota-exceeded: page somebody"),
+        "{}",
+        library::summary(&full)
+    );
     assert!(library::changes(&full, &full).is_empty());
     assert!(library::changes(&healthy, &full).iter().any(|line| line.starts_with("primary: ")));
     let [text, json, markdown, html] = library::reports(&full).unwrap();
-    assert!(text.contains("db.quota-exceeded") && markdown.contains("db.quota-exceeded") && html.starts_with("<!DOCTYPE html>"));
+    assert!(
+        text.contains("db.quota-exceeded")
+            && markdown.contains("db.quota-exceeded")
+            && html.starts_with("<!DOCTYPE html>")
+    );
     assert_eq!(serde_json::from_str::<Value>(&json).unwrap()["id"], full.id.as_str());
     let text = "member 2f1c8a is healthy: got healthy result from http://10.0.0.2:2379\n\
                 member 3a77b0 is healthy: got healthy result from http://10.0.0.3:2379\n\
                 failed to check the health of member 1d05e4 on http://10.0.0.1:2379: Get http://10.0.0.1:2379/health: dial tcp 10.0.0.1:2379: connection refused\n\
                 member 1d05e4 is unreachable: [http://10.0.0.1:2379] are all unreachable\ncluster is healthy\n";
-    assert!(library::summary(&library::diagnose_text("health.txt", text).unwrap()).starts_with("member.down: "));
+    assert!(
+        library::summary(&library::diagnose_text("health.txt", text).unwrap())
+            .starts_with("member.down: ")
+    );
     assert!(library::diagnose(&stored("none")).is_err());
 }
 
@@ -78,10 +101,19 @@ fn bundles_that_a_release_wrote_are_read_whole_and_mean_the_same() {
         let diagnosis = site::analyze(&stored(name));
         assert_eq!(diagnosis["input"]["layout"], "bundle", "{name}");
         assert_eq!(diagnosis["verdict"]["primary"], cause, "{name}");
-        assert_eq!(diagnosis["members"].as_array().map(Vec::len), Some(members), "{name}: {}", diagnosis["members"]);
+        assert_eq!(
+            diagnosis["members"].as_array().map(Vec::len),
+            Some(members),
+            "{name}: {}",
+            diagnosis["members"]
+        );
         assert_eq!(diagnosis["coverage"]["unread"], json!([]), "{name}");
         let inspected = site::run(&["inspect", "--hashes", &stored(name).to_string_lossy()]);
-        assert!(inspected.code == 0 && !inspected.stdout.contains("altered"), "{name}: {}", inspected.describe());
+        assert!(
+            inspected.code == 0 && !inspected.stdout.contains("altered"),
+            "{name}: {}",
+            inspected.describe()
+        );
     }
 }
 
@@ -92,7 +124,11 @@ fn a_bundle_of_a_release_is_packed_again() {
         let site = Site::healthy();
         let run = site.collect(&["--from", &path(name)]);
         assert!(run.stdout.contains(cause), "{name}: {}", run.describe());
-        assert_eq!(site::analyze(&site.bundle())["id"], site::analyze(&stored(name))["id"], "{name}");
+        assert_eq!(
+            site::analyze(&site.bundle())["id"],
+            site::analyze(&stored(name))["id"],
+            "{name}"
+        );
     }
 }
 
@@ -100,13 +136,18 @@ fn a_bundle_of_a_release_is_packed_again() {
 fn a_released_map_puts_the_real_names_back() {
     let out = tempfile::tempdir().unwrap();
     let report = out.path().join("report.txt").to_string_lossy().into_owned();
-    for (bundle, map) in
-        [("9a234a5/healthy.tar.gz", "9a234a5/healthy.map.json"), ("3a19ae31/redacted.tar.gz", "3a19ae31/redacted.map.json")]
-    {
+    for (bundle, map) in [
+        ("9a234a5/healthy.tar.gz", "9a234a5/healthy.map.json"),
+        ("3a19ae31/redacted.tar.gz", "3a19ae31/redacted.map.json"),
+    ] {
         assert_eq!(site::run(&["analyze", "-v", "-o", &report, &path(bundle)]).code, 0);
         assert!(!fs::read_to_string(&report).unwrap().contains("db-2"), "{bundle}");
         let run = site::run(&["unmask", "--map", &path(map), &report]);
-        assert!(["db-1", "db-2", "db-3"].iter().all(|name| run.stdout.contains(name)), "{map}: {}", run.describe());
+        assert!(
+            ["db-1", "db-2", "db-3"].iter().all(|name| run.stdout.contains(name)),
+            "{map}: {}",
+            run.describe()
+        );
     }
 }
 
@@ -121,7 +162,11 @@ fn stored_cases_with_the_same_conclusion_pass_and_show_what_changed() {
         let case = path(&format!("9a234a5/cases/{case}"));
         for (flags, code, word) in [(&[][..], 0, "same "), (&["--strict"], 1, "DIFFERS ")] {
             let run = site::run(&[&["verify", &case], flags].concat());
-            assert!(run.code == code && run.stdout.starts_with(word) && run.stdout.contains(change), "{}", run.describe());
+            assert!(
+                run.code == code && run.stdout.starts_with(word) && run.stdout.contains(change),
+                "{}",
+                run.describe()
+            );
         }
     }
 }
@@ -130,13 +175,19 @@ fn stored_cases_with_the_same_conclusion_pass_and_show_what_changed() {
 fn a_stored_case_with_a_corrected_finding_fails() {
     // 9a234a5 reported leader changes in a cluster that had only one term.
     let run = site::run(&["verify", &path("9a234a5/cases/lab-heartbeat-unequal-3.5.16")]);
-    assert!(run.code == 1 && run.stdout.contains("findings[leader.flapping]: expected {"), "{}", run.describe());
+    assert!(
+        run.code == 1 && run.stdout.contains("findings[leader.flapping]: expected {"),
+        "{}",
+        run.describe()
+    );
 }
 
 #[test]
 fn bless_stores_changed_details_too() {
     let copy = tempfile::tempdir().unwrap();
-    for file in fs::read_dir(stored("9a234a5/cases/troubleshoot-quota-3.5.16")).unwrap().map(Result::unwrap) {
+    for file in
+        fs::read_dir(stored("9a234a5/cases/troubleshoot-quota-3.5.16")).unwrap().map(Result::unwrap)
+    {
         fs::copy(file.path(), copy.path().join(file.file_name())).unwrap();
     }
     let verify = |flag: &str| site::run(&["verify", flag, &copy.path().to_string_lossy()]).code;
@@ -157,7 +208,11 @@ fn assert_exit_codes(lines: &[(i32, &str)], files: &[(&str, &str)]) {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn analysis_command_lines_of_the_first_release_keep_their_exit_codes() {
-    let files = [("BUNDLE", "9a234a5/healthy.tar.gz"), ("FULL", "9a234a5/nospace.tar.gz"), ("MAP", "9a234a5/healthy.map.json")];
+    let files = [
+        ("BUNDLE", "9a234a5/healthy.tar.gz"),
+        ("FULL", "9a234a5/nospace.tar.gz"),
+        ("MAP", "9a234a5/healthy.map.json"),
+    ];
     assert_exit_codes(command_lines::OF_THE_DESK, &files);
 }
 
@@ -173,13 +228,21 @@ fn command_lines_of_the_second_release_keep_their_exit_codes() {
         ("RELEASE", "3a19ae31"),
     ];
     // A corrected answer: the bundle's members run 3.5.30, and etcd's guide to 3.6 requires 3.5.32.
-    let corrected = |line: (i32, &'static str)| if line == (3, "analyze --upgrade-to 3.6 BUNDLE") { (1, line.1) } else { line };
-    assert_exit_codes(&later_command_lines::OF_THE_DESK.iter().copied().map(corrected).collect::<Vec<_>>(), &files);
+    let corrected = |line: (i32, &'static str)| {
+        if line == (3, "analyze --upgrade-to 3.6 BUNDLE") { (1, line.1) } else { line }
+    };
+    assert_exit_codes(
+        &later_command_lines::OF_THE_DESK.iter().copied().map(corrected).collect::<Vec<_>>(),
+        &files,
+    );
     assert_exit_codes(&[(3, "analyze --upgrade-to 3.6 RELEASE/knowledge.tsv")], &files);
     for command in later_command_lines::SANDBOXED {
         // An unknown flag is refused before --help is read.
         assert_exit_codes(
-            &[(0, &format!("{command} --require-sandbox --help")), (2, &format!("{command} --unknown --help"))],
+            &[
+                (0, &format!("{command} --require-sandbox --help")),
+                (2, &format!("{command} --unknown --help")),
+            ],
             &[],
         );
     }
@@ -191,20 +254,36 @@ fn released_collect_command_lines_are_still_accepted() {
     let site = Site::healthy();
     let password = site.home().join("password");
     fs::write(&password, "hunter2\n").unwrap();
-    let names = [("PASSWORD", password.to_string_lossy().into_owned()), ("OUT", site.out().to_string_lossy().into_owned())];
+    let names = [
+        ("PASSWORD", password.to_string_lossy().into_owned()),
+        ("OUT", site.out().to_string_lossy().into_owned()),
+    ];
     let collect = |line: &str, more: &str| {
         let mut command = Command::new(program::program());
-        command.current_dir(site.home()).env("PATH", site.home().join("bin")).env_remove("ETCDCTL_USER").arg("collect");
+        command
+            .current_dir(site.home())
+            .env("PATH", site.home().join("bin"))
+            .env_remove("ETCDCTL_USER")
+            .arg("collect");
         run_line(command, &format!("{line}{more}"), &names)
     };
     for line in command_lines::OF_COLLECT.iter().chain(later_command_lines::OF_COLLECT) {
         for more in [" --dry-run", " --print-script"] {
             let run = collect(line, more);
-            assert!(run.code == 0 && !run.stdout.is_empty(), "collect {line}{more}: {}", run.describe());
+            assert!(
+                run.code == 0 && !run.stdout.is_empty(),
+                "collect {line}{more}: {}",
+                run.describe()
+            );
         }
     }
     for line in command_lines::OF_OTHERS {
-        assert_eq!(collect(line, " --dry-run").code, 0, "collect {line}: {}", collect(line, " --dry-run").describe());
+        assert_eq!(
+            collect(line, " --dry-run").code,
+            0,
+            "collect {line}: {}",
+            collect(line, " --dry-run").describe()
+        );
     }
     for line in command_lines::WRONG {
         assert_eq!(collect(line, "").code, 2, "collect {line}");
@@ -221,16 +300,23 @@ fn collect_keeps_its_exit_codes() {
     site.tool("etcdctl", "echo 'Error: etcdserver: mvcc: database space exceeded' >&2; exit 1");
     assert_eq!(exit_code(&[]), 3, "rows are missing");
     site.answer("curl", "etcd_server_has_leader 0\n");
-    site.tool("journalctl", "echo '2026-11-22T10:00:01+0000 a etcd[9]: open wal error: wal: file not found'");
+    site.tool(
+        "journalctl",
+        "echo '2026-11-22T10:00:01+0000 a etcd[9]: open wal error: wal: file not found'",
+    );
     assert_eq!(exit_code(&["--fail-on", "warning"]), 1, "something was found");
 }
 
 #[test]
 fn each_prints_the_fields_that_it_had() {
     let run = site::run(&["analyze", "--each", &path("3a19ae31/member-down.zip"), &path("none")]);
-    let lines: Vec<Value> = run.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let lines: Vec<Value> =
+        run.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     assert_eq!(lines[0]["given"], path("3a19ae31/member-down.zip"));
-    assert_eq!((&lines[0]["exit"], &lines[0]["diagnosis"]["verdict"]["primary"]), (&json!(1), &json!("member.down")));
+    assert_eq!(
+        (&lines[0]["exit"], &lines[0]["diagnosis"]["verdict"]["primary"]),
+        (&json!(1), &json!("member.down"))
+    );
     assert!(lines[1]["exit"] == 2 && lines[1]["error"].is_string(), "{}", run.describe());
 }
 
@@ -254,7 +340,8 @@ fn findings_that_a_custom_kinship_marks_as_planned_leave_the_verdict_healthy() {
     let mut findings = library::diagnose(&stored("3a19ae31/member-down.zip")).unwrap().findings;
     findings.iter_mut().for_each(|finding| finding.state = State::Recovered);
     let wellbeing = Wellbeing { healthy: Some(Confidence::High), ..Wellbeing::default() };
-    let verdicts = [true, false].map(|planned| rank(findings.clone(), &wellbeing, &Planned(planned)).primary);
+    let verdicts =
+        [true, false].map(|planned| rank(findings.clone(), &wellbeing, &Planned(planned)).primary);
     assert_eq!(verdicts, [Some(Code::HEALTHY), Some(Code::TRANSIENT)]);
 }
 
@@ -262,7 +349,11 @@ fn findings_that_a_custom_kinship_marks_as_planned_leave_the_verdict_healthy() {
 fn the_schema_changed_by_addition_only() {
     for commit in RELEASES {
         let broken = schema::breaking_changes(&schema::released(commit), &schema::current(), "");
-        assert!(broken.is_empty(), "docs/diagnosis.schema.json broke what {commit} released:\n{}", broken.join("\n"));
+        assert!(
+            broken.is_empty(),
+            "docs/diagnosis.schema.json broke what {commit} released:\n{}",
+            broken.join("\n")
+        );
     }
     // Check that each kind of breaking change is detected.
     for (place, value) in [
@@ -286,7 +377,8 @@ fn the_schema_changed_by_addition_only() {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn a_reader_of_each_release_understands_every_diagnosis() {
-    let readers = RELEASES.map(|commit| jsonschema::validator_for(&schema::relaxed(commit)).unwrap());
+    let readers =
+        RELEASES.map(|commit| jsonschema::validator_for(&schema::relaxed(commit)).unwrap());
     let complaints = |of: &str, json: &Value| {
         readers
             .iter()
@@ -300,7 +392,9 @@ fn a_reader_of_each_release_understands_every_diagnosis() {
     }
     let full = path("3a19ae31/cases/nospace/input.tar.gz");
     for (flag, field) in [("--why", "why"), ("--upgrade-to=3.6", "upgrade")] {
-        let json: Value = serde_json::from_str(&site::run(&["analyze", "--format", "json", flag, &full]).stdout).unwrap();
+        let json: Value =
+            serde_json::from_str(&site::run(&["analyze", "--format", "json", flag, &full]).stdout)
+                .unwrap();
         assert!(json[field].is_object(), "{flag}");
         all.extend(complaints(flag, &json));
     }
@@ -313,5 +407,8 @@ fn a_reader_of_each_release_understands_every_diagnosis() {
     with_more["findings"][0]["surprise"] = json!(1);
     assert!(readers.iter().all(|reader| reader.is_valid(&with_more)), "what is new is passed over");
     with_more["findings"][0]["severity"] = json!("fatal");
-    assert!(!readers.iter().any(|reader| reader.is_valid(&with_more)), "what changed its meaning is not");
+    assert!(
+        !readers.iter().any(|reader| reader.is_valid(&with_more)),
+        "what changed its meaning is not"
+    );
 }

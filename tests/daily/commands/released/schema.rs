@@ -1,4 +1,5 @@
-//! Compares the current schema with the released ones. Additions are allowed, because older readers ignore unknown fields.
+//! Compares the current schema with the released ones. Additions are allowed, because older readers
+//! ignore unknown fields.
 
 use std::{fs, path::Path};
 
@@ -11,7 +12,8 @@ const EXTENSIBLE_ENUM: &str = "/properties/input/properties/layout/enum";
 const DOC_KEYS: &[&str] = &["description", "title"];
 
 fn read(path: &str) -> Value {
-    let text = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).expect("the schema can be read");
+    let text = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path))
+        .expect("the schema can be read");
     serde_json::from_str(&text).expect("it is JSON")
 }
 
@@ -38,7 +40,9 @@ pub(crate) fn relaxed(commit: &str) -> Value {
 fn allow_unknown_fields(schema: &mut Value) {
     match schema {
         Value::Object(fields) => {
-            fields.retain(|name, value| name != "additionalProperties" || *value != Value::Bool(false));
+            fields.retain(|name, value| {
+                name != "additionalProperties" || *value != Value::Bool(false)
+            });
             fields.values_mut().for_each(allow_unknown_fields);
         }
         Value::Array(items) => items.iter_mut().for_each(allow_unknown_fields),
@@ -46,20 +50,33 @@ fn allow_unknown_fields(schema: &mut Value) {
     }
 }
 
-/// Lists the guarantees of `released` that `present` breaks. `at` is the JSON pointer of both values.
+/// Lists the guarantees of `released` that `present` breaks. `at` is the JSON pointer of both
+/// values.
 pub(crate) fn breaking_changes(released: &Value, present: &Value, at: &str) -> Vec<String> {
     match (released, present) {
         (Value::Object(released), Value::Object(present)) => {
-            let promised = released.iter().filter(|(name, _)| !DOC_KEYS.contains(&name.as_str()) || at.ends_with("/properties"));
+            let promised = released.iter().filter(|(name, _)| {
+                !DOC_KEYS.contains(&name.as_str()) || at.ends_with("/properties")
+            });
             promised
                 .flat_map(|(name, value)| {
-                    breaking_changes(value, present.get(name).unwrap_or(&Value::Null), &format!("{at}/{name}"))
+                    breaking_changes(
+                        value,
+                        present.get(name).unwrap_or(&Value::Null),
+                        &format!("{at}/{name}"),
+                    )
                 })
                 .collect()
         }
         // The lists of required fields and of layouts may grow, but not shrink.
-        (Value::Array(released), Value::Array(present)) if at.ends_with("/required") || at == EXTENSIBLE_ENUM => {
-            released.iter().filter(|value| !present.contains(value)).map(|value| format!("{at} lacks {value}")).collect()
+        (Value::Array(released), Value::Array(present))
+            if at.ends_with("/required") || at == EXTENSIBLE_ENUM =>
+        {
+            released
+                .iter()
+                .filter(|value| !present.contains(value))
+                .map(|value| format!("{at} lacks {value}"))
+                .collect()
         }
         _ if released == present => Vec::new(),
         _ => vec![format!("{at} was {released} and is {present}")],

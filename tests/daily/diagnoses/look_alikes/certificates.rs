@@ -1,4 +1,5 @@
-//! Rejected connections: certificate validity, unknown authority, missing TLS, or just a port probe.
+//! Rejected connections: certificate validity, unknown authority, missing TLS, or just a port
+//! probe.
 
 use super::{Pair, THREE_MEMBERS};
 
@@ -22,7 +23,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "an unknown authority, or no TLS at all",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:01:00.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: x509: certificate signed by unknown authority",
@@ -109,7 +113,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "a length of 20527 is no length: it is text where TLS was awaited",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:01:01.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: tls: oversized record received with length 20527",
@@ -123,7 +130,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "a malformed answer: bytes of TLS, or any others",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:01:01.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: net/http: HTTP/1.x transport connection broken: malformed HTTP response \"\\x15\\x03\\x01\\x00\\x02\\x02\"",

@@ -5,9 +5,15 @@ use super::{Pair, THREE_MEMBERS};
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "the quota is reached, or the file system is full",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+        )],
         lines: &[
-            ("2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: alarm NOSPACE raised by peer 1d01e4", "db.quota-exceeded"),
+            (
+                "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: alarm NOSPACE raised by peer 1d01e4",
+                "db.quota-exceeded",
+            ),
             (
                 "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: cannot commit tx (write /var/lib/etcd/member/snap/db: no space left on device)",
                 "disk.full",
@@ -17,14 +23,20 @@ pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "the log is torn, or the disk was full when it was written",
         files: &[
-            ("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n"),
+            (
+                "nodes/db-1/journal.txt",
+                "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+            ),
             (
                 "nodes/db-1/journal-2.txt",
                 "2026-11-22T10:05:00.000000+0000 db-1 etcd[12]: read wal error (unexpected EOF) and cannot be repaired\n",
             ),
         ],
         lines: &[
-            ("2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: saved snapshot at index 501", "wal.corrupt"),
+            (
+                "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: saved snapshot at index 501",
+                "wal.corrupt",
+            ),
             (
                 "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: save raft state and entries error: write /var/lib/etcd/member/wal/0.wal: no space left on device",
                 "disk.full",
@@ -33,7 +45,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "`wal: file not found`: the log is gone, or the snapshots before it; the listing of both folders tells",
-        files: &[("nodes/db-1/journal.txt", "Nov 22 16:09:03 db-1 etcd[27819]: open wal error: wal: file not found\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "Nov 22 16:09:03 db-1 etcd[27819]: open wal error: wal: file not found\n",
+        )],
         lines: &[
             (
                 "nodes/db-1/data-dir.txt <- /var/lib/etcd/member/wal:\ntotal 125008\n\
@@ -56,7 +71,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "a member that once did not find its log, and serves, or does not",
         files: &[
-            ("nodes/db-1/journal.txt", "Nov 22 16:09:03 db-1 etcd[27819]: open wal error: wal: file not found\n"),
+            (
+                "nodes/db-1/journal.txt",
+                "Nov 22 16:09:03 db-1 etcd[27819]: open wal error: wal: file not found\n",
+            ),
             ("members.txt", THREE_MEMBERS),
             (
                 "health.txt",
@@ -89,7 +107,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "the alarm outlives its cause: it is on until it is disarmed",
         files: &[
-            ("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: alarm NOSPACE raised by peer 1d01e4\n"),
+            (
+                "nodes/db-1/journal.txt",
+                "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: alarm NOSPACE raised by peer 1d01e4\n",
+            ),
             ("members.txt", THREE_MEMBERS),
             (
                 "health.txt",
@@ -140,7 +161,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "`tocommit` beyond the last index: entries are gone; a checksum that does not match: they are damaged",
-        files: &[("nodes/db-3/journal.txt", "2026-11-22T10:00:01.000000+0000 db-3 etcd[9]: 3a77b0 became follower at term 5\n")],
+        files: &[(
+            "nodes/db-3/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-3 etcd[9]: 3a77b0 became follower at term 5\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:00:02.000000+0000 db-3 etcd[9]: tocommit(1502) is out of range [lastIndex(3)]. Was the raft log corrupted, truncated, or lost?",
@@ -154,7 +178,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "a write that fails: no space, the device, or the file system that went read-only is no full disk",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: save raft state and entries error: write /var/lib/etcd/member/wal/0.wal: no space left on device",
@@ -172,7 +199,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "the snapshot that the log needs is gone, or cannot be read",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: etcd Version: 3.4.23\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: etcd Version: 3.4.23\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: recovering backend from snapshot error: database snapshot file path error: snap: snapshot file doesn't exist",
@@ -187,7 +217,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "clients ask for what was compacted, or a member lost what it had",
-        files: &[("etcd.log", "2021-03-01 10:15:01.000000 I | etcdserver: ready to serve client requests\n")],
+        files: &[(
+            "etcd.log",
+            "2021-03-01 10:15:01.000000 I | etcdserver: ready to serve client requests\n",
+        )],
         lines: &[
             (
                 "apiserver.log <- W0821 23:03:24.662996      17 reflector.go:324] storage/cacher.go:/pods: watch of *core.Pod ended with: etcdserver: mvcc: required revision has been compacted\n\

@@ -17,7 +17,10 @@ pub(crate) const PAIRS: &[Pair] = &[
                  http://10.0.0.3:2379 is healthy: successfully committed proposal: took = 2.1ms\n",
                 "healthy",
             ),
-            ("uptime.txt <- $ uptime\n 10:01:02 up 9 days,  1 user,  load average: 0.02, 0.03, 0.00\n", "none"),
+            (
+                "uptime.txt <- $ uptime\n 10:01:02 up 9 days,  1 user,  load average: 0.02, 0.03, 0.00\n",
+                "none",
+            ),
         ],
     },
     Pair {
@@ -28,7 +31,10 @@ pub(crate) const PAIRS: &[Pair] = &[
                 "process_open_fds 60\n\
                  process_max_fds 65536\n",
             ),
-            ("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n"),
+            (
+                "nodes/db-1/journal.txt",
+                "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+            ),
         ],
         lines: &[
             (
@@ -87,7 +93,10 @@ pub(crate) const PAIRS: &[Pair] = &[
             ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
-            ("2026-11-22T10:00:03.000000+0000 db-1 etcd[9]: ready to serve client requests", "healthy"),
+            (
+                "2026-11-22T10:00:03.000000+0000 db-1 etcd[9]: ready to serve client requests",
+                "healthy",
+            ),
             (
                 "2026-11-22T10:00:03.000000+0000 db-1 etcd[9]: sync duration of 12.400476197s, expected less than 1s",
                 "disk.slow-fsync@db-1",

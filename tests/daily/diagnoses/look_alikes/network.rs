@@ -6,7 +6,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "the host answers that nobody listens, or nothing answers at all",
         files: &[
-            ("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became leader at term 2\n"),
+            (
+                "nodes/db-1/journal.txt",
+                "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became leader at term 2\n",
+            ),
             ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
@@ -22,7 +25,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "a name that is not known, or no file left for the question",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:01:00.000000+0000 db-1 etcd[9]: health check for peer 3a77b0 could not connect: dial tcp: lookup db-3 on 10.0.0.53:53: no such host",

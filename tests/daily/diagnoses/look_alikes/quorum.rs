@@ -1,4 +1,5 @@
-//! Missing leaders and lost quorum, lasting or brief: members that are down or belong to another cluster.
+//! Missing leaders and lost quorum, lasting or brief: members that are down or belong to another
+//! cluster.
 
 use super::{Pair, THREE_MEMBERS};
 
@@ -39,7 +40,10 @@ pub(crate) const PAIRS: &[Pair] = &[
                 "status.txt <- http://10.0.0.1:2379 is unhealthy: failed to commit proposal: etcdserver: no leader\n",
                 "quorum.lost",
             ),
-            ("status.txt <- http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n", "member.down"),
+            (
+                "status.txt <- http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms\n",
+                "member.down",
+            ),
         ],
     },
     Pair {
@@ -130,7 +134,10 @@ pub(crate) const PAIRS: &[Pair] = &[
                  2f1c8a[unstarted]: peerURLs=http://10.0.0.2:2380\n",
                 "quorum.lost",
             ),
-            ("2021-03-01 10:15:06.000000 I | raft: 59158c645fc66fa5 is starting a new election at term 336", "none"),
+            (
+                "2021-03-01 10:15:06.000000 I | raft: 59158c645fc66fa5 is starting a new election at term 336",
+                "none",
+            ),
         ],
     },
     Pair {
@@ -144,13 +151,22 @@ pub(crate) const PAIRS: &[Pair] = &[
                  2021-03-01 10:15:05.000000 I | raft: 59158c645fc66fa5 is starting a new election at term 335\n",
         )],
         lines: &[
-            ("2021-03-01 10:15:07.000000 C | etcdmain: member 59158c645fc66fa5 has already been bootstrapped", "member.mismatch"),
+            (
+                "2021-03-01 10:15:07.000000 C | etcdmain: member 59158c645fc66fa5 has already been bootstrapped",
+                "member.mismatch",
+            ),
             (
                 "2021-03-01 10:15:07.000000 C | etcdmain: error validating peerURLs {ClusterID:77 Members:[] RemovedMemberIDs:[]}: member count is unequal",
                 "member.mismatch",
             ),
-            ("2021-03-01 10:15:07.000000 E | rafthttp: request cluster ID mismatch (got 77 want 78)", "member.mismatch"),
-            ("2021-03-01 10:15:07.000000 I | raft: 59158c645fc66fa5 is starting a new election at term 337", "none"),
+            (
+                "2021-03-01 10:15:07.000000 E | rafthttp: request cluster ID mismatch (got 77 want 78)",
+                "member.mismatch",
+            ),
+            (
+                "2021-03-01 10:15:07.000000 I | raft: 59158c645fc66fa5 is starting a new election at term 337",
+                "none",
+            ),
         ],
     },
 ];

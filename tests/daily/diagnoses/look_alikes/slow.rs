@@ -1,4 +1,5 @@
-//! Slow requests, late heartbeats and slow fsyncs, caused by the disk, the CPU, expensive requests or a past incident.
+//! Slow requests, late heartbeats and slow fsyncs, caused by the disk, the CPU, expensive requests
+//! or a past incident.
 
 use super::{Pair, THREE_MEMBERS};
 
@@ -79,7 +80,10 @@ pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "the median is fine: the tail decides",
         files: &[
-            ("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n"),
+            (
+                "nodes/db-1/journal.txt",
+                "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: 1d01e4 became follower at term 2\n",
+            ),
             ("members.txt", THREE_MEMBERS),
         ],
         lines: &[
@@ -150,8 +154,14 @@ pub(crate) const PAIRS: &[Pair] = &[
                  2016-09-19 18:42:30.876082 W | etcdserver: apply entries took too long [104.088692ms for 1 entries]\n",
         )],
         lines: &[
-            ("2016-09-19 18:42:31.876054 I | auth: authorized root, token is x", "load.auth-bcrypt"),
-            ("2016-09-19 18:42:31.876082 W | wal: sync duration of 2.400476197s, expected less than 1s", "disk.slow-fsync"),
+            (
+                "2016-09-19 18:42:31.876054 I | auth: authorized root, token is x",
+                "load.auth-bcrypt",
+            ),
+            (
+                "2016-09-19 18:42:31.876082 W | wal: sync duration of 2.400476197s, expected less than 1s",
+                "disk.slow-fsync",
+            ),
         ],
     },
     Pair {

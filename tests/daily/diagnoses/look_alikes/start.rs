@@ -5,9 +5,15 @@ use super::{Pair, THREE_MEMBERS};
 pub(crate) const PAIRS: &[Pair] = &[
     Pair {
         about: "it does not start, and an old release says no more than that: the line before tells",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: etcd Version: 3.4.23\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: etcd Version: 3.4.23\n",
+        )],
         lines: &[
-            ("2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: error listing data dir: /var/lib/etcd", "config.permission@db-1"),
+            (
+                "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: error listing data dir: /var/lib/etcd",
+                "config.permission@db-1",
+            ),
             (
                 "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: listen tcp 10.0.0.1:2380: bind: address already in use",
                 "config.port-in-use@db-1",
@@ -63,18 +69,27 @@ pub(crate) const PAIRS: &[Pair] = &[
     },
     Pair {
         about: "the database is waited for: another process holds it, or it is large",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: etcd Version: 3.4.23\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: etcd Version: 3.4.23\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:00:12.000000+0000 db-1 etcd[9]: another etcd process is using \"/var/lib/etcd/member/snap/db\" and holds the file lock, or loading backend file is taking >10 seconds",
                 "config.data-dir-locked@db-1",
             ),
-            ("2026-11-22T10:00:12.000000+0000 db-1 etcd[9]: ready to serve client requests", "healthy"),
+            (
+                "2026-11-22T10:00:12.000000+0000 db-1 etcd[9]: ready to serve client requests",
+                "healthy",
+            ),
         ],
     },
     Pair {
         about: "a program that is older than the cluster, or a flag that it does not know",
-        files: &[("nodes/db-1/journal.txt", "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: etcd Version: 3.4.23\n")],
+        files: &[(
+            "nodes/db-1/journal.txt",
+            "2026-11-22T10:00:01.000000+0000 db-1 etcd[9]: etcd Version: 3.4.23\n",
+        )],
         lines: &[
             (
                 "2026-11-22T10:00:02.000000+0000 db-1 etcd[9]: cluster cannot be downgraded (current version: 3.4.23 is lower than determined cluster version: 3.5).",

@@ -1,4 +1,5 @@
-//! Checks that a question about normal behavior gets an explanation, and that a similarly worded fault is not treated as such a question.
+//! Checks that a question about normal behavior gets an explanation, and that a similarly worded
+//! fault is not treated as such a question.
 
 use etcd_triage::{diagnosis::Diagnosis, heuristics::Knowledge};
 
@@ -30,7 +31,8 @@ fn a_question_has_its_answer() {
     for (name, sign, text) in reports().filter_map(|(name, sign, text)| Some((name, sign?, text))) {
         let answer = known.sign(sign).and_then(|sign| known.kind(sign)).map(|kind| &*kind.why);
         let found = diagnosis(text);
-        let is_answered = answer.is_some_and(|answer| found.verdict.grounds.iter().any(|ground| ground.says == answer));
+        let is_answered = answer
+            .is_some_and(|answer| found.verdict.grounds.iter().any(|ground| ground.says == answer));
         if !is_healthy(&found) || !is_answered {
             wrong.push((name, found.verdict.headline));
         }
@@ -40,13 +42,15 @@ fn a_question_has_its_answer() {
 
 #[test]
 fn a_fault_in_the_words_of_a_question_is_no_question() {
-    let called_healthy = reports().filter(|(_, sign, text)| sign.is_none() && is_healthy(&diagnosis(text)));
+    let called_healthy =
+        reports().filter(|(_, sign, text)| sign.is_none() && is_healthy(&diagnosis(text)));
     assert_eq!(called_healthy.map(|(name, ..)| name).collect::<Vec<_>>(), Vec::<&str>::new());
 }
 
 #[test]
 fn no_question_is_answered_while_all_writes_fail() {
     let worse = |text: &str| format!("All writes fail since yesterday.\n\n{text}");
-    let called_healthy = reports().filter(|(_, sign, text)| sign.is_some() && is_healthy(&diagnosis(&worse(text))));
+    let called_healthy =
+        reports().filter(|(_, sign, text)| sign.is_some() && is_healthy(&diagnosis(&worse(text))));
     assert_eq!(called_healthy.map(|(name, ..)| name).collect::<Vec<_>>(), Vec::<&str>::new());
 }

@@ -64,9 +64,16 @@ pub(crate) const CASES: &[Case] = &[
         name: "all members answer, and the log is in a document that cannot be read",
         fixture: KILLED,
         attachments: |_| {
-            let well = |n: u8| format!("http://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 2.1ms\n");
+            let well = |n: u8| {
+                format!(
+                    "http://10.0.0.{n}:2379 is healthy: successfully committed proposal: took = 2.1ms\n"
+                )
+            };
             let document = [b"PK\x03\x04".as_slice(), &[0; 26], b"[Content_Types].xml"].concat();
-            vec![("health.txt".to_owned(), [1, 2, 3].map(well).concat().into_bytes()), ("log.docx".to_owned(), document)]
+            vec![
+                ("health.txt".to_owned(), [1, 2, 3].map(well).concat().into_bytes()),
+                ("log.docx".to_owned(), document),
+            ]
         },
         primary: Some("healthy"),
         diagnosis_contains: &[
@@ -79,7 +86,11 @@ pub(crate) const CASES: &[Case] = &[
     Case {
         name: "three logs called after their members",
         fixture: KILLED,
-        attachments: |r| ["etcd-a", "etcd-b", "etcd-c"].map(|n| (format!("{n}.log"), r.bare_log(n).into_bytes())).to_vec(),
+        attachments: |r| {
+            ["etcd-a", "etcd-b", "etcd-c"]
+                .map(|n| (format!("{n}.log"), r.bare_log(n).into_bytes()))
+                .to_vec()
+        },
         primary: Some("member.down"),
         findings: &[("member.down", "active", "etcd-b")],
         members: ALL_MEMBERS,
@@ -89,7 +100,9 @@ pub(crate) const CASES: &[Case] = &[
     Case {
         name: "logs with names that say nothing, known by the ids within",
         fixture: KILLED,
-        attachments: |r| files(&[("etcd (1).txt", r.bare_log("etcd-a")), ("etcd (2).txt", r.bare_log("etcd-c"))]),
+        attachments: |r| {
+            files(&[("etcd (1).txt", r.bare_log("etcd-a")), ("etcd (2).txt", r.bare_log("etcd-c"))])
+        },
         primary: Some("member.down"),
         findings: &[],
         members: &["etcd-a", "etcd-c"],
@@ -99,7 +112,12 @@ pub(crate) const CASES: &[Case] = &[
     Case {
         name: "a Red Hat terminal with a check of all members",
         fixture: KILLED,
-        attachments: |r| one_file("paste.txt", paste(&[("[root@etcd-a ~]#", HEALTH_COMMAND, health(r, "etcd-a"))])),
+        attachments: |r| {
+            one_file(
+                "paste.txt",
+                paste(&[("[root@etcd-a ~]#", HEALTH_COMMAND, health(r, "etcd-a"))]),
+            )
+        },
         primary: Some("member.down"),
         findings: &[("member.down", "active", "10.198.187.12")],
         members: &["10.198.187.11", "10.198.187.12", "10.198.187.13"],
@@ -132,9 +150,21 @@ pub(crate) const CASES: &[Case] = &[
             one_file(
                 "input",
                 paste(&[
-                    ("[root@etcd-a ~]#", "etcdctl member list -w json", r.text("etcd-a/etcdctl/member-list.json")),
-                    ("[root@etcd-b ~]#", "ps -C etcd -o user,pid,ppid,stat,lstart,rss,pcpu,args", r.text("etcd-b/host/ps.txt")),
-                    ("[root@etcd-b ~]#", "curl -sS http://127.0.0.1:2379/health", r.text("etcd-b/http/health.json.stderr")),
+                    (
+                        "[root@etcd-a ~]#",
+                        "etcdctl member list -w json",
+                        r.text("etcd-a/etcdctl/member-list.json"),
+                    ),
+                    (
+                        "[root@etcd-b ~]#",
+                        "ps -C etcd -o user,pid,ppid,stat,lstart,rss,pcpu,args",
+                        r.text("etcd-b/host/ps.txt"),
+                    ),
+                    (
+                        "[root@etcd-b ~]#",
+                        "curl -sS http://127.0.0.1:2379/health",
+                        r.text("etcd-b/http/health.json.stderr"),
+                    ),
                     ("[root@etcd-a ~]#", HEALTH_COMMAND, health(r, "etcd-a")),
                 ]),
             )
@@ -167,7 +197,12 @@ pub(crate) const CASES: &[Case] = &[
         name: "Windows line ends and a byte order mark",
         fixture: KILLED,
         attachments: |r| {
-            let text = String::from_utf8(paste(&[("[root@etcd-a ~]#", HEALTH_COMMAND, health(r, "etcd-a"))])).unwrap_or_default();
+            let text = String::from_utf8(paste(&[(
+                "[root@etcd-a ~]#",
+                HEALTH_COMMAND,
+                health(r, "etcd-a"),
+            )]))
+            .unwrap_or_default();
             one_file("日志.txt", format!("\u{feff}{}", text.replace('\n', "\r\n")))
         },
         primary: Some("member.down"),
@@ -197,7 +232,14 @@ pub(crate) const CASES: &[Case] = &[
         name: "one endpoint alone says nothing of a cluster",
         fixture: "lab-idle-3.5.1",
         attachments: |r| {
-            one_file("input", paste(&[("$", "etcdctl endpoint health", r.text("etcd-a/etcdctl/endpoint-health.txt"))]))
+            one_file(
+                "input",
+                paste(&[(
+                    "$",
+                    "etcdctl endpoint health",
+                    r.text("etcd-a/etcdctl/endpoint-health.txt"),
+                )]),
+            )
         },
         primary: Some("healthy"),
         findings: &[],
@@ -232,7 +274,12 @@ pub(crate) const CASES: &[Case] = &[
     Case {
         name: "the line of the daily check, without anything else",
         fixture: "lab-wal-not-found-3.3.25",
-        attachments: |r| one_file("input", format!("error: {}", r.grep("etcd-c/journal/etcd.log", "wal: file not found"))),
+        attachments: |r| {
+            one_file(
+                "input",
+                format!("error: {}", r.grep("etcd-c/journal/etcd.log", "wal: file not found")),
+            )
+        },
         primary: Some("wal.missing"),
         findings: &[("wal.missing", "active", "etcd-c")],
         members: &["etcd-c"],
@@ -252,7 +299,11 @@ pub(crate) const CASES: &[Case] = &[
                         "journalctl -u etcd | grep wal",
                         r.grep("etcd-c/journal/etcd.log", "wal: file not found"),
                     ),
-                    ("[root@etcd-c ~]#", "etcdctl cluster-health", r.text("etcd-c/etcdctl/cluster-health.txt")),
+                    (
+                        "[root@etcd-c ~]#",
+                        "etcdctl cluster-health",
+                        r.text("etcd-c/etcdctl/cluster-health.txt"),
+                    ),
                 ]),
             )
         },
@@ -275,7 +326,9 @@ pub(crate) const CASES: &[Case] = &[
     Case {
         name: "alarms by mouth of the health check",
         fixture: "lab-quota-3.5.16",
-        attachments: |r| one_file("input", paste(&[("root@etcd-a:~#", HEALTH_COMMAND, health(r, "etcd-a"))])),
+        attachments: |r| {
+            one_file("input", paste(&[("root@etcd-a:~#", HEALTH_COMMAND, health(r, "etcd-a"))]))
+        },
         primary: Some("db.quota-exceeded"),
         findings: &[],
         members: &[],
@@ -303,7 +356,14 @@ pub(crate) const CASES: &[Case] = &[
         attachments: |r| {
             let meter = "  % Total    % Received % Xferd  Average Speed   Time    Time     Time  Current\n                                 Dload  Upload   Total   Spent    Left  Speed\n\r100  156k    0  156k    0     0  13.8M      0 --:--:-- --:--:-- --:--:-- 13.8M\n";
             let output = format!("{meter}{}", r.grep("etcd-b/metrics/2.prom", "fsync"));
-            one_file("input", paste(&[("[root@etcd-b ~]#", "curl http://127.0.0.1:2379/metrics | grep fsync", output)]))
+            one_file(
+                "input",
+                paste(&[(
+                    "[root@etcd-b ~]#",
+                    "curl http://127.0.0.1:2379/metrics | grep fsync",
+                    output,
+                )]),
+            )
         },
         primary: Some("disk.slow-fsync"),
         findings: &[("disk.slow-fsync", "active", "etcd-b")],
@@ -319,7 +379,11 @@ pub(crate) const CASES: &[Case] = &[
                 "input",
                 paste(&[
                     ("[root@etcd-b ~]#", "df -P -k /var/lib/etcd", r.text("etcd-b/host/df.txt")),
-                    ("[root@etcd-b ~]#", "journalctl -u etcd | grep fatal", r.grep("etcd-b/journal/etcd.log", "\"fatal\"")),
+                    (
+                        "[root@etcd-b ~]#",
+                        "journalctl -u etcd | grep fatal",
+                        r.grep("etcd-b/journal/etcd.log", "\"fatal\""),
+                    ),
                 ]),
             )
         },
@@ -334,7 +398,10 @@ pub(crate) const CASES: &[Case] = &[
         fixture: "lab-foreign-certificate-3.4.23",
         attachments: |r| {
             let log = r.text("etcd-a/journal/etcd.log");
-            one_file("etcd-a.log", log.lines().take(600).map(|line| format!("{line}\n")).collect::<String>())
+            one_file(
+                "etcd-a.log",
+                log.lines().take(600).map(|line| format!("{line}\n")).collect::<String>(),
+            )
         },
         primary: Some("tls.bad-cert"),
         findings: &[],
@@ -382,7 +449,10 @@ pub(crate) const CASES: &[Case] = &[
         name: "a partition, seen by the two that still see each other",
         fixture: "lab-partition-3.4.23",
         attachments: |r| {
-            files(&[("etcd-a.txt", r.text("etcd-a/journal/etcd.log")), ("etcd-c.txt", r.text("etcd-c/journal/etcd.log"))])
+            files(&[
+                ("etcd-a.txt", r.text("etcd-a/journal/etcd.log")),
+                ("etcd-c.txt", r.text("etcd-c/journal/etcd.log")),
+            ])
         },
         primary: Some("net.partition"),
         findings: &[("net.partition", "active", "10.221.251.12")],

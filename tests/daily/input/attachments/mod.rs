@@ -1,7 +1,15 @@
-//! Tests typical attachments and pastes. Each case takes parts of a recording of a real cluster, names and combines them as a user would, and checks the diagnosis.
+//! Tests typical attachments and pastes. Each case takes parts of a recording of a real cluster,
+//! names and combines them as a user would, and checks the diagnosis.
 
-#![expect(clippy::disallowed_methods, reason = "these tests read fixtures, write attachments and run the program on them")]
-#![expect(clippy::panic, clippy::indexing_slicing, reason = "what fails here fails the test, with the case's name")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "these tests read fixtures, write attachments and run the program on them"
+)]
+#![expect(
+    clippy::panic,
+    clippy::indexing_slicing,
+    reason = "what fails here fails the test, with the case's name"
+)]
 
 mod cases;
 mod recording;
@@ -20,7 +28,8 @@ fn all_cases() -> impl Iterator<Item = &'static Case> {
     CASES.iter().chain(terminals::CASES).chain(tool_output::CASES)
 }
 
-/// Runs the program on a case's only file, or on the folder if there are several. Returns the diagnosis, the exit code and the output of `inspect`.
+/// Runs the program on a case's only file, or on the folder if there are several. Returns the
+/// diagnosis, the exit code and the output of `inspect`.
 fn diagnose(case: &Case) -> (Value, i32, String) {
     let home = tempfile::tempdir().expect("a folder can be made");
     let sent = (case.attachments)(&Recording::open(case.fixture));
@@ -39,9 +48,14 @@ fn diagnose(case: &Case) -> (Value, i32, String) {
     };
     let output = run(&["analyze", "--format", "json"]);
     let text = String::from_utf8_lossy(&output.stdout);
-    let diagnosis = serde_json::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}: {text}", case.name));
+    let diagnosis = serde_json::from_str(&text)
+        .unwrap_or_else(|error| panic!("{}: {error}: {text}", case.name));
     let inspected = if case.inspect.is_empty() { Vec::new() } else { run(&["inspect"]).stdout };
-    (diagnosis, output.status.code().unwrap_or(-1), String::from_utf8_lossy(&inspected).into_owned())
+    (
+        diagnosis,
+        output.status.code().unwrap_or(-1),
+        String::from_utf8_lossy(&inspected).into_owned(),
+    )
 }
 
 fn strings<'a>(value: &'a Value, key: &str) -> Vec<&'a str> {
@@ -58,7 +72,9 @@ fn complaints(case: &Case) -> Vec<String> {
     let findings = diagnosis["findings"].as_array().cloned().unwrap_or_default();
     for (code, state, member) in case.findings {
         let is_it = |f: &Value| {
-            f["code"] == *code && f["state"] == *state && f["members"].as_array().is_some_and(|m| m.iter().any(|k| k == member))
+            f["code"] == *code
+                && f["state"] == *state
+                && f["members"].as_array().is_some_and(|m| m.iter().any(|k| k == member))
         };
         holds(findings.iter().any(is_it), format!("no {state} {code} of {member}: {findings:#?}"));
     }
@@ -68,7 +84,9 @@ fn complaints(case: &Case) -> Vec<String> {
         holds(got == Some(*count), format!("{code} was seen {got:?} times, not {count}"));
     }
     for (code, first, last) in case.first_and_last_seen {
-        let (finding, begins) = (of(code), |value: &Value, with: &str| value.as_str().is_some_and(|time| time.starts_with(with)));
+        let (finding, begins) = (of(code), |value: &Value, with: &str| {
+            value.as_str().is_some_and(|time| time.starts_with(with))
+        });
         let (from, to) = (&finding["first_seen"], &finding["last_seen"]);
         holds(
             begins(from, first) && begins(to, last),
@@ -109,15 +127,25 @@ fn each_attachment_gets_the_expected_diagnosis() {
 fn unrecognized_attachments_give_no_verdict_and_a_request_for_evidence() {
     let mut command = Command::new(program::program());
     let home = tempfile::tempdir().expect("a folder can be made");
-    fs::write(home.path().join("新建文本文档.txt"), "集群坏了, 请尽快处理!\nplease help, it is broken\n")
+    fs::write(
+        home.path().join("新建文本文档.txt"),
+        "集群坏了, 请尽快处理!\nplease help, it is broken\n",
+    )
+    .expect("a file can be written");
+    fs::write(home.path().join("screen.png"), b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR")
         .expect("a file can be written");
-    fs::write(home.path().join("screen.png"), b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR").expect("a file can be written");
-    let output = command.args(["analyze", "--format", "json"]).arg(home.path()).output().expect("the program can be started");
+    let output = command
+        .args(["analyze", "--format", "json"])
+        .arg(home.path())
+        .output()
+        .expect("the program can be started");
     let diagnosis: Value = serde_json::from_slice(&output.stdout).expect("a diagnosis");
     assert_eq!(output.status.code(), Some(3));
     assert!(diagnosis["verdict"]["primary"].is_null(), "{diagnosis:#}");
     assert!(
-        diagnosis["undecided"][0]["ask"].as_str().is_some_and(|ask| ask.contains("etcdctl endpoint health")),
+        diagnosis["undecided"][0]["ask"]
+            .as_str()
+            .is_some_and(|ask| ask.contains("etcdctl endpoint health")),
         "{diagnosis:#}"
     );
     let unread = diagnosis["coverage"]["unread"].to_string();

@@ -1,7 +1,9 @@
 //! Cases for prompt styles, nested folders with meaningless names, encodings and line wrapping.
 
 use super::{
-    cases::{ALL_MEMBERS, Attachments, Case, DEFAULTS, HEALTH_COMMAND, KILLED, files, health, one_file},
+    cases::{
+        ALL_MEMBERS, Attachments, Case, DEFAULTS, HEALTH_COMMAND, KILLED, files, health, one_file,
+    },
     recording::{Recording, gzip, member_table, paste, wrapped},
 };
 
@@ -24,9 +26,21 @@ const PROMPT_CASE: Case = Case {
 };
 
 pub(crate) const CASES: &[Case] = &[
-    Case { name: "a PowerShell", attachments: |r| health_check_paste(r, "PS C:\\Users\\ops>"), ..PROMPT_CASE },
-    Case { name: "a console of Windows", attachments: |r| health_check_paste(r, "C:\\etcd>"), ..PROMPT_CASE },
-    Case { name: "an arrow and a home", attachments: |r| health_check_paste(r, "➜  ~"), ..PROMPT_CASE },
+    Case {
+        name: "a PowerShell",
+        attachments: |r| health_check_paste(r, "PS C:\\Users\\ops>"),
+        ..PROMPT_CASE
+    },
+    Case {
+        name: "a console of Windows",
+        attachments: |r| health_check_paste(r, "C:\\etcd>"),
+        ..PROMPT_CASE
+    },
+    Case {
+        name: "an arrow and a home",
+        attachments: |r| health_check_paste(r, "➜  ~"),
+        ..PROMPT_CASE
+    },
     Case { name: "a bare dollar", attachments: |r| health_check_paste(r, "$"), ..PROMPT_CASE },
     Case { name: "a bare hash", attachments: |r| health_check_paste(r, "#"), ..PROMPT_CASE },
     Case {
@@ -35,17 +49,30 @@ pub(crate) const CASES: &[Case] = &[
         inspect: &["etcdctl", "etcd-a"],
         ..PROMPT_CASE
     },
-    Case { name: "SUSE", attachments: |r| health_check_paste(r, "etcd-a:~ #"), inspect: &["etcdctl", "etcd-a"], ..PROMPT_CASE },
+    Case {
+        name: "SUSE",
+        attachments: |r| health_check_paste(r, "etcd-a:~ #"),
+        inspect: &["etcdctl", "etcd-a"],
+        ..PROMPT_CASE
+    },
     Case {
         name: "three hosts by ssh from a fourth, in one paste",
         fixture: KILLED,
         attachments: |r| {
             let ps = "ps -C etcd -o user,pid,ppid,stat,lstart,rss,pcpu,args";
-            let part = |node: &'static str| (format!("ssh root@{node} {ps}"), r.text(&format!("{node}/host/ps.txt")));
+            let part = |node: &'static str| {
+                (format!("ssh root@{node} {ps}"), r.text(&format!("{node}/host/ps.txt")))
+            };
             let parts = ["etcd-a", "etcd-b", "etcd-c"].map(part);
-            let mut all: Vec<(&str, &str, String)> =
-                parts.iter().map(|(command, out)| ("[ops@jump ~]$", command.as_str(), out.clone())).collect();
-            all.push(("[ops@jump ~]$", "ssh root@etcd-a etcdctl member list -w json", r.text("etcd-a/etcdctl/member-list.json")));
+            let mut all: Vec<(&str, &str, String)> = parts
+                .iter()
+                .map(|(command, out)| ("[ops@jump ~]$", command.as_str(), out.clone()))
+                .collect();
+            all.push((
+                "[ops@jump ~]$",
+                "ssh root@etcd-a etcdctl member list -w json",
+                r.text("etcd-a/etcdctl/member-list.json"),
+            ));
             one_file("input", paste(&all))
         },
         primary: Some("member.down"),
@@ -82,8 +109,12 @@ pub(crate) const CASES: &[Case] = &[
                 let answer = r.text(&format!("{node}/http/health.json"));
                 (format!("[root@{node} ~]#"), format!("{meter}{answer}\n"))
             });
-            let all: Vec<(&str, &str, String)> =
-                parts.iter().map(|(prompt, out)| (prompt.as_str(), "curl http://127.0.0.1:2379/health", out.clone())).collect();
+            let all: Vec<(&str, &str, String)> = parts
+                .iter()
+                .map(|(prompt, out)| {
+                    (prompt.as_str(), "curl http://127.0.0.1:2379/health", out.clone())
+                })
+                .collect();
             one_file("input", paste(&all))
         },
         primary: Some("healthy"),
@@ -96,8 +127,9 @@ pub(crate) const CASES: &[Case] = &[
         fixture: "lab-wal-not-found-3.3.25",
         attachments: |r| {
             let line = r.grep("etcd-c/journal/etcd.log", "wal: file not found").replace(": ", "：");
-            let text =
-                format!("张三 14:03\n节点检查的时候发现下面的报错，请帮忙看看是什么问题\n{line}\n李四 14:05\n收到，马上处理\n");
+            let text = format!(
+                "张三 14:03\n节点检查的时候发现下面的报错，请帮忙看看是什么问题\n{line}\n李四 14:05\n收到，马上处理\n"
+            );
             one_file("聊天记录.txt", encoding_rs::GBK.encode(&text).0.into_owned())
         },
         primary: Some("wal.missing"),
@@ -121,7 +153,11 @@ pub(crate) const CASES: &[Case] = &[
         members: ALL_MEMBERS,
         inspect: &["etcd's flags · etcd-b", "df", "77 of 77 lines understood"],
         counts: &[("disk.full", 1)],
-        first_and_last_seen: &[("disk.full", "2026-11-22T22:23:56.639Z", "2026-11-22T22:23:56.639Z")],
+        first_and_last_seen: &[(
+            "disk.full",
+            "2026-11-22T22:23:56.639Z",
+            "2026-11-22T22:23:56.639Z",
+        )],
         ..DEFAULTS
     },
     Case {
@@ -145,9 +181,15 @@ pub(crate) const CASES: &[Case] = &[
         name: "a journal with short dates that says from when to when it reaches",
         fixture: "lab-wal-not-found-3.3.25",
         attachments: |r| {
-            let log = r.text("etcd-c/journal/etcd.log").replace("2026-11-22T", "Nov 22 ").replace("+0000 etcd-c ", " etcd-c ");
+            let log = r
+                .text("etcd-c/journal/etcd.log")
+                .replace("2026-11-22T", "Nov 22 ")
+                .replace("+0000 etcd-c ", " etcd-c ");
             let span = "-- Logs begin at Sun 2026-11-22 20:00:01 UTC, end at Sun 2026-11-22 23:59:59 UTC. --\n";
-            one_file("input", paste(&[("[root@etcd-c ~]#", "journalctl -u etcd", format!("{span}{log}"))]))
+            one_file(
+                "input",
+                paste(&[("[root@etcd-c ~]#", "journalctl -u etcd", format!("{span}{log}"))]),
+            )
         },
         primary: Some("healthy.transient"),
         findings: &[("wal.missing", "recovered", "etcd-c")],
@@ -160,7 +202,10 @@ pub(crate) const CASES: &[Case] = &[
         name: "the same journal without its head has dates and no years",
         fixture: "lab-wal-not-found-3.3.25",
         attachments: |r| {
-            let log = r.text("etcd-c/journal/etcd.log").replace("2026-11-22T", "Nov 22 ").replace("+0000 etcd-c ", " etcd-c ");
+            let log = r
+                .text("etcd-c/journal/etcd.log")
+                .replace("2026-11-22T", "Nov 22 ")
+                .replace("+0000 etcd-c ", " etcd-c ");
             one_file("input", paste(&[("[root@etcd-c ~]#", "journalctl -u etcd", log)]))
         },
         primary: Some("healthy.transient"),

@@ -105,7 +105,11 @@ pub(crate) const CASES: &[Case] = &[
             let pod = POD.replace("REASON", "OOMKilled");
             one_file(
                 "input",
-                paste(&[members(r), check(r), ("[root@etcd-a ~]#", "kubectl -n kube-system describe pod etcd-etcd-b", pod)]),
+                paste(&[
+                    members(r),
+                    check(r),
+                    ("[root@etcd-a ~]#", "kubectl -n kube-system describe pod etcd-etcd-b", pod),
+                ]),
             )
         },
         primary: Some("mem.oom"),
@@ -123,7 +127,11 @@ pub(crate) const CASES: &[Case] = &[
             let pod = POD.replace("REASON", "Error");
             one_file(
                 "input",
-                paste(&[members(r), check(r), ("[root@etcd-a ~]#", "kubectl -n kube-system describe pod etcd-etcd-b", pod)]),
+                paste(&[
+                    members(r),
+                    check(r),
+                    ("[root@etcd-a ~]#", "kubectl -n kube-system describe pod etcd-etcd-b", pod),
+                ]),
             )
         },
         primary: Some("member.down"),
@@ -141,7 +149,11 @@ pub(crate) const CASES: &[Case] = &[
                 paste(&[
                     members(r),
                     check(r),
-                    ("[root@etcd-b ~]#", "docker inspect -f '{{json .State}}' etcd", DOCKER_STATE.into()),
+                    (
+                        "[root@etcd-b ~]#",
+                        "docker inspect -f '{{json .State}}' etcd",
+                        DOCKER_STATE.into(),
+                    ),
                 ]),
             )
         },
@@ -156,7 +168,14 @@ pub(crate) const CASES: &[Case] = &[
         name: "the kernel's own word, stamped with seconds since the boot",
         fixture: KILLED,
         attachments: |r| {
-            one_file("input", paste(&[members(r), check(r), ("[root@etcd-b ~]#", "dmesg | tail -1", OOM_KILL.into())]))
+            one_file(
+                "input",
+                paste(&[
+                    members(r),
+                    check(r),
+                    ("[root@etcd-b ~]#", "dmesg | tail -1", OOM_KILL.into()),
+                ]),
+            )
         },
         primary: Some("mem.oom"),
         findings: &[("mem.oom", "active", "etcd-b")],
@@ -175,8 +194,16 @@ pub(crate) const CASES: &[Case] = &[
                 "input",
                 paste(&[
                     members(r),
-                    ("[root@etcd-a ~]#", "journalctl -u etcd -o short-iso", r.text("etcd-a/journal/etcd.log")),
-                    ("[root@etcd-b ~]#", "journalctl -u etcd -o short-iso", r.text("etcd-b/journal/etcd.log")),
+                    (
+                        "[root@etcd-a ~]#",
+                        "journalctl -u etcd -o short-iso",
+                        r.text("etcd-a/journal/etcd.log"),
+                    ),
+                    (
+                        "[root@etcd-b ~]#",
+                        "journalctl -u etcd -o short-iso",
+                        r.text("etcd-b/journal/etcd.log"),
+                    ),
                     ("[root@etcd-c ~]#", openssl, shown),
                 ]),
             )
@@ -192,7 +219,14 @@ pub(crate) const CASES: &[Case] = &[
         name: "a clock that chrony says is ahead, in a cluster that is well",
         fixture: "lab-idle-3.5.1",
         attachments: |r| {
-            one_file("input", paste(&[members(r), check(r), ("[root@etcd-b ~]#", "chronyc tracking", CHRONY.into())]))
+            one_file(
+                "input",
+                paste(&[
+                    members(r),
+                    check(r),
+                    ("[root@etcd-b ~]#", "chronyc tracking", CHRONY.into()),
+                ]),
+            )
         },
         primary: Some("clock.skew"),
         findings: &[("clock.skew", "active", "etcd-b")],
@@ -229,7 +263,11 @@ pub(crate) const CASES: &[Case] = &[
             one_file(
                 "input",
                 paste(&[
-                    ("[root@etcd-a ~]#", "journalctl -u etcd -o short-iso", r.text("etcd-a/journal/etcd.log")),
+                    (
+                        "[root@etcd-a ~]#",
+                        "journalctl -u etcd -o short-iso",
+                        r.text("etcd-a/journal/etcd.log"),
+                    ),
                     ("[root@etcd-a ~]#", "cat /proc/$(pgrep -xo etcd)/limits", LIMITS.into()),
                 ]),
             )

@@ -39,8 +39,15 @@ pub(crate) const ALL: &[(&str, Generator)] = &[
 const MIB: u64 = 1 << 20;
 
 /// Streams the output of `write` into the gzip file `name`, and returns `name`.
-fn write_gzip(at: &Path, name: &'static str, write: impl FnOnce(&mut GzEncoder<File>) -> io::Result<()>) -> &'static str {
-    let mut out = GzEncoder::new(File::create(at.join(name)).expect("a file can be made"), Compression::best());
+fn write_gzip(
+    at: &Path,
+    name: &'static str,
+    write: impl FnOnce(&mut GzEncoder<File>) -> io::Result<()>,
+) -> &'static str {
+    let mut out = GzEncoder::new(
+        File::create(at.join(name)).expect("a file can be made"),
+        Compression::best(),
+    );
     write(&mut out).and_then(|()| out.finish().map(|_| ())).expect("the file can be written");
     name
 }
@@ -51,7 +58,13 @@ fn zeros(bytes: u64) -> impl Read {
 
 /// Repeats one log line up to a length of `bytes`.
 fn lines(bytes: u64) -> Vec<u8> {
-    GOOD_LINE.as_bytes().iter().copied().cycle().take(usize::try_from(bytes).expect("small")).collect()
+    GOOD_LINE
+        .as_bytes()
+        .iter()
+        .copied()
+        .cycle()
+        .take(usize::try_from(bytes).expect("small"))
+        .collect()
 }
 
 /// 100 MiB of zeros in an archive of 100 KB.
@@ -94,7 +107,8 @@ fn bomb_zip(at: &Path) -> &'static str {
         deflated("db-1/zeros.log", &zeros),
         deflated("db-1/later.log", GOOD_LINE.as_bytes()),
     ];
-    fs::write(at.join("input.zip"), zipfile::archive(&entries, 0)).expect("the file can be written");
+    fs::write(at.join("input.zip"), zipfile::archive(&entries, 0))
+        .expect("the file can be written");
     "input.zip"
 }
 
@@ -109,7 +123,8 @@ fn bomb_zip_shared_bytes(at: &Path) -> &'static str {
         entry.content.clear();
         entries.push(entry);
     }
-    fs::write(at.join("input.zip"), zipfile::archive(&entries, 0)).expect("the file can be written");
+    fs::write(at.join("input.zip"), zipfile::archive(&entries, 0))
+        .expect("the file can be written");
     "input.zip"
 }
 
@@ -124,7 +139,9 @@ fn bomb_trailing_zeros(at: &Path) -> &'static str {
 fn bomb_within_tar(at: &Path) -> &'static str {
     let mut inner = GzEncoder::new(Vec::new(), Compression::best());
     inner.write_all(&file("db-2/etcd.log", GOOD_LINE)).expect("memory takes all");
-    inner.write_all(&Header::new("db-2/zeros.log", b'0', 100 * MIB).finish()).expect("memory takes all");
+    inner
+        .write_all(&Header::new("db-2/zeros.log", b'0', 100 * MIB).finish())
+        .expect("memory takes all");
     io::copy(&mut zeros(100 * MIB), &mut inner).expect("memory takes all");
     let inner = inner.finish().expect("memory takes all");
     let parts = [
@@ -139,13 +156,17 @@ fn bomb_within_tar(at: &Path) -> &'static str {
 /// A deflated zip with a nested zip of 100 MiB of zeros.
 fn bomb_within_zip(at: &Path) -> &'static str {
     let zeros = vec![0; 100 << 20];
-    let inner = zipfile::archive(&[deflated("db-2/etcd.log", GOOD_LINE.as_bytes()), deflated("db-2/zeros.log", &zeros)], 0);
+    let inner = zipfile::archive(
+        &[deflated("db-2/etcd.log", GOOD_LINE.as_bytes()), deflated("db-2/zeros.log", &zeros)],
+        0,
+    );
     let entries = [
         deflated("db-1/etcd.log", GOOD_LINE.as_bytes()),
         deflated("db-1/inner.zip", &inner),
         deflated("db-1/later.log", GOOD_LINE.as_bytes()),
     ];
-    fs::write(at.join("input.zip"), zipfile::archive(&entries, 0)).expect("the file can be written");
+    fs::write(at.join("input.zip"), zipfile::archive(&entries, 0))
+        .expect("the file can be written");
     "input.zip"
 }
 
@@ -154,7 +175,10 @@ fn bomb_of_archives(at: &Path) -> &'static str {
     let twenty = |inner: &[u8]| {
         let entries: Vec<_> = (1..=20).map(|n| format!("db-1/{n:02}.zip")).collect();
         let entries: Vec<_> = entries.iter().map(|name| deflated(name, inner)).collect();
-        zipfile::archive(&[entries, vec![deflated("db-1/etcd.log", GOOD_LINE.as_bytes())]].concat(), 0)
+        zipfile::archive(
+            &[entries, vec![deflated("db-1/etcd.log", GOOD_LINE.as_bytes())]].concat(),
+            0,
+        )
     };
     let innermost = zipfile::archive(&[deflated("db-2/zeros.log", &vec![0; 1 << 20])], 0);
     fs::write(at.join("input.zip"), twenty(&twenty(&innermost))).expect("the file can be written");
@@ -164,8 +188,12 @@ fn bomb_of_archives(at: &Path) -> &'static str {
 /// 120 000 entries in two nested archives, each of which is below the limit.
 fn many_entries_within(at: &Path) -> &'static str {
     let inner = |node: usize| {
-        let headers = (0..60_000).map(|number| Header::new(&format!("db-{node}/{node}{number:06}"), b'0', 0).finish());
-        gzip(&archive(&[file(&format!("db-{node}/etcd.log"), GOOD_LINE), headers.collect::<Vec<_>>().concat()]))
+        let headers = (0..60_000)
+            .map(|number| Header::new(&format!("db-{node}/{node}{number:06}"), b'0', 0).finish());
+        gzip(&archive(&[
+            file(&format!("db-{node}/etcd.log"), GOOD_LINE),
+            headers.collect::<Vec<_>>().concat(),
+        ]))
     };
     let parts = [1, 2].map(|node| entry(&format!("ticket/{node}.tar.gz"), &inner(node)));
     fs::write(at.join("input.tar"), archive(&parts)).expect("the file can be written");
@@ -193,18 +221,27 @@ fn many_long_names(at: &Path) -> &'static str {
     })
 }
 
-/// Traps that an unpacked archive can leave: escaping and circular symlinks, a FIFO without a writer, and a socket.
+/// Traps that an unpacked archive can leave: escaping and circular symlinks, a FIFO without a
+/// writer, and a socket.
 fn folder_of_traps(at: &Path) -> &'static str {
     let folder = at.join("input/db-1");
     fs::create_dir_all(&folder).expect("a folder can be made");
     fs::write(folder.join("etcd.log"), GOOD_LINE).expect("a file can be written");
-    fs::write(folder.join("packed.log"), gzip(GOOD_LINE.as_bytes())).expect("a file can be written");
+    fs::write(folder.join("packed.log"), gzip(GOOD_LINE.as_bytes()))
+        .expect("a file can be written");
     symlink("/etc/passwd", folder.join("passwd.log")).expect("a link can be made");
     symlink("/dev/zero", folder.join("zero.log")).expect("a link can be made");
     symlink("..", folder.join("up")).expect("a link can be made");
     let mode = rustix::fs::Mode::from_raw_mode(0o600);
-    rustix::fs::mknodat(rustix::fs::CWD, folder.join("pipe.log"), rustix::fs::FileType::Fifo, mode, 0)
-        .expect("a pipe can be made");
-    std::os::unix::net::UnixListener::bind(folder.join("socket.log")).expect("a socket can be made");
+    rustix::fs::mknodat(
+        rustix::fs::CWD,
+        folder.join("pipe.log"),
+        rustix::fs::FileType::Fifo,
+        mode,
+        0,
+    )
+    .expect("a pipe can be made");
+    std::os::unix::net::UnixListener::bind(folder.join("socket.log"))
+        .expect("a socket can be made");
     "input"
 }

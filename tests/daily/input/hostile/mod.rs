@@ -1,6 +1,10 @@
-//! Runs the program on hostile inputs and compares its output with reviewed snapshots. `fixtures/hostile/README.md` lists the inputs.
+//! Runs the program on hostile inputs and compares its output with reviewed snapshots.
+//! `fixtures/hostile/README.md` lists the inputs.
 
-#![expect(clippy::disallowed_methods, reason = "these tests make inputs and run the program on them")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "these tests make inputs and run the program on them"
+)]
 #![expect(clippy::indexing_slicing, clippy::panic, reason = "what is cut, is cut at a known place")]
 
 mod bombs;
@@ -33,7 +37,8 @@ fn is_writing() -> bool {
     env::var_os("ETCD_TRIAGE_WRITE").is_some()
 }
 
-/// The program's address space limit, in KiB. It covers the program, its threads and its blocks, but not many copies of an input.
+/// The program's address space limit, in KiB. It covers the program, its threads and its blocks,
+/// but not many copies of an input.
 const ADDRESS_SPACE_KIB: u32 = 192 << 10;
 
 /// Runs `commands` on `input` in `folder` under the memory limit, and returns the transcript.
@@ -45,12 +50,24 @@ fn transcript(folder: &Path, input: &str, commands: &[&[&str]]) -> String {
         let mut bounded = Command::new("sh");
         bounded.args(["-c", &script]).arg(program()).args(&arguments).current_dir(folder);
         let output = bounded.output().expect("the program can be started");
-        let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("what is printed is UTF-8");
-        let exit = output.status.code().unwrap_or_else(|| panic!("{input}: it was killed: {}", text(&output.stderr)));
-        out += &format!("$ etcd-triage {}\n{}{}(exit {exit})\n", arguments.join(" "), text(&output.stdout), text(&output.stderr));
+        let text =
+            |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("what is printed is UTF-8");
+        let exit = output
+            .status
+            .code()
+            .unwrap_or_else(|| panic!("{input}: it was killed: {}", text(&output.stderr)));
+        out += &format!(
+            "$ etcd-triage {}\n{}{}(exit {exit})\n",
+            arguments.join(" "),
+            text(&output.stdout),
+            text(&output.stderr)
+        );
     }
     let out = shortened(&out);
-    assert!(!out.chars().any(|c| c.is_control() && c != '\n'), "control characters reach the terminal: {out:?}");
+    assert!(
+        !out.chars().any(|c| c.is_control() && c != '\n'),
+        "control characters reach the terminal: {out:?}"
+    );
     out
 }
 
@@ -67,10 +84,14 @@ fn shortened(text: &str) -> String {
         return lines.join("\n") + "\n";
     }
     let middle = format!("[{} more lines]", lines.len() - 2 * LINES_PER_END);
-    [&lines[..LINES_PER_END], &[middle][..], &lines[lines.len() - LINES_PER_END..]].concat().join("\n") + "\n"
+    [&lines[..LINES_PER_END], &[middle][..], &lines[lines.len() - LINES_PER_END..]]
+        .concat()
+        .join("\n")
+        + "\n"
 }
 
-/// Compares a transcript with the fixture's `says.txt`, which it first rewrites if `ETCD_TRIAGE_WRITE` is set.
+/// Compares a transcript with the fixture's `says.txt`, which it first rewrites if
+/// `ETCD_TRIAGE_WRITE` is set.
 fn compare_with_snapshot(name: &str, actual: &str, complaints: &mut Vec<String>) {
     let path = root().join(name).join("says.txt");
     if is_writing() {
@@ -78,7 +99,8 @@ fn compare_with_snapshot(name: &str, actual: &str, complaints: &mut Vec<String>)
     }
     let expected = fs::read_to_string(&path).unwrap_or_default();
     if actual != expected {
-        complaints.push(format!("{name}: it says\n{actual}\nand {} has\n{expected}", path.display()));
+        complaints
+            .push(format!("{name}: it says\n{actual}\nand {} has\n{expected}", path.display()));
     }
 }
 
@@ -92,10 +114,21 @@ fn each_stored_hostile_input_matches_its_snapshot() {
             fs::create_dir_all(&folder).expect("the fixture can be made");
             fs::write(folder.join(file), bytes).expect("the fixture can be written");
         }
-        assert!(folder.join(file).is_file(), "{name}: there is no {file}: ETCD_TRIAGE_WRITE=1 makes it");
-        compare_with_snapshot(name, &transcript(&folder, file, INSPECT_AND_ANALYZE), &mut complaints);
+        assert!(
+            folder.join(file).is_file(),
+            "{name}: there is no {file}: ETCD_TRIAGE_WRITE=1 makes it"
+        );
+        compare_with_snapshot(
+            name,
+            &transcript(&folder, file, INSPECT_AND_ANALYZE),
+            &mut complaints,
+        );
     }
-    assert!(complaints.is_empty(), "\n{}\nRead it, and write it with ETCD_TRIAGE_WRITE=1.", complaints.join("\n\n"));
+    assert!(
+        complaints.is_empty(),
+        "\n{}\nRead it, and write it with ETCD_TRIAGE_WRITE=1.",
+        complaints.join("\n\n")
+    );
 }
 
 #[test]
@@ -108,16 +141,28 @@ fn each_generated_hostile_input_matches_its_snapshot() {
         if is_writing() {
             fs::create_dir_all(root().join(name)).expect("the fixture can be made");
         }
-        compare_with_snapshot(name, &transcript(at.path(), input, &[&["inspect"]]), &mut complaints);
+        compare_with_snapshot(
+            name,
+            &transcript(at.path(), input, &[&["inspect"]]),
+            &mut complaints,
+        );
     }
-    assert!(complaints.is_empty(), "\n{}\nRead it, and write it with ETCD_TRIAGE_WRITE=1.", complaints.join("\n\n"));
+    assert!(
+        complaints.is_empty(),
+        "\n{}\nRead it, and write it with ETCD_TRIAGE_WRITE=1.",
+        complaints.join("\n\n")
+    );
 }
 
 #[test]
 fn each_hostile_input_is_made_here_and_listed() {
-    let names = fs::read_dir(root()).expect("fixtures/hostile can be listed").map(|entry| entry.expect("an entry").file_name());
-    let names: BTreeSet<String> =
-        names.map(|name| name.to_string_lossy().into_owned()).filter(|name| name != "README.md").collect();
+    let names = fs::read_dir(root())
+        .expect("fixtures/hostile can be listed")
+        .map(|entry| entry.expect("an entry").file_name());
+    let names: BTreeSet<String> = names
+        .map(|name| name.to_string_lossy().into_owned())
+        .filter(|name| name != "README.md")
+        .collect();
     assert!(names.len() > 70, "{}", names.len());
     let made: BTreeSet<String> = inputs::small()
         .iter()
@@ -127,7 +172,9 @@ fn each_hostile_input_is_made_here_and_listed() {
         .collect();
     assert_eq!(names, made, "fixtures/hostile holds what tests/daily/input/hostile makes");
     let page = fs::read_to_string(root().join("README.md")).expect("the list is there");
-    let listed: BTreeSet<String> =
-        page.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next().map(str::to_owned)).collect();
+    let listed: BTreeSet<String> = page
+        .lines()
+        .filter_map(|line| line.strip_prefix("| `")?.split('`').next().map(str::to_owned))
+        .collect();
     assert_eq!(listed, names, "fixtures/hostile/README.md lists each input");
 }

@@ -15,18 +15,33 @@ pub(crate) fn entry(name: &str, bytes: &[u8]) -> Vec<u8> {
 pub(crate) fn small() -> Vec<SmallInput> {
     let tar = |parts: &[Vec<u8>]| archive(&[&[file("db-1/etcd.log", GOOD_LINE)], parts].concat());
     let inner = archive(&[file("db-2/etcd.log", OTHER_LINE)]);
-    let zipped =
-        zipfile::archive(&[deflated("db-2/etcd.log", OTHER_LINE.as_bytes()), deflated("db-2/long.log", lines().as_bytes())], 0);
-    let packed = gzip(&archive(&[file("db-2/etcd.log", OTHER_LINE), file("db-2/long.log", &lines())]));
-    let leads_out =
-        archive(&[file("../../etc/cron.d/etcd", OTHER_LINE), file("/etc/passwd", OTHER_LINE), file("db-2/etcd.log", OTHER_LINE)]);
+    let zipped = zipfile::archive(
+        &[
+            deflated("db-2/etcd.log", OTHER_LINE.as_bytes()),
+            deflated("db-2/long.log", lines().as_bytes()),
+        ],
+        0,
+    );
+    let packed =
+        gzip(&archive(&[file("db-2/etcd.log", OTHER_LINE), file("db-2/long.log", &lines())]));
+    let leads_out = archive(&[
+        file("../../etc/cron.d/etcd", OTHER_LINE),
+        file("/etc/passwd", OTHER_LINE),
+        file("db-2/etcd.log", OTHER_LINE),
+    ]);
     vec![
         ("tar-in-tar", "input.tar", tar(&[entry("db-1/inner.tar", &inner)])),
         ("tar-in-gzip-in-tar", "input.tar", tar(&[entry("db-1/inner.tar.gz", &gzip(&inner))])),
         (
             "zip-in-zip",
             "input.zip",
-            zipfile::archive(&[deflated("db-1/etcd.log", GOOD_LINE.as_bytes()), deflated("db-1/inner.zip", &zipped)], 0),
+            zipfile::archive(
+                &[
+                    deflated("db-1/etcd.log", GOOD_LINE.as_bytes()),
+                    deflated("db-1/inner.zip", &zipped),
+                ],
+                0,
+            ),
         ),
         ("zip-in-tar", "input.tar.gz", gzip(&tar(&[entry("db-1/inner.zip", &zipped)]))),
         (
@@ -55,12 +70,18 @@ pub(crate) fn small() -> Vec<SmallInput> {
                         entry("db-1/two.tar", &archive(&[entry("db-2/three.tar", &inner)])),
                         entry(
                             "db-1/two.tar.gz",
-                            &gzip(&archive(&[entry("db-2/three.tar.gz", &gzip(&inner)), file("db-2/etcd.log", OTHER_LINE)])),
+                            &gzip(&archive(&[
+                                entry("db-2/three.tar.gz", &gzip(&inner)),
+                                file("db-2/etcd.log", OTHER_LINE),
+                            ])),
                         ),
                         entry(
                             "db-1/two.zip",
                             &zipfile::archive(
-                                &[deflated("db-2/three.zip", &zipped), deflated("db-2/etcd.log", OTHER_LINE.as_bytes())],
+                                &[
+                                    deflated("db-2/three.zip", &zipped),
+                                    deflated("db-2/etcd.log", OTHER_LINE.as_bytes()),
+                                ],
                                 0,
                             ),
                         ),
@@ -82,7 +103,10 @@ pub(crate) fn small() -> Vec<SmallInput> {
         (
             "within-twice",
             "input.tar",
-            tar(&[entry("db-1/inner.tar", &inner), entry("db-1/inner.tar", &archive(&[file("db-2/etcd.log", &lines())]))]),
+            tar(&[
+                entry("db-1/inner.tar", &inner),
+                entry("db-1/inner.tar", &archive(&[file("db-2/etcd.log", &lines())])),
+            ]),
         ),
         (
             "within-twice-alike",

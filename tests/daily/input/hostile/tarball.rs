@@ -6,7 +6,8 @@ pub(crate) struct Header {
 }
 
 impl Header {
-    /// Creates a POSIX header. `kind` is the type flag, such as `0` for a file, `5` for a folder or `2` for a symlink.
+    /// Creates a POSIX header. `kind` is the type flag, such as `0` for a file, `5` for a folder or
+    /// `2` for a symlink.
     pub(crate) fn new(name: &str, kind: u8, size: u64) -> Self {
         Self { bytes: [0; 512] }
             .with(0, name.as_bytes())
@@ -65,13 +66,19 @@ pub(crate) fn pax(kind: u8, records: &[(&str, &str)]) -> Vec<u8> {
 /// `LENGTH KEY=VALUE`, where the length counts its own digits.
 fn record(key: &str, value: &str) -> String {
     let rest = format!(" {key}={value}\n");
-    let length = (1..).find(|length: &usize| length.to_string().len() + rest.len() == *length).expect("there is one");
+    let length = (1..)
+        .find(|length: &usize| length.to_string().len() + rest.len() == *length)
+        .expect("there is one");
     format!("{length}{rest}")
 }
 
 /// Returns a GNU long-name record, which precedes its entry.
 pub(crate) fn long_name(name: &str) -> Vec<u8> {
-    [Header::gnu("././@LongLink", b'L', name.len() as u64 + 1).finish(), blocks(format!("{name}\0").as_bytes())].concat()
+    [
+        Header::gnu("././@LongLink", b'L', name.len() as u64 + 1).finish(),
+        blocks(format!("{name}\0").as_bytes()),
+    ]
+    .concat()
 }
 
 /// Returns the end-of-archive marker.

@@ -54,7 +54,8 @@ fn packed(name: &str, bytes: Vec<u8>, content: &[u8], method: u16) -> Entry {
     Entry { local: metadata.clone(), content: bytes, central: Some(metadata), false_offset: None }
 }
 
-/// Converts an entry to the form written to a pipe: the sizes and CRC follow the content (APPNOTE 4.3.9).
+/// Converts an entry to the form written to a pipe: the sizes and CRC follow the content (APPNOTE
+/// 4.3.9).
 pub(crate) fn with_data_descriptor(mut entry: Entry) -> Entry {
     let Metadata { crc32, compressed_size: packed, length, .. } = entry.local;
     entry = entry.with(|it| it.flags |= 8);
@@ -87,7 +88,17 @@ fn put(out: &mut Vec<u8>, numbers: &[(u32, usize)]) {
 
 fn put_metadata(out: &mut Vec<u8>, metadata: &Metadata) {
     let name = u32::try_from(metadata.name.len()).expect("small");
-    put(out, &[(20, 2), (metadata.flags.into(), 2), (metadata.method.into(), 2), (0, 2), (0x5a00, 2), (metadata.crc32, 4)]);
+    put(
+        out,
+        &[
+            (20, 2),
+            (metadata.flags.into(), 2),
+            (metadata.method.into(), 2),
+            (0, 2),
+            (0x5a00, 2),
+            (metadata.crc32, 4),
+        ],
+    );
     put(out, &[(metadata.compressed_size, 4), (metadata.length, 4), (name, 2), (0, 2)]);
 }
 
@@ -109,7 +120,16 @@ pub(crate) fn archive(entries: &[Entry], more: u32) -> Vec<u8> {
         out.extend_from_slice(b"PK\x01\x02\x14");
         out.push(listed.system);
         put_metadata(&mut out, listed);
-        put(&mut out, &[(0, 2), (0, 2), (0, 2), (listed.mode << 16, 4), (entry.false_offset.unwrap_or(place), 4)]);
+        put(
+            &mut out,
+            &[
+                (0, 2),
+                (0, 2),
+                (0, 2),
+                (listed.mode << 16, 4),
+                (entry.false_offset.unwrap_or(place), 4),
+            ],
+        );
         out.extend_from_slice(&listed.name);
     }
     let end = u32::try_from(out.len()).expect("small");

@@ -1,4 +1,5 @@
-//! Checks that steps fit the platform that runs etcd. Each common platform gets a short log with its typical paths.
+//! Checks that steps fit the platform that runs etcd. Each common platform gets a short log with
+//! its typical paths.
 
 mod config_locations;
 mod pages;
@@ -21,7 +22,8 @@ fn diagnosed(flags: &[&str], last: &str) -> Diagnosis {
     diagnose_file("nodes/node-1/logs/etcd.log", log)
 }
 
-/// The last log lines of four faults: a missing WAL, an exceeded quota, lost data and an expired certificate.
+/// The last log lines of four faults: a missing WAL, an exceeded quota, lost data and an expired
+/// certificate.
 const NO_WAL: &str = r#"{"level":"fatal","ts":"2026-11-22T16:09:11.000Z","caller":"etcdserver/storage.go:95","msg":"failed to open WAL","error":"wal: file not found"}"#;
 const NO_SPACE: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller":"etcdserver/server.go:1","msg":"alarm raised","alarm":"NOSPACE","raised-by-member-with-id":"8e9e05c52164694d"}"#;
 const NO_DATA: &str = r#"{"level":"panic","ts":"2026-11-22T16:09:11.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:101","msg":"tocommit(365) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?"}"#;
@@ -29,7 +31,11 @@ const EXPIRED: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller
 
 /// Returns all step and confirmation commands of a diagnosis.
 fn commands(diagnosis: &Diagnosis) -> String {
-    let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps).filter_map(|step| step.command.clone());
+    let steps = diagnosis
+        .findings
+        .iter()
+        .flat_map(|finding| &finding.steps)
+        .filter_map(|step| step.command.clone());
     let checks = diagnosis.findings.iter().flat_map(|finding| finding.confirm.clone());
     steps.chain(checks).collect::<Vec<_>>().join("\n")
 }
@@ -75,7 +81,10 @@ const PLATFORMS: &[PlatformCase] = &[
                 "get '' --prefix",
                 "systemctl edit --full etcd; systemctl restart etcd",
             ],
-            &["journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'", "systemctl start etcd"],
+            &[
+                "journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'",
+                "systemctl start etcd",
+            ],
             &["systemctl restart etcd"],
         ],
     },
@@ -91,7 +100,9 @@ const PLATFORMS: &[PlatformCase] = &[
                 "apiserver_storage_objects",
                 "vi /etc/kubernetes/manifests/etcd.yaml",
             ],
-            &["crictl logs --since 2026-11-22T15:59:11Z $(crictl ps -a --name '^etcd$' --latest -q)"],
+            &[
+                "crictl logs --since 2026-11-22T15:59:11Z $(crictl ps -a --name '^etcd$' --latest -q)",
+            ],
             &["kubeadm certs renew etcd-peer", "crictl stop $(crictl ps --name '^etcd$' -q)"],
         ],
     },
@@ -101,12 +112,18 @@ const PLATFORMS: &[PlatformCase] = &[
         programs: &["journalctl -u", "k3s", "kubectl", "systemctl"],
         unit: "k3s",
         expected: [
-            &["cat /var/lib/rancher/k3s/server/db/etcd/config", "findmnt -T /var/lib/rancher/k3s/server/db/etcd"],
+            &[
+                "cat /var/lib/rancher/k3s/server/db/etcd/config",
+                "findmnt -T /var/lib/rancher/k3s/server/db/etcd",
+            ],
             &[
                 "export ETCDCTL_CACERT=/var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
                 "vi /etc/rancher/k3s/config.yaml; systemctl restart k3s",
             ],
-            &["journalctl -u k3s --no-pager --since '2026-11-22 15:59:11 UTC'", "systemctl start k3s"],
+            &[
+                "journalctl -u k3s --no-pager --since '2026-11-22 15:59:11 UTC'",
+                "systemctl start k3s",
+            ],
             &["k3s certificate rotate; systemctl start k3s"],
         ],
     },
@@ -122,7 +139,9 @@ const PLATFORMS: &[PlatformCase] = &[
                 "systemctl restart rke2-server",
                 "vi /etc/rancher/rke2/config.yaml; systemctl restart rke2-server",
             ],
-            &["/var/lib/rancher/rke2/bin/crictl --config /var/lib/rancher/rke2/agent/etc/crictl.yaml logs --since"],
+            &[
+                "/var/lib/rancher/rke2/bin/crictl --config /var/lib/rancher/rke2/agent/etc/crictl.yaml logs --since",
+            ],
             &["rke2 certificate rotate", "rke2 certificate check"],
         ],
     },
@@ -136,7 +155,10 @@ const PLATFORMS: &[PlatformCase] = &[
         unit: "kubelet",
         expected: [
             &["oc -n openshift-etcd get pod"],
-            &["env -u ETCDCTL_ENDPOINTS etcdctl", "oc patch etcd cluster --type=merge -p '{\"spec\":{\"backendQuotaGiB\":16}}'"],
+            &[
+                "env -u ETCDCTL_ENDPOINTS etcdctl",
+                "oc patch etcd cluster --type=merge -p '{\"spec\":{\"backendQuotaGiB\":16}}'",
+            ],
             &["oc -n openshift-etcd logs etcd-node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
             &["oc -n openshift-etcd get secrets"],
         ],
@@ -164,8 +186,14 @@ const PLATFORMS: &[PlatformCase] = &[
         unit: "etcd",
         expected: [
             &["cat /etc/etcd.env", "journalctl -u etcd "],
-            &["etcdctl() { /usr/local/bin/etcdctl.sh \"$@\"; }", "vi /etc/etcd.env; systemctl restart etcd"],
-            &["journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'", "systemctl start etcd"],
+            &[
+                "etcdctl() { /usr/local/bin/etcdctl.sh \"$@\"; }",
+                "vi /etc/etcd.env; systemctl restart etcd",
+            ],
+            &[
+                "journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'",
+                "systemctl start etcd",
+            ],
             &["systemctl restart etcd", "/etc/ssl/etcd/ssl/member-$(hostname).pem"],
         ],
     },
@@ -180,7 +208,10 @@ const PLATFORMS: &[PlatformCase] = &[
                 "export ETCDCTL_CERT=/var/lib/k0s/pki/apiserver-etcd-client.crt",
                 "vi /etc/k0s/k0s.yaml; systemctl restart k0scontroller",
             ],
-            &["--until '2026-11-22 16:19:11 UTC' | grep component=etcd", "systemctl start k0scontroller"],
+            &[
+                "--until '2026-11-22 16:19:11 UTC' | grep component=etcd",
+                "systemctl start k0scontroller",
+            ],
             &["systemctl restart k0scontroller", "/var/lib/k0s/pki/etcd/peer.crt"],
         ],
     },
@@ -191,9 +222,15 @@ const PLATFORMS: &[PlatformCase] = &[
         unit: "",
         expected: [
             // The data directory has a different path on the host.
-            &["docker inspect etcd", "findmnt -T $(docker inspect -f '{{range .Mounts}}{{if eq .Destination \"/etcd-data\"}}"],
+            &[
+                "docker inspect etcd",
+                "findmnt -T $(docker inspect -f '{{range .Mounts}}{{if eq .Destination \"/etcd-data\"}}",
+            ],
             &["etcdctl() { docker exec etcd etcdctl \"$@\"; }"],
-            &["docker logs --since 2026-11-22T15:59:11Z --until 2026-11-22T16:19:11Z etcd", "docker start etcd"],
+            &[
+                "docker logs --since 2026-11-22T15:59:11Z --until 2026-11-22T16:19:11Z etcd",
+                "docker start etcd",
+            ],
             &["docker restart etcd"],
         ],
     },
@@ -204,7 +241,10 @@ const PLATFORMS: &[PlatformCase] = &[
         unit: "",
         expected: [
             &["kubectl -n <NAMESPACE> get pod node-1 -o yaml"],
-            &["etcdctl() { kubectl -n <NAMESPACE> exec node-1 -c etcd -- sh -c ", "export ETCDCTL_USER=\"root:$p\""],
+            &[
+                "etcdctl() { kubectl -n <NAMESPACE> exec node-1 -c etcd -- sh -c ",
+                "export ETCDCTL_USER=\"root:$p\"",
+            ],
             &["kubectl -n <NAMESPACE> logs node-1 -c etcd --since-time=2026-11-22T15:59:11Z"],
             &["endpoint health"],
         ],
@@ -240,7 +280,10 @@ fn the_steps_are_those_of_the_platform() {
                 "journalctl -u ",
             ] {
                 let units = printed.split(verb).skip(1).filter_map(|rest| {
-                    rest.trim_start_matches("--full ").trim_start_matches("--no-block ").split([' ', ';', '\n']).next()
+                    rest.trim_start_matches("--full ")
+                        .trim_start_matches("--no-block ")
+                        .split([' ', ';', '\n'])
+                        .next()
                 });
                 units.for_each(|unit| assert_eq!(unit, row.unit, "{name}:\n{printed}"));
             }
@@ -251,21 +294,34 @@ fn the_steps_are_those_of_the_platform() {
 #[test]
 fn an_etcdctl_outside_path_is_added_to_path_once() {
     let typed = |program: &str, flags: &str| {
-        let text = format!("[root@db-1 ~]# {program}{flags} alarm list\nmemberID:1901028 alarm:NOSPACE \n");
+        let text = format!(
+            "[root@db-1 ~]# {program}{flags} alarm list\nmemberID:1901028 alarm:NOSPACE \n"
+        );
         commands(&diagnose_files(&[("terminal.txt", &text)]))
     };
     let printed = typed("/opt/etcd-v3.5.16/etcdctl", "");
     assert!(printed.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\netcdctl "), "{printed}");
     assert_eq!(printed.matches("/opt/etcd").count(), 1, "{printed}");
-    let printed = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=https://10.0.0.1:2379 --cacert=/ca.pem");
+    let printed =
+        typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=https://10.0.0.1:2379 --cacert=/ca.pem");
     assert!(
-        printed.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nexport ETCDCTL_ENDPOINTS=https://10.0.0.1:2379\n"),
+        printed.starts_with(
+            "export PATH=$PATH:/opt/etcd-v3.5.16\nexport ETCDCTL_ENDPOINTS=https://10.0.0.1:2379\n"
+        ),
         "{printed}"
     );
-    // If the endpoint is the only setting, it prefixes each command, with or without a `PATH` export.
+    // If the endpoint is the only setting, it prefixes each command, with or without a `PATH`
+    // export.
     let printed = typed("/opt/etcd-v3.5.16/etcdctl", " --endpoints=http://10.0.0.1:2379");
-    assert!(printed.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "), "{printed}");
-    for found in ["etcdctl", "/usr/local/bin/etcdctl", "./etcdctl", "docker exec etcd /opt/etcd/etcdctl"] {
+    assert!(
+        printed.starts_with(
+            "export PATH=$PATH:/opt/etcd-v3.5.16\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "
+        ),
+        "{printed}"
+    );
+    for found in
+        ["etcdctl", "/usr/local/bin/etcdctl", "./etcdctl", "docker exec etcd /opt/etcd/etcdctl"]
+    {
         let printed = typed(found, "");
         assert!(!printed.contains("PATH="), "{found}: {printed}");
     }
@@ -307,13 +363,18 @@ fn the_etcdctl_path_is_taken_from_the_manifest() {
     let printed = |program: &str| {
         let files = [
             ("etcd-triage_db-1/manifest.json", manifest(program)),
-            ("etcd-triage_db-1/nodes/db-1/etcdctl/alarm-list.txt", "memberID:1901028 alarm:NOSPACE \n".to_owned()),
+            (
+                "etcd-triage_db-1/nodes/db-1/etcdctl/alarm-list.txt",
+                "memberID:1901028 alarm:NOSPACE \n".to_owned(),
+            ),
         ];
         commands(&diagnose_files(&files.each_ref().map(|(path, text)| (*path, text.as_str()))))
     };
     let beside_etcd = printed("/usr/local/etcd/etcdctl");
     assert!(
-        beside_etcd.starts_with("export PATH=$PATH:/usr/local/etcd\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "),
+        beside_etcd.starts_with(
+            "export PATH=$PATH:/usr/local/etcd\nETCDCTL_ENDPOINTS=10.0.0.1:2379 etcdctl "
+        ),
         "{beside_etcd}"
     );
     assert!(!printed("etcdctl").contains("PATH="));
@@ -328,14 +389,20 @@ fn openshift_saves_a_quota_only_after_the_alarm() {
     );
     let metrics = "etcd_mvcc_db_total_size_in_bytes 8.58e+09\netcd_mvcc_db_total_size_in_use_in_bytes 8.5e+09\n\
                    etcd_server_quota_backend_bytes 8.589934592e+09\n";
-    let printed =
-        commands(&diagnose_files(&[("nodes/node-1/logs/etcd.log", start.as_str()), ("nodes/node-1/metrics.txt", metrics)]));
+    let printed = commands(&diagnose_files(&[
+        ("nodes/node-1/logs/etcd.log", start.as_str()),
+        ("nodes/node-1/metrics.txt", metrics),
+    ]));
     let at = |part: &str| printed.find(part).unwrap_or_else(|| panic!("no `{part}` in\n{printed}"));
-    assert!(at(" defrag") < at("alarm disarm") && at("alarm disarm") < at("backendQuotaGiB"), "{printed}");
+    assert!(
+        at(" defrag") < at("alarm disarm") && at("alarm disarm") < at("backendQuotaGiB"),
+        "{printed}"
+    );
     assert!(!printed.contains("oc edit"), "{printed}");
 }
 
-/// The last log lines of a member with an invalid flag, and of a client whose request was too large.
+/// The last log lines of a member with an invalid flag, and of a client whose request was too
+/// large.
 const INVALID: &str = r#"{"level":"fatal","ts":"2026-11-22T16:09:11.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"expected IP in URL for binding (http://db-1:2380)"}"#;
 const TOO_LARGE: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","caller":"clientv3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","target":"endpoint://client-aebad351-dce1-444d-b354-cfc2f1e1973a/10.0.0.1:2379","attempt":0,"error":"rpc error: code = InvalidArgument desc = etcdserver: request is too large"}"#;
 
@@ -343,18 +410,32 @@ const TOO_LARGE: &str = r#"{"level":"warn","ts":"2026-11-22T16:09:11.000Z","call
 fn a_platform_that_takes_no_flag_is_given_none() {
     let advice = |flag: &str, last| {
         let diagnosis = diagnosed(&[flag], last);
-        let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps).map(|step| step.step.clone());
+        let steps = diagnosis
+            .findings
+            .iter()
+            .flat_map(|finding| &finding.steps)
+            .map(|step| step.step.clone());
         format!("{}\n{}", steps.collect::<Vec<_>>().join("\n"), commands(&diagnosis))
     };
     let operator = "--cert-file=/etc/kubernetes/static-pod-certs/secrets/etcd-all-certs/etcd-serving-node-1.crt";
     let owned = advice(operator, INVALID);
     assert!(owned.contains("forceRedeploymentReason") && !owned.contains("oc edit"), "{owned}");
     let owned = advice(operator, TOO_LARGE);
-    assert!(owned.contains("The limit is fixed") && !owned.contains("--max-request-bytes"), "{owned}");
+    assert!(
+        owned.contains("The limit is fixed") && !owned.contains("--max-request-bytes"),
+        "{owned}"
+    );
     let own = advice("--data-dir=/var/lib/rancher/k3s/server/db/etcd", TOO_LARGE);
-    assert!(own.contains("--max-request-bytes=2097152") && own.contains("vi /etc/rancher/k3s/config.yaml"), "{own}");
+    assert!(
+        own.contains("--max-request-bytes=2097152")
+            && own.contains("vi /etc/rancher/k3s/config.yaml"),
+        "{own}"
+    );
     let own = advice("--data-dir=/srv/etcd", TOO_LARGE);
-    assert!(own.contains("--max-request-bytes on all members") && !own.contains("API server"), "{own}");
+    assert!(
+        own.contains("--max-request-bytes on all members") && !own.contains("API server"),
+        "{own}"
+    );
 }
 
 #[test]
@@ -394,17 +475,34 @@ fn known_values_fill_the_placeholders_in_sample_fixtures() {
 fn assert_placeholders_are_filled(fixtures: Vec<std::path::PathBuf>) {
     let mut complaints = Vec::new();
     for fixture in fixtures {
-        let output = Command::new(program::program()).args(["analyze", "--format", "json"]).arg(&fixture).output().unwrap();
+        let output = Command::new(program::program())
+            .args(["analyze", "--format", "json"])
+            .arg(&fixture)
+            .output()
+            .unwrap();
         let Ok(report) = serde_json::from_slice::<Value>(&output.stdout) else { continue };
         let name = fixture.file_name().unwrap().to_str().unwrap();
         let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
         let findings = list(&report["findings"]);
-        let steps = findings.iter().flat_map(|finding| list(&finding["do"])).map(|step| step["command"].clone());
+        let steps = findings
+            .iter()
+            .flat_map(|finding| list(&finding["do"]))
+            .map(|step| step["command"].clone());
         let checks = findings.iter().flat_map(|finding| list(&finding["confirm"]));
         let questions = list(&report["undecided"]).into_iter().map(|gap| gap["ask"].clone());
-        for command in steps.chain(checks).chain(questions).filter_map(|command| command.as_str().map(str::to_owned)) {
-            let placeholders = command.split('<').skip(1).filter_map(|part| part.split_once('>')).map(|(hole, _)| hole);
-            let is_placeholder = |hole: &&str| !hole.is_empty() && hole.chars().all(|c| c.is_ascii_uppercase() || c == '_');
+        for command in steps
+            .chain(checks)
+            .chain(questions)
+            .filter_map(|command| command.as_str().map(str::to_owned))
+        {
+            let placeholders = command
+                .split('<')
+                .skip(1)
+                .filter_map(|part| part.split_once('>'))
+                .map(|(hole, _)| hole);
+            let is_placeholder = |hole: &&str| {
+                !hole.is_empty() && hole.chars().all(|c| c.is_ascii_uppercase() || c == '_')
+            };
             let unfilled = placeholders
                 .filter(is_placeholder)
                 .filter(|hole| !CHOICES.contains(hole) && !UNKNOWN_VALUES.contains(&(name, hole)));
@@ -413,5 +511,9 @@ fn assert_placeholders_are_filled(fixtures: Vec<std::path::PathBuf>) {
     }
     complaints.sort();
     complaints.dedup();
-    assert!(complaints.is_empty(), "fill them, or list what the fixture does not hold:\n{}", complaints.join("\n"));
+    assert!(
+        complaints.is_empty(),
+        "fill them, or list what the fixture does not hold:\n{}",
+        complaints.join("\n")
+    );
 }

@@ -1,4 +1,5 @@
-//! Tests the text report: the verdict is in the first and last lines, it fits one screen, `-v` shows everything, and it wraps at every width.
+//! Tests the text report: the verdict is in the first and last lines, it fits one screen, `-v`
+//! shows everything, and it wraps at every width.
 
 mod reasons;
 
@@ -23,21 +24,30 @@ fn text(form: Renderer, diagnosis: &Diagnosis, width: usize) -> String {
     String::from_utf8(out.into_inner()).expect("a report is UTF-8")
 }
 
-/// Whether a line may exceed the report's width. Commands must stay pasteable, and a path is a single word.
+/// Whether a line may exceed the report's width. Commands must stay pasteable, and a path is a
+/// single word.
 fn is_unbreakable(line: &str) -> bool {
     let indent = line.len() - line.trim_start().len();
     indent == 5 || !line.trim().contains(' ')
 }
 
-const SNAPSHOT_FIXTURES: [&str; 5] =
-    ["lab-quorum-lost-3.5.1", "lab-snap-corrupt-3.5.1", "lab-quota-3.5.16", "lab-slow-fsync-3.5.30", "lab-five-members-3.5.30"];
+const SNAPSHOT_FIXTURES: [&str; 5] = [
+    "lab-quorum-lost-3.5.1",
+    "lab-snap-corrupt-3.5.1",
+    "lab-quota-3.5.16",
+    "lab-slow-fsync-3.5.30",
+    "lab-five-members-3.5.30",
+];
 
 #[test]
 fn reports_read_as_they_were_read_before() {
     for name in SNAPSHOT_FIXTURES {
         let diagnosis = fixture(name);
         for width in [80, 140] {
-            insta::assert_snapshot!(format!("{name}-{width}"), text(render::text::write, &diagnosis, width));
+            insta::assert_snapshot!(
+                format!("{name}-{width}"),
+                text(render::text::write, &diagnosis, width)
+            );
         }
     }
 }
@@ -46,7 +56,11 @@ fn reports_read_as_they_were_read_before() {
 fn the_first_and_the_last_line_have_the_answer() {
     for (name, first, last) in [
         ("lab-quorum-lost-3.5.1", "OUTAGE: ", "OUTAGE · quorum.lost · next: "),
-        ("lab-five-members-3.5.30", "HEALTHY: All 5 members are healthy.", "HEALTHY · healthy · next: nothing urgent · id "),
+        (
+            "lab-five-members-3.5.30",
+            "HEALTHY: All 5 members are healthy.",
+            "HEALTHY · healthy · next: nothing urgent · id ",
+        ),
         (
             "cloudos-wal-not-found",
             "HEALTHY: All 3 members are healthy. ",
@@ -63,8 +77,10 @@ fn the_first_and_the_last_line_have_the_answer() {
 
 #[test]
 fn a_report_fits_on_one_screen() {
-    let lengths: Vec<usize> =
-        SNAPSHOT_FIXTURES.iter().map(|name| text(render::text::write, &fixture(name), 80).lines().count()).collect();
+    let lengths: Vec<usize> = SNAPSHOT_FIXTURES
+        .iter()
+        .map(|name| text(render::text::write, &fixture(name), 80).lines().count())
+        .collect();
     assert!(lengths.iter().all(|length| *length <= 55), "{lengths:?}");
 }
 
@@ -73,12 +89,18 @@ fn a_report_fits_on_one_screen() {
 fn no_line_is_wider_than_it_was_asked_for_and_prose_stays_readable_on_a_wide_screen() {
     for name in SNAPSHOT_FIXTURES {
         let diagnosis = fixture(name);
-        for form in [render::text::write as Renderer, render::text::write_all, render::text::write_verdict] {
+        for form in
+            [render::text::write as Renderer, render::text::write_all, render::text::write_verdict]
+        {
             for width in [60, 80, 140, 200] {
                 let report = text(form, &diagnosis, width);
-                let wide = report.lines().find(|line| line.width() > width && !is_unbreakable(line));
+                let wide =
+                    report.lines().find(|line| line.width() > width && !is_unbreakable(line));
                 assert_eq!(wide, None, "{name} at {width}");
-                assert!(!report.lines().any(|line| line.ends_with(' ')), "{name} at {width}: blanks at the end of a line");
+                assert!(
+                    !report.lines().any(|line| line.ends_with(' ')),
+                    "{name} at {width}: blanks at the end of a line"
+                );
             }
         }
         let verdict = text(render::text::write_verdict, &diagnosis, 200);
@@ -103,7 +125,8 @@ fn the_whole_report_has_every_quote_the_timeline_and_the_measurements() {
     let diagnosis = fixture("lab-quota-3.5.16");
     let whole = text(render::text::write_all, &diagnosis, 100);
     assert!(!whole.contains("… and "), "{whole}");
-    let cited = |report: &str, name: &str| report.lines().filter(|line| line.contains(name)).count();
+    let cited =
+        |report: &str, name: &str| report.lines().filter(|line| line.contains(name)).count();
     for evidence in diagnosis.findings.iter().flat_map(|finding| &finding.evidence) {
         let place = evidence.quote.citation();
         let name = place.path().rsplit('/').next().unwrap_or_default();
@@ -114,14 +137,26 @@ fn the_whole_report_has_every_quote_the_timeline_and_the_measurements() {
     }
     assert!(whole.contains("WAL fsync       since start"), "{whole}");
     let verdict = text(render::text::write_verdict, &diagnosis, 100);
-    assert!(verdict.lines().count() <= 8 && verdict.lines().all(|line| whole.contains(line)), "{verdict}");
+    assert!(
+        verdict.lines().count() <= 8 && verdict.lines().all(|line| whole.contains(line)),
+        "{verdict}"
+    );
 }
 
 #[test]
 fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where_it_is() {
     let mut diagnosis = fixture("lab-quorum-lost-3.5.1");
-    let finding = diagnosis.findings.iter_mut().find(|f| f.code.as_str() == "quorum.lost").expect("the quorum is lost");
-    let step = Step { step: "Wipe the disk.".to_owned(), command: None, risk: Risk::Dangerous, is_setup: false };
+    let finding = diagnosis
+        .findings
+        .iter_mut()
+        .find(|f| f.code.as_str() == "quorum.lost")
+        .expect("the quorum is lost");
+    let step = Step {
+        step: "Wipe the disk.".to_owned(),
+        command: None,
+        risk: Risk::Dangerous,
+        is_setup: false,
+    };
     finding.steps.insert(0, step);
     let first = text(render::text::write, &diagnosis, 80);
     assert!(!first.contains("Wipe the disk") && !first.contains("DANGEROUS"), "{first}");
@@ -143,8 +178,11 @@ fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where
 fn without_own_colours(form: Renderer, diagnosis: &Diagnosis, width: usize) -> String {
     let mut out = Vec::new();
     form(diagnosis, &EN, width, &mut out).expect("memory takes all");
-    let own = ["[31m", "[32m", "[38;5;1m", "[38;5;2m", "[39m", "[1m", "[2m", "[0m"].map(|sequence| format!("\u{1b}{sequence}"));
-    own.iter().fold(String::from_utf8(out).expect("a report is UTF-8"), |text, sequence| text.replace(sequence, ""))
+    let own = ["[31m", "[32m", "[38;5;1m", "[38;5;2m", "[39m", "[1m", "[2m", "[0m"]
+        .map(|sequence| format!("\u{1b}{sequence}"));
+    own.iter().fold(String::from_utf8(out).expect("a report is UTF-8"), |text, sequence| {
+        text.replace(sequence, "")
+    })
 }
 
 fn hostile_character(text: &str) -> Option<char> {
@@ -152,7 +190,11 @@ fn hostile_character(text: &str) -> Option<char> {
 }
 
 fn assert_harmless(form: Renderer, width: usize) {
-    let report = without_own_colours(form, &hostile_diagnosis::inject(fixture("lab-snap-corrupt-3.5.1")), width);
+    let report = without_own_colours(
+        form,
+        &hostile_diagnosis::inject(fixture("lab-snap-corrupt-3.5.1")),
+        width,
+    );
     assert_eq!(hostile_character(&report), None, "a hostile character reaches the terminal");
     assert!(report.contains("\\u{1b}[31m"), "and it can be seen");
 }
@@ -203,12 +245,18 @@ fn a_hostile_bundle_is_harmless_in_the_text_and_in_the_json() {
         ("../../etc/passwd".to_owned(), "root\n".to_owned()),
     ];
     let input = input_of(&files);
-    let diagnosis = analyze::analyze(&[input], &Limits::default(), &EN).expect("it is read for what it holds");
+    let diagnosis =
+        analyze::analyze(&[input], &Limits::default(), &EN).expect("it is read for what it holds");
     assert!(!diagnosis.findings.is_empty(), "the faults in it are found all the same");
-    for form in [render::text::write as Renderer, render::text::write_all, render::text::write_verdict] {
+    for form in
+        [render::text::write as Renderer, render::text::write_all, render::text::write_verdict]
+    {
         let report = without_own_colours(form, &diagnosis, 80);
         assert_eq!(hostile_character(&report), None, "{report}");
-        assert!(report.len() < 100_000 && report.lines().all(|line| line.len() < 2_000), "a long line is cut");
+        assert!(
+            report.len() < 100_000 && report.lines().all(|line| line.len() < 2_000),
+            "a long line is cut"
+        );
     }
     let mut json = Vec::new();
     render::json::write(&diagnosis, &mut json).expect("memory takes all");
@@ -229,7 +277,10 @@ fn etcdctl_settings_are_exported_before_the_first_command_that_needs_them() {
     ];
     assert!(secure.contains(&exports.join("\n     ")), "{secure}");
     assert!(secure.find(exports[0]) < secure.find(" etcdctl "), "{secure}");
-    assert!(secure.lines().filter(|line| line.contains("export ")).all(|line| line.width() <= 80), "{secure}");
+    assert!(
+        secure.lines().filter(|line| line.contains("export ")).all(|line| line.width() <= 80),
+        "{secure}"
+    );
     // Up to 3.3, etcdctl needs `ETCDCTL_API=3`. Nothing is exported if no setting is needed.
     assert!(report("lab-quota-3.3.25").contains("export ETCDCTL_API=3\n"));
     assert!(!report("lab-quota-3.5.16").contains("export ETCDCTL_"));

@@ -1,4 +1,5 @@
-//! Tests `--why`: the evidence for a cause, its consequences and the evidence against other causes, on one screen and in every format.
+//! Tests `--why`: the evidence for a cause, its consequences and the evidence against other causes,
+//! on one screen and in every format.
 
 use etcd_triage::{
     analyze,
@@ -13,7 +14,8 @@ use super::{hostile_character, hostile_diagnosis, is_unbreakable, text, without_
 
 fn explained(name: &str, words: &Words) -> Diagnosis {
     let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures").join(name);
-    let evidence = analyze::read(&[Input::Path(path)], &Limits::default()).expect("the fixture is there");
+    let evidence =
+        analyze::read(&[Input::Path(path)], &Limits::default()).expect("the fixture is there");
     let mut diagnosis = analyze::judge(&evidence, words);
     diagnosis.why = Some(analyze::why(&evidence, &diagnosis, words));
     diagnosis
@@ -28,20 +30,31 @@ fn against<'d>(diagnosis: &'d Diagnosis, code: &str) -> Option<&'d Against> {
 fn a_cause_is_shown_with_its_evidence_consequences_and_rejected_alternatives() {
     let diagnosis = explained("lab-snap-corrupt-3.5.1", &EN);
     let why = text(render::text::write_why, &diagnosis, 80);
-    let place = |words: &str| why.find(words).unwrap_or_else(|| panic!("{words:?} is not in:\n{why}"));
+    let place =
+        |words: &str| why.find(words).unwrap_or_else(|| panic!("{words:?} is not in:\n{why}"));
     assert!(why.starts_with("DEGRADED: A snapshot file of etcd-a is damaged."), "{why}");
     assert!(place("What shows it") < place("snap file is corrupt"));
-    assert!(place("What follows from it") < place("  - member.down: etcd is not running on etcd-a."));
+    assert!(
+        place("What follows from it") < place("  - member.down: etcd is not running on etcd-a.")
+    );
     assert!(place("Why not something else") < place("  - disk.full: No sign of it in"));
     assert_eq!(why.matches("snap.missing").count(), 1, "what follows is told once:\n{why}");
-    assert!(matches!(against(&diagnosis, "snap.missing"), Some(Against::Follows { from }) if from.as_str() == "snap.corrupt"));
-    assert!(matches!(against(&diagnosis, "disk.full"), Some(Against::NotShown { looked_at }) if looked_at.contains(&"log")));
+    assert!(
+        matches!(against(&diagnosis, "snap.missing"), Some(Against::Follows { from }) if from.as_str() == "snap.corrupt")
+    );
+    assert!(
+        matches!(against(&diagnosis, "disk.full"), Some(Against::NotShown { looked_at }) if looked_at.contains(&"log"))
+    );
 }
 
 #[test]
 fn for_a_healthy_cluster_why_lists_the_checks_made() {
     let why = text(render::text::write_why, &explained("lab-idle-3.5.1", &EN), 80);
-    for words in ["3 of 3 members answered healthy", "What would have changed the answer", "the log: a sign of"] {
+    for words in [
+        "3 of 3 members answered healthy",
+        "What would have changed the answer",
+        "the log: a sign of",
+    ] {
         assert!(why.contains(words), "{words:?} is not in:\n{why}");
     }
     assert!(!why.contains("Why not something else"), "{why}");
@@ -57,7 +70,11 @@ fn reasons_fit_on_one_screen_in_every_language() {
             render::text::write_why(&diagnosis, words, 80, &mut out).expect("memory takes all");
             let why = String::from_utf8(out.into_inner()).expect("a report is UTF-8");
             assert!(why.lines().count() <= 45, "{name}, {language}:\n{why}");
-            assert_eq!(why.lines().find(|line| line.width() > 80 && !is_unbreakable(line)), None, "{name}, {language}");
+            assert_eq!(
+                why.lines().find(|line| line.width() > 80 && !is_unbreakable(line)),
+                None,
+                "{name}, {language}"
+            );
         }
     }
 }
@@ -66,7 +83,11 @@ fn reasons_fit_on_one_screen_in_every_language() {
 fn reasons_are_there_only_where_they_were_asked_for_and_change_nothing_else() {
     let with = explained("lab-quorum-lost-3.5.1", &EN);
     let without = Diagnosis { why: None, ..with.clone() };
-    for form in [render::text::write as super::Renderer, render::text::write_all, render::text::write_verdict] {
+    for form in [
+        render::text::write as super::Renderer,
+        render::text::write_all,
+        render::text::write_verdict,
+    ] {
         assert_eq!(text(form, &with, 80), text(form, &without, 80));
     }
     let forms = |diagnosis: &Diagnosis| {
@@ -76,7 +97,9 @@ fn reasons_are_there_only_where_they_were_asked_for_and_change_nothing_else() {
         [html, markdown].map(|form| String::from_utf8(form).expect("a report is UTF-8"))
     };
     for (with, without) in forms(&with).iter().zip(&forms(&without)) {
-        assert!(with.contains("Why not something else") && !without.contains("Why not something else"));
+        assert!(
+            with.contains("Why not something else") && !without.contains("Why not something else")
+        );
     }
 }
 
@@ -93,8 +116,12 @@ fn hostile_words_among_the_reasons_are_harmless() {
     ];
     let leads = vec![Lead { code, signs: 1, of: 2, percent: Some(3), evidence }];
     let tree = etcd_triage::diagnosis::tree(&diagnosis.findings);
-    let diagnosis = Diagnosis { why: Some(Why { tree, others, leads, looked_at: vec![] }), ..diagnosis };
-    assert_eq!(hostile_character(&without_own_colours(render::text::write_why, &diagnosis, 80)), None);
+    let diagnosis =
+        Diagnosis { why: Some(Why { tree, others, leads, looked_at: vec![] }), ..diagnosis };
+    assert_eq!(
+        hostile_character(&without_own_colours(render::text::write_why, &diagnosis, 80)),
+        None
+    );
     let (mut html, mut markdown, mut json) = (Vec::new(), Vec::new(), Vec::new());
     render::html::write(&diagnosis, &EN, &mut html).expect("memory takes all");
     render::markdown::write(&diagnosis, &EN, &mut markdown).expect("memory takes all");

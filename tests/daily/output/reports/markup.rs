@@ -1,4 +1,5 @@
-//! Strict parsers for the reports. HTML tags must be well-formed and closed, and Markdown fences must match.
+//! Strict parsers for the reports. HTML tags must be well-formed and closed, and Markdown fences
+//! must match.
 
 /// An element's start tag.
 #[derive(Debug)]
@@ -20,7 +21,8 @@ const VOID: [&str; 4] = ["meta", "link", "br", "wbr"];
 /// Parses a page and returns its elements in document order.
 ///
 /// # Errors
-/// Fails on malformed HTML: a markup character in text, an unquoted attribute, or an unclosed element.
+/// Fails on malformed HTML: a markup character in text, an unquoted attribute, or an unclosed
+/// element.
 pub(crate) fn parsed(page: &str) -> Result<Vec<Node>, String> {
     let mut rest = page.strip_prefix("<!DOCTYPE html>").ok_or("no doctype")?;
     let (mut nodes, mut open): (Vec<Node>, Vec<String>) = (Vec::new(), Vec::new());
@@ -63,7 +65,10 @@ fn check_text(text: &str) -> Result<(), String> {
 }
 
 fn element(tag: &str) -> Result<Node, String> {
-    let is_name = |name: &str| !name.is_empty() && name.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b':');
+    let is_name = |name: &str| {
+        !name.is_empty()
+            && name.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b':')
+    };
     let (name, mut rest) = tag.split_once(' ').unwrap_or((tag, ""));
     if !is_name(name) {
         return Err(format!("<{tag}> has no name"));
@@ -71,8 +76,11 @@ fn element(tag: &str) -> Result<Node, String> {
     let mut attributes = Vec::new();
     rest = rest.trim_start();
     while !rest.is_empty() {
-        let (name, after) = rest.split_once("=\"").ok_or_else(|| format!("<{tag}> has an attribute without a value"))?;
-        let (value, after) = after.split_once('"').ok_or_else(|| format!("<{tag}> has a value without an end"))?;
+        let (name, after) = rest
+            .split_once("=\"")
+            .ok_or_else(|| format!("<{tag}> has an attribute without a value"))?;
+        let (value, after) =
+            after.split_once('"').ok_or_else(|| format!("<{tag}> has a value without an end"))?;
         if !is_name(name) || !(after.is_empty() || after.starts_with(' ')) || value.contains('<') {
             return Err(format!("<{tag}> has an odd attribute"));
         }
@@ -128,7 +136,8 @@ pub(crate) fn without_fences(text: &str) -> Result<Vec<&str>, String> {
     if open.is_some() { Err("a block does not end".to_owned()) } else { Ok(out) }
 }
 
-/// Strips a line's heading or list marker, escaped characters and code spans. Any markup that remains would be rendered.
+/// Strips a line's heading or list marker, escaped characters and code spans. Any markup that
+/// remains would be rendered.
 pub(crate) fn without_escapes_and_code(line: &str) -> String {
     let line = line.trim_start_matches("## ").trim_start_matches("### ").trim_start_matches("- ");
     let (mut out, mut chars, mut is_code) = (String::new(), line.chars(), false);

@@ -1,4 +1,5 @@
-//! Finds dependencies between top-level modules by scanning Rust source for `crate::` paths, without a compiler.
+//! Finds dependencies between top-level modules by scanning Rust source for `crate::` paths,
+//! without a compiler.
 
 /// A reference from one top-level module to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,25 +32,36 @@ pub(crate) fn find_dependencies(path: &str, text: &str) -> Vec<Dependency> {
     let mut out = Vec::new();
     for at in 0..tokens.len() {
         let within = || inner.iter().filter(|m| m.from <= at && at < m.to);
-        let in_crate = token_is(&tokens, at, "crate") || (is_root && token_is(&tokens, at, "super") && within().next().is_none());
+        let in_crate = token_is(&tokens, at, "crate")
+            || (is_root && token_is(&tokens, at, "super") && within().next().is_none());
         if !in_crate || !is_followed_by_colons(&tokens, at) {
             continue;
         }
         let in_tests = is_test_file || within().any(|m| m.is_test);
         for (line, path_below) in use_tree_paths(&tokens, at + 3) {
             if path_below.first() != Some(&from) {
-                out.push(Dependency { from: from.clone(), path: path_below, location: format!("{path}:{line}"), in_tests });
+                out.push(Dependency {
+                    from: from.clone(),
+                    path: path_below,
+                    location: format!("{path}:{line}"),
+                    in_tests,
+                });
             }
         }
     }
     out
 }
 
-/// Returns the paths in `text` that begin with `root::`, without that prefix, each with its line number.
+/// Returns the paths in `text` that begin with `root::`, without that prefix, each with its line
+/// number.
 pub(crate) fn paths_below(root: &str, text: &str) -> Vec<(usize, String)> {
     let tokens = tokens(text);
-    let starts = (0..tokens.len()).filter(|at| token_is(&tokens, *at, root) && is_followed_by_colons(&tokens, *at));
-    starts.flat_map(|at| use_tree_paths(&tokens, at + 3)).map(|(line, path)| (line, path.join("::"))).collect()
+    let starts = (0..tokens.len())
+        .filter(|at| token_is(&tokens, *at, root) && is_followed_by_colons(&tokens, *at));
+    starts
+        .flat_map(|at| use_tree_paths(&tokens, at + 3))
+        .map(|(line, path)| (line, path.join("::")))
+        .collect()
 }
 
 /// An identifier or punctuation character, with its line number.
@@ -79,7 +91,12 @@ fn use_tree_paths(tokens: &[Token<'_>], at: usize) -> Vec<(usize, Vec<String>)> 
 }
 
 /// Parses one branch of a `use` tree and returns the index of the next token.
-fn branch(tokens: &[Token<'_>], mut at: usize, before: &[String], out: &mut Vec<(usize, Vec<String>)>) -> usize {
+fn branch(
+    tokens: &[Token<'_>],
+    mut at: usize,
+    before: &[String],
+    out: &mut Vec<(usize, Vec<String>)>,
+) -> usize {
     let mut path = before.to_vec();
     loop {
         let Some(token) = tokens.get(at) else { return at };
@@ -115,13 +132,17 @@ struct InlineModule {
 }
 
 fn inline_modules(tokens: &[Token<'_>]) -> Vec<InlineModule> {
-    let starts = (0..tokens.len()).filter(|at| token_is(tokens, *at, "mod") && token_is(tokens, at + 2, "{"));
+    let starts = (0..tokens.len())
+        .filter(|at| token_is(tokens, *at, "mod") && token_is(tokens, at + 2, "{"));
     let is_test = |at: usize| {
         let start = at.saturating_sub(7);
-        let before: String = tokens.get(start..at).unwrap_or_default().iter().map(|token| token.text).collect();
+        let before: String =
+            tokens.get(start..at).unwrap_or_default().iter().map(|token| token.text).collect();
         before == "#[cfg(test)]"
     };
-    starts.map(|at| InlineModule { from: at, to: closing(tokens, at + 2), is_test: is_test(at) }).collect()
+    starts
+        .map(|at| InlineModule { from: at, to: closing(tokens, at + 2), is_test: is_test(at) })
+        .collect()
 }
 
 /// Returns the index of the brace that closes the one at `at`.
@@ -138,7 +159,8 @@ fn closing(tokens: &[Token<'_>], at: usize) -> usize {
     tokens.len()
 }
 
-/// Splits Rust code into identifiers and punctuation. Skips comments, strings, characters and numbers.
+/// Splits Rust code into identifiers and punctuation. Skips comments, strings, characters and
+/// numbers.
 fn tokens(code: &str) -> Vec<Token<'_>> {
     let (mut out, mut rest, mut line) = (Vec::new(), code, 1);
     while let Some(c) = rest.chars().next() {
@@ -206,7 +228,8 @@ fn character(text: &str) -> Option<usize> {
     let inside = text.strip_prefix('\'')?;
     let mut chars = inside.chars();
     let (first, second) = (chars.next()?, chars.next()?);
-    (first == '\\' || second == '\'').then(|| end_of_quoted(inside, '\'').map_or(text.len(), |at| at + 1))
+    (first == '\\' || second == '\'')
+        .then(|| end_of_quoted(inside, '\'').map_or(text.len(), |at| at + 1))
 }
 
 /// Returns the offset after the closing quote, skipping escaped characters.

@@ -24,23 +24,37 @@ enum MayUse {
 
 /// Reads the table.
 pub(crate) fn parse_module_table(page: &str) -> Result<Vec<Row>, String> {
-    let section = page.split("\n## ").map(|part| part.trim_start_matches("## ")).find(|part| part.starts_with("Modules\n"));
+    let section = page
+        .split("\n## ")
+        .map(|part| part.trim_start_matches("## "))
+        .find(|part| part.starts_with("Modules\n"));
     let section = section.ok_or("docs/architecture.md has no section `## Modules`")?;
-    let rows: Vec<Row> = section.lines().filter(|line| line.starts_with("| `")).map(row).collect::<Result<_, _>>()?;
-    if rows.is_empty() { Err("the table `Modules` has no row that begins with | `".into()) } else { Ok(rows) }
+    let rows: Vec<Row> = section
+        .lines()
+        .filter(|line| line.starts_with("| `"))
+        .map(row)
+        .collect::<Result<_, _>>()?;
+    if rows.is_empty() {
+        Err("the table `Modules` has no row that begins with | `".into())
+    } else {
+        Ok(rows)
+    }
 }
 
 fn row(line: &str) -> Result<Row, String> {
     let cells: Vec<&str> = line.trim_matches('|').split('|').map(str::trim).collect();
     let [module, _, may] = cells.as_slice() else { return Err(format!("not three cells: {line}")) };
-    let (name, mark) = named(module).ok_or_else(|| format!("the first cell should be `name` or `name` (later): {line}"))?;
+    let (name, mark) = named(module)
+        .ok_or_else(|| format!("the first cell should be `name` or `name` (later): {line}"))?;
     if !["", "(later)"].contains(&mark) {
         return Err(format!("only (later) can stand behind a module: {line}"));
     }
     let may = match *may {
         "–" => MayUse::Only(BTreeMap::new()),
         "all" => MayUse::All,
-        cell => MayUse::Only(cell.split(',').map(|part| allowed(part.trim())).collect::<Result<_, _>>()?),
+        cell => MayUse::Only(
+            cell.split(',').map(|part| allowed(part.trim())).collect::<Result<_, _>>()?,
+        ),
     };
     Ok(Row { name: name.to_owned(), later: mark == "(later)", may_use: may })
 }
@@ -65,7 +79,9 @@ impl MayUse {
             MayUse::All => "all rooms above it".into(),
             MayUse::Only(these) if these.is_empty() => "no room".into(),
             MayUse::Only(these) => {
-                let word = |(name, types): (&String, &bool)| if *types { format!("{name} (types)") } else { name.clone() };
+                let word = |(name, types): (&String, &bool)| {
+                    if *types { format!("{name} (types)") } else { name.clone() }
+                };
                 these.iter().map(word).collect::<Vec<_>>().join(", ")
             }
         }
@@ -73,7 +89,11 @@ impl MayUse {
 }
 
 /// Lists errors in the table, mismatches with the existing modules, and forbidden dependencies.
-pub(crate) fn complaints(rows: &[Row], modules: &BTreeSet<String>, dependencies: &[Dependency]) -> Vec<String> {
+pub(crate) fn complaints(
+    rows: &[Row],
+    modules: &BTreeSet<String>,
+    dependencies: &[Dependency],
+) -> Vec<String> {
     let mut out = check_table(rows);
     out.extend(check_modules(rows, modules));
     out.extend(dependencies.iter().filter_map(|arrow| check_dependency(rows, arrow)));
@@ -81,10 +101,9 @@ pub(crate) fn complaints(rows: &[Row], modules: &BTreeSet<String>, dependencies:
         .iter()
         .filter(|arrow| !is_test_use_of_source(arrow))
         .filter_map(|a| Some((a.from.clone(), a.path.first()?.clone())));
-    out.extend(
-        find_cycle(&all.collect())
-            .map(|round| format!("the rooms name each other in a circle: {round}; one of these arrows must go")),
-    );
+    out.extend(find_cycle(&all.collect()).map(|round| {
+        format!("the rooms name each other in a circle: {round}; one of these arrows must go")
+    }));
     out
 }
 
@@ -96,10 +115,15 @@ fn check_table(rows: &[Row]) -> Vec<String> {
     let mut out = Vec::new();
     for (at, row) in rows.iter().enumerate() {
         if row_index(rows, &row.name) != Some(at) {
-            out.push(format!("docs/architecture.md has the row `{}` twice: take one out", row.name));
+            out.push(format!(
+                "docs/architecture.md has the row `{}` twice: take one out",
+                row.name
+            ));
         }
         let MayUse::Only(these) = &row.may_use else { continue };
-        for other in these.keys().filter(|other| row_index(rows, other).is_none_or(|below| below >= at)) {
+        for other in
+            these.keys().filter(|other| row_index(rows, other).is_none_or(|below| below >= at))
+        {
             out.push(format!(
                 "docs/architecture.md: `{}` may use `{other}`, which is no row above it: \
 a room names only what stands above it in the table",
@@ -121,7 +145,10 @@ fn check_modules(rows: &[Row], modules: &BTreeSet<String>) -> Vec<String> {
             "docs/architecture.md draws `{0}`, and there is no src/{0}: build it, or mark the row `(later)`",
             row.name
         )),
-        (true, true) => Some(format!("src/{0} is built: take `(later)` off the row of `{0}` in docs/architecture.md", row.name)),
+        (true, true) => Some(format!(
+            "src/{0} is built: take `(later)` off the row of `{0}` in docs/architecture.md",
+            row.name
+        )),
         _ => None,
     };
     without_row.chain(rows.iter().filter_map(of_row)).collect()
@@ -142,7 +169,9 @@ fn check_dependency(rows: &[Row], dependency: &Dependency) -> Option<String> {
         return None;
     }
     let Some(below) = row_index(rows, to) else {
-        return Some(format!("{here}, and `{to}` is no row of the table `Modules` in docs/architecture.md"));
+        return Some(format!(
+            "{here}, and `{to}` is no row of the table `Modules` in docs/architecture.md"
+        ));
     };
     if below >= at {
         return Some(format!(
@@ -156,7 +185,9 @@ fn check_dependency(rows: &[Row], dependency: &Dependency) -> Option<String> {
     };
     match types_only {
         Some(false) => None,
-        Some(true) if dependency.path.iter().any(|part| part.starts_with(char::is_uppercase)) => None,
+        Some(true) if dependency.path.iter().any(|part| part.starts_with(char::is_uppercase)) => {
+            None
+        }
         Some(true) => Some(format!(
             "{here}: `{}` may take only types of `{to}`, not functions or modules; let a room between them do this work",
             dependency.from
@@ -173,10 +204,17 @@ do without it, or, if the house is better so, write it into the row in docs/arch
 /// Finds a dependency cycle and formats it as `a → b → a`.
 pub(crate) fn find_cycle(edges: &BTreeSet<(String, String)>) -> Option<String> {
     let starts: BTreeSet<&str> = edges.iter().map(|(from, _)| from.as_str()).collect();
-    starts.into_iter().find_map(|start| path_to_start(start, edges, &mut vec![start])).map(|way| way.join(" → "))
+    starts
+        .into_iter()
+        .find_map(|start| path_to_start(start, edges, &mut vec![start]))
+        .map(|way| way.join(" → "))
 }
 
-fn path_to_start<'a>(start: &str, edges: &'a BTreeSet<(String, String)>, way: &mut Vec<&'a str>) -> Option<Vec<&'a str>> {
+fn path_to_start<'a>(
+    start: &str,
+    edges: &'a BTreeSet<(String, String)>,
+    way: &mut Vec<&'a str>,
+) -> Option<Vec<&'a str>> {
     let last = *way.last()?;
     for (_, to) in edges.iter().filter(|(from, _)| from == last) {
         if to == start {

@@ -5,9 +5,20 @@ use std::collections::BTreeSet;
 use super::imports::paths_below;
 
 /// The sections of a page, in their order.
-const SECTIONS: &[&str] = &["Says", "Means", "Confirm", "Do", "Do afterwards", "Last resort", "Ask", "Misleads when", "Cases"];
+const SECTIONS: &[&str] = &[
+    "Says",
+    "Means",
+    "Confirm",
+    "Do",
+    "Do afterwards",
+    "Last resort",
+    "Ask",
+    "Misleads when",
+    "Cases",
+];
 
-/// Sections that a page may omit. Some conditions never end, and few faults need a step that can lose data.
+/// Sections that a page may omit. Some conditions never end, and few faults need a step that can
+/// lose data.
 const OPTIONAL: &[&str] = &["Do afterwards", "Last resort"];
 
 /// The kinds of cases; a page has at least one of each.
@@ -21,23 +32,37 @@ pub(crate) fn gaps(name: &str, text: &str) -> Vec<String> {
     let title = lines.iter().find_map(|(line, _)| line.strip_prefix("# ")).unwrap_or_default();
     let code = name.split('.').take(2).collect::<Vec<_>>().join(".");
     if title != code {
-        out.push(format!("{file}: the title `# {title}` should be the code whose file this is: `{code}`"));
+        out.push(format!(
+            "{file}: the title `# {title}` should be the code whose file this is: `{code}`"
+        ));
     }
-    let headings: Vec<&str> = lines.iter().filter_map(|(line, _)| line.strip_prefix("## ")).map(str::trim).collect();
+    let headings: Vec<&str> =
+        lines.iter().filter_map(|(line, _)| line.strip_prefix("## ")).map(str::trim).collect();
     for heading in headings.iter().filter(|heading| !SECTIONS.contains(heading)) {
-        out.push(format!("{file}: `## {heading}` is no section; there are: {}", SECTIONS.join(", ")));
+        out.push(format!(
+            "{file}: `## {heading}` is no section; there are: {}",
+            SECTIONS.join(", ")
+        ));
     }
     for section in SECTIONS {
         match section_body(text, section) {
             // The cases are on the English page alone.
-            None if OPTIONAL.contains(section) || *section == "Cases" && name.matches('.').count() > 2 => {}
-            None => out.push(format!("{file} has no section `## {section}`: write it; explain and the tests live on it")),
-            Some(body) if body.trim().is_empty() => out.push(format!("{file}: the section `## {section}` is empty: fill it")),
+            None if OPTIONAL.contains(section)
+                || *section == "Cases" && name.matches('.').count() > 2 => {}
+            None => out.push(format!(
+                "{file} has no section `## {section}`: write it; explain and the tests live on it"
+            )),
+            Some(body) if body.trim().is_empty() => {
+                out.push(format!("{file}: the section `## {section}` is empty: fill it"))
+            }
             Some(_) => {}
         }
     }
-    let in_order: Vec<&str> = SECTIONS.iter().copied().filter(|section| headings.contains(section)).collect();
-    if in_order != headings.iter().copied().filter(|heading| SECTIONS.contains(heading)).collect::<Vec<_>>() {
+    let in_order: Vec<&str> =
+        SECTIONS.iter().copied().filter(|section| headings.contains(section)).collect();
+    if in_order
+        != headings.iter().copied().filter(|heading| SECTIONS.contains(heading)).collect::<Vec<_>>()
+    {
         out.push(format!("{file}: the order of the sections is {}", SECTIONS.join(", ")));
     }
     out.extend(section_body(text, "Cases").iter().flat_map(|body| check_cases(&file, body)));
@@ -53,11 +78,16 @@ fn check_cases(file: &str, body: &str) -> Vec<String> {
         let kind = heading.split(": ").next().unwrap_or_default();
         kinds.insert(kind);
         if !KINDS.contains(&kind) {
-            out.push(format!("{file}: the case `### {heading}` should begin with one of: {}", KINDS.join(", ")));
+            out.push(format!(
+                "{file}: the case `### {heading}` should begin with one of: {}",
+                KINDS.join(", ")
+            ));
         }
         let lines = outside_fences(rest);
         let fences: Vec<_> = lines.iter().filter(|(_, opens)| *opens).collect();
-        let paths = lines.iter().filter(|(line, _)| line.starts_with('`') && !line.starts_with("```") && line.ends_with('`'));
+        let paths = lines.iter().filter(|(line, _)| {
+            line.starts_with('`') && !line.starts_with("```") && line.ends_with('`')
+        });
         if fences.is_empty() || paths.count() < fences.len() {
             out.push(format!(
                 "{file}: the case `### {heading}` has evidence without a path, or none: `path` in backticks, then a fenced block"

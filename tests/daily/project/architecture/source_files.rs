@@ -14,7 +14,8 @@ fn project_root() -> &'static Path {
 
 /// Reads a file of the project.
 pub(crate) fn text(path: &str) -> String {
-    fs::read_to_string(project_root().join(path)).unwrap_or_else(|e| format!("{path} cannot be read: {e}"))
+    fs::read_to_string(project_root().join(path))
+        .unwrap_or_else(|e| format!("{path} cannot be read: {e}"))
 }
 
 /// Names of the files in a folder, sorted.
@@ -32,7 +33,9 @@ pub(crate) fn rust_files(folder: &str) -> Vec<(String, String)> {
     while let Some(path) = open.pop() {
         if project_root().join(&path).is_dir() {
             open.extend(
-                children(&project_root().join(&path)).into_iter().map(|child| path.join(child.file_name().unwrap_or_default())),
+                children(&project_root().join(&path))
+                    .into_iter()
+                    .map(|child| path.join(child.file_name().unwrap_or_default())),
             );
         } else if path.extension().is_some_and(|e| e == "rs") {
             let path = path.to_string_lossy().replace('\\', "/");
@@ -46,7 +49,8 @@ pub(crate) fn rust_files(folder: &str) -> Vec<(String, String)> {
 
 fn children(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("a folder of the project can be listed");
-    let mut out: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry of a folder can be read").path()).collect();
+    let mut out: Vec<PathBuf> =
+        entries.map(|entry| entry.expect("an entry of a folder can be read").path()).collect();
     out.sort();
     out
 }
@@ -56,11 +60,16 @@ pub(crate) fn check_module_doc(path: &str, text: &str) -> Option<String> {
     let lines = text.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim);
     let first = lines.take_while(|line| !line.is_empty()).collect::<Vec<_>>().join(" ");
     let is_sentence = first.ends_with(['.', ':', '?', '`']) && first.contains(' ');
-    (!is_sentence).then(|| format!("{path} does not open with a sentence: begin it with `//! What this file is about.`"))
+    (!is_sentence).then(|| {
+        format!(
+            "{path} does not open with a sentence: begin it with `//! What this file is about.`"
+        )
+    })
 }
 
 /// Names that do not identify a subject.
-const VAGUE_NAMES: &[&str] = &["util", "utils", "helper", "helpers", "common", "misc", "manager", "managers"];
+const VAGUE_NAMES: &[&str] =
+    &["util", "utils", "helper", "helpers", "common", "misc", "manager", "managers"];
 
 /// Returns a complaint if the file or one of its folders has a vague name.
 pub(crate) fn check_file_name(path: &str) -> Option<String> {
