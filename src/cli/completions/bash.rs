@@ -1,4 +1,5 @@
-//! Completions for bash: what clap makes offers `<INPUT>...` as a word where files are wanted.
+//! Completions for bash. The script of `clap_complete` 4.5 offers `<INPUT>...` as a word, and that
+//! of 4.6.11 completes nothing after a subcommand if the program's name has a hyphen.
 
 use clap::{Arg, Command};
 
@@ -6,7 +7,7 @@ use super::{
     commands, options, options_with_value, positional_values, spellings, takes_value, values,
 };
 
-/// Where nothing is offered, `-o default` offers files.
+/// The script's template. If it offers no word, `-o default` makes bash offer files.
 const SCRIPT: &str = r#"_etcd_triage() {
     local current="${COMP_WORDS[COMP_CWORD]}" before="${COMP_WORDS[COMP_CWORD - 1]}" sub="" given=0 words="" i
     # bash takes the = of --format=json for a word.
