@@ -564,6 +564,8 @@ pub fn command_for_placeholder(facts: &Facts, name: &str) -> Option<String> {
     let command = match name {
         "DATA_DIR" | "INITIAL_CLUSTER" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA"
         | "CERT" | "KEY" => "{settings}",
+        // Without a quorum there is no member list, and after a recovery it lacks the lost members.
+        "NAME" | "PEER_URL" if facts.lists.is_empty() && !facts.is_served() => "{settings}",
         "PEER" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "ID" | "NAME" | "PEER_URL" | "TLS_URL"
         | "CLIENT_ADDRESS" => "{member-list}",
         "DEVICE" | "MOUNT" => "df -h",

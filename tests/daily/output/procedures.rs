@@ -664,6 +664,14 @@ fn a_low_quota_that_all_members_share_is_raised_on_all_before_the_alarm_is_disar
 }
 
 #[test]
+fn without_a_member_list_the_settings_show_a_members_name() {
+    let procedure = Procedure::named("recover-from-member").unwrap();
+    let page = analyze::procedure(procedure, None, Choice::default(), &EN).unwrap();
+    let step = page.lines().find(|line| line.contains("to the member list")).unwrap();
+    assert!(step.contains("\"systemctl cat etcd\" shows <NAME>"), "{step}");
+}
+
+#[test]
 fn the_pod_that_runs_etcdctl_has_another_placeholder_than_the_pod_that_is_deleted() {
     let choice = Choice { member: None, platform: Platform::of_id("bitnami") };
     let page =
