@@ -472,8 +472,8 @@ impl Pod {
     }
 
     /// Returns a command that fetches metrics from a separate metrics port through
-    /// `kubectl port-forward` and this host's curl, for images without curl. kubectl exits with the
-    /// shell.
+    /// `kubectl port-forward` and this host's curl, for images without curl. The shell stops
+    /// kubectl once curl has finished.
     fn forwarded(&self, program: &str, options: &Options) -> Option<Vec<String>> {
         let url = self
             .metrics_url()
@@ -505,7 +505,7 @@ fn curl(options: &Options) -> Vec<String> {
 const UNKNOWN_SETTINGS_REASON: &str =
     "where this etcd listens stands in a file of its host: ask that with --ssh";
 
-/// The values of the plan table for pods.
+/// Supplies the values and commands for the pod rows of the table of collection steps.
 struct PodValues<'a> {
     pods: &'a [Pod],
     /// The message from the search for pods.

@@ -14,7 +14,7 @@ const MAX_WAIT: Duration = Duration::from_secs(5);
 /// The response times observed so far.
 #[derive(Debug, Default)]
 pub(super) struct Pace {
-    /// The fastest response so far, in milliseconds, for each kind of row that queries etcd.
+    /// The fastest response so far, in milliseconds, for each kind of step that queries etcd.
     quickest: std::collections::BTreeMap<String, u64>,
     /// If the last response was slow: its duration and the fastest earlier one, in milliseconds.
     slow: Option<(u64, u64)>,
@@ -26,7 +26,7 @@ pub(super) struct Pace {
 }
 
 impl Pace {
-    /// Records the outcome of a request. A row that was not run has no duration and is ignored.
+    /// Records the outcome of a request. A step that was not run has no duration and is ignored.
     pub(super) fn record(&mut self, kind: &str, ms: Option<u64>, responded: bool) {
         let Some(ms) = ms.filter(|_| asks_etcd(kind)) else { return };
         let quickest = self.quickest.entry(kind.to_owned()).or_insert(ms);
@@ -36,7 +36,7 @@ impl Pace {
         *quickest = (*quickest).min(ms);
     }
 
-    /// Returns how long to wait before a row of this kind.
+    /// Returns how long to wait before a collection step of this kind.
     pub(super) fn wait(&mut self, kind: &str) -> Duration {
         let (ms, _) = self.slow.filter(|_| self.responded && asks_etcd(kind)).unwrap_or_default();
         Duration::from_millis(ms).min(MAX_WAIT)

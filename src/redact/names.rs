@@ -85,7 +85,7 @@ fn is_resource(word: &[u8]) -> bool {
         })
 }
 
-/// Strips the raw or escaped zero bytes at the end of a range.
+/// Strips trailing raw or escaped zero bytes, as found in the end key of a range request.
 fn without_nul(mut name: &[u8]) -> &[u8] {
     loop {
         let cut = ["\0", "\\000", "\\x00", "\\u0000"]

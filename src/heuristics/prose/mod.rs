@@ -1,4 +1,4 @@
-//! Finds signs in the sentences that people write around their evidence.
+//! Finds signs (known symptoms) in the prose that users write around pasted logs and output.
 
 pub(crate) mod grammar;
 pub(super) mod members_gone;

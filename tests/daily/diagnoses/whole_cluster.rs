@@ -195,7 +195,7 @@ fn each_term_has_one_leader_and_the_leaders_own_log_takes_precedence() {
 }
 
 /// Returns two timeline events with their clock offsets. db-3's clock is seven minutes ahead, and
-/// it logs the difference to the peers in `blames`. db-1 stops at 10:05 real time, and db-3 logs
+/// it logs the difference to each of `reported_peers`. db-1 stops at 10:05 real time, and db-3 logs
 /// the lost connection at 10:10 by its own clock.
 fn skewed(blames: &[&str]) -> Vec<(String, Option<i64>)> {
     let blamed: Vec<(&str, String)> = blames

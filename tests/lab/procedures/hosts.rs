@@ -160,7 +160,7 @@ impl Hosts {
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
-    /// Stops a member, for a fault.
+    /// Stops a member in order to inject a fault.
     pub(super) fn stop(&self, member_index: usize) {
         let node = &self.nodes[member_index];
         let command = match self.layout {

@@ -1,6 +1,6 @@
-//! A fast path for exposition lines exactly as etcd writes them. A text has one or two thousand of
-//! them, and no other parser needs any. After one such line has gone through all parsers, the
-//! following ones can be handled by this module alone.
+//! A fast path for Prometheus exposition lines exactly as etcd writes them. One `/metrics` response
+//! has one or two thousand such lines, and no other parser needs them. After one such line has gone
+//! through all parsers, the following ones can be handled by this module alone.
 
 use std::fmt;
 
@@ -236,7 +236,8 @@ fn is_comment(comment: &str) -> bool {
     };
     let Some(description) = rest.strip_prefix(' ').filter(|_| is_known(name)) else { return false };
     match word {
-        // This is the only etcdctl phrase that is recognised anywhere in a line.
+        // `Failed to get leader: ` is excluded because it is the only etcdctl message that
+        // is recognised anywhere in a line.
         "HELP" => {
             !description.ends_with(' ')
                 && description.bytes().all(is_help_text_byte)
