@@ -166,7 +166,7 @@ impl PreviousSample {
 /// Omits the contents, which are not part of the parsed data.
 impl fmt::Debug for PreviousSample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Before")
+        f.write_str("PreviousSample")
     }
 }
 
