@@ -82,7 +82,7 @@ const ASK_HOSTS: &str = "kubectl gets no answer from the API server, which canno
 const NO_POD: &str = "no pod of etcd was found: name it with --kubectl-namespace and --kubectl-selector, or ask the hosts with --ssh; in k3s and MicroK8s etcd is no pod";
 
 impl Pods {
-    fn places(&self) -> Vec<(String, String)> {
+    fn namespaces_and_selectors(&self) -> Vec<(String, String)> {
         let default_selectors = || {
             DEFAULT_SELECTORS
                 .iter()
@@ -90,12 +90,12 @@ impl Pods {
         };
         match (&self.namespace, &self.selector) {
             (None, None) => default_selectors().collect(),
-            (Some(own), None) => {
-                match default_selectors().find(|(namespace, _)| namespace == own) {
+            (Some(given_namespace), None) => {
+                match default_selectors().find(|(namespace, _)| namespace == given_namespace) {
                     Some(place) => vec![place],
-                    None => {
-                        default_selectors().map(|(_, selector)| (own.clone(), selector)).collect()
-                    }
+                    None => default_selectors()
+                        .map(|(_, selector)| (given_namespace.clone(), selector))
+                        .collect(),
                 }
             }
             (namespace, Some(selector)) => {
@@ -125,12 +125,12 @@ impl Pods {
             .map(str::to_owned)
             .to_vec()
         };
-        self.places().into_iter().map(search).collect()
+        self.namespaces_and_selectors().into_iter().map(search).collect()
     }
 
     /// Returns a placeholder pod for a dry run, which starts no commands.
     pub fn example(&self) -> Vec<Pod> {
-        let namespace = self.places().into_iter().next().unwrap_or_default().0;
+        let namespace = self.namespaces_and_selectors().into_iter().next().unwrap_or_default().0;
         let flags = [
             ("listen-client-urls", "https://127.0.0.1:2379"),
             ("trusted-ca-file", "FILE"),
@@ -326,12 +326,12 @@ fn parse_pod_list(list: &[u8], namespace: &str) -> Vec<Pod> {
                 .flat_map(|word| word.split_whitespace());
             // Shell variables cannot be resolved here. In a list of URLs, keep those without
             // variables.
-            let known = |value: &str| {
+            let without_variables = |value: &str| {
                 value.split(',').filter(|part| !part.contains('$')).collect::<Vec<_>>().join(",")
             };
             let flags = words
                 .filter_map(|word| word.strip_prefix("--")?.split_once('='))
-                .map(|(name, value)| (name, known(value)));
+                .map(|(name, value)| (name, without_variables(value)));
             let mut flags: BTreeMap<String, String> = flags
                 .filter(|(_, value)| !value.is_empty())
                 .map(|(name, value)| (name.to_owned(), value))
@@ -353,7 +353,7 @@ fn parse_pod_list(list: &[u8], namespace: &str) -> Vec<Pod> {
                 .status
                 .container_statuses
                 .iter()
-                .any(|ran| ran.name == container.name && ran.restart_count > 0);
+                .any(|status| status.name == container.name && status.restart_count > 0);
             Some(Pod {
                 namespace: namespace.to_owned(),
                 name: item.metadata.name,
@@ -394,13 +394,14 @@ impl Pod {
                 .collect::<Vec<_>>()
         });
         let urls = urls.unwrap_or_default();
-        let here = urls.iter().find(|url| url.contains("//127.0.0.1:")).or_else(|| urls.first());
-        here.cloned().or_else(|| {
+        let preferred =
+            urls.iter().find(|url| url.contains("//127.0.0.1:")).or_else(|| urls.first());
+        preferred.cloned().or_else(|| {
             (!self.flags.contains_key("config-file")).then(|| "http://127.0.0.1:2379".to_owned())
         })
     }
 
-    fn tls(&self, names: [&str; 3]) -> Vec<(String, String)> {
+    fn tls_flags(&self, names: [&str; 3]) -> Vec<(String, String)> {
         let files = ["trusted-ca-file", "cert-file", "key-file"];
         names
             .iter()
@@ -415,13 +416,13 @@ impl Pod {
         &self,
         program: &str,
         options: &Options,
-        question: &[String],
+        subcommand: &[String],
     ) -> Option<Vec<String>> {
         let mut words = vec!["etcdctl".to_owned()];
         if self.etcdctl_container.is_none() {
             let url = self.url()?;
             let tls = if url.starts_with("https://") {
-                self.tls(["--cacert", "--cert", "--key"])
+                self.tls_flags(["--cacert", "--cert", "--key"])
             } else {
                 Vec::new()
             };
@@ -429,7 +430,7 @@ impl Pod {
             words.extend(tls.into_iter().map(|(flag, file)| format!("{flag}={file}")));
         }
         words.push(format!("--command-timeout={}ms", options.command_timeout.as_millis()));
-        words.extend(question.iter().cloned());
+        words.extend(subcommand.iter().cloned());
         Some(self.exec(
             program,
             self.etcdctl_container.as_deref().unwrap_or(&self.container),
@@ -443,7 +444,7 @@ impl Pod {
         let mut words = curl(options);
         if base.starts_with("https://") {
             words.extend(
-                self.tls(["--cacert", "--cert", "--key"])
+                self.tls_flags(["--cacert", "--cert", "--key"])
                     .into_iter()
                     .flat_map(|(flag, file)| [flag, file]),
             );
@@ -456,12 +457,16 @@ impl Pod {
     /// serves only gRPC. RKE2 sets that in a file which is not visible from here, and its metrics
     /// URL serves `/health` in every release.
     fn http_url(&self) -> Option<String> {
-        let apart = self
+        let separate_http_url = self
             .flags
             .get("listen-client-http-urls")
             .and_then(|urls| urls.split(',').find(|url| url.starts_with("http")));
-        let of_file = || self.metrics_url().filter(|_| self.flags.contains_key("config-file"));
-        apart.map(wildcard_to_loopback).or_else(of_file).or_else(|| self.url())
+        let metrics_url_if_config_file =
+            || self.metrics_url().filter(|_| self.flags.contains_key("config-file"));
+        separate_http_url
+            .map(wildcard_to_loopback)
+            .or_else(metrics_url_if_config_file)
+            .or_else(|| self.url())
     }
 
     fn metrics_url(&self) -> Option<String> {
@@ -474,7 +479,7 @@ impl Pod {
     /// Returns a command that fetches metrics from a separate metrics port through
     /// `kubectl port-forward` and this host's curl, for images without curl. The shell stops
     /// kubectl once curl has finished.
-    fn forwarded(&self, program: &str, options: &Options) -> Option<Vec<String>> {
+    fn port_forward_command(&self, program: &str, options: &Options) -> Option<Vec<String>> {
         let url = self
             .metrics_url()
             .filter(|url| url.starts_with("http://") && self.etcdctl_container.is_none())?;
@@ -553,7 +558,7 @@ impl PlanValues for PodValues<'_> {
             "ask" => pod.etcdctl(self.program, self.options, &words),
             "get" => pod.fetch(self.program, self.options, &words.concat()),
             "metrics" => {
-                let forwarded = pod.forwarded(self.program, self.options);
+                let forwarded = pod.port_forward_command(self.program, self.options);
                 forwarded.or_else(|| pod.fetch(self.program, self.options, "/metrics"))
             }
             _ => {
@@ -569,8 +574,8 @@ impl PlanValues for PodValues<'_> {
 impl Plan {
     /// Adds the steps for `pods`, and the message from the search for them.
     pub fn add_pods(&mut self, site: &Site, pods: &[Pod], found: String, options: &Options) {
-        let asked = PodValues { pods, found: &found, program: tool(site), site, options };
-        self.steps.extend(plan::table::steps(options, &asked));
+        let values = PodValues { pods, found: &found, program: tool(site), site, options };
+        self.steps.extend(plan::table::steps(options, &values));
         // Move all second samples to the end. Otherwise those of the pods would directly follow
         // their first samples.
         self.steps.sort_by_key(|step| step.when == When::AfterInterval);
@@ -650,14 +655,14 @@ mod tests {
         assert!(
             asked.contains("--endpoints=https://127.0.0.1:2379 --cacert=/var/lib/rancher/rke2/server/tls/etcd/server-ca.crt")
         );
-        let asked = rke2.forwarded("kubectl", &options).unwrap().join(" ");
+        let asked = rke2.port_forward_command("kubectl", &options).unwrap().join(" ");
         assert!(asked.contains("port-forward --address 127.0.0.1 pod/etcd-a :2381 "), "{asked}");
         let unknown = pod("etcd --config-file=/etc/etcd/etcd.yml");
         assert_eq!(unknown.etcdctl("kubectl", &options, &[]), None, "plain HTTP would be a guess");
     }
 
     #[test]
-    fn http_is_not_asked_at_a_port_that_serves_grpc_alone() {
+    fn http_requests_avoid_a_grpc_only_port() {
         let asked = |command: &str, path: &str| {
             pod(command).fetch("kubectl", &Options::default(), path).unwrap().pop().unwrap()
         };

@@ -58,8 +58,8 @@ impl Alerts {
             .and_then(|open| continue_block(open, line.text()))
             .or_else(|| begin(line.text()));
         let Some(open) = self.open else { return };
-        let is_named = matches!((before, open), (Some(Block::Name(_)), Block::Rule(_)));
-        let first = if is_named { self.last } else { line.number() };
+        let rule_follows_name = matches!((before, open), (Some(Block::Name(_)), Block::Rule(_)));
+        let first = if rule_follows_name { self.last } else { line.number() };
         self.last = line.cite().end_line();
         if matches!(open, Block::Name(_)) {
             return;
@@ -167,7 +167,7 @@ mod tests {
     use super::*;
     use crate::bundle::Source;
 
-    fn places(text: &str) -> Vec<RangeInclusive<u64>> {
+    fn matched_ranges(text: &str) -> Vec<RangeInclusive<u64>> {
         let source = Source::new("x");
         let mut alerts = Alerts::default();
         (1..).zip(text.lines()).for_each(|(number, line)| alerts.line(source.line(number, line)));
@@ -177,15 +177,17 @@ mod tests {
     #[test]
     fn rules_and_resolved_alerts_are_found() {
         let rule = "rules:\n  - alert: etcdNoLeader\n    annotations:\n      summary: etcd cluster has no leader.\n    expr: |\n      a\n\n      > 1\nend\n";
-        assert_eq!(places(rule), [2..=8]);
+        assert_eq!(matched_ranges(rule), [2..=8]);
         assert_eq!(
-            places("alert: etcdNoLeader\nexpr: etcd_server_has_leader == 0\nfor: 1m\nwhat now?"),
+            matched_ranges(
+                "alert: etcdNoLeader\nexpr: etcd_server_has_leader == 0\nfor: 1m\nwhat now?"
+            ),
             [1..=3]
         );
-        let over = "[RESOLVED] etcdNoLeader (etcd critical)\netcd cluster has no leader.\n[FIRING:1] etcdNoLeader (etcd)\nno leader";
-        assert_eq!(places(over), [1..=2]);
+        let resolved = "[RESOLVED] etcdNoLeader (etcd critical)\netcd cluster has no leader.\n[FIRING:1] etcdNoLeader (etcd)\nno leader";
+        assert_eq!(matched_ranges(resolved), [1..=2]);
         let test = "99th percentile of fsync is 5865472 ns\n99th percentile of the fsync is within the recommended threshold - 10 ms, the disk can be used";
-        assert_eq!(places(test), [1..=2]);
+        assert_eq!(matched_ranges(test), [1..=2]);
     }
 
     #[test]
@@ -197,7 +199,7 @@ mod tests {
             "[FIRING:1] etcdNoLeader (etcd)\nno leader",
             "99th percentile of fsync is 15865472 ns\n99th percentile of the fsync is greater than the recommended value which is 10 ms",
         ] {
-            assert!(places(text).is_empty(), "{text}");
+            assert!(matched_ranges(text).is_empty(), "{text}");
         }
     }
 

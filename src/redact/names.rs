@@ -33,9 +33,9 @@ pub(super) fn hide(cut: &mut Cut<'_, '_>, span: Range<usize>, salt: &[u8]) {
     if hidden.is_empty() || is_pseudonym(hidden) {
         return;
     }
-    let mut with = part(name, 0..kept).to_vec();
-    with.extend_from_slice(pseudonym(salt, name).as_bytes());
-    cut.replace(span, &with, Kind::KeyName);
+    let mut replacement = part(name, 0..kept).to_vec();
+    replacement.extend_from_slice(pseudonym(salt, name).as_bytes());
+    cut.replace(span, &replacement, Kind::KeyName);
 }
 
 /// Returns the number of leading bytes of a key that are safe to show: up to the resource type, or
@@ -149,8 +149,8 @@ fn unescape_once(name: &[u8]) -> Vec<u8> {
             let text = std::str::from_utf8(part(name, from..from + digits)).ok()?;
             u32::from_str_radix(text, base).ok()
         };
-        let sign = byte(name, at);
-        let (value, length) = match sign {
+        let escape_char = byte(name, at);
+        let (value, length) = match escape_char {
             Some(b'x') => (number(at + 1, 2, 16), 3),
             Some(b'u') => (number(at + 1, 4, 16), 5),
             Some(b'0'..=b'7') => (number(at, 3, 8), 3),
@@ -161,7 +161,7 @@ fn unescape_once(name: &[u8]) -> Vec<u8> {
             None => (None, 0),
         };
         match value.map(|value| (u8::try_from(value), char::from_u32(value))) {
-            Some((Ok(byte), _)) if byte < 128 || sign != Some(b'u') => out.push(byte),
+            Some((Ok(byte), _)) if byte < 128 || escape_char != Some(b'u') => out.push(byte),
             Some((_, Some(char))) => {
                 out.extend_from_slice(char.encode_utf8(&mut [0; 4]).as_bytes())
             }

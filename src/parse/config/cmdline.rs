@@ -143,13 +143,13 @@ impl Ps {
             self.pid_column = text.split_whitespace().position(|word| word == "PID");
             let state = text.split_whitespace().position(|word| matches!(word, "STAT" | "S"));
             // The start time can consist of five words.
-            let is_single = |at: &usize| {
+            let follows_single_word_columns = |at: &usize| {
                 !text
                     .split_whitespace()
                     .take(*at)
                     .any(|word| matches!(word, "STARTED" | "COMMAND" | "CMD"))
             };
-            self.state_column = state.filter(is_single);
+            self.state_column = state.filter(follows_single_word_columns);
             return true;
         }
         if text.is_empty() {

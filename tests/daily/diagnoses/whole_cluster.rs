@@ -116,7 +116,7 @@ fn snapshot_file_names_give_the_index_and_term() {
 #[test]
 fn a_broken_link_reports_its_members_reasons_and_recovery() {
     let health = "WARN: 2026/11/22 the health check could not connect\n";
-    let by = |name: &str, id: &str, peer: &str, up: bool| {
+    let link_log = |name: &str, id: &str, peer: &str, up: bool| {
         let mut text = format!(
             "2026-11-22T10:00:00.000000+0000 {name} etcd[9]: starting member {id} in cluster 7c\n\
              2026-11-22T10:05:00.000000+0000 {name} etcd[9]: lost the TCP streaming connection with peer {peer} (stream Message reader)\n\
@@ -131,9 +131,9 @@ fn a_broken_link_reports_its_members_reasons_and_recovery() {
     };
     let diagnosis = diagnose_files(&[
         ("members.txt", LIST.to_owned()),
-        ("nodes/db-1/journal.txt", by("db-1", "1a", "3c", false)),
-        ("nodes/db-2/journal.txt", by("db-2", "2b", "3c", true)),
-        ("nodes/db-3/journal.txt", by("db-3", "3c", "1a", false)),
+        ("nodes/db-1/journal.txt", link_log("db-1", "1a", "3c", false)),
+        ("nodes/db-2/journal.txt", link_log("db-2", "2b", "3c", true)),
+        ("nodes/db-3/journal.txt", link_log("db-3", "3c", "1a", false)),
         ("notes.txt", health.to_owned()),
     ]);
     let links: Vec<_> = cluster(&diagnosis)
@@ -197,8 +197,8 @@ fn each_term_has_one_leader_and_the_leaders_own_log_takes_precedence() {
 /// Returns two timeline events with their clock offsets. db-3's clock is seven minutes ahead, and
 /// it logs the difference to each of `reported_peers`. db-1 stops at 10:05 real time, and db-3 logs
 /// the lost connection at 10:10 by its own clock.
-fn skewed(blames: &[&str]) -> Vec<(String, Option<i64>)> {
-    let blamed: Vec<(&str, String)> = blames
+fn skewed(reported_peers: &[&str]) -> Vec<(String, Option<i64>)> {
+    let clock_warnings: Vec<(&str, String)> = reported_peers
         .iter()
         .map(|id| {
             (
@@ -208,7 +208,7 @@ fn skewed(blames: &[&str]) -> Vec<(String, Option<i64>)> {
         })
         .collect();
     let mut lines: Vec<(&str, &str)> =
-        blamed.iter().map(|(time, words)| (*time, words.as_str())).collect();
+        clock_warnings.iter().map(|(time, words)| (*time, words.as_str())).collect();
     lines.push((
         "2026-11-22T10:10:00",
         "lost the TCP streaming connection with peer 1a (stream Message reader)",
@@ -261,7 +261,7 @@ fn a_clock_difference_to_only_one_peer_corrects_no_times() {
 fn a_line_from_before_the_clock_was_set_stays_where_it_is() {
     // db-3 stops at 10:02 real time, and its clock is then set seven minutes ahead. Correcting that
     // line would move it before the start of all logs.
-    let set = [
+    let lines = [
         ("2026-11-22T10:02:00", "received terminated signal, shutting down..."),
         (
             "2026-11-22T10:11:00",
@@ -279,7 +279,7 @@ fn a_line_from_before_the_clock_was_set_stays_where_it_is() {
         4,
         &[("2026-11-22T10:05:00", "received terminated signal, shutting down...")],
     );
-    let third = journal("db-3", 0x3c, 200, 4, &set);
+    let third = journal("db-3", 0x3c, 200, 4, &lines);
     let diagnosis = diagnose_files(&[
         ("members.txt", LIST.to_owned()),
         (&first.0, first.1),

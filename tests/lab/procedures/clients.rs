@@ -47,7 +47,7 @@ impl Client {
     pub(super) fn write(&self, hosts: &Hosts, member_index: usize, name: &str) {
         let value = value_of(name);
         match self.store {
-            Store::Etcd => hosts.must(member_index, &format!("put /lab/{name} {value}")),
+            Store::Etcd => hosts.etcdctl_stdout(member_index, &format!("put /lab/{name} {value}")),
             Store::Api => hosts.nodes[0].shell(&format!(
                 r#"{API}{CONFIG_MAPS} -d '{{"metadata":{{"name":"{name}"}},"data":{{"value":"{value}"}}}}' >&2"#
             )),
@@ -59,9 +59,9 @@ impl Client {
         let (pairs, revision): (Vec<(String, String)>, _) = match self.store {
             Store::Etcd => {
                 let revision =
-                    json(&hosts.must(member_index, "get /lab/ -w json"))["header"]["revision"]
+                    json(&hosts.etcdctl_stdout(member_index, "get /lab/ -w json"))["header"]["revision"]
                         .as_u64();
-                let text = hosts.must(member_index, "get /lab/ --prefix");
+                let text = hosts.etcdctl_stdout(member_index, "get /lab/ --prefix");
                 let lines: Vec<&str> = text.lines().collect();
                 (
                     lines

@@ -149,7 +149,7 @@ impl Hosts {
     }
 
     /// Like `run_etcdctl`, but must succeed. Returns the standard output.
-    pub(super) fn must(&self, member_index: usize, arguments: &str) -> String {
+    pub(super) fn etcdctl_stdout(&self, member_index: usize, arguments: &str) -> String {
         let output = self.run_etcdctl(member_index, arguments);
         assert!(
             output.status.success(),
@@ -220,12 +220,12 @@ impl Hosts {
 
     /// The last lines of each member and API server.
     pub(super) fn logs(&self) -> String {
-        let end = |node: &Arc<Node>| {
+        let log_tail = |node: &Arc<Node>| {
             node.store_journal();
             let lines = node.shell("{ journalctl --no-pager -n 10; tail -v -n 10 /run/pods/*/log; } 2>/dev/null | cut -c-400");
             format!("--- {}\n{lines}", node.name())
         };
-        self.nodes.iter().map(end).collect()
+        self.nodes.iter().map(log_tail).collect()
     }
 }
 

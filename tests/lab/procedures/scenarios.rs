@@ -173,7 +173,7 @@ fn resume_and_fail(hosts: &Hosts, members: &[usize]) {
 /// first.
 fn lose_all_but_one_that_is_behind(hosts: &Hosts, clients: &mut [Client]) {
     // A linearizable read ensures that the member has the earlier writes.
-    hosts.must(0, "get /lab/");
+    hosts.etcdctl_stdout(0, "get /lab/");
     hosts.stop(0);
     hosts.await_that("a quorum of two", || hosts.is_healthy(1));
     // The API server uses only the first member, so only the etcd client keeps writing.
@@ -193,7 +193,7 @@ fn lose_all_but_one_that_is_behind(hosts: &Hosts, clients: &mut [Client]) {
 /// Takes a backup and copies it to all hosts. After more writes, overwrites the start of every
 /// database.
 fn damage_all_after_backup(hosts: &Hosts, clients: &mut [Client]) {
-    hosts.must(0, &format!("snapshot save {BACKUP}"));
+    hosts.etcdctl_stdout(0, &format!("snapshot save {BACKUP}"));
     let backup = fs::read(hosts.nodes[0].path(BACKUP)).expect("the backup was saved");
     write(hosts, clients, 0, "lost");
     hosts.nodes.iter().for_each(|node| node.write(BACKUP, &backup));
@@ -236,13 +236,14 @@ fn fill(hosts: &Hosts, arguments: impl Fn(usize) -> String) {
             .contains("database space exceeded")
     };
     assert!((0..100).any(is_refused), "the quota was not reached");
-    hosts.await_that("the alarm", || hosts.must(0, "alarm list").contains("NOSPACE"));
+    hosts.await_that("the alarm", || hosts.etcdctl_stdout(0, "alarm list").contains("NOSPACE"));
 }
 
 /// The largest DB SIZE of all members, in bytes.
 fn largest_database(hosts: &Hosts) -> u64 {
     let status: serde_json::Value =
-        serde_json::from_str(&hosts.must(0, "endpoint status --cluster -w json")).expect("JSON");
+        serde_json::from_str(&hosts.etcdctl_stdout(0, "endpoint status --cluster -w json"))
+            .expect("JSON");
     let sizes = status
         .as_array()
         .into_iter()
@@ -253,7 +254,7 @@ fn largest_database(hosts: &Hosts) -> u64 {
 
 /// Every host has a started voter of the same cluster, and there is no other member.
 fn assert_one_cluster(hosts: &Hosts) {
-    let list = hosts.must(0, "member list");
+    let list = hosts.etcdctl_stdout(0, "member list");
     assert_eq!(list.lines().count(), hosts.nodes.len(), "{list}");
     for (member_index, node) in hosts.nodes.iter().enumerate() {
         let line = format!(
@@ -264,7 +265,7 @@ fn assert_one_cluster(hosts: &Hosts) {
         );
         assert!(list.contains(&line), "{} is no started voter:\n{list}", node.name());
         assert_eq!(
-            hosts.must(member_index, "member list"),
+            hosts.etcdctl_stdout(member_index, "member list"),
             list,
             "{} is in another cluster",
             node.name()
@@ -292,7 +293,7 @@ fn assert_room_for_writes(hosts: &Hosts) {
             node.name()
         );
     }
-    assert_eq!(hosts.must(0, "alarm list"), "", "the alarm is back");
+    assert_eq!(hosts.etcdctl_stdout(0, "alarm list"), "", "the alarm is back");
 }
 
 /// Whether a restore of this release can raise the revision. Watchers are then safe without a

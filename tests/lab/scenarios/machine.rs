@@ -103,17 +103,17 @@ fn out_of_memory(stage: &mut Stage) {
 }
 
 fn ahead(stage: &mut Stage) {
-    off(stage, 1);
+    skew_clock(stage, 1);
 }
 
 fn behind(stage: &mut Stage) {
-    off(stage, -1);
+    skew_clock(stage, -1);
 }
 
-fn off(stage: &mut Stage, way: i32) {
+fn skew_clock(stage: &mut Stage, direction: i32) {
     let member_index = stage.random_member();
     let seconds = i32::try_from(stage.between(180, 600)).expect("some minutes");
-    stage.note(clock::shift_clock(&stage.cluster, member_index, way * seconds));
+    stage.note(clock::shift_clock(&stage.cluster, member_index, direction * seconds));
     let others = stage.others(member_index);
     stage.load(others[0], &others);
     // Members compare their clocks every half minute.

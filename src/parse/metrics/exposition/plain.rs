@@ -34,9 +34,9 @@ impl Sample<'_> {
     pub(in crate::parse) fn labels(&self) -> Labels {
         let count = 1 + memchr::memchr_iter(b',', self.labels.as_bytes()).count();
         let (mut labels, mut rest) = (Labels::with_capacity(count), self.labels);
-        let mut next = |sign: u8, signs: usize| {
-            let (word, behind) = rest.split_at_checked(memchr(sign, rest.as_bytes())?)?;
-            rest = behind.get(signs.min(behind.len())..)?;
+        let mut next = |delimiter: u8, skip_len: usize| {
+            let (word, behind) = rest.split_at_checked(memchr(delimiter, rest.as_bytes())?)?;
+            rest = behind.get(skip_len.min(behind.len())..)?;
             Some(word)
         };
         // `name="value",`
@@ -72,7 +72,7 @@ impl PreviousSample {
 
     /// Whether a name with labels differs from the previous one only in label values. If so, it
     /// becomes the previous one.
-    fn is_like(&mut self, head: &str) -> bool {
+    fn advance_if_same_shape(&mut self, head: &str) -> bool {
         let (next, last) = (head.as_bytes(), self.head.as_bytes());
         if last.is_empty() {
             return false;
@@ -88,26 +88,28 @@ impl PreviousSample {
             let is_done = same == rest.len() && same == before.len();
             let moved = |place: usize| (place + at).checked_sub(previous_at);
             let value = loop {
-                let Some((from, to, is_figure)) = values.next() else { break None };
+                let Some((from, to, must_be_number)) = values.next() else { break None };
                 let (Some(begin), Some(end)) = (moved(*from), moved(*to)) else { return false };
                 if is_done || *to < previous_at + same {
                     (*from, *to) = (begin, end);
                     continue;
                 }
-                break (*from <= previous_at + same).then_some((from, to, *is_figure, begin));
+                break (*from <= previous_at + same).then_some((from, to, *must_be_number, begin));
             };
             if is_done {
                 head.clone_into(&mut self.head);
                 return true;
             }
             // The new value ends at the first character that is not allowed in a value.
-            let Some((from, to, is_figure, begin)) = value else { return false };
+            let Some((from, to, must_be_number, begin)) = value else { return false };
             let Some(length) = rest.iter().skip(same).position(|b| !is_value_byte(*b)) else {
                 return false;
             };
             let end = at + same + length;
-            let is_whole = next.get(end) == Some(&b'"');
-            if !is_whole || is_figure && head.get(begin..end).and_then(parse_number).is_none() {
+            let ends_at_quote = next.get(end) == Some(&b'"');
+            if !ends_at_quote
+                || must_be_number && head.get(begin..end).and_then(parse_number).is_none()
+            {
                 return false;
             }
             (at, previous_at) = (end, *to);
@@ -146,12 +148,12 @@ impl PreviousSample {
             if INSTANCE_LABELS.contains(&name) {
                 return None;
             }
-            let is_figure = matches!(name, "le" | "quantile");
-            if is_figure {
+            let must_be_number = matches!(name, "le" | "quantile");
+            if must_be_number {
                 parse_number(value)?;
             }
             let from = at + name.len() + 2;
-            self.values.push((from, from + value.len(), is_figure));
+            self.values.push((from, from + value.len(), must_be_number));
             match behind.strip_prefix('"')?.split_at_checked(1)? {
                 ("}", rest) => return rest.is_empty().then_some(()),
                 (",", rest) => text = rest,
@@ -189,7 +191,7 @@ pub(in crate::parse) fn plain<'a>(
     }
     let (head, value) = text.split_at_checked(memrchr(b' ', text.as_bytes())?)?;
     let value = value.get(1..)?;
-    let is_same = before.is_like(head);
+    let is_same = before.advance_if_same_shape(head);
     if !is_same {
         before.read(head)?;
     }
@@ -209,23 +211,23 @@ pub(in crate::parse) fn plain<'a>(
     reason = "the table is made while the program is built, where an index beyond it is an error"
 )]
 static BYTE_CLASSES: [(bool, bool); 256] = {
-    let mut signs = [(false, false); 256];
-    let mut sign = 0_u8;
-    while sign < 128 {
-        let is_letter = sign.is_ascii_alphanumeric() || sign == b'_';
-        signs[sign as usize] =
-            (is_letter, is_letter || matches!(sign, b'.' | b':' | b'/' | b'+' | b'-'));
-        sign += 1;
+    let mut classes = [(false, false); 256];
+    let mut byte = 0_u8;
+    while byte < 128 {
+        let is_letter = byte.is_ascii_alphanumeric() || byte == b'_';
+        classes[byte as usize] =
+            (is_letter, is_letter || matches!(byte, b'.' | b':' | b'/' | b'+' | b'-'));
+        byte += 1;
     }
-    signs
+    classes
 };
 
 fn is_identifier_byte(byte: u8) -> bool {
-    BYTE_CLASSES.get(usize::from(byte)).is_some_and(|(is_one, _)| *is_one)
+    BYTE_CLASSES.get(usize::from(byte)).is_some_and(|(in_identifier, _)| *in_identifier)
 }
 
 fn is_value_byte(byte: u8) -> bool {
-    BYTE_CLASSES.get(usize::from(byte)).is_some_and(|(_, is_one)| *is_one)
+    BYTE_CLASSES.get(usize::from(byte)).is_some_and(|(_, in_value)| *in_value)
 }
 
 fn is_comment(comment: &str) -> bool {
@@ -309,7 +311,7 @@ mod tests {
             for second in SAMPLES {
                 for third in SAMPLES {
                     let mut before = PreviousSample::default();
-                    let named = [first, second].map(|text| plain(text, &mut before).is_some());
+                    let parsed = [first, second].map(|text| plain(text, &mut before).is_some());
                     let read = plain(third, &mut before);
                     let Some((plain, is_same)) = read else {
                         assert_eq!(alone(third), None, "{third} behind {first} and {second}");
@@ -318,9 +320,9 @@ mod tests {
                     assert_eq!(alone(third), Some(plain), "{third} behind {first} and {second}");
                     let name =
                         |text: &str| text.split(['{', ' ']).next().unwrap_or_default().to_owned();
-                    let last = [(second, named[1]), (first, named[0])]
+                    let last = [(second, parsed[1]), (first, parsed[0])]
                         .into_iter()
-                        .find(|(text, is_one)| *is_one && !text.starts_with('#'));
+                        .find(|(text, was_parsed)| *was_parsed && !text.starts_with('#'));
                     assert!(
                         !is_same || last.is_some_and(|(last, _)| name(last) == name(third)),
                         "{third} behind {first} and {second}"
