@@ -133,6 +133,7 @@ fn at_the_total_limit_the_truncated_entry_is_named_and_the_rest_is_skipped() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn within_the_limits_nothing_is_cut_off() {
     let at = TempDir::new().expect("a folder");
     let wide = Limits {

@@ -74,6 +74,7 @@ fn codes(diagnosis: &Value) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn with_pseudonyms_no_name_and_no_address_is_in_the_bundle_and_the_diagnosis_is_the_same() {
     let plain = site_with_names();
     assert_eq!(plain.collect(&["--interval", "0s"]).code, 0);
@@ -122,6 +123,7 @@ fn with_pseudonyms_no_name_and_no_address_is_in_the_bundle_and_the_diagnosis_is_
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn the_map_stays_beside_the_bundle_and_turns_a_report_back() {
     let plain = site_with_names();
     plain.collect(&["--interval", "0s"]);
@@ -165,6 +167,7 @@ fn the_map_stays_beside_the_bundle_and_turns_a_report_back() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_second_bundle_with_the_same_map_has_the_same_pseudonyms() {
     let site = site_with_names();
     let map = site.out().join("site.map.json");
@@ -196,6 +199,7 @@ fn a_second_bundle_with_the_same_map_has_the_same_pseudonyms() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_bundle_that_is_packed_again_gets_pseudonyms_too() {
     let site = site_with_names();
     let [first, second] = ["first.tar.gz", "second.tar.gz"]

@@ -96,6 +96,7 @@ fn a_program_written_against_the_library_compiles_and_works() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn bundles_that_a_release_wrote_are_read_whole_and_mean_the_same() {
     for (name, members, cause) in BUNDLES {
         let diagnosis = site::analyze(&stored(name));
@@ -152,6 +153,7 @@ fn a_released_map_puts_the_real_names_back() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn stored_cases_with_the_same_conclusion_pass_and_show_what_changed() {
     for (case, change) in [
         ("etcd-diagnosis-slow-disk-3.5.16", "findings[version.known-bug "),
@@ -292,6 +294,7 @@ fn released_collect_command_lines_are_still_accepted() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn collect_keeps_its_exit_codes() {
     let site = Site::healthy();
     let exit_code = |flags: &[&str]| site.collect(&[&["--interval", "0s"], flags].concat()).code;

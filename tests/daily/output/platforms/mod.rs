@@ -466,6 +466,7 @@ fn known_values_fill_the_placeholders_in_all_fixtures() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn known_values_fill_the_placeholders_in_sample_fixtures() {
     assert_placeholders_are_filled(crate::fixtures::sample());
 }

@@ -76,6 +76,7 @@ fn the_first_and_the_last_line_have_the_answer() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
 fn a_report_fits_on_one_screen() {
     let lengths: Vec<usize> = SNAPSHOT_FIXTURES
         .iter()
