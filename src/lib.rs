@@ -1,8 +1,8 @@
 //! etcd-triage reads the logs and bundles of a misbehaving etcd cluster and names the cause, citing
 //! the lines that show it.
 //!
-//! The rooms of this house and the order between them are drawn in `docs/architecture.md`;
-//! `tests/daily/project/architecture/mod.rs` holds the code to that drawing.
+//! `docs/architecture.md` lists the modules and their dependencies, and
+//! `tests/daily/project/architecture/mod.rs` checks the code against that list.
 
 pub mod address;
 pub mod analyze;
@@ -22,6 +22,7 @@ pub mod redact;
 pub mod render;
 pub mod rules;
 pub mod sandbox;
+pub mod state;
 pub mod text;
 pub mod upgrade;
 pub mod verdict;

@@ -11,10 +11,7 @@ use super::{
     exact_sentence::{Exact, exact},
     fill::StepContext,
     page::Values,
-    queries::{
-        clients,
-        majority::{has_no_copy_source, impact_without},
-    },
+    queries::clients,
 };
 use crate::{
     bundle::Quote,
@@ -24,6 +21,7 @@ use crate::{
     },
     facts::{Facts, MemberIndex, MemberLog, Recovery},
     parse::logbook::Mark,
+    state::impact::{has_no_copy_source, impact_without},
     text::Untrusted,
     words::{ITEM_SEPARATOR, Words},
 };

@@ -26,7 +26,6 @@ pub(in crate::rules) use crate::{
         queries::{
             leader_changes::STARTS,
             log_lines::{Course, LINE, LINES, Line, Lines, recovery_variant},
-            majority::{impact_without, quorum},
             peer_complaints::{Complaint, Party},
             presence::{
                 final_exit, is_alive, is_collected_soon, is_during_shutdown, is_fresh,
@@ -36,5 +35,6 @@ pub(in crate::rules) use crate::{
         },
         row::lines,
     },
+    state::impact::{impact_without, quorum},
     text::Untrusted,
 };

@@ -7,7 +7,8 @@ use crate::{
     facts::{Health, Member, MemberIndex, SampledMetrics, Window, address_of, host_of, is_local},
     parse::metrics::Metric,
     platform::Kind,
-    rules::queries::{clients::in_cluster, majority::quorum},
+    rules::queries::clients::in_cluster,
+    state::impact::quorum,
     text::{Untrusted, is_masked},
 };
 

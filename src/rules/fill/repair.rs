@@ -7,10 +7,8 @@ use super::StepContext;
 use crate::{
     catalog::release,
     facts::MemberIndex,
-    rules::{
-        finding_builder::list,
-        queries::majority::{has_no_copy_source, quorum},
-    },
+    rules::finding_builder::list,
+    state::impact::{has_no_copy_source, quorum},
     text::{Untrusted, is_masked},
 };
 

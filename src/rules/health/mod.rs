@@ -12,10 +12,7 @@ use std::{cmp::Reverse, collections::BTreeMap};
 
 use jiff::SignedDuration;
 
-use super::{
-    fill::question,
-    queries::majority::{impact_without, quorum},
-};
+use super::fill::question;
 use crate::{
     catalog::{MessageId, messages::Class, msg},
     diagnosis::{Code, Confidence, Evidence, Gap, Ground, Impact, Weight, Wellbeing, Within},
@@ -28,6 +25,7 @@ use crate::{
         tool_output::{Container, RunState},
     },
     rules::thresholds::{MAX_HEALTHY_FSYNC_MEDIAN_SECS, RECOMMENDED_FSYNC_SECS},
+    state::impact::{impact_without, quorum},
     words::{Values, Words, fill},
 };
 

@@ -4,7 +4,7 @@
 //! 3.5, `bootstrapCluster` since 3.6). A member that has run before and is refused by this check
 //! has therefore lost its data, whichever setting the error names.
 
-use super::majority::quorum;
+use crate::state::impact::quorum;
 use crate::{
     catalog::{MessageId, msg},
     facts::{Facts, MemberIndex, MemberLog},

@@ -1,4 +1,4 @@
-//! Quorum arithmetic shared by all rules: the impact on clients while members are missing.
+//! The quorum, and the impact on clients while members are missing.
 
 use crate::{
     diagnosis::Impact,
@@ -6,12 +6,12 @@ use crate::{
 };
 
 /// Returns the number of votes that a write needs: a majority of the voters.
-pub(in crate::rules) fn quorum(voters: usize) -> usize {
+pub fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }
 
 /// Whether no member can supply a copy of the data: too many are reported lost, and none responds.
-pub(in crate::rules) fn has_no_copy_source(facts: &Facts) -> bool {
+pub fn has_no_copy_source(facts: &Facts) -> bool {
     facts.is_quorum_loss_reported && !facts.is_served()
 }
 
@@ -19,7 +19,7 @@ pub(in crate::rules) fn has_no_copy_source(facts: &Facts) -> bool {
 ///
 /// It is degraded while a quorum is healthy, an outage if no quorum can remain, and unknown if the
 /// other members or their state are unknown.
-pub(in crate::rules) fn impact_without(facts: &Facts, missing: &[MemberIndex]) -> Impact {
+pub fn impact_without(facts: &Facts, missing: &[MemberIndex]) -> Impact {
     let Some(voters) = facts.voters() else { return Impact::Unknown };
     // A recreated member has a second entry with the same host and a new ID.
     let is_missing = |at: &MemberIndex| {
