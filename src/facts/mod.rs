@@ -38,6 +38,7 @@ pub use gather::FactsBuilder;
 pub use host::crashes::Crash;
 pub use host::machine::{Machine, Retransmission, StallTime, Steal, Throttling};
 pub use host::platform_hints::PlatformHints;
+pub use host::platform_reports::{PlatformReport, ReportedState};
 pub use host::tool_output::HostToolOutput;
 pub use measured::{SampledMetrics, Window};
 pub use members::copied_data::CopiedData;

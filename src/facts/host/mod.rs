@@ -4,4 +4,5 @@ pub(super) mod crashes;
 pub(super) mod machine;
 pub(super) mod platform;
 pub(super) mod platform_hints;
+pub(super) mod platform_reports;
 pub(super) mod tool_output;
