@@ -44,6 +44,7 @@ const PROGRAMS: &[&str] = &[
     "ssh",
     "systemctl",
     "tail",
+    "talosctl",
     "timedatectl",
     "top",
     "uptime",

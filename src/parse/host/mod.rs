@@ -6,3 +6,4 @@ pub mod listing;
 pub mod ping;
 pub(super) mod rows;
 pub mod services;
+mod talos;

@@ -1,6 +1,7 @@
 //! Parses etcd's state from service managers: `systemctl status`, `systemctl --state=failed`,
-//! `kubectl get pods`, `crictl ps`, `docker ps`.
+//! `kubectl get pods`, `crictl ps`, `docker ps`, `talosctl services`.
 
+use super::talos;
 use crate::{
     bundle::{Line, Quote},
     text::{Untrusted, is_number},
@@ -21,8 +22,65 @@ pub struct Service {
     pub oom_killed: bool,
     /// The host, if it is part of the pod name: `etcd-master-1`.
     pub node: Option<Untrusted>,
+    /// The result of the manager's health check. A pass is only recorded for a check that needs a
+    /// leader.
+    pub check_passes: Option<bool>,
+    /// The container, in a row of `crictl ps` or `docker ps`.
+    pub container: Option<ListedContainer>,
     /// The line.
     pub quote: Quote,
+}
+
+/// A container in the list of a container runtime.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListedContainer {
+    /// The beginning of its id.
+    pub id: Untrusted,
+    /// The node in the name of its pod, if the row shows the pod.
+    pub node: Option<Untrusted>,
+    /// The name that all its runs share: that of the pod, or else its own.
+    name: Untrusted,
+}
+
+impl Service {
+    /// Returns a state about which nothing more is known.
+    pub(super) fn new(running: bool, quote: Quote) -> Self {
+        Self {
+            running,
+            failed: false,
+            oom_killed: false,
+            node: None,
+            check_passes: None,
+            container: None,
+            quote,
+        }
+    }
+}
+
+impl ListedContainer {
+    /// Parses a row of etcd's container.
+    fn read(table: Table, text: &str) -> Option<Self> {
+        let mut words = text.split_whitespace();
+        let id = words.next()?.into();
+        let (name, pod) = match table {
+            // The name is followed by the attempt, the pod's id and, in newer releases, the pod.
+            Table::Crictl => ("etcd", words.skip_while(|word| *word != "etcd").nth(3)),
+            // The kubelet names containers `k8s_etcd_POD_NAMESPACE_UID_ATTEMPT`.
+            Table::Docker => {
+                let name = words.next_back()?;
+                (name, name.strip_prefix("k8s_etcd_").and_then(|rest| rest.split('_').next()))
+            }
+            Table::Pods | Table::Units => return None,
+        };
+        let node = pod.and_then(node_of_pod).map(Untrusted::from);
+        Some(Self { id, node, name: pod.unwrap_or(name).into() })
+    }
+
+    /// Whether a section of `minikube logs`, such as `etcd [0e1ad4837972]`, has its log.
+    pub fn has_section(&self, section: &Untrusted) -> bool {
+        let id = section.raw().strip_prefix("etcd [").and_then(|id| id.strip_suffix(']'));
+        id.is_some_and(|id| self.id.raw().starts_with(id))
+    }
 }
 
 /// A line-by-line parser for the output of service managers.
@@ -36,6 +94,9 @@ pub struct Services {
     in_status: bool,
     /// The type of the last table whose header was seen.
     table: Option<Table>,
+    /// The position in `states` of that table's first row.
+    first_row: usize,
+    talos: talos::Reader,
 }
 
 /// Text that marks a failed container or unit in the STATUS column of Kubernetes or Docker, or in
@@ -67,13 +128,7 @@ impl Services {
             if let Some(runs) = unit_runs(state) {
                 let failed =
                     !runs && (state.starts_with("failed") || state.contains("auto-restart"));
-                self.push(Service {
-                    running: runs,
-                    failed,
-                    oom_killed: false,
-                    node: None,
-                    quote: line.quote(),
-                });
+                self.push(Service { failed, ..Service::new(runs, line.quote()) });
             }
             return true;
         }
@@ -81,8 +136,11 @@ impl Services {
             return true;
         }
         self.in_status = false;
+        if self.states.len() < MAX_STATES && self.talos.line(line, &mut self.states) {
+            return true;
+        }
         if let Some(table) = table_of(text) {
-            self.table = Some(table);
+            (self.table, self.first_row) = (Some(table), self.states.len());
             return true;
         }
         let state = self.table.and_then(|table| row(table, text));
@@ -95,18 +153,32 @@ impl Services {
             };
             let by_oom = !runs && text.split_whitespace().any(|word| word == "OOMKilled");
             self.push(Service {
-                running: runs,
                 failed: !runs && fails(text),
                 oom_killed: by_oom,
                 node,
-                quote: line.quote(),
+                check_passes: text.contains(" (unhealthy)").then_some(false),
+                container: self.table.and_then(|table| ListedContainer::read(table, text)),
+                ..Service::new(runs, line.quote())
             });
         }
         is_row
     }
 
+    /// Records a state. A table may list several runs of one container, of which only the newest
+    /// counts: the one that is running, or else the first.
     fn push(&mut self, state: Service) {
-        if self.states.len() < MAX_STATES {
+        let rows = self.states.get_mut(self.first_row..).unwrap_or_default();
+        let other_run = rows.iter_mut().find_map(|row| {
+            let (listed, new) = row.container.as_ref().zip(state.container.as_ref())?;
+            let is_newer = listed.id == new.id || state.running && !row.running;
+            let is_second_member = listed.id != new.id && state.running && row.running;
+            (listed.name == new.name && !is_second_member).then_some((row, is_newer))
+        });
+        if let Some((row, is_newer)) = other_run {
+            if is_newer {
+                *row = state;
+            }
+        } else if self.states.len() < MAX_STATES {
             self.states.push(state);
         }
     }
@@ -186,7 +258,8 @@ fn table_of(text: &str) -> Option<Table> {
 fn node_of_pod(name: &str) -> Option<&str> {
     let name = name.strip_prefix("pod/").unwrap_or(name);
     match name.strip_prefix("etcd-") {
-        Some(node) if is_deployment_pod(node) => None,
+        // OpenShift runs a guard pod next to each member.
+        Some(node) if is_deployment_pod(node) || node.starts_with("guard-") => None,
         Some(node) if !is_number(node) => Some(node),
         Some(_) => Some(name),
         None => name.rsplit_once("-etcd-").filter(|(_, number)| is_number(number)).map(|_| name),

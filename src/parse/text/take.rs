@@ -29,7 +29,8 @@ impl Reader {
     pub(super) fn take(&mut self, line: Line<'_>) -> bool {
         self.screens.observe(line);
         self.reported.line(line);
-        self.passage.metrics.row(line)
+        self.take_container_row(line)
+            || self.passage.metrics.row(line)
             || self.passage.metrics.embedded_line(line, self.reported.has_metrics())
             || self.commands.line(line)
             || self.take_answer(line)
@@ -49,6 +50,15 @@ impl Reader {
             || self.take_quoted_log(line)
             || self.take_quoted_record(line)
             || self.take_prose(line)
+    }
+
+    /// Parses the list of containers in `minikube logs`. All its other sections are logs.
+    fn take_container_row(&mut self, line: Line<'_>) -> bool {
+        let is_list = self.passage.container.as_ref().is_some_and(|of| *of == "container status");
+        if is_list {
+            self.passage.services.line(line);
+        }
+        is_list
     }
 
     fn take_answer(&mut self, line: Line<'_>) -> bool {
