@@ -88,8 +88,9 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
     for last in reader.lasts() {
         observers.scanner.last_of_kind(lines.source().line(last.number, last.text), last.count);
     }
-    pods.finish();
+    let cluster_statuses = pods.finish();
     flush_pods(&mut reader, &mut observers, &mut pods);
+    reader.add_tool_outputs(cluster_statuses);
     // The stderr of a collected command is about the collection, not about etcd.
     let is_unrelated =
         lines.source().path().ends_with(STDERR) || is_package_log(lines.source().path());

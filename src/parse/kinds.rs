@@ -34,6 +34,8 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
         ("ping", has(&|p| !p.pings.targets.is_empty())),
         ("listing of the data directory", has(&|p| !p.listing.is_empty())),
         ("states of services", has(&|p| !p.services.states.is_empty())),
+        ("Kubernetes's status", screen(|s| matches!(s, ToolOutput::Cluster(_)))),
+        ("Talos's member", screen(|s| matches!(s, ToolOutput::TalosMember(_)))),
         (
             "load and CPU",
             screen(|s| matches!(s, ToolOutput::Load(_) | ToolOutput::Cpu(_) | ToolOutput::Cpus(_))),

@@ -13,7 +13,7 @@ use super::{
     alerts::Alerts,
     commands,
     config::setup::Setups,
-    etcdctl::{self, Place},
+    etcdctl::{self, Place, Quoted},
     extract::{Extract, Passage},
     host::rows::{LeadingRows, Row, row},
     journal,
@@ -26,7 +26,7 @@ use super::{
         MemberMetrics, diagnosis_report::ReportMetrics, is_progress_meter, json_behind_meter,
     },
     repeated::RepeatedLines,
-    tool_output::{Pod, ToolOutputParser},
+    tool_output::{Pod, ToolOutput, ToolOutputParser},
 };
 use crate::{bundle::Line, text::Untrusted};
 
@@ -346,6 +346,12 @@ impl Reader {
         // These lines were already counted when they were first read.
         (self.extract.lines, self.extract.understood) = (lines, understood);
         (self.passage.host, self.passage.typed) = (host, typed);
+    }
+
+    /// Adds records that another parser found in lines that were already counted.
+    pub fn add_tool_outputs(&mut self, records: Vec<Quoted<ToolOutput>>) {
+        self.extract.understood = self.extract.understood.max(records.len() as u64);
+        records.into_iter().for_each(|record| self.screens.add(record));
     }
 
     /// Returns everything that was parsed from the text.

@@ -9,8 +9,8 @@ use crate::{
         host::services::Service,
         log::When,
         tool_output::{
-            Certificate, Clock, Connected, Container, CpuShares, Listener, Load, OpenFiles,
-            PerfCheck, Restart, SyncLatency, ToolOutput, Usage,
+            Certificate, Clock, ClusterStatus, Connected, Container, CpuShares, Listener, Load,
+            OpenFiles, PerfCheck, Restart, SyncLatency, ToolOutput, Usage,
         },
     },
     text::Untrusted,
@@ -81,6 +81,8 @@ kinds! {
     restarts: Restart => Restart;
     /// Service states reported by service managers.
     services: Service => Service;
+    /// Statements of Kubernetes about the whole cluster.
+    cluster_statuses: Cluster => ClusterStatus;
     /// Whether data of API v2 are left.
     old_data_checks: V2Data => bool;
     /// Whether authentication is enabled.

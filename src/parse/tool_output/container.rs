@@ -51,6 +51,10 @@ pub struct Container {
     pub ended: Option<Termination>,
     /// Whether its readiness probe passes.
     pub ready: Option<bool>,
+    /// Whether it has a readiness probe that only passes if the member has a leader.
+    pub readiness_needs_leader: bool,
+    /// Whether its kubelet has stopped reporting, so that this state is the last known one.
+    pub is_outdated: bool,
     /// The number of restarts.
     pub restarts: Option<u64>,
     /// A probe that failed.
@@ -167,6 +171,8 @@ impl Reader {
             since: open.started.filter(|_| run == RunState::Running),
             ended,
             ready: None,
+            readiness_needs_leader: false,
+            is_outdated: false,
             restarts: open.restarts,
             probe: None,
         };

@@ -15,8 +15,10 @@ mod load;
 mod memory;
 mod perf;
 mod pod;
+mod probe;
 mod sockets;
 mod stored;
+mod talos_spec;
 mod usage;
 mod v2store;
 mod vmstat;
@@ -32,7 +34,8 @@ pub use kubelet::Restart;
 pub use load::{CpuShares, Load};
 pub use perf::PerfCheck;
 pub use sockets::{Connected, Listener};
-pub use stored::{Pod, Pods, Visibility};
+pub use stored::{ClusterStatus, Pod, Pods, Visibility};
+pub use talos_spec::TalosMember;
 pub use usage::Usage;
 
 use super::{etcdctl::Quoted, host::services::Service, log::When};
@@ -76,6 +79,11 @@ pub enum ToolOutput {
     Restart(Restart),
     /// Whether etcd is running, according to a service manager.
     Service(Service),
+    /// A statement of Kubernetes about the whole cluster: `kubectl describe nodes`,
+    /// `kubectl cluster-info dump`, `oc get clusteroperators`.
+    Cluster(ClusterStatus),
+    /// The member of a Talos node: `talosctl support`, `talosctl get etcdspecs -o yaml`.
+    TalosMember(TalosMember),
     /// Whether v2 API data remains: `etcdutl check v2store`.
     V2Data(bool),
     /// Whether authentication is enabled: `etcdctl auth status`.
@@ -102,6 +110,7 @@ pub struct ToolOutputParser {
     files: files::Reader,
     container: container::Reader,
     pod: pod::Reader,
+    talos_spec: talos_spec::Reader,
 }
 
 /// The sink for the records of all tool parsers.
@@ -133,7 +142,8 @@ impl ToolOutputParser {
         let out = &mut Out(&mut self.records);
         let command = self.command.as_deref().unwrap_or_default();
         self.usage.line(line, out);
-        self.load.line(line, out)
+        self.talos_spec.line(line, out)
+            || self.load.line(line, out)
             || self.iostat.line(line, out)
             || self.vmstat.line(line, out)
             || self.memory.line(line, out)

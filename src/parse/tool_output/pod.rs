@@ -5,6 +5,7 @@ use super::{
     Out, ToolOutput,
     container::{Container, RunState, Termination, is_etcd, is_etcd_image},
     kubelet::{Restart, recurs, restarted_for},
+    probe::needs_leader,
 };
 use crate::{
     bundle::{Line, Quote},
@@ -22,6 +23,8 @@ pub(super) struct Reader {
     /// indented by two spaces.
     in_containers: bool,
     in_events: bool,
+    /// Whether the pod's condition `Ready` is false.
+    is_unready: bool,
     /// The current section of the container, to which `Reason:` and similar keys belong.
     part: Part,
     open: Option<PartialContainer>,
@@ -55,6 +58,7 @@ struct PartialContainer {
     since: Option<(When, Untrusted)>,
     ended: Option<Termination>,
     ready: Option<bool>,
+    readiness_needs_leader: bool,
     restarts: Option<u64>,
 }
 
@@ -87,8 +91,20 @@ impl Reader {
             } else {
                 self.container_line(text, line);
             }
+        } else {
+            self.condition(text);
         }
         true
+    }
+
+    /// Parses a row of the pod's conditions. A pod that is not ready although its containers are
+    /// was marked by the node controller, because its kubelet has stopped reporting.
+    fn condition(&mut self, text: &str) {
+        let is_row = |row: [&str; 2]| text.split_whitespace().eq(row);
+        self.is_unready |= is_row(["Ready", "False"]);
+        if self.is_unready && is_row(["ContainersReady", "True"]) {
+            self.done.iter_mut().for_each(|(container, _)| container.is_outdated = true);
+        }
     }
 
     /// Sets the command that produced the output: `kubectl describe pod gate-etcd-0`.
@@ -216,6 +232,10 @@ impl Reader {
                 open.ready =
                     ["False", "True"].iter().position(|word| *word == value).map(|at| at == 1);
             }
+            ("Readiness", _) => {
+                let probe = value.split(" delay=").next().unwrap_or_default();
+                open.readiness_needs_leader = needs_leader(probe);
+            }
             ("Restart Count", _) => open.restarts = value.parse().ok(),
             _ => {}
         }
@@ -238,6 +258,8 @@ impl Reader {
             since: open.since.filter(|_| run == RunState::Running),
             ended: open.ended,
             ready: open.ready,
+            readiness_needs_leader: open.readiness_needs_leader,
+            is_outdated: false,
             restarts: open.restarts,
             probe: None,
         };

@@ -13,6 +13,9 @@ const FIRST_KEYS: &[&str] = &["\"apiVersion\"", "\"kind\"", "\"items\"", "\"meta
 /// The common suffix of the keys for container statuses, which only a pod has.
 const STATUSES: &str = "ontainerStatuses\"";
 
+/// The common prefix of the conditions in which OpenShift's operator judges the members.
+const OPERATOR_CONDITIONS: &str = "EtcdMembers";
+
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     path: Vec<Segment>,
@@ -54,8 +57,8 @@ impl Reader {
             });
         }
         let inner = text.strip_prefix('{')?.trim_start();
-        (is_object(inner) && memmem::find(text.as_bytes(), STATUSES.as_bytes()).is_some())
-            .then(Self::default)
+        let has = |word: &str| memmem::find(text.as_bytes(), word.as_bytes()).is_some();
+        (is_object(inner) && (has(STATUSES) || has(OPERATOR_CONDITIONS))).then(Self::default)
     }
 
     /// Whether the object was read to its end.

@@ -4,17 +4,21 @@
 //! Such an object consists mostly of settings, which report no problems, and of the last log lines
 //! of terminated containers. Only the complete object shows whether those lines are outdated or the
 //! best available evidence. They are therefore held back until its end, and other parsers see only
-//! the rest of the text.
+//! the rest of the text. The conditions of nodes and of OpenShift's operator are read on the way.
 
+mod cluster_status;
+mod conditions;
 mod described;
 mod json;
 mod log_tail;
 mod pod;
 mod yaml;
 
+pub use cluster_status::ClusterStatus;
 pub use pod::Pod;
 
-use crate::bundle::Line;
+use super::ToolOutput;
+use crate::{bundle::Line, parse::etcdctl::Quoted};
 
 /// One element of the path to a value: an object key or a list item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +38,8 @@ enum Segment {
     Waiting,
     Terminated,
     Command,
+    ReadinessProbe,
+    Conditions,
     /// The object that an event refers to.
     Involved,
     Other,
@@ -54,6 +60,8 @@ impl Segment {
             "waiting" => Self::Waiting,
             "terminated" => Self::Terminated,
             "command" | "args" => Self::Command,
+            "readinessProbe" => Self::ReadinessProbe,
+            "conditions" => Self::Conditions,
             "involvedObject" => Self::Involved,
             _ => Self::Other,
         }
@@ -128,6 +136,7 @@ impl Pods {
             self.form = Form::Yaml(yaml);
             return share.unwrap_or(Visibility::All);
         }
+        self.reader.cluster.line(line);
         self.described.line(line, &mut self.reader)
     }
 
@@ -141,11 +150,13 @@ impl Pods {
         self.reader.next()
     }
 
-    /// Flushes the pod that is pending at the end of the text.
-    pub fn finish(&mut self) {
+    /// Flushes the pod that is pending at the end of the text. Returns the text's statements about
+    /// the whole cluster.
+    pub fn finish(&mut self) -> Vec<Quoted<ToolOutput>> {
         self.form = Form::None;
         self.described.close(&mut self.reader);
         self.reader.end_pod();
+        std::mem::take(&mut self.reader.cluster).into_records()
     }
 }
 

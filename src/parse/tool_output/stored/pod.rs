@@ -5,6 +5,8 @@ use std::collections::VecDeque;
 
 use super::{
     Segment, Visibility,
+    cluster_status::Statuses,
+    conditions::Conditions,
     log_tail::{LogTail, Value, unescaped},
 };
 use crate::{
@@ -16,6 +18,7 @@ use crate::{
         tool_output::{
             Container, RunState, Termination, ToolOutput,
             container::{is_etcd, is_etcd_image},
+            probe::needs_leader,
         },
     },
     text::Untrusted,
@@ -56,10 +59,23 @@ pub(super) struct Reader {
     messages: LogTail,
     /// Whether the object is an event about a program other than etcd.
     is_unrelated_event: bool,
-    /// Whether the current value, which may continue on the next line, holds a container's last log
-    /// lines.
-    in_log_tail: bool,
+    is_cluster_operator: bool,
+    conditions: Conditions,
+    /// The meaning of the current value, which may continue on the next line.
+    open_value: OpenValue,
     pods: VecDeque<Pod>,
+    /// The statements about the whole cluster, in all objects so far.
+    pub(super) cluster: Statuses,
+}
+
+/// The values whose further lines are read.
+#[derive(Clone, Copy, Debug, Default)]
+enum OpenValue {
+    #[default]
+    Other,
+    LogTail,
+    ReadinessProbe,
+    ConditionMessage,
 }
 
 /// The spec of a container.
@@ -68,6 +84,7 @@ struct Settings {
     name: String,
     is_image: bool,
     command: String,
+    readiness_needs_leader: bool,
     quote: Option<Quote>,
 }
 
@@ -122,9 +139,10 @@ impl Reader {
 
     /// Records a value, or the first line of a multi-line value.
     pub(super) fn value(&mut self, path: &[Segment], key: &str, value: Value<'_>, line: Line<'_>) {
-        self.in_log_tail = false;
+        self.open_value = OpenValue::Other;
         let word = value.word();
         match (within_object(path), key) {
+            ([], "kind") => self.is_cluster_operator = word == "ClusterOperator",
             ([Segment::Metadata], "name") => self.name = Some(word.into()),
             ([Segment::Metadata], "namespace") => self.namespace = Some(word.into()),
             // `spec.containers{etcd}`
@@ -141,9 +159,27 @@ impl Reader {
             ([Segment::Spec, Segment::Containers, Segment::Item, Segment::Command, ..], "") => {
                 self.settings.word(value, line)
             }
+            (
+                [Segment::Spec, Segment::Containers, Segment::Item, Segment::ReadinessProbe, ..],
+                "path" | "",
+            ) => {
+                self.open_value = OpenValue::ReadinessProbe;
+                self.continue_value(value, line);
+            }
             ([Segment::Status, Segment::Statuses, Segment::Item, inner @ ..], _) => {
-                self.in_log_tail = key == "message";
+                if key == "message" {
+                    self.open_value = OpenValue::LogTail;
+                }
                 self.status.value(inner, key, value, line);
+            }
+            ([Segment::Status, Segment::Conditions, Segment::Item], "lastHeartbeatTime") => {
+                self.cluster.heartbeat(word, line);
+            }
+            ([Segment::Status, Segment::Conditions, Segment::Item], _) => {
+                if key == "message" {
+                    self.open_value = OpenValue::ConditionMessage;
+                }
+                self.conditions.value(key, word, line);
             }
             _ => {}
         }
@@ -151,8 +187,13 @@ impl Reader {
 
     /// Records a continuation line of the current value.
     pub(super) fn continue_value(&mut self, value: Value<'_>, line: Line<'_>) {
-        if self.in_log_tail {
-            self.status.log_tail.push(value, line);
+        match self.open_value {
+            OpenValue::LogTail => self.status.log_tail.push(value, line),
+            OpenValue::ReadinessProbe => {
+                self.settings.readiness_needs_leader |= needs_leader(value.word());
+            }
+            OpenValue::ConditionMessage => self.conditions.message(value.word(), line),
+            OpenValue::Other => {}
         }
     }
 
@@ -167,6 +208,9 @@ impl Reader {
             [] => self.end_pod(),
             [Segment::Spec, Segment::Containers, Segment::Item] => self.end_settings(),
             [Segment::Status, Segment::Statuses, Segment::Item] => self.end_state(),
+            [Segment::Status, Segment::Conditions, Segment::Item] => {
+                self.conditions.end_condition();
+            }
             _ => {}
         }
     }
@@ -192,8 +236,12 @@ impl Reader {
     pub(super) fn end_pod(&mut self) {
         self.end_settings();
         self.end_state();
-        let pods = std::mem::take(&mut self.pods);
-        let whole = std::mem::replace(self, Self { pods, ..Self::default() });
+        self.conditions.end_condition();
+        let is_named_etcd = self.name.as_ref().is_some_and(|name| name.raw() == "etcd");
+        let status = self.conditions.operator_status(is_named_etcd, self.is_cluster_operator);
+        status.into_iter().for_each(|status| self.cluster.operator(status, is_named_etcd));
+        let (pods, cluster) = (std::mem::take(&mut self.pods), std::mem::take(&mut self.cluster));
+        let whole = std::mem::replace(self, Self { pods, cluster, ..Self::default() });
         if let Some(pod) = whole.pod().filter(|_| self.pods.len() < MAX_QUEUED_PODS) {
             self.pods.push_back(pod);
         }
@@ -225,11 +273,23 @@ impl Reader {
                 lines.append(std::mem::take(&mut state.log_tail));
             }
         }
+        let readiness_needs_leader =
+            self.etcd_settings.as_ref().is_some_and(|settings| settings.readiness_needs_leader);
         let flags = self.etcd_settings.and_then(Settings::flags);
         let member = flags.as_ref().and_then(|flags| flags.value.name.clone());
         let state = at.map(|at| self.states.swap_remove(at));
         let container = state.and_then(|state| {
-            state.container((self.name, self.namespace), self.node.clone(), member)
+            let Quoted { value, quote } = state.container()?;
+            let container = Container {
+                name: self.name,
+                namespace: self.namespace,
+                node: self.node.clone(),
+                member,
+                readiness_needs_leader,
+                is_outdated: self.conditions.is_outdated(),
+                ..value
+            };
+            Some(Quoted { value: ToolOutput::Container(container), quote })
         });
         let node = self.node.filter(|_| container.is_some());
         let pod = Pod {
@@ -326,12 +386,8 @@ impl State {
             .unwrap_or_else(|| self.run.as_ref().is_some_and(|(run, _)| *run == RunState::Running))
     }
 
-    fn container(
-        self,
-        pod: (Option<Untrusted>, Option<Untrusted>),
-        node: Option<Untrusted>,
-        member: Option<Untrusted>,
-    ) -> Option<Quoted<ToolOutput>> {
+    /// Returns the container as far as its status describes it.
+    fn container(self) -> Option<Quoted<Container>> {
         let [now, before] = self.ended;
         // A partial copy may lack the current state.
         let is_down = || {
@@ -341,21 +397,22 @@ impl State {
                 .map(|ended| (RunState::Down, ended.quote.clone()))
         };
         let (run, quote) = self.run.or_else(is_down)?;
-        let (name, namespace) = pod;
         let container = Container {
-            name,
-            namespace,
-            node,
-            member,
+            name: None,
+            namespace: None,
+            node: None,
+            member: None,
             run,
             reason: self.reason.filter(|_| run == RunState::Down),
             since: self.since,
             ended: now.or(before),
             ready: self.ready,
+            readiness_needs_leader: false,
+            is_outdated: false,
             restarts: self.restarts,
             probe: None,
         };
-        Some(Quoted { value: ToolOutput::Container(container), quote })
+        Some(Quoted { value: container, quote })
     }
 }
 
