@@ -7,5 +7,6 @@ mod limits;
 mod long_logs;
 mod multiple_inputs;
 mod nested_archives;
+mod platform_reports;
 mod truncated;
 mod wrappers;
