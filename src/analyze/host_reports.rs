@@ -1,11 +1,12 @@
 //! Determines the host and tool version of single-host reports. The host comes from a hostname
-//! file, else from the logs, else from the name of the report's folder.
+//! file or Talos's resources, else from the logs, else from the name of the report's folder.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Text;
 use crate::{
-    layout::{BundleFormat, host_of_report, host_report_root, is_hostname_file},
+    layout::{BundleFormat, host_of_report, host_report_root, is_hostname_file, talos_node},
+    parse::tool_output::{TalosMember, ToolOutput},
     text::Untrusted,
 };
 
@@ -17,6 +18,7 @@ pub(super) struct Reports(BTreeMap<String, Option<String>>);
 struct HostCandidates {
     by_file: BTreeSet<String>,
     by_logs: BTreeSet<String>,
+    by_talos_folder: Option<String>,
 }
 
 impl Reports {
@@ -43,6 +45,14 @@ impl Reports {
                         .map(|name| name.raw().to_owned()),
                 );
             }
+            for output in text.extract.passages.iter().flat_map(|passage| &passage.screens) {
+                if let ToolOutput::TalosMember(TalosMember::Named(name, _)) = &output.value {
+                    candidates.by_file.insert(name.raw().to_owned());
+                }
+            }
+            if let Some(node) = talos_node(path) {
+                candidates.by_talos_folder = Some(node.to_owned());
+            }
             // Use only the report's own files: pod logs of other nodes may be next to them.
             if host_report_root(path) == Some(folder) {
                 let named =
@@ -55,6 +65,7 @@ impl Reports {
             let only =
                 |names: &BTreeSet<String>| names.first().filter(|_| names.len() == 1).cloned();
             let host = only(&candidates.by_file).or_else(|| only(&candidates.by_logs));
+            let host = host.or(candidates.by_talos_folder);
             let host = host.or_else(|| host_of_report(&folder).map(str::to_owned));
             (folder, host)
         };

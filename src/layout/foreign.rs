@@ -3,6 +3,7 @@
 //! themselves are recognized by their content.
 
 use super::{Layout, path_pattern::match_path};
+use crate::text::is_number;
 
 /// A kind of evidence that a bundle format never contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -214,7 +215,18 @@ pub fn node_of_archive(layout: Layout, path: &str) -> Option<&str> {
 }
 
 /// Folders that occur only in a single-host report.
-const REPORTS: &[&str] = &["sos_commands/…", "systeminfo/…"];
+const REPORTS: &[&str] = &["sos_commands/…", "systeminfo/…", TALOS_SERVICES];
+
+/// The state of etcd's service in a node's folder of `talosctl support`. The folder is named after
+/// the node's address or name.
+const TALOS_SERVICES: &str = "service-logs/etcd.state";
+
+/// Returns the node after which `talosctl support` named the folder of this `etcd.state`. A bare
+/// number is the folder of one of several inputs.
+pub fn talos_node(path: &str) -> Option<&str> {
+    let folder = path.get(..match_path(TALOS_SERVICES, path)?.at)?.strip_suffix('/')?;
+    folder.rsplit('/').next().filter(|name| !is_number(name))
+}
 
 /// Returns the root folder of the single-host report that contains a file, if the path shows it:
 /// empty, or with a trailing slash.

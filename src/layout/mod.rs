@@ -26,7 +26,7 @@ mod wrapped;
 
 pub use foreign::{
     BUNDLE_FORMATS, BundleFormat, MissingEvidence, detect_format, host_of_report, host_report_root,
-    is_hostname_file, is_version_file, kubespray_host, node_of_archive,
+    is_hostname_file, is_version_file, kubespray_host, node_of_archive, talos_node,
 };
 pub use loose::{named_in, node_of};
 pub use native::{folder_of, is_collected, is_manifest};

@@ -1,6 +1,6 @@
 //! Records a host's evidence about its etcd: processes, flags and service states.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, net::SocketAddr};
 
 use super::{FactsBuilder, MemberFact, PassageContext};
 use crate::{
@@ -21,7 +21,7 @@ use crate::{
         extract::Extract,
         host::services::Service,
         logbook::{Log, Mark, Sighting, is_etcd},
-        tool_output::{Container, RunState, ToolOutput},
+        tool_output::{Container, RunState, TalosMember, ToolOutput},
     },
     text::Untrusted,
 };
@@ -59,6 +59,15 @@ pub(super) fn has_ended(log: &Log) -> bool {
         Mark::latest(log.sightings().filter(|seen| seen.message.fatal).map(|seen| &seen.last));
     let serves = |seen: &Sighting| matches!(seen.message.class, Class::Serving | Class::PeerUp);
     last.is_some_and(|last| !log.sightings().any(|seen| serves(seen) && last.is_before(&seen.last)))
+}
+
+/// Returns the node of `minikube logs`. Its sections name containers by id, and its list of
+/// containers shows their pods.
+pub(super) fn minikube_node(extract: &Extract) -> Option<Untrusted> {
+    let states = extract.passages.iter().flat_map(|passage| &passage.services.states);
+    let sections = || extract.logbook.logs().filter_map(|(writer, _)| writer.process.as_ref());
+    let mut listed = states.filter_map(|state| state.container.as_ref());
+    listed.find(|listed| sections().any(|section| listed.has_section(section)))?.node.clone()
 }
 
 /// Maximum number of command lines and configurations kept.
@@ -167,9 +176,33 @@ impl FactsBuilder {
                 let node = restart.node.clone().or(host);
                 host = self.claim_pod(restart.pod.as_ref(), None, node).1;
             }
+            if let ToolOutput::TalosMember(member) = &screen {
+                self.enter_talos_member(member, host.clone());
+            }
             let (command, asked) = (setting.command.clone(), setting.started);
             self.facts.tool_outputs.push(HostToolOutput { host, command, asked, screen, quote });
         }
+    }
+
+    /// Records the member of a Talos node. Talos always uses etcd's usual ports, with TLS.
+    fn enter_talos_member(&mut self, member: &TalosMember, host: Option<Untrusted>) {
+        let claim = match member {
+            TalosMember::Named(name, address) => {
+                let url = |port| format!("https://{}", SocketAddr::new(*address, port)).into();
+                Claim {
+                    name: Some(name.clone()),
+                    host: Some(name.clone()),
+                    endpoints: vec![url(2379)],
+                    peers: vec![url(2380)],
+                    ..Claim::default()
+                }
+            }
+            TalosMember::Id(id) if host.is_some() => {
+                Claim { id: Some(*id), host, ..Claim::default() }
+            }
+            TalosMember::Id(_) => return,
+        };
+        self.registry.claim(claim);
     }
 
     /// Records a container's state and returns the host that identifies its member.
