@@ -213,8 +213,10 @@ impl StepContext<'_> {
             self.platform().has_shell()
                 || programs.iter().any(|program| fill(part).starts_with(program))
         };
-        let whole =
-            text.split("; ").filter(is_there).filter(can_run).collect::<Vec<_>>().join("; ");
+        let mut parts: Vec<&str> = text.split("; ").filter(is_there).filter(can_run).collect();
+        // Talos has one command for both health and status.
+        parts.dedup_by_key(|part| fill(part));
+        let whole = parts.join("; ");
         // A data directory inside a pod is not accessible on a host.
         let is_inside = self.platform().kind == Kind::Pods && whole.contains("{data-dir}");
         let filled = (!whole.is_empty() && !is_inside).then(|| fill(&whole))?;

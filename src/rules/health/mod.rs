@@ -539,9 +539,10 @@ fn gap(
 const ASK_HEALTH: &str = "ETCDCTL_API=3 etcdctl endpoint health --cluster; ETCDCTL_API=3 etcdctl endpoint status --cluster -w json \
     # etcd 2: etcdctl cluster-health";
 
-/// Returns the health check command, adapted to the release if it is known.
+/// Returns the health check command, adapted to the release or the Kubernetes distribution.
 fn ask_health(facts: &Facts, words: &Words) -> String {
-    if facts.members.iter().any(|member| member.version.is_some()) {
+    let is_kubernetes = facts.platform.as_ref().is_some_and(|known| known.value.is_kubernetes());
+    if is_kubernetes || facts.members.iter().any(|member| member.version.is_some()) {
         return question(facts, None, "{endpoint-health}; {endpoint-status-json}", words);
     }
     ASK_HEALTH.into()
