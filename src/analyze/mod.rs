@@ -44,7 +44,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use crate::{
     bundle::{Digest, Input, Limits, OpenError, Unread},
     diagnosis::{Coverage, Diagnosis, InputFacts, Risk, SCHEMA, Step, Tool, Verdict, id, meaning},
-    facts::{Facts, FactsBuilder, PlatformHints},
+    facts::{Facts, FactsBuilder, PlatformHints, has_etcd_log, is_log_of_other_program},
     heuristics::{Knowledge, ObservedSigns},
     layout::{BundleFormat, Layout, named_in, node_by_pod, node_of},
     rules::Rule,
@@ -200,6 +200,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let reports = Reports::from_texts(entries());
     let runs = ContainerMembers::from_texts(extracts());
     let writer = form.and_then(|form| host_reports::version(form, entries()));
+    let shows_etcd_log = extracts().any(|(_, extract)| has_etcd_log(extract));
     // Free the paths: there may be very many, and `cited` builds them again.
     drop(placed);
     let (mut entries, mut texts, mut signs_by_path, mut mentions) =
@@ -219,7 +220,9 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         entries.push(EntryRow::from_entry(&entry, node.as_deref()));
         if let Some(observations) = entry.content.observations {
             signs_by_path.push((path.clone(), observations.signs));
-            mentions.add(observations.mentions);
+            let (extract, hints) = (&entry.content.extract, observations.mentions);
+            let is_of_neighbour = shows_etcd_log && is_log_of_other_program(extract);
+            mentions.add(if is_of_neighbour { hints.without_neighbours() } else { hints });
         }
         texts.push((path, node, entry.content.extract));
     }

@@ -25,7 +25,7 @@ use super::{
     Known, MemberList, MemberSetup, OptionSource, TypedCommand,
     host::{
         machine::Readings,
-        platform::{BestHint, HintSource},
+        platform::{BestHint, HintSource, has_etcd_log, is_client_message},
     },
     members::{
         copied_data::peers_expect_other_id,
@@ -161,6 +161,9 @@ impl FactsBuilder {
     /// Builds the facts from each text's path, node and extract. If texts disagree the first one
     /// wins, so they are sorted by content rather than by folder: see [`put_in_order`].
     pub fn gather(mut texts: Vec<(String, Option<String>, Box<Extract>)>) -> Facts {
+        for (_, node, extract) in texts.iter_mut().filter(|(_, node, _)| node.is_none()) {
+            *node = hosts::minikube_node(extract).map(|node| node.raw().to_owned());
+        }
         put_in_order(&mut texts);
         let mut all = Self::default();
         all.times.began = collection_rounds(&texts).iter().skip(1).map(|time| time.began).collect();
@@ -281,7 +284,9 @@ impl FactsBuilder {
             self.facts.not_understood.push(shown.to_owned());
         }
         if let Some(mark) = extract.logbook.logs().find_map(|(_, log)| log.first.as_ref()) {
-            self.signs.take(HintSource::Path, path, &mark.quote);
+            let source =
+                if has_etcd_log(&extract) { HintSource::Path } else { HintSource::OtherProgram };
+            self.signs.take(source, path, &mark.quote);
         }
         let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
         let row = self.table.get(&(folder.to_owned(), name.to_owned())).cloned();
@@ -379,11 +384,9 @@ impl FactsBuilder {
             }
         }
         for sighting in log.sightings() {
-            self.signs.take(
-                HintSource::Log,
-                sighting.first.quote.excerpt().raw(),
-                &sighting.first.quote,
-            );
+            let is_own = is_etcd(&writer) && !is_client_message(sighting);
+            let source = if is_own { HintSource::Log } else { HintSource::OtherProgram };
+            self.signs.take(source, sighting.first.quote.excerpt().raw(), &sighting.first.quote);
             if let Some(id) = sighting.peer_id() {
                 // The address that could not be dialled belongs to the peer.
                 let dialled = sighting

@@ -37,6 +37,7 @@ pub use defects::{DefectLine, Defects};
 pub use gather::FactsBuilder;
 pub use host::crashes::Crash;
 pub use host::machine::{Machine, Retransmission, StallTime, Steal, Throttling};
+pub use host::platform::{has_etcd_log, is_log_of_other_program};
 pub use host::platform_hints::PlatformHints;
 pub use host::platform_reports::{PlatformReport, ReportedState};
 pub use host::tool_output::HostToolOutput;

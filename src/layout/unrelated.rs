@@ -39,7 +39,14 @@ const RELATED_RESOURCES: &[&str] =
 
 /// Whether a must-gather file belongs to an OpenShift component unrelated to etcd. Such files are
 /// nine tenths of a must-gather, and their settings and alerts mention all kinds of problems.
+///
+/// In a bundle of Talos the logs of other pods are unrelated too. etcd is no pod there, so an etcd
+/// log among them is that of an add-on, such as Cilium's cluster mesh.
 pub fn is_unrelated_component(path: &str) -> bool {
+    if let Some(pod) = match_path("kubernetes-logs/kube-system/{pod}", path).and_then(|fit| fit.pod)
+    {
+        return !["kube-apiserver", "etcd"].iter().any(|near| pod.starts_with(near));
+    }
     if let Some(found) = match_path("namespaces/{space}/…", path) {
         let part = found.space.and_then(|space| space.strip_prefix("openshift-"));
         return part.is_some_and(|part| !RELATED_COMPONENTS.iter().any(|near| part.contains(near)));

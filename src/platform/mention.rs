@@ -69,7 +69,36 @@ const OTHER_PODS: &[&str] = &[
 /// Substrings that are common in the names of control plane nodes.
 const NODE_NAME_PARTS: &[&str] = &["master", "control", "cp", "node", "server", "k8s", "kube"];
 
+/// The ends of paths that only one platform's collector writes, each with the platform's id:
+/// `talosctl support` and `kind export logs`.
+const COLLECTED_FILES: &[(&str, &str)] = &[
+    ("service-logs/etcd.state", "talos"),
+    ("service-logs/machined.log", "talos"),
+    (".talos.dev.yaml", "talos"),
+    (".cosi.dev.yaml", "talos"),
+    ("kind-version.txt", "kind"),
+];
+
 impl Platform {
+    /// Returns the platform whose own collector wrote a file.
+    pub fn by_collected_file(path: &str) -> Option<&'static Platform> {
+        Self::of_id(COLLECTED_FILES.iter().find(|(end, _)| path.ends_with(end))?.1)
+    }
+
+    /// Whether the platform's signs also appear where it only runs next to etcd: the pods of an
+    /// add-on, or a container engine.
+    pub fn may_be_neighbour(&self) -> bool {
+        matches!(self.kind, Kind::Pods | Kind::Container(_)) && !self.is_kubernetes()
+    }
+
+    /// Whether a line is a node's row of `kubectl get nodes` with the role that kubeadm gives.
+    pub fn lists_control_plane(text: &str) -> bool {
+        let cells = || text.split_whitespace().skip(1);
+        text.contains(" control-plane")
+            && matches!(cells().next(), Some("Ready" | "NotReady"))
+            && matches!(cells().nth(1), Some("control-plane" | "control-plane,master"))
+    }
+
     /// Returns the ids of the platforms that a line names. An empty id means a program that brings
     /// its own etcd.
     pub fn named_in(text: &str) -> Vec<&'static str> {

@@ -6,7 +6,8 @@ use crate::{
     facts::{Facts, Known, MemberIndex},
     parse::{
         config::cmdline::{EtcdFlags, Origin},
-        logbook::Mark,
+        extract::Extract,
+        logbook::{Mark, Sighting, is_etcd},
     },
     platform::{PLAIN, Platform},
     text::Untrusted,
@@ -21,8 +22,29 @@ pub(in crate::facts) enum HintSource {
     Command,
     /// In the path of a file.
     Path,
-    /// In a line of a log.
+    /// In a line of etcd's log.
     Log,
+    /// In the path or a line of another program's log.
+    OtherProgram,
+}
+
+/// Whether a message is one that etcd's clients log.
+pub(in crate::facts) fn is_client_message(sighting: &Sighting) -> bool {
+    ["client-", "grpc-"].iter().any(|prefix| sighting.message.id.as_str().starts_with(prefix))
+}
+
+/// Whether a text has etcd's own log, as opposed to the logs of its clients and neighbours.
+pub fn has_etcd_log(extract: &Extract) -> bool {
+    extract.logbook.logs().any(|(writer, log)| {
+        is_etcd(writer) && (!log.ids.is_empty() || !log.sightings().all(is_client_message))
+    })
+}
+
+/// Whether a text is only the log of other programs, without commands or their output.
+pub fn is_log_of_other_program(extract: &Extract) -> bool {
+    extract.passages.iter().all(|passage| passage.command.is_none())
+        && extract.logbook.logs().any(|(_, log)| log.first.is_some())
+        && !has_etcd_log(extract)
 }
 
 /// How unspecific a hint is. A plain service is the fallback, and other platforms reuse a package's
@@ -44,6 +66,9 @@ impl BestHint {
     /// Checks `text` for a platform hint. `quote` is the line it comes from.
     pub(in crate::facts) fn take(&mut self, sign: HintSource, text: &str, quote: &Quote) {
         let Some(platform) = Platform::by_sign(text) else { return };
+        if sign == HintSource::OtherProgram && platform.may_be_neighbour() {
+            return;
+        }
         let doubt = match platform {
             platform if platform.is_plain() => Doubt::Plain,
             platform if platform.is_package() || platform.is_any_pod() => Doubt::Package,

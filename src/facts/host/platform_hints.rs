@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::{
     bundle::{Line, Quote},
     facts::Known,
-    platform::{PLAIN, Platform},
+    platform::{PLAIN, Platform, platforms},
     text::Untrusted,
 };
 
@@ -17,6 +17,8 @@ const MAX_SCANNED_LINES: u32 = 20_000;
 #[derive(Clone, Debug, Default)]
 pub struct PlatformHints {
     lines: u32,
+    /// The first line of a file that a platform's own collector wrote, and that platform's rank.
+    collector: Option<(usize, Quote)>,
     /// The first line in which etcd is a pod that the kubelet starts.
     pod: Option<Quote>,
     /// For each platform, by rank, the first line with a marker unique to it.
@@ -25,6 +27,12 @@ pub struct PlatformHints {
     names: BTreeMap<&'static str, Quote>,
     /// The first line that mentions a unit called etcd.
     unit: Option<Quote>,
+    /// The first command that reads a log with `crictl`, which only knows the kubelet's containers.
+    crictl_logs: Option<Quote>,
+    /// The first control plane node in a list of nodes.
+    control_plane: Option<Quote>,
+    /// Whether a gRPC client, as the API server is, dials etcd on its own host.
+    has_local_client: bool,
     /// Whether a line names etcd's static pod manifest.
     has_manifest: bool,
     /// The path of the etcd binary, if its user is not allowed to execute it.
@@ -46,6 +54,18 @@ impl PlatformHints {
             return;
         }
         let text = line.text();
+        if self.lines == 1 {
+            let platform = Platform::by_collected_file(line.path());
+            self.collector = platform.map(|platform| (platform.rank(), line.quote()));
+        }
+        if self.crictl_logs.is_none() && text.contains("crictl logs ") {
+            self.crictl_logs = Some(line.quote());
+        }
+        if self.control_plane.is_none() && Platform::lists_control_plane(text) {
+            self.control_plane = Some(line.quote());
+        }
+        self.has_local_client |= text.contains("createTransport failed to connect to {")
+            && text.contains("127.0.0.1:2379");
         // Only kubectl provides the log of the previous container.
         let is_kept = || {
             line.path()
@@ -76,9 +96,20 @@ impl PlatformHints {
         }
     }
 
+    /// Drops the hints that a neighbour of etcd can cause, for the log of another program.
+    pub fn without_neighbours(mut self) -> Self {
+        self.marks.retain(|_, (platform, _)| !platform.may_be_neighbour());
+        self.names.retain(|id, _| Platform::of_id(id).is_some_and(|of| !of.may_be_neighbour()));
+        self
+    }
+
     /// Merges the hints of another text. The order of merging does not matter.
     pub fn add(&mut self, other: Self) {
         self.pod = self.pod.take().into_iter().chain(other.pod).min();
+        self.collector = self.collector.take().into_iter().chain(other.collector).min();
+        self.crictl_logs = self.crictl_logs.take().into_iter().chain(other.crictl_logs).min();
+        self.control_plane = self.control_plane.take().into_iter().chain(other.control_plane).min();
+        self.has_local_client |= other.has_local_client;
         self.unit = self.unit.take().into_iter().chain(other.unit).min();
         self.program = self.program.take().into_iter().chain(other.program).min();
         self.data_root = self.data_root.take().into_iter().chain(other.data_root).min();
@@ -100,6 +131,10 @@ impl PlatformHints {
         self,
         known: Option<Known<&'static Platform>>,
     ) -> Option<Known<&'static Platform>> {
+        // A platform's own collector leaves no doubt. kind's etcd has the flags of kubeadm's.
+        if let Some((rank, quote)) = self.collector.clone() {
+            return platforms().nth(rank).map(|value| Known { value, quote });
+        }
         let is_service = self.has_journal() && !self.has_manifest && self.pod.is_none();
         let settled = self.resolve_preferring_pod(known);
         settled.map(|known| {
@@ -159,7 +194,15 @@ impl PlatformHints {
         let unmanaged = || {
             self.marks.values().find(|(platform, _)| platform.is_unmanaged() && is_alone).cloned()
         };
-        let by_lines = || marks().next().or_else(of_name).or_else(of_unit).map(known_by);
+        // Without any other hint, an etcd on a host of Kubernetes is more likely a static pod than a
+        // service.
+        let of_kubelet = || {
+            let node = self.control_plane.clone().filter(|_| self.has_local_client);
+            let line = self.crictl_logs.clone().or(node).filter(|_| self.names.is_empty())?;
+            Some((Platform::of_id("kubeadm")?, line))
+        };
+        let by_lines =
+            || marks().next().or_else(of_name).or_else(of_unit).or_else(of_kubelet).map(known_by);
         of_pod().or_else(owner).or_else(unmanaged).map(known_by).or(known).or_else(by_lines)
     }
 }

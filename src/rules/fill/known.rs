@@ -103,6 +103,13 @@ impl StepContext<'_> {
             "node" => {
                 self.member().map(|member| member.host.clone().or_else(|| member.name.clone()))?
             }
+            // kind names a node's container after the cluster, which is `kind` by default.
+            "kind-node" => {
+                let members = self.member().into_iter().chain(&facts.members);
+                let mut names = members.map(|member| &member.key);
+                let node = names.find(|name| name.raw().contains("-control-plane"));
+                Some(node.cloned().unwrap_or_else(|| "kind-control-plane".into()))
+            }
             "chosen-node" => self.members.first().and(self.evidence("node")),
             "pod" => self.member()?.name.clone().or_else(|| self.service_names().next()?.0),
             "namespace" => {

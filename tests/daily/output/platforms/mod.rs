@@ -2,6 +2,7 @@
 //! its typical paths.
 
 mod config_locations;
+mod detection;
 mod pages;
 
 use std::process::Command;
