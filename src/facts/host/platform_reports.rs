@@ -76,16 +76,21 @@ impl Facts {
 
     fn container_reports(&self) -> impl Iterator<Item = PlatformReport> {
         self.containers().map(|(shown, container)| {
-            let state = match (container.run, container.ready) {
+            let ready_line = container.ready_line.as_ref();
+            let (state, line) = match (container.run, container.ready, &container.outdated_by) {
+                (RunState::Down, ..) => (ReportedState::Fails, None),
                 // Kubernetes has lost touch with the node, and counts the pod as not ready.
-                _ if container.is_outdated => ReportedState::Fails,
-                (RunState::Down, _) | (_, Some(false)) => ReportedState::Fails,
-                (_, Some(true)) if container.readiness_needs_leader => ReportedState::Serves,
-                (RunState::Running, _) => ReportedState::Runs,
+                (.., Some(condition)) => (ReportedState::Fails, Some(condition)),
+                (_, Some(false), _) => (ReportedState::Fails, ready_line),
+                (_, Some(true), _) if container.readiness_needs_leader => {
+                    (ReportedState::Serves, ready_line)
+                }
+                _ => (ReportedState::Runs, None),
             };
+            let quote = line.unwrap_or(&shown.quote).clone();
             let names = [&container.member, &shown.host, &container.name];
             let member = self.reported_member(names.into_iter().flatten());
-            PlatformReport { member, state, when: shown.asked, quote: shown.quote.clone() }
+            PlatformReport { member, state, when: shown.asked, quote }
         })
     }
 

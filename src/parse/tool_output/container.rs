@@ -53,8 +53,11 @@ pub struct Container {
     pub ready: Option<bool>,
     /// Whether it has a readiness probe that only passes if the member has a leader.
     pub readiness_needs_leader: bool,
-    /// Whether its kubelet has stopped reporting, so that this state is the last known one.
-    pub is_outdated: bool,
+    /// The line that says whether it is ready.
+    pub ready_line: Option<Quote>,
+    /// The pod's condition that shows that its kubelet has stopped reporting, so that this state is
+    /// only the last known one.
+    pub outdated_by: Option<Quote>,
     /// The number of restarts.
     pub restarts: Option<u64>,
     /// A probe that failed.
@@ -172,7 +175,8 @@ impl Reader {
             ended,
             ready: None,
             readiness_needs_leader: false,
-            is_outdated: false,
+            ready_line: None,
+            outdated_by: None,
             restarts: open.restarts,
             probe: None,
         };

@@ -23,8 +23,8 @@ pub(super) struct Reader {
     /// indented by two spaces.
     in_containers: bool,
     in_events: bool,
-    /// Whether the pod's condition `Ready` is false.
-    is_unready: bool,
+    /// The pod's condition `Ready`, if it is false.
+    unready: Option<Quote>,
     /// The current section of the container, to which `Reason:` and similar keys belong.
     part: Part,
     open: Option<PartialContainer>,
@@ -58,6 +58,7 @@ struct PartialContainer {
     since: Option<(When, Untrusted)>,
     ended: Option<Termination>,
     ready: Option<bool>,
+    ready_line: Option<Quote>,
     readiness_needs_leader: bool,
     restarts: Option<u64>,
 }
@@ -92,18 +93,21 @@ impl Reader {
                 self.container_line(text, line);
             }
         } else {
-            self.condition(text);
+            self.condition(text, line);
         }
         true
     }
 
     /// Parses a row of the pod's conditions. A pod that is not ready although its containers are
     /// was marked by the node controller, because its kubelet has stopped reporting.
-    fn condition(&mut self, text: &str) {
+    fn condition(&mut self, text: &str, line: Line<'_>) {
         let is_row = |row: [&str; 2]| text.split_whitespace().eq(row);
-        self.is_unready |= is_row(["Ready", "False"]);
-        if self.is_unready && is_row(["ContainersReady", "True"]) {
-            self.done.iter_mut().for_each(|(container, _)| container.is_outdated = true);
+        if is_row(["Ready", "False"]) {
+            self.unready = Some(line.quote());
+        } else if is_row(["ContainersReady", "True"]) {
+            for (container, _) in &mut self.done {
+                container.outdated_by.clone_from(&self.unready);
+            }
         }
     }
 
@@ -229,6 +233,7 @@ impl Reader {
             ("Finished", _) => open.ended.iter_mut().for_each(|ended| ended.at = when()),
             ("Ready", _) => {
                 self.part = Part::None;
+                open.ready_line = Some(line.quote());
                 open.ready =
                     ["False", "True"].iter().position(|word| *word == value).map(|at| at == 1);
             }
@@ -259,7 +264,8 @@ impl Reader {
             ended: open.ended,
             ready: open.ready,
             readiness_needs_leader: open.readiness_needs_leader,
-            is_outdated: false,
+            ready_line: open.ready_line,
+            outdated_by: None,
             restarts: open.restarts,
             probe: None,
         };

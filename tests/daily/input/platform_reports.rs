@@ -271,6 +271,8 @@ fn a_ready_pod_only_shows_a_leader_if_its_probe_needs_one() {
         assert_eq!(states(&described(path)), [state], "{path}");
     }
     let pod = pods("/readyz");
+    let serves = read_files(&[("pods.json", &pod)]).facts.platform_reports().remove(0);
+    assert!(serves.quote.excerpt().raw().contains("\"ready\": true"), "{serves:?}");
     assert_eq!(states(&pod.replace("readinessProbe", "livenessProbe")), [Runs]);
     assert_eq!(states(&pod.replace("\"ready\": true", "\"ready\": false")), [Fails]);
     // The node is lost: only the pod's own condition changes.

@@ -10,7 +10,7 @@ use crate::{
 #[derive(Debug, Default)]
 pub(super) struct Conditions {
     open: Condition,
-    ready: Option<bool>,
+    ready: Option<(bool, Quote)>,
     containers_ready: Option<bool>,
     /// `Available` and `Degraded`, which many kinds of objects have.
     general: Availability,
@@ -21,6 +21,8 @@ pub(super) struct Conditions {
     /// A message that counts unavailable members. It appears minutes before the operator sets
     /// `Degraded`.
     missing_members: Option<Quote>,
+    /// A message that counts the available members.
+    available_members: Option<Quote>,
 }
 
 /// The condition that is being read.
@@ -66,6 +68,8 @@ impl Conditions {
         self.mentions_members |= text.contains("EtcdMembers");
         if self.missing_members.is_none() && counts_missing_members(text) {
             self.missing_members = Some(line.quote());
+        } else if text.contains(" members are available") {
+            self.available_members = Some(line.quote());
         }
     }
 
@@ -75,7 +79,7 @@ impl Conditions {
         let Some((kind, quote)) = kind else { return };
         let value = is_true.map(|is_true| (is_true, quote));
         match kind {
-            "Ready" => self.ready = is_true,
+            "Ready" => self.ready = value,
             "ContainersReady" => self.containers_ready = is_true,
             "Available" => self.general.available = value,
             "Degraded" => self.general.degraded = value,
@@ -84,10 +88,12 @@ impl Conditions {
         }
     }
 
-    /// Whether a pod's container states are outdated. If a kubelet stops reporting, the node
-    /// controller marks its pods as not ready and leaves the rest of their status as it was.
-    pub(super) fn is_outdated(&self) -> bool {
-        self.ready == Some(false) && self.containers_ready == Some(true)
+    /// Returns the condition that shows a pod's container states to be outdated. If a kubelet stops
+    /// reporting, the node controller marks its pods as not ready and leaves the rest of their
+    /// status as it was.
+    pub(super) fn outdated_by(&self) -> Option<Quote> {
+        let (is_ready, quote) = self.ready.as_ref()?;
+        (!is_ready && self.containers_ready == Some(true)).then(|| quote.clone())
     }
 
     /// Returns the operator's judgement, if the object is OpenShift's etcd operator. Insights
@@ -109,7 +115,10 @@ impl Conditions {
         let healthy = || with(&conditions.degraded, false).and(with(&conditions.available, true));
         match degraded {
             Some(quote) => Some(Quoted { value: ClusterStatus::Degraded, quote }),
-            None => healthy().map(|quote| Quoted { value: ClusterStatus::Healthy, quote }),
+            None => healthy().map(|quote| Quoted {
+                value: ClusterStatus::Healthy,
+                quote: self.available_members.clone().unwrap_or(quote),
+            }),
         }
     }
 }

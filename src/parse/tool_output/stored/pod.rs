@@ -99,6 +99,7 @@ struct State {
     /// The terminations in `state` and in `lastState`.
     ended: [Option<Termination>; 2],
     ready: Option<bool>,
+    ready_line: Option<Quote>,
     restarts: Option<u64>,
     log_tail: LogTail,
 }
@@ -286,7 +287,7 @@ impl Reader {
                 node: self.node.clone(),
                 member,
                 readiness_needs_leader,
-                is_outdated: self.conditions.is_outdated(),
+                outdated_by: self.conditions.outdated_by(),
                 ..value
             };
             Some(Quoted { value: ToolOutput::Container(container), quote })
@@ -338,7 +339,9 @@ impl State {
         match (inner, key) {
             ([], "name") => self.name = word.to_owned(),
             ([], "image") => self.is_image = is_etcd_image(word),
-            ([], "ready") => self.ready = word.parse().ok(),
+            ([], "ready") => {
+                (self.ready, self.ready_line) = (word.parse().ok(), Some(line.quote()));
+            }
             ([], "restartCount") => self.restarts = word.parse().ok(),
             ([Segment::State, Segment::Running], "startedAt") => {
                 (self.since, self.run) = (when(), Some((RunState::Running, line.quote())));
@@ -408,7 +411,8 @@ impl State {
             ended: now.or(before),
             ready: self.ready,
             readiness_needs_leader: false,
-            is_outdated: false,
+            ready_line: self.ready_line,
+            outdated_by: None,
             restarts: self.restarts,
             probe: None,
         };
