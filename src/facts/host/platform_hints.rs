@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::{
     bundle::{Line, Quote},
     facts::Known,
-    platform::{PLAIN, Platform, platforms},
+    platform::{PLAIN, Platform},
     text::Untrusted,
 };
 
@@ -17,8 +17,8 @@ const MAX_SCANNED_LINES: u32 = 20_000;
 #[derive(Clone, Debug, Default)]
 pub struct PlatformHints {
     lines: u32,
-    /// The first line of a file that a platform's own collector wrote, and that platform's rank.
-    collector: Option<(usize, Quote)>,
+    /// The first line of a file that a platform's own collector wrote, and that platform's id.
+    collector: Option<(&'static str, Quote)>,
     /// The first line in which etcd is a pod that the kubelet starts.
     pod: Option<Quote>,
     /// For each platform, by rank, the first line with a marker unique to it.
@@ -56,7 +56,7 @@ impl PlatformHints {
         let text = line.text();
         if self.lines == 1 {
             let platform = Platform::by_collected_file(line.path());
-            self.collector = platform.map(|platform| (platform.rank(), line.quote()));
+            self.collector = platform.map(|platform| (platform.id, line.quote()));
         }
         if self.crictl_logs.is_none() && text.contains("crictl logs ") {
             self.crictl_logs = Some(line.quote());
@@ -132,8 +132,8 @@ impl PlatformHints {
         known: Option<Known<&'static Platform>>,
     ) -> Option<Known<&'static Platform>> {
         // A platform's own collector leaves no doubt. kind's etcd has the flags of kubeadm's.
-        if let Some((rank, quote)) = self.collector.clone() {
-            return platforms().nth(rank).map(|value| Known { value, quote });
+        if let Some((id, quote)) = self.collector.clone() {
+            return Platform::of_id(id).map(|value| Known { value, quote });
         }
         let is_service = self.has_journal() && !self.has_manifest && self.pod.is_none();
         let settled = self.resolve_preferring_pod(known);
