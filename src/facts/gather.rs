@@ -5,6 +5,7 @@ mod answers;
 mod close;
 mod host_owner;
 mod hosts;
+mod log_writers;
 mod logged_members;
 mod order;
 mod other_clusters;

@@ -113,6 +113,7 @@ impl FactsBuilder {
         drop_copies(&mut facts.logs);
         drop_excerpts(&mut facts.logs);
         separate_clones(&mut facts);
+        super::log_writers::correct_writers(&mut facts);
         set_log_ends(&mut facts.logs);
         add_logged_health(&mut facts);
         place_file_systems(&mut facts);

@@ -72,14 +72,25 @@ fn by_peers(facts: &Facts) -> Option<FindingBuilder> {
     let is_alone = facts.voters().is_none()
         && named.len() == 1
         && all.iter().all(|a| std::ptr::eq(a.log, first.log));
+    // One clock that is ahead explains a log's complaints about several peers, even if the log does
+    // not name its writer.
+    let is_writer_ahead = named.len() > 1
+        && !is_pair
+        && all.iter().all(|a| a.reporter.is_none() && std::ptr::eq(a.log, first.log));
+    let peers = named.len();
+    if is_writer_ahead {
+        named.clear();
+    }
     let is_over = all.iter().all(|a| is_long_over(a.log, a.last));
     let mut draft = peer_complaints::describe(facts, first, &all, &named);
     let is_one_pair = draft.links.len() <= 1;
     let offsets = facts.clock_offsets();
     let active = match draft.members.as_slice() {
         [at] => offsets.get(at).map_or("active", |us| if *us > 0 { "fast" } else { "slow" }),
+        _ if is_writer_ahead => "writer",
         _ => "active",
     };
+    draft.value("peers", peers);
     draft.harms(Harm::None).uncertain_if(is_one_pair).recovered_if(is_over).reword(
         match (is_over, is_pair, is_alone) {
             (true, ..) => "over",
