@@ -131,7 +131,9 @@ impl Rule {
             draft.value("host-name", name);
         }
         let called = draft.lines().find_map(clients::dialed_host).map(str::to_owned);
-        draft.values.extend(called.map(|host| ("peer", host)));
+        if let Some(host) = called {
+            draft.value("unreached", &host).value("peer", host);
+        }
         // A client's certificate error concerns the certificate that etcd presents to clients.
         let says = |words: &str| draft.lines().any(|line| line.contains(words));
         // etcdctl 2 numbers the error of each endpoint, and its lines are often split.

@@ -6,7 +6,7 @@ use jiff::SignedDuration;
 
 use super::prelude::*;
 use crate::{
-    facts::{Member, address_of},
+    facts::{Member, address_of, is_local},
     parse::log::When,
 };
 
@@ -84,9 +84,33 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if peer_complaints::with_reason(facts, &[Reason::DialTimeout]).is_empty() && is_rejected {
         draft.value("reason", "no route to host");
     }
-    let called = draft.lines().find_map(clients::dialed_host).map(str::to_owned);
-    draft.values.extend(called.map(|host| ("peer", host)));
+    add_address_to_test(facts, &unreached, &named, &mut draft);
     RuleResult::Fail(vec![draft])
+}
+
+/// Adds the address that the steps test. If only the isolated host's own address is known, the test
+/// has to run on another member.
+fn add_address_to_test(
+    facts: &Facts,
+    unreached: &[Complaint<'_>],
+    named: &BTreeSet<Party>,
+    draft: &mut FindingBuilder,
+) {
+    let dialed = |of_named: bool| {
+        let is_named = |a: &Complaint<'_>| a.target.as_ref().is_none_or(|of| named.contains(of));
+        let mut complaints = unreached.iter().filter(|a| is_named(a) == of_named);
+        complaints.find_map(|a| clients::dialed_host(a.last.quote.excerpt().raw()))
+    };
+    let others = facts.expected().filter(|at| !draft.members.contains(at));
+    let has_other_address = others
+        .filter_map(|at| facts.member(at))
+        .flat_map(|member| member.peers.iter().chain(&member.endpoints))
+        .any(|url| !is_local(address_of(url.raw())));
+    if let Some(other) = dialed(false) {
+        draft.value("peer", other);
+    } else if let Some(own) = dialed(true).filter(|_| !has_other_address) {
+        draft.value("peer", own).value("unreached", own);
+    }
 }
 
 /// Adds the elections caused by a flapping link. Each reconnect can depose the leader, which
