@@ -80,6 +80,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if let Some(times) = flaps {
         draft.reword("flapping").harms(Harm::Slow).value("times", times);
         add_elections(facts, &unreached, &mut draft);
+        widen_to_all_unstable_links(facts, &mut draft);
     }
     if peer_complaints::with_reason(facts, &[Reason::DialTimeout]).is_empty() && is_rejected {
         draft.value("reason", "no route to host");
@@ -111,6 +112,33 @@ fn add_address_to_test(
     } else if let Some(own) = dialed(true).filter(|_| !has_other_address) {
         draft.value("peer", own).value("unreached", own);
     }
+}
+
+/// Blames the network instead of a host if links keep timing out between members other than the
+/// named ones.
+fn widen_to_all_unstable_links(facts: &Facts, draft: &mut FindingBuilder) {
+    let lost = facts.lost_links();
+    let timed_out = |from: MemberIndex, to: MemberIndex| {
+        let is_timeout =
+            |reason: &Reason| REASONS.contains(reason) || *reason == Reason::SilentTimeout;
+        lost.iter()
+            .any(|link| (link.from, link.to) == (from, to) && link.reasons.iter().any(is_timeout))
+    };
+    let unstable = facts.sightings(msg::PEER_INACTIVE).filter_map(|(log, seen)| {
+        let (from, to) = (log.member?, facts.member_of_id(seen.peer.as_ref()?.raw())?);
+        let is_unstable = losses(log, seen) >= MIN_LOSSES && !is_long_over(log, &seen.last);
+        (is_unstable && timed_out(from, to)).then(|| [from.min(to), from.max(to)])
+    });
+    let links: BTreeSet<[MemberIndex; 2]> = unstable.collect();
+    let members: BTreeSet<MemberIndex> = links.iter().flatten().copied().collect();
+    let has_common_member = members.iter().any(|at| links.iter().all(|link| link.contains(at)));
+    let are_named = draft.members.len() < members.len()
+        && links.iter().all(|link| link.iter().any(|at| draft.members.contains(at)));
+    if links.is_empty() || has_common_member || are_named {
+        return;
+    }
+    draft.reword("scattered").value("links", links.len()).value("hosts", members.len());
+    draft.for_members(members);
 }
 
 /// Adds the elections caused by a flapping link. Each reconnect can depose the leader, which
@@ -353,15 +381,20 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
     lost.pace.occurrences.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX))
 }
 
+/// etcd logs a loss only for an active link, so two losses imply a recovery in between.
+const MIN_LOSSES: u64 = 2;
+
 /// How often a link went down that had come up again, where the last time is no more than ten
 /// minutes before the end of that log.
 fn flaps(facts: &Facts, unreached: &[Complaint<'_>]) -> Option<u64> {
     let mut most = None;
     for (log, lost) in facts.sightings(msg::PEER_INACTIVE) {
         let is_same = |a: &&Complaint<'_>| std::ptr::eq(a.log, log) && a.peer == lost.peer;
-        // etcd logs a loss only for an active link, so two losses imply a recovery in between.
         let times = losses(log, lost);
-        if times >= 2 && unreached.iter().any(|a| is_same(&a)) && !is_long_over(log, &lost.last) {
+        if times >= MIN_LOSSES
+            && unreached.iter().any(|a| is_same(&a))
+            && !is_long_over(log, &lost.last)
+        {
             most = most.max(Some(times));
         }
     }
