@@ -36,7 +36,12 @@ pub(super) fn names<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)>) -> 
             alike.entry(frame).or_default().insert(part(place), span);
         }
     }
-    let are_members = |files: &&BTreeMap<&str, &Span>| {
+    let are_members = |(frame, files): &(&String, &BTreeMap<&str, &Span>)| {
+        // Members that exit at once have logs too short to overlap.
+        let is_folder = frame.contains("\0/");
+        if files.len() > 1 && is_folder && are_host_names(files.keys().copied()) {
+            return true;
+        }
         // The parts of a split log do not overlap, and are often named by dates or plain numbers.
         let spans: Vec<&&Span> = files.values().collect();
         let overlap = |a: &Span, b: &Span| {
@@ -54,9 +59,9 @@ pub(super) fn names<'a>(texts: impl Iterator<Item = (&'a str, &'a Extract)>) -> 
                     .all(|(n, a)| spans.iter().skip(n + 1).all(|b| overlap(a, b))))
     };
     alike
-        .values()
+        .iter()
         .filter(are_members)
-        .flat_map(|files| files.keys().map(|word| (*word).to_owned()))
+        .flat_map(|(_, files)| files.keys().map(|word| (*word).to_owned()))
         .collect()
 }
 
@@ -68,6 +73,23 @@ fn are_of_one_set<'w>(mut names: impl Iterator<Item = &'w str>) -> bool {
     };
     let first = names.next().and_then(set);
     first.is_some() && names.all(|name| set(name) == first)
+}
+
+/// Names that hosts get in front of a number. Runs and days are numbered too.
+const HOST_STEMS: &[&str] = &["n", "node", "host", "master", "server", "member", "infra", "vm"];
+
+/// Whether all words name hosts: `10.0.0.1`, `db-1.example.org`, `node2`.
+fn are_host_names<'w>(mut words: impl Iterator<Item = &'w str>) -> bool {
+    words.all(|word| {
+        let labels: Vec<&str> = word.split('.').collect();
+        let is_word = |label: &&str| label.starts_with(|c: char| c.is_ascii_alphabetic());
+        let is_in_domain = labels.len() > 2
+            && labels.first().is_some_and(is_word)
+            && labels.last().is_some_and(is_word);
+        let stem = word.trim_end_matches(|c: char| c.is_ascii_digit());
+        let is_numbered = stem != word && HOST_STEMS.contains(&stem.trim_end_matches('-'));
+        is_in_domain || is_numbered || word.parse::<std::net::Ipv4Addr>().is_ok()
+    })
 }
 
 /// File extensions, which are not part of a name.
@@ -121,6 +143,14 @@ mod tests {
             ["before", "after"],
         ] {
             assert!(!are_of_one_set(others.into_iter()), "{others:?}");
+        }
+    }
+
+    #[test]
+    fn addresses_and_numbered_nodes_are_hosts_but_dates_and_runs_are_not() {
+        assert!(are_host_names(["10.0.0.1", "db-1.example.org", "n3", "node-12"].into_iter()));
+        for other in ["2024.05.06", "run1", "v3.5.9", "node", "etcd.old"] {
+            assert!(!are_host_names([other].into_iter()), "{other}");
         }
     }
 
