@@ -6,7 +6,7 @@ use super::{
     checks::tls_bad_cert::UNKNOWN_CA,
     exact_sentence::{Exact, exact},
     finding_builder::{FindingBuilder, Harm, RuleResult},
-    queries::{clients, setups},
+    queries::{clients, lookups, setups},
     row::{Sentence, ShownBy},
 };
 use crate::{
@@ -129,6 +129,9 @@ impl Rule {
                 draft.reword("pod").value("pod", pod).value("namespace", namespace);
             }
             draft.value("host-name", name);
+        }
+        if code == Code::DNS_FAILURE {
+            lookups::reword_if_ambiguous(&mut draft);
         }
         let called = draft.lines().find_map(clients::dialed_host).map(str::to_owned);
         if let Some(host) = called {

@@ -40,6 +40,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if has_ip_addresses(facts) {
         draft.value("addressed", "");
     }
+    lookups::reword_if_ambiguous(&mut draft);
     RuleResult::Fail(vec![draft])
 }
 

@@ -14,6 +14,7 @@ pub(super) mod endings;
 pub(super) mod late_heartbeats;
 pub(super) mod leader_changes;
 pub(super) mod log_lines;
+pub(super) mod lookups;
 pub(super) mod peer_complaints;
 pub(super) mod presence;
 pub(super) mod quotas;
