@@ -17,6 +17,9 @@ use crate::{
     words::ITEM_SEPARATOR,
 };
 
+/// Sentences for failed starts in which etcd rejects no flag, so that there is none to correct.
+const WITH_OWN_STEPS: &[&str] = &["both-dirs", "architecture", "wal-mounted"];
+
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_INVALID.search(facts);
     complete(facts, &mut drafts);
@@ -43,6 +46,9 @@ fn complete(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     drafts.extend(proxied(facts));
     drafts.extend(force_new_cluster_left_on(facts).into_iter().chain(advertises_localhost(facts)));
     for draft in drafts.iter_mut() {
+        if WITH_OWN_STEPS.iter().any(|variant| draft.has_variant(variant)) {
+            draft.value("other-way", "");
+        }
         name_key_pair(facts, draft);
         add_corrected_url(facts, draft);
         setups::add_address_fix(facts, draft);
