@@ -5,7 +5,25 @@ use super::prelude::*;
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_PERMISSION.search(facts);
     add_denied_path(facts, &mut drafts);
+    drafts.iter_mut().filter(|draft| draft.has_variant("active")).for_each(name_denied_file);
     RuleResult::from_logs(facts, drafts)
+}
+
+/// Endings of certificates, keys and settings, which etcd only reads.
+const READ_ONLY_FILES: &[&str] = &[".pem", ".crt", ".key", ".cert", ".yml", ".yaml", ".conf"];
+
+/// Adds the path from `open /etc/etcd/peer.key: permission denied`. Giving the data directory back
+/// to etcd does not help with a file that it only reads.
+fn name_denied_file(draft: &mut FindingBuilder) {
+    let path = |line: &str| {
+        let (before, _) = line.split_once(": permission denied")?;
+        before.rsplit([' ', '"']).next().filter(|path| path.starts_with('/')).map(Untrusted::from)
+    };
+    let Some(path) = draft.lines().find_map(path) else { return };
+    if READ_ONLY_FILES.iter().any(|ending| path.raw().ends_with(ending)) {
+        draft.reword("unreadable");
+    }
+    draft.value("path", path.escaped());
 }
 
 /// Adds details: a binary that cannot be executed, or the path that blocks a file etcd must write.
