@@ -1,6 +1,7 @@
 //! `config.port-in-use`: the port is already in use, or the address does not belong to this host.
 
 use super::prelude::*;
+use crate::{facts::host_of, parse::tool_output::Listener};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_PORT_IN_USE.search(facts);
@@ -13,24 +14,49 @@ fn add_port_owner(facts: &Facts, drafts: &mut [FindingBuilder]) {
     for draft in drafts.iter_mut() {
         let is_foreign = draft.lines().any(|line| line.contains("cannot assign requested address"));
         draft.values.extend(is_foreign.then(|| ("foreign", String::new())));
+        let port = draft.lines().find_map(taken_address).map(|(_, port)| port);
+        draft.values.extend(port.map(|port| ("taken-port", port.to_string())));
     }
     for (shown, listener) in facts.listeners() {
-        let taken = format!(":{}: bind: address already in use", listener.port);
         let is_here = |log: &&MemberLog| {
             log.writer.host == shown.host || log.member == tool_output::member_of(facts, shown)
         };
-        let marks = facts
+        let is_in_the_way = facts
             .logs
             .iter()
             .filter(is_here)
             .flat_map(|log| log.log.sightings())
-            .flat_map(|s| [&s.first, &s.last]);
-        let is_same_port =
-            marks.into_iter().any(|mark| mark.quote.excerpt().raw().contains(&taken));
-        if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts)
-            .filter(|_| is_same_port)
+            .flat_map(|s| [&s.first, &s.last])
+            .filter_map(|mark| taken_address(mark.quote.excerpt().raw()))
+            .any(|(host, port)| blocks(listener, host, port));
+        let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts)
+            .filter(|_| is_in_the_way)
+        else {
+            continue;
+        };
+        draft.confirm([tool_output::line(facts, shown).note("the process on that port")]);
+        // Beside a member that runs, the owner of the port is that member.
+        if let (Some(process), Some(pid), true) =
+            (&listener.process, listener.pid, draft.has_variant("active"))
         {
-            draft.confirm([tool_output::line(facts, shown).note("the process on that port")]);
+            let name = if process.raw().starts_with("etcd") { "other-etcd" } else { "owner" };
+            draft.reword("owned").value("process", process.escaped()).value("pid", pid);
+            draft.value(name, "");
         }
     }
+}
+
+/// Parses the host and the port from `listen tcp 10.0.0.1:2380: bind: address already in use`.
+fn taken_address(line: &str) -> Option<(&str, u16)> {
+    let (before, _) = line.split_once(": bind: address already in use")?;
+    let address = before.rsplit(' ').next()?;
+    Some((host_of(address), address.rsplit_once(':')?.1.parse().ok()?))
+}
+
+/// Whether a socket keeps etcd from listening: one on the same port of another address does not.
+fn blocks(listener: &Listener, host: &str, port: u16) -> bool {
+    let is_any = |host: &str| matches!(host, "" | "*" | "0.0.0.0" | "::");
+    let own = listener.address.raw().rsplit_once(':').map_or("", |(own, _)| own);
+    let own = own.trim_matches(['[', ']']).trim_start_matches("::ffff:");
+    listener.port == port && (own == host || is_any(own) || is_any(host))
 }
