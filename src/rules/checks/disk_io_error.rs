@@ -70,6 +70,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         };
         if let Some(draft) = drafts.iter_mut().find(is_same_member) {
             draft.confirm([line_of(facts, log, &sighting.last).note("the kernel log agrees")]);
+            if let Some(device) = device_in(sighting.last.quote.excerpt().raw()) {
+                draft.values.entry("failing").or_insert(device);
+            }
         } else {
             open = open.or(Some((log, sighting)));
         }

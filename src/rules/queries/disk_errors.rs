@@ -20,8 +20,11 @@ pub(in crate::rules) fn device_in(words: &str) -> Option<String> {
     let (_, behind) = ["dev ", "device ", " for ", "EXT4-fs (", "on "]
         .iter()
         .find_map(|before| words.split_once(before))?;
-    let name: String = behind.chars().take_while(char::is_ascii_alphanumeric).collect();
-    (!name.is_empty()).then_some(name)
+    let name: String =
+        behind.chars().take_while(|c| c.is_ascii_alphanumeric() || *c == '-').collect();
+    // Ordinary words follow `on` and `for` too.
+    let is_disk = ["sd", "vd", "xvd", "hd"].iter().any(|prefix| name.starts_with(prefix));
+    (is_disk || name.contains(|c: char| c.is_ascii_digit())).then_some(name)
 }
 
 /// Whether the errors concern a disk that WSL2 detached before unmounting it, as it does at every
