@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::prelude::*;
+use crate::rules::queries::certificate_errors::{Refusal, refusal};
 
 /// TLS alerts received by the side whose certificate is rejected. It may have expired; only the
 /// rejecting side knows.
@@ -61,7 +62,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     };
     let named = at_fault(facts);
     let cures = peer_complaints::recoveries(facts, &complaints, &named);
-    let of_members = peer_complaints::draft(facts, first, &complaints, &named, cures);
+    let mut of_members = peer_complaints::draft(facts, first, &complaints, &named, cures);
+    name_reason(&complaints, &named, &mut of_members);
     RuleResult::from_logs(
         facts,
         client_certificates::choose(
@@ -69,6 +71,34 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             client_certificates::draft(facts, &of_clients),
         ),
     )
+}
+
+/// Rewords the finding with the reason for the refusals, if all lines that give one agree.
+fn name_reason(complaints: &[Complaint<'_>], named: &BTreeSet<Party>, draft: &mut FindingBuilder) {
+    let is_about_named = |a: &&Complaint<'_>| a.target.as_ref().is_none_or(|of| named.contains(of));
+    let is_refused = complaints.iter().any(|a| is_about_named(&a));
+    let lines = complaints.iter().filter(|a| !is_refused || is_about_named(a));
+    let reasons: Vec<Refusal<'_>> =
+        lines.filter_map(|a| refusal(a.last.quote.excerpt().raw())).collect();
+    let variant_of = |reason: &Refusal<'_>| match reason {
+        Refusal::Authority if is_refused => Some("unknown-ca"),
+        Refusal::Authority => Some("lacks-ca"),
+        Refusal::Name(_) => Some("wrong-name"),
+        Refusal::Usage => Some("wrong-usage"),
+        Refusal::Remote => None,
+    };
+    let variants: BTreeSet<&'static str> = reasons.iter().filter_map(variant_of).collect();
+    let Some(variant) = variants.first().filter(|_| variants.len() == 1) else { return };
+    draft.reword_active(variant).value("explained", "");
+    let names = reasons.iter().filter_map(|reason| match reason {
+        Refusal::Name(name) => name.map(Untrusted::from),
+        _ => None,
+    });
+    let names: Vec<Untrusted> = names.collect::<BTreeSet<_>>().into_iter().collect();
+    // With several members, it would be unclear whose certificate lacks which name.
+    if !names.is_empty() && named.len() <= 1 {
+        draft.value("missing-names", list(&names));
+    }
 }
 
 /// Returns the members whose certificates have the wrong names or usage. For an unknown CA it

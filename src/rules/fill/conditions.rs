@@ -1,9 +1,21 @@
 //! The conditions of steps: `[if name]` and `[if no name]` on pages and in procedures.
 
 use super::StepContext;
-use crate::{facts::Health, parse::etcdctl::AlarmKind, rules::queries::quotas};
+use crate::{
+    facts::Health,
+    parse::etcdctl::AlarmKind,
+    rules::queries::{
+        certificate_errors::{Refusal, refusal},
+        quotas,
+    },
+};
 
 impl StepContext<'_> {
+    /// Returns the reason in a client's certificate error, if the page has a step for it.
+    fn refusal(&self) -> Option<Refusal<'_>> {
+        refusal(self.values.get("error")?).filter(|why| *why != Refusal::Usage)
+    }
+
     /// Whether a step's condition holds.
     pub(in crate::rules) fn holds(&self, name: &str) -> bool {
         match name {
@@ -62,6 +74,9 @@ impl StepContext<'_> {
                     ["match-quota", "raise-quota", "largest"].iter().any(|name| self.holds(name));
                 !is_excluded && (self.holds("small") || !self.holds("leftover"))
             }
+            "may-be-ca" => self.refusal().is_none_or(|why| why == Refusal::Authority),
+            "may-be-name" => self.refusal().is_none_or(|why| matches!(why, Refusal::Name(_))),
+            "may-be-remote" => self.refusal().is_none_or(|why| why == Refusal::Remote),
             "platform-known" => self.facts.platform.is_some(),
             "api-2" => self.facts.is_api_2(),
             "only-member" => self.is_only_member(),

@@ -1,6 +1,7 @@
 //! Queries shared by several rules. Each file finds one kind of sign and turns it into evidence.
 
 pub(super) mod answering;
+pub(super) mod certificate_errors;
 pub(super) mod certificates;
 pub(super) mod client_certificates;
 pub(super) mod client_failures;
