@@ -82,6 +82,14 @@ impl StepContext<'_> {
             "only-member" => self.is_only_member(),
             "no-majority" => self.lacks_majority(),
             "has-majority" => self.has_majority(),
+            "non-member" => self.subject().is_some_and(|at| self.facts.is_non_member(at)),
+            // A member is added only if the member list in the evidence lacks it.
+            "cluster-known" => {
+                self.has_majority() && (!self.holds("unequal") || self.holds("non-member"))
+            }
+            "lists-keys" => {
+                self.command("{count-keys}").is_some_and(|command| !command.contains("/metrics"))
+            }
             "member-runs" => self.subject().is_some_and(|at| self.facts.is_running(at)),
             "corrupt-alarm" => {
                 self.facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::Corrupt)
