@@ -84,6 +84,7 @@ fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
         ),
         term: status.and_then(|s| s.term),
         index: status.and_then(|s| s.index),
+        applied_index: status.and_then(|s| s.applied),
     }
 }
 

@@ -215,6 +215,9 @@ pub struct MemberRow {
     /// Raft index: applied up to etcd 3.3, committed from 3.4.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub index: Option<u64>,
+    /// The raft index that the member has applied, from etcd 3.4.
+    #[serde(skip)]
+    pub applied_index: Option<u64>,
 }
 
 /// The bounds of a quantile, in seconds. A histogram gives only the bucket, not the exact value.

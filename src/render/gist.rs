@@ -64,6 +64,13 @@ fn status(line: &str) -> Option<String> {
             .map(|(_, kind)| kind.split(',').next().unwrap_or(kind).trim());
         return Some(alarm.map_or(errors.clone(), |kind| format!("alarm {kind}")));
     }
+    let number = |name: &str| value(status, name)?.parse::<u64>().ok();
+    if let Some((index, applied)) = number("raftIndex")
+        .zip(number("raftAppliedIndex"))
+        .filter(|(index, applied)| is_far_behind(*applied, *index))
+    {
+        return Some(format!("index {index}, applied {applied}"));
+    }
     let size = value(status, "dbSize")
         .and_then(|size| size.parse().ok())
         .map(|size| format!("database {}", bytes(size)));
@@ -74,6 +81,12 @@ fn status(line: &str) -> Option<String> {
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     let endpoint = value(line, "Endpoint").map(|url| format!("{url} ")).unwrap_or_default();
     (!parts.is_empty()).then(|| format!("{endpoint}{}", parts.join(", ")))
+}
+
+/// Whether the applied index is worth showing. A busy member is a few hundred entries behind.
+pub(super) fn is_far_behind(applied: u64, index: u64) -> bool {
+    const MAX_USUAL_BACKLOG: u64 = 1000;
+    index.saturating_sub(applied) > MAX_USUAL_BACKLOG
 }
 
 /// Summarizes a `HashKV` answer: the hash, and its revision if present (3.6 and later). The

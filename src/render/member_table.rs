@@ -3,6 +3,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    gist::is_far_behind,
     names::lookup_text,
     units::{bucket, bytes},
     wrap,
@@ -289,7 +290,15 @@ fn compared(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Option
             };
             Some(row.db_quota_bytes.map_or_else(|| size.clone(), of_quota))
         }
-        "index" => row.index.map(|index| index.to_string()),
+        "index" => {
+            let index = row.index?;
+            let with_applied = |applied: u64| {
+                let values = [("index", index.to_string()), ("applied", applied.to_string())];
+                fill(words.index_applied, &Values::from(values))
+            };
+            let applied = row.applied_index.filter(|applied| is_far_behind(*applied, index));
+            Some(applied.map_or_else(|| index.to_string(), with_applied))
+        }
         metric => member_p99(diagnosis, &row.key, metric).map(bucket),
     }
 }

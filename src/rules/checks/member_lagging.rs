@@ -48,7 +48,9 @@ fn assess(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let gap = gap(facts, at);
     let is_leader =
         facts.member(at).and_then(|m| m.leader.as_ref()).is_some_and(|leads| leads.value);
-    if let Some((behind, lines)) = unapplied(facts, at)
+    let unapplied = unapplied(facts, at);
+    let is_unapplied = unapplied.is_some();
+    if let Some((behind, lines)) = unapplied
         .or(gap.clone())
         .filter(|(behind, _)| *behind > SNAPSHOT_CATCH_UP_ENTRIES && !is_leader)
     {
@@ -57,6 +59,7 @@ fn assess(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
             .value("behind", behind)
             .number("entries_behind", behind)
             .confirmed_if(snapshots.count > 0);
+        draft.values.extend(is_unapplied.then(|| ("unapplied", String::new())));
         if let Some(quote) = facts.halted(at) {
             draft.show([member_evidence(facts, at, quote)]).value("halted", "");
         }
@@ -114,13 +117,18 @@ fn by_snapshots(
     if !is_over && !is_bad {
         return None;
     }
+    let unapplied = unapplied_by_status(facts, at)
+        .filter(|(entries, _)| *entries > MAX_NORMAL_INDEX_GAP && is_close != Some(false));
     let variant = match (is_over, snapshots.count >= MANY_SNAPSHOTS) {
         (true, _) => "caught-up",
         (false, true) => "snapshots",
+        (false, false) if unapplied.is_some() => "applying",
+        (false, false) if is_close == Some(true) && is_asked && !is_healthy => "unanswering",
         (false, false) => "snapshot",
     };
     let mut draft = FindingBuilder::new(variant, line_of(facts, log, &newest.last));
-    if let Some((behind, lines)) = gap.filter(|_| !is_over) {
+    draft.values.extend(unapplied.is_some().then(|| ("unapplied", String::new())));
+    if let Some((behind, lines)) = unapplied.or(gap).filter(|_| !is_over) {
         draft.show(lines).value("behind", behind);
     }
     let cure = facts.healthy_answer(at).filter(|_| is_over);
@@ -192,7 +200,7 @@ fn gap(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
     for same in statuses_by_text(facts).values() {
         let index = |status: &Known<Status>| status.value.index;
         let Some((_, own)) = same.iter().rfind(|(member, _)| *member == at) else { continue };
-        let Some((_, most)) = same
+        let Some((ahead, most)) = same
             .iter()
             .filter(|(_, status)| index(status).is_some())
             .max_by_key(|(_, status)| index(status))
@@ -200,8 +208,11 @@ fn gap(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
             continue;
         };
         let (Some(own_index), Some(most_index)) = (index(own), index(most)) else { continue };
-        let line = |status: &Known<Status>| Evidence::of(status.quote.clone());
-        gaps.push((most_index.saturating_sub(own_index), vec![line(own), line(most)]));
+        let lines = vec![
+            member_evidence(facts, at, &own.quote),
+            member_evidence(facts, *ahead, &most.quote),
+        ];
+        gaps.push((most_index.saturating_sub(own_index), lines));
     }
     // Use the smallest gap: a query during a brief interruption exaggerates it.
     gaps.into_iter().min_by_key(|(behind, _)| *behind)
@@ -215,10 +226,11 @@ fn statuses_by_text(facts: &Facts) -> BTreeMap<&str, Vec<&(MemberIndex, Known<St
     texts
 }
 
-/// Returns the unapplied entries from the member's last `endpoint status`, which has both indexes
+/// Returns the unapplied entries from the member's newest `endpoint status`, which has both indexes
 /// from 3.4 on.
 fn unapplied_by_status(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
-    let (_, status) = facts.statuses.iter().rfind(|(member, _)| *member == at)?;
+    let own = facts.statuses.iter().filter(|(member, _)| *member == at);
+    let (_, status) = own.max_by_key(|(_, status)| status.value.index)?;
     let unapplied_entries = status.value.index?.checked_sub(status.value.applied?)?;
     (unapplied_entries > 0)
         .then(|| (unapplied_entries, vec![member_evidence(facts, at, &status.quote)]))
