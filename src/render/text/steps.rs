@@ -26,12 +26,12 @@ impl Page<'_> {
         let is_setup_step = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
         let mut limit = limit + (0..steps.len().min(limit)).filter(is_setup_step).count();
         // Never end on a risky step: after removing a member, the user must see how to add it
-        // again.
+        // again. A setup step is of no use without the command after it.
         while limit < steps.len()
             && limit
                 .checked_sub(1)
                 .and_then(|last| steps.get(last))
-                .is_some_and(|step| step.risk != Risk::None)
+                .is_some_and(|step| step.risk != Risk::None || step.is_setup)
         {
             limit += 1;
         }
