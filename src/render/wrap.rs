@@ -159,7 +159,7 @@ pub(super) fn reason(words: &str) -> Option<&str> {
 /// before it.
 pub(super) fn cut_keeping_reason(words: &str, width: usize) -> String {
     match reason(words).filter(|reason| reason.width() + MIN_PREFIX_COLUMNS < width) {
-        Some(reason) if words.width() > width => {
+        Some(reason) if !cut(words, width).contains(reason) => {
             format!("{} {reason}", cut_at_word(words, width - reason.width() - 1))
         }
         _ => cut(words, width),
@@ -198,6 +198,10 @@ mod tests {
             "failed to dial… certificate has expired or is not yet valid"
         );
         assert_eq!(cut_keeping_reason("no reason stands in these words", 12), "no reason s…");
+        assert_eq!(
+            cut_keeping_reason("failed to apply: no space (request=put, size=4096)", 36),
+            "failed to apply: no space (request=…"
+        );
         assert_eq!(cut_keeping_reason("short: it fits", 20), "short: it fits");
     }
 

@@ -67,10 +67,7 @@ impl Page<'_> {
             if facts.len() > max_lines {
                 facts = wrap::quoted(&line.fact, room);
                 let rest = facts.split_off(max_lines.saturating_sub(1).min(facts.len())).join(" ");
-                facts.push(format!(
-                    "{}{tail}",
-                    wrap::cut_keeping_reason(&rest, room - tail.width())
-                ));
+                facts.push(last_row(&rest, tail, room));
             }
             let row = |(at, fact): (usize, String)| match at {
                 0 => vec![
@@ -86,4 +83,26 @@ impl Page<'_> {
             order.iter().filter_map(|at| lines.get(*at)).flat_map(rows_of).collect();
         table::write(out, "  ", self.width, &table::without_empty_columns(&rows))
     }
+}
+
+/// Truncates the rest of a line to one row. The count of repetitions gives way to the reason of an
+/// error, which decides the diagnosis.
+fn last_row(rest: &str, tail: &str, room: usize) -> String {
+    let with_tail = wrap::cut_keeping_reason(rest, room.saturating_sub(tail.width()));
+    let alone = wrap::cut_keeping_reason(rest, room);
+    let loses_reason = wrap::reason(rest)
+        .is_some_and(|reason| alone.contains(reason) && !with_tail.contains(reason));
+    if loses_reason { alone } else { format!("{with_tail}{tail}") }
+}
+
+#[test]
+fn the_reason_of_an_error_is_kept_before_the_count() {
+    let line =
+        "rejected connection on peer endpoint: x509: certificate signed by unknown authority";
+    let tail = " (900 times, also on db-2)";
+    assert_eq!(
+        last_row(line, tail, 62),
+        "rejected connection… certificate signed by unknown authority"
+    );
+    assert!(last_row(line, tail, 90).ends_with(&format!("unknown authority{tail}")));
 }
