@@ -8,8 +8,8 @@ use super::{
     gist::gist,
     instant::span,
     names::lookup_text,
-    units::{bucket, bytes, grouped},
-    wrap,
+    units::{bucket, bytes, grouped, seconds},
+    window, wrap,
 };
 use crate::{
     diagnosis::{Diagnosis, Evidence, Finding, Ground, Measurement, Quantile, State, Weight},
@@ -252,7 +252,10 @@ fn line(
     let measured = measured(diagnosis, finding, shown);
     let member = shown.member.as_ref().or(measured.and_then(|m| m.member.as_ref()));
     let excerpt = shown.quote.excerpt().escaped().to_string();
-    let summary = measured.map(|measured| describe_measurement(measured, words));
+    let summary = measured.map(|measured| {
+        describe_earlier_sample(finding, shown, measured, words)
+            .unwrap_or_else(|| describe_measurement(measured, words))
+    });
     let summary = summary
         .or_else(|| describe_round_trip(diagnosis, words, shown))
         .or_else(|| size(words, &excerpt))
@@ -330,11 +333,24 @@ fn measured<'a>(
     // For a recovered fault, prefer the window since start: the recent one does not show it.
     let is_past =
         finding.is_some_and(|f| f.state == State::Recovered && f.evidence.contains(shown));
-    diagnosis
-        .measurements
-        .iter()
-        .filter(is_match)
-        .min_by_key(|m| (m.window != "between samples") != is_past)
+    let wanted =
+        if is_past { "since start" } else { window::of_finding(diagnosis, finding, metric) };
+    diagnosis.measurements.iter().filter(is_match).min_by_key(|m| m.window != wanted)
+}
+
+/// Describes the histogram of a fault that was over at the first sample. The later operations in
+/// the diagnosis' own histogram would hide it.
+fn describe_earlier_sample(
+    finding: Option<&Finding>,
+    shown: &Evidence,
+    measured: &Measurement,
+    words: &TextWords,
+) -> Option<String> {
+    let finding = finding.filter(|f| f.state == State::Recovered && f.evidence.contains(shown))?;
+    let p99 = seconds(window::exceeded_p99(finding)?);
+    let values = [("name", lookup_text(words.metrics, measured.name).to_owned()), ("p99", p99)];
+    window::is_of_earlier_sample(shown, measured)
+        .then(|| fill(words.measured_earlier, &Values::from(values)))
 }
 
 fn describe_measurement(measured: &Measurement, words: &TextWords) -> String {

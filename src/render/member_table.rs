@@ -6,7 +6,7 @@ use super::{
     gist::is_far_behind,
     names::lookup_text,
     units::{bucket, bytes},
-    wrap,
+    window, wrap,
 };
 use crate::{
     diagnosis::{Code, Diagnosis, Finding, MemberRow, Quantile, State},
@@ -303,8 +303,8 @@ fn compared(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Option
     }
 }
 
-/// Returns the 99th percentile of a member's histogram. Prefers the window between two samples if
-/// it has enough operations.
+/// Returns the 99th percentile of a member's histogram. Prefers the window that the headline
+/// speaks of, if it has enough operations.
 pub(super) fn member_p99(
     diagnosis: &Diagnosis,
     member: &Untrusted,
@@ -314,5 +314,8 @@ pub(super) fn member_p99(
         .measurements
         .iter()
         .filter(|m| m.name == metric && m.member.as_ref() == Some(member));
-    histograms.filter(|m| m.p99.is_some()).min_by_key(|m| m.window != "between samples")?.p99
+    let is_named =
+        |f: &&Finding| Some(f.code) == diagnosis.verdict.primary && f.state == State::Active;
+    let wanted = window::of_finding(diagnosis, diagnosis.findings.iter().find(is_named), metric);
+    histograms.filter(|m| m.p99.is_some()).min_by_key(|m| m.window != wanted)?.p99
 }

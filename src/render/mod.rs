@@ -19,4 +19,5 @@ pub mod text;
 pub mod units;
 pub mod upgrade;
 mod why;
+mod window;
 pub mod wrap;
