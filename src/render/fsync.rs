@@ -1,6 +1,7 @@
 //! The share of fast WAL fsyncs. A healthy report shows it because operators judge a disk by this
 //! figure.
 
+use super::{answer::Answer, lines::MAX_MEMBER_COLUMNS, units::bucket, wrap};
 use crate::{
     diagnosis::{Diagnosis, Measurement, Within},
     words::{TextWords, Values, fill},
@@ -38,4 +39,25 @@ pub(super) fn slowest(diagnosis: &Diagnosis) -> Option<&Measurement> {
         .filter(|(measured, _)| is_newest(measured))
         .min_by(|a, b| ratio(a.1).total_cmp(&ratio(b.1)))
         .map(|(measured, _)| measured)
+}
+
+/// The first bound of etcd's histogram that is certainly above the recommended 10 ms, and the last
+/// one below the 500 ms of the alert `etcdHighFsyncDurations` (3.4 to 3.7), in seconds.
+const ABOVE_RECOMMENDATION_SECS: f64 = 0.016;
+const BELOW_ALERT_SECS: f64 = 0.256;
+
+/// Returns the sentence that says why a healthy report accepts a p99 above etcd's recommendation.
+pub(super) fn why_tolerated(
+    diagnosis: &Diagnosis,
+    answer: &Answer<'_>,
+    words: &TextWords,
+) -> Option<String> {
+    let measured = slowest(diagnosis).filter(|_| answer.is_healthy())?;
+    let p99 = measured.p99.filter(|p99| {
+        p99.gt >= ABOVE_RECOMMENDATION_SECS && p99.le.is_some_and(|le| le <= BELOW_ALERT_SECS)
+    })?;
+    let mut values = Values::from([("p99", bucket(p99))]);
+    let member = measured.member.as_ref().map(|key| key.escaped().to_string());
+    values.extend(member.map(|key| ("member", wrap::cut(&key, MAX_MEMBER_COLUMNS))));
+    Some(fill(words.fsync_tolerated, &values))
 }

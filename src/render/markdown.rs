@@ -117,7 +117,9 @@ impl Ticket<'_> {
             |line: &Line| format!("{}{}", wrap::cut(&line.fact, MAX_FACT_COLUMNS), line.tail);
         let cells = |line: &Line| [line.member.clone(), fact(line), line.place.clone()];
         let lines = lines(self.diagnosis, &self.answer, text);
-        table(out, &text.evidence_columns, lines.iter().take(MOST_LINES).map(cells))
+        table(out, &text.evidence_columns, lines.iter().take(MOST_LINES).map(cells))?;
+        super::fsync::why_tolerated(self.diagnosis, &self.answer, text)
+            .map_or(Ok(()), |why| writeln!(out, "\n{}", plain(&why)))
     }
 
     fn members(&self, out: &mut dyn Write) -> io::Result<()> {

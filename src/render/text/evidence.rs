@@ -6,6 +6,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{FAINT, HEAD, Page};
 use crate::render::{
+    fsync,
     lines::{Line, MAX_EVIDENCE_LINES, evidence_title},
     table::{self, Cell},
     wrap,
@@ -29,7 +30,17 @@ impl Page<'_> {
         }
         writeln!(out)?;
         self.highlighted(out, words.evidence, HEAD, &source)?;
-        self.facts(out, lines, max_lines)
+        self.facts(out, lines, max_lines)?;
+        self.tolerated_fsyncs(out)
+    }
+
+    /// Writes why a healthy report accepts fsyncs that are slower than recommended.
+    pub(super) fn tolerated_fsyncs(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Some(why) = fsync::why_tolerated(self.diagnosis, &self.answer, &self.words.text) else {
+            return Ok(());
+        };
+        writeln!(out)?;
+        self.item(out, "", &why)
     }
 
     /// Writes the table of evidence lines, without its title.

@@ -176,6 +176,7 @@ impl<'a> Page<'a> {
         self.summary(out)?;
         self.findings(out)?;
         self.grounds(out)?;
+        self.tolerated_fsyncs(out)?;
         self.open_questions(out)?;
         self.members(out)?;
         self.cluster(out)?;
