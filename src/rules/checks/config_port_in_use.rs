@@ -1,12 +1,43 @@
 //! `config.port-in-use`: the port is already in use, or the address does not belong to this host.
 
+use std::collections::BTreeSet;
+
 use super::prelude::*;
 use crate::{facts::host_of, parse::tool_output::Listener};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_PORT_IN_USE.search(facts);
     add_port_owner(facts, &mut drafts);
+    join_hosts(&mut drafts);
     RuleResult::from_logs(facts, drafts)
+}
+
+/// Merges the findings of several hosts on which the same port is in use. They have one cause, such
+/// as the processes of an earlier cluster.
+fn join_hosts(drafts: &mut Vec<FindingBuilder>) {
+    let port_of = |draft: &FindingBuilder| {
+        draft.values.get("taken-port").filter(|_| draft.has_variant("active")).cloned()
+    };
+    let Some(port) = drafts.iter().find_map(port_of) else { return };
+    let is_alike = |draft: &FindingBuilder| port_of(draft).as_ref() == Some(&port);
+    // A log without a member is told apart by the address that it could not bind.
+    let host_of_draft = |draft: &FindingBuilder| {
+        let address = draft.lines().find_map(taken_address).map(|(host, _)| host.to_owned());
+        draft.members.first().copied().ok_or(address)
+    };
+    let hosts: BTreeSet<_> = drafts.iter().filter(|a| is_alike(a)).map(host_of_draft).collect();
+    let is_mixed = hosts.iter().any(Result::is_ok) && hosts.iter().any(Result::is_err);
+    if hosts.len() < 2 || is_mixed {
+        return;
+    }
+    let joined = drafts.extract_if(.., |draft| is_alike(draft)).reduce(|mut all, draft| {
+        all.join(draft);
+        all
+    });
+    drafts.extend(joined.map(|mut all| {
+        all.reword("several").value("hosts", hosts.len());
+        all
+    }));
 }
 
 /// Adds the process that listens on the port, and flags addresses of other hosts.
