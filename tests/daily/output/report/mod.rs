@@ -1,6 +1,7 @@
 //! Tests the text report: the verdict is in the first and last lines, it fits one screen, `-v`
 //! shows everything, and it wraps at every width.
 
+mod consistency;
 mod reasons;
 
 use etcd_triage::{

@@ -1,0 +1,112 @@
+//! Tests that the parts of a report agree: headline, steps, evidence and member table.
+
+use etcd_triage::{
+    analyze,
+    diagnosis::{Diagnosis, Risk},
+    render,
+    words::{EN, LANGUAGES},
+};
+
+use super::text;
+use crate::{analysis::read_files, page_cases};
+
+const MEMBERS: &str = "\
+a1a1a1a1a1a1a1a1, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379
+b2b2b2b2b2b2b2b2, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379
+c3c3c3c3c3c3c3c3, started, db-3, http://10.0.0.3:2380, http://10.0.0.3:2379
+";
+
+const HEALTHY: &str = "\
+http://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2.1ms
+http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2.4ms
+http://10.0.0.3:2379 is healthy: successfully committed proposal: took = 2.2ms
+";
+
+/// Returns a histogram with `fast` fsyncs of 1 ms, and `slow` ones of nearly `slow_ms`.
+fn fsyncs(fast: u32, slow: u32, slow_ms: u32) -> String {
+    const NAME: &str = "etcd_disk_wal_fsync_duration_seconds";
+    let bucket = |ms: u32| {
+        let n = if ms < slow_ms { fast } else { fast + slow };
+        format!("{NAME}_bucket{{le=\"{}\"}} {n}\n", f64::from(ms) / 1e3)
+    };
+    let buckets: String = (0..14).map(|power| bucket(1 << power)).collect();
+    let (all, sum) = (fast + slow, f64::from(fast + slow * slow_ms) * 0.9e-3);
+    format!(
+        "process_start_time_seconds 1.7e+09\n{buckets}{NAME}_bucket{{le=\"+Inf\"}} {all}\n\
+         {NAME}_sum {sum}\n{NAME}_count {all}\n"
+    )
+}
+
+fn first_page(diagnosis: &Diagnosis) -> String {
+    text(render::text::write, diagnosis, 140).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn page_case(title: &str) -> Diagnosis {
+    let mut cases = etcd_triage::rules::RULES.iter().flat_map(|rule| rule.cases());
+    let case = cases.find(|case| case.title.starts_with(title)).expect("a page has this case");
+    analyze::judge(&read_files(&case.files), &EN)
+}
+
+#[test]
+fn the_evidence_of_a_disk_that_was_slow_shows_the_period_of_the_headline() {
+    let page = first_page(&page_case("the disk was slow until a minute ago"));
+    assert!(page.contains("WAL fsync p99 over 512 ms (from the start to the first"), "{page}");
+    assert!(!page.contains("256–512 ms"), "{page}");
+}
+
+#[test]
+fn the_table_shows_how_far_a_member_has_applied() {
+    let page = first_page(&page_case("it has all entries after a snapshot"));
+    assert!(page.contains("45100 (42500 applied)"), "{page}");
+    assert_eq!(page.matches(" applied)").count(), 1, "{page}");
+}
+
+#[test]
+fn a_healthy_report_says_why_it_accepts_a_p99_above_the_recommendation() {
+    let evidence = |slow_ms| {
+        let metrics = fsyncs(9800, 200, slow_ms);
+        read_files(&[
+            ("members.txt", MEMBERS),
+            ("health.txt", HEALTHY),
+            ("nodes/db-1/metrics.txt", metrics.as_str()),
+        ])
+    };
+    for words in LANGUAGES {
+        let mut out = anstream::StripStream::new(Vec::new());
+        render::text::write(&analyze::judge(&evidence(32), words), words, 140, &mut out).unwrap();
+        let page = String::from_utf8(out.into_inner()).unwrap();
+        assert!(["16–32 ms", "10 ms", "500"].iter().all(|part| page.contains(part)), "{page}");
+    }
+    let fast = first_page(&analyze::judge(&evidence(8), &EN));
+    assert!(fast.starts_with("HEALTHY") && !fast.contains("above the recommended"), "{fast}");
+}
+
+#[test]
+fn the_setup_of_etcdctl_is_never_the_last_step_on_the_first_page() {
+    let mut diagnosis = page_case("the error names the address that the certificate lacks");
+    let steps = &mut diagnosis.findings[0].steps;
+    let mut step = steps[0].clone();
+    step.risk = Risk::None;
+    *steps = vec![step; 20];
+    for setup in 0..19 {
+        let mut diagnosis = diagnosis.clone();
+        let steps = &mut diagnosis.findings[0].steps;
+        (steps[setup].is_setup, steps[setup].step) = (true, "Set it up.".to_owned());
+        steps[setup + 1].step = "Use it.".to_owned();
+        let page = first_page(&diagnosis);
+        assert_eq!(page.contains("Set it up."), page.contains("Use it."), "{page}");
+    }
+}
+
+#[test]
+fn a_step_that_lists_the_keys_of_an_overloaded_cluster_is_marked() {
+    let cases = page_cases::all().iter();
+    let findings = cases.flat_map(|case| &case.diagnosis.findings);
+    let overloads = findings.filter(|f| f.code.as_str() == "load.expensive-requests");
+    let active = overloads.filter(|f| f.state == etcd_triage::diagnosis::State::Active);
+    let lists: Vec<_> = active
+        .flat_map(|f| &f.steps)
+        .filter(|step| step.command.as_ref().is_some_and(|command| command.contains("--keys-only")))
+        .collect();
+    assert!(!lists.is_empty() && lists.iter().all(|step| step.risk == Risk::Careful), "{lists:?}");
+}
