@@ -71,7 +71,7 @@ fn a_healthy_report_says_why_it_accepts_a_p99_above_the_recommendation() {
             ("nodes/db-1/metrics.txt", metrics.as_str()),
         ])
     };
-    for words in LANGUAGES {
+    for (_, words) in LANGUAGES {
         let mut out = anstream::StripStream::new(Vec::new());
         render::text::write(&analyze::judge(&evidence(32), words), words, 140, &mut out).unwrap();
         let page = String::from_utf8(out.into_inner()).unwrap();
