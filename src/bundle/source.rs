@@ -67,7 +67,7 @@ impl Source {
 
     /// A line of this entry. `number` counts from 1.
     pub(crate) fn line<'a>(&'a self, number: u64, text: &'a str) -> Line<'a> {
-        Line { source: self, number, end: number, text, raw: None }
+        Line { source: self, position: number, number, end: number, text, raw: None }
     }
 }
 
@@ -76,6 +76,7 @@ impl Source {
 #[derive(Clone, Copy, Debug)]
 pub struct Line<'a> {
     source: &'a Source,
+    position: u64,
     number: u64,
     end: u64,
     text: &'a str,
@@ -90,9 +91,9 @@ impl<'a> Line<'a> {
         self.text
     }
 
-    /// The line number in the entry, starting at 1.
+    /// The line's number in reading order, starting at 1: see [`Citation::position`].
     pub fn number(&self) -> u64 {
-        self.number
+        self.position
     }
 
     /// The path of the entry.
@@ -113,6 +114,7 @@ impl<'a> Line<'a> {
         let raw = self.raw.unwrap_or(self.text).into();
         OwnedLine {
             source: self.source.clone(),
+            position: self.position,
             number: self.number,
             end: self.end,
             raw,
@@ -127,7 +129,8 @@ impl<'a> Line<'a> {
 
     /// Returns the line's location without its text.
     pub fn cite(&self) -> Citation {
-        Citation { path: self.source.path.clone(), line: self.number, end_line: self.end }
+        let path = self.source.path.clone();
+        Citation { path, position: self.position, line: self.number, end_line: self.end }
     }
 }
 
@@ -136,6 +139,7 @@ impl<'a> Line<'a> {
 #[derive(Clone, Debug)]
 pub struct OwnedLine {
     source: Source,
+    position: u64,
     number: u64,
     end: u64,
     /// Shared by the pieces of a line. Otherwise a line with a thousand run-together records would
@@ -155,6 +159,17 @@ impl OwnedLine {
         self.cleaned = (text != *self.raw).then_some(text);
     }
 
+    /// Returns a line at the same place that quotes `part` of this one and is parsed as `text`.
+    pub fn narrowed(&self, part: &str, text: String) -> Self {
+        let cleaned = (text != part).then_some(text);
+        Self { source: self.source.clone(), raw: part.into(), cleaned, ..*self }
+    }
+
+    /// Moves the line in the reading order. It is still cited by its number in the file.
+    pub fn move_to(&mut self, position: u64) {
+        self.position = position;
+    }
+
     /// Merges the lines up to `last` into one record with the given text. Quotes show the first
     /// line.
     pub fn join(&mut self, last: &Self, text: String) {
@@ -165,7 +180,8 @@ impl OwnedLine {
     /// Borrows this as a [`Line`].
     pub fn line(&self) -> Line<'_> {
         let raw = self.cleaned.is_some().then_some(&*self.raw);
-        Line { source: &self.source, number: self.number, end: self.end, text: self.text(), raw }
+        let (position, number, end) = (self.position, self.number, self.end);
+        Line { source: &self.source, position, number, end, text: self.text(), raw }
     }
 }
 
@@ -191,6 +207,7 @@ fn excerpt_of(text: &str) -> Untrusted {
 #[derive(Clone, Debug)]
 pub struct Citation {
     path: Arc<Path>,
+    position: u64,
     line: u64,
     end_line: u64,
 }
@@ -211,7 +228,8 @@ impl PartialOrd for Citation {
 
 impl Ord for Citation {
     fn cmp(&self, other: &Self) -> Ordering {
-        (self.path(), self.line, self.end_line).cmp(&(other.path(), other.line, other.end_line))
+        let place = |of: &Self| (of.position, of.line, of.end_line);
+        (self.path(), place(self)).cmp(&(other.path(), place(other)))
     }
 }
 
@@ -224,6 +242,12 @@ impl Citation {
     /// First line, from 1.
     pub fn line(&self) -> u64 {
         self.line
+    }
+
+    /// The place in reading order, for comparing lines of one entry. It differs from
+    /// [`Citation::line`] if a log was put in order of time, or has many records on one line.
+    pub fn position(&self) -> u64 {
+        self.position
     }
 
     /// Last line; the same as [`Citation::line`] for one line.

@@ -85,7 +85,7 @@ fn deduplicated_lines<'d>(
     let primary = answer.finding();
     // Lines that prove health are shown through their ground, as one line for all members.
     let place_of = |shown: &Evidence| {
-        (shown.quote.citation().path().to_owned(), shown.quote.citation().line())
+        (shown.quote.citation().path().to_owned(), shown.quote.citation().position())
     };
     let proofs = diagnosis.verdict.grounds.iter().filter(|ground| ground.weight == Weight::Proof);
     let proofs: Vec<(String, u64)> =

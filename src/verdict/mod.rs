@@ -154,7 +154,7 @@ impl Case<'_> {
     fn signs_without_recovered_faults(self, findings: &[Finding]) -> Option<ObservedSigns> {
         const MAX_FAULT_LINES: u64 = 200;
         let span = |finding: &Finding| {
-            let numbers = || finding.evidence.iter().map(|shown| shown.quote.citation().line());
+            let numbers = || finding.evidence.iter().map(|shown| shown.quote.citation().position());
             let (first, cure) = (numbers().min()?, numbers().max()?);
             (first < cure && cure - first <= MAX_FAULT_LINES).then(|| first..=cure - 1)
         };

@@ -132,7 +132,10 @@ impl Prose {
             let is_around =
                 |line: u64| line <= MAX_SURROUNDING_LINES || line + MAX_SURROUNDING_LINES > last;
             self.passages.retain(|passage| {
-                passage.lines.first().is_some_and(|(_, quote)| is_around(quote.citation().line()))
+                passage
+                    .lines
+                    .first()
+                    .is_some_and(|(_, quote)| is_around(quote.citation().position()))
             });
         }
         let mut all = String::new();

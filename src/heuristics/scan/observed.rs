@@ -198,5 +198,5 @@ fn covers(lines: &[RangeInclusive<u64>], number: u64) -> bool {
 
 /// Whether the quoted line is in one of the ranges.
 pub(crate) fn is_within(lines: &[RangeInclusive<u64>], quote: &Quote) -> bool {
-    covers(lines, quote.citation().line())
+    covers(lines, quote.citation().position())
 }

@@ -28,7 +28,7 @@ impl Log {
     fn net_forward_steps(&mut self) -> i64 {
         let mut dated: Vec<(u64, When)> = self
             .marks()
-            .filter_map(|mark| Some((mark.quote.citation().line(), mark.when?)))
+            .filter_map(|mark| Some((mark.quote.citation().position(), mark.when?)))
             .collect();
         dated.sort_by_key(|(line, _)| *line);
         let pairs = dated.iter().zip(dated.iter().skip(1));

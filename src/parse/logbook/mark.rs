@@ -39,7 +39,7 @@ impl Mark {
 
     /// Returns the line's chronological position within its log.
     pub fn position(&self) -> i64 {
-        let line = i64::try_from(self.quote.citation().line()).unwrap_or(i64::MAX);
+        let line = i64::try_from(self.quote.citation().position()).unwrap_or(i64::MAX);
         if self.is_newest_first { -line } else { line }
     }
 
