@@ -82,6 +82,10 @@ pub struct Lines<'r> {
     decoder: LineDecoder,
     text: String,
     truncated_lines: u64,
+    /// Whether the last line that was returned goes on beyond the length limit.
+    is_within_line: bool,
+    /// The line at which a parser found the text incomplete, and the reason.
+    cut: Option<(u64, &'static str)>,
     error: Option<io::Error>,
 }
 
@@ -119,6 +123,8 @@ impl<'r> Lines<'r> {
             decoder: LineDecoder::default(),
             text: String::new(),
             truncated_lines: 0,
+            is_within_line: false,
+            cut: None,
             error: None,
         }
     }
@@ -131,6 +137,25 @@ impl<'r> Lines<'r> {
     /// The number of lines that were truncated at the length limit.
     pub fn truncated_lines(&self) -> u64 {
         self.truncated_lines
+    }
+
+    /// Counts a long line that was read in parts, of which only the first was used.
+    pub fn count_truncated_line(&mut self) {
+        self.truncated_lines += 1;
+    }
+
+    /// Records that the content is incomplete at the current line, although its bytes were read.
+    pub fn note_cut(&mut self, why: &'static str) {
+        self.cut.get_or_insert((self.number, why));
+    }
+
+    pub(in crate::bundle) fn cut(&self) -> Option<(u64, &'static str)> {
+        self.cut
+    }
+
+    /// The length limit of a line, in bytes.
+    pub fn max_line_bytes(&self) -> usize {
+        self.max_line_bytes
     }
 
     /// The number of lines read so far.
@@ -271,10 +296,60 @@ impl<'r> Lines<'r> {
     /// The next line, without its line end. Bytes that are neither UTF-8 nor Chinese in GBK become
     /// U+FFFD.
     pub fn next_line(&mut self) -> Option<Line<'_>> {
-        if !self.gather_line() {
+        self.skip_rest_of_line();
+        if !self.gather_part() {
             return None;
         }
         self.number += 1;
+        self.skip_rest_of_line();
+        Some(self.decode())
+    }
+
+    /// Like [`Self::next_line`], but returns a line beyond the length limit in several parts with
+    /// the same number.
+    pub fn next_part(&mut self) -> Option<Line<'_>> {
+        let is_new = !self.is_within_line;
+        if !self.gather_part() {
+            return None;
+        }
+        self.number += u64::from(is_new);
+        // A part must not end within a character, which has at most three more bytes.
+        for _ in 0..3 {
+            let is_within = self.is_within_line;
+            let next = self.peek().first().copied();
+            let Some(byte) = next.filter(|byte| is_within && byte & 0xc0 == 0x80) else { break };
+            self.raw.push(byte);
+            self.at += 1;
+        }
+        Some(self.decode())
+    }
+
+    /// Whether the next part continues the line.
+    pub fn is_within_line(&self) -> bool {
+        self.is_within_line
+    }
+
+    /// Skips the rest of a long line, and counts it as truncated.
+    pub fn skip_rest_of_line(&mut self) {
+        if !std::mem::take(&mut self.is_within_line) {
+            return;
+        }
+        let mut is_cut = false;
+        while self.at < self.filled || self.fill() {
+            let rest = self.rest();
+            let end = memchr(b'\n', rest);
+            let piece = rest.get(..end.unwrap_or(rest.len())).unwrap_or_default();
+            // A carriage return before the newline is not part of the line.
+            is_cut |= !piece.is_empty() && piece != b"\r";
+            self.at += end.map_or(piece.len(), |end| end + 1);
+            if end.is_some() {
+                break;
+            }
+        }
+        self.truncated_lines += u64::from(is_cut);
+    }
+
+    fn decode(&mut self) -> Line<'_> {
         let mut bytes = self.raw.as_slice();
         if self.number == 1 {
             bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
@@ -285,32 +360,29 @@ impl<'r> Lines<'r> {
         }
         self.text.clear();
         self.text.push_str(&self.decoder.decode(bytes));
-        Some(self.source.line(self.number, &self.text))
+        self.source.line(self.number, &self.text)
     }
 
-    /// Puts the next line into `raw`, up to the limit; false at the end of the entry.
-    fn gather_line(&mut self) -> bool {
+    /// Puts the bytes up to the next newline or the length limit into `raw`; false at the end of
+    /// the entry.
+    fn gather_part(&mut self) -> bool {
         self.raw.clear();
-        let mut cut = false;
+        self.is_within_line = false;
         let mut found = false;
-        loop {
-            if self.at == self.filled && !self.fill() {
-                break;
-            }
+        while self.at < self.filled || self.fill() {
             found = true;
             let rest = self.block.get(self.at..self.filled).unwrap_or_default();
             let end = memchr(b'\n', rest);
             let piece = rest.get(..end.unwrap_or(rest.len())).unwrap_or_default();
-            let room = self.max_line_bytes.saturating_sub(self.raw.len());
-            // A carriage return before the newline is not part of the line.
-            cut |= piece.len() > room && piece.get(room..) != Some(b"\r");
+            let room = self.max_line_bytes.max(1).saturating_sub(self.raw.len());
             self.raw.extend_from_slice(piece.get(..room).unwrap_or(piece));
-            self.at += end.map_or(rest.len(), |end| end + 1);
-            if end.is_some() {
+            self.is_within_line = piece.len() > room;
+            self.at +=
+                if self.is_within_line { room } else { end.map_or(rest.len(), |end| end + 1) };
+            if end.is_some() || self.is_within_line {
                 break;
             }
         }
-        self.truncated_lines += u64::from(cut);
         found
     }
 
@@ -372,139 +444,4 @@ fn as_utf8(bytes: &[u8]) -> Option<&str> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn read(bytes: &[u8], longest: usize) -> (Vec<String>, u64) {
-        let mut bytes = bytes;
-        let mut lines = Lines::new(Source::new("x"), &mut bytes, longest);
-        let mut out = Vec::new();
-        while let Some(line) = lines.next_line() {
-            out.push(format!("{}:{}", line.number(), line.text()));
-        }
-        (out, lines.truncated_lines())
-    }
-
-    #[test]
-    fn line_ends_of_all_kinds_and_a_byte_order_mark_are_taken_off() {
-        assert_eq!(read(b"\xef\xbb\xbfa\r\n\nb\nlast", 100).0, ["1:a", "2:", "3:b", "4:last"]);
-        assert!(read(b"", 100).0.is_empty());
-    }
-
-    #[test]
-    fn returns_alone_end_lines_where_there_is_no_other_line_end() {
-        assert_eq!(read(b"a\rb\r\rc\r", 100).0, ["1:a", "2:b", "3:", "4:c"]);
-        assert_eq!(read(b"a\r", 100).0, ["1:a"]);
-        assert_eq!(read(b"a\rb\nc", 100).0, ["1:a\rb", "2:c"], "a program wrote over its own line");
-        let text = "a line\r".repeat(3 * MAX_BUFFER_BYTES / 7);
-        assert_eq!(read(text.as_bytes(), 100).0.len(), 3 * MAX_BUFFER_BYTES / 7);
-    }
-
-    #[test]
-    fn a_line_that_is_too_long_is_read_up_to_the_limit_and_the_next_one_whole() {
-        let mut text = vec![b'x'; 300_000];
-        text.extend_from_slice(b"\nnext\n");
-        let (lines, cut) = read(&text, 1000);
-        assert_eq!((lines.len(), lines[1].as_str(), cut), (2, "2:next", 1));
-        assert!(lines[0].len() < 1010);
-    }
-
-    #[test]
-    fn peeking_consumes_nothing_and_is_independent_of_read_sizes() {
-        struct Drip<'a>(&'a [u8]);
-        impl Read for Drip<'_> {
-            fn read(&mut self, to: &mut [u8]) -> io::Result<usize> {
-                self.0.read(&mut to[..1])
-            }
-        }
-        let mut drip = Drip(b"one\ntwo\n");
-        let mut lines = Lines::new(Source::new("x"), &mut drip, 100);
-        assert_eq!(lines.peek(), b"one\ntwo\n");
-        assert_eq!(lines.next_line().unwrap().text(), "one");
-        assert_eq!(lines.peek(), b"two\n");
-        assert_eq!(lines.number(), 1);
-    }
-
-    #[test]
-    fn peek_text_drops_a_short_partial_last_line() {
-        let long = ["one\n", &"x".repeat(3000)].concat();
-        for (text, bytes, words) in [
-            ("one\ntwo\n", 6, "one\n"),
-            ("one\ntwo\n", 8, "one\ntwo\n"),
-            ("one\ntwo", 9, "one\ntwo"),
-            ("one", 2, "on"),
-            (&long, 2000, &long[..2000]),
-        ] {
-            let mut from = text.as_bytes();
-            assert_eq!(
-                Lines::new(Source::new("x"), &mut from, 100).peek_text(bytes),
-                words,
-                "{bytes}"
-            );
-        }
-    }
-
-    #[test]
-    fn blocks_contain_no_crlf() {
-        let texts = [
-            "first\r\na\r\nb\r\nc\r\n",
-            "first\na\r\n\r\n\r\r\nb\rc\r\nd\ne\r\n",
-            "first\r\na\r\nb\rc\r\r\r\nd\n\r\n\r",
-            "first\r\na\u{ff}\r\nb\r\n",
-        ];
-        for text in texts {
-            let bytes: Vec<u8> = text.chars().map(|c| u8::try_from(c).unwrap()).collect();
-            let mut from = bytes.as_slice();
-            let mut lines = Lines::new(Source::new("x"), &mut from, 100);
-            let (mut seen, mut at_once) = (Vec::new(), 0);
-            while let Some(line) =
-                lines.next_line().map(|line| format!("{}:{}", line.number(), line.text()))
-            {
-                seen.push(line);
-                while let Some(block) = lines.block() {
-                    let taken: Vec<&str> = block.whole_lines().collect();
-                    seen.extend(
-                        (block.number + 1..)
-                            .zip(&taken)
-                            .map(|(number, line)| format!("{number}:{line}")),
-                    );
-                    at_once += taken.len();
-                    let (length, count) =
-                        (taken.iter().map(|line| line.len() + 1).sum(), taken.len());
-                    if count == 0 {
-                        break;
-                    }
-                    lines.advance(length, u64::try_from(count).unwrap());
-                }
-            }
-            assert_eq!(seen, read(&bytes, 100).0, "{text:?}");
-            assert!(at_once > 0, "{text:?}");
-        }
-        assert_eq!(
-            read(b"abcd\r\nabcde\r\nabc\r", 4),
-            (vec!["1:abcd".into(), "2:abcd".into(), "3:abc".into()], 1)
-        );
-    }
-
-    #[test]
-    fn bytes_that_are_not_utf8_do_not_stop_the_reading() {
-        assert_eq!(read(b"a\xffb\nc", 100).0, ["1:a\u{fffd}b", "2:c"]);
-    }
-
-    #[test]
-    fn a_line_that_spans_two_buffers_is_in_the_next_block() {
-        let line = "a line of a long text\n";
-        let text = line.repeat(3 * MAX_BUFFER_BYTES / line.len());
-        let mut from = text.as_bytes();
-        let mut lines = Lines::new(Source::new("x"), &mut from, 100);
-        assert!(lines.next_line().is_some());
-        while let Some(block) = lines.block() {
-            let taken: Vec<&str> = block.whole_lines().collect();
-            assert!(taken.iter().all(|taken| *taken == line.trim_end()));
-            let count = taken.len();
-            lines.advance(count * line.len(), u64::try_from(count).unwrap());
-        }
-        assert_eq!(lines.number(), u64::try_from(text.lines().count()).unwrap());
-        assert!(lines.next_line().is_none());
-    }
-}
+mod tests;
