@@ -112,6 +112,33 @@ pub(crate) fn zap(value: &str) -> Option<Stamp<'_>> {
     Some(Stamp::new(value, When::from_instant(instant)))
 }
 
+/// Parses the time that a log store prints: an ISO date, an epoch, or Kibana's
+/// `Dec 21, 2026 @ 02:39:50.000`.
+pub(crate) fn of_store(text: &str) -> Option<When> {
+    let kibana = || {
+        let (month, name) = leading_month(text)?;
+        let mut cursor = Cursor { text, at: name };
+        cursor.spaces()?;
+        let day = cursor.up_to_two_digits()?;
+        cursor.one_of(b",")?;
+        cursor.spaces()?;
+        let year = i16::try_from(cursor.number(4)?).ok()?;
+        cursor.spaces()?;
+        cursor.one_of(b"@")?;
+        cursor.spaces()?;
+        When::new(Some(year), month, to_i8(day)?, cursor.time_of_day()?, None)
+    };
+    // Other long numbers are ids and offsets. etcd was first released in 2013.
+    let is_recent = |when: &When| when.year().is_some_and(|year| (2013..2100).contains(&year));
+    let epoch = || Some(zap(text)?.when()).filter(is_recent);
+    iso(text).map(|(stamp, _)| stamp.when()).or_else(epoch).or_else(kibana)
+}
+
+/// Formats a date with a year so that [`iso`] parses it again.
+pub(crate) fn to_iso(when: &When) -> Option<String> {
+    when.instant().map(|at| at.to_string()).or_else(|| Some(when.civil()?.to_string()))
+}
+
 /// Adds the seconds (two digits and an optional fraction) at the start of `text` to the start of a
 /// minute.
 #[inline]

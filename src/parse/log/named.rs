@@ -114,7 +114,7 @@ fn uncoloured(word: &str) -> &str {
 
 /// Whether a word can identify one node among several: an IPv4 address, or a name with a digit or
 /// hyphen. Versions and dates cannot.
-fn is_node_name(word: &str) -> bool {
+pub(in crate::parse) fn is_node_name(word: &str) -> bool {
     match word.as_bytes() {
         // Rejects dates, which also begin with a digit.
         [b'0'..=b'9', ..] => word.parse::<Ipv4Addr>().is_ok(),

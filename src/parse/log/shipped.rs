@@ -161,17 +161,22 @@ impl<'a> Record<'a> {
             .map(|time| time.get().trim_matches('"'))
             .next();
         let line = self.log.or(self.message).or(self.text_payload).or(self.line).or(self.raw)?;
-        let line = match (self.severity.as_deref().and_then(letter), self.source) {
-            (Some(letter), Some(package)) => {
-                Cow::Owned(format!("{letter} | {package}: {}", line.trim_end()))
-            }
-            _ => line,
+        let parts = self.severity.zip(self.source);
+        let line = match parts.and_then(|(severity, package)| capnslog_header(&severity, &package))
+        {
+            Some(header) => Cow::Owned(header + line.trim_end()),
+            None => line,
         };
         Some(Shipped {
             line,
             date: if before.is_empty() { date.unwrap_or_default() } else { before },
         })
     }
+}
+
+/// Restores capnslog's `W | package: ` from the fields into which a shipper split it.
+pub(in crate::parse) fn capnslog_header(severity: &str, package: &str) -> Option<String> {
+    Some(format!("{} | {package}: ", letter(severity)?))
 }
 
 /// Returns capnslog's letter for a severity name.

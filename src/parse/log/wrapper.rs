@@ -155,7 +155,7 @@ fn event<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     Some(rest.trim_start())
 }
 
-pub(super) fn is_host(word: &str) -> bool {
+pub(in crate::parse) fn is_host(word: &str) -> bool {
     word.len() > 1
         && word.len() <= 64
         && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-.".contains(&b))
