@@ -1,7 +1,10 @@
 //! Reads one text: the layout module finds prompts and commands, and the parsers read the output.
 
+mod export;
+
 use std::collections::BTreeSet;
 
+use self::export::read_export;
 use super::own_reports::{BEGINNING, is_report};
 use crate::{
     bundle::{Line, Lines, ManifestError, STDERR},
@@ -13,6 +16,7 @@ use crate::{
         looks_pasted, repair_paste,
     },
     parse::{
+        export::detect_export,
         extract::Extract,
         manifest,
         text::{Reader, Taken},
@@ -67,6 +71,13 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
     let (mut transcript, mut reader, mut identity_lines) =
         (Transcript::default(), reader, Vec::new());
     let (mut observers, mut pods) = (LineObservers::new(knowledge), Pods::default());
+    // A report in JSON quotes log lines in its strings too.
+    let is_unread = lines.number() == 0 && !is_report;
+    if let Some(form) =
+        is_unread.then(|| detect_export(&lines.peek_text(PASTE_PROBE_BYTES))).flatten()
+    {
+        read_export(form, lines, &mut transcript, &mut reader, &mut observers, &mut pods);
+    }
     if lines.number() == 0 && looks_pasted(&lines.peek_text(PASTE_PROBE_BYTES)) {
         read_paste(lines, &mut transcript, &mut reader, &mut observers, &mut pods);
     } else if is_hostname_file(lines.source().path()) || is_version_file(lines.source().path()) {
@@ -278,7 +289,11 @@ fn read_paste(
 }
 
 fn take(line: Line<'_>, transcript: &mut Transcript, reader: &mut Reader) {
-    match transcript.classify(line.text()) {
+    take_as(transcript.classify(line.text()), line, reader);
+}
+
+fn take_as(role: LineRole<'_>, line: Line<'_>, reader: &mut Reader) {
+    match role {
         LineRole::Prompt(prompt) => reader.prompt(prompt.host, prompt.command, line),
         LineRole::Host(host) => reader.heading(host, line),
         LineRole::Boundary => reader.end_passage(),

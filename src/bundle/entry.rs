@@ -15,7 +15,6 @@ use super::{
         html::{HtmlReader, is_html},
         lines::Lines,
         mail::{self, Mails},
-        spreadsheet::{SheetReader, may_be_sheet},
     },
     limits::Limits,
     source::Source,
@@ -332,23 +331,15 @@ impl Reader<'_> {
         let (head, shown) = peek(from);
         let mut shown: Box<dyn Read + '_> =
             if is_html(&head) { Box::new(HtmlReader::new(shown)) } else { Box::new(shown) };
-        let (head, mut text) = peek(&mut shown);
-        let mut records;
-        let from: &mut dyn Read = if may_be_sheet(&head) {
-            records = SheetReader::new(text);
-            &mut records
-        } else {
-            &mut text
-        };
         let max_line_bytes = self.limits.line_bytes;
-        let mut lines = Lines::new(self.source.clone(), from, max_line_bytes);
+        let mut lines = Lines::new(self.source.clone(), &mut shown, max_line_bytes);
         let content = each(&mut lines);
         while lines.next_line().is_some() {}
         let note = match (lines.take_error(), lines.truncated_lines()) {
             (Some(error), _) => {
                 Some(format!("cut off in line {}: {}", lines.number(), escape(&error.to_string())))
             }
-            (None, 0) => None,
+            (None, 0) => lines.cut().map(|(line, why)| format!("cut off in line {line}: {why}")),
             (None, 1) => Some(format!(
                 "a line is longer than {max_line_bytes} bytes and was read up to there"
             )),

@@ -91,6 +91,8 @@ pub struct Extract {
     pub understood: u64,
     /// The first lines that were not understood.
     pub missed: Vec<Quote>,
+    /// The number of log records in a form that was not understood, and the first of them.
+    pub unread_records: Option<(u64, Quote)>,
     /// The number of passages dropped because of the limit.
     pub dropped: u64,
 }

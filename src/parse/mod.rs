@@ -5,6 +5,7 @@ pub mod commands;
 pub mod config;
 pub mod duration;
 pub mod etcdctl;
+pub mod export;
 pub mod extract;
 pub mod host;
 pub mod http;

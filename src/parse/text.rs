@@ -22,6 +22,7 @@ use super::{
         container_runtime::{Unwrapped, Unwrapper},
         stack_trace::is_stack,
     },
+    logbook::Writer,
     metrics::{
         MemberMetrics, diagnosis_report::ReportMetrics, is_progress_meter, json_behind_meter,
     },
@@ -77,6 +78,8 @@ pub struct Reader {
     is_full: bool,
     /// The time range of the current journal.
     span: Option<Span>,
+    /// The host and program that an export's labels name for the current line.
+    labelled: Writer,
 }
 
 /// The kind of the lines directly before the current one.
@@ -113,6 +116,7 @@ impl Default for Reader {
             previous_context: LineContext::default(),
             is_full: false,
             span: None,
+            labelled: Writer::default(),
         }
     }
 }
@@ -143,6 +147,11 @@ impl Reader {
         self.extract.lines += 1;
         self.extract.understood += 1;
         self.passage.container = Some(name.into());
+    }
+
+    /// Sets the host and program of the following log lines, unless they name their own.
+    pub fn set_writer(&mut self, writer: Writer) {
+        self.labelled = writer;
     }
 
     /// Ends the current passage.
@@ -318,6 +327,10 @@ impl Reader {
 
     fn count(&mut self, line: Line<'_>, is_known: bool) {
         self.extract.understood += u64::from(is_known);
+        // Every record of zap names its caller, however it is encoded.
+        if !is_known && line.text().contains("caller") && line.text().contains(".go") {
+            self.extract.unread_records.get_or_insert_with(|| (0, line.quote())).0 += 1;
+        }
         if !is_known && self.extract.missed.len() < MAX_MISSED_LINES {
             self.extract.missed.push(line.quote());
         }

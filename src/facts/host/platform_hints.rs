@@ -47,6 +47,11 @@ impl PlatformHints {
         self.lines = self.lines.saturating_add(1);
     }
 
+    /// Records a line that a log store attributes to etcd's static pod.
+    pub fn static_pod(&mut self, line: Line<'_>) {
+        self.pod.get_or_insert_with(|| line.quote());
+    }
+
     /// Scans a line of any kind for hints.
     pub fn line(&mut self, line: Line<'_>) {
         self.lines = self.lines.saturating_add(1);

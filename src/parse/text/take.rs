@@ -174,7 +174,11 @@ impl Reader {
         let dated = self.span.zip(read.stamp).and_then(|(span, stamp)| span.date(stamp));
         let dated = dated.map(|stamp| LogLine { stamp: Some(stamp), ..read.clone() });
         let read = dated.as_ref().unwrap_or(read);
-        let taken = self.extract.logbook.line(line, read, self.passage.host.as_ref());
+        let process = self.labelled.process.as_ref().filter(|_| read.process.is_none());
+        let labelled = process.map(|name| LogLine { process: Some(name.raw()), ..read.clone() });
+        let read = labelled.as_ref().unwrap_or(read);
+        let host = self.labelled.host.as_ref().or(self.passage.host.as_ref());
+        let taken = self.extract.logbook.line(line, read, host);
         // etcd 3.4 and later log their own command line when they start.
         if taken
             && let Some(args) = line.text().find("\"args\":[").and_then(|at| line.text().get(at..))

@@ -1,39 +1,29 @@
 //! Extracts the log records from logs that were exported as a table or saved from a spreadsheet.
 
-use std::{
-    borrow::Cow,
-    io::{self, Read},
+use std::borrow::Cow;
+
+use memchr::{memchr, memchr2};
+use serde_json::Value;
+
+use super::{
+    Entry, LINE_KEYS, Unpacked,
+    escapes::Unescaped,
+    fields::{Field, rebuild},
+    found::{Basis, Found, lines_in},
+    labels::Labels,
+};
+use crate::{
+    bundle::{Line, OwnedLine},
+    line::date,
 };
 
-use memchr::{memchr, memchr2, memrchr};
-
-/// The number of bytes used to detect the columns, and the maximum length of a row.
-const BLOCK_BYTES: usize = 64 * 1024;
+/// Maximum length of a row that spans several lines, in bytes.
+const MAX_ROW_BYTES: usize = 64 * 1024;
 
 const DELIMITERS: [u8; 3] = [b'\t', b';', b','];
 
-/// Maximum length of a column name or a timestamp, in bytes.
-const MAX_NAME_LEN: usize = 40;
-
-/// Common names of the column that contains the log records.
-const RECORD_COLUMN_NAMES: &[&str] = &[
-    "message",
-    "@message",
-    "msg",
-    "log",
-    "line",
-    "_raw",
-    "text",
-    "textpayload",
-    "body",
-    "content",
-    "meldung",
-    "nachricht",
-    "消息",
-    "日志",
-    "日志内容",
-    "内容",
-];
+/// Maximum length of a column name, in bytes.
+const MAX_NAME_LEN: usize = 80;
 
 /// The column layout of a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,12 +32,6 @@ struct TableLayout {
     columns: usize,
     /// The index of the column that contains the log records.
     record_column: usize,
-}
-
-/// Whether a text may be a table, because it begins with a header row.
-pub(in crate::bundle) fn may_be_sheet(head: &[u8]) -> bool {
-    let head = head.get(title_len(head)..).unwrap_or_default();
-    DELIMITERS.iter().any(|delimiter| column_names(head, *delimiter).is_some())
 }
 
 /// Returns the length of the line above the header row, or 0: Excel's `sep=,`, or a title followed
@@ -78,8 +62,9 @@ fn column_names(head: &[u8], delimiter: u8) -> Option<Vec<String>> {
     let line = head.get(..memchr2(b'\n', b'\r', head)?)?.trim_ascii_end();
     memchr(delimiter, line)?;
     let is_name = |name: &String| {
-        let is_part =
-            |c: char| c.is_alphanumeric() || matches!(c, '_' | '@' | '.' | '-' | ' ' | '(' | ')');
+        // Labels make names such as `__tag__:_pod_name_`. With blanks, that would be a sentence.
+        let signs = if name.contains(' ') { "_@.- ()" } else { "_@.-():/" };
+        let is_part = |c: char| c.is_alphanumeric() || signs.contains(c);
         (1..=MAX_NAME_LEN).contains(&name.len())
             && name.starts_with(|c: char| c.is_alphabetic() || matches!(c, '_' | '@'))
             && name.chars().all(is_part)
@@ -147,7 +132,8 @@ fn end_of_row(text: &[u8], delimiter: u8) -> Option<usize> {
 
 /// Whether a field looks like a timestamp: short, with at least four digits and a separator.
 fn is_time(field: &[u8]) -> bool {
-    field.len() <= MAX_NAME_LEN
+    const MAX_TIME_LEN: usize = 40;
+    field.len() <= MAX_TIME_LEN
         && field.iter().filter(|byte| byte.is_ascii_digit()).count() >= 4
         && field.iter().any(|byte| matches!(byte, b':' | b'-' | b'/' | b'.'))
 }
@@ -155,11 +141,7 @@ fn is_time(field: &[u8]) -> bool {
 impl TableLayout {
     /// Detects the layout from the first rows. The record column is found by its name or, if there
     /// is a time column, by containing sentences.
-    fn detect(text: &[u8]) -> Option<Self> {
-        DELIMITERS.iter().find_map(|delimiter| Self::detect_with_delimiter(text, *delimiter))
-    }
-
-    fn detect_with_delimiter(text: &[u8], delimiter: u8) -> Option<Self> {
+    fn detect(text: &[u8], delimiter: u8) -> Option<Self> {
         let names = column_names(text, delimiter).filter(|names| {
             !names.iter().take(COMMAND_LIST_COLUMNS.len()).eq(&COMMAND_LIST_COLUMNS)
         })?;
@@ -182,9 +164,11 @@ impl TableLayout {
         let sentences = |at: usize| {
             rows.iter().filter(|row| row.get(at).is_some_and(|field| is_sentence(field))).count()
         };
-        let named = names
-            .iter()
-            .position(|name| RECORD_COLUMN_NAMES.contains(&name.to_lowercase().as_str()));
+        let is_named = |at: &usize| {
+            let name = names.get(*at).and_then(|name| name.rsplit('.').next());
+            name.is_some_and(|name| LINE_KEYS.contains(&name.to_lowercase().as_str()))
+        };
+        let named = (0..columns).rev().filter(is_named).max_by_key(|at| sentences(*at));
         // An export of a Grafana panel has a value in each row and no log records.
         let has_values = names.iter().any(|name| name == "Value");
         let by_content = || {
@@ -206,30 +190,6 @@ impl TableLayout {
     fn fits(self, fields: usize) -> bool {
         fields == self.columns || (fields > self.columns && self.record_column + 1 == self.columns)
     }
-
-    /// Writes the log record of a row, or the unchanged row if it does not fit the layout.
-    fn write(self, row: &[u8], out: &mut Vec<u8>) {
-        let whole = row.trim_ascii_end();
-        let fields = fields(whole, self.delimiter);
-        let Some(record) = fields.get(self.record_column).filter(|_| self.fits(fields.len()))
-        else {
-            return out.extend_from_slice(row);
-        };
-        // Reassemble a journal line from its columns: `Jul 23 11:26:15`, `db-1`, `etcd[181]`, …
-        let before = fields.get(..self.record_column).unwrap_or_default();
-        if let Some((unit, before)) = before.split_last().filter(|(unit, _)| is_unit(unit)) {
-            before.iter().for_each(|field| out.extend(unquote(field).iter().chain(b" ")));
-            out.extend(unit.iter().chain(b": "));
-        }
-        if fields.len() > self.columns {
-            let length: usize =
-                fields.iter().skip(self.record_column).map(|field| field.len() + 1).sum();
-            out.extend_from_slice(whole.get(whole.len() + 1 - length..).unwrap_or_default());
-        } else {
-            out.extend_from_slice(&unquote(record));
-        }
-        out.extend(row.ends_with(b"\n").then_some(b'\n'));
-    }
 }
 
 /// Whether a field is a process name with a PID, such as `etcd[18129]`.
@@ -240,107 +200,135 @@ fn is_unit(field: &[u8]) -> bool {
     })
 }
 
-/// A reader that extracts the log records from a table in bounded memory. Line numbers are
-/// preserved.
-pub(in crate::bundle) struct SheetReader<R> {
-    from: R,
-    layout: Option<TableLayout>,
-    is_begun: bool,
-    /// Whether lines end with a bare carriage return, as in Excel for Mac.
-    has_returns: bool,
-    /// Whether the next bytes continue a line that was too long.
-    is_cut: bool,
-    /// The bytes that were read but not yet converted.
-    raw: Vec<u8>,
-    text: Vec<u8>,
-    at: usize,
-    at_eof: bool,
+/// Reads the rows of a table.
+#[derive(Debug)]
+pub(super) struct Table {
+    layout: TableLayout,
+    names: Vec<String>,
+    /// The number of title and header lines that are still to come.
+    header_lines: usize,
+    /// The lines of a row with an open quote, and their size.
+    row: (Vec<OwnedLine>, usize),
+    marks: QuoteState,
 }
 
-impl<R: Read> SheetReader<R> {
-    pub(in crate::bundle) fn new(from: R) -> Self {
-        Self {
-            from,
-            layout: None,
-            is_begun: false,
-            has_returns: false,
-            is_cut: false,
-            raw: Vec::new(),
-            text: Vec::new(),
-            at: 0,
-            at_eof: false,
+impl Table {
+    /// Detects a table of log lines from the beginning of a text.
+    pub(super) fn detect(text: &str) -> Option<Self> {
+        let with_newlines;
+        let mut text = text.as_bytes();
+        // Excel for Mac ends lines with a bare carriage return.
+        if memchr(b'\n', text).is_none() && memchr(b'\r', text).is_some() {
+            with_newlines = text
+                .iter()
+                .map(|byte| if *byte == b'\r' { b'\n' } else { *byte })
+                .collect::<Vec<_>>();
+            text = &with_newlines;
         }
-    }
-
-    /// Reads more rows and converts the complete ones.
-    fn fill(&mut self) -> io::Result<()> {
-        let more = BLOCK_BYTES.saturating_sub(self.raw.len()).max(1);
-        let old = self.raw.len();
-        self.at_eof = self.from.by_ref().take(more as u64).read_to_end(&mut self.raw)? == 0;
-        self.has_returns |= !self.is_begun && memchr(b'\n', &self.raw).is_none();
-        if self.has_returns {
-            self.raw
-                .iter_mut()
-                .skip(old)
-                .filter(|byte| **byte == b'\r')
-                .for_each(|byte| *byte = b'\n');
-        }
-        self.at = 0;
-        self.text.clear();
-        let mut written = 0;
-        if !std::mem::replace(&mut self.is_begun, true) {
-            let title = title_len(&self.raw);
-            let table = self.raw.get(title..).unwrap_or_default();
-            self.layout = TableLayout::detect(table);
-            // The header row and the title each become an empty line.
-            if let Some(end) = self.layout.and_then(|_| memchr(b'\n', table)) {
-                written = title + end;
-                self.text.extend((title > 0).then_some(b'\n'));
+        let title = title_len(text);
+        let table = text.get(title..)?;
+        let layout = DELIMITERS.iter().find_map(|sign| TableLayout::detect(table, *sign))?;
+        let mut names = column_names(table, layout.delimiter)?;
+        // A shipper may have put zap's fields below one key: `json.level`, `json.msg`.
+        let record = names.get(layout.record_column)?.clone();
+        if let Some(parent) = record.rfind('.').and_then(|dot| record.get(..=dot)) {
+            for name in &mut names {
+                *name = name.strip_prefix(parent).unwrap_or(name).to_owned();
             }
         }
-        let Some(form) = self.layout else {
-            std::mem::swap(&mut self.raw, &mut self.text);
-            return Ok(());
+        let (header_lines, marks) = (1 + usize::from(title > 0), QuoteState::FIELD_START);
+        Some(Self { layout, names, header_lines, row: (Vec::new(), 0), marks })
+    }
+
+    /// Reads a line, and returns the log lines of the row that it completes.
+    pub(super) fn line(&mut self, line: Line<'_>) -> Vec<Unpacked> {
+        if self.header_lines > 0 {
+            self.header_lines -= 1;
+            return Vec::new();
+        }
+        for byte in line.text().bytes() {
+            self.marks.read(byte, self.layout.delimiter);
+        }
+        self.row.0.push(line.to_owned_line());
+        self.row.1 += line.text().len() + 1;
+        if self.marks.is_quoted {
+            return if self.row.1 > MAX_ROW_BYTES { self.finish() } else { Vec::new() };
+        }
+        self.marks = QuoteState::FIELD_START;
+        let (lines, _) = std::mem::take(&mut self.row);
+        self.read_row(&lines)
+    }
+
+    /// Gives up on an unclosed quote: each line since then counts as a row.
+    pub(super) fn finish(&mut self) -> Vec<Unpacked> {
+        self.marks = QuoteState::FIELD_START;
+        let (lines, _) = std::mem::take(&mut self.row);
+        lines.chunks(1).flat_map(|line| self.read_row(line)).collect()
+    }
+
+    /// Returns the log lines of a row, or its own lines if it does not fit the layout.
+    fn read_row(&self, lines: &[OwnedLine]) -> Vec<Unpacked> {
+        let row = lines.iter().map(OwnedLine::text).collect::<Vec<_>>().join("\n");
+        let Some(found) = self.lines_of(row.trim_end_matches([' ', '\r'])) else {
+            return lines.iter().cloned().map(Unpacked::Other).collect();
         };
-        while let Some(rest) = self.raw.get(written..).filter(|rest| !rest.is_empty()) {
-            let end = if self.is_cut {
-                memchr(b'\n', rest).map(|end| end + 1)
-            } else {
-                end_of_row(rest, form.delimiter)
-            };
-            if end.is_none() && rest.len() < BLOCK_BYTES && !self.at_eof {
-                break;
-            }
-            // After an unclosed quote, each line counts as a row. The rest of an overlong line is
-            // copied unchanged.
-            let lines =
-                || memrchr(b'\n', rest).filter(|_| !self.at_eof).map_or(rest.len(), |end| end + 1);
-            let rows = rest.get(..end.unwrap_or_else(lines)).unwrap_or_default();
-            if self.is_cut {
-                self.text.extend_from_slice(rows);
-            } else if end.is_some() {
-                form.write(rows, &mut self.text);
-            } else {
-                rows.split_inclusive(|byte| *byte == b'\n')
-                    .for_each(|row| form.write(row, &mut self.text));
-            }
-            self.is_cut = !rows.ends_with(b"\n");
-            written += rows.len();
+        let mut rest = lines;
+        let entry = |found: Found| {
+            let at = rest.iter().position(|line| line.text().contains(&found.quote));
+            rest = rest.get(at.unwrap_or_default()..)?;
+            let first = rest.first()?;
+            let line = first.narrowed(at.map_or(first.text(), |_| &found.quote), found.text);
+            let (labels, continues) = (Some(found.labels), found.continues);
+            Some(Unpacked::Entry(Entry { line, labels, continues }))
+        };
+        found.into_iter().filter_map(entry).collect()
+    }
+
+    fn lines_of(&self, row: &str) -> Option<Vec<Found>> {
+        let TableLayout { delimiter, columns, record_column } = self.layout;
+        let raw = fields(row.as_bytes(), delimiter);
+        if !self.layout.fits(raw.len()) {
+            return None;
         }
-        self.raw.drain(..written);
-        Ok(())
+        let last: usize = raw.iter().take(columns - 1).map(|cell| cell.len() + 1).sum();
+        let raw = raw.iter().take(columns - 1).filter_map(|cell| str::from_utf8(cell).ok());
+        let cells: Vec<Unescaped<'_>> = raw.chain(row.get(last..)).map(cell).collect();
+        let values: Vec<Value> = cells.iter().map(|cell| cell.text.as_str().into()).collect();
+        // Kibana prints a dash for a missing field.
+        let named = || self.names.iter().map(String::as_str).zip(&values);
+        let fields: Vec<Field<'_>> = named()
+            .filter(|(name, value)| *name != "time" && !matches!(value.as_str(), Some("" | "-")))
+            .collect();
+        let mut labels = Labels::default();
+        for (at, (name, value)) in named().enumerate() {
+            if at != record_column && !labels.value(name, value) && labels.time.is_none() {
+                labels.time = value.as_str().and_then(date::of_store);
+            }
+        }
+        let mut found = lines_in(cells.get(record_column)?, 0);
+        let unit = record_column.checked_sub(1).and_then(|at| cells.get(at));
+        if let Some(unit) = unit.filter(|unit| is_unit(unit.text.as_bytes())) {
+            // Reassemble a journal line from its columns: `Jul 23 11:26:15`, `db-1`, `etcd[181]`, …
+            let before = cells.iter().take(record_column - 1).map(|cell| format!("{} ", cell.text));
+            let header = before.collect::<String>() + &unit.text;
+            found.iter_mut().for_each(|line| line.text = format!("{header}: {}", line.text));
+        } else if found.iter().all(|line| line.basis == Basis::Place)
+            && let Some(text) = rebuild(&fields, labels.time).map(|rebuilt| rebuilt.text)
+        {
+            found = vec![Found::new(text, row.lines().next()?, Basis::Fields)];
+        }
+        found.iter_mut().for_each(|line| line.labels.inherit(&labels));
+        Some(found)
     }
 }
 
-impl<R: Read> Read for SheetReader<R> {
-    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        while self.at == self.text.len() && !self.at_eof {
-            self.fill()?;
-        }
-        let mut rest = self.text.get(self.at..).unwrap_or_default();
-        let n = rest.read(into)?;
-        self.at += n;
-        Ok(n)
+fn cell(raw: &str) -> Unescaped<'_> {
+    let inner = raw.strip_prefix('"').and_then(|raw| raw.strip_suffix('"'));
+    // Some tools put quotes around a cell without doubling those in it.
+    match inner {
+        Some(inner) if inner.replace("\"\"", "").contains('"') => Unescaped::verbatim(inner),
+        Some(inner) => Unescaped::from_csv(inner),
+        None => Unescaped::verbatim(raw),
     }
 }
 
@@ -348,11 +336,21 @@ impl<R: Read> Read for SheetReader<R> {
 mod tests {
     use super::*;
 
-    fn records(table: &str) -> String {
-        let mut text = String::new();
-        assert!(may_be_sheet(table.as_bytes()), "{table}");
-        SheetReader::new(table.as_bytes()).read_to_string(&mut text).unwrap();
-        text
+    /// Returns the text with each log line in place of the line that it was read from.
+    fn records(text: &str) -> String {
+        let Some(mut table) = Table::detect(text) else { return text.to_owned() };
+        let source = crate::bundle::Source::new("export.csv");
+        let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        let mut read = Vec::new();
+        for (line, number) in text.lines().zip(1..) {
+            read.extend(table.line(source.line(number, line)));
+        }
+        let mut lines = vec![String::new(); text.split('\n').count()];
+        for unpacked in read.into_iter().chain(table.finish()) {
+            let (Unpacked::Other(line) | Unpacked::Entry(Entry { line, .. })) = unpacked;
+            lines[usize::try_from(line.line().number()).unwrap() - 1] = line.text().to_owned();
+        }
+        lines.join("\n")
     }
 
     #[test]
@@ -403,17 +401,17 @@ mod tests {
             "a b c\nd,e\n",
             "",
         ] {
-            assert!(!may_be_sheet(text.as_bytes()), "{text}");
+            assert!(Table::detect(text).is_none(), "{text}");
         }
     }
 
     #[test]
     fn an_unclosed_quote_loses_no_rows() {
         let begin = "time,msg,host\n10:26:00.123,a b c,d\n";
-        let rows = "10:26:00.123,e f g,d\n".repeat(3 * BLOCK_BYTES / 20);
+        let rows = "10:26:00.123,e f g,d\n".repeat(3 * MAX_ROW_BYTES / 20);
         let read = records(&format!("{begin}10:26:00.123,\"a b c,d\n{rows}"));
         assert_eq!(read.lines().filter(|line| *line == "e f g").count(), rows.lines().count());
-        let long = "x".repeat(3 * BLOCK_BYTES);
+        let long = "x".repeat(3 * MAX_ROW_BYTES);
         assert_eq!(
             records(&format!("{begin}10:26:00.123,\"a {long}\",d\n{begin}")).lines().last(),
             Some("a b c")

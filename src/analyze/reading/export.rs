@@ -1,0 +1,135 @@
+//! Reads a log that a store or a viewer exported: unpacks its lines, removes their prefixes, and
+//! gives them to the parsers in order of time.
+
+use super::{LineObservers, MAX_PASTE_BYTES, offer_to_pods, take_as};
+use crate::{
+    bundle::{Lines, OwnedLine},
+    layout::{LineRole, PASTE_PROBE_BYTES, Piece, Transcript, looks_pasted, repair_paste},
+    parse::{
+        export::{Entry, ExportForm, Prefixes, Sequence, Unpacked, Unpacker},
+        logbook::Writer,
+        text::Reader,
+        tool_output::Pods,
+    },
+};
+
+/// The memory for ordering lines, as a number of the longest lines. The default of 32 MiB holds
+/// about 40,000 records; Loki returns at most 5,000 and Elasticsearch 10,000, unless told otherwise.
+const HELD_LINES: usize = 128;
+
+/// The stages between an export and the parsers.
+struct Stages<'a, 'k> {
+    /// Lines outside JSON and tables, which may have prefixes, and their size.
+    others: (Vec<OwnedLine>, usize),
+    prefixes: Prefixes,
+    sequence: Sequence,
+    /// Whether the log did not fit into memory.
+    is_long: bool,
+    transcript: &'a mut Transcript,
+    reader: &'a mut Reader,
+    observers: &'a mut LineObservers<'k>,
+}
+
+/// Reads an export. Of a plain log that is too long to be reversed, leaves the rest to the fast
+/// path.
+pub(super) fn read_export(
+    form: ExportForm,
+    lines: &mut Lines<'_>,
+    transcript: &mut Transcript,
+    reader: &mut Reader,
+    observers: &mut LineObservers<'_>,
+    pods: &mut Pods,
+) {
+    let source = lines.source().clone();
+    let mut unpacker = Unpacker::new(source, &lines.peek_text(PASTE_PROBE_BYTES));
+    let mut stages = Stages {
+        others: (Vec::new(), 0),
+        prefixes: Prefixes::default(),
+        sequence: Sequence::new(lines.max_line_bytes().saturating_mul(HELD_LINES)),
+        is_long: false,
+        transcript,
+        reader,
+        observers,
+    };
+    while let Some(unpacked) = unpacker.next_line(lines) {
+        match unpacked {
+            Unpacked::Entry(entry) => {
+                stages.strip_others();
+                stages.push(entry);
+            }
+            Unpacked::Other(line) => {
+                if offer_to_pods(line.line(), stages.reader, stages.observers, pods) {
+                    stages.others.1 += line.text().len() + size_of::<OwnedLine>();
+                    stages.others.0.push(line);
+                }
+                if stages.others.1 > MAX_PASTE_BYTES {
+                    stages.strip_others();
+                }
+            }
+        }
+        if form == ExportForm::NewestFirst && stages.is_long && unpacker.is_idle() {
+            break;
+        }
+    }
+    stages.strip_others();
+    stages.parse_held();
+}
+
+impl Stages<'_, '_> {
+    /// Removes the prefixes of the collected lines, and repairs the rest if it was pasted.
+    fn strip_others(&mut self) {
+        let (others, _) = std::mem::take(&mut self.others);
+        if others.is_empty() {
+            return;
+        }
+        let lines = self.prefixes.strip(others);
+        let mut beginning = String::new();
+        for line in &lines {
+            if beginning.len() < PASTE_PROBE_BYTES {
+                beginning.extend([line.text(), "\n"]);
+            }
+        }
+        let pieces = match looks_pasted(&beginning) {
+            true => repair_paste(lines),
+            false => lines.into_iter().map(Piece::Line).collect(),
+        };
+        for piece in pieces {
+            match piece {
+                Piece::Line(line) => self.push(self.prefixes.entry(line)),
+                Piece::Boundary => {
+                    self.parse_held();
+                    self.reader.end_passage();
+                }
+            }
+        }
+    }
+
+    /// Holds a line back for ordering. A prompt or a heading ends the log before it.
+    fn push(&mut self, entry: Entry) {
+        let line = entry.line().line();
+        let role =
+            if entry.is_stored() { LineRole::Text } else { self.transcript.classify(line.text()) };
+        if role != LineRole::Text {
+            self.parse_held();
+            self.observers.line(line);
+            return take_as(role, line, self.reader);
+        }
+        if entry.is_from_static_pod() {
+            self.observers.mentions.static_pod(line);
+        }
+        self.sequence.push(entry);
+        if self.sequence.is_full() {
+            self.is_long = true;
+            self.parse_held();
+        }
+    }
+
+    fn parse_held(&mut self) {
+        for (line, writer) in self.sequence.take() {
+            self.observers.line(line.line());
+            self.reader.set_writer(writer);
+            self.reader.line(line.line());
+        }
+        self.reader.set_writer(Writer::default());
+    }
+}
