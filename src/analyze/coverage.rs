@@ -6,7 +6,7 @@ use jiff::SignedDuration;
 
 use super::Evidence;
 use crate::{
-    bundle::RowState,
+    bundle::{Quote, RowState},
     diagnosis::{Coverage, Unreadable},
     facts::{Collection, Facts, Health, MemberIndex, MemberLog},
     layout::{BundleFormat, Layout, MissingEvidence, kubespray_host},
@@ -202,6 +202,24 @@ fn empty_kubespray_outputs(evidence: &Evidence, words: &Words) -> Option<String>
     })
 }
 
+/// Names the files with log records in a form that was not understood.
+fn unread_records(facts: &Facts, words: &Words) -> Vec<String> {
+    // A paste often has the torn end of a record or two.
+    const MIN_RECORDS: u64 = 3;
+    let mut files: Vec<_> =
+        facts.unread_records.iter().filter(|(n, _)| *n >= MIN_RECORDS).collect();
+    files.sort_by_key(|(_, first)| first.citation());
+    let sentence = |(n, first): &(u64, Quote)| {
+        let values = Values::from([
+            ("n", n.to_string()),
+            ("path", escape(first.citation().path()).to_string()),
+            ("line", first.citation().line().to_string()),
+        ]);
+        fill(words.coverage.unread_records, &values)
+    };
+    files.into_iter().take(MAX_LISTED_PATHS).map(sentence).collect()
+}
+
 /// Maximum number of paths listed in one sentence.
 const MAX_LISTED_PATHS: usize = 3;
 
@@ -242,6 +260,7 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
         ]);
         out.push(fill(words.coverage.unknown_lines, &values));
     }
+    out.extend(unread_records(facts, words));
     let strange_logs: Vec<String> = facts.foreign_logs.values().cloned().collect();
     for (paths, sentence) in [
         (&strange_logs, words.coverage.strange_logs),

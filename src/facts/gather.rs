@@ -277,6 +277,7 @@ impl FactsBuilder {
         self.facts.lines += extract.lines;
         self.facts.dropped += extract.dropped + extract.logbook.dropped;
         self.facts.understood += extract.understood;
+        self.facts.unread_records.extend(extract.unread_records.clone());
         let is_known = self.known.contains(path) || path.ends_with(STDERR);
         if extract.lines > 0 && extract.understood == 0 && !is_known {
             // Use the cited path: for a file in an archive, the path that identifies its node does

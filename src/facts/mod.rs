@@ -302,6 +302,8 @@ pub struct Facts {
     pub defects: Defects,
     /// Entries in which nothing was understood.
     pub not_understood: Vec<String>,
+    /// The log records in a form that was not understood: their number and the first, by entry.
+    pub unread_records: Vec<(u64, Quote)>,
     /// Ignored logs from another cluster. Maps the path that identifies their node to the cited
     /// path.
     pub foreign_logs: BTreeMap<String, String>,
