@@ -20,6 +20,7 @@ pub(super) fn gist(line: &str) -> String {
     let line =
         &if line.contains("{&quot;") { line.replace("&quot;", "\"") } else { line.to_owned() };
     let line = &journal_message(line).unwrap_or_else(|| line.clone());
+    let line = &unescaped_record(line);
     let from_json =
         || alarm(line).or_else(|| status(line)).or_else(|| hash(line)).or_else(|| structured(line));
     let summary = || from_json().or_else(|| file(line)).or_else(|| file_system(line));
@@ -31,11 +32,26 @@ pub(super) fn gist(line: &str) -> String {
 /// Extracts the message from a journal record in JSON, which may be truncated.
 fn journal_message(line: &str) -> Option<String> {
     let (_, behind) = line.split_once("\"MESSAGE\":\"")?;
-    let (mut message, mut chars) = (String::new(), behind.chars());
-    while let Some(c) = chars.next().filter(|c| *c != '"') {
-        message.push(if c == '\\' { chars.next()? } else { c });
+    Some(unescaped(behind))
+}
+
+/// Unescapes a record that is quoted from an export's JSON string or CSV cell.
+fn unescaped_record(line: &str) -> String {
+    let mut line =
+        if line.starts_with("{\"\"") { line.replace("\"\"", "\"") } else { line.to_owned() };
+    while line.starts_with("{\\") {
+        line = unescaped(&line);
     }
-    Some(message)
+    line
+}
+
+/// Returns the content of a JSON string that may be truncated, from after its opening quote.
+fn unescaped(string: &str) -> String {
+    let (mut content, mut chars) = (String::new(), string.chars());
+    while let Some(c) = chars.next().filter(|c| *c != '"') {
+        content.extend(if c == '\\' { chars.next() } else { Some(c) });
+    }
+    content
 }
 
 /// Summarizes an alarm printed by etcdctl, as text or JSON.
