@@ -2,6 +2,7 @@
 
 mod attachments;
 mod determinism;
+mod exports;
 mod hostile;
 mod limits;
 mod long_logs;
