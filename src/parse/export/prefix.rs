@@ -18,12 +18,24 @@ const COMMON_LABELS: &str = "Common labels:";
 /// Returns the offset of a record behind a prefix that the parsers do not know, and the record. It
 /// is unescaped if it stands in a string.
 pub(super) fn split_prefix(line: &str) -> Option<(usize, String)> {
-    let at = record_start(line)?;
+    // Labels in escaped JSON begin like a record, and may come before it.
+    const MAX_TRIES: usize = 4;
+    let mut at = record_start(line)?;
+    for _ in 0..MAX_TRIES {
+        if let Some(record) = record_at(line, at) {
+            return Some((at, record));
+        }
+        at += 1 + record_start(line.get(at + 1..)?)?;
+    }
+    None
+}
+
+fn record_at(line: &str, at: usize) -> Option<String> {
     let (prefix, rest) = line.split_at_checked(at)?;
     let mut text = unquoted(prefix, rest);
     for _ in 0..MAX_ESCAPINGS {
         if is_record(&text) {
-            return Some((at, text));
+            return Some(text);
         }
         let (prefix, rest) = text.split_at_checked(record_start(&text)?)?;
         text = unquoted(prefix, rest);

@@ -30,7 +30,10 @@ pub enum Unpacked {
 /// have parsers of their own, unless a shipper added the pod to them.
 pub(super) fn begins_document(line: &str) -> bool {
     let is_docker = || line.starts_with("{\"log\":") && line.contains("\",\"stream\":\"");
-    let is_zap = || line.starts_with("{\"level\":\"") && is_record(line);
+    // A shipper may log with zap itself, with etcd's record as its message.
+    let is_zap = || {
+        line.starts_with("{\"level\":\"") && !line.contains(r#""{\"level\":"#) && is_record(line)
+    };
     let is_journal = || line.starts_with('{') && line.contains("\"__REALTIME_TIMESTAMP\":\"");
     let has_pod = || line.contains("\"kubernetes\":") || line.contains("\"pod\":");
     Documents::begins(line) && (!(is_zap() || is_docker() || is_journal()) || has_pod())

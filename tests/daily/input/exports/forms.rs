@@ -151,6 +151,10 @@ pub(super) const FORMS: &[Form] = &[
             |line: &Stored| format!("{},{},{}", line.pod, line.at.as_second(), cell(&line.text));
         format!("__tag__:_pod_name_,__time__,content\n{}", lines(log, row))
     }),
+    ("CSV without a header", true, |log| {
+        let labels = |line: &Stored| cell(&json!({"pod": line.pod}).to_string());
+        lines(log, |line| format!("{},{},{}", labels(line), line.at, cell(&line.text)))
+    }),
     ("Grafana's text", false, |log| {
         let row =
             |line: &Stored| format!("{}\t{}\t{}", line.at.as_millisecond(), line.at, line.text);
