@@ -1,5 +1,7 @@
 //! Rebuilds zap's record from the fields or columns into which a log store has split it.
 
+use std::borrow::Cow;
+
 use serde_json::Value;
 
 use super::labels::Labels;
@@ -57,10 +59,10 @@ pub(super) fn rebuild(fields: &[Field<'_>], stored: Option<When>) -> Option<Rebu
         false if level.is_some() && has("msg") => true,
         // With fewer of zap's keys, only the message shows that etcd wrote it.
         false => {
-            let field = |name: &str| text_of(fields, name).map(|(_, value)| value.into());
+            let field = |name: &str| text_of(fields, name).map(|(_, value)| Cow::Borrowed(value));
             (level.is_some() || has("msg") || has("_msg"))
                 && stored.is_some()
-                && find_zap(&msg.into(), &field).is_some()
+                && find_zap(&Cow::Borrowed(msg), &field).is_some()
         }
     };
     if !is_zap {
