@@ -11,8 +11,9 @@ use crate::{
 /// Maximum number of bytes of a document that are held while it may turn out to be no export.
 const MAX_UNDECIDED_BYTES: usize = 1024 * 1024;
 
-/// The number of lines after which a long document is handed on in parts.
+/// The number of log lines, and of bytes read, after which a long document is handed on in parts.
 const MAX_PENDING_LINES: usize = 8192;
+const MAX_PENDING_BYTES: usize = 4 * 1024 * 1024;
 
 /// Minimum width of a terminal that wraps a line, in bytes.
 const MIN_WRAP_BYTES: usize = 40;
@@ -48,6 +49,8 @@ pub struct Unpacker {
     ready: VecDeque<Unpacked>,
     /// The lines of the open document and their size, until a log line is found in it.
     undecided: (Vec<OwnedLine>, usize),
+    /// The number of bytes read since log lines were last handed on.
+    pending_bytes: usize,
     /// Whether the open document has log lines.
     is_export: bool,
     /// The lengths of the open document's first line and of its latest line.
@@ -64,6 +67,7 @@ impl Unpacker {
             documents: Documents::default(),
             ready: VecDeque::new(),
             undecided: (Vec::new(), 0),
+            pending_bytes: 0,
             is_export: false,
             widths: (0, 0),
             is_ended: false,
@@ -98,7 +102,11 @@ impl Unpacker {
         let rest = self.documents.read(line.number(), line.text());
         // curl ends without a newline, so the next prompt follows on the same line.
         let rest = (!rest.trim().is_empty()).then(|| line.with_text(rest).to_owned_line());
-        if !self.documents.is_open() || self.documents.pending() > MAX_PENDING_LINES {
+        self.pending_bytes += line.text().len();
+        if !self.documents.is_open()
+            || self.documents.pending() > MAX_PENDING_LINES
+            || self.pending_bytes > MAX_PENDING_BYTES
+        {
             self.hand_on();
         }
         if self.is_export {
@@ -152,6 +160,7 @@ impl Unpacker {
 
     /// Hands on the log lines of the document, or its own lines if it has none.
     fn hand_on(&mut self) {
+        self.pending_bytes = 0;
         let found = self.documents.take();
         self.is_export |= !found.is_empty();
         let (undecided, _) = std::mem::take(&mut self.undecided);
