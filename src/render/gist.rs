@@ -49,7 +49,9 @@ fn unescaped_record(line: &str) -> String {
 fn unescaped(string: &str) -> String {
     let (mut content, mut chars) = (String::new(), string.chars());
     while let Some(c) = chars.next().filter(|c| *c != '"') {
-        content.extend(if c == '\\' { chars.next() } else { Some(c) });
+        // A code point stays escaped: the record is parsed as JSON next.
+        let is_escape = c == '\\' && !chars.as_str().starts_with('u');
+        content.extend(if is_escape { chars.next() } else { Some(c) });
     }
     content
 }
