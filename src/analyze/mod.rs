@@ -232,7 +232,12 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let observed = container_runs::merge_signs(signs_by_path);
     let (refused_program, data_root) = (mentions.program.clone(), mentions.data_root.clone());
     let platform = mentions.resolve(gathered.platform.clone());
-    let is_headless = observed.lacks_majority();
+    // Only a leader sends the commit index that a member with old data panics on. That outweighs a
+    // count of failed members from prose that does not give the cluster's size.
+    let has_leader =
+        gathered.sightings(crate::catalog::msg::RAFT_TOCOMMIT_OUT_OF_RANGE).next().is_some();
+    let is_headless =
+        observed.lacks_majority_of_known_size() || observed.lacks_majority() && !has_leader;
     let defects = observed.defects(&knowledge);
     let mut facts = Facts {
         defects,

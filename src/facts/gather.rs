@@ -432,9 +432,7 @@ impl FactsBuilder {
             MemberList::of(&passage.answers, setting.started).filter(|_| !setting.is_filtered()),
         );
         let shown_endpoints = answers::shown_endpoints(&passage.answers);
-        for answer in passage.answers {
-            self.enter_answer(answer, setting);
-        }
+        self.enter_answers(passage.answers, setting);
         self.enter_unshown(&shown_endpoints, setting);
         for body in passage.http {
             self.enter_body(body, setting);

@@ -183,7 +183,21 @@ impl FactsBuilder {
         self.health.push((member, answer, setting.host.clone()));
     }
 
-    pub(super) fn enter_answer(&mut self, quoted: Quoted<Answer>, setting: &PassageContext) {
+    /// Records the answers of one command.
+    pub(super) fn enter_answers(&mut self, answers: Vec<Quoted<Answer>>, setting: &PassageContext) {
+        let is_excerpt = is_excerpt_of_cluster_health(&answers);
+        let known = self.listed[1].len();
+        for answer in answers {
+            self.enter_answer(answer, setting);
+        }
+        if is_excerpt {
+            let rows = self.listed[1].split_off(known);
+            self.endpoints_asked
+                .extend(rows.into_iter().map(|(member, line)| (member, line, false)));
+        }
+    }
+
+    fn enter_answer(&mut self, quoted: Quoted<Answer>, setting: &PassageContext) {
         let quote = quoted.quote;
         match quoted.value {
             Answer::MemberHealth { id, health, endpoint, why } => {
@@ -427,6 +441,15 @@ pub(super) fn shown_endpoints(answers: &[Quoted<Answer>]) -> Vec<(Untrusted, Quo
         _ => None,
     });
     endpoints.collect()
+}
+
+/// Whether the answers are only some lines of v2's `cluster-health`, and so do not give the size of
+/// the cluster. People cut out the member that fails, and leave out the verdict in the last line.
+fn is_excerpt_of_cluster_health(answers: &[Quoted<Answer>]) -> bool {
+    const USUAL_CLUSTER_SIZE: usize = 3;
+    let members = answers.iter().filter(|line| matches!(line.value, Answer::MemberHealth { .. }));
+    members.count() < USUAL_CLUSTER_SIZE
+        && !answers.iter().any(|line| matches!(line.value, Answer::ClusterVerdict(_)))
 }
 
 /// Whether a URL names a host and no port.
