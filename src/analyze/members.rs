@@ -92,7 +92,7 @@ fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
 /// precedence over health checks.
 fn state(facts: &Facts, at: MemberIndex, member: &Member) -> Option<&'static str> {
     let answers = || facts.answers_of(at);
-    let is_leaderless = || answers().any(HealthAnswer::has_no_leader);
+    let is_leaderless = || facts.leaderless().any(|(of, _)| of == Some(at));
     match () {
         () if facts.serves(at) => None,
         () if facts.is_removed(member) => Some("removed"),

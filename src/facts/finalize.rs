@@ -1,4 +1,4 @@
-//! Resolves the facts that depend on all inputs: cluster membership, the latest answers and
+//! Resolves the facts that depend on all inputs: cluster membership, answers that show nothing, and
 //! duplicate logs.
 
 use std::{
@@ -51,42 +51,6 @@ pub(super) fn note_membership(
             member.expected = true;
         }
     }
-}
-
-/// Keeps only the health answers that agree with the latest one for each member, querying host and
-/// text. Returns the bad answers that a good one replaced.
-pub(super) fn keep_latest(health: &mut Vec<HealthAnswer>) -> Vec<HealthAnswer> {
-    let key = |a: &HealthAnswer| (a.member, a.asked_by, a.quote.citation().path().to_owned());
-    let mut last: BTreeMap<(MemberIndex, Option<MemberIndex>, String), (u64, bool)> =
-        BTreeMap::new();
-    for answer in health.iter() {
-        let newest = (answer.quote.citation().line(), answer.health == Health::Healthy);
-        last.entry(key(answer)).and_modify(|old| *old = (*old).max(newest)).or_insert(newest);
-    }
-    let is_latest = |answer: &HealthAnswer| {
-        last.get(&key(answer)).is_none_or(|(_, good)| *good == (answer.health == Health::Healthy))
-    };
-    let mut replaced: Vec<HealthAnswer> =
-        health.extract_if(.., |answer| !is_latest(answer)).collect();
-    // A member can finish restarting during collection, which its answer to a later command shows.
-    // The reverse is less certain, because the later command may use the wrong certificate.
-    let key = |a: &HealthAnswer| (a.member, a.asked_by);
-    let mut good: BTreeMap<(MemberIndex, Option<MemberIndex>), When> = BTreeMap::new();
-    for answer in health.iter().filter(|answer| answer.health == Health::Healthy) {
-        if let Some(when) = answer.when {
-            good.entry(key(answer)).and_modify(|old| *old = later(*old, when)).or_insert(when);
-        }
-    }
-    let is_outdated = |answer: &mut HealthAnswer| {
-        let back =
-            good.get(&key(answer)).zip(answer.when).and_then(|(good, bad)| good.difference(&bad));
-        answer.health != Health::Healthy
-            && answer.is_refused()
-            && back.is_some_and(|back| back > SignedDuration::ZERO)
-    };
-    replaced.extend(health.extract_if(.., is_outdated));
-    replaced.retain(|answer| answer.health != Health::Healthy);
-    replaced
 }
 
 /// etcdctl's errors for a member that served the read but not the write after it. Since 3.5,

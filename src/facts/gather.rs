@@ -7,11 +7,15 @@ mod host_owner;
 mod hosts;
 mod log_writers;
 mod logged_members;
+mod moments;
+mod newest;
+mod observations;
 mod order;
 mod other_clusters;
 mod other_programs;
 mod other_token;
 mod present;
+mod questions;
 mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,6 +24,7 @@ use hosts::KnownNames;
 use order::put_in_order;
 use other_clusters::ListedMembers;
 use present::QueryTimes;
+use questions::Questions;
 
 use super::{
     AlarmSeen, BareHash, ClientError, ClientWarning, Collection, Facts, HealthAnswer, KeyspaceHash,
@@ -90,6 +95,7 @@ pub struct FactsBuilder {
     /// Command lines of etcd.
     flags: Vec<(Option<MemberRef>, Known<EtcdFlags>)>,
     times: QueryTimes,
+    questions: Questions,
     /// Peer ids from logs, with the addresses that could not be dialled. They are entered last, so
     /// that a member's own log takes precedence.
     peers: BTreeSet<(u64, Option<Untrusted>)>,
@@ -405,6 +411,7 @@ impl FactsBuilder {
     }
 
     fn enter_passage(&mut self, passage: Passage, setting: &PassageContext) {
+        self.questions.note(&passage, setting);
         if let (Some(quote), Some(command)) = (passage.command.clone(), passage.typed.clone()) {
             let host = setting.host.clone();
             self.facts.connection.take_command(&command, OptionSource::Tried);

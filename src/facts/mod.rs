@@ -53,8 +53,10 @@ pub use raft::terms::{ClockBehind, Term};
 pub use raft::timing::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Timing};
 pub use recovery::Recovery;
 pub use requests::connection::{ConnectionOptions, OptionSource};
+pub use requests::earlier::{Comeback, EarlierAnswers};
 pub use requests::failures::Failure;
 pub use requests::health::{Health, HealthAnswer};
+pub use requests::misdirected::Misdirected;
 pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
 pub use storage::alarms::AlarmSeen;
 pub use storage::hashes::{BareHash, HashOutlier};
@@ -221,11 +223,15 @@ pub struct Facts {
     pub listed: bool,
     /// Member lists, in the order of the texts.
     pub lists: Vec<MemberList>,
-    /// Answers about health.
+    /// Answers about health that hold at the end of the evidence.
     pub health: Vec<HealthAnswer>,
     /// Failed health checks that a later success replaced, or that used TLS against a plaintext
     /// endpoint.
     pub outdated: Vec<HealthAnswer>,
+    /// Other answers that later ones replaced, and the changes between them.
+    pub earlier: EarlierAnswers,
+    /// Names of members that led the client to its own host.
+    pub misdirected: Vec<Misdirected>,
     /// The first answer, if etcdctl ran without certificates and etcd closed every connection.
     pub asked_without_certs: Option<Quote>,
     /// Whether the user reports too many members down for a quorum.
@@ -236,7 +242,7 @@ pub struct Facts {
     pub wrong_ports: Vec<WrongPort>,
     /// URLs that were asked though no etcd could answer there.
     pub wrong_urls: Vec<WrongUrl>,
-    /// Answers of `endpoint status`.
+    /// Answers of `endpoint status` that hold at the end of the evidence.
     pub statuses: Vec<(MemberIndex, Known<Status>)>,
     /// Hashes of the key space: comparable at one revision and one compact revision.
     pub hashes: Vec<KeyspaceHash>,

@@ -1,9 +1,14 @@
-//! Finds evidence of recovery: later events that a fault would have prevented.
+//! Finds evidence of recovery, which is a later event that a fault would have prevented, and the
+//! stops that have none.
 
 use std::cmp::Ordering;
 
-use super::{Facts, HealthAnswer, MemberLog};
-use crate::{bundle::Quote, catalog::messages::Class, parse::logbook::Mark};
+use super::{Facts, HealthAnswer, MemberIndex, MemberLog};
+use crate::{
+    bundle::Quote,
+    catalog::{messages::Class, msg},
+    parse::logbook::{Mark, Sighting},
+};
 
 /// Evidence that a member recovered from a fault.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,6 +46,26 @@ impl Facts {
         let mut quotes: Vec<Quote> = all.into_iter().map(|a| a.quote.clone()).collect();
         quotes.sort();
         Some(Recovery::AllHealthy(quotes))
+    }
+
+    /// Returns the fatal line or the stop with which a member's logs end. A later start that does
+    /// not get as far as serving leaves a fatal line standing, as in a crash loop.
+    pub fn last_stop(&self, at: MemberIndex) -> Option<(&MemberLog, &Sighting)> {
+        let own = || {
+            let logs = self.logs.iter().filter(move |log| log.member == Some(at) && !log.is_prose);
+            logs.flat_map(|log| log.log.sightings().map(move |seen| (log, seen)))
+        };
+        let stops =
+            own().filter(|(_, seen)| seen.message.fatal || seen.message.class == Class::Stop);
+        let (log, stop) = stops.reduce(|a, b| if a.1.last.is_before(&b.1.last) { b } else { a })?;
+        let runs = |seen: &Sighting| match seen.message.class {
+            Class::Serving | Class::PeerUp => true,
+            Class::Start => !stop.message.fatal,
+            _ => seen.message.id == msg::DB_COMPACTION_FINISHED,
+        };
+        // Without dates, a sign of life in another file may be the later one.
+        let goes_on = own().any(|(_, seen)| runs(seen) && !seen.last.is_before(&stop.last));
+        (!goes_on).then_some((log, stop))
     }
 
     /// The first line of the member's own logs, after a fault, that it could only write once it had

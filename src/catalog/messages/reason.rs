@@ -57,6 +57,26 @@ pub enum Reason {
     Compacted,
 }
 
+impl Reason {
+    /// Whether a request failed on TLS or on its login, which the client's own settings can cause.
+    pub fn is_of_credentials(self) -> bool {
+        matches!(
+            self,
+            Self::CertExpired
+                | Self::CertNotYetValid
+                | Self::CertOutsideTime
+                | Self::CertAuthority
+                | Self::CertRefused
+                | Self::CertUnfit
+                | Self::CertEcho
+                | Self::CertEchoOutsideTime
+                | Self::TlsVersions
+                | Self::Plaintext
+                | Self::AuthRefused
+        )
+    }
+}
+
 /// Decoder errors for corrupted bytes, from the TLS checksum, protocol buffers, HTTP chunking, and
 /// etcd's framing (rafthttp of 3.0 to 3.7).
 const ALTERED: &[&str] = &[

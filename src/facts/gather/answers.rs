@@ -458,7 +458,7 @@ fn is_without_port(url: &str) -> bool {
 }
 
 /// The first URL of a command line.
-fn url_in(command: &str) -> Option<&str> {
+pub(super) fn url_in(command: &str) -> Option<&str> {
     command
         .split_whitespace()
         .map(|word| word.trim_matches(['"', '\'']))

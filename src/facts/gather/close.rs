@@ -1,7 +1,11 @@
 //! Finishes gathering: resolves member identities once all texts are read, and assigns the recorded
 //! facts to members.
 
-use super::{FactsBuilder, MemberFact, zones};
+use super::{
+    FactsBuilder, MemberFact,
+    newest::{keep_newest, keep_newest_lists},
+    zones,
+};
 use crate::facts::{
     AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Member,
     MemberLog, MemberSetup,
@@ -9,8 +13,8 @@ use crate::facts::{
     finalize::{
         add_logged_health, disambiguate_by_port, drop_answers_before_exit,
         drop_answers_before_halt, drop_answers_without_certs, drop_copies, drop_mere_reads,
-        drop_shared, drop_tls_mismatches, keep_latest, link_possible_matches, measured,
-        note_membership, place_file_systems, set_log_ends,
+        drop_shared, drop_tls_mismatches, link_possible_matches, measured, note_membership,
+        place_file_systems, set_log_ends,
     },
     members::{copied_data::separate_clones, identity::Identity},
     quoted,
@@ -24,7 +28,7 @@ impl FactsBuilder {
         self.keep_present(&place);
         let Self {
             mut facts,
-            listed,
+            mut listed,
             endpoints_asked,
             logs,
             samples,
@@ -41,6 +45,7 @@ impl FactsBuilder {
             readings,
             timings,
             signs,
+            questions,
             quoted: prose,
             ..
         } = self;
@@ -49,12 +54,10 @@ impl FactsBuilder {
         facts.members = identities.into_iter().map(member).collect();
         disambiguate_by_port(&mut facts.members);
         facts.listed = listed.iter().take(2).any(|list| !list.is_empty());
+        let mut about: Vec<_> =
+            about.into_iter().map(|(member, fact)| (place(member), fact)).collect();
+        keep_newest_lists(&mut listed[0], &mut about, &questions);
         note_membership(&mut facts, listed, &endpoints_asked, &place);
-        for (member, fact) in about {
-            if let Some(member) = facts.members.get_mut(place(member)) {
-                enter_about(member, fact);
-            }
-        }
         facts.health = health
             .into_iter()
             .map(|(member, answer, host)| HealthAnswer {
@@ -63,23 +66,8 @@ impl FactsBuilder {
                 ..answer
             })
             .collect();
-        drop_shared(&mut facts);
-        drop_answers_before_halt(&mut facts);
-        facts.outdated = keep_latest(&mut facts.health);
-        drop_mere_reads(&mut facts);
         facts.statuses =
             statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
-        facts.alarms = alarms
-            .into_iter()
-            .map(|(member, alarm)| AlarmSeen { member: member.map(&place), ..alarm })
-            .collect();
-        facts.errors = errors
-            .into_iter()
-            .map(|(host, error)| ClientError {
-                host: host.and_then(|host| facts.member_on(&host)),
-                ..error
-            })
-            .collect();
         let zones = zones::of_hosts(&facts.tool_outputs);
         facts.logs = logs
             .into_iter()
@@ -96,6 +84,17 @@ impl FactsBuilder {
                 copy_of: None,
             })
             .collect();
+        facts.alarms = alarms
+            .into_iter()
+            .map(|(member, alarm)| AlarmSeen { member: member.map(&place), ..alarm })
+            .collect();
+        facts.errors = errors
+            .into_iter()
+            .map(|(host, error)| ClientError {
+                host: host.and_then(|host| facts.member_on(&host)),
+                ..error
+            })
+            .collect();
         facts.hashes = hashes
             .into_iter()
             .map(|(member, hash)| KeyspaceHash { member: place(member), ..hash })
@@ -108,6 +107,17 @@ impl FactsBuilder {
             .into_iter()
             .map(|(asked, warning)| ClientWarning { asked: asked.map(&place), ..warning })
             .collect();
+        let measured = measured(samples, &place);
+        drop_shared(&mut facts);
+        keep_newest(&mut facts, &mut about, &questions, &measured);
+        for (member, fact) in about {
+            if let Some(member) = facts.members.get_mut(member) {
+                enter_about(member, fact);
+            }
+        }
+        drop_answers_before_halt(&mut facts);
+        drop_mere_reads(&mut facts);
+        facts.set_misdirected_apart();
         drop_tls_mismatches(&mut facts);
         drop_answers_without_certs(&mut facts);
         drop_copies(&mut facts.logs);
@@ -129,7 +139,7 @@ impl FactsBuilder {
         facts.timings = timings.close(&facts, &place);
         quoted::admit(&mut facts, prose);
         facts.not_understood.sort();
-        facts.measured = measured(samples, &place);
+        facts.measured = measured;
         link_possible_matches(&mut facts.members);
         facts
     }

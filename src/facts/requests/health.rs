@@ -146,7 +146,19 @@ impl Facts {
         };
         self.health.iter().any(|answer| answer.health == Health::Healthy)
             || self.statuses.iter().any(|(_, status)| status.value.has_leader == Some(true))
-            || self.measured.iter().any(leads)
+            || !self.earlier.is_good_news_outdated && self.measured.iter().any(leads)
+    }
+
+    /// Yields the members that report having no leader, each with its line.
+    pub fn leaderless(&self) -> impl Iterator<Item = (Option<MemberIndex>, &Quote)> {
+        let status = self.statuses.iter().filter(|(_, row)| row.value.has_leader == Some(false));
+        let health = self.health.iter().filter(|answer| answer.has_no_leader());
+        let measured = self.measured.iter().filter_map(|measured| {
+            let (value, quote) = measured.last()?.gauge(Metric::HasLeader)?;
+            (value == 0.0).then_some((measured.member, quote))
+        });
+        let status = status.map(|(at, row)| (Some(*at), &row.quote));
+        status.chain(health.map(|answer| (Some(answer.member), &answer.quote))).chain(measured)
     }
 
     /// Whether a health check committed a proposal, which proves that a quorum exists.

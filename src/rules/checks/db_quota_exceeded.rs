@@ -45,7 +45,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         alarms.iter().all(|alarm| is_before(list, &alarm.quote))
             && refused.iter().all(|error| is_before(list, &error.quote))
     };
-    let emptied = facts.no_alarms.clone().filter(all_before);
+    let later_status = || status_without_alarms(facts).filter(|_| !alarms.is_empty());
+    let emptied =
+        facts.no_alarms.clone().filter(all_before).or_else(|| later_status().filter(all_before));
     let is_only_logged = alarms.is_empty() && refused.is_empty();
     let over = emptied.or_else(|| {
         disarmed(facts, &logged).or_else(|| status_without_alarms(facts)).filter(|_| is_only_logged)
