@@ -459,6 +459,8 @@ impl FactsBuilder {
         for setup in passage.setups {
             self.enter_setup(None, own_host.clone(), false, setup);
         }
+        self.facts.are_api_servers_down =
+            passage.services.api_servers.are_all_crashing().or(self.facts.are_api_servers_down);
         self.enter_services(passage.services.states, setting);
         self.enter_screens(passage.screens, setting);
         if !passage.listing.is_empty() {

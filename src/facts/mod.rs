@@ -236,6 +236,8 @@ pub struct Facts {
     pub asked_without_certs: Option<Quote>,
     /// Whether the user reports too many members down for a quorum.
     pub is_quorum_loss_reported: bool,
+    /// Whether every Kubernetes API server is in a crash loop, if a list of pods has any.
+    pub are_api_servers_down: Option<bool>,
     /// Answers from an address that several members share, which cannot be attributed.
     pub unattributed_answers: Vec<Quote>,
     /// Ports that were asked though etcd listens at others.

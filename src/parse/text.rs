@@ -196,6 +196,7 @@ impl Reader {
             || !passage.screens.is_empty()
             || !passage.listing.is_empty()
             || !passage.services.states.is_empty()
+            || passage.services.api_servers.are_all_crashing().is_some()
             || !passage.kernel.is_empty()
             || !passage.settings.is_empty()
             || !passage.pings.targets.is_empty()

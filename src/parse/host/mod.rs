@@ -1,5 +1,6 @@
 //! Parsers for the output of standard host tools and kernel files.
 
+pub mod api_servers;
 pub mod df;
 pub mod kernel;
 pub mod listing;

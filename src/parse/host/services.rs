@@ -88,6 +88,8 @@ impl ListedContainer {
 pub struct Services {
     /// The states found so far.
     pub states: Vec<Service>,
+    /// The API servers in lists of pods.
+    pub api_servers: super::api_servers::ApiServers,
     /// Whether the current `systemctl status` block belongs to an etcd unit.
     in_etcd_unit: bool,
     /// Whether the parser is inside the `systemctl status` block of any unit.
@@ -142,6 +144,9 @@ impl Services {
         if let Some(table) = table_of(text) {
             (self.table, self.first_row) = (Some(table), self.states.len());
             return true;
+        }
+        if self.table == Some(Table::Pods) {
+            self.api_servers.row(text);
         }
         let state = self.table.and_then(|table| row(table, text));
         let is_row = state.is_some();
