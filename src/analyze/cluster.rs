@@ -5,23 +5,21 @@ use crate::{
     diagnosis::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow},
     facts::{Facts, LostLink, MemberIndex, Progress, ProgressSource},
     parse::logbook::Mark,
+    state::{impact::quorum, members::voters},
     text::{Untrusted, escape},
 };
 
 /// Returns the cluster summary, if the membership is known or the logs report elections, lost links
 /// or clock drift.
 pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
-    let is_learner = |at: MemberIndex| {
-        facts.member(at).and_then(|m| m.learner.as_ref()).is_some_and(|l| l.value)
-    };
-    let voters: Vec<MemberIndex> = facts.expected().filter(|at| !is_learner(*at)).collect();
+    let voters: Vec<MemberIndex> = voters(facts).collect();
     let (elections, links, clocks) = (elections(facts), links(facts), clocks(facts));
     if voters.is_empty() && elections.is_empty() && links.is_empty() && clocks.is_empty() {
         return None;
     }
     let was_asked = voters.iter().any(|at| facts.answers_of(*at).next().is_some());
     let healthy = voters.iter().filter(|at| facts.serves(**at)).count();
-    let quorum = if voters.is_empty() { 0 } else { voters.len() / 2 + 1 };
+    let quorum = if voters.is_empty() { 0 } else { quorum(voters.len()) };
     let margin = i64::try_from(healthy)
         .ok()
         .zip(i64::try_from(quorum).ok())

@@ -30,6 +30,7 @@ use crate::{
     diagnosis::{Code, Confidence, Evidence, Finding, Gap, Ground, Impact, Weight},
     facts::Facts,
     rules::{Rule, Trait},
+    state::impact::impact_without,
     words::Words,
 };
 
@@ -196,7 +197,7 @@ fn finding(
     // Show the consequences only if the cause has no lines of its own.
     cause.likely(
         if shown.is_empty() { every } else { shown },
-        (sure, impact(cause, sure, observed_impact(signs))),
+        (sure, impact(cause, sure, observed_impact(signs), facts)),
         sign,
         facts,
         words,
@@ -222,11 +223,13 @@ fn observed_impact(signs: &Signs<'_>) -> Impact {
 
 /// Returns the client impact of a cause named by single lines. One client's own problem does not
 /// affect the others.
-fn impact(cause: &Rule, sure: Confidence, felt: Impact) -> Impact {
+fn impact(cause: &Rule, sure: Confidence, felt: Impact, facts: &Facts) -> Impact {
+    let is_absence = cause.code.is_absence();
     match cause.impact() {
         Some(impact) if impact == Impact::None || sure > Confidence::Low => impact,
-        // The finding's text already describes the impact in case quorum is lost.
-        _ if cause.code == Code::QUORUM_LOST && felt == Impact::Degraded => Impact::Unknown,
+        _ if is_absence && impact_without(facts, &[]) == Impact::Outage => Impact::Outage,
+        // Degraded means that writes succeed, which failed requests to a missing member do not show.
+        _ if is_absence && felt == Impact::Degraded && !facts.is_served() => Impact::Unknown,
         _ => felt,
     }
 }

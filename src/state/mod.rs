@@ -3,3 +3,4 @@
 //! Rules and heuristics say why something is wrong. They read everything else from this module.
 
 pub mod impact;
+pub mod members;

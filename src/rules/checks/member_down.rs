@@ -14,6 +14,7 @@ use crate::{
     diagnosis::Impact,
     facts::{Failure, WrongPort, WrongUrl, address_of, sign_of_link},
     parse::etcdctl::Status,
+    state::members::voters,
 };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
@@ -251,14 +252,11 @@ fn is_followed(facts: &Facts, at: MemberIndex) -> bool {
 /// Whether too many members timed out for any member to be healthy, although one is. Health needs a
 /// quorum, so the client's connections are broken, not the members.
 fn are_too_many_silent(facts: &Facts) -> bool {
-    let Some(voters) = facts.voters() else { return false };
-    let is_voter = |at: &MemberIndex| {
-        facts.member(*at).is_some_and(|m| m.learner.as_ref().is_none_or(|learner| !learner.value))
-    };
+    let Some(size) = facts.voters() else { return false };
     let is_healthy = |at: &MemberIndex| facts.healthy_answer(*at).is_some();
     let is_silent = |at: &MemberIndex| !is_healthy(at) && facts.answers_of(*at).next().is_some();
-    let silent = facts.expected().filter(|at| is_voter(at) && is_silent(at)).count();
-    facts.expected().any(|at| is_healthy(&at)) && voters.saturating_sub(silent) < quorum(voters)
+    let silent = voters(facts).filter(is_silent).count();
+    facts.expected().any(|at| is_healthy(&at)) && is_quorum_lost(size, silent)
 }
 
 /// Reports a peer that became inactive without a logged reason. It is down or partitioned.

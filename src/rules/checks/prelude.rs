@@ -35,6 +35,6 @@ pub(in crate::rules) use crate::{
         },
         row::lines,
     },
-    state::impact::{impact_without, quorum},
+    state::impact::{impact_without, is_quorum_lost, quorum},
     text::Untrusted,
 };

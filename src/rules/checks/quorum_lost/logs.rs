@@ -182,7 +182,7 @@ fn refused_by_most(facts: &Facts, vain: &FailedElections<'_>) -> Option<FindingB
     draft.show(gone.iter().map(|(_, line)| line.clone())).harms(Harm::All).counted(vain.count);
     draft.value("voters", voters).value("missing", gone.len()).value("quorum", quorum(voters));
     draft.number("voters", voters).number("missing", gone.len());
-    let is_lost = voters - gone.len() < quorum(voters);
+    let is_lost = is_quorum_lost(voters, gone.len());
     draft.for_members(gone.into_iter().map(|(at, _)| at));
     is_lost.then_some(draft)
 }
