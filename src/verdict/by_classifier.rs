@@ -122,7 +122,9 @@ impl<'e> VerdictBuilder<'e> {
     pub(super) fn by_complaint(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
         let is_thin = self.is_healthy()
             && self.ranked.confidence == Confidence::Low
-            && self.case.observed.has_prose;
+            && self.case.observed.has_prose
+            // Answers that were bad and are good again explain the complaint.
+            && self.case.facts.earlier.comebacks.is_empty();
         let similar = is_thin
             .then(|| self.case.report_features())
             .flatten()

@@ -39,7 +39,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     by_container(facts, &mut drafts);
     by_manager(facts, &mut drafts);
     let others: [fn(&Facts) -> Option<FindingBuilder>; 6] =
-        [by_back_off, by_discovery, by_joiner, by_clients, by_change, by_outdated];
+        [by_back_off, by_discovery, by_joiner, by_clients, by_change, by_comeback];
     if drafts.is_empty() {
         let found = others.iter().find_map(|of| of(facts));
         drafts.extend(found.or_else(|| by_inactivity(facts).filter(|_| !is_asked)));
@@ -453,21 +453,15 @@ fn by_change(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
-/// Reports a member that was unhealthy and, later in the same file, healthy.
-fn by_outdated(facts: &Facts) -> Option<FindingBuilder> {
-    // Errors from a wrong certificate or address are the client's fault and are left out.
-    const UNWELL: &[&str] =
-        &["got unhealthy result", "no leader", "NO LEADER", "request timed out"];
-    let is_unwell = |bad: &&HealthAnswer| {
-        bad.error
-            .as_ref()
-            .is_some_and(|error| UNWELL.iter().any(|words| error.raw().contains(words)))
-    };
-    let bad = facts.outdated.iter().find(is_unwell)?;
-    let good = facts.healthy_answer(bad.member)?;
-    let mut draft = FindingBuilder::new("wavered", member_evidence(facts, bad.member, &bad.quote));
-    draft.show([member_evidence(facts, bad.member, &good.quote).note("a later sign of health")]);
-    draft.for_members([bad.member]).recovered_if(true).uncertain_if(true);
+/// Reports members that failed a request and answered the same request later. The rule for the
+/// quorum reports those that had no leader.
+fn by_comeback(facts: &Facts) -> Option<FindingBuilder> {
+    let all = &facts.earlier.comebacks;
+    let first = all.first().filter(|_| all.iter().all(|back| !back.was_leaderless))?;
+    let lines = all.iter().map(|back| member_evidence(facts, back.member, &back.before));
+    let mut draft = FindingBuilder::from_lines("wavered", lines)?;
+    draft.show([member_evidence(facts, first.member, &first.after).note("a later sign of health")]);
+    draft.for_members(all.iter().map(|back| back.member)).recovered_if(true).uncertain_if(true);
     Some(draft)
 }
 

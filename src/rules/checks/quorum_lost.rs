@@ -6,7 +6,7 @@ mod past;
 use std::collections::BTreeSet;
 
 use logs::{MIN_ELECTIONS, by_log_alone, failed_elections, finds_no_leader};
-use past::{crashed_together, past_outage};
+use past::{crashed_together, leaderless_earlier, past_outage};
 
 use super::prelude::*;
 use crate::facts::Failure;
@@ -26,13 +26,19 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if let Some(draft) = by_lost_data(facts) {
         return RuleResult::Fail(vec![draft]);
     }
-    match at_the_end(facts) {
+    let ruling = match at_the_end(facts) {
+        open @ RuleResult::Unknown(_) => {
+            by_lost_leader(facts).map_or(open, |draft| RuleResult::Fail(vec![draft]))
+        }
+        ruling => ruling,
+    };
+    match ruling {
         // Report past outages only if there is no current finding or open question.
         ruling @ (RuleResult::Pass | RuleResult::Unknown(None)) => {
             let mut past: Vec<FindingBuilder> =
                 facts.times_without_leader().iter().map(|time| past_outage(facts, time)).collect();
             if past.is_empty() {
-                past.extend(crashed_together(facts));
+                past.extend(crashed_together(facts).or_else(|| leaderless_earlier(facts)));
             }
             if past.is_empty() { ruling } else { RuleResult::Fail(past) }
         }
@@ -62,6 +68,29 @@ fn by_lost_data(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
+/// Reports members that had a leader in an earlier answer and have none in the last, while nothing
+/// is known of the others since.
+fn by_lost_leader(facts: &Facts) -> Option<FindingBuilder> {
+    let earlier = &facts.earlier;
+    let (speaker, before) =
+        earlier.with_leader.first().filter(|_| earlier.is_good_news_outdated)?;
+    let speakers: BTreeSet<MemberIndex> = facts.leaderless().filter_map(|(at, _)| at).collect();
+    let keys = |members: &mut dyn Iterator<Item = MemberIndex>| -> Vec<Untrusted> {
+        members.map(|at| facts.key(at)).collect()
+    };
+    let unseen = keys(&mut facts.expected().filter(|at| !speakers.contains(at)));
+    let is_majority = facts.voters().is_some_and(|voters| speakers.len() >= quorum(voters));
+    let mut draft = FindingBuilder::from_lines("leader-lost", leaderless(facts))?;
+    draft
+        .show([member_evidence(facts, *speaker, before).note("an earlier answer")])
+        .harms(Harm::All)
+        .uncertain_if(!is_majority)
+        .value("leaderless", list(&keys(&mut speakers.iter().copied())));
+    draft.values.extend((!unseen.is_empty()).then(|| ("unseen", list(&unseen))));
+    draft.seen_by = speakers.into_iter().collect();
+    Some(draft)
+}
+
 /// Decides whether quorum is lost at the end of the evidence.
 fn at_the_end(facts: &Facts) -> RuleResult {
     let Some(voters) = facts.voters() else { return by_log_alone(facts) };
@@ -74,7 +103,7 @@ fn at_the_end(facts: &Facts) -> RuleResult {
     let leaderless = leaderless(facts);
     let lost = facts.lost_links();
     let missing = without_waiting(facts, missing(facts, &leaderless, &lost), voters);
-    let too_many = voters - missing.len().min(voters) < quorum(voters);
+    let too_many = is_quorum_lost(voters, missing.len());
     let mut unavailable = unavailable(facts);
     let unstarted = facts
         .expected()
@@ -225,7 +254,7 @@ fn without_waiting(facts: &Facts, missing: Vec<MemberIndex>, voters: usize) -> V
     };
     let gone: Vec<MemberIndex> =
         missing.iter().copied().filter(|at| !facts.answers_of(*at).any(says_so)).collect();
-    if voters.saturating_sub(gone.len()) < quorum(voters) { gone } else { missing }
+    if is_quorum_lost(voters, gone.len()) { gone } else { missing }
 }
 
 /// Returns the line where the remaining members lost their leader for good.
@@ -275,15 +304,7 @@ fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<OpenQuesti
         leaderless.iter().filter_map(|evidence| evidence.member.as_ref()).collect();
     // If a majority has no leader, the state of the others no longer matters.
     let is_majority = facts.voters().is_some_and(|voters| keys.len() >= quorum(voters));
-    let has_one = |m: &SampledMetrics| {
-        m.last()
-            .and_then(|sample| sample.gauge(Metric::HasLeader))
-            .is_some_and(|(value, _)| value > 0.0)
-    };
-    let is_settled = facts.statuses.iter().any(|(_, status)| status.value.has_leader == Some(true))
-        || facts.measured.iter().any(has_one)
-        || leaderless.is_empty()
-        || is_majority;
+    let is_settled = facts.is_served() || leaderless.is_empty() || is_majority;
     let members = (0..facts.members.len()).filter(|at| keys.contains(&facts.key(*at)));
     let open = || {
         OpenQuestion::new(
@@ -297,15 +318,7 @@ fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<OpenQuesti
 
 /// Returns the evidence of members that report having no leader.
 fn leaderless(facts: &Facts) -> Vec<Evidence> {
-    let status = facts.statuses.iter().filter(|(_, status)| status.value.has_leader == Some(false));
-    let status = status.map(|(at, status)| member_evidence(facts, *at, &status.quote));
-    let health = facts.health.iter().filter(|answer| answer.has_no_leader());
-    let health = health.map(|answer| member_evidence(facts, answer.member, &answer.quote));
-    let measured = facts.measured.iter().filter_map(|m| {
-        let (value, quote) = m.last()?.gauge(Metric::HasLeader)?;
-        (value == 0.0).then(|| member_evidence(facts, m.member, quote))
-    });
-    status.chain(health).chain(measured).collect()
+    facts.leaderless().map(|(at, quote)| member_evidence(facts, at, quote)).collect()
 }
 
 /// Whether a query to the member failed on a certificate. etcd is then running, and the fault is in

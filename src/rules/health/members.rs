@@ -26,6 +26,13 @@ pub(super) fn inconsistent_lists(facts: &Facts, words: &Words) -> Option<Trouble
     Some(Trouble { why, shown: Some(a.quote.clone()) })
 }
 
+/// Reports a member whose last status has no leader.
+pub(super) fn without_leader(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (at, status) =
+        facts.statuses.iter().find(|(_, row)| row.value.has_leader == Some(false))?;
+    Some(trouble_at(facts, words.trouble.no_leader, &status.quote, Some(*at), []))
+}
+
 /// Reports a member that was stopped and shows no later activity.
 pub(super) fn stopped_member(facts: &Facts, words: &Words) -> Option<Trouble> {
     let (log, mark) = facts

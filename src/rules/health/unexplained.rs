@@ -67,6 +67,7 @@ const CHECKS: &[(Check, bool)] = &[
     (alarm, true),
     (contradictory_statuses, true),
     (members::inconsistent_lists, true),
+    (members::without_leader, true),
     (unhealthy_answer, true),
     (not_ready, true),
     (high_cpu_usage, true),

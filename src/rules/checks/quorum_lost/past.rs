@@ -25,6 +25,20 @@ pub(super) fn past_outage(facts: &Facts, time: &WithoutLeader<'_>) -> FindingBui
     draft
 }
 
+/// Reports members that had no leader in an earlier answer and have one in the last.
+pub(super) fn leaderless_earlier(facts: &Facts) -> Option<FindingBuilder> {
+    let back = || facts.earlier.comebacks.iter().filter(|comeback| comeback.was_leaderless);
+    let lines = back().map(|back| member_evidence(facts, back.member, &back.before));
+    let mut draft = FindingBuilder::from_lines("leader-back", lines)?;
+    let after = back().take(1).map(|back| member_evidence(facts, back.member, &back.after));
+    draft
+        .show(after.map(|line| line.note("a later sign of health")))
+        .for_members(back().map(|back| back.member))
+        .recovered_if(true)
+        .at_most(Severity::Warning);
+    Some(draft)
+}
+
 /// Members that start within this time of each other were down together.
 const MAX_START_GAP: SignedDuration = SignedDuration::from_secs(2);
 
@@ -44,7 +58,7 @@ pub(super) fn crashed_together(facts: &Facts) -> Option<FindingBuilder> {
     let (log, until) = elections
         .filter(|(_, mark)| last.is_before(mark))
         .reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
-    let is_lost = voters.saturating_sub(gone.len()) < quorum(voters);
+    let is_lost = is_quorum_lost(voters, gone.len());
     let mut draft = FindingBuilder::from_lines(
         "over",
         gone.iter().map(|crash| line_of(facts, crash.log, crash.start)).filter(|_| is_lost),
