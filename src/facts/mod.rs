@@ -49,7 +49,7 @@ pub use members::setups::{KeyPair, MemberSetup};
 pub use raft::links::{LostLink, sign_of_link};
 pub use raft::outages::WithoutLeader;
 pub use raft::progress::{Progress, ProgressSource, RevisionAt};
-pub use raft::terms::{ClockBehind, Term};
+pub use raft::terms::{ClockBehind, Term, TermRise};
 pub use raft::timing::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Timing};
 pub use recovery::Recovery;
 pub use requests::connection::{ConnectionOptions, OptionSource};

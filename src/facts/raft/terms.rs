@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use jiff::SignedDuration;
 
 use crate::{
+    bundle::Quote,
     catalog::msg,
-    facts::{Facts, MemberIndex, MemberLog},
+    facts::{Facts, Known, MemberIndex, MemberLog},
     parse::{
-        etcdctl::hex_id,
+        etcdctl::{Status, hex_id},
         logbook::{Mark, Sighting},
     },
     text::Untrusted,
@@ -25,6 +26,19 @@ pub struct Term {
     pub member: Option<MemberIndex>,
     /// The line that shows the election: the leader's own if available, otherwise the first found.
     pub mark: Mark,
+}
+
+/// The rise of a member's term between two of its statuses.
+#[derive(Clone, Debug)]
+pub struct TermRise<'f> {
+    /// The member.
+    pub member: MemberIndex,
+    /// The number of terms.
+    pub terms: u64,
+    /// The number of raft entries that were written meanwhile.
+    pub entries: u64,
+    /// The earlier status and the later one.
+    pub quotes: [&'f Quote; 2],
 }
 
 /// A measurement that a peer's clock is behind.
@@ -89,6 +103,29 @@ impl Facts {
             }
         }
         terms.into_values().collect()
+    }
+
+    /// Returns the largest rise of the term between an earlier status and the last one. There is
+    /// none if a member had no leader: it starts an election every few seconds then, and before 3.5
+    /// each raises the term.
+    pub fn term_rise_between_statuses(&self) -> Option<TermRise<'_>> {
+        let mut all = self.earlier.statuses.iter().chain(&self.statuses);
+        if all.any(|(_, status)| status.value.has_leader == Some(false)) {
+            return None;
+        }
+        let last: BTreeMap<MemberIndex, &Known<Status>> =
+            self.statuses.iter().map(|(member, status)| (*member, status)).collect();
+        let rises = self.earlier.statuses.iter().filter_map(|(member, then)| {
+            let now = last.get(member).copied()?;
+            Some(TermRise {
+                member: *member,
+                terms: now.value.term?.checked_sub(then.value.term?)?,
+                entries: now.value.index?.checked_sub(then.value.index?)?,
+                quotes: [&then.quote, &now.quote],
+            })
+            .filter(|_| now.value.member_id == then.value.member_id)
+        });
+        rises.max_by_key(|rise| rise.terms)
     }
 
     /// Returns the clock differences that etcd measured. Only the member whose clock is ahead logs

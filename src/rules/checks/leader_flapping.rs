@@ -58,11 +58,32 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             draft
         }),
     };
-    let draft = draft.map(|mut draft| {
+    let draft = draft.or_else(|| by_statuses(facts)).map(|mut draft| {
         draft.harms(Harm::Slow).confirmed_if(logged.is_some() && rising.is_some());
         draft
     });
     RuleResult::from_findings(draft, facts.has_logs() || measured.is_some())
+}
+
+/// Minimum rise of the term between two statuses. A rolling restart of five members, with two
+/// elections for each, reaches ten.
+const MIN_TERMS_BETWEEN_STATUSES: u64 = 11;
+
+/// Statuses have no time, so entries stand in for it. An idle Kubernetes cluster writes this many in
+/// a few hours; with more for each term, the statuses may be months apart.
+const MAX_ENTRIES_PER_TERM: u64 = 100_000;
+
+/// Reports many elections between two outputs of `endpoint status`.
+fn by_statuses(facts: &Facts) -> Option<FindingBuilder> {
+    let rise = facts.term_rise_between_statuses().filter(|rise| {
+        rise.terms >= MIN_TERMS_BETWEEN_STATUSES
+            && rise.entries <= rise.terms.saturating_mul(MAX_ENTRIES_PER_TERM)
+    })?;
+    let lines = rise.quotes.map(|quote| member_evidence(facts, rise.member, quote));
+    let mut draft = FindingBuilder::from_lines("statuses", lines)?;
+    // A member that was cut off before 3.5 also comes back with a high term.
+    draft.value("terms", rise.terms).uncertain_if(true);
+    Some(draft)
 }
 
 /// Whether a member only reconnects to the same leader, which etcd counts as a change
