@@ -11,7 +11,8 @@ use crate::{
     diagnosis::Severity,
     facts::{Facts, HostToolOutput, MemberIndex, address_of, host_of},
     parse::tool_output::Certificate,
-    rules::finding_builder::{FindingBuilder, Harm, RuleResult},
+    rules::finding_builder::{FindingBuilder, Harm, RuleResult, member_evidence},
+    state::members::voters,
     text::Untrusted,
 };
 
@@ -82,8 +83,13 @@ pub(in crate::rules) fn check_validity(
             None => shown.host.is_none() || draft.members.is_empty(),
         });
         if let Some(draft) = found {
-            // The verifier's error and the certificate's dates are independent evidence.
-            draft.confirm([tool_output::line(facts, shown)]).reword_active("active");
+            let line = tool_output::line(facts, shown);
+            if draft.has_variant("shown") {
+                draft.show([line]);
+            } else {
+                // The verifier's error and the certificate's dates are independent evidence.
+                draft.confirm([line]).reword_active("active");
+            }
             continue;
         }
         let is_etcds = is_of_etcd(shown, certificate) || member.is_some();
@@ -108,12 +114,37 @@ pub(in crate::rules) fn check_validity(
         );
         drafts.push(draft);
     }
+    join_if_all_fail(facts, &mut drafts);
     for draft in &mut drafts {
         draft
             .values
             .extend(are_others_good(facts, &draft.members).then(|| ("others-good", String::new())));
     }
     RuleResult::from_logs(facts, drafts)
+}
+
+/// Merges the findings of single certificates if every voter has one, and none of them answers. No
+/// client can connect then, whatever the state of its own certificate.
+fn join_if_all_fail(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
+    let is_shown = |draft: &FindingBuilder| draft.has_variant("shown") && !draft.members.is_empty();
+    let fails = |at: MemberIndex| {
+        facts.answers_of(at).next().is_some()
+            && !facts.serves(at)
+            && drafts.iter().any(|draft| is_shown(draft) && draft.members.contains(&at))
+    };
+    if !voters(facts).all(fails) || facts.voters().is_none() {
+        return;
+    }
+    let joined = drafts.extract_if(.., |draft| is_shown(draft)).reduce(|mut all, next| {
+        all.join(next);
+        all
+    });
+    if let Some(mut draft) = joined {
+        let answers = facts.health.iter().take(1);
+        draft.confirm(answers.map(|answer| member_evidence(facts, answer.member, &answer.quote)));
+        draft.reword("all").harms(Harm::Missing);
+        drafts.insert(0, draft);
+    }
 }
 
 /// A certificate that is valid for longer than this needs no attention now.
