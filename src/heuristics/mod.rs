@@ -212,7 +212,8 @@ fn confidence(degree: Strength, is_weak: bool) -> Confidence {
 
 /// Returns the client impact that the signs show, regardless of the cause.
 fn observed_impact(signs: &Signs<'_>) -> Impact {
-    if signs.get(&sign::OUTAGE_TOLD).is_some_and(|state| !state.is_over) {
+    let lasts = |at: &SignId| signs.get(at).is_some_and(|state| !state.is_over);
+    if [sign::OUTAGE_TOLD, sign::ALL_UNREACHED].iter().any(lasts) {
         Impact::Outage
     } else if signs.values().any(|state| !state.is_over && state.kind.affects_clients) {
         Impact::Degraded

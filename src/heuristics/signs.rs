@@ -77,6 +77,12 @@ pub(crate) fn signs<'k>(
     if is_at_home {
         observed.note(sign::OWN_HOST_ALONE, reported_sign(Strength::Harmless, None));
     }
+    if !facts.misdirected.is_empty() && facts.health.iter().all(|answer| answer.is_answer()) {
+        observed.note(sign::NAME_LEADS_HOME, reported_sign(Strength::Harmless, None));
+    }
+    if let Some(sign) = all_unreached(&observed, facts, knowledge) {
+        observed.note(sign::ALL_UNREACHED, sign);
+    }
     let (members, gone) = observed.members;
     if gone > 0 {
         let known = facts
@@ -142,6 +148,24 @@ pub(crate) fn signs<'k>(
         .collect();
     signs.retain(|at, _| !taken.contains(at));
     signs
+}
+
+/// Returns the sign of a client that tried several members to the end, and then gave up. It counts
+/// only if there is nothing from etcd itself.
+fn all_unreached(observed: &ObservedSigns, facts: &Facts, knowledge: &Knowledge) -> Option<Sign> {
+    let lasting = |at: SignId| {
+        let (kind, sign) = knowledge.kind(at).zip(observed.signs.get(&at))?;
+        (!sign.is_from_prose && !stopped_repeating(kind, sign)).then_some(sign)
+    };
+    let (tried, gave_up) = (lasting(sign::ETCD_NOT_REACHED)?, lasting(sign::ETCD_WITHOUT_ANSWER)?);
+    let is_client_alone = !facts.has_answers() && facts.logs.iter().all(|log| log.member.is_none());
+    let hosts = tried.hosts.iter().filter(|host| !is_loopback(host)).count();
+    let quotes = tried.quotes.iter().chain(&gave_up.quotes).cloned().collect();
+    (is_client_alone && hosts > 1).then(|| Sign {
+        strength: Strength::Suggests,
+        quotes,
+        ..tried.clone()
+    })
 }
 
 /// Whether all failed lookups were for the SRV records used to bootstrap a cluster.

@@ -108,8 +108,8 @@ pub fn assess(facts: &Facts, open: &[Gap], words: &Words) -> Wellbeing {
     };
     // A running process proves nothing about clients unless a response was seen.
     wellbeing.all_known &= wellbeing.healthy.is_some();
-    let doubt =
-        unsettled::first_doubt(facts, words).filter(|_| wellbeing.healthy > Some(Confidence::Low));
+    let doubt = unsettled::first_doubt(facts, words)
+        .filter(|_| wellbeing.healthy > Some(Confidence::Low) || !facts.misdirected.is_empty());
     wellbeing.is_shaken = doubt.is_some();
     wellbeing.gap =
         certificates_gap.or(doubt).or_else(|| gap(facts, words, wellbeing.healthy, trouble));

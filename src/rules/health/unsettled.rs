@@ -40,6 +40,9 @@ const CHECKS: &[Check] = &[
 
 /// Returns the first doubt, with the evidence that would resolve it.
 pub(super) fn first_doubt(facts: &Facts, words: &Words) -> Option<Gap> {
+    if let Some(gap) = misdirected_request(facts, words) {
+        return Some(gap);
+    }
     let doubt = CHECKS.iter().find_map(|check| check(facts))?;
     let missing = (doubt.missing)(&words.kinds);
     let why = fill(words.gap_evidence, &Values::from([("missing", missing.to_owned())]));
@@ -51,6 +54,24 @@ pub(super) fn first_doubt(facts: &Facts, words: &Words) -> Option<Gap> {
         ask,
         of: Vec::new(),
         shown: None,
+        is_possible_cause: false,
+    })
+}
+
+/// Explains a failed check that never reached its member.
+fn misdirected_request(facts: &Facts, words: &Words) -> Option<Gap> {
+    let request = facts.misdirected.first()?;
+    let values = Values::from([
+        ("name", request.name.escaped().to_string()),
+        ("address", request.address.escaped().to_string()),
+    ]);
+    Some(Gap {
+        code: Code::HEALTHY,
+        why: fill(words.gap_misdirected, &values),
+        missing: vec![words.kinds.health],
+        ask: question(facts, None, "{endpoint-health}", words),
+        of: Vec::new(),
+        shown: Some(request.quote.clone()),
         is_possible_cause: false,
     })
 }
