@@ -93,7 +93,7 @@ fn a_later_answer_overrides_an_earlier_one_in_the_same_terminal() {
     assert_not_healthy(&format!("$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}{later}"));
     assert_eq!(
         primary(&format!("{later}$ etcdctl endpoint health --cluster\n{THREE_HEALTHY}")),
-        "healthy"
+        "healthy.transient"
     );
 }
 
