@@ -125,7 +125,13 @@ impl StepContext<'_> {
             "healthy-endpoint" => {
                 self.endpoints_to_query()?.into_iter().next().map(Untrusted::from)
             }
-            "ip" => self.endpoint(self.subject()?).map(|url| host_of(address_of(&url)).into()),
+            "ip" => {
+                let of_url =
+                    self.endpoint(self.subject()?).map(|url| host_of(address_of(&url)).into());
+                // talosctl names nodes by their addresses.
+                let is_address = |host: &Untrusted| host.raw().parse::<std::net::IpAddr>().is_ok();
+                of_url.or_else(|| self.member()?.host.clone().filter(is_address))
+            }
             "peer-ip" => self.peer_url().map(|url| host_of(address_of(url.raw())).into()),
             "healthy-ip" => {
                 self.endpoint(self.healthy().next()?).map(|url| host_of(address_of(&url)).into())

@@ -55,3 +55,13 @@ fn without_a_unit_etcd_on_a_host_of_kubernetes_is_a_static_pod() {
     let journal = "Mar  4 10:00:01 cp-a systemd[1]: Started etcd.";
     assert_eq!(of_text(&format!("{nodes}\n{dial}\n{journal}")), Some("systemd"));
 }
+
+#[test]
+fn talosctl_is_given_the_node_after_which_the_folder_is_named() {
+    let commands = commands(&diagnose_files(&[
+        ("10.0.0.11/service-logs/etcd.log", NO_SPACE),
+        ("10.0.0.11/service-logs/etcd.state", "ID       etcd\nSTATE    Running\nHEALTH   OK\n"),
+        ("10.0.0.21/summary", "Client:\n"),
+    ]));
+    assert!(commands.contains("talosctl -n 10.0.0.11 etcd alarm disarm"), "{commands}");
+}
