@@ -38,8 +38,8 @@ impl Transcript {
         if text.starts_with("```") || text.starts_with("~~~") {
             return LineRole::Boundary;
         }
-        if let Some(begun) = dump_boundary(text) {
-            return begun.map_or(LineRole::Boundary, LineRole::Host);
+        if let Some(role) = dump_boundary(text) {
+            return role;
         }
         if let Some(name) = minikube_section(text) {
             return LineRole::Container(name);
@@ -66,16 +66,26 @@ impl Transcript {
     }
 }
 
-/// Parses the lines that `kubectl cluster-info dump` puts around each container's log. For the
-/// start of etcd's log, also returns the node.
-fn dump_boundary(text: &str) -> Option<Option<&str>> {
+/// Parses the lines that `kubectl cluster-info dump` puts around each container's log. The start
+/// names the node for etcd's log, and the container for another program's.
+fn dump_boundary(text: &str) -> Option<LineRole<'_>> {
     let (edge, container) =
         text.strip_prefix("==== ")?.strip_suffix(" ====")?.split_once(" logs for container ")?;
-    let node = || {
-        let (space, pod) = container.strip_prefix("etcd of pod ")?.split_once('/')?;
-        node_of_pod(space, pod)
+    let start = || {
+        let (name, pod) = container.split_once(" of pod ")?;
+        let (space, pod) = pod.split_once('/')?;
+        match name {
+            "etcd" => node_of_pod(space, pod).map(LineRole::Host),
+            // Charts and operators have other names for etcd's container, and TiDB's PD embeds it.
+            _ if name.contains("etcd") || name == "pd" => None,
+            _ => Some(LineRole::Container(name)),
+        }
     };
-    ["START", "END"].contains(&edge).then(|| if edge == "START" { node() } else { None })
+    match edge {
+        "START" => Some(start().unwrap_or(LineRole::Boundary)),
+        "END" => Some(LineRole::Boundary),
+        _ => None,
+    }
 }
 
 /// Parses a section heading of `minikube logs`: `==> etcd [0e1ad4837972] <==`, with a leading star
@@ -128,7 +138,7 @@ mod tests {
         assert_eq!(
             transcript
                 .classify("==== START logs for container proxy of pod kube-system/proxy-a ===="),
-            LineRole::Boundary
+            LineRole::Container("proxy")
         );
         assert_eq!(transcript.classify("==== END ===="), LineRole::Text);
         assert_eq!(
