@@ -357,6 +357,20 @@ impl Owner {
     }
 }
 
+/// Assigns each run of etcd's container to the member that another run identifies. The last lines
+/// of a run may have neither a name nor an id.
+pub(super) fn link_container_runs(logs: &mut [MemberLog]) {
+    let mut members: BTreeMap<Owner, Option<MemberIndex>> = BTreeMap::new();
+    for log in logs.iter().filter(|log| log.member.is_some()) {
+        let Some(owner) = Owner::from_log(log) else { continue };
+        let known = members.entry(owner).or_insert(log.member);
+        *known = known.filter(|known| Some(*known) == log.member);
+    }
+    for log in logs.iter_mut().filter(|log| log.member.is_none()) {
+        log.member = Owner::from_log(log).and_then(|owner| *members.get(&owner)?);
+    }
+}
+
 /// Sets `until` on each log to the end of all logs of the same owner.
 pub(super) fn set_log_ends(logs: &mut [MemberLog]) {
     let end = |log: &MemberLog| log.log.last.as_ref().and_then(|mark| mark.when);

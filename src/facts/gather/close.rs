@@ -13,8 +13,8 @@ use crate::facts::{
     finalize::{
         add_logged_health, disambiguate_by_port, drop_answers_before_exit,
         drop_answers_before_halt, drop_answers_without_certs, drop_copies, drop_mere_reads,
-        drop_shared, drop_tls_mismatches, link_possible_matches, measured, note_membership,
-        place_file_systems, set_log_ends,
+        drop_shared, drop_tls_mismatches, link_container_runs, link_possible_matches, measured,
+        note_membership, place_file_systems, set_log_ends,
     },
     members::{copied_data::separate_clones, identity::Identity},
     quoted,
@@ -124,6 +124,7 @@ impl FactsBuilder {
         drop_excerpts(&mut facts.logs);
         separate_clones(&mut facts);
         super::log_writers::correct_writers(&mut facts);
+        link_container_runs(&mut facts.logs);
         set_log_ends(&mut facts.logs);
         add_logged_health(&mut facts);
         place_file_systems(&mut facts);
