@@ -50,6 +50,23 @@ pub(super) fn common_top<'a>(mut paths: impl Iterator<Item = &'a str>) -> Option
     (shared && top != "nodes").then_some(top)
 }
 
+/// Whether a path is that of a file which a tool keeps for its own use, and which never holds
+/// evidence of etcd.
+pub(super) fn is_housekeeping(path: &str) -> bool {
+    const FOLDERS: &[&str] = &[".git", ".hg", ".svn", "__MACOSX", "__pycache__"];
+    // File managers, and the login records in any copy of `/var/log`.
+    const NAMES: &[&str] =
+        &[".DS_Store", "Thumbs.db", "wtmp", "btmp", "utmp", "lastlog", "faillog", "tallylog"];
+    let (folders, name) = path.rsplit_once('/').unwrap_or(("", path));
+    let is_named = |known: &&str| {
+        name.strip_prefix(known).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '-']))
+    };
+    // macOS stores a file's attributes in `._NAME`.
+    folders.split('/').any(|folder| FOLDERS.contains(&folder))
+        || NAMES.iter().any(is_named)
+        || name.starts_with("._")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

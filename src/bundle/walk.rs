@@ -70,6 +70,18 @@ impl Unread {
             ["a symbolic link", "a named pipe", "a socket", "a device", "it is empty"];
         !NO_FILES.iter().any(|what| self.why.starts_with(what))
             && !is_type_without_evidence(&self.why)
+            && !self.is_housekeeping_file()
+    }
+
+    /// Whether a version control system, a file manager or the host's accounting keeps the entry
+    /// for its own use.
+    pub fn is_housekeeping_file(&self) -> bool {
+        super::path::is_housekeeping(self.path.raw())
+    }
+
+    /// Whether the entry was read to its end, except for the ends of overlong lines.
+    pub fn is_about_long_lines(&self) -> bool {
+        self.why.contains("longer than") && self.why.ends_with("there")
     }
 }
 
