@@ -22,6 +22,7 @@ mod quoted_lines;
 mod reading;
 mod same_cluster;
 mod sources;
+mod subject;
 mod timeline;
 mod why;
 
@@ -35,6 +36,8 @@ pub use parts::ArchiveRow;
 use parts::{ClusterParts, Parts};
 pub use procedure::{Choice, UnknownMember, procedure};
 use reading::{Text, read_text};
+use subject::ReadText;
+pub use subject::{DiskErrors, LeftOut};
 pub use why::why;
 
 pub use crate::rules::procedures::EXPLAIN;
@@ -78,6 +81,8 @@ pub struct Evidence {
     pub entries: Vec<EntryRow>,
     /// The files that were not read, with the reasons.
     pub unread: Vec<Unread>,
+    /// The lines of other programs that were left out.
+    pub left_out: LeftOut,
     /// The signs found in the text.
     pub heard: ObservedSigns,
     /// The knowledge tables that define the signs.
@@ -203,9 +208,8 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let shows_etcd_log = extracts().any(|(_, extract)| has_etcd_log(extract));
     // Free the paths: there may be very many, and `cited` builds them again.
     drop(placed);
-    let (mut entries, mut texts, mut signs_by_path, mut mentions) =
-        (Vec::new(), Vec::new(), Vec::new(), PlatformHints::default());
-    let (read, unread) = parts.cited();
+    let (mut entries, mut texts, mut mentions) = (Vec::new(), Vec::new(), PlatformHints::default());
+    let (read, mut unread) = parts.cited();
     for (path, entry) in read {
         let of_pod = || node_by_pod(&path);
         let of_report = || reports.host_of(&path);
@@ -218,18 +222,27 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
             .or_else(of_run)
             .map(str::to_owned);
         entries.push(EntryRow::from_entry(&entry, node.as_deref()));
-        if let Some(observations) = entry.content.observations {
-            signs_by_path.push((path.clone(), observations.signs));
+        let signs = entry.content.observations.map(|observations| {
             let (extract, hints) = (&entry.content.extract, observations.mentions);
             let is_of_neighbour = shows_etcd_log && is_log_of_other_program(extract);
             mentions.add(if is_of_neighbour { hints.without_neighbours() } else { hints });
-        }
-        texts.push((path, node, entry.content.extract));
+            Box::new(observations.signs)
+        });
+        texts.push(ReadText { path, node, extract: entry.content.extract, signs });
     }
+    let left_out =
+        subject::keep_evidence_of_etcd(&mut texts, layout.is_hand_picked(), &names, knowledge);
+    subject::ignore_unrelated_damage(&mut unread, &left_out, &texts, &entries);
+    let mut signs_by_path: Vec<_> = texts
+        .iter_mut()
+        .filter_map(|text| text.signs.take().map(|signs| (text.path.clone(), *signs)))
+        .collect();
+    let texts: Vec<_> =
+        texts.into_iter().map(|text| (text.path, text.node, text.extract)).collect();
     let (knowledge, earlier) = (knowledge.clone(), earlier::gather(&texts));
     let gathered = FactsBuilder::gather(texts);
     signs_by_path.retain(|(path, _)| !gathered.foreign_logs.contains_key(path));
-    let observed = container_runs::merge_signs(signs_by_path);
+    let mut observed = container_runs::merge_signs(signs_by_path);
     let (refused_program, data_root) = (mentions.program.clone(), mentions.data_root.clone());
     let platform = mentions.resolve(gathered.platform.clone());
     // Only a leader sends the commit index that a member with old data panics on. That outweighs a
@@ -249,6 +262,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     };
     facts.detect_missing_systemd();
     container_runs::extend_previous_logs(&mut facts.logs);
+    left_out.discount(&mut facts, &mut observed);
     Evidence {
         heard: observed,
         knowledge,
@@ -263,6 +277,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         archives,
         entries,
         unread,
+        left_out,
     }
 }
 

@@ -86,12 +86,12 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
                 identity_lines.push(line.text().trim().into());
             }
             observers.line(line);
-            take(line, &mut transcript, &mut reader);
+            take(line, &mut transcript, &mut reader, &mut observers);
         }
     } else {
         while let Some(line) = lines.next_line() {
             if observe(line, &mut reader, &mut observers, &mut pods) {
-                take(line, &mut transcript, &mut reader);
+                take(line, &mut transcript, &mut reader, &mut observers);
             }
             take_ahead(lines, &mut transcript, &mut reader, &mut observers, &mut pods);
         }
@@ -219,7 +219,7 @@ fn take_ahead(
             }
             let Some(line) = block.next_line() else { break };
             if observe(line, reader, observers, pods) {
-                take(line, transcript, reader);
+                take(line, transcript, reader, observers);
             }
         }
         reader.finish_block(&block);
@@ -281,15 +281,26 @@ fn read_paste(
                 Piece::Boundary => reader.end_passage(),
                 Piece::Line(line) => {
                     observers.line(line.line());
-                    take(line.line(), transcript, reader);
+                    take(line.line(), transcript, reader, observers);
                 }
             }
         }
     }
 }
 
-fn take(line: Line<'_>, transcript: &mut Transcript, reader: &mut Reader) {
-    take_as(transcript.classify(line.text()), line, reader);
+fn take(
+    line: Line<'_>,
+    transcript: &mut Transcript,
+    reader: &mut Reader,
+    observers: &mut LineObservers<'_>,
+) {
+    let role = transcript.classify(line.text());
+    match role {
+        LineRole::Text => {}
+        LineRole::Container(name) => observers.scanner.section(line.number(), Some(name)),
+        _ => observers.scanner.section(line.number(), None),
+    }
+    take_as(role, line, reader);
 }
 
 fn take_as(role: LineRole<'_>, line: Line<'_>, reader: &mut Reader) {

@@ -19,5 +19,7 @@ pub use signs::{
     normalize::normalize_line,
     pattern::{Strength, Text},
 };
-pub use subject::{HANDSHAKE, REJECTS, is_about_etcd};
+pub use subject::{
+    HANDSHAKE, REJECTS, has_etcd_format, is_about_etcd, may_write_etcd_lines, runs_etcd,
+};
 pub use table::TableError;

@@ -9,6 +9,36 @@ pub const HANDSHAKE: &str = "transport: authentication handshake failed";
 /// program.
 pub const REJECTS: &str = "rejected connection from";
 
+/// Programs that write etcd's own lines: etcd itself, containers that carry it, and distributions
+/// of Kubernetes that embed it.
+const ETCD_WRITERS: &[&str] =
+    &["etcd", "k3s", "rke2", "k0s", "hyperkube", "docker", "podman", "dockerd", "containerd"];
+
+/// Shells that start etcd in a unit. Matched exactly, because other programs share the prefix:
+/// `shibd`, `shutdown`.
+const SHELLS: &[&str] = &["bash", "sh"];
+
+/// Whether etcd's own lines can appear under this program's name in a journal.
+pub fn may_write_etcd_lines(program: &str) -> bool {
+    ETCD_WRITERS.iter().any(|name| program.starts_with(name)) || SHELLS.contains(&program)
+}
+
+/// Whether a process, unit or container with this name is etcd or embeds it.
+pub fn runs_etcd(name: &str) -> bool {
+    let first_word = name.split(['-', '.', '@']).next().unwrap_or_default();
+    name.contains("etcd") || ["k3s", "rke2", "pd"].contains(&first_word) || name.starts_with("k0s")
+}
+
+/// Whether a normalized line has the format of etcd's server: capnslog, or zap with a caller in
+/// etcd. Many programs use zap, and etcd's client library does so in all of its users.
+pub fn has_etcd_format(line: &str) -> bool {
+    const CAPNSLOG_LEVELS: [&str; 5] = [" i | ", " n | ", " w | ", " e | ", " c | "];
+    CAPNSLOG_LEVELS.iter().any(|level| line.contains(level))
+        || ["etcd", "embed/", "rafthttp/", "wal/", "mvcc/"].iter().any(|package| {
+            line.split_once("\"caller\":\"").is_some_and(|(_, caller)| caller.starts_with(package))
+        })
+}
+
 /// Whether a normalized line mentions etcd, or a program that stores its data in etcd.
 pub fn is_about_etcd(line: &str) -> bool {
     const NAMES: [&str; 12] = [

@@ -12,7 +12,6 @@ mod newest;
 mod observations;
 mod order;
 mod other_clusters;
-mod other_programs;
 mod other_token;
 mod present;
 mod questions;
@@ -332,8 +331,7 @@ impl FactsBuilder {
             self.enter_passage(passage, &setting);
         }
         self.quoted.extend(extract.prose.quoted().cloned());
-        let mut logs: Vec<_> = extract.logbook.into_logs().collect();
-        other_programs::drop_generic_errors(&mut logs, extract.lines);
+        let logs: Vec<_> = extract.logbook.into_logs().collect();
         let mut of_etcd = logs.iter().filter(|(writer, _)| is_etcd(writer)).peekable();
         let is_strange = is_log_alone
             && of_etcd.peek().is_some()

@@ -72,7 +72,7 @@ pub(crate) fn is_log_record(line: &str) -> bool {
 }
 
 /// Whether a line starts with the kernel's uptime: `[ +0.253773] `, `[12345.678901] `.
-fn starts_with_uptime(line: &str) -> bool {
+pub(crate) fn starts_with_uptime(line: &str) -> bool {
     let Some((time, _)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) else {
         return false;
     };

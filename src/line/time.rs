@@ -137,7 +137,7 @@ impl LineTime {
 
     /// Finds the first date and time in a line: `2026-08-28T09:36:01.5`, `Aug 28 09:36:01`,
     /// `E0828 09:36:01`.
-    fn find(line: &str) -> Option<Self> {
+    pub(crate) fn find(line: &str) -> Option<Self> {
         // Most lines start with their date, but in a JSON record other fields may come first.
         const SEARCH_LEN: usize = 400;
         let bytes = line.as_bytes();
@@ -148,6 +148,11 @@ impl LineTime {
             .filter_map(|colon| colon.checked_sub(2))
             .filter(is_time)
             .find_map(|start| parse_date_around(line, start))?;
+        Some(Self::of(when))
+    }
+
+    /// Converts a parsed date.
+    pub(crate) fn of(when: When) -> Self {
         let (year, date_time) = when.year_and_date_time();
         let number = |part: i8| u64::from(part.unsigned_abs());
         let hours = (number(date_time.month()) * 32 + number(date_time.day())) * 24
@@ -155,7 +160,7 @@ impl LineTime {
         let seconds = hours * 3600 + number(date_time.minute()) * 60 + number(date_time.second());
         let micros_in_year =
             seconds * 1_000_000 + u64::from(date_time.subsec_nanosecond().unsigned_abs() / 1000);
-        Some(Self { year, micros_in_year, text_id: 0, position: 0 })
+        Self { year, micros_in_year, text_id: 0, position: 0 }
     }
 }
 

@@ -53,6 +53,13 @@ pub struct Sign {
 #[derive(Clone, Debug, Default)]
 pub struct ObservedSigns {
     pub(crate) signs: BTreeMap<SignId, Sign>,
+    /// The signs in the lines of a long text that other programs wrote and that do not mention
+    /// etcd.
+    pub(crate) others: BTreeMap<SignId, Sign>,
+    /// The signs of a short text that occur only in such lines. They are also in `signs`.
+    pub(crate) only_others: BTreeSet<SignId>,
+    /// Whether the text has more distinct lines than anybody picks by hand.
+    pub(crate) is_long: bool,
     /// The etcd releases mentioned.
     pub(crate) releases: BTreeSet<[u8; 3]>,
     /// The minor releases that follow the word "etcd", each with the first line that mentions it.
@@ -92,6 +99,20 @@ impl ObservedSigns {
         self.members_down_quote = self.members_down_quote.take().or(other.members_down_quote);
         self.has_prose |= other.has_prose;
         self.text_features.add(other.text_features);
+    }
+
+    /// Adds the signs that other programs show in the same text. A short text may be hand-picked,
+    /// so there they join the rest.
+    pub(crate) fn add_others(&mut self, others: Self, is_long: bool) {
+        self.is_long = is_long;
+        if is_long {
+            self.others = others.signs;
+            return;
+        }
+        for (kind, sign) in others.signs {
+            self.only_others.extend((!self.signs.contains_key(&kind)).then_some(kind));
+            self.note(kind, sign);
+        }
     }
 
     /// Whether reads take about half a second or more, and not only while the host was booting.

@@ -6,12 +6,15 @@ use std::collections::BTreeMap;
 use super::observed::ObservedSigns;
 use crate::{
     bundle::Line,
-    catalog::SignId,
-    line::{month::month, time::LineTime},
+    catalog::{SignId, has_etcd_format, may_write_etcd_lines, normalize_line},
+    line::{kind::starts_with_uptime, month::month, time::LineTime},
 };
 
 /// Maximum number of programs tracked per text.
 const MAX_PROGRAMS: usize = 64;
+
+/// Maximum number of changes between etcd's sections of a dump and those of other programs.
+const MAX_SECTIONS: usize = 4096;
 
 /// The programs of a text.
 #[derive(Debug, Default)]
@@ -20,6 +23,8 @@ pub(crate) struct Programs {
     all: Vec<(Name, LineTime)>,
     /// The line numbers of headings, each of which starts another log.
     headings: Vec<u64>,
+    /// The first line of each section of a dump, and whether the section is another program's.
+    sections: Vec<(u64, bool)>,
     /// For each sign, the index of the program that printed it last.
     printed_by: BTreeMap<SignId, usize>,
     /// The number of the current line and the index of its program, so that each sign in the line
@@ -52,6 +57,28 @@ impl Programs {
         } else if self.all.len() < MAX_PROGRAMS {
             self.all.push((Name { part: self.part(line), name: name(line.text()).into() }, time));
         }
+    }
+
+    /// Records that a section of a dump begins at this line, with its program if it names one.
+    pub(crate) fn section(&mut self, number: u64, program: Option<&str>) {
+        let is_other = program.is_some_and(|name| !name.starts_with("etcd"));
+        let was_other = self.sections.last().is_some_and(|(_, was_other)| *was_other);
+        // The limit never leaves the rest of the text to another program.
+        if is_other != was_other && (was_other || self.sections.len() < MAX_SECTIONS) {
+            self.sections.push((number, is_other));
+        }
+    }
+
+    /// Whether a line's section or header shows that a program other than etcd wrote it.
+    pub(crate) fn is_of_other_program(&self, line: Line<'_>) -> bool {
+        let next = self.sections.partition_point(|(first, _)| *first <= line.number());
+        let section = next.checked_sub(1).and_then(|at| self.sections.get(at));
+        let text = line.text();
+        let is_named = || journal_program(text).is_some_and(|name| !may_write_etcd_lines(name));
+        section.is_some_and(|(_, is_other)| *is_other)
+            || starts_with_uptime(text)
+            || text.starts_with("kern: ")
+            || is_named() && !has_etcd_format(&normalize_line(text))
     }
 
     /// Returns the index of the log that contains a line. Lines can arrive out of order: the last
@@ -101,12 +128,17 @@ fn name(line: &str) -> &str {
     {
         return name.trim_end();
     }
+    journal_program(line).unwrap_or_default()
+}
+
+/// Returns the program name in the header of a journal line.
+fn journal_program(line: &str) -> Option<&str> {
     let mut words = line.split_ascii_whitespace();
     // `Aug 28 09:36:01 db-1 etcd[812]:` and `2026-08-28T09:36:01+0000 db-1 etcd[812]:`
     let place = if words.next().and_then(month).is_some() { 3 } else { 1 };
     let program = words.nth(place).and_then(|word| word.strip_suffix(':'));
     let program = program.map(|word| word.split_once('[').map_or(word, |(name, _)| name));
-    program.filter(|name| name.starts_with(|c: char| c.is_ascii_alphabetic())).unwrap_or_default()
+    program.filter(|name| name.starts_with(|c: char| c.is_ascii_alphabetic()))
 }
 
 #[test]

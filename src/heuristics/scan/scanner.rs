@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{
     bundle::{Block, Line, Source},
-    catalog::{Kind, SignId, Strength, Text, TextId, is_about_etcd, normalize_line, sign},
+    catalog::{SignId, Strength, Text, TextId, is_about_etcd, normalize_line, sign},
     heuristics::{
         Knowledge, Manner,
         classifier::features::ReportBuffer,
@@ -39,8 +39,6 @@ const MAX_ADDRESS_LINES: u64 = 64;
 const MAX_REPETITIVE_BYTES: usize = 1 << 18;
 /// Maximum number of distinct lines in a hand-picked excerpt.
 const MAX_EXCERPT_DISTINCT_LINES: usize = 100;
-/// Maximum number of lines in a hand-picked excerpt of a successful etcd start.
-const MAX_STARTUP_EXCERPT_LINES: u64 = 60;
 /// Number of lines after a timestamp that inherit its time.
 const MAX_LINES_AFTER_TIMESTAMP: u64 = 200;
 
@@ -65,6 +63,8 @@ pub(crate) struct LineSigns {
 pub struct SignScanner<'k> {
     knowledge: &'k Knowledge,
     observed: ObservedSigns,
+    /// The signs in lines that other programs wrote and that do not mention etcd.
+    others: ObservedSigns,
     /// The cached results for lines already scanned.
     cache: LineCache,
     prose: Prose,
@@ -91,6 +91,7 @@ impl<'k> SignScanner<'k> {
         Self {
             knowledge,
             observed: ObservedSigns::default(),
+            others: ObservedSigns::default(),
             cache: LineCache::default(),
             prose: Prose::default(),
             timeline: TimeReader::default(),
@@ -122,6 +123,11 @@ impl<'k> SignScanner<'k> {
                 self.line(block.source.line(*number, text));
             }
         }
+    }
+
+    /// Starts a section of a dump at the line with this number. `program` wrote its lines.
+    pub fn section(&mut self, number: u64, program: Option<&str>) {
+        self.programs.section(number, program);
     }
 
     /// Scans the last of `count` similar lines. Called after the end of the text.
@@ -222,21 +228,17 @@ impl<'k> SignScanner<'k> {
         let earliest = near.is_none().then(|| self.not_before(line)).flatten();
         let time = near.or(earliest).unwrap_or(LineTime::NOW);
         let place = (time, line.number());
-        let more = self
-            .repeat_count
-            .saturating_sub(self.observed.signs.get(&kind).map_or(0, |known| known.count))
-            .max(1);
+        let is_apart = is_others && self.programs.is_of_other_program(line);
+        let is_tracked = !(is_apart && self.is_long());
+        let observed = if is_apart { &mut self.others } else { &mut self.observed };
+        let known = observed.signs.get(&kind);
+        let more = self.repeat_count.saturating_sub(known.map_or(0, |known| known.count)).max(1);
         let mut pause = 0;
-        if self.knowledge.kind(kind).is_some_and(|kind| kind.repeats > 0) {
+        if is_tracked && self.knowledge.kind(kind).is_some_and(|kind| kind.repeats > 0) {
             self.programs.record_source(kind, Some(line).filter(|_| earliest.is_none()));
-            pause = self
-                .observed
-                .signs
-                .get(&kind)
-                .map_or(0, |known| time.seconds_since(known.last.0) / more);
+            pause = known.map_or(0, |known| time.seconds_since(known.last.0) / more);
         }
-        if let Some(known) = self
-            .observed
+        if let Some(known) = observed
             .signs
             .get_mut(&kind)
             .filter(|known| text.is_none_or(|text| known.texts.contains(&text)))
@@ -254,8 +256,7 @@ impl<'k> SignScanner<'k> {
         }
         let about = etcd_hosts(line.text()).into_iter().collect();
         let texts = text.into_iter().collect();
-        let is_first =
-            self.observed.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
+        let is_first = observed.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
         let (count, quotes) =
             (u64::from(is_first), if is_first { vec![line.quote()] } else { Vec::new() });
         let (first, last) = (place, place);
@@ -272,7 +273,7 @@ impl<'k> SignScanner<'k> {
             pause,
             silence: 0,
         };
-        self.observed.note(kind, sign);
+        observed.note(kind, sign);
     }
 
     /// Returns the signs in a line, and whether a line that differs only in digits could have other
@@ -461,7 +462,8 @@ impl<'k> SignScanner<'k> {
         {
             for at in self.wrapped_matches(&self.last.0, line.text(), MIN_WRAPPED_LINE_LEN) {
                 if let Some(text) = self.knowledge.text(at) {
-                    self.note(line, (text.sign, text.degree, Some(at)), false);
+                    let found = (text.sign, text.degree, Some(at));
+                    self.note(line, found, line_signs.is_from_other_program);
                 }
             }
         }
@@ -514,26 +516,9 @@ impl<'k> SignScanner<'k> {
         found
     }
 
-    /// Whether etcd itself logged that it serves clients.
-    fn serves(&self) -> bool {
-        self.observed.signs.contains_key(&sign::MEMBER_SERVES)
-    }
-
-    /// Removes signs from other programs, whose unrelated errors also appear in a complete log. If
-    /// etcd logs that it serves, only their host-wide problems count.
-    fn leave_out_others(&mut self, is_whole: bool) {
-        let (knowledge, serves) = (self.knowledge, is_whole && self.serves());
-        let is_elsewhere = |kind: &Kind, degree: Strength| {
-            !kind.is_host_wide
-                && !kind.is_good
-                && (kind.is_generic_error || serves || degree == Strength::Weak)
-        };
-        let is_left_out = |at: &SignId, sign: &Sign| {
-            sign.is_from_other_program
-                && !sign.is_from_prose
-                && knowledge.kind(*at).is_some_and(|kind| is_elsewhere(kind, sign.strength))
-        };
-        self.observed.signs.retain(|at, sign| !is_left_out(at, sign));
+    /// Whether the text has more distinct lines than anybody picks by hand.
+    fn is_long(&self) -> bool {
+        self.report.lines() > MAX_EXCERPT_DISTINCT_LINES
     }
 
     /// Gives errors quoted in prose ("the log is full of connection refused") the time of the
@@ -569,12 +554,15 @@ impl<'k> SignScanner<'k> {
         let last_number = last.1;
         if !last.2 {
             let line = source.line(last.1, &last.0);
-            for at in self.knowledge.truncated_matches(&normalize_line(&last.0)) {
+            let words = normalize_line(&last.0);
+            for at in self.knowledge.truncated_matches(&words) {
                 if let Some(text) = self.knowledge.text(at) {
-                    self.note(line, (text.sign, text.degree, Some(at)), false);
+                    self.note(line, (text.sign, text.degree, Some(at)), !is_about_etcd(&words));
                 }
             }
         }
+        let is_long = self.is_long();
+        self.observed.add_others(std::mem::take(&mut self.others), is_long);
         self.date_quotations();
         for (kind, quote) in self.report.questions(self.knowledge) {
             let is_trouble = self.knowledge.kind(kind).is_some_and(|kind| !kind.is_good);
@@ -587,17 +575,12 @@ impl<'k> SignScanner<'k> {
                 ),
             );
         }
-        // A short text was hand-picked, so every line matters.
-        let is_whole = self.report.lines() > MAX_EXCERPT_DISTINCT_LINES;
-        if is_whole || self.serves() && last_number > MAX_STARTUP_EXCERPT_LINES {
-            self.leave_out_others(is_whole);
-        }
         if is_compared {
             self.observed.text_features =
                 std::mem::take(&mut self.report).into_features(self.knowledge);
         }
         std::mem::take(&mut self.prose).record_signs(
-            is_whole.then_some(last_number),
+            is_long.then_some(last_number),
             self.knowledge,
             &mut self.observed,
         );

@@ -29,7 +29,7 @@ use super::{
 };
 use crate::{
     bundle::{Line, Quote},
-    catalog::{MessageId, messages::compare::is_equal},
+    catalog::{MessageId, may_write_etcd_lines, messages::compare::is_equal},
     text::Untrusted,
 };
 
@@ -197,6 +197,15 @@ impl Logbook {
             .filter_map(move |(writer, at)| Some((writer, std::mem::take(self.logs.get_mut(at)?))))
     }
 
+    /// Keeps the logs for which `keeps` is true. It may change the log and its writer.
+    pub fn retain(&mut self, mut keeps: impl FnMut(&mut Writer, &mut Log) -> bool) {
+        for (mut writer, at) in std::mem::take(&mut self.index) {
+            if self.logs.get_mut(at).is_some_and(|log| keeps(&mut writer, log)) {
+                self.index.insert(writer, at);
+            }
+        }
+    }
+
     /// Records a line and returns whether it is a log line: one with a logger's or journal's
     /// header, or a known message without a header. `host` is the host of the terminal it was
     /// pasted from.
@@ -271,20 +280,8 @@ fn insert_bounded(set: &mut BTreeSet<Untrusted>, text: &str) {
     }
 }
 
-/// Programs that write etcd's own lines: etcd itself, containers that carry it, and distributions
-/// of Kubernetes that embed it.
-const ETCD_WRITERS: &[&str] =
-    &["etcd", "k3s", "rke2", "k0s", "hyperkube", "docker", "podman", "dockerd", "containerd"];
-
-/// Shells that start etcd in a unit. Matched exactly, because other programs share the prefix:
-/// `shibd`, `shutdown`.
-const SHELLS: &[&str] = &["bash", "sh"];
-
 /// Whether a writer's lines can come from etcd. True without a process name; the line's text then
 /// decides.
 pub fn is_etcd(writer: &Writer) -> bool {
-    let can_run_etcd = |process: &str| {
-        ETCD_WRITERS.iter().any(|name| process.starts_with(name)) || SHELLS.contains(&process)
-    };
-    writer.process.as_ref().is_none_or(|process| can_run_etcd(process.raw()))
+    writer.process.as_ref().is_none_or(|process| may_write_etcd_lines(process.raw()))
 }

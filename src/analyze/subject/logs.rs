@@ -1,0 +1,275 @@
+//! Separates etcd's logs from those of other programs, and removes the other programs' messages
+//! that are not about etcd.
+
+use std::collections::BTreeSet;
+
+use super::{
+    DiskErrors, MAX_EXCERPT_LINES, ReadText,
+    trouble::{Troubles, may_be_same_host, time_of},
+};
+use crate::{
+    catalog::{
+        MessageId, has_etcd_format, is_about_etcd, messages::Class, msg, normalize_line, runs_etcd,
+    },
+    facts::{address_of, host_of, is_local},
+    parse::{
+        etcdctl::Answer,
+        extract::Extract,
+        logbook::{Log, Mark, Sighting, Writer, is_etcd},
+    },
+    text::Untrusted,
+};
+
+/// Errors that Go and the kernel produce for any program.
+const GENERIC_ERRORS: [&str; 9] = [
+    "address already in use",
+    "cannot assign requested address",
+    "flag provided but not defined",
+    "permission denied",
+    "no such file or directory",
+    "too many open files",
+    "panic: ",
+    "x509: ",
+    "tls: ",
+];
+
+/// systemd's messages about any unit. The unit is the sighting's peer.
+const UNIT_MESSAGES: &[MessageId] = &[
+    msg::SYSTEMD_MAIN_EXITED,
+    msg::SYSTEMD_MAIN_KILLED,
+    msg::SYSTEMD_MAIN_SIGKILL,
+    msg::SYSTEMD_START_LIMIT,
+    msg::SYSTEMD_OOM_KILLED,
+];
+
+/// The kernel's messages about one kill for lack of memory. They are kept or removed together,
+/// because the process that asks for memory is not always the one that is killed.
+const OOM_MESSAGES: &[MessageId] =
+    &[msg::KERNEL_OOM_INVOKED, msg::KERNEL_OOM_GROUP, msg::KERNEL_OOM_KILLED];
+
+/// The kernel's messages about a failing disk.
+const DISK_ERRORS: &[MessageId] = &[msg::KERNEL_IO_ERROR, msg::KERNEL_FS_ERROR];
+
+/// Programs that report on the whole host. systemd and the kubelet report on one unit or pod.
+const HOST_REPORTERS: &[&str] = &["kernel", "chrony", "ntpd"];
+
+/// The writer's name for a log that has only errors of etcd's client library.
+const CLIENT: &str = "client";
+
+/// Whether etcd logs in this text that it serves clients.
+pub(super) fn shows_serving(extract: &Extract) -> bool {
+    let serves = |log: &Log| log.sightings().any(|seen| seen.message.class == Class::Serving);
+    extract.logbook.logs().any(|(writer, log)| is_etcd(writer) && serves(log))
+}
+
+/// Returns the logs that etcd itself wrote.
+pub(super) fn own_logs(text: &ReadText) -> impl Iterator<Item = (&Writer, &Log)> {
+    text.extract.logbook.logs().filter(|(writer, log)| is_own(text, writer, log))
+}
+
+/// Whether etcd wrote a log. It may log under any name, such as its container's id, or under none.
+fn is_own(text: &ReadText, writer: &Writer, log: &Log) -> bool {
+    let of_server =
+        || log.sightings().filter(|seen| is_worded_as_etcd(seen) && !is_of_client(seen));
+    if !log.ids.is_empty() || of_server().any(|seen| !is_generic_error(seen)) {
+        return true;
+    }
+    if !is_etcd(writer) {
+        return false;
+    }
+    let is_named = writer.process.as_ref().is_some_and(|process| {
+        matches!(process.raw().split(' ').next(), Some("etcd" | "etcd2" | "etcd3"))
+    });
+    let lines = || log.first.iter().chain(&log.last).chain(&log.unknown).map(normalized);
+    // A log that ends at the start may have a single line, which no catalogue lists.
+    let is_short_start = log.lines <= MAX_EXCERPT_LINES
+        && log.sightings().next().is_none()
+        && (text.has_etcd_path() || lines().any(|line| line.contains("etcd")));
+    is_named
+        || is_short_start
+        || lines().any(|line| has_etcd_format(&line))
+        || of_server().next().is_some() && text.mentions_etcd()
+}
+
+/// Removes systemd's messages about units that do not run etcd.
+pub(super) fn drop_other_units(extract: &mut Extract) {
+    let is_of_other_unit = |seen: &Sighting| {
+        UNIT_MESSAGES.contains(&seen.message.id)
+            && !seen.peer.as_ref().map_or_else(|| names_etcd(seen), |unit| runs_etcd(unit.raw()))
+    };
+    extract.logbook.retain(|writer, log| {
+        log.retain(|seen| !is_of_other_unit(seen));
+        is_etcd(writer) || log.sightings().next().is_some()
+    });
+}
+
+/// Removes the messages of other programs that are not about etcd, and then their logs if nothing
+/// is left. Returns the removed disk errors.
+pub(super) fn drop_other_programs(
+    text: &mut ReadText,
+    troubles: &Troubles,
+    disks: &DataDisks,
+) -> Vec<DiskErrors> {
+    let own: BTreeSet<Writer> = own_logs(text).map(|(writer, _)| writer.clone()).collect();
+    let (node, mut disk_errors) = (text.node.as_deref(), Vec::new());
+    text.extract.logbook.retain(|writer, log| {
+        let is_own = own.contains(writer);
+        let host = writer.host.clone().or_else(|| node.map(Untrusted::from));
+        let place = host.as_ref().map(Untrusted::raw);
+        let is_oom = |seen: &Sighting| OOM_MESSAGES.contains(&seen.message.id);
+        let is_oom_of_etcd = log.sightings().any(|seen| is_oom(seen) && names_etcd(seen));
+        // A container runtime forwards etcd's lines, and marks its own with `level=`.
+        let is_runtime = |name: &Untrusted| ["containerd", "dockerd"].contains(&name.raw());
+        let is_runtime = writer.process.as_ref().is_some_and(is_runtime);
+        let counts = |seen: &Sighting| {
+            if is_worded_as_etcd(seen) {
+                let is_of_runtime = is_runtime && ends(seen).all(|line| line.contains(" level="));
+                let is_of_any_program = is_generic_error(seen) || is_of_other_server(seen);
+                return is_own && !is_of_runtime || !is_of_any_program;
+            }
+            let is_near = |mark| time_of(mark).is_some_and(|time| troubles.is_near(place, time));
+            let is_support = HOST_REPORTERS.contains(&reporter(seen))
+                && [&seen.first, &seen.last].into_iter().any(is_near);
+            names_etcd(seen)
+                || is_oom(seen) && is_oom_of_etcd
+                || !is_oom(seen) && is_support
+                || disks.is_named(place, seen)
+        };
+        // WSL2 detaches a disk before it is unmounted, at every shutdown.
+        let is_detached = log.sightings().any(|seen| seen.message.id == msg::KERNEL_DISK_DETACHED);
+        let errors = || {
+            let is_error = |seen: &&Sighting| DISK_ERRORS.contains(&seen.message.id);
+            log.sightings().filter(is_error).filter(|seen| !is_detached && !counts(seen))
+        };
+        if let Some(last) = Mark::latest(errors().map(|seen| &seen.last)) {
+            let count = errors().map(|seen| seen.count).sum();
+            disk_errors.push(DiskErrors { host: host.clone(), count, last: last.clone() });
+        }
+        log.retain(counts);
+        if is_own {
+            return true;
+        }
+        (log.unknown, log.unknown_count) = (Vec::new(), 0);
+        let Some(first) = log.sightings().next() else { return false };
+        // Without a name the log would pass for the member's, and extend the end of its log.
+        if writer.process.is_none() && troubles.has_log {
+            let name = if is_worded_as_etcd(first) { CLIENT } else { reporter(first) };
+            writer.process = Some(name.into());
+        }
+        true
+    });
+    disk_errors
+}
+
+/// Keeps the addresses in a client's log from becoming members. A client may reach etcd through a
+/// proxy or a service, and gRPC words its errors alike for any server.
+pub(super) fn drop_other_addresses(extract: &mut Extract, names: &BTreeSet<String>) {
+    for passage in extract.passages.iter_mut().filter(|passage| passage.command.is_none()) {
+        let is_warning = |answer: &Answer| matches!(answer, Answer::ClientWarning { .. });
+        if !passage.answers.iter().all(|answer| is_warning(&answer.value)) {
+            continue;
+        }
+        passage.answers.retain(|answer| {
+            let line = normalize_line(answer.quote.excerpt().raw());
+            is_about_etcd(&line) || line.contains("retry_interceptor")
+        });
+        let is_stranger = |url: &mut Untrusted| {
+            let address = address_of(url.raw());
+            !names.is_empty() && !is_local(address) && !names.contains(host_of(address))
+        };
+        for answer in &mut passage.answers {
+            if let Answer::ClientWarning { endpoint, .. } = &mut answer.value {
+                endpoint.take_if(is_stranger);
+            }
+        }
+    }
+}
+
+/// The devices that may hold etcd's data according to `df`, each with its host.
+pub(super) struct DataDisks(BTreeSet<(Option<String>, String)>);
+
+impl DataDisks {
+    pub(super) fn of(texts: &[ReadText]) -> Self {
+        /// The data directories of packages and kubeadm, and of k3s and RKE2.
+        const DATA_DIRS: [&str; 2] = ["/var/lib/etcd", "/var/lib/rancher"];
+        let mut disks = BTreeSet::new();
+        for text in texts {
+            for passage in &text.extract.passages {
+                let host = passage.host.as_ref().map(Untrusted::raw).or(text.node.as_deref());
+                let rows = &passage.df.rows;
+                let is_above = |mount: &str| DATA_DIRS.iter().any(|dir| dir.starts_with(mount));
+                let closest = rows.iter().max_by_key(|row| {
+                    let mount = row.mount.raw();
+                    (mount.contains("etcd"), is_above(mount).then_some(mount.len()))
+                });
+                let device = closest.and_then(|row| row.device.raw().strip_prefix("/dev/"));
+                disks.extend(device.map(|name| (host.map(str::to_owned), name.to_owned())));
+            }
+        }
+        Self(disks)
+    }
+
+    /// Whether the kernel names one of the devices of `host`, or the disk with that partition.
+    fn is_named(&self, host: Option<&str>, seen: &Sighting) -> bool {
+        let mut devices = self.0.iter().filter(|(own, _)| may_be_same_host(own.as_deref(), host));
+        let is_device = |device: &str, word: &str| {
+            let is_partition = |rest: &str| {
+                let has_number = word.ends_with(|c: char| c.is_ascii_digit());
+                let number = if has_number { rest.strip_prefix('p') } else { Some(rest) };
+                number.is_some_and(|number| number.bytes().all(|byte| byte.is_ascii_digit()))
+            };
+            word == device || word.len() > 2 && device.strip_prefix(word).is_some_and(is_partition)
+        };
+        reporter(seen) == "kernel"
+            && devices.any(|(_, device)| {
+                ends(seen).any(|line| {
+                    let mut words = line.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
+                    words.any(|word| is_device(device, word))
+                })
+            })
+    }
+}
+
+fn normalized(mark: &Mark) -> String {
+    normalize_line(mark.quote.excerpt().raw())
+}
+
+/// Yields the normalized first and last line of a message.
+fn ends(seen: &Sighting) -> impl Iterator<Item = String> {
+    [&seen.first, &seen.last].into_iter().map(normalized)
+}
+
+fn names_etcd(seen: &Sighting) -> bool {
+    seen.peer.as_ref().is_some_and(|process| runs_etcd(process.raw()))
+        || ends(seen).any(|line| is_about_etcd(&line))
+}
+
+fn is_generic_error(seen: &Sighting) -> bool {
+    ends(seen).all(|line| {
+        !is_about_etcd(&line) && GENERIC_ERRORS.iter().any(|words| line.contains(words))
+    })
+}
+
+/// Whether gRPC reports on a connection that need not be one to etcd.
+fn is_of_other_server(seen: &Sighting) -> bool {
+    seen.message.id.as_str().starts_with("grpc-") && !names_etcd(seen)
+}
+
+/// Whether etcd's client library or gRPC prints the message, in whichever program.
+fn is_of_client(seen: &Sighting) -> bool {
+    let id = seen.message.id;
+    ["client-", "grpc-"].iter().any(|family| id.as_str().starts_with(family))
+        && id != msg::CLIENT_TLS_REJECTED
+}
+
+/// Whether the catalogue attributes the message to etcd rather than to the kernel, systemd or the
+/// kubelet.
+fn is_worded_as_etcd(seen: &Sighting) -> bool {
+    let mut wordings = seen.message.wordings.iter();
+    wordings.any(|wording| wording.since.starts_with(|c: char| c.is_ascii_digit()))
+}
+
+/// Returns the program that prints a message which is not etcd's.
+fn reporter(seen: &Sighting) -> &'static str {
+    seen.message.wordings.first().map_or("", |wording| wording.since)
+}
