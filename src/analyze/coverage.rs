@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::SignedDuration;
 
-use super::Evidence;
+use super::{DiskErrors, Evidence};
 use crate::{
     bundle::{Quote, RowState},
     diagnosis::{Coverage, Unreadable},
@@ -78,9 +78,21 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     files.chain(metrics).collect()
 }
 
-/// Returns the first and last time of all logs: as instants if any are known, otherwise as written.
+/// Returns the logs that set the time range: etcd's own if there are any, and among these the ones
+/// that end with a year.
+fn dating_logs(facts: &Facts) -> Vec<&MemberLog> {
+    let rank = |log: &MemberLog| {
+        let end = log.log.last.as_ref()?.when?;
+        Some((log.is_of_etcd(), end.year().is_some()))
+    };
+    let best = facts.logs.iter().filter_map(rank).max();
+    facts.logs.iter().filter(|log| rank(log) == best).collect()
+}
+
+/// Returns the first and last time of the logs: as instants if any are known, otherwise as written.
 fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
-    let marks = || facts.logs.iter().flat_map(|log| [&log.log.first, &log.log.last]).flatten();
+    let logs = dating_logs(facts);
+    let marks = || logs.iter().flat_map(|log| [&log.log.first, &log.log.last]).flatten();
     // Correct for clocks that are known to be off.
     let offsets = facts.clock_offsets();
     let by_clock = |log: &MemberLog| {
@@ -93,7 +105,7 @@ fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
             .filter_map(|m| m.when.as_ref().and_then(When::instant));
         instants.map(|at| at.checked_sub(offset).unwrap_or(at)).collect::<Vec<_>>()
     };
-    let instants: Vec<_> = facts.logs.iter().flat_map(by_clock).collect();
+    let instants: Vec<_> = logs.iter().copied().flat_map(by_clock).collect();
     if let (Some(first), Some(last)) = (instants.iter().min(), instants.iter().max()) {
         return (Some(first.to_string().into()), Some(last.to_string().into()));
     }
@@ -220,6 +232,14 @@ fn unread_records(facts: &Facts, words: &Words) -> Vec<String> {
     files.into_iter().take(MAX_LISTED_PATHS).map(sentence).collect()
 }
 
+/// Describes the kernel's errors about a disk that nothing links to etcd.
+fn disk_note(errors: &DiskErrors, words: &Words) -> String {
+    let mut values =
+        Values::from([("n", errors.count.to_string()), ("place", errors.last.quote.place())]);
+    values.extend(errors.host.as_ref().map(|host| ("host", host.escaped().to_string())));
+    fill(words.coverage.other_disk, &values)
+}
+
 /// Maximum number of paths listed in one sentence.
 const MAX_LISTED_PATHS: usize = 3;
 
@@ -235,6 +255,8 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
             words.coverage.one_sample,
         ));
         out.extend(gap_if(facts.membership.is_none(), words.coverage.no_membership));
+        let disk_errors = evidence.left_out.disk_errors.iter().take(MAX_LISTED_PATHS);
+        out.extend(disk_errors.map(|errors| disk_note(errors, words)));
     }
     out.extend(evidence.form.and_then(|form| format_gaps(form, evidence, words)));
     out.extend(empty_kubespray_outputs(evidence, words));
