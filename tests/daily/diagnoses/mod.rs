@@ -9,6 +9,7 @@ mod look_alikes;
 mod member_file_names;
 mod moments;
 mod new_year;
+mod other_programs;
 mod pages;
 mod questions;
 mod reformatted_pastes;

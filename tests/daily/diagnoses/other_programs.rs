@@ -1,0 +1,223 @@
+//! Checks that lines of other programs and of the kernel count only if they are about etcd.
+
+use std::path::Path;
+
+use etcd_triage::{
+    analyze,
+    diagnosis::{Code, Confidence, Diagnosis, Impact},
+    words::EN,
+};
+use proptest::{prelude::*, test_runner::RngSeed};
+
+use crate::{
+    analysis::{diagnose_file, diagnose_files, read_files},
+    recorded::files_of,
+};
+
+/// Other programs, each with the header of its lines and some alarming messages. `{}` is a second.
+const PROGRAMS: &[(&str, &[&str])] = &[
+    (
+        "2026-11-22T09:10:{}+0000 etcd-a kernel: ",
+        &[
+            "blk_update_request: I/O error, dev loop7, sector 2048 op 0x0:(READ)",
+            "EXT4-fs error (device sdq): ext4_find_entry:1455: inode #2: comm shop: reading directory lblock 0",
+            "Out of memory: Killed process 4711 (java) total-vm:9000000kB, anon-rss:8000000kB",
+            "watchdog: BUG: soft lockup - CPU#1 stuck for 23s! [java:4711]",
+        ],
+    ),
+    (
+        "[  812.0000{}] ",
+        &["Buffer I/O error on dev sdq1, logical block 7", "hrtimer: interrupt took 9000000 ns"],
+    ),
+    (
+        "Nov 22 09:10:{} etcd-a systemd[1]: ",
+        &[
+            "shop.service: Main process exited, code=exited, status=1/FAILURE",
+            "shop.service: Start request repeated too quickly.",
+            "Failed to migrate the control group of shop.slice: Input/output error",
+        ],
+    ),
+    (
+        "2026-11-22 09:10:{}.120 [ERROR][17] ",
+        &[
+            "shop/store.go 88: write /srv/shop/cart: no space left on device",
+            "shop/pool.go 12: accept tcp [::]:8000: too many open files",
+            "shop/vote.go 40: no leader, the cluster has lost quorum",
+        ],
+    ),
+    (
+        "{\"level\":\"error\",\"ts\":\"2026-11-22T09:10:{}.000Z\",\"caller\":\"shop/pay.go:9\",\"msg\":\"",
+        &["x509: certificate has expired or is not yet valid\"}", "context deadline exceeded\"}"],
+    ),
+    (
+        "[ERROR] plugin/errors: {} shop.example. A: ",
+        &[
+            "read udp 10.9.0.4:41000->10.9.0.1:53: i/o timeout",
+            "dial tcp 10.9.0.1:53: no route to host",
+        ],
+    ),
+];
+
+/// Returns `lines` lines of the program with this index in [`PROGRAMS`].
+fn log_of(program: usize, lines: usize) -> String {
+    let (header, messages) = PROGRAMS.get(program).expect("a program");
+    let line = |(n, message): (usize, &&str)| {
+        format!("{}{message}\n", header.replace("{}", &format!("{:02}", n * 60 / lines)))
+    };
+    messages.iter().cycle().take(lines).enumerate().map(line).collect()
+}
+
+/// Returns the journal of each member in a recording, as `nodes/NAME/etcd.log`.
+fn logs_of(fixture: &str) -> Vec<(String, Vec<u8>)> {
+    let files = files_of(Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures").join(fixture));
+    let log = |(path, bytes): (String, Vec<u8>)| {
+        let node = path.strip_suffix("/journal/etcd.log")?.rsplit('/').next()?;
+        Some((format!("nodes/{node}/etcd.log"), bytes))
+    };
+    files.into_iter().filter_map(log).collect()
+}
+
+/// The parts of a diagnosis that determine its first word, its leads and its time range.
+fn answer(diagnosis: &Diagnosis) -> (Option<Code>, Impact, Confidence, Vec<Code>, String) {
+    let verdict = &diagnosis.verdict;
+    let leads = diagnosis.undecided.iter().map(|gap| gap.code).collect();
+    let end = format!("{:?}", diagnosis.coverage.to);
+    (verdict.primary, verdict.impact, verdict.confidence, leads, end)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 8, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn other_programs_beside_a_recording_do_not_change_the_answer(
+        fixture in prop::sample::select(vec!["lab-idle-3.5.1", "lab-idle-3.3.25", "lab-wal-not-found-3.5.1", "lab-member-came-back-3.5.30"]),
+        programs in prop::collection::vec((0..PROGRAMS.len(), 1usize..130), 1..5),
+    ) {
+        let mut files = logs_of(fixture);
+        prop_assert_eq!(files.len(), 3);
+        let alone = answer(&diagnose_files(&files));
+        for (n, (program, lines)) in programs.into_iter().enumerate() {
+            files.push((format!("nodes/etcd-a/other-{n}.log"), log_of(program, lines).into()));
+        }
+        prop_assert_eq!(answer(&diagnose_files(&files)), alone);
+    }
+}
+
+#[test]
+fn the_log_of_another_program_is_no_evidence_of_etcd() {
+    for program in 0..PROGRAMS.len() {
+        let diagnosis = diagnose_file("some.log", log_of(program, 110));
+        assert_eq!(diagnosis.verdict.headline, EN.nothing, "{program}");
+        assert!(diagnosis.findings.is_empty(), "{program}");
+        assert!(diagnosis.undecided.iter().all(|gap| gap.code == Code::HEALTHY), "{program}");
+    }
+}
+
+/// The log of a member that starts at 10:00 and serves.
+const SERVES: &str = "\
+2026-11-22 10:00:01.100000 I | etcdserver: name = db-1
+2026-11-22 10:00:02.100000 I | raft: raft.node: 5f0d elected leader 5f0d at term 2
+2026-11-22 10:00:02.200000 I | embed: ready to serve client requests
+2026-11-22 10:20:02.200000 I | mvcc: store.index: compact 812
+";
+
+fn section(container: &str, lines: &str) -> String {
+    let name = format!("logs for container {container} of pod kube-system/{container}-db-1 ====");
+    format!("==== START {name}\n{lines}==== END {name}\n")
+}
+
+#[test]
+fn in_a_dump_only_the_section_of_etcd_is_its_log() {
+    let others: String = (2..PROGRAMS.len()).map(|n| section("shop", &log_of(n, 30))).collect();
+    let client = "E1122 11:00:00.000000       1 status.go:71] failed: etcdserver: leader changed\n";
+    let dump = others + &section("etcd", SERVES) + &section("kube-apiserver", client);
+    let evidence = read_files(&[("dump.txt", dump)]);
+    let logs: Vec<_> =
+        evidence.facts.logs.iter().map(|log| (log.is_of_etcd(), log.log.lines)).collect();
+    assert_eq!(logs, [(false, 1), (true, 4)]);
+    let diagnosis = analyze::judge(&evidence, &EN);
+    let end = diagnosis.coverage.to.as_ref().map(|to| to.raw());
+    assert_eq!(end, Some("2026-11-22 10:20:02.200000"));
+    assert!(diagnosis.findings.is_empty(), "{:?}", diagnosis.findings);
+}
+
+#[test]
+fn all_runs_of_a_container_belong_to_its_member() {
+    let old =
+        "2026-11-22 09:50:00.000000 N | pkg/osutil: received terminated signal, shutting down...\n";
+    let text = format!("==> etcd [0a1b2c3d4e5f] <==\n{SERVES}==> etcd [fa1b2c3d4e5f] <==\n{old}");
+    let facts = read_files(&[("logs.txt", text)]).facts;
+    assert_eq!(facts.logs.iter().map(|log| log.member).collect::<Vec<_>>(), [Some(0), Some(0)]);
+}
+
+/// Diagnoses a member's log beside a long kernel log that ends with a disk error at 10:30:00.
+fn with_disk_error(etcd: &str, df: &str) -> Diagnosis {
+    let kernel = "2026-11-22T09:00:00+0000 db-1 kernel: usb 1-1: new device found\n".repeat(110)
+        + "2026-11-22T10:30:00+0000 db-1 kernel: I/O error, dev sdb, sector 4096 op 0x1:(WRITE)\n";
+    let log = format!("{SERVES}{etcd}");
+    diagnose_files(&[
+        ("nodes/db-1/etcd.log", log.as_str()),
+        ("nodes/db-1/kernel.log", &kernel),
+        ("nodes/db-1/df.txt", df),
+    ])
+}
+
+#[test]
+fn a_disk_error_is_a_note_unless_it_concerns_etcd() {
+    let is_noted = |diagnosis: &Diagnosis| {
+        diagnosis.coverage.gaps.iter().any(|gap| gap.contains("db-1 reports 1 disk error"))
+    };
+    let df = |device| {
+        format!(
+            "Filesystem Size Used Avail Use% Mounted on\n/dev/{device} 20G 2G 18G 10% /var/lib/etcd\n"
+        )
+    };
+    let elsewhere = with_disk_error("", &df("sdc"));
+    assert!(is_noted(&elsewhere) && elsewhere.findings.is_empty());
+    assert!(elsewhere.undecided.iter().all(|gap| gap.code != Code::DISK_IO_ERROR));
+
+    let on_its_disk = with_disk_error("", &df("sdb"));
+    assert_eq!(on_its_disk.verdict.primary, Some(Code::DISK_IO_ERROR));
+
+    let stall = |time| {
+        format!("2026-11-22 {time}.000000 W | wal: sync duration of 9.5s, expected less than 1s\n")
+    };
+    assert!(!is_noted(&with_disk_error(&stall("10:30:20"), "")));
+    assert!(is_noted(&with_disk_error(&stall("10:35:00"), "")));
+}
+
+#[test]
+fn the_exit_of_another_unit_is_not_an_exit_of_etcd() {
+    let exits = |unit: &str| {
+        let line = format!(
+            "Nov 22 10:30:00 db-1 systemd[1]: {unit}: Main process exited, code=exited, status=1/FAILURE\n"
+        );
+        read_files(&[("journal.txt", line)]).facts.logs.len()
+    };
+    assert_eq!(["etcd.service", "k3s.service", "shop.service"].map(exits), [1, 1, 0]);
+}
+
+#[test]
+fn an_address_in_the_log_of_a_client_is_not_a_member() {
+    let client = r#"{"level":"warn","ts":"2026-11-22T10:10:00.000Z","logger":"etcd-client","caller":"v3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","target":"etcd-endpoints://0xc000/10.9.0.100:2379","attempt":0,"error":"context deadline exceeded"}"#;
+    let client = format!("{}{client}\n", log_of(3, 110));
+    let facts = read_files(&[("etcd.log", SERVES), ("shop.log", &client)]).facts;
+    assert_eq!((facts.members.len(), facts.warnings.len()), (1, 1));
+}
+
+#[test]
+fn only_files_that_may_be_evidence_count_as_lost() {
+    let is_lost = |path: &str, content: &[u8]| {
+        let diagnosis = diagnose_files(&[("etcd.log", SERVES.as_bytes()), (path, content)]);
+        assert_eq!(diagnosis.coverage.unread.len(), 1, "{path}");
+        diagnosis.coverage.unread.iter().any(|file| file.is_lost)
+    };
+    let binary = b"\x01\x02\x03\x04".repeat(100);
+    let paths = [".git/index", "var/log/wtmp.1", "._etcd.log", "etcd.log.1"];
+    assert_eq!(paths.map(|path| is_lost(path, &binary)), [false, false, false, true]);
+
+    let limit = etcd_triage::bundle::Limits::default().line_bytes;
+    let overlong = format!("{}\n", "-".repeat(limit + 1));
+    assert!(!is_lost("shop.log", (log_of(3, 110) + &overlong).as_bytes()));
+    assert!(is_lost("member.log", format!("{SERVES}{overlong}").as_bytes()));
+}
