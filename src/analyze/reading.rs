@@ -294,16 +294,20 @@ fn take(
     reader: &mut Reader,
     observers: &mut LineObservers<'_>,
 ) {
-    let role = transcript.classify(line.text());
+    take_as(transcript.classify(line.text()), line, reader, observers);
+}
+
+fn take_as(
+    role: LineRole<'_>,
+    line: Line<'_>,
+    reader: &mut Reader,
+    observers: &mut LineObservers<'_>,
+) {
     match role {
         LineRole::Text => {}
         LineRole::Container(name) => observers.scanner.section(line.number(), Some(name)),
         _ => observers.scanner.section(line.number(), None),
     }
-    take_as(role, line, reader);
-}
-
-fn take_as(role: LineRole<'_>, line: Line<'_>, reader: &mut Reader) {
     match role {
         LineRole::Prompt(prompt) => reader.prompt(prompt.host, prompt.command, line),
         LineRole::Host(host) => reader.heading(host, line),

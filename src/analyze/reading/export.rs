@@ -112,7 +112,7 @@ impl Stages<'_, '_> {
         if role != LineRole::Text {
             self.parse_held();
             self.observers.line(line);
-            return take_as(role, line, self.reader);
+            return take_as(role, line, self.reader, self.observers);
         }
         if entry.is_from_static_pod() {
             self.observers.mentions.static_pod(line);
