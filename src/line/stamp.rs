@@ -213,6 +213,39 @@ impl When {
         Self { clock: Clock { seconds: self.clock.seconds + i64::from(seconds), nanos }, ..*self }
     }
 
+    /// Returns the date that lies `span` earlier. No operation takes more than a day, so a longer
+    /// span counts as one.
+    pub(crate) fn earlier_by(&self, span: std::time::Duration) -> Self {
+        let seconds = i64::try_from(span.as_secs()).unwrap_or(i64::MAX).min(86_400);
+        let nanos = self.clock.nanos - i32::try_from(span.subsec_nanos()).unwrap_or_default();
+        let clock = Clock {
+            seconds: self.clock.seconds - seconds - i64::from(nanos < 0),
+            nanos: nanos.rem_euclid(1_000_000_000),
+        };
+        Self { clock, ..*self }
+    }
+
+    /// Returns the date with the year and zone of `other` where it lacks them, and without those
+    /// that `other` lacks. This assumes that both were written by the same clock, at most half a
+    /// year apart.
+    pub fn completed_like(&self, other: &Self) -> Option<Self> {
+        if self.difference(other).is_some() {
+            return Some(*self);
+        }
+        let ((month, day), (other_month, _)) = (self.month_day(), other.month_day());
+        let year = other.year().map(|year| {
+            let nearest =
+                year + i16::from(other_month - month > 6) - i16::from(month - other_month > 6);
+            self.year().unwrap_or(nearest)
+        });
+        Self::new(year, month, day, self.time(), other.offset)
+    }
+
+    /// Returns the local date and time. Its year means nothing if the line had none.
+    pub fn without_year(&self) -> DateTime {
+        self.clock.civil()
+    }
+
     /// Creates a date in UTC from an instant.
     pub(crate) fn from_instant(instant: Timestamp) -> Self {
         Self {

@@ -1,6 +1,7 @@
 //! Summarizes logs of any length in bounded memory: counts, first and last sightings, maxima, and a
 //! few quoted lines.
 
+pub mod bursts;
 mod carried;
 mod finish;
 pub mod leaderless;
@@ -151,6 +152,8 @@ pub struct Log {
     pub unknown: Vec<Mark>,
     /// The total number of such warnings and errors.
     pub unknown_count: u64,
+    /// The date of the last of them in the text.
+    last_unknown: Option<When>,
     /// The last parsed etcd arguments. Most starts have the same ones, so they are not parsed
     /// again.
     args: Option<Untrusted>,
@@ -163,6 +166,13 @@ impl Log {
     /// All messages that were seen, in the order of their names.
     pub fn sightings(&self) -> impl Iterator<Item = &Sighting> {
         self.index.values().filter_map(|at| self.sightings.get(*at))
+    }
+
+    /// Returns the dates of the first and the last unknown warning. In either order of the text,
+    /// one of them is the latest.
+    pub fn unknown_dates(&self) -> [Option<When>; 2] {
+        let first = self.unknown.iter().min_by_key(|mark| mark.quote.citation().line());
+        [first.and_then(|mark| mark.when), self.last_unknown]
     }
 
     /// Returns all stored lines.

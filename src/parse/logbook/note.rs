@@ -136,6 +136,7 @@ impl Log {
                 self.previous_message = self.previous_message.filter(|_| read.form == Form::Bare);
                 if is_trouble(read) {
                     self.unknown_count += 1;
+                    self.last_unknown = mark.when.or(self.last_unknown);
                     if self.unknown.len() < MAX_UNKNOWN_LINES {
                         self.unknown.push(mark);
                     }
@@ -359,6 +360,7 @@ impl Log {
         self.previous_message = self.previous_message.filter(|_| again.form == Form::Bare);
         if again.level.is_some_and(|level| level >= Level::Warn) || again.is_bad {
             self.unknown_count += 1;
+            self.last_unknown = moment.when().or(self.last_unknown);
             if self.unknown.len() < MAX_UNKNOWN_LINES {
                 self.unknown.push(moment.mark());
             }

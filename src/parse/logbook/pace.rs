@@ -36,6 +36,7 @@ const PACED: &[MessageId] = &[
     msg::RAFT_TRANSFER_FINISHED,
     msg::RAFT_TRANSFER_TAKEN,
     msg::REQUEST_STATS,
+    msg::SERVING_PUBLISHED,
     msg::SNAP_RAFT_PROGRESS_FAILED,
     msg::STOP_SIGNAL,
     msg::START_VERSION,

@@ -7,6 +7,7 @@ use std::{
 
 use super::{
     CurrentLine, MAX_PEERS, Mark,
+    bursts::Bursts,
     carried::{Amounts, NamedValues},
     insert_bounded,
     note::ProvidedFacts,
@@ -38,6 +39,8 @@ pub struct Sighting {
     pub last: Mark,
     /// The recent occurrences, for messages whose timing matters.
     pub pace: Pace,
+    /// The recent stalls, for messages that report one.
+    pub bursts: Bursts,
     /// The longest duration in any line, with that line.
     pub longest: Option<(Duration, Mark)>,
     /// The error in the last line.
@@ -174,6 +177,7 @@ impl Sighting {
             first: mark.clone(),
             last: mark.clone(),
             pace: Pace::default(),
+            bursts: Bursts::of(hit.message.id),
             longest: None,
             error: None,
             first_error: None,
@@ -220,6 +224,7 @@ impl Sighting {
         if self.is_paced {
             self.pace.note(moment.when(), amounts.took, amounts.term);
         }
+        self.bursts.note(amounts.took, moment);
         if let Some(took) = amounts
             .took
             .filter(|took| self.longest.as_ref().is_none_or(|(longest, _)| took > longest))
@@ -236,7 +241,8 @@ impl Sighting {
         let of_reasons =
             self.reasons.values_mut().flat_map(|seen| [&mut seen.first, &mut seen.last]);
         let longest = self.longest.iter_mut().map(|(_, mark)| mark);
-        [&mut self.first, &mut self.last].into_iter().chain(most).chain(of_reasons).chain(longest)
+        let ends = [&mut self.first, &mut self.last].into_iter();
+        ends.chain(most).chain(of_reasons).chain(longest).chain(self.bursts.marks())
     }
 
     /// Sets the last line for `reason`, or the overall last line if `reason` is `None`.

@@ -8,6 +8,10 @@ impl Log {
     /// Sets `zone` on all dates that have no zone.
     pub fn assume_zone(&mut self, zone: Offset) {
         self.marks().filter_map(|mark| mark.when.as_mut()).for_each(|when| when.place_in(zone));
-        self.sightings.iter_mut().for_each(|sighting| sighting.pace.assume_zone(zone));
+        self.last_unknown.iter_mut().for_each(|when| when.place_in(zone));
+        for sighting in &mut self.sightings {
+            sighting.pace.assume_zone(zone);
+            sighting.bursts.assume_zone(zone);
+        }
     }
 }
