@@ -2,5 +2,12 @@
 //!
 //! Rules and heuristics say why something is wrong. They read everything else from this module.
 
+pub mod age;
+pub mod episodes;
+pub mod good_signs;
+pub mod history;
 pub mod impact;
+pub mod limits;
 pub mod members;
+pub mod serving;
+pub mod witness;

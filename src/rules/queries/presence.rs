@@ -6,38 +6,13 @@ use jiff::SignedDuration;
 use crate::{
     catalog::{MessageId, messages::Class, msg},
     facts::{Facts, MemberIndex, MemberLog},
-    parse::{
-        log::When,
-        logbook::{Mark, Sighting},
-    },
+    parse::logbook::{Mark, Sighting},
 };
 
-/// How long a fault counts as current after its last sign (`docs/contracts.md`, "recovered").
-/// Peers, clients and units retry within a minute or two, so a lasting or intermittent fault would
-/// recur in this time.
-pub(in crate::rules) const CURRENT_FAULT_WINDOW: SignedDuration = SignedDuration::from_mins(10);
-
-/// How long before a moment a line was written.
-fn age(last: &Mark, end: Option<When>) -> Option<SignedDuration> {
-    end?.difference(&last.when?)
-}
-
-/// Whether the member's logs continue for more than `CURRENT_FAULT_WINDOW` after the last sign.
-pub(in crate::rules) fn is_long_over(log: &MemberLog, last: &Mark) -> bool {
-    goes_on_for(log, last, CURRENT_FAULT_WINDOW)
-}
-
-fn goes_on_for(log: &MemberLog, last: &Mark, span: SignedDuration) -> bool {
-    let in_same_file = || {
-        let end = log
-            .log
-            .last
-            .as_ref()
-            .filter(|end| end.quote.citation().path() == last.quote.citation().path())?;
-        end.when?.difference_in_text(&last.when?)
-    };
-    age(last, log.until).or_else(in_same_file).is_some_and(|age| age > span)
-}
+pub(in crate::rules) use crate::state::{
+    age::{is_collected_soon, is_fresh, is_long_over, is_silent_for},
+    limits::CURRENT_FAULT_WINDOW,
+};
 
 /// Whether a client repeatedly failed to reach etcd, and its log then continued without that error.
 pub(in crate::rules) fn was_reached_since(log: &MemberLog, complaint: &Sighting) -> bool {
@@ -45,31 +20,6 @@ pub(in crate::rules) fn was_reached_since(log: &MemberLog, complaint: &Sighting)
     OF_CLIENTS.contains(&complaint.message.id)
         && complaint.count > 1
         && is_long_over(log, &complaint.last)
-}
-
-/// Whether the last sign is within `CURRENT_FAULT_WINDOW` of the end of the logs and of the
-/// collection, as far as timestamps show.
-pub(in crate::rules) fn is_fresh(facts: &Facts, log: &MemberLog, last: &Mark) -> bool {
-    !is_silent_for(facts, log, last, CURRENT_FAULT_WINDOW)
-}
-
-/// Whether the member's logs or the collection end more than `span` after the last sign.
-pub(in crate::rules) fn is_silent_for(
-    facts: &Facts,
-    log: &MemberLog,
-    last: &Mark,
-    span: SignedDuration,
-) -> bool {
-    goes_on_for(log, last, span) || age(last, end_of(facts)).is_some_and(|age| age > span)
-}
-
-/// Whether the collection is known to have followed within `CURRENT_FAULT_WINDOW`.
-pub(in crate::rules) fn is_collected_soon(facts: &Facts, last: &Mark) -> bool {
-    age(last, end_of(facts)).is_some_and(|age| age <= CURRENT_FAULT_WINDOW)
-}
-
-fn end_of(facts: &Facts) -> Option<When> {
-    facts.collected.as_ref().map(|(when, _)| *when)
 }
 
 /// Further messages that only a running server logs.

@@ -1,0 +1,95 @@
+//! Decides whether a single log line describes the past or the end of the evidence.
+
+use jiff::SignedDuration;
+
+use super::{
+    episodes::Kind,
+    history::{Course, History},
+    limits::{CURRENT_FAULT_WINDOW, MANY_SLOW_REQUESTS, QUIET_TIME, RECONNECT_TIME, START_GRACE},
+    witness::Witness,
+};
+use crate::{
+    facts::{Facts, MemberLog},
+    parse::{
+        log::When,
+        logbook::{Mark, bursts::SLOW_REQUESTS},
+    },
+};
+
+/// Whether a line written at `when` is over: it belongs to a start or an orderly stop, or the
+/// cluster has served for [`QUIET_TIME`] since. Alarms and damaged data do not end this way.
+pub fn is_past(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
+    let Some(when) = when else { return false };
+    let is_past_for = |witness: &Witness<'_>, when: &When, grace| {
+        witness.was_restarting(when, grace)
+            || witness.time_since(facts, when).is_some_and(|quiet| quiet >= QUIET_TIME)
+                && witness.has_served_since(facts, when)
+    };
+    if let Some(witness) = Witness::of(facts, log) {
+        return is_past_for(&witness, &when, START_GRACE);
+    }
+    // A client's line often lacks year and zone, so it is read by the clock of etcd's own log.
+    Witness::all(facts).iter().any(|witness| {
+        let when = witness.last_line().and_then(|last| when.completed_like(last.when.as_ref()?));
+        when.is_some_and(|when| is_past_for(witness, &when, RECONNECT_TIME))
+    })
+}
+
+/// Whether the slow requests in a member's logs do no harm at the end: it has served since they
+/// began, their stalls are over, and the last minutes have only scattered ones of under a second.
+pub fn are_slow_requests_past(facts: &Facts, log: &MemberLog) -> bool {
+    let Some(witness) = Witness::of(facts, log) else { return false };
+    let stalls = History::of_log(facts, log, Kind::RequestStall);
+    let is_recent =
+        |when: &When| witness.time_since(facts, when).is_none_or(|age| age < QUIET_TIME);
+    let are_scattered = SLOW_REQUESTS.iter().all(|id| {
+        let times = witness.times(*id).into_iter().filter(is_recent);
+        times.filter(|when| !witness.was_restarting(when, START_GRACE)).count() < MANY_SLOW_REQUESTS
+    });
+    let first = witness.sightings(SLOW_REQUESTS).find_map(|(_, seen)| seen.first.when);
+    are_scattered
+        && stalls.is_none_or(|stalls| stalls.course == Course::Over)
+        && first.is_some_and(|first| witness.has_served_since(facts, &first))
+}
+
+/// Whether the member's logs continue for more than [`CURRENT_FAULT_WINDOW`] after the last sign.
+pub fn is_long_over(log: &MemberLog, last: &Mark) -> bool {
+    goes_on_for(log, last, CURRENT_FAULT_WINDOW)
+}
+
+/// Whether the last sign is within [`CURRENT_FAULT_WINDOW`] of the end of the logs and of the
+/// collection, as far as timestamps show.
+pub fn is_fresh(facts: &Facts, log: &MemberLog, last: &Mark) -> bool {
+    !is_silent_for(facts, log, last, CURRENT_FAULT_WINDOW)
+}
+
+/// Whether the member's logs or the collection end more than `span` after the last sign.
+pub fn is_silent_for(facts: &Facts, log: &MemberLog, last: &Mark, span: SignedDuration) -> bool {
+    goes_on_for(log, last, span) || age(last, collected(facts)).is_some_and(|age| age > span)
+}
+
+/// Whether the collection is known to have followed within [`CURRENT_FAULT_WINDOW`].
+pub fn is_collected_soon(facts: &Facts, last: &Mark) -> bool {
+    age(last, collected(facts)).is_some_and(|age| age <= CURRENT_FAULT_WINDOW)
+}
+
+/// Returns how long before `end` a line was written.
+fn age(last: &Mark, end: Option<When>) -> Option<SignedDuration> {
+    end?.difference(&last.when?)
+}
+
+fn goes_on_for(log: &MemberLog, last: &Mark, span: SignedDuration) -> bool {
+    let in_same_file = || {
+        let end = log
+            .log
+            .last
+            .as_ref()
+            .filter(|end| end.quote.citation().path() == last.quote.citation().path())?;
+        end.when?.difference_in_text(&last.when?)
+    };
+    age(last, log.until).or_else(in_same_file).is_some_and(|age| age > span)
+}
+
+fn collected(facts: &Facts) -> Option<When> {
+    facts.collected.as_ref().map(|(when, _)| *when)
+}

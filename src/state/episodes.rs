@@ -1,0 +1,206 @@
+//! Finds episodes in the members' logs: stalls, crashes and changes of the leader, each with its
+//! times.
+
+use std::time::Duration;
+
+use jiff::SignedDuration;
+
+use super::{
+    limits::{PLANNED_ELECTION_TIME, SEVERE_STALL, START_GRACE},
+    witness::{STARTS, Witness, is_at_least},
+};
+use crate::{
+    catalog::{MessageId, msg},
+    facts::MemberLog,
+    parse::{
+        log::When,
+        logbook::{
+            Mark,
+            bursts::{MAX_GAP, SLOW_REQUESTS},
+        },
+    },
+};
+
+/// The kinds of episodes, causes before their consequences.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    /// A member that served ended without a stop signal, and was started again.
+    Crash,
+    /// WAL fsyncs took a second or more.
+    DiskStall,
+    /// The leadership was transferred, but not because the leader stopped.
+    LeaderMove,
+    /// A leader was elected, but not because of a start, a stop or a transfer.
+    Election,
+    /// Requests took a second or more, or timed out.
+    RequestStall,
+}
+
+impl Kind {
+    /// Returns the name in JSON.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Crash => "crash",
+            Self::DiskStall => "disk-stall",
+            Self::LeaderMove => "leader-move",
+            Self::Election => "election",
+            Self::RequestStall => "request-stall",
+        }
+    }
+}
+
+/// Bad observations of one kind and member that follow each other closely.
+#[derive(Clone, Debug)]
+pub struct Episode<'f> {
+    /// The beginning.
+    pub from: When,
+    /// The time of the last observation.
+    pub until: When,
+    /// The duration of the slowest operation.
+    pub longest: Option<Duration>,
+    /// Whether requests failed, or the member's process ended.
+    pub has_failures: bool,
+    /// The log that shows the episode.
+    pub log: &'f MemberLog,
+    /// The line of the slowest operation, or else the latest line of this kind.
+    pub mark: &'f Mark,
+}
+
+impl<'f> Episode<'f> {
+    fn at(when: When, (log, mark): (&'f MemberLog, &'f Mark)) -> Self {
+        Self { from: when, until: when, longest: None, has_failures: false, log, mark }
+    }
+
+    /// Returns how long the episode lasted.
+    pub fn length(&self) -> SignedDuration {
+        self.until.difference(&self.from).unwrap_or_default()
+    }
+
+    /// Whether clients got errors, as opposed to late answers.
+    pub fn is_severe(&self) -> bool {
+        self.has_failures || self.longest.is_some_and(|took| took >= SEVERE_STALL)
+    }
+
+    /// Whether two episodes are at most `gap` apart.
+    pub fn is_near(&self, other: &Self, gap: SignedDuration) -> bool {
+        is_at_least(&self.until, &other.from, -gap) && is_at_least(&other.until, &self.from, -gap)
+    }
+}
+
+/// Sorts episodes, and joins those that are at most `gap` apart.
+pub fn joined(mut episodes: Vec<Episode<'_>>, gap: SignedDuration) -> Vec<Episode<'_>> {
+    let key = When::sort_key_among(&mut episodes.iter().map(|episode| episode.from));
+    episodes.sort_by_key(|episode| key(episode.from));
+    let mut out: Vec<Episode<'_>> = Vec::new();
+    for episode in episodes {
+        let Some(last) = out.last_mut().filter(|last| last.is_near(&episode, gap)) else {
+            out.push(episode);
+            continue;
+        };
+        if is_at_least(&episode.until, &last.until, SignedDuration::ZERO) {
+            last.until = episode.until;
+        }
+        last.has_failures |= episode.has_failures;
+        if episode.longest > last.longest {
+            (last.longest, last.log, last.mark) = (episode.longest, episode.log, episode.mark);
+        }
+    }
+    out
+}
+
+impl<'f> Witness<'f> {
+    /// Returns the member's episodes of one kind, oldest first. `all` are the accounts of all
+    /// members, since an election can be caused by any of them.
+    pub fn episodes(&self, kind: Kind, all: &[Witness<'f>]) -> Vec<Episode<'f>> {
+        match kind {
+            Kind::Crash => self.crashes(),
+            Kind::DiskStall => joined(self.bursts(&[msg::WAL_SLOW_FSYNC]), MAX_GAP),
+            Kind::LeaderMove => self.moves(all),
+            Kind::Election => self.elections(all),
+            Kind::RequestStall => self.request_stalls(),
+        }
+    }
+
+    fn bursts(&self, ids: &[MessageId]) -> Vec<Episode<'f>> {
+        let bursts = self.sightings(ids).flat_map(|(log, seen)| {
+            seen.bursts.iter().map(move |burst| Episode {
+                from: burst.from,
+                until: burst.until,
+                longest: burst.longest,
+                has_failures: seen.message.id == msg::READINDEX_TIMEOUT,
+                log,
+                mark: &burst.mark,
+            })
+        });
+        bursts.collect()
+    }
+
+    /// Requests that wait for a member to start belong to that start.
+    fn request_stalls(&self) -> Vec<Episode<'f>> {
+        let mut bursts = self.bursts(SLOW_REQUESTS);
+        bursts.extend(self.bursts(&[msg::READINDEX_TIMEOUT]));
+        let mut stalls = joined(bursts, MAX_GAP);
+        stalls.retain(|stall| {
+            !(self.was_restarting(&stall.from, START_GRACE)
+                && self.was_restarting(&stall.until, START_GRACE))
+        });
+        stalls
+    }
+
+    /// Attempts to start that never served are one outage, and no episodes of their own.
+    fn crashes(&self) -> Vec<Episode<'f>> {
+        // Programs that embed etcd log no stop signal, and members that share a log end separately.
+        let is_plain_etcd = |log: &MemberLog| {
+            log.writer.process.as_ref().is_none_or(|name| name.raw().starts_with("etcd"))
+                && log.log.ids.len() <= 1
+                && log.log.names.len() <= 1
+        };
+        let Some(line) = self.latest(STARTS).filter(|_| self.logs().all(is_plain_etcd)) else {
+            return Vec::new();
+        };
+        let runs = self.runs();
+        let pairs = runs.iter().zip(runs.iter().skip(1));
+        let crashed = pairs.filter(|(run, _)| run.served.is_some() && run.stopped.is_none());
+        let episode = |when| Episode { has_failures: true, ..Episode::at(when, line) };
+        crashed.map(|(_, next)| episode(next.started)).collect()
+    }
+
+    /// Returns the transfers that this member took part in.
+    fn moves(&self, all: &[Witness<'f>]) -> Vec<Episode<'f>> {
+        let restarts = times_of(all, &[msg::STOP_SIGNAL, msg::PEER_INACTIVE]);
+        let moves = [msg::RAFT_TRANSFER_STARTED, msg::RAFT_TRANSFER_TAKEN].map(|id| {
+            let line = self.latest(&[id]);
+            let times = self.times(id).into_iter().filter(|when| !is_near_any(when, &restarts));
+            times.filter_map(|when| Some(Episode::at(when, line?))).collect::<Vec<_>>()
+        });
+        joined(moves.concat(), SignedDuration::ZERO)
+    }
+
+    fn elections(&self, all: &[Witness<'f>]) -> Vec<Episode<'f>> {
+        const REASONS: &[MessageId] = &[
+            msg::START_SERVER,
+            msg::START_VERSION,
+            msg::SERVING_PUBLISHED,
+            msg::STOP_SIGNAL,
+            msg::PEER_INACTIVE,
+            msg::RAFT_TRANSFER_STARTED,
+            msg::RAFT_TRANSFER_TAKEN,
+        ];
+        let reasons = times_of(all, REASONS);
+        let elections = self.logs().flat_map(|log| {
+            let marks = log.log.raft.elections().map(|(_, election)| &election.mark);
+            marks.filter_map(move |mark| Some(Episode::at(mark.when?, (log, mark))))
+        });
+        let unplanned = elections.filter(|election| !is_near_any(&election.from, &reasons));
+        joined(unplanned.collect(), SignedDuration::ZERO)
+    }
+}
+
+fn times_of(all: &[Witness<'_>], ids: &[MessageId]) -> Vec<When> {
+    all.iter().flat_map(|witness| ids.iter().flat_map(|id| witness.times(*id))).collect()
+}
+
+fn is_near_any(when: &When, others: &[When]) -> bool {
+    let mut gaps = others.iter().filter_map(|other| when.difference_in_text(other));
+    gaps.any(|gap| gap.abs() <= PLANNED_ELECTION_TIME)
+}

@@ -1,0 +1,240 @@
+//! Decides from its episodes whether a fault is active, over or recurring.
+
+use std::time::Duration;
+
+use jiff::SignedDuration;
+
+use super::{
+    episodes::{Episode, Kind, joined},
+    limits::{
+        LONG_EPISODE, MAX_IRREGULAR_PERIOD, MAX_MILD_PERIOD, MIN_RECURRENCES,
+        QUIET_AFTER_LONG_EPISODE, QUIET_TIME, REGULAR_WITHIN_ONE_IN, SAME_TIME_OF_DAY,
+    },
+    witness::Witness,
+};
+use crate::{
+    facts::{Facts, MemberIndex, MemberLog},
+    parse::logbook::bursts::MAX_GAP,
+};
+
+/// How a fault stands at the end of the evidence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Course {
+    /// The member has served since, and the fault has stayed away.
+    Over,
+    /// The last episode reaches the end, or no sign of health has followed it.
+    Active,
+    /// The fault keeps returning, and its next episode is not overdue. This counts as active.
+    Recurring,
+}
+
+impl Course {
+    /// Returns the name in JSON.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Over => "over",
+            Self::Active => "active",
+            Self::Recurring => "recurring",
+        }
+    }
+}
+
+/// The episodes of one kind on one member, or on several at the same times.
+#[derive(Clone, Debug)]
+pub struct History<'f> {
+    /// The kind of the episodes.
+    pub kind: Kind,
+    /// The members; empty if they are unknown, or if the episodes are of the whole cluster.
+    pub members: Vec<MemberIndex>,
+    /// The episodes, oldest first; never empty. Of a long log only the newest are known.
+    pub episodes: Vec<Episode<'f>>,
+    /// How the fault stands at the end.
+    pub course: Course,
+}
+
+impl<'f> History<'f> {
+    /// Returns the histories of all members and kinds, causes first.
+    pub fn all(facts: &'f Facts) -> Vec<Self> {
+        let witnesses = Witness::all(facts);
+        let mut all = Vec::new();
+        for kind in [Kind::Crash, Kind::DiskStall] {
+            all.extend(Self::of_members(facts, kind, &witnesses));
+        }
+        all.extend(Self::of_moves(facts, &witnesses));
+        // Every member sees the same elections, so the longest account is enough.
+        let elections = witnesses.iter().filter_map(|witness| {
+            Self::new(facts, witness, Kind::Election, witness.episodes(Kind::Election, &witnesses))
+        });
+        let longest = elections.max_by_key(|history| history.episodes.len());
+        all.extend(longest.map(|history| Self { members: Vec::new(), ..history }));
+        all.extend(Self::of_members(facts, Kind::RequestStall, &witnesses));
+        all
+    }
+
+    /// Returns the stalls or crashes of the member that wrote a log.
+    pub fn of_log(facts: &'f Facts, log: &'f MemberLog, kind: Kind) -> Option<Self> {
+        let witness = Witness::of(facts, log)?;
+        Self::new(facts, &witness, kind, witness.episodes(kind, &[]))
+    }
+
+    /// Returns the transfers of the leadership. The old and the new leader both log each one.
+    pub fn of_moves(facts: &'f Facts, witnesses: &[Witness<'f>]) -> Option<Self> {
+        const ONE_TRANSFER: SignedDuration = SignedDuration::from_millis(500);
+        let moves = witnesses.iter().flat_map(|one| one.episodes(Kind::LeaderMove, witnesses));
+        let moves = joined(moves.collect(), ONE_TRANSFER);
+        let witness = Witness::of(facts, moves.last()?.log)?;
+        let history = Self::new(facts, &witness, Kind::LeaderMove, moves)?;
+        Some(Self { members: Vec::new(), ..history })
+    }
+
+    /// Returns one history for each member, or for each group of members whose episodes coincide.
+    fn of_members(facts: &'f Facts, kind: Kind, witnesses: &[Witness<'f>]) -> Vec<Self> {
+        let mut all: Vec<Self> = Vec::new();
+        for witness in witnesses {
+            let Some(history) = Self::new(facts, witness, kind, witness.episodes(kind, witnesses))
+            else {
+                continue;
+            };
+            match all.iter_mut().find(|other| other.coincides_with(&history)) {
+                Some(other) => other.absorb(history),
+                None => all.push(history),
+            }
+        }
+        all
+    }
+
+    fn new(
+        facts: &'f Facts,
+        witness: &Witness<'f>,
+        kind: Kind,
+        mut episodes: Vec<Episode<'f>>,
+    ) -> Option<Self> {
+        let last = episodes.last()?.clone();
+        let quiet = witness.time_since(facts, &last.until).unwrap_or_default();
+        // A nightly fault consists of several stalls each night.
+        let periods = joined(episodes.clone(), QUIET_TIME);
+        let is_answered = witness.prompt_answer(facts, &last.until).is_some()
+            && (last.length() < LONG_EPISODE || quiet >= QUIET_AFTER_LONG_EPISODE);
+        let course = if recurs(&periods, quiet) && !recurs(&episodes, quiet) {
+            episodes = periods;
+            Course::Recurring
+        } else if recurs(&episodes, quiet) {
+            Course::Recurring
+        } else if is_answered
+            || (quiet >= QUIET_TIME || kind == Kind::Crash)
+                && witness.has_served_since(facts, &last.until)
+        {
+            Course::Over
+        } else {
+            Course::Active
+        };
+        Some(Self { kind, members: Vec::from_iter(witness.member), episodes, course })
+    }
+
+    /// Whether both have the same episodes, as seen by different members.
+    fn coincides_with(&self, other: &Self) -> bool {
+        self.episodes.len() == other.episodes.len() && self.shared(other) == other.episodes.len()
+    }
+
+    /// Whether at least two thirds of the episodes of `other` fall into these.
+    pub fn accounts_for(&self, other: &Self) -> bool {
+        self.shared(other) * 3 >= other.episodes.len() * 2
+    }
+
+    /// Returns the number of episodes of `other` that fall into one of these.
+    fn shared(&self, other: &Self) -> usize {
+        let is_known =
+            |theirs: &&Episode<'_>| self.episodes.iter().any(|own| own.is_near(theirs, MAX_GAP));
+        other.episodes.iter().filter(is_known).count()
+    }
+
+    fn absorb(&mut self, other: Self) {
+        self.members.extend(other.members);
+        self.members.sort_unstable();
+        self.course = self.course.max(other.course);
+        self.episodes.extend(other.episodes);
+        self.episodes = joined(std::mem::take(&mut self.episodes), MAX_GAP);
+    }
+
+    /// Returns the time between two episodes, if they are regular.
+    pub fn period(&self) -> Option<SignedDuration> {
+        median_distance(&self.episodes).filter(|median| is_regular(&self.episodes, *median))
+    }
+
+    /// Returns the episode that hurt most, and of equal ones the latest.
+    pub fn worst(&self) -> Option<&Episode<'f>> {
+        self.episodes.iter().max_by_key(|episode| (episode.longest, episode.has_failures))
+    }
+
+    /// Returns the duration of the slowest operation.
+    pub fn longest(&self) -> Option<Duration> {
+        self.worst()?.longest
+    }
+
+    /// Whether clients got errors in any episode.
+    pub fn is_severe(&self) -> bool {
+        self.episodes.iter().any(Episode::is_severe)
+    }
+
+    /// Returns a severe episode that came back on a later day at the same time.
+    pub fn daily(&self) -> Option<Episode<'f>> {
+        const DAY_SECS: i64 = 86_400;
+        let mut periods = joined(self.episodes.clone(), QUIET_TIME);
+        periods.retain(Episode::is_severe);
+        let is_repeated = |first: &Episode<'_>, later: &Episode<'_>| {
+            let apart = later.from.difference(&first.from).map_or(0, |apart| apart.as_secs());
+            let offset = (apart + SAME_TIME_OF_DAY.as_secs()).rem_euclid(DAY_SECS);
+            apart > DAY_SECS / 2 && offset <= 2 * SAME_TIME_OF_DAY.as_secs()
+        };
+        // Among many episodes some coincide by chance, so most of them must.
+        let repeats = |first: &&Episode<'_>| {
+            let later = periods.iter().filter(|later| is_repeated(first, later)).count();
+            later > 0 && (later + 1) * 2 > periods.len()
+        };
+        periods.iter().find(repeats).cloned()
+    }
+}
+
+/// Returns the crashes of any of these members, if they recur.
+pub fn recurring_crashes<'f>(facts: &'f Facts, members: &[MemberIndex]) -> Option<History<'f>> {
+    let own = facts.logs.iter().filter(|log| log.member.is_some_and(|at| members.contains(&at)));
+    let mut histories = own.filter_map(|log| History::of_log(facts, log, Kind::Crash));
+    histories.find(|history| history.course == Course::Recurring)
+}
+
+/// Whether episodes keep returning, and have stayed away for less than twice their usual distance.
+fn recurs(episodes: &[Episode<'_>], quiet: SignedDuration) -> bool {
+    let Some(median) = median_distance(episodes) else { return false };
+    let is_severe =
+        episodes.iter().filter(|episode| episode.is_severe()).count() >= MIN_RECURRENCES;
+    let is_close = median <= MAX_MILD_PERIOD
+        || is_severe && (median <= MAX_IRREGULAR_PERIOD || is_regular(episodes, median));
+    // A single episode long after a series of others does not continue that series.
+    let is_continued = distances(episodes)
+        .last()
+        .is_some_and(|last| *last <= median.saturating_mul(2).max(MAX_MILD_PERIOD));
+    is_close && is_continued && quiet < median.saturating_mul(2)
+}
+
+/// Returns the times from the beginning of each episode to that of the next.
+fn distances(episodes: &[Episode<'_>]) -> Vec<SignedDuration> {
+    let pairs = episodes.iter().zip(episodes.iter().skip(1));
+    pairs.filter_map(|(one, next)| next.from.difference(&one.from)).collect()
+}
+
+/// Returns the median distance, if there are enough episodes for a recurrence.
+fn median_distance(episodes: &[Episode<'_>]) -> Option<SignedDuration> {
+    let mut distances = distances(episodes);
+    distances.sort_unstable();
+    let middle = distances.len().checked_sub(1)? / 2;
+    distances.get(middle).copied().filter(|_| distances.len() + 1 >= MIN_RECURRENCES)
+}
+
+/// Whether at least two thirds of the distances are close to their median.
+fn is_regular(episodes: &[Episode<'_>], median: SignedDuration) -> bool {
+    let distances = distances(episodes);
+    let is_close = |distance: &&SignedDuration| {
+        distance.saturating_sub(median).abs().saturating_mul(REGULAR_WITHIN_ONE_IN) <= median
+    };
+    distances.iter().filter(is_close).count() * 3 >= distances.len() * 2
+}

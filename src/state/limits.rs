@@ -1,0 +1,71 @@
+//! The times and counts that decide whether a fault is active, over or recurring.
+
+use std::time::Duration;
+
+use jiff::SignedDuration;
+
+/// How long a fault counts as current after its last sign, if no sign of health follows. Peers,
+/// clients and units retry within a minute or two, so a lasting fault would show again in this time.
+pub const CURRENT_FAULT_WINDOW: SignedDuration = SignedDuration::from_mins(10);
+
+/// A fault is over if a log that shows writes goes on for this long without it. It is the interval
+/// at which Kubernetes compacts (`--etcd-compaction-interval`).
+pub const QUIET_TIME: SignedDuration = SignedDuration::from_mins(5);
+
+/// The age up to which a sign of health describes the end of the evidence: two of Kubernetes'
+/// compaction intervals, since the first compaction after a start takes that long, and a minute.
+pub const MAX_GOOD_SIGN_AGE: SignedDuration = SignedDuration::from_mins(11);
+
+/// The shortest log that shows more than one moment: a little less than one compaction interval.
+pub const MIN_LOG_SPAN: SignedDuration = SignedDuration::from_mins(4);
+
+/// Lines up to this long after a member has published itself still belong to its start: replayed
+/// entries, its peers' streams and its own gateway. Our own value.
+pub const START_GRACE: SignedDuration = SignedDuration::from_secs(10);
+
+/// A client finds a restarted member within this time. gRPC's backoff grows to 120 s.
+pub const RECONNECT_TIME: SignedDuration = SignedDuration::from_secs(120);
+
+/// Lines up to this long before a stop signal belong to the stop. When a whole cluster is stopped,
+/// a peer may exit a moment earlier.
+pub const STOP_GRACE: SignedDuration = SignedDuration::from_secs(2);
+
+/// An election this close to a start, a stop or a transfer is caused by it. A leader that stops
+/// waits up to one request timeout (7 s) for its successor. Our own value.
+pub const PLANNED_ELECTION_TIME: SignedDuration = SignedDuration::from_secs(15);
+
+/// The number of episodes from which a fault recurs. Two can be a coincidence.
+pub const MIN_RECURRENCES: usize = 3;
+
+/// A stall of this length makes requests fail: 5 s is the timeout of etcdctl and of etcd's own
+/// health check.
+pub const SEVERE_STALL: Duration = Duration::from_secs(5);
+
+/// Shorter stalls and elections recur only if they are at most this far apart. It is the window of
+/// the mixin's alert `etcdHighNumberOfLeaderChanges`.
+pub const MAX_MILD_PERIOD: SignedDuration = SignedDuration::from_mins(15);
+
+/// Severe stalls and crashes that are further apart than this recur only if they are regular. A
+/// workstation that is suspended every evening shows both. Our own value.
+pub const MAX_IRREGULAR_PERIOD: SignedDuration = SignedDuration::from_hours(6);
+
+/// A distance counts as regular if it differs from the median by at most one part in this many. Our
+/// own value.
+pub const REGULAR_WITHIN_ONE_IN: i32 = 5;
+
+/// Episodes whose times of day differ by at most this much suggest a daily job. Our own value.
+pub const SAME_TIME_OF_DAY: SignedDuration = SignedDuration::from_mins(15);
+
+/// An episode of this length is not ended by a single healthy answer, unless
+/// [`QUIET_AFTER_LONG_EPISODE`] has passed. Our own value.
+pub const LONG_EPISODE: SignedDuration = SignedDuration::from_secs(30);
+
+/// The quiet time after which a healthy answer ends a long episode. Our own value.
+pub const QUIET_AFTER_LONG_EPISODE: SignedDuration = SignedDuration::from_secs(45);
+
+/// A health check that takes this long does not show that a stall is over. Our own value.
+pub const SLOW_ANSWER: Duration = Duration::from_millis(500);
+
+/// From this many slow requests within [`QUIET_TIME`] on, they are no longer scattered, even if
+/// each took less than a second. Sound clusters on laptops logged up to a dozen.
+pub const MANY_SLOW_REQUESTS: usize = 20;
