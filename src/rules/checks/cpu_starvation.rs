@@ -133,8 +133,9 @@ impl Suspect<'_> {
             return Assessment::Fine;
         }
         let kind = syncs.as_ref().map(|(_, syncs)| syncs.kind);
+        // A few long stalls hardly move the p99, but the log has a line for each.
         let is_slow_disk = kind == Some(Kind::Slow)
-            || kind.is_none() && wal_syncs::has_slow_lines(self.facts, self.member);
+            || kind != Some(Kind::Starved) && wal_syncs::has_slow_lines(self.facts, self.member);
         let by_host = self
             .machine
             .and_then(|machine| by_quota(machine, Some(self)).or_else(|| by_steal(machine, self)));
@@ -271,7 +272,9 @@ impl Suspect<'_> {
     /// Reports a member that repeatedly answers probes late while its own probes return at once.
     /// The link and the disk are fast, so the process itself stalls.
     fn by_trips(&self, kind: Option<Kind>) -> Option<FindingBuilder> {
-        let at = self.member.filter(|_| kind == Some(Kind::Fine))?;
+        let at = self.member.filter(|_| {
+            kind == Some(Kind::Fine) && !wal_syncs::has_slow_lines(self.facts, self.member)
+        })?;
         let late = round_trips::probed(self.facts)
             .late
             .into_iter()
