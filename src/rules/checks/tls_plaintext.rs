@@ -31,10 +31,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     // cluster.
     let is_typed = facts.has_answers() && complaints.iter().all(|a| a.is_of_commands(facts));
     let mut draft = peer_complaints::describe(facts, first, &complaints, &BTreeSet::new());
-    draft.harms(Harm::None).recovered_if(complaints.iter().all(|a| is_long_over(a.log, a.last)));
+    draft
+        .harms(Harm::None)
+        .recovered_if(complaints.iter().all(|a| !is_fresh(facts, a.log, a.last)));
     let (variant, severity) =
         if is_typed { ("typed", Severity::Info) } else { ("client", Severity::Warning) };
-    draft.reword(variant).at_most(severity);
+    draft
+        .reword(if draft.is_over() && !is_typed { "client-over" } else { variant })
+        .at_most(severity);
     let refused = facts
         .logs
         .iter()
