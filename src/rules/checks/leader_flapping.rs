@@ -1,6 +1,11 @@
-//! `leader.flapping`: the leader keeps changing, not counting starts, stops and leader transfers.
+//! `leader.flapping`: the leader keeps changing, not counting starts, stops and single transfers.
 
 use super::prelude::*;
+use crate::state::{
+    history::{Course, History},
+    limits::MAX_MILD_PERIOD,
+    witness::Witness,
+};
 
 /// Minimum number of changes between two metrics samples, usually seconds apart. One can be a
 /// leader transfer.
@@ -58,7 +63,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             draft
         }),
     };
-    let draft = draft.or_else(|| by_statuses(facts)).map(|mut draft| {
+    let draft = draft.or_else(|| by_statuses(facts)).or_else(|| by_transfers(facts));
+    let draft = draft.map(|mut draft| {
         draft.harms(Harm::Slow).confirmed_if(logged.is_some() && rising.is_some());
         draft
     });
@@ -84,6 +90,18 @@ fn by_statuses(facts: &Facts) -> Option<FindingBuilder> {
     // A member that was cut off before 3.5 also comes back with a high term.
     draft.value("terms", rise.terms).uncertain_if(true);
     Some(draft)
+}
+
+/// Reports a leadership that something transfers again and again. One transfer is maintenance.
+fn by_transfers(facts: &Facts) -> Option<FindingBuilder> {
+    let moves = History::of_moves(facts, &Witness::all(facts))?;
+    let last = moves.episodes.last()?;
+    let count =
+        moves.episodes.iter().filter(|one| one.is_near(last, MAX_MILD_PERIOD)).count() as u64;
+    let mut draft = FindingBuilder::new("moved", line_of(facts, last.log, last.mark));
+    draft.counted(count).value("moved", "").time_range(None, moment(last.mark));
+    draft.recovered_if(moves.course == Course::Over);
+    (count >= leader_changes::MIN_CHANGES).then_some(draft)
 }
 
 /// Whether a member only reconnects to the same leader, which etcd counts as a change
