@@ -41,7 +41,7 @@ pub(super) fn findings(earlier: &[Earlier], present: &[Finding], words: &Words) 
             Outcome::Fail(findings) => findings,
             _ => Vec::new(),
         });
-        let ranked = rank(found.collect(), &health::assess(facts, &[], words), &RuleRelations);
+        let ranked = rank(found.collect(), &health::assess(facts, &[], &[], words), &RuleRelations);
         for finding in ranked.findings.into_iter().filter(Finding::is_cause) {
             let is_same = |other: &Finding| {
                 let share = other.members.is_empty()

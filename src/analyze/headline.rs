@@ -17,25 +17,22 @@ pub(super) fn headline(
     words: &Words,
 ) -> String {
     let (facts, is_about_etcd) = (&evidence.facts, evidence.heard.is_about_etcd);
-    let by = |sentences: &[&'static str; 3]| match ranked.confidence {
-        Confidence::High => sentences[0],
-        Confidence::Medium => sentences[1],
-        Confidence::Low if facts.is_all_healthy() && !is_lost => sentences[1],
-        Confidence::Low => sentences[2],
+    let by = |sentences: &[&'static str; 4]| match (ranked.confidence, facts.is_all_healthy()) {
+        (Confidence::High | Confidence::Medium, true) => sentences[0],
+        (Confidence::High | Confidence::Medium, false) => sentences[1],
+        (Confidence::Low, true) if !is_lost => sentences[2],
+        (Confidence::Low, _) => sentences[3],
     };
     // Learners do not answer health checks, and cluster health does not depend on them.
     let members = facts.voters().unwrap_or_default();
-    let (healthy, transient) = match members {
-        1 => (&words.healthy_alone, &words.transient_alone),
-        _ => (&words.healthy, &words.transient),
-    };
-    let mut values = Values::from([("n", members.to_string())]);
+    let healthy = by(if members == 1 { &words.healthy_alone } else { &words.healthy });
+    let values = Values::from([("n", members.to_string())]);
     match ranked.primary {
         Some(Code::HEALTHY) => {
             let time =
                 facts.restart_of_all().and_then(|last| Some(last.when?.instant()?.to_string()));
             let restarted = time.map(|time| fill(words.restarted, &Values::from([("time", time)])));
-            fill(by(healthy), &values) + &restarted.unwrap_or_default()
+            fill(healthy, &values) + &restarted.unwrap_or_default()
         }
         Some(Code::TRANSIENT) => {
             let past = ranked
@@ -43,10 +40,9 @@ pub(super) fn headline(
                 .iter()
                 .find(|f| f.state == State::Recovered && ranked.because.contains(&f.code));
             let says = past.map(|f| f.says.as_str()).unwrap_or_default();
-            let says =
-                says.strip_suffix(&fill(words.healthy_now, &values)).unwrap_or(says).to_owned();
-            values.insert("says", says);
-            fill(by(transient), &values)
+            let says = says.strip_suffix(&fill(words.healthy_now, &values)).unwrap_or(says);
+            let sentences = [fill(healthy, &values), says.to_owned()];
+            sentences.join(words.answer.list[2]).trim_end().to_owned()
         }
         Some(code) => ranked
             .findings

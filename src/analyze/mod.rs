@@ -294,12 +294,17 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         is_slowed,
         can_wait: is_calm,
         is_unsure,
+        status,
+        mut episodes,
     } = evidence
         .case()
         .decide(|present| earlier::findings(&evidence.earlier, present, words), words);
     let headline = headline::headline(&ranked, evidence, trouble.as_deref(), is_unsure, words);
     quoted_lines::complete(signs.iter_mut(), evidence);
+    quoted_lines::complete(episodes.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     let verdict = Verdict {
+        status,
+        episodes,
         primary: ranked.primary,
         also: ranked.also,
         impact: ranked.impact,

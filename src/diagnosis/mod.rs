@@ -3,6 +3,7 @@
 
 mod cluster;
 mod code;
+mod episode;
 mod finding;
 mod id;
 mod outcome;
@@ -15,6 +16,7 @@ mod why;
 
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;
+pub use episode::EpisodeRow;
 pub use finding::{DefectRow, Evidence, Finding, Link, Moment, Step};
 pub use id::{id, meaning};
 pub use outcome::{Gap, Outcome};
@@ -23,7 +25,7 @@ pub use report::{
     Bucket, Coverage, Diagnosis, Event, Ground, InputFacts, Measurement, MemberRow, Quantile,
     RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
-pub use scale::{Confidence, Impact, Risk, Severity, State, Weight};
+pub use scale::{Confidence, Impact, Risk, Severity, State, Status, Weight};
 pub use tree::{Branch, tree};
 pub use upgrade::{Readiness, Requirement, Upgrade};
 pub use why::{Against, Lead, Looked, Other, Why};

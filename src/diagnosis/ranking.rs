@@ -81,8 +81,9 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
         f.state == State::Recovered && f.severity >= Severity::Warning && !kin.is_planned(f.code)
     };
     let past = distinct(findings.iter().filter(is_past_fault).map(|f| f.code));
+    let is_uneventful = past.is_empty() && !wellbeing.has_past_episode;
     let primary =
-        wellbeing.healthy.map(|_| if past.is_empty() { Code::HEALTHY } else { Code::TRANSIENT });
+        wellbeing.healthy.map(|_| if is_uneventful { Code::HEALTHY } else { Code::TRANSIENT });
     let confidence = wellbeing.healthy.unwrap_or(Confidence::Low);
     let because = if primary.is_some() { past } else { Vec::new() };
     Ranked { primary, confidence, also: Vec::new(), impact, because, findings }

@@ -5,9 +5,10 @@ use serde::Serialize;
 use super::{
     cluster::ClusterRow,
     code::Code,
+    episode::EpisodeRow,
     finding::{Evidence, Finding, Moment},
     outcome::Gap,
-    scale::{Confidence, Impact, Severity, State, Weight},
+    scale::{Confidence, Impact, Severity, State, Status, Weight},
     upgrade::Upgrade,
     why::Why,
 };
@@ -90,6 +91,8 @@ pub struct InputFacts {
 /// The conclusion.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Verdict {
+    /// The first word of the report.
+    pub status: Status,
     /// The primary cause, `healthy`, `healthy.transient`, or `None` if undecided.
     pub primary: Option<Code>,
     /// Further, independent causes.
@@ -118,6 +121,9 @@ pub struct Verdict {
     /// If no cause is named, the lines that raised the first open question.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub signs: Vec<Evidence>,
+    /// Stalls, crashes and leader changes with their times, recurring ones first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub episodes: Vec<EpisodeRow>,
 }
 
 /// A reason to consider the cluster healthy.
@@ -161,6 +167,12 @@ pub struct Wellbeing {
     pub gap: Option<Gap>,
     /// Whether `gap` describes the signs of trouble.
     pub is_told: bool,
+    /// The possible causes of that trouble.
+    pub suspects: &'static [Code],
+    /// Whether logs or the platform show that the cluster serves at the end, and nothing objects.
+    pub is_serving: bool,
+    /// Whether clients got errors in an episode that is over.
+    pub has_past_episode: bool,
 }
 
 /// A member of the cluster, or a host that could not be matched to one.

@@ -75,3 +75,28 @@ pub enum Weight {
     /// Strong enough to base the verdict on.
     Proof,
 }
+
+/// The first word of a report.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Status {
+    /// Every voter answered healthy at the end, and no fault is active.
+    Healthy,
+    /// Logs or the platform show that the cluster serves at the end, and no fault is active.
+    NoProblemFound,
+    /// There is too little evidence, or trouble without a known cause.
+    Unknown,
+    /// The cause can wait.
+    NotUrgent,
+    /// The cause is not proved, and its impact is unknown.
+    Possible,
+    /// There is a cause that is not known to affect clients.
+    Problem,
+    /// Writes succeed, but a voter is missing, or requests fail or are slow.
+    Degraded,
+    /// No write can succeed.
+    Outage,
+    /// Serving members disagree, or acknowledged writes are lost.
+    DataRisk,
+}

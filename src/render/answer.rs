@@ -6,13 +6,13 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     commands,
     instant::{in_sentence, readable},
-    names::{impact_name, lookup_text},
+    names::lookup_text,
     wrap,
 };
 use crate::{
     diagnosis::{
-        Code, Confidence, Diagnosis, Finding, Ground, Impact, Risk, Severity, State, Step,
-        Unreadable, Weight,
+        Code, Confidence, Diagnosis, EpisodeRow, Finding, Ground, Impact, Risk, Severity, State,
+        Status, Step, Unreadable, Weight,
     },
     text::Untrusted,
     words::{AnswerWords, Values, Words, fill},
@@ -24,6 +24,9 @@ const MAX_PHRASE_COLUMNS: usize = 160;
 
 /// Maximum number of explanations of harmless lines.
 const MAX_HARMLESS_REASONS: usize = 2;
+
+/// Maximum number of sentences about episodes.
+const MAX_EPISODE_ROWS: usize = 2;
 
 /// Maximum number of truncated inputs named under the headline. The reason for each is limited too,
 /// since it may quote a name from the evidence.
@@ -69,28 +72,26 @@ impl<'a> Answer<'a> {
 
     /// Returns the status word that opens the report, such as `OUTAGE`.
     pub(super) fn state(&self) -> &'static str {
-        let name = match self.diagnosis.verdict.impact {
-            Impact::Unknown
-                if self.has_cause() && self.diagnosis.verdict.confidence == Confidence::Low =>
-            {
-                "likely"
-            }
-            _ if self.diagnosis.verdict.is_calm => "calm",
-            Impact::None | Impact::Unknown if self.has_cause() => "problem",
-            // Clients are served, but there is no healthy verdict.
-            Impact::None if self.diagnosis.verdict.primary.is_none() => "unknown",
-            impact => impact_name(impact),
+        let name = match self.diagnosis.verdict.status {
+            Status::Healthy => "healthy",
+            Status::NoProblemFound => "no-problem-found",
+            Status::Unknown => "unknown",
+            Status::NotUrgent => "not-urgent",
+            Status::Possible => "possible",
+            Status::Problem => "problem",
+            Status::Degraded => "degraded",
+            Status::Outage => "outage",
+            Status::DataRisk => "data-risk",
         };
         lookup_text(self.words.states, name)
     }
 
     pub(super) fn tone(&self) -> Tone {
-        match self.diagnosis.verdict.impact {
-            Impact::Outage | Impact::DataRisk => Tone::Bad,
-            Impact::Degraded => Tone::Warn,
-            _ if self.has_cause() && !self.diagnosis.verdict.is_calm => Tone::Warn,
-            Impact::None => Tone::Good,
-            Impact::Unknown => Tone::Unsure,
+        match self.diagnosis.verdict.status {
+            Status::Outage | Status::DataRisk => Tone::Bad,
+            Status::Degraded | Status::Problem | Status::Possible => Tone::Warn,
+            Status::Healthy | Status::NoProblemFound | Status::NotUrgent => Tone::Good,
+            Status::Unknown => Tone::Unsure,
         }
     }
 
@@ -119,11 +120,30 @@ impl<'a> Answer<'a> {
         };
         let impact = self.impact().map(|says| fill(sentence, &values(says)));
         self.harmless_reasons()
+            .chain(self.episodes())
             .chain(impact)
             .chain(self.certainty_sentence())
             .chain(self.also())
             .chain(self.truncated_inputs())
             .collect()
+    }
+
+    /// Returns the episodes for the first page. Beside a cause, these are the faults that recur and
+    /// the past ones that made requests fail.
+    pub(super) fn episode_rows(&self) -> impl Iterator<Item = &'a EpisodeRow> + use<'a> {
+        let (verdict, has_cause) = (&self.diagnosis.verdict, self.has_cause());
+        let is_told = move |row: &&EpisodeRow| {
+            !has_cause || row.state == "recurring" || row.state == "over" && row.is_severe
+        };
+        verdict.episodes.iter().filter(is_told).take(MAX_EPISODE_ROWS)
+    }
+
+    fn episodes(&self) -> impl Iterator<Item = String> {
+        let headline = &self.diagnosis.verdict.headline;
+        self.episode_rows().filter(|row| !headline.contains(&row.says)).map(|row| {
+            let sentence = lookup_text(self.language.episodes.states, row.state);
+            fill(sentence, &Values::from([("says", in_sentence(&row.says))]))
+        })
     }
 
     /// Returns sentences on where and why reading stopped early, since any answer may have missed
@@ -187,8 +207,11 @@ impl<'a> Answer<'a> {
                 vec![words.unaffected_spent.to_owned()]
             }
             Impact::None if self.has_cause() => vec![words.unaffected_yet.to_owned()],
-            Impact::None if self.diagnosis.verdict.primary.is_none() => {
+            Impact::None if self.diagnosis.verdict.status == Status::Unknown => {
                 vec![words.answered.to_owned()]
+            }
+            Impact::None if self.diagnosis.verdict.status == Status::NoProblemFound => {
+                vec![words.none_seen.to_owned()]
             }
             Impact::None => vec![words.unaffected.to_owned()],
             Impact::Unknown => return None,
@@ -282,14 +305,6 @@ impl<'a> Answer<'a> {
     /// Returns how many more members can fail, or `None` for a single-member cluster.
     fn margin(&self) -> Option<i64> {
         self.diagnosis.cluster.as_ref().filter(|row| row.voters > 1)?.spare()
-    }
-
-    /// Whether the verdict is healthy and every voter reported healthy.
-    pub(super) fn are_all_healthy(&self) -> bool {
-        let row = self.diagnosis.cluster.as_ref();
-        self.is_healthy()
-            && self.diagnosis.verdict.impact == Impact::None
-            && row.is_some_and(|row| row.healthy == Some(row.voters))
     }
 
     /// Joins items in the report's language: `a`, `a and b`, `a, b and c`.
@@ -408,8 +423,8 @@ impl<'a> Answer<'a> {
     /// may still be wider.
     pub(super) fn last_line(&self, width: usize) -> String {
         let words = self.words;
-        // Do not print a healthy code if the impact is unknown.
-        let is_open = self.is_healthy() && self.diagnosis.verdict.impact == Impact::Unknown;
+        // A healthy code that is not proved must not be quoted as the result.
+        let is_open = self.diagnosis.verdict.status == Status::Unknown;
         let code = self
             .diagnosis
             .verdict
@@ -431,8 +446,7 @@ impl<'a> Answer<'a> {
             .any(|f| f.state == State::Active && f.severity > Severity::Info);
         // With little evidence, "nothing urgent" would be an overstatement.
         let is_sure = self.diagnosis.verdict.confidence > Confidence::Low
-            || self.diagnosis.undecided.is_empty()
-            || self.are_all_healthy();
+            || self.diagnosis.undecided.is_empty();
         let is_quiet = self.is_healthy() && !is_urgent || self.diagnosis.verdict.is_calm;
         let next = match (is_quiet, is_sure) {
             (true, true) => Some(words.not_urgent.to_owned()),

@@ -3,81 +3,47 @@
 
 use super::{answer::Answer, instant::in_sentence, names::lookup_text};
 use crate::{
-    diagnosis::{Code, Confidence, Evidence, Unreadable},
+    diagnosis::{Confidence, Evidence, Status, Unreadable},
     words::{Values, fill},
 };
 
 /// Maximum number of unreadable files named in a sentence.
 const MAX_UNREAD_FILES: usize = 3;
 
-/// The certainty of an answer. The variants are indexes into `AnswerWords::sure`.
-#[derive(Clone, Copy)]
-enum Certainty {
-    Certain,
-    Likely,
-    /// No cause is named.
-    Open,
-    /// A cause is named but not proved.
-    Doubtful,
-}
-
 impl Answer<'_> {
     /// Returns the sentence on certainty with its reason, or `None` if the headline already states
-    /// the open question.
+    /// the open question. Its first words are the verdict's confidence.
     pub(super) fn certainty_sentence(&self) -> Option<String> {
         let (verdict, first) = (&self.diagnosis.verdict, self.diagnosis.undecided.first());
-        if verdict.primary.is_none() && first.is_some_and(|gap| gap.why == verdict.headline) {
-            return None;
-        }
-        let by_confidence = match verdict.confidence {
-            Confidence::High => Certainty::Certain,
-            Confidence::Medium => Certainty::Likely,
-            Confidence::Low if self.are_all_healthy() => Certainty::Likely,
-            Confidence::Low => Certainty::Open,
+        let [certain, likely, open, unproved] = self.words.sure;
+        let sentence = match verdict.confidence {
+            _ if verdict.primary.is_none() => open,
+            Confidence::High => certain,
+            Confidence::Medium => likely,
+            Confidence::Low => unproved,
         };
-        let (sure, why) = match verdict.primary {
-            Some(Code::HEALTHY | Code::TRANSIENT)
-                if verdict.is_slowed && matches!(by_confidence, Certainty::Likely) =>
-            {
-                (by_confidence, self.words.healthy_slowed.to_owned())
-            }
-            Some(Code::HEALTHY)
-                if matches!(by_confidence, Certainty::Likely) && self.has_no_healthy_answer() =>
-            {
-                (by_confidence, self.words.healthy_by_log.to_owned())
-            }
-            Some(Code::HEALTHY | Code::TRANSIENT) => {
-                let default_wording =
-                    self.words.healthy.get(by_confidence as usize).copied().unwrap_or_default();
-                let gap = first
-                    .filter(|_| matches!(by_confidence, Certainty::Open))
-                    .map(|gap| in_sentence(&gap.why));
-                (
-                    by_confidence,
-                    self.unread_files().or(gap).unwrap_or_else(|| default_wording.to_owned()),
-                )
-            }
-            Some(_) => self.cause_certainty(),
-            None => (
-                Certainty::Open,
-                first.map_or_else(|| self.words.open.to_owned(), |gap| in_sentence(&gap.why)),
-            ),
+        let why = match (verdict.primary, first) {
+            (None, Some(gap)) if gap.why == verdict.headline => return None,
+            (None, Some(gap)) if gap.is_possible_cause => return Some(in_sentence(&gap.why)),
+            (None, Some(gap)) => in_sentence(&gap.why),
+            (None, None) => self.words.open.to_owned(),
+            (Some(_), _) if self.is_healthy() => self.reason_for_health(),
+            (Some(_), _) => self.reason_for_cause(),
         };
-        if first.is_some_and(|gap| gap.is_possible_cause && in_sentence(&gap.why) == why) {
-            return Some(why);
-        }
-        Some(fill(
-            self.words.sure.get(sure as usize).copied().unwrap_or_default(),
-            &Values::from([("why", why)]),
-        ))
+        Some(fill(sentence, &Values::from([("why", why)])))
     }
 
-    /// Whether no member answered a health check.
-    fn has_no_healthy_answer(&self) -> bool {
-        self.diagnosis
-            .cluster
-            .as_ref()
-            .is_some_and(|row| row.healthy.is_none_or(|healthy| healthy == 0))
+    /// Returns the evidence that a healthy verdict rests on, or the evidence that it lacks.
+    fn reason_for_health(&self) -> String {
+        let (verdict, words) = (&self.diagnosis.verdict, self.words);
+        let gap = self.diagnosis.undecided.first().map(|gap| in_sentence(&gap.why));
+        let [complete, partial, thin] = words.healthy;
+        match (verdict.status, verdict.confidence) {
+            (Status::Healthy, Confidence::High) => complete.to_owned(),
+            (Status::Healthy, _) if verdict.is_slowed => words.healthy_slowed.to_owned(),
+            (Status::Healthy, _) => partial.to_owned(),
+            _ => self.unread_files().or(gap).unwrap_or_else(|| thin.to_owned()),
+        }
     }
 
     /// Returns a sentence that names the files that could not be read completely, if there are any.
@@ -110,53 +76,37 @@ impl Answer<'_> {
         Some(fill(self.words.lost, &Values::from([("files", files)])))
     }
 
-    /// Returns the certainty of the named cause and the evidence for it. Several agreeing kinds of
-    /// evidence prove a cause, and so does one kind if the others were provided too.
-    fn cause_certainty(&self) -> (Certainty, String) {
+    /// Returns the kinds of evidence that show the named cause, or the kind that could confirm it.
+    fn reason_for_cause(&self) -> String {
         let (words, confidence) = (self.words, self.diagnosis.verdict.confidence);
-        let Some(cause) = self.finding() else { return (Certainty::Open, words.open.to_owned()) };
+        let Some(cause) = self.finding() else { return words.open.to_owned() };
         let mut kinds = kinds(&cause.evidence);
         if confidence == Confidence::Low {
             let is_alike = cause.evidence.iter().all(|shown| shown.is_alike);
-            let why = self.missing(&kinds).filter(|_| !is_alike);
-            return (
-                Certainty::Doubtful,
-                why.unwrap_or_else(|| {
-                    if is_alike { words.seen_similar } else { words.seen_alike }.to_owned()
-                }),
-            );
-        }
-        let with_kinds = |sentence: &str, kinds: &[&'static str]| {
-            let names: Vec<&str> =
-                kinds.iter().map(|kind| lookup_text(words.kinds, kind)).collect();
-            fill(sentence, &Values::from([("kinds", self.listed(&names))]))
-        };
-        if confidence == Confidence::Medium && kinds.len() > 1 {
-            return (Certainty::Likely, with_kinds(words.seen_only, &kinds));
+            let otherwise = if is_alike { words.seen_similar } else { words.seen_alike };
+            return self.missing(&kinds).filter(|_| !is_alike).unwrap_or(otherwise.to_owned());
         }
         // The evidence of a consequence also supports the cause. Mention it only if the cause has
         // fewer than two kinds of its own.
         let is_alone = kinds.len() < 2;
-        let follow = self
-            .diagnosis
-            .findings
-            .iter()
-            .filter(|f| is_alone && f.explained_by == Some(cause.code));
+        let all = self.diagnosis.findings.iter();
+        let follow = all.filter(|f| is_alone && f.explained_by == Some(cause.code));
         for kind in follow.flat_map(|f| self::kinds(&f.evidence)).filter(|kind| *kind != "text") {
             if !kinds.contains(&kind) {
                 kinds.push(kind);
             }
         }
-        match self.missing(&kinds).filter(|_| confidence == Confidence::Medium && kinds.len() < 2) {
-            Some(missing) => (Certainty::Likely, missing),
-            None => {
-                let [together, alone] = words.seen;
-                (
-                    Certainty::Certain,
-                    with_kinds(if kinds.len() < 2 { alone } else { together }, &kinds),
-                )
-            }
-        }
+        let [together, alone] = words.seen;
+        let sentence = match (confidence, kinds.len()) {
+            (Confidence::High, 2..) => together,
+            (Confidence::High, _) => alone,
+            (_, 2..) => words.seen_only,
+            _ => words.seen_once,
+        };
+        let names: Vec<&str> = kinds.iter().map(|kind| lookup_text(words.kinds, kind)).collect();
+        let missing =
+            self.missing(&kinds).filter(|_| confidence == Confidence::Medium && kinds.len() < 2);
+        missing.unwrap_or_else(|| fill(sentence, &Values::from([("kinds", self.listed(&names))])))
     }
 
     /// Returns a sentence about evidence that was not provided and could confirm these kinds.

@@ -96,6 +96,12 @@ fn deduplicated_lines<'d>(
         .flat_map(|f| &f.evidence)
         .chain(follow)
         .chain(&diagnosis.verdict.signs)
+        .chain(
+            answer
+                .episode_rows()
+                .filter(|_| primary.is_none())
+                .flat_map(|row| row.evidence.first()),
+        )
         .filter(is_new);
     let of_findings = of_findings.map(|shown| line(diagnosis, words, primary, shown));
     // If the report explains why a line is harmless, that line is enough.

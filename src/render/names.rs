@@ -1,20 +1,10 @@
-//! The names of impacts, severities and states, used as keys into a language's tables.
+//! The names of severities and states, used as keys into a language's tables.
 
-use crate::diagnosis::{Impact, Severity, State};
+use crate::diagnosis::{Severity, State};
 
 /// Looks up the text for `name` in a table, falling back to the name itself.
 pub(super) fn lookup_text<'a>(table: &[(&str, &'a str)], name: &'a str) -> &'a str {
     table.iter().find(|(key, _)| *key == name).map_or(name, |(_, words)| *words)
-}
-
-pub(super) fn impact_name(impact: Impact) -> &'static str {
-    match impact {
-        Impact::None => "none",
-        Impact::Unknown => "unknown",
-        Impact::Degraded => "degraded",
-        Impact::Outage => "outage",
-        Impact::DataRisk => "data-risk",
-    }
 }
 
 pub(super) fn severity_name(severity: Severity) -> &'static str {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Rule, Trait,
+    episode_sentence::sentence,
     exact_sentence::{Exact, exact},
     fill::StepContext,
     page::Values,
@@ -16,11 +17,12 @@ use super::{
 use crate::{
     bundle::Quote,
     diagnosis::{
-        Confidence, DefectRow, Evidence, Finding, Gap, Impact, Link, Moment, Outcome, Severity,
-        State,
+        Code, Confidence, DefectRow, Evidence, Finding, Gap, Impact, Link, Moment, Outcome,
+        Severity, State,
     },
     facts::{Facts, MemberIndex, MemberLog, Recovery},
     parse::logbook::Mark,
+    state::history::{History, recurring_crashes},
     state::impact::{has_no_copy_source, impact_without},
     text::Untrusted,
     words::{ITEM_SEPARATOR, Words},
@@ -369,6 +371,20 @@ impl FindingBuilder {
         (severity, state, confidence, impact)
     }
 
+    /// Returns the member's crashes, if this finding is about one of them and they recur. A member
+    /// that runs between two crashes has not recovered.
+    fn recurring_exit<'f>(&self, rule: &Rule, facts: &'f Facts) -> Option<History<'f>> {
+        let is_exit = rule.code == Code::MEMBER_DOWN || rule.explains.contains(&Code::MEMBER_DOWN);
+        let is_earlier = |history: &History<'_>| {
+            let began = history.episodes.first().and_then(|first| first.from.instant());
+            let seen = self.last_seen.as_ref().and_then(|last| last.at);
+            seen.zip(began).is_some_and(|(seen, began)| seen < began)
+        };
+        (self.is_over && is_exit)
+            .then(|| recurring_crashes(facts, &self.members))?
+            .filter(|history| !is_earlier(history))
+    }
+
     /// Whether all evidence is quoted in prose rather than taken from a log.
     fn is_quoted(&self, facts: &Facts) -> bool {
         self.evidence.iter().all(|shown| facts.is_quotation(&shown.quote))
@@ -392,6 +408,12 @@ impl FindingBuilder {
             && has_no_copy_source(facts)
         {
             self.harm = Harm::All;
+        }
+        // A member that runs between two crashes needs no start, so it keeps the steps afterwards.
+        let steps = if self.is_over { &page.steps_afterwards } else { &page.steps };
+        let crashes = self.recurring_exit(rule, facts);
+        if crashes.is_some() {
+            self.recovered_if(false).harms(Harm::Slow);
         }
         let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
         let mut members: Vec<Untrusted> = self
@@ -437,7 +459,8 @@ impl FindingBuilder {
             cluster: &[],
             is_stopped: false,
         };
-        let steps = if self.is_over { &page.steps_afterwards } else { &page.steps };
+        let recurrence = crashes.and_then(|history| sentence(facts, &history, words));
+        let says = recurrence.into_iter().chain([context.page_sentence(page, self.variant)]);
         Finding {
             code: rule.code,
             severity,
@@ -448,7 +471,7 @@ impl FindingBuilder {
             seen_by: self.seen_by.iter().map(|at| facts.key(*at)).collect(),
             links: self.links,
             clients,
-            says: context.page_sentence(page, self.variant),
+            says: says.collect::<Vec<_>>().join(words.answer.list[2]),
             means: context.sentence(&page.means),
             confirm: page.confirm.iter().filter_map(|line| context.confirm(line)).collect(),
             steps: context.steps(steps),

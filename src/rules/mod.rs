@@ -5,6 +5,7 @@
 //! `checks/`.
 
 mod checks;
+mod episode_sentence;
 mod exact_sentence;
 mod fill;
 mod finding_builder;

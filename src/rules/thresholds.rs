@@ -14,6 +14,10 @@ pub(crate) const RECOMMENDED_FSYNC_SECS: f64 = 0.008;
 /// clusters exceed the FAQ's 10 ms, so that is no limit here.
 pub(crate) const SLOW_FSYNC_P99_SECS: f64 = 0.5;
 
+/// A p99 above this is no sign of health. It is the first histogram bucket that lies five times above
+/// the FAQ's 10 ms. Our own value.
+pub(crate) const POOR_FSYNC_P99_SECS: f64 = 0.064;
+
 /// A single fsync above this is slow on any disk. It is the histogram bucket below the mixin's
 /// threshold.
 pub(crate) const SLOW_FSYNC_SECS: f64 = 0.256;
@@ -95,13 +99,6 @@ pub(crate) const MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS: u64 = 30;
 
 /// The longest duration for [`MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS`].
 pub(crate) const SLIGHTLY_SLOW_REQUEST_US: u128 = 300_000;
-
-/// Up to this many slow requests below [`PAST_SLOW_REQUEST_US`] count as over if the last minutes
-/// of the log have none. Our own value.
-pub(crate) const MAX_PAST_SLOW_REQUESTS: u64 = 100;
-
-/// The longest duration for [`MAX_PAST_SLOW_REQUESTS`].
-pub(crate) const PAST_SLOW_REQUEST_US: u128 = 1_000_000;
 
 // Health checks
 
@@ -196,14 +193,6 @@ pub(crate) const LOW_MEMORY_PERCENT: f64 = 3.0;
 /// The CPU use, in percent of one core, above which etcd is busier than in a sound cluster. Our own
 /// value.
 pub(crate) const BUSY_ETCD_CPU_PERCENT: f64 = 400.0;
-
-/// The time after a boot in which all programs of a host start at once and can slow etcd down. Our
-/// own value.
-pub(crate) const BOOT_DURATION: SignedDuration = SignedDuration::from_mins(2);
-
-/// Slowness is put down to the boot only if the log then goes on for this long without it. Our own
-/// value.
-pub(crate) const QUIET_AFTER_BOOT: SignedDuration = SignedDuration::from_mins(5);
 
 /// The time within which systemd logs the failure of a unit whose process has ended. Our own value.
 pub(crate) const UNIT_FAILURE_DELAY: SignedDuration = SignedDuration::from_secs(2);

@@ -10,4 +10,5 @@ pub mod impact;
 pub mod limits;
 pub mod members;
 pub mod serving;
+pub mod status;
 pub mod witness;

@@ -11,12 +11,13 @@ use std::cell::OnceCell;
 
 use crate::{
     diagnosis::{
-        Code, Confidence, Evidence, Finding, Gap, Ground, Impact, Kinship, Outcome, Ranked,
-        RuleCounts, Severity, State, Wellbeing, rank,
+        Code, Confidence, EpisodeRow, Evidence, Finding, Gap, Ground, Impact, Kinship, Outcome,
+        Ranked, RuleCounts, Severity, State, Status, Wellbeing, rank,
     },
     facts::Facts,
     heuristics::{Judgement, Knowledge, ObservedSigns, judge},
     rules::{RULES, Rule, RuleRelations, can_wait, health},
+    state::status::status,
     words::Words,
 };
 
@@ -60,6 +61,10 @@ pub struct Decision {
     pub can_wait: bool,
     /// Whether the cluster looks healthy but some files could not be read.
     pub is_unsure: bool,
+    /// The first word of the report.
+    pub status: Status,
+    /// The episodes to tell.
+    pub episodes: Vec<EpisodeRow>,
 }
 
 /// The state of a verdict while it is being decided.
@@ -94,7 +99,8 @@ impl Case<'_> {
                 .filter(|f| can_wait(f.code, self.facts))
                 .for_each(|f| f.severity = Severity::Info);
         }
-        let wellbeing = health::assess(self.facts, &open, words);
+        let episodes = health::episode_rows(self.facts, words);
+        let wellbeing = health::assess(self.facts, &open, &episodes, words);
         let ranked = rank(findings, &wellbeing, &RuleRelations);
         let remaining_signs = self.signs_without_recovered_faults(&ranked.findings);
         let case = Case { observed: remaining_signs.as_ref().unwrap_or(self.observed), ..self };
@@ -108,9 +114,17 @@ impl Case<'_> {
             judgement: OnceCell::new(),
         };
 
+        // Signs have no times, so they must not overturn what a log shows at its end. A user who
+        // describes a problem is heard first.
+        if !self.observed.has_prose || self.texts > by_classifier::MAX_REPORT_TEXTS {
+            builder.confirm_service();
+        }
         let leads = builder.by_signs();
         let leads = builder.by_classifier(leads);
         let leads = builder.by_complaint(leads);
+        if leads.is_empty() {
+            builder.confirm_service();
+        }
         let is_unsure = builder.doubt_health();
         let (undecided, is_troubled) = builder.undecided(leads);
 
@@ -136,6 +150,8 @@ impl Case<'_> {
         let grounds = if decides { wellbeing.grounds } else { Vec::new() };
         let (signs, is_slowed) = (signs.unwrap_or_default(), wellbeing.is_slowed);
         Decision {
+            status: status(&ranked, self.facts, is_calm),
+            episodes,
             ranked,
             undecided,
             grounds,
@@ -208,6 +224,7 @@ impl VerdictBuilder<'_> {
     fn withdraw(&mut self) -> Option<Code> {
         let current = self.ranked.primary?;
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (None, true);
+        self.wellbeing.is_serving = false;
         self.revise(|findings| {
             findings
                 .retain(|finding| finding.code != current || finding.confidence > Confidence::Low)
@@ -222,15 +239,28 @@ impl VerdictBuilder<'_> {
         self.wellbeing.grounds.extend(grounds);
     }
 
-    /// Lowers the confidence of a healthy verdict, since missing or unreadable files may contain
-    /// the fault. Returns whether any file was unreadable or truncated.
+    /// Raises a healthy verdict to medium confidence if the cluster is seen to serve at the end.
+    fn confirm_service(&mut self) {
+        if self.is_healthy() && self.wellbeing.is_serving {
+            self.wellbeing.healthy = Some(Confidence::Medium);
+            self.ranked.confidence = Confidence::Medium;
+        }
+    }
+
+    /// Lowers the confidence of a healthy verdict if missing or unreadable files may contain the
+    /// fault, or if anything affects clients. Returns whether any file was unreadable or truncated.
     fn doubt_health(&mut self) -> bool {
-        let is_unsure = self.is_healthy() && (self.case.has_unread || self.case.is_truncated);
-        if is_unsure || self.is_healthy() && self.wellbeing.is_shaken {
+        if !self.is_healthy() {
+            return false;
+        }
+        let is_unsure = self.case.has_unread || self.case.is_truncated;
+        if is_unsure || self.wellbeing.is_shaken || self.ranked.impact > Impact::Unknown {
             self.ranked.confidence = Confidence::Low;
         }
         if is_unsure {
             self.ranked.impact = Impact::Unknown;
+        } else if self.ranked.confidence > Confidence::Low {
+            self.ranked.impact = Impact::None;
         }
         is_unsure
     }

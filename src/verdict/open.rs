@@ -47,6 +47,10 @@ impl VerdictBuilder<'_> {
             open.extend(self.rivals(&open));
         }
         open.splice(place..place, leads);
+        for code in self.wellbeing.suspects.iter().filter(|_| primary.is_none()) {
+            let lead = Rule::of(*code).and_then(|rule| rule.question(&[], facts, self.words));
+            open.extend(lead.filter(|lead| open.iter().all(|gap| gap.code != lead.code)));
+        }
         (open, is_troubled)
     }
 

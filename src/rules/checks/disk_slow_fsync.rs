@@ -9,13 +9,20 @@ use super::prelude::*;
 use crate::{
     facts::DEFAULT_ELECTION,
     parse::host::kernel::{Amount, Resource},
-    rules::thresholds::{MAX_IGNORED_SLOW_FSYNCS, SLOW_FSYNC_P99_SECS, SLOW_FSYNC_SECS},
+    rules::thresholds::{
+        MAX_IGNORED_SLOW_FSYNCS, POOR_FSYNC_P99_SECS, SLOW_FSYNC_P99_SECS, SLOW_FSYNC_SECS,
+    },
     rules::{
         health::is_brief_spike,
         queries::{
             late_heartbeats::LateHeartbeats,
             wal_syncs::{self, Kind, SLOW_FSYNC_MESSAGE, Syncs, has_slow_lines},
         },
+    },
+    state::{
+        age::{are_slow_requests_past, is_past},
+        episodes,
+        history::{Course, History},
     },
 };
 
@@ -49,9 +56,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     for measured in &facts.measured {
         let Some(syncs) = wal_syncs::newest(facts, measured) else { continue };
         match syncs.kind {
-            Kind::Fine => drafts.extend(
-                past(facts, measured).or_else(|| by_late_heartbeats(facts, measured, &syncs)),
-            ),
+            Kind::Fine => drafts
+                .extend(past(facts, measured).or_else(|| by_poor_tail(facts, measured, &syncs))),
             Kind::Slow => {
                 slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.p99.gt, draft)))
             }
@@ -102,7 +108,7 @@ fn slow_requests(facts: &Facts) -> Option<OpenQuestion> {
     }
     let slow = || facts.logs.iter().flat_map(requests);
     let are_brief_spikes =
-        || facts.logs.iter().all(|log| requests(log).all(|s| is_brief_spike(log, s)));
+        || facts.logs.iter().all(|log| requests(log).all(|s| is_brief_spike(facts, log, s)));
     let count: u64 = slow().map(|s| s.count).sum();
     let large: u64 = slow().map(|s| s.large).sum();
     let longest = slow().filter_map(|s| s.longest.as_ref()).map(|(took, _)| *took).max()?;
@@ -191,27 +197,27 @@ fn past(facts: &Facts, measured: &SampledMetrics) -> Option<FindingBuilder> {
     Some(draft)
 }
 
-/// Reports a p99 below the mixin's threshold, which many healthy clusters tolerate, if heartbeats
-/// are currently late and it is ten times etcd's recommendation.
-fn by_late_heartbeats(
-    facts: &Facts,
-    measured: &SampledMetrics,
-    syncs: &Syncs,
-) -> Option<FindingBuilder> {
+/// Reports a p99 below the mixin's threshold, which many healthy clusters tolerate, as a cause that
+/// is not proved: if heartbeats are currently late, or if the counters since the start are all that
+/// is known of the member.
+fn by_poor_tail(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<FindingBuilder> {
     let is_late = |late: &LateHeartbeats<'_>| {
         !late.is_over && (late.log.member == measured.member || facts.logs.len() == 1)
     };
+    let is_felt = syncs.p99.gt >= FIO_SLOW.as_secs_f64()
+        && LateHeartbeats::all(facts).iter().any(is_late)
+        && facts.all_healthy().is_none();
+    let is_all_we_know = syncs.p99.gt >= POOR_FSYNC_P99_SECS
+        && syncs.window == Window::SinceStart
+        && !facts.has_answers()
+        && !facts.has_logs();
     // With the few fsyncs of a new process, the p99 is a single fsync.
-    let are_few = syncs.histogram.count() < MIN_FSYNCS;
-    if are_few
-        || syncs.p99.gt < FIO_SLOW.as_secs_f64()
-        || !LateHeartbeats::all(facts).iter().any(is_late)
-        || facts.all_healthy().is_some()
-    {
+    if syncs.histogram.count() < MIN_FSYNCS || !is_felt && !is_all_we_know {
         return None;
     }
     let mut draft = present(facts, measured, syncs)?;
     draft.uncertain_if(true).at_most(Severity::Warning);
+    draft.harms(if is_felt { Harm::Slow } else { Harm::Untold });
     Some(draft)
 }
 
@@ -263,6 +269,8 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (log, sighting) in facts.sightings(SLOW_FSYNC_MESSAGE) {
         // One or two lines alongside rare measured stalls belong to the open question.
         let kind = wal_syncs::of_member(facts, log.member).map(|(_, syncs)| syncs.kind);
+        let course = History::of_log(facts, log, episodes::Kind::DiskStall).map(|seen| seen.course);
+        let is_recurring = course == Some(Course::Recurring);
         if kind == Some(Kind::Starved)
             || sighting.count <= MAX_IGNORED_SLOW_FSYNCS && kind == Some(Kind::Stalls)
         {
@@ -281,20 +289,23 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         // Normal recent metrics show a recovery. Normal totals do not: a good month hides a bad
         // hour.
         let recent = facts.measured.iter().filter(|m| m.member.is_some() && m.member == log.member);
-        let cured = recent
+        let is_measured_good = recent
             .filter_map(|m| {
                 m.histogram(Metric::WalFsync, Window::BetweenSamples)?.quantile_bounds(0.99)
             })
             .any(|tail| tail.le <= SLOW_FSYNC_P99_SECS);
+        let cured = is_measured_good && !is_recurring;
+        let is_past = course == Some(Course::Over)
+            && is_past(facts, log, sighting.last.when)
+            && (requests(log).next().is_none() || are_slow_requests_past(facts, log));
         // One or two slow fsyncs are a spike on a busy host; a slow disk causes more.
-        let is_short = sighting.longest.as_ref().is_none_or(|(took, _)| *took < REQUEST_TIMEOUT);
-        let is_old = sighting.count <= MAX_IGNORED_SLOW_FSYNCS
-            && is_short
-            && is_long_over(log, &sighting.last)
-            && !is_still_slow(facts, log, sighting);
+        let is_spike = sighting.count <= MAX_IGNORED_SLOW_FSYNCS
+            && sighting.longest.as_ref().is_none_or(|(took, _)| *took < REQUEST_TIMEOUT);
+        let is_old = is_spike
+            && (is_past
+                || is_long_over(log, &sighting.last) && !is_still_slow(facts, log, sighting));
         let is_moment =
-            sighting.count <= MAX_IGNORED_SLOW_FSYNCS && is_short && facts.all_healthy().is_some()
-                || is_single_in_hours(log, sighting);
+            is_spike && facts.all_healthy().is_some() || is_single_in_hours(log, sighting);
         // A slow disk does not terminate etcd, and does not affect a stopped one. The exit has
         // another cause.
         let has_ended = log.member.is_some_and(|at| {
@@ -314,6 +325,7 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
                 },
             ),
             (false, true) => ("logged-once", Severity::Info),
+            (false, false) if is_past => ("logged-past", Severity::Warning),
             (false, false) if is_moment => ("logged-moment", Severity::Info),
             (false, false) => ("logged", Severity::Warning),
         };
@@ -325,7 +337,7 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         draft
             .show([line_of(facts, log, &sighting.last)])
             .for_members(log.member)
-            .recovered_if(cured || has_ended)
+            .recovered_if(cured || has_ended || is_past || is_old)
             .at_most(severity);
         draft.harms(if is_old || is_moment || has_ended { Harm::None } else { Harm::Slow });
         draft.counted(sighting.count).time_range(moment(&sighting.first), moment(&sighting.last));
@@ -335,6 +347,34 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             draft.reword("operator").value("p99", seconds(p99)).number("p99_over_us", micros(p99));
         }
         drafts.push(draft);
+    }
+    merge_simultaneous(facts, drafts);
+}
+
+/// Merges the findings of members whose disks keep stalling at the same times. Shared storage is
+/// then the first thing to check.
+fn merge_simultaneous(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
+    let is_shared = |history: &History<'_>| {
+        history.kind == episodes::Kind::DiskStall
+            && history.course == Course::Recurring
+            && history.members.len() > 1
+    };
+    for history in History::all(facts).into_iter().filter(is_shared) {
+        let is_part = |draft: &mut FindingBuilder| {
+            draft.has_variant("logged")
+                && draft.members.iter().any(|at| history.members.contains(at))
+        };
+        let mut parts = drafts.extract_if(.., is_part).collect::<Vec<_>>().into_iter();
+        let Some(mut first) = parts.next() else { continue };
+        parts.for_each(|other| first.join(other));
+        if let Some(took) = history.longest().map(|took| took.as_secs_f64()) {
+            first.value("worst", seconds(took)).number("longest_us", micros(took));
+        }
+        first.reword("logged-together");
+        first.values.extend(
+            (Some(first.members.len()) == facts.voters()).then(|| ("shared", String::new())),
+        );
+        drafts.push(first);
     }
 }
 

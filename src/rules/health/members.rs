@@ -1,7 +1,10 @@
 //! Problems with membership and running state: contradictory member lists, and logs that end with a
 //! stop.
 
-use super::unexplained::{Trouble, answered_since, trouble_at};
+use super::{
+    logged::answered_since,
+    unexplained::{Trouble, trouble_at},
+};
 use crate::{
     catalog::messages::Class,
     facts::{Facts, MemberLog},
@@ -23,7 +26,7 @@ pub(super) fn inconsistent_lists(facts: &Facts, words: &Words) -> Option<Trouble
     let (a, b) = facts.contradicting_lists()?;
     let why =
         fill(words.trouble.lists, &Values::from([("a", a.quote.place()), ("b", b.quote.place())]));
-    Some(Trouble { why, shown: Some(a.quote.clone()) })
+    Some(Trouble::new(why, Some(a.quote.clone())))
 }
 
 /// Reports a member whose last status has no leader.

@@ -1,50 +1,27 @@
 //! Problems that no rule explains. Any of them prevents a healthy verdict.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::{
-    last_log_line::{message_text, unexplained_exit},
-    members, metrics,
-};
-
+use super::{episodes, last_log_line::unexplained_exit, logged::logged_problem, members, metrics};
 use crate::{
     bundle::Quote,
-    catalog::{
-        MessageId,
-        messages::{Class, Reason},
-        msg,
-    },
-    diagnosis::Evidence,
-    facts::{Facts, Health, HealthAnswer, Known, MemberIndex, MemberLog, sign_of_link},
+    catalog::messages::Reason,
+    diagnosis::Code,
+    facts::{Facts, Health, HealthAnswer, Known, MemberIndex, MemberLog},
     parse::{
         etcdctl::{AlarmKind, Status},
-        log::When,
-        logbook::{Mark, Sighting, pace::Occurrence},
+        logbook::Mark,
         tool_output::{RunState, Usage},
     },
-    rules::thresholds::{
-        APPLY_BACKLOG_ENTRIES, BOOT_DURATION, BUSY_ETCD_CPU_PERCENT, IGNORED_SLOW_REQUEST_US,
-        MANY_LEADER_LOSSES, MANY_UNAPPLIED_ENTRIES, MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS,
-        MAX_IGNORED_SLOW_REQUESTS, MAX_PAST_SLOW_REQUESTS, MIN_HEALTH_CHECKS, MIN_SLOW_APPLY_US,
-        PAST_SLOW_REQUEST_US, QUIET_AFTER_BOOT, SLIGHTLY_SLOW_REQUEST_US, SLOW_HEALTH_CHECK,
-        SLOW_HEALTH_CHECK_MEDIAN, SNAPSHOT_CATCH_UP_ENTRIES, VERY_SLOW_HEALTH_CHECK,
-    },
     rules::{
-        finding_builder::line_of,
-        is_read,
-        queries::{
-            client_failures,
-            leader_changes::{self, STARTS},
-            log_lines::is_of_etcdctl,
-            peer_complaints::{REFUSALS, are_of_gateway, ends_in_failed_election, is_brief},
-            presence::{
-                CURRENT_FAULT_WINDOW, is_collected_soon, is_during_shutdown, was_reached_since,
-            },
+        queries::{leader_changes, peer_complaints::ends_in_failed_election},
+        thresholds::{
+            APPLY_BACKLOG_ENTRIES, BUSY_ETCD_CPU_PERCENT, MANY_LEADER_LOSSES,
+            MANY_UNAPPLIED_ENTRIES, MIN_HEALTH_CHECKS, SLOW_HEALTH_CHECK, SLOW_HEALTH_CHECK_MEDIAN,
+            SNAPSHOT_CATCH_UP_ENTRIES, VERY_SLOW_HEALTH_CHECK,
         },
     },
+    state::{age::is_collected_soon, serving},
     text::Untrusted,
     words::{Values, Words, fill},
 };
@@ -54,6 +31,14 @@ pub(super) struct Trouble {
     pub(super) why: String,
     /// The line that the sentence cites.
     pub(super) shown: Option<Quote>,
+    /// The causes to check first.
+    pub(super) suspects: &'static [Code],
+}
+
+impl Trouble {
+    pub(super) fn new(why: String, shown: Option<Quote>) -> Self {
+        Self { why, shown, suspects: &[] }
+    }
 }
 
 /// A function that looks for one kind of problem.
@@ -78,6 +63,7 @@ const CHECKS: &[(Check, bool)] = &[
     (metrics::late_heartbeats, false),
     (failed_perf_check, true),
     (leaderless, true),
+    (episodes::current_episode, true),
     (unexplained_exit, false),
     (logged_problem, false),
     (failed_election, false),
@@ -85,6 +71,7 @@ const CHECKS: &[(Check, bool)] = &[
     (mostly_slow_answers, true),
     (slow_answer, false),
     (apply_backlog, true),
+    (platform_objection, false),
     (user_reported_fault, false),
 ];
 
@@ -102,7 +89,7 @@ pub(super) fn has_strong_trouble(facts: &Facts, words: &Words) -> bool {
 /// Reports dropped evidence, which could contain anything.
 fn dropped_evidence(facts: &Facts, words: &Words) -> Option<Trouble> {
     let why = || fill(words.trouble.dropped, &Values::from([("n", facts.dropped.to_string())]));
-    (facts.dropped > 0).then(|| Trouble { why: why(), shown: None })
+    (facts.dropped > 0).then(|| Trouble::new(why(), None))
 }
 
 /// Reports alarms other than NOSPACE.
@@ -261,7 +248,7 @@ pub(super) fn trouble_at<const N: usize>(
     let mut values = Values::from(more);
     values.insert("place", quote.place());
     values.extend(member.map(|at| ("member", facts.key(at).escaped().to_string())));
-    Trouble { why: fill(sentence, &values), shown: Some(quote.clone()) }
+    Trouble::new(fill(sentence, &values), Some(quote.clone()))
 }
 
 fn differing_hashes(facts: &Facts, words: &Words) -> Option<Trouble> {
@@ -412,6 +399,12 @@ fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
+/// Reports a platform that finds etcd failing, unless all members responded as healthy.
+fn platform_objection(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let report = serving::objection(facts).filter(|_| facts.all_healthy().is_none())?;
+    Some(trouble_at(facts, words.trouble.platform, &report.quote, report.member, []))
+}
+
 /// Reports an etcd that keeps several CPUs busy, unless all members responded as healthy.
 fn high_cpu_usage(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_busy = |usage: &Usage| usage.cpu.is_some_and(|cpu| cpu >= BUSY_ETCD_CPU_PERCENT);
@@ -422,7 +415,7 @@ fn high_cpu_usage(facts: &Facts, words: &Words) -> Option<Trouble> {
     let mut values =
         Values::from([("n", format!("{:.0}", usage.cpu? / 100.0)), ("place", shown.quote.place())]);
     values.extend(shown.host.as_ref().map(|host| ("member", host.escaped().to_string())));
-    Some(Trouble { why: fill(words.trouble.busy, &values), shown: Some(shown.quote.clone()) })
+    Some(Trouble::new(fill(words.trouble.busy, &values), Some(shown.quote.clone())))
 }
 
 /// Reports a failure of `etcdctl check perf`.
@@ -435,236 +428,4 @@ fn failed_perf_check(facts: &Facts, words: &Words) -> Option<Trouble> {
         None,
         [("what", check.failed.escaped().to_string())],
     ))
-}
-
-fn logged_problem(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let unknown = if facts.all_healthy().is_none() {
-        facts.logs.iter().map(|log| log.log.unknown_count).sum()
-    } else {
-        0
-    };
-    let count: u64 = facts
-        .logs
-        .iter()
-        .flat_map(|log| troubles(facts, log))
-        .map(|sighting| sighting.count)
-        .sum::<u64>()
-        + unknown;
-    let (_, mark, sighting) = problem_lines(facts).next()?;
-    let means = sighting.map(|seen| {
-        words.message(seen.message.id.as_str()).unwrap_or(seen.message.means).to_owned()
-    });
-    let means = means.unwrap_or_else(|| message_text(&mark.quote));
-    Some(trouble_at(
-        facts,
-        words.trouble.logged,
-        &mark.quote,
-        None,
-        [("count", count.to_string()), ("means", means)],
-    ))
-}
-
-/// Returns the sightings in a log that indicate a problem.
-fn troubles<'f>(facts: &'f Facts, log: &'f MemberLog) -> impl Iterator<Item = &'f Sighting> {
-    log.log.sightings().filter(|sighting| is_trouble(facts, log, sighting))
-}
-
-/// Returns the problem lines of all logs: the last line of each message, and the first unrecognized
-/// line.
-fn problem_lines(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Option<&Sighting>)> {
-    let include_unrecognized = facts.all_healthy().is_none();
-    facts.logs.iter().flat_map(move |log| {
-        let known = troubles(facts, log).map(move |sighting| (log, &sighting.last, Some(sighting)));
-        known.chain(
-            log.log
-                .unknown
-                .first()
-                .filter(|_| include_unrecognized)
-                .map(move |mark| (log, mark, None)),
-        )
-    })
-}
-
-/// Returns the problem lines of all logs as evidence.
-pub fn complaints(facts: &Facts) -> impl Iterator<Item = Evidence> {
-    problem_lines(facts).map(|(log, mark, _)| line_of(facts, log, mark))
-}
-
-/// Whether a sighting indicates a problem that is not over. A later healthy response resolves
-/// faults that stop a member from starting, being reached or serving. It does not resolve faults
-/// with which a member can serve.
-fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
-    let last = &sighting.last;
-    // A rule may skip a message because of its error text, but an exit is still a problem.
-    let is_handled_by_rule = is_read(sighting.message.id)
-        && !(sighting.message.fatal && facts.recovery_after(log, last).is_none());
-    if is_handled_by_rule
-        || has_recovered(facts, log, sighting)
-        || is_of_etcdctl(log, sighting)
-        || is_brief_certificate_distrust(sighting)
-        || is_gateway_rejection(facts, log, sighting)
-        || !sighting.message.fatal && is_during_shutdown(log, last)
-    {
-        return false;
-    }
-    let is_resolved = answered_since(facts, log, last.when);
-    match sighting.message.class {
-        Class::Fault if sighting.message.fatal => !is_resolved,
-        Class::Fault => true,
-        Class::PeerDown => !is_resolved,
-        Class::Symptom => !is_noise(log, sighting) && facts.all_healthy().is_none(),
-        _ => false,
-    }
-}
-
-/// Whether the sighting is etcd rejecting its own gateway, as logged by either side.
-fn is_gateway_rejection(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
-    let (is_refused, line) = (REFUSALS.contains(&sighting.message.id), &sighting.last.quote);
-    // A server-only certificate cannot be used as a client certificate.
-    let is_gateway_certificate_error = || {
-        line.excerpt().raw().contains("certificate")
-            && client_failures::is_of_gateway(facts, log, line)
-    };
-    let is_client_side = sighting.message.id == msg::GRPC_RECONNECT;
-    (is_refused || is_client_side) && are_of_gateway(facts)
-        || is_client_side && is_gateway_certificate_error()
-}
-
-/// Whether a few commands closed their connections because they distrust etcd's certificate. With
-/// TLS 1.3, etcd logs that alert as corrupted data.
-fn is_brief_certificate_distrust(sighting: &Sighting) -> bool {
-    let tls_reasons = [Reason::CertEcho, Reason::Altered]
-        .iter()
-        .filter_map(|reason| sighting.reasons.get(reason));
-    let count = tls_reasons.map(|told| told.count).sum::<u64>();
-    sighting.message.id == msg::CLIENT_TLS_REJECTED && count == sighting.count && is_brief(sighting)
-}
-
-/// Whether all members responded as healthy at or after `when`. Always false for the log of a
-/// non-member.
-pub(super) fn answered_since(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
-    let is_member = log.member.is_none_or(|at| {
-        facts.member(at).is_none_or(|m| m.expected || !m.possible_matches.is_empty())
-    });
-    let is_at_or_after = |answered: Option<When>| match (answered, when) {
-        (Some(answered), Some(when)) => {
-            answered.order_within(&when) != Some(std::cmp::Ordering::Less)
-        }
-        _ => true,
-    };
-    is_member
-        && facts
-            .all_healthy()
-            .is_some_and(|answers| answers.iter().all(|answer| is_at_or_after(answer.when)))
-}
-
-/// Messages of a slow request: one when it is applied and, from 3.4 on, one with its details.
-const SLOW_REQUESTS: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
-
-/// Whether all logged slow requests are brief spikes.
-pub fn are_all_brief_spikes(facts: &Facts) -> bool {
-    let mut logs = facts.logs.iter();
-    logs.all(|log| {
-        log.log
-            .sightings()
-            .filter(|s| SLOW_REQUESTS.contains(&s.message.id))
-            .all(|s| is_brief_spike(log, s))
-    })
-}
-
-/// Whether a sighting is only a few requests of some hundred milliseconds, overall or recently, as
-/// is normal on a busy host. Slow batches of writes never count as such.
-pub(in crate::rules) fn is_brief_spike(log: &MemberLog, sighting: &Sighting) -> bool {
-    let is_negligible = |count: u64, longest: Option<Duration>| {
-        let is_below = |max_count: u64, limit: u128| {
-            count <= max_count && longest.is_none_or(|took| took.as_micros() < limit)
-        };
-        is_below(MAX_IGNORED_SLOW_REQUESTS, IGNORED_SLOW_REQUEST_US)
-            || is_below(MAX_IGNORED_SLIGHTLY_SLOW_REQUESTS, SLIGHTLY_SLOW_REQUEST_US)
-    };
-    let Some(longest) = sighting
-        .longest
-        .as_ref()
-        .map(|(took, _)| *took)
-        .filter(|_| SLOW_REQUESTS.contains(&sighting.message.id))
-    else {
-        return false;
-    };
-    // A log of several days has more of them, so look at the recent ones.
-    let is_recent = |occurrence: &&Occurrence| {
-        log.until
-            .and_then(|until| until.difference(&occurrence.when))
-            .is_none_or(|age| age <= CURRENT_FAULT_WINDOW)
-            && !is_past_startup_event(log, occurrence)
-    };
-    let lately = || sighting.pace.recent().filter(is_recent);
-    let is_mild = sighting.count <= MAX_PAST_SLOW_REQUESTS
-        && longest.as_micros() < PAST_SLOW_REQUEST_US
-        && sighting.pace.recent().next().is_some();
-    is_negligible(sighting.count, Some(longest))
-        || is_mild
-            && is_negligible(
-                lately().count() as u64,
-                lately().filter_map(|occurrence| occurrence.longest).max(),
-            )
-}
-
-/// Whether an event occurred soon after etcd started, and some time ago.
-fn is_past_startup_event(log: &MemberLog, occurrence: &Occurrence) -> bool {
-    let start = Mark::latest(
-        log.log.sightings().filter(|s| STARTS.contains(&s.message.id)).map(|s| &s.last),
-    );
-    let since = start.and_then(|start| occurrence.when.difference(&start.when?));
-    let age = log.until.and_then(|until| until.difference(&occurrence.when));
-    since.is_some_and(|since| !since.is_negative() && since <= BOOT_DURATION)
-        && age.is_some_and(|age| age >= QUIET_AFTER_BOOT)
-}
-
-fn is_noise(log: &MemberLog, sighting: &Sighting) -> bool {
-    let small =
-        sighting.longest.as_ref().is_some_and(|(took, _)| took.as_micros() < MIN_SLOW_APPLY_US)
-            || is_brief_spike(log, sighting);
-    // The advice that etcd prints after each slow apply or late heartbeat means nothing by itself.
-    small || [msg::AVOID_LARGE_RANGE, msg::SERVER_OVERLOADED].contains(&sighting.message.id)
-}
-
-/// Whether the member's logs show a later recovery: the peer connected, the member serves again, or
-/// a leader was elected. A systemd failure is over once etcd on that host serves again.
-fn has_recovered(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
-    let serves_again = || {
-        let of_host =
-            |other: &&MemberLog| log.writer.host.is_some() && other.writer.host == log.writer.host;
-        let serving = |other: &&Sighting| other.message.class == Class::Serving;
-        let logs = facts.logs.iter().filter(of_host);
-        logs.flat_map(|other| other.log.sightings().filter(serving).map(|s| &s.last))
-            .any(|mark| sighting.last.is_before(mark))
-    };
-    if was_reached_since(log, sighting)
-        || sighting.message.id.as_str().starts_with("systemd-") && serves_again()
-    {
-        return true;
-    }
-    let own = |other: &&MemberLog| {
-        std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member)
-    };
-    let mut sightings =
-        facts.logs.iter().filter(own).flat_map(|own| own.log.sightings().map(move |s| (own, s)));
-    sightings.any(|(own, other)| {
-        let shows_recovery = match other.message.class {
-            Class::PeerUp => {
-                sighting.message.class == Class::PeerDown
-                    && (other.peer == sighting.peer || sighting.peer.is_none())
-            }
-            Class::Serving => sighting.message.fatal || sighting.message.class == Class::Symptom,
-            _ if sighting.message.id == msg::SNAP_RECEIVING => {
-                matches!(other.message.id, msg::SNAP_RECEIVED | msg::SNAP_APPLIED)
-            }
-            _ => {
-                other.message.id == msg::RAFT_LEADER_ELECTED
-                    && sighting.message.id.as_str().starts_with("raft-")
-            }
-        };
-        let last = &sighting.last;
-        shows_recovery && (last.is_before(&other.last) || sign_of_link(own, other, last).is_some())
-    })
 }

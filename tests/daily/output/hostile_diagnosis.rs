@@ -57,6 +57,8 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         compare,
         grounds,
         signs: _,
+        status,
+        episodes: _,
     } = verdict;
     let mut grounds: Vec<Ground> = grounds;
     grounds.push(Ground {
@@ -90,6 +92,20 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
                 })
                 .collect(),
             signs: vec![evidence()],
+            status,
+            episodes: vec![etcd_triage::diagnosis::EpisodeRow {
+                kind: "crash",
+                state: "recurring",
+                members: vec![untrusted()],
+                says: format!("{} again", hostile_text()),
+                count: 3,
+                period_us: None,
+                longest_us: None,
+                first: None,
+                last: None,
+                evidence: vec![evidence()],
+                is_severe: true,
+            }],
         },
         findings: findings.into_iter().map(finding).collect(),
         undecided: undecided.into_iter().chain(some_gap()).map(gap).collect(),

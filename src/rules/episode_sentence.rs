@@ -1,0 +1,81 @@
+//! Puts the episodes of a fault into words: what happened, how often and when.
+
+use jiff::SignedDuration;
+
+use crate::{
+    facts::Facts,
+    parse::log::When,
+    state::{
+        episodes::{Episode, Kind},
+        history::History,
+        limits::QUIET_TIME,
+    },
+    words::{ITEM_SEPARATOR, Values, Words, fill},
+};
+
+/// Returns the sentence that tells a history.
+pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> Option<String> {
+    let (texts, first, last) =
+        (&words.episodes, history.episodes.first()?, history.episodes.last()?);
+    let keys: Vec<_> =
+        history.members.iter().map(|at| facts.key(*at).escaped().to_string()).collect();
+    let mut values = Values::from([
+        ("count", history.episodes.len().to_string()),
+        ("first", date(&first.from, words)),
+        ("last", date(&last.from, words)),
+        ("end", date(&last.until, words)),
+    ]);
+    values.extend(
+        (!keys.is_empty())
+            .then(|| ("members", words.value(&keys.join(&ITEM_SEPARATOR.to_string())))),
+    );
+    values.extend(history.period().map(|period| ("period", span(period, words))));
+    let longest = history.longest().and_then(|took| SignedDuration::try_from(took).ok());
+    values.extend(longest.map(|took| ("longest", span(took, words))));
+    let what = texts.kinds.iter().find(|(kind, _)| *kind == history.kind.as_str())?.1;
+    values.insert("what", fill(what, &values));
+    let template = match history.episodes.len() {
+        1 if longest.is_some_and(|took| first.length() <= took.saturating_mul(2)) => texts.once,
+        1 => texts.lasting,
+        _ if values.contains_key("period") => texts.regular,
+        _ if history.kind == Kind::RequestStall && first.is_near(last, QUIET_TIME) => texts.lasting,
+        _ => texts.irregular,
+    };
+    let has_timeouts = |episode: &Episode<'_>| episode.has_failures;
+    let timeouts = (history.kind == Kind::RequestStall
+        && history.episodes.iter().any(has_timeouts))
+    .then_some(texts.timed_out.to_owned());
+    let daily = history.daily().map(|episode| {
+        let time = episode.from.instant().map_or_else(
+            || episode.from.time().strftime("%H:%M").to_string(),
+            |at| at.strftime("%H:%M UTC").to_string(),
+        );
+        fill(texts.daily, &Values::from([("time", time)]))
+    });
+    let parts: Vec<String> =
+        [fill(template, &values)].into_iter().chain(timeouts).chain(daily).collect();
+    Some(parts.join(words.answer.list[2]))
+}
+
+/// Formats a date in whole seconds, with as much of year and zone as the log shows.
+fn date(when: &When, words: &Words) -> String {
+    match (when.instant(), when.civil()) {
+        (Some(at), _) => at.strftime("%Y-%m-%dT%H:%M:%SZ").to_string(),
+        (None, Some(civil)) => civil.strftime("%Y-%m-%d %H:%M:%S").to_string(),
+        (None, None) => {
+            words.translate(&when.without_year().strftime("%b %-d %H:%M:%S").to_string())
+        }
+    }
+}
+
+/// Formats a duration with about two digits: `4.7 s`, `40 s`, `2 min`, `24 h`.
+fn span(span: SignedDuration, words: &Words) -> String {
+    let [seconds, minutes, hours] = words.episodes.units;
+    let (unit, number) = match span.as_secs_f64() {
+        secs if secs < 9.95 => (seconds, format!("{secs:.1}")),
+        secs if secs < 115.0 => (seconds, format!("{secs:.0}")),
+        secs if secs < 6900.0 => (minutes, format!("{:.0}", secs / 60.0)),
+        secs => (hours, format!("{:.0}", secs / 3600.0)),
+    };
+    fill(unit, &Values::from([("n", number.trim_end_matches(".0").to_owned())]))
+}
