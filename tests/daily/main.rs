@@ -16,6 +16,8 @@ mod analysis;
 mod archives;
 #[path = "../support/fixtures.rs"]
 mod fixtures;
+#[path = "../support/made_up_log.rs"]
+mod made_up_log;
 #[path = "../support/page_cases.rs"]
 mod page_cases;
 #[path = "../support/program.rs"]

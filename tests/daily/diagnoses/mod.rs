@@ -1,7 +1,9 @@
 //! Evidence leads to the right diagnosis, and to no other.
 
+mod all_clear;
 mod classifier;
 mod defects;
+mod episodes;
 mod first_customer;
 mod healthy;
 mod impact;

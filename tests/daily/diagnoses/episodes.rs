@@ -1,0 +1,152 @@
+//! A fault is active, over or recurring according to its times, and the report tells them.
+
+use etcd_triage::{
+    diagnosis::{Code, Diagnosis, Impact, State, Status},
+    render,
+    words::{EN, Words, ZH},
+};
+
+use crate::{
+    analysis::diagnose_files,
+    made_up_log::{ALL_HEALTHY, MadeUpLog},
+};
+
+const SLOW_DISK: Code = Code::new("disk.slow-fsync");
+const DAY: i64 = 86_400;
+
+fn alone(log: &MadeUpLog) -> Diagnosis {
+    diagnose_files(&[("etcd.log", log.text())])
+}
+
+/// Diagnoses logs together with healthy answers of all members.
+fn with_answers(logs: &[MadeUpLog]) -> Diagnosis {
+    let paths = ["db-1.log", "db-2.log", "db-3.log"];
+    let mut files: Vec<_> = paths.into_iter().zip(logs.iter().map(MadeUpLog::text)).collect();
+    files.push(("terminal.txt", ALL_HEALTHY.to_owned()));
+    diagnose_files(&files)
+}
+
+fn summary(diagnosis: &Diagnosis, words: &Words) -> String {
+    let mut out = Vec::new();
+    render::text::write_verdict(diagnosis, words, 100, &mut out).unwrap();
+    String::from_utf8(out).unwrap().split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_member_that_is_killed_every_20_seconds_is_not_healthy_in_between() {
+    let killed = (1..=5).fold(MadeUpLog::of(1), |log, n| log.start(n * 20));
+    let diagnosis = with_answers(std::slice::from_ref(&killed));
+    let verdict = &diagnosis.verdict;
+    assert_eq!(
+        (verdict.primary, verdict.impact),
+        (Some(Code::new("member.down")), Impact::Degraded)
+    );
+    let told = "etcd on db-1 ended without a stop signal and was started again 5 times, about every \
+                20 s, last at 2026-03-10 01:01:40 UTC.";
+    assert_eq!(summary(&diagnosis, &EN).matches(told).count(), 1, "{}", summary(&diagnosis, &EN));
+    let row = &verdict.episodes[0];
+    assert_eq!((row.kind, row.state, row.count), ("crash", "recurring", 5));
+    assert_eq!(row.period_us.map(|period| period / 1_000_000), Some(20));
+
+    let later = with_answers(&[killed.compactions(900)]).verdict;
+    assert_eq!((later.primary, later.episodes[0].state), (Some(Code::TRANSIENT), "over"));
+}
+
+#[test]
+fn orderly_restarts_are_no_crashes() {
+    let restarted = (1..=4).fold(MadeUpLog::of(1), |log, n| log.stop(n * 200 - 5).start(n * 200));
+    let verdict = with_answers(&[restarted]).verdict;
+    assert_eq!((verdict.status, verdict.episodes), (Status::Healthy, vec![]));
+}
+
+#[test]
+fn disks_that_stall_together_are_one_recurring_finding() {
+    let logs =
+        [1, 2, 3].map(|n| MadeUpLog::of(n).slow_fsyncs(&[100, 190, 280], "4.5s").compactions(300));
+    let diagnosis = with_answers(&logs);
+    let [finding] =
+        &diagnosis.findings.iter().filter(|f| f.code == SLOW_DISK).collect::<Vec<_>>()[..]
+    else {
+        panic!("{:?}", diagnosis.findings)
+    };
+    assert_eq!((finding.state, finding.members.len()), (State::Active, 3));
+    let told = "Recurring: The disks of db-1, db-2 and db-3 stalled 3 times for up to 4.5 s, about every 90 s";
+    assert!(summary(&diagnosis, &EN).contains(told), "{}", summary(&diagnosis, &EN));
+}
+
+#[test]
+fn slow_fsyncs_of_yesterday_are_told_as_the_past() {
+    let log = MadeUpLog::of(1).slow_fsyncs(&[100, 130, 170, 190], "3s");
+    assert_eq!(alone(&log.clone().compactions(300)).verdict.primary, Some(SLOW_DISK));
+    let diagnosis = alone(&log.compactions(DAY / 4));
+    let verdict = &diagnosis.verdict;
+    assert_eq!((verdict.status, verdict.primary), (Status::NoProblemFound, Some(Code::TRANSIENT)));
+    assert!(verdict.headline.contains("was too slow for etcd until"), "{}", verdict.headline);
+}
+
+#[test]
+fn stalls_at_the_same_time_of_day_are_noted_and_recur_from_the_third_night() {
+    let nights = |count: i64| {
+        let seconds: Vec<i64> =
+            (0..count).flat_map(|n| [4000, 4040].map(|at| n * DAY + at)).collect();
+        let log = MadeUpLog::of(1).slow_reads(&seconds, "12s");
+        let end = (count - 1) * DAY + 8000;
+        alone(&log.line(end, "info", r#""compact tree index","revision":9"#)).verdict
+    };
+    let two = nights(2);
+    assert_eq!((two.status, two.primary), (Status::NoProblemFound, Some(Code::TRANSIENT)));
+    assert!(two.episodes[0].says.contains("at about 02:06 UTC on more than one day"), "{two:?}");
+    let three = nights(3);
+    assert_eq!((three.status, three.episodes[0].state), (Status::Unknown, "recurring"));
+    assert!(three.headline.contains("3 times for up to 12 s, about every 24 h"), "{three:?}");
+}
+
+#[test]
+fn requests_that_keep_stalling_prevent_a_healthy_verdict_and_name_suspects() {
+    let diagnosis =
+        with_answers(&[MadeUpLog::of(1).slow_reads(&[60, 180, 300], "5s").compactions(300)]);
+    assert_eq!((diagnosis.verdict.status, diagnosis.verdict.primary), (Status::Unknown, None));
+    assert!(diagnosis.undecided.iter().any(|gap| gap.code == SLOW_DISK));
+    assert!(diagnosis.verdict.headline.starts_with("Requests on db-1 stalled 3 times"));
+}
+
+#[test]
+fn a_stall_that_made_requests_fail_is_told_when_it_is_over() {
+    let timeout = r#""timed out waiting for read index response (local node might have slow network)","timeout":"7s""#;
+    let log =
+        MadeUpLog::of(1).line(107, "warn", timeout).slow_reads(&[135], "35s").compactions(900);
+    let diagnosis = with_answers(&[log]);
+    assert_eq!(
+        (diagnosis.verdict.status, diagnosis.verdict.primary),
+        (Status::Healthy, Some(Code::TRANSIENT))
+    );
+    let told =
+        "Earlier: Requests on db-1 stalled for 35 s from 2026-03-10 01:01:40 UTC. Some timed out.";
+    assert!(summary(&diagnosis, &EN).contains(told), "{}", summary(&diagnosis, &EN));
+    assert!(summary(&diagnosis, &ZH).contains("此前："));
+}
+
+#[test]
+fn scattered_requests_of_under_a_second_are_no_episode_but_many_are_a_question() {
+    let verdict = |seconds: Vec<i64>| {
+        alone(&MadeUpLog::of(1).slow_reads(&seconds, "650ms").compactions(7200)).verdict
+    };
+    let scattered = verdict((100..7200).step_by(90).collect());
+    assert_eq!((scattered.status, scattered.episodes), (Status::NoProblemFound, vec![]));
+    assert_eq!(verdict((7000..7200).step_by(4).collect()).primary, None);
+}
+
+#[test]
+fn one_transfer_of_the_leadership_is_maintenance_and_nine_are_told() {
+    let moved = |count: i64| {
+        let transfer = r#""a1 [term 2] starts to transfer leadership to a2""#;
+        with_answers(&[
+            (0..count).fold(MadeUpLog::of(1), |log, n| log.line(100 + n * 4, "info", transfer))
+        ])
+        .verdict
+    };
+    assert_eq!((moved(1).primary, moved(1).episodes), (Some(Code::HEALTHY), vec![]));
+    let nine = moved(9);
+    assert_eq!(nine.primary, Some(Code::new("leader.flapping")));
+    assert_eq!((nine.episodes[0].kind, nine.episodes[0].count), ("leader-move", 9));
+}
