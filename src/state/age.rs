@@ -9,7 +9,7 @@ use super::{
     witness::Witness,
 };
 use crate::{
-    facts::{Facts, MemberLog},
+    facts::{Facts, Failure, MemberLog},
     parse::{
         log::When,
         logbook::{Mark, bursts::SLOW_REQUESTS},
@@ -33,6 +33,14 @@ pub fn is_past(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
         let when = witness.last_line().and_then(|last| when.completed_like(last.when.as_ref()?));
         when.is_some_and(|when| is_past_for(witness, &when, RECONNECT_TIME))
     })
+}
+
+/// Returns the errors of clients, without logged ones that are past.
+pub fn current_failures(facts: &Facts) -> Vec<Failure<'_>> {
+    let mut failures = facts.failures();
+    failures
+        .retain(|failure| !failure.log.is_some_and(|(log, last)| is_past(facts, log, last.when)));
+    failures
 }
 
 /// Whether the slow requests in a member's logs do no harm at the end: it has served since they

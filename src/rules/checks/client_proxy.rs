@@ -19,7 +19,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 
 fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
     let mut draft = client_failures::draft(facts, &[Reason::Proxied])?;
-    let failures = facts.failures();
+    let failures = current_failures(facts);
     let mut proxied = failures.iter().filter(|failure| failure.reason == Some(Reason::Proxied));
     if let Some(answer) = proxied.find_map(|failure| status_line(failure.words.raw())) {
         draft.value("error", Untrusted::from(answer).escaped());

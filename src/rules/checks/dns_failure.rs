@@ -59,7 +59,7 @@ fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
         matches!(s.message.class, Class::Start | Class::Serving | Class::Fault) || s.message.fatal
     };
     let has_etcd_lines = facts.logs.iter().flat_map(|log| log.log.sightings()).any(is_of_etcd);
-    let mut failures = facts.failures();
+    let mut failures = current_failures(facts);
     failures.retain(|failure| {
         failure.reason == Some(Reason::NameUnresolved) && client_failures::is_present(failure)
     });

@@ -531,7 +531,7 @@ const CLIENT_PORTS: &[&str] = &[":2379", ":4001", "port=2379"];
 /// Reports refused client connections when there is no evidence from etcd itself. A single refusal,
 /// or one after which a member's log continues, is only a matter of start order.
 fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
-    let failures = facts.failures();
+    let failures = current_failures(facts);
     let is_it = |f: &&Failure<'_>| {
         let has_port = || CLIENT_PORTS.iter().any(|port| f.words.raw().contains(port));
         let is_gone = f.reason == Some(Reason::PodAbsent) && f.words.raw().contains("etcd")

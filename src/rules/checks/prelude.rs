@@ -35,6 +35,7 @@ pub(in crate::rules) use crate::{
         },
         row::lines,
     },
+    state::age::current_failures,
     state::impact::{impact_without, is_quorum_lost, quorum},
     text::Untrusted,
 };

@@ -11,6 +11,7 @@ use crate::{
         finding_builder::{FindingBuilder, Harm, line_of, member_evidence},
         queries::presence::is_long_over,
     },
+    state::age::current_failures,
     text::{Untrusted, escape},
 };
 
@@ -69,6 +70,7 @@ pub(in crate::rules) fn is_of_gateway(facts: &Facts, log: &MemberLog, line: &Quo
     let own = log.member.and_then(|at| facts.member(at));
     // The gateway dials the server's listen address.
     let here = [
+        "Failed to dial 127.0.0.1:",
         "->127.0.0.1:",
         "{127.0.0.1:",
         "Addr: \"127.0.0.1:",
@@ -113,7 +115,7 @@ fn error_tail(error: &str) -> String {
 /// The error can be the client's own fault, so this is a warning with unknown impact. If the
 /// queried members are healthy for other clients, there is no impact.
 pub(in crate::rules) fn draft(facts: &Facts, reasons: &[Reason]) -> Option<FindingBuilder> {
-    let mut failures = facts.failures();
+    let mut failures = current_failures(facts);
     failures.retain(|failure| {
         failure.reason.is_some_and(|reason| reasons.contains(&reason))
             && !is_of_collection(facts, failure)

@@ -17,6 +17,7 @@ use crate::{
         finding_builder::{FindingBuilder, Harm, RuleResult, line_of, member_evidence, moment},
         page::Values,
     },
+    state::age::{current_failures, is_past},
     text::Untrusted,
 };
 
@@ -50,7 +51,7 @@ impl Refusal {
     pub(in crate::rules) fn evaluate(&self, facts: &Facts) -> RuleResult {
         let Lines { count: lines, is_leaders, is_active, seen } = self.lines(facts);
         // A client's error is as good as etcd's own log line.
-        let all_failures = facts.failures();
+        let all_failures = current_failures(facts);
         let client_errors: Vec<_> = all_failures
             .iter()
             .filter(|f| {
@@ -144,7 +145,7 @@ impl Refusal {
             out.count += count;
             most = most.max(count);
             out.is_leaders |= id == REVOKED;
-            out.is_active |= !is_long_over(log, last);
+            out.is_active |= !is_long_over(log, last) && !is_past(facts, log, last.when);
             out.seen.push((line_of(facts, log, last), last.clone()));
         }
         // etcd logs two lines per failed login, and querying all members fails once on each. An
