@@ -5,14 +5,17 @@ use jiff::SignedDuration;
 use super::{
     episodes::Kind,
     history::{Course, History},
-    limits::{CURRENT_FAULT_WINDOW, MANY_SLOW_REQUESTS, QUIET_TIME, RECONNECT_TIME, START_GRACE},
+    limits::{
+        CURRENT_FAULT_WINDOW, MANY_NOTICEABLE_REQUESTS, MANY_SLOW_REQUESTS, QUIET_TIME,
+        RECONNECT_TIME, SLOW_ANSWER, START_GRACE,
+    },
     witness::Witness,
 };
 use crate::{
     facts::{Facts, Failure, MemberLog},
     parse::{
         log::When,
-        logbook::{Mark, bursts::SLOW_REQUESTS},
+        logbook::{Mark, bursts::SLOW_REQUESTS, pace::Occurrence},
     },
 };
 
@@ -48,11 +51,14 @@ pub fn current_failures(facts: &Facts) -> Vec<Failure<'_>> {
 pub fn are_slow_requests_past(facts: &Facts, log: &MemberLog) -> bool {
     let Some(witness) = Witness::of(facts, log) else { return false };
     let stalls = History::of_log(facts, log, Kind::RequestStall);
-    let is_recent =
-        |when: &When| witness.time_since(facts, when).is_none_or(|age| age < QUIET_TIME);
-    let are_scattered = SLOW_REQUESTS.iter().all(|id| {
-        let times = witness.times(*id).into_iter().filter(is_recent);
-        times.filter(|when| !witness.was_restarting(when, START_GRACE)).count() < MANY_SLOW_REQUESTS
+    let is_recent = |slow: &&Occurrence| {
+        witness.time_since(facts, &slow.when).is_none_or(|age| age < QUIET_TIME)
+            && !witness.was_restarting(&slow.when, START_GRACE)
+    };
+    let are_scattered = witness.sightings(SLOW_REQUESTS).all(|(_, seen)| {
+        let recent: Vec<&Occurrence> = seen.pace.recent().filter(is_recent).collect();
+        let noticeable = recent.iter().filter(|slow| slow.longest >= Some(SLOW_ANSWER)).count();
+        recent.len() < MANY_SLOW_REQUESTS && noticeable < MANY_NOTICEABLE_REQUESTS
     });
     let first = witness.sightings(SLOW_REQUESTS).find_map(|(_, seen)| seen.first.when);
     are_scattered

@@ -5,7 +5,7 @@ use jiff::SignedDuration;
 
 use super::{
     limits::{SLOW_ANSWER, START_GRACE},
-    witness::{STARTS, Witness, is_at_least},
+    witness::{PUBLISHED, STARTS, Witness, is_at_least},
 };
 use crate::{
     catalog::{MessageId, msg},
@@ -47,7 +47,7 @@ impl<'f> Witness<'f> {
 
     /// Returns the line with which the member's current run published itself, which needs a quorum.
     pub fn published(&self) -> Option<LoggedSign<'f>> {
-        let (log, mark) = self.latest(&[msg::SERVING_PUBLISHED])?;
+        let (log, mark) = self.latest(PUBLISHED)?;
         self.runs_since(mark).then_some(LoggedSign { message: msg::SERVING_PUBLISHED, log, mark })
     }
 

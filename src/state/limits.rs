@@ -63,9 +63,13 @@ pub const LONG_EPISODE: SignedDuration = SignedDuration::from_secs(30);
 /// The quiet time after which a healthy answer ends a long episode. Our own value.
 pub const QUIET_AFTER_LONG_EPISODE: SignedDuration = SignedDuration::from_secs(45);
 
-/// A health check that takes this long does not show that a stall is over. Our own value.
+/// Clients notice an answer that takes this long, so it does not show that a stall is over. Our own
+/// value.
 pub const SLOW_ANSWER: Duration = Duration::from_millis(500);
 
 /// From this many slow requests within [`QUIET_TIME`] on, they are no longer scattered, even if
 /// each took less than a second. Sound clusters on laptops logged up to a dozen.
 pub const MANY_SLOW_REQUESTS: usize = 20;
+
+/// Like [`MANY_SLOW_REQUESTS`], for requests that took at least [`SLOW_ANSWER`]. Our own value.
+pub const MANY_NOTICEABLE_REQUESTS: usize = 6;

@@ -15,6 +15,9 @@ use crate::{
 /// The messages logged once per start: by zap, and by older releases.
 pub const STARTS: &[MessageId] = &[msg::START_SERVER, msg::START_VERSION];
 
+/// Messages that a starting member logs only after a quorum has accepted its first write.
+pub const PUBLISHED: &[MessageId] = &[msg::SERVING_PUBLISHED, msg::SERVING_READY];
+
 /// Messages that only a running server logs, besides those of raft, a start and a stop.
 const OF_SERVERS: &[MessageId] = &[
     msg::INDEX_COMPACTED,
@@ -102,7 +105,8 @@ impl<'f> Witness<'f> {
     pub fn runs(&self) -> Vec<Run> {
         let starts = STARTS.iter().map(|id| self.times(*id)).find(|times| !times.is_empty());
         let starts = starts.unwrap_or_default();
-        let (served, stops) = (self.times(msg::SERVING_PUBLISHED), self.times(msg::STOP_SIGNAL));
+        let served = in_order(PUBLISHED.iter().flat_map(|id| self.times(*id)).collect());
+        let stops = self.times(msg::STOP_SIGNAL);
         let run = |(at, started): (usize, &When)| {
             let is_within = |when: &When| {
                 is_at_least(when, started, SignedDuration::ZERO)

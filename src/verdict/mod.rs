@@ -102,7 +102,12 @@ impl Case<'_> {
         let episodes = health::episode_rows(self.facts, words);
         let wellbeing = health::assess(self.facts, &open, &episodes, words);
         let ranked = rank(findings, &wellbeing, &RuleRelations);
-        let remaining_signs = self.signs_without_recovered_faults(&ranked.findings);
+        let mut remaining_signs = self.signs_without_recovered_faults(&ranked.findings);
+        if wellbeing.is_serving {
+            remaining_signs
+                .get_or_insert_with(|| self.observed.clone())
+                .forget_past(self.knowledge);
+        }
         let case = Case { observed: remaining_signs.as_ref().unwrap_or(self.observed), ..self };
         let mut builder = VerdictBuilder {
             case,
@@ -114,9 +119,7 @@ impl Case<'_> {
             judgement: OnceCell::new(),
         };
 
-        // Signs have no times, so they must not overturn what a log shows at its end. A user who
-        // describes a problem is heard first.
-        if !self.observed.has_prose || self.texts > by_classifier::MAX_REPORT_TEXTS {
+        if builder.wellbeing.is_serving && !builder.is_service_questioned() {
             builder.confirm_service();
         }
         let leads = builder.by_signs();
@@ -237,6 +240,14 @@ impl VerdictBuilder<'_> {
         (self.ranked.primary, self.ranked.confidence) = (Some(code), Confidence::Low);
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (Some(Confidence::Low), false);
         self.wellbeing.grounds.extend(grounds);
+    }
+
+    /// Whether the heuristics may overturn what the logs show at their end: if the user describes a
+    /// problem, or if a recent line proves a cause. A whole log has many lines that only suggest one.
+    fn is_service_questioned(&self) -> bool {
+        let is_proved = |finding: &Finding| finding.confidence > Confidence::Low;
+        self.case.observed.has_prose && self.case.texts <= by_classifier::MAX_REPORT_TEXTS
+            || self.judgement().finding.as_ref().is_some_and(is_proved)
     }
 
     /// Raises a healthy verdict to medium confidence if the cluster is seen to serve at the end.

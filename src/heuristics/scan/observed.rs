@@ -8,10 +8,11 @@ use std::{
 use crate::{
     bundle::Quote,
     catalog::{SignId, Strength, TextId, sign},
-    diagnosis::Code,
+    diagnosis::{Code, Impact},
     heuristics::{Knowledge, classifier::features::TextFeatures, signs::stopped_repeating},
     line::time::LineTime,
-    rules::Rule,
+    rules::{RULES, Rule, Trait},
+    state::limits::QUIET_TIME,
 };
 
 /// The position of a line: its time and its line number.
@@ -165,6 +166,22 @@ impl ObservedSigns {
             .values_mut()
             .filter(|sign| sign.last.0 != LineTime::NOW)
             .for_each(|sign| sign.silence += more);
+    }
+
+    /// Removes the signs that a log has gone on without for [`QUIET_TIME`], for a cluster that serves
+    /// at the end. Signs of damaged or differing data stay, since time does not undo those.
+    pub fn forget_past(&mut self, knowledge: &Knowledge) {
+        let is_lasting = |at: &SignId| {
+            let mut proved = RULES.iter().filter(|rule| rule.signs.proved_by.contains(at));
+            proved.any(|rule| {
+                rule.has_trait(Trait::OfFiles) || rule.impact() == Some(Impact::DataRisk)
+            })
+        };
+        let quiet = QUIET_TIME.as_secs().unsigned_abs();
+        self.signs.retain(|at, sign| {
+            let is_good = knowledge.kind(*at).is_some_and(|kind| kind.is_good);
+            is_good || sign.is_from_prose || sign.silence < quiet || is_lasting(at)
+        });
     }
 
     /// Removes the signs that occur only in these line ranges.

@@ -37,6 +37,7 @@ const PACED: &[MessageId] = &[
     msg::RAFT_TRANSFER_TAKEN,
     msg::REQUEST_STATS,
     msg::SERVING_PUBLISHED,
+    msg::SERVING_READY,
     msg::SNAP_RAFT_PROGRESS_FAILED,
     msg::STOP_SIGNAL,
     msg::START_VERSION,
