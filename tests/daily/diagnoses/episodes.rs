@@ -98,7 +98,10 @@ fn stalls_at_the_same_time_of_day_are_noted_and_recur_from_the_third_night() {
     assert!(two.episodes[0].says.contains("at about 02:06 UTC on more than one day"), "{two:?}");
     let three = nights(3);
     assert_eq!((three.status, three.episodes[0].state), (Status::Unknown, "recurring"));
-    assert!(three.headline.contains("3 times for up to 12 s, about every 24 h"), "{three:?}");
+    assert!(
+        three.episodes[0].says.contains("3 times for up to 12 s, about every 24 h"),
+        "{three:?}"
+    );
 }
 
 #[test]

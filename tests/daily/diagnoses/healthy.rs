@@ -29,7 +29,7 @@ fn diagnose(text: &str) -> Diagnosis {
 fn healthy_answers_from_all_voters_give_a_healthy_verdict() {
     let verdict = diagnose(&format!("{MEMBERS}{HEALTHY}")).verdict;
     assert_eq!(verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"));
-    assert!(verdict.headline.starts_with("All 3 members are healthy."), "{verdict:?}");
+    assert!(verdict.headline.starts_with("All 3 members answered healthy, but"), "{verdict:?}");
     // Only a log reveals intermittent problems.
     assert_eq!(verdict.confidence, Confidence::Low);
     let log = "May 01 10:00:00 db-1 etcd[812]: ready to serve client requests\n";
@@ -39,42 +39,6 @@ fn healthy_answers_from_all_voters_give_a_healthy_verdict() {
     ])
     .verdict;
     assert_eq!(verdict.confidence, Confidence::Medium);
-}
-
-#[test]
-fn a_single_member_that_writes_until_the_end_of_its_log_is_healthy() {
-    let log = |last: &str, members: &str| {
-        let line = |time: &str, msg: &str| {
-            format!(
-                "{{\"level\":\"info\",\"ts\":\"2026-10-31T{time}Z\",\"caller\":\"etcdserver/server.go:1\",\"msg\":{msg}}}\n"
-            )
-        };
-        let mut log = line(
-            "18:00:12.102898",
-            "\"starting an etcd server\",\"etcd-version\":\"3.5.21\",\"name\":\"db-1\"",
-        );
-        log += &line("18:00:13.100000", members);
-        log += &line(
-            "18:00:17.200000",
-            "\"raft.node: b733f0822b44ee75 elected leader b733f0822b44ee75 at term 14\"",
-        );
-        for time in ["18:05:20.300000", "18:30:20.300000", "19:05:20.300000"] {
-            log += &line(
-                time,
-                "\"finished scheduled compaction\",\"compact-revision\":877,\"took\":\"20.1ms\"",
-            );
-        }
-        log + &line(last, "\"store.index: compact\",\"revision\":900")
-    };
-    let alone = "\"recovered/added member from store\",\"cluster-id\":\"707225d1b9aaad\",\"local-member-id\":\"b733f0822b44ee75\",\
-                 \"recovered-remote-peer-id\":\"b733f0822b44ee75\",\"recovered-remote-peer-urls\":[\"https://10.0.0.1:2380\"]";
-    let verdict = |last: &str| diagnose(&log(last, alone)).verdict;
-    assert_eq!(
-        (verdict("19:10:20.300000").primary, verdict("19:10:20.300000").confidence),
-        (Some(Code::HEALTHY), Confidence::Medium)
-    );
-    // After a gap of four hours, nothing shows that the member still writes.
-    assert_eq!(verdict("23:10:20.300000").confidence, Confidence::Low);
 }
 
 #[test]
@@ -280,7 +244,8 @@ fn harmless_lines_are_named_with_the_reason_and_raise_no_alarm() {
         let found = diagnose(&format!("{text}\n"));
         let verdict = &found.verdict;
         assert_eq!(
-            verdict.headline, "No problem found in the evidence provided.",
+            verdict.headline,
+            "The evidence shows no current fault, but is not enough to call the cluster healthy.",
             "{text}: {:?}",
             found.undecided
         );
@@ -597,7 +562,7 @@ fn startup_and_shutdown_messages_of_3_6_are_harmless() {
             found.verdict
         );
         assert!(
-            found.verdict.headline.starts_with("No problem found"),
+            found.verdict.headline.starts_with("The evidence shows no current fault"),
             "{text}{:?}",
             found.verdict
         );

@@ -19,7 +19,7 @@ fn answer(lines: &[&str]) -> (Option<Code>, Vec<(Code, State)>, bool) {
     (
         verdict.primary,
         findings.iter().map(|f| (f.code, f.state)).collect(),
-        verdict.headline.starts_with("No "),
+        verdict.headline.contains("no current fault"),
     )
 }
 

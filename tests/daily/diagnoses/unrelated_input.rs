@@ -84,14 +84,14 @@ fn unrelated_input_gives_no_verdict_and_asks_for_evidence() {
 }
 
 #[test]
-fn a_users_guess_is_only_a_likely_cause() {
+fn a_users_guess_is_only_a_possible_cause() {
     let letter = "Hello team,\nsince yesterday our cluster behaves strangely. The member etcd-2 is down, we believe, and the disk is full perhaps.\nPlease advise.\n";
     let (out, _) = run(&["analyze", "--format", "json"], letter.as_bytes());
     let diagnosis: Value = serde_json::from_str(&out).expect("JSON");
     assert_eq!(diagnosis["verdict"]["confidence"], "low", "{diagnosis:#}");
     assert_eq!(diagnosis["verdict"]["impact"], "unknown");
     let (report, _) = run(&["analyze"], letter.as_bytes());
-    assert!(report.starts_with("LIKELY: ") && report.contains("df -h"), "{report}");
+    assert!(report.starts_with("POSSIBLE: ") && report.contains("df -h"), "{report}");
 }
 
 #[test]

@@ -344,8 +344,14 @@ fn the_first_members_of_a_list_that_was_cut_are_not_all_members() {
         );
         diagnose(&text).verdict.headline
     };
-    assert_eq!(expected(""), "All 2 members are healthy.");
-    assert_eq!(expected(" | head -2"), "No problem found in the evidence provided.");
+    assert_eq!(
+        expected(""),
+        "All 2 members answered healthy, but that alone does not rule out a fault."
+    );
+    assert_eq!(
+        expected(" | head -2"),
+        "The evidence shows no current fault, but is not enough to call the cluster healthy."
+    );
 }
 
 #[test]

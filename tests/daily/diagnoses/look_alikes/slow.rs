@@ -103,7 +103,7 @@ pub(crate) const PAIRS: &[Pair] = &[
                  etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.512\"} 1000\n\
                  etcd_disk_wal_fsync_duration_seconds_bucket{le=\"+Inf\"} 1000\n\
                  etcd_disk_wal_fsync_duration_seconds_count 1000\n",
-                "healthy",
+                "none",
             ),
         ],
     },

@@ -77,7 +77,7 @@ pub(crate) const CASES: &[Case] = &[
         },
         primary: Some("healthy"),
         diagnosis_contains: &[
-            "No problem found in the evidence provided.",
+            "The evidence shows no current fault, but is not enough to call the cluster healthy.",
             "a document of an office program",
             "\"impact\":\"unknown\"",
         ],
@@ -246,7 +246,7 @@ pub(crate) const CASES: &[Case] = &[
         members: &[],
         diagnosis_contains: &[
             "\"confidence\":\"low\"",
-            "No problem found in the evidence provided",
+            "The evidence shows no current fault, but is not enough to call the cluster healthy",
             "etcdctl endpoint health --cluster",
         ],
         ..DEFAULTS
@@ -479,7 +479,7 @@ pub(crate) const CASES: &[Case] = &[
         members: &["etcd-a"],
         diagnosis_contains: &[
             "\"confidence\":\"low\"",
-            "No problem found in the evidence provided",
+            "The evidence shows no current fault, but is not enough to call the cluster healthy",
             "etcdctl endpoint health --cluster",
         ],
         ..DEFAULTS
