@@ -40,7 +40,7 @@ const MIN_KNOWN_FEATURES: usize = 15;
 
 /// Maximum number of texts in a hand-assembled report. For collector output, the missing parts are
 /// known.
-pub(super) const MAX_REPORT_TEXTS: usize = 8;
+const MAX_REPORT_TEXTS: usize = 8;
 
 /// The probability below which a cause is not worth listing as a lead.
 const MIN_LEAD_PROBABILITY: f64 = 0.05;
@@ -67,7 +67,7 @@ impl<'e> Case<'e> {
     }
 
     /// Returns the features of a hand-assembled report about etcd.
-    fn report_features(self) -> Option<ReportFeatures<'e>> {
+    pub(super) fn report_features(self) -> Option<ReportFeatures<'e>> {
         if !self.is_chosen || self.texts > MAX_REPORT_TEXTS {
             return None;
         }

@@ -246,7 +246,8 @@ impl VerdictBuilder<'_> {
     /// problem, or if a recent line proves a cause. A whole log has many lines that only suggest one.
     fn is_service_questioned(&self) -> bool {
         let is_proved = |finding: &Finding| finding.confidence > Confidence::Low;
-        self.case.observed.has_prose && self.case.texts <= by_classifier::MAX_REPORT_TEXTS
+        let has_complaint = || self.case.report_features().is_some_and(|text| text.has_complaint());
+        self.case.observed.has_prose && has_complaint()
             || self.judgement().finding.as_ref().is_some_and(is_proved)
     }
 

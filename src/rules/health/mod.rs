@@ -15,7 +15,7 @@ mod without_certificates;
 use crate::{
     catalog::{MessageId, messages::Class, msg},
     diagnosis::{Confidence, EpisodeRow, Gap, Impact, Wellbeing},
-    facts::{Facts, HealthAnswer, Member, MemberIndex, MemberLog, SampledMetrics, Window},
+    facts::{Facts, HealthAnswer, MemberIndex, MemberLog, SampledMetrics, Window},
     parse::{
         logbook::{Mark, Sighting},
         metrics::{Exposition, Metric, histogram::Histogram},
@@ -24,6 +24,7 @@ use crate::{
     rules::thresholds::{MAX_HEALTHY_FSYNC_MEDIAN_SECS, POOR_FSYNC_P99_SECS},
     state::{
         impact::{impact_without, quorum},
+        members::is_learner,
         serving,
     },
     words::Words,
@@ -72,9 +73,9 @@ pub fn assess(facts: &Facts, open: &[Gap], episodes: &[EpisodeRow], words: &Word
         && !is_troubled
         && facts.expected().all(|at| {
             facts.answers_of(at).next().is_some()
-                || facts
-                    .member(at)
-                    .is_some_and(|m| m.runs.is_some() || m.not_running.is_some() || is_learner(m))
+                || facts.member(at).is_some_and(|m| {
+                    m.runs.is_some() || m.not_running.is_some() || is_learner(facts, at)
+                })
         });
     let unhealthy: Vec<_> = facts
         .expected()
@@ -128,11 +129,6 @@ pub fn assess(facts: &Facts, open: &[Gap], episodes: &[EpisodeRow], words: &Word
     wellbeing.gap = (certificates_gap.or(doubt).or_else(not_seen))
         .or_else(|| missing::gap(facts, words, wellbeing.healthy, trouble));
     wellbeing
-}
-
-/// Whether the member is a learner, which neither votes nor serves clients.
-fn is_learner(member: &Member) -> bool {
-    member.learner.as_ref().is_some_and(|learner| learner.value)
 }
 
 /// Whether health output is cut off in the middle of a line, so that the state of later members is
