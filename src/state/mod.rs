@@ -9,6 +9,7 @@ pub mod history;
 pub mod impact;
 pub mod limits;
 pub mod members;
+pub mod preconditions;
 pub mod serving;
 pub mod status;
 pub mod witness;

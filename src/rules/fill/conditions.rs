@@ -8,6 +8,7 @@ use crate::{
         certificate_errors::{Refusal, refusal},
         quotas,
     },
+    state::preconditions::{Answer, Preconditions, is_down},
 };
 
 impl StepContext<'_> {
@@ -16,11 +17,29 @@ impl StepContext<'_> {
         refusal(self.values.get("error")?).filter(|why| *why != Refusal::Usage)
     }
 
+    /// The preconditions of steps for the members to act on.
+    pub(in crate::rules) fn preconditions(&self) -> Preconditions<'_> {
+        Preconditions { facts: self.facts, members: self.members }
+    }
+
     /// Whether a step's condition holds.
     pub(in crate::rules) fn holds(&self, name: &str) -> bool {
+        let preconditions = self.preconditions();
         match name {
             // With several members, stopping the second one loses the quorum.
-            "spared" => self.members.len() == 1 && !self.is_outage && self.keeps_quorum(),
+            "spared" => {
+                self.members.len() == 1
+                    && !self.is_outage
+                    && preconditions.others_have_quorum() == Answer::Yes
+            }
+            "no-majority" => preconditions.others_have_quorum() == Answer::No,
+            "majority-unknown" => preconditions.others_have_quorum() == Answer::Unknown,
+            "has-majority" => preconditions.is_quorum_shown(),
+            "only-member" => preconditions.has_other_copy() == Answer::No,
+            "others-unknown" => preconditions.has_other_copy() == Answer::Unknown,
+            "removed" => preconditions.is_listed() == Answer::No,
+            "listing-unknown" => preconditions.is_listed() == Answer::Unknown,
+            "platform-known" => preconditions.is_platform_known() == Answer::Yes,
             "stopped" => self.is_outage,
             "none-healthy" => {
                 let fails = |at| {
@@ -37,11 +56,8 @@ impl StepContext<'_> {
                     self.facts.services().map(|(_, service)| service.running).peekable();
                 let all_stopped = services.peek().is_some() && services.all(|runs| !runs);
                 !has_healthy_answer
-                    && (all_stopped || (0..self.facts.members.len()).any(|at| self.is_down(at)))
-            }
-            "removed" => {
-                let mut own = self.members.iter().filter_map(|at| self.facts.member(*at));
-                own.any(|member| self.facts.is_removed(member))
+                    && (all_stopped
+                        || (0..self.facts.members.len()).any(|at| is_down(self.facts, at)))
             }
             "kubernetes" => self.facts.holds_kubernetes(),
             // Authentication was just enabled, which locks out Kubernetes: it has no password.
@@ -77,15 +93,12 @@ impl StepContext<'_> {
             "may-be-ca" => self.refusal().is_none_or(|why| why == Refusal::Authority),
             "may-be-name" => self.refusal().is_none_or(|why| matches!(why, Refusal::Name(_))),
             "may-be-remote" => self.refusal().is_none_or(|why| why == Refusal::Remote),
-            "platform-known" => self.facts.platform.is_some(),
             "api-2" => self.facts.is_api_2(),
-            "only-member" => self.is_only_member(),
-            "no-majority" => self.lacks_majority(),
-            "has-majority" => self.has_majority(),
             "non-member" => self.subject().is_some_and(|at| self.facts.is_non_member(at)),
             // A member is added only if the member list in the evidence lacks it.
             "cluster-known" => {
-                self.has_majority() && (!self.holds("unequal") || self.holds("non-member"))
+                preconditions.is_quorum_shown()
+                    && (!self.holds("unequal") || self.holds("non-member"))
             }
             "lists-keys" => {
                 self.command("{count-keys}").is_some_and(|command| !command.contains("/metrics"))

@@ -8,7 +8,7 @@ use crate::{
     parse::metrics::Metric,
     platform::Kind,
     rules::queries::clients::in_cluster,
-    state::impact::quorum,
+    state::preconditions::is_down,
     text::{Untrusted, is_masked},
 };
 
@@ -301,7 +301,7 @@ impl StepContext<'_> {
         let is_other = |at: &MemberIndex| {
             let is_member =
                 self.facts.member(*at).is_some_and(|member| member.expected || !is_listed);
-            is_member && !self.members.contains(at) && !self.is_down(*at)
+            is_member && !self.members.contains(at) && !is_down(self.facts, *at)
         };
         let mut all: Vec<String> = (0..self.facts.members.len())
             .filter(is_other)
@@ -310,12 +310,6 @@ impl StepContext<'_> {
         all.sort();
         all.dedup();
         (1..=5).contains(&all.len()).then_some(all)
-    }
-
-    /// Whether the member's host shows it stopped, or it was unreachable.
-    pub(super) fn is_down(&self, at: MemberIndex) -> bool {
-        let is_stopped = self.facts.member(at).is_some_and(|member| member.not_running.is_some());
-        is_stopped || self.facts.answers_of(at).any(|answer| answer.health == Health::Unreachable)
     }
 
     /// Returns the endpoints of all members except `but`, the leader's last. Returns `None` if one
@@ -474,11 +468,6 @@ impl StepContext<'_> {
         let newest =
             self.facts.members.iter().filter_map(|member| minor(member.version.as_ref()?)).max()?;
         (newest >= 6).then(|| format!("3.{}", newest - 1))
-    }
-
-    /// Whether a quorum is healthy without the members to act on.
-    pub(super) fn keeps_quorum(&self) -> bool {
-        self.facts.voters().is_some_and(|voters| self.healthy().count() >= quorum(voters))
     }
 
     /// Whether the database holds hardly any free space, so that a defragmentation frees nothing.

@@ -73,8 +73,8 @@ pub static PROCEDURES: [Procedure; 6] = [
 pub struct Document {
     /// The paragraph that says what the procedure does.
     pub summary: String,
-    /// The sections by their headings: `Requires`, `Instead`, `Do`, `Do on k3s, rke2`,
-    /// `Do elsewhere`, `Part NAME`.
+    /// The sections by their headings: `Requires`, `Instead`, `Check first`, `Do`,
+    /// `Do on k3s, rke2`, `Do elsewhere`, `Part NAME`.
     pub sections: BTreeMap<&'static str, Section>,
 }
 

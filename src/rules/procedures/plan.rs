@@ -10,6 +10,7 @@ use crate::{
         fill::StepContext,
         page::{Mark, Planned, Values},
     },
+    state::preconditions::known_voters,
     text::Untrusted,
     words::Words,
 };
@@ -22,7 +23,7 @@ pub struct Plan {
     /// The guide that the steps follow.
     pub source: Option<&'static str>,
     /// The steps. If the evidence contradicts a precondition, there is one step that says what to
-    /// do instead.
+    /// do instead. If it leaves one open, its check comes first.
     pub steps: Vec<PlannedStep>,
     /// The host on which etcdctl can be run throughout.
     pub shell_host: Option<Untrusted>,
@@ -59,9 +60,20 @@ impl Procedure {
         Plan {
             requires: context.steps(requires).into_iter().map(|step| step.step).collect(),
             source: document.variant(context.platform()).and_then(|(_, section)| section.source),
-            steps: self.steps(&context),
+            steps: [self.open_checks(&context), self.steps(&context)].concat(),
             shell_host: shell_host.map(|at| context.host(at)),
         }
+    }
+
+    /// The checks for the preconditions that the evidence leaves open.
+    pub(in crate::rules) fn open_checks(&self, context: &StepContext<'_>) -> Vec<PlannedStep> {
+        let section = self.document(context.words).sections.get("Check first");
+        let checks = section.into_iter().flat_map(|section| &section.steps);
+        let fill = |planned: &Planned| PlannedStep {
+            step: { *context }.next_step(&planned.step),
+            is_check: planned.marks.contains(&Mark::Check),
+        };
+        checks.filter(|planned| context.applies(planned)).map(fill).collect()
     }
 
     /// The steps of the platform's variant.
@@ -69,9 +81,9 @@ impl Procedure {
         let Some((_, variant)) = self.document(context.words).variant(context.platform()) else {
             return Vec::new();
         };
-        let all = context.all_members();
+        let all = known_voters(context.facts);
         let others: Vec<MemberIndex> =
-            all.iter().copied().filter(|at| !context.is_chosen(*at)).collect();
+            all.iter().copied().filter(|at| !context.preconditions().is_chosen(*at)).collect();
         let chosen = context.members.get(..1).unwrap_or_default();
         let mut values = context.values.clone();
         let cluster = match self.subject {
