@@ -463,6 +463,8 @@ impl FactsBuilder {
         self.enter_screens(passage.screens, setting);
         if !passage.listing.is_empty() {
             self.facts.listings.push((setting.host.clone(), passage.listing));
+        } else if passage.listing.folder_without_data().is_some() {
+            self.facts.bare_listings.push((setting.host.clone(), passage.listing));
         }
         self.facts
             .file_systems

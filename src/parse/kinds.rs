@@ -32,7 +32,10 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
         ("counters of the kernel", has(&|p| !p.kernel.is_empty())),
         ("settings", has(&|p| !p.settings.is_empty() || !p.setups.is_empty())),
         ("ping", has(&|p| !p.pings.targets.is_empty())),
-        ("listing of the data directory", has(&|p| !p.listing.is_empty())),
+        (
+            "listing of the data directory",
+            has(&|p| !p.listing.is_empty() || p.listing.folder_without_data().is_some()),
+        ),
         ("states of services", has(&|p| !p.services.states.is_empty())),
         ("Kubernetes's status", screen(|s| matches!(s, ToolOutput::Cluster(_)))),
         ("Talos's member", screen(|s| matches!(s, ToolOutput::TalosMember(_)))),

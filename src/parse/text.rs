@@ -195,6 +195,7 @@ impl Reader {
             || !passage.df.rows.is_empty()
             || !passage.screens.is_empty()
             || !passage.listing.is_empty()
+            || passage.listing.folder_without_data().is_some()
             || !passage.services.states.is_empty()
             || passage.services.api_servers.are_all_crashing().is_some()
             || !passage.kernel.is_empty()

@@ -1,6 +1,12 @@
 //! Detects missing files in listings of data directories.
 
-use crate::{bundle::Quote, facts::Facts, parse::host::listing::Listing, text::Untrusted};
+use crate::{
+    bundle::Quote,
+    facts::{Facts, MemberIndex},
+    parse::host::listing::{Contents, Listing},
+    platform::Kind,
+    text::Untrusted,
+};
 
 /// The number of WAL files that a purge keeps by default (`--max-wals`, 5 since 2.0).
 const DEFAULT_MAX_WALS: usize = 5;
@@ -22,6 +28,30 @@ impl Facts {
             .filter_map(Listing::first_wal)
             .find(|(index, _)| *index > 0)
             .map(|(_, quote)| quote)
+    }
+
+    /// Returns the listing that shows a member's data directory as missing or empty.
+    ///
+    /// The path in the flags of a container need not exist on its host, so there only a listing
+    /// through `/proc/PID/root` counts. A static pod mounts the host's folder of the same name.
+    pub fn lacks_data_dir(&self, at: MemberIndex) -> Option<&Quote> {
+        let host = self.member(at)?.host.as_ref().filter(|host| !self.has_wal(host))?;
+        let data_dir = self.flag_of(at, "data-dir")?.raw().trim_end_matches('/');
+        let kind = self.platform.as_ref().map(|known| known.value.kind);
+        let of_host = self.bare_listings.iter().filter(|(of, _)| of.as_ref() == Some(host));
+        of_host.filter_map(|(_, listing)| listing.folder_without_data()).find_map(
+            |(folder, quote, contents)| {
+                let is_own = match folder.raw().trim_end_matches('/').strip_suffix(data_dir)? {
+                    "" => matches!(
+                        (kind, contents),
+                        (Some(Kind::Service(_)), _)
+                            | (Some(Kind::StaticPod(_)), Contents::NoMember)
+                    ),
+                    root => root.starts_with("/proc/") && contents == Contents::NoMember,
+                };
+                (is_own && data_dir.starts_with('/')).then_some(quote)
+            },
+        )
     }
 
     /// Whether a host's data directory has a WAL. If so, etcd resumes the cluster recorded in it.

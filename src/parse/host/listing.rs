@@ -1,7 +1,10 @@
 //! Parses `ls -l` of etcd's data directory, identifying WAL files and snapshots by the numbers in
 //! their names.
 
-use crate::bundle::{Line, Quote};
+use crate::{
+    bundle::{Line, Quote},
+    text::Untrusted,
+};
 
 /// The maximum number of files kept from one listing. By default etcd keeps five of each kind.
 const MAX_FILES: usize = 10_000;
@@ -45,15 +48,38 @@ pub struct Listing {
     pub wal_folder: Option<Quote>,
     /// The line that names the `snap` folder, if it was listed.
     pub snap_folder: Option<Quote>,
+    /// The first folder that `ls` named, with its line.
+    top: Option<(Untrusted, Quote)>,
+    /// The contents of that folder.
+    contents: Contents,
+}
+
+/// The contents of a listed folder, as far as they concern etcd.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Contents {
+    /// No row was read.
+    #[default]
+    Unknown,
+    /// The folder does not exist.
+    NoFolder,
+    /// The folder has no `member` in it.
+    NoMember,
+    /// The folder has a `member` in it.
+    Member,
 }
 
 impl Listing {
     /// Parses the next line. Returns true if it is part of a listing.
     pub fn line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
+        if let Some(folder) = missing_folder(text).filter(|_| self.top.is_none()) {
+            (self.top, self.contents) = (Some((folder.into(), line.quote())), Contents::NoFolder);
+            return true;
+        }
         if let Some(folder) =
             text.strip_suffix(':').filter(|folder| folder.starts_with('/') && !folder.contains(' '))
         {
+            self.top.get_or_insert_with(|| (folder.into(), line.quote()));
             let place = match folder.rsplit('/').next() {
                 Some("wal") => &mut self.wal_folder,
                 Some("snap") => &mut self.snap_folder,
@@ -72,6 +98,11 @@ impl Listing {
         }
         let name = text.rsplit([' ', '/']).next().unwrap_or_default();
         let is_listed = is_row(text) || is_path && name != "db" && File::by_name(name).is_some();
+        if is_listed && name == "member" {
+            self.contents = Contents::Member;
+        } else if self.contents == Contents::Unknown && (is_listed || text == "total 0") {
+            self.contents = Contents::NoMember;
+        }
         if !is_listed {
             return text.strip_prefix("total ").is_some_and(|blocks| {
                 !blocks.is_empty() && blocks.bytes().all(|b| b.is_ascii_digit())
@@ -88,6 +119,13 @@ impl Listing {
     /// Whether no etcd folder or file was listed.
     pub fn is_empty(&self) -> bool {
         self.files.is_empty() && self.wal_folder.is_none() && self.snap_folder.is_none()
+    }
+
+    /// Returns the listed folder with its line, if it is missing or holds nothing of etcd.
+    pub fn folder_without_data(&self) -> Option<(&Untrusted, &Quote, Contents)> {
+        let is_bare = matches!(self.contents, Contents::NoFolder | Contents::NoMember);
+        let (folder, quote) = self.top.as_ref().filter(|_| is_bare && self.is_empty())?;
+        Some((folder, quote, self.contents))
     }
 
     /// The files, in the order of the listing.
@@ -190,6 +228,14 @@ impl File {
             _ => None,
         }
     }
+}
+
+/// Returns the path in `ls: cannot access '/var/lib/etcd': No such file or directory`. Before
+/// coreutils 8.25 it has no quotation marks.
+fn missing_folder(text: &str) -> Option<&str> {
+    let (_, path) =
+        text.strip_suffix(": No such file or directory")?.split_once("ls: cannot access ")?;
+    Some(path.trim_matches('\''))
 }
 
 /// Matches `-rw------- 1 root root …`, also with an SELinux dot or an ACL plus after the mode.

@@ -7,7 +7,29 @@ use super::prelude::*;
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::DATA_LOST.search(facts);
     lost_entries(facts, &mut drafts);
+    add_for_remaining_members(facts, &mut drafts, deleted_while_running);
     RuleResult::from_logs(facts, drafts)
+}
+
+/// Reports a member that runs although its data directory is gone. It writes to files that it still
+/// has open, until its next cleanup of old files stops it; `wal.missing` reports that end.
+fn deleted_while_running(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
+    let (runs, listing) = (facts.member(at)?.runs.as_ref()?, facts.lacks_data_dir(at)?);
+    let last_line = |id| {
+        let own = facts.sightings(id).filter(|(log, _)| log.member == Some(at));
+        Mark::latest(own.map(|(_, seen)| &seen.last))
+    };
+    // A process that has only just started may not have created the directory yet.
+    let has_opened_data = facts.healthy_answer(at).is_some()
+        || last_line(msg::SERVING_SERVER_STARTED).is_some_and(|opened| {
+            last_line(msg::START_SERVER).is_none_or(|start| start.is_before(opened))
+        });
+    if !has_opened_data || last_line(msg::DATA_FOLDER_GONE).is_some() {
+        return None;
+    }
+    let mut draft = FindingBuilder::new("deleted", member_evidence(facts, at, listing));
+    draft.show([member_evidence(facts, at, runs)]).for_members([at]).harms(Harm::Data);
+    Some(draft)
 }
 
 /// The cluster size assumed when it is unknown: the largest that etcd's FAQ recommends.
