@@ -51,7 +51,7 @@ fn by_lost_data(facts: &Facts) -> Option<FindingBuilder> {
     let (gone, voters) = emptied::without_quorum(facts)?;
     let mut draft = FindingBuilder::from_lines(
         "emptied",
-        gone.iter().map(|emptied| line_of(facts, emptied.log, emptied.refusal)),
+        gone.iter().map(|emptied| line_of(facts, emptied.log, emptied.line)),
     )?;
     let missing: Vec<MemberIndex> = gone.iter().map(|emptied| emptied.member).collect();
     let leaderless = leaderless(facts);

@@ -4,6 +4,7 @@
 //! 3.5, `bootstrapCluster` since 3.6). A member that has run before and is refused by this check
 //! has therefore lost its data, whichever setting the error names.
 
+use super::peer_complaints::ends_in_failed_election;
 use crate::state::impact::quorum;
 use crate::{
     catalog::{MessageId, msg},
@@ -23,8 +24,8 @@ pub(in crate::rules) const MEMBER_COUNT: MessageId = msg::START_MEMBER_COUNT;
 pub(in crate::rules) struct Emptied<'a> {
     pub(in crate::rules) member: MemberIndex,
     pub(in crate::rules) log: &'a MemberLog,
-    /// The last refusal of its start.
-    pub(in crate::rules) refusal: &'a Mark,
+    /// The last refusal of its start, or else the start that found no data.
+    pub(in crate::rules) line: &'a Mark,
     /// The number of voting members in the list that the refusal prints.
     voters: Option<usize>,
 }
@@ -39,7 +40,7 @@ pub(in crate::rules) fn members(facts: &Facts) -> Vec<Emptied<'_>> {
             (has_run && facts.recovery_after(log, &seen.last).is_none()).then(|| Emptied {
                 member,
                 log,
-                refusal: &seen.last,
+                line: &seen.last,
                 voters: printed_voters(seen),
             })
         })
@@ -53,11 +54,20 @@ pub(in crate::rules) fn members(facts: &Facts) -> Vec<Emptied<'_>> {
 /// No member can be replaced then.
 pub(in crate::rules) fn without_quorum(facts: &Facts) -> Option<(Vec<Emptied<'_>>, usize)> {
     let mut gone = members(facts);
+    let waiting =
+        started_empty(facts).filter(|it| gone.iter().all(|other| other.member != it.member));
+    gone.extend(waiting.collect::<Vec<_>>());
+    gone.sort_by_key(|emptied| emptied.member);
+    gone.dedup_by_key(|emptied| emptied.member);
     // `--initial-cluster` alone does not give the size of a cluster: it may have grown since.
     let listed = facts
         .voters()
         .filter(|_| facts.listed || facts.health.iter().any(|answer| answer.has_no_leader()));
-    let voters = gone.iter().filter_map(|emptied| emptied.voters).chain(listed).max()?;
+    // A survivor that was restarted answers no client, but it asks all other voters for their votes.
+    let campaigning = facts.logs.iter().filter(|log| ends_in_failed_election(log));
+    let asked = campaigning.map(|log| log.log.membership.voters().count()).filter(|n| *n > 0);
+    let printed = gone.iter().filter_map(|emptied| emptied.voters);
+    let voters = printed.chain(listed).chain(asked.map(|others| others + 1)).max()?;
     let votes = |at| {
         facts
             .member(at)
@@ -70,6 +80,23 @@ pub(in crate::rules) fn without_quorum(facts: &Facts) -> Option<(Vec<Emptied<'_>
     let is_served = facts.expected().any(|at| facts.healthy_answer(at).is_some());
     (!is_served && !gone.is_empty() && voters.saturating_sub(gone.len()) < quorum(voters))
         .then_some((gone, voters))
+}
+
+/// Members that have served, and whose last start found no WAL and did not get further. With
+/// `--initial-cluster-state=existing` and the right list, such a start waits for a quorum without
+/// an error.
+fn started_empty(facts: &Facts) -> impl Iterator<Item = Emptied<'_>> {
+    facts.sightings(msg::START_SERVER).filter_map(|(log, start)| {
+        let (member, start) = (log.member?, &start.last);
+        let is_empty =
+            start.quote.excerpt().raw().replace('\\', "").contains("\"member-initialized\":false");
+        let mut served =
+            facts.sightings(msg::SERVING_READY).filter(|(of, _)| of.member == log.member);
+        (is_empty
+            && served.any(|(_, served)| served.last.is_before(start))
+            && facts.recovery_after(log, start).is_none())
+        .then_some(Emptied { member, log, line: start, voters: None })
+    })
 }
 
 /// Whether the cluster has client URLs of a member. A member publishes them at its first start, so

@@ -57,7 +57,7 @@ fn alone_since_added(facts: &Facts) -> Option<FindingBuilder> {
         };
         let added = sightings_of(&[msg::MEMBER_ADDED])
             .map(|s| &s.last)
-            .find(|added| is_soon(added))
+            .find(|added| is_soon(added) && !log.is_replayed(added))
             .filter(|_| !is_back)?;
         let mut draft = FindingBuilder::new("added", line_of(facts, log, &left.last));
         draft
