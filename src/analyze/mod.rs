@@ -243,6 +243,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let gathered = FactsBuilder::gather(texts);
     signs_by_path.retain(|(path, _)| !gathered.foreign_logs.contains_key(path));
     let mut observed = container_runs::merge_signs(signs_by_path);
+    observed.leave_out_replayed(&gathered);
     let (refused_program, data_root) = (mentions.program.clone(), mentions.data_root.clone());
     let platform = mentions.resolve(gathered.platform.clone());
     // Only a leader sends the commit index that a member with old data panics on. That outweighs a

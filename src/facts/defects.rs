@@ -2,8 +2,6 @@
 
 use std::sync::Arc;
 
-use jiff::SignedDuration;
-
 use super::{Facts, MemberIndex};
 use crate::{
     bundle::Quote,
@@ -23,6 +21,8 @@ pub struct DefectLine {
     pub is_from_prose: bool,
     /// The first matching lines.
     pub quotes: Vec<Quote>,
+    /// The number of the last matching line.
+    pub last_line: u64,
 }
 
 /// The known bugs and the evidence for them.
@@ -36,9 +36,6 @@ pub struct Defects {
     pub releases: Vec<Release>,
 }
 
-/// How long after a start etcd may still be replaying earlier member additions.
-const REPLAY_WINDOW: SignedDuration = SignedDuration::from_secs(30);
-
 impl Facts {
     /// Returns the members (learners or voters) that are still listed but not healthy after another
     /// member ran `--force-new-cluster`, each with its row in the member list.
@@ -48,9 +45,8 @@ impl Facts {
         };
         // Members added later belong to the new cluster.
         let is_grown = self
-            .sightings(msg::MEMBER_ADDED)
-            .filter_map(|(_, seen)| seen.last.since(&forced.last))
-            .any(|gap| gap > REPLAY_WINDOW);
+            .live_sightings(msg::MEMBER_ADDED)
+            .any(|(_, added)| forced.last.is_before(&added.last));
         let list = self.lists.last().filter(|_| !is_grown);
         let left = |at: MemberIndex| {
             let member = self.member(at)?;

@@ -10,6 +10,7 @@ mod members;
 mod quoted;
 mod raft;
 mod recovery;
+mod replay;
 mod requests;
 mod storage;
 mod timeline;
@@ -278,6 +279,8 @@ pub struct Facts {
     pub max_wals: Option<usize>,
     /// Listings of data directories, with the host on which each was made.
     pub listings: Vec<(Option<Untrusted>, Listing)>,
+    /// Listings of folders that are missing or hold nothing of etcd, each with its host.
+    pub bare_listings: Vec<(Option<Untrusted>, Listing)>,
     /// Commands that were typed.
     pub typed_commands: Vec<TypedCommand>,
     /// Command lines of etcd, each with the member that runs with it.

@@ -26,6 +26,7 @@ impl ObservedSigns {
                 is_unique_panic: is_unlike_others,
                 is_from_prose: false,
                 quotes,
+                last_line: occurrence.last.1,
             })
         };
         let reported_line = |(defect, known): (usize, &Defect)| {
@@ -37,6 +38,7 @@ impl ObservedSigns {
                 is_unique_panic: false,
                 is_from_prose: occurrence.is_from_prose,
                 quotes,
+                last_line: occurrence.last.1,
             })
         };
         let lines = self

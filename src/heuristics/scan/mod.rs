@@ -4,5 +4,6 @@ pub(super) mod defects;
 pub(super) mod line_cache;
 pub(super) mod observed;
 pub(super) mod programs;
+mod replay;
 pub(super) mod scanner;
 mod subject;

@@ -61,7 +61,7 @@ fn shown(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
         first_lines.push(first);
         is_new
     });
-    all.into_iter().filter_map(|shown| draft(facts, shown)).collect()
+    all.into_iter().filter_map(|shown| draft(facts, running, shown)).collect()
 }
 
 /// A release with its member.
@@ -131,15 +131,20 @@ fn is_settled(facts: &Facts, quote: &Quote) -> bool {
     };
     let is_young =
         starts().filter_map(later).any(|gap| -SETTLING <= gap && gap <= SignedDuration::ZERO);
-    // A restart replays the additions of members.
-    let is_restarted = starts().filter_map(later).any(|gap| gap > SignedDuration::ZERO);
     let is_added = || {
         facts
-            .sightings(msg::MEMBER_ADDED)
+            .live_sightings(msg::MEMBER_ADDED)
             .filter_map(|(_, seen)| later(&seen.last))
             .any(|gap| gap > SignedDuration::ZERO)
     };
-    facts.is_all_healthy() || is_young || (!is_restarted && is_added())
+    facts.is_all_healthy() || is_young || is_added()
+}
+
+/// Whether a start only printed the lines again for old entries. A crash or damaged data counts
+/// also then.
+fn is_of_replay(facts: &Facts, defect: &Defect, line: &DefectLine) -> bool {
+    defect.harms > Effect::Crash
+        && line.quotes.iter().all(|quote| facts.are_replayed(quote, line.last_line))
 }
 
 fn by_line<'f>(
@@ -149,7 +154,7 @@ fn by_line<'f>(
 ) -> Option<DefectMatch<'f>> {
     let defect = facts.defects.all.get(line.defect)?;
     let quote = line.quotes.first()?;
-    if is_settled(facts, quote) {
+    if is_settled(facts, quote) || is_of_replay(facts, defect, line) {
         return None;
     }
     let mut near: Vec<MemberRelease> = release_before(facts, quote).into_iter().collect();
@@ -246,7 +251,7 @@ fn leaves_learners(defect: &Defect) -> Option<bool> {
     }
 }
 
-fn draft(facts: &Facts, shown: DefectMatch<'_>) -> Option<FindingBuilder> {
+fn draft(facts: &Facts, running: &[Running], shown: DefectMatch<'_>) -> Option<FindingBuilder> {
     let DefectMatch { defect, lines, release, is_release_confirmed: is_placed, members, .. } =
         shown;
     let first = lines.first()?.quote.clone();
@@ -263,16 +268,19 @@ fn draft(facts: &Facts, shown: DefectMatch<'_>) -> Option<FindingBuilder> {
     });
     let is_end = matches!(defect.harms, Effect::Start | Effect::Crash);
     // Leftover members stay until they are removed.
-    draft.recovered_if(
-        is_end && leaves_learners(defect).is_none() && is_over(facts, &first, &members),
-    );
+    let has_ended = is_end && leaves_learners(defect).is_none() && is_over(facts, &first, &members);
+    draft.recovered_if(has_ended || is_fixed_since(defect, release, running));
+    let cure = with_safe_releases(&defect.cure, &facts.defects.all);
+    match serving_release(facts, running, &first).filter(|own| names_only_older(&cure, *own)) {
+        Some(own) => draft.value("upgraded", format_release(own)).value("source", &defect.source),
+        None => draft.value("cure", cure),
+    };
     // A newer release's own error shows that it hit the defect. Without any known release this is a
     // guess.
     draft
         .uncertain_if(release.is_none() && !is_placed)
         .for_members(members)
-        .value("harm", &defect.harm)
-        .value("cure", with_safe_releases(&defect.cure, &facts.defects.all));
+        .value("harm", &defect.harm);
     // The exact 0.4 release cannot be determined.
     draft.values.extend(
         release
@@ -288,6 +296,33 @@ fn draft(facts: &Facts, shown: DefectMatch<'_>) -> Option<FindingBuilder> {
     }
     draft.defects = vec![row(defect)];
     Some(draft)
+}
+
+/// Whether an affected release printed the lines, and all members have the fix since. An upgrade
+/// does not repair data, nor what an old release left behind.
+fn is_fixed_since(defect: &Defect, printed_by: Option<Release>, running: &[Running]) -> bool {
+    defect.harms > Effect::Upgrade
+        && printed_by.is_some()
+        && !running.is_empty()
+        && running.iter().all(|(release, ..)| !defect.affects(*release))
+}
+
+/// Returns the oldest release that runs, if the cluster serves with it after `line`.
+fn serving_release(facts: &Facts, running: &[Running], line: &Quote) -> Option<Release> {
+    let serves = facts.is_served()
+        || facts.sightings(msg::SERVING_PUBLISHED).any(|(log, seen)| {
+            let is_later =
+                |other: &Sighting| other.message.fatal && seen.last.is_before(&other.last);
+            seen.last.quote.citation().path() == line.citation().path()
+                && !log.log.sightings().any(is_later)
+        });
+    running.iter().map(|(release, ..)| *release).min().filter(|_| serves)
+}
+
+/// Whether the advice names releases, and all are of a series before that of `own`.
+fn names_only_older(cure: &str, [major, minor, _]: Release) -> bool {
+    let mut named = cure.split(' ').filter_map(release).peekable();
+    named.peek().is_some() && named.all(|named| named < [major, minor, 0])
 }
 
 /// Rewrites the advice so that it names no release in which a crash alone makes members

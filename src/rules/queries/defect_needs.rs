@@ -51,6 +51,11 @@ fn first_evidence(facts: &Facts, ids: &[MessageId]) -> Option<Evidence> {
     })
 }
 
+/// A line of this message that a restart did not merely replay.
+fn live_evidence(facts: &Facts, id: MessageId) -> Option<Evidence> {
+    facts.live_sightings(id).next().map(|(log, seen)| line_of(facts, log, &seen.last))
+}
+
 /// Whether a cluster uses what a defect needs. An event can hit any cluster.
 pub(in crate::rules) fn is_used(facts: &Facts, need: &Need) -> bool {
     let flags = || facts.flags.iter().map(|(_, known)| &known.value);
@@ -108,8 +113,8 @@ pub(in crate::rules) fn line_of_event(facts: &Facts, event: Event) -> Option<Evi
         Event::Stop => first_evidence(facts, STOP),
         Event::Defrag => first_evidence(facts, DEFRAG),
         Event::Snapshot => first_evidence(facts, SNAPSHOT),
-        Event::Addition => first_evidence(facts, &[msg::MEMBER_ADDED]),
-        Event::Removal => first_evidence(facts, &[msg::MEMBER_REMOVED]),
+        Event::Addition => live_evidence(facts, msg::MEMBER_ADDED),
+        Event::Removal => live_evidence(facts, msg::MEMBER_REMOVED),
     }
 }
 
