@@ -77,6 +77,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let cures = peer_complaints::recoveries(facts, &unreached, &named).filter(|_| flaps.is_none());
     let mut draft = peer_complaints::draft(facts, first, &unreached, &named, cures);
     draft.uncertain_if(is_few || !named.iter().any(|party| is_running(facts, party)));
+    let is_own = |a: &Complaint<'_>| matches!((&a.reporter, &*draft.members), (Some(Party::Member(by)), [at]) if by == at && is_healthy(*at));
+    if unreached.iter().all(is_own) {
+        draft.reword_active("outgoing");
+    }
     if let Some(times) = flaps {
         draft.reword("flapping").harms(Harm::Slow).value("times", times);
         add_elections(facts, &unreached, &mut draft);

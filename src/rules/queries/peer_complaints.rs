@@ -437,9 +437,16 @@ fn continue_while_serving(
     // A member that peers still reject has not recovered, even if it answers clients.
     let is_refused =
         |a: &Complaint<'_>| a.message.id == msg::PEER_TLS_REJECTED && a.count >= MIN_REFUSALS;
-    complaints
-        .iter()
-        .any(|a| goes_on(a) && (serves_since_before(a.until) || is_linked(a) || is_refused(a)))
+    // etcd logs each link that comes back. A member that began to serve without such a line works
+    // only through the connections that its peers open.
+    let serves_without_link = |a: &Complaint<'_>| {
+        let mut ready = a.log.log.sightings().filter(|s| s.message.id == msg::SERVING_READY);
+        a.reporter.as_ref().is_some_and(|reporter| named.contains(reporter))
+            && ready.any(|s| a.last.is_before(&s.last))
+    };
+    complaints.iter().filter(|a| goes_on(a)).any(|a| {
+        serves_since_before(a.until) || is_linked(a) || is_refused(a) || serves_without_link(a)
+    })
 }
 
 /// Returns the evidence of recovery if all complaints are over: the named members were healthy
