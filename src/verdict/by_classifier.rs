@@ -11,7 +11,7 @@ use super::{Case, VerdictBuilder};
 use crate::{
     catalog::Release,
     diagnosis::{Code, Confidence, Gap, Severity},
-    heuristics::{MAX_LEADS, ReportFeatures},
+    heuristics::{MAX_LEADS, ReportFeatures, weigh},
     rules::{self, Nature, Rule, Trait, has_read, is_gateway_only_rejected_client},
 };
 
@@ -272,11 +272,19 @@ impl<'e> VerdictBuilder<'e> {
         } else if can_be_named
             && combined_probability(chances, code) > MIN_CAUSE_PROBABILITY
             && !similar.is_refuted(code)
+            && (self.is_primary(code) || self.has_sign_of(code))
         {
             Opinion::Cause(code)
         } else {
             Opinion::Open
         }
+    }
+
+    /// Whether the cause accounts for any sign in the evidence. Otherwise a headline would have no
+    /// observation to cite, and the cause is only a lead.
+    fn has_sign_of(&self, code: Code) -> bool {
+        let Case { observed, facts, knowledge, .. } = self.case;
+        weigh(observed, facts, knowledge).iter().any(|support| support.code == code)
     }
 
     /// Whether a likely cause is a lead.
