@@ -128,6 +128,9 @@ fn owner(facts: &Facts, file: &str) -> Option<String> {
 /// Inserts the etcdctl setup before the commands that need it.
 pub(super) fn prepare(findings: &mut [Finding], gaps: &mut [Gap], facts: &Facts, words: &Words) {
     for finding in findings {
+        if let Some(steps) = &mut finding.steps_if_confirmed {
+            prepare_steps(steps, &mut [], facts, finding.impact == Impact::Outage, None, words);
+        }
         prepare_steps(
             &mut finding.steps,
             &mut finding.confirm,

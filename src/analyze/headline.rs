@@ -48,7 +48,10 @@ pub(super) fn headline(
             .findings
             .iter()
             .find(|f| f.code == code)
-            .map(|f| f.says.clone())
+            .map(|f| match f.confidence {
+                Confidence::Low => fill(words.may_be, &Values::from([("says", f.says.clone())])),
+                _ => f.says.clone(),
+            })
             .unwrap_or_default(),
         None => {
             let is_nothing = facts.understood == 0 && !is_about_etcd;

@@ -1,5 +1,5 @@
-//! Renders the manual page of a diagnosis for `explain` with evidence. Its steps match those of the
-//! report.
+//! Renders the manual page of a diagnosis for `explain` with evidence. It has the steps of the report,
+//! and also the changes that the report leaves out for a cause that is not proved.
 
 use super::{Evidence, commands, judge};
 use crate::{
@@ -26,7 +26,7 @@ pub fn manual(rule: &Rule, evidence: &Evidence, words: &Words) -> String {
         members: &members,
         is_outage: finding.is_some_and(|finding| finding.impact == Impact::Outage),
     };
-    let steps = finding.map(|finding| finding.steps.clone()).unwrap_or_else(|| {
+    let steps = finding.map(|finding| finding.repair_steps().to_vec()).unwrap_or_else(|| {
         let mut steps = rule.steps_for(read, words);
         commands::prepare_steps(&mut steps, &mut [], facts, read.is_outage, None, words);
         steps

@@ -66,7 +66,7 @@ pub fn procedure(
         diagnosis.as_ref().filter(|_| choice.member.is_none() && choice.platform.is_none());
     let steps =
         match of_report.map(|diagnosis| findings_with_steps_of(procedure, diagnosis)).as_deref() {
-            Some([finding]) => finding.steps.clone(),
+            Some([finding]) => finding.repair_steps().to_vec(),
             _ => {
                 let mut steps: Vec<Step> =
                     plan.steps.into_iter().map(|planned| planned.step).collect();
@@ -177,7 +177,7 @@ fn default_members(
         Subject::Faulty => {
             let active = diagnosis.findings.iter().filter(|finding| finding.state == State::Active);
             let commands: Vec<&str> = active
-                .flat_map(|finding| &finding.steps)
+                .flat_map(Finding::repair_steps)
                 .filter_map(|step| step.command.as_deref())
                 .collect();
             let named = facts

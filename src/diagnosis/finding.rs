@@ -157,6 +157,9 @@ pub struct Finding {
     /// The recommended actions, in order.
     #[serde(rename = "do")]
     pub steps: Vec<Step>,
+    /// All steps of a cause that is not proved, for `explain`. `steps` then has only the checks.
+    #[serde(skip)]
+    pub steps_if_confirmed: Option<Vec<Step>>,
     /// The codes of the findings that this one explains.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub explains: Vec<Code>,
@@ -181,6 +184,13 @@ pub struct Finding {
     pub defects: Vec<DefectRow>,
     /// The lines that support the finding; never empty.
     pub evidence: Vec<Evidence>,
+}
+
+impl Finding {
+    /// The steps that repair the fault, also if the report leaves them out.
+    pub fn repair_steps(&self) -> &[Step] {
+        self.steps_if_confirmed.as_ref().unwrap_or(&self.steps)
+    }
 }
 
 /// A published defect of etcd.

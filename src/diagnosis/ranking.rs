@@ -355,6 +355,7 @@ pub(super) mod tests {
             steps: vec![],
             explains: vec![],
             explained_by: None,
+            steps_if_confirmed: None,
             first_seen: None,
             last_seen: None,
             count: None,

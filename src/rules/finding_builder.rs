@@ -410,7 +410,7 @@ impl FindingBuilder {
             self.harm = Harm::All;
         }
         // A member that runs between two crashes needs no start, so it keeps the steps afterwards.
-        let steps = if self.is_over { &page.steps_afterwards } else { &page.steps };
+        let planned = if self.is_over { &page.steps_afterwards } else { &page.steps };
         let crashes = self.recurring_exit(rule, facts);
         if crashes.is_some() {
             self.recovered_if(false).harms(Harm::Slow);
@@ -461,6 +461,9 @@ impl FindingBuilder {
         };
         let recurrence = crashes.and_then(|history| sentence(facts, &history, words));
         let says = recurrence.into_iter().chain([context.page_sentence(page, self.variant)]);
+        let mut steps = context.steps(planned);
+        let steps_if_confirmed = (confidence == Confidence::Low && !self.is_over)
+            .then(|| std::mem::replace(&mut steps, context.checks_only(rule.code, planned, page)));
         Finding {
             code: rule.code,
             severity,
@@ -474,7 +477,8 @@ impl FindingBuilder {
             says: says.collect::<Vec<_>>().join(words.answer.list[2]),
             means: context.sentence(&page.means),
             confirm: page.confirm.iter().filter_map(|line| context.confirm(line)).collect(),
-            steps: context.steps(steps),
+            steps,
+            steps_if_confirmed,
             explains: Vec::new(),
             explained_by: None,
             first_seen: self.first_seen,

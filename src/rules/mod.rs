@@ -68,6 +68,7 @@ pub fn find(name: &str) -> Option<&'static Rule> {
 pub fn from_earlier_collection(mut finding: Finding, at: Timestamp, words: &Words) -> Finding {
     finding.state = State::Recovered;
     finding.impact = Impact::None;
+    finding.steps_if_confirmed = None;
     let values = Values::from([("time", format!("{at:.0}")), ("says", finding.says.clone())]);
     finding.says = fill(words.told_before, &values);
     let page = Rule::of(finding.code).map(|rule| rule.page_in(words));

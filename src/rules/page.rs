@@ -54,6 +54,9 @@ pub struct Planned {
 pub enum Mark {
     /// `[check]`: the step checks a precondition or the result of a procedure.
     Check,
+    /// `[change]`: the step changes something, although it has no risk and does not start, stop or
+    /// configure etcd. A cause that is not proved does not get it.
+    Change,
     /// `[each member]`: the step is done for every member.
     EachMember,
     /// `[each other]`: the step is done for every member but the chosen one.
@@ -183,6 +186,7 @@ pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
                 conditions.push((unwanted.is_none(), unwanted.unwrap_or(condition).to_owned()));
             }
             ("check", "") => marks.push(Mark::Check),
+            ("change", "") => marks.push(Mark::Change),
             ("inline", "") => marks.push(Mark::Inline),
             ("each", "member") => marks.push(Mark::EachMember),
             ("each", "other") => marks.push(Mark::EachOther),

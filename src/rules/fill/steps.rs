@@ -23,6 +23,11 @@ const EDITS: [&str; 3] = ["{apply-settings}", "{edit-settings}", "{join-settings
 /// Commands that stop etcd.
 const STOPS: [&str; 3] = ["{stop}", "{disable}", "{put-data-aside}"];
 
+/// Whether a command starts or stops etcd, or changes its settings.
+pub(super) fn controls_etcd(command: &str) -> bool {
+    STARTS.iter().chain(&EDITS).chain(&STOPS).any(|name| command.contains(name))
+}
+
 impl StepContext<'_> {
     /// The steps that apply, ready to paste.
     pub(in crate::rules) fn steps(&self, planned: &[Planned]) -> Vec<Step> {

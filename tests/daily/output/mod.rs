@@ -4,6 +4,8 @@ mod handbook;
 mod hostile_diagnosis;
 mod languages;
 mod platforms;
+mod preconditions;
+mod printed_procedures;
 mod procedures;
 mod report;
 mod reports;

@@ -1,0 +1,63 @@
+//! The steps for a cause that is not proved: checks, and no step that changes anything.
+
+use super::{StepContext, steps::controls_etcd};
+use crate::{
+    diagnosis::{Code, Risk, Step},
+    rules::{
+        page::{Mark, Page, Planned, Values},
+        procedures::EXPLAIN,
+    },
+    words::fill,
+};
+
+impl StepContext<'_> {
+    /// Returns the checks among the steps of a page, and the command that prints the other steps.
+    ///
+    /// The page's confirming check comes first if its first step is left out, because the later
+    /// steps build on that one.
+    pub(in crate::rules) fn checks_only(&self, code: Code, planned: &[Planned], page: &Page) -> Vec<Step> {
+        let applying: Vec<&Planned> = planned.iter().filter(|step| self.applies(step)).collect();
+        let checks: Vec<Option<Step>> = applying.iter().map(|step| self.as_check(step)).collect();
+        let is_complete = checks.iter().all(Option::is_some);
+        let begins_with_check = checks.first().is_some_and(Option::is_some);
+        let mut steps: Vec<Step> = checks.into_iter().flatten().collect();
+        if !begins_with_check && let Some(confirming) = self.confirming_check(page) {
+            steps.retain(|step| step.command != confirming.command);
+            steps.insert(0, confirming);
+        }
+        steps.extend((!is_complete).then(|| Step {
+            step: self.words.if_confirmed.to_owned(),
+            command: Some(format!("{EXPLAIN}{code}")),
+            risk: Risk::None,
+            is_setup: false,
+        }));
+        steps
+    }
+
+    /// Fills a step that only reads. A step without a command is advice to change something.
+    fn as_check(&self, planned: &Planned) -> Option<Step> {
+        let command = planned.step.command.as_deref()?;
+        let changes = planned.marks.contains(&Mark::Change)
+            || controls_etcd(command)
+            || command.starts_with(EXPLAIN);
+        Some({ *self }.next_step(&planned.step)).filter(|step| !changes && step.risk == Risk::None)
+    }
+
+    /// Returns the first of the page's confirming commands that the platform has and that is free of
+    /// risk.
+    fn confirming_check(&self, page: &Page) -> Option<Step> {
+        page.confirm.iter().find_map(|line| {
+            let (command, shows) = line.split_once(": ")?;
+            let values = Values::from([("shows", self.sentence(shows))]);
+            let step = Step {
+                step: String::new(),
+                command: Some(command.to_owned()),
+                risk: Risk::None,
+                is_setup: false,
+            };
+            let filled = { *self }.next_step(&step);
+            (filled.command.is_some() && filled.risk == Risk::None)
+                .then(|| Step { step: fill(self.words.confirm_first, &values), ..filled })
+        })
+    }
+}
