@@ -406,17 +406,14 @@ fn a_log_that_ends_during_startup_is_not_healthy() {
 }
 
 #[test]
-fn the_classifier_names_a_cause_for_a_complaint_but_not_for_quoted_documentation() {
+fn a_complaint_without_a_sign_gives_a_lead_and_quoted_documentation_no_finding() {
     let complaint = diagnose(
         "Service registration uses a lease of ten seconds with keepalive. After a long garbage collection of the program its key has vanished \
         from etcd and nobody finds the service any more.\n",
     );
-    let finding = complaint.findings.first().expect("a cause is named");
-    assert_eq!(
-        (finding.code, finding.confidence),
-        (Code::new("client.lease"), etcd_triage::diagnosis::Confidence::Low)
-    );
-    assert!(finding.evidence.iter().all(|line| line.is_alike), "{:?}", finding.evidence);
+    // No sign shows a lost lease, so there is nothing that a headline could cite.
+    assert!(complaint.findings.is_empty(), "{:?}", complaint.findings);
+    assert_eq!(complaint.undecided[0].code, Code::new("client.lease"));
     let read = diagnose(
         "According to the documentation, whoever keeps an entry in etcd under a lease of ten seconds and does not renew it in time loses \
         the entry.\n",
