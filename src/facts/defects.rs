@@ -21,7 +21,7 @@ pub struct DefectLine {
     pub is_from_prose: bool,
     /// The first matching lines.
     pub quotes: Vec<Quote>,
-    /// The number of the last matching line.
+    /// The position of the last matching line.
     pub last_line: u64,
 }
 

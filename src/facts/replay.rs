@@ -36,10 +36,10 @@ impl MemberLog {
         })
     }
 
-    /// Whether the line with this number lies in a replay after which the member served. Only the
+    /// Whether the line at this position lies in a replay after which the member served. Only the
     /// first and the last start of a log are known.
     fn is_in_finished_replay(&self, number: u64) -> bool {
-        let number_of = |mark: &Mark| mark.quote.citation().line();
+        let number_of = |mark: &Mark| mark.quote.citation().position();
         self.marks_of(&RESTARTS).any(|restart| {
             let later = self.marks_of(&SERVES).filter(|mark| restart.is_before(mark));
             later.min_by_key(|mark| mark.position()).is_some_and(|serves| {
@@ -71,7 +71,7 @@ impl Facts {
     }
 
     /// Whether the first and the last line of a kind were replayed: etcd marks them so, or the
-    /// member served after that start. `last` is a line number, used for an unknown message.
+    /// member served after that start. `last` is a position, used for an unknown message.
     pub fn are_replayed(&self, first: &Quote, last: u64) -> bool {
         let place = first.citation();
         let is_marked =
@@ -83,15 +83,15 @@ impl Facts {
         };
         let mut sightings = logs().flat_map(|log| log.log.sightings());
         let own = sightings.find(|seen| seen.first.quote.citation() == place);
-        let last = own.map_or(last, |seen| seen.last.quote.citation().line());
+        let last = own.map_or(last, |seen| seen.last.quote.citation().position());
         let is_replayed = |number: u64| {
             logs().any(|log| {
                 let mut marks = log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]);
-                marks.any(|it| it.quote.citation().line() == number && is_marked(&it.quote))
+                marks.any(|it| it.quote.citation().position() == number && is_marked(&it.quote))
                     || log.is_in_finished_replay(number)
             })
         };
-        (is_marked(first) || is_replayed(place.line()))
-            && (last == place.line() || is_replayed(last))
+        (is_marked(first) || is_replayed(place.position()))
+            && (last == place.position() || is_replayed(last))
     }
 }

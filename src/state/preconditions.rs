@@ -5,7 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use super::impact::{has_no_copy_source, quorum};
+use super::{
+    impact::{has_no_copy_source, quorum},
+    members,
+};
 use crate::facts::{Facts, Health, Member, MemberIndex};
 
 /// The answer of the evidence to a precondition.
@@ -120,8 +123,7 @@ pub fn known_voters(facts: &Facts) -> Vec<MemberIndex> {
     if facts.is_membership_inferred && !has_settings_of_all_asked(facts) || has_strangers {
         return Vec::new();
     }
-    let votes = |member: &Member| !member.learner.as_ref().is_some_and(|learner| learner.value);
-    facts.expected().filter(|at| facts.member(*at).is_some_and(votes)).collect()
+    members::voters(facts).collect()
 }
 
 /// Whether three or more members were asked, and the name and peer URL of each are known. When no
