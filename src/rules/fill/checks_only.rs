@@ -15,7 +15,12 @@ impl StepContext<'_> {
     ///
     /// The page's confirming check comes first if its first step is left out, because the later
     /// steps build on that one.
-    pub(in crate::rules) fn checks_only(&self, code: Code, planned: &[Planned], page: &Page) -> Vec<Step> {
+    pub(in crate::rules) fn checks_only(
+        &self,
+        code: Code,
+        planned: &[Planned],
+        page: &Page,
+    ) -> Vec<Step> {
         let applying: Vec<&Planned> = planned.iter().filter(|step| self.applies(step)).collect();
         let checks: Vec<Option<Step>> = applying.iter().map(|step| self.as_check(step)).collect();
         let is_complete = checks.iter().all(Option::is_some);
