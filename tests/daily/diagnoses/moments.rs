@@ -100,7 +100,7 @@ fn a_member_without_a_leader_outdates_the_earlier_answers_of_all() {
     assert_outage(&diagnosis);
     assert_eq!(
         diagnosis.verdict.headline,
-        "The cluster has probably lost its quorum: 10.0.0.2 had a leader earlier, but not in the \
+        "Possible cause: The cluster has probably lost its quorum: 10.0.0.2 had a leader earlier, but not in the \
          last output. That output has no answer from 10.0.0.1 and 10.0.0.3."
     );
 }
