@@ -24,18 +24,15 @@ pub(in crate::rules) use crate::{
         named_lines,
         page::Values,
         queries::{
-            leader_changes::STARTS,
             log_lines::{Course, LINE, LINES, Line, Lines, recovery_variant},
             peer_complaints::{Complaint, Party},
-            presence::{
-                final_exit, is_alive, is_collected_soon, is_during_shutdown, is_fresh,
-                is_long_over, was_ending,
-            },
+            presence::{final_exit, is_alive, is_during_shutdown, was_ending},
             *,
         },
         row::lines,
     },
-    state::age::current_failures,
+    state::age::{current_failures, is_collected_soon, is_fresh, is_long_over},
     state::impact::{impact_without, is_quorum_lost, quorum},
+    state::witness::STARTS,
     text::Untrusted,
 };

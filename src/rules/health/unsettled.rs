@@ -14,10 +14,10 @@ use crate::{
     },
     rules::{
         fill::question,
-        queries::{
-            late_heartbeats::LateHeartbeats, leader_changes::STARTS, presence::is_collected_soon,
-        },
+        queries::late_heartbeats::LateHeartbeats,
     },
+    state::age::is_collected_soon,
+    state::witness::STARTS,
     words::{Kinds, Values, Words, fill},
 };
 

@@ -3,16 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use super::{
-    peer_complaints::{self, CLIENT_REJECTED, Complaint, REFUSALS, by_address},
-    presence::{is_fresh, is_long_over},
-};
+use super::peer_complaints::{self, CLIENT_REJECTED, Complaint, REFUSALS, by_address};
 use crate::{
     catalog::{messages::Reason, msg},
     diagnosis::{Evidence, Severity},
     facts::{Facts, MemberLog, address_of, host_of, is_local},
     parse::logbook::Mark,
     rules::finding_builder::{FindingBuilder, Harm, line_of, list},
+    state::age::{is_fresh, is_long_over},
     text::Untrusted,
 };
 

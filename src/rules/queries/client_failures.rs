@@ -7,11 +7,9 @@ use crate::{
     diagnosis::{Evidence, Severity},
     facts::{Facts, Failure, MemberIndex, MemberLog, address_of},
     parse::logbook::Sighting,
-    rules::{
-        finding_builder::{FindingBuilder, Harm, line_of, member_evidence},
-        queries::presence::is_long_over,
-    },
+    rules::finding_builder::{FindingBuilder, Harm, line_of, member_evidence},
     state::age::current_failures,
+    state::age::is_long_over,
     text::{Untrusted, escape},
 };
 

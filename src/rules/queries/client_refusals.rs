@@ -1,9 +1,6 @@
 //! Client requests that etcd rejects, from log lines and from gRPC response counters.
 
-use super::{
-    client_failures,
-    presence::{CURRENT_FAULT_WINDOW, is_long_over},
-};
+use super::client_failures;
 use crate::{
     bundle::Quote,
     catalog::{MessageId, messages::Reason, msg},
@@ -17,7 +14,9 @@ use crate::{
         finding_builder::{FindingBuilder, Harm, RuleResult, line_of, member_evidence, moment},
         page::Values,
     },
+    state::age::is_long_over,
     state::age::{current_failures, is_past},
+    state::limits::CURRENT_FAULT_WINDOW,
     text::Untrusted,
 };
 

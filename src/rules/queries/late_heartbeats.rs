@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use jiff::SignedDuration;
 
-use super::presence::is_long_over;
 use crate::{
     catalog::msg,
     facts::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Facts, MemberLog},
     parse::logbook::{Mark, Sighting, pace::Occurrence},
+    state::age::is_long_over,
 };
 
 /// Late heartbeats of one log.

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use jiff::SignedDuration;
 
-use super::presence::is_long_over;
 use crate::{
     catalog::{MessageId, msg},
     facts::{Facts, MemberIndex, MemberLog},
@@ -13,6 +12,8 @@ use crate::{
         log::When,
         logbook::{Mark, Sighting, pace::Occurrence},
     },
+    state::age::is_long_over,
+    state::witness::STARTS,
 };
 
 /// The window of the mixin's alert (`etcdHighNumberOfLeaderChanges`, 3.5 to 3.7: 4 in 15 minutes).
@@ -24,9 +25,6 @@ pub(in crate::rules) const MIN_CHANGES: u64 = 4;
 /// Messages of a leader change. Each change starts a new term.
 const CHANGES: &[MessageId] =
     &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_LEADER_LOST];
-
-/// Lines that each start writes, before 3.5 and since.
-pub(in crate::rules) const STARTS: &[MessageId] = &[msg::START_VERSION, msg::START_SERVER];
 
 /// Changes that one restart can cause: one when a leader stops, and one when it returns without
 /// pre-vote.

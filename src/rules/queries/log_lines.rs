@@ -10,11 +10,9 @@ use crate::{
     parse::logbook::{Mark, Sighting},
     rules::{
         finding_builder::{FindingBuilder, Harm, line_of, moment, recovery_evidence},
-        queries::{
-            conditions::Listed,
-            presence::{is_fresh, is_long_over, is_silent_for},
-        },
+        queries::conditions::Listed,
     },
+    state::age::{is_fresh, is_long_over, is_silent_for},
     text::Untrusted,
 };
 

@@ -1,5 +1,4 @@
-//! Decides whether a fault without a sign of recovery is still current, and whether a process is
-//! still running.
+//! Decides from its log whether a process is still running, and whether a client has reached etcd.
 
 use jiff::SignedDuration;
 
@@ -7,11 +6,7 @@ use crate::{
     catalog::{MessageId, messages::Class, msg},
     facts::{Facts, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
-};
-
-pub(in crate::rules) use crate::state::{
-    age::{is_collected_soon, is_fresh, is_long_over, is_silent_for},
-    limits::CURRENT_FAULT_WINDOW,
+    state::age::is_long_over,
 };
 
 /// Whether a client repeatedly failed to reach etcd, and its log then continued without that error.
