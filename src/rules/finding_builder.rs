@@ -4,7 +4,11 @@
 //! Severity, state, confidence and impact are derived from these in one place:
 //! [`FindingBuilder::ratings`].
 
+mod evidence;
+
 use std::collections::BTreeMap;
+
+pub(super) use evidence::{line_of, member_evidence, moment, recovery_evidence};
 
 use super::{
     Rule, Trait,
@@ -20,8 +24,7 @@ use crate::{
         Code, Confidence, DefectRow, Evidence, Finding, Gap, Impact, Link, Moment, Outcome,
         Severity, State,
     },
-    facts::{Facts, MemberIndex, MemberLog, Recovery},
-    parse::logbook::Mark,
+    facts::{Facts, MemberIndex},
     state::history::{History, recurring_crashes},
     state::impact::{has_no_copy_source, impact_without},
     text::Untrusted,
@@ -568,36 +571,6 @@ pub(super) fn add_for_remaining_members(
 /// Whether more than one kind of evidence is present.
 pub(super) fn are_several(kinds: impl IntoIterator<Item = bool>) -> bool {
     kinds.into_iter().filter(|is_there| *is_there).count() > 1
-}
-
-/// A log line as evidence.
-pub(super) fn line_of(facts: &Facts, log: &MemberLog, mark: &Mark) -> Evidence {
-    let member = log.member.map(|at| facts.key(at)).or_else(|| log.writer.host.clone());
-    Evidence::of(mark.quote.clone()).at(moment(mark)).member(member)
-}
-
-/// Returns a member's metric or response as evidence.
-pub(super) fn member_evidence(
-    facts: &Facts,
-    member: impl Into<Option<MemberIndex>>,
-    quote: &Quote,
-) -> Evidence {
-    Evidence::of(quote.clone()).member(member.into().map(|at| facts.key(at)))
-}
-
-/// Returns the sign of recovery as evidence.
-pub(super) fn recovery_evidence(cure: &Recovery) -> Vec<Evidence> {
-    match cure {
-        Recovery::Healthy(quote) => vec![Evidence::of(quote.clone())],
-        Recovery::Serving(mark) => vec![Evidence::of(mark.quote.clone()).at(moment(mark))],
-        Recovery::AllHealthy(quotes) => quotes.iter().cloned().map(Evidence::of).collect(),
-    }
-}
-
-/// Returns the time at which a line was written.
-pub(super) fn moment(mark: &Mark) -> Option<Moment> {
-    let as_read = mark.as_read.clone()?;
-    Some(Moment { at: mark.when.and_then(|when| when.instant()), as_read })
 }
 
 /// Joins keys into one value, which a sentence formats as a list in its language.
