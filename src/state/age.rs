@@ -38,12 +38,18 @@ pub fn is_past(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
     })
 }
 
-/// Returns the errors of clients, without logged ones that are past.
+/// Returns the errors of clients, without logged ones that are past or that the same client has
+/// stopped getting: it retries within [`RECONNECT_TIME`], and then failed in another way.
 pub fn current_failures(facts: &Facts) -> Vec<Failure<'_>> {
-    let mut failures = facts.failures();
-    failures
-        .retain(|failure| !failure.log.is_some_and(|(log, last)| is_past(facts, log, last.when)));
-    failures
+    let all = facts.failures();
+    let is_replaced = |log: &MemberLog, last: &Mark| {
+        let others = all.iter().filter_map(|other| other.log);
+        let mut later = others.filter(|(other, _)| std::ptr::eq(*other, log));
+        later.any(|(_, mark)| mark.since(last).is_some_and(|gap| gap > RECONNECT_TIME))
+    };
+    let is_over =
+        |(log, last): (&MemberLog, &Mark)| is_past(facts, log, last.when) || is_replaced(log, last);
+    all.iter().filter(|failure| !failure.log.is_some_and(is_over)).cloned().collect()
 }
 
 /// Whether the slow requests in a member's logs do no harm at the end: it has served since they

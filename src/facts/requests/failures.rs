@@ -161,10 +161,16 @@ impl Facts {
                 if sighting.reasons.is_empty() {
                     out.extend(standalone_failure(log, sighting));
                 }
-                let Some(words) = &sighting.error else { continue };
+                let Some(error) = &sighting.error else { continue };
+                // Only the error of the last line is kept, and it may have another reason.
+                let last_reason = reason_of(error.raw());
                 out.extend(sighting.reasons.iter().map(|(reason, seen)| Failure {
                     reason: Some(*reason),
-                    words,
+                    words: if last_reason == Some(*reason) {
+                        error
+                    } else {
+                        seen.last.quote.excerpt()
+                    },
                     asked: None,
                     is_health: false,
                     count: seen.count,
