@@ -289,7 +289,7 @@ fn impact_of(findings: &[Finding], wellbeing: &Wellbeing) -> Impact {
         Some(Impact::None) | None if !wellbeing.is_answered => Impact::Unknown,
         Some(Impact::None) | None if wellbeing.all_known => Impact::None,
         Some(Impact::None) if findings.iter().any(Finding::is_cause) => Impact::None,
-        // One member is unhealthy for an unknown reason, and the others are serving.
+        // One member is unhealthy or requests stall for an unknown reason, and writes succeed.
         Some(Impact::None) | None if wellbeing.is_short => Impact::Degraded,
         Some(Impact::None) | None => Impact::Unknown,
         Some(impact) => impact,

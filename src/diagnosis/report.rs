@@ -151,7 +151,8 @@ pub struct Wellbeing {
     pub is_answered: bool,
     /// Whether the evidence is complete, but a few WAL fsyncs were slow.
     pub is_slowed: bool,
-    /// Whether a majority reports healthy, but another member that was asked does not.
+    /// Whether a majority reports healthy, but another member that was asked does not, or requests
+    /// keep stalling.
     pub is_short: bool,
     /// Whether there are signs of trouble that no finding explains.
     pub is_troubled: bool,

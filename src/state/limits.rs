@@ -61,7 +61,7 @@ pub const SAME_TIME_OF_DAY: SignedDuration = SignedDuration::from_mins(15);
 pub const LONG_EPISODE: SignedDuration = SignedDuration::from_secs(30);
 
 /// The quiet time after which a healthy answer ends a long episode. Our own value.
-pub const QUIET_AFTER_LONG_EPISODE: SignedDuration = SignedDuration::from_secs(45);
+pub const QUIET_AFTER_LONG_EPISODE: SignedDuration = SignedDuration::from_secs(30);
 
 /// Clients notice an answer that takes this long, so it does not show that a stall is over. Our own
 /// value.

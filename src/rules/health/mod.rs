@@ -23,6 +23,8 @@ use crate::{
     },
     rules::thresholds::{MAX_HEALTHY_FSYNC_MEDIAN_SECS, POOR_FSYNC_P99_SECS},
     state::{
+        episodes::Kind,
+        history::Course,
         impact::{impact_without, quorum},
         members::is_learner,
         serving,
@@ -83,8 +85,11 @@ pub fn assess(facts: &Facts, open: &[Gap], episodes: &[EpisodeRow], words: &Word
         .collect();
     wellbeing.is_answered = facts.is_served();
     wellbeing.is_slowed = proof == Proof::Slow;
-    wellbeing.is_short =
-        !unhealthy.is_empty() && impact_without(facts, &unhealthy) == Impact::Degraded;
+    let do_requests_stall = episodes
+        .iter()
+        .any(|row| row.kind == Kind::RequestStall.as_str() && row.state != Course::Over.as_str());
+    wellbeing.is_short = do_requests_stall && all_healthy.is_some()
+        || !unhealthy.is_empty() && impact_without(facts, &unhealthy) == Impact::Degraded;
     wellbeing.healthy = if wellbeing.is_serving {
         // The verdict raises this once the heuristics have had their say.
         Some(Confidence::Low)

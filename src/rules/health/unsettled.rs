@@ -12,10 +12,7 @@ use crate::{
         ELECTION_TIMEOUTS_OF_PAUSED_PROCESS, ELECTION_TIMEOUTS_TO_LOSE_LEADERSHIP,
         MIN_OUTLIER_HEALTH_CHECK, OUTLIER_HEALTH_CHECK_FACTOR,
     },
-    rules::{
-        fill::question,
-        queries::late_heartbeats::LateHeartbeats,
-    },
+    rules::{fill::question, queries::late_heartbeats::LateHeartbeats},
     state::age::is_collected_soon,
     state::witness::STARTS,
     words::{Kinds, Values, Words, fill},
