@@ -9,7 +9,7 @@ use super::{
     order::{Steps, own_time},
     prefix::{shape, unknown_prefix},
     table::Table,
-    unpack::begins_document,
+    unpack::{begins_document, is_journal_entry},
 };
 use crate::{
     line::stamp::When,
@@ -43,7 +43,8 @@ pub fn detect_export(text: &str) -> Option<ExportForm> {
     if Table::detect(text).is_some() || has_log_in_json(text) {
         return Some(ExportForm::Wrapped);
     }
-    let lines: Vec<&str> = text.lines().filter(|line| may_be_record(line)).collect();
+    let lines: Vec<&str> =
+        text.lines().filter(|line| may_be_record(line) && !is_journal_entry(line)).collect();
     let sample = || lines.iter().step_by(lines.len().div_ceil(SAMPLE_LINES).max(1));
     let prefixes: Vec<&str> = sample().filter_map(|line| Some(unknown_prefix(line)?.0)).collect();
     let is_counted = |prefix: &&str| prefix.trim_start().starts_with(|c: char| c.is_ascii_digit());

@@ -35,9 +35,13 @@ pub(super) fn begins_document(line: &str) -> bool {
     let is_zap = || {
         line.starts_with("{\"level\":\"") && !line.contains(r#""{\"level\":"#) && is_record(line)
     };
-    let is_journal = || line.starts_with('{') && line.contains("\"__REALTIME_TIMESTAMP\":\"");
     let has_pod = || line.contains("\"kubernetes\":") || line.contains("\"pod\":");
-    Documents::begins(line) && (!(is_zap() || is_docker() || is_journal()) || has_pod())
+    Documents::begins(line) && (!(is_zap() || is_docker() || is_journal_entry(line)) || has_pod())
+}
+
+/// Whether a line is an entry of `journalctl -o json`, whose keys come in any order.
+pub(super) fn is_journal_entry(line: &str) -> bool {
+    line.starts_with('{') && line.contains("\"__REALTIME_TIMESTAMP\":\"")
 }
 
 /// Reads a text and returns its lines one by one.

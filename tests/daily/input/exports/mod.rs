@@ -203,3 +203,19 @@ fn records_in_an_unknown_form_are_named_in_the_gaps() {
     let named = "has 3 log records in a form that cannot be read, from line 3 on";
     assert!(gaps.iter().any(|gap| gap.contains(named)), "{gaps:?}");
 }
+
+#[test]
+fn entries_of_journald_keep_their_host_in_any_order_of_keys() {
+    let entry = |second: u32| {
+        let record = format!(
+            r#"{{"level":"info","ts":"2026-03-10T01:00:{second:02}.000001Z","caller":"embed/serve.go:125","msg":"ready to serve client requests"}}"#
+        );
+        format!(
+            "{{\"_BOOT_ID\":\"abcdef0123456789abcdef0123456789\",\"__REALTIME_TIMESTAMP\":\"17731044{second:02}000001\",\"MESSAGE\":{},\"SYSLOG_IDENTIFIER\":\"etcd\",\"_HOSTNAME\":\"db-1\"}}\n",
+            serde_json::Value::from(record)
+        )
+    };
+    let facts = read_files(&[("journal.json", (1..9).map(entry).collect::<String>())]).facts;
+    let hosts: Vec<_> = facts.logs.iter().map(|log| log.writer.host.clone()).collect();
+    assert_eq!(hosts, [Some("db-1".into())]);
+}
