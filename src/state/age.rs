@@ -6,8 +6,8 @@ use super::{
     episodes::Kind,
     history::{Course, History},
     limits::{
-        CURRENT_FAULT_WINDOW, MANY_NOTICEABLE_REQUESTS, MANY_SLOW_REQUESTS, QUIET_TIME,
-        RECONNECT_TIME, SLOW_ANSWER, START_GRACE,
+        CURRENT_FAULT_WINDOW, MANY_NOTICEABLE_REQUESTS, MANY_SLOW_REQUESTS, MIN_LOG_SPAN,
+        QUIET_TIME, RECONNECT_TIME, SLOW_ANSWER, START_GRACE,
     },
     witness::Witness,
 };
@@ -67,7 +67,11 @@ pub fn are_slow_requests_past(facts: &Facts, log: &MemberLog) -> bool {
         recent.len() < MANY_SLOW_REQUESTS && noticeable < MANY_NOTICEABLE_REQUESTS
     });
     let first = witness.sightings(SLOW_REQUESTS).find_map(|(_, seen)| seen.first.when);
+    // A few requests in a log of seconds are not scattered.
+    let is_long =
+        |began: When| witness.time_since(facts, &began).is_some_and(|span| span >= MIN_LOG_SPAN);
     are_scattered
+        && witness.logs().filter_map(|log| log.log.first.as_ref()?.when).any(is_long)
         && stalls.is_none_or(|stalls| stalls.course == Course::Over)
         && first.is_some_and(|first| witness.has_served_since(facts, &first))
 }

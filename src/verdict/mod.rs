@@ -16,7 +16,7 @@ use crate::{
     },
     facts::Facts,
     heuristics::{Judgement, Knowledge, ObservedSigns, judge},
-    rules::{RULES, Rule, RuleRelations, can_wait, health},
+    rules::{RULES, Rule, RuleRelations, Trait, can_wait, has_trait, health},
     state::status::status,
     words::Words,
 };
@@ -124,7 +124,11 @@ impl Case<'_> {
         }
         let leads = builder.by_signs();
         let leads = builder.by_classifier(leads);
-        let leads = builder.by_complaint(leads);
+        let mut leads = builder.by_complaint(leads);
+        // The state has judged the slow requests of a serving cluster by their times.
+        if builder.is_healthy() && builder.wellbeing.is_serving {
+            leads.retain(|lead| !has_trait(lead.code, Trait::Slowness));
+        }
         if leads.is_empty() {
             builder.confirm_service();
         }

@@ -6,7 +6,7 @@ use super::unexplained::Trouble;
 use crate::{
     diagnosis::{Code, EpisodeRow},
     facts::Facts,
-    parse::log::When,
+    parse::{log::When, logbook::bursts::MAX_GAP},
     rules::{episode_sentence::sentence, finding_builder::line_of},
     state::{
         episodes::Kind,
@@ -21,13 +21,17 @@ pub fn episode_rows(facts: &Facts, words: &Words) -> Vec<EpisodeRow> {
     notable(facts).iter().filter_map(|history| row(facts, history, words)).collect()
 }
 
-/// Reports a fault that keeps returning, or stalled requests that last to the end. A healthy answer
-/// between two episodes does not end it.
+/// Reports a fault that keeps returning, or requests that stall at the end for more than a
+/// moment. A healthy answer between two episodes does not end it.
 pub(super) fn current_episode(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_current = |history: &History<'_>| {
         history.course == Course::Recurring
             || history.course == Course::Active
                 && history.kind == Kind::RequestStall
+                && history
+                    .episodes
+                    .last()
+                    .is_some_and(|last| last.is_severe() || last.length() > MAX_GAP)
                 && facts.has_answers()
     };
     let history = notable(facts).into_iter().find(is_current)?;

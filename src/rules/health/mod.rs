@@ -23,8 +23,6 @@ use crate::{
     },
     rules::thresholds::{MAX_HEALTHY_FSYNC_MEDIAN_SECS, POOR_FSYNC_P99_SECS},
     state::{
-        episodes::Kind,
-        history::Course,
         impact::{impact_without, quorum},
         members::is_learner,
         serving,
@@ -85,10 +83,7 @@ pub fn assess(facts: &Facts, open: &[Gap], episodes: &[EpisodeRow], words: &Word
         .collect();
     wellbeing.is_answered = facts.is_served();
     wellbeing.is_slowed = proof == Proof::Slow;
-    let do_requests_stall = episodes
-        .iter()
-        .any(|row| row.kind == Kind::RequestStall.as_str() && row.state != Course::Over.as_str());
-    wellbeing.is_short = do_requests_stall && all_healthy.is_some()
+    wellbeing.is_short = !wellbeing.suspects.is_empty() && all_healthy.is_some()
         || !unhealthy.is_empty() && impact_without(facts, &unhealthy) == Impact::Degraded;
     wellbeing.healthy = if wellbeing.is_serving {
         // The verdict raises this once the heuristics have had their say.
