@@ -9,9 +9,10 @@ use super::{
         CURRENT_FAULT_WINDOW, MANY_NOTICEABLE_REQUESTS, MANY_SLOW_REQUESTS, MIN_LOG_SPAN,
         QUIET_TIME, RECONNECT_TIME, SLOW_ANSWER, START_GRACE,
     },
-    witness::Witness,
+    witness::{Witness, is_of_server},
 };
 use crate::{
+    catalog::{MessageId, msg},
     facts::{Facts, Failure, MemberLog},
     parse::{
         log::When,
@@ -19,37 +20,61 @@ use crate::{
     },
 };
 
-/// Whether a line written at `when` is over: it belongs to a start or an orderly stop, or the
-/// cluster has served for [`QUIET_TIME`] since. Alarms and damaged data do not end this way.
-pub fn is_past(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
-    let Some(when) = when else { return false };
-    let is_past_for = |witness: &Witness<'_>, when: &When, grace| {
-        witness.was_restarting(when, grace)
-            || witness.time_since(facts, when).is_some_and(|quiet| quiet >= QUIET_TIME)
-                && witness.has_served_since(facts, when)
+/// Whether a line is over: it belongs to a start or an orderly stop, or the cluster has served for a
+/// while since. Alarms and damaged data do not end this way.
+pub fn is_past(facts: &Facts, log: &MemberLog, line: &Mark) -> bool {
+    // A member that serves accepts connections, so a client that is still refused soon says so.
+    let is_refusal =
+        !is_of_server(log) && line.quote.excerpt().raw().contains("connection refused");
+    let quiet = if is_refusal { RECONNECT_TIME } else { QUIET_TIME };
+    let is_of_start = || {
+        let published = Witness::of(facts, log).and_then(|witness| witness.published());
+        published.is_some_and(|sign| line.is_before(sign.mark))
     };
-    if let Some(witness) = Witness::of(facts, log) {
-        return is_past_for(&witness, &when, START_GRACE);
+    match line.when {
+        Some(when) => has_passed(facts, log, &when, quiet),
+        // A line without a date is no newer than the end of its log.
+        None => {
+            is_of_start()
+                || is_time_past(facts, log, log.log.last.as_ref().and_then(|end| end.when))
+        }
     }
-    // A client's line often lacks year and zone, so it is read by the clock of etcd's own log.
-    Witness::all(facts).iter().any(|witness| {
+}
+
+/// Like [`is_past`], for a line of which only the date is known.
+pub fn is_time_past(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
+    when.is_some_and(|when| has_passed(facts, log, &when, QUIET_TIME))
+}
+
+fn has_passed(facts: &Facts, log: &MemberLog, when: &When, quiet: SignedDuration) -> bool {
+    let (witnesses, grace) = match Witness::of(facts, log) {
+        Some(witness) => (vec![witness], START_GRACE),
+        None => (Witness::all(facts), RECONNECT_TIME),
+    };
+    witnesses.iter().any(|witness| {
+        // Clients and libraries often log without year or zone, so etcd's own clock stands in.
         let when = witness.last_line().and_then(|last| when.completed_like(last.when.as_ref()?));
-        when.is_some_and(|when| is_past_for(witness, &when, RECONNECT_TIME))
+        when.is_some_and(|when| {
+            witness.was_restarting(&when, grace)
+                || witness.time_since(facts, &when).is_some_and(|since| since >= quiet)
+                    && witness.has_served_since(facts, &when)
+        })
     })
 }
 
 /// Returns the errors of clients, without logged ones that are past or that the same client has
 /// stopped getting: it retries within [`RECONNECT_TIME`], and then failed in another way.
 pub fn current_failures(facts: &Facts) -> Vec<Failure<'_>> {
-    let all = facts.failures();
+    const OF_CLIENTS: &[MessageId] = &[msg::CLIENT_RETRY_FAILED, msg::GRPC_RECONNECT];
     let is_replaced = |log: &MemberLog, last: &Mark| {
-        let others = all.iter().filter_map(|other| other.log);
-        let mut later = others.filter(|(other, _)| std::ptr::eq(*other, log));
-        later.any(|(_, mark)| mark.since(last).is_some_and(|gap| gap > RECONNECT_TIME))
+        let mut errors = log.log.sightings().filter(|seen| OF_CLIENTS.contains(&seen.message.id));
+        errors.any(|seen| seen.last.since(last).is_some_and(|gap| gap > RECONNECT_TIME))
     };
-    let is_over =
-        |(log, last): (&MemberLog, &Mark)| is_past(facts, log, last.when) || is_replaced(log, last);
-    all.iter().filter(|failure| !failure.log.is_some_and(is_over)).cloned().collect()
+    let mut failures = facts.failures();
+    failures.retain(|failure| {
+        !failure.log.is_some_and(|(log, last)| is_past(facts, log, last) || is_replaced(log, last))
+    });
+    failures
 }
 
 /// Whether the slow requests in a member's logs do no harm at the end: it has served since they

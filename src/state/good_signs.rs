@@ -8,7 +8,7 @@ use super::{
     witness::{PUBLISHED, STARTS, Witness, is_at_least},
 };
 use crate::{
-    catalog::{MessageId, msg},
+    catalog::{MessageId, messages::Class, msg},
     facts::{Facts, Health, HealthAnswer, MemberLog, PlatformReport, ReportedState},
     parse::{log::When, logbook::Mark},
 };
@@ -56,7 +56,7 @@ impl<'f> Witness<'f> {
         let mut all = self.logs().flat_map(|log| log.log.sightings());
         !all.any(|seen| {
             let id = seen.message.id;
-            (seen.message.fatal || id == msg::STOP_SIGNAL || STARTS.contains(&id))
+            (seen.message.fatal || seen.message.class == Class::Stop || STARTS.contains(&id))
                 && !seen.last.is_before(mark)
         })
     }

@@ -43,7 +43,7 @@ pub struct Run {
     pub started: When,
     /// The time at which the member published itself, which needs a quorum.
     pub served: Option<When>,
-    /// The time of the stop signal.
+    /// The time at which an orderly stop began.
     pub stopped: Option<When>,
 }
 
@@ -101,12 +101,20 @@ impl<'f> Witness<'f> {
         in_order(seen.map(|occurrence| occurrence.when).collect())
     }
 
+    /// Returns the times of orderly stops. A program that embeds etcd gets the signal itself, and
+    /// etcd only logs that it is closed.
+    fn stops(&self) -> Vec<When> {
+        in_order(
+            [msg::STOP_SIGNAL, msg::STOP_CLOSING].iter().flat_map(|id| self.times(*id)).collect(),
+        )
+    }
+
     /// Returns the recent runs of the member's process, oldest first.
     pub fn runs(&self) -> Vec<Run> {
         let starts = STARTS.iter().map(|id| self.times(*id)).find(|times| !times.is_empty());
         let starts = starts.unwrap_or_default();
         let served = in_order(PUBLISHED.iter().flat_map(|id| self.times(*id)).collect());
-        let stops = self.times(msg::STOP_SIGNAL);
+        let stops = self.stops();
         let run = |(at, started): (usize, &When)| {
             let is_within = |when: &When| {
                 is_at_least(when, started, SignedDuration::ZERO)
@@ -126,7 +134,7 @@ impl<'f> Witness<'f> {
     /// Whether a time lies in an orderly stop or in a start, after which the member served. `grace`
     /// is how long after that the start still lasts, at least [`START_GRACE`].
     pub fn was_restarting(&self, when: &When, grace: SignedDuration) -> bool {
-        let stops = self.times(msg::STOP_SIGNAL);
+        let stops = self.stops();
         let mut earlier_start = None;
         self.runs().iter().any(|run| {
             let is_of_run_before = |stop: &&When| {
@@ -134,7 +142,7 @@ impl<'f> Witness<'f> {
                     && earlier_start
                         .is_none_or(|start| is_at_least(stop, &start, SignedDuration::ZERO))
             };
-            let began = stops.iter().rfind(is_of_run_before).unwrap_or(&run.started);
+            let began = stops.iter().find(is_of_run_before).unwrap_or(&run.started);
             earlier_start = Some(run.started);
             let grace = grace.max(START_GRACE);
             is_at_least(when, began, -STOP_GRACE)

@@ -39,6 +39,7 @@ const PACED: &[MessageId] = &[
     msg::SERVING_PUBLISHED,
     msg::SERVING_READY,
     msg::SNAP_RAFT_PROGRESS_FAILED,
+    msg::STOP_CLOSING,
     msg::STOP_SIGNAL,
     msg::START_VERSION,
     msg::START_SERVER,

@@ -296,7 +296,7 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             .any(|tail| tail.le <= SLOW_FSYNC_P99_SECS);
         let cured = is_measured_good && !is_recurring;
         let is_past = course == Some(Course::Over)
-            && is_past(facts, log, sighting.last.when)
+            && is_past(facts, log, &sighting.last)
             && (requests(log).next().is_none() || are_slow_requests_past(facts, log));
         // One or two slow fsyncs are a spike on a busy host; a slow disk causes more.
         let is_spike = sighting.count <= MAX_IGNORED_SLOW_FSYNCS

@@ -29,7 +29,7 @@ use crate::{
             MIN_SLOW_APPLY_US, SLIGHTLY_SLOW_REQUEST_US,
         },
     },
-    state::age::{are_slow_requests_past, is_past},
+    state::age::{are_slow_requests_past, is_past, is_time_past},
     words::Words,
 };
 
@@ -75,7 +75,8 @@ fn problem_lines(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Opti
 /// Returns the first warning that matches no known message, unless the last one is over too or all
 /// members are healthy.
 fn unknown_line<'f>(facts: &Facts, log: &'f MemberLog) -> Option<&'f Mark> {
-    let are_past = || log.log.unknown_dates().into_iter().all(|when| is_past(facts, log, when));
+    let are_past =
+        || log.log.unknown_dates().into_iter().all(|when| is_time_past(facts, log, when));
     log.log.unknown.first().filter(|_| facts.all_healthy().is_none() && !are_past())
 }
 
@@ -101,7 +102,7 @@ fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
     {
         return false;
     }
-    let is_resolved = answered_since(facts, log, last.when) || is_past(facts, log, last.when);
+    let is_resolved = answered_since(facts, log, last.when) || is_past(facts, log, last);
     match sighting.message.class {
         Class::Fault if sighting.message.fatal => !is_resolved,
         Class::Fault => true,

@@ -144,7 +144,7 @@ impl Refusal {
             out.count += count;
             most = most.max(count);
             out.is_leaders |= id == REVOKED;
-            out.is_active |= !is_long_over(log, last) && !is_past(facts, log, last.when);
+            out.is_active |= !is_long_over(log, last) && !is_past(facts, log, last);
             out.seen.push((line_of(facts, log, last), last.clone()));
         }
         // etcd logs two lines per failed login, and querying all members fails once on each. An
