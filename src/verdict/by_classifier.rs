@@ -40,7 +40,7 @@ const MIN_KNOWN_FEATURES: usize = 15;
 
 /// Maximum number of texts in a hand-assembled report. For collector output, the missing parts are
 /// known.
-const MAX_REPORT_TEXTS: usize = 8;
+pub(super) const MAX_REPORT_TEXTS: usize = 8;
 
 /// The probability below which a cause is not worth listing as a lead.
 const MIN_LEAD_PROBABILITY: f64 = 0.05;

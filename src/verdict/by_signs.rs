@@ -3,7 +3,7 @@
 
 use jiff::SignedDuration;
 
-use super::VerdictBuilder;
+use super::{VerdictBuilder, by_classifier::MAX_REPORT_TEXTS};
 use crate::{
     catalog::msg,
     diagnosis::{Code, Confidence, Finding, Gap, Impact, Kinship, Severity},
@@ -147,7 +147,9 @@ impl VerdictBuilder<'_> {
         let is_contradicted = self.wellbeing.is_contradicted
             && !health.is_some_and(|health| health.is_client_problem);
         let is_asked = self.case.observed.is_about_etcd || self.case.observed.has_prose;
+        // A harmless line answers the user who picked it, but says nothing about a whole bundle.
         let is_allowed = is_asked
+            && self.case.texts <= MAX_REPORT_TEXTS
             && !is_contradicted
             && self.open.is_empty()
             && self.ranked.impact != Impact::Degraded;
