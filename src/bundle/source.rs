@@ -67,7 +67,7 @@ impl Source {
 
     /// A line of this entry. `number` counts from 1.
     pub(crate) fn line<'a>(&'a self, number: u64, text: &'a str) -> Line<'a> {
-        Line { source: self, position: number, number, end: number, text, raw: None }
+        Line { source: self, position: number, start: number, end: number, text, raw: None }
     }
 }
 
@@ -77,7 +77,7 @@ impl Source {
 pub struct Line<'a> {
     source: &'a Source,
     position: u64,
-    number: u64,
+    start: u64,
     end: u64,
     text: &'a str,
     /// The text in the file, if `text` differs from it.
@@ -115,7 +115,7 @@ impl<'a> Line<'a> {
         OwnedLine {
             source: self.source.clone(),
             position: self.position,
-            number: self.number,
+            start: self.start,
             end: self.end,
             raw,
             cleaned: shown,
@@ -130,7 +130,7 @@ impl<'a> Line<'a> {
     /// Returns the line's location without its text.
     pub fn cite(&self) -> Citation {
         let path = self.source.path.clone();
-        Citation { path, position: self.position, line: self.number, end_line: self.end }
+        Citation { path, position: self.position, line: self.start, end_line: self.end }
     }
 }
 
@@ -140,7 +140,7 @@ impl<'a> Line<'a> {
 pub struct OwnedLine {
     source: Source,
     position: u64,
-    number: u64,
+    start: u64,
     end: u64,
     /// Shared by the pieces of a line. Otherwise a line with a thousand run-together records would
     /// be copied a thousand times.
@@ -180,8 +180,8 @@ impl OwnedLine {
     /// Borrows this as a [`Line`].
     pub fn line(&self) -> Line<'_> {
         let raw = self.cleaned.is_some().then_some(&*self.raw);
-        let (position, number, end) = (self.position, self.number, self.end);
-        Line { source: &self.source, position, number, end, text: self.text(), raw }
+        let (position, start, end) = (self.position, self.start, self.end);
+        Line { source: &self.source, position, start, end, text: self.text(), raw }
     }
 }
 

@@ -4,16 +4,16 @@ use jiff::{SignedDuration, Timestamp};
 
 /// The log of the member `db-N` of a cluster of three.
 #[derive(Clone, Debug)]
-pub struct MadeUpLog {
+pub(crate) struct MadeUpLog {
     member: u8,
     lines: Vec<(i64, &'static str, String)>,
 }
 
 /// The time of second 0, unless a test chooses another.
-pub const BEGIN: &str = "2026-03-10T01:00:00Z";
+pub(crate) const BEGIN: &str = "2026-03-10T01:00:00Z";
 
 /// The answers of all three members, healthy and fast.
-pub const ALL_HEALTHY: &str = "$ etcdctl member list
+pub(crate) const ALL_HEALTHY: &str = "$ etcdctl member list
 a1, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false
 a2, started, db-2, http://10.0.0.2:2380, http://10.0.0.2:2379, false
 a3, started, db-3, http://10.0.0.3:2380, http://10.0.0.3:2379, false
@@ -25,18 +25,18 @@ http://10.0.0.3:2379 is healthy: successfully committed proposal: took = 2.2ms
 
 impl MadeUpLog {
     /// Begins with a start at second 0.
-    pub fn of(member: u8) -> Self {
+    pub(crate) fn of(member: u8) -> Self {
         Self { member, lines: Vec::new() }.start(0)
     }
 
     /// Adds a line. `rest` is the record from its message on.
-    pub fn line(mut self, second: i64, level: &'static str, rest: &str) -> Self {
+    pub(crate) fn line(mut self, second: i64, level: &'static str, rest: &str) -> Self {
         self.lines.push((second, level, rest.to_owned()));
         self
     }
 
     /// Adds a start that reaches a quorum two seconds later.
-    pub fn start(self, second: i64) -> Self {
+    pub(crate) fn start(self, second: i64) -> Self {
         let n = self.member;
         let start = format!(r#""starting an etcd server","etcd-version":"3.5.30","name":"db-{n}""#);
         let published = format!(
@@ -51,12 +51,12 @@ impl MadeUpLog {
     }
 
     /// Adds an orderly stop.
-    pub fn stop(self, second: i64) -> Self {
+    pub(crate) fn stop(self, second: i64) -> Self {
         self.line(second, "info", r#""received signal; shutting down","signal":"terminated""#)
     }
 
     /// Adds a compaction every five minutes, up to `until`.
-    pub fn compactions(self, until: i64) -> Self {
+    pub(crate) fn compactions(self, until: i64) -> Self {
         (300..=until).step_by(300).fold(self, |log, second| {
             let began = format!(r#""compact tree index","revision":{second}"#);
             let ended = format!(
@@ -67,13 +67,13 @@ impl MadeUpLog {
     }
 
     /// Adds a slow WAL fsync that ends at each of the seconds.
-    pub fn slow_fsyncs(self, seconds: &[i64], took: &str) -> Self {
+    pub(crate) fn slow_fsyncs(self, seconds: &[i64], took: &str) -> Self {
         let rest = format!(r#""slow fdatasync","took":"{took}","expected-duration":"1s""#);
         seconds.iter().fold(self, |log, second| log.line(*second, "warn", &rest))
     }
 
     /// Adds a slow read that ends at each of the seconds.
-    pub fn slow_reads(self, seconds: &[i64], took: &str) -> Self {
+    pub(crate) fn slow_reads(self, seconds: &[i64], took: &str) -> Self {
         let rest = format!(
             r#""apply request took too long","took":"{took}","expected-duration":"100ms","prefix":"read-only range ","request":"key:\"/a\" ","response":"range_response_count:1 size:90""#
         );
@@ -81,7 +81,7 @@ impl MadeUpLog {
     }
 
     /// Returns the text, with second 0 at `begin`.
-    pub fn text_from(&self, begin: Timestamp) -> String {
+    pub(crate) fn text_from(&self, begin: Timestamp) -> String {
         let mut lines = self.lines.clone();
         lines.sort_by_key(|(second, ..)| *second);
         let record = |(at, (second, level, rest)): (i64, &(i64, &str, String))| {
@@ -94,7 +94,7 @@ impl MadeUpLog {
     }
 
     /// Returns the text, with second 0 at [`BEGIN`].
-    pub fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         self.text_from(BEGIN.parse().expect("a time"))
     }
 }

@@ -326,7 +326,7 @@ fn still_holds(member: MemberIndex, fact: &MemberFact, outdated: &Outdated) -> b
     let is_replaced = |quote: &Quote| outdated.lines.contains(&(member, quote.clone()));
     match fact {
         MemberFact::Leader(known) => {
-            !is_replaced(&known.quote) && !(known.value && outdated.earlier.is_good_news_outdated)
+            !(is_replaced(&known.quote) || known.value && outdated.earlier.is_good_news_outdated)
         }
         MemberFact::Runs(quote) => {
             let is_before = |exit: &Quote| {

@@ -39,7 +39,10 @@ macro_rules! kinds {
                 $(#[$doc])*
                 pub fn $name(&self) -> impl Iterator<Item = (&HostToolOutput, &$what)> {
                     self.tool_outputs.iter().filter_map(|shown| match &shown.screen {
-                        ToolOutput::$kind(what) => Some((shown, what)),
+                        ToolOutput::$kind(what) => {
+                            let what: &$what = what;
+                            Some((shown, what))
+                        }
                         _ => None,
                     })
                 }

@@ -180,7 +180,7 @@ impl Reader {
             restarts: open.restarts,
             probe: None,
         };
-        out.push(ToolOutput::Container(container), quote);
+        out.push(ToolOutput::Container(Box::new(container)), quote);
     }
 }
 

@@ -73,7 +73,7 @@ pub enum ToolOutput {
     Files(OpenFiles),
     /// The state of an etcd container: `kubectl describe pod`, `kubectl get pod -o yaml`,
     /// `docker inspect`.
-    Container(Container),
+    Container(Box<Container>),
     /// The kubelet restarted etcd because a probe failed: `kubectl get events`,
     /// `kubectl describe pod`.
     Restart(Restart),

@@ -297,8 +297,9 @@ impl Reader {
         let asked = self.requested_pod.take();
         let Self { done, restart, .. } =
             std::mem::replace(self, Self { requested_pod: asked, ..Self::default() });
-        done.into_iter()
-            .for_each(|(container, quote)| out.push(ToolOutput::Container(container), quote));
+        done.into_iter().for_each(|(container, quote)| {
+            out.push(ToolOutput::Container(Box::new(container)), quote)
+        });
         restart
             .into_iter()
             .for_each(|(restart, quote)| out.push(ToolOutput::Restart(restart), quote));
@@ -407,7 +408,7 @@ Events:
         else {
             panic!()
         };
-        container
+        *container
     }
 
     #[test]

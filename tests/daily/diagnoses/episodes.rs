@@ -28,8 +28,8 @@ fn with_answers(logs: &[MadeUpLog]) -> Diagnosis {
 
 fn summary(diagnosis: &Diagnosis, words: &Words) -> String {
     let mut out = Vec::new();
-    render::text::write_verdict(diagnosis, words, 100, &mut out).unwrap();
-    String::from_utf8(out).unwrap().split_whitespace().collect::<Vec<_>>().join(" ")
+    render::text::write_verdict(diagnosis, words, 100, &mut out).expect("memory can be written");
+    String::from_utf8(out).expect("UTF-8").split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]

@@ -27,7 +27,14 @@ fn served(n: u8) -> String {
 }
 
 fn commands(diagnosis: &Diagnosis) -> String {
-    diagnosis.findings[0].steps.iter().filter_map(|step| step.command.clone()).collect()
+    diagnosis
+        .findings
+        .first()
+        .expect("a finding")
+        .steps
+        .iter()
+        .filter_map(|step| step.command.clone())
+        .collect()
 }
 
 #[test]

@@ -173,7 +173,7 @@ etcd-guard-cp-a   1/1     Running   0          9d
 const HEARTBEAT: &str = "2026-03-04T10:03:00Z";
 
 fn pretty(object: &serde_json::Value) -> String {
-    serde_json::to_string_pretty(object).unwrap() + "\n"
+    serde_json::to_string_pretty(object).expect("JSON") + "\n"
 }
 
 fn nodes() -> String {

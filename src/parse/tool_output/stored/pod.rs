@@ -290,7 +290,7 @@ impl Reader {
                 outdated_by: self.conditions.outdated_by(),
                 ..value
             };
-            Some(Quoted { value: ToolOutput::Container(container), quote })
+            Some(Quoted { value: ToolOutput::Container(Box::new(container)), quote })
         });
         let node = self.node.filter(|_| container.is_some());
         let pod = Pod {

@@ -28,7 +28,7 @@ fn one(text: &str) -> (Pod, Container) {
     let quoted = pod.container.as_ref().unwrap();
     assert!(text.contains(quoted.quote.excerpt().raw()), "{quoted:?}");
     let ToolOutput::Container(container) = quoted.value.clone() else { panic!("{pod:?}") };
-    (pod, container)
+    (pod, *container)
 }
 
 fn words(pod: &Pod) -> Vec<&str> {

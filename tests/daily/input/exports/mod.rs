@@ -58,7 +58,7 @@ fn log_of(fixture: &str, member: &str) -> Vec<Stored> {
         Some(Stored { at, pod: "etcd-0", text })
     };
     let log: Vec<Stored> = String::from_utf8_lossy(text).lines().filter_map(stored).collect();
-    log[log.len().saturating_sub(LINES)..].to_vec()
+    log.iter().skip(log.len().saturating_sub(LINES)).cloned().collect()
 }
 
 fn reversed(log: &[Stored]) -> Vec<Stored> {
@@ -68,17 +68,21 @@ fn reversed(log: &[Stored]) -> Vec<Stored> {
 fn assert_quotes_occur(diagnosis: &Diagnosis, text: &str, name: &str) {
     let lines: Vec<&str> = text.lines().collect();
     for shown in diagnosis.findings.iter().flat_map(|finding| &finding.evidence) {
-        let line = lines[usize::try_from(shown.quote.citation().line()).unwrap() - 1];
+        let line = usize::try_from(shown.quote.citation().line() - 1)
+            .ok()
+            .and_then(|at| lines.get(at))
+            .expect("a cited line");
         let quote = shown.quote.excerpt().raw().trim_end_matches('…');
         assert!(line.contains(quote), "{name}: {} lacks {quote}", shown.quote.place());
     }
 }
 
 fn assert_like_plain((name, _, write): &Form, recording: usize, is_newest_first: bool) {
-    let (log, expected) = &LOGS[recording];
+    let (log, expected) = LOGS.get(recording).expect("a recording");
+    let (fixture, ..) = RECORDINGS.get(recording).expect("a recording");
     let text = if is_newest_first { write(&reversed(log)) } else { write(log) };
     let diagnosis = diagnose_file("export", &text);
-    let name = format!("{} as {name}, newest first: {is_newest_first}", RECORDINGS[recording].0);
+    let name = format!("{fixture} as {name}, newest first: {is_newest_first}");
     let verdict = |of: &Diagnosis| (of.verdict.primary, of.verdict.impact, of.verdict.confidence);
     assert_eq!(verdict(&diagnosis), verdict(expected), "{name}");
     assert_quotes_occur(&diagnosis, &text, &name);
@@ -118,8 +122,8 @@ const PORT_IN_USE: &str =
     r#""msg":"discovery failed","error":"listen tcp 192.0.2.1:2379: bind: address already in use""#;
 
 fn record(second: i64, pod: &'static str, fields: &str) -> Stored {
-    let at =
-        "2026-03-02T10:00:00Z".parse::<Timestamp>().unwrap() + SignedDuration::from_secs(second);
+    let at = "2026-03-02T10:00:00Z".parse::<Timestamp>().expect("a time")
+        + SignedDuration::from_secs(second);
     let level = if fields == PORT_IN_USE { "fatal" } else { "info" };
     let ts = at.strftime("%Y-%m-%dT%H:%M:%S.250Z");
     let text =
