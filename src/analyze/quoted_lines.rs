@@ -4,7 +4,10 @@ use std::collections::BTreeSet;
 
 use super::Evidence as Read;
 use crate::{
-    bundle::Quote, diagnosis::Evidence, facts::Facts, line::metric::is_metric_with_value,
+    bundle::Quote,
+    diagnosis::Evidence,
+    facts::Facts,
+    line::metric::{ends_with_etcd_metric, is_metric_with_value},
     text::Untrusted,
 };
 
@@ -61,7 +64,7 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
     if read.facts.is_quotation(&shown.quote) {
         return "text";
     }
-    if is_metric_with_value(words) {
+    if is_metric_with_value(words) || ends_with_etcd_metric(words) {
         return "metrics";
     }
     let kinds = read

@@ -41,6 +41,11 @@ pub(crate) fn is_metric_with_value(line: &str) -> bool {
     })
 }
 
+/// Whether a line ends with a complete sample of etcd. curl's progress meter may come before it.
+pub(crate) fn ends_with_etcd_metric(line: &str) -> bool {
+    line.find("etcd_").and_then(|start| line.get(start..)).is_some_and(is_metric)
+}
+
 /// Whether a normalized line is a complete sample, or a `# HELP` or `# TYPE` comment.
 pub(crate) fn is_metric(line: &str) -> bool {
     /// A comment must lie within this many bytes, which leaves room for a prefix such as a file
@@ -84,6 +89,13 @@ mod tests {
                 "{line}"
             );
         }
+    }
+
+    #[test]
+    fn a_sample_is_found_behind_a_piece_of_the_progress_meter() {
+        assert!(ends_with_etcd_metric("100  52k  0etcd_x_seconds_bucket{le=\"0.064\"} 17"));
+        assert!(!ends_with_etcd_metric("etcd_1  | became follower at term 5"));
+        assert!(!ends_with_etcd_metric("http://etcd_1:2379 is healthy"));
     }
 
     #[test]
