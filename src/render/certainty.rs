@@ -23,6 +23,8 @@ impl Answer<'_> {
             Confidence::Low => unproved,
         };
         let why = match (verdict.primary, first) {
+            // Without any sign of etcd there is no cluster whose health could be in doubt.
+            (None, _) if verdict.headline == self.language.nothing => return None,
             (None, Some(gap)) if gap.why == verdict.headline => return None,
             (None, Some(gap)) if gap.is_possible_cause => return Some(in_sentence(&gap.why)),
             (None, Some(gap)) => in_sentence(&gap.why),

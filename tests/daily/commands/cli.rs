@@ -106,6 +106,8 @@ fn nothing_understood_ends_with_3_and_is_never_called_healthy() {
         );
         assert!(diagnosis["undecided"][0]["ask"].as_str().unwrap().contains("etcdctl"));
     }
+    let report = out(&with_stdin(&["analyze", "-"], b"hello world\n"));
+    assert!(report.contains("no evidence of etcd.\n\nTo find out, run"), "{report}");
 }
 
 #[test]
