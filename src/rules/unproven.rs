@@ -132,6 +132,7 @@ impl Rule {
         }
         if code == Code::DNS_FAILURE {
             lookups::reword_if_ambiguous(&mut draft);
+            lookups::reword_if_reverse(&mut draft);
         }
         let called = draft.lines().find_map(clients::dialed_host).map(str::to_owned);
         if let Some(host) = called {

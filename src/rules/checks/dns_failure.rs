@@ -41,6 +41,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         draft.value("addressed", "");
     }
     lookups::reword_if_ambiguous(&mut draft);
+    lookups::reword_if_reverse(&mut draft);
     RuleResult::Fail(vec![draft])
 }
 

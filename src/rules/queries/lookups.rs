@@ -1,4 +1,6 @@
-//! Names that resolve, but to a different address at each lookup.
+//! Special lookups: a name that gives a different address each time, and the name of an address.
+
+use std::net::Ipv4Addr;
 
 use crate::{
     facts::{address_of, host_of},
@@ -11,6 +13,15 @@ pub(in crate::rules) fn reword_if_ambiguous(draft: &mut FindingBuilder) {
     let Some(addresses) = draft.lines().find_map(differing_addresses) else { return };
     draft.reword_active("ambiguous");
     draft.values.extend((addresses.len() == 2).then(|| ("addresses", list(&addresses))));
+}
+
+/// Rewords a finding about a name in `in-addr.arpa`, and replaces the name with its address:
+/// `getent hosts` makes a reverse lookup only for an address.
+pub(in crate::rules) fn reword_if_reverse(draft: &mut FindingBuilder) {
+    let name = draft.values.get("host-name").and_then(|name| name.strip_suffix(".in-addr.arpa"));
+    let Some(reversed) = name.and_then(|name| name.parse::<Ipv4Addr>().ok()) else { return };
+    let [d, c, b, a] = reversed.octets();
+    draft.reword_active("reverse").value("host-name", Ipv4Addr::new(a, b, c, d));
 }
 
 /// Returns the addresses that two lookups of the member's own peer URL gave; a truncated line has
