@@ -99,11 +99,18 @@ fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
         let offset = SignedDuration::from_micros(
             log.member.and_then(|at| offsets.get(&at).copied()).unwrap_or_default(),
         );
-        let instants = [&log.log.first, &log.log.last]
+        let mut instants: Vec<_> = [&log.log.first, &log.log.last]
             .into_iter()
             .flatten()
-            .filter_map(|m| m.when.as_ref().and_then(When::instant));
-        instants.map(|at| at.checked_sub(offset).unwrap_or(at)).collect::<Vec<_>>()
+            .filter_map(|m| m.when.as_ref().and_then(When::instant))
+            .collect();
+        // A program that embeds etcd may begin or end the log with a time that has no zone. The
+        // known messages then mark that end.
+        if instants.len() == 1 {
+            let known = log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]);
+            instants.extend(known.filter_map(|m| m.when.as_ref().and_then(When::instant)));
+        }
+        instants.into_iter().map(|at| at.checked_sub(offset).unwrap_or(at)).collect::<Vec<_>>()
     };
     let instants: Vec<_> = logs.iter().copied().flat_map(by_clock).collect();
     if let (Some(first), Some(last)) = (instants.iter().min(), instants.iter().max()) {

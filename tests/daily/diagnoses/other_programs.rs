@@ -221,3 +221,13 @@ fn only_files_that_may_be_evidence_count_as_lost() {
     assert!(!is_lost("shop.log", (log_of(3, 110) + &overlong).as_bytes()));
     assert!(is_lost("member.log", format!("{SERVES}{overlong}").as_bytes()));
 }
+
+#[test]
+fn a_first_line_without_a_zone_does_not_shorten_the_time_of_the_evidence() {
+    let log = r#"2026/05/06 10:10:10 Starting the store
+{"level":"info","ts":"2026-05-06T10:10:11.000+0200","caller":"embed/etcd.go:308","msg":"starting an etcd server","etcd-version":"3.5.12","name":"db-1"}
+{"level":"info","ts":"2026-05-06T10:15:11.000+0200","caller":"embed/etcd.go:375","msg":"closing etcd server","name":"db-1"}
+"#;
+    let from = diagnose_file("store.log", log).coverage.from;
+    assert_eq!(from.map(|at| at.escaped().to_string()).as_deref(), Some("2026-05-06T08:10:11Z"));
+}
