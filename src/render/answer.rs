@@ -97,7 +97,12 @@ impl<'a> Answer<'a> {
 
     /// Returns the headline: the problem, the affected member and the key number.
     pub(super) fn headline(&self) -> String {
-        in_sentence(&self.diagnosis.verdict.headline)
+        let verdict = &self.diagnosis.verdict;
+        // The first word already says that the cause is only possible.
+        let hedge = fill(self.language.may_be, &Values::new());
+        let bare =
+            verdict.headline.strip_prefix(&hedge).filter(|_| verdict.status == Status::Possible);
+        in_sentence(bare.unwrap_or(&verdict.headline))
     }
 
     /// Returns the finding that the verdict names. For a healthy verdict, returns the past fault,
