@@ -279,10 +279,13 @@ impl<'a> Answer<'a> {
     fn client_effect(&self) -> &'static str {
         let words = self.words;
         let code = self.diagnosis.verdict.primary.map_or("", Code::as_str);
+        // Unusual timeouts alone do not show that the leader ever changed.
+        let is_unshown =
+            code == "config.heartbeat" && self.diagnosis.verdict.confidence <= Confidence::Low;
         let known = words
             .noticed
             .iter()
-            .filter(|(start, _)| code.starts_with(start))
+            .filter(|(start, _)| !is_unshown && code.starts_with(start))
             .max_by_key(|(start, _)| start.len());
         let healthy =
             self.diagnosis.cluster.as_ref().and_then(|row| Some((row.healthy?, row.voters)));
