@@ -66,7 +66,8 @@ fn misdirected_request(facts: &Facts, words: &Words) -> Option<Gap> {
         code: Code::HEALTHY,
         why: fill(words.gap_misdirected, &values),
         missing: vec![words.kinds.health],
-        ask: question(facts, None, "{endpoint-health}", words),
+        // On the same host, the command would fail in the same way.
+        ask: format!("{} # on another host", question(facts, None, "{endpoint-health}", words)),
         of: Vec::new(),
         shown: Some(request.quote.clone()),
         is_possible_cause: false,
