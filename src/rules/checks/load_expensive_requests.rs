@@ -1,6 +1,6 @@
 //! `load.expensive-requests`: large lists make requests slow.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use super::prelude::*;
 
@@ -99,8 +99,13 @@ fn full_reads(facts: &Facts) -> Option<FindingBuilder> {
 fn lists(facts: &Facts) -> Option<FindingBuilder> {
     let (mut large, mut all, mut is_active, mut is_huge, mut longest, mut draft) =
         (0, 0, false, false, Duration::ZERO, None::<FindingBuilder>);
+    // etcd logs one request in both messages, and two files can hold the same log. So the report
+    // counts only the message with the most large requests on each member.
+    let mut distinct: BTreeMap<Option<MemberIndex>, (u64, u64)> = BTreeMap::new();
     for log in &facts.logs {
         for sighting in log.log.sightings().filter(|s| SIZED.contains(&s.message.id)) {
+            let counts = distinct.entry(log.member).or_default();
+            *counts = (*counts).max((sighting.large, sighting.count));
             large += sighting.large;
             all += sighting.count;
             let most = sighting.max_keys.as_ref().or(sighting.max_bytes.as_ref());
@@ -122,6 +127,8 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
     let mut draft = draft.filter(|_| {
         (large >= MIN_LARGE_REQUESTS && large * 4 >= all) || (is_huge && large >= 2) || is_lone
     })?;
+    let large: u64 = distinct.values().map(|counts| counts.0).sum();
+    let all: u64 = distinct.values().map(|counts| counts.1).sum();
     draft.harms(Harm::Slow).recovered_if(!is_active).counted(large).value("all", all);
     Some(draft)
 }
