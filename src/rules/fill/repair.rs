@@ -28,7 +28,7 @@ impl StepContext<'_> {
             "listed-id" => self.unquoted_value("id"),
             "other-ip" => self.in_shell("healthy-ip", 0),
             "guide" | "token-file" | "join-port" | "initial-cluster" => self.in_shell(name, 0),
-            "unlisted" => (!self.facts.listed).then(String::new),
+            "without-list" => (!self.facts.listed).then(String::new),
             "frees-space" | "only-member" => self.holds(name).then(String::new),
             _ => None,
         }
