@@ -382,7 +382,23 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
         lost.first.when.as_ref().is_some_and(|first| had_just_come(first) && !is_after(first));
     let brief = brief.saturating_sub(usize::from(is_first_brief));
     // Simultaneous lines count as one loss.
-    lost.pace.occurrences.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX))
+    let logged = lost.pace.occurrences.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX));
+    logged.min(max_losses(log, lost).unwrap_or(u64::MAX))
+}
+
+/// Returns how often a link can have been lost: once, and once more for each recovery. From 3.4 on,
+/// etcd also reports an inactive peer with every message that it drops. Returns `None` for an
+/// excerpt that may omit the recoveries.
+fn max_losses(log: &MemberLog, lost: &Sighting) -> Option<u64> {
+    let ups =
+        || log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
+    let recoveries: u64 = ups()
+        .filter(|up| !up.last.is_before(&lost.first))
+        .map(|up| up.count.saturating_sub(u64::from(up.first.is_before(&lost.first))))
+        .sum();
+    let is_drop = |mark: &Mark| mark.quote.excerpt().raw().contains("dropped internal Raft");
+    let is_known = ups().next().is_some() || is_drop(&lost.first) || is_drop(&lost.last);
+    is_known.then_some(recoveries.saturating_add(1))
 }
 
 /// etcd logs a loss only for an active link, so two losses imply a recovery in between.
