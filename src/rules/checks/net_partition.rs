@@ -81,6 +81,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if unreached.iter().all(is_own) {
         draft.reword_active("outgoing");
     }
+    if let Some(ends) = only_cut_link(facts, &unreached) {
+        draft.reword_active("one-link").value("ends", list(&ends.map(|at| facts.key(at))));
+    }
     if let Some(times) = flaps {
         draft.reword("flapping").harms(Harm::Slow).value("times", times);
         add_elections(facts, &unreached, &mut draft);
@@ -91,6 +94,31 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     }
     add_address_to_test(facts, &unreached, &named, &mut draft);
     RuleResult::Fail(vec![draft])
+}
+
+/// Returns the two members that fail to reach each other, if all others are healthy and have logs
+/// without a lost link.
+fn only_cut_link(facts: &Facts, unreached: &[Complaint<'_>]) -> Option<[MemberIndex; 2]> {
+    let mut directions: BTreeSet<(MemberIndex, MemberIndex)> = BTreeSet::new();
+    for complaint in unreached {
+        let (Some(Party::Member(by)), Some(Party::Member(of))) =
+            (&complaint.reporter, &complaint.target)
+        else {
+            return None;
+        };
+        directions.insert((*by, *of));
+    }
+    let (one, other) = directions.first().copied()?;
+    let ends = [one, other];
+    let is_mutual = directions.len() == 2 && directions.contains(&(other, one));
+    let rest: Vec<MemberIndex> = facts.expected().filter(|at| !ends.contains(at)).collect();
+    let lost = facts.lost_links();
+    let is_connected = |at: &MemberIndex| {
+        facts.healthy_answer(*at).is_some()
+            && facts.logs.iter().any(|log| log.member == Some(*at) && log.log.understood > 0)
+            && lost.iter().all(|link| link.up_again.is_some() || link.from != *at && link.to != *at)
+    };
+    (is_mutual && !rest.is_empty() && rest.iter().all(is_connected)).then_some(ends)
 }
 
 /// Adds the address that the steps test. If only the isolated host's own address is known, the test
