@@ -29,6 +29,8 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
         facts.member(at).is_some_and(|m| m.runs.is_some())
             && facts.halted(at).is_none()
             && facts.takes_part(at)
+            // A member without a leader still sends vote requests, but confirms no write.
+            && facts.leaderless().all(|(of, _)| of != Some(at))
     };
     let voting = voters.iter().filter(|at| !facts.serves(**at) && votes(**at)).count();
     Some(ClusterRow {
