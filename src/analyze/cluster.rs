@@ -18,7 +18,8 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
         return None;
     }
     let was_asked = voters.iter().any(|at| facts.answers_of(*at).next().is_some());
-    let healthy = voters.iter().filter(|at| facts.serves(**at)).count();
+    let is_healthy = |at: MemberIndex| facts.serves(at) && !facts.is_too_slow_for_checks(at);
+    let healthy = voters.iter().filter(|at| is_healthy(**at)).count();
     let quorum = if voters.is_empty() { 0 } else { quorum(voters.len()) };
     let margin = i64::try_from(healthy)
         .ok()
@@ -32,7 +33,8 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
             // A member without a leader still sends vote requests, but confirms no write.
             && facts.leaderless().all(|(of, _)| of != Some(at))
     };
-    let voting = voters.iter().filter(|at| !facts.serves(**at) && votes(**at)).count();
+    let still_votes = |at: MemberIndex| facts.serves(at) || votes(at);
+    let voting = voters.iter().filter(|at| !is_healthy(**at) && still_votes(**at)).count();
     Some(ClusterRow {
         voters: voters.len() as u64,
         quorum: quorum as u64,

@@ -45,7 +45,8 @@ fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
         _ => None,
     };
     let worst = facts.answers_of(at).map(|a| a.health).max();
-    let health = facts.serves(at).then_some(Health::Healthy).or(worst).map(|health| match health {
+    let served = if facts.is_too_slow_for_checks(at) { Health::Unhealthy } else { Health::Healthy };
+    let health = facts.serves(at).then_some(served).or(worst).map(|health| match health {
         Health::Healthy => "healthy",
         Health::Unhealthy => "unhealthy",
         Health::Unreachable => "unreachable",

@@ -110,6 +110,22 @@ impl Facts {
         self.answers_of(at).find(|answer| answer.health == Health::Healthy)
     }
 
+    /// Whether only `/health` calls a member healthy, while every check by etcdctl timed out, even
+    /// on its own host. The same checks succeeded for another member, so the client works.
+    pub fn is_too_slow_for_checks(&self, at: MemberIndex) -> bool {
+        let checks = || self.answers_of(at).filter(|answer| !answer.is_mere_read());
+        let timed_out = |answer: &HealthAnswer| {
+            answer.error.as_ref().is_some_and(|error| error.raw().contains("deadline exceeded"))
+        };
+        let passes_elsewhere = |answer: &HealthAnswer| {
+            answer.asked_by == Some(at) && answer.member != at && answer.health == Health::Healthy
+        };
+        self.healthy_answer(at).is_some()
+            && checks().all(timed_out)
+            && checks().any(|answer| answer.asked_by == Some(at))
+            && self.health.iter().any(passes_elsewhere)
+    }
+
     /// Returns the line showing that a member serves plaintext at the address that was queried with
     /// TLS.
     pub fn serves_plainly(&self, asked: &HealthAnswer) -> Option<&Quote> {

@@ -8,7 +8,10 @@ use etcd_triage::{
 };
 
 use super::text;
-use crate::{analysis::read_files, page_cases};
+use crate::{
+    analysis::{diagnose_files, read_files},
+    page_cases,
+};
 
 const MEMBERS: &str = "\
 a1a1a1a1a1a1a1a1, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379
@@ -109,4 +112,19 @@ fn a_step_that_lists_the_keys_of_an_overloaded_cluster_is_marked() {
         .filter(|step| step.command.as_ref().is_some_and(|command| command.contains("--keys-only")))
         .collect();
     assert!(!lists.is_empty() && lists.iter().all(|step| step.risk == Risk::Careful), "{lists:?}");
+}
+
+#[test]
+fn a_member_that_fails_every_check_of_etcdctl_is_not_counted_as_healthy() {
+    let checks = HEALTHY.replace(
+        "is healthy: successfully committed proposal: took = 2.2ms",
+        "is unhealthy: failed to commit proposal: context deadline exceeded",
+    );
+    let page = first_page(&diagnose_files(&[
+        ("members.txt", MEMBERS),
+        ("nodes/db-3/health.txt", checks.as_str()),
+        ("nodes/db-3/health.json", "{\"health\":\"true\"}\n"),
+    ]));
+    assert!(page.contains("2 needed for a quorum, 2 healthy"), "{page}");
+    assert!(page.contains("db-3 unhealthy"), "{page}");
 }
