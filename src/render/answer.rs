@@ -289,9 +289,13 @@ impl<'a> Answer<'a> {
             .max_by_key(|(start, _)| start.len());
         let healthy =
             self.diagnosis.cluster.as_ref().and_then(|row| Some((row.healthy?, row.voters)));
+        // A certificate fault that names no member and no link is a client's.
+        let is_client_refused = code.starts_with("tls.")
+            && self.finding().is_some_and(|f| f.members.is_empty() && f.links.is_empty());
         match (known, healthy) {
             (Some((_, says)), _) => says,
             (None, Some((healthy, voters))) if healthy < voters => words.short,
+            (None, Some(_)) if is_client_refused => words.client_refused,
             (None, Some(_)) => words.slow,
             // No member is known to have answered, so writes may fail too.
             (None, None) => words.felt,

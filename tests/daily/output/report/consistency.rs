@@ -128,3 +128,16 @@ fn a_member_that_fails_every_check_of_etcdctl_is_not_counted_as_healthy() {
     assert!(page.contains("2 needed for a quorum, 2 healthy"), "{page}");
     assert!(page.contains("db-3 unhealthy"), "{page}");
 }
+
+#[test]
+fn a_refused_api_server_is_not_described_as_slow() {
+    let log = r#"{"level":"info","ts":"2026-11-22T16:00:01.051Z","caller":"embed/etcd.go:528","msg":"starting with peer TLS","tls-info":"cert = /etc/kubernetes/pki/etcd/peer.crt"}
+{"level":"warn","ts":"2026-11-22T16:01:37.090Z","caller":"embed/config_logging.go:177","msg":"rejected connection on client endpoint","remote-addr":"127.0.0.1:40100","error":"x509: certificate has expired or is not yet valid: current time 2026-11-22T16:01:37Z is after 2026-11-22T15:30:00Z"}
+"#;
+    let page = first_page(&diagnose_files(&[
+        ("members.txt", MEMBERS),
+        ("health.txt", HEALTHY),
+        ("nodes/db-1/etcd.log", log),
+    ]));
+    assert!(page.contains("A refused client can neither read nor write."), "{page}");
+}
