@@ -116,12 +116,18 @@ fn a_step_that_lists_the_keys_of_an_overloaded_cluster_is_marked() {
 
 #[test]
 fn a_member_that_fails_every_check_of_etcdctl_is_not_counted_as_healthy() {
+    const COMMANDS: &str = "\
+file\tcommand\trc\tstart
+health.txt\tetcdctl endpoint health --cluster\t1\t2026-03-04T09:05:00.000Z
+health.json\tcurl http://10.0.0.3:2379/health\t0\t2026-03-04T09:05:06.000Z
+";
     let checks = HEALTHY.replace(
         "is healthy: successfully committed proposal: took = 2.2ms",
         "is unhealthy: failed to commit proposal: context deadline exceeded",
     );
     let page = first_page(&diagnose_files(&[
         ("members.txt", MEMBERS),
+        ("nodes/db-3/commands.tsv", COMMANDS),
         ("nodes/db-3/health.txt", checks.as_str()),
         ("nodes/db-3/health.json", "{\"health\":\"true\"}\n"),
     ]));
