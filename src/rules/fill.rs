@@ -90,6 +90,20 @@ impl StepContext<'_> {
         };
         match name {
             "host" => names(self.members).or_else(|| self.in_words("members")),
+            "host-of" => {
+                let hosts = self.in_words("host")?;
+                // A member ID is no address to log in to.
+                let has_only_id = |at: &MemberIndex| {
+                    let id = self.facts.member(*at).and_then(|member| member.id);
+                    id.is_some_and(|id| self.host(*at).raw() == format!("{id:x}"))
+                };
+                Some(match self.members {
+                    [at] if has_only_id(at) => {
+                        self.words.translate(&format!("the host of member {hosts}"))
+                    }
+                    _ => hosts,
+                })
+            }
             "first" => names(self.members.get(..1)?),
             "others" => names(self.members.get(1..)?),
             "leads" => self.leader().map(|_| String::new()),

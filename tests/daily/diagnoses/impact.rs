@@ -107,3 +107,15 @@ fn a_name_that_leads_the_client_to_its_own_host_does_not_show_a_member_down() {
     assert!(at_home.undecided[0].why.contains("db-1 resolves to 127.0.1.1"));
     assert!(at_home.undecided[0].ask.ends_with("# on another host"));
 }
+
+#[test]
+fn a_step_does_not_take_a_member_id_for_a_host() {
+    let dropped = |second: u32| {
+        format!(
+            r#"{{"level":"warn","ts":"2026-03-02T10:00:0{second}.100Z","caller":"rafthttp/peer.go:267","msg":"dropped internal Raft message since sending buffer is full (overloaded network)","message-type":"MsgHeartbeat","local-member-id":"1a4c07a9b3d1f241","from":"1a4c07a9b3d1f241","remote-peer-id":"3c5e07a9b3d1f243","remote-peer-active":false}}"#
+        ) + "\n"
+    };
+    let found = diagnose_file("etcd.log", dropped(1) + &dropped(2));
+    let mut steps = found.findings.iter().flat_map(|finding| &finding.steps);
+    assert!(steps.any(|step| step.step.starts_with("On the host of member 3c5e07a9b3d1f243,")));
+}
