@@ -363,8 +363,6 @@ fn by_peers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
         (true, true) => "nameless-back",
     };
     let mut draft = FindingBuilder::new(variant, line_of(facts, log, sighting.last_refused()));
-    // A pod has no name in DNS before it is ready, so etcd need not have stopped.
-    draft.values.extend((variant == "nameless-back").then(|| ("unready", String::new())));
     draft
         .counted(sighting.count)
         .time_range(moment(&sighting.first), moment(sighting.last_refused()));
