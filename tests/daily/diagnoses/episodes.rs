@@ -108,7 +108,7 @@ fn stalls_at_the_same_time_of_day_are_noted_and_recur_from_the_third_night() {
 fn requests_that_keep_stalling_prevent_a_healthy_verdict_and_name_suspects() {
     let diagnosis =
         with_answers(&[MadeUpLog::of(1).slow_reads(&[60, 180, 300], "5s").compactions(300)]);
-    assert_eq!((diagnosis.verdict.status, diagnosis.verdict.primary), (Status::Unknown, None));
+    assert_eq!((diagnosis.verdict.status, diagnosis.verdict.primary), (Status::Degraded, None));
     assert!(diagnosis.undecided.iter().any(|gap| gap.code == SLOW_DISK));
     assert!(diagnosis.verdict.headline.starts_with("Requests on db-1 stalled 3 times"));
 }
