@@ -6,8 +6,8 @@ use super::{
     episodes::Kind,
     history::{Course, History},
     limits::{
-        CURRENT_FAULT_WINDOW, MANY_NOTICEABLE_REQUESTS, MANY_SLOW_REQUESTS, MIN_LOG_SPAN,
-        QUIET_TIME, RECONNECT_TIME, SLOW_ANSWER, START_GRACE,
+        CURRENT_FAULT_WINDOW, MANY_NOTICEABLE_REQUESTS, MANY_SLOW_REQUESTS, MAX_HOURS_BEHIND_UTC,
+        MIN_LOG_SPAN, QUIET_TIME, RECONNECT_TIME, SLOW_ANSWER, START_GRACE,
     },
     witness::{Witness, is_of_server},
 };
@@ -53,8 +53,17 @@ fn has_passed(facts: &Facts, log: &MemberLog, when: &When, quiet: SignedDuration
     };
     witnesses.iter().any(|witness| {
         // Clients and libraries often log without year or zone, so etcd's own clock stands in.
-        let when = witness.last_line().and_then(|last| when.completed_like(last.when.as_ref()?));
-        when.is_some_and(|when| {
+        let Some((last, end)) = witness.last_line().and_then(|last| Some((last, last.when?)))
+        else {
+            return false;
+        };
+        // The logs of one file or one platform share a clock. Another may be in any zone.
+        let path = log.log.last.as_ref().map(|own| own.quote.citation().path());
+        let is_same_clock = when.offset().is_some() == end.offset().is_some()
+            || path == Some(last.quote.citation().path())
+            || !facts.platform_reports().is_empty();
+        let quiet = if is_same_clock { quiet } else { quiet.saturating_add(MAX_HOURS_BEHIND_UTC) };
+        when.completed_like(&end).is_some_and(|when| {
             witness.was_restarting(&when, grace)
                 || witness.time_since(facts, &when).is_some_and(|since| since >= quiet)
                     && witness.has_served_since(facts, &when)

@@ -73,3 +73,6 @@ pub const MANY_SLOW_REQUESTS: usize = 20;
 
 /// Like [`MANY_SLOW_REQUESTS`], for requests that took at least [`SLOW_ANSWER`]. Our own value.
 pub const MANY_NOTICEABLE_REQUESTS: usize = 6;
+
+/// No time zone is further behind UTC, so a local time is at most this much newer than it looks.
+pub const MAX_HOURS_BEHIND_UTC: SignedDuration = SignedDuration::from_hours(12);

@@ -103,7 +103,8 @@ impl Case<'_> {
         let wellbeing = health::assess(self.facts, &open, &episodes, words);
         let ranked = rank(findings, &wellbeing, &RuleRelations);
         let mut remaining_signs = self.signs_without_recovered_faults(&ranked.findings);
-        if wellbeing.is_serving {
+        let is_serving = wellbeing.is_serving;
+        if is_serving {
             remaining_signs
                 .get_or_insert_with(|| self.observed.clone())
                 .forget_past(self.knowledge);
@@ -126,11 +127,18 @@ impl Case<'_> {
         let leads = builder.by_classifier(leads);
         let mut leads = builder.by_complaint(leads);
         // The state has judged the slow requests of a serving cluster by their times.
-        if builder.is_healthy() && builder.wellbeing.is_serving {
+        if builder.is_healthy() && builder.wellbeing.is_serving && !builder.is_pasted_session() {
             leads.retain(|lead| !has_trait(lead.code, Trait::Slowness));
         }
         if leads.is_empty() {
             builder.confirm_service();
+        }
+        // The list of what was not seen belongs to the all-clear.
+        if is_serving && builder.ranked.confidence == Confidence::Low {
+            builder
+                .wellbeing
+                .gap
+                .take_if(|_| !leads.is_empty() || builder.ranked.primary.is_none());
         }
         let is_unsure = builder.doubt_health();
         let (undecided, is_troubled) = builder.undecided(leads);
@@ -252,7 +260,13 @@ impl VerdictBuilder<'_> {
         let is_proved = |finding: &Finding| finding.confidence > Confidence::Low;
         let has_complaint = || self.case.report_features().is_some_and(|text| text.has_complaint());
         self.case.observed.has_prose && has_complaint()
+            || self.is_pasted_session()
             || self.judgement().finding.as_ref().is_some_and(is_proved)
+    }
+
+    /// Whether somebody typed commands and pasted their output, which may be newer than the log.
+    fn is_pasted_session(&self) -> bool {
+        self.case.is_chosen && !self.case.facts.typed_commands.is_empty()
     }
 
     /// Raises a healthy verdict to medium confidence if the cluster is seen to serve at the end.

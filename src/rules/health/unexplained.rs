@@ -72,6 +72,7 @@ const CHECKS: &[(Check, bool)] = &[
     (slow_answer, false),
     (apply_backlog, true),
     (platform_objection, false),
+    (restart_loop, true),
     (user_reported_fault, false),
 ];
 
@@ -403,6 +404,12 @@ fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
 fn platform_objection(facts: &Facts, words: &Words) -> Option<Trouble> {
     let report = serving::objection(facts).filter(|_| facts.all_healthy().is_none())?;
     Some(trouble_at(facts, words.trouble.platform, &report.quote, report.member, []))
+}
+
+/// Reports a container that keeps being restarted, unless all members responded as healthy.
+fn restart_loop(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (count, quote) = serving::restart_loop(facts).filter(|_| facts.all_healthy().is_none())?;
+    Some(trouble_at(facts, words.trouble.restarts, quote, None, [("count", count.to_string())]))
 }
 
 /// Reports an etcd that keeps several CPUs busy, unless all members responded as healthy.

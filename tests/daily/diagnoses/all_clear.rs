@@ -78,6 +78,23 @@ fn an_alarm_does_not_end_because_compactions_go_on() {
     assert_eq!(verdict.primary, Some(Code::new("db.quota-exceeded")));
 }
 
+#[test]
+fn a_session_that_shows_a_later_failure_or_only_a_part_of_the_log_earns_none() {
+    let log = MadeUpLog::of(1).compactions(1800).text();
+    let status =
+        |command: &str, after: &str| diagnose(format!("$ {command}\n{log}{after}")).verdict.status;
+    assert_eq!(status("kubectl logs etcd-db-1", ""), Status::NoProblemFound);
+    assert_ne!(status("kubectl logs etcd-db-1 --previous", ""), Status::NoProblemFound);
+    for later in [
+        "$ kubectl get nodes\nError from server: etcdserver: no leader\n",
+        "$ kubectl get nodes\nError from server: etcdserver: request timed out\n",
+        "$ systemctl is-active etcd\nfailed\n",
+        "$ date\nThu Mar 12 09:00:00 UTC 2026\n",
+    ] {
+        assert_ne!(status("kubectl logs etcd-db-1", later), Status::NoProblemFound, "{later}");
+    }
+}
+
 /// The length of the logs of the properties, in seconds.
 const LENGTH: i64 = 1800;
 
