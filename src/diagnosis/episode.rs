@@ -8,7 +8,7 @@ use crate::text::Untrusted;
 /// The episodes of one kind of fault on one or more members.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct EpisodeRow {
-    /// `crash`, `disk-stall`, `leader-move`, `election` or `request-stall`.
+    /// `crash`, `restart`, `disk-stall`, `peer-loss`, `leader-move`, `election` or `request-stall`.
     pub kind: &'static str,
     /// `over`, `active` or `recurring`.
     pub state: &'static str,

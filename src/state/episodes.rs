@@ -1,4 +1,4 @@
-//! Finds episodes in the members' logs: stalls, crashes and changes of the leader, each with its
+//! Finds episodes in the members' logs: stalls, restarts, lost peers and changes of the leader, each with its
 //! times.
 
 use std::time::Duration;
@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::SignedDuration;
 
 use super::{
-    limits::{PLANNED_ELECTION_TIME, SEVERE_STALL, START_GRACE},
+    limits::{MAX_STALL, PLANNED_ELECTION_TIME, SEVERE_STALL, START_GRACE},
     witness::{STARTS, Witness, is_at_least},
 };
 use crate::{
@@ -26,8 +26,12 @@ use crate::{
 pub enum Kind {
     /// A member that served ended without a stop signal, and was started again.
     Crash,
+    /// A member that served was stopped by a signal, and started again.
+    Restart,
     /// WAL fsyncs took a second or more.
     DiskStall,
+    /// A member lost its connection to one peer, but not because a log shows a start or a stop.
+    PeerLoss,
     /// The leadership was transferred, but not because the leader stopped.
     LeaderMove,
     /// A leader was elected, but not because of a start, a stop or a transfer.
@@ -41,7 +45,9 @@ impl Kind {
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Crash => "crash",
+            Self::Restart => "restart",
             Self::DiskStall => "disk-stall",
+            Self::PeerLoss => "peer-loss",
             Self::LeaderMove => "leader-move",
             Self::Election => "election",
             Self::RequestStall => "request-stall",
@@ -113,7 +119,9 @@ impl<'f> Witness<'f> {
     /// members, since an election can be caused by any of them.
     pub fn episodes(&self, kind: Kind, all: &[Witness<'f>]) -> Vec<Episode<'f>> {
         match kind {
-            Kind::Crash => self.crashes(),
+            Kind::Crash => self.restarts(true),
+            Kind::Restart => self.restarts(false),
+            Kind::PeerLoss => self.peer_losses(all),
             Kind::DiskStall => joined(self.bursts(&[msg::WAL_SLOW_FSYNC]), MAX_GAP),
             Kind::LeaderMove => self.moves(all),
             Kind::Election => self.elections(all),
@@ -141,14 +149,16 @@ impl<'f> Witness<'f> {
         bursts.extend(self.bursts(&[msg::READINDEX_TIMEOUT]));
         let mut stalls = joined(bursts, MAX_GAP);
         stalls.retain(|stall| {
-            !(self.was_restarting(&stall.from, START_GRACE)
-                && self.was_restarting(&stall.until, START_GRACE))
+            stall.longest.is_none_or(|took| took <= MAX_STALL)
+                && !(self.was_restarting(&stall.from, START_GRACE)
+                    && self.was_restarting(&stall.until, START_GRACE))
         });
         stalls
     }
 
-    /// Attempts to start that never served are one outage, and no episodes of their own.
-    fn crashes(&self) -> Vec<Episode<'f>> {
+    /// Returns the starts after a crash, or else those after an orderly stop. Attempts to start that
+    /// never served are one outage, and no episodes of their own.
+    fn restarts(&self, is_crash: bool) -> Vec<Episode<'f>> {
         // Programs that embed etcd log no stop signal, and members that share a log end separately.
         let is_plain_etcd = |log: &MemberLog| {
             log.writer.process.as_ref().is_none_or(|name| name.raw().starts_with("etcd"))
@@ -160,9 +170,21 @@ impl<'f> Witness<'f> {
         };
         let runs = self.runs();
         let pairs = runs.iter().zip(runs.iter().skip(1));
-        let crashed = pairs.filter(|(run, _)| run.served.is_some() && run.stopped.is_none());
-        let episode = |when| Episode { has_failures: true, ..Episode::at(when, line) };
-        crashed.map(|(_, next)| episode(next.started)).collect()
+        let ended =
+            pairs.filter(|(run, _)| run.served.is_some() && run.stopped.is_none() == is_crash);
+        let episode = |when| Episode { has_failures: is_crash, ..Episode::at(when, line) };
+        ended.map(|(_, next)| episode(next.started)).collect()
+    }
+
+    /// Returns the losses of the peer that was lost most often.
+    fn peer_losses(&self, all: &[Witness<'f>]) -> Vec<Episode<'f>> {
+        let restarts = times_of(all, &[msg::STOP_SIGNAL, msg::START_SERVER, msg::START_VERSION]);
+        let by_peer = self.sightings(&[msg::PEER_INACTIVE]).map(|(log, seen)| {
+            let times = seen.pace.recent().map(|loss| loss.when);
+            let losses = times.filter(|when| !is_near_any(when, &restarts));
+            joined(losses.map(|when| Episode::at(when, (log, &seen.last))).collect(), MAX_GAP)
+        });
+        by_peer.max_by_key(Vec::len).unwrap_or_default()
     }
 
     /// Returns the transfers that this member took part in.

@@ -7,8 +7,9 @@ use jiff::SignedDuration;
 use super::{
     episodes::{Episode, Kind, joined},
     limits::{
-        LONG_EPISODE, MAX_IRREGULAR_PERIOD, MAX_MILD_PERIOD, MIN_RECURRENCES,
-        QUIET_AFTER_LONG_EPISODE, QUIET_TIME, REGULAR_WITHIN_ONE_IN, SAME_TIME_OF_DAY,
+        GROUPING_GAPS, LONG_EPISODE, MANY_EPISODES, MAX_IRREGULAR_PERIOD, MAX_MILD_PERIOD,
+        MAX_REGULAR_MILD_PERIOD, MIN_RECURRENCES, QUIET_AFTER_LONG_EPISODE, QUIET_TIME,
+        REGULAR_WITHIN_ONE_IN, SAME_TIME_OF_DAY,
     },
     witness::Witness,
 };
@@ -57,7 +58,7 @@ impl<'f> History<'f> {
     pub fn all(facts: &'f Facts) -> Vec<Self> {
         let witnesses = Witness::all(facts);
         let mut all = Vec::new();
-        for kind in [Kind::Crash, Kind::DiskStall] {
+        for kind in [Kind::Crash, Kind::Restart, Kind::DiskStall, Kind::PeerLoss] {
             all.extend(Self::of_members(facts, kind, &witnesses));
         }
         all.extend(Self::of_moves(facts, &witnesses));
@@ -79,7 +80,8 @@ impl<'f> History<'f> {
 
     /// Returns the transfers of the leadership. The old and the new leader both log each one.
     pub fn of_moves(facts: &'f Facts, witnesses: &[Witness<'f>]) -> Option<Self> {
-        const ONE_TRANSFER: SignedDuration = SignedDuration::from_millis(500);
+        // Raft of 3.4 logs whole seconds, and the server fractions.
+        const ONE_TRANSFER: SignedDuration = SignedDuration::from_millis(1100);
         let moves = witnesses.iter().flat_map(|one| one.episodes(Kind::LeaderMove, witnesses));
         let moves = joined(moves.collect(), ONE_TRANSFER);
         let witness = Witness::of(facts, moves.last()?.log)?;
@@ -112,16 +114,15 @@ impl<'f> History<'f> {
         let last = episodes.last()?.clone();
         let quiet = witness.time_since(facts, &last.until).unwrap_or_default();
         // A nightly fault consists of several stalls each night.
-        let periods = joined(episodes.clone(), QUIET_TIME);
+        let scales = GROUPING_GAPS.iter().map(|gap| joined(episodes.clone(), *gap));
+        let recurring = scales.into_iter().find(|grouped| recurs(kind, grouped, quiet));
         let is_answered = witness.prompt_answer(facts, &last.until).is_some()
             && (last.length() < LONG_EPISODE || quiet >= QUIET_AFTER_LONG_EPISODE);
-        let course = if recurs(&periods, quiet) && !recurs(&episodes, quiet) {
-            episodes = periods;
-            Course::Recurring
-        } else if recurs(&episodes, quiet) {
+        let course = if let Some(grouped) = recurring {
+            episodes = grouped;
             Course::Recurring
         } else if is_answered
-            || (quiet >= QUIET_TIME || kind == Kind::Crash)
+            || (quiet >= QUIET_TIME || matches!(kind, Kind::Crash | Kind::Restart))
                 && witness.has_served_since(facts, &last.until)
         {
             Course::Over
@@ -158,7 +159,12 @@ impl<'f> History<'f> {
 
     /// Returns the time between two episodes, if they are regular.
     pub fn period(&self) -> Option<SignedDuration> {
-        median_distance(&self.episodes).filter(|median| is_regular(&self.episodes, *median))
+        // Regular episodes in groups that are days apart have no period.
+        let has_no_pause = |median: &SignedDuration| {
+            distances(&self.episodes).iter().all(|distance| *distance <= median.saturating_mul(3))
+        };
+        let median = median_distance(&self.episodes).filter(has_no_pause);
+        median.filter(|median| is_regular(&self.episodes, *median))
     }
 
     /// Returns the episode that hurt most, and of equal ones the latest.
@@ -180,7 +186,7 @@ impl<'f> History<'f> {
     pub fn daily(&self) -> Option<Episode<'f>> {
         const DAY_SECS: i64 = 86_400;
         let mut periods = joined(self.episodes.clone(), QUIET_TIME);
-        periods.retain(Episode::is_severe);
+        periods.retain(|period| period.is_severe() && self.kind != Kind::Crash);
         let is_repeated = |first: &Episode<'_>, later: &Episode<'_>| {
             let apart = later.from.difference(&first.from).map_or(0, |apart| apart.as_secs());
             let offset = (apart + SAME_TIME_OF_DAY.as_secs()).rem_euclid(DAY_SECS);
@@ -203,12 +209,20 @@ pub fn recurring_crashes<'f>(facts: &'f Facts, members: &[MemberIndex]) -> Optio
 }
 
 /// Whether episodes keep returning, and have stayed away for less than twice their usual distance.
-fn recurs(episodes: &[Episode<'_>], quiet: SignedDuration) -> bool {
+fn recurs(kind: Kind, episodes: &[Episode<'_>], quiet: SignedDuration) -> bool {
     let Some(median) = median_distance(episodes) else { return false };
+    let (is_regular, are_many) = (is_regular(episodes, median), episodes.len() >= MANY_EPISODES);
     let is_severe =
         episodes.iter().filter(|episode| episode.is_severe()).count() >= MIN_RECURRENCES;
-    let is_close = median <= MAX_MILD_PERIOD
-        || is_severe && (median <= MAX_IRREGULAR_PERIOD || is_regular(episodes, median));
+    let is_close = match kind {
+        // An operator restarts a member a few times too, but not by the clock.
+        Kind::Restart => is_regular && are_many && median <= MAX_MILD_PERIOD,
+        // A machine that is switched off every evening is regular too.
+        Kind::Crash => median <= MAX_IRREGULAR_PERIOD,
+        _ if is_severe => median <= MAX_IRREGULAR_PERIOD || is_regular,
+        _ if is_regular && are_many => median <= MAX_REGULAR_MILD_PERIOD,
+        _ => (is_regular || are_many) && median <= MAX_MILD_PERIOD,
+    };
     // A single episode long after a series of others does not continue that series.
     let is_continued = distances(episodes)
         .last()

@@ -37,6 +37,25 @@ pub const PLANNED_ELECTION_TIME: SignedDuration = SignedDuration::from_secs(15);
 /// The number of episodes from which a fault recurs. Two can be a coincidence.
 pub const MIN_RECURRENCES: usize = 3;
 
+/// From this many episodes on, mild ones recur without being regular. Our own value.
+pub const MANY_EPISODES: usize = 5;
+
+/// Episodes are tried for a recurrence as they are, and then joined over these gaps: those of one
+/// run of a job, of one hour and of one night.
+pub const GROUPING_GAPS: [SignedDuration; 4] = [
+    SignedDuration::ZERO,
+    QUIET_TIME,
+    SignedDuration::from_mins(30),
+    SignedDuration::from_hours(3),
+];
+
+/// Many regular mild episodes recur if they are at most this far apart, as those of an hourly job
+/// are. Our own value.
+pub const MAX_REGULAR_MILD_PERIOD: SignedDuration = SignedDuration::from_mins(65);
+
+/// No request waits longer than this; such a duration spans the sleep of a machine. Our own value.
+pub const MAX_STALL: Duration = Duration::from_secs(3600);
+
 /// A stall of this length makes requests fail: 5 s is the timeout of etcdctl and of etcd's own
 /// health check.
 pub const SEVERE_STALL: Duration = Duration::from_secs(5);
@@ -45,8 +64,8 @@ pub const SEVERE_STALL: Duration = Duration::from_secs(5);
 /// the mixin's alert `etcdHighNumberOfLeaderChanges`.
 pub const MAX_MILD_PERIOD: SignedDuration = SignedDuration::from_mins(15);
 
-/// Severe stalls and crashes that are further apart than this recur only if they are regular. A
-/// workstation that is suspended every evening shows both. Our own value.
+/// Crashes that are further apart than this do not recur, and severe stalls only if they are regular.
+/// A workstation that is suspended every evening shows both. Our own value.
 pub const MAX_IRREGULAR_PERIOD: SignedDuration = SignedDuration::from_hours(6);
 
 /// A distance counts as regular if it differs from the median by at most one part in this many. Our

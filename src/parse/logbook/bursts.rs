@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// Maximum number of bursts kept per message; the newest are kept.
-const MAX_BURSTS: usize = 64;
+const MAX_BURSTS: usize = 160;
 
 /// The shortest stall. Raft gives up on a leader after this time (`--election-timeout`), and etcd
 /// logs a WAL fsync from this duration on (`warnSyncDuration`, 3.0 to 3.7).

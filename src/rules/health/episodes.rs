@@ -37,7 +37,8 @@ pub(super) fn current_episode(facts: &Facts, words: &Words) -> Option<Trouble> {
     let history = notable(facts).into_iter().find(is_current)?;
     let suspects: &[Code] = match history.kind {
         Kind::RequestStall | Kind::Election => &[Code::DISK_SLOW_FSYNC, Code::CPU_STARVATION],
-        Kind::Crash | Kind::DiskStall | Kind::LeaderMove => &[],
+        Kind::PeerLoss => &[Code::MEMBER_DOWN, Code::NET_PARTITION],
+        Kind::Crash | Kind::Restart | Kind::DiskStall | Kind::LeaderMove => &[],
     };
     Some(Trouble {
         why: sentence(facts, &history, words)?,
@@ -55,8 +56,9 @@ fn notable(facts: &Facts) -> Vec<History<'_>> {
         let is_explained = kept.iter().any(|cause| cause.accounts_for(&history));
         let is_notable = match history.kind {
             Kind::Crash | Kind::DiskStall => count > 1,
+            Kind::Restart => history.course == Course::Recurring,
             Kind::LeaderMove => count >= MIN_RECURRENCES,
-            Kind::Election => count >= MIN_RECURRENCES && !is_explained,
+            Kind::Election | Kind::PeerLoss => count >= MIN_RECURRENCES && !is_explained,
             Kind::RequestStall => {
                 !is_explained || history.episodes.iter().any(|episode| episode.has_failures)
             }

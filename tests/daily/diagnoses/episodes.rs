@@ -153,3 +153,36 @@ fn one_transfer_of_the_leadership_is_maintenance_and_nine_are_told() {
     assert_eq!(nine.primary, Some(Code::new("leader.flapping")));
     assert_eq!((nine.episodes[0].kind, nine.episodes[0].count), ("leader-move", 9));
 }
+
+#[test]
+fn severe_stalls_that_come_in_groups_recur() {
+    let seconds: Vec<i64> = (0..4).flat_map(|hour| [600, 960].map(|at| hour * 3600 + at)).collect();
+    let verdict = alone(&MadeUpLog::of(1).slow_fsyncs(&seconds, "9s").compactions(14_100)).verdict;
+    assert_eq!((verdict.primary, verdict.episodes[0].count), (Some(SLOW_DISK), 4));
+    assert!(verdict.episodes[0].says.contains("about every 60 min"), "{verdict:?}");
+}
+
+#[test]
+fn restarts_by_the_clock_recur_but_a_nightly_power_off_does_not() {
+    let probed = (1..=6).fold(MadeUpLog::of(1), |log, n| log.stop(n * 420 - 5).start(n * 420));
+    let verdict = alone(&probed.compactions(2700)).verdict;
+    assert_eq!((verdict.primary, verdict.episodes[0].kind), (None, "restart"));
+    let switched_off = (1..=4).fold(MadeUpLog::of(1), |log, n| log.start(n * DAY));
+    let working = switched_off.line(4 * DAY + 7200, "info", r#""compact tree index","revision":9"#);
+    assert_eq!(alone(&working).verdict.status, Status::NoProblemFound);
+}
+
+#[test]
+fn a_peer_that_is_lost_every_20_minutes_prevents_the_all_clear() {
+    let lost = r#""peer became inactive (message send to peer failed)","peer-id":"a2","error":"failed to read a2 on stream Message (EOF)""#;
+    let flapping = (1..=6).fold(MadeUpLog::of(1), |log, n| {
+        log.line(n * 1200, "warn", lost).line(
+            n * 1200 + 3,
+            "info",
+            r#""peer became active","peer-id":"a2""#,
+        )
+    });
+    let verdict = alone(&flapping.compactions(8100)).verdict;
+    assert_ne!(verdict.status, Status::NoProblemFound);
+    assert_eq!((verdict.episodes[0].kind, verdict.episodes[0].state), ("peer-loss", "recurring"));
+}
