@@ -6,8 +6,9 @@ use super::{
     episodes::Kind,
     history::{Course, History},
     limits::{
-        CURRENT_FAULT_WINDOW, MANY_NOTICEABLE_REQUESTS, MANY_SLOW_REQUESTS, MAX_HOURS_BEHIND_UTC,
-        MIN_LOG_SPAN, QUIET_TIME, RECONNECT_TIME, SLOW_ANSWER, START_GRACE,
+        CURRENT_FAULT_WINDOW, MANY_EPISODES, MANY_NOTICEABLE_REQUESTS, MANY_SLOW_REQUESTS,
+        MAX_HOURS_BEHIND_UTC, MAX_REGULAR_MILD_PERIOD, MIN_LOG_SPAN, QUIET_TIME, RECONNECT_TIME,
+        SLOW_ANSWER, START_GRACE,
     },
     witness::{Witness, is_of_server},
 };
@@ -44,6 +45,23 @@ pub fn is_past(facts: &Facts, log: &MemberLog, line: &Mark) -> bool {
 /// Like [`is_past`], for a line of which only the date is known.
 pub fn is_time_past(facts: &Facts, log: &MemberLog, when: Option<When>) -> bool {
     when.is_some_and(|when| has_passed(facts, log, &when, QUIET_TIME))
+}
+
+/// Whether a log has many unknown warnings at short distances, and the next one is not overdue.
+pub fn do_unknown_lines_recur(facts: &Facts, log: &MemberLog) -> bool {
+    let distance_and_quiet = || {
+        let [first, last] = log.log.unknown_dates();
+        let (first, last, witness) = (first?, last?, Witness::of(facts, log)?);
+        let gaps = i32::try_from(log.log.unknown_count.checked_sub(1)?).ok()?;
+        let quiet = witness.time_since(facts, &first)?.min(witness.time_since(facts, &last)?);
+        Some((last.difference(&first)?.abs().checked_div(gaps)?, quiet))
+    };
+    log.log.unknown_count >= MANY_EPISODES as u64
+        && distance_and_quiet().is_some_and(|(distance, quiet)| {
+            distance <= MAX_REGULAR_MILD_PERIOD
+                && quiet < distance.saturating_mul(2)
+                && quiet >= QUIET_TIME
+        })
 }
 
 fn has_passed(facts: &Facts, log: &MemberLog, when: &When, quiet: SignedDuration) -> bool {

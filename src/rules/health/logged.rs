@@ -29,7 +29,7 @@ use crate::{
             MIN_SLOW_APPLY_US, SLIGHTLY_SLOW_REQUEST_US,
         },
     },
-    state::age::{are_slow_requests_past, is_past, is_time_past},
+    state::age::{are_slow_requests_past, do_unknown_lines_recur, is_past, is_time_past},
     words::Words,
 };
 
@@ -77,7 +77,8 @@ fn problem_lines(facts: &Facts) -> impl Iterator<Item = (&MemberLog, &Mark, Opti
 fn unknown_line<'f>(facts: &Facts, log: &'f MemberLog) -> Option<&'f Mark> {
     let are_past =
         || log.log.unknown_dates().into_iter().all(|when| is_time_past(facts, log, when));
-    log.log.unknown.first().filter(|_| facts.all_healthy().is_none() && !are_past())
+    let is_current = || !are_past() || do_unknown_lines_recur(facts, log);
+    log.log.unknown.first().filter(|_| facts.all_healthy().is_none() && is_current())
 }
 
 /// Returns the problem lines of all logs as evidence.

@@ -95,6 +95,14 @@ fn a_session_that_shows_a_later_failure_or_only_a_part_of_the_log_earns_none() {
     }
 }
 
+#[test]
+fn an_unknown_warning_that_comes_every_ten_minutes_is_not_over_in_between() {
+    let warned = (1..=8)
+        .fold(MadeUpLog::of(1), |log, n| log.line(n * 600, "warn", r#""the gizmo is bent""#));
+    assert_eq!(status(&warned.clone().compactions(5400)), Status::Unknown);
+    assert_eq!(status(&warned.compactions(9000)), Status::NoProblemFound);
+}
+
 /// The length of the logs of the properties, in seconds.
 const LENGTH: i64 = 1800;
 
