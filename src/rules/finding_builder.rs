@@ -415,8 +415,12 @@ impl FindingBuilder {
         // A member that runs between two crashes needs no start, so it keeps the steps afterwards.
         let planned = if self.is_over { &page.steps_afterwards } else { &page.steps };
         let crashes = self.recurring_exit(rule, facts);
-        if crashes.is_some() {
-            self.recovered_if(false).harms(Harm::Slow);
+        if let Some(first) = crashes.as_ref().and_then(|history| history.episodes.first()) {
+            let began = first
+                .from
+                .instant()
+                .map(|at| Moment { at: Some(at), as_read: at.to_string().into() });
+            self.recovered_if(false).harms(Harm::Slow).first_seen = began;
         }
         let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
         let mut members: Vec<Untrusted> = self
@@ -463,7 +467,10 @@ impl FindingBuilder {
             is_stopped: false,
         };
         let recurrence = crashes.and_then(|history| sentence(facts, &history, words));
-        let says = recurrence.into_iter().chain([context.page_sentence(page, self.variant)]);
+        // The sentence of a single silent crash would only repeat the recurrence.
+        let is_repetition = recurrence.is_some() && self.variant == "crashed-back";
+        let own = (!is_repetition).then(|| context.page_sentence(page, self.variant));
+        let says = recurrence.into_iter().chain(own);
         let mut steps = context.steps(planned);
         let steps_if_confirmed = (confidence == Confidence::Low && !self.is_over)
             .then(|| std::mem::replace(&mut steps, context.checks_only(rule.code, planned, page)));

@@ -2,8 +2,10 @@
 
 use super::VerdictBuilder;
 use crate::{
+    bundle::Quote,
     catalog::msg,
     diagnosis::{Code, Confidence, Evidence, Finding, Gap, Kinship, Severity, State},
+    facts::MemberLog,
     heuristics::{MAX_LEADS, weigh},
     rules::{self, Rule, RuleRelations, health::complaints, lines_of},
 };
@@ -96,7 +98,18 @@ impl VerdictBuilder<'_> {
     /// lines.
     pub(super) fn evidence_for(&self, gap: &Gap) -> Vec<Evidence> {
         let facts = self.case.facts;
-        let mut all: Vec<Evidence> = gap.shown.iter().cloned().map(Evidence::of).collect();
+        let with_writer = |quote: &Quote| {
+            let is_of_file = |log: &&MemberLog| {
+                log.log
+                    .last
+                    .as_ref()
+                    .is_some_and(|last| last.quote.citation().path() == quote.citation().path())
+            };
+            let mut logs = facts.logs.iter().filter(is_of_file);
+            let only = logs.next().filter(|_| logs.next().is_none());
+            Evidence::of(quote.clone()).member(only.and_then(|log| Some(facts.key(log.member?))))
+        };
+        let mut all: Vec<Evidence> = gap.shown.iter().map(with_writer).collect();
         if gap.code == Code::HEALTHY {
             all.extend(complaints(facts));
         } else {
