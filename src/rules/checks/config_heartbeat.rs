@@ -197,6 +197,9 @@ fn trips(facts: &Facts) -> Vec<Trip> {
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
         for peer in sample.label_values(Metric::PeerRoundTrip, "To") {
+            if round_trips::is_of_past_stop(facts, measured.member, peer) {
+                continue;
+            }
             let probes = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())]);
             let Some(median) = probes
                 .and_then(|probes| probes.quantile_bounds(0.5))
@@ -205,9 +208,11 @@ fn trips(facts: &Facts) -> Vec<Trip> {
                 continue;
             };
             let to = facts.member_of_id(peer.raw()).and_then(|at| facts.member(at));
-            let is_far = to.is_some_and(|to| {
-                to.peers.first().is_some_and(|url| is_far(host_of(address_of(url.raw()))))
-            });
+            // Members on loopback addresses share one host.
+            let is_far = !addresses.is_empty()
+                && to.is_some_and(|to| {
+                    to.peers.first().is_some_and(|url| is_far(host_of(address_of(url.raw()))))
+                });
             let line = sample.labelled_bucket(Metric::PeerRoundTrip, median.gt, ("To", peer.raw()));
             trips.extend(line.map(|quote| Trip {
                 ms: median.gt * 1e3,
