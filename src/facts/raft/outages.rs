@@ -1,13 +1,15 @@
 //! Finds past periods without a leader, and whether each affected one member or the whole cluster.
 
+use std::collections::BTreeSet;
+
 use jiff::SignedDuration;
 
 use crate::{
-    catalog::messages::Class,
+    catalog::{messages::Class, msg},
     facts::{Facts, MemberIndex, MemberLog},
     parse::{
         log::When,
-        logbook::{Mark, leaderless::Leaderless},
+        logbook::{Mark, Sighting, leaderless::Leaderless},
     },
 };
 
@@ -27,6 +29,17 @@ pub struct WithoutLeader<'a> {
     pub is_cluster_wide: bool,
     /// The lines that show the outage for the other members.
     pub shown: Vec<(&'a MemberLog, &'a Mark)>,
+    /// The other members whose logs are silent until the period ends, if none shows that it ran.
+    pub paused: BTreeSet<MemberIndex>,
+}
+
+impl WithoutLeader<'_> {
+    /// Whether a line was written during the period, or within seconds of it.
+    pub fn includes(&self, mark: &Mark) -> bool {
+        [mark.since(self.from), self.until.since(mark)]
+            .into_iter()
+            .all(|gap| gap.is_some_and(|gap| gap >= -MAX_NOTICE_DELAY))
+    }
 }
 
 /// Minimum length of an outage. A shorter period is just a leader change that took several
@@ -93,20 +106,32 @@ impl Facts {
         };
         let has_leader = others()
             .any(|other| other.log.raft.elections().any(|(_, election)| is_within(&election.mark)));
-        let shown: Vec<(&MemberLog, &Mark)> = others()
+        let mut shown: Vec<(&MemberLog, &Mark)> = others()
             .filter_map(|other| Some((other, sign_of_outage(other, from, until)?)))
             .chain(self.refusals(log, from, until).into_iter().map(|(_, mark)| (log, mark)))
             .collect();
-        let of_all = !has_leader && !shown.is_empty();
-        // Other logs cover the period without an outage, so this member was isolated, which is a
-        // different diagnosis.
-        let is_covered = |other: &MemberLog| {
+        let began_before = |other: &MemberLog| {
             [&other.log.first, &other.log.last]
                 .into_iter()
                 .flatten()
                 .any(|mark| from.since(mark).is_some_and(|gap| gap.is_positive()))
         };
-        if !of_all && others().any(is_covered) {
+        let earlier = || others().filter(|other| began_before(other));
+        let is_covered = earlier().any(|other| has_leader || ran_during(other, from, until));
+        let resumed: Vec<(&MemberLog, &Mark)> = earlier()
+            .filter(|_| !is_covered)
+            .filter_map(|other| Some((other, first_line_at_end(other, until)?)))
+            .collect();
+        let paused: BTreeSet<MemberIndex> =
+            resumed.iter().filter_map(|(other, _)| other.member).collect();
+        // Without this member and the paused ones, the rest were no majority.
+        if self.voters().is_some_and(|voters| (paused.len() + 1) * 2 >= voters) {
+            shown.extend(resumed);
+        }
+        let of_all = !has_leader && !shown.is_empty();
+        // Other members ran without an outage, so this member was isolated, which is a different
+        // diagnosis.
+        if !of_all && is_covered {
             return None;
         }
         Some(WithoutLeader {
@@ -116,6 +141,7 @@ impl Facts {
             elections: time.elections,
             is_cluster_wide: of_all,
             shown: if of_all { shown } else { Vec::new() },
+            paused,
         })
     }
 
@@ -168,6 +194,58 @@ fn sign_of_outage<'a>(log: &'a MemberLog, from: &Mark, until: &Mark) -> Option<&
         .flat_map(|s| [&s.first, &s.last]);
     vain.map(|time| &time.from)
         .or_else(|| starts.into_iter().find(|mark| between(mark, from, until)))
+}
+
+/// Whether a member may have run during another's period without a leader. A running member logs
+/// the lost peer or its requests for votes. The last seconds do not count, because a paused process
+/// logs both as it resumes.
+fn ran_during(log: &MemberLog, from: &Mark, until: &Mark) -> bool {
+    let is_before_end = |when: &When| {
+        until.when.and_then(|end| end.difference(when)).is_some_and(|left| left >= MAX_NOTICE_DELAY)
+    };
+    let is_after = |when: &When, other: &When| {
+        when.difference(other).is_some_and(|since| !since.is_negative())
+    };
+    let is_inside =
+        |when: &When| from.when.is_some_and(|from| is_after(when, &from)) && is_before_end(when);
+    let has_line = log.log.sightings().flat_map(known_times).any(|when| is_inside(&when));
+    // A link that was lost before the period is not reported as lost again.
+    let stays_lost = |lost: &Sighting| {
+        let Some(since) = known_times(lost).into_iter().rfind(is_before_end) else {
+            return false;
+        };
+        let ups =
+            log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
+        !ups.flat_map(known_times).any(|up| is_after(&up, &since) && is_before_end(&up))
+    };
+    // Of most messages only the first and last line are kept, so others may lie in the period.
+    let spans = |s: &Sighting| {
+        s.message.class == Class::PeerDown
+            && s.count > 2
+            && from.since(&s.first).is_some_and(|gap| gap.is_positive())
+            && s.last.since(until).is_some_and(|gap| gap > MAX_NOTICE_DELAY)
+    };
+    has_line
+        || log
+            .log
+            .sightings()
+            .any(|s| spans(s) || s.message.id == msg::PEER_INACTIVE && stays_lost(s))
+}
+
+/// Returns the times of a message's first line, recent occurrences and last line, in that order.
+fn known_times(sighting: &Sighting) -> Vec<When> {
+    let recent = sighting.pace.recent().map(|occurrence| occurrence.when);
+    sighting.first.when.into_iter().chain(recent).chain(sighting.last.when).collect()
+}
+
+/// Returns the first known line from the last seconds before `until`.
+fn first_line_at_end<'a>(log: &'a MemberLog, until: &Mark) -> Option<&'a Mark> {
+    let marks = log.log.sightings().flat_map(|s| [&s.first, &s.last]);
+    marks
+        .filter(|mark| {
+            until.since(mark).is_some_and(|left| !left.is_negative() && left < MAX_NOTICE_DELAY)
+        })
+        .min_by_key(|mark| mark.position())
 }
 
 /// Whether a line was written within a period, excluding its first seconds.

@@ -9,7 +9,7 @@ use crate::{
 
 /// An outage that is over, with its times.
 pub(super) fn past_outage(facts: &Facts, time: &WithoutLeader<'_>) -> FindingBuilder {
-    let WithoutLeader { log, from, until, elections, is_cluster_wide: of_all, shown } = time;
+    let WithoutLeader { log, from, until, elections, is_cluster_wide: of_all, shown, .. } = time;
     let variant = if *of_all { "over" } else { "over-alone" };
     let mut draft = FindingBuilder::new(variant, line_of(facts, log, from));
     draft.show(shown.iter().take(5).map(|(log, mark)| line_of(facts, log, mark)));
