@@ -258,6 +258,15 @@ fn by_client_timeouts(facts: &Facts) -> Vec<FindingBuilder> {
 /// 3.0 never gives a reason.
 fn cut_silently(facts: &Facts) -> Vec<Complaint<'_>> {
     let mut silent = peer_complaints::with_reason(facts, &[Reason::SilentTimeout]);
+    // A paused member times out for its peers, and logs timeouts itself as it resumes.
+    for time in facts.times_without_leader() {
+        let is_paused =
+            |party: &Party| matches!(party, Party::Member(at) if time.paused.contains(at));
+        silent.retain(|complaint| {
+            let has_paused_end = complaint.reporter.iter().chain(&complaint.target).any(is_paused);
+            !(has_paused_end && time.includes(complaint.first) && time.includes(complaint.last))
+        });
+    }
     let pairs: BTreeSet<(Party, Party)> =
         silent.iter().filter_map(|a| Some((a.reporter.clone()?, a.target.clone()?))).collect();
     let callers: BTreeSet<Party> =
