@@ -9,6 +9,7 @@ use crate::{
     facts::{ClientError, DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Machine},
     parse::{
         host::kernel::{Amount, Resource},
+        log::When,
         tool_output::CpuShares,
     },
     rules::queries::{
@@ -16,6 +17,10 @@ use crate::{
         wal_syncs::{self, Kind},
     },
     rules::thresholds::SLOW_FSYNC_SECS,
+    state::{
+        episodes,
+        history::{self, History},
+    },
 };
 
 /// Share of throttled periods at which the CPU quota is etcd's main delay. Healthy Go programs are
@@ -218,7 +223,7 @@ impl Suspect<'_> {
             .chain(self.long_run_queue())
             .collect();
         draft.confirmed_if(!by_host.is_empty()).show(by_host).at_most(Severity::Warning);
-        if is_single && self.has_recovered(late) {
+        if is_single && self.has_recovered(late) && !self.is_recurring(late) {
             draft.recovered_if(true);
         }
         draft
@@ -369,6 +374,19 @@ impl Suspect<'_> {
         let answers =
             self.member.and_then(|at| self.facts.healthy_answer(at)).is_some_and(is_later);
         answers || in_bounds && since.is_some_and(|since| since >= MIN_TIME_SINCE_PAUSE)
+    }
+
+    /// Whether the last pause falls into elections or request stalls that keep returning. Each
+    /// pause deposes the leader, so a single member's log shows only some of them.
+    fn is_recurring(&self, late: &LateHeartbeats<'_>) -> bool {
+        let Some(((away, _), resumed)) = late.longest.zip(late.last.when) else { return false };
+        let is_close =
+            |when: &When| resumed.difference(when).is_some_and(|gap| gap.unsigned_abs() <= away);
+        History::all(self.facts).iter().any(|history| {
+            matches!(history.kind, episodes::Kind::Election | episodes::Kind::RequestStall)
+                && history.course == history::Course::Recurring
+                && history.episodes.iter().any(|one| is_close(&one.from) || is_close(&one.until))
+        })
     }
 
     /// Reports from the log alone: the leader stalled so long that a slow fsync would have been
