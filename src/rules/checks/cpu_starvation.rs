@@ -427,7 +427,15 @@ impl Suspect<'_> {
 
     fn with_context(&self, mut draft: FindingBuilder) -> FindingBuilder {
         // A slow request can identify the client that uses the CPU time.
-        draft.show(clients::slow_request(self.facts, self.member)).harms(Harm::Slow);
+        // A single one, or one that waited for a paused process, is only a consequence.
+        let is_repeated = [msg::APPLY_TOO_LONG, msg::REQUEST_STATS]
+            .into_iter()
+            .flat_map(|id| self.facts.sightings(id))
+            .any(|(log, seen)| log.member == self.member && seen.count > 1);
+        if is_repeated && !draft.has_variant("stopped") {
+            draft.show(clients::slow_request(self.facts, self.member));
+        }
+        draft.harms(Harm::Slow);
         let sample = self
             .facts
             .measured
