@@ -1,7 +1,11 @@
 //! Determines why a database is full: uncompacted revisions, or live data that defragmentation
 //! cannot free.
 
-use crate::{catalog::msg, facts::Facts};
+use crate::{
+    catalog::{MessageId, msg},
+    facts::{Facts, MemberIndex},
+    parse::logbook::Mark,
+};
 
 /// The in-use share of the database file above which there is little to free.
 const HIGH_IN_USE_RATIO: f64 = 0.8;
@@ -32,16 +36,49 @@ impl Facts {
         };
         freed().or_else(had).unwrap_or_default()
     }
+
+    /// Returns the size of a member's database at its last compaction, unless a defragmentation
+    /// has changed it since.
+    pub fn size_at_compaction(&self, member: Option<MemberIndex>) -> Option<(f64, &Mark)> {
+        let last = self.last_line_of(member, msg::DB_COMPACTION_FINISHED)?;
+        let defragmented = self.last_line_of(member, msg::DB_DEFRAG_FINISHED);
+        if defragmented.is_some_and(|end| last.is_before(end)) {
+            return None;
+        }
+        Some((size(last.quote.excerpt().raw(), "")?, last))
+    }
+
+    /// Returns the quota that a member logged at its last start. Unlike the command line, this
+    /// covers the environment and a configuration file.
+    pub fn logged_quota(&self, member: Option<MemberIndex>) -> Option<(f64, &Mark)> {
+        let last = self.last_line_of(member, msg::QUOTA_ENABLED)?;
+        // A later start may have set a quota that is logged in other words.
+        let is_replaced = [msg::QUOTA_DISABLED, msg::START_SERVER]
+            .into_iter()
+            .filter_map(|id| self.last_line_of(member, id))
+            .any(|other| last.is_before(other));
+        let bytes = number_after(last.quote.excerpt().raw(), "\"quota-size-bytes\":")?;
+        (bytes > 0.0 && !is_replaced).then_some((bytes, last))
+    }
+
+    fn last_line_of(&self, member: Option<MemberIndex>, id: MessageId) -> Option<&Mark> {
+        let own = self.sightings(id).filter(|(log, _)| log.member == member);
+        Mark::latest(own.map(|(_, seen)| &seen.last))
+    }
 }
 
-/// Parses a size field from a defragmentation log line.
+/// Parses a size field from the log line of a defragmentation or compaction.
 fn size(line: &str, suffix: &str) -> Option<f64> {
     let name = if suffix == "-in-use" {
         "\"current-db-size-in-use-bytes\":".to_owned()
     } else {
         format!("\"current-db-size-bytes{suffix}\":")
     };
-    let (_, behind) = line.split_once(&name)?;
+    number_after(line, &name)
+}
+
+fn number_after(line: &str, name: &str) -> Option<f64> {
+    let (_, behind) = line.split_once(name)?;
     // The excerpt may be truncated in the middle of the number.
     let (number, _) = behind.split_once([',', '}'])?;
     number.parse().ok()

@@ -1,6 +1,8 @@
 //! `db.quota-near`: the database is close to its quota; at the quota the cluster takes no more
 //! writes.
 
+use std::collections::BTreeSet;
+
 use super::prelude::*;
 use crate::parse::etcdctl::AlarmKind;
 
@@ -19,6 +21,8 @@ struct QuotaUsage {
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut seen: Vec<QuotaUsage> = by_metrics(facts).chain(by_status(facts)).collect();
+    let logged = by_logs(facts, &seen);
+    seen.extend(logged);
     let is_known = !seen.is_empty();
     // Once the alarm is raised, the quota is exceeded rather than near.
     let is_reached = facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
@@ -70,4 +74,31 @@ fn by_status(facts: &Facts) -> impl Iterator<Item = QuotaUsage> {
             quotes: vec![status.quote.clone()],
         })
     })
+}
+
+/// Returns the usage at the last compaction of each member that is not among the `known`.
+fn by_logs(facts: &Facts, known: &[QuotaUsage]) -> Vec<QuotaUsage> {
+    let is_known = |member: Option<MemberIndex>| {
+        known.iter().any(|it| it.member == member || it.member.is_none() || member.is_none())
+    };
+    let members: BTreeSet<Option<MemberIndex>> = facts.logs.iter().map(|log| log.member).collect();
+    let usage = |member: Option<MemberIndex>| {
+        let (size, compaction) = facts.size_at_compaction(member)?;
+        let mut quotes = vec![compaction.quote.clone()];
+        let quota = match facts.logged_quota(member) {
+            Some((bytes, line)) => {
+                quotes.push(line.quote.clone());
+                bytes
+            }
+            None => quotas::by_flags(facts, member?)? as f64,
+        };
+        // Writes that were refused since show that the quota is exceeded rather than near.
+        let is_reached = [msg::QUOTA_EXCEEDED, msg::QUOTA_REQUEST_REFUSED]
+            .into_iter()
+            .flat_map(|id| facts.sightings(id))
+            .any(|(_, seen)| compaction.is_before(&seen.last));
+        let share = size / quota;
+        (share < 1.0 && !is_reached).then_some(QuotaUsage { member, share, quota, quotes })
+    };
+    members.into_iter().filter(|member| !is_known(*member)).filter_map(usage).collect()
 }
