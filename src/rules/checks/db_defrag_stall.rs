@@ -4,6 +4,10 @@
 use std::time::Duration;
 
 use super::prelude::*;
+use crate::state::{
+    episodes::Kind,
+    history::{self, History},
+};
 
 /// Kubernetes gives up a lease after 10 s, etcd a request after 7 s (`ReqTimeout` in
 /// `config/config.go`), and many clients sooner.
@@ -12,7 +16,9 @@ const MIN_STALL: Duration = Duration::from_secs(5);
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     RuleResult::from_logs(
         facts,
-        facts.logs.iter().filter_map(|log| running(facts, log).or_else(|| ended(facts, log))),
+        facts.logs.iter().filter_map(|log| {
+            running(facts, log).or_else(|| recurring(facts, log)).or_else(|| ended(facts, log))
+        }),
     )
 }
 
@@ -36,6 +42,26 @@ fn running(facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
         .time_range(moment(start), None);
     draft.value("took", lasts.as_secs());
     (lasts >= MIN_STALL && !is_over).then_some(draft)
+}
+
+/// Reports the last of several defragmentations if it caused the last of recurring stalls. The next
+/// run will stall requests again, so the fault is not over.
+fn recurring(facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
+    let end = find_message(log, msg::DB_DEFRAG_FINISHED)?;
+    let start = &find_message(log, msg::DB_DEFRAG_STARTED)?.last;
+    let took = Duration::try_from(end.last.since(start)?).ok()?;
+    if took < MIN_STALL || !end.first.is_before(start) {
+        return None;
+    }
+    let stalls = History::of_log(facts, log, Kind::RequestStall)?;
+    let stall = stalls.episodes.last()?;
+    let coincides = stall.until.difference(&start.when?)?.as_secs_f64() >= 0.0
+        && stall.from.difference(&end.last.when?)?.as_secs_f64() <= MIN_STALL.as_secs_f64();
+    let mut draft = FindingBuilder::new("ended", line_of(facts, log, &end.last));
+    draft.show([line_of(facts, stall.log, stall.mark)]).harms(Harm::None);
+    draft.for_host(log.member, log.writer.host.as_ref());
+    draft.time_range(None, moment(&end.last)).value("took", took.as_secs());
+    (stalls.course == history::Course::Recurring && coincides).then_some(draft)
 }
 
 /// Reports the longest finished defragmentation, by its logged duration (3.5 and later) or else by
