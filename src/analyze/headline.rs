@@ -54,7 +54,9 @@ pub(super) fn headline(
             })
             .unwrap_or_default(),
         None => {
-            let is_nothing = facts.understood == 0 && !is_about_etcd;
+            let is_nothing = facts.understood == 0
+                && !is_about_etcd
+                && !evidence.left_out.has_terminal_about_etcd;
             trouble
                 .unwrap_or(if is_nothing { words.nothing } else { words.insufficient })
                 .to_owned()

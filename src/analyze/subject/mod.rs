@@ -100,6 +100,8 @@ pub struct LeftOut {
     unrelated_lines: (u64, u64),
     /// Whether a text that was not parsed, or a sign, is about etcd.
     has_mention: bool,
+    /// Whether a pasted terminal mentions etcd, even if none of its lines is a sign.
+    pub(super) has_terminal_about_etcd: bool,
 }
 
 /// The errors that one host's kernel reports about its disks.
@@ -156,6 +158,8 @@ pub(super) fn keep_evidence_of_etcd(
     let mut left_out = LeftOut { has_mention: is_excerpt, ..LeftOut::default() };
     for text in texts {
         logs::drop_other_units(&mut text.extract);
+        let is_terminal = text.extract.passages.iter().any(|it| it.command.is_some());
+        left_out.has_terminal_about_etcd |= is_by_hand && is_terminal && text.mentions_etcd();
         let is_picked = !text.is_long() && (is_excerpt || text.is_picked(is_by_hand));
         if is_picked {
             left_out.has_mention |= text.mentions_etcd();

@@ -113,6 +113,14 @@ fn the_log_of_another_program_is_no_evidence_of_etcd() {
     }
 }
 
+#[test]
+fn a_long_terminal_that_restarts_etcd_is_about_etcd() {
+    let text = "root@admin-1:~# rke cert rotate\n".to_owned()
+        + &"INFO[0001] [certificates] Generating a certificate and key\n".repeat(110)
+        + "INFO[0020] Restarting container [etcd] on host [10.0.0.1], try #1\nroot@admin-1:~#\n";
+    assert_ne!(diagnose_file("terminal.txt", text).verdict.headline, EN.nothing);
+}
+
 /// The log of a member that starts at 10:00 and serves.
 const SERVES: &str = "\
 2026-11-22 10:00:01.100000 I | etcdserver: name = db-1
