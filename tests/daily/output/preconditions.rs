@@ -168,3 +168,17 @@ fn a_benchmark_that_misses_its_throughput_is_no_slow_disk() {
     assert_eq!(diagnosis.verdict.primary, None);
     assert!(diagnosis.findings.is_empty());
 }
+
+#[test]
+fn a_defragmentation_of_unknown_members_asks_for_the_endpoint() {
+    let diagnosis = diagnose_file(
+        "metrics.txt",
+        "etcd_mvcc_db_total_size_in_bytes 2.10e+09\n\
+         etcd_mvcc_db_total_size_in_use_in_bytes 3.0e+08\n\
+         etcd_server_quota_backend_bytes 2.147483648e+09\n",
+    );
+    let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps);
+    let mut commands = steps.filter_map(|step| step.command.as_deref());
+    let defrag = commands.find(|command| command.contains("60s defrag")).unwrap();
+    assert!(defrag.contains("<ENDPOINT>"), "{defrag}");
+}
