@@ -259,6 +259,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         refused_program,
         data_root,
         is_quorum_loss_reported: is_headless,
+        etcd_silence: observed.etcd_silence.map(std::time::Duration::from_secs),
         ..gathered
     };
     facts.detect_missing_systemd();

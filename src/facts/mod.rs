@@ -239,6 +239,8 @@ pub struct Facts {
     pub is_quorum_loss_reported: bool,
     /// Whether every Kubernetes API server is in a crash loop, if a list of pods has any.
     pub are_api_servers_down: Option<bool>,
+    /// How long a journal goes on with other programs after etcd's last line.
+    pub etcd_silence: Option<std::time::Duration>,
     /// Answers from an address that several members share, which cannot be attributed.
     pub unattributed_answers: Vec<Quote>,
     /// Ports that were asked though etcd listens at others.

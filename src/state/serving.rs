@@ -32,6 +32,12 @@ pub fn at_end(facts: &Facts) -> Option<Service<'_>> {
     if objection(facts).is_some() || is_filtered(facts) || has_failing_client(facts) {
         return None;
     }
+    // etcd may have ended without a line, as when its host was reset.
+    let has_fallen_silent =
+        facts.etcd_silence.is_some_and(|span| span > MAX_GOOD_SIGN_AGE.unsigned_abs());
+    if has_fallen_silent && reported.is_empty() {
+        return None;
+    }
     let witnesses = Witness::all(facts);
     let current = witnesses.iter().filter(|witness| !has_left(facts, witness, &witnesses));
     let mut logged = Vec::new();

@@ -81,6 +81,8 @@ pub struct ObservedSigns {
     pub(crate) text_features: TextFeatures,
     /// The latest timestamp in the text.
     pub(crate) end: Option<LineTime>,
+    /// How long a journal goes on after etcd's last line, in seconds; of several, the shortest.
+    pub etcd_silence: Option<u64>,
 }
 
 impl ObservedSigns {
@@ -99,6 +101,7 @@ impl ObservedSigns {
         self.recognised.extend(other.recognised);
         self.members_down_quote = self.members_down_quote.take().or(other.members_down_quote);
         self.has_prose |= other.has_prose;
+        self.etcd_silence = self.etcd_silence.into_iter().chain(other.etcd_silence).min();
         self.text_features.add(other.text_features);
     }
 

@@ -109,6 +109,9 @@ impl Programs {
     /// Records for each sign how long its program kept logging after the last occurrence.
     pub(crate) fn record_silences(&self, observed: &mut ObservedSigns) {
         observed.end = self.all.iter().map(|(_, end)| *end).max();
+        let of_etcd = self.all.iter().filter(|(program, _)| &*program.name == "etcd");
+        let ends = observed.end.zip(of_etcd.map(|(_, end)| *end).max());
+        observed.etcd_silence = ends.map(|(end, own)| end.seconds_since(own));
         for (sign, place) in &self.printed_by {
             let Some(sign) = observed.signs.get_mut(sign) else { continue };
             sign.silence =

@@ -103,6 +103,19 @@ fn an_unknown_warning_that_comes_every_ten_minutes_is_not_over_in_between() {
     assert_eq!(status(&warned.compactions(9000)), Status::NoProblemFound);
 }
 
+#[test]
+fn a_journal_that_goes_on_for_hours_without_etcd_earns_none() {
+    let log = MadeUpLog::of(1).compactions(1800).text();
+    let journal: String = log
+        .lines()
+        .map(|line| format!("Mar 10 {} db-1 etcd[812]: {line}\n", &line[33..41]))
+        .collect();
+    let status = |time: &str| {
+        diagnose(format!("{journal}Mar 10 {time} db-1 cron[90]: session opened\n")).verdict.status
+    };
+    assert_eq!((status("01:31:00"), status("09:00:00")), (Status::NoProblemFound, Status::Unknown));
+}
+
 /// The length of the logs of the properties, in seconds.
 const LENGTH: i64 = 1800;
 
