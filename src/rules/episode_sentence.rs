@@ -35,7 +35,7 @@ pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> O
     let what = texts.kinds.iter().find(|(kind, _)| *kind == history.kind.as_str())?.1;
     values.insert("what", fill(what, &values));
     let template = match history.episodes.len() {
-        1 if longest.is_some_and(|took| first.length() <= took.saturating_mul(2)) => texts.once,
+        1 if first.length() <= longest.unwrap_or_default().saturating_mul(2) => texts.once,
         1 => texts.lasting,
         _ if values.contains_key("period") => texts.regular,
         _ if history.kind == Kind::RequestStall && first.is_near(last, QUIET_TIME) => texts.lasting,
