@@ -117,7 +117,11 @@ impl Facts {
                 .any(|mark| from.since(mark).is_some_and(|gap| gap.is_positive()))
         };
         let earlier = || others().filter(|other| began_before(other));
-        let is_covered = earlier().any(|other| has_leader || ran_during(other, from, until));
+        // Members that resume see an election, or find their heartbeats late. Those that only lost
+        // this member see neither.
+        let was_interrupted = earlier().any(|other| shows_interruption(other, until));
+        let is_covered =
+            earlier().any(|other| has_leader || !was_interrupted || ran_during(other, from, until));
         let resumed: Vec<(&MemberLog, &Mark)> = earlier()
             .filter(|_| !is_covered)
             .filter_map(|other| Some((other, first_line_at_end(other, until)?)))
@@ -230,6 +234,16 @@ fn ran_during(log: &MemberLog, from: &Mark, until: &Mark) -> bool {
             .log
             .sightings()
             .any(|s| spans(s) || s.message.id == msg::PEER_INACTIVE && stays_lost(s))
+}
+
+/// Whether a member saw an election at about `until`, or had sent no heartbeat for a long time.
+fn shows_interruption(log: &MemberLog, until: &Mark) -> bool {
+    let is_near = |mark: &Mark| until.since(mark).is_some_and(|gap| gap.abs() <= MAX_NOTICE_DELAY);
+    let late = log.log.sightings().filter(|s| s.message.id == msg::HEARTBEAT_LATE);
+    log.log.raft.elections().any(|(_, election)| is_near(&election.mark))
+        || late
+            .filter_map(|s| s.longest.as_ref())
+            .any(|(took, mark)| *took >= MAX_NOTICE_DELAY.unsigned_abs() && is_near(mark))
 }
 
 /// Returns the times of a message's first line, recent occurrences and last line, in that order.
