@@ -114,11 +114,24 @@ fn link_causes(findings: &mut [Finding], kin: &dyn Kinship) {
         finding.explained_by = by;
     }
     unlink_unexplained_members(findings, kin);
+    inherit_outages(findings);
     let pairs: Vec<(Code, Code)> =
         findings.iter().filter_map(|f| f.explained_by.map(|by| (by, f.code))).collect();
     for finding in findings {
         finding.explains =
             distinct(pairs.iter().filter(|(by, _)| *by == finding.code).map(|(_, code)| *code));
+    }
+}
+
+/// Gives a critical cause of unknown impact the outage that it explains, so that it does not rank
+/// below its own consequence on another member.
+fn inherit_outages(findings: &mut [Finding]) {
+    let outages = findings.iter().filter(|f| f.impact == Impact::Outage);
+    let causes: Vec<Code> = outages.filter_map(|f| f.explained_by).collect();
+    for cause in findings.iter_mut().filter(|f| f.is_cause() && causes.contains(&f.code)) {
+        if cause.impact == Impact::Unknown && cause.severity == Severity::Critical {
+            cause.impact = Impact::Outage;
+        }
     }
 }
 
