@@ -3,7 +3,7 @@
 
 use super::{
     Rule, Trait,
-    checks::tls_bad_cert::UNKNOWN_CA,
+    checks::{fd_exhausted, tls_bad_cert::UNKNOWN_CA},
     exact_sentence::{Exact, exact},
     finding_builder::{FindingBuilder, Harm, RuleResult},
     queries::{clients, lookups, setups},
@@ -54,6 +54,9 @@ fn adapt_to_circumstances(
         Code::TLS_BAD_CERT if draft.has_variant("distrusts") => draft.harms(Harm::Untold),
         Code::CONFIG_INVALID if draft.has_variant("of-client") || draft.has_variant("flannel") => {
             draft.harms(Harm::Untold)
+        }
+        Code::FD_EXHAUSTED if fd_exhausted::is_of_client(draft) => {
+            draft.reword("of-client").harms(Harm::Untold)
         }
         Code::MEMBER_MISMATCH if draft.has_variant("no-id") => draft.value("other-way", ""),
         Code::MEMBER_MISMATCH

@@ -27,6 +27,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     for draft in &mut drafts {
         let is_old = draft.lines().any(|line| line.contains(":7001: ") || line.contains(":4001: "));
         draft.values.extend(is_old.then(|| ("client-port", "4001".to_owned())));
+        if draft.has_variant("active") && is_of_client(draft) {
+            draft.reword("of-client").harms(Harm::Untold);
+        }
     }
     by_count(facts, &mut drafts);
     if drafts.is_empty() {
@@ -42,6 +45,19 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         ));
     }
     RuleResult::from_logs(facts, drafts)
+}
+
+/// Whether all lines are failed attempts to connect to etcd's client port, in a log of no known
+/// member. The limit is that of the process that dials, and members dial each other's peer port.
+pub(in crate::rules) fn is_of_client(draft: &FindingBuilder) -> bool {
+    let dials_client_port = |line: &str| {
+        let dialed = line.split_once("dial tcp ").and_then(|(_, rest)| rest.split_once(": "));
+        dialed.is_some_and(|(address, error)| {
+            (address.ends_with(":2379") || address.ends_with(":4001"))
+                && error.contains("too many open files")
+        })
+    };
+    draft.members.is_empty() && draft.lines().all(dials_client_port)
 }
 
 /// Reports a kubelet that exits because it cannot watch files. It then starts no pod, including
