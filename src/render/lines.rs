@@ -188,7 +188,9 @@ impl Line {
             if wrap::reason(&line.message).is_some() && line.fact.width() < self.fact.width() {
                 (self.fact, self.place, self.message) = (line.fact, line.place, line.message);
             }
-        } else if !self.others.contains(&line.member) {
+        } else if !self.others.contains(&line.member)
+            && dialed_address(&self.message) == dialed_address(&line.message)
+        {
             self.others.push(line.member);
         }
     }
@@ -211,6 +213,12 @@ impl Line {
             words.marks.aside(&parts.join(words.marks.comma))
         }
     }
+}
+
+/// Returns the address that a line failed to connect to. A member that dials another address does
+/// not report the same failure.
+fn dialed_address(message: &str) -> Option<&str> {
+    Some(message.split_once("dial tcp ")?.1.split_once(": ")?.0)
 }
 
 /// Returns the key for merging similar lines: their reason, if they have one. Otherwise log lines
@@ -535,6 +543,18 @@ mod tests {
             line("hash 2, revision 9", false),
             "what is to be compared stays"
         );
+    }
+
+    #[test]
+    fn a_member_that_dials_another_address_is_not_listed_with_a_line() {
+        let failure = |member: &str, host: &str| {
+            let text = format!("dial tcp {host}:2380: i/o timeout");
+            super::Line::new(member.to_owned(), text.clone(), String::new(), text)
+        };
+        let mut shown = failure("db-1", "10.0.0.3");
+        shown.join(failure("db-2", "10.0.0.3"));
+        shown.join(failure("db-3", "10.0.0.1"));
+        assert_eq!(shown.others, ["db-2"]);
     }
 
     #[test]
