@@ -147,3 +147,13 @@ fn a_refused_api_server_is_not_described_as_slow() {
     ]));
     assert!(page.contains("A refused client can neither read nor write."), "{page}");
 }
+
+#[test]
+fn a_starved_member_is_not_said_to_time_out_without_a_timeout() {
+    let log = "May 06 08:10:11 db-3 etcd[81]: failed to send out heartbeat on time (exceeded the 100ms timeout for 802.4ms, to a1a1a1a1a1a1a1a1)\n";
+    let page = first_page(&diagnose_files(&[
+        ("nodes/db-3/cpu.stat.txt", "nr_periods 54\nnr_throttled 52\nthrottled_time 64483450412\n"),
+        ("nodes/db-3/journal.txt", log),
+    ]));
+    assert!(page.contains("Requests are slow, and some may time out."), "{page}");
+}
