@@ -164,3 +164,14 @@ fn a_refused_certificate_does_not_restart_the_member_that_logged_it() {
     let page = first_page(&diagnose_files(&[("etcd.log", log)]));
     assert!(page.contains("Restart etcd on the host where you replaced the file."), "{page}");
 }
+
+#[test]
+fn a_host_that_cannot_join_is_not_asked_for_the_member_list() {
+    let log = "\
+May 06 08:10:11 db-4 etcd[81]: name = db-4
+May 06 08:10:11 db-4 etcd[81]: error validating peerURLs {ClusterID:5e5e5e5e5e5e5e5e Members:[] RemovedMemberIDs:[]}: member count is unequal
+";
+    let diagnosis = diagnose_files(&[("nodes/db-4/journal.txt", log)]);
+    let mut steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps);
+    assert!(steps.any(|step| step.step.contains("Get the list on a healthy member.")));
+}
