@@ -243,8 +243,10 @@ fn cells(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Vec<Strin
     let host_only = |url: &Untrusted| {
         address(url).rsplit_once(':').map_or_else(|| address(url), |(host, _)| host.to_owned())
     };
-    let address =
-        row.endpoints.first().map(address).or_else(|| row.addresses.first().map(host_only));
+    // Some platforms report health by member name, which then stands in for the endpoint.
+    let is_only_name = |cell: &String| *cell == name(&row.key) && !cell.contains(['.', ':']);
+    let endpoint = row.endpoints.first().map(address).filter(|cell| !is_only_name(cell));
+    let address = endpoint.or_else(|| row.addresses.first().map(host_only));
     let cells = [
         Some(name(&row.key)),
         Some(state(words, row)),

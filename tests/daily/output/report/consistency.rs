@@ -175,3 +175,10 @@ May 06 08:10:11 db-4 etcd[81]: error validating peerURLs {ClusterID:5e5e5e5e5e5e
     let mut steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps);
     assert!(steps.any(|step| step.step.contains("Get the list on a healthy member.")));
 }
+
+#[test]
+fn the_name_of_a_member_is_not_shown_as_its_client_address() {
+    let health = r#"{"Alarms":null,"ClusterHealth":[{"MemberID":161,"MemberIDHex":"a1","Name":"one","Err":"","Healthy":true},{"MemberID":178,"MemberIDHex":"b2","Name":"two","Err":"","Healthy":true}]}"#;
+    let page = first_page(&diagnose_files(&[("health.json", health)]));
+    assert!(page.contains("name state one healthy two healthy"), "{page}");
+}
