@@ -110,10 +110,11 @@ fn by_peers(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
-/// Formats a difference coarsely: `7 min`, `82 s`.
+/// Formats a difference coarsely: `7 min`, `82 s`, `1.8 s`.
 fn readable(difference: Duration) -> String {
     match difference.as_secs() {
-        0..120 => format!("{} s", difference.as_secs()),
+        0..5 => format!("{:.1} s", difference.as_secs_f64()),
+        5..120 => format!("{} s", difference.as_secs()),
         120..7200 => format!("{} min", difference.as_secs() / 60),
         _ => format!("{} h", difference.as_secs() / 3600),
     }
