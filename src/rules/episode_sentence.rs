@@ -19,8 +19,13 @@ pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> O
         (&words.episodes, history.episodes.first()?, history.episodes.last()?);
     let keys: Vec<_> =
         history.members.iter().map(|at| facts.key(*at).escaped().to_string()).collect();
+    let count = history.episodes.len().to_string();
+    let count = match history.kind {
+        Kind::Election | Kind::LeaderMove => fill(texts.at_least, &Values::from([("n", count)])),
+        _ => count,
+    };
     let mut values = Values::from([
-        ("count", history.episodes.len().to_string()),
+        ("count", count),
         ("first", date(&first.from, words)),
         ("last", date(&last.from, words)),
         ("end", date(&last.until, words)),
