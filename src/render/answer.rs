@@ -292,12 +292,18 @@ impl<'a> Answer<'a> {
         // A certificate fault that names no member and no link is a client's.
         let is_client_refused = code.starts_with("tls.")
             && self.finding().is_some_and(|f| f.members.is_empty() && f.links.is_empty());
-        let mut episodes = self.diagnosis.verdict.episodes.iter();
-        let keeps_crashing = episodes.any(|row| row.kind == "crash" && row.state == "recurring");
+        let recurs = |kind: &str| {
+            self.diagnosis
+                .verdict
+                .episodes
+                .iter()
+                .any(|row| row.kind == kind && row.state == "recurring")
+        };
         match (known, healthy) {
+            _ if code.starts_with("disk.slow") && recurs("disk-stall") => words.stalled,
             (Some((_, says)), _) => says,
             (None, Some((healthy, voters))) if healthy < voters => words.short,
-            (None, _) if keeps_crashing => words.interrupted,
+            (None, _) if recurs("crash") => words.interrupted,
             (None, Some(_)) if is_client_refused => words.client_refused,
             (None, Some(_)) => words.slow,
             // No member is known to have answered, so writes may fail too.
