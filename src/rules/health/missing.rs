@@ -116,7 +116,8 @@ pub(super) fn gap(
                 ("n", healthy.to_string()),
                 ("of", facts.voters().unwrap_or_default().to_string()),
             ]);
-            let sentence = if healthy > 0 { words.gap_some_members } else { words.gap_members };
+            let are_some = healthy > 0 && facts.voters().is_some_and(|voters| healthy < voters);
+            let sentence = if are_some { words.gap_some_members } else { words.gap_members };
             new_gap(fill(sentence, &values), missing, ask_health(facts, words))
         }
     }
