@@ -40,6 +40,13 @@ pub enum ExportForm {
 /// Returns the form of the export with which a text begins, if it does.
 pub fn detect_export(text: &str) -> Option<ExportForm> {
     let text = text.trim_start_matches('\u{feff}');
+    // `journalctl -o export` and `-o json-pretty` have parsers of their own.
+    if ["\n__REALTIME_TIMESTAMP=", "\n\t\"__REALTIME_TIMESTAMP\" : "]
+        .iter()
+        .any(|key| text.contains(key))
+    {
+        return None;
+    }
     if Table::detect(text).is_some() || has_log_in_json(text) {
         return Some(ExportForm::Wrapped);
     }
