@@ -134,19 +134,18 @@ impl<'f> History<'f> {
 
     /// Whether both have the same episodes, as seen by different members.
     fn coincides_with(&self, other: &Self) -> bool {
-        self.episodes.len() == other.episodes.len() && self.shared(other) == other.episodes.len()
+        let begin_together = |(own, theirs): (&Episode<'_>, &Episode<'_>)| {
+            own.from.difference(&theirs.from).is_some_and(|gap| gap.abs() <= MAX_GAP)
+        };
+        self.episodes.len() == other.episodes.len()
+            && self.episodes.iter().zip(&other.episodes).all(begin_together)
     }
 
     /// Whether at least two thirds of the episodes of `other` fall into these.
     pub fn accounts_for(&self, other: &Self) -> bool {
-        self.shared(other) * 3 >= other.episodes.len() * 2
-    }
-
-    /// Returns the number of episodes of `other` that fall into one of these.
-    fn shared(&self, other: &Self) -> usize {
         let is_known =
             |theirs: &&Episode<'_>| self.episodes.iter().any(|own| own.is_near(theirs, MAX_GAP));
-        other.episodes.iter().filter(is_known).count()
+        other.episodes.iter().filter(is_known).count() * 3 >= other.episodes.len() * 2
     }
 
     fn absorb(&mut self, other: Self) {
