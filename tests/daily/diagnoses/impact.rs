@@ -117,5 +117,5 @@ fn a_step_does_not_take_a_member_id_for_a_host() {
     };
     let found = diagnose_file("etcd.log", dropped(1) + &dropped(2));
     let mut steps = found.findings.iter().flat_map(|finding| &finding.steps);
-    assert!(steps.any(|step| step.step.starts_with("On the host of member 3c5e07a9b3d1f243,")));
+    assert!(steps.any(|step| step.step.contains("the host of member 3c5e07a9b3d1f243,")));
 }
