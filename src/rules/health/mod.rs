@@ -48,11 +48,6 @@ pub fn assess(facts: &Facts, open: &[Gap], episodes: &[EpisodeRow], words: &Word
         || !facts.unread_metrics.is_empty();
     let is_doubted = is_troubled || is_health_output_truncated(facts) || certificates_gap.is_some();
     let has_bad_metrics = has_incomplete_metrics(facts) || has_slow_fsyncs(facts);
-    let has_good_fsyncs = !has_bad_metrics
-        && facts
-            .measured
-            .iter()
-            .any(|one| one.histogram(Metric::WalFsync, Window::SinceStart).is_some());
     // The members' own answers are better evidence, and have their own scale below.
     let service = serving::at_end(facts).filter(|_| {
         !is_doubted && !has_bad_metrics && !facts.is_all_healthy() && facts.errors.is_empty()
@@ -97,14 +92,11 @@ pub fn assess(facts: &Facts, open: &[Gap], episodes: &[EpisodeRow], words: &Word
             Confidence::Low
         } else if proof == Proof::Complete {
             Confidence::High
-        } else if facts.has_logs()
-            || has_good_fsyncs
-            || !grounds::empty_searches(facts, words).is_empty()
-        {
+        } else if facts.has_logs() || !grounds::empty_searches(facts, words).is_empty() {
             Confidence::Medium
         } else {
             // A slow cluster, or one that loses its leader every minute, still passes health
-            // checks. Only a log or metrics show that.
+            // checks. Only a log shows that.
             Confidence::Low
         })
     } else {

@@ -195,7 +195,7 @@ fn a_healthy_report_shows_the_share_even_if_most_fsyncs_took_longer() {
     render::text::write(&diagnosis, &EN, 80, &mut out).unwrap();
     let text = String::from_utf8(out).unwrap();
     assert!(
-        text.contains("HEALTHY")
+        text.contains("All 3 members answered healthy")
             && text.contains("40.00 % of WAL fsyncs within 8 ms (400 of 1000)"),
         "{text}"
     );
