@@ -141,11 +141,13 @@ impl<'f> History<'f> {
             && self.episodes.iter().zip(&other.episodes).all(begin_together)
     }
 
-    /// Whether at least two thirds of the episodes of `other` fall into these.
+    /// Whether at least two thirds of the episodes of `other` fall into these, and all severe ones.
     pub fn accounts_for(&self, other: &Self) -> bool {
         let is_known =
             |theirs: &&Episode<'_>| self.episodes.iter().any(|own| own.is_near(theirs, MAX_GAP));
+        let mut severe = other.episodes.iter().filter(|episode| episode.is_severe());
         other.episodes.iter().filter(is_known).count() * 3 >= other.episodes.len() * 2
+            && severe.all(|episode| is_known(&episode))
     }
 
     fn absorb(&mut self, other: Self) {

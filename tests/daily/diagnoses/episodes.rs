@@ -186,3 +186,13 @@ fn a_peer_that_is_lost_every_20_minutes_prevents_the_all_clear() {
     assert_ne!(verdict.status, Status::NoProblemFound);
     assert_eq!((verdict.episodes[0].kind, verdict.episodes[0].state), ("peer-loss", "recurring"));
 }
+
+#[test]
+fn a_severe_stall_is_told_even_if_the_disk_explains_all_others() {
+    let log = MadeUpLog::of(1).slow_fsyncs(&[100, 200], "3s").slow_reads(&[100, 200], "3s");
+    let kinds = |log: MadeUpLog| -> Vec<&str> {
+        alone(&log.compactions(9000)).verdict.episodes.iter().map(|row| row.kind).collect()
+    };
+    assert_eq!(kinds(log.clone()), ["disk-stall"]);
+    assert_eq!(kinds(log.slow_reads(&[5000], "40s")), ["request-stall", "disk-stall"]);
+}
