@@ -1,4 +1,4 @@
-//! What the platform that runs etcd reports about it, in the same terms for all platforms.
+//! Translates each platform's reports on etcd into common terms.
 
 use crate::{
     bundle::Quote,
