@@ -109,8 +109,13 @@ pub fn current_failures(facts: &Facts) -> Vec<Failure<'_>> {
 pub fn are_slow_requests_past(facts: &Facts, log: &MemberLog) -> bool {
     let Some(witness) = Witness::of(facts, log) else { return false };
     let stalls = History::of_log(facts, log, Kind::RequestStall);
+    // The end is looked up once, relative to the last line.
+    let last = witness.last_line().and_then(|last| last.when);
+    let end = last.and_then(|last| Some((last, witness.time_since(facts, &last)?)));
+    let age =
+        |when: &When| end.and_then(|(last, rest)| last.difference_in_text(when)?.checked_add(rest));
     let is_recent = |slow: &&Occurrence| {
-        witness.time_since(facts, &slow.when).is_none_or(|age| age < QUIET_TIME)
+        age(&slow.when).is_none_or(|age| age < QUIET_TIME)
             && !witness.was_restarting(&slow.when, START_GRACE)
     };
     let are_scattered = witness.sightings(SLOW_REQUESTS).all(|(_, seen)| {

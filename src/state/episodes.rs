@@ -7,7 +7,7 @@ use jiff::SignedDuration;
 
 use super::{
     limits::{MAX_STALL, PLANNED_ELECTION_TIME, SEVERE_STALL, START_GRACE},
-    witness::{STARTS, Witness, is_at_least},
+    witness::{STARTS, Witness, first_from, in_order, is_at_least},
 };
 use crate::{
     catalog::{MessageId, msg},
@@ -96,7 +96,7 @@ impl<'f> Episode<'f> {
 /// Sorts episodes, and joins those that are at most `gap` apart.
 pub fn joined(mut episodes: Vec<Episode<'_>>, gap: SignedDuration) -> Vec<Episode<'_>> {
     let key = When::sort_key_among(&mut episodes.iter().map(|episode| episode.from));
-    episodes.sort_by_key(|episode| key(episode.from));
+    episodes.sort_by_cached_key(|episode| key(episode.from));
     let mut out: Vec<Episode<'_>> = Vec::new();
     for episode in episodes {
         let Some(last) = out.last_mut().filter(|last| last.is_near(&episode, gap)) else {
@@ -218,11 +218,14 @@ impl<'f> Witness<'f> {
     }
 }
 
+/// Returns the times of some messages in all members' logs, oldest first.
 fn times_of(all: &[Witness<'_>], ids: &[MessageId]) -> Vec<When> {
-    all.iter().flat_map(|witness| ids.iter().flat_map(|id| witness.times(*id))).collect()
+    let seen = all.iter().flat_map(|witness| witness.sightings(ids));
+    in_order(seen.flat_map(|(_, seen)| seen.pace.recent()).map(|one| one.when).collect())
 }
 
+/// Whether any of the sorted `others` is within [`PLANNED_ELECTION_TIME`] of `when`.
 fn is_near_any(when: &When, others: &[When]) -> bool {
-    let mut gaps = others.iter().filter_map(|other| when.difference_in_text(other));
-    gaps.any(|gap| gap.abs() <= PLANNED_ELECTION_TIME)
+    first_from(others, when, -PLANNED_ELECTION_TIME)
+        .is_some_and(|other| is_at_least(when, other, -PLANNED_ELECTION_TIME))
 }

@@ -114,7 +114,8 @@ impl<'f> History<'f> {
         let last = episodes.last()?.clone();
         let quiet = witness.time_since(facts, &last.until).unwrap_or_default();
         // A nightly fault consists of several stalls each night.
-        let scales = GROUPING_GAPS.iter().map(|gap| joined(episodes.clone(), *gap));
+        let gaps = GROUPING_GAPS.iter().filter(|_| episodes.len() >= MIN_RECURRENCES);
+        let scales = gaps.map(|gap| joined(episodes.clone(), *gap));
         let recurring = scales.into_iter().find(|grouped| recurs(kind, grouped, quiet));
         let is_answered = witness.prompt_answer(facts, &last.until).is_some()
             && (last.length() < LONG_EPISODE || quiet >= QUIET_AFTER_LONG_EPISODE);

@@ -1,5 +1,7 @@
 //! The logs of one member, with the times at which it started, served and stopped.
 
+use std::cell::OnceCell;
+
 use jiff::SignedDuration;
 
 use super::limits::{START_GRACE, STOP_GRACE};
@@ -34,11 +36,15 @@ pub struct Witness<'f> {
     /// The member, if it is known.
     pub member: Option<MemberIndex>,
     logs: Vec<&'f MemberLog>,
+    /// The runs, computed on first use.
+    runs: OnceCell<Vec<Run>>,
 }
 
 /// One run of a member's process.
 #[derive(Clone, Copy, Debug)]
 pub struct Run {
+    /// The time of the orderly stop before the start, or else of the start.
+    pub down_since: When,
     /// The time of the start.
     pub started: When,
     /// The time at which the member published itself, which needs a quorum.
@@ -54,7 +60,9 @@ impl<'f> Witness<'f> {
         for log in facts.logs.iter().filter(|log| is_of_server(log)) {
             match all.iter_mut().find(|known| log.member.is_some() && known.member == log.member) {
                 Some(known) => known.logs.push(log),
-                None => all.push(Self { member: log.member, logs: vec![log] }),
+                None => {
+                    all.push(Self { member: log.member, logs: vec![log], runs: OnceCell::new() })
+                }
             }
         }
         all
@@ -66,7 +74,11 @@ impl<'f> Witness<'f> {
             std::ptr::eq(*other, log) || log.member.is_some() && other.member == log.member
         };
         let logs = facts.logs.iter().filter(is_own).filter(|log| is_of_server(log));
-        is_of_server(log).then(|| Self { member: log.member, logs: logs.collect() })
+        is_of_server(log).then(|| Self {
+            member: log.member,
+            logs: logs.collect(),
+            runs: OnceCell::new(),
+        })
     }
 
     /// Returns the member's logs.
@@ -110,22 +122,30 @@ impl<'f> Witness<'f> {
     }
 
     /// Returns the recent runs of the member's process, oldest first.
-    pub fn runs(&self) -> Vec<Run> {
+    pub fn runs(&self) -> &[Run] {
+        self.runs.get_or_init(|| self.find_runs())
+    }
+
+    fn find_runs(&self) -> Vec<Run> {
         let starts = STARTS.iter().map(|id| self.times(*id)).find(|times| !times.is_empty());
         let starts = starts.unwrap_or_default();
         let served = in_order(PUBLISHED.iter().flat_map(|id| self.times(*id)).collect());
         let stops = self.stops();
+        let first_between = |times: &[When], from: Option<&When>, until: Option<&When>| {
+            let first =
+                from.map_or(times.first(), |from| first_from(times, from, SignedDuration::ZERO));
+            first.copied().filter(|when| {
+                until.is_none_or(|until| is_at_least(until, when, SignedDuration::ZERO))
+            })
+        };
         let run = |(at, started): (usize, &When)| {
-            let is_within = |when: &When| {
-                is_at_least(when, started, SignedDuration::ZERO)
-                    && starts
-                        .get(at + 1)
-                        .is_none_or(|next| is_at_least(next, when, SignedDuration::ZERO))
-            };
+            let (previous, next) =
+                (at.checked_sub(1).and_then(|at| starts.get(at)), starts.get(at + 1));
             Run {
+                down_since: first_between(&stops, previous, Some(started)).unwrap_or(*started),
                 started: *started,
-                served: served.iter().copied().find(is_within),
-                stopped: stops.iter().copied().find(is_within),
+                served: first_between(&served, Some(started), next),
+                stopped: first_between(&stops, Some(started), next),
             }
         };
         starts.iter().enumerate().map(run).collect()
@@ -134,21 +154,18 @@ impl<'f> Witness<'f> {
     /// Whether a time lies in an orderly stop or in a start, after which the member served. `grace`
     /// is how long after that the start still lasts, at least [`START_GRACE`].
     pub fn was_restarting(&self, when: &When, grace: SignedDuration) -> bool {
-        let stops = self.stops();
-        let mut earlier_start = None;
-        self.runs().iter().any(|run| {
-            let is_of_run_before = |stop: &&When| {
-                is_at_least(&run.started, stop, SignedDuration::ZERO)
-                    && earlier_start
-                        .is_none_or(|start| is_at_least(stop, &start, SignedDuration::ZERO))
-            };
-            let began = stops.iter().find(is_of_run_before).unwrap_or(&run.started);
-            earlier_start = Some(run.started);
-            let grace = grace.max(START_GRACE);
-            is_at_least(when, began, -STOP_GRACE)
-                && run.served.is_some_and(|served| is_at_least(&served, when, -grace))
+        let runs = self.runs();
+        let begun = runs.partition_point(|run| is_at_least(when, &run.down_since, -STOP_GRACE));
+        // The grace of one start can reach into the next.
+        runs.iter().take(begun).rev().take(2).any(|run| {
+            run.served.is_some_and(|served| is_at_least(&served, when, -grace.max(START_GRACE)))
         })
     }
+}
+
+/// Returns the first of the sorted `times` that is at least `span` after `from`.
+pub fn first_from<'t>(times: &'t [When], from: &When, span: SignedDuration) -> Option<&'t When> {
+    times.get(times.partition_point(|when| !is_at_least(when, from, span)))
 }
 
 /// Whether `later` is known to be at least `span` after `earlier`.
@@ -159,7 +176,7 @@ pub fn is_at_least(later: &When, earlier: &When, span: SignedDuration) -> bool {
 /// Sorts dates, also across New Year.
 pub fn in_order(mut times: Vec<When>) -> Vec<When> {
     let key = When::sort_key_among(&mut times.iter().copied());
-    times.sort_by_key(|when| key(*when));
+    times.sort_by_cached_key(|when| key(*when));
     times
 }
 
