@@ -1,6 +1,7 @@
 //! Finds signs in the lines of a text.
 
 pub(super) mod defects;
+mod journal_end;
 pub(super) mod line_cache;
 pub(super) mod observed;
 pub(super) mod programs;

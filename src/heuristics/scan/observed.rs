@@ -82,6 +82,7 @@ pub struct ObservedSigns {
     /// The latest timestamp in the text.
     pub(crate) end: Option<LineTime>,
     /// How long a journal goes on after etcd's last line, in seconds; of several, the shortest.
+    /// It is `u64::MAX` if etcd was stopped, or its host restarted, after that line.
     pub etcd_silence: Option<u64>,
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::observed::ObservedSigns;
+use super::{journal_end::JournalEnd, observed::ObservedSigns};
 use crate::{
     bundle::Line,
     catalog::{SignId, has_etcd_format, may_write_etcd_lines, normalize_line},
@@ -30,6 +30,8 @@ pub(crate) struct Programs {
     /// The number of the current line and the index of its program, so that each sign in the line
     /// need not look it up again.
     current: Option<(u64, usize)>,
+    /// The journal's lines that show how long etcd has been silent.
+    journal_end: JournalEnd,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -49,7 +51,9 @@ impl Programs {
             self.headings.push(line.number());
         }
         self.current = None;
+        self.journal_end.remark(line);
         let Some(time) = time else { return };
+        self.journal_end.entry(name(line.text()), line, time);
         let known = self.index_of(line);
         self.current = known.map(|index| (line.number(), index));
         if let Some((_, end)) = known.and_then(|place| self.all.get_mut(place)) {
@@ -109,9 +113,7 @@ impl Programs {
     /// Records for each sign how long its program kept logging after the last occurrence.
     pub(crate) fn record_silences(&self, observed: &mut ObservedSigns) {
         observed.end = self.all.iter().map(|(_, end)| *end).max();
-        let of_etcd = self.all.iter().filter(|(program, _)| &*program.name == "etcd");
-        let ends = observed.end.zip(of_etcd.map(|(_, end)| *end).max());
-        observed.etcd_silence = ends.map(|(end, own)| end.seconds_since(own));
+        observed.etcd_silence = observed.end.and_then(|end| self.journal_end.etcd_silence(end));
         for (sign, place) in &self.printed_by {
             let Some(sign) = observed.signs.get_mut(sign) else { continue };
             sign.silence =

@@ -103,17 +103,52 @@ fn an_unknown_warning_that_comes_every_ten_minutes_is_not_over_in_between() {
     assert_eq!(status(&warned.compactions(9000)), Status::NoProblemFound);
 }
 
+/// Returns a journal in which etcd works until 01:30.
+fn journal() -> String {
+    let log = MadeUpLog::of(1).compactions(1800).text();
+    log.lines().map(|line| format!("Mar 10 {} db-1 etcd[812]: {line}\n", &line[33..41])).collect()
+}
+
 #[test]
 fn a_journal_that_goes_on_for_hours_without_etcd_earns_none() {
-    let log = MadeUpLog::of(1).compactions(1800).text();
-    let journal: String = log
-        .lines()
-        .map(|line| format!("Mar 10 {} db-1 etcd[812]: {line}\n", &line[33..41]))
-        .collect();
     let status = |time: &str| {
-        diagnose(format!("{journal}Mar 10 {time} db-1 cron[90]: session opened\n")).verdict.status
+        diagnose(format!("{}Mar 10 {time} db-1 cron[90]: session opened\n", journal()))
+            .verdict
+            .status
     };
     assert_eq!((status("01:31:00"), status("09:00:00")), (Status::NoProblemFound, Status::Unknown));
+}
+
+#[test]
+fn a_journal_whose_header_ends_hours_after_etcd_earns_none() {
+    let status = |time: &str| {
+        let begin = "-- Logs begin at Mon 2026-03-09 01:00:00 UTC";
+        diagnose(format!("{begin}, end at Tue 2026-03-10 {time} UTC. --\n{}", journal()))
+            .verdict
+            .status
+    };
+    assert_eq!((status("01:31:00"), status("09:00:00")), (Status::NoProblemFound, Status::Unknown));
+}
+
+#[test]
+fn a_reboot_or_a_stop_by_systemd_counts_only_after_the_last_line_of_etcd() {
+    let reversed = |text: &str| text.lines().rev().map(|line| format!("{line}\n")).collect();
+    let stop =
+        |time: &str| format!("Mar 10 {time} db-1 systemd[1]: Stopped etcd - key value store.\n");
+    for (before, after) in [
+        ("-- Reboot --\n".to_owned(), "-- Reboot --\n".to_owned()),
+        ("-- Boot 0a1b --\n".to_owned(), "-- Boot 2c3d --\n".to_owned()),
+        (stop("00:59:00"), stop("01:31:00")),
+    ] {
+        let running = format!("{before}{}", journal());
+        let ended = format!("{running}{after}");
+        for text in [reversed(&running), running] {
+            assert_eq!(diagnose(text).verdict.status, Status::NoProblemFound, "{before}");
+        }
+        for text in [reversed(&ended), ended] {
+            assert_ne!(diagnose(text).verdict.status, Status::NoProblemFound, "{after}");
+        }
+    }
 }
 
 /// The length of the logs of the properties, in seconds.
