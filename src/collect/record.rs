@@ -19,7 +19,7 @@ use sha2::{Digest, Sha256};
 use super::{newest_first::NewestFirst, process::Sink};
 use crate::{
     catalog::messages::Landmarks,
-    redact::{ConfigFilter, Redactor},
+    redact::{ConfigFilter, Redactor, filter_vars, is_vars_file},
     text::hex,
 };
 
@@ -67,6 +67,8 @@ pub(super) struct Recorder<'a> {
     landmarks: Option<&'a Landmarks>,
     /// Set if the file is etcd's configuration file.
     config: Option<ConfigFilter>,
+    /// Whether the file is a member's `/debug/vars`.
+    is_vars: bool,
     /// If not empty, only lines that contain one of these strings are kept.
     only: &'static [&'static str],
     line: Vec<u8>,
@@ -112,6 +114,7 @@ impl<'a> Recorder<'a> {
     ) -> Self {
         Self {
             config: ConfigFilter::for_path(&path),
+            is_vars: is_vars_file(&path),
             path,
             keep,
             redactor,
@@ -152,8 +155,11 @@ impl<'a> Recorder<'a> {
             Ok(())
         } else {
             let mut redactor = self.redactor.borrow_mut();
-            let known =
-                self.config.as_mut().map_or(Cow::Borrowed(&*line), |config| config.line(&line));
+            let known = match &mut self.config {
+                Some(config) => config.line(&line),
+                None if self.is_vars => filter_vars(&line),
+                None => Cow::Borrowed(&*line),
+            };
             let clean = redactor.line(&known);
             self.keep_line(&clean, newline)
         };

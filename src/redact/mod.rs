@@ -19,6 +19,7 @@ mod secrets;
 mod shape;
 mod split;
 mod tokens;
+mod vars;
 
 #[cfg(test)]
 mod tests;
@@ -35,6 +36,7 @@ pub use masks::{Hide, MapError, Masks};
 use pem::OpenBlock;
 use pending::Pending;
 use split::{PartialLines, Piece};
+pub(crate) use vars::{filter_vars, is_vars_file};
 
 /// A redacted line is scanned again until nothing changes, at most this many times. Only contrived
 /// lines need more.
@@ -318,6 +320,11 @@ impl Redactor {
             pending: None,
             partial_lines: PartialLines::default(),
         }
+    }
+
+    /// Returns a redactor for another text, which gives the same pseudonyms.
+    pub fn with_same_salt(&self) -> Self {
+        Self::new(&self.salt)
     }
 
     /// Redacts a line given without its newline, and borrows it if nothing changes. All other bytes
