@@ -113,6 +113,9 @@ pub(super) struct Arguments {
     /// use: each member reads all of its own, and its writes wait meanwhile
     #[arg(long, help_heading = "Reaching etcd")]
     deep: bool,
+    /// Ask only this host's member, or the endpoints, and no other member of the cluster
+    #[arg(long, help_heading = "Reaching etcd")]
+    this_host_only: bool,
     /// Time between the two samples of metrics and counters
     #[arg(long, value_name = "TIME", default_value = "15s", value_parser = duration, help_heading = "The host")]
     interval: Duration,
@@ -335,6 +338,7 @@ fn options(
         window,
         interval: arguments.interval,
         deep: arguments.deep,
+        this_host_only: arguments.this_host_only,
     }
 }
 
@@ -530,7 +534,10 @@ fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
             When::NoJournal => Some(words.collect.when[5].to_owned()),
             When::Users => Some(words.collect.when[6].to_owned()),
             When::NoHealthyMember => Some(words.collect.when[7].to_owned()),
+            When::NoMemberList => Some(words.collect.when[8].to_owned()),
+            When::InDoubt => Some(words.collect.when[9].to_owned()),
         });
+        notes.extend(step.is_for_members().then(|| words.collect.members.to_owned()));
         match &step.action {
             StepAction::Run { file: None, .. } => notes.push(words.collect.absent.to_owned()),
             StepAction::Run { login: true, .. } => notes.push(words.collect.login.to_owned()),

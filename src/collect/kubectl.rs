@@ -531,6 +531,7 @@ impl PlanValues for PodValues<'_> {
                 vec![if self.found.is_empty() { NO_POD } else { self.found }.to_owned()]
             }
             "pod" => names(&|_| true),
+            "cluster" if !self.options.this_host_only => vec!["yes".to_owned()],
             "first_pod" => self.pods.iter().take(1).map(|pod| pod.name.clone()).collect(),
             "restarted_pod" => names(&|pod| pod.was_restarted),
             "container" => self

@@ -4,11 +4,13 @@
 //! This module makes no diagnosis. The archive is analysed like any other input.
 
 mod budget;
+mod conditions;
 mod cost;
 mod files;
 mod intake;
 mod kubectl;
 mod learners;
+mod member_list;
 mod newest_first;
 mod other_members;
 mod pace;
@@ -16,6 +18,7 @@ mod plan;
 mod process;
 mod record;
 mod row;
+mod schedule;
 mod script;
 mod share;
 mod site;
@@ -30,7 +33,7 @@ use std::{
     collections::BTreeMap,
     io,
     path::{Path, PathBuf},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 pub use budget::ByteBudget;
@@ -51,11 +54,8 @@ use crate::{
     redact::{Masks, Redactor},
     text::{escape_path, hex, without_errno},
 };
-use other_members::OtherMembers;
-use pace::Pace;
-use row::{Conditions, Runner};
+use row::Runner;
 use share::Shared;
-use skip_unanswered::FailedRequests;
 use spool::Spool;
 
 /// The `nice` value of the collector and of every program that it starts.
@@ -256,7 +256,7 @@ pub fn collect(
         Runner { job, spool: &spool, stop, redactor: &redactor, landmarks: landmarks.as_ref() };
     let gathered =
         ssh::gather(&job.nodes, &runner, &mut manifest, &node, watch, |manifest, watch| {
-            run(plan, &runner, manifest, watch)
+            schedule::run(plan, &runner, manifest, watch)
         });
     let written = gathered.and_then(|waited| {
         // A signal may have interrupted the last row or the transfer from a remote node.
@@ -357,137 +357,19 @@ fn redact_text(redactor: &RefCell<Redactor>, text: &str) -> String {
     clean
 }
 
-/// Runs the plan row by row. Returns the time spent backing off because etcd was slow.
-fn run(
-    plan: &Plan,
-    runner: &Runner<'_>,
-    manifest: &mut Manifest,
-    watch: &mut dyn FnMut(Event<'_>),
-) -> io::Result<Duration> {
-    let mut steps = plan.steps.clone();
-    let first_sample = clock();
-    let mut conditions = Conditions::default();
-    let (mut room, mut pace, mut silence) =
-        (runner.job.room, Pace::default(), FailedRequests::default());
-    for at in 0.. {
-        expand_member_steps(at, &mut steps, &mut conditions, &plan.others, runner, manifest);
-        let (Some(step), total) = (steps.get(at), steps.len()) else { break };
-        runner.spool.write_manifest(manifest)?;
-        if step.when == When::AfterInterval {
-            await_sample(first_sample + runner.job.interval, runner.stop, watch);
-        }
-        let wait = pace.wait(step.kind);
-        if !wait.is_zero() {
-            pace.waited += wait;
-            await_sample(clock() + wait, runner.stop, &mut |_| {});
-        }
-        let Some(row) = manifest.rows.get_mut(at) else { break };
-        if let Some(reason) = runner.stop.reason() {
-            manifest.ended_by = Some(reason);
-            skip_rest(manifest, at, reason);
-            break;
-        }
-        watch(Event::Begins(at + 1, total, row));
-        if conditions.reason_to_skip(step.when).is_none()
-            && let Some((state, why)) = silence.reason_to_skip(step, row)
-        {
-            row::set_state(row, state, why);
-            watch(Event::Ended(at + 1, total, row));
-            continue;
-        }
-        let step = conditions.resolve_step(step, row);
-        let heavy = matches!(step.when, When::SmallDatabase | When::AnyDatabase)
-            .then(|| pace.reason_to_skip_full_read())
-            .flatten();
-        match (room.keep(step.kind, step.keep), heavy) {
-            (_, Some(why)) => row::set_state(row, RowState::Skipped, why),
-            (None, _) => row::set_state(
-                row,
-                RowState::Skipped,
-                "the collection has written as much as it may".to_owned(),
-            ),
-            (Some(keep), None) => {
-                runner.gather(&Step { keep, ..step.clone() }, &mut conditions, row)?
-            }
-        }
-        room.spend(step.kind, row.bytes.unwrap_or_default());
-        silence.record(row, runner.spool);
-        pace.record(step.kind, row.ms, row.is_obtained());
-        watch(Event::Ended(at + 1, total, row));
-    }
-    Ok(pace.waited)
-}
-
-/// Replaces a placeholder step for the other members, and its row, with steps and rows for the
-/// members that were found.
-fn expand_member_steps(
-    at: usize,
-    steps: &mut Vec<Step>,
-    conditions: &mut Conditions,
-    others: &OtherMembers,
-    runner: &Runner<'_>,
-    manifest: &mut Manifest,
-) {
-    let Some(step) = steps.get(at) else { return };
-    let named = conditions.member_steps(step, others, manifest, runner.spool);
-    if named.is_empty() {
-        return;
-    }
-    let node = plan::file_name(&runner.job.host);
-    let mut rows: Vec<Row> = named.iter().map(|step| row::planned(step, &node)).collect();
-    rows.iter_mut()
-        .flat_map(|row| &mut row.argv)
-        .for_each(|word| *word = redact_text(runner.redactor, word));
-    manifest.rows.splice(at..=at, rows);
-    row::make_paths_unique(&mut manifest.rows);
-    steps.splice(at..=at, named);
-}
-
-#[expect(
-    clippy::disallowed_methods,
-    reason = "the second sample is taken an interval after the first one"
-)]
-fn clock() -> Instant {
-    Instant::now()
-}
-
-fn await_sample(at: Instant, stop: &Stop, watch: &mut dyn FnMut(Event<'_>)) {
-    let left = |now: Instant| at.checked_duration_since(now).filter(|left| !left.is_zero());
-    if let Some(left) = left(clock()) {
-        watch(Event::Waiting(left));
-    }
-    while let Some(left) = left(clock()) {
-        if stop.reason().is_some() {
-            return;
-        }
-        std::thread::sleep(left.min(Duration::from_millis(50)));
-    }
-}
-
 /// The reason recorded, by both the program and the script, for a row skipped because of the
 /// deadline.
 const DEADLINE_REASON: &str = "the deadline of the collection came before";
 
+/// The reason recorded for a row skipped because of a signal.
+const SIGNAL_REASON: &str = "the collection was told to stop before";
+
 /// The reasons recorded for rows that applied but were skipped because the collection ended early.
-const CUT_SHORT_REASONS: &[&str] = &[
-    "the collection was told to stop before",
-    "the collection was told to stop while it ran",
-    DEADLINE_REASON,
-];
+const CUT_SHORT_REASONS: &[&str] =
+    &[SIGNAL_REASON, "the collection was told to stop while it ran", DEADLINE_REASON];
 
 /// Whether the end of the collection came before a row was obtained.
 pub fn was_cut_short(row: &Row) -> bool {
     row.state == Some(RowState::Skipped)
         && row.why.as_deref().is_some_and(|why| CUT_SHORT_REASONS.contains(&why))
-}
-
-fn skip_rest(manifest: &mut Manifest, from: usize, reason: EndedBy) {
-    let why = match reason {
-        EndedBy::Signal => "the collection was told to stop before",
-        EndedBy::Deadline | EndedBy::Other => DEADLINE_REASON,
-    };
-    for row in manifest.rows.iter_mut().skip(from) {
-        row.state = Some(RowState::Skipped);
-        row.why = Some(why.to_owned());
-    }
 }

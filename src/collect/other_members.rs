@@ -1,24 +1,50 @@
-//! Finds the other members of the cluster from this host's settings and logs. If the local member
-//! is dead, they show whether the cluster still serves requests.
+//! Works out the URLs of the other members: from the member list, or else from this host's settings
+//! and logs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::site::Site;
+use super::{member_list::ListedMember, plan::placeholders::Port, site::Site};
 use crate::text::is_number;
 
 /// The maximum number of other members to query.
 pub(super) const MAX_MEMBERS: usize = 8;
 
-/// The output of `/health` and etcdctl for a healthy member, which implies that the cluster has a
-/// leader and a quorum.
-pub(super) const HEALTHY: &[&str] = &["\"health\":\"true\"", "\"health\": \"true\"", " is healthy"];
-
-/// The reason recorded when other members are skipped because a queried member is healthy.
-pub(super) const HEALTHY_MEMBER_REASON: &str = "a member that was asked is healthy";
-
 /// The reason recorded when no other member is known.
 pub(super) const NO_OTHER_MEMBERS_REASON: &str =
     "no file, setting or log of this host names another member";
+
+/// The reason recorded when the member list has no other member to ask at a port.
+pub(super) const NONE_LISTED_REASON: &str = "no other member is known to listen for this request";
+
+/// The port at which the other members answer HTTP.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) enum HttpPort {
+    /// The port of their client URL.
+    #[default]
+    Client,
+    /// The scheme and port of this URL, at which this host's member listens.
+    Like(String),
+    /// None that other hosts can reach.
+    Closed,
+}
+
+/// The ports of this host's member, from which those of the others follow.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Ports {
+    /// The port for `/version`, `/health` and `/debug/vars`.
+    pub http: HttpPort,
+    /// The port for `/metrics`.
+    pub metrics: HttpPort,
+    /// The peer URL of this host's member, if peers accept requests from here.
+    pub own_peer: Option<String>,
+}
+
+/// The URLs of another member. Each is absent if it is unknown or cannot be reached from here.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Member {
+    client: Option<String>,
+    peer: Option<String>,
+}
 
 /// The information about other members that is available before the logs are read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -35,6 +61,7 @@ pub struct OtherMembers {
     port: String,
     /// Whether the scheme and port are guessed, as for a dead member that was started by hand.
     is_guessed: bool,
+    ports: Ports,
 }
 
 impl OtherMembers {
@@ -64,12 +91,91 @@ impl OtherMembers {
             scheme: scheme.to_owned(),
             port: port_of(at).unwrap_or_default().to_owned(),
             is_guessed,
+            ports: Ports::default(),
         }
+    }
+
+    pub(super) fn with_ports(self, ports: Ports) -> Self {
+        Self { ports, ..self }
+    }
+
+    /// Returns the other members of a member list.
+    pub(super) fn in_list(&self, list: &[ListedMember]) -> Vec<Member> {
+        let member = |listed: &ListedMember| {
+            let peer = listed.peer_urls.first();
+            let is_here = peer.is_some_and(|url| self.is_local(host_of(url)));
+            // A URL that several members advertise is a service in front of them.
+            let is_own = |url: &&String| {
+                list.iter().filter(|other| other.client_urls.contains(url)).count() == 1
+            };
+            let reachable = |url: &String| match host_of(url) {
+                "0.0.0.0" | "[::]" => Some(with_host(url, host_of(peer?))),
+                host if is_loopback(host) => (is_here && is_own(&url)).then(|| url.clone()),
+                _ => is_own(&url).then(|| url.clone()),
+            };
+            let mut clients: Vec<String> =
+                listed.client_urls.iter().filter_map(reachable).collect();
+            clients.sort_by_key(|url| (is_loopback(host_of(url)), !url.starts_with(&self.scheme)));
+            let is_endpoint = clients.iter().any(|url| !self.is_other(url));
+            Member {
+                client: clients.into_iter().next().filter(|_| !is_endpoint),
+                peer: peer.filter(|url| self.is_other_peer(url)).cloned(),
+            }
+        };
+        let members = list.iter().map(member).filter(|member| *member != Member::default());
+        members.take(MAX_MEMBERS).collect()
+    }
+
+    /// Returns the other members that this host's settings and logs name.
+    pub(super) fn on_this_host(&self, logged: &Membership) -> Vec<Member> {
+        let peers = Some(logged.peers()).filter(|peers| !peers.is_empty());
+        let peers = peers.as_ref().unwrap_or(&self.initial);
+        let member = |client: String| {
+            let is_its =
+                |url: &&String| host_of(url) == host_of(&client) && self.is_other_peer(url);
+            Member { peer: peers.iter().find(is_its).cloned(), client: Some(client) }
+        };
+        self.client_urls(logged).into_iter().map(member).collect()
+    }
+
+    /// Returns the URL at which a member is asked.
+    pub(super) fn url(&self, member: &Member, port: Port) -> Option<String> {
+        let http = match port {
+            Port::Client => return member.client.clone(),
+            Port::Peer => return member.peer.clone(),
+            Port::Http => &self.ports.http,
+            Port::Metrics => &self.ports.metrics,
+        };
+        let client = member.client.as_ref()?;
+        match http {
+            HttpPort::Client => Some(client.clone()),
+            // On this host, that port belongs to the member that was asked already.
+            HttpPort::Like(own) => Some(host_of(client))
+                .filter(|host| !self.is_local(host))
+                .map(|host| with_host(own, host)),
+            HttpPort::Closed => None,
+        }
+    }
+
+    fn is_local(&self, host: &str) -> bool {
+        is_loopback(host) || self.local_hosts.contains(host)
+    }
+
+    /// Whether a client URL differs from the endpoints, which are asked anyway.
+    fn is_other(&self, url: &str) -> bool {
+        !self.is_local(host_of(url)) || port_of(url) != Some(&self.port)
+    }
+
+    fn is_other_peer(&self, url: &str) -> bool {
+        self.ports.own_peer.as_ref().is_some_and(|own| {
+            let is_same_host = host_of(url) == host_of(own) || is_loopback(host_of(url));
+            !is_same_host || port_of(url) != port_of(own)
+        })
     }
 
     /// Returns the client URLs of the other members from the first source that lists any. Later
     /// sources may list removed members.
-    pub(super) fn client_urls(&self, logged: &Membership) -> Vec<String> {
+    fn client_urls(&self, logged: &Membership) -> Vec<String> {
         let at_client_port = |peers: &[String]| {
             let urls = peers
                 .iter()
@@ -97,15 +203,8 @@ impl OtherMembers {
         let urls = urls.map(|url| {
             if url.contains("://") { url.to_owned() } else { format!("{}://{url}", self.scheme) }
         });
-        let is_other = |url: &String| {
-            let host = host_of(url);
-            let is_here = host == "localhost"
-                || host.starts_with("127.")
-                || host == "[::1]"
-                || self.local_hosts.contains(host);
-            !is_here || !url.ends_with(&format!(":{}", self.port))
-        };
-        urls.filter(is_other).collect::<BTreeSet<_>>().into_iter().take(MAX_MEMBERS).collect()
+        let others: BTreeSet<String> = urls.filter(|url| self.is_other(url)).collect();
+        others.into_iter().take(MAX_MEMBERS).collect()
     }
 }
 
@@ -122,6 +221,16 @@ pub(super) fn host_of(url: &str) -> &str {
     let at = url.rsplit_once("://").map_or(url, |(_, at)| at).trim_end_matches('/');
     let at = at.rsplit_once('@').map_or(at, |(_, at)| at);
     port_of(at).and_then(|port| at.strip_suffix(port)?.strip_suffix(':')).unwrap_or(at)
+}
+
+/// Whether a host, as written in a URL, is the local machine for everyone who uses it.
+pub(super) fn is_loopback(host: &str) -> bool {
+    host == "localhost" || host.starts_with("127.") || host == "[::1]"
+}
+
+/// Returns a URL with another host.
+fn with_host(url: &str, host: &str) -> String {
+    url.replacen(&format!("//{}", host_of(url)), &format!("//{host}"), 1)
 }
 
 /// Returns the port at the end of a URL, if any.
@@ -202,6 +311,50 @@ mod tests {
                 .client_urls(&logged),
             expected
         );
+    }
+
+    /// Returns the URLs at a port of the members that are listed with their client URLs. The Nth is
+    /// on the host 10.0.0.N, and the first is this host's.
+    fn asked(clients: &[&[&str]], http: HttpPort, port: Port) -> Vec<String> {
+        let listed = |(at, urls): (usize, &&[&str])| ListedMember {
+            client_urls: urls.iter().map(|url| (*url).to_owned()).collect(),
+            peer_urls: vec![format!("https://10.0.0.{}:2380", at + 1)],
+        };
+        let list: Vec<ListedMember> = clients.iter().enumerate().map(listed).collect();
+        let root = made_up::host(&[], &[]);
+        let own_peer = Some("https://10.0.0.1:2380".to_owned());
+        let own = ["https://10.0.0.1:2379".to_owned()];
+        let others = OtherMembers::new(&Site::inspect_root(root.path(), None), &own, false)
+            .with_ports(Ports { metrics: http.clone(), http, own_peer });
+        others.in_list(&list).iter().filter_map(|member| others.url(member, port)).collect()
+    }
+
+    #[test]
+    fn each_other_member_is_asked_at_one_url_that_leads_to_it_alone() {
+        let service = "https://etcd.svc:2379";
+        let clients: &[&[&str]] = &[
+            &["https://10.0.0.1:2379", service],
+            &[service, "https://127.0.0.1:2379", "https://10.0.0.2:2379"],
+            &["https://0.0.0.0:2379"],
+            &["https://127.0.0.1:2379"],
+            &[],
+        ];
+        assert_eq!(
+            asked(clients, HttpPort::Client, Port::Metrics),
+            ["https://10.0.0.2:2379", "https://10.0.0.3:2379"]
+        );
+        assert_eq!(
+            asked(clients, HttpPort::Client, Port::Peer),
+            [2, 3, 4, 5].map(|host| format!("https://10.0.0.{host}:2380"))
+        );
+    }
+
+    #[test]
+    fn a_separate_http_port_is_expected_on_the_other_hosts_if_it_is_open() {
+        let clients: &[&[&str]] = &[&["https://10.0.0.1:2379"], &["https://10.0.0.2:2379"]];
+        let open = HttpPort::Like("http://0.0.0.0:2381".to_owned());
+        assert_eq!(asked(clients, open, Port::Metrics), ["http://10.0.0.2:2381"]);
+        assert!(asked(clients, HttpPort::Closed, Port::Metrics).is_empty());
     }
 
     #[test]

@@ -49,7 +49,8 @@ impl Pace {
     }
 }
 
-fn asks_etcd(kind: &str) -> bool {
+/// Whether rows of this kind send a request to etcd.
+pub(super) fn asks_etcd(kind: &str) -> bool {
     matches!(kind, "etcdctl" | "metrics" | "http")
 }
 

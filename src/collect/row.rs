@@ -4,7 +4,6 @@ use std::{
     cell::RefCell,
     collections::{BTreeMap, BTreeSet},
     io,
-    ops::ControlFlow,
     path::Path,
     process::ExitStatus,
     time::{Duration, Instant},
@@ -15,11 +14,7 @@ use sha2::{Digest, Sha256};
 use super::{
     Job,
     files::{BackgroundReader, Part, contents},
-    learners::{LEARNER, are_learners, restrict_to_endpoints, voters},
-    other_members::{
-        HEALTHY, HEALTHY_MEMBER_REASON, Membership, NO_OTHER_MEMBERS_REASON, OtherMembers,
-    },
-    plan::{Step, StepAction, When, table::AT_REVISION},
+    plan::{Step, StepAction, When, connection::HTTP_1_1},
     process::{Ended, Program, Sink, exit_code_and_signal, failure, run},
     record::{Keep, Recorded, Recorder},
     spool::Spool,
@@ -27,7 +22,7 @@ use super::{
     timestamp,
 };
 use crate::{
-    bundle::{Manifest, Row, RowState, STDERR, SidecarFile},
+    bundle::{Row, RowState, STDERR, SidecarFile},
     catalog::messages::Landmarks,
     redact::Redactor,
     text::without_errno,
@@ -62,6 +57,9 @@ pub(super) const NOT_APPLICABLE: &[&str] = &[
 /// The maximum length of an error message in the manifest. The full text is in the row's standard
 /// error file.
 pub(super) const MAX_REASON_CHARS: usize = 200;
+
+/// The exit code of curl for an unknown flag.
+const CURL_USAGE: i32 = 2;
 
 /// The entire output of journalctl when no entry matches.
 const NO_ENTRIES: &str = "-- No entries --";
@@ -102,134 +100,10 @@ pub(super) fn make_paths_unique(rows: &mut [Row]) {
     }
 }
 
-/// Facts from earlier rows that later rows depend on.
-#[derive(Debug, Default)]
-pub(super) struct Conditions {
-    /// The major and minor version of the server and of etcdctl, if known.
-    versions: [Option<(u32, u32)>; 2],
-    /// The bytes in use in the largest database, if the members reported it.
-    largest_db: Option<u64>,
-    /// The lowest revision of any member, if the members reported it.
-    lowest_revision: Option<u64>,
-    /// Whether some journal had lines of etcd.
-    has_journal: bool,
-    /// Whether etcd has users.
-    has_users: bool,
-    /// Whether a voter that was asked is healthy.
-    has_healthy: bool,
-    /// Whether all queried members are learners.
-    is_learner: bool,
-    /// The client URLs of the voters, if the cluster also has learners.
-    voters: Option<String>,
-    /// The client URLs of the other members, once they have been searched for.
-    members: Option<Vec<String>>,
-}
-
-/// The largest in-use size of a database that is hashed. Hashing reads the whole database, and some
-/// versions block the next commit meanwhile: for at most a second at this size.
-pub(super) const MAX_HASHED_DB_BYTES: u64 = 256 << 20;
-
-impl Conditions {
-    /// Returns the step with the voters and the revision that are now known filled in, and updates
-    /// its row to match.
-    pub(super) fn resolve_step(&self, step: &Step, row: &mut Row) -> Step {
-        let mut step = step.clone();
-        if let Some(voters) = self.voters.as_ref().filter(|_| step.has_option("voters"))
-            && let StepAction::Run { argv, .. } = &mut step.action
-        {
-            restrict_to_endpoints(voters, argv);
-            restrict_to_endpoints(voters, &mut row.argv);
-        }
-        if let StepAction::Run { argv, .. } = &mut step.action
-            && let Some(at) = argv.iter().position(|word| word == AT_REVISION)
-        {
-            argv.remove(at);
-            if let Some(revision) = self.lowest_revision {
-                let word = format!("--rev={revision}");
-                row.argv.insert(at.min(row.argv.len()), word.clone());
-                argv.insert(at, word);
-            }
-        }
-        step
-    }
-
-    /// Returns the steps that replace a placeholder step for other members. Empty if a member is
-    /// healthy or no other member is known.
-    pub(super) fn member_steps(
-        &mut self,
-        step: &Step,
-        others: &OtherMembers,
-        manifest: &Manifest,
-        spool: &Spool,
-    ) -> Vec<Step> {
-        if step.when != When::NoHealthyMember || self.has_healthy {
-            return Vec::new();
-        }
-        let members = self.members.get_or_insert_with(|| {
-            let mut logged = Membership::default();
-            for row in
-                manifest.rows.iter().filter(|row| is_log_kind(&row.kind) && row.bytes.is_some())
-            {
-                // An unreadable log just contributes no members.
-                let _ = spool.lines(&row.path, |line| {
-                    logged.observe_line(line);
-                    ControlFlow::Continue(())
-                });
-            }
-            others.client_urls(&logged)
-        });
-        if step.is_for_members() { step.for_members(members) } else { Vec::new() }
-    }
-
-    /// Returns the reason why a step does not apply, if any.
-    pub(super) fn reason_to_skip(&self, when: When) -> Option<String> {
-        let older = |than| self.versions.iter().flatten().any(|version| *version < than);
-        let known = self.versions.iter().flatten().count() > 0;
-        let name = || match self.versions {
-            [Some((major, minor)), _] => format!("etcd {major}.{minor}"),
-            [None, Some((major, minor))] => format!("etcdctl {major}.{minor}"),
-            [None, None] => "of unknown version".to_owned(),
-        };
-        match when {
-            When::Always | When::AfterInterval => None,
-            When::Api3 | When::Voter if older((3, 0)) => {
-                Some(format!("{} does not know API version 3", name()))
-            }
-            When::Api3 => None,
-            When::Voter | When::SmallDatabase | When::AnyDatabase if self.is_learner => {
-                Some(LEARNER.to_owned())
-            }
-            When::Voter => None,
-            When::SmallDatabase | When::AnyDatabase | When::Users if older((3, 3)) => {
-                Some(format!("{} cannot hash keys", name()))
-            }
-            When::AnyDatabase => None,
-            When::Users => (!self.has_users).then(|| "etcd has no users".to_owned()),
-            When::NoHealthyMember if self.has_healthy => Some(HEALTHY_MEMBER_REASON.to_owned()),
-            When::NoHealthyMember => self
-                .members
-                .as_ref()
-                .is_some_and(Vec::is_empty)
-                .then(|| NO_OTHER_MEMBERS_REASON.to_owned()),
-            When::NoJournal => self.has_journal.then(|| "the journal has etcd's lines".to_owned()),
-            When::SmallDatabase => match self.largest_db {
-                Some(bytes) if bytes <= MAX_HASHED_DB_BYTES => None,
-                Some(bytes) => Some(format!(
-                    "a database with {} MiB in use is too large to be read as a whole",
-                    bytes >> 20
-                )),
-                None => Some("the members did not tell how large their databases are".to_owned()),
-            },
-            When::Api2 => (!known || !older((3, 4))).then(|| {
-                format!("API version 2 is asked of etcd before 3.4, and this is {}", name())
-            }),
-        }
-    }
-}
-
 type Variables = BTreeMap<String, String>;
 
 /// Gathers rows.
+#[derive(Clone, Copy)]
 pub(super) struct Runner<'a> {
     pub job: &'a Job,
     pub spool: &'a Spool,
@@ -240,16 +114,7 @@ pub(super) struct Runner<'a> {
 
 impl Runner<'_> {
     /// Collects one row. Fails only if the output cannot be written.
-    pub(super) fn gather(
-        &self,
-        step: &Step,
-        conditions: &mut Conditions,
-        row: &mut Row,
-    ) -> io::Result<()> {
-        if let Some(why) = conditions.reason_to_skip(step.when) {
-            set_state(row, RowState::Skipped, why);
-            return Ok(());
-        }
+    pub(super) fn gather(&self, step: &Step, row: &mut Row) -> io::Result<()> {
         if let Some(why) = &step.denied {
             set_state(row, RowState::Denied, why.clone());
             return Ok(());
@@ -274,13 +139,18 @@ impl Runner<'_> {
             }
             StepAction::Run { file: Some(file), argv, env, login } => {
                 row.started = Some(timestamp());
-                self.run(
-                    step,
-                    file,
-                    argv.get(1..).unwrap_or_default(),
-                    self.environment(step, env, *login),
-                    row,
-                )?;
+                let env = self.environment(step, env, *login);
+                let mut args = argv.get(1..).unwrap_or_default().to_vec();
+                let planned = row.clone();
+                self.run(step, file, &args, &env, row)?;
+                // curl before 7.33, as on CentOS 7, refuses the flag and speaks only HTTP/1.1.
+                if row.exit_code == Some(CURL_USAGE) && args.iter().any(|word| word == HTTP_1_1) {
+                    self.spool.remove(&row.path).ok();
+                    *row = planned;
+                    args.retain(|word| word != HTTP_1_1);
+                    row.argv.retain(|word| word != HTTP_1_1);
+                    self.run(step, file, &args, &env, row)?;
+                }
             }
         }
         row.ms = row
@@ -289,43 +159,6 @@ impl Runner<'_> {
             .map(|_| u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX));
         let counts = self.redactor.borrow_mut().take_counts();
         row.redactions = counts.into_iter().map(|(kind, count)| (kind.to_owned(), count)).collect();
-        if step.when != When::NoHealthyMember && is_health_check(&step.path) {
-            let output = self.spool.read(&row.path).unwrap_or_default();
-            conditions.has_healthy |= HEALTHY.iter().any(|words| output.contains(words));
-        }
-        match step.path.as_str() {
-            "etcdctl/endpoint-status.json" => {
-                conditions.is_learner =
-                    self.spool.read(&row.path).is_some_and(|text| are_learners(&text));
-                conditions.has_healthy &= !conditions.is_learner;
-            }
-            "etcdctl/member-list.json" => {
-                conditions.voters = self.spool.read(&row.path).and_then(|text| voters(&text))
-            }
-            "http/version.json" => {
-                conditions.versions[0] =
-                    self.spool.read(&row.path).and_then(|text| server_version(&text))
-            }
-            "etcdctl/endpoint-status-cluster.json" | "etcdctl/endpoint-status-pods.json" => {
-                let text = self.spool.read(&row.path).unwrap_or_default();
-                (conditions.largest_db, conditions.lowest_revision) =
-                    (largest_db(&text), lowest_revision(&text));
-            }
-            "etcdctl/version.txt" => {
-                conditions.versions[1] =
-                    self.spool.read(&row.path).and_then(|text| client_version(&text))
-            }
-            _ if step.kind == "metrics" => {
-                conditions.has_users |=
-                    self.spool.read(&row.path).is_some_and(|text| has_users(&text));
-            }
-            "journal/kernel.log" => {}
-            _ if step.kind == "journal" && step.line_filter().is_empty() => {
-                conditions.has_journal |=
-                    matches!(row.state, Some(RowState::Collected | RowState::Truncated));
-            }
-            _ => {}
-        }
         Ok(())
     }
 
@@ -350,7 +183,7 @@ impl Runner<'_> {
         step: &Step,
         file: &Path,
         args: &[String],
-        env: Variables,
+        env: &Variables,
         row: &mut Row,
     ) -> io::Result<()> {
         let place = self.spool.prepare_path(&row.path)?;
@@ -361,7 +194,7 @@ impl Runner<'_> {
         let program = Program {
             file,
             args,
-            env: &env,
+            env,
             merge_stderr: step.has_option("joined"),
             input: None,
             stop_message: None,
@@ -430,36 +263,6 @@ impl Runner<'_> {
 /// Whether rows of this kind come from the journal or from the log files that replace it.
 pub(super) fn is_log_kind(kind: &str) -> bool {
     matches!(kind, "journal" | "log")
-}
-
-/// Whether a row checks the health of members.
-fn is_health_check(path: &str) -> bool {
-    ["http/health", "etcdctl/endpoint-health", "etcdctl/cluster-health"]
-        .iter()
-        .any(|start| path.starts_with(start))
-}
-
-/// Returns the size of the largest database in the output of `endpoint status -w json`. Uses the
-/// size in use, since hashing reads only that; etcd up to 3.3 reports only the file size.
-fn largest_db(status: &str) -> Option<u64> {
-    let in_use =
-        |of_one: &str| of_one.split_once("\"dbSizeInUse\":").and_then(|(_, after)| digits(after));
-    status
-        .split("\"dbSize\":")
-        .skip(1)
-        .filter_map(|of_one| in_use(of_one).or_else(|| digits(of_one)))
-        .max()
-}
-
-/// Returns the lowest revision in the output of `endpoint status -w json`. A member without data
-/// has 1; etcdctl omits a 0.
-fn lowest_revision(status: &str) -> Option<u64> {
-    status.split("\"revision\":").skip(1).filter_map(digits).filter(|revision| *revision > 0).min()
-}
-
-/// Parses the number at the start of `text`.
-fn digits(text: &str) -> Option<u64> {
-    text.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
 }
 
 pub(super) fn set_state(row: &mut Row, state: RowState, why: String) {
@@ -558,37 +361,6 @@ fn is_accepted_exit(step: &Step, status: ExitStatus) -> bool {
     })
 }
 
-/// Whether the metrics show that etcd has users. The auth revision starts at 1 and rises with every
-/// change to them.
-fn has_users(metrics: &str) -> bool {
-    let revision =
-        metrics.lines().find_map(|line| line.strip_prefix("etcd_debugging_auth_revision "));
-    revision
-        .and_then(|number| number.trim().parse::<f64>().ok())
-        .is_some_and(|revision| revision > 1.0)
-}
-
-/// Parses `{"etcdserver":"3.5.16","etcdcluster":"3.5.0"}`, or `etcd 2.0.13` from etcd 2.0.
-fn server_version(text: &str) -> Option<(u32, u32)> {
-    let version_text = text
-        .split_once("\"etcdserver\"")
-        .map(|(_, rest)| rest)
-        .or_else(|| text.strip_prefix("etcd "))?;
-    major_minor(version_text)
-}
-
-/// Parses `etcdctl version: 3.5.16` or `etcdctl version 2.3.8`.
-fn client_version(text: &str) -> Option<(u32, u32)> {
-    text.lines().find_map(|line| major_minor(line.trim().strip_prefix("etcdctl version")?))
-}
-
-/// Returns the first `major.minor` in `text`.
-fn major_minor(text: &str) -> Option<(u32, u32)> {
-    let text = text.get(text.find(|c: char| c.is_ascii_digit())?..)?;
-    let mut parts = text.split(|c: char| !c.is_ascii_digit());
-    Some((parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
-}
-
 /// Returns random bytes from `/dev/urandom`, since old kernels lack `getrandom`. Falls back to a
 /// hash of the time and process ID.
 pub(super) fn random_bytes(count: usize) -> Vec<u8> {
@@ -601,35 +373,9 @@ pub(super) fn random_bytes(count: usize) -> Vec<u8> {
     bytes
 }
 
-#[expect(clippy::disallowed_methods, reason = "how long a row took is part of the manifest")]
-fn clock() -> Instant {
+#[expect(clippy::disallowed_methods, reason = "rows are timed, and samples are an interval apart")]
+pub(super) fn clock() -> Instant {
     Instant::now()
-}
-
-#[test]
-fn the_largest_database_decides_and_an_answer_without_sizes_is_none() {
-    let status = r#"[{"Status":{"dbSize":20480,"leader":1}},{"Status":{"dbSize":118071296,"dbSizeInUse":99}}]"#;
-    assert_eq!(largest_db(status), Some(20480), "hashing reads what is in use");
-    assert_eq!(largest_db(&status.replace(":99}", ":20481}")), Some(20481));
-    assert_eq!(largest_db("[]"), None);
-}
-
-#[test]
-fn users_are_detected_by_the_auth_revision() {
-    let metrics = |revision| {
-        format!(
-            "# TYPE etcd_debugging_auth_revision gauge\netcd_debugging_auth_revision {revision}\n"
-        )
-    };
-    assert!(has_users(&metrics("4")) && has_users(&metrics("1.000004e+06")));
-    assert!(!has_users(&metrics("1")) && !has_users(&metrics("0")) && !has_users(""));
-}
-
-#[test]
-fn the_lowest_revision_is_the_one_that_all_have() {
-    let status = r#"[{"Status":{"header":{"member_id":1,"revision":514,"raft_term":2},"dbSize":9}},{"Status":{"header":{"revision":512}}}]"#;
-    assert_eq!(lowest_revision(status), Some(512));
-    assert_eq!((lowest_revision("[]"), lowest_revision(r#"{"revision":0}"#)), (None, None));
 }
 
 #[test]

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use super::{
-    ByteBudget, Login, Options, Stop, budget, learners, other_members, pace,
+    ByteBudget, Login, Options, Stop, budget, conditions, learners, other_members, pace,
     plan::{self, connection, table},
     row,
     site::{self, places},
@@ -20,13 +20,15 @@ use crate::{
 };
 
 /// The parts of the script: header, redaction, small helpers, running and recording rows, finding
-/// etcd, and the plan.
+/// etcd and its members, and the plan.
 const TEMPLATES: &[&str] = &[
     include_str!("script/head.sh"),
     include_str!("script/secrets.sh"),
     include_str!("script/small.sh"),
     include_str!("script/rows.sh"),
+    include_str!("script/background.sh"),
     include_str!("script/find.sh"),
+    include_str!("script/members.sh"),
     include_str!("script/plan.sh"),
 ];
 
@@ -65,8 +67,16 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
         ("NO_USER_WHY", quoted(skip_unanswered::NO_USER_WHY)),
         ("CERTIFICATE_WHY", quoted(skip_unanswered::CERTIFICATE_WHY)),
         ("LOGIN_WHY", quoted(skip_unanswered::LOGIN_WHY)),
-        ("HEALTHY", format!("-F {}", patterns(other_members::HEALTHY))),
-        ("SERVED", quoted(other_members::HEALTHY_MEMBER_REASON)),
+        ("HEALTHY", format!("-F {}", patterns(conditions::HEALTHY))),
+        ("SERVED", quoted(conditions::HEALTHY_MEMBER_REASON)),
+        ("LISTED", quoted(conditions::LISTED_REASON)),
+        ("ANSWERED", quoted(conditions::ANSWERED_REASON)),
+        ("STALLED", quoted(conditions::STALLED_REASON)),
+        ("NONE_LISTED", quoted(other_members::NONE_LISTED_REASON)),
+        ("CLOSED_HTTP", quoted(plan::CLOSED_HTTP)),
+        ("HTTP_1_1", connection::HTTP_1_1.to_owned()),
+        ("CERTIFICATE_INVALID", patterns(skip_unanswered::CERTIFICATE_INVALID)),
+        ("HANDSHAKE_WHY", quoted(skip_unanswered::HANDSHAKE_WHY)),
         ("LEARNER", quoted(learners::LEARNER)),
         ("UNNAMED", quoted(other_members::NO_OTHER_MEMBERS_REASON)),
         ("MOST_MEMBERS", other_members::MAX_MEMBERS.to_string()),
@@ -106,6 +116,7 @@ fn given(options: &Options, deadline: Duration) -> Vec<(&'static str, String)> {
         ("UNTIL", quoted(until)),
         ("MOMENT", quoted(moment)),
         ("DEEP", is(options.deep)),
+        ("THIS_HOST_ONLY", is(options.this_host_only)),
         ("INTERVAL", (options.interval.as_millis() / 10).to_string()),
         ("WORK", ceil_seconds(Stop::time_for_commands(deadline))),
     ]
@@ -118,7 +129,7 @@ fn caps(room: ByteBudget) -> Vec<(&'static str, String)> {
         ("LOG_ROOM", journal),
         ("FREE", budget::RESERVED_BYTES),
         ("LEAST", budget::MIN_BUDGET_BYTES),
-        ("SMALL_DATABASE", row::MAX_HASHED_DB_BYTES),
+        ("SMALL_DATABASE", conditions::MAX_HASHED_DB_BYTES),
         ("COMPLAINTS", row::MAX_STDERR_BYTES),
     ];
     bytes.map(|(name, bytes)| (name, bytes.to_string())).to_vec()

@@ -27,6 +27,11 @@ pub(super) const CERTIFICATE_REFUSED: &[&str] = &[
     "wrong version number",
 ];
 
+/// Further errors of a failed handshake, in lower case. One of them is evidence enough of another
+/// member, whose log would get a line for each attempt.
+pub(super) const CERTIFICATE_INVALID: &[&str] =
+    &["curl: (35)", "curl: (51)", "curl: (58)", "curl: (60)", "alert certificate"];
+
 /// etcd's error for a wrong user name or password.
 pub(super) const LOGIN_REFUSED: &[&str] = &["authentication failed"];
 
@@ -42,6 +47,8 @@ pub(super) struct FailedRequests {
     /// certificate.
     asked: usize,
     refused: usize,
+    /// The URLs of other members at which a certificate was not accepted, by either side.
+    refusing: BTreeSet<String>,
     /// Whether etcd rejected the user name and password.
     is_login_refused: bool,
     /// Whether etcd requires a login.
@@ -51,8 +58,8 @@ pub(super) struct FailedRequests {
 impl FailedRequests {
     /// Records a row that was run. A quick failure is cheap to retry, so it does not count as a
     /// missing response.
-    pub(super) fn record(&mut self, row: &Row, spool: &Spool) {
-        let is_version = is_version(&row.path);
+    pub(super) fn record(&mut self, step: &Step, row: &Row, spool: &Spool) {
+        let is_version = step.member.is_none() && is_version(&row.path);
         self.asked += usize::from(is_version);
         let is_of_login = row.path.ends_with("/etcdctl/login.txt");
         if !is_of_login && !matches!(row.state, Some(RowState::Failed | RowState::TimedOut)) {
@@ -66,6 +73,11 @@ impl FailedRequests {
             })
         };
         self.refused += usize::from(is_version && contains_any(CERTIFICATE_REFUSED));
+        if let Some(asked) = &step.member
+            && (contains_any(CERTIFICATE_REFUSED) || contains_any(CERTIFICATE_INVALID))
+        {
+            self.refusing.insert(asked.url.clone());
+        }
         self.is_login_required |= is_of_login && contains_any(NO_USER);
         self.is_login_refused |= row.kind == "etcdctl" && contains_any(LOGIN_REFUSED);
         if row.ms.unwrap_or_default() >= SLOW_MS
@@ -80,8 +92,13 @@ impl FailedRequests {
     pub(super) fn reason_to_skip(&mut self, step: &Step, row: &Row) -> Option<(RowState, String)> {
         if let StepAction::Run { argv, login, .. } = &step.action {
             let has_tls = || argv.iter().any(|word| word.contains("https://"));
-            if step.node.is_none() && self.refused > 0 && self.refused == self.asked && has_tls() {
+            // Peer URLs get another certificate.
+            let is_client = step.node.is_none() && !step.has_option("peer");
+            if is_client && self.refused > 0 && self.refused == self.asked && has_tls() {
                 return Some((RowState::Failed, CERTIFICATE_WHY.to_owned()));
+            }
+            if step.member.as_ref().is_some_and(|asked| self.refusing.contains(&asked.url)) {
+                return Some((RowState::Failed, HANDSHAKE_WHY.to_owned()));
             }
             if *login && self.is_login_refused {
                 return Some((RowState::Failed, LOGIN_WHY.to_owned()));
@@ -97,7 +114,7 @@ impl FailedRequests {
         let node = row.path.strip_suffix(&step.path)?;
         let silent = |need: &str| {
             let mut rows = self.rows.iter().filter_map(|row| row.strip_prefix(node));
-            rows.find(|row| row.contains(&format!("/{need}."))).map(str::to_owned)
+            rows.find(|row| is_named(row, need)).map(str::to_owned)
         };
         let needs: Vec<String> =
             step.option_values("needs").into_iter().map(silent).collect::<Option<_>>()?;
@@ -114,6 +131,9 @@ impl FailedRequests {
 /// The reason recorded for rows skipped after the certificate was rejected.
 pub(super) const CERTIFICATE_WHY: &str = "not asked again, because etcd does not accept this certificate: choose another one with --cacert, --cert and --key";
 
+/// The reason recorded for rows skipped after a handshake with another member failed.
+pub(super) const HANDSHAKE_WHY: &str = "not asked again, because the TLS handshake failed";
+
 /// The reason recorded for rows skipped after the login was rejected.
 pub(super) const LOGIN_WHY: &str =
     "not asked again, because etcd refused this user name and password";
@@ -121,6 +141,11 @@ pub(super) const LOGIN_WHY: &str =
 /// The reason recorded for health checks skipped for lack of a login.
 pub(super) const NO_USER_WHY: &str =
     "not asked, because etcd requires a login and would log the refusal as an error";
+
+/// Whether `name`, as the option `needs` gives it, stands for the row at `path`.
+pub(super) fn is_named(path: &str, name: &str) -> bool {
+    path.contains(&format!("/{name}."))
+}
 
 /// Whether `path` is a `/version` row, the first request to an endpoint.
 fn is_version(path: &str) -> bool {

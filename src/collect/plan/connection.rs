@@ -3,14 +3,18 @@
 
 use std::collections::BTreeMap;
 
-use super::{Options, Step, StepAction, host::Host, run, table::members_placeholder};
+use super::{Options, Step, StepAction, host::Host, placeholders::Port, run};
 use crate::collect::{
-    other_members::host_of,
+    other_members::{HttpPort, Ports, host_of, is_loopback},
     site::{Container, Engine, Found, Site},
 };
 
 /// RKE2's configuration file for `crictl`, which points it to containerd.
 pub(in crate::collect) const RKE2_CRICTL: &str = "/var/lib/rancher/rke2/agent/etc/crictl.yaml";
+
+/// The flag that keeps curl from choosing HTTP/2. Peer URLs do not speak it, and etcd up to 3.5.1
+/// logs the attempt.
+pub(in crate::collect) const HTTP_1_1: &str = "--http1.1";
 
 /// The URLs, certificates and tools for connecting to etcd.
 pub(super) struct Connection {
@@ -20,6 +24,10 @@ pub(super) struct Connection {
     pub http: Vec<String>,
     /// URLs that serve `/metrics`.
     pub metrics: Vec<String>,
+    /// The ports at which the other members are expected to answer.
+    pub shared: Ports,
+    /// The certificate paths for peer URLs.
+    peer_files: TlsFiles,
     /// The certificate paths as seen from the host.
     host_files: TlsFiles,
     /// The certificate paths as seen by etcdctl, which may run in a container.
@@ -107,7 +115,18 @@ impl Connection {
             .setting("listen-metrics-urls")
             .filter(|_| options.endpoints.is_none())
             .map(|found| wildcard_to_loopback(&found.value));
+        let (own_peer, peer_files) = peer_access(site, options).unzip();
+        let http_port = match separate_http {
+            Some(_) => open_port(site, "listen-client-http-urls"),
+            None => HttpPort::Client,
+        };
+        let metrics_port = match http_port {
+            HttpPort::Closed => open_port(site, "listen-metrics-urls"),
+            ref open => open.clone(),
+        };
         Self {
+            shared: Ports { http: http_port, metrics: metrics_port, own_peer },
+            peer_files: peer_files.unwrap_or_default(),
             endpoints: urls(&endpoints.value),
             http: urls(http),
             metrics: urls(metrics_urls.as_ref().unwrap_or(http)),
@@ -118,6 +137,21 @@ impl Connection {
             is_guessed: endpoints.from == DEFAULT_SOURCE,
             denied,
         }
+    }
+
+    /// Returns the URL that stands for one port of the other members until they are known, or `None`
+    /// if that port cannot be asked from here.
+    pub(super) fn placeholder(&self, port: Port) -> Option<String> {
+        let client = self.endpoints.first();
+        let like = match (port, &self.shared.http, &self.shared.metrics) {
+            (Port::Peer, ..) => self.shared.own_peer.as_ref(),
+            (Port::Http, HttpPort::Closed, _) | (Port::Metrics, _, HttpPort::Closed) => None,
+            (Port::Http, HttpPort::Like(url), _) | (Port::Metrics, _, HttpPort::Like(url)) => {
+                Some(url)
+            }
+            _ => client,
+        };
+        like.map(|url| port.placeholder(url))
     }
 
     /// Marks a step as denied or impossible if etcd must not be queried.
@@ -212,6 +246,36 @@ fn separate_http_urls(site: &Site, options: &Options) -> Option<Found> {
     Some(Found { value: list.join(","), ..found })
 }
 
+/// Returns the port of a listen setting if other hosts can reach it. Members are set up alike, so
+/// the others are expected there too.
+fn open_port(site: &Site, setting: &str) -> HttpPort {
+    let listed = site.setting(setting).map(|found| urls(&found.value)).unwrap_or_default();
+    let is_open = |url: &String| url.starts_with("http") && !is_loopback(host_of(url));
+    listed.into_iter().find(is_open).map_or(HttpPort::Closed, HttpPort::Like)
+}
+
+/// Returns the peer URL of this host's member and the certificate that it shows to its peers.
+/// Returns `None` if they would refuse a request from here, since they log each refusal.
+fn peer_access(site: &Site, options: &Options) -> Option<(String, TlsFiles)> {
+    let own = site
+        .setting("initial-advertise-peer-urls")
+        .filter(|_| options.endpoints.is_none() || !site.processes.is_empty())?;
+    let url = urls(&own.value).into_iter().find(|url| url.starts_with("http"))?;
+    if !url.starts_with("https://") {
+        return Some((url, TlsFiles::default()));
+    }
+    // Peers compare the address of a connection with the names in its certificate.
+    if site.has_own_network() {
+        return None;
+    }
+    let path = |name: &str| site.setting(name).map(|found| site.host_path(found).value);
+    let (cert, key) = path("peer-client-cert-file")
+        .zip(path("peer-client-key-file"))
+        .or_else(|| path("peer-cert-file").zip(path("peer-key-file")))?;
+    let authority = path("peer-trusted-ca-file")?;
+    site.can_read(&key).then_some((url, [Some(authority), Some(cert), Some(key)]))
+}
+
 /// Returns the CA certificate, client certificate and key. Prefers the given ones, then the
 /// distribution's client files, then the server's own, which the owner of those files can use.
 fn certificates(site: &Site, options: &Options) -> [Option<Found>; 3] {
@@ -243,25 +307,38 @@ impl Host<'_> {
         let wget = self.site.program("curl").is_none().then(|| self.site.program("wget")).flatten();
         let argv = match wget {
             Some(wget) => self.wget(url, self.site.is_busybox(&wget)),
-            None => self.curl(url),
+            None => self.curl(url, &self.connection.host_files),
         };
         step.action = run(self.site, argv);
         // Metrics may have a separate URL that needs no certificate.
         if url.starts_with("https://")
+            || Port::in_word(url).is_some() && self.connection.shared.metrics == HttpPort::Client
             || self.connection.endpoints.iter().any(|own| url.starts_with(own.as_str()))
         {
             self.connection.block_if_needed(step);
         }
     }
 
-    fn curl(&self, url: &str) -> Vec<String> {
+    /// Returns the action that fetches a peer URL. `words` are further flags of curl, then the URL.
+    pub(super) fn get_from_peer(&self, mut words: Vec<String>) -> StepAction {
+        let url = words.pop().unwrap_or_default();
+        if url.starts_with("https://") {
+            words.push(HTTP_1_1.to_owned());
+        }
+        let mut argv = self.curl(&url, &self.connection.peer_files);
+        let before_url = argv.len() - 1;
+        argv.splice(before_url..before_url, words);
+        run(self.site, argv)
+    }
+
+    fn curl(&self, url: &str, files: &TlsFiles) -> Vec<String> {
         let mut argv: Vec<String> =
             ["curl", "-q", "-sS", "--noproxy", "*"].map(str::to_owned).to_vec();
         // curl accepts fractional seconds only since 7.32; CentOS 7 has 7.29.
         argv.extend(["--connect-timeout".to_owned(), whole_seconds(self.options.dial_timeout)]);
         argv.extend(["--max-time".to_owned(), whole_seconds(self.options.command_timeout)]);
         if url.starts_with("https://") {
-            let files = flags(&self.connection.host_files, ["--cacert", "--cert", "--key"]);
+            let files = flags(files, ["--cacert", "--cert", "--key"]);
             argv.extend(files.into_iter().flat_map(|(flag, file)| [flag.to_owned(), file]));
             argv.extend(self.options.insecure_skip_tls_verify.then(|| "--insecure".to_owned()));
         }
@@ -302,12 +379,7 @@ impl Host<'_> {
     /// flags of its API version.
     pub(super) fn run_etcdctl(&self, step: &mut Step, action: &str, question: Vec<String>) {
         let (asks, is_api2) = (action != "etcdctl", action == "ask2");
-        let members = self
-            .connection
-            .endpoints
-            .first()
-            .filter(|_| action == "ask_members")
-            .map(|url| members_placeholder(url));
+        let members = self.connection.placeholder(Port::Client).filter(|_| action == "ask_members");
         let endpoints = members.unwrap_or_else(|| self.connection.endpoints.join(","));
         let mut words = if asks { self.connection_flags(is_api2, &endpoints) } else { Vec::new() };
         words.extend(question);

@@ -1,10 +1,8 @@
 //! Resolves the variables and actions of the plan table for the local host.
 
 use super::{
-    Options, Site, Step, StepAction,
-    connection::Connection,
-    file_name, run,
-    table::{PlanValues, members_placeholder},
+    Options, Site, Step, StepAction, connection::Connection, file_name, placeholders::Port, run,
+    table::PlanValues,
 };
 use crate::collect::other_members::port_of;
 
@@ -20,6 +18,10 @@ pub(in crate::collect) const NO_PROCESS: &str = "no etcd process is seen here";
 
 /// The reason recorded when all etcd processes belong to other clusters.
 pub(in crate::collect) const NO_OWN_PROCESS: &str = "no etcd process of this cluster is seen here";
+
+/// The reason recorded when the other members cannot be asked for their metrics.
+pub(in crate::collect) const CLOSED_HTTP: &str =
+    "the members serve their metrics only to their own hosts";
 
 /// A host and the etcd setup found on it.
 pub(super) struct Host<'a> {
@@ -51,9 +53,20 @@ impl PlanValues for Host<'_> {
             "client_port" => {
                 list(reach.endpoints.first().and_then(|url| port_of(url)).map(str::to_owned))
             }
-            "members" => list(reach.endpoints.first().map(|url| members_placeholder(url))),
+            "cluster" => only_if(!options.this_host_only, &["yes"]),
+            "members" | "members_http" | "members_metrics" | "members_peer" | "own_peer"
+            | "closed_http"
+                if options.this_host_only =>
+            {
+                Vec::new()
+            }
+            "members" => list(reach.placeholder(Port::Client)),
+            "members_http" => list(reach.placeholder(Port::Http)),
+            "members_metrics" => list(reach.placeholder(Port::Metrics)),
+            "members_peer" => list(reach.placeholder(Port::Peer)),
+            "own_peer" => list(reach.shared.own_peer.clone()),
+            "closed_http" => only_if(reach.placeholder(Port::Metrics).is_none(), &[CLOSED_HTTP]),
             "more_http_urls" => reach.http.iter().skip(1).cloned().collect(),
-            "shared_port" => only_if(reach.http == reach.endpoints, &["yes"]),
             "versions" => {
                 let more =
                     reach.http.iter().skip(1).map(|url| format!("+version-{}", file_name(url)));
@@ -143,6 +156,7 @@ impl PlanValues for Host<'_> {
                 StepAction::Nothing { why: words.concat().into(), missed: action == "missed" }
             }
             "get" => return self.get(step, &words.concat()),
+            "get_peer" => self.get_from_peer(words),
             "etcdctl" | "ask" | "ask2" | "ask_members" => {
                 return self.run_etcdctl(step, action, words);
             }

@@ -3,6 +3,7 @@
 
 pub(in crate::collect) mod connection;
 mod host;
+pub(in crate::collect) mod placeholders;
 pub(in crate::collect) mod table;
 #[cfg(test)]
 mod tests;
@@ -17,7 +18,7 @@ use super::{
 };
 use connection::Connection;
 use host::Host;
-pub(in crate::collect) use host::{CLIENTS, NO_DATA_DIR, NO_OWN_PROCESS, NO_PROCESS};
+pub(in crate::collect) use host::{CLIENTS, CLOSED_HTTP, NO_DATA_DIR, NO_OWN_PROCESS, NO_PROCESS};
 
 /// The caller's options for a plan.
 #[derive(Clone, Debug, Default)]
@@ -52,6 +53,8 @@ pub struct Options {
     pub interval: Duration,
     /// Hash the keys however large the database is.
     pub deep: bool,
+    /// Send no request to members other than the endpoints.
+    pub this_host_only: bool,
 }
 
 /// The action of a step.
@@ -105,6 +108,10 @@ pub enum When {
     NoJournal,
     /// If none of the queried members is a healthy voter.
     NoHealthyMember,
+    /// If etcdctl did not list the members.
+    NoMemberList,
+    /// If the member did not answer at its client URL, there is no leader, or a request hung.
+    InDoubt,
 }
 
 /// One row of the plan.
@@ -130,6 +137,17 @@ pub struct Step {
     /// The reason why this user lacks permission, if known in advance. The step is then not tried,
     /// because the attempt would show up in etcd's log.
     pub denied: Option<String>,
+    /// The other member that the step asks, if it asks a single one.
+    pub member: Option<AskedMember>,
+}
+
+/// Another member as the target of one request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AskedMember {
+    /// The member's position among the other members.
+    pub index: usize,
+    /// The URL that is asked, without a path.
+    pub url: String,
 }
 
 /// All steps of a collection.
@@ -183,7 +201,8 @@ impl Plan {
                 .map(|container| format!("container: {} ({:?})", container.id, container.engine)),
         );
         let reach = Connection::new(site, options, &mut found);
-        let members = OtherMembers::new(site, &reach.endpoints, reach.is_guessed);
+        let members = OtherMembers::new(site, &reach.endpoints, reach.is_guessed)
+            .with_ports(reach.shared.clone());
         let data_dir = options.data_dir.clone().map(|value| Found { value, from: "flag".into() });
         let data_dir = data_dir.or_else(|| site.data_dir(others.is_empty()));
         found.extend(

@@ -17,15 +17,6 @@ pub(in crate::collect) fn host_rows() -> &'static str {
 /// reported. It is dropped if no member reported one.
 pub(in crate::collect) const AT_REVISION: &str = "--rev=REVISION";
 
-/// A placeholder after `http://` or `https://`, replaced at run time with the client URLs of the
-/// other members. If it is part of a file name, each member gets its own row.
-pub(in crate::collect) const MEMBERS: &str = "MEMBERS";
-
-/// Returns the `MEMBERS` placeholder with the scheme of the local `url`.
-pub(in crate::collect) fn members_placeholder(url: &str) -> String {
-    format!("{}://{MEMBERS}", url.split_once("://").map_or("http", |(scheme, _)| scheme))
-}
-
 /// The filter for other programs' logs. It keeps lines about etcd, including the kubelet's lines
 /// about its container.
 pub(in crate::collect) const ABOUT_ETCD: &[&str] = &["etcd", ":2379", ":2380"];
@@ -82,6 +73,7 @@ pub(in crate::collect) fn steps(options: &Options, site: &dyn PlanValues) -> Vec
                 options: fill(how).concat(),
                 node: None,
                 denied: None,
+                member: None,
             };
             site.set_action(
                 &mut step,
@@ -124,6 +116,8 @@ fn when_of(word: &str, options: &Options) -> When {
         "users" => When::Users,
         "nojournal" => When::NoJournal,
         "unserved" => When::NoHealthyMember,
+        "unlisted" => When::NoMemberList,
+        "doubt" => When::InDoubt,
         _ => When::Always,
     }
 }
@@ -149,32 +143,6 @@ fn keep_of(word: &str) -> Keep {
 }
 
 impl Step {
-    /// Whether the step still contains the `MEMBERS` placeholder.
-    pub(in crate::collect) fn is_for_members(&self) -> bool {
-        self.path.contains(MEMBERS)
-            || matches!(&self.action, StepAction::Run { argv, .. } if argv.iter().any(|word| word.contains(MEMBERS)))
-    }
-
-    /// Replaces the `MEMBERS` placeholder with `urls`. Returns one step per member if the
-    /// placeholder is in the file name.
-    pub(in crate::collect) fn for_members(&self, urls: &[String]) -> Vec<Self> {
-        let one_for_all = if urls.is_empty() { Vec::new() } else { vec![urls.join(",")] };
-        let each = if self.path.contains(MEMBERS) { urls } else { &one_for_all };
-        let filled = |urls: &String| {
-            let mut step = self.clone();
-            step.path = step.path.replace(MEMBERS, &file_name(urls));
-            if let StepAction::Run { argv, .. } = &mut step.action {
-                for word in argv {
-                    let marks = ["http", "https"]
-                        .map(|scheme| members_placeholder(&format!("{scheme}://")));
-                    *word = marks.iter().fold(word.clone(), |word, mark| word.replace(mark, urls));
-                }
-            }
-            step
-        };
-        each.iter().map(filled).collect()
-    }
-
     /// Whether the step's options include `word`.
     pub(in crate::collect) fn has_option(&self, word: &str) -> bool {
         self.options.split(',').any(|it| it == word)

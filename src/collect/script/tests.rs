@@ -76,6 +76,8 @@ fn planned(step: &Step, node: &str) -> Value {
         When::Users => "users",
         When::NoJournal => "nojournal",
         When::NoHealthyMember => "unserved",
+        When::NoMemberList => "unlisted",
+        When::InDoubt => "doubt",
     };
     let mut row = serde_json::to_value(row::planned(step, node)).unwrap();
     let more = json!({ "when": when, "seconds": step.timeout.as_secs(), "keep": keep, "how": step.options });

@@ -245,6 +245,12 @@ impl Site {
         self.processes.iter().find_map(|process| process.container.as_ref())
     }
 
+    /// Whether etcd has a network namespace of its own, as in a pod. Its connections then come from
+    /// another address than those of this host.
+    pub fn has_own_network(&self) -> bool {
+        self.processes.iter().any(|process| process.has_own_network)
+    }
+
     /// Returns the log files of the containers called `name`, oldest first.
     pub fn container_logs(&self, name: &str) -> Vec<String> {
         logs::container_logs(&self.root, name)

@@ -35,6 +35,8 @@ pub struct Process {
     /// Whether it runs in a separate network namespace outside any known container. Its addresses
     /// would then reach other machines, or none, from the host.
     pub(super) is_network_isolated: bool,
+    /// Whether it has a network namespace of its own, in a container or not.
+    pub(super) has_own_network: bool,
     /// Its root directory, if that differs from the host's.
     pub(super) root: Option<PathBuf>,
     /// The files that its output is redirected to, as in `nohup etcd >etcd.log 2>&1 &`.
@@ -57,6 +59,9 @@ pub(in crate::collect) const PATH_SETTINGS: &[&str] = &[
     "key-file",
     "trusted-ca-file",
     "peer-cert-file",
+    "peer-key-file",
+    "peer-client-cert-file",
+    "peer-client-key-file",
     "peer-trusted-ca-file",
 ];
 
@@ -196,14 +201,15 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
         .zip(fs::metadata(root).ok())
         .is_some_and(|(own, host)| !same(&own, &host));
     let is_elsewhere = is_elsewhere || Container::from_cgroup(&groups).is_some();
+    let has_own_network = is_in_other_network(root, folder);
     let mut process = Process {
         pid,
         settings: BTreeMap::new(),
         unit: unit_in(&groups),
         cpu_stat: cpu_stat_in(&groups),
         container: Container::from_cgroup(&groups),
-        is_network_isolated: Container::from_cgroup(&groups).is_none()
-            && is_in_other_network(root, folder),
+        is_network_isolated: Container::from_cgroup(&groups).is_none() && has_own_network,
+        has_own_network,
         root: is_elsewhere.then_some(own_root),
         output_files: if embeds.is_some() { Vec::new() } else { output_files(folder) },
         has_default_client_settings: false,

@@ -16,8 +16,8 @@ const GENERIC_WORDS: &str = "admin agent alpha api apiserver app auth backup bas
     unknown user var worker zone";
 
 /// Public hosts and domains, and names that every site has. They reveal nothing about the site.
-/// `MEMBERS` is the manifest's placeholder for other members.
-const PUBLIC: &str = "members localhost localhost.localdomain localdomain kubernetes kubernetes.default kubernetes.default.svc \
+/// `MEMBERS…` are the manifest's placeholders for other members.
+const PUBLIC: &str = "members members-http members-metrics members-peer localhost localhost.localdomain localdomain kubernetes kubernetes.default kubernetes.default.svc \
     kubernetes.default.svc.cluster.local etcd.io k8s.io kubernetes.io github.com githubusercontent.com golang.org \
     google.golang.org go.dev coreos.com quay.io gcr.io docker.io docker.com redhat.com freedesktop.org systemd.io \
     ubuntu.com debian.org centos.org kernel.org ntp.org prometheus.io grafana.com rancher.io rancher.com k3s.io rke2.io \
