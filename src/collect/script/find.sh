@@ -144,10 +144,12 @@ find_processes() {
 }
 
 # Whether a process runs in a separate network namespace outside any known container. Its addresses would reach other machines, or none.
-is_apart() {
+is_apart() { has_own_network && [ -z "$({ container_in <"$at/cgroup"; } 2>/dev/null)" ]; }
+
+has_own_network() {
   its_network=$(readlink "$at/ns/net" 2>/dev/null)
   own_network=$(readlink "$root/proc/self/ns/net" 2>/dev/null)
-  [ -n "$its_network" ] && [ -n "$own_network" ] && [ "$its_network" != "$own_network" ] && [ -z "$({ container_in <"$at/cgroup"; } 2>/dev/null)" ]
+  [ -n "$its_network" ] && [ -n "$own_network" ] && [ "$its_network" != "$own_network" ]
 }
 
 # Whether a process is neither a zombie (`1234 (etcd) Z 1`) nor a proxy.
@@ -259,75 +261,6 @@ reached() {
   fi
 }
 
-# Finds the other members from the first source on this host that lists any. Later sources may list removed members.
-find_members() {
-  looked=yes its_blanks=$IFS
-  IFS=$blanks
-  set +f
-  own_hosts=$(own_hosts | tr '\n' ' ')
-  for who in clients api_server logs settings; do
-    named=$(named_by $who | tr ',' '\n' | beside_own | LC_ALL=C sort -u | head -n @MOST_MEMBERS@)
-    if [ -n "$named" ]; then members=$named && break; fi
-  done
-  set -f
-  IFS=$its_blanks
-}
-
-named_by() {
-  case $1 in
-    clients) if client endpoints; then printf '%s\n' "$value"; fi ;;
-    api_server) of_api_server ;;
-    logs) members_in_logs | at_client_port ;;
-    settings) if setting initial-cluster; then printf '%s\n' "$value" | tr ',' '\n' | sed -n 's/^[^=]*=//p' | at_client_port; fi ;;
-  esac
-}
-
-# Prints the names and addresses of this host, from its URLs and the kernel's routing table.
-own_hosts() {
-  for name in initial-advertise-peer-urls advertise-client-urls listen-client-urls; do setting $name && printf '%s\n' "$value" | tr ',' '\n' | hosts; done
-  printf '%s\n' "$urls" | hosts
-  awk '/\/32 host LOCAL/ { print held } { held = $NF }' "$root/proc/net/fib_trie" 2>/dev/null
-}
-
-hosts() { sed -e 's#.*://##' -e 's#/*$##' -e 's#:[0-9][0-9]*$##'; }
-
-# Keeps the URLs that do not point to this host's etcd.
-beside_own() {
-  awk -v scheme="${url%%://*}" -v port="$client_port" -v own=" $own_hosts " "$of_text"'{ at = bare($0); sub(/\/*$/, "", at); if (at == "") next
-    if (at !~ /:\/\//) at = scheme "://" at
-    host = at; sub(/.*:\/\//, "", host); its_port = host; sub(/.*:/, "", its_port); sub(/:[0-9]+$/, "", host)
-    is_here = host == "localhost" || host ~ /^127\./ || host == "[::1]" || index(own, " " host " ")
-    if (!is_here || its_port != port) print at }'
-}
-
-# Prints the --etcd-servers value of an API server, from its process, manifest, unit or environment files.
-of_api_server() {
-  {
-    grep -lx kube-apiserver "$root"/proc/[0-9]*/comm | sed 's#comm$#cmdline#'
-    for folder in @MANIFESTS@; do printf '%s\n' "$root$folder/kube-apiserver.yaml"; done
-    for folder in @UNIT_FOLDERS@; do printf '%s\n' "$root$folder/kube-apiserver.service"; done
-    for path in @API_SERVERS@; do printf '%s\n' "$root$path"; done
-  } 2>/dev/null | while read -r path; do
-    if [ -f "$path" ]; then tr '\000"\047\134' '    ' <"$path" | sed -n 's/.*--etcd-servers[= ]\([^ 	]\{1,\}\).*/\1/p'; fi
-  done 2>/dev/null | head -n 1
-}
-
-# Turns peer URLs into client URLs with the local client port. A member with peer TLS rejects plain HTTP and logs that as an error.
-at_client_port() { if [ -n "$client_port" ]; then sed "$if_guessed" | hosts | sed -e "s#^#${url%%://*}://#" -e "s#\$#:$client_port#"; fi; }
-
-# Prints the peer URLs of members that etcd's log shows as added and not removed. IDs are never reused, so the order does not matter.
-members_in_logs() {
-  cat "$work/nodes/$node"/journal/*.log "$work/nodes/$node"/logs/*.log 2>/dev/null | grep -e 'added member' -e 'added local member' -e 'removed member' |
-    awk '{ n = split($0, word, /["\\, ]+/); id = ""; urls = ""
-        for (i = 1; i < n; i++) if (word[i] ~ /-peer-id$/) { id = word[i + 2]; break }
-        for (i = 1; i < n && id == ""; i++) if (word[i] == "member") id = word[i + 1]
-        if (id !~ /^[0-9a-f]+$/) next
-        if (/removed member/) { gone[id] = 1; next }
-        for (i = 1; i <= n; i++) if (word[i] ~ /:\/\//) { sub(/^\[/, "", word[i]); sub(/[]}]+$/, "", word[i]); urls = urls word[i] "\n" }
-        peers[id] = urls }
-      END { for (id in peers) if (!(id in gone)) printf "%s", peers[id] }'
-}
-
 # Prints URLs that can be connected to, replacing wildcard addresses with 127.0.0.1.
 local_urls() {
   printf '%s\n' "$1" | tr ',' '\n' | sed -e 's/^ *//' -e 's/ *$//' -e '/^$/d' -e '/^unix/d' -e "s#^\\([^:]*:[0-9]*\\)\$#$2://\\1#" \
@@ -367,13 +300,13 @@ find_ways() {
 # Finds the URLs that serve /version and /health. With --listen-client-http-urls the client URLs serve only gRPC. Given endpoints that no
 # local process serves may belong to another cluster.
 find_http() {
-  http_urls=$urls advertised=127.0.0.1
+  http_urls=$urls advertised=127.0.0.1 has_separate_http=''
   if [ -n "$given_endpoints" ] && [ -z "$kept_pids" ]; then return; fi
   # The server certificate covers the advertised host, but not necessarily 127.0.0.1.
   if setting advertise-client-urls; then advertised=$(printf '%s\n' "${value%%,*}" | hosts); fi
   setting listen-client-http-urls || return 0
   value=$(printf '%s\n' "$value" | awk -v host="${advertised##*@}" '{ gsub(/\/\/(0\.0\.0\.0|\[::\]):/, "//" host ":"); print }')
-  http_urls=$(local_urls "$value" http)
+  http_urls=$(local_urls "$value" http) has_separate_http=yes
   note "HTTP: $(printf '%s' "$http_urls" | tr '\n' ',') ($from)"
 }
 

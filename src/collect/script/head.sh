@@ -6,11 +6,12 @@
 #   -n  dry run: prints the commands and files of the plan, one line per row, and collects nothing
 #   -o  where to write the archive; the default is the current folder, and - is standard output
 #
-# Runs: the programs listed in section 6, one at a time, each with a time and size limit. It queries etcd with etcdctl (status, health,
-#   members, alarms, hashes; from etcd's container if the host has none) and with curl or wget (/metrics, /version, /health). It inspects
-#   the host with journalctl, df, ls, ps, ss, systemctl status, openssl x509, date, chronyc, ntpq and timedatectl.
+# Runs: the programs listed in section 6, each with a time and size limit. It queries etcd with etcdctl (status, health, members, alarms,
+#   hashes; from etcd's container if the host has none) and with curl or wget (/metrics, /version, /health, /debug/vars; at peer URLs
+#   /members, /version, /raft/probing). It asks only members, side by side. It inspects the host with journalctl, df, ls, ps, ss,
+#   systemctl status, openssl, date, chronyc, ntpq and timedatectl.
 # Reads: the /proc files and log files listed in the plan, and etcd's configuration files to find etcd. From the logs of other programs
-#   it keeps only lines about etcd, and those of the kernel and systemd.
+#   it keeps only lines about etcd, those of the kernel and systemd, an API server's starts and fatal errors, and Patroni's decisions.
 # Writes: a private folder, which is then replaced by the archive, and nothing else. It leaves 100 MiB free, or a tenth of a small disk.
 # Never: changes or lists etcd keys, reads their values, defragments, compacts, takes a snapshot, reads a private key (it only passes the
 #   path to etcdctl and curl), opens a connection itself, prompts for a password or changes a setting. `cut_secrets` removes passwords,
@@ -44,6 +45,8 @@ until=@UNTIL@
 moment=@MOMENT@
 # Whether members hash their database however large it is.
 deep=@DEEP@
+# Whether no member other than the endpoints is asked.
+this_host_only=@THIS_HOST_ONLY@
 # The time between the two samples in hundredths of a second, and the time limit before packing in seconds.
 interval=@INTERVAL@
 seconds_in_all=@WORK@

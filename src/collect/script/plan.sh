@@ -17,31 +17,67 @@ the_plan() {
     each=$1 its_when=$2 its_path=$3 its_time=$4 its_keep=$5 its_how=$6
     shift 6
     its_words=$*
-    if [ "$its_when" = unserved ] && [ -z "$dry$stop$has_healthy$looked" ]; then find_members; fi
-    IFS=$newline
+    IFS=$blanks nobody=''
     eval "given=\$${each#*,} values=\$${each%,*}"
-    if [ -z "$given" ]; then continue; fi
+    if [ -z "$given" ] || [ -z "$values" ]; then continue; fi
+    case $each in members* | *,members) name_members ;; esac
+    IFS=$newline
     for it in $values; do
-      IFS=$newline
-      set -f
+      IFS=$blanks member=''
+      case $each$it in members*[0-9]' '*) member=${it%% *} it=${it#* } ;; esac
+      # A wrong password must be tried only once.
+      case $its_when$login in unserved?*) queue=${member:-login} ;; *) queue=$member ;; esac
       case $its_path in *\$name*) name=$(unit_name "$it") ;; esac
-      eval "path=$its_path how=$its_how; set -- $its_words"
-      IFS=$blanks
-      set +f
-      case $1 in
-        get) get "$2" ;;
-        ask) shift && ask "$@" ;;
-        ask2) shift && ask2 "$@" ;;
-        ask_members) shift && ask_members "$@" ;;
-        etcdctl) by_etcdctl 3 '' "$2" ;;
-        printed) printed "$2" ;;
-        *) row "$@" ;;
-      esac
+      if [ "$its_when$dry" = after ]; then await "$interval_at"; fi
+      take_finished
+      eval "path=$its_path how=$its_how"
+      if is_for_background; then in_background; else await_turn && this_row; fi
+      set -f
     done
     set -f
   done
   IFS=$blanks
+  finish_background
   set +f
+}
+
+# Collects the current row for the value $it.
+this_row() {
+  IFS=$newline
+  eval "path=$its_path how=$its_how; set -- $its_words"
+  IFS=$blanks
+  set +f
+  case $1 in
+    get) get "$2" ;;
+    get_peer) shift && get_peer "$@" ;;
+    ask) shift && ask "$@" ;;
+    ask2) shift && ask2 "$@" ;;
+    ask_members) shift && ask_members "$@" ;;
+    etcdctl) by_etcdctl 3 '' "$2" ;;
+    printed) printed "$2" ;;
+    *) row "$@" ;;
+  esac
+}
+
+# Replaces the placeholder for the other members in the current row with their URLs, or sets $nobody to the reason why it stays.
+name_members() {
+  asked_members=$members it='' member=''
+  take_finished
+  if [ -n "$dry$stop" ] || [ "$its_when$has_healthy" = unservedyes ]; then return; fi
+  set +f
+  find_members
+  set -f
+  found_urls=$(member_urls "${each#*,}" "$given")
+  if [ -z "$found_urls" ]; then
+    if [ "$its_when" = unserved ]; then nobody=@UNNAMED@; else nobody=@NONE_LISTED@; fi
+  elif [ "${each#*,}" = members ]; then
+    asked_members=$(printf '%s\n' "$found_urls" | sed 's/.* //' | tr '\n' ,)
+  else
+    values=$found_urls
+    # Reading the logs has delayed these samples, and rates need some seconds between two.
+    now
+    if [ "$each$its_when" = members_metricsalways ] && [ "$interval_at" -lt $((now + interval * 2 / 3)) ]; then interval_at=$((now + interval * 2 / 3)); fi
+  fi
 }
 
 # Sets the variables that the table uses.
@@ -50,9 +86,8 @@ name_values() {
   host=$host_name url=${urls%%"$newline"*} metrics_url=${metrics_urls%%"$newline"*} version='' versions=version
   client_port=${url##*:}
   case $client_port in '' | *[!0-9]*) client_port='' ;; esac
-  members=${url:+${url%%://*}://MEMBERS}
-  http_url=${http_urls%%"$newline"*} shared_port=''
-  if [ "$http_urls" = "$urls" ]; then shared_port=yes; fi
+  find_ports
+  http_url=${http_urls%%"$newline"*}
   more_http_urls=$(printf '%s\n' "$http_urls" | sed 1d) more_metrics_urls=$(printf '%s\n' "$metrics_urls" | sed 1d)
   if [ "$metrics_url" = "$http_url" ]; then version=version; fi
   for more in $more_http_urls; do versions=$versions+version-$(file_name "$more"); done
@@ -105,8 +140,20 @@ get() {
   fi
   # Metrics may have a separate URL that needs no certificate.
   for own in $urls; do case $its_url in "$own"*) tls=yes ;; esac done
+  case $each$has_separate_http in members_http | members_metrics) tls=yes ;; esac
   if [ -n "$tls" ]; then denial=$denied; fi
   if [ -n "$tls" ] && [ -z "$denied" ] && [ -n "$barred" ]; then row missed "$barred"; else row run "$@"; fi
+}
+
+# get_peer [FLAG] URL: fetches a peer URL with the certificate that this host's member shows to its peers.
+get_peer() {
+  its_flag=''
+  if [ $# -gt 1 ]; then its_flag=$1 && shift; fi
+  case $own_peer in
+    https://*) set -- --cacert "$peer_ca" --cert "$peer_cert" --key "$peer_key" ${insecure:+--insecure} ${its_flag:+"$its_flag"} @HTTP_1_1@ "$1" ;;
+    *) set -- ${its_flag:+"$its_flag"} "$1" ;;
+  esac
+  row run curl -q -sS --noproxy '*' --connect-timeout @DIAL_WHOLE@ --max-time @COMMAND_WHOLE@ "$@"
 }
 
 is_busybox() { case $(readlink -f "$file" 2>/dev/null) in */busybox*) ;; *) return 1 ;; esac }
@@ -130,8 +177,7 @@ ask() {
     ${insecure:+--insecure-skip-tls-verify} --dial-timeout=@DIAL_MS@ --command-timeout=@COMMAND_MS@ "$@"
 }
 ask_members() {
-  own_endpoints=$endpoints endpoints=$(printf '%s\n' "$members" | tr '\n' ',')
-  endpoints=${endpoints%,}
+  own_endpoints=$endpoints endpoints=${asked_members%,}
   ask "$@"
   endpoints=$own_endpoints
 }
@@ -240,6 +286,7 @@ seal() {
 # shellcheck disable=SC2317 # a trap runs it
 clean_up() {
   if [ -n "$listener" ]; then kill "$listener" 2>/dev/null; fi
+  end_background
   if [ -n "$help" ]; then rm -rf "$work" "$help"; fi
   if [ -n "$packed" ]; then rm -rf "$packed"; fi
 }
@@ -348,7 +395,8 @@ main() {
   listener='' denial='' refused=0 asked_for_version=0 login_refused='' login_wanted='' has_users=''
   dry='' target='' stop='' dog='' packed='' help='' help_only='' missing=0 commands=0 all_bytes=0
   server_version='' client_version='' version_name='' largest_db='' has_journal='' slow_ms=0 quick_etcdctl='' quick_metrics='' quick_http=''
-  api='' cri_config='' silent=' ' has_healthy='' is_learner='' voters='' named='' looked=''
+  api='' cri_config='' silent=' ' has_healthy='' is_learner='' voters='' looked='' listed='' has_version='' stalled='' answering=' ' refusing=' '
+  background='' pending='' started_rows=0 is_background='' manifest_rows=rows it='' member='' its_login=''
   while getopts no: flag; do
     case $flag in n) dry=yes ;; o) target=$OPTARG ;; *) exit 2 ;; esac
   done
@@ -364,6 +412,7 @@ main() {
   trap asked INT TERM HUP
   trap 'exit 130' PIPE
   choose_place
+  shared=$help
   if [ "$target" = - ]; then
     exec 6<&0
     listen <&6 >/dev/null 2>&1 &

@@ -13,7 +13,6 @@ row() {
     return
   fi
   out=$work/nodes/$node/$path err=$work/nodes/$node/$path.stderr
-  [ "$when" != after ] || await "$interval_at"
   now
   if [ -z "$stop" ] && [ "$now" -ge "$deadline_at" ]; then stop=deadline && hurry; fi
   case $stop in
@@ -28,7 +27,7 @@ row() {
 
 # Records a row that is skipped after a stop. Dozens may follow and they delay the archive, so this starts no program.
 left_out() {
-  printf '    {"path":"nodes/%s/%s","kind":"%s","state":"skipped","why":"%s"},\n' "$node" "$path" "$kind" "$1" >>"$help/rows" || unwritable
+  printf '    {"path":"nodes/%s/%s","kind":"%s","state":"skipped","why":"%s"},\n' "$node" "$path" "$kind" "$1" >>"$help/$manifest_rows" || unwritable
 }
 
 settle() { state=$1 why=$2; }
@@ -67,6 +66,13 @@ row_now() {
   mkdir -p "${out%/*}"
   begun=$(stamp) began_at=$now
   attend "$@"
+  # curl before 7.33, as on CentOS 7, refuses this flag and speaks only HTTP/1.1.
+  case $code$how in
+    2*peer*) if grep -q -e '@HTTP_1_1@.*unknown' "$out" "$err" 2>/dev/null; then
+      for word; do shift && if [ "$word" != @HTTP_1_1@ ]; then set -- "$@" "$word"; fi; done
+      attend "$@"
+    fi ;;
+  esac
   # A new file of some bytes needs room, where one more line of an old one may need none.
   if [ -e "$help/full" ] || ! echo >"$help/room" || ! rm "$help/room"; then unwritable; fi
   now
@@ -86,6 +92,8 @@ least_room() {
   third=$((room / 3))
   if [ "$third" -lt 1048576 ]; then third=1048576; fi
   if [ "$left" -gt "$third" ]; then left=$third; fi
+  # The answers of all members can arrive at once, before any of them is counted.
+  if [ -n "$member" ] && [ "$left" -gt $((room / @MOST_MEMBERS@)) ]; then left=$((room / @MOST_MEMBERS@)); fi
   if [ "$cap" -gt "$left" ]; then cap=$left; fi
 }
 
@@ -103,9 +111,12 @@ is_in_vain() {
 # Whether etcd has already rejected this certificate or login. It logs each attempt, and the next diagnosis would read those lines.
 is_refused() {
   [ "$does" = run ] || return 1
-  case "$*" in
+  case "$how $*" in
+    # Peer URLs get another certificate.
+    peer,*) ;;
     *https://*) if [ "$refused" -gt 0 ] && [ "$refused" = "$asked_for_version" ]; then settle failed @CERTIFICATE_WHY@ && return; fi ;;
   esac
+  case $refusing in *" $it "*) settle failed @HANDSHAKE_WHY@ && return ;; esac
   if [ "$kind" = etcdctl ] && [ -n "$its_login$login_refused" ] && [ "$login_refused" = yes ]; then settle failed @LOGIN_WHY@ && return; fi
   if [ "$kind" = etcdctl ] && [ -n "$login_wanted" ]; then
     # A health check reads a key, and etcd logs the refusal as an error.
@@ -116,18 +127,19 @@ is_refused() {
 
 # Records a missing response or a rejection. A quick failure is cheap to retry, so it does not count as a missing response.
 heed_silence() {
-  case $path in http/version*) asked_for_version=$((asked_for_version + 1)) ;; esac
+  case $member$path in http/version*) asked_for_version=$((asked_for_version + 1)) ;; esac
   said() { cat "$out" "$err" 2>/dev/null | tr '[:upper:]' '[:lower:]' | grep -q "$@"; }
   if [ "$path" = etcdctl/login.txt ] && said @NO_USER@; then login_wanted=yes; fi
   case $state in failed | 'timed out') ;; *) return ;; esac
-  case $path in http/version*) if said @CERTIFICATE_REFUSED@; then refused=$((refused + 1)); fi ;; esac
+  case $member$path in http/version*) if said @CERTIFICATE_REFUSED@; then refused=$((refused + 1)); fi ;; esac
+  if [ -n "$member" ] && said @CERTIFICATE_REFUSED@ @CERTIFICATE_INVALID@; then refusing="$refusing$it "; fi
   if [ "$kind" = etcdctl ] && said @LOGIN_REFUSED@; then login_refused=yes; fi
   if [ "$ms" -ge @SLOW_MS@ ]; then cat "$out" "$err" 2>/dev/null | grep -q @ANSWERS@ || silent="$silent$path "; fi
 }
 
 # Backs off if etcd's last response was much slower than its fastest one.
 stand_back() {
-  case $kind in etcdctl | metrics | http) ;; *) return ;; esac
+  case $is_background$kind in etcdctl | metrics | http) ;; *) return ;; esac
   # Waiting does not help a member that does not respond at all.
   if [ "$slow_ms" -gt 0 ] && [ -n "$came" ]; then
     if [ "$slow_ms" -gt 5000 ]; then slow_ms=5000; fi
@@ -158,7 +170,9 @@ against() {
     api2)
       if ! older 3004; then why="API version 2 is asked of etcd before 3.4, and this is ${version_name:-of unknown version}"; fi
       ;;
-    unserved) if [ -n "$has_healthy" ]; then why=@SERVED@; elif [ -z "$named" ]; then why=@UNNAMED@; fi ;;
+    unserved) if [ -n "$has_healthy" ]; then why=@SERVED@; fi ;;
+    unlisted) if [ -n "$listed" ]; then why=@LISTED@; fi ;;
+    doubt) case $stalled$answering in " "*" $member "* | " $member "*) why=@ANSWERED@ ;; esac ;;
     nojournal) if [ -n "$has_journal" ]; then why="the journal has etcd's lines"; fi ;;
     small | users)
       if older 3003; then
@@ -169,6 +183,8 @@ against() {
         why=@LEARNER@
       elif [ "$slow_ms" -gt 0 ]; then
         why="etcd answers slowly: $slow_ms ms"
+      elif [ -n "$stalled" ] && [ -z "$has_healthy" ]; then
+        why=@STALLED@
       elif [ -n "$deep" ]; then
         return
       elif [ -z "$largest_db" ]; then
@@ -178,6 +194,7 @@ against() {
       fi
       ;;
   esac
+  why=${why:-$nobody}
 }
 
 # Whether etcd or etcdctl is known to be older than a version: 3004 is 3.4.
@@ -305,7 +322,7 @@ kept() {
     head) head -c $((cap + 1)) | counted ;;
     tail) tail -c $((cap + 1)) | counted ;;
     newest) head -c $((cap + 1)) | counted ;;
-    landmarks) tr -d '\000' | grep -F -f "$help/landmarks" | head -c $((cap + 1)) | counted ;;
+    landmarks) tr -d '\000' | grep -F -f "$shared/landmarks" | head -c $((cap + 1)) | counted ;;
   esac
 }
 
@@ -313,7 +330,7 @@ wanted() {
   case $how in
     *about=etcd*) tr -d '\000' | grep -e '^-- ' @ABOUT_ETCD@ ;;
     *about=system*) tr -d '\000' | grep -e '^-- ' @OF_SYSTEM@ ;;
-    *) case $out in */etcd-config.txt) only_settings ;; *) cat ;; esac ;;
+    *) case $out in */etcd-config.txt) only_settings ;; */http/vars*.json) only_flags ;; *) cat ;; esac ;;
   esac
 }
 
@@ -427,17 +444,29 @@ judge_read() {
 
 # Records the facts that later rows depend on: versions, sizes, the presence of a journal, response times and the remaining budget.
 take_note() {
-  case $when$path in
-    unserved*) ;;
+  room=$((room - ${bytes:-0})) all_bytes=$((all_bytes + ${bytes:-0} + ${err_bytes:-0}))
+  if [ -n "$member" ]; then
+    case $state$path in collectedhttp/version*) answering="$answering$member " ;; esac
+    return
+  fi
+  case $kind in etcdctl | metrics | http) if has_stalled; then stalled=yes; fi ;; esac
+  case $is_learner$when$path in
+    yes* | unserved*) ;;
     *http/health* | *etcdctl/endpoint-health* | *etcdctl/cluster-health*) if grep -q @HEALTHY@ "$out" 2>/dev/null; then has_healthy=yes; fi ;;
   esac
+  case $when$path in
+    unlisted* | *etcdctl/member-list.json) if [ -z "$listed" ] && grep -q '"peerURLs":' "$out" 2>/dev/null; then listed=$out; fi ;;
+  esac
   case $path in
-    http/version.json) server_version=$(sed -n -e 's/.*"etcdserver"/etcd /' -e 's/^etcd [^0-9]*\([0-9]*\)\.\([0-9]*\).*/\1 \2/p' "$out") ;;
+    http/version.json)
+      server_version=$(sed -n -e 's/.*"etcdserver"/etcd /' -e 's/^etcd [^0-9]*\([0-9]*\)\.\([0-9]*\).*/\1 \2/p' "$out")
+      if [ "$state" = collected ]; then has_version=yes; fi
+      ;;
     etcdctl/version.txt) client_version=$(sed -n 's/^ *etcdctl version[^0-9]*\([0-9]*\)\.\([0-9]*\).*/\1 \2/p' "$out") ;;
     etcdctl/endpoint-status.json)
       is_learner=''
       learners=$(tr , '\n' <"$out" | grep -c '"isLearner":true')
-      if [ "$learners" -gt 0 ] && [ "$learners" = "$(tr , '\n' <"$out" | grep -c '"Endpoint":')" ]; then is_learner=yes has_healthy=''; fi
+      if [ "$learners" -gt 0 ] && [ "$learners" = "$(tr , '\n' <"$out" | grep -c '"Endpoint":')" ]; then is_learner=yes; fi
       ;;
     etcdctl/member-list.json)
       voters=''
@@ -463,14 +492,21 @@ take_note() {
   version_name=''
   if [ -n "$client_version" ]; then version_name="etcdctl $((client_version / 1000)).$((client_version % 1000))"; fi
   if [ -n "$server_version" ]; then version_name="etcd $((server_version / 1000)).$((server_version % 1000))"; fi
-  room=$((room - ${bytes:-0}))
+  # A dead member delays a request to the whole cluster, but does not make the others slow.
+  case $path$state in *-cluster.*failed | *-cluster.*'timed out') return ;; esac
   case $kind in
     journal | log) log_room=$((log_room - ${bytes:-0})) ;;
     etcdctl) quickest etcdctl "$quick_etcdctl" && quick_etcdctl=$quick ;;
     metrics) quickest metrics "$quick_metrics" && quick_metrics=$quick ;;
     http) quickest http "$quick_http" && quick_http=$quick ;;
   esac
-  all_bytes=$((all_bytes + ${bytes:-0} + ${err_bytes:-0}))
+}
+
+# Whether a request hung, or shows a member without a leader. etcdctl omits the field then.
+has_stalled() {
+  case $state in failed | 'timed out') [ "$ms" -lt @SLOW_MS@ ] || return 0 ;; esac
+  [ -n "$bytes" ] || return 1
+  grep -q -x 'etcd_server_has_leader 0' "$out" || { grep -q '"Status":' "$out" && ! grep -q '"leader":' "$out"; }
 }
 
 quickest() {
@@ -497,11 +533,15 @@ write_row() {
     if [ -n "$err_bytes" ]; then printf ',"stderr":{"bytes":%s,"sha256":"%s"}' "$err_bytes" "$err_sum"; fi
     if [ -n "$cut" ]; then printf ',"truncated":"%s"' "$cut"; fi
     echo '},'
-  } >>"$help/rows" || unwritable
-  case $state in collected | empty | truncated | skipped | withheld) ;; *) missing=$((missing + 1)) ;; esac
-  if [ -n "$begun" ] && [ "$does" = run ]; then commands=$((commands + 1)); fi
+  } >>"$help/$manifest_rows" || unwritable
+  count_row
   # With the bundle on standard output, report progress to the receiver, and exit if it is gone.
   if [ "$target" = - ]; then printf 'etcd-triage: %s\n' "$path" >&2 || exit 130; else say "  $path: $state${why:+ ($why)}"; fi
+}
+
+count_row() {
+  case $state in '' | collected | empty | truncated | skipped | withheld) ;; *) missing=$((missing + 1)) ;; esac
+  if [ -n "$ms" ] && [ "$does" = run ]; then commands=$((commands + 1)); fi
 }
 
 planned() {

@@ -494,6 +494,23 @@ next_goes || within { match($0, /^[ \t]*/)
 { print }
 '
 
+# Removes the values of unknown variables from /debug/vars, and everything but etcd's flags from the command line in it.
+only_flags() {
+  awk -v known=' @SETTINGS@ ' '
+function is_known(name) { sub(/^experimental-/, "", name); if (!index(known, " " name " ")) sub(/^peer-/, "", name); return index(known, " " name " ") }
+/^[{}]?$/ || /^"(file_descriptor_limit|raft\.status)": / { print; next }
+!/^"[^"]*": / { print "[value removed]"; next }
+{ comma = sub(/,$/, "") ? "," : "" }
+!/^"cmdline": \["([^"]*\/)?etcd[^"\/]*"(,".*")?\]$/ { print substr($0, 1, index($0, "\": ") + 2) "null" comma; next }
+{ n = split(substr($0, 14, length($0) - 15), word, "\",\""); line = word[1]
+  for (i = 2; i <= n; i++) { flag = word[i]
+    if (!sub(/^-+/, "", flag)) continue
+    if (!index(flag, "=") && i < n && word[i + 1] !~ /^-/) flag = flag "=" word[++i]
+    name = flag; sub(/=.*/, "", name)
+    if (is_known(name)) line = line "\",\"--" flag }
+  print "\"cmdline\": [\"" line "\"]" comma }'
+}
+
 # Removes comments and the values of non-etcd settings from etcd's configuration file.
 only_settings() {
   awk -v known='@SETTINGS@' '
