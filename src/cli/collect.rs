@@ -573,6 +573,9 @@ fn describe_step(step: &Step, words: &Words) -> String {
         StepAction::Run { argv, env, .. } => {
             Row { argv: argv.clone(), env: env.clone(), ..Row::default() }.command_line()
         }
+        StepAction::Excerpt { from, .. } => {
+            fill(words.collect.reads, &Values::from([("files", from.clone())]))
+        }
         StepAction::Read(files) | StepAction::Logs(files) => {
             fill(words.collect.reads, &Values::from([("files", files.join(" "))]))
         }

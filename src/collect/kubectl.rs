@@ -531,6 +531,13 @@ impl PlanValues for PodValues<'_> {
                 vec![if self.found.is_empty() { NO_POD } else { self.found }.to_owned()]
             }
             "pod" => names(&|_| true),
+            // An external etcd has no pod, but its API server may answer.
+            "api_metrics" if !self.found.starts_with(ASK_HOSTS) => self
+                .site
+                .program(self.program)
+                .map(|_| self.program.to_owned())
+                .into_iter()
+                .collect(),
             "cluster" if !self.options.this_host_only => vec!["yes".to_owned()],
             "first_pod" => self.pods.iter().take(1).map(|pod| pod.name.clone()).collect(),
             "restarted_pod" => names(&|pod| pod.was_restarted),
@@ -550,6 +557,11 @@ impl PlanValues for PodValues<'_> {
     }
 
     fn set_action(&self, step: &mut Step, item: &str, action: &str, words: Vec<String>) {
+        if action == "api" {
+            let argv = std::iter::once(self.program.to_owned()).chain(words).collect();
+            step.action = plan::run(self.site, argv);
+            return;
+        }
         let Some(pod) = self.pods.iter().find(|pod| pod.name == item) else {
             step.action = StepAction::Nothing { why: words.concat().into(), missed: true };
             return;

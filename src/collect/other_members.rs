@@ -81,7 +81,7 @@ impl OtherMembers {
                 .client_setting("endpoints")
                 .map(|found| found.value)
                 .into_iter()
-                .chain(site.api_server_etcd_urls())
+                .chain(site.api_server().and_then(|mut server| server.flags.remove("etcd-servers")))
                 .collect(),
             initial: site
                 .setting("initial-cluster")

@@ -46,12 +46,13 @@ pub(super) const NO_JOURNAL: &[&str] =
     &["no journal files were found", "no journal files were opened"];
 
 /// Error messages which show that a command does not apply here, mostly because systemd is not
-/// running.
+/// running. The last is the API server's for a user who may not read its metrics.
 pub(super) const NOT_APPLICABLE: &[&str] = &[
     "not been booted with systemd",
     "failed to connect to bus",
     "failed to create bus connection",
     "executable file not found",
+    "cannot get path",
 ];
 
 /// The maximum length of an error message in the manifest. The full text is in the row's standard
@@ -75,6 +76,7 @@ pub(super) fn planned(step: &Step, node: &str) -> Row {
     match &step.action {
         StepAction::Run { argv, env, .. } => (row.argv, row.env) = (argv.clone(), env.clone()),
         StepAction::Read(files) | StepAction::Logs(files) => row.reads.clone_from(files),
+        StepAction::Excerpt { from, .. } => row.reads = vec![from.clone()],
         StepAction::Nothing { .. } => {}
     }
     row
@@ -129,6 +131,14 @@ impl Runner<'_> {
                 row.started = Some(timestamp());
                 self.read(step, files, row)?;
             }
+            StepAction::Excerpt { lines, .. } => {
+                row.started = Some(timestamp());
+                let path = self.spool.prepare_path(&row.path)?;
+                let mut out = Recorder::new(path, step.keep, self.redactor, None);
+                lines.iter().try_for_each(|line| out.take(format!("{line}\n").as_bytes()))?;
+                row.state = Some(RowState::Collected);
+                record_output(out.finish()?, row);
+            }
             StepAction::Run { file: None, argv, .. } => {
                 let name = argv.first().map_or("the program", String::as_str);
                 set_state(
@@ -166,7 +176,7 @@ impl Runner<'_> {
     fn environment(&self, step: &Step, step_env: &Variables, has_login: bool) -> Variables {
         let mut all = self.job.env.clone();
         all.extend(step_env.clone());
-        if step.node.is_some() {
+        if step.node.is_some() || step.kind == "kubernetes" {
             all.extend(self.job.env_of_kubectl.clone());
         }
         if let Some(login) = self.job.login.as_ref().filter(|_| has_login) {

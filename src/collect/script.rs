@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::{
     ByteBudget, Login, Options, Stop, budget, conditions, learners, other_members, pace,
-    plan::{self, connection, table},
+    plan::{self, connection, filters::LINE_FILTERS, table},
     row,
     site::{self, places},
     skip_unanswered,
@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// The parts of the script: header, redaction, small helpers, running and recording rows, finding
-/// etcd and its members, and the plan.
+/// etcd, its members and its clients, and the plan.
 const TEMPLATES: &[&str] = &[
     include_str!("script/head.sh"),
     include_str!("script/secrets.sh"),
@@ -29,6 +29,7 @@ const TEMPLATES: &[&str] = &[
     include_str!("script/background.sh"),
     include_str!("script/find.sh"),
     include_str!("script/members.sh"),
+    include_str!("script/clients.sh"),
     include_str!("script/plan.sh"),
 ];
 
@@ -54,8 +55,7 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
     values.extend([
         ("VERSION", env!("CARGO_PKG_VERSION").to_owned()),
         ("FORMAT", FORMAT.to_owned()),
-        ("ABOUT_ETCD", patterns(table::ABOUT_ETCD)),
-        ("OF_SYSTEM", patterns(table::SYSLOG_KEYWORDS)),
+        ("FILTERS", filter_cases()),
         ("DENIED", format!("-F {}", patterns(row::DENIED))),
         ("NO_JOURNAL", format!("-F {}", patterns(row::NO_JOURNAL))),
         ("NOT_HERE", format!("-F {}", patterns(row::NOT_APPLICABLE))),
@@ -171,8 +171,10 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
         ("VARIABLES", places::ENV_FILES.join(" ")),
         ("YAML", places::YAML_FILES.join(" ")),
         ("MANIFESTS", places::MANIFESTS.join(" ")),
-        ("API_SERVERS", places::API_SERVER_ENV_FILES.join(" ")),
-        ("PATRONI", places::PATRONI.join(" ")),
+        ("API_SERVERS", site::API_SERVER_ENV_FILES.join(" ")),
+        ("API_SERVER_FLAGS", site::API_SERVER_FLAGS.join(" ")),
+        ("PATRONI", site::patroni::PATRONI.join(" ")),
+        ("PATRONI_LOGS", site::patroni::USUAL_LOGS.join(" ")),
         ("CLIENT_FILES", lines(places::CLIENT_FILES.iter().map(|files| files.join(" ")).collect())),
         (
             "SUPERVISORS",
@@ -208,6 +210,18 @@ fn quoted(words: &str) -> String {
 /// Returns a grep `-e` argument for each literal string.
 fn patterns(words: &[&str]) -> String {
     words.iter().map(|word| format!("-e {}", quoted(word))).collect::<Vec<_>>().join(" ")
+}
+
+/// Returns a branch of a `case` statement for each line filter that the script's rows use.
+fn filter_cases() -> String {
+    let used = LINE_FILTERS
+        .iter()
+        .filter(|(name, _)| table::host_rows().contains(&format!("about={name}")));
+    let case = |(name, words): &(&str, &[&str])| {
+        let lines: Vec<String> = words.chunks(6).map(patterns).collect();
+        format!("*about={name}*) with_words {} ;;", lines.join(" \\\n      "))
+    };
+    used.map(case).collect::<Vec<_>>().join("\n    ")
 }
 
 /// Packs words into long lines, each word followed by `~`, which none contains. One word per line

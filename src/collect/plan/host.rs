@@ -4,10 +4,13 @@ use super::{
     Options, Site, Step, StepAction, connection::Connection, file_name, placeholders::Port, run,
     table::PlanValues,
 };
-use crate::collect::other_members::port_of;
+use crate::collect::{
+    other_members::{host_of, is_loopback, port_of},
+    site::ApiServer,
+};
 
 /// The units of etcd clients. Their log lines about etcd show the impact on them.
-pub(in crate::collect) const CLIENTS: &[&str] = &["kube-apiserver", "kube-proxy"];
+pub(in crate::collect) const CLIENTS: &[&str] = &["kube-proxy"];
 
 /// The reason recorded for rows that need the data directory when none was found.
 pub(in crate::collect) const NO_DATA_DIR: &str =
@@ -33,6 +36,33 @@ pub(super) struct Host<'a> {
     pub data_dir: Option<String>,
     /// Files into which etcd writes its log.
     pub own_logs: Vec<String>,
+    pub api_server: Option<ApiServer>,
+}
+
+impl Host<'_> {
+    /// Returns the values of the variables about the API server.
+    fn of_api_server(&self, name: &str) -> Option<Vec<String>> {
+        let server = self.api_server.as_ref()?;
+        Some(match name {
+            "api_server" => vec![server.from.clone()],
+            "api_server_flags" => {
+                server.flags.iter().map(|(name, value)| format!("--{name}={value}")).collect()
+            }
+            "api_server_cert" => vec![self.site.api_server_file(server, "etcd-certfile")?],
+            "api_server_ca" => vec![self.site.api_server_file(server, "etcd-cafile")?],
+            // An API server of another etcd need not have a certificate that this one accepts.
+            _ => {
+                let own = self.site.setting("advertise-client-urls")?.value;
+                let is_own = |url: &str| {
+                    own.split(',').any(|own| {
+                        own == url || is_loopback(host_of(url)) && port_of(own) == port_of(url)
+                    })
+                };
+                server.flags.get("etcd-servers")?.split(',').find(|url| is_own(url))?;
+                vec![self.site.host_path(self.site.setting("trusted-ca-file")?).value]
+            }
+        })
+    }
 }
 
 /// Returns `words` if `condition` holds, otherwise an empty list.
@@ -108,6 +138,13 @@ impl PlanValues for Host<'_> {
             ),
             "etcd_logs" => site.container_logs("etcd"),
             "server_logs" => site.container_logs("kube-apiserver"),
+            "api_server" | "api_server_flags" | "api_server_cert" | "api_server_ca"
+            | "ca_for_api_server" => self.of_api_server(name).unwrap_or_default(),
+            "sees_processes" => only_if(site.shows_all_processes(), &["yes"]),
+            "patroni_units" => only_if(site.patroni.is_some(), &["patroni*"]),
+            "patroni_logs" => {
+                site.patroni.as_ref().map(|patroni| patroni.logs.clone()).unwrap_or_default()
+            }
             "system_logs" => site.system_logs(),
             "own_log" => own_logs.iter().take(1).cloned().collect(),
             "more_own_logs" => own_logs.iter().skip(1).cloned().collect(),
@@ -152,6 +189,10 @@ impl PlanValues for Host<'_> {
         step.action = match action {
             "read" if step.kind == "log" => StepAction::Logs(words),
             "read" => StepAction::Read(words),
+            "excerpt" => StepAction::Excerpt {
+                from: item.to_owned(),
+                lines: words.into_iter().skip(1).collect(),
+            },
             "missed" | "skipped" => {
                 StepAction::Nothing { why: words.concat().into(), missed: action == "missed" }
             }

@@ -2,6 +2,7 @@
 //! same plan that a real run executes.
 
 pub(in crate::collect) mod connection;
+pub(in crate::collect) mod filters;
 mod host;
 pub(in crate::collect) mod placeholders;
 pub(in crate::collect) mod table;
@@ -75,6 +76,13 @@ pub enum StepAction {
     Read(Vec<String>),
     /// Read log files one after the other, compressed ones too.
     Logs(Vec<String>),
+    /// Store lines that were taken from a file, the rest of which must not leave the host.
+    Excerpt {
+        /// The file.
+        from: String,
+        /// The lines.
+        lines: Vec<String>,
+    },
     /// Do nothing, because the step is impossible or does not apply.
     Nothing {
         /// The reason, recorded in the manifest.
@@ -223,6 +231,7 @@ impl Plan {
             has_other_clusters: !others.is_empty(),
             data_dir,
             own_logs,
+            api_server: site.api_server(),
         };
         Self { steps: table::steps(options, &host), found, others: members }
     }

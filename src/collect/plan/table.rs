@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::{Keep, Options, Step, StepAction, When, file_name};
+use super::{Keep, Options, Step, StepAction, When, file_name, filters::LINE_FILTERS};
 
 /// The plan table, with one row per collected file.
 const ROWS: &str = include_str!("rows.txt");
@@ -16,15 +16,6 @@ pub(in crate::collect) fn host_rows() -> &'static str {
 /// A placeholder argument, replaced at run time with the lowest revision that a member has just
 /// reported. It is dropped if no member reported one.
 pub(in crate::collect) const AT_REVISION: &str = "--rev=REVISION";
-
-/// The filter for other programs' logs. It keeps lines about etcd, including the kubelet's lines
-/// about its container.
-pub(in crate::collect) const ABOUT_ETCD: &[&str] = &["etcd", ":2379", ":2380"];
-
-/// The filter for syslog files. It keeps lines from or about etcd, and those of the kernel and
-/// systemd.
-pub(in crate::collect) const SYSLOG_KEYWORDS: &[&str] =
-    &["etcd", ":2379", ":2380", "kernel", "systemd"];
 
 /// Resolves the variables and actions of the plan table for a host or for pods.
 pub(in crate::collect) trait PlanValues {
@@ -157,10 +148,8 @@ impl Step {
     /// Returns the strings of which a line must contain one to be kept. An empty list keeps all
     /// lines.
     pub(in crate::collect) fn line_filter(&self) -> &'static [&'static str] {
-        match self.option_values("about").first() {
-            Some(&"etcd") => ABOUT_ETCD,
-            Some(_) => SYSLOG_KEYWORDS,
-            None => &[],
-        }
+        let about = self.option_values("about");
+        let filter = LINE_FILTERS.iter().find(|(name, _)| about.contains(name));
+        filter.map_or(&[], |(_, words)| words)
     }
 }

@@ -1,12 +1,14 @@
 //! Inspects the host before any command runs: etcd's process, its settings and their sources, its
 //! logs, the installed tools and the host name.
 
+mod api_server;
 mod by_hand;
 mod container;
 mod files;
 pub(super) mod logs;
 #[cfg(test)]
 pub(in crate::collect) mod made_up;
+pub(super) mod patroni;
 pub(super) mod places;
 mod process;
 mod purpose;
@@ -18,6 +20,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+pub(in crate::collect) use api_server::{API_SERVER_ENV_FILES, API_SERVER_FLAGS, ApiServer};
 pub(in crate::collect) use by_hand::{ETCD_LOG_MARKERS, LOCAL_FILE_SYSTEMS, SEARCH_ROOTS};
 pub use container::{Container, Engine};
 use places::Source;
@@ -76,6 +79,8 @@ pub struct Site {
     pub processes: Vec<Process>,
     /// The folders that are searched for programs.
     pub folders: Vec<PathBuf>,
+    /// Patroni, if it runs or is configured here.
+    pub(in crate::collect) patroni: Option<patroni::Patroni>,
     /// The number of leading entries in `folders` that a shell searches by default.
     searched: usize,
     /// The file system root: `/`, except in tests.
@@ -106,14 +111,18 @@ impl Site {
         let more =
             more.chain(of_etcd.map(|folder| files::under_root(root, &folder.to_string_lossy())));
         folders.extend(more.filter(|folder| seen.insert(folder.clone())));
+        let patroni = patroni::find(root);
+        let mut client = places::client_sources(root);
+        client.extend(patroni.iter().flat_map(|patroni| patroni.sources.clone()));
         Self {
             host: host_name(),
+            patroni,
             processes,
             folders,
             searched,
             root: root.to_owned(),
             server: places::server_sources(root),
-            client: places::client_sources(root),
+            client,
         }
     }
 
@@ -330,19 +339,9 @@ impl Site {
         tables.iter().flatten().flat_map(|table| table.lines().filter_map(socket)).collect()
     }
 
-    /// Returns the `--etcd-servers` value of a local API server, from its process, its manifest or
-    /// its unit files.
-    pub fn api_server_etcd_urls(&self) -> Option<String> {
-        let texts = places::api_servers(&self.root);
-        // `--etcd-servers-overrides` is another flag.
-        let values = texts
-            .iter()
-            .flat_map(|text| text.split("--etcd-servers").skip(1))
-            .filter_map(|rest| rest.strip_prefix(['=', ' ', '\0']));
-        let mut urls = values.filter_map(|rest| {
-            rest.split(|c: char| c.is_whitespace() || "\0\"'\\".contains(c)).next()
-        });
-        urls.find(|urls| !urls.is_empty()).map(str::to_owned)
+    /// Whether the processes of other users are visible, which `hidepid` prevents.
+    pub fn shows_all_processes(&self) -> bool {
+        files::exists(&files::under_root(&self.root, "/proc/1"))
     }
 
     /// Returns this host's addresses from the kernel's routing table, where each is followed by a

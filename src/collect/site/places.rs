@@ -8,6 +8,7 @@ use super::{
     files,
     settings::{self, Settings},
 };
+use crate::text::is_number;
 
 /// The path of a file on the host, and the settings in it.
 pub(super) type Source = (String, Settings);
@@ -55,15 +56,6 @@ pub(in crate::collect) const YAML_FILES: &[&str] = &[
 pub(in crate::collect) const MANIFESTS: &[&str] =
     &["/etc/kubernetes/manifests", "/var/lib/rancher/rke2/agent/pod-manifests"];
 
-/// Patroni's configuration files.
-pub(in crate::collect) const PATRONI: &[&str] = &[
-    "/etc/patroni.yml",
-    "/etc/patroni.yaml",
-    "/etc/patroni/patroni.yml",
-    "/etc/patroni/config.yml",
-    "/etc/patroni/patroni.yaml",
-];
-
 /// The CA certificate, client certificate and key that each distribution creates for etcd clients.
 pub(in crate::collect) const CLIENT_FILES: &[[&str; 3]] = &[
     [
@@ -82,30 +74,6 @@ pub(in crate::collect) const CLIENT_FILES: &[[&str; 3]] = &[
         "/var/lib/rancher/k3s/server/tls/etcd/server-client.key",
     ],
 ];
-
-/// The environment files of an API server, which may list its etcd servers.
-pub(in crate::collect) const API_SERVER_ENV_FILES: &[&str] = &[
-    "/etc/kubernetes/apiserver",
-    "/etc/kubernetes/kube-apiserver",
-    "/opt/kubernetes/cfg/kube-apiserver.conf",
-    "/opt/kubernetes/cfg/kube-apiserver",
-];
-
-/// Returns the texts that may list an API server's etcd servers: its command line, manifest, unit
-/// and environment files.
-pub(super) fn api_servers(root: &Path) -> Vec<String> {
-    let proc = files::under_root(root, "/proc");
-    let is_it = |pid: &String| text(root, &format!("/proc/{pid}/comm")).trim() == "kube-apiserver";
-    let pids = files::names(&proc)
-        .into_iter()
-        .filter(|name| name.bytes().all(|byte| byte.is_ascii_digit()))
-        .filter(is_it);
-    let mut paths: Vec<String> = pids.map(|pid| format!("/proc/{pid}/cmdline")).collect();
-    paths.extend(MANIFESTS.iter().map(|folder| format!("{folder}/kube-apiserver.yaml")));
-    paths.extend(UNIT_FOLDERS.iter().map(|folder| format!("{folder}/kube-apiserver.service")));
-    paths.extend(API_SERVER_ENV_FILES.iter().map(|path| (*path).to_owned()));
-    paths.iter().map(|path| text(root, path)).collect()
-}
 
 /// Returns etcd's own settings from files, most reliable first: its unit and the files that it
 /// references, the usual files, then manifests.
@@ -148,16 +116,18 @@ pub(super) fn client_sources(root: &Path) -> Vec<Source> {
             .map(|(name, path)| (name.to_owned(), (*path).to_owned()));
         ("the usual place".to_owned(), named.collect())
     });
-    let patroni =
-        PATRONI.iter().map(|path| ((*path).to_owned(), settings::parse_patroni(&text(root, path))));
-    variables
-        .chain(sets)
-        .chain(patroni)
-        .filter(|(_, settings): &Source| !settings.is_empty())
-        .collect()
+    variables.chain(sets).filter(|(_, settings): &Source| !settings.is_empty()).collect()
 }
 
-fn text(root: &Path, path: &str) -> String {
+/// Returns the ids of the processes whose name `is_wanted`, in the order of their digits.
+pub(super) fn pids_named(root: &Path, is_wanted: fn(&str) -> bool) -> Vec<String> {
+    let mut pids = files::names(&files::under_root(root, "/proc"));
+    pids.retain(|pid| is_number(pid) && is_wanted(text(root, &format!("/proc/{pid}/comm")).trim()));
+    pids
+}
+
+/// Returns the text of a file, or nothing if it cannot be read.
+pub(super) fn text(root: &Path, path: &str) -> String {
     files::text(&files::under_root(root, path)).unwrap_or_default()
 }
 

@@ -284,7 +284,7 @@ fn folder_of_program(folder: &Path) -> Option<PathBuf> {
 
 /// Returns the paths that standard error and standard output point to. Pipes and sockets have no
 /// path.
-fn output_files(folder: &Path) -> Vec<String> {
+pub(super) fn output_files(folder: &Path) -> Vec<String> {
     let targets = ["fd/2", "fd/1"]
         .iter()
         .filter_map(|fd| fs::read_link(folder.join(fd)).ok()?.into_os_string().into_string().ok());

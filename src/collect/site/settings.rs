@@ -1,5 +1,5 @@
-//! Parses etcd's settings from environment files, systemd units, static pod manifests, etcd's YAML
-//! and Patroni's YAML.
+//! Parses etcd's settings from environment files, systemd units, static pod manifests and etcd's
+//! YAML.
 //!
 //! The parsers work line by line, because only scalars and short lists are needed and the files may
 //! be malformed.
@@ -100,54 +100,13 @@ pub(super) fn parse_yaml(text: &str) -> Settings {
     settings
 }
 
-/// Parses the etcd section of Patroni's configuration into etcdctl settings: `endpoints`, `cacert`,
-/// `cert`, `key`.
-pub(super) fn parse_patroni(text: &str) -> Settings {
-    let (mut settings, mut section, mut hosts, mut in_hosts) =
-        (Settings::new(), String::new(), Vec::new(), false);
-    for line in text.lines() {
-        let is_in = matches!(section.as_str(), "etcd" | "etcd3");
-        if let Some(item) = line.trim().strip_prefix("- ").filter(|_| is_in && in_hosts) {
-            hosts.push(unquoted(item.trim()).to_owned());
-            continue;
-        }
-        let Some((is_nested, name, value)) = scalar(line) else { continue };
-        if !is_nested {
-            (section, in_hosts) = (name.to_owned(), false);
-            continue;
-        }
-        if !is_in {
-            continue;
-        }
-        in_hosts = name == "hosts";
-        match name {
-            "host" | "hosts" | "url" if !value.is_empty() => {
-                hosts.extend(value.split(',').map(|host| host.trim().to_owned()))
-            }
-            "cacert" | "cert" | "key" | "protocol" if !value.is_empty() => {
-                settings.insert(name.to_owned(), value.to_owned());
-            }
-            _ => {}
-        }
-    }
-    let scheme = settings.remove("protocol").unwrap_or_else(|| "http".to_owned());
-    let url = |host: &String| {
-        if host.contains("://") { host.clone() } else { format!("{scheme}://{host}") }
-    };
-    if !hosts.is_empty() {
-        settings
-            .insert("endpoints".to_owned(), hosts.iter().map(url).collect::<Vec<_>>().join(","));
-    }
-    settings
-}
-
 fn without_comment(line: &str) -> &str {
     line.split(" #").next().unwrap_or(line).trim_end()
 }
 
 /// Parses `name: value`. Returns whether the line is indented, the name, and the value without
 /// quotes or a comment.
-fn scalar(line: &str) -> Option<(bool, &str, &str)> {
+pub(super) fn scalar(line: &str) -> Option<(bool, &str, &str)> {
     let text = without_comment(line);
     let is_nested = text.starts_with([' ', '\t']);
     let (name, value) = text.trim().split_once(':')?;
@@ -159,7 +118,7 @@ fn scalar(line: &str) -> Option<(bool, &str, &str)> {
 }
 
 /// Strips one pair of surrounding quotes.
-fn unquoted(text: &str) -> &str {
+pub(super) fn unquoted(text: &str) -> &str {
     let text = text.trim();
     let inner = |sign: char| text.strip_prefix(sign).and_then(|text| text.strip_suffix(sign));
     inner('"').or_else(|| inner('\'')).unwrap_or(text)
@@ -233,22 +192,5 @@ mod tests {
         ] {
             assert_eq!(formatted(&parse_yaml(list)), ["log-outputs /a.log,stderr", "name x"]);
         }
-    }
-
-    #[test]
-    fn etcd_endpoints_are_read_from_patroni() {
-        let text = "scope: main\netcd3:\n  hosts:\n  - 10.0.0.1:2379\n  - 10.0.0.2:2379\n  protocol: https\n  cacert: /etc/ca.crt\npostgresql:\n  host: elsewhere\n";
-        assert_eq!(
-            formatted(&parse_patroni(text)),
-            ["cacert /etc/ca.crt", "endpoints https://10.0.0.1:2379,https://10.0.0.2:2379"]
-        );
-        assert_eq!(
-            formatted(&parse_patroni("etcd:\n  host: 127.0.0.1:2379\n")),
-            ["endpoints http://127.0.0.1:2379"]
-        );
-        assert_eq!(
-            formatted(&parse_patroni("zookeeper:\n  hosts: 10.0.0.1:2181\n")),
-            Vec::<String>::new()
-        );
     }
 }

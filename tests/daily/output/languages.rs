@@ -351,6 +351,7 @@ const UNTRANSLATED: &[&str] = &[
     "failed to connect to bus",
     "failed to create bus connection",
     "executable file not found",
+    "cannot get path",
     "connection to the server",
     "unable to connect to the server",
     "tls handshake timeout",

@@ -1,0 +1,86 @@
+//! The filters for the output of programs other than etcd. A line is kept if it contains one of the
+//! filter's strings.
+
+/// The filters by the name that the option `about` gives.
+pub(in crate::collect) const LINE_FILTERS: &[(&str, &[&str])] = &[
+    ("etcd", ABOUT_ETCD),
+    ("system", SYSLOG),
+    ("server", API_SERVER),
+    ("patroni", PATRONI),
+    ("resources", API_SERVER_SERIES),
+];
+
+/// Lines about etcd, including the kubelet's lines about its container.
+const ABOUT_ETCD: &[&str] = &["etcd", ":2379", ":2380"];
+
+/// Lines from or about etcd, and those of the kernel and systemd.
+const SYSLOG: &[&str] = &["etcd", ":2379", ":2380", "kernel", "systemd"];
+
+/// An API server's lines about etcd, its starts, and its fatal errors, which often do not name etcd.
+const API_SERVER: &[&str] = &[
+    "etcd",
+    ":2379",
+    ":2380",
+    "] Version: v",
+    "Serving securely",
+    "command failed",
+    // klog's fatal level and the month, behind the prefix of a CRI log, the journal or Docker.
+    " F F0",
+    " F F1",
+    "]: F0",
+    "]: F1",
+    "\"log\":\"F0",
+    "\"log\":\"F1",
+    " F Error: ",
+    "]: Error: ",
+    "\"log\":\"Error: ",
+];
+
+/// Patroni's decisions and its errors about etcd. PostgreSQL may log statements to the same place,
+/// so a single word such as "leader" would let the customer's data through.
+const PATRONI: &[&str] = &[
+    "Lock owner: ",
+    "no action. ",
+    "emoting self",
+    "emoted self",
+    "romoted self",
+    "leader lock",
+    "leader key",
+    "session lock",
+    "with DCS",
+    "DCS is not",
+    "failsafe mode",
+    "Loop time exceeded",
+    "etcd server",
+    "Etcd is not",
+    "EtcdException",
+    "EtcdConnectionFailed",
+    "patroni.dcs.etcd",
+    "etcdserver: ",
+    "Request to server http",
+    "Failed to get list of machines",
+    "waiting on etcd",
+    "watchprefix failed",
+    "following a different leader",
+    "following new leader",
+    "as a secondary",
+    "manual failover: ",
+    "switchover: ",
+    "PAUSE: ",
+];
+
+/// The series of an API server that count objects, requests to etcd and bytes by resource. All of
+/// its metrics take about 2 MB.
+const API_SERVER_SERIES: &[&str] = &[
+    "apiserver_storage_objects{",
+    "apiserver_resource_objects{",
+    "apiserver_resource_size_estimate_bytes{",
+    "etcd_object_counts{",
+    "etcd_requests_total{",
+    "etcd_request_errors_total{",
+    "etcd_request_duration_seconds_count{",
+    "apiserver_request_body_size_bytes_sum{",
+    "apiserver_response_sizes_sum{",
+    "apiserver_storage_list_fetched_objects_total{",
+    "process_start_time_seconds ",
+];
