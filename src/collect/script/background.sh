@@ -10,22 +10,22 @@ is_for_background() {
 # Starts the current row in the background. If it ends without a word, the manifest says that it was stopped.
 in_background() {
   started_rows=$((started_rows + 1))
-  mkdir "$shared/$started_rows" && echo "$started_rows" >>"$shared/rows" || unwritable
-  (
-    help=$shared/$started_rows kind=${path%%/*}
-    left_out 'the collection was told to stop while it ran'
-  )
-  (
-    help=$shared/$started_rows is_background=yes
-    trap 'stop=signal' TERM HUP
-    trap ': >"$help/done"' EXIT
-    await_turn
-    manifest_rows=next
-    this_row
-    mv "$help/next" "$help/rows"
-    printf '%s\n' "$path" "$when" "$kind" "$how" "$member" "$it" "$state" "$ms" "$bytes" "$err_bytes" "$does" >"$help/facts"
-  ) </dev/null >/dev/null &
-  background="$background $!" pending="$pending $started_rows,$queue,/$path"
+  if ! mkdir "$shared/$started_rows" || ! echo "$started_rows" >>"$shared/rows"; then unwritable; fi
+  help=$shared/$started_rows kind=${path%%/*}
+  left_out 'the collection was told to stop while it ran'
+  background_row </dev/null >/dev/null &
+  help=$shared background="$background $!" pending="$pending $started_rows,$queue,/$path"
+}
+
+background_row() {
+  trap 'stop=signal' TERM HUP
+  trap ': >"$help/done"' EXIT
+  is_background=yes manifest_rows=next
+  await_turn
+  this_row
+  mv "$help/next" "$help/rows"
+  printf '%s\n' "$path" "$when" "$kind" "$how" "$member" "$it" "$state" "$ms" "$bytes" "$err_bytes" "$does" >"$help/facts"
+  exit
 }
 
 # Waits for the earlier background rows that the current row needs, or that are in its queue.
@@ -74,8 +74,9 @@ finish_background() {
   if [ -n "$pending" ]; then end_background; fi
   for pid in $background; do wait "$pid"; done
   take_finished
-  awk -v top="$shared" '/^[0-9]+$/ { file = top "/" $0 "/rows"; while ((getline line <file) > 0) print line; close(file); next } 1' "$shared/rows" >"$shared/next" &&
-    mv "$shared/next" "$shared/rows" || unwritable
+  awk -v top="$shared" '/^[0-9]+$/ { file = top "/" $0 "/rows"; while ((getline line <file) > 0) print line; close(file); next } 1' "$shared/rows" \
+    >"$shared/next" || unwritable
+  mv "$shared/next" "$shared/rows"
   background=''
 }
 

@@ -58,23 +58,6 @@ of_unit() {
     n = split($0, words, " "); for (i = 1; i <= n; i++) print plain(words[i]) }' | of_variables ETCD_
 }
 
-# Parses the etcd section of Patroni's configuration.
-of_patroni() {
-  awk "$of_text"'
-    function add(s,  n, i, part) { n = split(s, part, ","); for (i = 1; i <= n; i++) hosts[++count] = bare(part[i]) }
-    (section == "etcd" || section == "etcd3") && in_hosts && /^[ \t]*- / { line = bare($0); add(plain(substr(line, 3))); next }
-    scalar($0) { if (!nested) { section = name; in_hosts = 0; next }
-      if (section != "etcd" && section != "etcd3") next
-      in_hosts = name == "hosts"
-      if (value == "") next
-      if (name == "host" || name == "hosts" || name == "url") add(value)
-      if (name == "protocol") scheme = value
-      if (name == "cacert" || name == "cert" || name == "key") print name "\t" value }
-    END { if (scheme == "") scheme = "http"
-      for (i = 1; i <= count; i++) urls = urls (i > 1 ? "," : "") (hosts[i] ~ /:\/\// ? hosts[i] : scheme "://" hosts[i])
-      if (count) print "endpoints\t" urls }'
-}
-
 # Appends the source to each line as the third field.
 from() { awk -v from="$1" '{ print $0 "\t" from }'; }
 
@@ -248,7 +231,7 @@ read_files() {
     done <<-END
 	@CLIENT_FILES@
 	END
-    for path in @PATRONI@; do [ -f "$root$path" ] && of_patroni <"$root$path" | from "$path"; done
+    while read -r path; do of_patroni <"$root$path" | from "$path"; done <"$help/patroni"
   } >"$help/client" 2>/dev/null
 }
 

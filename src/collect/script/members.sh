@@ -109,7 +109,7 @@ member_urls() {
 named_by() {
   case $1 in
     clients) if client endpoints; then printf '%s\n' "$value"; fi ;;
-    api_server) of_api_server ;;
+    api_server) api_server_flag etcd-servers ;;
     logs) members_in_logs | at_client_port ;;
     settings) initial_peers | at_client_port ;;
   esac
@@ -133,18 +133,6 @@ beside_own() {
     host = at; sub(/.*:\/\//, "", host); its_port = host; sub(/.*:/, "", its_port); sub(/:[0-9]+$/, "", host)
     is_here = host == "localhost" || host ~ /^127\./ || host == "[::1]" || index(own, " " host " ")
     if (!is_here || its_port != port) print at }'
-}
-
-# Prints the --etcd-servers value of an API server, from its process, manifest, unit or environment files.
-of_api_server() {
-  {
-    grep -lx kube-apiserver "$root"/proc/[0-9]*/comm | sed 's#comm$#cmdline#'
-    for folder in @MANIFESTS@; do printf '%s\n' "$root$folder/kube-apiserver.yaml"; done
-    for folder in @UNIT_FOLDERS@; do printf '%s\n' "$root$folder/kube-apiserver.service"; done
-    for path in @API_SERVERS@; do printf '%s\n' "$root$path"; done
-  } 2>/dev/null | while read -r path; do
-    if [ -f "$path" ]; then tr '\000"\047\134' '    ' <"$path" | sed -n 's/.*--etcd-servers[= ]\([^ 	]\{1,\}\).*/\1/p'; fi
-  done 2>/dev/null | head -n 1
 }
 
 # Turns peer URLs into client URLs with the local client port. A member with peer TLS rejects plain HTTP and logs that as an error.

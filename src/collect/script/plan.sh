@@ -287,7 +287,7 @@ seal() {
 clean_up() {
   if [ -n "$listener" ]; then kill "$listener" 2>/dev/null; fi
   end_background
-  if [ -n "$help" ]; then rm -rf "$work" "$help"; fi
+  if [ -n "$help" ]; then rm -rf "$work" "$work.help"; fi
   if [ -n "$packed" ]; then rm -rf "$packed"; fi
 }
 
@@ -435,8 +435,10 @@ END
   if [ -n "$kept_pids" ]; then note "etcd: ${embedded:+within }process $(printf '%s' "$kept_pids" | sed 's/,/, /g')"; else note 'etcd: no process is seen'; fi
   for pid in $strangers; do note "process $pid is left out: it is an etcd of other URLs, of another cluster, or in a network of its own"; done
   if [ -n "$container" ]; then note "container: $container ($engine)"; fi
+  find_patroni
   read_files
   find_ways
+  find_api_server
   find_logs
   name_values
   if [ -n "$dry" ]; then

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------- 4 Running, limiting and recording a row
 
-# row run|read|missed|skipped WORDS...: collects one row of the table in section 6, which explains the columns.
+# row run|read|excerpt|missed|skipped WORDS...: collects one row of the table in section 6, which explains the columns.
 row() {
   when=$its_when within=$its_time keep=${its_keep%:*} cap=$((${its_keep#*:} * 1024)) kind=${path%%/*} does=$1 its_needs=''
   shift
@@ -247,6 +247,7 @@ start() {
       ;;
     read) of_read "$@" & ;;
     logs) of_logs "$@" & ;;
+    excerpt) shift && printf '%s\n' "$@" & ;;
   esac
   child=$!
   echo "$child" >"$help/pid"
@@ -328,11 +329,13 @@ kept() {
 
 wanted() {
   case $how in
-    *about=etcd*) tr -d '\000' | grep -e '^-- ' @ABOUT_ETCD@ ;;
-    *about=system*) tr -d '\000' | grep -e '^-- ' @OF_SYSTEM@ ;;
+    @FILTERS@
     *) case $out in */etcd-config.txt) only_settings ;; */http/vars*.json) only_flags ;; *) cat ;; esac ;;
   esac
 }
+
+# Keeps the lines with one of the given strings, and journalctl's own lines, which show the time range of its entries.
+with_words() { tr -d '\000' | sed 's/^-- /-- ~~/' | grep -F -e '-- ~~' "$@" | sed 's/^-- ~~/-- /'; }
 
 counted() {
   { { tee /dev/fd/4 | case $keep in newest | landmarks) turned ;; *) cat ;; esac | { cut_secrets || : >"$help/full"; } >&5; } 4>&1 |
@@ -555,6 +558,7 @@ planned() {
         *) printf ',"env":{"CRI_CONFIG_FILE":"%s"}' "$cri_config" ;;
       esac
       ;;
+    excerpt) printf ',"reads":[%s]' "$(printf '%s\n' "$1" | json)" ;;
     read | logs) printf ',"reads":[%s]' "$(printf '%s\n' "$@" | json)" ;;
   esac
 }
