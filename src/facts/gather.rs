@@ -13,6 +13,7 @@ mod observations;
 mod order;
 mod other_clusters;
 mod other_token;
+mod patroni;
 mod present;
 mod questions;
 mod zones;
@@ -311,6 +312,7 @@ impl FactsBuilder {
         }) {
             self.facts.no_alarms.get_or_insert(row.quote);
         }
+        patroni::enter(&mut self.facts.patroni, &extract.patroni, node, row_setting.started);
         // A log pasted next to etcdctl answers belongs to the same cluster.
         let is_log_alone = extract.passages.iter().all(|passage| passage.answers.is_empty());
         // Events describe the past, not the current state.

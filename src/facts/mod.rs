@@ -28,6 +28,7 @@ use crate::{
         log::When,
         logbook::{Log, Sighting, Writer},
         metrics::Unread,
+        patroni::PatroniLog,
     },
     platform::Platform,
     text::Untrusted,
@@ -140,6 +141,17 @@ impl MemberLog {
     pub fn is_of_etcd(&self) -> bool {
         self.member.is_some() || crate::parse::logbook::is_etcd(&self.writer)
     }
+}
+
+/// A Patroni, with all files of its log.
+#[derive(Clone, Debug)]
+pub struct PatroniNode {
+    /// The host, or else the node's name in the Patroni cluster.
+    pub host: Option<Untrusted>,
+    /// The parsed log.
+    pub log: PatroniLog,
+    /// The time at which a collection read the log.
+    pub read_at: Option<When>,
 }
 
 /// A command that was typed, and how many lines it printed.
@@ -265,6 +277,8 @@ pub struct Facts {
     pub warnings: Vec<ClientWarning>,
     /// Logs, sorted by path and writer.
     pub logs: Vec<MemberLog>,
+    /// The logs of Patroni, sorted by host.
+    pub patroni: Vec<PatroniNode>,
     /// Metrics, one row a member.
     pub measured: Vec<SampledMetrics>,
     /// File system usage, with the host it was measured on.

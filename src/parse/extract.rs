@@ -16,6 +16,7 @@ use super::{
     logbook::Logbook,
     manifest::ParsedManifest,
     metrics::{Exposition, Instance},
+    patroni::PatroniLogs,
     prose::Prose,
     tool_output::ToolOutput,
 };
@@ -75,6 +76,8 @@ pub struct Extract {
     pub passages: Vec<Passage>,
     /// The summaries of the logs.
     pub logbook: Logbook,
+    /// The summaries of Patroni's logs.
+    pub patroni: PatroniLogs,
     /// The ranges of lines that hold only measurements and no messages, in ascending order.
     pub measured: Vec<RangeInclusive<u64>>,
     /// The messages quoted in prose.

@@ -15,6 +15,7 @@ pub mod log;
 pub mod logbook;
 pub mod manifest;
 pub mod metrics;
+pub mod patroni;
 pub mod prose;
 mod repeated;
 pub mod text;

@@ -314,6 +314,7 @@ impl Reader {
                     Part::Whole(text) => text.into(),
                 };
                 is_stack(&inner)
+                    || self.take_patroni_record(line, &inner)
                     || LogLine::read(&inner).is_some_and(|read| {
                         let read = read.dated_by(at);
                         let is_kept = self.keep_log(line, &read);
@@ -378,6 +379,7 @@ impl Reader {
         if self.extract.logbook.finish() {
             self.extract.passages.iter_mut().for_each(|passage| passage.flags.reverse());
         }
+        self.extract.patroni.finish();
         let (is_report, found) = self.reported.finish();
         self.extract.is_etcd_diagnosis = is_report;
         for (endpoint, metrics) in found {

@@ -182,6 +182,10 @@ fn structured(line: &str) -> Option<String> {
     };
     let shown = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let reasons = || REASONS.iter().filter_map(|name| fields.get(*name));
+    // Python's JSON logger, which Patroni uses.
+    if let Some(message) = fields.get("message").filter(|_| fields.contains_key("levelname")) {
+        return Some(shown(message));
+    }
     let Some(message) = fields.get("msg").map(shown) else {
         // Without `msg` this is etcdctl output, where the error matters most.
         return reasons().next().map(shown);

@@ -130,6 +130,7 @@ impl LeftOut {
         self.has_mention
             || !facts.members.is_empty()
             || !facts.logs.is_empty()
+            || !facts.patroni.is_empty()
             || !facts.measured.is_empty()
             || !facts.errors.is_empty()
             || !facts.warnings.is_empty()

@@ -69,6 +69,7 @@ impl FactsBuilder {
         facts.statuses =
             statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
         let zones = zones::of_hosts(&facts.tool_outputs);
+        super::patroni::close(&mut facts.patroni, &zones);
         facts.logs = logs
             .into_iter()
             .map(|(member, writer, mut log)| {

@@ -21,8 +21,11 @@ const QUARTER_HOUR_SECS: i64 = 15 * 60;
 /// The allowance for clock error and command delay.
 const CLOCK_TOLERANCE: SignedDuration = SignedDuration::from_mins(2);
 
+/// The zone of each host, with the time at which its clock was read.
+pub(super) type Zones = BTreeMap<Untrusted, (Offset, When)>;
+
 /// The zone of each host whose clock was read.
-pub(super) fn of_hosts(screens: &[HostToolOutput]) -> BTreeMap<Untrusted, (Offset, When)> {
+pub(super) fn of_hosts(screens: &[HostToolOutput]) -> Zones {
     let zone_of = |shown: &HostToolOutput| {
         let ToolOutput::Date(showed) = &shown.screen else { return None };
         let asked = shown.asked?;
@@ -37,20 +40,24 @@ pub(super) fn of_hosts(screens: &[HostToolOutput]) -> BTreeMap<Untrusted, (Offse
     screens.iter().filter_map(zone_of).collect()
 }
 
-/// Assigns the host's zone to a log without one. etcd may use another zone, as in a container, so
-/// UTC is used if it fits better or the host's zone would put the last line in the future.
-pub(super) fn assign_zone(
-    log: &mut Log,
-    writer: &Writer,
-    zones: &BTreeMap<Untrusted, (Offset, When)>,
-) {
-    let Some((zone, asked)) = writer.host.as_ref().and_then(|host| zones.get(host)) else { return };
-    let Some(end) =
-        log.last.as_ref().and_then(|mark| mark.when).filter(|when| when.offset().is_none())
-    else {
-        return;
-    };
-    let Some((end, asked)) = end.civil().zip(asked.instant()) else { return };
+/// Assigns the host's zone to a log without one.
+pub(super) fn assign_zone(log: &mut Log, writer: &Writer, zones: &Zones) {
+    let end = log.last.as_ref().and_then(|mark| mark.when);
+    if let Some(zone) = zone_of_log(writer.host.as_ref(), end, zones) {
+        log.assume_zone(zone);
+    }
+}
+
+/// Returns the zone for a log of `host` whose last date, `end`, has none. A program may use another
+/// zone than its host, as in a container, so UTC is used if it fits better or the host's zone would
+/// put the last line in the future.
+pub(super) fn zone_of_log(
+    host: Option<&Untrusted>,
+    end: Option<When>,
+    zones: &Zones,
+) -> Option<Offset> {
+    let (zone, asked) = zones.get(host?)?;
+    let (end, asked) = (end.filter(|when| when.offset().is_none())?.civil()?, asked.instant()?);
     let age = |zone: Offset| {
         zone.to_timestamp(end)
             .ok()
@@ -58,7 +65,5 @@ pub(super) fn assign_zone(
             .filter(|age| *age >= -CLOCK_TOLERANCE)
     };
     let fits = [*zone, Offset::UTC].into_iter().filter_map(|zone| Some((age(zone)?, zone)));
-    if let Some((_, zone)) = fits.min_by_key(|(age, _)| *age) {
-        log.assume_zone(zone);
-    }
+    fits.min_by_key(|(age, _)| *age).map(|(_, zone)| zone)
 }

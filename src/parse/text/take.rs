@@ -16,6 +16,7 @@ use crate::{
         http::bodies,
         log::{Body, LogLine, find_record, find_syslog, stack_trace::is_stack},
         metrics::Reading,
+        patroni,
         repeated::Wrap,
     },
 };
@@ -33,6 +34,7 @@ impl Reader {
             || self.passage.metrics.row(line)
             || self.passage.metrics.embedded_line(line, self.reported.has_metrics())
             || self.commands.line(line)
+            || self.take_patroni_record(line, line.text())
             || self.take_answer(line)
             || self.take_body(line)
             || self.take_log(line)
@@ -59,6 +61,12 @@ impl Reader {
             self.passage.services.line(line);
         }
         is_list
+    }
+
+    /// Parses a record of Patroni's JSON format. `text` is the line without a runtime's wrapper.
+    pub(super) fn take_patroni_record(&mut self, line: Line<'_>, text: &str) -> bool {
+        let Some(plain) = self.extract.patroni.plain_form(text) else { return false };
+        LogLine::read(&plain).is_some_and(|read| self.keep_log(line, &read))
     }
 
     fn take_answer(&mut self, line: Line<'_>) -> bool {
@@ -149,8 +157,12 @@ impl Reader {
         is_kept
     }
 
-    /// Trains the fast path on a log line.
+    /// Trains the fast path on a log line. It would skip Patroni's routine lines, which show when
+    /// etcd served.
     fn learn(&mut self, line: Line<'_>, read: &LogLine<'_>) {
+        if self.extract.patroni.is_writer_of(read) {
+            return;
+        }
         self.context = LineContext {
             log: true,
             text: matches!(read.body, Body::Text(_)),
@@ -161,6 +173,9 @@ impl Reader {
 
     /// Like [`Self::learn`], for a line wrapped by a container runtime.
     pub(super) fn learn_wrapped(&mut self, line: Line<'_>, inner: &str, read: &LogLine<'_>) {
+        if self.extract.patroni.is_writer_of(read) {
+            return;
+        }
         self.context.log = true;
         let (inner, wrap) = if line.text().starts_with('{') {
             (Some(inner), Wrap::Docker)
@@ -178,6 +193,15 @@ impl Reader {
         let labelled = process.map(|name| LogLine { process: Some(name.raw()), ..read.clone() });
         let read = labelled.as_ref().unwrap_or(read);
         let host = self.labelled.host.as_ref().or(self.passage.host.as_ref());
+        let had_patroni = !self.extract.patroni.is_empty();
+        if self.extract.patroni.line(line, read, host) {
+            if !had_patroni && !self.extract.patroni.is_empty() {
+                // Earlier lines of Patroni may have been learned as those of an unknown writer.
+                self.repeated.forget();
+            }
+            let read = LogLine { process: Some(patroni::PROGRAM), ..read.clone() };
+            return self.extract.logbook.line(line, &read, host);
+        }
         let taken = self.extract.logbook.line(line, read, host);
         // etcd 3.4 and later log their own command line when they start.
         if taken

@@ -1,0 +1,181 @@
+//! Summarizes Patroni's log as the periods in which etcd served it and those in which it did not.
+
+mod period;
+mod wording;
+
+use std::collections::BTreeMap;
+
+use jiff::tz::Offset;
+use serde_json::{Map, Value};
+
+pub use period::Period;
+pub use wording::Report;
+
+use super::{
+    log::{Body, Form, LogLine},
+    logbook::Mark,
+};
+use crate::{bundle::Line, text::Untrusted};
+
+/// The name of the program, which its lines get as their writer.
+pub const PROGRAM: &str = "patroni";
+
+/// Maximum number of Patroni hosts per text, and of periods per host. The newest periods are kept.
+const MAX_HOSTS: usize = 16;
+const MAX_PERIODS: usize = 128;
+
+/// The summary of one Patroni's lines.
+#[derive(Clone, Debug, Default)]
+pub struct PatroniLog {
+    /// The node's name in the Patroni cluster.
+    pub name: Option<Untrusted>,
+    /// Served and failing periods in turn; oldest first once the text is read.
+    periods: Vec<Period>,
+    /// The other node that the last `Lock owner` line named.
+    lock_owner: Option<Untrusted>,
+}
+
+impl PatroniLog {
+    /// Returns the periods, oldest first. Served and failing ones alternate.
+    pub fn periods(&self) -> &[Period] {
+        &self.periods
+    }
+
+    /// Returns the earliest and the latest line that show whether etcd served.
+    pub fn span(&self) -> Option<(&Mark, &Mark)> {
+        Some((&self.periods.first()?.first, &self.periods.last()?.last))
+    }
+
+    /// Sets `zone` on all dates that have no zone.
+    pub fn assume_zone(&mut self, zone: Offset) {
+        let marks = self.periods.iter_mut().flat_map(Period::marks);
+        marks.filter_map(|mark| mark.when.as_mut()).for_each(|when| when.place_in(zone));
+    }
+
+    /// Adds another file of the same Patroni: a rotated one, or the same lines from the journal.
+    pub fn join(&mut self, other: Self) {
+        self.name = self.name.take().or(other.name);
+        let mut all = std::mem::take(&mut self.periods);
+        all.extend(other.periods);
+        all.sort_by_key(|period| period.first.when.map(|when| when.sort_key()));
+        all.into_iter().for_each(|period| self.push(period));
+    }
+
+    fn line(&mut self, report: Report, message: &str, line: Mark) {
+        let named = wording::owner_and_writer(message);
+        if let Some((owner, writer)) = named {
+            self.lock_owner = owner.filter(|owner| *owner != writer).map(Untrusted::from);
+        }
+        if self.name.is_none() {
+            let name = named.map(|(_, writer)| writer).or_else(|| wording::writer(message));
+            self.name = name.map(Untrusted::from);
+        }
+        let Some(is_served) = report.is_served() else { return };
+        let mut period = Period::of(report, is_served, line);
+        match report {
+            Report::RequestFailed => {
+                period.failed_urls.extend(wording::failed_url(message).map(Untrusted::from));
+            }
+            Report::Replica => {
+                let followed = wording::followed(message).map(Untrusted::from);
+                period.leader = followed.or_else(|| self.lock_owner.clone());
+            }
+            _ => {}
+        }
+        self.push(period);
+    }
+
+    fn push(&mut self, period: Period) {
+        if period.is_served {
+            self.periods.pop_if(|last| last.has_only_retries());
+        }
+        match self.periods.last_mut().filter(|last| last.is_served == period.is_served) {
+            Some(last) => last.absorb(period),
+            None => self.periods.push(period),
+        }
+        if self.periods.len() > MAX_PERIODS {
+            let oldest = if self.is_newest_first() { MAX_PERIODS } else { 0 };
+            self.periods.remove(oldest);
+        }
+    }
+
+    fn is_newest_first(&self) -> bool {
+        let ends = self.periods.first().zip(self.periods.last());
+        ends.is_some_and(|(top, bottom)| bottom.last.is_before(&top.first))
+    }
+}
+
+/// The logs of Patroni in one text, by the host that the lines name.
+#[derive(Clone, Debug, Default)]
+pub struct PatroniLogs {
+    logs: BTreeMap<Option<Untrusted>, PatroniLog>,
+    /// Whether Patroni keeps its state in another store than etcd.
+    has_other_store: bool,
+}
+
+impl PatroniLogs {
+    /// Whether the text has no known line of Patroni.
+    pub fn is_empty(&self) -> bool {
+        self.logs.is_empty()
+    }
+
+    /// Yields the logs, each with its host.
+    pub fn logs(&self) -> impl Iterator<Item = (Option<&Untrusted>, &PatroniLog)> {
+        self.logs.iter().map(|(host, log)| (host.as_ref(), log))
+    }
+
+    /// Whether Patroni or its PostgreSQL wrote a line. They share their output, and their lines
+    /// begin with a date, as those of etcd 2.1 do.
+    pub fn is_writer_of(&self, read: &LogLine<'_>) -> bool {
+        read.process.is_some_and(|process| process.starts_with(PROGRAM))
+            || report(read).is_some()
+            || !self.is_empty() && read.form == Form::Dated && read.message().is_none()
+    }
+
+    /// Records a line of any program, and returns whether it is Patroni's.
+    pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, host: Option<&Untrusted>) -> bool {
+        self.has_other_store |= !self.is_empty() && wording::names_other_store(read.words());
+        let Some(report) = report(read) else { return self.is_writer_of(read) };
+        let host = read.host.map(Untrusted::from).or_else(|| host.cloned());
+        if self.logs.len() < MAX_HOSTS || self.logs.contains_key(&host) {
+            let mark = Mark::new(line, read.stamp.as_ref());
+            self.logs.entry(host).or_default().line(report, read.words(), mark);
+        }
+        true
+    }
+
+    /// Converts a record of Patroni's JSON format (3.3 and later) to its plain format. Text before
+    /// the record, such as the journal's prefix, stays. Other Python programs use the same keys.
+    pub fn plain_form(&self, text: &str) -> Option<String> {
+        let (prefix, record) = text.split_at_checked(text.find("{\"asctime\":")?)?;
+        let fields: Map<String, Value> = serde_json::from_str(record).ok()?;
+        let field = |name: &str| fields.get(name)?.as_str();
+        let (time, level, message) = (field("asctime")?, field("levelname")?, field("message")?);
+        let message = message.lines().next().unwrap_or_default();
+        (!self.is_empty() || Report::of(message).is_some())
+            .then(|| format!("{prefix}{time} {level}: {message}"))
+    }
+
+    /// Puts the periods in the order of time, and forgets a Patroni that does not use etcd.
+    pub fn finish(&mut self) {
+        if self.has_other_store {
+            self.logs.clear();
+        }
+        for log in self.logs.values_mut().filter(|log| log.is_newest_first()) {
+            log.periods.reverse();
+        }
+    }
+}
+
+/// Returns the meaning of a line, if it is a known one of Patroni. A sentence may quote the same
+/// words, so the line needs a header.
+fn report(read: &LogLine<'_>) -> Option<Report> {
+    let Body::Text(message) = read.body else { return None };
+    let has_level = || ["INFO: ", "WARNING: ", "ERROR: "].iter().any(|it| message.starts_with(it));
+    let has_header = match read.form {
+        Form::Dated => true,
+        Form::Bare => read.process.is_some_and(|name| name.starts_with(PROGRAM)) || has_level(),
+        _ => false,
+    };
+    has_header.then(|| Report::of(message)).flatten()
+}
