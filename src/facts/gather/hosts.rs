@@ -7,7 +7,7 @@ use crate::{
     bundle::{Quote, RowState},
     catalog::messages::Class,
     facts::{
-        Collection, Known, MemberSetup,
+        Collection, Health, Known, MemberSetup,
         host::{platform::HintSource, tool_output::HostToolOutput},
         members::identity::{Claim, MemberRef},
     },
@@ -117,7 +117,18 @@ impl FactsBuilder {
             if self.facts.lists.is_empty() && self.facts.collections.iter().any(is_bare) {
                 continue;
             }
-            if !has_no_members && self.registry.find_host(&host).is_none() && !has_data() {
+            // The package of etcdctl may leave an empty data directory on a client's host.
+            let is_client = || {
+                let are_all_running = !self.listed[1].is_empty()
+                    && self.health.iter().all(|(_, answer, _)| answer.health == Health::Healthy);
+                let has_patroni =
+                    self.facts.patroni.iter().any(|of| of.host.as_ref() == Some(&host));
+                let has_files =
+                    self.facts.listings.iter().any(|(of, _)| of.as_ref() == Some(&host));
+                (are_all_running || has_patroni) && !has_files
+            };
+            let is_unrelated = || !has_data() || is_client();
+            if !has_no_members && self.registry.find_host(&host).is_none() && is_unrelated() {
                 continue;
             }
             if let Some(member) =
