@@ -95,3 +95,8 @@ pub const MANY_NOTICEABLE_REQUESTS: usize = 6;
 
 /// No time zone is further behind UTC, so a local time is at most this much newer than it looks.
 pub const MAX_HOURS_BEHIND_UTC: SignedDuration = SignedDuration::from_hours(12);
+
+/// The longest silence of a running Patroni with its default settings: a cycle begins every 10 s
+/// (`loop_wait`), a request is retried for 10 s (`retry_timeout`), and the leader lock that it waits
+/// for expires within 30 s (`ttl`).
+pub const PATRONI_CYCLE: SignedDuration = SignedDuration::from_secs(50);

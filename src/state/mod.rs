@@ -3,6 +3,7 @@
 //! Rules and heuristics say why something is wrong. They read everything else from this module.
 
 pub mod age;
+pub mod clients;
 pub mod episodes;
 pub mod good_signs;
 pub mod history;
