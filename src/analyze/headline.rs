@@ -2,7 +2,7 @@
 
 use super::Evidence;
 use crate::{
-    diagnosis::{Code, Confidence, Ranked, State},
+    diagnosis::{ClientRow, Code, Confidence, Ranked, Severity, State},
     words::{Values, Words, fill},
 };
 
@@ -12,6 +12,7 @@ use crate::{
 pub(super) fn headline(
     ranked: &Ranked,
     evidence: &Evidence,
+    clients: &[ClientRow],
     trouble: Option<&str>,
     is_lost: bool,
     words: &Words,
@@ -39,7 +40,10 @@ pub(super) fn headline(
                 .findings
                 .iter()
                 .find(|f| f.state == State::Recovered && ranked.because.contains(&f.code));
-            let says = past.map(|f| f.says.as_str()).unwrap_or_default();
+            // A client's outage matters more than a past warning.
+            let is_critical = past.is_some_and(|f| f.severity == Severity::Critical);
+            let client = clients.first().filter(|_| !is_critical).map(|row| row.summary.as_str());
+            let says = client.or(past.map(|f| f.says.as_str())).unwrap_or_default();
             let says = says.strip_suffix(&fill(words.healthy_now, &values)).unwrap_or(says);
             let sentences = [fill(healthy, &values), says.to_owned()];
             sentences.join(words.answer.list[2]).trim_end().to_owned()

@@ -298,15 +298,19 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         is_unsure,
         status,
         mut episodes,
+        mut clients,
     } = evidence
         .case()
         .decide(|present| earlier::findings(&evidence.earlier, present, words), words);
-    let headline = headline::headline(&ranked, evidence, trouble.as_deref(), is_unsure, words);
+    let headline =
+        headline::headline(&ranked, evidence, &clients, trouble.as_deref(), is_unsure, words);
     quoted_lines::complete(signs.iter_mut(), evidence);
     quoted_lines::complete(episodes.iter_mut().flat_map(|row| &mut row.evidence), evidence);
+    quoted_lines::complete(clients.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     let verdict = Verdict {
         status,
         episodes,
+        clients,
         primary: ranked.primary,
         also: ranked.also,
         impact: ranked.impact,

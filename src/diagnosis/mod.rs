@@ -1,6 +1,7 @@
 //! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the
 //! ranking of causes.
 
+mod client;
 mod cluster;
 mod code;
 mod episode;
@@ -14,6 +15,7 @@ mod tree;
 mod upgrade;
 mod why;
 
+pub use client::ClientRow;
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;
 pub use episode::EpisodeRow;

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::{
+    client::ClientRow,
     cluster::ClusterRow,
     code::Code,
     episode::EpisodeRow,
@@ -124,6 +125,9 @@ pub struct Verdict {
     /// Stalls, crashes and leader changes with their times, recurring ones first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub episodes: Vec<EpisodeRow>,
+    /// The effects on known clients, lasting ones first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub clients: Vec<ClientRow>,
 }
 
 /// A reason to consider the cluster healthy.

@@ -3,24 +3,18 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use super::{
-    commands,
-    instant::{in_sentence, readable},
-    names::lookup_text,
-    wrap,
-};
+use super::{commands, instant::in_sentence, names::lookup_text, wrap};
 use crate::{
     diagnosis::{
-        Code, Confidence, Diagnosis, EpisodeRow, Finding, Ground, Impact, Risk, Severity, State,
-        Status, Step, Unreadable, Weight,
+        Code, Confidence, Diagnosis, EpisodeRow, Finding, Ground, Risk, Severity, State, Status,
+        Step, Unreadable, Weight,
     },
-    text::Untrusted,
     words::{AnswerWords, Values, Words, fill},
 };
 
 /// Maximum width of the next step, a path or a client name. Real ones are shorter, but a hostile
 /// bundle can supply a megabyte.
-const MAX_PHRASE_COLUMNS: usize = 160;
+pub(super) const MAX_PHRASE_COLUMNS: usize = 160;
 
 /// Maximum number of explanations of harmless lines.
 const MAX_HARMLESS_REASONS: usize = 2;
@@ -32,9 +26,6 @@ const MAX_EPISODE_ROWS: usize = 2;
 /// since it may quote a name from the evidence.
 const MAX_TRUNCATED_INPUTS: usize = 2;
 const MAX_REASON_COLUMNS: usize = 400;
-
-/// Diagnoses in which etcd rejects some requests but serves all others.
-const REFUSED: &[Code] = &[Code::CLIENT_AUTH, Code::LOAD_LARGE_REQUEST];
 
 /// The category of an answer, which selects its colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,7 +57,7 @@ impl<'a> Answer<'a> {
     }
 
     /// Whether a cause is named.
-    fn has_cause(&self) -> bool {
+    pub(super) fn has_cause(&self) -> bool {
         self.diagnosis.verdict.primary.is_some() && !self.is_healthy()
     }
 
@@ -118,15 +109,9 @@ impl<'a> Answer<'a> {
     /// Returns the sentences under the headline: harmless lines, impact, certainty, other causes
     /// and truncated inputs.
     pub(super) fn sentences(&self) -> Vec<String> {
-        let since = self.since();
-        let sentence = if since.is_some() { self.words.impact_since } else { self.words.impact };
-        let values = |says| {
-            Values::from_iter([("says", says)].into_iter().chain(since.map(|time| ("time", time))))
-        };
-        let impact = self.impact().map(|says| fill(sentence, &values(says)));
         self.harmless_reasons()
             .chain(self.episodes())
-            .chain(impact)
+            .chain(self.impact_sentence())
             .chain(self.certainty_sentence())
             .chain(self.also())
             .chain(self.truncated_inputs())
@@ -190,142 +175,6 @@ impl<'a> Answer<'a> {
             .filter(move |ground| has_no_proof && ground.is_excuse)
             .take(MAX_HARMLESS_REASONS)
             .map(describe)
-    }
-
-    /// Describes the effect on clients and how many more members can fail. Returns `None` if the
-    /// impact is unknown.
-    fn impact(&self) -> Option<String> {
-        let words = self.words;
-        let mut parts = match self.diagnosis.verdict.impact {
-            // Rejected clients are affected even though the cluster is healthy.
-            Impact::None
-                if self.has_cause() && self.finding().is_some_and(|f| !f.clients.is_empty()) =>
-            {
-                vec![self.clients()]
-            }
-            Impact::None
-                if self.diagnosis.verdict.primary.is_some_and(|own| REFUSED.contains(&own)) =>
-            {
-                vec![self.client_effect().to_owned()]
-            }
-            Impact::None if self.has_cause() && self.margin() == Some(0) => {
-                vec![words.unaffected_spent.to_owned()]
-            }
-            Impact::None if self.has_cause() => vec![words.unaffected_yet.to_owned()],
-            Impact::None if self.diagnosis.verdict.status == Status::Unknown => {
-                vec![words.answered.to_owned()]
-            }
-            Impact::None if self.diagnosis.verdict.status == Status::NoProblemFound => {
-                vec![words.none_seen.to_owned()]
-            }
-            Impact::None => vec![words.unaffected.to_owned()],
-            Impact::Unknown => return None,
-            Impact::Outage => vec![words.outage.to_owned()],
-            Impact::DataRisk if self.has_backup_step() => vec![words.data_risk.to_owned()],
-            Impact::DataRisk => vec![words.data_risk.to_owned(), words.copy_first.to_owned()],
-            Impact::Degraded => vec![self.client_effect().to_owned()],
-        };
-        if self.diagnosis.verdict.impact == Impact::Degraded {
-            parts.extend(self.tolerance());
-        }
-        Some(parts.join(words.list[2]))
-    }
-
-    /// Returns the time at which the impact began, with the date unless it is the last day of the
-    /// evidence. Returns `None` if the evidence begins with the fault, which may then be older.
-    fn since(&self) -> Option<String> {
-        let (verdict, coverage) = (&self.diagnosis.verdict, &self.diagnosis.coverage);
-        let cause = verdict
-            .primary
-            .filter(|_| matches!(verdict.impact, Impact::Outage | Impact::Degraded))?;
-        let causes_impact = |f: &&Finding| {
-            f.state == State::Active
-                && f.impact == verdict.impact
-                && (f.code == cause || f.explained_by == Some(cause))
-        };
-        let first = self
-            .diagnosis
-            .findings
-            .iter()
-            .filter(causes_impact)
-            .filter_map(|f| f.first_seen.as_ref()?.at)
-            .min()?;
-        let edge = |time: &Option<Untrusted>| {
-            time.as_ref().map(|time| readable(&time.escaped().to_string())).unwrap_or_default()
-        };
-        let began = readable(&first.to_string());
-        let (day, clock) = began.split_once(' ').filter(|_| began > edge(&coverage.from))?;
-        Some(if edge(&coverage.to).starts_with(day) { clock.to_owned() } else { began.clone() })
-    }
-
-    /// Returns a sentence that names the only affected clients.
-    fn clients(&self) -> String {
-        let clients = self.finding().into_iter().flat_map(|f| &f.clients);
-        let clients: Vec<String> = clients
-            .map(|client| wrap::cut(&client.escaped().to_string(), MAX_PHRASE_COLUMNS))
-            .collect();
-        let clients: Vec<&str> = clients.iter().map(String::as_str).collect();
-        fill(self.words.only_clients, &Values::from([("members", self.listed(&clients))]))
-    }
-
-    /// Whether any step backs up the data.
-    fn has_backup_step(&self) -> bool {
-        let commands = self.steps().into_iter().filter_map(|step| step.command.as_deref());
-        commands
-            .into_iter()
-            .any(|command| ["snapshot save", "cp -a"].iter().any(|copy| command.contains(copy)))
-    }
-
-    fn client_effect(&self) -> &'static str {
-        let words = self.words;
-        let code = self.diagnosis.verdict.primary.map_or("", Code::as_str);
-        // Unusual timeouts alone do not show that the leader ever changed.
-        let is_unshown =
-            code == "config.heartbeat" && self.diagnosis.verdict.confidence <= Confidence::Low;
-        let known = words
-            .noticed
-            .iter()
-            .filter(|(start, _)| !is_unshown && code.starts_with(start))
-            .max_by_key(|(start, _)| start.len());
-        let healthy =
-            self.diagnosis.cluster.as_ref().and_then(|row| Some((row.healthy?, row.voters)));
-        // A certificate fault that names no member and no link is a client's.
-        let is_client_refused = code.starts_with("tls.")
-            && self.finding().is_some_and(|f| f.members.is_empty() && f.links.is_empty());
-        let recurs = |kind: &str| {
-            self.diagnosis
-                .verdict
-                .episodes
-                .iter()
-                .any(|row| row.kind == kind && row.state == "recurring")
-        };
-        match (known, healthy) {
-            _ if code.starts_with("disk.slow") && recurs("disk-stall") => words.stalled,
-            (Some((_, says)), _) => says,
-            (None, Some((healthy, voters))) if healthy < voters => words.short,
-            (None, _) if recurs("crash") => words.interrupted,
-            (None, Some(_)) if is_client_refused => words.client_refused,
-            (None, Some(_)) => words.slow,
-            // No member is known to have answered, so writes may fail too.
-            (None, None) => words.felt,
-        }
-    }
-
-    fn tolerance(&self) -> Option<String> {
-        let voters = self.diagnosis.cluster.as_ref()?.voters;
-        match self.margin()? {
-            ..0 => None,
-            0 => Some(self.words.can_lose_none.to_owned()),
-            n => Some(fill(
-                self.words.can_lose,
-                &Values::from([("n", n.to_string()), ("voters", voters.to_string())]),
-            )),
-        }
-    }
-
-    /// Returns how many more members can fail, or `None` for a single-member cluster.
-    fn margin(&self) -> Option<i64> {
-        self.diagnosis.cluster.as_ref().filter(|row| row.voters > 1)?.spare()
     }
 
     /// Joins items in the report's language: `a`, `a and b`, `a, b and c`.

@@ -20,6 +20,9 @@ use crate::{
 /// Maximum number of evidence lines on the first page.
 pub(super) const MAX_EVIDENCE_LINES: usize = 5;
 
+/// The number of a cause's lines that precede those of known clients.
+const LINES_BEFORE_CLIENTS: usize = 2;
+
 /// Maximum number of hosts listed by name, and the maximum width of that list.
 const MAX_HOSTS: usize = 3;
 const MAX_HOSTS_COLUMNS: usize = 21;
@@ -91,9 +94,11 @@ fn deduplicated_lines<'d>(
     let proofs: Vec<(String, u64)> =
         proofs.flat_map(|ground| &ground.evidence).map(place_of).collect();
     let is_new = |shown: &&Evidence| !proofs.contains(&place_of(shown));
-    let of_findings = primary
-        .into_iter()
-        .flat_map(|f| &f.evidence)
+    let own = primary.into_iter().flat_map(|f| &f.evidence);
+    // The lines of known clients follow the cause's best ones, so that they fit on the first page.
+    let of_findings = (own.clone().take(LINES_BEFORE_CLIENTS))
+        .chain(answer.client_rows().filter_map(|row| row.evidence.first()))
+        .chain(own.skip(LINES_BEFORE_CLIENTS))
         .chain(follow)
         .chain(&diagnosis.verdict.signs)
         .chain(

@@ -8,6 +8,7 @@ mod commands;
 mod fsync;
 mod gist;
 pub mod html;
+mod impact;
 mod instant;
 pub mod json;
 mod lines;

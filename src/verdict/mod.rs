@@ -11,8 +11,8 @@ use std::cell::OnceCell;
 
 use crate::{
     diagnosis::{
-        Code, Confidence, EpisodeRow, Evidence, Finding, Gap, Ground, Impact, Kinship, Outcome,
-        Ranked, RuleCounts, Severity, State, Status, Wellbeing, rank,
+        ClientRow, Code, Confidence, EpisodeRow, Evidence, Finding, Gap, Ground, Impact, Kinship,
+        Outcome, Ranked, RuleCounts, Severity, State, Status, Wellbeing, rank,
     },
     facts::Facts,
     heuristics::{Judgement, Knowledge, ObservedSigns, judge},
@@ -65,6 +65,8 @@ pub struct Decision {
     pub status: Status,
     /// The episodes to tell.
     pub episodes: Vec<EpisodeRow>,
+    /// The effects on known clients.
+    pub clients: Vec<ClientRow>,
 }
 
 /// The state of a verdict while it is being decided.
@@ -77,6 +79,8 @@ struct VerdictBuilder<'e> {
     open: Vec<Gap>,
     /// The codes that rules had enough evidence to rule out.
     denied: Vec<Code>,
+    /// The effects on known clients.
+    clients: &'e [ClientRow],
     /// The result of the heuristics, computed on first use.
     judgement: OnceCell<Judgement>,
 }
@@ -92,8 +96,10 @@ impl Case<'_> {
         let (mut findings, open, counts, denied) = apply_rules(self.facts, words);
         findings.extend(earlier(&findings));
         yield_to_outage(&mut findings, &open);
+        let clients = health::client_rows(self.facts, words);
+        let has_failing_client = clients.iter().any(ClientRow::is_active);
         // While requests fail, lower non-urgent findings to info.
-        if self.observed.affects_clients(self.knowledge) {
+        if has_failing_client || self.observed.affects_clients(self.knowledge) {
             findings
                 .iter_mut()
                 .filter(|f| can_wait(f.code, self.facts))
@@ -117,6 +123,7 @@ impl Case<'_> {
             wellbeing,
             open,
             denied,
+            clients: &clients,
             judgement: OnceCell::new(),
         };
 
@@ -159,7 +166,7 @@ impl Case<'_> {
         let may_wait =
             ranked.also.is_empty() && ranked.primary.is_some_and(|code| can_wait(code, self.facts));
         // The part that was not read may show something urgent.
-        let is_calm = is_unhurt && may_wait && !self.is_truncated;
+        let is_calm = is_unhurt && may_wait && !self.is_truncated && !has_failing_client;
         // Show the evidence of health only if it determines the verdict, not next to a fault.
         let decides = is_healthy || ranked.primary.is_none() && !wellbeing.is_troubled;
         let grounds = if decides { wellbeing.grounds } else { Vec::new() };
@@ -167,6 +174,7 @@ impl Case<'_> {
         Decision {
             status: status(&ranked, self.facts, is_calm),
             episodes,
+            clients,
             ranked,
             undecided,
             grounds,
@@ -247,8 +255,13 @@ impl VerdictBuilder<'_> {
         Some(current).filter(|code| !code.is_healthy())
     }
 
-    /// Sets a low-confidence healthy verdict, one that no member's answer confirms.
+    /// Sets a low-confidence healthy verdict, one that no member's answer confirms. Harmless lines
+    /// do not outweigh what a client went through.
     fn declare_healthy(&mut self, code: Code, grounds: Vec<Ground>) {
+        if self.clients.iter().any(ClientRow::is_active) {
+            return;
+        }
+        let code = if self.clients.is_empty() { code } else { Code::TRANSIENT };
         (self.ranked.primary, self.ranked.confidence) = (Some(code), Confidence::Low);
         (self.wellbeing.healthy, self.wellbeing.is_troubled) = (Some(Confidence::Low), false);
         self.wellbeing.grounds.extend(grounds);

@@ -21,6 +21,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         .tag("</span> ");
     html.prose(&answer.headline()).tag("</h1>\n");
     answer.sentences().iter().for_each(|says| labelled_sentence(html, says));
+    answer.client_rows().for_each(|row| findings::quotes(html, report, &row.evidence));
     fsync_share(html, report);
     let steps = answer.steps();
     if !steps.is_empty() {

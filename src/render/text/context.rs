@@ -18,6 +18,18 @@ const MAX_SUPPORTS: usize = 4;
 const MAX_UNREAD: usize = 8;
 
 impl Page<'_> {
+    /// Writes the effects on known clients, each with its lines.
+    pub(super) fn clients(&self, out: &mut dyn Write) -> io::Result<()> {
+        let rows = &self.diagnosis.verdict.clients;
+        if !rows.is_empty() {
+            self.title(out, self.words.clients.title)?;
+        }
+        rows.iter().try_for_each(|row| {
+            self.item(out, "  ", &crate::render::instant::in_sentence(&row.says))?;
+            self.quotes(out, "    ", &row.evidence, MAX_QUOTES)
+        })
+    }
+
     pub(super) fn grounds(&self, out: &mut dyn Write) -> io::Result<()> {
         let grounds = &self.diagnosis.verdict.grounds;
         if !grounds.is_empty() {

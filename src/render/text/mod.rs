@@ -174,6 +174,7 @@ impl<'a> Page<'a> {
     /// Writes the full report.
     fn whole_report(&self, out: &mut dyn Write) -> io::Result<()> {
         self.summary(out)?;
+        self.clients(out)?;
         self.findings(out)?;
         self.grounds(out)?;
         self.tolerated_fsyncs(out)?;

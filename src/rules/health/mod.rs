@@ -1,6 +1,7 @@
 //! Weighs the evidence that a cluster is healthy, for the verdicts `healthy` and
 //! `healthy.transient`.
 
+mod clients;
 mod episodes;
 mod grounds;
 mod last_log_line;
@@ -30,6 +31,7 @@ use crate::{
     words::Words,
 };
 
+pub use clients::client_rows;
 pub use episodes::episode_rows;
 pub(super) use logged::is_brief_spike;
 pub use logged::{are_all_brief_spikes, complaints};
@@ -58,7 +60,8 @@ pub fn assess(facts: &Facts, open: &[Gap], episodes: &[EpisodeRow], words: &Word
         is_told: trouble.is_some(),
         suspects: trouble.as_ref().map_or(&[], |trouble| trouble.suspects),
         is_serving: service.is_some(),
-        has_past_episode: episodes.iter().any(|row| row.is_severe),
+        has_past_episode: episodes.iter().any(|row| row.is_severe)
+            || !crate::state::clients::events(facts).is_empty(),
         grounds: service.iter().flat_map(|seen| grounds::of_service(facts, seen, words)).collect(),
         ..Wellbeing::default()
     };

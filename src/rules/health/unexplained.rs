@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{episodes, last_log_line::unexplained_exit, logged::logged_problem, members, metrics};
+use super::{
+    clients, episodes, last_log_line::unexplained_exit, logged::logged_problem, members, metrics,
+};
 use crate::{
     bundle::Quote,
     catalog::messages::Reason,
@@ -64,6 +66,7 @@ const CHECKS: &[(Check, bool)] = &[
     (failed_perf_check, true),
     (leaderless, true),
     (episodes::current_episode, true),
+    (clients::failing_client, true),
     (unexplained_exit, false),
     (logged_problem, false),
     (failed_election, false),

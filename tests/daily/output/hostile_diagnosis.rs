@@ -59,6 +59,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         signs: _,
         status,
         episodes: _,
+        clients: _,
     } = verdict;
     let mut grounds: Vec<Ground> = grounds;
     grounds.push(Ground {
@@ -105,6 +106,18 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
                 last: None,
                 evidence: vec![evidence()],
                 is_severe: true,
+            }],
+            clients: vec![etcd_triage::diagnosis::ClientRow {
+                program: "patroni",
+                host: Some(untrusted()),
+                effect: "patroni-demoted",
+                state: "active",
+                says: hostile_text(),
+                count: 1,
+                since: None,
+                until: None,
+                evidence: vec![evidence()],
+                summary: hostile_text(),
             }],
         },
         findings: findings.into_iter().map(finding).collect(),
