@@ -2,6 +2,7 @@
 
 mod kinds;
 mod mention;
+mod outputs;
 mod settings;
 mod shell;
 
@@ -10,12 +11,16 @@ use std::sync::LazyLock;
 use aho_corasick::AhoCorasick;
 
 pub use kinds::Kind;
+pub use outputs::{Output, Pipeline, is_host_local, pipelines};
 pub use settings::{Flag, flags_in};
 pub use shell::shell_quote;
 
 /// A command name used in the rule pages, and the command itself. Its placeholders are filled like
 /// those of the pages.
 pub type Command = (&'static str, &'static str);
+
+/// The command that collects evidence on any platform.
+pub const COLLECT: &str = "etcd-triage collect";
 
 /// A way to run etcd.
 #[derive(Debug)]
