@@ -15,6 +15,9 @@ pub const FORMAT: &str = "etcd-triage/bundle/1.0";
 /// The suffix of the file that stores a command's standard error, next to its output.
 pub const STDERR: &str = ".stderr";
 
+/// The reason in the row of a file that the operator left out.
+pub const DROPPED: &str = "dropped by the operator";
+
 /// The prefix of every format identifier.
 const FORMAT_PREFIX: &str = "etcd-triage/bundle/";
 

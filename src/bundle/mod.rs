@@ -20,8 +20,8 @@ pub use decode::lines::{Block, Lines};
 pub use digest::{Checksum, Digest};
 pub use limits::Limits;
 pub use manifest::{
-    Cost, EndedBy, FORMAT, MANIFEST, Manifest, ManifestError, Row, RowState, STDERR, SidecarFile,
-    Writer,
+    Cost, DROPPED, EndedBy, FORMAT, MANIFEST, Manifest, ManifestError, Row, RowState, STDERR,
+    SidecarFile, Writer,
 };
 pub use open::{Input, OpenError};
 pub use seal::{ArchiveFormat, FileToSeal, seal};

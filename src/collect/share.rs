@@ -13,12 +13,9 @@ use super::{
     spool::{self, Spool, write_atomically},
 };
 use crate::{
-    bundle::{MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile},
+    bundle::{DROPPED, MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile},
     redact::{Masks, detect_secret},
 };
-
-/// The reason recorded for a file that the operator dropped.
-const DROPPED: &str = "dropped by the operator";
 
 /// The options for dropping files and masking names.
 #[derive(Clone, Debug, Default)]

@@ -236,6 +236,7 @@ impl FactsBuilder {
             missing: missing.collect(),
             finished: manifest.finished.is_some(),
             ended_by: manifest.ended_by,
+            scope: super::Scope::of(manifest),
             log_files: log_files(&manifest.rows),
             has_no_journal: has_reason(NO_JOURNAL),
             // Inside a container, `systemctl` reports this even if the host has systemd; a journal

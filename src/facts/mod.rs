@@ -37,6 +37,7 @@ use crate::{
 pub use crate::address::{address_of, host_of, is_local};
 pub use defects::{DefectLine, Defects};
 pub use gather::FactsBuilder;
+pub use host::collected::{CollectedFile, Scope, SshAttempt};
 pub use host::crashes::Crash;
 pub use host::machine::{Machine, Retransmission, StallTime, Steal, Throttling};
 pub use host::platform::{has_etcd_log, is_log_of_other_program};
@@ -219,6 +220,8 @@ pub struct Collection {
     pub has_no_journal: bool,
     /// Whether `systemctl` reported that the host does not run systemd.
     pub has_no_systemd: bool,
+    /// The hosts that it reached, and the flags that it was given.
+    pub scope: Scope,
 }
 
 /// All facts gathered from the evidence.

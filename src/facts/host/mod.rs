@@ -1,5 +1,6 @@
 //! Facts about the hosts: platform, kernel counters, and the output of other tools.
 
+pub(super) mod collected;
 pub(super) mod crashes;
 pub(super) mod machine;
 pub(super) mod platform;

@@ -1,0 +1,136 @@
+//! The hosts that a collection reached, the files that it brought, and the flags that it was given.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+
+use crate::{
+    bundle::{Manifest, Row, RowState},
+    text::Untrusted,
+};
+
+/// The name in the manifest of a bundle that the program wrote, rather than its script.
+const PROGRAM: &str = "etcd-triage";
+
+/// The default time window of `collect`, in seconds.
+const DEFAULT_WINDOW_SECS: i64 = 24 * 3600;
+
+/// The longest time between planning the window and starting the collection, in seconds.
+const MAX_PLANNING_SECS: u64 = 600;
+
+/// The kinds of pseudonyms as a manifest counts them, with their values of `--redact`.
+const PSEUDONYMS: [(&str, &str); 3] =
+    [("address", "ips"), ("host name", "hosts"), ("member name", "names")];
+
+/// The scope of one collection.
+#[derive(Clone, Debug, Default)]
+pub struct Scope {
+    /// Whether the program ran on the site, rather than only its script.
+    pub is_by_program: bool,
+    /// Whether pods were asked by kubectl.
+    pub has_pods: bool,
+    /// The files with content, by the name of their node's folder.
+    pub files: BTreeMap<Untrusted, Vec<CollectedFile>>,
+    /// The hosts that were tried by ssh.
+    pub ssh: Vec<SshAttempt>,
+    /// The certificate files that were given by flags, with the flags' names.
+    pub certificates: Vec<(&'static str, Untrusted)>,
+    /// `since` and `until` with their values, unless the window was the default one.
+    pub window: Vec<(&'static str, Untrusted)>,
+    /// The values of `--redact`.
+    pub redacted: Vec<&'static str>,
+    /// The files that the operator left out, by their paths below a node's folder.
+    pub dropped: BTreeSet<Untrusted>,
+}
+
+/// A file of a bundle.
+#[derive(Clone, Debug)]
+pub struct CollectedFile {
+    /// The path below the node's folder.
+    pub path: Untrusted,
+    /// The last argument of its command: the file or folder that it describes.
+    pub subject: Option<Untrusted>,
+}
+
+/// An attempt to collect from a host by ssh.
+#[derive(Clone, Debug)]
+pub struct SshAttempt {
+    /// The destination as `--ssh` takes it: `HOST`, `USER@HOST` or `HOST:PORT`.
+    pub destination: Untrusted,
+    /// The name of the node's folder.
+    pub node: Untrusted,
+    /// Whether a bundle came back.
+    pub is_answered: bool,
+    /// Whether `--ssh-sudo` was given.
+    pub has_sudo: bool,
+}
+
+impl Scope {
+    /// Reads the scope from a manifest.
+    pub fn of(manifest: &Manifest) -> Self {
+        let rows = &manifest.rows;
+        let is_counted = |kind: &str| rows.iter().any(|row| row.redactions.contains_key(kind));
+        let given = |flag: &'static str| {
+            let value = manifest.found.iter().find_map(|found| {
+                found.strip_prefix(flag)?.strip_prefix(": ")?.strip_suffix(" (flag)")
+            })?;
+            Some((flag, value.into()))
+        };
+        let mut scope = Self {
+            is_by_program: manifest.tool.name == PROGRAM,
+            has_pods: rows.iter().any(|row| row.path.ends_with("/etcd-pod.log")),
+            ssh: rows.iter().filter(|row| row.kind == "ssh").filter_map(ssh_attempt).collect(),
+            certificates: ["cacert", "cert", "key"].into_iter().filter_map(given).collect(),
+            window: window(manifest).unwrap_or_default(),
+            redacted: PSEUDONYMS
+                .into_iter()
+                .filter_map(|(kind, value)| is_counted(kind).then_some(value))
+                .collect(),
+            ..Self::default()
+        };
+        for row in rows.iter().filter(|row| row.kind != "ssh") {
+            let Some((node, path)) = node_and_path(row) else { continue };
+            if matches!(row.state, Some(RowState::Collected | RowState::Truncated)) {
+                let subject = row.argv.last().map(|word| word.as_str().into());
+                let file = CollectedFile { path: path.into(), subject };
+                scope.files.entry(node.into()).or_default().push(file);
+            } else if row.why.as_deref() == Some(crate::bundle::DROPPED) {
+                scope.dropped.insert(path.into());
+            }
+        }
+        scope
+    }
+}
+
+fn node_and_path(row: &Row) -> Option<(&str, &str)> {
+    row.path.strip_prefix("nodes/")?.split_once('/')
+}
+
+fn ssh_attempt(row: &Row) -> Option<SshAttempt> {
+    let behind = |flag: &str| row.argv.iter().skip_while(|word| *word != flag).nth(1);
+    let port = behind("-p").map(|port| format!(":{port}")).unwrap_or_default();
+    Some(SshAttempt {
+        destination: format!("{}{port}", behind("--")?).into(),
+        node: node_and_path(row)?.0.into(),
+        is_answered: matches!(row.state, Some(RowState::Collected | RowState::Truncated)),
+        has_sudo: row.argv.last().is_some_and(|script| script.contains("sudo -n")),
+    })
+}
+
+/// Returns the time window that the operator chose. The kernel's log is read with all of it.
+fn window(manifest: &Manifest) -> Option<Vec<(&'static str, Untrusted)>> {
+    let row = manifest.rows.iter().find(|row| row.path.ends_with("/journal/kernel.log"))?;
+    let value = |name: &'static str| {
+        let flag = format!("--{name}=");
+        Some((name, row.argv.iter().find_map(|word| word.strip_prefix(&flag))?))
+    };
+    let default_start =
+        manifest.started.parse::<Timestamp>().ok()?.as_second() - DEFAULT_WINDOW_SECS;
+    let is_default = |time: &str| {
+        let second = time.strip_prefix('@').and_then(|second| second.parse::<i64>().ok());
+        second.is_some_and(|second| second.abs_diff(default_start) <= MAX_PLANNING_SECS)
+    };
+    let until = value("until");
+    let since = value("since").filter(|(_, time)| until.is_some() || !is_default(time));
+    Some(since.into_iter().chain(until).map(|(name, time)| (name, time.into())).collect())
+}
