@@ -210,6 +210,7 @@ pub(super) fn prepare_steps(
             step: setup.sentence(shell_host, words),
             command: Some(setup.lines.join("\n")),
             risk: Risk::None,
+            hosts: Vec::new(),
             is_setup: true,
         };
         explain_placeholders(&mut setup_step, facts, words);

@@ -119,6 +119,9 @@ pub struct Step {
     pub command: Option<String>,
     /// The risk to the cluster.
     pub risk: Risk,
+    /// The hosts on which the command runs, if that matters and the evidence names them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub hosts: Vec<Untrusted>,
     /// Whether the step only prepares a shell for the etcdctl commands after it.
     #[serde(skip)]
     pub is_setup: bool,

@@ -14,6 +14,12 @@ pub struct Gap {
     pub missing: Vec<&'static str>,
     /// The command that collects the deciding evidence.
     pub ask: String,
+    /// The hosts on which `ask` runs, if that matters and the evidence names them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub hosts: Vec<Untrusted>,
+    /// Sentences that say where and when to run `ask`, if that matters.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub how: Option<String>,
     /// The keys of the members concerned, if any.
     #[serde(skip)]
     pub of: Vec<Untrusted>,

@@ -27,6 +27,9 @@ const MAX_EPISODE_ROWS: usize = 2;
 const MAX_TRUNCATED_INPUTS: usize = 2;
 const MAX_REASON_COLUMNS: usize = 400;
 
+/// A step with this command is shown as that command in the last line.
+const COLLECT: &str = "etcd-triage collect";
+
 /// The category of an answer, which selects its colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tone {
@@ -241,6 +244,9 @@ impl<'a> Answer<'a> {
         let steps = self.steps();
         // Setting up etcdctl does not count as a step.
         let first = steps.iter().find(|step| !step.is_setup)?;
+        if let Some(command) = first.command.as_deref().filter(|it| it.starts_with(COLLECT)) {
+            return Some(self.run(command, &first.hosts));
+        }
         let ends = |(at, c): (usize, char)| {
             let after_char = first.step.get(at + c.len_utf8()..).unwrap_or_default();
             // `10.77.0.13:2379` is one word.
@@ -265,8 +271,8 @@ impl<'a> Answer<'a> {
 
     /// Returns an instruction to run the command that settles the first open question.
     fn question(&self) -> Option<String> {
-        let ask = &self.diagnosis.undecided.first()?.ask;
-        let command = *commands::lines(ask).last()?;
+        let gap = self.diagnosis.undecided.first()?;
+        let command = *commands::lines(&gap.ask).last()?;
         // Keep only the first command, without variable assignments and redirections.
         let command = command.split(['|', ';', '#']).next().unwrap_or(command);
         let command = [" >", " 2>"]
@@ -278,8 +284,19 @@ impl<'a> Answer<'a> {
                 .is_some_and(|(name, _)| name.bytes().all(|b| b.is_ascii_uppercase() || b == b'_'))
         };
         let words: Vec<&str> = command.split(' ').skip_while(|word| is_assignment(word)).collect();
-        (!words.is_empty())
-            .then(|| fill(self.words.run, &Values::from([("command", words.join(" "))])))
+        (!words.is_empty()).then(|| self.run(&words.join(" "), &gap.hosts))
+    }
+
+    /// Returns an instruction to run a command on some hosts. `collect` for other hosts runs where
+    /// the reader collected before.
+    fn run(&self, command: &str, hosts: &[Untrusted]) -> String {
+        let hosts: Vec<String> = hosts.iter().map(|host| host.escaped().to_string()).collect();
+        let hosts = self.listed(&hosts.iter().map(String::as_str).collect::<Vec<_>>());
+        let mut values = Values::from([("command", command.to_owned())]);
+        values.extend(
+            (!hosts.is_empty() && !command.contains(" --ssh ")).then_some(("hosts", hosts)),
+        );
+        fill(self.words.run, &values)
     }
 
     /// Returns the first clause of a sentence: `find the client` for

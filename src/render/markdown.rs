@@ -74,7 +74,12 @@ impl Ticket<'_> {
             self.step(out, n, step)?;
         }
         if let Some(gap) = gap.filter(|_| self.diagnosis.verdict.primary.is_none()) {
-            writeln!(out, "\n### {}\n\n{}\n", plain(text.do_), plain(text.ask))?;
+            writeln!(
+                out,
+                "\n### {}\n\n{}\n",
+                plain(text.do_),
+                plain(gap.how.as_deref().unwrap_or(text.ask))
+            )?;
             fenced(out, "", "sh", &command_lines(&gap.ask))?;
         }
         Ok(())
@@ -160,14 +165,14 @@ impl Ticket<'_> {
             )?;
         }
         self.more(out, others.len())?;
-        for Gap { code, why, ask, .. } in open {
+        for Gap { code, why, ask, how, .. } in open {
             let (marks, between) = (self.words.marks, self.words.answer.list[2]);
             writeln!(
                 out,
                 "- `{code}`{}{}{between}{}",
                 marks.colon,
                 prose(&in_sentence(why)),
-                plain(text.ask)
+                plain(how.as_deref().unwrap_or(text.ask))
             )?;
             fenced(out, "  ", "sh", &command_lines(ask))?;
         }

@@ -80,7 +80,7 @@ pub(super) fn parts(
         .map(|looked| builder.looked(looked))
         .collect();
     let gaps = diagnosis.undecided.iter().filter(|_| is_healthy).map(|gap| Item {
-        text: in_sentence(&gap.why),
+        text: with_how(in_sentence(&gap.why), Some(gap), words),
         command: Some(gap.ask.clone()),
         ..Item::default()
     });
@@ -183,12 +183,8 @@ impl ItemBuilder<'_> {
             lead.percent.map(|n| fill(self.why.alike, &Values::from([("percent", n.to_string())])));
         let says =
             fits.into_iter().chain(alike).collect::<Vec<_>>().join(self.words.answer.list[2]);
-        let command = self
-            .diagnosis
-            .undecided
-            .iter()
-            .find(|gap| gap.code == lead.code)
-            .map(|gap| gap.ask.clone());
+        let gap = self.diagnosis.undecided.iter().find(|gap| gap.code == lead.code);
+        let (says, command) = (with_how(says, gap, self.words), gap.map(|gap| gap.ask.clone()));
         let place = lead.evidence.first().map(|shown| place(shown, None)).unwrap_or_default();
         Item { name: lead.code.to_string(), text: says, place, command, below: Vec::new() }
     }
@@ -226,5 +222,13 @@ fn measure_name(measure: Measure) -> &'static str {
         Measure::Consequences => "consequences",
         Measure::Time => "time",
         Measure::Name => "name",
+    }
+}
+
+/// Appends to a text where and when to run the command of a question.
+fn with_how(text: String, gap: Option<&crate::diagnosis::Gap>, words: &Words) -> String {
+    match gap.and_then(|gap| gap.how.as_deref()) {
+        Some(how) => format!("{text}{}{how}", words.answer.list[2]).trim_start().to_owned(),
+        None => text,
     }
 }

@@ -5,9 +5,13 @@ mod checks_only;
 mod commands;
 mod conditions;
 mod known;
+mod place;
 mod repair;
 mod shell;
 mod steps;
+
+pub use place::hosts_of;
+pub(super) use place::with_places;
 
 use super::{
     finding_builder::{list, moment},
@@ -130,23 +134,25 @@ impl StepContext<'_> {
     }
 }
 
-/// Returns the platform's command for a question, with the host to run it on.
-pub(super) fn question(
-    facts: &Facts,
-    at: Option<MemberIndex>,
-    command: &str,
-    words: &Words,
-) -> String {
+/// Returns the platform's command for a question about a member or the cluster.
+pub fn question(facts: &Facts, at: Option<MemberIndex>, command: &str, words: &Words) -> String {
     let (members, values) = (Vec::from_iter(at), Values::new());
     let context =
         StepContext { members: &members, ..StepContext::of_cluster(facts, &values, false, words) };
-    let host = at.map(|at| format!(" # on {}", facts.key(at).escaped())).unwrap_or_default();
     // Fall back to the health check if the platform has no shell.
-    let command = context
-        .command(command)
-        .or_else(|| context.command("{endpoint-health}"))
-        .unwrap_or_default();
-    format!("{command}{host}")
+    context.command(command).or_else(|| context.command("{endpoint-health}")).unwrap_or_default()
+}
+
+/// Returns the namespace and the label selector of etcd's pods, quoted for a shell, if both are
+/// known.
+pub fn pods_of_etcd(facts: &Facts) -> Option<(String, String)> {
+    let values = Values::new();
+    let context = StepContext::of_cluster(facts, &values, false, &EN);
+    let value = |name: &str, flag: &str| {
+        let filled = context.in_shell(name, 0).filter(|filled| !filled.contains('<'))?;
+        Some(filled.strip_prefix(flag)?.to_owned())
+    };
+    Some((value("kubectl", "kubectl -n ")?, value("select", "-l ")?))
 }
 
 /// Returns the platform's command for running etcdctl on a host that does not have it installed.
@@ -259,6 +265,7 @@ mod tests {
                 log_files,
                 has_no_journal,
                 has_no_systemd,
+                scope: crate::facts::Scope::default(),
             }];
             commands(&facts)
         };

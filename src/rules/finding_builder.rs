@@ -28,7 +28,7 @@ use crate::{
     state::history::{History, recurring_crashes},
     state::impact::{has_no_copy_source, impact_without},
     text::Untrusted,
-    words::{ITEM_SEPARATOR, Words},
+    words::{EN, ITEM_SEPARATOR, Words},
 };
 
 /// The result of a rule, before it is put into words.
@@ -413,7 +413,10 @@ impl FindingBuilder {
             self.harm = Harm::All;
         }
         // A member that runs between two crashes needs no start, so it keeps the steps afterwards.
-        let planned = if self.is_over { &page.steps_afterwards } else { &page.steps };
+        let english = rule.page_in(&EN);
+        let [own, in_english] = [page, english]
+            .map(|page| if self.is_over { &page.steps_afterwards } else { &page.steps });
+        let planned = &super::fill::with_places(own, in_english);
         let crashes = self.recurring_exit(rule, facts);
         if let Some(first) = crashes.as_ref().and_then(|history| history.episodes.first()) {
             let began = first
@@ -486,7 +489,12 @@ impl FindingBuilder {
             clients,
             says: says.collect::<Vec<_>>().join(words.answer.list[2]),
             means: context.sentence(&page.means),
-            confirm: page.confirm.iter().filter_map(|line| context.confirm(line)).collect(),
+            confirm: page
+                .confirm
+                .iter()
+                .zip(&english.confirm)
+                .filter_map(|(line, english)| context.confirm_at_place(line, english))
+                .collect(),
             steps,
             steps_if_confirmed,
             explains: Vec::new(),
@@ -552,6 +560,8 @@ impl RuleResult {
                     ask: own.unwrap_or_else(|| context.ask(&page.ask)),
                     of: open.members.iter().map(|at| facts.key(*at)).collect(),
                     shown: open.shown,
+                    hosts: Vec::new(),
+                    how: None,
                     is_possible_cause: false,
                 }
             })),

@@ -29,7 +29,10 @@ use crate::{
     words::{Words, fill},
 };
 
-pub use fill::{command_for_placeholder, endpoints_to_query, etcdctl, usual_path};
+pub use fill::{
+    command_for_placeholder, endpoints_to_query, etcdctl, hosts_of, pods_of_etcd, question,
+    usual_path,
+};
 pub use manual::{PageEvidence, numbered, with_endpoints_variable};
 use page::Values;
 pub use row::{CAUSES, Nature, RULES, Rule, Signs, Trait};
@@ -81,6 +84,7 @@ pub fn from_earlier_collection(mut finding: Finding, at: Timestamp, words: &Word
         step: fill(&step.step, &Values::new()),
         command: None,
         risk: step.risk,
+        hosts: Vec::new(),
         is_setup: false,
     };
     finding.steps = steps.map(|planned| step(&planned.step)).collect();

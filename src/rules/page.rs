@@ -68,6 +68,22 @@ pub enum Mark {
     Inline,
     /// `[no member]`: the procedure that the step refers to is not for the finding's member.
     NoMember,
+    /// The place that the step's English sentence names, if any. A finding sets it; it is not
+    /// written on a page.
+    Place(Option<Place>),
+}
+
+/// The hosts on which a step's command runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// Those of all members of the finding.
+    Members,
+    /// That of its first member.
+    First,
+    /// Those of its other members.
+    Others,
+    /// Other hosts, which the sentence describes.
+    Elsewhere,
 }
 
 /// A case of a page.
@@ -211,9 +227,16 @@ fn step(item: &str) -> Step {
             step: words.trim().replace('`', ""),
             command: Some(command.to_owned()),
             risk,
+            hosts: Vec::new(),
             is_setup: false,
         },
-        None => Step { step: item.replace('`', ""), command: None, risk, is_setup: false },
+        None => Step {
+            step: item.replace('`', ""),
+            command: None,
+            risk,
+            hosts: Vec::new(),
+            is_setup: false,
+        },
     }
 }
 

@@ -58,11 +58,11 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
 /// Writes the open questions with the commands that settle them.
 pub(super) fn open_questions(html: &mut Html, report: &Report<'_>) {
     html.tag("<ul class=\"gaps\">\n");
-    for Gap { code, why, ask, .. } in &report.diagnosis.undecided {
+    for Gap { code, why, ask, how, .. } in &report.diagnosis.undecided {
         html.element("<li><p><code>", code.as_str(), "</code> ")
             .prose(&in_sentence(why))
             .tag("</p>\n<p class=\"ask\">")
-            .text(report.text.ask)
+            .text(how.as_deref().unwrap_or(report.text.ask))
             .tag("</p>");
         findings::command(html, ask);
         html.tag("</li>\n");

@@ -31,7 +31,9 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     } else if let Some(gap) =
         report.diagnosis.undecided.first().filter(|_| report.diagnosis.verdict.primary.is_none())
     {
-        html.element("<h2>", report.text.do_, "</h2>\n<p>").text(report.text.ask).tag("</p>");
+        html.element("<h2>", report.text.do_, "</h2>\n<p>")
+            .text(gap.how.as_deref().unwrap_or(report.text.ask))
+            .tag("</p>");
         findings::command(html, &gap.ask);
     }
     html.tag("</section>\n");

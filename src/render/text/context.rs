@@ -57,13 +57,13 @@ impl Page<'_> {
         if !self.diagnosis.undecided.is_empty() {
             self.title(out, self.words.text.open)?;
         }
-        for Gap { code, why, ask, .. } in &self.diagnosis.undecided {
+        for Gap { code, why, ask, how, .. } in &self.diagnosis.undecided {
             self.item(
                 out,
                 "  ? ",
                 &format!("{code}{}{}", self.words.marks.colon, instant::in_sentence(why)),
             )?;
-            writeln!(out, "    {}", self.words.text.ask)?;
+            self.item(out, "    ", how.as_deref().unwrap_or(self.words.text.ask))?;
             command_line(out, "     ", ask)?;
         }
         Ok(())

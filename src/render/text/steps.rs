@@ -100,7 +100,7 @@ impl Page<'_> {
                 };
                 self.item(out, "", &says)?;
             }
-            self.item(out, "", words.ask)?;
+            self.item(out, "", gap.how.as_deref().unwrap_or(words.ask))?;
             writeln!(out)?;
             command_line(out, "     ", &gap.ask)?;
         }

@@ -4,7 +4,7 @@ use super::{StepContext, steps::controls_etcd};
 use crate::{
     diagnosis::{Code, Risk, Step},
     rules::{
-        page::{Mark, Page, Planned, Values},
+        page::{Mark, Page, Place, Planned, Values},
         procedures::EXPLAIN,
     },
     words::fill,
@@ -22,7 +22,9 @@ impl StepContext<'_> {
         page: &Page,
     ) -> Vec<Step> {
         let applying: Vec<&Planned> = planned.iter().filter(|step| self.applies(step)).collect();
-        let checks: Vec<Option<Step>> = applying.iter().map(|step| self.as_check(step)).collect();
+        let mut place = Place::Members;
+        let checks: Vec<Option<Step>> =
+            applying.iter().map(|step| self.as_check(step, &mut place)).collect();
         let is_complete = checks.iter().all(Option::is_some);
         let begins_with_check = checks.first().is_some_and(Option::is_some);
         let mut steps: Vec<Step> = checks.into_iter().flatten().collect();
@@ -34,18 +36,20 @@ impl StepContext<'_> {
             step: self.words.if_confirmed.to_owned(),
             command: Some(format!("{EXPLAIN}{code}")),
             risk: Risk::None,
+            hosts: Vec::new(),
             is_setup: false,
         }));
         steps
     }
 
     /// Fills a step that only reads. A step without a command is advice to change something.
-    fn as_check(&self, planned: &Planned) -> Option<Step> {
+    fn as_check(&self, planned: &Planned, place: &mut Place) -> Option<Step> {
         let command = planned.step.command.as_deref()?;
         let changes = planned.marks.contains(&Mark::Change)
             || controls_etcd(command)
             || command.starts_with(EXPLAIN);
-        Some({ *self }.next_step(&planned.step)).filter(|step| !changes && step.risk == Risk::None)
+        Some(self.locate({ *self }.next_step(&planned.step), planned, place))
+            .filter(|step| !changes && step.risk == Risk::None)
     }
 
     /// Returns the first of the page's confirming commands that the platform has and that is free of
@@ -58,11 +62,13 @@ impl StepContext<'_> {
                 step: String::new(),
                 command: Some(command.to_owned()),
                 risk: Risk::None,
+                hosts: Vec::new(),
                 is_setup: false,
             };
             let filled = { *self }.next_step(&step);
             (filled.command.is_some() && filled.risk == Risk::None)
                 .then(|| Step { step: fill(self.words.confirm_first, &values), ..filled })
+                .map(|step| self.locate_on_members(step))
         })
     }
 }

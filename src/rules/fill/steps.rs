@@ -7,7 +7,7 @@ use crate::{
     parse::tool_output::RunState,
     platform::{Kind, flags_in},
     rules::{
-        page::{Mark, Planned, Values},
+        page::{Mark, Place, Planned, Values},
         procedures::Procedure,
     },
     state::preconditions::is_down,
@@ -48,7 +48,7 @@ impl StepContext<'_> {
         let applies = |planned: &&Planned| {
             planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted)
         };
-        let mut context = *self;
+        let (mut context, mut place) = (*self, Place::Members);
         let mut steps: Vec<Step> = Vec::new();
         for planned in planned.iter().filter(applies) {
             match planned.step.command.as_deref().and_then(Procedure::referred_to_by) {
@@ -58,7 +58,7 @@ impl StepContext<'_> {
                 Some(procedure) if !planned.marks.contains(&Mark::NoMember) => {
                     context.add_reference(procedure, &planned.step, &mut steps);
                 }
-                _ => steps.push(context.next_step(&planned.step)),
+                _ => steps.push(self.locate(context.next_step(&planned.step), planned, &mut place)),
             }
         }
         steps
@@ -103,6 +103,7 @@ impl StepContext<'_> {
             step: self.with_platform_notes(self.sentence(&step.step), step.command.as_deref()),
             command: self.command(text),
             risk: step.risk,
+            hosts: Vec::new(),
             is_setup: false,
         };
         // `hashByRev` holds the store's read lock for its whole scan (mvcc/kvstore.go, 3.4 to 3.7).

@@ -44,6 +44,7 @@ pub(super) fn current_episode(facts: &Facts, words: &Words) -> Option<Trouble> {
         why: sentence(facts, &history, words)?,
         shown: Some(history.worst()?.mark.quote.clone()),
         suspects,
+        member: history.worst()?.log.member,
     })
 }
 

@@ -45,8 +45,10 @@ fn slow_commit(measured: &SampledMetrics, values: &Values, words: &Words) -> Opt
     let p99 = recent.or_else(since_start).filter(is_more_than_spikes)?.quantile_bounds(0.99)?;
     let mut values = values.clone();
     values.insert("p99", format!("{:.0} ms", p99.gt * 1e3));
-    (p99.gt >= SLOW_COMMIT_P99_SECS)
-        .then(|| Trouble::new(fill(words.trouble.slow_commit, &values), None))
+    (p99.gt >= SLOW_COMMIT_P99_SECS).then(|| Trouble {
+        member: measured.member,
+        ..Trouble::new(fill(words.trouble.slow_commit, &values), None)
+    })
 }
 
 fn slow_round_trip(
@@ -65,7 +67,10 @@ fn slow_round_trip(
         values.insert("peer", peer.escaped().to_string());
         let is_slow =
             trip.gt >= SLOW_ROUND_TRIP_P99_SECS && !is_of_past_stop(facts, measured.member, peer);
-        is_slow.then(|| Trouble::new(fill(words.trouble.slow_round_trip, &values), None))
+        is_slow.then(|| Trouble {
+            member: facts.member_of_id(peer.raw()),
+            ..Trouble::new(fill(words.trouble.slow_round_trip, &values), None)
+        })
     })
 }
 

@@ -31,6 +31,8 @@ pub(super) fn not_seen(facts: &Facts, words: &Words) -> Gap {
         ask: ask_health(facts, words),
         of: Vec::new(),
         shown: None,
+        hosts: Vec::new(),
+        how: None,
         is_possible_cause: false,
     }
 }
@@ -43,39 +45,31 @@ pub(super) fn gap(
     healthy: Option<Confidence>,
     trouble: Option<Trouble>,
 ) -> Option<Gap> {
-    let new_gap = |why: String, missing: Vec<&'static str>, ask: String| {
-        Some(Gap {
-            code: Code::HEALTHY,
-            why,
-            missing,
-            ask,
-            of: Vec::new(),
-            shown: None,
-            is_possible_cause: false,
-        })
+    let new_gap = |why: String, missing: Vec<&'static str>, ask: String, of: &[MemberIndex]| Gap {
+        code: Code::HEALTHY,
+        why,
+        missing,
+        ask,
+        hosts: Vec::new(),
+        how: None,
+        of: of.iter().map(|at| facts.key(*at)).collect(),
+        shown: None,
+        is_possible_cause: false,
     };
     let health = || vec![words.kinds.health];
-    if let Some(Trouble { why, shown, .. }) = trouble {
+    if let Some(Trouble { why, shown, member, .. }) = trouble {
         // If all members are already shown healthy, do not ask for that again.
-        let (missing, ask) = match facts.all_healthy() {
-            Some(_) => (
-                vec![words.kinds.log, words.kinds.metrics_twice],
-                question(facts, None, ASK_METRICS_AND_LOG, words),
-            ),
-            None => match ask_unhealthy_member_log(facts, words) {
-                Some(ask) => (vec![words.kinds.log], ask),
-                None => (health(), ask_health(facts, words)),
-            },
+        let gap = if facts.all_healthy().is_some() {
+            let missing = vec![words.kinds.log, words.kinds.metrics_twice];
+            let ask = question(facts, member, ASK_METRICS_AND_LOG, words);
+            new_gap(why, missing, ask, member.as_slice())
+        } else if let Some(at) = unhealthy_member(facts) {
+            let ask = question(facts, Some(at), ASK_LOG_AND_PROCESS, words);
+            new_gap(why, vec![words.kinds.log], ask, &[at])
+        } else {
+            new_gap(why, health(), ask_health(facts, words), &[])
         };
-        return Some(Gap {
-            code: Code::HEALTHY,
-            why,
-            missing,
-            ask,
-            of: Vec::new(),
-            shown,
-            is_possible_cause: false,
-        });
+        return Some(Gap { shown, ..gap });
     }
     match healthy {
         Some(Confidence::High) => None,
@@ -84,23 +78,21 @@ pub(super) fn gap(
             let has_log = |at: &MemberIndex| {
                 facts.logs.iter().any(|log| log.member == Some(*at) && log.log.lines > 1)
             };
-            let without_log = facts.expected().find(|at| !has_log(at));
-            if without_log.is_some() {
+            let without_log: Vec<MemberIndex> =
+                facts.expected().filter(|at| !has_log(at)).collect();
+            if !without_log.is_empty() {
                 missing.push(words.kinds.log);
             }
             if facts.measured.iter().all(|m| m.samples.len() < 2) {
                 missing.push(words.kinds.metrics_twice);
             }
             let values = Values::from([("missing", missing.join(words.answer.list[0]))]);
-            if missing.is_empty() {
-                None
-            } else {
-                new_gap(
-                    fill(words.gap_evidence, &values),
-                    missing,
-                    ask_log(facts, without_log, words),
-                )
-            }
+            let ask = match without_log.first() {
+                Some(at) => ask_log(facts, *at, words),
+                None => question(facts, None, ASK_METRICS, words),
+            };
+            let why = fill(words.gap_evidence, &values);
+            (!missing.is_empty()).then(|| new_gap(why, missing, ask, &without_log))
         }
         Some(_) | None => {
             let mut missing = health();
@@ -118,7 +110,7 @@ pub(super) fn gap(
             ]);
             let are_some = healthy > 0 && facts.voters().is_some_and(|voters| healthy < voters);
             let sentence = if are_some { words.gap_some_members } else { words.gap_members };
-            new_gap(fill(sentence, &values), missing, ask_health(facts, words))
+            Some(new_gap(fill(sentence, &values), missing, ask_health(facts, words), &[]))
         }
     }
 }
@@ -141,20 +133,22 @@ fn ask_health(facts: &Facts, words: &Words) -> String {
 /// The commands for two metrics samples and the log of that period.
 const ASK_METRICS_AND_LOG: &str = "{metrics}; sleep 15; {metrics}; {last-logs}";
 
-/// Asks for the log of an unhealthy member if all members were already queried, since another query
-/// would add nothing.
-fn ask_unhealthy_member_log(facts: &Facts, words: &Words) -> Option<String> {
+/// The commands for two metrics samples.
+const ASK_METRICS: &str = "{metrics}; sleep 15; {metrics}";
+
+/// The commands for the log and the process of a member.
+const ASK_LOG_AND_PROCESS: &str = "{last-logs}; ps -C etcd -o pid,stat,lstart,args";
+
+/// Returns an unhealthy member if all members were already queried, so that another query would add
+/// nothing.
+fn unhealthy_member(facts: &Facts) -> Option<MemberIndex> {
     let is_asked = |at| facts.answers_of(at).next().is_some();
-    let unhealthy =
-        facts.expected().find(|at| is_asked(*at) && facts.healthy_answer(*at).is_none())?;
-    let ask = || {
-        question(facts, Some(unhealthy), "{last-logs}; ps -C etcd -o pid,stat,lstart,args", words)
-    };
-    facts.expected().all(is_asked).then(ask)
+    let unhealthy = facts.expected().find(|at| facts.healthy_answer(*at).is_none());
+    unhealthy.filter(|_| facts.expected().all(is_asked))
 }
 
 /// Asks for the log around the last fault, or else for the end of the missing log.
-fn ask_log(facts: &Facts, without_log: Option<MemberIndex>, words: &Words) -> String {
+fn ask_log(facts: &Facts, without_log: MemberIndex, words: &Words) -> String {
     let fault = |h: &LogEvent| h.message.class == Class::Fault;
     let when = facts
         .timeline_events()
@@ -165,9 +159,9 @@ fn ask_log(facts: &Facts, without_log: Option<MemberIndex>, words: &Words) -> St
     match when {
         Some(when) => format!(
             "{} | grep -nE -B50 -A50 '^{}'",
-            question(facts, None, "{full-logs}", words),
+            question(facts, Some(without_log), "{full-logs}", words),
             when.escaped()
         ),
-        None => question(facts, without_log, "{last-logs}", words),
+        None => question(facts, Some(without_log), "{last-logs}", words),
     }
 }

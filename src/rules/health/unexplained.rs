@@ -35,11 +35,13 @@ pub(super) struct Trouble {
     pub(super) shown: Option<Quote>,
     /// The causes to check first.
     pub(super) suspects: &'static [Code],
+    /// The member that has the problem.
+    pub(super) member: Option<MemberIndex>,
 }
 
 impl Trouble {
     pub(super) fn new(why: String, shown: Option<Quote>) -> Self {
-        Self { why, shown, suspects: &[] }
+        Self { why, shown, suspects: &[], member: None }
     }
 }
 
@@ -252,7 +254,7 @@ pub(super) fn trouble_at<const N: usize>(
     let mut values = Values::from(more);
     values.insert("place", quote.place());
     values.extend(member.map(|at| ("member", facts.key(at).escaped().to_string())));
-    Trouble::new(fill(sentence, &values), Some(quote.clone()))
+    Trouble { member, ..Trouble::new(fill(sentence, &values), Some(quote.clone())) }
 }
 
 fn differing_hashes(facts: &Facts, words: &Words) -> Option<Trouble> {

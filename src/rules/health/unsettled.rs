@@ -49,8 +49,10 @@ pub(super) fn first_doubt(facts: &Facts, words: &Words) -> Option<Gap> {
         why,
         missing: vec![missing],
         ask,
-        of: Vec::new(),
+        of: doubt.at.iter().map(|at| facts.key(*at)).collect(),
         shown: None,
+        hosts: Vec::new(),
+        how: None,
         is_possible_cause: false,
     })
 }
@@ -67,7 +69,9 @@ fn misdirected_request(facts: &Facts, words: &Words) -> Option<Gap> {
         why: fill(words.gap_misdirected, &values),
         missing: vec![words.kinds.health],
         // On the same host, the command would fail in the same way.
-        ask: format!("{} # on another host", question(facts, None, "{endpoint-health}", words)),
+        ask: question(facts, None, "{endpoint-health}", words),
+        how: Some(words.next.ask_on_another_host.to_owned()),
+        hosts: Vec::new(),
         of: Vec::new(),
         shown: Some(request.quote.clone()),
         is_possible_cause: false,

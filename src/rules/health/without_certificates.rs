@@ -23,6 +23,8 @@ pub(super) fn missing_certificates_gap(facts: &Facts, words: &Words) -> Option<G
         ask: question(facts, None, ASK_HEALTH_WITH_TLS, words),
         of: Vec::new(),
         shown: Some(shown),
+        hosts: Vec::new(),
+        how: None,
         is_possible_cause: false,
     })
 }

@@ -109,7 +109,7 @@ fn the_request_for_a_missing_log_names_its_host() {
     let log = "May 01 10:00:00 db-1 etcd[812]: ready to serve client requests\n".repeat(2);
     let found = diagnose_files(&[("a.txt", format!("{MEMBERS}{HEALTHY}")), ("journal.txt", log)]);
     assert!(
-        found.undecided.iter().any(|gap| gap.ask.ends_with(" # on db-2")),
+        found.undecided.iter().any(|gap| gap.hosts == ["db-2", "db-3"]),
         "{:?}",
         found.undecided
     );
@@ -391,19 +391,19 @@ fn a_recent_unexplained_event_lowers_the_confidence() {
             "one that is back and knew nobody",
             format!("{SERVES}{stranger}\n{BACK}"),
             ["2ms", "3ms"],
-            "journalctl -u etcd --no-pager -n 200 # on db-3",
+            "journalctl -u etcd --no-pager -n 200 on db-3",
         ),
         (
             "a peer that is not back",
             format!("{SERVES}{LOST}"),
             ["2ms", "3ms"],
-            "journalctl -u etcd --no-pager -n 200 # on db-3",
+            "journalctl -u etcd --no-pager -n 200 on db-3",
         ),
         (
             "a member that is always slower",
             SERVES.to_owned(),
             ["240ms", "130ms"],
-            "metrics # on db-3",
+            "10.0.0.3:2379/metrics",
         ),
         ("a start whose data nobody compared", AGAIN.to_owned(), ["2ms", "3ms"], "endpoint hashkv"),
     ] {
@@ -415,8 +415,11 @@ fn a_recent_unexplained_event_lowers_the_confidence() {
             "{what}: {}",
             verdict.headline
         );
+        let with_hosts = |gap: &etcd_triage::diagnosis::Gap| {
+            gap.hosts.iter().fold(gap.ask.clone(), |ask, host| format!("{ask} on {}", host.raw()))
+        };
         assert!(
-            found.undecided.iter().any(|gap| gap.ask.contains(ask)),
+            found.undecided.iter().any(|gap| with_hosts(gap).contains(ask)),
             "{what}: {:?}",
             found.undecided
         );

@@ -105,7 +105,7 @@ fn a_name_that_leads_the_client_to_its_own_host_does_not_show_a_member_down() {
     let at_home = dialling("127.0.1.1");
     assert!(at_home.findings.is_empty() && at_home.verdict.primary == Some(Code::HEALTHY));
     assert!(at_home.undecided[0].why.contains("db-1 resolves to 127.0.1.1"));
-    assert!(at_home.undecided[0].ask.ends_with("# on another host"));
+    assert!(at_home.undecided[0].how.as_ref().is_some_and(|how| how.contains("on another host")));
 }
 
 #[test]

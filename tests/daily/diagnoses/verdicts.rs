@@ -48,7 +48,7 @@ fn after_a_check_of_all_members_the_unhealthy_members_log_is_requested() {
     ))
     .undecided;
     assert!(
-        open[0].ask.starts_with("journalctl -u etcd") && open[0].ask.ends_with("# on c"),
+        open[0].ask.starts_with("journalctl -u etcd") && open[0].hosts == ["c"],
         "{}",
         open[0].ask
     );

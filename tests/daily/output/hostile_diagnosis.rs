@@ -159,6 +159,8 @@ fn some_gap() -> Option<Gap> {
         ask: String::new(),
         of: vec![],
         shown: None,
+        hosts: Vec::new(),
+        how: None,
         is_possible_cause: false,
     })
 }
@@ -199,6 +201,7 @@ fn finding(finding: Finding) -> Finding {
         step: hostile_text(),
         command: step.command.map(|_| hostile_text()),
         risk: step.risk,
+        hosts: vec![untrusted()],
         is_setup: false,
     });
     Finding {
@@ -218,7 +221,14 @@ fn finding(finding: Finding) -> Finding {
 }
 
 fn gap(gap: Gap) -> Gap {
-    Gap { why: hostile_text(), missing: vec!["log"], ask: hostile_text(), ..gap }
+    Gap {
+        why: hostile_text(),
+        missing: vec!["log"],
+        ask: hostile_text(),
+        hosts: vec![untrusted()],
+        how: Some(hostile_text()),
+        ..gap
+    }
 }
 
 fn member(row: MemberRow) -> MemberRow {

@@ -157,6 +157,7 @@ fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where
         step: "Wipe the disk.".to_owned(),
         command: None,
         risk: Risk::Dangerous,
+        hosts: Vec::new(),
         is_setup: false,
     };
     finding.steps.insert(0, step);
