@@ -15,6 +15,7 @@ mod measurements;
 mod members;
 mod names;
 mod names_in_paths;
+mod next_step;
 mod own_reports;
 mod parts;
 mod procedure;
@@ -31,6 +32,7 @@ pub use earlier::Earlier;
 pub use entries::EntryRow;
 use host_reports::Reports;
 pub use manual::manual;
+use next_step::NextSteps;
 pub use own_reports::{BEGINNING, is_report};
 pub use parts::ArchiveRow;
 use parts::{ClusterParts, Parts};
@@ -46,7 +48,9 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use crate::{
     bundle::{Digest, Input, Limits, OpenError, Unread},
-    diagnosis::{Coverage, Diagnosis, InputFacts, Risk, SCHEMA, Step, Tool, Verdict, id, meaning},
+    diagnosis::{
+        Coverage, Diagnosis, Impact, InputFacts, Risk, SCHEMA, Step, Tool, Verdict, id, meaning,
+    },
     facts::{Facts, FactsBuilder, PlatformHints, has_etcd_log, is_log_of_other_program},
     heuristics::{Knowledge, ObservedSigns},
     layout::{BundleFormat, Layout, named_in, node_by_pod, node_of},
@@ -337,9 +341,12 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
             step: words.alert_of_watches.to_owned(),
             command: None,
             risk: Risk::None,
+            hosts: Vec::new(),
             is_setup: false,
         });
     }
+    NextSteps::new(evidence, verdict.impact == Impact::Outage, words)
+        .revise(&mut findings, &mut undecided);
     commands::prepare(&mut findings, &mut undecided, facts, words);
     Diagnosis {
         schema: SCHEMA,

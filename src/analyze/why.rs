@@ -124,9 +124,11 @@ impl Explainer<'_> {
         // If some evidence is present, only the rule knows what is missing, and its command asks
         // for that.
         let missing = if looked_at.is_empty() { missing } else { Vec::new() };
-        let ask = |gap: &Option<Gap>| match gap {
-            Some(gap) => Some(gap.ask.clone()),
-            None => rule.question(&[], &self.evidence.facts, self.words).map(|gap| gap.ask),
+        let ask = |gap: &Option<Gap>| {
+            let mut gap =
+                gap.clone().or_else(|| rule.question(&[], &self.evidence.facts, self.words))?;
+            super::NextSteps::new(self.evidence, false, self.words).revise_question(&mut gap);
+            Some(gap.ask)
         };
         let against = match outcome {
             Outcome::Pass => Against::NotShown { looked_at },

@@ -1,0 +1,60 @@
+//! Turns steps and questions towards the evidence that is missing: the next collection brings the
+//! logs of other hosts, and nothing asks for what the evidence has.
+
+mod collection;
+mod held;
+mod questions;
+mod steps;
+
+use collection::Site;
+use held::Held;
+
+use super::Evidence;
+use crate::{
+    diagnosis::{Finding, Gap},
+    facts::{Facts, MemberIndex},
+    text::Untrusted,
+    words::Words,
+};
+
+/// The evidence at hand, and the means to get more.
+pub(super) struct NextSteps<'e> {
+    facts: &'e Facts,
+    /// `None` for texts that somebody picked by hand: their logs and samples may be excerpts.
+    held: Option<Held<'e>>,
+    site: Option<Site<'e>>,
+    is_outage: bool,
+    words: &'e Words,
+}
+
+impl<'e> NextSteps<'e> {
+    pub(super) fn new(evidence: &'e Evidence, is_outage: bool, words: &'e Words) -> Self {
+        let facts = &evidence.facts;
+        let is_collected = !evidence.layout.is_hand_picked() || !facts.collections.is_empty();
+        let held = is_collected.then_some(Held { facts });
+        Self { facts, held, site: Site::of(facts, words), is_outage, words }
+    }
+
+    /// Revises the steps of all findings, and all questions.
+    pub(super) fn revise(&self, findings: &mut [Finding], gaps: &mut [Gap]) {
+        findings.iter_mut().for_each(|finding| self.use_bundle(finding));
+        self.add_collections(findings);
+        gaps.iter_mut().for_each(|gap| self.revise_question(gap));
+    }
+
+    /// Returns the members that have these keys or hosts.
+    fn members_named(&self, names: &[Untrusted]) -> Vec<MemberIndex> {
+        let members = &self.facts.members;
+        let of_key = |name: &Untrusted| members.iter().position(|member| member.key == *name);
+        names
+            .iter()
+            .filter_map(|name| of_key(name).or_else(|| self.facts.member_on(name)))
+            .collect()
+    }
+
+    /// Returns those of `members` on whose hosts nothing was collected.
+    fn uncollected(&self, members: impl IntoIterator<Item = MemberIndex>) -> Vec<MemberIndex> {
+        let is_missing = |at: &MemberIndex| !self.held.is_some_and(|held| held.has_host_of(*at));
+        members.into_iter().filter(is_missing).collect()
+    }
+}

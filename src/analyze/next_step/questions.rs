@@ -1,0 +1,147 @@
+//! Revises an open question, so that it asks for what is missing and says where to run it.
+
+use super::{NextSteps, collection::NextCollection, held::Held};
+use crate::{
+    diagnosis::Gap,
+    facts::MemberIndex,
+    platform::{Output, Pipeline, is_host_local, pipelines},
+    rules,
+    words::{Values, fill},
+};
+
+/// The commands for a member of which the evidence has no log, on a site without etcd-triage.
+const METRICS_AND_LOG: &str = "{metrics}; sleep 15; {metrics}; {last-logs}";
+
+impl NextSteps<'_> {
+    pub(in crate::analyze) fn revise_question(&self, gap: &mut Gap) {
+        let members = self.members_named(&gap.of);
+        let Some(held) = self.held.filter(|_| gap.how.is_none()) else {
+            return self.name_hosts(gap, &members);
+        };
+        let missing = self.uncollected(members.iter().copied());
+        let ask = gap.ask.clone();
+        let parts = pipelines(&ask);
+        let needs_their_hosts = is_host_local(&ask)
+            || parts
+                .iter()
+                .any(|part| matches!(part.output(), Some(Output::Log | Output::Metrics)));
+        // A question without members arose from the hosts that were collected.
+        let collected: Vec<MemberIndex> =
+            (0..self.facts.members.len()).filter(|at| held.has_host_of(*at)).collect();
+        let subjects = if members.is_empty() { &collected } else { &members };
+        let remaining = remaining(&parts, held, subjects);
+        self.drop_held_kinds(gap, &parts, held, subjects);
+        if needs_their_hosts && self.ask_for_collection(gap, &missing) {
+            return;
+        }
+        if remaining.len() == parts.len() {
+            return self.name_hosts(gap, subjects);
+        }
+        let others = self.uncollected(self.facts.expected());
+        // The logs of the other members tell more than another tool on the same host.
+        if missing.is_empty() && (remaining.is_empty() || members.is_empty()) && !others.is_empty()
+        {
+            gap.missing = vec![self.words.kinds.other_logs];
+            if !self.ask_for_collection(gap, &others) {
+                self.ask_for_other_member(gap, &others, held);
+            }
+        } else if !remaining.is_empty() {
+            gap.ask = remaining.join("; ");
+            self.name_hosts(gap, subjects);
+        } else {
+            self.ask_during_fault(gap, subjects);
+        }
+    }
+
+    /// Asks for the collection of `members`, and returns whether there is one.
+    fn ask_for_collection(&self, gap: &mut Gap, members: &[MemberIndex]) -> bool {
+        let site = self.site.as_ref().filter(|_| !members.is_empty());
+        let Some(next) = site.and_then(|site| site.collection_of(members, self.is_outage)) else {
+            return false;
+        };
+        if gap.missing.is_empty() {
+            gap.missing.push(self.words.kinds.log);
+        }
+        ask_for(gap, next);
+        true
+    }
+
+    /// Asks with plain commands for one of `others`: the leader, through which all writes go.
+    fn ask_for_other_member(&self, gap: &mut Gap, others: &[MemberIndex], held: Held<'_>) {
+        let leads = |at: &&MemberIndex| {
+            let leader = self.facts.member(**at).and_then(|member| member.leader.as_ref());
+            leader.is_some_and(|leader| leader.value)
+        };
+        let Some(&at) = others.iter().find(leads).or(others.first()) else { return };
+        let ask = rules::question(self.facts, Some(at), METRICS_AND_LOG, self.words);
+        gap.ask = remaining(&pipelines(&ask), held, &[at]).join("; ");
+        self.name_hosts(gap, &[at]);
+    }
+
+    /// Asks for a measurement while the fault occurs, when the evidence has everything else.
+    fn ask_during_fault(&self, gap: &mut Gap, members: &[MemberIndex]) {
+        gap.missing = vec![self.words.kinds.during_fault];
+        if let Some(next) = self.site.as_ref().and_then(|site| site.longer_collection()) {
+            return ask_for(gap, next);
+        }
+        let members = if is_host_local(&gap.ask) { members } else { &[] };
+        let (hosts, phrase) = rules::hosts_of(self.facts, members, self.words);
+        let values = Values::from_iter((!hosts.is_empty()).then_some(("hosts", phrase)));
+        (gap.how, gap.hosts) = (Some(fill(self.words.next.during_fault, &values)), hosts);
+    }
+
+    /// Says on which hosts the question's command runs, if that matters.
+    fn name_hosts(&self, gap: &mut Gap, members: &[MemberIndex]) {
+        if gap.how.is_none() && !members.is_empty() && is_host_local(&gap.ask) {
+            let (hosts, phrase) = rules::hosts_of(self.facts, members, self.words);
+            gap.how = Some(fill(self.words.next.ask_on_host, &Values::from([("hosts", phrase)])));
+            gap.hosts = hosts;
+        }
+    }
+
+    /// Removes from the list of missing evidence the kinds that are there.
+    fn drop_held_kinds(
+        &self,
+        gap: &mut Gap,
+        parts: &[Pipeline<'_>],
+        held: Held<'_>,
+        members: &[MemberIndex],
+    ) {
+        let kinds = &self.words.kinds;
+        for part in parts.iter().filter(|part| held.has(part, members)) {
+            let present: &[&str] = match part.output() {
+                Some(Output::Log) => &[kinds.log, kinds.any_log],
+                Some(Output::Metrics) => &[kinds.metrics, kinds.metrics_twice],
+                Some(Output::Health) => &[kinds.health],
+                Some(Output::Alarms) => &[kinds.alarms],
+                _ => &[],
+            };
+            gap.missing.retain(|kind| !present.contains(kind));
+        }
+    }
+}
+
+fn ask_for(gap: &mut Gap, next: NextCollection) {
+    (gap.how, gap.ask, gap.hosts) = (Some(next.sentence), next.command, next.hosts);
+}
+
+/// Returns the pipelines whose output the evidence lacks, with the pauses that they need.
+fn remaining<'c>(parts: &[Pipeline<'c>], held: Held<'_>, members: &[MemberIndex]) -> Vec<&'c str> {
+    let is_pause = |part: &Pipeline<'_>| part.output() == Some(Output::Pause);
+    // A bundle has one status of each member, and a comparison needs two.
+    let is_compared = |part: &Pipeline<'_>| {
+        part.output() == Some(Output::Status)
+            && parts.iter().filter(|other| other.text == part.text).count() > 1
+    };
+    let mut kept: Vec<&Pipeline<'c>> = Vec::new();
+    for part in parts {
+        let is_needed = if is_pause(part) {
+            !kept.is_empty()
+        } else {
+            is_compared(part) || !held.has(part, members)
+        };
+        kept.extend(is_needed.then_some(part));
+    }
+    while kept.pop_if(|last| is_pause(last)).is_some() {}
+    kept.into_iter().map(|part| part.text).collect()
+}

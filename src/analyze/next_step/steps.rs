@@ -1,0 +1,134 @@
+//! Revises the steps of a finding: one collection replaces the reading of other hosts' logs, and
+//! the bundle's files replace commands that would print them again.
+
+use std::collections::BTreeSet;
+
+use super::{NextSteps, held::Held};
+use crate::{
+    diagnosis::{Code, Confidence, Finding, Risk, Severity, State, Step},
+    facts::MemberIndex,
+    platform::{Output, is_host_local, pipelines, shell_quote},
+    rules::{Nature, Rule},
+    text::escape,
+    words::{Values, append, fill},
+};
+
+impl NextSteps<'_> {
+    /// Points the steps that would print a file of the bundle again to that file.
+    pub(super) fn use_bundle(&self, finding: &mut Finding) {
+        let Some(held) = self.held else { return };
+        let mut is_unchanged = true;
+        for step in &mut finding.steps {
+            let parts = pipelines(step.command.as_deref().unwrap_or_default());
+            let only_reads = !parts.is_empty() && parts.iter().all(|part| part.output().is_some());
+            // A step that changes something makes all outputs new, except the past of the kernel.
+            let is_past = parts.iter().all(|part| part.output() == Some(Output::KernelLog));
+            is_unchanged &= only_reads;
+            if only_reads && (is_unchanged || is_past) {
+                self.refer_to_bundle(step, held);
+            }
+        }
+    }
+
+    /// Adds one collection for all hosts that hold the reason of a present fault, and one for each
+    /// past fault.
+    pub(super) fn add_collections(&self, findings: &mut [Finding]) {
+        let is_present = |finding: &Finding| finding.state == State::Active;
+        let needs_hosts = |finding: &&Finding| self.place_of_collection(finding).is_some();
+        let present = findings.iter().filter(|finding| is_present(finding)).filter(needs_hosts);
+        let all: BTreeSet<MemberIndex> =
+            present.flat_map(|finding| self.missing_of(finding)).collect();
+        let all = Vec::from_iter(all);
+        for finding in findings {
+            let members = if is_present(finding) { all.clone() } else { self.missing_of(finding) };
+            self.add_collection(finding, &members);
+        }
+    }
+
+    /// Returns the members of a finding on whose hosts nothing was collected.
+    fn missing_of(&self, finding: &Finding) -> Vec<MemberIndex> {
+        self.uncollected(self.members_named(&finding.members))
+    }
+
+    /// Whether a step only reads logs of hosts that were not collected.
+    fn reads_missing_logs(&self, step: &Step, finding: &Finding) -> bool {
+        let Some(command) = &step.command else { return false };
+        // `kubectl logs` runs anywhere, and reads the log of the finding's member.
+        let of =
+            self.members_named(if is_host_local(command) { &step.hosts } else { &finding.members });
+        pipelines(command).iter().all(|part| part.output().is_some_and(Output::is_log))
+            && !of.is_empty()
+            && self.uncollected(of.iter().copied()) == of
+    }
+
+    /// Returns the position of the collection among a finding's steps, if it needs one.
+    fn place_of_collection(&self, finding: &Finding) -> Option<usize> {
+        let first_reading =
+            finding.steps.iter().position(|step| self.reads_missing_logs(step, finding));
+        let is_unproved = finding.confidence == Confidence::Low;
+        let is_symptom = Rule::of(finding.code).is_some_and(|rule| rule.nature != Nature::Why);
+        let lacks_reason = finding.state == State::Active
+            && finding.severity > Severity::Info
+            && finding.explained_by.is_none()
+            && (is_unproved || is_symptom || finding.code == Code::NET_PARTITION);
+        // A member that stopped for a reason stops again, so its log comes first. Without a quorum,
+        // or with a host that may be out of reach, the page's first step is more urgent.
+        let is_first = !self.is_outage && (is_unproved || finding.code == Code::MEMBER_DOWN)
+            || finding.steps.first().is_none_or(|step| step.risk != Risk::None);
+        let early = lacks_reason.then_some(usize::from(!is_first));
+        early
+            .into_iter()
+            .chain(first_reading)
+            .min()
+            .filter(|_| !self.missing_of(finding).is_empty())
+    }
+
+    /// Replaces the steps that read the logs of other hosts by the collection of `members`.
+    fn add_collection(&self, finding: &mut Finding, members: &[MemberIndex]) {
+        let (Some(site), Some(at)) = (&self.site, self.place_of_collection(finding)) else {
+            return;
+        };
+        let Some(next) = site.collection_of(members, self.is_outage) else { return };
+        let mut steps = std::mem::take(&mut finding.steps);
+        steps.retain(|step| !self.reads_missing_logs(step, finding));
+        finding.steps = steps;
+        let step = Step {
+            step: next.sentence,
+            command: Some(next.command),
+            risk: Risk::None,
+            hosts: next.hosts,
+            is_setup: false,
+        };
+        finding.steps.insert(at.min(finding.steps.len()), step);
+    }
+
+    /// Replaces a step's command by the files of the bundle that hold its output. Filters are kept.
+    fn refer_to_bundle(&self, step: &mut Step, held: Held<'_>) {
+        let members: Vec<MemberIndex> = self.members_named(&step.hosts);
+        let parts = pipelines(step.command.as_deref().unwrap_or_default());
+        let readings = parts.iter().flat_map(|part| {
+            members.iter().map(move |at| Some((held.file_of(part, *at)?, part.filters())))
+        });
+        let Some(readings) = readings.collect::<Option<Vec<_>>>().filter(|all| !all.is_empty())
+        else {
+            return;
+        };
+        let words = &self.words.next;
+        let (note, command) = if readings.iter().all(|(_, filters)| filters.is_empty()) {
+            let paths: Vec<String> =
+                readings.iter().map(|(path, _)| escape(path).to_string()).collect();
+            let values = Values::from([("paths", paths.join(self.words.marks.item))]);
+            (fill(words.in_bundle, &values), None)
+        } else {
+            let command = |(path, filters): &(String, &str)| {
+                Some(format!("cat {} {filters}", shell_quote(path)?).trim_end().to_owned())
+            };
+            let Some(commands) = readings.iter().map(command).collect::<Option<Vec<_>>>() else {
+                return;
+            };
+            (words.search_bundle.to_owned(), Some(commands.join("; ")))
+        };
+        append(&mut step.step, &format!(" {note}"));
+        (step.command, step.hosts) = (command, Vec::new());
+    }
+}
