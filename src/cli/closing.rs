@@ -21,8 +21,9 @@ use crate::{
     analyze,
     bundle::{EndedBy, Input, Limits, Row, RowState},
     collect::{Collected, was_cut_short},
+    diagnosis::Diagnosis,
     render::{self, units, wrap},
-    text::escape,
+    text::{Untrusted, escape},
     words::{Values, Words, fill},
 };
 
@@ -55,7 +56,7 @@ fn print_summary(
     words: &Words,
     output: &Output,
 ) -> Exit {
-    let diagnosis = match analyze::analyze(
+    let mut diagnosis = match analyze::analyze(
         &[Input::Path(collected.path.clone())],
         &Limits { threads: processors(), ..Limits::default() },
         words,
@@ -66,6 +67,7 @@ fn print_summary(
             return Exit::Unsure;
         }
     };
+    unmask_steps(&mut diagnosis, collected, words);
     let width = output.width();
     let write = |out: &mut dyn Write| {
         render::text::write_verdict(&diagnosis, words, width, out)?;
@@ -78,6 +80,26 @@ fn print_summary(
         (Ok(()), Some(fail_on)) if fail_on.is_met(&diagnosis) => Exit::Found,
         (Ok(()), _) if collected.is_complete() => Exit::Ok,
         (Ok(()), _) => Exit::Unsure,
+    }
+}
+
+/// Puts the real names back into the headline, the steps and the questions, so that the operator
+/// can run their commands.
+fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words) {
+    let unmask = |text: &mut String| {
+        *text = collected.unmask(text.replace(words.next.pseudonyms, "").trim_end());
+    };
+    let unmask_hosts = |hosts: &mut [Untrusted]| {
+        hosts.iter_mut().for_each(|host| *host = collected.unmask(host.raw()).into());
+    };
+    unmask(&mut diagnosis.verdict.headline);
+    for step in diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps) {
+        [&mut step.step].into_iter().chain(&mut step.command).for_each(unmask);
+        unmask_hosts(&mut step.hosts);
+    }
+    for gap in &mut diagnosis.undecided {
+        [&mut gap.why, &mut gap.ask].into_iter().chain(&mut gap.how).for_each(unmask);
+        unmask_hosts(&mut gap.hosts);
     }
 }
 
