@@ -9,6 +9,7 @@ use crate::{
         Code, Confidence, Diagnosis, EpisodeRow, Finding, Ground, Risk, Severity, State, Status,
         Step, Unreadable, Weight,
     },
+    text::Untrusted,
     words::{AnswerWords, Values, Words, fill},
 };
 
