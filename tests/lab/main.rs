@@ -39,6 +39,7 @@ mod ssh;
 mod stage;
 mod story;
 mod task;
+mod tickets;
 mod tls;
 mod trial;
 mod unit;

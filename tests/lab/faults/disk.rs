@@ -107,6 +107,29 @@ pub(crate) fn fail_sync(cluster: &Cluster, member_index: usize) -> (String, Faul
     )
 }
 
+/// Returns a control group's limit on writes to a node's data disk, in `iops` or `bps`. `None` lifts
+/// the limit.
+pub(crate) fn write_limit(
+    node: &Node,
+    unit: &str,
+    most: Option<u32>,
+) -> [(&'static str, String); 2] {
+    let device = fs::metadata(node.path(DATA)).expect("the data directory is there").dev();
+    // Decodes the device number as packed by glibc's `makedev`.
+    let numbers =
+        format!("{}:{}", (device >> 8) & 0xfff, (device & 0xff) | ((device >> 12) & 0xfff00));
+    let file = if unit == "iops" {
+        "blkio.throttle.write_iops_device"
+    } else {
+        "blkio.throttle.write_bps_device"
+    };
+    let or = |none: &str| most.map_or(none.to_owned(), |most| most.to_string());
+    [
+        (file, format!("{numbers} {}", or("0"))),
+        ("io.max", format!("{numbers} w{unit}={}", or("max"))),
+    ]
+}
+
 /// Limits the write IOPS of a member's disk, until the result is dropped.
 pub(crate) fn throttle(
     cluster: &Cluster,
@@ -114,14 +137,7 @@ pub(crate) fn throttle(
     writes_per_second: u32,
 ) -> (String, FaultGuard) {
     let member = &cluster.members[member_index];
-    let device = fs::metadata(member.node.path(DATA)).expect("the data directory is there").dev();
-    // Decodes the device number as packed by glibc's `makedev`.
-    let numbers =
-        format!("{}:{}", (device >> 8) & 0xfff, (device & 0xff) | ((device >> 12) & 0xfff00));
-    let limit = [
-        ("blkio.throttle.write_iops_device", format!("{numbers} {writes_per_second}")),
-        ("io.max", format!("{numbers} wiops={writes_per_second}")),
-    ];
+    let limit = write_limit(&member.node, "iops", Some(writes_per_second));
     let group = Group::new("io", &[limit]).add_member(cluster, member_index);
     let description = format!(
         "{}'s disk took at most {writes_per_second} writes a second from here on, by a control group",

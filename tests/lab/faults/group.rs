@@ -11,7 +11,7 @@ use std::{
     time::Duration,
 };
 
-use crate::{cluster::Cluster, faults::FaultGuard};
+use crate::{cluster::Cluster, faults::FaultGuard, node::Node, program::must};
 
 /// The prefix of control group names, followed by this process's id.
 const GROUP: &str = "etcd-triage-lab-";
@@ -50,11 +50,23 @@ impl Group {
         sweep(path.parent().unwrap_or(Path::new(TOP)));
         fs::create_dir(&path).expect("a control group can be made");
         let group = Self(path);
-        for [first, second] in limits {
-            let (file, content) = if is_first { first } else { second };
-            group.write(file, content);
-        }
+        limits.iter().for_each(|limit| group.set(limit));
         group
+    }
+
+    /// Sets a limit, which is given as for `new`.
+    pub(crate) fn set(&self, [first, second]: &[(&str, String); 2]) {
+        let (file, content) = if self.0.parent() == Some(Path::new(TOP)) { second } else { first };
+        self.write(file, content);
+    }
+
+    /// Moves a process into the group, by its id in a node.
+    pub(crate) fn add_process(self, node: &Node, process: &str) -> Self {
+        // The kernel reads the id in the writer's PID namespace.
+        let write = format!("echo {} >{}/cgroup.procs", process.trim(), self.0.display());
+        let enter = ["nsenter", "--target", node.first_process(), "--pid", "--"];
+        must(&[&enter[..], &["sh", "-c", &write]].concat(), Vec::new());
+        self
     }
 
     fn write(&self, file: &str, content: &str) {

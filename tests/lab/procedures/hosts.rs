@@ -18,6 +18,7 @@ use crate::{
     plan::Disk,
     program::describe_output,
     task::Task,
+    tls::Authority,
 };
 
 const STAND_INS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/procedures/stand-ins");
@@ -28,7 +29,7 @@ const WAIT_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// How etcd is installed.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Layout {
+pub(crate) enum Layout {
     /// A unit that runs as the user etcd, without TLS. The data directory is a mount point.
     Systemd,
     /// Static pods with TLS, and an API server on the first host.
@@ -39,33 +40,40 @@ pub(super) enum Layout {
 
 /// The configuration of the hosts.
 #[derive(Clone, Copy)]
-pub(super) struct Setup<'a> {
-    pub(super) layout: Layout,
-    pub(super) version: &'a str,
-    pub(super) members: usize,
+pub(crate) struct Setup<'a> {
+    pub(crate) layout: Layout,
+    pub(crate) version: &'a str,
+    pub(crate) members: usize,
     /// Further flags of each member.
-    pub(super) flags: &'a [&'a str],
+    pub(crate) flags: &'a [&'a str],
+    /// Further flags of the API server.
+    pub(crate) api_server_flags: &'a [&'a str],
+    /// Whether each data directory is a file system of its own, which can be slowed or frozen.
+    pub(crate) has_disks: bool,
 }
 
 /// The hosts of a cluster, with one member each.
-pub(super) struct Hosts {
-    pub(super) layout: Layout,
+pub(crate) struct Hosts {
+    pub(crate) layout: Layout,
     /// Declared before `nodes` so that they are dropped before the nodes in which they run.
     supervisors: Vec<Task>,
-    pub(super) nodes: Vec<Arc<Node>>,
-    _network: Network,
+    pub(crate) nodes: Vec<Arc<Node>>,
+    pub(crate) network: Network,
+    /// Signs the certificates of etcd and its clients, where the layout has TLS.
+    pub(crate) authority: Authority,
 }
 
 impl Hosts {
     /// Installs and starts the cluster, and waits until it is healthy.
-    pub(super) fn start(setup: Setup) -> Self {
+    pub(crate) fn start(setup: Setup) -> Self {
         let dice = &mut Dice::new(53);
         let network = Network::new(dice);
         let is_unit = setup.layout == Layout::Systemd;
         let programs = programs(setup.version);
         let node = |index: usize| {
             let name = format!("{}{}", if is_unit { "db" } else { "cp" }, index + 1);
-            let (address, disk) = (network.address(index), is_unit.then_some((1024, Disk::Sound)));
+            let address = network.address(index);
+            let disk = setup.has_disks.then_some((1024, Disk::Sound));
             let node = Node::start(
                 &Blueprint { name: &name, address, programs: Some(&programs), disk },
                 dice,
@@ -78,8 +86,13 @@ impl Hosts {
             Arc::new(node)
         };
         let nodes: Vec<_> = (0..setup.members).map(node).collect();
-        let mut hosts =
-            Self { layout: setup.layout, supervisors: Vec::new(), nodes, _network: network };
+        let mut hosts = Self {
+            layout: setup.layout,
+            supervisors: Vec::new(),
+            nodes,
+            network,
+            authority: Authority::new("etcd-ca"),
+        };
         hosts.supervisors = hosts
             .nodes
             .iter()
@@ -93,24 +106,24 @@ impl Hosts {
         if is_unit {
             systemd::install(&hosts, setup.flags);
         } else {
-            kubeadm::install(&hosts, setup.flags);
+            kubeadm::install(&hosts, setup);
         }
         hosts.await_health();
         hosts
     }
 
     /// The hosts with an API server.
-    pub(super) fn control_plane(&self) -> Vec<usize> {
+    pub(crate) fn control_plane(&self) -> Vec<usize> {
         if self.layout == Layout::Systemd { Vec::new() } else { vec![0] }
     }
 
     /// The data directory, as the host sees it.
-    pub(super) fn data_dir(&self) -> &'static str {
+    pub(crate) fn data_dir(&self) -> &'static str {
         if self.layout == Layout::KubeadmVolume { "/srv/etcd" } else { "/var/lib/etcd" }
     }
 
     /// A URL of a member.
-    pub(super) fn url(&self, member_index: usize, port: u16) -> String {
+    pub(crate) fn url(&self, member_index: usize, port: u16) -> String {
         format!(
             "{}://{}:{port}",
             if self.layout == Layout::Systemd { "http" } else { "https" },
@@ -119,7 +132,7 @@ impl Hosts {
     }
 
     /// Returns `--initial-cluster` for the first `members` members.
-    pub(super) fn initial_cluster(&self, members: usize) -> String {
+    pub(crate) fn initial_cluster(&self, members: usize) -> String {
         (0..members)
             .map(|member_index| {
                 format!("{}={}", self.nodes[member_index].name(), self.url(member_index, 2380))
@@ -129,12 +142,12 @@ impl Hosts {
     }
 
     /// The flags of etcdctl and curl for a client's certificates.
-    pub(super) fn tls(&self) -> &'static str {
+    pub(crate) fn tls(&self) -> &'static str {
         if self.layout == Layout::Systemd { "" } else { kubeadm::CLIENT_TLS }
     }
 
     /// The command line of etcdctl for one member.
-    pub(super) fn etcdctl(&self, member_index: usize) -> String {
+    pub(crate) fn etcdctl(&self, member_index: usize) -> String {
         format!(
             "etcdctl --endpoints={} {} --dial-timeout=10s --command-timeout=15s",
             self.url(member_index, 2379),
@@ -143,13 +156,13 @@ impl Hosts {
     }
 
     /// Runs etcdctl on a host against its own member. A shell reads the arguments.
-    pub(super) fn run_etcdctl(&self, member_index: usize, arguments: &str) -> Output {
+    pub(crate) fn run_etcdctl(&self, member_index: usize, arguments: &str) -> Output {
         self.nodes[member_index]
             .run(&["sh", "-c", &format!("{} {arguments}", self.etcdctl(member_index))], &[])
     }
 
     /// Like `run_etcdctl`, but must succeed. Returns the standard output.
-    pub(super) fn etcdctl_stdout(&self, member_index: usize, arguments: &str) -> String {
+    pub(crate) fn etcdctl_stdout(&self, member_index: usize, arguments: &str) -> String {
         let output = self.run_etcdctl(member_index, arguments);
         assert!(
             output.status.success(),
@@ -161,7 +174,7 @@ impl Hosts {
     }
 
     /// Stops a member in order to inject a fault.
-    pub(super) fn stop(&self, member_index: usize) {
+    pub(crate) fn stop(&self, member_index: usize) {
         let node = &self.nodes[member_index];
         let command = match self.layout {
             Layout::Systemd => "systemctl stop etcd",
@@ -172,7 +185,7 @@ impl Hosts {
     }
 
     /// Starts a member that `stop` stopped, without waiting for it.
-    pub(super) fn resume(&self, member_index: usize) {
+    pub(crate) fn resume(&self, member_index: usize) {
         self.nodes[member_index].must(&[
             "systemctl",
             "start",
@@ -182,7 +195,7 @@ impl Hosts {
     }
 
     /// The ID of a member's process.
-    pub(super) fn process_of(&self, member_index: usize) -> String {
+    pub(crate) fn process_of(&self, member_index: usize) -> String {
         self.nodes[member_index].shell(if self.layout == Layout::Systemd {
             "cat /run/systemd/etcd/pid"
         } else {
@@ -191,14 +204,14 @@ impl Hosts {
     }
 
     /// Whether a member's `/health` reports healthy.
-    pub(super) fn is_healthy(&self, member_index: usize) -> bool {
+    pub(crate) fn is_healthy(&self, member_index: usize) -> bool {
         let command =
             format!("curl -sf --max-time 3 {} {}/health", self.tls(), self.url(member_index, 2379));
         self.nodes[member_index].run(&["sh", "-c", &command], &[]).status.success()
     }
 
     /// Waits until all members and API servers are healthy.
-    pub(super) fn await_health(&self) {
+    pub(crate) fn await_health(&self) {
         self.await_that("healthy members", || {
             (0..self.nodes.len()).all(|member_index| self.is_healthy(member_index))
         });
@@ -210,7 +223,7 @@ impl Hosts {
     }
 
     /// Waits for a condition. On timeout, fails with the last lines of every log.
-    pub(super) fn await_that(&self, what: &str, holds: impl Fn() -> bool) {
+    pub(crate) fn await_that(&self, what: &str, holds: impl Fn() -> bool) {
         let until = Instant::now() + WAIT_TIMEOUT;
         while !holds() {
             assert!(Instant::now() < until, "waited in vain for: {what}\n{}", self.logs());
@@ -219,7 +232,7 @@ impl Hosts {
     }
 
     /// The last lines of each member and API server.
-    pub(super) fn logs(&self) -> String {
+    pub(crate) fn logs(&self) -> String {
         let log_tail = |node: &Arc<Node>| {
             node.store_journal();
             let lines = node.shell("{ journalctl --no-pager -n 10; tail -v -n 10 /run/pods/*/log; } 2>/dev/null | cut -c-400");

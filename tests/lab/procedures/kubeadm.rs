@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use super::hosts::Hosts;
+use super::hosts::{Hosts, Setup};
 use crate::{
     cluster::unpacked,
     node::Node,
@@ -18,7 +18,8 @@ pub(super) const CLIENT_TLS: &str = "--cacert /etc/kubernetes/pki/etcd/ca.crt \
 pub(super) const API: &str = "curl -sS --fail-with-body --max-time 15 --cacert /etc/kubernetes/pki/ca.crt \
     -H 'Authorization: Bearer lab' -H 'Content-Type: application/json' https://127.0.0.1:6443";
 
-const PKI: &str = "/etc/kubernetes/pki";
+/// The folder of all certificates.
+pub(crate) const PKI: &str = "/etc/kubernetes/pki";
 
 const KUBECONFIG: &str = "apiVersion: v1
 kind: Config
@@ -29,16 +30,16 @@ current-context: lab
 ";
 
 /// Creates the cluster on the first host, and joins the others.
-pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
-    let (authority, kubernetes) = (Authority::new("etcd-ca"), Authority::new("kubernetes"));
+pub(super) fn install(hosts: &Hosts, setup: Setup) {
+    let kubernetes = Authority::new("kubernetes");
     let kubeconfig = KUBECONFIG.replace("SERVER", &hosts.url(0, 6443));
     for (member_index, node) in hosts.nodes.iter().enumerate() {
         let files =
             ["etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"];
-        certify(node, &authority, "etcd/ca", &files);
+        certify(node, &hosts.authority, "etcd/ca", &files);
         node.write(
             "/etc/kubernetes/manifests/etcd.yaml",
-            etcd(hosts, member_index, flags).as_bytes(),
+            etcd(hosts, member_index, setup.flags).as_bytes(),
         );
         node.write("/var/lib/kubelet/config.yaml", b"staticPodPath: /etc/kubernetes/manifests\n");
         node.write(
@@ -50,7 +51,7 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
         node.write("/etc/kubernetes/admin.conf", kubeconfig.as_bytes());
         node.write("/root/.kube/config", kubeconfig.as_bytes());
         if hosts.control_plane().contains(&member_index) {
-            install_api_server(node, &kubernetes);
+            install_api_server(node, &kubernetes, setup.api_server_flags);
         }
         if member_index > 0 {
             // etcd refuses a new member until the others have been connected for five seconds.
@@ -61,7 +62,8 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
             });
         }
         node.shell(&format!(
-            "rmdir /var/lib/etcd; mkdir -p /run/systemd/system; install -d -m 0700 {}
+            "mountpoint -q /var/lib/etcd || rmdir /var/lib/etcd
+             mkdir -p /run/systemd/system; install -d -m 0700 {}
              systemctl daemon-reload; systemctl start kubelet",
             hosts.data_dir()
         ));
@@ -70,7 +72,7 @@ pub(super) fn install(hosts: &Hosts, flags: &[&str]) {
 }
 
 /// Whether a host's API server reports ready.
-pub(super) fn is_ready(node: &Node) -> bool {
+pub(crate) fn is_ready(node: &Node) -> bool {
     node.run(&["sh", "-c", &format!("{API}/readyz")], &[]).status.success()
 }
 
@@ -120,7 +122,7 @@ fn copy_binary(node: &Node, program: &str) {
     });
 }
 
-fn install_api_server(node: &Node, authority: &Authority) {
+fn install_api_server(node: &Node, authority: &Authority, flags: &[&str]) {
     copy_binary(node, "kube-apiserver");
     certify(node, authority, "ca", &["apiserver", "sa"]);
     node.shell(&format!("openssl pkey -in {PKI}/sa.key -pubout -out {PKI}/sa.pub"));
@@ -131,8 +133,9 @@ fn install_api_server(node: &Node, authority: &Authority) {
          --etcd-servers=https://127.0.0.1:2379 --secure-port=6443 --service-account-issuer=https://kubernetes.default.svc
          --service-account-key-file={PKI}/sa.pub --service-account-signing-key-file={PKI}/sa.key
          --service-cluster-ip-range=172.30.0.0/16 --tls-cert-file={PKI}/apiserver.crt --tls-private-key-file={PKI}/apiserver.key
-         --token-auth-file={PKI}/tokens.csv",
-        node.address()
+         --token-auth-file={PKI}/tokens.csv {}",
+        node.address(),
+        flags.join(" ")
     );
     // The other two are only there to be stopped and started.
     for (name, command) in [

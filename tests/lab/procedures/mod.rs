@@ -10,8 +10,8 @@
 )]
 
 mod clients;
-mod hosts;
-mod kubeadm;
+pub(crate) mod hosts;
+pub(crate) mod kubeadm;
 mod operator;
 mod scenarios;
 mod shell;

@@ -60,8 +60,14 @@ pub(super) const ALL: [Scenario; 7] = [
 impl Scenario {
     /// Runs the scenario and returns a summary. The bundles and transcript go to `folder`.
     pub(super) fn play(self, layout: Layout, version: &str, folder: &Path) -> String {
-        let hosts =
-            &Hosts::start(Setup { layout, version, members: self.members, flags: self.flags });
+        let hosts = &Hosts::start(Setup {
+            layout,
+            version,
+            members: self.members,
+            flags: self.flags,
+            api_server_flags: &[],
+            has_disks: layout == Layout::Systemd,
+        });
         let mut clients = Client::all(hosts);
         let old = write(hosts, &mut clients, 0, "old");
         (self.fault)(hosts, &mut clients);
