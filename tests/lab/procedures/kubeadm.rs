@@ -50,9 +50,6 @@ pub(super) fn install(hosts: &Hosts, setup: Setup) {
         certify(node, &kubernetes, "ca", &[]);
         node.write("/etc/kubernetes/admin.conf", kubeconfig.as_bytes());
         node.write("/root/.kube/config", kubeconfig.as_bytes());
-        if hosts.control_plane().contains(&member_index) {
-            install_api_server(node, &kubernetes, setup.api_server_flags);
-        }
         if member_index > 0 {
             // etcd refuses a new member until the others have been connected for five seconds.
             let add =
@@ -68,6 +65,10 @@ pub(super) fn install(hosts: &Hosts, setup: Setup) {
             hosts.data_dir()
         ));
         hosts.await_that("a member that joins", || hosts.is_healthy(member_index));
+    }
+    // The second member's joining costs the quorum for a moment, which an API server would notice.
+    for member_index in hosts.control_plane() {
+        install_api_server(&hosts.nodes[member_index], &kubernetes, setup.api_server_flags);
     }
 }
 
