@@ -59,7 +59,7 @@ impl FailedRequests {
     /// Records a row that was run. A quick failure is cheap to retry, so it does not count as a
     /// missing response.
     pub(super) fn record(&mut self, step: &Step, row: &Row, spool: &Spool) {
-        let is_version = step.member.is_none() && is_version(&row.path);
+        let is_version = step.member.is_none() && row.started.is_some() && is_version(&row.path);
         self.asked += usize::from(is_version);
         let is_of_login = row.path.ends_with("/etcdctl/login.txt");
         if !is_of_login && !matches!(row.state, Some(RowState::Failed | RowState::TimedOut)) {
