@@ -37,10 +37,7 @@ fn requests_that_would_time_out_again_are_skipped() {
         for (path, needed) in [
             ("metrics/1.prom", "http/version.json"),
             ("http/health.json", "http/version.json"),
-            (
-                "etcdctl/member-list.json",
-                "etcdctl/endpoint-status.json and etcdctl/endpoint-health.txt",
-            ),
+            ("etcdctl/member-list.json", "etcdctl/endpoint-status.json"),
             ("etcdctl/endpoint-health-cluster.txt", "etcdctl/member-list.json"),
             (
                 "etcdctl/alarm-list.json",
@@ -177,7 +174,7 @@ fn the_peers_in_the_log_of_a_dead_member_are_queried() {
     }
     // A healthy member reports on the cluster itself, so its peers are not queried.
     site.collect_at("http://10.0.0.2:2379", &["--interval", "0s"]);
-    let row = state_of(&site.manifest(), "http/health-MEMBERS.json").clone();
+    let row = state_of(&site.manifest(), "http/health-MEMBERS-HTTP.json").clone();
     assert_eq!(
         (&row["state"], &row["why"]),
         (&"skipped".into(), &"a member that was asked is healthy".into())

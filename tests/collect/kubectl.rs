@@ -27,6 +27,8 @@ const PODS: &str = r#"{"items":[
   {"metadata":{"name":"etcd-db-1"},"spec":{"nodeName":"db-1","containers":[{"name":"etcd","command":["etcd","--listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379","--trusted-ca-file=/pki/ca.crt","--cert-file=/pki/server.crt","--key-file=/pki/server.key"],"env":[{"name":"ROOT_PASSWORD","value":"hunter3"}]}]},"status":{"containerStatuses":[{"name":"etcd","restartCount":3}]}},
   {"metadata":{"name":"etcd-db-2"},"spec":{"nodeName":"db-2","containers":[{"name":"etcd","command":["etcd","--listen-client-urls=https://127.0.0.1:2379"]}]}}]}"#;
 
+const API_SERVER_METRICS: &str = "get --raw /metrics --request-timeout=10s";
+
 fn site() -> Site {
     let site = Site::healthy();
     site.tool("kubectl", KUBECTL);
@@ -68,7 +70,7 @@ fn pods_get_only_read_only_commands_and_are_filed_under_their_nodes() {
     ] {
         assert!(asked.lines().any(|asked| asked == line), "{line} is not in\n{asked}");
     }
-    for line in asked.lines() {
+    for line in asked.lines().filter(|line| *line != API_SERVER_METRICS) {
         let verb = line.split(' ').nth(2).unwrap();
         assert!(
             verb != "get" || line.contains(" get pods -l "),
@@ -87,6 +89,21 @@ fn pods_get_only_read_only_commands_and_are_filed_under_their_nodes() {
             "{line}"
         );
     }
+}
+
+#[test]
+fn only_the_api_servers_series_about_resources_are_kept() {
+    let site = site();
+    let events = "apiserver_storage_objects{resource=\"events\"} 3254";
+    let other = "authenticated_user_requests{username=\"alice\"} 7";
+    site.answer("api", &format!("{other}\n{events}\n"));
+    let metrics = "*'--raw /metrics'*) cat \"$ANSWERS/api\";;\n      *describe*)";
+    site.tool("kubectl", &KUBECTL.replace("*describe*)", metrics));
+    collect(&site, &[]);
+    for sample in [1, 2] {
+        assert_eq!(site.text(&format!("apiserver-metrics-{sample}.prom")).trim_end(), events);
+    }
+    assert_eq!(kubectl_calls(&site).lines().filter(|line| *line == API_SERVER_METRICS).count(), 2);
 }
 
 /// The output of `kubectl describe` for a pod that was OOM-killed.

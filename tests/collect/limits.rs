@@ -17,9 +17,8 @@ fn programs_that_hang_and_ignore_sigterm_cost_their_time_and_no_more() {
     // The grandchild keeps the pipe open and would outlive its parent.
     site.tool("etcdctl", "trap '' TERM; echo partial; (trap '' TERM; sleep 7611) & sleep 7612");
     let begun = Instant::now();
-    let run =
-        site.collect(&["--interval", "0s", "--command-timeout", "200ms", "--deadline", "16s"]);
-    assert!(begun.elapsed() < Duration::from_secs(16), "{:?}", begun.elapsed());
+    let run = site.collect(&["--interval", "0s", "--command-timeout", "200ms", "--deadline", "9s"]);
+    assert!(begun.elapsed() < Duration::from_secs(9), "{:?}", begun.elapsed());
     assert_eq!(run.code, 3, "{}", run.describe());
     let manifest = site.manifest();
     assert_eq!(manifest["ended_by"], "deadline");

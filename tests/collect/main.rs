@@ -11,6 +11,7 @@ mod bundles;
 mod halfway;
 mod kubectl;
 mod limits;
+mod members;
 #[path = "../support/program.rs"]
 mod program;
 mod script;

@@ -362,11 +362,13 @@ fn http_is_not_asked_at_a_port_that_serves_grpc_alone() {
     let urls = |plan: &Plan| -> Vec<String> {
         let of_http = plan.steps.iter().filter(|step| matches!(step.kind, "http" | "metrics"));
         of_http
+            .filter(|step| step.port_of_members().is_none())
             .filter_map(|step| describe(plan, &step.path).rsplit(' ').next().map(str::to_owned))
             .collect()
     };
     let at = |base: &str| {
-        ["version", "metrics", "health", "metrics"].map(|path| format!("{base}/{path}"))
+        ["version", "metrics", "debug/vars", "health", "metrics"]
+            .map(|path| format!("{base}/{path}"))
     };
     let command = "etcd\0--listen-client-urls=http://0.0.0.0:2379\0--advertise-client-urls=http://10.0.0.1:2379\0\
                    --listen-client-http-urls=http://0.0.0.0:2382\0";

@@ -32,8 +32,18 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
         ],
     ),
     ("kernel log", &["journal/kernel.log"]),
-    ("metrics", &["metrics/1.prom", "metrics/2.prom", "metrics/pod-1.prom", "metrics/pod-2.prom"]),
-    ("/health", &["http/health.json", "http/health-MEMBERS.json", "http/health-pod.json"]),
+    (
+        "metrics",
+        &[
+            "metrics/1.prom",
+            "metrics/2.prom",
+            "metrics/pod-1.prom",
+            "metrics/pod-2.prom",
+            "metrics/MEMBERS-METRICS-1.prom",
+            "metrics/MEMBERS-METRICS-2.prom",
+        ],
+    ),
+    ("/health", &["http/health.json", "http/health-MEMBERS-HTTP.json", "http/health-pod.json"]),
     (
         "etcdctl endpoint health",
         &[
@@ -50,6 +60,7 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
             "etcdctl/endpoint-status-members.json",
             "etcdctl/endpoint-status-pods.json",
             "http/version.json",
+            "http/version-MEMBERS-HTTP.json",
             "etcdctl/version.txt",
             "etcdctl/version-pod.txt",
         ],
@@ -70,7 +81,15 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
     ("df", &["host/df.txt", "host/df-inodes.txt"]),
     ("ps", &["host/ps.txt"]),
     ("ss", &["host/connections.txt", "host/listeners.txt"]),
-    ("etcd's flags and settings", &["host/etcd-cmdline.txt", "host/etcd-config.txt"]),
+    (
+        "etcd's flags and settings",
+        &[
+            "host/etcd-cmdline.txt",
+            "host/etcd-config.txt",
+            "http/vars.json",
+            "http/vars-MEMBERS-HTTP.json",
+        ],
+    ),
     ("/proc/PID/limits", &["host/limits.txt"]),
     ("/proc/stat", &["host/stat-1.txt", "host/stat-2.txt"]),
     ("/proc/loadavg", &["host/loadavg.txt"]),
