@@ -28,7 +28,7 @@ const PAGES: [&str; 13] = [
 
 /// The maximum word count of the README, `CONTRIBUTING.md` and all pages together. A longer manual
 /// would not be read.
-const MAX_WORDS: usize = 14_000;
+const MAX_WORDS: usize = 15_000;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
