@@ -1,5 +1,6 @@
 //! Reads one text: the layout module finds prompts and commands, and the parsers read the output.
 
+mod api_server;
 mod export;
 
 use std::collections::BTreeSet;
@@ -16,8 +17,10 @@ use crate::{
         looks_pasted, repair_paste,
     },
     parse::{
+        api_server::ApiServerFile,
         export::detect_export,
         extract::Extract,
+        logged_writes::LoggedWrites,
         manifest,
         text::{Reader, Taken},
         tool_output::{Pods, Visibility},
@@ -66,11 +69,19 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
     if is_unrelated_component(lines.source().path()) {
         return skip_text(lines);
     }
+    let api_server_log = match api_server::parser_for(lines.source().path()) {
+        log @ (None | Some(ApiServerFile::Log(_))) => log,
+        Some(file) => return api_server::read_alone(lines, file),
+    };
+    // The fast path would hide repeated lines from the parser of the API server's log.
+    let use_fast_path = use_fast_path && api_server_log.is_none();
     let is_report = lines.number() == 0 && is_report(&lines.peek_text(BEGINNING));
     let reader = if use_fast_path { start_reader(lines) } else { Reader::without_fast_paths() };
     let (mut transcript, mut reader, mut identity_lines) =
         (Transcript::default(), reader, Vec::new());
     let (mut observers, mut pods) = (LineObservers::new(knowledge), Pods::default());
+    observers.api_server_log = api_server_log;
+    observers.writes = is_collected(lines.source().path()).then(LoggedWrites::default);
     // A report in JSON quotes log lines in its strings too.
     let is_unread = lines.number() == 0 && !is_report;
     if let Some(form) =
@@ -105,7 +116,9 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
     // The stderr of a collected command is about the collection, not about etcd.
     let is_unrelated =
         lines.source().path().ends_with(STDERR) || is_package_log(lines.source().path());
-    let extract = Box::new(reader.finish());
+    let mut extract = Box::new(reader.finish());
+    extract.api_server = observers.api_server_log.take().map(Box::new);
+    extract.logged_writes = observers.writes.take().unwrap_or_default();
     // For collected files we know what is missing, so the classifier, trained on users' reports,
     // does not apply.
     let is_compared = !is_collected(lines.source().path());
@@ -131,6 +144,10 @@ struct LineObservers<'k> {
     mentions: PlatformHints,
     /// The scanner's keys of the lines seen so far.
     seen: BTreeSet<u64>,
+    /// Summarizes the text, if it is the log of an API server.
+    api_server_log: Option<ApiServerFile>,
+    /// Counts the writes by resource. Only collected files, whose size is limited, pay for this.
+    writes: Option<LoggedWrites>,
 }
 
 /// Maximum number of remembered line keys.
@@ -142,10 +159,18 @@ impl<'k> LineObservers<'k> {
             scanner: SignScanner::new(knowledge),
             mentions: PlatformHints::default(),
             seen: BTreeSet::new(),
+            api_server_log: None,
+            writes: None,
         }
     }
 
     fn line(&mut self, line: Line<'_>) {
+        if let Some(log) = &mut self.api_server_log {
+            log.line(line);
+        }
+        if let Some(writes) = &mut self.writes {
+            writes.add(line.text());
+        }
         let alike = self.scanner.line(line);
         if self.seen.len() >= MAX_SEEN_LINES {
             self.seen.clear();
@@ -214,6 +239,10 @@ fn take_ahead(
             let taken = if pods.is_open() { Taken::default() } else { reader.run(&block) };
             if taken.lines > 0 {
                 observers.scanner.run(&block, taken.lines, reader.lines_to_scan());
+                if let Some(writes) = &mut observers.writes {
+                    writes
+                        .add(block.text.get(block.at..block.at + taken.bytes).unwrap_or_default());
+                }
                 block.advance(taken.bytes, taken.lines);
                 continue;
             }

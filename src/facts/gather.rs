@@ -101,6 +101,7 @@ pub struct FactsBuilder {
     peers: BTreeSet<(u64, Option<Untrusted>)>,
     /// Hosts where etcd is not running, with the evidence and its time.
     without_etcd: Vec<(Untrusted, Quote, Option<When>)>,
+    api_server_files: Vec<super::api_server::Collected>,
     readings: Readings,
     timings: Timings,
     signs: BestHint,
@@ -314,6 +315,12 @@ impl FactsBuilder {
             self.facts.no_alarms.get_or_insert(row.quote);
         }
         patroni::enter(&mut self.facts.patroni, &extract.patroni, node, row_setting.started);
+        self.api_server_files.extend(
+            extract.api_server.map(|file| {
+                (node.map(Untrusted::from), row_setting.started, name.to_owned(), *file)
+            }),
+        );
+        self.facts.logged_writes.join(&extract.logged_writes);
         // A log pasted next to etcdctl answers belongs to the same cluster.
         let is_log_alone = extract.passages.iter().all(|passage| passage.answers.is_empty());
         // Events describe the past, not the current state.

@@ -1,5 +1,6 @@
 //! Facts about the cluster and its members, each with its source. This module makes no diagnoses.
 
+mod api_server;
 mod defects;
 mod excerpts;
 mod finalize;
@@ -27,6 +28,7 @@ use crate::{
         host::{df::FileSystem, listing::Listing, ping::Ping},
         log::When,
         logbook::{Log, Sighting, Writer},
+        logged_writes::LoggedWrites,
         metrics::Unread,
         patroni::PatroniLog,
     },
@@ -35,6 +37,7 @@ use crate::{
 };
 
 pub use crate::address::{address_of, host_of, is_local};
+pub use api_server::ApiServer;
 pub use defects::{DefectLine, Defects};
 pub use gather::FactsBuilder;
 pub use host::collected::{CollectedFile, Scope, SshAttempt};
@@ -282,6 +285,10 @@ pub struct Facts {
     pub logs: Vec<MemberLog>,
     /// The logs of Patroni, sorted by host.
     pub patroni: Vec<PatroniNode>,
+    /// The Kubernetes API servers, sorted by host.
+    pub api_servers: Vec<ApiServer>,
+    /// The writes in the collected logs, by resource of Kubernetes.
+    pub logged_writes: LoggedWrites,
     /// Metrics, one row a member.
     pub measured: Vec<SampledMetrics>,
     /// File system usage, with the host it was measured on.

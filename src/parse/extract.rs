@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use super::{
+    api_server::ApiServerFile,
     commands,
     config::{
         cmdline::{EtcdFlags, Ps},
@@ -14,6 +15,7 @@ use super::{
     http,
     log::When,
     logbook::Logbook,
+    logged_writes::LoggedWrites,
     manifest::ParsedManifest,
     metrics::{Exposition, Instance},
     patroni::PatroniLogs,
@@ -78,6 +80,10 @@ pub struct Extract {
     pub logbook: Logbook,
     /// The summaries of Patroni's logs.
     pub patroni: PatroniLogs,
+    /// The content of a collected file about a Kubernetes API server.
+    pub api_server: Option<Box<ApiServerFile>>,
+    /// The writes in a collected log, by resource of Kubernetes.
+    pub logged_writes: LoggedWrites,
     /// The ranges of lines that hold only measurements and no messages, in ascending order.
     pub measured: Vec<RangeInclusive<u64>>,
     /// The messages quoted in prose.

@@ -1,6 +1,7 @@
 //! Parses bytes into records that cite their source, with one module for each kind of evidence.
 
 mod alerts;
+pub mod api_server;
 pub mod commands;
 pub mod config;
 pub mod duration;
@@ -13,6 +14,7 @@ pub mod journal;
 pub mod kinds;
 pub mod log;
 pub mod logbook;
+pub mod logged_writes;
 pub mod manifest;
 pub mod metrics;
 pub mod patroni;

@@ -100,3 +100,19 @@ pub const MAX_HOURS_BEHIND_UTC: SignedDuration = SignedDuration::from_hours(12);
 /// (`loop_wait`), a request is retried for 10 s (`retry_timeout`), and the leader lock that it waits
 /// for expires within 30 s (`ttl`).
 pub const PATRONI_CYCLE: SignedDuration = SignedDuration::from_secs(50);
+
+/// The longest silence of an API server whose requests fail: it renews two leases every 10 s, and
+/// etcd gives up on a request after 7 s.
+pub const API_SERVER_QUIET_TIME: SignedDuration = SignedDuration::from_secs(20);
+
+/// The longest silence of an API server in a crash loop: the kubelet waits up to five minutes
+/// before a restart, and a start waits 20 s for etcd.
+pub const API_SERVER_RESTART_TIME: SignedDuration = SignedDuration::from_mins(6);
+
+/// Shorter failures of an API server come with every election and every restart of etcd. The
+/// controllers of Kubernetes give up their leadership after this time (`RenewDeadline`).
+pub const MIN_API_SERVER_OUTAGE: SignedDuration = SignedDuration::from_secs(10);
+
+/// Fewer failed requests can be single large ones. In [`MIN_API_SERVER_OUTAGE`] without etcd, the
+/// leases and health checks of an idle control plane alone fail more often.
+pub const MIN_API_SERVER_FAILURES: u64 = 5;

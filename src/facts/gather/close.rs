@@ -8,7 +8,7 @@ use super::{
 };
 use crate::facts::{
     AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Member,
-    MemberLog, MemberSetup,
+    MemberLog, MemberSetup, api_server,
     excerpts::drop_excerpts,
     finalize::{
         add_logged_health, disambiguate_by_port, drop_answers_before_exit,
@@ -42,6 +42,7 @@ impl FactsBuilder {
             about,
             flags,
             setups,
+            api_server_files,
             readings,
             timings,
             signs,
@@ -137,6 +138,7 @@ impl FactsBuilder {
             setups.into_iter().map(|(at, setup)| MemberSetup { member: at.map(&place), ..setup }),
         );
         facts.exclude_colocated();
+        facts.api_servers = api_server::from_files(api_server_files);
         facts.machines = readings.machines();
         facts.timings = timings.close(&facts, &place);
         quoted::admit(&mut facts, prose);

@@ -92,6 +92,7 @@ impl Facts {
         let mut marks =
             self.logs.iter().flat_map(|log| log.log.sightings()).map(|sighting| &sighting.last);
         self.platform.as_ref().is_some_and(|known| known.value.is_kubernetes())
+            || self.api_servers.iter().any(|server| server.verification.is_some())
             || self
                 .platform
                 .as_ref()

@@ -2,19 +2,41 @@
 //! cannot free.
 
 use crate::{
+    bundle::Quote,
     catalog::{MessageId, msg},
-    facts::{Facts, MemberIndex},
+    facts::{ApiServer, Facts, MemberIndex},
     parse::logbook::Mark,
 };
 
 /// The in-use share of the database file above which there is little to free.
 const HIGH_IN_USE_RATIO: f64 = 0.8;
 
+/// A regular compaction is not older than this: etcd's own runs at least every hour
+/// (`v3compactor/periodic.go`), and that of an API server every five minutes.
+const MAX_COMPACTION_INTERVAL: jiff::SignedDuration = jiff::SignedDuration::from_mins(65);
+
 impl Facts {
     /// Whether members report that their history was never compacted (compact revision -1 or 0).
     pub fn was_never_compacted(&self) -> bool {
         let mut revisions = self.hashes.iter().filter_map(|hash| hash.compact_revision).peekable();
         revisions.peek().is_some() && revisions.all(|revision| revision <= 0)
+    }
+
+    /// Yields the API servers whose compaction is turned off, each with its flag. Yields none if
+    /// something else compacts: another API server, etcd itself or a job.
+    pub fn api_servers_without_compaction(&self) -> impl Iterator<Item = (&ApiServer, &Quote)> {
+        let is_recent = |line: &Mark| {
+            let age = self.collected.as_ref().and_then(|(now, _)| now.difference(&line.when?));
+            age.is_none_or(|age| age < MAX_COMPACTION_INTERVAL)
+        };
+        let is_compacted =
+            self.sightings(msg::DB_COMPACTION_FINISHED).any(|(_, seen)| is_recent(&seen.last));
+        self.api_servers.iter().filter(move |_| !is_compacted).filter_map(|server| {
+            let flag = server.flags.get("etcd-compaction-interval")?;
+            // Go prints a duration of zero as `0s`, and people write `0` or `0m0s`.
+            let is_zero = flag.value.raw().chars().all(|c| c == '0' || "hms".contains(c));
+            is_zero.then_some((server, &flag.quote))
+        })
     }
 
     /// Whether the last defragmentation freed hardly anything, or had hardly anything to free, by

@@ -2,7 +2,10 @@
 //! rejected.
 
 use super::prelude::*;
-use crate::parse::etcdctl::{AlarmKind, Status};
+use crate::{
+    parse::etcdctl::{AlarmKind, Status},
+    rules::queries::resources,
+};
 
 /// A quota below the maximum request size (`DefaultMaxRequestBytes`, embed/config.go, 3.2 to 3.7)
 /// is a typo, such as 8 bytes instead of 8 GB.
@@ -85,10 +88,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     };
     draft.reword(if draft.is_over() { "recovered" } else { variant });
     answering::add_responding_members(facts, &mut draft);
-    let slow_request = draft.members.iter().find_map(|at| clients::slow_request(facts, Some(*at)));
-    draft
-        .values
-        .extend(slow_request.and_then(|line| clients::keys(&[line])).map(|keys| ("keys-of", keys)));
+    if !draft.is_over() && !draft.values.contains_key("leftover") {
+        resources::explain_size(facts, &mut draft);
+    }
     draft.confirmed_if(are_several([!alarms.is_empty(), !refused.is_empty(), !logged.is_empty()]));
     if let Some((_, sighting)) = logged.first() {
         draft.time_range(moment(&sighting.first), moment(&sighting.last));

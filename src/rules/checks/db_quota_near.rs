@@ -4,12 +4,16 @@
 use std::collections::BTreeSet;
 
 use super::prelude::*;
-use crate::parse::etcdctl::AlarmKind;
+use crate::{parse::etcdctl::AlarmKind, rules::queries::resources};
 
 /// Share of the quota that triggers a warning. The mixin (`etcdDatabaseQuotaLowSpace`, 3.5 to 3.7)
 /// alerts at 95% as critical; a bundle is examined only once, so this warns earlier.
 const WARNING_SHARE: f64 = 0.85;
 const CRITICAL_SHARE: f64 = 0.95;
+
+/// The share that triggers a warning if nothing compacts the data of Kubernetes. Such a database
+/// only grows, and has less time left than it has had.
+const UNCOMPACTED_SHARE: f64 = 0.5;
 
 /// The share of its quota that a database uses, with the evidence.
 struct QuotaUsage {
@@ -26,7 +30,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let is_known = !seen.is_empty();
     // Once the alarm is raised, the quota is exceeded rather than near.
     let is_reached = facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
-    seen.retain(|s| s.share >= WARNING_SHARE && !is_reached);
+    let is_uncompacted = facts.api_servers_without_compaction().next().is_some()
+        || facts.holds_kubernetes() && facts.was_never_compacted();
+    let least = if is_uncompacted { UNCOMPACTED_SHARE } else { WARNING_SHARE };
+    seen.retain(|s| s.share >= least && !is_reached);
     let max_share = seen.iter().map(|s| s.share).fold(0.0, f64::max);
     let shown = seen
         .iter()
@@ -46,6 +53,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             seen.iter().map(|s| s.quota as u64).max().unwrap_or_default(),
         );
         quotas::compare(facts, &draft.members.clone(), draft);
+        resources::explain_size(facts, draft);
+        if is_uncompacted && !draft.values.contains_key("compaction-off") {
+            draft.value("never-compacted", "");
+        }
         answering::add_responding_members(facts, draft);
     }
     RuleResult::from_findings(draft, is_known)

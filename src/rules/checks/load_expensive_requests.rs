@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use super::prelude::*;
+use crate::rules::queries::resources;
 
 /// Messages that include the response size.
 const SIZED: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
@@ -130,5 +131,8 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
     let large: u64 = distinct.values().map(|counts| counts.0).sum();
     let all: u64 = distinct.values().map(|counts| counts.1).sum();
     draft.harms(Harm::Slow).recovered_if(!is_active).counted(large).value("all", all);
+    if is_active {
+        resources::explain_lists(facts, &mut draft);
+    }
     Some(draft)
 }

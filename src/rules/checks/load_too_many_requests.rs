@@ -1,6 +1,7 @@
 //! `load.too-many-requests`: requests arrive faster than members can apply them, and are rejected.
 
 use super::prelude::*;
+use crate::rules::queries::resources;
 
 const CODE: Code = Code::LOAD_TOO_MANY_REQUESTS;
 
@@ -72,6 +73,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     draft.harms(Harm::Slow).recovered_if(is_over).confirmed_if(has_rejections && figure.is_some());
     if has_rejections {
         draft.counted(count);
+    }
+    if !is_over && variant != "watchers" {
+        resources::explain_writes(facts, &mut draft);
     }
     draft.values.extend(figure.map(|figure| ("figure", figure.round().to_string())));
     draft.time_range(None, named_lines(facts, CODE).last().and_then(|(_, s)| moment(&s.last)));

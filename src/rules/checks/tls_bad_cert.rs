@@ -3,7 +3,13 @@
 use std::collections::BTreeSet;
 
 use super::prelude::*;
-use crate::rules::queries::certificate_errors::{Refusal, refusal};
+use crate::{
+    rules::queries::{
+        api_server_certificate,
+        certificate_errors::{Refusal, refusal},
+    },
+    state::clients::api_server::CertificateFault,
+};
 
 /// TLS alerts received by the side whose certificate is rejected. It may have expired; only the
 /// rejecting side knows.
@@ -13,6 +19,10 @@ const REMOTE_ALERTS: &[Reason] = &[Reason::CertEcho, Reason::CertEchoOutsideTime
 const OTHER_CERTIFICATE: &str = "a certificate that etcd accepts: collect --cert FILE --key FILE";
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    api_server_certificate::add(facts, CertificateFault::Unfit, by_errors(facts))
+}
+
+fn by_errors(facts: &Facts) -> RuleResult {
     if let Some(draft) = by_versions(facts) {
         return RuleResult::Fail(vec![draft]);
     }

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::prelude::*;
-use crate::rules::{Rule, exact_sentence::exact};
+use crate::{
+    rules::{Rule, exact_sentence::exact, queries::api_server_certificate},
+    state::clients::api_server::CertificateFault,
+};
 
 /// Client errors for a member or client certificate outside its validity period.
 const OUTSIDE_VALIDITY: &[Reason] =
@@ -11,7 +14,8 @@ const OUTSIDE_VALIDITY: &[Reason] =
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let from_errors = by_lines(facts).or_else(|| client_failures::draft(facts, OUTSIDE_VALIDITY));
-    certificates::check_validity(facts, certificates::Side::After, from_errors)
+    let result = certificates::check_validity(facts, certificates::Side::After, from_errors);
+    api_server_certificate::add(facts, CertificateFault::Expired, result)
 }
 
 /// Builds a finding from the logs of the members that verify the certificate.

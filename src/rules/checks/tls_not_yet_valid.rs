@@ -1,11 +1,13 @@
 //! `tls.not-yet-valid`: a certificate is not valid yet, or the verifier's clock is behind.
 
 use super::prelude::*;
+use crate::{rules::queries::api_server_certificate, state::clients::api_server::CertificateFault};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let from_errors =
         by_lines(facts).or_else(|| client_failures::draft(facts, &[Reason::CertNotYetValid]));
-    certificates::check_validity(facts, certificates::Side::Before, from_errors)
+    let result = certificates::check_validity(facts, certificates::Side::Before, from_errors);
+    api_server_certificate::add(facts, CertificateFault::NotYetValid, result)
 }
 
 /// Builds a finding from the logs of the members that verify the certificate.

@@ -66,7 +66,16 @@ impl StepContext<'_> {
             "srv" => self.values.get("host-name").is_some_and(|name| name.starts_with('_')),
             // The API server compacts every five minutes. Without compaction, old revisions fill
             // the database.
-            "history" => !self.facts.holds_kubernetes() || self.facts.was_never_compacted(),
+            "history" => {
+                !self.facts.holds_kubernetes()
+                    || self.facts.was_never_compacted()
+                    || self.holds("compaction-off")
+            }
+            // etcd sees only the API server, not the program that asks it.
+            "through-api-server" => {
+                self.facts.holds_kubernetes()
+                    && self.values.get("who").is_none_or(|who| who.contains("kube-apiserver"))
+            }
             "own-root" => self.facts.data_root.is_some(),
             "uncompacted" => self.facts.was_never_compacted(),
             // If there is history, compaction frees space first.

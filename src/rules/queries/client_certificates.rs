@@ -3,7 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use super::peer_complaints::{self, CLIENT_REJECTED, Complaint, REFUSALS, by_address};
+use super::{
+    api_server_certificate,
+    peer_complaints::{self, CLIENT_REJECTED, Complaint, REFUSALS, by_address},
+};
 use crate::{
     catalog::{messages::Reason, msg},
     diagnosis::{Evidence, Severity},
@@ -105,7 +108,7 @@ pub(in crate::rules) fn choose(
 }
 
 /// The finding for refused clients. It names no member. The page's variants are `client` and
-/// `client-over`.
+/// `client-over`, unless the client is known to be an API server.
 pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Option<FindingBuilder> {
     let mut draft = peer_complaints::describe(facts, refusals.first()?, refusals, &BTreeSet::new());
     // A client on a member's host does not make it a fault of the link between two members.
@@ -126,10 +129,17 @@ pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Opti
             hosts.extend(if is_local(remote) { own_host() } else { Some(remote.into()) });
         }
     }
+    let is_other_client = api_server_certificate::are_others_refused(facts, hosts.iter());
     draft.values.extend((!hosts.is_empty()).then(|| ("client-host", list(&Vec::from_iter(hosts)))));
+    if api_server_certificate::attribute(facts, refusals, &mut draft) {
+        return Some(draft);
+    }
     let is_over = refusals.iter().all(|refusal| is_long_over(refusal.log, refusal.last));
-    let client_rejection = recent_client_rejection(facts).filter(|_| !is_over);
-    if facts.holds_kubernetes() && (is_beside_member || client_rejection.is_some()) {
+    let client_rejection = recent_client_rejection(facts).filter(|_| !is_over && !is_other_client);
+    if facts.holds_kubernetes()
+        && !is_other_client
+        && (is_beside_member || client_rejection.is_some())
+    {
         // An API server without etcd serves nothing.
         draft.value(API_SERVER, "yes").harms(Harm::Slow);
     } else {

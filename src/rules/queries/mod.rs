@@ -1,6 +1,7 @@
 //! Queries shared by several rules. Each file finds one kind of sign and turns it into evidence.
 
 pub(super) mod answering;
+pub(super) mod api_server_certificate;
 pub(super) mod certificate_errors;
 pub(super) mod certificates;
 pub(super) mod client_certificates;
@@ -20,6 +21,7 @@ pub(super) mod peer_complaints;
 pub(super) mod presence;
 pub(super) mod quotas;
 pub(super) mod removals;
+pub(super) mod resources;
 pub(super) mod restart_order;
 pub(super) mod restores;
 pub(super) mod round_trips;

@@ -1,6 +1,7 @@
 //! Gathers what happened to the known clients of etcd: which program, on which host, when, and
 //! whether it lasts.
 
+pub mod api_server;
 pub mod patroni;
 
 use std::cmp::Reverse;
@@ -8,11 +9,12 @@ use std::cmp::Reverse;
 use crate::{
     diagnosis::{Evidence, Moment},
     facts::Facts,
+    parse::logbook::Mark,
     text::Untrusted,
 };
 
 /// The functions that each find the events of one program.
-const SOURCES: &[fn(&Facts) -> Vec<ClientEvent>] = &[patroni::events];
+const SOURCES: &[fn(&Facts) -> Vec<ClientEvent>] = &[api_server::events, patroni::events];
 
 /// An effect of etcd's trouble on a client. The worst effect of each program comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -108,4 +110,8 @@ pub fn events(facts: &Facts) -> Vec<ClientEvent> {
     let mut all: Vec<ClientEvent> = SOURCES.iter().flat_map(|source| source(facts)).collect();
     all.sort_by_key(|event| (Reverse(event.state), event.effect, event.host.clone()));
     all
+}
+
+fn moment(line: &Mark) -> Option<Moment> {
+    Some(Moment { at: line.when.and_then(|when| when.instant()), as_read: line.as_read.clone()? })
 }

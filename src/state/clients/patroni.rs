@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{ClientEvent, ClientState, Effect};
+use super::{ClientEvent, ClientState, Effect, moment};
 use crate::{
-    diagnosis::{Evidence, Moment},
+    diagnosis::Evidence,
     facts::{Facts, PatroniNode},
     parse::{
         log::When,
@@ -114,10 +114,6 @@ impl<'f> Outage<'f> {
             evidence: lines.into_iter().flatten().map(|line| self.evidence(line)).collect(),
         }
     }
-}
-
-fn moment(line: &Mark) -> Option<Moment> {
-    Some(Moment { at: line.when.and_then(|when| when.instant()), as_read: line.as_read.clone()? })
 }
 
 /// Returns the outages of one Patroni, oldest first.

@@ -1,6 +1,7 @@
 //! Evidence leads to the right diagnosis, and to no other.
 
 mod all_clear;
+mod api_server;
 mod classifier;
 mod defects;
 mod episodes;

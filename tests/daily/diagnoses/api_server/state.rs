@@ -1,0 +1,62 @@
+//! Whether the API server starts, and whether its requests succeed.
+
+use super::{Bundle, EXITS, FLAGS, LOG, SERVES, STARTS, clients, primary};
+
+const REFUSED: &str = "transport: Error while dialing: dial tcp: connect: connection refused";
+
+fn exited_at(minute: &str) -> Bundle {
+    Bundle::new()
+        .logs(LOG, &format!("{minute}:34"), STARTS)
+        .cannot_connect(minute, "127.0.0.1:2379", REFUSED)
+        .logs(LOG, &format!("{minute}:56"), EXITS)
+}
+
+fn timed_out_in(minute: &str) -> Bundle {
+    let line = r#"{"level":"warn","logger":"etcd-client","caller":"v3/retry_interceptor.go:65","msg":"retrying of unary invoker failed","error":"rpc error: code = Unavailable desc = etcdserver: request timed out"}"#;
+    (30..60)
+        .step_by(5)
+        .fold(Bundle::new(), |all, at| all.logs(LOG, &format!("{minute}:{at}"), line))
+}
+
+#[test]
+fn a_sound_api_server_is_not_mentioned() {
+    let diagnosis = Bundle::new().diagnose();
+    assert_eq!((primary(&diagnosis), clients(&diagnosis)), ("healthy", vec![]));
+}
+
+#[test]
+fn a_cluster_is_not_healthy_while_its_api_server_exits_for_lack_of_etcd() {
+    // The kubelet waits for minutes between two starts.
+    let diagnosis = exited_at("10:26").running(false).diagnose();
+    assert_eq!(diagnosis.verdict.clients[0].says, "The API server on m1 cannot start.");
+    assert!(!primary(&diagnosis).starts_with("healthy"), "{}", primary(&diagnosis));
+}
+
+#[test]
+fn one_exit_before_etcd_is_ready_is_routine() {
+    let bundle = exited_at("10:20").logs(LOG, "10:21:00", STARTS).logs(LOG, "10:21:03", SERVES);
+    assert_eq!(clients(&bundle.diagnose()), []);
+}
+
+#[test]
+fn an_exit_for_another_reason_is_not_blamed_on_etcd() {
+    let error = r#"E0309 10:29:51.000000 1 run.go:72] "command failed" err="unknown flag: --x""#;
+    let bundle = Bundle::new().logs(LOG, "10:29:50", STARTS).logs(LOG, "10:29:51", error);
+    assert_eq!(clients(&bundle.running(false).diagnose()), []);
+}
+
+#[test]
+fn one_unreachable_member_of_several_is_no_failure() {
+    let failing = |servers: &str| {
+        let bundle = Bundle::new().with(FLAGS, format!("--etcd-servers={servers}\n"));
+        bundle.cannot_connect("10:29", "10.0.0.2:2379", REFUSED).diagnose()
+    };
+    assert_eq!(clients(&failing("https://10.0.0.1:2379,https://10.0.0.2:2379")), []);
+    assert_eq!(clients(&failing("https://10.0.0.2:2379")), [("apiserver-fails", "active")]);
+}
+
+#[test]
+fn failed_requests_are_over_when_the_log_is_quiet() {
+    assert_eq!(clients(&timed_out_in("10:29").diagnose()), [("apiserver-fails", "active")]);
+    assert_eq!(clients(&timed_out_in("10:10").diagnose()), [("apiserver-fails", "over")]);
+}
