@@ -21,9 +21,13 @@ pub(super) fn complete<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, rea
     }
 }
 
-/// Returns the member whose folder contains the quote. Output about all members belongs to none.
+/// Returns the member that was asked for the quote, or else the one whose folder contains it.
+/// Output about all members belongs to none.
 fn owner(quote: &Quote, read: &Read) -> Option<Untrusted> {
     let path = quote.citation().path();
+    if let Some(at) = read.facts.answered_by.get(path) {
+        return Some(read.facts.key(*at));
+    }
     let entry = read.entries.iter().find(|entry| entry.path() == path)?;
     match entry.whose.as_slice() {
         [one] if path.split('/').any(|folder| folder == one.raw()) => {

@@ -13,8 +13,8 @@ use crate::{
     heuristics::{Knowledge, ObservedSigns, SignScanner},
     layout::{
         LineRole, PASTE_PROBE_BYTES, Piece, Transcript, has_no_chat_header, is_collected,
-        is_hostname_file, is_manifest, is_package_log, is_unrelated_component, is_version_file,
-        looks_pasted, repair_paste,
+        is_hostname_file, is_manifest, is_package_log, is_peer_response, is_unrelated_component,
+        is_vars_response, is_version_file, looks_pasted, repair_paste,
     },
     parse::{
         api_server::ApiServerFile,
@@ -22,6 +22,7 @@ use crate::{
         extract::Extract,
         logged_writes::LoggedWrites,
         manifest,
+        responses::{read_peer, read_vars},
         text::{Reader, Taken},
         tool_output::{Pods, Visibility},
     },
@@ -65,6 +66,12 @@ pub(super) fn read_text(lines: &mut Lines<'_>, knowledge: &Knowledge) -> Text {
 fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) -> Text {
     if is_manifest(lines.source().path()) {
         return read_manifest(lines);
+    }
+    if is_vars_response(lines.source().path()) {
+        return Text { extract: Box::new(read_vars(lines)), ..Text::default() };
+    }
+    if is_peer_response(lines.source().path()) {
+        return Text { extract: Box::new(read_peer(lines)), ..Text::default() };
     }
     if is_unrelated_component(lines.source().path()) {
         return skip_text(lines);

@@ -16,6 +16,7 @@ mod other_token;
 mod patroni;
 mod present;
 mod questions;
+mod requests;
 mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,10 +26,11 @@ use order::put_in_order;
 use other_clusters::ListedMembers;
 use present::QueryTimes;
 use questions::Questions;
+use requests::Requests;
 
 use super::{
     AlarmSeen, BareHash, ClientError, ClientWarning, Collection, Facts, HealthAnswer, KeyspaceHash,
-    Known, MemberList, MemberSetup, OptionSource, TypedCommand,
+    Known, MemberList, MemberSetup, OptionSource, Port, TypedCommand,
     host::{
         machine::Readings,
         platform::{BestHint, HintSource, has_etcd_log, is_client_message},
@@ -96,6 +98,7 @@ pub struct FactsBuilder {
     flags: Vec<(Option<MemberRef>, Known<EtcdFlags>)>,
     times: QueryTimes,
     questions: Questions,
+    requests: Requests,
     /// Peer ids from logs, with the addresses that could not be dialled. They are entered last, so
     /// that a member's own log takes precedence.
     peers: BTreeSet<(u64, Option<Untrusted>)>,
@@ -136,6 +139,9 @@ struct PassageContext {
     command: Option<Untrusted>,
     exit_code: Option<i64>,
     started: Option<When>,
+    took: Option<std::time::Duration>,
+    /// The port that was asked, if this is a collection's request to the URL of a member.
+    port: Option<Port>,
     /// The loopback address and id of the local member, if the host is unknown.
     local_member: Option<(Untrusted, u64)>,
 }
@@ -182,6 +188,7 @@ impl FactsBuilder {
         for (path, node, extract) in &texts {
             all.called.take_in(extract, node.as_deref());
             all.members.take_in(node.as_deref(), extract);
+            all.requests.take_in(path, extract);
             all.enter_table(path, &extract.commands);
             if let Some(planned) = &extract.planned {
                 all.enter_plan(path, planned);
@@ -214,6 +221,7 @@ impl FactsBuilder {
         all.join_ended_pod();
         all.join_hosts();
         all.enter_logged_members();
+        all.enter_published_flags();
         all.enter_hosts_without_etcd();
         all.close()
     }
@@ -305,6 +313,8 @@ impl FactsBuilder {
             command: row.as_ref().map(|row| row.command.clone()),
             exit_code: row.as_ref().and_then(|row| row.exit_code),
             started: row.as_ref().and_then(|row| row.started.as_ref()).map(|(at, _)| *at),
+            took: row.as_ref().and_then(|row| row.took),
+            port: row.as_ref().and_then(|row| self.requests.port_of(folder, name, &row.command)),
             local_member: None,
         };
         if let Some(row) = row.filter(|row| {
@@ -447,10 +457,15 @@ impl FactsBuilder {
             MemberList::of(&passage.answers, setting.started).filter(|_| !setting.is_filtered()),
         );
         let shown_endpoints = answers::shown_endpoints(&passage.answers);
-        self.enter_answers(passage.answers, setting);
+        if setting.port != Some(Port::Peer) || !self.requests.has_agreed_list {
+            self.enter_answers(passage.answers, setting);
+        }
         self.enter_unshown(&shown_endpoints, setting);
         for body in passage.http {
             self.enter_body(body, setting);
+        }
+        for response in passage.responses {
+            self.enter_response(response, setting);
         }
         let shows_no_etcd =
             passage.ps.shows_no_etcd(passage.typed.as_ref()) && !setting.is_filtered();
@@ -519,6 +534,7 @@ impl FactsBuilder {
         };
         if let Some(member) = member {
             if let Some(quote) = metrics.first_quote() {
+                self.enter_request(None, &quote, setting);
                 self.about.push((member, MemberFact::Runs(quote)));
             }
             if let Some((version, _)) = metrics.label(Metric::ServerVersion, "server_version") {

@@ -63,6 +63,7 @@ pub use requests::earlier::{Comeback, EarlierAnswers};
 pub use requests::failures::Failure;
 pub use requests::health::{Health, HealthAnswer};
 pub use requests::misdirected::Misdirected;
+pub use requests::probes::{Port, Probe, Reach};
 pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
 pub use storage::alarms::AlarmSeen;
 pub use storage::hashes::{BareHash, HashOutlier};
@@ -249,6 +250,12 @@ pub struct Facts {
     pub outdated: Vec<HealthAnswer>,
     /// Other answers that later ones replaced, and the changes between them.
     pub earlier: EarlierAnswers,
+    /// The requests of collections to the URLs of members, oldest first.
+    pub probes: Vec<Probe>,
+    /// The member that was asked for a collected file, by the file's cited path.
+    pub answered_by: BTreeMap<String, MemberIndex>,
+    /// The number of committed entries that each follower lacks, according to its leader.
+    pub follower_gaps: BTreeMap<MemberIndex, Known<u64>>,
     /// Names of members that led the client to its own host.
     pub misdirected: Vec<Misdirected>,
     /// The first answer, if etcdctl ran without certificates and etcd closed every connection.

@@ -22,6 +22,21 @@ pub fn is_collected(path: &str) -> bool {
     below.is_some_and(|below| below.matches('/').count() >= 2)
 }
 
+/// Whether a path is that of a collected `/debug/vars`.
+pub fn is_vars_response(path: &str) -> bool {
+    response_name(path).is_some_and(|name| name.starts_with("vars") && name.ends_with(".json"))
+}
+
+/// Whether a path is that of a collected answer of a peer URL.
+pub fn is_peer_response(path: &str) -> bool {
+    response_name(path).is_some_and(|name| name.starts_with("peer-"))
+}
+
+fn response_name(path: &str) -> Option<&str> {
+    let (folder, name) = path.rsplit_once('/')?;
+    (folder.ends_with("/http") && is_collected(path)).then_some(name)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,6 +1,8 @@
 //! Parses the command table that collection scripts write next to their output: file, command, exit
 //! code and start time.
 
+use std::time::Duration;
+
 use super::log::When;
 use crate::{
     bundle::{Line, Quote},
@@ -18,6 +20,8 @@ pub struct Row {
     pub exit_code: Option<i64>,
     /// The start time, parsed and as written.
     pub started: Option<(When, Untrusted)>,
+    /// How long the command ran.
+    pub took: Option<Duration>,
     /// The row.
     pub quote: Quote,
 }
@@ -65,6 +69,7 @@ impl Table {
                 .and_then(|code| code.parse().ok()),
             started: cell(&["start", "started", "time"])
                 .and_then(|text| Some((When::read(text)?, text.into()))),
+            took: None,
             quote: line.quote(),
         };
         self.rows.push(row);

@@ -20,6 +20,7 @@ use super::{
     metrics::{Exposition, Instance},
     patroni::PatroniLogs,
     prose::Prose,
+    responses::Response,
     tool_output::ToolOutput,
 };
 use crate::{bundle::Quote, text::Untrusted};
@@ -43,6 +44,8 @@ pub struct Passage {
     pub answers: Vec<Quoted<Answer>>,
     /// The responses of etcd's HTTP endpoints, and curl's errors about them.
     pub http: Vec<Quoted<http::Body>>,
+    /// The parts of a member's `/debug/vars`, or of an answer of its peer URL.
+    pub responses: Vec<Quoted<Response>>,
     /// Metrics.
     pub metrics: Exposition,
     /// The instance that the metrics belong to, if they name it.

@@ -24,7 +24,7 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
         ("log", logs().any(|(writer, log)| is_etcd(writer) && log.sightings().next().is_none())),
         ("log of the system", logs().any(|(writer, _)| !is_etcd(writer))),
         ("etcdctl", has(&|p| !p.answers.is_empty())),
-        ("etcd's HTTP", has(&|p| !p.http.is_empty())),
+        ("etcd's HTTP", has(&|p| !p.http.is_empty() || !p.responses.is_empty())),
         ("metrics", has(&|p| !p.metrics.is_empty())),
         ("ps", has(&|p| p.ps.header.is_some() || !p.ps.etcd.is_empty())),
         ("etcd's flags", has(&|p| !p.flags.is_empty())),

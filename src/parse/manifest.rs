@@ -64,6 +64,7 @@ fn command(row: &Row, file: &str, quote: Quote) -> commands::Row {
         command: Untrusted::from(row.command_line()),
         exit_code,
         started,
+        took: row.ms.map(std::time::Duration::from_millis),
         quote,
     }
 }

@@ -20,5 +20,6 @@ pub mod metrics;
 pub mod patroni;
 pub mod prose;
 mod repeated;
+pub mod responses;
 pub mod text;
 pub mod tool_output;

@@ -13,6 +13,9 @@ use crate::{
     words::{Values, append, fill},
 };
 
+/// Causes that a member's metrics show, while only its host can tell what is behind them.
+const OF_HOST: [Code; 3] = [Code::DISK_SLOW_FSYNC, Code::DISK_SLOW_COMMIT, Code::CPU_STARVATION];
+
 impl NextSteps<'_> {
     /// Points the steps that would print a file of the bundle again to that file.
     pub(super) fn use_bundle(&self, finding: &mut Finding) {
@@ -67,10 +70,11 @@ impl NextSteps<'_> {
             finding.steps.iter().position(|step| self.reads_missing_logs(step, finding));
         let is_unproved = finding.confidence == Confidence::Low;
         let is_symptom = Rule::of(finding.code).is_some_and(|rule| rule.nature != Nature::Why);
+        let is_of_host = finding.code == Code::NET_PARTITION || OF_HOST.contains(&finding.code);
         let lacks_reason = finding.state == State::Active
             && finding.severity > Severity::Info
             && finding.explained_by.is_none()
-            && (is_unproved || is_symptom || finding.code == Code::NET_PARTITION);
+            && (is_unproved || is_symptom || is_of_host);
         // A member that stopped for a reason stops again, so its log comes first. Without a quorum,
         // or with a host that may be out of reach, the page's first step is more urgent.
         let is_first = !self.is_outage && (is_unproved || finding.code == Code::MEMBER_DOWN)

@@ -5,7 +5,7 @@ use crate::{
     bundle::Quote,
     facts::{
         AlarmSeen, BareHash, ClientError, ClientWarning, Health, HealthAnswer, KeyspaceHash, Known,
-        address_of, host_of, is_local,
+        Port, address_of, host_of, is_local,
         members::identity::{Claim, MemberRef},
         requests::connection::asked_endpoints,
         storage::alarms::{alarm_in, alarm_member_id},
@@ -36,6 +36,9 @@ impl FactsBuilder {
         setting: &PassageContext,
         id: Option<u64>,
     ) -> Option<MemberRef> {
+        if let Some(member) = self.requested_member(setting, id) {
+            return Some(member);
+        }
         let url = setting.command.as_ref().and_then(|command| url_in(command.raw()));
         let claim = match url {
             Some(url) if self.registry.identifies_member(url) => Claim {
@@ -79,6 +82,9 @@ impl FactsBuilder {
 
     pub(super) fn enter_body(&mut self, quoted: Quoted<Body>, setting: &PassageContext) {
         let quote = quoted.quote;
+        if matches!(quoted.value, Body::Health { .. } | Body::Version { .. }) {
+            self.enter_request(None, &quote, setting);
+        }
         match quoted.value {
             Body::Health { healthy, reason } => {
                 let Some(member) = self.queried_member(setting, None) else { return };
@@ -117,6 +123,12 @@ impl FactsBuilder {
                     setting,
                 ) => {}
             Body::Curl { host, port, error, .. } => {
+                // A closed peer port says nothing about the answers that clients get.
+                if self.enter_request(Some(&error), &quote, setting)
+                    || setting.port == Some(Port::Peer)
+                {
+                    return;
+                }
                 let address =
                     host.map(|host| format!("http://{}:{}", host.raw(), port.unwrap_or(2379)));
                 let member = match address {

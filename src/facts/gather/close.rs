@@ -25,6 +25,8 @@ impl FactsBuilder {
         let dropped = self.registry.dropped();
         let (identities, place) = std::mem::take(&mut self.registry).close();
         self.note_times(None);
+        self.requests.keep_since(self.times.began.last().copied());
+        self.enter_failed_requests(&place);
         self.keep_present(&place);
         let Self {
             mut facts,
@@ -47,6 +49,7 @@ impl FactsBuilder {
             timings,
             signs,
             questions,
+            requests,
             quoted: prose,
             ..
         } = self;
@@ -54,6 +57,7 @@ impl FactsBuilder {
         facts.platform = signs.close();
         facts.members = identities.into_iter().map(member).collect();
         disambiguate_by_port(&mut facts.members);
+        requests.close(&mut facts, &place);
         facts.listed = listed.iter().take(2).any(|list| !list.is_empty());
         let mut about: Vec<_> =
             about.into_iter().map(|(member, fact)| (place(member), fact)).collect();

@@ -284,12 +284,6 @@ impl FactsBuilder {
         let flags = &quoted.value;
         self.facts.connection.take_flags(flags);
         self.enter_initial_cluster(&flags.initial_cluster, &quoted.quote);
-        // 0 is no limit.
-        let max_wals = flags
-            .value("max-wals")
-            .and_then(|value| value.raw().parse().ok())
-            .filter(|wals| *wals > 0);
-        self.facts.max_wals = self.facts.max_wals.into_iter().chain(max_wals).min();
         let host = setting.host.clone().filter(|_| flags.origin != Origin::Log);
         let claim = Claim {
             name: flags.name.clone(),
@@ -298,21 +292,34 @@ impl FactsBuilder {
             peers: flags.peer_urls.clone(),
             ..Claim::default()
         };
+        let member = self.registry.claim(claim);
+        self.enter_flags_of(member, quoted, setting.host.clone());
+        member
+    }
+
+    /// Records the settings in a member's command line. `host` is where the line was read.
+    pub(super) fn enter_flags_of(
+        &mut self,
+        member: Option<MemberRef>,
+        quoted: &Quoted<EtcdFlags>,
+        host: Option<Untrusted>,
+    ) {
+        let flags = &quoted.value;
+        // 0 is no limit.
+        let max_wals = flags
+            .value("max-wals")
+            .and_then(|value| value.raw().parse().ok())
+            .filter(|wals| *wals > 0);
+        self.facts.max_wals = self.facts.max_wals.into_iter().chain(max_wals).min();
         for (_, value) in &flags.all {
             value
                 .iter()
                 .for_each(|value| self.signs.take(HintSource::Flag, value.raw(), &quoted.quote));
         }
-        let member = self.registry.claim(claim);
-        // Only `ps` is used here: a log has more details of the same start, and a standalone line
-        // is parsed like a file.
-        if flags.origin == Origin::Ps {
-            self.enter_setup(
-                member,
-                setting.host.clone(),
-                false,
-                Setup::from_flags(flags, &quoted.quote),
-            );
+        // Only a running process is used here: a log has more details of the same start, and a
+        // standalone line is parsed like a file.
+        if matches!(flags.origin, Origin::Ps | Origin::Vars) {
+            self.enter_setup(member, host, false, Setup::from_flags(flags, &quoted.quote));
         }
         // A member in a restart loop logs the same flags repeatedly.
         let is_new =
@@ -325,7 +332,6 @@ impl FactsBuilder {
         } else {
             self.timings.enter(member, flags.heartbeat, flags.election, &quoted.quote);
         }
-        member
     }
 
     /// Records a member's cluster configuration.

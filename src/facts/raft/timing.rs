@@ -5,6 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 use crate::{
     bundle::Quote,
     facts::{Facts, Known, MemberIndex, members::identity::MemberRef},
+    parse::config::cmdline::Origin,
 };
 
 /// etcd's defaults (`embed/config.go` of all versions since 2.1: TickMs 100, ElectionMs 1000).
@@ -99,8 +100,23 @@ impl Timings {
                 .or_default()
                 .fill(both(timing.heartbeat), both(timing.election));
         }
+        assume_defaults(facts, &mut all);
         all.retain(|_, timing| !timing.is_empty());
         all
+    }
+}
+
+/// Sets the default election timeout for members whose published command line lacks the flag that
+/// another member has. Members are set up alike, so these do not get it from their environment.
+fn assume_defaults(facts: &Facts, all: &mut BTreeMap<Option<MemberIndex>, Timing>) {
+    if facts.flags.iter().all(|(_, flags)| flags.value.election.is_none()) {
+        return;
+    }
+    for (at, Known { value: flags, quote }) in &facts.flags {
+        let is_whole = flags.name.is_some() && flags.value("config-file").is_none();
+        if flags.origin == Origin::Vars && is_whole {
+            all.entry(*at).or_default().fill(None, Some((DEFAULT_ELECTION, quote.clone())));
+        }
     }
 }
 

@@ -44,9 +44,8 @@ impl HealthAnswer {
     /// Whether the connection was refused: the process is not running, or a firewall rejects with a
     /// reset.
     pub fn is_refused(&self) -> bool {
-        self.error
-            .as_ref()
-            .is_some_and(|e| e.raw().contains("refused") || e.raw().contains("Couldn't connect"))
+        const REFUSED: &[&str] = &["refused", "Couldn't connect", "Could not connect to server"];
+        self.error.as_ref().is_some_and(|e| REFUSED.iter().any(|words| e.raw().contains(words)))
     }
 
     /// Returns the port if a host name resolved to loopback and the connection was refused. This

@@ -6,4 +6,5 @@ pub(super) mod failures;
 pub(super) mod health;
 pub(super) mod misdirected;
 pub(super) mod pipe_filter;
+pub(super) mod probes;
 pub(super) mod wrong_endpoints;

@@ -20,6 +20,8 @@ pub enum Origin {
     Ps,
     /// `"args":[…]` of a log line (3.4 on).
     Log,
+    /// `cmdline` in the `/debug/vars` of a running member.
+    Vars,
 }
 
 /// The flags on an etcd command line. A missing flag may still be set in the environment or in a
@@ -85,6 +87,13 @@ pub fn etcd_flags(text: &str) -> Option<EtcdFlags> {
     let words = split(text);
     // The user may be named etcd too, so try every position.
     (0..words.len()).find_map(|at| flags_at(&words, at))
+}
+
+/// Parses the command line that a member publishes. Returns `None` for another program, and for an
+/// etcd without flags, whose settings are all elsewhere.
+pub fn published_flags(words: &[String]) -> Option<EtcdFlags> {
+    let (program, flags) = words.split_first()?;
+    (is_etcd(program) && !flags.is_empty()).then(|| read(Origin::Vars, flags))
 }
 
 fn flags_at(words: &[String], at: usize) -> Option<EtcdFlags> {

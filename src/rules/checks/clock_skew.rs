@@ -1,5 +1,7 @@
 //! `clock.skew`: the clocks of members differ.
 
+mod measured;
+
 use std::time::Duration;
 
 use super::prelude::*;
@@ -13,7 +15,20 @@ const MESSAGE: MessageId = msg::PEER_CLOCK_DIFFERENCE;
 const MIN_SKEW_US: u64 = 1_000_000;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    let mut drafts = Vec::from_iter(by_peers(facts));
+    let found = match (by_peers(facts), measured::by_peer_urls(facts)) {
+        (Some(mut logged), Some(measured)) if !logged.is_over() => {
+            // Only the member that is ahead logs a difference, so one log can blame the wrong one.
+            if logged.members == measured.members {
+                logged.join(measured);
+                logged.confirmed_if(true);
+                Some(logged)
+            } else {
+                Some(measured)
+            }
+        }
+        (logged, measured) => measured.or(logged),
+    };
+    let mut drafts = Vec::from_iter(found);
     by_time_service(facts, &mut drafts);
     let is_synchronized = || {
         facts

@@ -90,6 +90,7 @@ fn proxied(facts: &Facts) -> Option<FindingBuilder> {
 fn local_client_listener(facts: &Facts) -> Option<FindingBuilder> {
     let is_all_local =
         |urls: &Untrusted| urls.raw().split(',').all(|url| is_local(address_of(url)));
+    let is_all_loopback = |urls: &Untrusted| urls.raw().split(',').all(is_loopback_url);
     facts.flags.iter().find_map(|(at, flags)| {
         // A stopped member also refuses connections.
         let is_down = |at: &MemberIndex| {
@@ -98,14 +99,14 @@ fn local_client_listener(facts: &Facts) -> Option<FindingBuilder> {
         };
         let at = (*at).filter(|at| !is_down(at))?;
         let listen_urls =
-            flags.value.value("listen-client-urls").filter(|urls| is_all_local(urls))?;
+            flags.value.value("listen-client-urls").filter(|urls| is_all_loopback(urls))?;
         flags.value.value("advertise-client-urls").filter(|urls| !is_all_local(urls))?;
         let refused = facts.answers_of(at).find(|answer| answer.health != Health::Healthy)?;
         let mut draft = FindingBuilder::new("unheard", member_evidence(facts, at, &flags.quote));
         draft
             .show([member_evidence(facts, at, &refused.quote)])
             .for_members([at])
-            .harms(Harm::Slow);
+            .harms(if facts.is_served() { Harm::Slow } else { Harm::Untold });
         draft.value("heard", listen_urls.escaped()).value("other-way", "");
         Some(draft)
     })

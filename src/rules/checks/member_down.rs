@@ -12,7 +12,7 @@ use super::prelude::*;
 use crate::{
     address::mentions_loopback,
     diagnosis::Impact,
-    facts::{Failure, WrongPort, WrongUrl, address_of, sign_of_link},
+    facts::{Failure, Reach, WrongPort, WrongUrl, address_of, sign_of_link},
     parse::etcdctl::Status,
     state::members::voters,
 };
@@ -21,6 +21,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = Vec::new();
     add_for_remaining_members(facts, &mut drafts, |facts, at| {
         by_signal(facts, at)
+            .or_else(|| by_hung_requests(facts, at))
             .or_else(|| by_answers(facts, at))
             .or_else(|| by_own_end(facts, at))
             .or_else(|| by_neighbour(facts, at))
@@ -100,7 +101,7 @@ fn wrong_url_question(facts: &Facts, wrong: &WrongUrl) -> RuleResult {
 }
 
 /// Variants whose sentence names all members, and whose steps are the same for each.
-const MERGEABLE_VARIANTS: &[&str] = &["still", "refused", "silent"];
+const MERGEABLE_VARIANTS: &[&str] = &["still", "refused", "silent", "hung"];
 
 /// Merges members that are down in the same way, so that the headline names them all. If quorum is
 /// lost, that finding is the headline and already names them.
@@ -144,6 +145,16 @@ fn is_never_asked(facts: &Facts, draft: &FindingBuilder) -> bool {
 /// Whether the query went to loopback, where etcd often does not listen.
 fn is_of_loopback(answer: &HealthAnswer) -> bool {
     answer.error.as_ref().is_some_and(|error| mentions_loopback(error.raw()))
+}
+
+/// Reports a member whose host accepts connections that no process answers.
+fn by_hung_requests(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
+    facts.member(at).filter(|member| member.expected && member.not_running.is_none())?;
+    facts.only_reached(at, Reach::Hung).filter(|_| !is_followed(facts, at))?;
+    let lines = facts.probes_of(at).take(2).map(|probe| member_evidence(facts, at, &probe.quote));
+    let mut draft = FindingBuilder::from_lines("hung", lines)?;
+    draft.for_members([at]);
+    Some(draft)
 }
 
 /// Reports a member that gave no healthy response and is not shown running on its host. Without a

@@ -215,7 +215,14 @@ fn gap(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
         gaps.push((most_index.saturating_sub(own_index), lines));
     }
     // Use the smallest gap: a query during a brief interruption exaggerates it.
-    gaps.into_iter().min_by_key(|(behind, _)| *behind)
+    gaps.into_iter().min_by_key(|(behind, _)| *behind).or_else(|| gap_by_leader(facts, at))
+}
+
+/// Returns the entries that a running follower lacks according to its leader. A follower that is
+/// busy with a snapshot does not tell its status.
+fn gap_by_leader(facts: &Facts, at: MemberIndex) -> Option<(u64, Vec<Evidence>)> {
+    let gap = facts.follower_gaps.get(&at).filter(|_| facts.is_running(at))?;
+    Some((gap.value, vec![Evidence::of(gap.quote.clone())]))
 }
 
 fn statuses_by_text(facts: &Facts) -> BTreeMap<&str, Vec<&(MemberIndex, Known<Status>)>> {

@@ -1,5 +1,7 @@
 //! `net.partition`: members run and do not reach each other.
 
+mod from_one_host;
+
 use std::collections::BTreeSet;
 
 use jiff::SignedDuration;
@@ -46,7 +48,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         unreached = cut_silently(facts);
     }
     let Some(first) = unreached.first() else {
-        return RuleResult::from_logs(facts, by_client_timeouts(facts));
+        let mut drafts = by_client_timeouts(facts);
+        add_for_remaining_members(facts, &mut drafts, from_one_host::by_client_port);
+        drafts.extend(from_one_host::by_metrics(facts));
+        return RuleResult::from_logs(facts, drafts);
     };
     let is_rejected = !peer_complaints::with_reason(facts, &[Reason::NoRoute]).is_empty();
     let is_many = unreached.iter().map(|a| a.count).sum::<u64>() >= MIN_TIMEOUTS;
@@ -93,6 +98,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         draft.value("reason", "no route to host");
     }
     add_address_to_test(facts, &unreached, &named, &mut draft);
+    from_one_host::add_requests(facts, &mut draft);
     RuleResult::Fail(vec![draft])
 }
 

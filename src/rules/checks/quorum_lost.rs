@@ -9,7 +9,7 @@ use logs::{MIN_ELECTIONS, by_log_alone, failed_elections, finds_no_leader};
 use past::{crashed_together, leaderless_earlier, past_outage};
 
 use super::prelude::*;
-use crate::facts::Failure;
+use crate::facts::{Failure, Probe, Reach};
 
 /// Whether a member's connections were closed, as the kernel does when a process exits. A partition
 /// causes timeouts instead.
@@ -217,6 +217,9 @@ fn at_the_end(facts: &Facts) -> RuleResult {
             member_evidence(facts, furthest.member, &furthest.quote).note("its last log entry")
         ]);
     }
+    if missing.iter().all(|at| facts.only_reached(*at, Reach::Hung).is_some()) {
+        draft.reword("hung").value("hung", "").confirmed_if(false);
+    }
     draft.for_members(missing);
     restart_order::order_by_recovery_time(facts, &mut draft);
     RuleResult::Fail(vec![draft])
@@ -351,7 +354,7 @@ fn is_missing(facts: &Facts, at: MemberIndex) -> bool {
             || facts.halted(at).is_some()
             || m.started.as_ref().is_some_and(|s| !s.value)
     });
-    !runs && (asked || still)
+    !runs && (asked || still || failed_at_its_host(facts, at).is_some())
 }
 
 /// Returns a peer's refused connection to the member, if the member responded to no client either.
@@ -368,6 +371,13 @@ fn is_confirmed_down(facts: &Facts, at: MemberIndex) -> bool {
             || facts.halted(at).is_some()
             || m.runs.is_none() && final_exit(facts, at).is_some()
     }) || facts.answers_of(at).any(|answer| answer.is_refused())
+        || failed_at_its_host(facts, at).is_some()
+}
+
+/// Returns a request that reached the member's host and found no working etcd, so that the network
+/// is not at fault.
+fn failed_at_its_host(facts: &Facts, at: MemberIndex) -> Option<&Probe> {
+    facts.only_reached(at, Reach::Refused).or_else(|| facts.only_reached(at, Reach::Hung))
 }
 
 fn evidence_of_absence(facts: &Facts, at: MemberIndex) -> Option<Evidence> {
@@ -378,7 +388,14 @@ fn evidence_of_absence(facts: &Facts, at: MemberIndex) -> Option<Evidence> {
     let still = facts.member(at).and_then(|m| {
         m.halted.clone().or(m.not_running.clone()).or(m.started.as_ref().map(|s| s.quote.clone()))
     });
-    answer.map(|a| a.quote.clone()).or(still).map(|quote| member_evidence(facts, at, &quote))
+    let probe = failed_at_its_host(facts, at).map(|probe| &probe.quote);
+    let refused = answer.filter(|a| a.is_refused()).map(|a| &a.quote);
+    refused
+        .or(probe)
+        .or(answer.map(|a| &a.quote))
+        .cloned()
+        .or(still)
+        .map(|quote| member_evidence(facts, at, &quote))
 }
 
 /// Returns the client errors that report the whole cluster as unavailable, without a more specific

@@ -31,11 +31,13 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     // cluster.
     let is_typed = facts.has_answers() && complaints.iter().all(|a| a.is_of_commands(facts));
     let mut draft = peer_complaints::describe(facts, first, &complaints, &BTreeSet::new());
-    draft
-        .harms(Harm::None)
-        .recovered_if(complaints.iter().all(|a| !is_fresh(facts, a.log, a.last)));
-    let (variant, severity) =
-        if is_typed { ("typed", Severity::Info) } else { ("client", Severity::Warning) };
+    // A client or a health check with a wrong URL would have tried again.
+    let is_single = facts.is_all_healthy() && complaints.iter().map(|a| a.count).sum::<u64>() == 1;
+    draft.harms(Harm::None).recovered_if(
+        is_single && !is_typed || complaints.iter().all(|a| !is_fresh(facts, a.log, a.last)),
+    );
+    let variant = if is_typed { "typed" } else { "client" };
+    let severity = if is_typed || is_single { Severity::Info } else { Severity::Warning };
     draft
         .reword(if draft.is_over() && !is_typed { "client-over" } else { variant })
         .at_most(severity);
