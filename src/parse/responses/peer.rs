@@ -37,7 +37,13 @@ pub fn read_peer(lines: &mut Lines<'_>) -> Extract {
             passage.http.extend(failed_connection(trace, line));
         } else if let Some(id) = text.strip_prefix("< X-Etcd-Cluster-Id: ") {
             let (member_id, revision, raft_term) = (None, None, None);
-            let value = Answer::Cluster { cluster_id: hex_id(id), member_id, revision, raft_term };
+            let value = Answer::Cluster {
+                cluster_id: hex_id(id),
+                member_id,
+                revision,
+                raft_term,
+                bare: false,
+            };
             passage.answers.push(Quoted { value, quote: line.quote() });
         } else if let Some(value) = clock(text) {
             passage.responses.push(Quoted { value, quote: line.quote() });

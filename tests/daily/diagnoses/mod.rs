@@ -13,6 +13,7 @@ mod lost_data;
 mod member_file_names;
 mod moments;
 mod new_year;
+mod other_members;
 mod other_programs;
 mod pages;
 mod questions;
