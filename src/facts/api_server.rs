@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::{
+    bundle::Quote,
     parse::{
         api_server::{ApiServerFile, ApiServerLog, ResourceMetrics, Validity, Verification},
         etcdctl::Quoted,
@@ -43,6 +44,13 @@ impl ApiServer {
     /// Yields the URLs in `--etcd-servers`.
     pub fn etcd_servers(&self) -> impl Iterator<Item = &str> {
         self.flags.get("etcd-servers").into_iter().flat_map(|urls| urls.value.raw().split(','))
+    }
+
+    /// Returns the flag that turns its compaction off.
+    pub fn compaction_off(&self) -> Option<&Quote> {
+        let flag = self.flags.get("etcd-compaction-interval")?;
+        // Go prints a duration of zero as `0s`, and people write `0` or `0m0s`.
+        flag.value.raw().chars().all(|c| "0hms".contains(c)).then_some(&flag.quote)
     }
 
     fn enter(&mut self, file: ApiServerFile, read_at: Option<When>) {

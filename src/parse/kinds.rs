@@ -1,6 +1,7 @@
 //! Names the kinds of evidence in a text.
 
 use super::{
+    api_server::ApiServerFile,
     extract::{Extract, Passage},
     logbook::is_etcd,
     tool_output::ToolOutput,
@@ -14,6 +15,8 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
     };
     // A log without any known message could be from any program.
     let logs = || extract.logbook.logs();
+    let has_api_server_state =
+        extract.api_server.as_deref().is_some_and(|file| !matches!(file, ApiServerFile::Log(_)));
     let all = [
         ("manifest", extract.planned.is_some()),
         ("table of commands", !extract.commands.is_empty()),
@@ -51,6 +54,7 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
         ("certificates", screen(|s| matches!(s, ToolOutput::Certificate(_)))),
         ("open files", screen(|s| matches!(s, ToolOutput::Files(_)))),
         ("container", screen(|s| matches!(s, ToolOutput::Container(_) | ToolOutput::Restart(_)))),
+        ("state of the API server", has_api_server_state),
     ];
     all.into_iter().filter(|(_, is_there)| *is_there).map(|(kind, _)| kind).collect()
 }

@@ -29,14 +29,15 @@ impl Facts {
             let age = self.collected.as_ref().and_then(|(now, _)| now.difference(&line.when?));
             age.is_none_or(|age| age < MAX_COMPACTION_INTERVAL)
         };
-        let is_compacted =
-            self.sightings(msg::DB_COMPACTION_FINISHED).any(|(_, seen)| is_recent(&seen.last));
-        self.api_servers.iter().filter(move |_| !is_compacted).filter_map(|server| {
-            let flag = server.flags.get("etcd-compaction-interval")?;
-            // Go prints a duration of zero as `0s`, and people write `0` or `0m0s`.
-            let is_zero = flag.value.raw().chars().all(|c| c == '0' || "hms".contains(c));
-            is_zero.then_some((server, &flag.quote))
-        })
+        let is_compacted = self.has_compacting_api_server()
+            || self.sightings(msg::DB_COMPACTION_FINISHED).any(|(_, seen)| is_recent(&seen.last));
+        let servers = self.api_servers.iter().filter(move |_| !is_compacted);
+        servers.filter_map(|server| Some((server, server.compaction_off()?)))
+    }
+
+    /// Whether the flags of an API server show that it compacts.
+    pub fn has_compacting_api_server(&self) -> bool {
+        self.api_servers.iter().any(|it| !it.flags.is_empty() && it.compaction_off().is_none())
     }
 
     /// Whether the last defragmentation freed hardly anything, or had hardly anything to free, by

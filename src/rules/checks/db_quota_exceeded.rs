@@ -2,10 +2,7 @@
 //! rejected.
 
 use super::prelude::*;
-use crate::{
-    parse::etcdctl::{AlarmKind, Status},
-    rules::queries::resources,
-};
+use crate::parse::etcdctl::{AlarmKind, Status};
 
 /// A quota below the maximum request size (`DefaultMaxRequestBytes`, embed/config.go, 3.2 to 3.7)
 /// is a typo, such as 8 bytes instead of 8 GB.

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::prelude::*;
-use crate::{parse::etcdctl::AlarmKind, rules::queries::resources};
+use crate::parse::etcdctl::AlarmKind;
 
 /// Share of the quota that triggers a warning. The mixin (`etcdDatabaseQuotaLowSpace`, 3.5 to 3.7)
 /// alerts at 95% as critical; a bundle is examined only once, so this warns earlier.
@@ -31,7 +31,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     // Once the alarm is raised, the quota is exceeded rather than near.
     let is_reached = facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
     let is_uncompacted = facts.api_servers_without_compaction().next().is_some()
-        || facts.holds_kubernetes() && facts.was_never_compacted();
+        || facts.holds_kubernetes()
+            && facts.was_never_compacted()
+            && !facts.has_compacting_api_server();
     let least = if is_uncompacted { UNCOMPACTED_SHARE } else { WARNING_SHARE };
     seen.retain(|s| s.share >= least && !is_reached);
     let max_share = seen.iter().map(|s| s.share).fold(0.0, f64::max);

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use super::prelude::*;
-use crate::rules::queries::resources;
+use crate::parse::logbook::MANY_BYTES;
 
 /// Messages that include the response size.
 const SIZED: &[MessageId] = &[msg::APPLY_TOO_LONG, msg::REQUEST_STATS];
@@ -27,10 +27,21 @@ const SLOW: &[MessageId] = &[
 /// A full read this slow is attributed to its size, if nothing else is slow.
 const MIN_SLOW_READ: Duration = Duration::from_secs(1);
 
+/// Minimum number of large slow requests in a log, if the traffic shows that there are more.
+const MIN_LOGGED_LISTS: u64 = 3;
+
+/// Minimum bytes that a member sends to clients between two samples. Over 15 s this is 17 MB a
+/// second, several times the watch traffic of a busy cluster.
+const HEAVY_TRAFFIC_BYTES: u64 = 256 << 20;
+
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     RuleResult::from_logs(
         facts,
-        lists(facts).or_else(|| full_reads(facts)).into_iter().chain(refused(facts)),
+        lists(facts)
+            .or_else(|| full_reads(facts))
+            .or_else(|| repeated_lists(facts))
+            .into_iter()
+            .chain(refused(facts)),
     )
 }
 
@@ -94,6 +105,32 @@ fn full_reads(facts: &Facts) -> Option<FindingBuilder> {
         .value("took", format!("{:.1} s", most.as_secs_f64()));
     draft.time_range(None, last);
     Some(draft)
+}
+
+/// Reports large lists that go on, but are mostly too fast to be logged: the log shows a few, and
+/// the member has sent many times their size between the two samples.
+fn repeated_lists(facts: &Facts) -> Option<FindingBuilder> {
+    SIZED.iter().flat_map(|id| facts.sightings(*id)).find_map(|(log, seen)| {
+        let (bytes, line) = seen.max_bytes.as_ref().filter(|(bytes, _)| *bytes >= MANY_BYTES)?;
+        let measured = facts.measured.iter().find(|measured| measured.member == log.member)?;
+        let sent = measured.rise(Metric::ClientSentBytes, &|_| true)? as u64;
+        if seen.large < MIN_LOGGED_LISTS
+            || is_long_over(log, &seen.last)
+            || sent < HEAVY_TRAFFIC_BYTES.max(bytes.saturating_mul(MIN_LARGE_REQUESTS))
+        {
+            return None;
+        }
+        let (_, counter) = measured.last()?.gauge(Metric::ClientSentBytes)?;
+        let mut draft = FindingBuilder::new("repeated", line_of(facts, log, line));
+        draft
+            .show([member_evidence(facts, log.member, counter)])
+            .harms(Harm::None)
+            .at_most(Severity::Warning)
+            .value("size", quotas::format_size(*bytes))
+            .value("sent", quotas::format_size(sent));
+        resources::explain_lists(facts, &mut draft);
+        Some(draft)
+    })
 }
 
 /// Large lists among slow requests.

@@ -1,7 +1,6 @@
 //! `load.too-many-requests`: requests arrive faster than members can apply them, and are rejected.
 
 use super::prelude::*;
-use crate::rules::queries::resources;
 
 const CODE: Code = Code::LOAD_TOO_MANY_REQUESTS;
 

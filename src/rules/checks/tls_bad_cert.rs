@@ -4,10 +4,7 @@ use std::collections::BTreeSet;
 
 use super::prelude::*;
 use crate::{
-    rules::queries::{
-        api_server_certificate,
-        certificate_errors::{Refusal, refusal},
-    },
+    rules::queries::certificate_errors::{Refusal, refusal},
     state::clients::api_server::CertificateFault,
 };
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::prelude::*;
 use crate::{
-    rules::{Rule, exact_sentence::exact, queries::api_server_certificate},
+    rules::{Rule, exact_sentence::exact},
     state::clients::api_server::CertificateFault,
 };
 

@@ -77,7 +77,10 @@ impl StepContext<'_> {
                     && self.values.get("who").is_none_or(|who| who.contains("kube-apiserver"))
             }
             "own-root" => self.facts.data_root.is_some(),
-            "uncompacted" => self.facts.was_never_compacted(),
+            // The first compaction of a new API server is still to come.
+            "uncompacted" => {
+                self.facts.was_never_compacted() && !self.facts.has_compacting_api_server()
+            }
             // If there is history, compaction frees space first.
             "full" => !self.holds("history") && self.is_full(),
             // If the quota is raised through the API server, that must come last: it cannot write

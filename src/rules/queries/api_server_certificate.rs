@@ -11,9 +11,12 @@ use crate::{
     facts::Facts,
     parse::api_server::Verification,
     rules::finding_builder::{FindingBuilder, Harm, RuleResult, list},
-    state::clients::{
-        ClientState,
-        api_server::{ApiServerState, CertificateFault, api_servers},
+    state::{
+        age::is_long_over,
+        clients::{
+            ClientState,
+            api_server::{ApiServerState, CertificateFault, api_servers},
+        },
     },
     text::Untrusted,
 };
@@ -140,8 +143,13 @@ pub(super) fn attribute(
         return false;
     }
     let (over, lasting): (Vec<_>, Vec<_>) =
-        refused.iter().partition(|(server, run)| server.state_of(run) == ClientState::Over);
+        refused.into_iter().partition(|(server, run)| server.state_of(run) == ClientState::Over);
     let is_over = lasting.is_empty();
+    // Where the API server's log shows no end, etcd's long silence does.
+    let is_open = lasting.iter().all(|(it, run)| it.state_of(run) == ClientState::Unknown);
+    if !is_over && is_open && refusals.iter().all(|it| is_long_over(it.log, it.last)) {
+        return false;
+    }
     let told = if is_over { over } else { lasting };
     let servers: Vec<ApiServerState<'_>> = told.iter().map(|(server, _)| *server).collect();
     let lines = told.iter().filter_map(|(server, run)| Some(server.logged(run.refusal.as_ref()?)));

@@ -112,3 +112,15 @@ fn a_certificate_that_is_not_used_is_no_fault() {
     let bundle = Bundle::new().expired().with(FLAGS, "--etcd-servers=http://127.0.0.1:2379\n");
     assert_eq!(primary(&bundle.diagnose()), "healthy");
 }
+
+#[test]
+fn old_refusals_are_over_even_if_the_api_servers_log_shows_no_end() {
+    let later = r#"{"level":"info","ts":"2026-03-09T10:29:00.000Z","caller":"mvcc/index.go:214","msg":"compact tree index","revision":90}"#;
+    let bundle = Bundle::new().without(CERTIFICATE).refuses("10:02", EXPIRED).cannot_connect(
+        "10:02",
+        "127.0.0.1:2379",
+        "remote error: tls: expired certificate",
+    );
+    let diagnosis = bundle.logs(ETCD_LOG, "10:29:00", later).diagnose();
+    assert_eq!(finding(&diagnosis, "tls.expired").state, State::Recovered);
+}

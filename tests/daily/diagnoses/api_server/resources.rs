@@ -119,3 +119,24 @@ fn large_lists_lead_to_the_callers_of_the_api_server_and_not_to_etcds_connection
     assert!(commands(found)[0].contains("dump_requests"));
     assert!(!commands(found).concat().contains("ss -Htn"));
 }
+
+#[test]
+fn a_few_logged_lists_are_reported_if_the_traffic_shows_that_they_go_on() {
+    let list = r#"key:\"/registry/events/\" range_end:\"/registry/events0\" "#;
+    let sending = |megabytes: u32| {
+        let sent = |megabytes: u32| {
+            format!(
+                "etcd_server_has_leader 1\netcd_network_client_grpc_sent_bytes_total {megabytes}e+06\n"
+            )
+        };
+        let bundle = [10, 25, 40].iter().fold(Bundle::new(), |bundle, second| {
+            slow_request(bundle, *second, list, "range_response_count:3000 size:12000000")
+        });
+        bundle.with("metrics/1.prom", sent(900)).with("metrics/2.prom", sent(900 + megabytes))
+    };
+    let diagnosis = sending(700).diagnose();
+    let says = &finding(&diagnosis, "load.expensive-requests").says;
+    assert!(says.contains("of /registry/events again") && says.contains("700.0 MB"), "{says}");
+    let quiet = sending(5).diagnose();
+    assert!(quiet.findings.iter().all(|it| it.code.as_str() != "load.expensive-requests"));
+}
