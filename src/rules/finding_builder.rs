@@ -444,7 +444,9 @@ impl FindingBuilder {
         let concerns_clients = rule.has_trait(Trait::OfClients);
         let clients = match (concerns_clients, self.variant) {
             (true, _) => clients::behind_load(facts, rule.code, &self.evidence),
-            (false, "client" | "bare") => clients::named(&self.evidence, &self.clients),
+            (false, "client" | "client-over" | "stray" | "bare") => {
+                clients::named(&self.evidence, &self.clients)
+            }
             _ => Vec::new(),
         };
         if concerns_clients {

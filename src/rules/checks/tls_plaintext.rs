@@ -31,16 +31,23 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     // cluster.
     let is_typed = facts.has_answers() && complaints.iter().all(|a| a.is_of_commands(facts));
     let mut draft = peer_complaints::describe(facts, first, &complaints, &BTreeSet::new());
-    // A client or a health check with a wrong URL would have tried again.
-    let is_single = facts.is_all_healthy() && complaints.iter().map(|a| a.count).sum::<u64>() == 1;
-    draft.harms(Harm::None).recovered_if(
-        is_single && !is_typed || complaints.iter().all(|a| !is_fresh(facts, a.log, a.last)),
-    );
-    let variant = if is_typed { "typed" } else { "client" };
-    let severity = if is_typed || is_single { Severity::Info } else { Severity::Warning };
     draft
-        .reword(if draft.is_over() && !is_typed { "client-over" } else { variant })
-        .at_most(severity);
+        .harms(Harm::None)
+        .recovered_if(complaints.iter().all(|a| !is_fresh(facts, a.log, a.last)));
+    // A client with a wrong URL retries. Patroni, which uses TLS, can leave one such line when it
+    // moves to another member.
+    let lines_in = |log: &MemberLog| {
+        complaints.iter().filter(|a| std::ptr::eq(a.log, log)).map(|a| a.count).sum::<u64>()
+    };
+    let is_stray = facts.has_answers() && complaints.iter().all(|a| lines_in(a.log) == 1);
+    match (is_typed, is_stray, draft.is_over()) {
+        (true, ..) => draft.reword("typed").value("harmless", "").at_most(Severity::Info),
+        (_, true, _) => {
+            draft.reword("stray").value("harmless", "").recovered_if(true).at_most(Severity::Info)
+        }
+        (.., true) => draft.reword("client-over").at_most(Severity::Warning),
+        _ => draft.reword("client").at_most(Severity::Warning),
+    };
     let refused = facts
         .logs
         .iter()
