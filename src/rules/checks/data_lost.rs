@@ -125,6 +125,9 @@ fn bootstrapped_again(facts: &Facts) -> Option<FindingBuilder> {
         .sightings(msg::MEMBER_STARTING_NEW)
         .filter(|(log, start)| is_again(log, start))
         .collect();
+    if found.iter().all(|(log, start)| joins(facts, log) && had_database(log, start).is_none()) {
+        return joined_again(facts, &found);
+    }
     let (_, first) = found.first()?;
     let mut draft = FindingBuilder::from_lines(
         "founded",
@@ -143,6 +146,26 @@ fn bootstrapped_again(facts: &Facts) -> Option<FindingBuilder> {
     if setups::is_being_set_up(facts) {
         draft.harms(Harm::None).at_most(Severity::Info);
     }
+    Some(draft)
+}
+
+/// Whether a member runs with `--initial-cluster-state=existing`. Without data it then joins its
+/// peers, and never forms a cluster.
+fn joins(facts: &Facts, log: &MemberLog) -> bool {
+    const STATE: &str = "initial-cluster-state";
+    let flag = log.member.and_then(|at| facts.flag_of(at, STATE)).map(Untrusted::raw);
+    flag.or_else(|| log.log.start.setup.value(STATE)) == Some("existing")
+}
+
+/// Reports members that joined with an empty data directory under their old IDs, and serve again.
+/// This succeeds only with a newly elected leader, which does not know what they had acknowledged.
+fn joined_again(facts: &Facts, starts: &[(&MemberLog, &Sighting)]) -> Option<FindingBuilder> {
+    let serving = || starts.iter().filter(|(log, s)| facts.recovery_after(log, &s.last).is_some());
+    let (_, first) = serving().next()?;
+    let lines = serving().map(|(log, start)| line_of(facts, log, &start.last));
+    let mut draft = FindingBuilder::from_lines("rejoined", lines)?;
+    draft.for_members(serving().filter_map(|(log, _)| log.member)).recovered_if(true);
+    draft.time_range(moment(&first.last), moment(&first.last));
     Some(draft)
 }
 
