@@ -166,6 +166,7 @@ impl Suspect<'_> {
             late.severe >= MIN_SEVERE_STALLS || late.is_dense || (is_stop && late.severe > 0);
         match kind {
             _ if is_slow_disk => Assessment::Unknown,
+            Some(Kind::Fine) if late.timeout_meanwhile().is_some() => Assessment::Unknown,
             Some(_) if is_grave => {
                 Assessment::Starved(Box::new(self.with_context(self.by_stalls(late, is_stop))))
             }

@@ -1,7 +1,10 @@
-//! `disk.slow-commit`: backend commits are slow while WAL fsyncs are fast.
+//! `disk.slow-commit`: backend commits are slow, or writes are blocked, while WAL fsyncs are fast.
 
 use super::prelude::*;
-use crate::parse::metrics::histogram::Histogram;
+use crate::{
+    parse::metrics::histogram::Histogram, rules::queries::late_heartbeats::LateHeartbeats,
+    state::limits::MIN_RECURRENCES,
+};
 
 /// p99 above which the etcd mixin warns, in seconds (`etcdHighCommitDurations`, contrib/mixin of
 /// 3.4 to 3.7: 0.25). The bucket below it ends at 0.256; only one that begins there is surely
@@ -28,7 +31,33 @@ const MIN_RECENT_COMMITS: u64 = 5;
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let judged: Vec<Option<FindingBuilder>> = facts.measured.iter().filter_map(assess).collect();
     let is_known = !judged.is_empty();
-    RuleResult::from_findings(judged.into_iter().flatten(), is_known)
+    let mut drafts: Vec<FindingBuilder> = judged.into_iter().flatten().collect();
+    if drafts.is_empty() {
+        drafts.extend(LateHeartbeats::all(facts).iter().filter_map(|late| blocked(facts, late)));
+    }
+    RuleResult::from_findings(drafts, is_known)
+}
+
+/// Reports a leader that kept running but could not write. A frozen file system blocks the write
+/// before an fsync, so neither the metrics nor the log show a slow one.
+fn blocked(facts: &Facts, late: &LateHeartbeats<'_>) -> Option<FindingBuilder> {
+    let (timeout, (away, resumed)) = (late.timeout_meanwhile()?, late.longest?);
+    let (measured, syncs) = wal_syncs::of_member(facts, late.log.member)?;
+    let has_other_cause = syncs.kind != wal_syncs::Kind::Fine
+        || wal_syncs::slow_before(facts, measured).is_some()
+        || wal_syncs::has_slow_lines(facts, late.log.member)
+        || late.log.log.sightings().any(|seen| seen.message.id == msg::DB_DEFRAG_STARTED);
+    if has_other_cause {
+        return None;
+    }
+    let lines = [resumed, timeout].map(|mark| line_of(facts, late.log, mark));
+    let mut draft = FindingBuilder::from_lines("blocked", lines)?;
+    draft.for_members(late.log.member).harms(Harm::Slow).at_most(Severity::Warning);
+    draft.value("away", format!("{:.0} s", away.as_secs_f64()));
+    draft.time_range(moment(resumed), moment(resumed));
+    // The line of a late heartbeat is written when the block has ended.
+    draft.recovered_if(late.is_over || late.severe < MIN_RECURRENCES as u64);
+    Some(draft)
 }
 
 /// Returns `None` without metrics, `Some(None)` if commits are fine, and otherwise the finding.

@@ -8,7 +8,10 @@ use jiff::SignedDuration;
 use crate::{
     catalog::msg,
     facts::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Facts, MemberLog},
-    parse::logbook::{Mark, Sighting, pace::Occurrence},
+    parse::{
+        log::When,
+        logbook::{Mark, Sighting, pace::Occurrence},
+    },
     state::age::is_long_over,
 };
 
@@ -48,7 +51,24 @@ const DENSE_WITHIN: SignedDuration = SignedDuration::from_mins(5);
 /// (`NewTimeoutDetector(2*heartbeat)`, etcdserver/raft.go, 2.3 to 3.7).
 const INTERVALS_BEFORE: u32 = 2;
 
+/// Timers that were due during a pause fire within this time after it.
+const AFTER_PAUSE: Duration = Duration::from_secs(2);
+
 impl<'a> LateHeartbeats<'a> {
+    /// Returns a timeout that the leader logged in the middle of its longest stall. A paused
+    /// process logs nothing, so only raft's loop was blocked.
+    pub(in crate::rules) fn timeout_meanwhile(&self) -> Option<&'a Mark> {
+        let (away, resumed) = self.longest?;
+        let is_within = |when: &When| {
+            let before = resumed.when.and_then(|end| end.difference(when));
+            let before = before.and_then(|before| Duration::try_from(before).ok());
+            before.is_some_and(|it| it > AFTER_PAUSE && it.saturating_add(AFTER_PAUSE) < away)
+        };
+        let timeouts = self.log.log.sightings().filter(|s| s.message.id == msg::READINDEX_TIMEOUT);
+        let mut marks = timeouts.flat_map(|seen| seen.bursts.iter()).map(|burst| &burst.mark);
+        marks.find(|mark| mark.when.as_ref().is_some_and(is_within))
+    }
+
     /// Returns the late heartbeats of each log that has any.
     pub(in crate::rules) fn all(facts: &'a Facts) -> Vec<Self> {
         facts.logs.iter().filter_map(|log| Self::from_log(facts, log)).collect()
