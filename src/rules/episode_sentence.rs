@@ -35,7 +35,8 @@ pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> O
             .then(|| ("members", words.value(&keys.join(&ITEM_SEPARATOR.to_string())))),
     );
     values.extend(history.period().map(|period| ("period", span(period, words))));
-    let longest = history.longest().and_then(|took| SignedDuration::try_from(took).ok());
+    let longest = history.episodes.iter().filter_map(Episode::stall).max();
+    let longest = longest.and_then(|took| SignedDuration::try_from(took).ok());
     values.extend(longest.map(|took| ("longest", span(took, words))));
     let what = texts.kinds.iter().find(|(kind, _)| *kind == history.kind.as_str())?.1;
     values.insert("what", fill(what, &values));

@@ -21,6 +21,9 @@ use crate::{
     },
 };
 
+/// etcd's `ReqTimeout` with the default election timeout.
+const REQUEST_TIMEOUT: SignedDuration = SignedDuration::from_secs(7);
+
 /// The kinds of episodes, causes before their consequences.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
@@ -66,6 +69,8 @@ pub struct Episode<'f> {
     pub longest: Option<Duration>,
     /// Whether requests failed, or the member's process ended.
     pub has_failures: bool,
+    /// The longest time in which one request after the other timed out.
+    timeouts_for: SignedDuration,
     /// The log that shows the episode.
     pub log: &'f MemberLog,
     /// The line of the slowest operation, or else the latest line of this kind.
@@ -74,12 +79,30 @@ pub struct Episode<'f> {
 
 impl<'f> Episode<'f> {
     fn at(when: When, (log, mark): (&'f MemberLog, &'f Mark)) -> Self {
-        Self { from: when, until: when, longest: None, has_failures: false, log, mark }
+        Self {
+            from: when,
+            until: when,
+            longest: None,
+            has_failures: false,
+            timeouts_for: SignedDuration::ZERO,
+            log,
+            mark,
+        }
     }
 
     /// Returns how long the episode lasted.
     pub fn length(&self) -> SignedDuration {
         self.until.difference(&self.from).unwrap_or_default()
+    }
+
+    /// Returns how long requests were held up. A request waits only until its timeout, so if
+    /// timeouts fill most of the episode, the stall is as long as the episode.
+    pub fn stall(&self) -> Option<Duration> {
+        // The first request to time out had waited as long as the others.
+        let blocked = self.timeouts_for.saturating_add(REQUEST_TIMEOUT);
+        let is_continuous =
+            self.timeouts_for.is_positive() && blocked.saturating_mul(2) >= self.length();
+        self.longest.max(is_continuous.then(|| self.length().unsigned_abs()))
     }
 
     /// Whether clients got errors, as opposed to late answers.
@@ -107,6 +130,7 @@ pub fn joined(mut episodes: Vec<Episode<'_>>, gap: SignedDuration) -> Vec<Episod
             last.until = episode.until;
         }
         last.has_failures |= episode.has_failures;
+        last.timeouts_for = last.timeouts_for.max(episode.timeouts_for);
         if episode.longest > last.longest {
             (last.longest, last.log, last.mark) = (episode.longest, episode.log, episode.mark);
         }
@@ -131,11 +155,17 @@ impl<'f> Witness<'f> {
 
     fn bursts(&self, ids: &[MessageId]) -> Vec<Episode<'f>> {
         let bursts = self.sightings(ids).flat_map(|(log, seen)| {
+            let has_failures = seen.message.id == msg::READINDEX_TIMEOUT;
             seen.bursts.iter().map(move |burst| Episode {
                 from: burst.from,
                 until: burst.until,
                 longest: burst.longest,
-                has_failures: seen.message.id == msg::READINDEX_TIMEOUT,
+                has_failures,
+                timeouts_for: burst
+                    .until
+                    .difference(&burst.from)
+                    .filter(|_| has_failures)
+                    .unwrap_or_default(),
                 log,
                 mark: &burst.mark,
             })

@@ -130,6 +130,16 @@ fn a_stall_that_made_requests_fail_is_told_when_it_is_over() {
 }
 
 #[test]
+fn a_stall_is_as_long_as_its_timeouts_go_on() {
+    let timeout = r#""timed out waiting for read index response (local node might have slow network)","timeout":"7s""#;
+    let log = [107, 114, 121, 128, 135].into_iter().fold(MadeUpLog::of(1), |log, second| {
+        log.line(second, "warn", timeout).slow_reads(&[second], "7s")
+    });
+    let told = summary(&with_answers(&[log.compactions(900)]), &EN);
+    assert!(told.contains("Requests on db-1 stalled for 35 s from 2026-03-10 01:01:40"), "{told}");
+}
+
+#[test]
 fn scattered_requests_of_under_a_second_are_no_episode_but_many_are_a_question() {
     let verdict = |seconds: Vec<i64>| {
         alone(&MadeUpLog::of(1).slow_reads(&seconds, "650ms").compactions(7200)).verdict
