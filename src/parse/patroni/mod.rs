@@ -5,7 +5,7 @@ mod wording;
 
 use std::collections::BTreeMap;
 
-use jiff::tz::Offset;
+use jiff::{SignedDuration, tz::Offset};
 use serde_json::{Map, Value};
 
 pub use period::Period;
@@ -23,6 +23,9 @@ pub const PROGRAM: &str = "patroni";
 /// Maximum number of Patroni hosts per text, and of periods per host. The newest periods are kept.
 const MAX_HOSTS: usize = 16;
 const MAX_PERIODS: usize = 128;
+
+/// A cycle ends within this time after its last request: 0.2 s were seen with Patroni 4.1.
+const REST_OF_CYCLE: SignedDuration = SignedDuration::from_secs(1);
 
 /// The summary of one Patroni's lines.
 #[derive(Clone, Debug, Default)]
@@ -71,6 +74,14 @@ impl PatroniLog {
             self.name = name.map(Untrusted::from);
         }
         let Some(is_served) = report.is_served() else { return };
+        // With `etcd3`, a replica reads from a cache, and ends even a failed cycle as usual.
+        let is_same_cycle = |last: &Period| {
+            last.has_failed_everywhere()
+                && line.since(&last.last).is_some_and(|gap| gap.abs() <= REST_OF_CYCLE)
+        };
+        if report == Report::Replica && self.periods.last().is_some_and(is_same_cycle) {
+            return;
+        }
         let mut period = Period::of(report, is_served, line);
         match report {
             Report::RequestFailed => {
@@ -132,9 +143,14 @@ impl PatroniLogs {
             || !self.is_empty() && read.form == Form::Dated && read.message().is_none()
     }
 
+    /// Looks at any text for the name of another store. Lines of a traceback have no log header.
+    pub fn observe(&mut self, text: &str) {
+        self.has_other_store |= !self.is_empty() && wording::names_other_store(text);
+    }
+
     /// Records a line of any program, and returns whether it is Patroni's.
     pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, host: Option<&Untrusted>) -> bool {
-        self.has_other_store |= !self.is_empty() && wording::names_other_store(read.words());
+        self.observe(read.words());
         let Some(report) = report(read) else { return self.is_writer_of(read) };
         let host = read.host.map(Untrusted::from).or_else(|| host.cloned());
         if self.logs.len() < MAX_HOSTS || self.logs.contains_key(&host) {

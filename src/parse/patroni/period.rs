@@ -8,6 +8,9 @@ use crate::{parse::logbook::Mark, text::Untrusted};
 /// Maximum number of URLs kept for a period. A cluster has at most seven members.
 const MAX_URLS: usize = 16;
 
+/// If this many members fail in a row, a cluster of three or five has no quorum for Patroni.
+const MIN_FAILED_MEMBERS: usize = 3;
+
 /// Consecutive lines of one Patroni that agree on whether etcd serves it.
 #[derive(Clone, Debug)]
 pub struct Period {
@@ -48,9 +51,17 @@ impl Period {
         [Report::RequestFailed, Report::Unreachable].iter().any(|of| self.earliest.contains_key(of))
     }
 
+    /// Whether requests failed at so many members that no retry can have helped.
+    pub fn has_failed_everywhere(&self) -> bool {
+        let addresses: BTreeSet<_> =
+            self.failed_urls.iter().filter_map(|url| url.raw().split('/').nth(2)).collect();
+        addresses.len() >= MIN_FAILED_MEMBERS
+    }
+
     /// Whether only single requests failed, which another member may have answered.
     pub(super) fn has_only_retries(&self) -> bool {
         self.earliest.keys().all(|report| *report == Report::RequestFailed)
+            && !self.has_failed_everywhere()
     }
 
     /// Adds the lines of an adjacent period, which may be older or newer.

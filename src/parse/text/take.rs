@@ -30,6 +30,7 @@ impl Reader {
     pub(super) fn take(&mut self, line: Line<'_>) -> bool {
         self.screens.observe(line);
         self.reported.line(line);
+        self.extract.patroni.observe(line.text());
         self.take_container_row(line)
             || self.passage.metrics.row(line)
             || self.passage.metrics.embedded_line(line, self.reported.has_metrics())

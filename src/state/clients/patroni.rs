@@ -47,6 +47,10 @@ impl<'f> Outage<'f> {
             .or_else(|| of(Report::Failsafe, Effect::PatroniFailsafe))
             .or_else(|| promoted().filter(|_| has_errors))
             .or_else(|| of(Report::Unreachable, Effect::PatroniDisconnected))
+            .or_else(|| {
+                of(Report::RequestFailed, Effect::PatroniDisconnected)
+                    .filter(|_| period.has_failed_everywhere())
+            })
             // Patroni often starts before etcd does, so a wait that has ended is routine.
             .or_else(|| {
                 of(Report::Waiting, Effect::PatroniDisconnected).filter(|_| recovery.is_none())
@@ -101,7 +105,8 @@ impl<'f> Outage<'f> {
 
     fn event(&self, facts: &Facts, count: usize) -> ClientEvent {
         let end = self.end().filter(|_| self.effect != Effect::PatroniPromoted);
-        let error = self.period.first_of(Report::RequestFailed);
+        let error =
+            self.period.first_of(Report::RequestFailed).filter(|it| it.quote != self.line.quote);
         let lines = [Some(self.line), error, end.map(|(line, _)| line)];
         ClientEvent {
             effect: self.effect,

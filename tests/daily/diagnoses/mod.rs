@@ -16,6 +16,7 @@ mod new_year;
 mod other_members;
 mod other_programs;
 mod pages;
+mod patroni;
 mod questions;
 mod reformatted_pastes;
 mod replay;
