@@ -15,6 +15,7 @@ use crate::{
     rules::{fill::question, queries::late_heartbeats::LateHeartbeats},
     state::age::is_collected_soon,
     state::witness::STARTS,
+    text::Untrusted,
     words::{Kinds, Values, Words, fill},
 };
 
@@ -88,8 +89,17 @@ fn lost_member_without_log(facts: &Facts) -> Option<Doubt> {
     let has_log = |at: MemberIndex| {
         facts.logs.iter().any(|log| log.member == Some(at) && log.log.understood > 0)
     };
+    // A member with its data gives the same error for a moment, until it has added its peers.
+    let is_back = |lost: &Sighting| {
+        let mut answered = facts.statuses.iter().map(|(at, _)| *at);
+        answered.any(|at| {
+            facts.healthy_answer(at).is_some()
+                && facts.member(at).is_some_and(|m| m.id.is_some() && m.id == lost.peer_id())
+        })
+    };
     let has_reconnected = |log: &MemberLog, lost: &Sighting| {
-        if lost.error.as_ref().is_some_and(|error| error.raw().contains(UNKNOWN_PEER_ERROR)) {
+        let is_unknown = |error: &Untrusted| error.raw().contains(UNKNOWN_PEER_ERROR);
+        if lost.error.as_ref().is_some_and(is_unknown) && !is_back(lost) {
             return false;
         }
         let mut reconnection =
