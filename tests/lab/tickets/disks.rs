@@ -69,14 +69,32 @@ pub(super) fn frozen_file_systems(folder: &Path) {
     site.collect("frozen-restarted", &[0, 1], &format!("{truth}; all were restarted since"));
 }
 
-pub(super) fn two_data_directories_gone(folder: &Path) {
-    let site = Site::start(folder);
+/// Deletes the data of cp2 and cp3, and starts them again.
+fn delete_two_data_directories(site: &Site) {
     for member_index in [1, 2] {
         site.hosts.stop(member_index);
         site.hosts.nodes[member_index].shell(&format!("rm -r {DATA}/member"));
     }
     [1, 2].into_iter().for_each(|member_index| site.hosts.resume(member_index));
     wait(45);
+}
+
+/// The last member to join lists all three, so it can start without data.
+pub(super) fn one_of_two_emptied_members_joins(folder: &Path) {
+    let site = Site::start(folder);
+    delete_two_data_directories(&site);
+    let truth = "member/ was deleted on cp2 and cp3; cp3 joined again and got the data from cp1; \
+                 cp2 cannot start";
+    site.collect("rejoined", &[0, 1, 2], truth);
+}
+
+pub(super) fn two_data_directories_gone(folder: &Path) {
+    let site = Site::start(folder);
+    // Once nodes were replaced, no member's list is complete.
+    site.hosts.nodes[2].shell(
+        "systemctl stop kubelet; sed -i 's|,cp2=[^,]*||' /etc/kubernetes/manifests/etcd.yaml",
+    );
+    delete_two_data_directories(&site);
     let truth = "member/ was deleted on cp2 and cp3; only cp1 has the data, and no quorum";
     site.collect("data-gone", &[0, 1, 2], truth);
 }

@@ -10,6 +10,7 @@
 
 mod certificates;
 mod disks;
+mod judge;
 mod load;
 mod patroni;
 mod site;
@@ -27,7 +28,7 @@ const SIDE_BY_SIDE: usize = 2;
 /// Plays tickets on one cluster, and keeps their bundles in a folder.
 type Play = fn(&Path);
 
-const PLAYS: [(&str, Play); 13] = [
+const PLAYS: [(&str, Play); 14] = [
     ("expired", certificates::idle_then_expired_then_renewed),
     ("quota-events", load::quota_filled_by_events),
     ("wrong-ca", certificates::wrong_authority),
@@ -35,6 +36,7 @@ const PLAYS: [(&str, Play); 13] = [
     ("quota-configmap", load::quota_filled_by_one_config_map),
     ("patroni-pause", patroni::pause_of_the_majority),
     ("data-gone", disks::two_data_directories_gone),
+    ("rejoined", disks::one_of_two_emptied_members_joins),
     ("frozen", disks::frozen_file_systems),
     ("patroni-restart", patroni::rolling_restart),
     ("slow-leader", disks::slow_leader),
