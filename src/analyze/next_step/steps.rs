@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::{NextSteps, held::Held};
 use crate::{
-    diagnosis::{Code, Confidence, Finding, Risk, Severity, State, Step},
+    diagnosis::{Code, Confidence, Finding, Impact, Risk, Severity, State, Step},
     facts::MemberIndex,
     platform::{Output, is_host_local, pipelines, shell_quote},
     rules::{Nature, Rule},
@@ -48,9 +48,19 @@ impl NextSteps<'_> {
         }
     }
 
-    /// Returns the members of a finding on whose hosts nothing was collected.
+    /// Returns the members of a finding on whose hosts nothing was collected, or else those
+    /// that its impact depends on.
     fn missing_of(&self, finding: &Finding) -> Vec<MemberIndex> {
-        self.uncollected(self.members_named(&finding.members))
+        let own = self.uncollected(self.members_named(&finding.members));
+        let is_impact_open = finding.code == Code::MEMBER_DOWN
+            && finding.state == State::Active
+            && finding.impact == Impact::Unknown;
+        if !own.is_empty() || !is_impact_open {
+            return own;
+        }
+        // Only the members that were not asked can tell whether the cluster still serves.
+        let is_unasked = |at: &MemberIndex| self.facts.answers_of(*at).next().is_none();
+        self.uncollected(self.facts.expected().filter(is_unasked))
     }
 
     /// Whether a step only reads logs of hosts that were not collected.
@@ -75,10 +85,14 @@ impl NextSteps<'_> {
             && finding.severity > Severity::Info
             && finding.explained_by.is_none()
             && (is_unproved || is_symptom || is_of_host);
+        // Moving the leader away from a slow host helps whatever the reason is.
+        let is_relieved = OF_HOST.contains(&finding.code);
+        let is_own_missing = !self.uncollected(self.members_named(&finding.members)).is_empty();
         // A member that stopped for a reason stops again, so its log comes first. Without a quorum,
         // or with a host that may be out of reach, the page's first step is more urgent.
-        let is_first = !self.is_outage && (is_unproved || finding.code == Code::MEMBER_DOWN)
-            || finding.steps.first().is_none_or(|step| step.risk != Risk::None);
+        let is_first =
+            is_own_missing && !self.is_outage && (is_unproved || finding.code == Code::MEMBER_DOWN)
+                || !is_relieved && finding.steps.first().is_none_or(|step| step.risk != Risk::None);
         let early = lacks_reason.then_some(usize::from(!is_first));
         early
             .into_iter()

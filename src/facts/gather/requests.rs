@@ -248,7 +248,7 @@ impl FactsBuilder {
     }
 
     /// Corrects the errors that only look like refusals: a host without a route also fails at once,
-    /// and then another request or etcdctl gives that reason.
+    /// and then another request times out, or etcdctl gives that reason.
     fn correct_refusals(&mut self, place: &impl Fn(MemberRef) -> MemberIndex) {
         let of_requests = self.requests.all.iter().filter_map(|request| {
             Some((request.member, request.error.as_ref()?.raw().to_ascii_lowercase()))
@@ -260,10 +260,12 @@ impl FactsBuilder {
         let is_unrouted = |error: &str| {
             reason_of(error) == Some(Reason::NoRoute) || error.contains("network is unreachable")
         };
-        let unrouted: BTreeSet<MemberIndex> = of_requests
+        let mut unrouted: BTreeSet<MemberIndex> = of_requests
             .chain(of_etcdctl)
             .filter_map(|(member, error)| is_unrouted(&error).then(|| place(member)))
             .collect();
+        let timed_out = self.requests.all.iter().filter(|of| of.probe.reach == Reach::Unreached);
+        unrouted.extend(timed_out.map(|request| place(request.member)));
         for request in &mut self.requests.all {
             let is_explicit = request.error.as_ref().is_some_and(|e| e.raw().contains("refused"));
             if request.probe.reach == Reach::Refused

@@ -1,6 +1,7 @@
 //! `fd.exhausted`: etcd has reached, or is about to reach, its limit of open files.
 
 use super::prelude::*;
+use crate::facts::{Port, Reach};
 use crate::parse::tool_output::Listener;
 
 /// etcd's warning at 80% of the limit (`etcdserver/metrics.go`, 2.1 to 3.7; checked every 5 s, in
@@ -124,7 +125,15 @@ fn member_ignoring_clients(facts: &Facts) -> Option<MemberIndex> {
             .open_files()
             .any(|(shown, _)| tool_output::member_of(facts, shown).is_none_or(|of| of == at))
     };
-    facts.expected().filter(|at| is_silent(at) && !is_counted(*at)).find(|at| facts.takes_part(*at))
+    // The kernel completes connections for a process that has no file left to accept them.
+    let is_blocked = |at: MemberIndex| {
+        let probe = facts.reach_of(at, Port::Client);
+        probe.is_some_and(|probe| matches!(probe.reach, Reach::Unreached | Reach::Refused))
+    };
+    facts
+        .expected()
+        .filter(|at| is_silent(at) && !is_counted(*at) && !is_blocked(*at))
+        .find(|at| facts.takes_part(*at))
 }
 
 /// File descriptors that etcd reserves for itself; clients get the rest (`ReservedInternalFDNum`,

@@ -8,7 +8,7 @@ use jiff::SignedDuration;
 
 use super::prelude::*;
 use crate::{
-    facts::{Member, address_of, is_local},
+    facts::{Member, Port, address_of, is_local},
     parse::log::When,
 };
 
@@ -50,7 +50,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let Some(first) = unreached.first() else {
         let mut drafts = by_client_timeouts(facts);
         add_for_remaining_members(facts, &mut drafts, from_one_host::by_client_port);
-        drafts.extend(from_one_host::by_metrics(facts));
+        if facts.probes.iter().any(|probe| probe.port == Port::Peer) {
+            add_for_remaining_members(facts, &mut drafts, from_one_host::by_leaderless_member);
+        }
         return RuleResult::from_logs(facts, drafts);
     };
     let is_rejected = !peer_complaints::with_reason(facts, &[Reason::NoRoute]).is_empty();

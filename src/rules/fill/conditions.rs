@@ -115,6 +115,9 @@ impl StepContext<'_> {
             "lists-keys" => {
                 self.command("{count-keys}").is_some_and(|command| !command.contains("/metrics"))
             }
+            "all-running" => {
+                self.facts.listed && self.facts.expected().all(|at| self.facts.is_running(at))
+            }
             "member-runs" => self.subject().is_some_and(|at| self.facts.is_running(at)),
             "corrupt-alarm" => {
                 self.facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::Corrupt)

@@ -168,10 +168,26 @@ pub(in crate::rules) fn waited_for_cpu(
 ) -> Option<[StallTime; 2]> {
     let took = measured.difference(Metric::WalFsync)?.sum()?;
     let machine = facts.machine_of(measured.member?)?;
+    if are_all_others_slow(facts, measured) {
+        return None;
+    }
     let [cpu, disk] = [machine.stall_time(Resource::Cpu)?, machine.stall_time(Resource::Io)?];
     // Readings that cover less than the time between the samples would understate the waits.
     (cpu.time.as_secs_f64() >= took && disk.time.as_secs_f64() < took * MIN_DISK_WAIT_SHARE)
         .then_some([cpu, disk])
+}
+
+/// Whether the fsyncs of all other members are slow too, and nothing is known of their hosts. One
+/// host's lack of CPU does not explain that, and shared storage does.
+fn are_all_others_slow(facts: &Facts, measured: &SampledMetrics) -> bool {
+    let is_slow = |at: MemberIndex| {
+        let other = facts.measured.iter().find(|other| other.member == Some(at));
+        let median = other.and_then(|other| other.recent_syncs()?.quantile_bounds(0.5));
+        facts.machine_of(at).is_none()
+            && median.is_some_and(|median| median.gt >= SLOW_FSYNC_MEDIAN_OF_FEW_SECS)
+    };
+    let mut others = facts.expected().filter(|at| Some(*at) != measured.member).peekable();
+    others.peek().is_some() && others.all(is_slow)
 }
 
 /// Returns the highest fsync median of the other members, if all of them are fast.

@@ -168,9 +168,12 @@ fn two_paused_members_are_an_outage_but_two_out_of_reach_may_be_the_own_network(
     let paused = Bundle::new(&[]).fails(2, HUNG).fails(3, HUNG).diagnose();
     assert_eq!(paused.verdict.impact, Impact::Outage);
     assert!(active(&paused).contains(&"quorum.lost m2,m3".to_owned()), "{:?}", active(&paused));
-    let unreached = Bundle::new(&[]).fails(2, TIMED_OUT).fails(3, TIMED_OUT).diagnose();
+    let leaderless = r#"{"health":"false","reason":"RAFT NO LEADER"}"#;
+    let own =
+        Bundle::new(&[]).with("http/health.json", "curl https://10.0.0.1:2379/health", leaderless);
+    let unreached = own.fails(2, TIMED_OUT).fails(3, TIMED_OUT).diagnose();
     assert_eq!(unreached.verdict.impact, Impact::Unknown);
-    assert_eq!(active(&unreached), [""; 0]);
+    assert_eq!(active(&unreached), ["net.partition m1"]);
 }
 
 #[test]
@@ -223,20 +226,26 @@ fn a_slow_disk_is_named_and_quoted_with_the_member_that_was_asked() {
 }
 
 #[test]
-fn a_link_between_two_other_members_is_lost_only_if_nothing_is_sent_over_it() {
-    let sample = |to: u8, bytes: u32| {
+fn a_member_that_receives_nothing_of_what_its_leader_sends_has_no_link_to_it() {
+    let leader = |bytes: u32| {
         format!(
-            "etcd_network_active_peers{{Local=\"{}d01e4\",Remote=\"{to}d01e4\"}} 0\n\
-             etcd_network_peer_sent_bytes_total{{To=\"{to}d01e4\"}} {bytes}\n",
-            5 - to
+            "etcd_server_is_leader 1\netcd_network_peer_sent_bytes_total{{To=\"3d01e4\"}} {bytes}\n"
         )
     };
-    let findings = |later: u32| {
-        let bundle = Bundle::new(&[1, 2]).metrics(2, [&sample(3, 500), &sample(3, later)]);
-        active(&bundle.metrics(3, [&sample(2, 500), &sample(2, later)]).diagnose())
+    let follower = |bytes: u32| {
+        format!(
+            "etcd_server_has_leader 0\n\
+             etcd_network_peer_received_bytes_total{{From=\"2d01e4\"}} {bytes}\n"
+        )
     };
-    assert_eq!(findings(500), ["net.partition m3"]);
-    assert_eq!(findings(900), [""; 0]);
+    let is_cut = |received: u32| {
+        let bundle = Bundle::new(&[1, 2]).answers(2, ON_TIME).answers(3, ON_TIME);
+        let bundle = bundle.metrics(2, [&leader(500), &leader(900)]);
+        let diagnosis = bundle.metrics(3, [&follower(500), &follower(received)]).diagnose();
+        active(&diagnosis).contains(&"net.partition m3".to_owned())
+    };
+    assert!(is_cut(500));
+    assert!(!is_cut(900));
 }
 
 #[test]

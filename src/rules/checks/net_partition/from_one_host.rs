@@ -1,11 +1,8 @@
 //! Network faults of members whose hosts were not collected: the ports that a collection reached,
 //! and the links that the members' metrics count.
 
-use std::collections::BTreeSet;
-
 use crate::{
     facts::{Port, Reach, address_of, host_of},
-    parse::etcdctl::hex_id,
     rules::checks::prelude::*,
 };
 
@@ -40,45 +37,62 @@ pub(super) fn by_client_port(facts: &Facts, at: MemberIndex) -> Option<FindingBu
     Some(draft)
 }
 
-/// Reports two running members whose metrics both show no link between them.
-pub(super) fn by_metrics(facts: &Facts) -> Option<FindingBuilder> {
-    let has_no_log = |at: &MemberIndex| facts.logs.iter().all(|log| log.member != Some(*at));
-    let unseen: Vec<MemberIndex> = facts.expected().filter(has_no_log).collect();
-    let pairs = unseen.iter().flat_map(|one| unseen.iter().map(move |other| (*one, *other)));
-    let cut: Vec<_> = pairs
-        .filter(|(one, other)| one < other)
-        .filter_map(|(a, b)| Some([(a, lost_link(facts, a, b)?), (b, lost_link(facts, b, a)?)]))
-        .collect();
-    let lines = cut.iter().flatten().map(|(at, quote)| member_evidence(facts, *at, quote));
-    let mut draft = FindingBuilder::from_lines("unlinked", lines)?;
-    let ends = cut.first()?.map(|(at, _)| at);
-    let all: BTreeSet<MemberIndex> = cut.iter().flatten().map(|(at, _)| *at).collect();
-    let failing: Vec<MemberIndex> = all.into_iter().filter(|at| !facts.serves(*at)).collect();
-    let [first, second] = ends;
-    let (named, other) = if failing.contains(&second) { (second, first) } else { (first, second) };
+/// Reports a member without a leader that a peer URL or its leader does not reach. Logs show a
+/// silent cut only after the prober's next dial, up to a minute later.
+pub(super) fn by_leaderless_member(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
+    let (_, leaderless) = facts.leaderless().find(|(of, _)| *of == Some(at))?;
+    facts.member(at).filter(|member| member.expected && !facts.serves(at))?;
+    let unreached = |to: MemberIndex| {
+        facts.reach_of(to, Port::Peer).filter(|probe| probe.reach == Reach::Unreached)
+    };
+    let others = || facts.expected().filter(move |other| *other != at);
+    let from_it: Vec<_> =
+        others().filter_map(unreached).filter(|probe| probe.asked_by == Some(at)).collect();
+    let is_alone = !from_it.is_empty() && from_it.len() == others().count();
+    let to_it = unreached(at).filter(|probe| probe.asked_by.is_some_and(|by| facts.serves(by)));
+    let cut = to_it.or(from_it.first().copied().filter(|_| is_alone));
+    let (mut draft, other) = if let Some(probe) = cut {
+        let line = member_evidence(facts, probe.member, &probe.quote);
+        let mut draft = FindingBuilder::new("active", line);
+        // The hosts of the others may be down instead.
+        draft.uncertain_if(!others().any(|other| facts.is_running(other)));
+        (draft, others().next()?)
+    } else {
+        let (leader, quote) = others().find_map(|of| Some((of, unheard_leader(facts, at, of)?)))?;
+        let mut draft = FindingBuilder::new("unlinked", member_evidence(facts, at, quote));
+        draft.value("ends", list(&[at.min(leader), at.max(leader)].map(|end| facts.key(end))));
+        (draft, leader)
+    };
     let address = facts.member(other)?.peers.first()?;
     draft
-        .value("ends", list(&ends.map(|at| facts.key(at))))
-        .value("peer", Untrusted::from(host_of(address_of(address.raw()))).escaped())
-        .at_most(Severity::Warning);
-    if failing.is_empty() {
-        draft.for_members([named]).harms(Harm::None);
-    } else {
-        draft.for_members(failing).harms(Harm::Missing);
-    }
+        .show([member_evidence(facts, at, leaderless)])
+        .for_members([at])
+        .harms(Harm::Missing)
+        .at_most(Severity::Warning)
+        .value("peer", Untrusted::from(host_of(address_of(address.raw()))).escaped());
     Some(draft)
 }
 
-/// Returns the metric by which `from` has no link to `to`. The gauge stays 0 after a single failed
-/// request, so nothing may have been sent between the samples either: an open stream always sends.
-fn lost_link(facts: &Facts, from: MemberIndex, to: MemberIndex) -> Option<&Quote> {
-    let id = facts.member(to)?.id?;
-    let names = |row: &Sample, label| row.label(label).and_then(|of| hex_id(of.raw())) == Some(id);
-    let measured = facts.measured.iter().find(|measured| measured.member == Some(from))?;
-    let sent = measured.rise(Metric::PeerSentBytes, &|row| names(row, "To"))?;
-    let mut rows = measured.last()?.labelled(Metric::ActivePeers).iter();
-    let row = rows.find(|row| names(row, "Remote"))?;
-    (row.value() == 0.0 && sent == 0.0).then(|| row.quote())
+/// Returns the counter by which a member received nothing from a serving leader that kept sending.
+/// `etcd_network_active_peers` does not show this: it stays 1 while packets are dropped.
+fn unheard_leader(facts: &Facts, at: MemberIndex, leader: MemberIndex) -> Option<&Quote> {
+    let metrics = |of| facts.measured.iter().find(|measured| measured.member == Some(of));
+    let names = |row: &Sample, label: &str, of: MemberIndex| {
+        row.label(label).and_then(|id| facts.member_of_id(id.raw())) == Some(of)
+    };
+    let (own, leaders) = (metrics(at)?, metrics(leader)?);
+    let sent = leaders.rise(Metric::PeerSentBytes, &|row| names(row, "To", at))?;
+    let received = own.rise(Metric::PeerReceivedBytes, &|row| names(row, "From", leader))?;
+    let leads = facts.serves(leader) && leaders.gauge(Metric::IsLeader)? > 0.0;
+    // An error in a log is more specific, and other rules report it.
+    let is_logged = facts.lost_links().iter().any(|link| {
+        link.up_again.is_none()
+            && [link.from, link.to].contains(&at)
+            && link.reasons.iter().any(|reason| *reason != Reason::SilentTimeout)
+    });
+    let mut rows = own.last()?.labelled(Metric::PeerReceivedBytes).iter();
+    let row = rows.find(|row| names(row, "From", leader))?;
+    (leads && sent > 0.0 && received == 0.0 && !is_logged).then(|| row.quote())
 }
 
 /// Adds the requests to the peer URLs of the finding's members that got no packet back.
