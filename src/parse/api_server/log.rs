@@ -16,9 +16,13 @@ use crate::{
     text::Untrusted,
 };
 
-/// Failures further apart than this belong to different faults. It is gRPC's longest wait between
-/// two attempts to connect (`backoff.DefaultConfig`).
-const MAX_GAP: SignedDuration = SignedDuration::from_secs(120);
+/// Failures further apart than this belong to different faults: an API server renews its leases
+/// every 10 s, and waits up to 10 s for the answer.
+const MAX_GAP: SignedDuration = SignedDuration::from_secs(30);
+
+/// Like [`MAX_GAP`], for a refused certificate, which lasts until someone replaces it. It is gRPC's
+/// longest wait between two attempts to connect (`backoff.DefaultConfig`).
+const MAX_GAP_OF_REFUSALS: SignedDuration = SignedDuration::from_secs(120);
 
 /// Maximum number of kept runs of failures, and of addresses in each.
 const MAX_KEPT: usize = 16;
@@ -113,7 +117,8 @@ impl ApiServerLog {
     fn add_failure(&mut self, line: Line<'_>, is_request: bool) {
         let (text, mark) = (line.text(), mark(line));
         let goes_on = self.failures.last().is_some_and(|run| {
-            mark.since(&run.last).is_none_or(|gap| gap <= MAX_GAP)
+            let max_gap = if run.refusal.is_some() { MAX_GAP_OF_REFUSALS } else { MAX_GAP };
+            mark.since(&run.last).is_none_or(|gap| gap <= max_gap)
                 && self.served.as_ref().is_none_or(|served| served.is_before(&run.last))
         });
         if !goes_on {

@@ -198,7 +198,8 @@ impl<'f> ApiServerState<'f> {
     }
 
     fn failed_requests(&self) -> Option<ClientEvent> {
-        let run = self.server.log.failures.iter().rfind(|run| self.is_outage(run))?;
+        let outages = self.server.log.failures.iter().filter(|run| self.is_outage(run));
+        let run = outages.max_by_key(|run| (self.state_of(run), run.last.since(&run.first)))?;
         let (state, served) = (self.state_of(run), self.served_after(&run.last));
         // A wait for etcd at a start, or a restart of etcd that no request noticed, is routine.
         if state != ClientState::Active && run.refusal.is_none() && run.requests == 0 {

@@ -60,3 +60,11 @@ fn failed_requests_are_over_when_the_log_is_quiet() {
     assert_eq!(clients(&timed_out_in("10:29").diagnose()), [("apiserver-fails", "active")]);
     assert_eq!(clients(&timed_out_in("10:10").diagnose()), [("apiserver-fails", "over")]);
 }
+
+#[test]
+fn two_outages_a_minute_apart_are_not_told_as_one() {
+    let bundle = timed_out_in("10:10").cannot_connect("10:11", "127.0.0.1:2379", REFUSED);
+    let diagnosis = bundle.diagnose();
+    let says = &diagnosis.verdict.clients[0].says;
+    assert!(says.contains("10:10:30") && says.contains("10:10:55"), "{says}");
+}
