@@ -10,6 +10,8 @@ use std::{
     time::{Duration, Instant},
 };
 
+use serde_json::Value;
+
 use crate::{
     dice::Dice,
     network::Network,
@@ -69,6 +71,15 @@ pub(crate) fn programs(version: &str) -> PathBuf {
 impl Cluster {
     /// Makes the nodes and starts all members; they need not be healthy when this returns.
     pub(crate) fn start(plan: Plan, dice: &mut Dice) -> Self {
+        let mut cluster = Self::prepare(plan, dice);
+        for member in &mut cluster.members {
+            member.unit.start();
+        }
+        cluster
+    }
+
+    /// Makes the nodes, and starts no member.
+    pub(crate) fn prepare(plan: Plan, dice: &mut Dice) -> Self {
         let network = Network::new(dice);
         let authority = plan.tls.then(|| Authority::new("etcd-ca"));
         let mut cluster = Self { members: Vec::new(), network, authority, plan };
@@ -84,9 +95,6 @@ impl Cluster {
             });
         }
         cluster.distribute_certificates(GOOD);
-        for member in &mut cluster.members {
-            member.unit.start();
-        }
         cluster
     }
 
@@ -322,13 +330,16 @@ impl Cluster {
                 );
                 return String::from_utf8_lossy(&output.stdout).contains("\"StateLeader\"");
             }
-            let output = self.etcdctl(member_index, &["endpoint", "status"]);
+            let output = self.etcdctl(member_index, &["endpoint", "status", "-w", "json"]);
             assert!(
                 output.status.success(),
                 "{}",
                 describe_output(&["etcdctl", "endpoint", "status"], &output)
             );
-            String::from_utf8_lossy(&output.stdout).split(", ").nth(4) == Some("true")
+            // The columns of the plain output differ between versions.
+            let answers: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+            let status = &answers[0]["Status"];
+            status["leader"] == status["header"]["member_id"]
         };
         (0..self.members.len())
             .find(|member_index| leads(*member_index))

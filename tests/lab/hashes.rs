@@ -101,5 +101,7 @@ fn under_writes_only_a_3_4_member_with_different_data_is_reported() {
 #[test]
 #[ignore = "needs root; tests/run runs it"]
 fn under_writes_only_a_3_5_member_with_different_data_is_reported() {
-    check_hashes_under_writes("3.5.16", 52, |node| run_script(node, "busybox sh"));
+    check_hashes_under_writes("3.5.16", 52, |node| {
+        run_script(node, "busybox sh", &["--interval", "1s"])
+    });
 }

@@ -27,6 +27,8 @@ mod live;
 mod load;
 mod network;
 mod node;
+mod one_host;
+mod other_members;
 mod plan;
 mod procedures;
 mod program;

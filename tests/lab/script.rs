@@ -18,10 +18,10 @@ use crate::{
 
 /// Collects on a node with the script, and returns the bundle. Installs the program first, because
 /// it prints the script.
-pub(crate) fn run_script(node: &Node, shell: &str) -> Vec<u8> {
+pub(crate) fn run_script(node: &Node, shell: &str, flags: &[&str]) -> Vec<u8> {
     bring_program(node);
     let folder = node.shell("mktemp -d").trim().to_owned();
-    node.shell(&format!("{PROGRAM} collect --print-script --interval 1s >{folder}/script"));
+    node.shell(&format!("{PROGRAM} collect --print-script {} >{folder}/script", flags.join(" ")));
     let line = format!("exec {shell} {folder}/script -o {folder}");
     let argv = ["sh", "-c", &line];
     let output = node.run_within(&argv, &[], Duration::from_secs(90));
@@ -69,7 +69,7 @@ fn assert_alike(cluster: &Cluster, at: usize) -> Value {
     let (_, program) = run_collect(node, &["--interval", "1s"]);
     let diagnosis = analyze_isolated(&program).0;
     for shell in ["sh", "busybox sh"] {
-        let script = run_script(node, shell);
+        let script = run_script(node, shell, &["--interval", "1s"]);
         assert_eq!(rows(&script), rows(&program), "{shell}");
         let by_script = analyze_isolated(&script).0;
         assert_eq!(codes(&by_script), codes(&diagnosis), "{shell}");

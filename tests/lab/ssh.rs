@@ -60,6 +60,22 @@ fn await_port(from: &Node, node: &Node) {
     from.shell(&look);
 }
 
+/// Lets root of one node log in to all members by address, until the servers are dropped.
+pub(crate) fn admit(cluster: &Cluster, from: &Node) -> Vec<Task> {
+    from.shell("mkdir -p -m 0700 /root/.ssh");
+    generate(from, "/root/.ssh/id_ed25519");
+    let user_key = from.shell("cat /root/.ssh/id_ed25519.pub");
+    let (mut servers, mut known) = (Vec::new(), Vec::new());
+    for member in &cluster.members {
+        let (server, key) = serve(&member.node, &user_key, USUAL);
+        await_port(from, &member.node);
+        servers.push(server);
+        known.push(format!("{},{} {key}\n", member.node.name(), member.node.address()));
+    }
+    from.write("/root/.ssh/known_hosts", known.concat().as_bytes());
+    servers
+}
+
 /// Returns a node's processes by id and command line, without `ps` itself.
 fn programs(node: &Node) -> Vec<String> {
     let listing = node.shell("ps -e -o pid=,args=");

@@ -19,6 +19,8 @@ pub(crate) struct Stage {
     pub(crate) cluster: Cluster,
     pub(crate) dice: Dice,
     pub(crate) story: Story,
+    /// Members that are not drawn, because they have a fault already.
+    pub(crate) spared: Vec<usize>,
 }
 
 impl Stage {
@@ -29,12 +31,14 @@ impl Stage {
         story.note("the members were started");
         cluster.await_all();
         story.note("all members were healthy");
-        Self { lasting: Vec::new(), cluster, dice, story }
+        Self { lasting: Vec::new(), cluster, dice, story, spared: Vec::new() }
     }
 
     /// Picks a random member.
     pub(crate) fn random_member(&mut self) -> usize {
-        self.dice.index(self.cluster.members.len())
+        let all = 0..self.cluster.members.len();
+        let candidates: Vec<usize> = all.filter(|at| !self.spared.contains(at)).collect();
+        candidates[self.dice.index(candidates.len())]
     }
 
     /// All members but one.

@@ -67,6 +67,8 @@ const EXPECTED_CODES: &[(&str, &[&str])] = &[
     ("rolling-restart", HEALTHY),
     ("slow-commit", &["disk.slow-commit"]),
     ("slow-disk", &["disk.slow-fsync"]),
+    ("slow-disk-follower", &["disk.slow-fsync"]),
+    ("slow-disk-leader", &["disk.slow-fsync"]),
     ("slow-fsync", &["disk.slow-fsync"]),
     ("snap-deleted", &["snap.missing"]),
     ("tls", HEALTHY),
@@ -79,7 +81,7 @@ const EXPECTED_CODES: &[(&str, &[&str])] = &[
 ];
 
 /// Faults in the shared data, for which no single member is touched.
-const CLUSTER_WIDE_FAULTS: &[&str] = &["fragmented", "quota"];
+pub(crate) const CLUSTER_WIDE_FAULTS: &[&str] = &["fragmented", "quota"];
 
 const HEALTHY: &[&str] = &["healthy", "healthy.transient"];
 
@@ -143,18 +145,16 @@ fn keep(recording: &Recording, bundles: &[u8]) -> String {
     path.display().to_string()
 }
 
-fn expected_codes(recording: &Recording) -> Option<&'static [&'static str]> {
-    EXPECTED_CODES
-        .iter()
-        .find(|(fault, _)| *fault == recording.scenario.fault)
-        .map(|(_, right)| *right)
+/// Returns the acceptable codes for a fault.
+pub(crate) fn codes_of(fault: &str) -> Option<&'static [&'static str]> {
+    EXPECTED_CODES.iter().find(|(name, _)| *name == fault).map(|(_, right)| *right)
 }
 
 fn assert_diagnosed(recording: &str) {
     for recording in named(recording) {
         let failure = complaint(
             &recording,
-            expected_codes(&recording).expect("it is known what is right"),
+            codes_of(recording.scenario.fault).expect("it is known what is right"),
             41,
         );
         assert_eq!(failure, None, "{}", recording.name());
@@ -179,7 +179,7 @@ fn faults_are_told_where_the_environment_asks_for_a_trial() {
     let Ok(names) = env::var("ETCD_TRIAGE_TRY") else { return };
     let known: Vec<_> = named(&names)
         .into_iter()
-        .filter_map(|recording| Some((recording, expected_codes(&recording)?)))
+        .filter_map(|recording| Some((recording, codes_of(recording.scenario.fault)?)))
         .collect();
     // A scenario that the lab cannot reproduce fails without stopping the others.
     let failure_of = |(recording, right): &(Recording, &'static [&'static str])| {

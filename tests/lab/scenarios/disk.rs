@@ -88,7 +88,8 @@ fn slow_database(stage: &mut Stage) {
     under_load_of_others(stage, member_index);
 }
 
-fn under_load_of_others(stage: &mut Stage, member_index: usize) {
+/// Writes through all members but a slow one, for long enough that it shows.
+pub(crate) fn under_load_of_others(stage: &mut Stage, member_index: usize) {
     // Avoid the slow member, which would hold up the load.
     let others = stage.others(member_index);
     stage.load(others[0], &others);

@@ -12,6 +12,8 @@ mod start;
 mod tls;
 mod wal;
 
+pub(crate) use disk::under_load_of_others;
+
 use crate::{plan::Plan, stage::Stage};
 
 /// A scenario with one fault, or with none.
