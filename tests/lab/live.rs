@@ -114,9 +114,13 @@ fn healthy_later_3_5_clusters_with_tls_get_the_same_diagnosis_anywhere() {
     }
 }
 
-/// The request limit for a collection on three members. Each of the nine etcdctl runs sends one
+/// The limit of gRPC requests for a collection on three members. Each of the nine etcdctl runs sends one
 /// request, or lists the members and queries each.
 const MAX_REQUESTS: f64 = 20.0;
+
+/// The limit of HTTP requests to each healthy member: its version, its flags, two samples of its
+/// metrics, and its health or its clock.
+const MAX_HTTP_REQUESTS_PER_MEMBER: usize = 5;
 
 /// Raft entries of a collection on a cluster of three, as `docs/collecting.md` states them.
 const MAX_RAFT_ENTRIES: f64 = 5.0;
@@ -170,6 +174,16 @@ fn a_collection_costs_little_asks_no_more_than_is_stated_and_changes_no_key() {
     let added = committed() - entries;
     assert!(added <= MAX_RAFT_ENTRIES, "{added} raft entries");
     let manifest = manifest(&bundle);
+    let rows = manifest["rows"].as_array().expect("rows");
+    let by_http = rows.iter().filter(|row| row["argv"][0] == "curl" && row["state"] != "skipped");
+    let urls: Vec<&str> =
+        by_http.filter_map(|row| row["argv"].as_array()?.last()?.as_str()).collect();
+    for member in &cluster.members {
+        let host = format!("//{}:", member.node.address());
+        let asked = urls.iter().filter(|url| url.contains(&host)).count();
+        assert!((1..=MAX_HTTP_REQUESTS_PER_MEMBER).contains(&asked), "{host} {urls:#?}");
+    }
+    assert!(urls.len() <= MAX_HTTP_REQUESTS_PER_MEMBER * cluster.members.len(), "{urls:#?}");
     let cost = &manifest["cost"];
     assert_eq!(state(&manifest, "logs/etcd-file.log"), "collected");
     assert!(cost["own_cpu_seconds"].as_f64().is_some_and(|seconds| seconds <= 2.0), "{cost}");

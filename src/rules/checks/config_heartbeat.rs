@@ -46,7 +46,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         facts.timings.iter().filter(|(at, _)| outliers.contains(at)).collect()
     };
     let symptom = symptom(facts);
-    let Some((_, first)) = misfits.first() else {
+    // The sentence has one timeout: the shortest, whose members start the elections.
+    let timeout = |timing: &Timing| timing.election.as_ref().map(|known| known.value);
+    let Some((_, first)) = misfits.iter().min_by_key(|(_, timing)| timeout(timing)) else {
         let far = slowest(trips.iter().filter(|trip| trip.is_far));
         return RuleResult::from_findings(
             far.zip(symptom).and_then(|(far, symptom)| by_distance(facts, far, symptom)),
@@ -68,7 +70,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let Some(mut draft) = FindingBuilder::from_lines(variant, shown.flatten()) else {
         return RuleResult::Pass;
     };
-    draft.for_members(misfits.iter().filter_map(|(at, _)| **at)).harms(Harm::None);
+    let alike = misfits.iter().filter(|(_, timing)| timeout(timing) == timeout(first));
+    draft.for_members(alike.filter_map(|(at, _)| **at)).harms(Harm::None);
     for (name, known) in [("election", &first.election), ("heartbeat", &first.heartbeat)] {
         draft
             .values

@@ -94,6 +94,10 @@ fn by_other(facts: &Facts, log: &MemberLog, sighting: &Sighting, drafts: &mut Ve
 /// (`etcdserver/server.go`: one second after the removal is applied, 2.1 to 3.7).
 const MAX_EXIT_DELAY: SignedDuration = SignedDuration::from_secs(5);
 
+/// Time from the first rejection to the last of one process, which exits as soon as it is rejected
+/// (`errMemberRemoved`, `rafthttp/stream.go`). It allows for logs with whole seconds.
+const MAX_REJECTED_TIME: SignedDuration = SignedDuration::from_secs(3);
+
 /// Time within which systemd or the kubelet would restart the member, causing new rejections.
 const MAX_RESTART_DELAY: SignedDuration = SignedDuration::from_secs(15);
 
@@ -106,7 +110,9 @@ fn is_part_of_removal(facts: &Facts, log: &MemberLog, refusals: &Sighting) -> bo
         return false;
     };
     let ends = [log.until, facts.collected.as_ref().map(|(when, _)| *when)];
-    last.difference(&removal).is_some_and(|since| since.abs() <= MAX_EXIT_DELAY)
+    let rejected_for = refusals.first.when.and_then(|first| last.difference(&first));
+    rejected_for.is_none_or(|time| time <= MAX_REJECTED_TIME)
+        && last.difference(&removal).is_some_and(|since| since.abs() <= MAX_EXIT_DELAY)
         && ends
             .into_iter()
             .flatten()

@@ -43,10 +43,7 @@ pub(super) fn judge(truth: &Truth, report_on: impl Fn(&str) -> Report) -> (Outco
     };
     let hosts = destinations(command);
     let is_pointed_at = |cause: &Cause| {
-        cause.victims.iter().any(|victim| {
-            victim.is_among(&hosts)
-                && first.findings().any(|(_, members)| members.contains(&victim.name.as_str()))
-        })
+        cause.victims.iter().any(|victim| victim.is_among(&hosts) && first.suspects(&victim.name))
     };
     if !truth.causes.iter().all(|cause| names(&first, cause) || is_pointed_at(cause)) {
         return (Outcome::Missed, format!("{said}, not the right member: {command}"));

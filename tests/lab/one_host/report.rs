@@ -38,6 +38,13 @@ impl Report {
         })
     }
 
+    /// Whether a finding or an open question is about this member.
+    pub(super) fn suspects(&self, member: &str) -> bool {
+        let questions = self.0["undecided"].as_array().into_iter().flatten();
+        self.findings().any(|(_, members)| members.contains(&member))
+            || questions.filter_map(|open| open["why"].as_str()).any(|why| why.contains(member))
+    }
+
     /// Returns the first printed command that collects on other hosts.
     pub(super) fn next_collection(&self) -> Option<&str> {
         ["findings", "undecided"].iter().find_map(|part| command_in(&self.0[part]))
@@ -48,8 +55,9 @@ fn command_in(value: &Value) -> Option<&str> {
     match value {
         Value::Array(items) => items.iter().find_map(command_in),
         Value::Object(fields) => {
-            let own = value["command"].as_str().filter(|command| !destinations(command).is_empty());
-            own.or_else(|| fields.values().find_map(command_in))
+            let mut own = ["command", "ask"].iter().filter_map(|field| value[*field].as_str());
+            own.find(|command| !destinations(command).is_empty())
+                .or_else(|| fields.values().find_map(command_in))
         }
         _ => None,
     }

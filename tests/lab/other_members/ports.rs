@@ -58,8 +58,8 @@ fn start(distribution: &str, exposes_metrics: bool) -> Cluster {
     cluster
 }
 
-/// Checks both kinds of bundle. `measured` members must have both samples of their metrics.
-fn check(cluster: &Cluster, measured: usize) {
+/// Checks both kinds of bundle. Each other member must have `samples` of its metrics.
+fn check(cluster: &Cluster, samples: usize) {
     let (bundles, lines) = logged_during(cluster, || collect_both_ways(&cluster.members[1].node));
     assert!(lines.is_empty(), "{lines:#?}");
     for (way, bundle) in bundles {
@@ -68,7 +68,11 @@ fn check(cluster: &Cluster, measured: usize) {
         assert!(empty.is_empty(), "{way}: {empty:?}");
         assert_eq!(files.count("/http/version.json", "3.5.30"), 1, "{way}");
         assert_eq!(files.count("/http/health.json", "true"), 1, "{way}");
-        assert_eq!(files.count("/metrics/", "etcd_server_has_leader 1"), 2 * measured, "{way}");
+        let metrics = |name: &str| files.count(&format!("/metrics/{name}"), "has_leader 1");
+        assert_eq!((metrics("1.prom"), metrics("2.prom")), (1, 1), "{way}");
+        for other in [&cluster.members[0], &cluster.members[2]] {
+            assert_eq!(metrics(&other.node.address().to_string()), samples, "{way}");
+        }
         assert_eq!(files.count("/http/peer-clock-", "\"OK\":true"), 2, "{way}");
         let diagnosis = analyze_isolated(&bundle).0;
         assert_eq!(diagnosis["verdict"]["primary"], "healthy", "{way}: {diagnosis:#}");
@@ -79,11 +83,11 @@ fn check(cluster: &Cluster, measured: usize) {
 #[test]
 #[ignore = "needs root; tests/run runs it"]
 fn the_ports_of_k3s_give_no_empty_file_and_the_metrics_of_one_member() {
-    check(&start("k3s", false), 1);
+    check(&start("k3s", false), 0);
 }
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
 fn the_ports_of_rke2_with_exposed_metrics_give_those_of_all_members() {
-    check(&start("rke2", true), 3);
+    check(&start("rke2", true), 2);
 }

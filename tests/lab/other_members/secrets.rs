@@ -36,8 +36,7 @@ fn start_api_server(cluster: &Cluster) -> Task {
 #[test]
 #[ignore = "needs root; tests/run runs it"]
 fn secrets_and_masked_names_of_other_members_and_of_an_api_server_stay_out_of_the_bundle() {
-    let plan = Plan::of("3.5.16").tls().with(&[("initial-cluster-token", "Hush7token")]);
-    let mut cluster = Cluster::prepare(plan, &mut Dice::new(53));
+    let mut cluster = Cluster::prepare(Plan::of("3.5.16").tls(), &mut Dice::new(53));
     for member in &mut cluster.members[1..] {
         OF_MEMBERS.iter().for_each(|(flag, value)| member.unit.set(flag, value));
     }
@@ -47,7 +46,11 @@ fn secrets_and_masked_names_of_other_members_and_of_an_api_server_stay_out_of_th
     let node = &cluster.members[0].node;
     let url = format!("{}/debug/vars", cluster.url(1));
     let served = node.must(&[&["curl", "-s", &url][..], cluster.curl_tls()].concat());
-    assert_eq!(served.matches(SECRET).count(), 3, "etcd serves its secrets: {served}");
+    assert_eq!(
+        served.matches(SECRET).count(),
+        OF_MEMBERS.len(),
+        "etcd serves its secrets: {served}"
+    );
     let assert_no_secret = |way: &str, files: &Files| {
         assert_eq!(files.count("/http/vars-", "--discovery-proxy"), 2, "{way}");
         assert_eq!(files.count("/host/kube-apiserver-flags.txt", "--etcd-servers"), 1, "{way}");
