@@ -317,6 +317,9 @@ impl FactsBuilder {
             port: row.as_ref().and_then(|row| self.requests.port_of(folder, name, &row.command)),
             local_member: None,
         };
+        let first_line = extract.logbook.logs().find_map(|(_, log)| log.first.as_ref());
+        let cited = first_line.map(|mark| mark.quote.citation().path().to_owned());
+        self.facts.log_read_at.extend(cited.zip(row_setting.started));
         if let Some(row) = row.filter(|row| {
             row.exit_code == Some(0)
                 && row.command.raw().contains("alarm list")

@@ -332,6 +332,9 @@ pub struct Facts {
     pub cluster_version: Option<Known<Untrusted>>,
     /// When the commands were run, if a table of commands records it.
     pub collected: Option<(When, Untrusted)>,
+    /// The time at which a collection read each log, by the path that its lines cite. A log cannot
+    /// show what happened during the rest of the collection.
+    pub log_read_at: BTreeMap<String, When>,
     /// Collections whose manifests were read.
     pub collections: Vec<Collection>,
     /// The number of broken metric lines: repaired and discarded.

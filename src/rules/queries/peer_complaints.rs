@@ -380,13 +380,15 @@ fn continue_while_serving(
     named: &BTreeSet<Party>,
 ) -> bool {
     let collected = facts.collected.as_ref().map(|(when, _)| *when);
+    let read_at =
+        |a: &Complaint<'_>| facts.log_read_at.get(a.until.quote.citation().path()).copied();
     let is_present = |a: &Complaint<'_>| {
         let shows_again = if a.message.id == msg::PEER_UNREACHABLE {
             MAX_PROBER_SILENCE
         } else {
             MAX_LINK_ERROR_INTERVAL
         };
-        let ends = [a.log.log.last.as_ref().and_then(|end| end.when), collected];
+        let ends = [a.log.log.last.as_ref().and_then(|end| end.when), read_at(a).or(collected)];
         a.until.when.is_some_and(|last| {
             ends.into_iter()
                 .flatten()
@@ -444,8 +446,18 @@ fn continue_while_serving(
         a.reporter.as_ref().is_some_and(|reporter| named.contains(reporter))
             && ready.any(|s| a.last.is_before(&s.last))
     };
+    // Only a running peer answers a TLS handshake with plain HTTP, and this one did so until the
+    // log was read.
+    let answers_plainly = |a: &Complaint<'_>| {
+        let mut of_peer = a.log.log.sightings().filter(|s| s.peer.is_some() && s.peer == a.peer);
+        read_at(a).is_some() && of_peer.any(|s| s.reasons.contains_key(&Reason::Plaintext))
+    };
     complaints.iter().filter(|a| goes_on(a)).any(|a| {
-        serves_since_before(a.until) || is_linked(a) || is_refused(a) || serves_without_link(a)
+        answers_plainly(a)
+            || serves_since_before(a.until)
+            || is_linked(a)
+            || is_refused(a)
+            || serves_without_link(a)
     })
 }
 

@@ -71,14 +71,49 @@ fn names_all(report: &Report, causes: &[Cause]) -> bool {
         })
 }
 
-/// Whether a finding has the code of the cause, and one of its victims.
+/// Whether a finding has the code of the cause, and one of its victims. A client's fault has none.
 fn names(report: &Report, cause: &Cause) -> bool {
     report.findings().any(|(code, members)| {
         codes(cause).contains(&code)
-            && (cause.victims.is_empty() || members.iter().any(|member| concerns(cause, member)))
+            && (cause.victims.is_empty()
+                || code.starts_with("client.")
+                || members.iter().any(|member| concerns(cause, member)))
     })
 }
 
 fn concerns(cause: &Cause, member: &str) -> bool {
     cause.victims.is_empty() || cause.victims.iter().any(|victim| victim.name == member)
+}
+
+#[test]
+fn a_case_is_right_only_with_its_code_and_its_member() {
+    let report = |code: &str, member: &str, host: &str| {
+        let step = serde_json::json!({"command": format!("etcd-triage collect --ssh {host}")});
+        serde_json::json!({
+            "verdict": {"primary": code},
+            "findings": [{"code": code, "state": "active", "members": [member], "do": [step]}],
+        })
+    };
+    let truth: Truth = serde_json::from_value(serde_json::json!({
+        "name": "", "host": "db-1", "write_ms": [3, null, 3], "load": "",
+        "causes": [{"fault": "disk-full", "victims": [{"name": "db-2", "address": "10.0.0.2"}]}],
+        "follow_ups": [
+            {"command": "etcd-triage collect --ssh 10.0.0.2", "was_printed": true, "bundle": "next"},
+        ],
+    }))
+    .expect("a truth");
+    let (right, down) =
+        (report("disk.full", "db-2", ""), report("member.down", "db-2", "10.0.0.2"));
+    for (first, second, expected) in [
+        (&right, &down, Outcome::Named),
+        (&down, &right, Outcome::NamedByCommand),
+        (&down, &down, Outcome::Missed),
+        (&report("disk.full", "db-3", "10.0.0.2"), &right, Outcome::Missed),
+        (&report("member.down", "db-2", "10.0.0.3"), &right, Outcome::Missed),
+        (&report("healthy.transient", "db-2", "10.0.0.2"), &right, Outcome::WrongHealthy),
+    ] {
+        let report_on =
+            |bundle: &str| Report(if bundle == "next" { second } else { first }.clone());
+        assert_eq!(judge(&truth, report_on).0, expected, "{first}");
+    }
 }
