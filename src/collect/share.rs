@@ -165,15 +165,28 @@ fn destination(masks: &Masks, word: &str) -> String {
     }
 }
 
+/// Masks a row's path. A file that is named after a URL gets the name of the masked URL, because
+/// an IPv6 address is not recognised with underscores for its colons.
+fn masked_path(masks: &Masks, row: &Row) -> String {
+    let by_url = |word: &String| {
+        let (_, rest) = word.split_once("://[")?;
+        let address = format!("[{}", rest.split('/').next()?);
+        let (before, after) = row.path.split_once(&super::plan::file_name(&address))?;
+        let name = super::plan::file_name(&mask_text(masks, &address));
+        Some(format!("{}{name}{after}", mask_text(masks, before)))
+    };
+    row.argv.iter().find_map(by_url).unwrap_or_else(|| mask_text(masks, &row.path))
+}
+
 /// Replaces names in each file and in the manifest.
 fn mask(masks: &Masks, spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
     manifest.host = masks.host(&manifest.host);
+    let paths: Vec<String> = manifest.rows.iter().map(|row| masked_path(masks, row)).collect();
     replace_texts(manifest, |text| Some(mask_text(masks, text)));
-    for row in &mut manifest.rows {
+    for (row, to) in manifest.rows.iter_mut().zip(paths) {
         if row.kind == "ssh" {
             row.argv.iter_mut().for_each(|word| *word = destination(masks, word));
         }
-        let to = mask_text(masks, &row.path);
         let from = std::mem::replace(&mut row.path, to);
         let counts = &mut row.redactions;
         if row.bytes.is_some() {

@@ -307,9 +307,11 @@ fn in_run(
         let end = word.iter().rev().take_while(|b| **b == b'.').count();
         let text = word.get(..word.len() - end).unwrap_or_default();
         // Next to a letter, the digits are a version or part of a name.
+        // In the names of a bundle's files, an underscore stands for the colon before a port.
+        let has_port = matches!(line.get(span.end - end..), Some([b'_', b'0'..=b'9', ..]));
         let edges = [
             span.start.checked_sub(1).and_then(|at| line.get(at)).copied(),
-            line.get(span.end - end).copied(),
+            line.get(span.end - end).copied().filter(|_| !has_port),
         ];
         if edges.iter().any(|edge| is_letter(*edge)) {
             continue;

@@ -64,9 +64,10 @@ fn secrets_and_masked_names_of_other_members_and_of_an_api_server_stay_out_of_th
     assert_no_secret("masked", &masked);
     for member in &cluster.members {
         let name = member.node.name();
-        let is_named = |text: &String| text.split(name).skip(1).any(ends_word);
-        let named = masked.0.iter().filter(|(path, text)| is_named(path) || is_named(text));
-        assert_eq!(named.map(|(path, _)| path.as_str()).collect::<Vec<_>>(), [""; 0], "{name}");
+        let lines = masked.0.iter().flat_map(|(path, text)| text.lines().chain([path.as_str()]));
+        let named: Vec<&str> =
+            lines.filter(|line| line.split(name).skip(1).any(ends_word)).collect();
+        assert_eq!(named, [""; 0], "{name}");
         assert_eq!(masked.holding(&member.node.address().to_string()), [""; 0], "{name}");
     }
 }
