@@ -134,9 +134,13 @@ fn merge_if_all_slow(facts: &Facts, mut slow: Vec<(f64, FindingBuilder)>) -> Vec
     let are_all = slow.len() > 1
         && slow.len() >= facts.voters().unwrap_or_default()
         && slow.len() >= facts.measured.iter().filter(|measured| measured.member.is_some()).count();
-    let are_alike = ["measured", "measured-recent"]
+    let are_alike = ["measured", "measured-recent", "steady", "steady-recent"]
         .iter()
-        .any(|variant| slow.iter().all(|(_, draft)| draft.has_variant(variant)));
+        .any(|variant| slow.iter().all(|(_, draft)| draft.has_variant(variant)))
+        && slow
+            .iter()
+            .zip(slow.iter().skip(1))
+            .all(|((_, one), (_, next))| one.values.get("p50") == next.values.get("p50"));
     // The figures of the fastest member are a lower bound for all.
     slow.sort_by(|(a, _), (b, _)| a.total_cmp(b));
     let mut drafts: Vec<FindingBuilder> = slow.into_iter().map(|(_, draft)| draft).collect();
