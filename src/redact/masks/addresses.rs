@@ -221,12 +221,15 @@ enum Form {
     Dashes,
     /// `0A000001`, as chronyc prints its reference ID next to the address.
     Hex,
+    /// `fd00__1`, as in the names of a bundle's files and folders.
+    Underscores,
 }
 
 impl Form {
     fn text(self, found: IpAddr, with: IpAddr) -> String {
         match (self, found, with) {
             (Self::Dashes, _, with) => with.to_string().replace('.', "-"),
+            (Self::Underscores, _, with) => with.to_string().replace(':', "_"),
             (Self::Hex, _, IpAddr::V4(with)) => format!("{:08X}", with.to_bits()),
             (_, IpAddr::V6(_), IpAddr::V4(with)) => format!("::ffff:{with}"),
             _ => with.to_string(),
@@ -262,6 +265,31 @@ fn find(line: &[u8], mut take: impl FnMut(Range<usize>, IpAddr, Form)) {
     }
     if let Some((span, address)) = reference(line) {
         take(span, address, Form::Hex);
+    }
+    in_paths(line, &mut take);
+}
+
+/// Finds IPv6 addresses in the paths of a bundle, which have `_` for brackets and colons:
+/// `metrics/_fd00__1__2379-1.prom` and `nodes/fd00__1/`.
+fn in_paths(line: &[u8], take: &mut impl FnMut(Range<usize>, IpAddr, Form)) {
+    let in_files = memchr::memchr_iter(b'_', line)
+        .filter(|at| matches!(line.get(..*at), Some([.., b'-' | b'/'])))
+        .map(|at| (at + 1, true));
+    let in_folders = memchr::memmem::find_iter(line, b"nodes/").map(|at| (at + 6, false));
+    for (start, has_port) in in_files.chain(in_folders) {
+        let rest = line.get(start..).unwrap_or_default();
+        let length =
+            rest.iter().take(64).take_while(|b| b.is_ascii_hexdigit() || **b == b'_').count();
+        let word = str::from_utf8(rest.get(..length).unwrap_or_default()).unwrap_or_default();
+        let host = match has_port {
+            true => word.rsplit_once("__").map(|(host, _)| host),
+            false => Some(word).filter(|_| rest.get(length) == Some(&b'/')),
+        };
+        if let Some(host) = host
+            && let Ok(address) = host.replace('_', ":").parse::<Ipv6Addr>()
+        {
+            take(start..start + host.len(), IpAddr::V6(address), Form::Underscores);
+        }
     }
 }
 

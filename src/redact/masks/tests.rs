@@ -53,6 +53,16 @@ fn addresses_of_one_subnet_stay_in_one_and_sort_as_before_and_ports_stay() {
 }
 
 #[test]
+fn an_ipv6_address_in_a_path_gets_the_pseudonym_that_it_has_in_a_url() {
+    let text =
+        "[fd00:7::12]:2379 nodes/fd00_7__12/metrics/_fd00_7__12__2379-1.prom vars-___1__2379.json";
+    assert_eq!(
+        masked(&learnt(text, &[Hide::Addresses]), text),
+        "[2001:db8:1001::1001]:2379 nodes/2001_db8_1001__1001/metrics/_2001_db8_1001__1001__2379-1.prom vars-___1__2379.json"
+    );
+}
+
+#[test]
 fn addresses_that_are_not_site_specific_are_kept() {
     let text = "127.0.0.1:2379 0.0.0.0:* 169.254.1.2 224.0.0.1 255.255.255.0 [::1]:2379 [::]:2380 fe80::1%eth0 ff02::1 240.0.0.1 2001:db8::1";
     assert_eq!(all(text), text);
