@@ -125,6 +125,21 @@ pub(super) fn are_others_refused<'h>(
     hosts.next().is_some_and(is_cleared) && hosts.all(is_cleared)
 }
 
+/// Whether the refusals ended before the API server on the member's host last started, and it has
+/// served since with a valid certificate. The kubelet keeps only two logs, so that of the refused
+/// start may be gone.
+pub(super) fn has_served_since(facts: &Facts, refusal: &Complaint<'_>) -> bool {
+    api_servers(facts).any(|state| {
+        let log = &state.server.log;
+        let start = log.started.as_ref().zip(log.served.as_ref());
+        state.server.host == refusal.log.writer.host
+            && state.has_valid_certificate()
+            && start.is_some_and(|(started, served)| {
+                refusal.last.is_before(started) && started.is_before(served)
+            })
+    })
+}
+
 /// Rewords a finding about refused clients if API servers logged the same refusals, up to the last
 /// one. Returns whether they did.
 pub(super) fn attribute(

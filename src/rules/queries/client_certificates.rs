@@ -134,7 +134,11 @@ pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Opti
     if api_server_certificate::attribute(facts, refusals, &mut draft) {
         return Some(draft);
     }
-    let is_over = refusals.iter().all(|refusal| is_long_over(refusal.log, refusal.last));
+    let is_over = refusals.iter().all(|refusal| {
+        is_long_over(refusal.log, refusal.last)
+            || remotes(refusal).into_iter().all(is_local)
+                && api_server_certificate::has_served_since(facts, refusal)
+    });
     let client_rejection = recent_client_rejection(facts).filter(|_| !is_over && !is_other_client);
     if facts.holds_kubernetes()
         && !is_other_client

@@ -124,3 +124,10 @@ fn old_refusals_are_over_even_if_the_api_servers_log_shows_no_end() {
     let diagnosis = bundle.logs(ETCD_LOG, "10:29:00", later).diagnose();
     assert_eq!(finding(&diagnosis, "tls.expired").state, State::Recovered);
 }
+
+#[test]
+fn the_alarm_is_over_although_the_log_of_the_refused_start_is_gone() {
+    let bundle = Bundle::new().refuses("10:28", EXPIRED).logs(LOG, "10:29:10", STARTS);
+    let diagnosis = bundle.logs(LOG, "10:29:13", SERVES).diagnose();
+    assert_eq!(finding(&diagnosis, "tls.expired").state, State::Recovered);
+}
