@@ -59,7 +59,8 @@ pub(crate) const PAIRS: &[Pair] = &[
                 "healthy",
             ),
             (
-                "2026-11-22T10:00:11.000000+0000 db-1 etcd[9]: rejected connection from \"10.0.0.9:43877\" (error \"tls: first record does not look like a TLS handshake\", ServerName \"\")",
+                "2026-11-22T10:00:11.000000+0000 db-1 etcd[9]: rejected connection from \"10.0.0.9:43877\" (error \"tls: first record does not look like a TLS handshake\", ServerName \"\")\n\
+                 2026-11-22T10:00:12.000000+0000 db-1 etcd[9]: rejected connection from \"10.0.0.9:43878\" (error \"tls: first record does not look like a TLS handshake\", ServerName \"\")",
                 "tls.plaintext",
             ),
         ],
