@@ -23,6 +23,7 @@ pub mod render;
 pub mod rules;
 pub mod sandbox;
 pub mod state;
+pub mod storage;
 pub mod text;
 pub mod upgrade;
 pub mod verdict;

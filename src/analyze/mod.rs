@@ -7,6 +7,7 @@ mod container_runs;
 mod coverage;
 mod earlier;
 mod entries;
+mod files;
 mod headline;
 mod host_reports;
 mod manifest_check;
@@ -368,6 +369,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         round_trips: measurements::round_trips(facts),
         timeline: timeline::timeline(facts, &findings, words),
         coverage: Coverage { rules: counts, ..coverage::coverage(evidence, words) },
+        files: files::files(facts),
         upgrade: None,
         why: None,
         verdict,

@@ -78,6 +78,7 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
         .map_or(&[][..], |entry| &entry.kinds);
     let has = |kind: &str| kinds.contains(&kind);
     match shown.when {
+        _ if has("file of etcd") => "files",
         Some(_)
             if words.contains("kernel:")
                 || words.contains("systemd[")

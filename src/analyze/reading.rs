@@ -3,7 +3,7 @@
 mod api_server;
 mod export;
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::Arc};
 
 use self::export::read_export;
 use super::own_reports::{BEGINNING, is_report};
@@ -21,7 +21,7 @@ use crate::{
         export::detect_export,
         extract::Extract,
         logged_writes::LoggedWrites,
-        manifest,
+        figures, manifest,
         responses::{read_peer, read_vars},
         text::{Reader, Taken},
         tool_output::{Pods, Visibility},
@@ -72,6 +72,9 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
     }
     if is_peer_response(lines.source().path()) {
         return Text { extract: Box::new(read_peer(lines)), ..Text::default() };
+    }
+    if figures::are_figures(lines) {
+        return read_figures(lines);
     }
     if is_unrelated_component(lines.source().path()) {
         return skip_text(lines);
@@ -358,6 +361,13 @@ fn skip_text(lines: &mut Lines<'_>) -> Text {
     while lines.next_line().is_some() {}
     let extract =
         Extract { lines: lines.number(), understood: lines.number(), ..Extract::default() };
+    Text { extract: Box::new(extract), ..Text::default() }
+}
+
+fn read_figures(lines: &mut Lines<'_>) -> Text {
+    let figures = figures::read(lines).map(Arc::new);
+    let understood = if figures.is_some() { lines.number() } else { 0 };
+    let extract = Extract { lines: lines.number(), understood, figures, ..Extract::default() };
     Text { extract: Box::new(extract), ..Text::default() }
 }
 

@@ -7,6 +7,7 @@ use super::{
     cluster::ClusterRow,
     code::Code,
     episode::EpisodeRow,
+    files::Files,
     finding::{Evidence, Finding, Moment},
     outcome::Gap,
     scale::{Confidence, Impact, Severity, State, Status, Weight},
@@ -49,6 +50,9 @@ pub struct Diagnosis {
     pub timeline: Vec<Event>,
     /// The extent of the evidence and its gaps.
     pub coverage: Coverage,
+    /// The answers from etcd's own files, if the evidence has any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub files: Option<Files>,
     /// The result of the upgrade check, if requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<Upgrade>,

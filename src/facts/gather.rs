@@ -327,6 +327,7 @@ impl FactsBuilder {
         }) {
             self.facts.no_alarms.get_or_insert(row.quote);
         }
+        self.facts.files.extend(extract.figures.iter().map(|it| super::DataFile::new(it, node)));
         patroni::enter(&mut self.facts.patroni, &extract.patroni, node, row_setting.started);
         self.api_server_files.extend(
             extract.api_server.map(|file| {

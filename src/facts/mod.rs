@@ -66,6 +66,7 @@ pub use requests::misdirected::Misdirected;
 pub use requests::probes::{Port, Probe, Reach};
 pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
 pub use storage::alarms::AlarmSeen;
+pub use storage::files::{DataFile, FileRole};
 pub use storage::hashes::{BareHash, HashOutlier};
 pub use timeline::LogEvent;
 
@@ -292,6 +293,8 @@ pub struct Facts {
     pub logs: Vec<MemberLog>,
     /// The logs of Patroni, sorted by host.
     pub patroni: Vec<PatroniNode>,
+    /// etcd's own files, in the order of their paths.
+    pub files: Vec<DataFile>,
     /// The Kubernetes API servers, sorted by host.
     pub api_servers: Vec<ApiServer>,
     /// The writes in the collected logs, by resource of Kubernetes.

@@ -1,6 +1,6 @@
 //! The parsed content of one text, grouped by the command that printed it.
 
-use std::ops::RangeInclusive;
+use std::{ops::RangeInclusive, sync::Arc};
 
 use super::{
     api_server::ApiServerFile,
@@ -11,6 +11,7 @@ use super::{
         timeouts::RaftSetting,
     },
     etcdctl::{Answer, Quoted},
+    figures::FileFigures,
     host::{df::Df, kernel::Kernel, listing::Listing, ping::Pings, services::Services},
     http,
     log::When,
@@ -95,6 +96,8 @@ pub struct Extract {
     pub is_etcd_diagnosis: bool,
     /// The rows of a table of executed commands.
     pub commands: Vec<commands::Row>,
+    /// The figures of one of etcd's own files.
+    pub figures: Option<Arc<FileFigures>>,
     /// The manifest of a bundle.
     pub planned: Option<Box<ParsedManifest>>,
     /// The number of non-blank lines.

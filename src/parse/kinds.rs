@@ -19,6 +19,7 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
         extract.api_server.as_deref().is_some_and(|file| !matches!(file, ApiServerFile::Log(_)));
     let all = [
         ("manifest", extract.planned.is_some()),
+        ("file of etcd", extract.figures.is_some()),
         ("table of commands", !extract.commands.is_empty()),
         (
             "log of etcd",

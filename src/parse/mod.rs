@@ -8,6 +8,7 @@ pub mod duration;
 pub mod etcdctl;
 pub mod export;
 pub mod extract;
+pub mod figures;
 pub mod host;
 pub mod http;
 pub mod journal;

@@ -5,6 +5,7 @@
 pub mod age;
 pub mod clients;
 pub mod episodes;
+pub mod files;
 pub mod good_signs;
 pub mod history;
 pub mod impact;

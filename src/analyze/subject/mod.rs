@@ -131,6 +131,7 @@ impl LeftOut {
             || !facts.members.is_empty()
             || !facts.logs.is_empty()
             || !facts.patroni.is_empty()
+            || !facts.files.is_empty()
             || !facts.measured.is_empty()
             || !facts.errors.is_empty()
             || !facts.warnings.is_empty()

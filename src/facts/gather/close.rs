@@ -74,6 +74,7 @@ impl FactsBuilder {
         facts.statuses =
             statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
         let zones = zones::of_hosts(&facts.tool_outputs);
+        facts.files.sort_by(|a, b| a.path().cmp(b.path()));
         super::patroni::close(&mut facts.patroni, &zones);
         facts.logs = logs
             .into_iter()

@@ -3,4 +3,5 @@
 pub(super) mod alarms;
 pub(super) mod compaction;
 pub(super) mod directories;
+pub(super) mod files;
 pub(super) mod hashes;

@@ -133,6 +133,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             .map(|trip| RoundTrip { from: Some(untrusted()), to: untrusted(), ..trip })
             .collect(),
         timeline: timeline.into_iter().map(event).collect(),
+        files: None,
         upgrade: None,
         why: None,
         coverage: Coverage {

@@ -1,0 +1,3 @@
+//! Judges etcd's own files by their figures.
+
+pub mod backup;

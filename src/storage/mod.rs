@@ -1,0 +1,7 @@
+//! Reads etcd's own files (database, WAL and raft snapshot) into figures. It opens no file itself,
+//! and trusts no length, offset or count in what it reads.
+
+pub mod figures;
+mod read_at;
+
+pub use read_at::{FileSlice, ReadAt};
