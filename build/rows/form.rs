@@ -104,6 +104,7 @@ pub(super) enum Trait {
     OfFiles,
     OfTheStart,
     NamedByALine,
+    AnAnswer,
 }
 
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq)]

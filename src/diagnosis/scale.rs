@@ -85,6 +85,12 @@ pub enum Status {
     Healthy,
     /// Logs or the platform show that the cluster serves at the end, and no fault is active.
     NoProblemFound,
+    /// The newest backup can be restored. Nothing is said about the cluster.
+    Restorable,
+    /// A backup cannot be restored as it is.
+    BadBackup,
+    /// The files of stopped members are sound, and the members can be started.
+    FilesSound,
     /// There is too little evidence, or trouble without a known cause.
     Unknown,
     /// The cause can wait.

@@ -70,6 +70,9 @@ impl<'a> Answer<'a> {
         let name = match self.diagnosis.verdict.status {
             Status::Healthy => "healthy",
             Status::NoProblemFound => "no-problem-found",
+            Status::Restorable => "restorable",
+            Status::BadBackup => "bad-backup",
+            Status::FilesSound => "files-sound",
             Status::Unknown => "unknown",
             Status::NotUrgent => "not-urgent",
             Status::Possible => "possible",
@@ -83,9 +86,10 @@ impl<'a> Answer<'a> {
 
     pub(super) fn tone(&self) -> Tone {
         match self.diagnosis.verdict.status {
-            Status::Outage | Status::DataRisk => Tone::Bad,
+            Status::Outage | Status::DataRisk | Status::BadBackup => Tone::Bad,
             Status::Degraded | Status::Problem | Status::Possible => Tone::Warn,
             Status::Healthy | Status::NoProblemFound | Status::NotUrgent => Tone::Good,
+            Status::Restorable | Status::FilesSound => Tone::Good,
             Status::Unknown => Tone::Unsure,
         }
     }
@@ -335,7 +339,9 @@ impl<'a> Answer<'a> {
         // With little evidence, "nothing urgent" would be an overstatement.
         let is_sure = self.diagnosis.verdict.confidence > Confidence::Low
             || self.diagnosis.undecided.is_empty();
-        let is_quiet = self.is_healthy() && !is_urgent || self.diagnosis.verdict.is_calm;
+        let is_quiet = self.is_healthy() && !is_urgent
+            || self.diagnosis.verdict.is_calm
+            || self.diagnosis.verdict.status == Status::Restorable;
         let next = match (is_quiet, is_sure) {
             (true, true) => Some(words.not_urgent.to_owned()),
             (true, false) => self.question(),

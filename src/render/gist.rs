@@ -23,10 +23,21 @@ pub(super) fn gist(line: &str) -> String {
     let line = &unescaped_record(line);
     let from_json =
         || alarm(line).or_else(|| status(line)).or_else(|| hash(line)).or_else(|| structured(line));
-    let summary = || from_json().or_else(|| file(line)).or_else(|| file_system(line));
+    let summary =
+        || figure(line).or_else(from_json).or_else(|| file(line)).or_else(|| file_system(line));
     let message = summary().unwrap_or_else(|| strip_log_header(line).to_owned());
     let words: Vec<&str> = message.trim_matches(['|', ' ']).split_whitespace().collect();
     words.join(" ")
+}
+
+/// Shortens a line of the figures of one of etcd's files to `kind: name=value …`. The line may be
+/// truncated, so it is not parsed as JSON.
+fn figure(line: &str) -> Option<String> {
+    let (kind, fields) = line.strip_prefix("{\"figure\":\"")?.split_once("\",")?;
+    let has_value = |field: &&str| !field.ends_with(":null") && !field.ends_with(":[]");
+    let fields = fields.strip_suffix('}').unwrap_or(fields).split(",\"").filter(has_value);
+    let fields: Vec<String> = fields.map(|it| it.replace("\":", "=").replace('"', "")).collect();
+    Some(format!("{kind}: {}", fields.join(" ")))
 }
 
 /// Extracts the message from a journal record in JSON, which may be truncated.

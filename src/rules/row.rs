@@ -116,6 +116,8 @@ pub enum Trait {
     /// The check needs more than one line, such as the other side's log or a response. If a single
     /// text was provided and nothing else is found, one line is enough.
     NamedByALine,
+    /// A note that answers a question about etcd's own files. It is the verdict if nothing else is.
+    AnAnswer,
 }
 
 /// The signs of a diagnosis, each list in the order of their table.

@@ -4,6 +4,7 @@
 //! overruled, and the user's prose is never proof.
 
 mod by_classifier;
+mod by_files;
 mod by_signs;
 mod open;
 
@@ -148,7 +149,10 @@ impl Case<'_> {
                 .take_if(|_| !leads.is_empty() || builder.ranked.primary.is_none());
         }
         let is_unsure = builder.doubt_health();
-        let (undecided, is_troubled) = builder.undecided(leads);
+        let (mut undecided, is_troubled) = builder.undecided(leads);
+        if builder.answer_by_files(is_troubled) {
+            undecided.retain(|gap| !gap.code.is_healthy());
+        }
 
         let signs = undecided
             .first()

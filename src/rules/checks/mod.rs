@@ -3,6 +3,9 @@
 //!
 //! A check reads facts only. It refers to no other diagnosis code, no parser and no path.
 
+pub(super) mod backup_no_hash;
+pub(super) mod backup_restorable;
+pub(super) mod backup_unusable;
 pub(super) mod client_lease;
 pub(super) mod client_proxy;
 pub(super) mod clock_skew;

@@ -2,6 +2,7 @@
 
 pub(super) mod answering;
 pub(super) mod api_server_certificate;
+pub(super) mod backups;
 pub(super) mod certificate_errors;
 pub(super) mod certificates;
 pub(super) mod client_certificates;

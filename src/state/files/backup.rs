@@ -102,7 +102,8 @@ impl<'f> Backup<'f> {
     /// leaves former members in the bucket, so raft's own list decides where the file has one.
     pub fn member_names(&self) -> Vec<Untrusted> {
         let raft = self.database().filter(|database| !database.voters.is_empty());
-        let is_current = |id| raft.is_none_or(|it| it.voters.contains(id) || it.learners.contains(id));
+        let is_current =
+            |id| raft.is_none_or(|it| it.voters.contains(id) || it.learners.contains(id));
         let members = self.file.figures.members.iter().map(|member| &member.value);
         let names: BTreeSet<Untrusted> = members
             .filter(|member| is_current(&member.id))

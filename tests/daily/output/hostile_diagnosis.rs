@@ -44,6 +44,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         coverage,
         upgrade: _,
         why: _,
+        files: _,
     } = diagnosis;
     let Verdict {
         primary,
