@@ -5,6 +5,7 @@ use crate::{
     catalog::release,
     facts::MemberIndex,
     rules::finding_builder::list,
+    state::files::backup::{Backup, backups},
     state::preconditions::{is_down, known_voters},
     text::{Untrusted, is_masked},
 };
@@ -37,7 +38,7 @@ impl StepContext<'_> {
     /// A value of a procedure for a command. It consists of characters that need no quoting.
     pub(super) fn repair_value(&self, name: &str) -> Option<String> {
         match name {
-            "restore-tool" if self.facts.has_older([3, 5, 0]) => {
+            "restore-tool" if self.facts.has_older([3, 5, 0]) || self.has_only_old_backup() => {
                 Some("ETCDCTL_API=3 env etcdctl".to_owned())
             }
             "restore-tool" => Some("etcdutl".to_owned()),
@@ -48,6 +49,13 @@ impl StepContext<'_> {
             "initial-cluster" => self.initial_cluster(),
             _ => None,
         }
+    }
+
+    /// Whether no member's version is known, and the newest backup is from before etcdutl existed.
+    fn has_only_old_backup(&self) -> bool {
+        let release = backups(self.facts).first().and_then(Backup::release);
+        self.facts.members.iter().all(|member| member.version.is_none())
+            && release.is_some_and(|release| release < (3, 5))
     }
 
     /// The value of `--initial-cluster` for the members that the cluster has after this step.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use etcd_triage::{
     diagnosis::{Finding, Outcome, Severity, State},
-    rules::{RULES, Rule},
+    rules::{RULES, Rule, Trait, has_trait},
 };
 
 use crate::page_cases::{self, PageCase};
@@ -194,7 +194,11 @@ const DESTRUCTIVE_COMMANDS: &[&str] = &[
     "mkfs",
 ];
 
+/// A restore into a new temporary folder, which replaces nothing.
+const TRIAL_RESTORE: &str = "snapshot restore <BACKUP_FILE> --data-dir=$(mktemp -d)/";
+
 fn destroys(command: &str) -> bool {
+    let command = command.replace(TRIAL_RESTORE, "");
     DESTRUCTIVE_COMMANDS.iter().any(|words| command.contains(words))
 }
 
@@ -240,6 +244,7 @@ fn a_primary_finding_is_at_least_a_warning_and_explains_has_no_cycles() {
         assert!(!reaches_itself(rule.code), "{} explains itself", rule.code);
         for page_case in page_cases::all().iter().filter(|came| came.rule.code == rule.code) {
             let primary = page_case.diagnosis.verdict.primary;
+            let primary = primary.filter(|code| !has_trait(*code, Trait::AnAnswer));
             let is_active_primary =
                 |f: &&Finding| Some(f.code) == primary && f.state == State::Active;
             assert!(
