@@ -123,7 +123,7 @@ pub struct Damage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DamageKind {
-    /// The file is shorter than its meta page says.
+    /// The file is shorter than its meta page says, or ends inside its SHA-256.
     Cut,
     /// A meta page is invalid, and the other one is sound. bbolt opens such a file.
     OneMetaPage,
@@ -133,7 +133,7 @@ pub enum DamageKind {
     Page,
     /// The stored list of free pages contradicts the tree.
     FreeList,
-    /// A record of the bucket `key` cannot be decoded, or names another revision than its own.
+    /// A record of the database cannot be decoded, or names another revision than its own.
     Record,
     /// A record of the WAL or a `.snap` file fails its checksum or cannot be decoded.
     Checksum,
@@ -166,6 +166,8 @@ pub struct Database {
     pub page_bytes: u64,
     /// The state of the appended SHA-256.
     pub sha256: SnapshotHash,
+    /// The bytes that follow an intact SHA-256. etcd refuses such a file, so `sha256` is wrong.
+    pub bytes_behind_hash: u64,
     /// Whether it has etcd's bucket `key`. Other programs use bbolt too.
     pub is_etcd: bool,
     /// The revision at which etcd would start, which allows for the compaction marks.
@@ -212,7 +214,8 @@ pub struct Space {
     pub live_bytes: u64,
     /// Older records and deletions, which a compaction removes.
     pub old_bytes: u64,
-    /// The pages that the tree does not reach, which a defragmentation removes.
+    /// The pages that the tree does not reach, which a defragmentation removes. If the tree is
+    /// damaged, these may hold data and count as `other_bytes`.
     pub free_bytes: u64,
     /// The records of leases.
     pub lease_bytes: u64,
@@ -230,7 +233,8 @@ pub struct Space {
     pub leased_keys: u64,
     /// The longest TTL of a lease, in seconds.
     pub longest_ttl_seconds: u64,
-    /// Whether live and old figures are estimates, because too many keys had to be remembered.
+    /// Whether live and old figures are estimates, because too many keys had to be remembered or
+    /// because pages are damaged.
     pub is_estimate: bool,
 }
 
@@ -323,7 +327,9 @@ pub struct RecordDigests {
     pub first_revision: i64,
     /// The number of revisions in each block.
     pub block_revisions: u64,
-    /// The digests of the blocks, in hex.
+    /// The revision of the database's newest record.
+    pub last_revision: i64,
+    /// The digests of the blocks, in hex. That of a block without records is empty.
     pub blocks: Vec<String>,
 }
 

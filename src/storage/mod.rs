@@ -1,7 +1,11 @@
 //! Reads etcd's own files (database, WAL and raft snapshot) into figures. It opens no file itself,
 //! and trusts no length, offset or count in what it reads.
 
+pub mod database;
+pub mod digests;
 pub mod figures;
+mod kubernetes;
+mod protobuf;
 mod read_at;
 
 pub use read_at::{FileSlice, ReadAt};
