@@ -353,6 +353,40 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         drafts.push(draft);
     }
     merge_simultaneous(facts, drafts);
+    drafts.iter_mut().for_each(|draft| add_members_without_log(facts, draft));
+}
+
+/// The bound of the bucket above which etcd logs a slow fsync (1 s), in seconds.
+const LOGGED_FSYNC_BUCKET_SECS: f64 = 1.024;
+
+/// Adds the members whose log is missing, but whose metrics count as many stalls as those of the
+/// finding's member. Their disks stall too, and the p99 hides it.
+fn add_members_without_log(facts: &Facts, draft: &mut FindingBuilder) {
+    let stalls_of = |at: MemberIndex| {
+        let measured = facts.measured.iter().find(|measured| measured.member == Some(at))?;
+        let histogram = measured.histogram(Metric::WalFsync, Window::SinceStart)?;
+        let (within, total) = histogram.within(LOGGED_FSYNC_BUCKET_SECS)?;
+        let quote = measured.last()?.bucket_quote(Metric::WalFsync, LOGGED_FSYNC_BUCKET_SECS)?;
+        Some((total.saturating_sub(within), member_evidence(facts, at, &quote)))
+    };
+    let is_logged = draft.has_variant("logged") || draft.has_variant("logged-together");
+    let own = draft.members.first().and_then(|at| stalls_of(*at)).filter(|_| is_logged);
+    let Some((stalls, _)) = own.filter(|(stalls, _)| *stalls > MAX_IGNORED_SLOW_FSYNCS) else {
+        return;
+    };
+    let has_log = |at: &MemberIndex| facts.logs.iter().any(|log| log.member == Some(*at));
+    let (others, lines): (Vec<MemberIndex>, Vec<Evidence>) = (0..facts.members.len())
+        .filter(|at| !has_log(at))
+        .filter_map(|at| stalls_of(at).filter(|(n, _)| *n == stalls).map(|(_, line)| (at, line)))
+        .unzip();
+    if others.is_empty() {
+        return;
+    }
+    let members: Vec<MemberIndex> = draft.members.iter().copied().chain(others).collect();
+    draft.for_members(members).reword("logged-alike").value("stalls", stalls).show(lines);
+    if Some(draft.members.len()) == facts.voters() {
+        draft.value("shared", "");
+    }
 }
 
 /// Merges the findings of members whose disks keep stalling at the same times. Shared storage is
