@@ -6,6 +6,8 @@ pub mod digests;
 pub mod figures;
 mod kubernetes;
 mod protobuf;
+pub mod raft_snapshot;
 mod read_at;
+pub mod wal;
 
 pub use read_at::{FileSlice, ReadAt};
