@@ -117,6 +117,8 @@ fn the_process_is_confined_before_it_reads_any_evidence() {
             confined.is_some() && read.is_some() && confined < read,
             "{command}: {confined:?} {read:?}\n{trace}"
         );
+        let spool = trace.lines().position(|line| line.contains("O_TMPFILE"));
+        assert!(spool.is_some() && spool < confined, "{command} has no spool file\n{trace}");
         assert_eq!(trace.matches("landlock_restrict_self(").count(), 1, "{command}");
         assert_eq!(trace.matches("seccomp(SECCOMP_SET_MODE_FILTER").count(), 2, "{command}");
     }

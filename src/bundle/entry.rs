@@ -1,4 +1,5 @@
-//! Reads one entry: detects its type, then decodes its lines or opens it as a nested archive.
+//! Reads one entry: detects its type, then decodes its lines, opens it as a nested archive, or reads
+//! it as one of etcd's own files.
 
 use std::io::{self, Read};
 
@@ -11,11 +12,12 @@ use super::{
     },
     decode::{
         encoding::{Utf16Reader, detect_utf16},
-        file_type::{Archive, Content, detect_content, detect_content_after_hole},
+        file_type::{Archive, Content, OTHER_DATABASE, detect_content, detect_content_after_hole},
         html::{HtmlReader, is_html},
         lines::Lines,
         mail::{self, Mails},
     },
+    etcd_file::{EtcdFile, Identified, Identity, identify, skip_spare_wal},
     limits::Limits,
     source::Source,
     stream::{
@@ -25,7 +27,10 @@ use super::{
     tally::{Counted, Tally},
     walk::{Contents, Entry, EntryParser, Walk},
 };
-use crate::text::{escape, hex};
+use crate::{
+    storage::figures::Unread,
+    text::{escape, hex},
+};
 
 /// The message for an entry that fails its checksum.
 pub(super) const CHECKSUM_MISMATCH: &str =
@@ -40,10 +45,12 @@ pub(super) struct Declared {
 
 /// An entry to be read.
 pub(super) struct EntryInput<'r> {
+    /// The entry's path, or the name of a file that was given alone.
+    pub(super) name: &'r str,
     pub(super) declared: Option<Declared>,
     pub(super) from: &'r mut dyn Read,
     /// Random access to the entry's bytes, if they are stored uncompressed. Lets a nested zip
-    /// archive be read by seeking.
+    /// archive or a database be read in place.
     pub(super) bytes: Option<Bytes>,
 }
 
@@ -54,6 +61,10 @@ pub(super) enum EntryContent<T> {
     Text(T),
     /// The contents of a nested archive.
     Archive(Contents<T>),
+    /// One of etcd's own files, whose figures are not parsed yet.
+    EtcdFile(EtcdFile),
+    /// A file that is not worth a note.
+    Skipped,
 }
 
 /// The result of reading an entry: its content and any problems.
@@ -86,15 +97,16 @@ pub(super) fn read_entry<T>(
     limits: &Limits,
     each: ParseFn<'_, T>,
 ) -> Outcome<T> {
-    let EntryInput { declared: claim, from, bytes } = input;
+    let EntryInput { name, declared: claim, from, bytes } = input;
     let source = Source::new(path);
     let mut counted = Counted::new(from, tally, limits, limits.sha256);
-    let reader = Reader { source: &source, tally, limits };
-    let read = reader.read(&mut counted, bytes, each);
+    let reader = Reader { source: &source, name, tally, limits };
+    let mut read = reader.read(&mut counted, bytes, each);
     let drained = counted.skip();
     let (length, beyond) = (counted.length(), counted.exceeded_limit().map(str::to_owned));
     let (crc32, sha) = counted.checksums();
     let has_note = matches!(read, Ok((_, Some(_))));
+    let is_beyond_limit = beyond.is_some();
     let problem = match (beyond, drained, claim) {
         // The note already reports where reading stopped.
         (Some(_), ..) | (_, Err(_), _) if has_note => None,
@@ -113,6 +125,13 @@ pub(super) fn read_entry<T>(
         }
         _ => None,
     };
+    if let Ok((EntryContent::EtcdFile(file), _)) = &mut read {
+        if is_beyond_limit {
+            file.mark_unread(Unread::NoRoom);
+        } else if problem.is_some() {
+            file.mark_cut();
+        }
+    }
     let mut cuts: Vec<String> = problem.into_iter().collect();
     match read {
         Ok((content, note)) => {
@@ -128,35 +147,58 @@ pub(super) fn read_entry<T>(
     }
 }
 
-/// Reads the first bytes of an entry, skipping a leading hole of NULs, and detects the file type
-/// from them.
-fn sniff(from: &mut impl Read) -> (Head, Content) {
-    let (head, is_behind_hole) = Head::read_after_hole(from);
-    let kind = if is_behind_hole {
-        detect_content_after_hole(&head.bytes)
+/// Passes the figures of one of etcd's files to the parser, as the text of its entry.
+pub(super) fn parse_figures<T>(
+    file: EtcdFile,
+    source: &Source,
+    limits: &Limits,
+    each: ParseFn<'_, T>,
+) -> T {
+    let text = file.into_text();
+    let mut bytes = text.as_bytes();
+    each(&mut Lines::new(source.clone(), &mut bytes, limits.line_bytes))
+}
+
+/// Skips a leading hole of NULs, and detects the file type from the first bytes.
+fn sniff(head: &mut Head, from: &mut impl Read) -> Content {
+    if head.skip_hole(from) {
+        detect_content_after_hole(head.first())
     } else {
-        detect_content(&head.bytes)
-    };
-    (head, kind)
+        detect_content(head.first())
+    }
 }
 
 /// The source and the limits for reading one entry.
 struct Reader<'r> {
     source: &'r Source,
+    name: &'r str,
     tally: &'r Tally,
     limits: &'r Limits,
 }
 
 impl Reader<'_> {
-    /// Reads an entry as text, as a mail, as compressed data (one layer) or as a nested archive.
+    /// Reads an entry as one of etcd's files, as text, as a mail, as compressed data (one layer) or
+    /// as a nested archive.
     fn read<T>(
         &self,
         counted: &mut Counted<'_>,
         bytes: Option<Bytes>,
         each: ParseFn<'_, T>,
     ) -> ReadResult<T> {
-        let (head, kind) = sniff(counted);
-        let encoding = detect_utf16(&head.bytes);
+        let mut head = Head::read_from(counted);
+        let kind = match identify(self.source.path(), self.name, &mut head, counted) {
+            Some(Identity::File(file)) => {
+                return Ok(self.etcd_file(file, head, counted, bytes.as_ref(), None));
+            }
+            Some(Identity::SpareWal) => {
+                skip_spare_wal(&mut head.chain(counted), bytes.is_none(), self.tally);
+                return Ok((EntryContent::Skipped, None));
+            }
+            Some(Identity::OtherProgram) => Content::Other(OTHER_DATABASE),
+            Some(Identity::Zlib) => Content::Compressed(Compression::Zlib),
+            None => sniff(&mut head, counted),
+        };
+        let encoding = detect_utf16(head.first());
         // A tar archive's bytes are counted when its entries are read, so do not count them here
         // too.
         counted.set_counted_downstream(matches!(kind, Content::Archive(Archive::Tar)));
@@ -173,25 +215,51 @@ impl Reader<'_> {
         read
     }
 
+    fn etcd_file<T>(
+        &self,
+        identified: Identified,
+        head: Head,
+        rest: &mut dyn Read,
+        in_place: Option<&Bytes>,
+        packing: Option<Compression>,
+    ) -> (EntryContent<T>, Option<String>) {
+        let (mut file, note) =
+            EtcdFile::read(identified, head, rest, in_place, self.tally, self.limits);
+        if let Some(packing) = packing {
+            file.mark_packed(packing.name());
+        }
+        (EntryContent::EtcdFile(file), note)
+    }
+
     fn read_compressed<T>(
         &self,
         packing: Compression,
         from: &mut dyn Read,
         each: ParseFn<'_, T>,
     ) -> ReadResult<T> {
-        let (head, mut rest) = peek(packing.decompress(from));
+        let mut unpacked = packing.decompress(from);
+        let mut head = Head::read_from(&mut unpacked);
+        let kind = match identify(self.source.path(), self.name, &mut head, &mut unpacked) {
+            Some(Identity::File(file)) => {
+                self.tally.add(head.bytes.len() as u64);
+                let mut inner = Counted::new(&mut unpacked, self.tally, self.limits, false);
+                return Ok(self.etcd_file(file, head, &mut inner, None, Some(packing)));
+            }
+            Some(Identity::OtherProgram) => Content::Other(OTHER_DATABASE),
+            Some(Identity::Zlib) => Content::Compressed(Compression::Zlib),
+            _ if head.bytes.starts_with(&[0; MIN_HOLE_BYTES]) => Content::Text,
+            _ => detect_content(head.first()),
+        };
+        let mut rest = head.chain(unpacked);
         let name = packing.name();
-        match if head.starts_with(&[0; MIN_HOLE_BYTES]) {
-            Content::Text
-        } else {
-            detect_content(&head)
-        } {
+        match kind {
             Content::Text => {
                 // Count the decompressed bytes too: a small file can contain a very long text.
                 let mut inner = Counted::new(&mut rest, self.tally, self.limits, false);
-                match sniff(&mut inner) {
-                    (head, Content::Text) => {
-                        Ok(self.lines(detect_utf16(&head.bytes), &mut head.chain(inner), each))
+                let mut head = Head::read_from(&mut inner);
+                match sniff(&mut head, &mut inner) {
+                    Content::Text => {
+                        Ok(self.lines(detect_utf16(head.first()), &mut head.chain(inner), each))
                     }
                     _ => Err(format!(
                         "binary data within {name} is not read; give it as an input of its own"

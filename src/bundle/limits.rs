@@ -1,7 +1,7 @@
 //! Limits on how much of an input is read. Sizes are counted while reading; the sizes in archive
 //! headers are not trusted.
 
-use super::stream::metered::Meter;
+use super::{etcd_file::Spool, stream::metered::Meter};
 
 /// Limits for reading inputs. Anything beyond a limit is skipped and listed in the report.
 #[derive(Clone, Debug)]
@@ -30,6 +30,9 @@ pub struct Limits {
     pub ratio: u64,
     /// The number of decompressed bytes allowed before the ratio is checked.
     pub free_bytes: u64,
+    /// The number of zeros in an input's WAL and database files that [`Limits::ratio`] ignores. A
+    /// WAL file is allocated as 64 MB of zeros, and a member keeps up to six and a spare.
+    pub zero_bytes: u64,
     /// Maximum nesting depth of archives: 1 reads an archive inside a folder or archive, but no
     /// archive inside that one. Customers pack all files of a ticket, which may include per-node
     /// archives. Anything deeper is almost certainly an archive bomb.
@@ -38,6 +41,11 @@ pub struct Limits {
     /// from its end. A larger one is read sequentially and then checked against its central
     /// directory. Up to [`Limits::threads`] buffers exist at once.
     pub held_bytes: u64,
+    /// Maximum size of a packed database that is held in memory, without its trailing zeros, in
+    /// bytes. A larger one needs [`Limits::spool`].
+    pub database_bytes: u64,
+    /// The file into which larger databases are unpacked.
+    pub spool: Spool,
     /// Whether to compute the SHA-256 of each entry. This takes as long as reading a log, so it is
     /// only used to verify a bundle.
     pub sha256: bool,
@@ -60,8 +68,11 @@ impl Default for Limits {
             total_bytes: 64 << 30,
             ratio: 500,
             free_bytes: 64 << 20,
+            zero_bytes: 4 << 30,
             layers: 2,
             held_bytes: 16 << 20,
+            database_bytes: 8 << 20,
+            spool: Spool::default(),
             sha256: false,
             threads: 1,
             meter: Meter::default(),

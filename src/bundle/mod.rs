@@ -5,6 +5,7 @@ mod archive;
 mod decode;
 mod digest;
 mod entry;
+mod etcd_file;
 mod limits;
 mod manifest;
 mod open;
@@ -18,6 +19,7 @@ mod walk;
 
 pub use decode::lines::{Block, Lines};
 pub use digest::{Checksum, Digest};
+pub use etcd_file::Spool;
 pub use limits::Limits;
 pub use manifest::{
     Cost, DROPPED, EndedBy, FORMAT, MANIFEST, Manifest, ManifestError, Row, RowState, STDERR,

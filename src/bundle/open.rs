@@ -33,12 +33,15 @@ use super::{
     },
     walk::{Contents, EntryParser, Walk},
 };
-use crate::text::{escape_path, without_errno};
+use crate::{
+    storage,
+    text::{escape_path, without_errno},
+};
 
 /// An input to analyse.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// Text or `.tar` on standard input, plain or compressed.
+    /// A single file or `.tar` on standard input, plain or compressed.
     Stdin,
     /// A folder, an archive or a single file.
     Path(PathBuf),
@@ -136,6 +139,7 @@ impl Input {
             Input::Stdin => read_stream(
                 "standard input",
                 walk.limits.meter.wrap(FusedReader::new(io::stdin())),
+                None,
                 walk,
             ),
             Input::Path(path) => read_path(path, walk),
@@ -231,14 +235,16 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
     let mut file = File::open(path).map_err(open_error)?;
     let mut magic = Vec::new();
     file.by_ref().take(1024).read_to_end(&mut magic).map_err(open_error)?;
-    let is_other = is_tar(&magic) || Compression::detect(&magic).is_some();
+    let is_other = is_tar(&magic)
+        || Compression::detect(&magic).is_some()
+        || storage::detect(&magic).is_some();
     let is_zip = magic.starts_with(b"PK\x03\x04")
         || magic.starts_with(b"PK\x05\x06")
         || !is_other && ends_as_zip(&mut file);
     file.rewind().map_err(open_error)?;
     if detect_office_document(&magic).is_some() {
         let file = walk.tally.meter_file(walk.limits, file);
-        return Ok(read_single_file(file, walk));
+        return Ok(read_single_file(&escape_path(path), file, None, walk));
     }
     if is_zip {
         let file = Bytes::of_file(file).map_err(open_error)?;
@@ -246,8 +252,9 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
             .map_err(|why| OpenError::Archive { path: escape_path(path), why })?;
         return Ok(walk.finish(false));
     }
+    let bytes = file.try_clone().and_then(Bytes::of_file).map_err(open_error)?;
     let file = walk.limits.meter.wrap(file);
-    read_stream(&escape_path(path), file, walk)
+    read_stream(&escape_path(path), file, Some(bytes), walk)
 }
 
 /// The permission error as [`without_errno`] formats it. It is common because etcd's own files are
@@ -368,9 +375,11 @@ fn describe_special_file(kind: FileType) -> &'static str {
     }
 }
 
+/// Reads an input from its beginning to its end. `bytes` gives random access to it, if it is a file.
 fn read_stream<T>(
     name: &str,
     from: impl Read + Send + 'static,
+    bytes: Option<Bytes>,
     mut walk: Walk<'_, T>,
 ) -> Result<Contents<T>, OpenError> {
     // Bytes read ahead are counted only when consumed. Otherwise the point at which a limit cuts
@@ -396,13 +405,19 @@ fn read_stream<T>(
         if let Some(error) = unsupported_format_error(name, &inner) {
             return Err(error);
         }
-        return Ok(read_single_file(stream, walk));
+        walk.wrapping = Some(packing.name());
+        return Ok(read_single_file(name, stream, None, walk));
     }
     let stream = walk.tally.meter_stream(stream);
-    Ok(read_single_file(stream, walk))
+    Ok(read_single_file(name, stream, bytes, walk))
 }
 
-fn read_single_file<T>(stream: impl Read, mut walk: Walk<'_, T>) -> Contents<T> {
+fn read_single_file<T>(
+    name: &str,
+    stream: impl Read,
+    bytes: Option<Bytes>,
+    mut walk: Walk<'_, T>,
+) -> Contents<T> {
     let (head, mut stream) = peek(stream);
     if is_html_document(&head) {
         walk.unread(
@@ -410,8 +425,8 @@ fn read_single_file<T>(stream: impl Read, mut walk: Walk<'_, T>) -> Contents<T> 
             "an HTML page: where a file was expected, the site may have sent its page for logging in; fetch it again",
         );
     }
-    walk.entry(b"input", None, &mut stream);
-    if head.is_empty() && walk.has_no_notes() {
+    walk.single_file(name, &mut stream, bytes);
+    if head.is_empty() && walk.has_nothing_to_report() {
         walk.unread("input", "it is empty");
     }
     walk.finish(true)

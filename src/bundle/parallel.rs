@@ -45,7 +45,12 @@ impl ParallelEntry {
     ) -> Outcome<T> {
         match (self.open)(tally, limits) {
             Ok(Opened { mut stream, bytes }) => {
-                let given = EntryInput { declared: self.declared, from: &mut stream, bytes };
+                let given = EntryInput {
+                    name: &self.path,
+                    declared: self.declared,
+                    from: &mut stream,
+                    bytes,
+                };
                 read_entry(&self.path, given, tally, limits, each)
             }
             Err(error) => Outcome::unread(error.to_string()),

@@ -15,6 +15,9 @@ use super::{
     stream::metered::{Meter, Metered},
 };
 
+/// The kind of error with which [`Counted`] reports a limit.
+pub(super) const LIMIT_ERROR: io::ErrorKind = io::ErrorKind::QuotaExceeded;
+
 /// The running totals of one input: bytes read from its files, bytes produced and entries seen.
 #[derive(Debug, Default)]
 pub(super) struct Tally {
@@ -34,6 +37,8 @@ pub(super) struct Tally {
 struct Counts {
     /// Bytes produced, summed over all layers of compression.
     out: AtomicU64,
+    /// The part of `out` that consists of zeros which etcd's own files are expected to have.
+    zeros: AtomicU64,
     /// Entries seen, whether or not they were read.
     entries: AtomicU64,
     /// The total length of the entries' paths, in bytes.
@@ -53,6 +58,11 @@ fn get(count: &AtomicU64) -> u64 {
 }
 
 impl Counts {
+    /// Returns the bytes produced that count towards the compression ratio.
+    fn growth(&self, limits: &Limits) -> u64 {
+        get(&self.out).saturating_sub(get(&self.zeros).min(limits.zero_bytes))
+    }
+
     /// Returns a message if the limit on entries or on path bytes is exceeded.
     fn exceeded_limit(&self, limits: &Limits) -> Option<String> {
         if get(&self.entries) > limits.entries as u64 {
@@ -142,7 +152,13 @@ impl Tally {
         self.count(|counts| &counts.paths, path.len() as u64);
     }
 
-    fn add(&self, bytes: u64) {
+    /// Exempts zeros that were already counted from the compression ratio.
+    pub(super) fn count_expected_zeros(&self, bytes: u64) {
+        self.count(|counts| &counts.zeros, bytes);
+    }
+
+    /// Counts bytes that were produced.
+    pub(super) fn add(&self, bytes: u64) {
         self.count(|counts| &counts.out, bytes);
     }
 
@@ -171,9 +187,10 @@ impl Tally {
         }
         let (out, read) = (get(&self.counts.out), self.consumed.bytes());
         let within = self.input_len.map_or(read, |whole| whole.min(read));
+        let growth = self.counts.growth(limits);
         if out >= limits.total_bytes {
             Some(format!("more than {} bytes come out of the input", limits.total_bytes))
-        } else if within > 0 && out > limits.free_bytes && out / limits.ratio > within {
+        } else if within > 0 && growth > limits.free_bytes && growth / limits.ratio > within {
             Some(format!(
                 "the input unpacks to more than {} times its size, as no logs do",
                 limits.ratio
@@ -190,8 +207,9 @@ impl Tally {
         all: &SharedCounts,
         limits: &Limits,
     ) -> Option<String> {
-        let (out, within) = (get(&self.counts.out), self.consumed.bytes());
-        let grows = within > 0 && out / limits.ratio > within;
+        let (growth, within) = (self.counts.growth(limits), self.consumed.bytes());
+        let grows = within > 0 && growth / limits.ratio > within
+            || get(&all.counts.zeros) > limits.zero_bytes;
         if grows || get(&all.counts.out) >= limits.total_bytes {
             all.may_exceed_limit.store(true, Ordering::Relaxed);
         }
@@ -283,7 +301,7 @@ impl Read for Counted<'_> {
             };
         }
         if let Some(why) = &self.exceeded_limit {
-            return Err(io::Error::other(why.clone()));
+            return Err(io::Error::new(LIMIT_ERROR, why.clone()));
         }
         let n = self.from.read(into)?;
         let bytes = into.get(..n).unwrap_or_default();

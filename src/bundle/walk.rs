@@ -10,11 +10,12 @@ use super::{
     archive::name_conflicts::{EntrySummary, find_name_conflicts},
     decode::{file_type::is_type_without_evidence, lines::Lines},
     digest::{Checksum, Digest},
-    entry::{Declared, EntryContent, EntryInput, Outcome, read_entry},
+    entry::{Declared, EntryContent, EntryInput, Outcome, parse_figures, read_entry},
     limits::Limits,
     parallel::{Opened, ParallelEntry},
     path::{common_top, normalise},
     source::Source,
+    stream::random_access::Bytes,
     tally::Tally,
 };
 use crate::text::Untrusted;
@@ -63,8 +64,8 @@ impl Unread {
         Self { is_cut: true, ..Self::new(path, why) }
     }
 
-    /// Whether the entry might contain evidence. etcd's binary data, programs, special files and
-    /// empty files contain none that can be read.
+    /// Whether the entry might contain evidence. Programs, their databases, special files and
+    /// empty files contain none.
     pub fn may_contain_evidence(&self) -> bool {
         const NO_FILES: [&str; 5] =
             ["a symbolic link", "a named pipe", "a socket", "a device", "it is empty"];
@@ -166,6 +167,10 @@ pub(super) struct Walk<'a, T> {
     pub(super) limits: &'a Limits,
     /// The input's running totals.
     pub(super) tally: Tally,
+    /// The archive format or compression directly around the entries.
+    pub(super) wrapping: Option<&'static str>,
+    /// Whether the archive is cut or fails a checksum.
+    is_damaged: bool,
     each: EntryParser<'a, T>,
     entries: Vec<(String, Entry<EntryContent<T>>)>,
     /// Entries that are read after all have been listed.
@@ -188,6 +193,8 @@ impl<'a, T> Walk<'a, T> {
         Self {
             limits,
             tally,
+            wrapping: None,
+            is_damaged: false,
             each,
             entries: Vec::new(),
             parallel: Vec::new(),
@@ -207,6 +214,18 @@ impl<'a, T> Walk<'a, T> {
     /// Records an entry that is truncated or damaged.
     pub(super) fn cut(&mut self, path: &str, why: impl Into<String>) {
         self.note(path, why.into(), true);
+    }
+
+    /// Records that the archive itself is cut or damaged.
+    pub(super) fn damaged(&mut self, why: String) {
+        self.mark_damaged();
+        self.unread("", why);
+    }
+
+    /// Keeps the backups in this archive from counting as restorable. A limit also ends a stream
+    /// with an error, but is no damage.
+    pub(super) fn mark_damaged(&mut self) {
+        self.is_damaged |= self.tally.exceeded_byte_limit(self.limits).is_none();
     }
 
     /// Records that the archive is empty, which does not count as truncation.
@@ -254,9 +273,12 @@ impl<'a, T> Walk<'a, T> {
         true
     }
 
-    /// Whether no notes have been recorded yet.
-    pub(super) fn has_no_notes(&self) -> bool {
-        self.unread.is_empty() && self.refused.is_empty()
+    /// Whether neither a note nor one of etcd's files has been recorded yet.
+    pub(super) fn has_nothing_to_report(&self) -> bool {
+        let mut contents = self.entries.iter().map(|(_, entry)| &entry.content);
+        self.unread.is_empty()
+            && self.refused.is_empty()
+            && !contents.any(|content| matches!(content, EntryContent::EtcdFile(_)))
     }
 
     /// Records a folder.
@@ -275,7 +297,16 @@ impl<'a, T> Walk<'a, T> {
         from: &mut dyn Read,
     ) {
         let Some(path) = self.accept_path(raw_path) else { return };
-        let given = EntryInput { declared, from, bytes: None };
+        let given = EntryInput { name: &path, declared, from, bytes: None };
+        let outcome =
+            read_entry(&path, given, &self.tally, self.limits, &mut |lines| self.each.parse(lines));
+        self.record_outcome(path, outcome);
+    }
+
+    /// Reads a file that is the whole input. It is cited as `input`, whatever its `name`.
+    pub(super) fn single_file(&mut self, name: &str, from: &mut dyn Read, bytes: Option<Bytes>) {
+        let Some(path) = self.accept_path(b"input") else { return };
+        let given = EntryInput { name, declared: None, from, bytes };
         let outcome =
             read_entry(&path, given, &self.tally, self.limits, &mut |lines| self.each.parse(lines));
         self.record_outcome(path, outcome);
@@ -386,6 +417,19 @@ impl<T> Walk<'_, T> {
             match content {
                 _ if copies.contains(&at) => {}
                 EntryContent::Text(content) => {
+                    source.strip_top(cut);
+                    entries.push(Entry { source, length, crc32, sha256, content });
+                }
+                EntryContent::Skipped => {}
+                EntryContent::EtcdFile(mut file) => {
+                    if self.is_damaged {
+                        file.mark_archive_damaged();
+                    }
+                    if let Some(wrapping) = self.wrapping {
+                        file.mark_packed(wrapping);
+                    }
+                    let each = &mut |lines: &mut Lines<'_>| self.each.parse(lines);
+                    let content = parse_figures(file, &source, self.limits, each);
                     source.strip_top(cut);
                     entries.push(Entry { source, length, crc32, sha256, content });
                 }

@@ -7,7 +7,9 @@ use std::{
 
 use clap::ValueEnum;
 
-use super::{Exit, confined, each, explain, output::Output, processors::processors, progress};
+use super::{
+    Exit, confined, each, explain, limits, output::Output, processors::processors, progress,
+};
 use crate::{
     analyze,
     bundle::{Input, Limits},
@@ -22,8 +24,8 @@ use crate::{
 /// What to analyse, and how to tell it.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Folders, archives (.tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2, .zip) or text files of one
-    /// cluster; - for standard input
+    /// Folders, archives (.tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2, .zip), text files, or etcd's
+    /// own files (a snapshot, a db, data directories) of one cluster; - for standard input
     #[arg(required = true, value_name = "INPUT")]
     inputs: Vec<PathBuf>,
     /// Analyse each input on its own, and print one line of JSON for each
@@ -139,11 +141,12 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let read: Vec<&Path> =
         arguments.inputs.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
     let to = output.open(arguments.output.as_deref().filter(|_| will_write_report), &read)?;
+    let limits = limits::with_spool();
     arguments.confined.enter(&arguments.inputs, arguments.verbose, output)?;
     // With `--each`, the inputs are read in parallel, so each gets a share of the processors.
     let threads =
         if arguments.each { (processors() / inputs.len().max(1)).max(1) } else { processors() };
-    let limits = Limits { threads, ..Limits::default() };
+    let limits = Limits { threads, ..limits };
     if arguments.each {
         let mut exit = Exit::Ok;
         output.data_to(to, |out| {

@@ -58,7 +58,7 @@ fn print_summary(
 ) -> Exit {
     let mut diagnosis = match analyze::analyze(
         &[Input::Path(collected.path.clone())],
-        &Limits { threads: processors(), ..Limits::default() },
+        &Limits { threads: processors(), ..super::limits::with_spool() },
         words,
     ) {
         Ok(diagnosis) => diagnosis,

@@ -151,8 +151,9 @@ fn read(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option<
     if arguments.inputs.is_empty() {
         return Ok(None);
     }
+    let limits = super::limits::with_spool();
     arguments.confined.enter(&arguments.inputs, false, output)?;
-    let limits = Limits { threads: processors(), ..Limits::default() };
+    let limits = Limits { threads: processors(), ..limits };
     let inputs = inputs(&arguments.inputs);
     let read = progress::watch(&limits.meter, &inputs, output, &words.shell, || {
         analyze::read(&inputs, &limits)

@@ -5,7 +5,15 @@ use std::{
     path::PathBuf,
 };
 
-use super::{Exit, analyze::inputs, confined, output::Output, processors::processors};
+use super::{
+    Exit,
+    analyze::inputs,
+    confined,
+    figures::{self, InputFigures},
+    limits,
+    output::Output,
+    processors::processors,
+};
 use crate::{
     analyze::{self, EntryRow, Evidence, Share},
     bundle::Limits,
@@ -16,7 +24,7 @@ use crate::{
 /// What to look into.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Folders, archives or text files; - for standard input
+    /// Folders, archives, text files or etcd's own files; - for standard input
     #[arg(required = true, value_name = "INPUT")]
     inputs: Vec<PathBuf>,
     /// Also print the length and checksums of each file, and check a bundle against its manifest
@@ -25,13 +33,26 @@ pub(super) struct Arguments {
     /// Also print which known messages each log has: their ids, how often, and the error in them
     #[arg(long)]
     messages: bool,
+    /// Print only the figures of databases, WAL files and .snap files: the lines that a report
+    /// cites, and all that `collect` packs of these files
+    #[arg(long, conflicts_with_all = ["hashes", "messages"])]
+    figures: bool,
     #[command(flatten)]
     confined: confined::Confined,
 }
 
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
+    let limits = limits::with_spool();
     arguments.confined.enter(&arguments.inputs, false, output)?;
-    let limits = Limits { sha256: arguments.hashes, threads: processors(), ..Limits::default() };
+    let limits = Limits { sha256: arguments.hashes, threads: processors(), ..limits };
+    if arguments.figures {
+        let inputs = inputs(&arguments.inputs);
+        let read: Result<Vec<_>, _> =
+            inputs.iter().map(|input| InputFigures::read(input, &limits)).collect();
+        let read = read.map_err(|error| output.usage_error(error))?;
+        output.data(|out| figures::print_all(&read, out))?;
+        return Ok(Exit::Ok);
+    }
     let shares = analyze::look(&inputs(&arguments.inputs), &limits)
         .map_err(|error| output.usage_error(error))?;
     output.data(|out| print_all(&shares, arguments, output.width(), out))?;

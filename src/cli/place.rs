@@ -112,7 +112,7 @@ fn first_with_free_space(
 }
 
 /// Returns the folders for temporary files, disk-backed ones first.
-fn temporary_folders() -> impl Iterator<Item = PathBuf> {
+pub(super) fn temporary_folders() -> impl Iterator<Item = PathBuf> {
     let tmpdir = env::var_os("TMPDIR").map(PathBuf::from).filter(|folder| folder.is_absolute());
     tmpdir.into_iter().chain(["/var/tmp", "/tmp"].map(PathBuf::from))
 }

@@ -54,6 +54,7 @@ enum FixtureResult {
 }
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
+    let limits = super::limits::with_spool();
     // `--bless` writes into the fixture folders, which the sandbox would block.
     if !arguments.bless {
         arguments.confined.enter(&arguments.folders, false, output)?;
@@ -72,7 +73,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let mut count = Count::default();
     output.data(|out| {
         let mut written = Ok(());
-        verify_all(&fixtures, words, arguments, |fixture, result| {
+        verify_all(&fixtures, &limits, words, arguments, |fixture, result| {
             let lines = count.record(fixture, &result, arguments.bless);
             // Print each result as it arrives. If the output is closed, carry on: the exit code
             // covers all fixtures.
@@ -159,6 +160,7 @@ fn find(folder: &Path, fixtures: &mut Vec<PathBuf>) -> io::Result<()> {
 /// order, as soon as all earlier ones are done.
 fn verify_all(
     fixtures: &[PathBuf],
+    limits: &Limits,
     words: &Words,
     arguments: &Arguments,
     mut on_result: impl FnMut(&Path, FixtureResult),
@@ -172,7 +174,7 @@ fn verify_all(
                 while let Some((at, fixture)) =
                     fixtures.iter().enumerate().nth(next.fetch_add(1, Ordering::Relaxed))
                 {
-                    if done.send((at, verify(fixture, words, arguments))).is_err() {
+                    if done.send((at, verify(fixture, limits, words, arguments))).is_err() {
                         return;
                     }
                 }
@@ -193,13 +195,12 @@ fn verify_all(
     });
 }
 
-fn verify(fixture: &Path, words: &Words, arguments: &Arguments) -> FixtureResult {
+fn verify(fixture: &Path, limits: &Limits, words: &Words, arguments: &Arguments) -> FixtureResult {
     let Arguments { bless, strict, .. } = *arguments;
-    let diagnosis =
-        match analyze::analyze(&[Input::Path(fixture.to_owned())], &Limits::default(), words) {
-            Ok(diagnosis) => diagnosis,
-            Err(error) => return FixtureResult::Unreadable(error.to_string()),
-        };
+    let diagnosis = match analyze::analyze(&[Input::Path(fixture.to_owned())], limits, words) {
+        Ok(diagnosis) => diagnosis,
+        Err(error) => return FixtureResult::Unreadable(error.to_string()),
+    };
     let got = expectation(&diagnosis);
     let file = fixture.join("expected.json");
     let expected = match fs::read_to_string(&file) {

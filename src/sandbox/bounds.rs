@@ -6,8 +6,8 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 /// dictionary (80 MiB) and the threads' stacks and heaps, much of which is never touched.
 const MAX_ADDRESS_SPACE_BYTES: u64 = 4 << 30;
 
-/// Maximum size of a written file, in bytes. A report has a few megabytes.
-const MAX_FILE_BYTES: u64 = 4 << 30;
+/// Maximum size of a written file, in bytes. The spool file holds one entry, which may have 32 GiB.
+const MAX_FILE_BYTES: u64 = 32 << 30;
 
 /// Sets the resource limits, never raising an existing one.
 pub(super) fn set() -> Result<(), String> {

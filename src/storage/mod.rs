@@ -2,6 +2,7 @@
 //! and trusts no length, offset or count in what it reads.
 
 pub mod database;
+mod detect;
 pub mod digests;
 pub mod figures;
 mod kubernetes;
@@ -10,4 +11,5 @@ pub mod raft_snapshot;
 mod read_at;
 pub mod wal;
 
+pub use detect::{DETECT_BYTES, claimed_bytes, detect};
 pub use read_at::{FileSlice, ReadAt};

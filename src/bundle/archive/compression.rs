@@ -1,9 +1,10 @@
-//! Decompresses one layer of gzip, xz, zstd or bzip2. Supports several members in one stream and
-//! limits the memory that a stream may request.
+//! Decompresses one layer of gzip, xz, zstd, bzip2 or zlib. Supports several members in one stream
+//! and limits the memory that a stream may request.
 
 use std::io::{self, BufRead, BufReader, Read};
 
 use bzip2::bufread::MultiBzDecoder;
+use flate2::bufread::ZlibDecoder;
 use lzma_rust2::XzReader;
 use ruzstd::decoding::{
     BlockDecodingStrategy, FrameDecoder,
@@ -28,6 +29,8 @@ pub(in crate::bundle) enum Compression {
     Xz,
     Zstd,
     Bzip2,
+    /// Never detected by its header alone, which a text can have too.
+    Zlib,
 }
 
 impl Compression {
@@ -52,6 +55,7 @@ impl Compression {
             Self::Xz => "xz",
             Self::Zstd => "zstd",
             Self::Bzip2 => "bzip2",
+            Self::Zlib => "zlib",
         }
     }
 
@@ -65,6 +69,7 @@ impl Compression {
             }
             Self::Zstd => Decompressor::Zstd(Box::new(Frames::new(from))),
             Self::Bzip2 => Decompressor::Bzip2(MultiBzDecoder::new(from)),
+            Self::Zlib => Decompressor::Zlib(Box::new(ZlibDecoder::new(from))),
         }
     }
 }
@@ -75,6 +80,7 @@ pub(in crate::bundle) enum Decompressor<R: Read> {
     Xz(Box<XzReader<BufReader<R>>>),
     Zstd(Box<Frames<BufReader<R>>>),
     Bzip2(MultiBzDecoder<BufReader<R>>),
+    Zlib(Box<ZlibDecoder<BufReader<R>>>),
 }
 
 impl<R: Read> Read for Decompressor<R> {
@@ -84,6 +90,7 @@ impl<R: Read> Read for Decompressor<R> {
             Self::Xz(stream) => stream.read(into),
             Self::Zstd(stream) => stream.read(into),
             Self::Bzip2(stream) => stream.read(into),
+            Self::Zlib(stream) => stream.read(into),
         }
     }
 }
@@ -115,6 +122,9 @@ impl<R: BufRead> Frames<R> {
                     ..
                 })) => {
                     io::copy(&mut self.from.by_ref().take(u64::from(length)), &mut io::sink())?;
+                }
+                Err(error @ FrameDecoderError::WindowSizeTooBig { .. }) => {
+                    return Err(io::Error::new(io::ErrorKind::OutOfMemory, error));
                 }
                 Err(error) => return Err(io::Error::other(error)),
             }

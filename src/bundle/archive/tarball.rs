@@ -52,6 +52,7 @@ impl<R: Read> Read for BudgetedReader<'_, R> {
 
 /// Reads all entries.
 pub(in crate::bundle) fn read_tar<T>(stream: impl Read, walk: &mut Walk<'_, T>) {
+    walk.wrapping = Some("tar");
     let budget = HeaderBudget::default();
     let mut archive = tar::Archive::new(BudgetedReader { from: stream, budget: &budget });
     let entries = match archive.entries() {
@@ -95,7 +96,9 @@ fn read_entries<T, R: Read>(
             }
             Err(error) => {
                 let error = escape(&error.to_string()).to_string();
-                walk.unread("", format!("the archive is cut off or damaged behind {last}, the rest is missing: {error}"));
+                walk.damaged(format!(
+                    "the archive is cut off or damaged behind {last}, the rest is missing: {error}"
+                ));
                 return (false, last);
             }
         };
@@ -229,10 +232,9 @@ fn describe_special_entry(kind: EntryType) -> String {
 /// checksum of a compressed stream.
 fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Walk<'_, T>) {
     if is_ended {
-        return walk.unread(
-            "",
-            format!("the archive has no end behind {last}: it may have been cut off there"),
-        );
+        return walk.damaged(format!(
+            "the archive has no end behind {last}: it may have been cut off there"
+        ));
     }
     let mut counted = Counted::new(stream, &walk.tally, walk.limits, false);
     let mut block = [0; 4096];
@@ -252,10 +254,10 @@ fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Wal
                     .to_owned();
             }
             Err(error) => {
-                break format!(
+                return walk.damaged(format!(
                     "behind its last entry the archive is damaged: {}",
                     escape(&error.to_string())
-                );
+                ));
             }
         }
     };

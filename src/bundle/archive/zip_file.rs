@@ -31,6 +31,7 @@ pub(in crate::bundle) fn read_zip<T>(
     archive: &Bytes,
     walk: &mut Walk<'_, T>,
 ) -> Result<(), String> {
+    walk.wrapping = Some("zip");
     let mut file = walk.tally.meter_file(walk.limits, archive.reader());
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
     walk.tally.set_input_len(archive.length());
@@ -74,7 +75,7 @@ pub(in crate::bundle) fn read_zip<T>(
                 let rest = format!(
                     "the archive's directory is damaged behind entry {number}, the rest is missing"
                 );
-                walk.unread("", format!("{rest}: {}", failed(error)));
+                walk.damaged(format!("{rest}: {}", failed(error)));
                 return Ok(());
             }
         }

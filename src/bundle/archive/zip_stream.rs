@@ -17,6 +17,7 @@ pub(in crate::bundle) fn read_stream<T>(
     stream: impl Read,
     walk: &mut Walk<'_, T>,
 ) -> Result<(), String> {
+    walk.wrapping = Some("zip");
     let mut stream = Forward::new(stream);
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
     match read_in_order(&mut stream, walk).map_err(failed)? {
@@ -24,7 +25,7 @@ pub(in crate::bundle) fn read_stream<T>(
             return Err("no entry stands at its beginning: give it as an input of its own".into());
         }
         Stop::LimitReached => {}
-        Stop::Broken(stopped) => walk.unread("", format!("{TRUNCATED_NOTE}; {stopped}")),
+        Stop::Broken(stopped) => walk.damaged(format!("{TRUNCATED_NOTE}; {stopped}")),
         Stop::Directory(read) => {
             if !directory_matches(&mut stream, read).unwrap_or(false) {
                 let max_bytes = walk.limits.held_bytes;

@@ -69,7 +69,7 @@ pub(in crate::bundle) fn read_truncated<T>(
         }
         Stop::Broken(stopped) => stopped,
     };
-    walk.unread("", format!("{TRUNCATED_NOTE}; {stopped}"));
+    walk.damaged(format!("{TRUNCATED_NOTE}; {stopped}"));
     Ok(true)
 }
 
@@ -201,6 +201,7 @@ fn read_unsized<T>(
     };
     if !is_folder && sums.crc32 != crc32 {
         walk.cut(&String::from_utf8_lossy(path), CHECKSUM_MISMATCH);
+        walk.mark_damaged();
     }
     Ok(End::At(sums.end))
 }

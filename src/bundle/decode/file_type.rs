@@ -31,9 +31,9 @@ impl Archive {
 }
 
 const IMAGE: &str = "an image, which is not read: ask for the text, that is the command that is seen in it, with its output";
-const WAL: &str = "a write-ahead log of etcd, binary data: ask for `ls -l` of its folder and the log of the member";
-const SNAP: &str = "a snapshot of etcd's old store, binary data: ask for `ls -l` of its folder and the log of the member";
-const DB: &str = "a database of etcd, binary data: ask for `etcdutl snapshot status FILE -w json` or `etcdctl snapshot status FILE -w json`";
+/// The description of a bbolt file that is not etcd's.
+pub(in crate::bundle) const OTHER_DATABASE: &str = "a database of a container runtime";
+const SQLITE_MAGIC: &[u8] = b"SQLite format 3\0";
 const SQLITE: &str = "a database of SQLite: binary data";
 const PROGRAM: &str = "a program";
 const SPLIT: &str =
@@ -70,17 +70,15 @@ const MAGIC: &[(&[u8], &str)] = &[
         b"\x0a\x0d\x0d\x0a",
         "a packet capture: ask for `tcpdump -nr FILE` of the minutes in question",
     ),
-    (b"SQLite format 3\0", SQLITE),
+    (SQLITE_MAGIC, SQLITE),
 ];
 
 pub(in crate::bundle) fn detect_content(head: &[u8]) -> Content {
     if let Some(packing) = Compression::detect(head) {
         return Content::Compressed(packing);
     }
-    if let Some(what) = detect_office_document(head)
-        .or_else(|| detect_etcd_data(head))
-        .or_else(|| detect_elf(head))
-        .or_else(|| detect_image(head))
+    if let Some(what) =
+        detect_office_document(head).or_else(|| detect_elf(head)).or_else(|| detect_image(head))
     {
         return Content::Other(what);
     }
@@ -123,7 +121,7 @@ pub(in crate::bundle) fn detect_content_after_hole(head: &[u8]) -> Content {
 
 /// Whether the reason for skipping an entry names a file type that contains no readable evidence.
 pub(in crate::bundle) fn is_type_without_evidence(why: &str) -> bool {
-    [WAL, SNAP, DB, SQLITE, PROGRAM, EMPTY_ZIP].iter().any(|what| why.starts_with(what))
+    [OTHER_DATABASE, SQLITE, PROGRAM, EMPTY_ZIP].iter().any(|what| why.starts_with(what))
 }
 
 /// Whether the bytes are as evenly distributed as compressed or encrypted data, in which a tenth
@@ -158,6 +156,11 @@ pub(in crate::bundle) fn is_html_document(head: &[u8]) -> bool {
         .any(|tag| begin.get(..tag.len()).is_some_and(|b| b.eq_ignore_ascii_case(tag)))
 }
 
+/// Whether the data is a database of SQLite, as k3s keeps one in place of etcd.
+pub(in crate::bundle) fn is_sqlite(head: &[u8]) -> bool {
+    head.starts_with(SQLITE_MAGIC)
+}
+
 /// POSIX and GNU tar write `ustar` at byte 257 of the first header.
 pub(in crate::bundle) fn is_tar(head: &[u8]) -> bool {
     head.get(257..262) == Some(b"ustar")
@@ -187,23 +190,6 @@ pub(in crate::bundle) fn detect_office_document(head: &[u8]) -> Option<&'static 
         first.starts_with(name) || (name.starts_with(b"mimetype") && first.starts_with(b"mimetype"))
     };
     names.iter().any(is_named).then_some(OFFICE)
-}
-
-/// Detects etcd's data files. A WAL starts with an eight-byte length and a checksum record (type
-/// 4). A v2 store snapshot is a checksum and one JSON field. A bbolt database has its magic number
-/// in the first page.
-fn detect_etcd_data(head: &[u8]) -> Option<&'static str> {
-    let is_wal = head.get(8..11) == Some(b"\x08\x04\x10") && head.get(2..7) == Some(&[0; 5]);
-    let is_snap = || {
-        let field =
-            head.strip_prefix(b"\x08")?.iter().skip(1).take(5).position(|b| *b == 0x12)? + 2;
-        let json = head.get(field + 1..)?.iter().take(12).position(|b| *b == b'{')?;
-        head.get(field + 1 + json..)?.starts_with(b"{\"").then_some(SNAP)
-    };
-    if is_wal {
-        return Some(WAL);
-    }
-    if head.get(16..20) == Some(b"\xed\xda\x0c\xed") { Some(DB) } else { is_snap() }
 }
 
 fn detect_elf(head: &[u8]) -> Option<&'static str> {
@@ -248,13 +234,6 @@ mod tests {
             (zip(b"docProps/app.xml"), OFFICE),
             (zip(b"etcd.log"), "a zip archive"),
             ([[b'x'; 257].as_slice(), b"ustar\x0000"].concat(), "a tar archive"),
-            (b"\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0 \0\0\0\0\0\0\0".to_vec(), WAL),
-            (b"\x0e\0\0\0\0\0\0\x82\x08\x04\x10\xbb\x81\xc7\xfc\x05".to_vec(), WAL),
-            (
-                b"\x08\xf5\xd3\xf9\xd9\x0b\x12\xca7\x0a\xb27{\"Root\":{\"Path\":\"/\",".to_vec(),
-                SNAP,
-            ),
-            ([[0; 16].as_slice(), b"\xed\xda\x0c\xed\x02\0\0\0"].concat(), DB),
         ] {
             assert_eq!(describe(&head), expected);
         }

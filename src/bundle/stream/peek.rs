@@ -27,6 +27,7 @@ impl<R: Read> Read for Interrupted<R> {
 }
 
 /// The first bytes of a stream, and any error that occurred while reading them.
+#[derive(Default)]
 pub(in crate::bundle) struct Head {
     pub(in crate::bundle) bytes: Vec<u8>,
     error: Option<io::Error>,
@@ -40,23 +41,34 @@ impl Head {
         Self { bytes, error }
     }
 
-    /// Reads the first bytes after a leading hole of NULs, and returns whether there was a hole.
+    /// Returns the bytes by which the file type is detected, however many more were read.
+    pub(in crate::bundle) fn first(&self) -> &[u8] {
+        self.bytes.get(..PEEK_BYTES).unwrap_or(&self.bytes)
+    }
+
+    /// Reads on until there are `length` bytes, or the stream ends or fails.
+    pub(in crate::bundle) fn extend_to(&mut self, length: usize, from: &mut impl Read) {
+        if self.error.is_none() {
+            let missing = length.saturating_sub(self.bytes.len());
+            self.error = from.take(missing as u64).read_to_end(&mut self.bytes).err();
+        }
+    }
+
+    /// Moves on to the bytes after a leading hole of NULs, and returns whether there was a hole.
     /// logrotate's `copytruncate` leaves one if the writer is not in append mode and continues at
     /// its old offset.
-    pub(in crate::bundle) fn read_after_hole(from: &mut impl Read) -> (Self, bool) {
+    pub(in crate::bundle) fn skip_hole(&mut self, from: &mut impl Read) -> bool {
         let hole = |head: &Self| head.bytes.iter().take_while(|byte| **byte == 0).count();
-        let mut head = Self::read_from(from);
-        if hole(&head) < MIN_HOLE_BYTES {
-            return (head, false);
+        if hole(self) < MIN_HOLE_BYTES {
+            return false;
         }
-        while hole(&head) == PEEK_BYTES && head.error.is_none() {
-            head = Self::read_from(from);
+        while hole(self) >= self.bytes.len().max(PEEK_BYTES) && self.error.is_none() {
+            *self = Self::read_from(from);
         }
-        let length = hole(&head);
-        head.bytes.drain(..length);
-        head.error =
-            head.error.or_else(|| from.take(length as u64).read_to_end(&mut head.bytes).err());
-        (head, true)
+        let length = hole(self);
+        self.bytes.drain(..length);
+        self.extend_to(PEEK_BYTES, from);
+        true
     }
 
     /// Reassembles the stream from these bytes and the rest.

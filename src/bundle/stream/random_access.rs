@@ -7,6 +7,8 @@ use std::{
     sync::Arc,
 };
 
+use crate::storage::ReadAt;
+
 /// A range of bytes in a file or in memory. Clones share the underlying storage.
 #[derive(Clone, Debug)]
 pub(in crate::bundle) struct Bytes {
@@ -58,6 +60,16 @@ impl Bytes {
     /// or are not on a disk.
     pub(in crate::bundle) fn reader_to_the_end(&self) -> Reader {
         Reader { bytes: Self { length: u64::MAX - self.at, ..self.clone() }, at: 0 }
+    }
+}
+
+impl ReadAt for Bytes {
+    fn size(&self) -> u64 {
+        self.length
+    }
+
+    fn read_exact_at(&self, buffer: &mut [u8], offset: u64) -> io::Result<()> {
+        Reader { bytes: self.clone(), at: offset }.read_exact(buffer)
     }
 }
 

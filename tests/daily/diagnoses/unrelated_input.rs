@@ -97,17 +97,10 @@ fn a_users_guess_is_only_a_possible_cause() {
 #[test]
 fn binary_input_is_identified_with_advice_on_what_to_send() {
     let docx = [b"PK\x03\x04".as_slice(), &[0; 26], b"[Content_Types].xml"].concat();
-    let database = [[0; 16].as_slice(), b"\xed\xda\x0c\xed\x02\0\0\0"].concat();
     for (bytes, what) in [
         (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR".to_vec(), "ask for the text"),
         (b"\xff\xd8\xff\xe0\0\x10JFIF".to_vec(), "ask for the text"),
         (b"%PDF-1.7\n".to_vec(), "ask for the text"),
-        (b"\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0".to_vec(), "a write-ahead log of etcd"),
-        (
-            b"\x08\xf5\xd3\xf9\xd9\x0b\x12\xca7\x0a\xb27{\"Root\":{\"Path\":\"/\"}}".to_vec(),
-            "a snapshot of etcd",
-        ),
-        (database, "snapshot status"),
         (docx, "a document of an office program"),
     ] {
         let evidence = crate::analysis::read_files(&[("x", &bytes)]);

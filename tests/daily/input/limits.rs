@@ -234,6 +234,8 @@ fn the_default_limits_match_the_documentation() {
         ratio,
         free_bytes,
         held_bytes,
+        zero_bytes,
+        database_bytes,
         ..
     } = Limits::default();
     let format_size = |bytes: u64| {
@@ -256,6 +258,8 @@ fn the_default_limits_match_the_documentation() {
             "| growth of an input by unpacking, from {} on | {ratio} times |",
             format_size(free_bytes)
         ),
+        format!("its stated size and 64 MiB, {} |", format_size(zero_bytes)),
+        format!("| a packed database, held in memory | {} |", format_size(database_bytes)),
         format!("| a line | {} |", small(line_bytes)),
         format!("| a zip archive in an archive, held in memory | {} for", format_size(held_bytes)),
     ] {

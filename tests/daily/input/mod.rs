@@ -2,6 +2,7 @@
 
 mod attachments;
 mod determinism;
+mod etcd_files;
 mod exports;
 mod hostile;
 mod limits;
