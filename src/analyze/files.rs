@@ -9,7 +9,10 @@ use crate::{
 
 /// Returns the answers, if the evidence has any of etcd's files.
 pub(super) fn files(facts: &Facts) -> Option<Files> {
-    let files = Files { backups: backups(facts).iter().map(backup_row).collect() };
+    let files = Files {
+        backups: backups(facts).iter().map(backup_row).collect(),
+        databases: super::databases::rows(facts),
+    };
     (files != Files::default()).then_some(files)
 }
 

@@ -38,6 +38,8 @@ pub struct ApiServer {
     pub log_read_at: Option<When>,
     /// The last two samples of the metrics of the API server that kubectl asked from this host.
     pub metrics: Vec<ResourceMetrics>,
+    /// The numbers of its keys in etcd, as must-gather counts them.
+    pub key_counts: Option<ResourceMetrics>,
 }
 
 impl ApiServer {
@@ -67,6 +69,7 @@ impl ApiServer {
                 self.log_read_at = read_at;
             }
             ApiServerFile::Log(_) => {}
+            ApiServerFile::KeyCounts(counts) => self.key_counts = Some(counts),
             ApiServerFile::Metrics(sample) => {
                 self.metrics = self.metrics.pop().into_iter().chain([sample]).collect();
             }

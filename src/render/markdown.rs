@@ -28,6 +28,10 @@ const MAX_FACT_COLUMNS: usize = 160;
 /// Maximum number of other findings, and of gaps in the evidence.
 const MAX_FOLDED_ITEMS: usize = 8;
 
+/// Maximum number of rows in the table of prefixes, and in that of keys.
+const MAX_PREFIXES: usize = 8;
+const MAX_KEYS: usize = 3;
+
 /// Writes the ticket.
 ///
 /// # Errors
@@ -38,6 +42,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     ticket.steps(out)?;
     ticket.means(out)?;
     ticket.evidence(out)?;
+    ticket.database(out)?;
     ticket.members(out)?;
     ticket.folded(out)?;
     ticket.why(out)?;
@@ -125,6 +130,31 @@ impl Ticket<'_> {
         table(out, &text.evidence_columns, lines.iter().take(MOST_LINES).map(cells))?;
         super::fsync::why_tolerated(self.diagnosis, &self.answer, text)
             .map_or(Ok(()), |why| writeln!(out, "\n{}", plain(&why)))
+    }
+
+    /// Writes what fills the database, with the cure unless the verdict has it.
+    fn database(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Some(contents) = self.answer.main_database() else { return Ok(()) };
+        let words = &self.words.contents;
+        writeln!(out, "\n### {}", plain(words.title))?;
+        let note = self.answer.contents_note().map(|note| note.says.clone());
+        let lines = note.into_iter().chain([contents.caption()]).chain(contents.parts_line());
+        for line in lines.chain(contents.remarks()) {
+            writeln!(out, "\n{}", plain(&line))?;
+        }
+        let tables = [
+            (words.prefixes, contents.prefixes(MAX_PREFIXES)),
+            (words.keys, contents.rewritten_keys(MAX_KEYS)),
+        ];
+        for (title, of) in tables.iter().filter(|(_, of)| !of.rows.is_empty()) {
+            writeln!(out, "\n**{}**\n", plain(title))?;
+            table(out, &of.head, of.rows.iter())?;
+        }
+        let steps = self.answer.contents_steps();
+        if !steps.is_empty() {
+            writeln!(out, "\n**{}**\n", plain(words.steps))?;
+        }
+        steps.iter().zip(1..).try_for_each(|(step, n)| self.step(out, n, step))
     }
 
     fn members(&self, out: &mut dyn Write) -> io::Result<()> {

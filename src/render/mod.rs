@@ -5,6 +5,7 @@ mod answer;
 mod certainty;
 mod cluster;
 mod commands;
+mod contents;
 mod fsync;
 mod gist;
 pub mod html;

@@ -86,6 +86,13 @@ impl StepContext<'_> {
         fill_sentence_with(text, &|name| self.in_words(name), &|_| String::new())
     }
 
+    /// Returns the sentence on what fills the database, which several pages share.
+    fn contents_sentence(&self) -> Option<String> {
+        let (words, filler) = (&self.words.contents, self.values.get("filler")?);
+        let (_, sentence) = words.fillers.iter().find(|(name, _)| name == filler)?;
+        Some(self.sentence(sentence))
+    }
+
     /// Returns a placeholder's value for use in prose.
     pub(super) fn in_words(&self, name: &str) -> Option<String> {
         let names = |members: &[MemberIndex]| {
@@ -121,6 +128,7 @@ impl StepContext<'_> {
                     || enabled.as_read.escaped().to_string().split('.').next().map(str::to_owned);
                 enabled.at.map(|at| at.to_string()).or_else(as_read)
             }
+            "contents" => self.contents_sentence(),
             "device" | "program" => {
                 let from_evidence = self.evidence(name).map(|value| value.escaped().to_string());
                 from_evidence.or_else(|| self.values.get(name).map(|value| self.words.value(value)))

@@ -265,6 +265,9 @@ pub struct Prefix {
 pub struct RewrittenKey {
     /// The revision of its newest record, which stands for its name.
     pub revision: i64,
+    /// The revision at which it was created, or 0 if it is deleted. Unlike the newest revision, it
+    /// still identifies the key after further writes and a compaction.
+    pub create_revision: i64,
     /// Its prefix.
     pub prefix: Option<String>,
     /// The number of its old records.

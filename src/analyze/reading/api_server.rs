@@ -1,4 +1,4 @@
-//! Chooses the parser for the files that `collect` brings of a Kubernetes API server.
+//! Chooses the parser for the files that `collect` and must-gather bring of an API server.
 
 use std::collections::BTreeMap;
 
@@ -14,6 +14,9 @@ use crate::{
 
 /// Returns the parser for a file, if it is about an API server.
 pub(super) fn parser_for(path: &str) -> Option<ApiServerFile> {
+    if path.rsplit('/').next() == Some("object_count.json") {
+        return Some(ApiServerFile::KeyCounts(ResourceMetrics::default()));
+    }
     let name = path.rsplit('/').next().filter(|_| is_collected(path))?;
     Some(match name {
         "kube-apiserver-flags.txt" => ApiServerFile::Flags(BTreeMap::new()),

@@ -34,7 +34,26 @@ pub struct ResourceMetrics {
 
 impl ResourceMetrics {
     pub(super) fn line(&mut self, line: Line<'_>) {
-        let Some((figure, resource, value)) = series(line.text()) else { return };
+        if let Some((figure, resource, value)) = series(line.text()) {
+            self.add(figure, resource, value, line);
+        }
+    }
+
+    /// Reads a line of must-gather's `object_count.json`, which counts keys by their second part:
+    /// `{"events":"9291","secrets":"696"}`.
+    pub(super) fn key_counts(&mut self, line: Line<'_>) {
+        let is_syntax = |c: char| c.is_whitespace() || "{}\"".contains(c);
+        for (name, count) in line.text().split(',').filter_map(|pair| pair.split_once(':')) {
+            let name = name.trim_matches(is_syntax);
+            if let Ok(count) = count.trim_matches(is_syntax).parse::<u32>()
+                && is_resource(name)
+            {
+                self.add(Figure::Objects, name.to_owned(), count.into(), line);
+            }
+        }
+    }
+
+    fn add(&mut self, figure: Figure, resource: String, value: f64, line: Line<'_>) {
         let has_room = self.figures.len() < MAX_FIGURES;
         let key = (figure, resource);
         match self.figures.get_mut(&key) {

@@ -39,6 +39,8 @@ pub enum ApiServerFile {
     Log(ApiServerLog),
     /// One sample of its metrics.
     Metrics(ResourceMetrics),
+    /// must-gather's `object_count.json`.
+    KeyCounts(ResourceMetrics),
 }
 
 /// The issuer and the dates of a certificate.
@@ -89,6 +91,7 @@ impl ApiServerFile {
             }
             Self::Log(log) => log.line(line),
             Self::Metrics(metrics) => metrics.line(line),
+            Self::KeyCounts(counts) => counts.key_counts(line),
         }
     }
 }

@@ -4,6 +4,7 @@
 //! The page has no scripts and loads no external resources, and its Content Security Policy forbids
 //! both. The numbers of each chart are also given as text.
 
+mod contents;
 mod escape;
 mod findings;
 mod histogram;

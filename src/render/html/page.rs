@@ -115,6 +115,13 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         text.what_it_was,
         findings::past,
     );
+    add(
+        !report.answer.databases().is_empty(),
+        "<section id=\"database\" class=\"database",
+        "#database",
+        report.all.contents.title,
+        super::contents::section,
+    );
     let members = !diagnosis.members.is_empty();
     add(
         members,

@@ -102,7 +102,7 @@ impl Page<'_> {
         writeln!(out, "{indent}{style}{}{style:#} · {}", finding.code, parts.join(" · "))
     }
 
-    fn step(&self, out: &mut dyn Write, n: usize, step: &Step) -> io::Result<()> {
+    pub(super) fn step(&self, out: &mut dyn Write, n: usize, step: &Step) -> io::Result<()> {
         self.step_line(out, &format!("  {n}. "), step)?;
         step.command.as_ref().map_or(Ok(()), |command| command_line(out, "     ", command))
     }

@@ -1,6 +1,7 @@
 //! Renders the diagnosis as text. The answer, steps, evidence and members fit on one screen; `-v`
 //! prints everything.
 
+mod contents;
 mod context;
 mod detail;
 mod evidence;
@@ -147,6 +148,7 @@ impl<'a> Page<'a> {
         self.summary(&mut head)?;
         self.missing(&mut head)?;
         self.questions(&mut questions)?;
+        self.main_database(&mut foot)?;
         self.members(&mut foot)?;
         self.more_to_see(&mut foot)?;
         self.last_line(&mut foot)?;
@@ -176,6 +178,7 @@ impl<'a> Page<'a> {
         self.summary(out)?;
         self.clients(out)?;
         self.findings(out)?;
+        self.databases(out)?;
         self.grounds(out)?;
         self.tolerated_fsyncs(out)?;
         self.open_questions(out)?;

@@ -2,6 +2,7 @@
 //! gives it back.
 
 use super::prelude::*;
+use crate::state::files::contents::{Filler, present_contents};
 
 /// Share in use below which the mixin warns (`etcdDatabaseHighFragmentationRatio`, 3.5 and 3.6: in
 /// use < 50 % of the file).
@@ -15,6 +16,9 @@ const MIN_FILE_BYTES: f64 = 64e6;
 /// Maximum raft index difference between members queried in sequence. A member further behind holds
 /// different data.
 const MAX_INDEX_GAP: u64 = 1_000;
+
+/// A smaller share of the file changes little about the size after a defragmentation.
+const MIN_NOTABLE_SHARE: f64 = 0.1;
 
 /// The total and used size of one database file.
 struct FileUsage {
@@ -35,8 +39,21 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             draft.value("calm", "");
         }
         answering::add_responding_members(facts, draft);
+        add_contents(facts, draft);
     }
     RuleResult::from_findings(draft, is_known)
+}
+
+/// Adds what takes up the part in use, if that is a notable part of the file.
+fn add_contents(facts: &Facts, draft: &mut FindingBuilder) {
+    let Some(found) = present_contents(facts) else { return };
+    let is_notable = |kind: &Filler| found.share(found.parts.bytes(*kind)) >= MIN_NOTABLE_SHARE;
+    if let Some(kind) = found.filler_in_use().filter(is_notable) {
+        contents::describe(&found, kind, draft);
+    }
+    if is_notable(&Filler::OldRevisions) {
+        draft.value("old", megabytes(found.parts.old as f64));
+    }
 }
 
 /// Share of the quota up to which a file has room to grow. etcd reuses free pages first, so most

@@ -2,7 +2,10 @@
 //! rejected.
 
 use super::prelude::*;
-use crate::parse::etcdctl::{AlarmKind, Status};
+use crate::{
+    parse::etcdctl::{AlarmKind, Status},
+    state::files::contents::contents as all_contents,
+};
 
 /// A quota below the maximum request size (`DefaultMaxRequestBytes`, embed/config.go, 3.2 to 3.7)
 /// is a typo, such as 8 bytes instead of 8 GB.
@@ -87,6 +90,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     answering::add_responding_members(facts, &mut draft);
     if !draft.is_over() && !draft.values.contains_key("leftover") {
         resources::explain_size(facts, &mut draft);
+    } else if !all_contents(facts).is_empty() {
+        draft.value("has-figures", "");
     }
     draft.confirmed_if(are_several([!alarms.is_empty(), !refused.is_empty(), !logged.is_empty()]));
     if let Some((_, sighting)) = logged.first() {

@@ -17,6 +17,7 @@ pub(super) mod config_port_in_use;
 pub(super) mod cpu_starvation;
 pub(super) mod data_inconsistent;
 pub(super) mod data_lost;
+pub(super) mod db_contents;
 pub(super) mod db_defrag_stall;
 pub(super) mod db_fragmented;
 pub(super) mod db_quota_exceeded;

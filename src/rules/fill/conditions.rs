@@ -81,11 +81,22 @@ impl StepContext<'_> {
             "uncompacted" => {
                 self.facts.was_never_compacted() && !self.facts.has_compacting_api_server()
             }
+            // The figures of the database, which name a filler, show how much can be freed.
+            "full" if self.holds("filler") => !self.holds("reclaimable"),
             // If there is history, compaction frees space first.
             "full" => !self.holds("history") && self.is_full(),
             // If the quota is raised through the API server, that must come last: it cannot write
             // during the alarm.
-            "raise-first" => self.holds("full") && self.commands("raise-quota").is_empty(),
+            "raise-first" => {
+                // While writes still work, there is time to delete what has piled up.
+                let can_delete = self.holds("near") && self.holds("has-pile");
+                self.holds("full") && !can_delete && self.commands("raise-quota").is_empty()
+            }
+            "has-pile" => self.holds("piled-keys") || self.holds("piled-leases"),
+            // A deleted key stays in the database until a compaction.
+            "needs-compaction" => {
+                !self.holds("filler") || self.holds("has-history") || self.holds("piled-keys")
+            }
             "match-quota" => {
                 let others_quota =
                     self.values.get("their-bytes").and_then(|bytes| bytes.parse::<u64>().ok());
@@ -93,8 +104,9 @@ impl StepContext<'_> {
                 !self.holds("leftover") && others_quota.is_some_and(|bytes| bytes > quotas::LOW)
             }
             "frees-space" => {
-                let is_settings =
-                    ["leftover", "tiny", "match-quota"].iter().any(|name| self.holds(name));
+                // Under a low quota, freeing space is worth it if figures show what to free.
+                let is_too_low = self.holds("tiny") && !(self.holds("low") && self.holds("filler"));
+                let is_settings = is_too_low || self.holds("leftover") || self.holds("match-quota");
                 !is_settings && (!self.holds("raise-first") || self.holds("largest"))
             }
             "raises-quota" => {

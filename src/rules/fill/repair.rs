@@ -4,6 +4,7 @@ use super::StepContext;
 use crate::{
     catalog::release,
     facts::MemberIndex,
+    platform::Kind,
     rules::finding_builder::list,
     state::files::backup::{Backup, backups},
     state::preconditions::{is_down, known_voters},
@@ -30,6 +31,10 @@ impl StepContext<'_> {
             "other-ip" => self.in_shell("healthy-ip", 0),
             "guide" | "token-file" | "join-port" | "initial-cluster" => self.in_shell(name, 0),
             "without-list" => (!self.facts.listed).then(String::new),
+            "blocked-api-server" => {
+                (self.is_outage && self.holds("kubernetes-data") && !self.holds("control-plane"))
+                    .then(String::new)
+            }
             "frees-space" | "only-member" => self.holds(name).then(String::new),
             _ => None,
         }
@@ -47,6 +52,7 @@ impl StepContext<'_> {
                 self.unquoted_value("healthy-endpoints")
             }
             "initial-cluster" => self.initial_cluster(),
+            "saved-backup" => self.saved_backup(),
             _ => None,
         }
     }
@@ -56,6 +62,13 @@ impl StepContext<'_> {
         let release = backups(self.facts).first().and_then(Backup::release);
         self.facts.members.iter().all(|member| member.version.is_none())
             && release.is_some_and(|release| release < (3, 5))
+    }
+
+    /// The file that `{backup}` has written, if that is in the current folder.
+    fn saved_backup(&self) -> Option<String> {
+        let is_here = self.platform().kind != Kind::Pods
+            && self.commands("backup").last()?.ends_with(" {backup-name}");
+        is_here.then(|| "$(ls -t before-repair-*.db | head -n1)".to_owned())
     }
 
     /// The value of `--initial-cluster` for the members that the cluster has after this step.

@@ -10,6 +10,7 @@ pub(super) mod client_failures;
 pub(super) mod client_refusals;
 pub(super) mod clients;
 pub(super) mod conditions;
+pub(super) mod contents;
 pub(super) mod defect_needs;
 pub(super) mod disk_errors;
 pub(super) mod emptied;

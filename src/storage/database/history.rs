@@ -17,7 +17,7 @@ use crate::storage::{
     kubernetes,
 };
 
-/// The most keys that are remembered at one time. They take about 25 MiB.
+/// The most keys that are remembered at one time. They take about 32 MiB.
 pub(super) const MOST_REMEMBERED_KEYS: usize = 500_000;
 
 /// The number of rewritten keys that get a line.
@@ -29,6 +29,7 @@ struct Key {
     old_bytes: u64,
     old_revisions: u32,
     newest_revision: i64,
+    create_revision: i64,
     prefix: PrefixId,
     writer: Option<WriterId>,
 }
@@ -72,8 +73,15 @@ impl History {
         let written = object.as_ref().and_then(|object| object.written_unix);
         self.newest_write_unix = self.newest_write_unix.max(written);
 
-        let newest_revision = record.revision;
-        let new = Key { old_bytes: 0, old_revisions: 0, newest_revision, prefix, writer };
+        let (newest_revision, create_revision) = (record.revision, record.create_revision);
+        let new = Key {
+            old_bytes: 0,
+            old_revisions: 0,
+            newest_revision,
+            create_revision,
+            prefix,
+            writer,
+        };
         let mut key = known.unwrap_or(new);
         if known.is_some() || record.is_deletion {
             key.old_bytes += bytes;
@@ -130,6 +138,7 @@ impl History {
         space.is_estimate |= self.is_estimate;
         let keys = self.most_rewritten.iter().rev().map(|key| RewrittenKey {
             revision: key.newest_revision,
+            create_revision: key.create_revision,
             prefix: self.prefixes.name(key.prefix).map(str::to_owned),
             old_revisions: key.old_revisions.into(),
             old_bytes: key.old_bytes,

@@ -6,6 +6,8 @@ use crate::storage::protobuf::{self, Value};
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Record<'n> {
     pub(super) revision: i64,
+    /// The revision at which the key was created. A deletion has none.
+    pub(super) create_revision: i64,
     pub(super) is_deletion: bool,
     /// The key. It is empty in the record that `snapshot restore --bump-revision` writes.
     pub(super) key: &'n [u8],
@@ -33,7 +35,7 @@ impl<'n> Record<'n> {
         for field in protobuf::fields(message) {
             match field.ok()? {
                 (1, Value::Bytes(key)) => record.key = key,
-                (2, Value::Number(_create_revision)) => {}
+                (2, Value::Number(number)) => record.create_revision = number.cast_signed(),
                 (3, Value::Number(number)) => stated_revision = number,
                 (4, Value::Number(version)) => record.version = version,
                 (5, Value::Bytes(value)) => record.value = value,

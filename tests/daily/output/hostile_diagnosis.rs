@@ -5,9 +5,9 @@ use std::sync::OnceLock;
 use etcd_triage::{
     bundle::Limits,
     diagnosis::{
-        ClockRow, ClusterRow, Coverage, Diagnosis, ElectionRow, Event, Evidence, Finding, Gap,
-        Ground, InputFacts, Link, LinkRow, Measurement, MemberRow, Moment, ReachRow, RoundTrip,
-        Step, Unreadable, Verdict,
+        ClockRow, ClusterRow, Coverage, DatabaseRow, Diagnosis, ElectionRow, Event, Evidence,
+        Files, Finding, Gap, Ground, InputFacts, Link, LinkRow, Measurement, MemberRow, Moment,
+        PrefixRow, ReachRow, RewrittenKeyRow, RoundTrip, SpaceRow, Step, Unreadable, Verdict,
     },
     text::Untrusted,
 };
@@ -134,7 +134,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             .map(|trip| RoundTrip { from: Some(untrusted()), to: untrusted(), ..trip })
             .collect(),
         timeline: timeline.into_iter().map(event).collect(),
-        files: None,
+        files: Some(Files { databases: vec![database()], ..Files::default() }),
         upgrade: None,
         why: None,
         coverage: Coverage {
@@ -149,6 +149,39 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             }],
             ..coverage
         },
+    }
+}
+
+fn database() -> DatabaseRow {
+    let (name, bytes) = (|| Some(untrusted()), u64::MAX);
+    DatabaseRow {
+        path: untrusted(),
+        equal_paths: vec![untrusted()],
+        source: "file",
+        is_estimate: true,
+        bytes: Some(bytes),
+        filled_by: Some("old-revisions"),
+        prefix: name(),
+        resource: name(),
+        writer: name(),
+        space: Some(SpaceRow { live_bytes: bytes, old_bytes: bytes, ..SpaceRow::default() }),
+        prefixes: vec![PrefixRow {
+            prefix: name(),
+            resource: name(),
+            live_keys: 1,
+            live_bytes: Some(bytes),
+            old_revisions: Some(1),
+            old_bytes: Some(bytes),
+            writer: name(),
+        }],
+        rewritten_keys: vec![RewrittenKeyRow {
+            revision: 2,
+            create_revision: Some(1),
+            prefix: name(),
+            old_revisions: 1,
+            old_bytes: bytes,
+            writer: name(),
+        }],
     }
 }
 

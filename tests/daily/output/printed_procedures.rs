@@ -261,7 +261,7 @@ fn a_low_quota_that_all_members_share_is_raised_on_all_before_the_alarm_is_disar
         &page,
         &[
             "On db-1, db-2 and db-3, raise the quota",
-            "\"Version\"",
+            "collect --snapshot",
             "alarm disarm",
             "alarm list",
             "\"Count\"",

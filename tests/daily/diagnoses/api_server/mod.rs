@@ -1,6 +1,7 @@
 //! Tests what reports say about a Kubernetes API server as etcd's client.
 
 mod certificate;
+mod figures;
 mod resources;
 mod state;
 

@@ -7,7 +7,7 @@ const LAST: &str = "kubernetes/apiserver-metrics-2.prom";
 const FULL: &str = "db.quota-exceeded";
 
 /// Returns a bundle whose database has this many of the 2000 MB of its quota.
-fn using(megabytes: u32) -> Bundle {
+pub(super) fn using(megabytes: u32) -> Bundle {
     let metrics = format!(
         "etcd_mvcc_db_total_size_in_bytes {megabytes}e+06\netcd_server_quota_backend_bytes 2e+09\n\
          etcd_server_has_leader 1\n"
@@ -15,7 +15,7 @@ fn using(megabytes: u32) -> Bundle {
     Bundle::new().with("metrics/1.prom", metrics)
 }
 
-fn full() -> Bundle {
+pub(super) fn full() -> Bundle {
     using(2000).with("etcdctl/alarm-list.txt", "memberID:1901028 alarm:NOSPACE\n")
 }
 
@@ -47,7 +47,15 @@ fn the_metrics_name_what_fills_the_quota_and_its_writer_is_stopped_before_the_al
             "apiserver_storage_objects{resource=\"events\"} 5000\n\
              apiserver_request_body_size_bytes_sum{resource=\"configmaps\",verb=\"update\"} 1.8e+09\n",
             "configmaps",
-            "Clients wrote mostly configmaps (1.8 GB).",
+            "Clients wrote mostly configmaps.",
+        ),
+        // The counter includes refused writes, so it can exceed the size of the database.
+        (
+            "apiserver_resource_objects{resource=\"configmaps\"} 3\n\
+             apiserver_resource_size_estimate_bytes{resource=\"configmaps\"} 7e+05\n\
+             apiserver_request_body_size_bytes_sum{resource=\"configmaps\",verb=\"update\"} 5e+09\n",
+            "configmaps",
+            "It probably holds mostly old revisions of configmaps.",
         ),
     ] {
         let diagnosis = full().with(LAST, metrics).diagnose();
@@ -63,6 +71,7 @@ fn leases_small_leaders_and_hostile_names_are_not_blamed() {
     for metrics in [
         "apiserver_request_body_size_bytes_sum{group=\"coordination.k8s.io\",resource=\"leases\"} 9e+09\n",
         "apiserver_storage_objects{resource=\"events\"} 1200\n",
+        "apiserver_storage_objects{resource=\"events\"} 20000\n",
         "apiserver_storage_objects{resource=\"a;reboot\"} 900000\n",
     ] {
         let diagnosis = full().with(LAST, metrics).diagnose();

@@ -79,7 +79,7 @@ const PLATFORMS: &[PlatformCase] = &[
             &["systemctl cat etcd", "findmnt -T /srv/etcd"],
             &[
                 "ETCDCTL_ENDPOINTS=https://10.0.0.1:2379 etcdctl alarm disarm",
-                "get '' --prefix",
+                "etcd-triage collect --snapshot $(ls -t before-repair-*.db",
                 "systemctl edit --full etcd; systemctl restart etcd",
             ],
             &[
@@ -98,7 +98,7 @@ const PLATFORMS: &[PlatformCase] = &[
             &["cat /etc/kubernetes/manifests/etcd.yaml", "findmnt -T /var/lib/etcd"],
             &[
                 "etcdctl() { crictl exec $(crictl ps --name '^etcd$' -q) etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt",
-                "apiserver_storage_objects",
+                "etcd-triage collect --snapshot",
                 "vi /etc/kubernetes/manifests/etcd.yaml",
             ],
             &[
