@@ -121,6 +121,17 @@ impl Input {
         self.walk(Walk::new(limits, EntryParser::Sequential(each)))
     }
 
+    /// Like [`Input::read`], but a single file is taken for a backup whatever its name is.
+    pub(crate) fn read_backup<T>(
+        &self,
+        limits: &Limits,
+        each: &mut dyn FnMut(&mut Lines<'_>) -> T,
+    ) -> Result<Contents<T>, OpenError> {
+        let mut walk = Walk::new(limits, EntryParser::Sequential(each));
+        walk.is_backup = true;
+        self.walk(walk)
+    }
+
     /// Like [`Input::read`], but may read entries in parallel ([`Limits::threads`]).
     ///
     /// # Errors

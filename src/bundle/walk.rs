@@ -11,6 +11,7 @@ use super::{
     decode::{file_type::is_type_without_evidence, lines::Lines},
     digest::{Checksum, Digest},
     entry::{Declared, EntryContent, EntryInput, Outcome, parse_figures, read_entry},
+    etcd_file::as_backup,
     limits::Limits,
     parallel::{Opened, ParallelEntry},
     path::{common_top, normalise},
@@ -169,6 +170,8 @@ pub(super) struct Walk<'a, T> {
     pub(super) tally: Tally,
     /// The archive format or compression directly around the entries.
     pub(super) wrapping: Option<&'static str>,
+    /// Whether the user has called the input a backup.
+    pub(super) is_backup: bool,
     /// Whether the archive is cut or fails a checksum.
     is_damaged: bool,
     each: EntryParser<'a, T>,
@@ -194,6 +197,7 @@ impl<'a, T> Walk<'a, T> {
             limits,
             tally,
             wrapping: None,
+            is_backup: false,
             is_damaged: false,
             each,
             entries: Vec::new(),
@@ -306,6 +310,7 @@ impl<'a, T> Walk<'a, T> {
     /// Reads a file that is the whole input. It is cited as `input`, whatever its `name`.
     pub(super) fn single_file(&mut self, name: &str, from: &mut dyn Read, bytes: Option<Bytes>) {
         let Some(path) = self.accept_path(b"input") else { return };
+        let name = &if self.is_backup { as_backup(name) } else { name.to_owned() };
         let given = EntryInput { name, declared: None, from, bytes };
         let outcome =
             read_entry(&path, given, &self.tally, self.limits, &mut |lines| self.each.parse(lines));

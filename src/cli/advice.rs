@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     bundle::{Row, RowState},
-    collect::WITHOUT_SUDO,
+    collect::{FILES, SCRIPT_REASON, WITHOUT_SUDO},
     words::{CollectWords, Values, fill},
 };
 
@@ -84,13 +84,24 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
             });
         }
     }
-    let commands = sudo_commands(denied().filter(|row| !asked_by_ssh.contains(node_of(row))));
+    // etcd's own files hold its values, so nobody is asked to print them.
+    let is_command = |row: &&Row| row.kind != FILES && !asked_by_ssh.contains(node_of(row));
+    let commands = sudo_commands(denied().filter(is_command));
     if !commands.is_empty() {
         all.push(Advice { text: words.rights.to_owned(), commands });
         all.push(Advice { text: words.rights_after.to_owned(), commands: Vec::new() });
     }
+    if denied().any(|row| row.kind == FILES) {
+        all.push(Advice { text: words.rights_for_files.to_owned(), commands: Vec::new() });
+    }
+    let by_script = rows.iter().filter(|row| row.why.as_deref() == Some(SCRIPT_REASON));
+    let nodes: Vec<&str> = by_script.map(node_of).collect();
+    if !nodes.is_empty() {
+        let text = fill(words.files_there, &Values::from([("nodes", nodes.join(", "))]));
+        all.push(Advice { text, commands: Vec::new() });
+    }
     if asked_by_ssh.is_empty()
-        && rows.iter().any(|row| row.bytes.is_some())
+        && rows.iter().any(|row| row.bytes.is_some() && row.kind != FILES)
         && !rows.iter().any(is_log)
     {
         let sentence = if has_no_data(rows) { words.no_etcd } else { words.no_log };

@@ -30,13 +30,13 @@ use super::{
 use crate::{
     bundle::{Input, Row, RowState},
     collect::{
-        Collected, Event, Found, Job, Login, Options, Plan, Progress, RepackError, Site, Step,
-        StepAction, Stop, StopNotice, When, Window, collect, local_time_to_unix_seconds, now,
-        repack,
+        Collected, Event, FileSource, Found, Job, Login, Options, Plan, Progress, RepackError,
+        Site, Step, StepAction, Stop, StopNotice, When, Window, collect,
+        local_time_to_unix_seconds, now, repack,
     },
     redact::Redactor,
     render::units::bytes,
-    text::{escape, escape_path},
+    text::{escape, escape_path, without_errno},
     words::{CollectWords, Values, Words, fill},
 };
 
@@ -109,6 +109,14 @@ pub(super) struct Arguments {
     /// etcd's data directory [default: that of the etcd that runs here]
     #[arg(long, value_name = "DIR", help_heading = "The host")]
     data_dir: Option<String>,
+    /// The folder of etcd's WAL, if it lies outside the data directory [default: that of the etcd
+    /// that runs here]
+    #[arg(long, value_name = "DIR", help_heading = "The host")]
+    wal_dir: Option<String>,
+    /// Also check this backup, plain or packed, and find what fills it; only figures are kept, no
+    /// value and of keys only their prefixes; can be given again
+    #[arg(long, value_name = "FILE", conflicts_with = "from", help_heading = "The host")]
+    snapshot: Vec<String>,
     /// Compare the members' data by their hashes even where a database has more than 256 MiB in
     /// use: each member reads all of its own, and its writes wait meanwhile
     #[arg(long, help_heading = "Reaching etcd")]
@@ -171,6 +179,11 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     if arguments.elsewhere.print_script {
         return print_script(arguments, words, output);
     }
+    arguments
+        .snapshot
+        .iter()
+        .try_for_each(|file| check_backup(file))
+        .map_err(|why| output.usage_error(why))?;
     let (site, options, job, to_stdout) =
         prepare(arguments, words, &stop, output).map_err(|error| match error {
             PlaceError::Usage(words) => output.usage_error(words),
@@ -179,15 +192,14 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
                 Exit::Output
             }
         })?;
-    let is_left_out = arguments.elsewhere.skips_local_host(&site, &options, &job.nodes);
-    let plan = if is_left_out { Plan::remote_only() } else { Plan::new(&site, &options) };
-    let plan = remote::with_pods(
-        plan,
+    let mut plan = remote::with_pods(
+        local_plan(arguments, &site, &options, &job),
         &arguments.elsewhere,
         (&site, &options, &job),
         arguments.dry_run,
         &stop,
     );
+    plan.add_backups(&arguments.snapshot, &options);
     if arguments.dry_run {
         output.data(|out| out.write_all(dry_run(&plan, &job, words).as_bytes()))?;
         return Ok(Exit::Ok);
@@ -244,6 +256,37 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     })
 }
 
+/// Returns the plan for this host's etcd. It is empty if the host only reaches others, or only
+/// stores backups.
+fn local_plan(arguments: &Arguments, site: &Site, options: &Options, job: &Job) -> Plan {
+    if arguments.elsewhere.skips_local_host(site, options, &job.nodes) {
+        return Plan::remote_only();
+    }
+    let plan = Plan::new(site, options);
+    let has_etcd = Plan::has_local_etcd(site, options)
+        || plan.has_data_dir()
+        || options.endpoints.is_some()
+        || options.journal.is_some()
+        || !options.units.is_empty()
+        || !options.log_files.is_empty();
+    if has_etcd || arguments.snapshot.is_empty() { plan } else { Plan::backups_only() }
+}
+
+/// Fails if a backup cannot be opened, so that a mistyped name costs no collection.
+fn check_backup(file: &str) -> Result<(), String> {
+    let opened = fs::metadata(file).and_then(|metadata| {
+        if metadata.is_dir() {
+            return Err(io::Error::other("it is a folder: name a data directory with --data-dir"));
+        }
+        // Opening a pipe would wait for its writer.
+        if !metadata.is_file() {
+            return Err(io::Error::other("it is no plain file"));
+        }
+        fs::File::open(file).map(drop)
+    });
+    opened.map_err(|error| format!("cannot open {}: {}", escape(file), without_errno(&error)))
+}
+
 /// Exits after a second signal. Keeps the bundle if it contains evidence, and otherwise leaves
 /// nothing behind.
 fn abort_collection(
@@ -287,6 +330,9 @@ fn remote_options(
 }
 
 fn print_script(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
+    if !arguments.snapshot.is_empty() {
+        return Err(output.usage_error(words.collect.script_no_backup.to_owned()));
+    }
     if arguments.user.is_some() || arguments.password_file.is_some() {
         output.print_error(words.collect.script_login);
     }
@@ -328,6 +374,7 @@ fn options(
         dial_timeout: arguments.dial_timeout,
         command_timeout: arguments.command_timeout,
         data_dir: arguments.data_dir.clone(),
+        wal_dir: arguments.wal_dir.clone(),
         units: arguments.unit.clone(),
         journal: arguments.directory.clone(),
         log_files: arguments
@@ -540,6 +587,9 @@ fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
         notes.extend(step.is_for_members().then(|| words.collect.members.to_owned()));
         match &step.action {
             StepAction::Run { file: None, .. } => notes.push(words.collect.absent.to_owned()),
+            StepAction::Figures(FileSource::Member(_)) => {
+                notes.push(words.collect.if_stopped.to_owned())
+            }
             StepAction::Run { login: true, .. } => notes.push(words.collect.login.to_owned()),
             _ => {}
         }
@@ -548,7 +598,9 @@ fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
             ("time", step.timeout.as_secs_f64().to_string()),
             ("size", bytes(step.keep.cap())),
         ]);
-        notes.push(fill(words.collect.limits, &limits));
+        let is_figures = matches!(step.action, StepAction::Figures(_));
+        let template = if is_figures { words.collect.figure_limits } else { words.collect.limits };
+        notes.push(fill(template, &limits));
         text.push_str(&format!(
             "    {}\n",
             words.marks.aside(&notes.join(words.marks.clause)).trim_start()
@@ -578,6 +630,9 @@ fn describe_step(step: &Step, words: &Words) -> String {
         }
         StepAction::Read(files) | StepAction::Logs(files) => {
             fill(words.collect.reads, &Values::from([("files", files.join(" "))]))
+        }
+        StepAction::Figures(source) => {
+            fill(words.collect.figures, &Values::from([("files", source.paths().join(" "))]))
         }
         StepAction::Nothing { why, .. } => {
             fill(words.collect.nothing, &Values::from([("why", words.translate(why))]))

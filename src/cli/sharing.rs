@@ -56,16 +56,16 @@ enum RedactKind {
     Ips,
     /// Names of hosts and domains
     Hosts,
-    /// Names of etcd's members
+    /// Names of etcd's members; prefixes of keys and their writers
     Names,
 }
 
 impl RedactKind {
-    fn hide(self) -> Hide {
+    fn hides(self) -> &'static [Hide] {
         match self {
-            Self::Ips => Hide::Addresses,
-            Self::Hosts => Hide::Hosts,
-            Self::Names => Hide::Names,
+            Self::Ips => &[Hide::Addresses],
+            Self::Hosts => &[Hide::Hosts],
+            Self::Names => &[Hide::Names, Hide::KeyNames],
         }
     }
 }
@@ -84,7 +84,7 @@ impl SharingArguments {
                 "the bundle goes to standard output: say with --map FILE where the map of its pseudonyms stays".to_owned()
             );
         }
-        let hides = || self.redact.iter().map(|what| what.hide());
+        let hides = || self.redact.iter().flat_map(|what| what.hides()).copied();
         let known = match &self.map {
             Some(file) if file.exists() => Some(read_map(file)?.hiding(hides())),
             Some(file) => {

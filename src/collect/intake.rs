@@ -7,7 +7,7 @@ use std::{
 };
 
 use super::{
-    Runner,
+    FILES, Runner,
     plan::file_name,
     process::Sink,
     record::{Keep, Recorded, Recorder},
@@ -26,6 +26,9 @@ const MAX_STRING_BYTES: usize = 4_096;
 
 /// The number of path components below a node's folder, as in `etcdctl/member-list.json`.
 const PATH_DEPTH: usize = 2;
+
+/// The largest number of components for figures, as in `files/member/snap/db.figures`.
+const MAX_FIGURES_DEPTH: usize = 4;
 
 /// The folder of a bundle that contains the folders of the nodes.
 const NODES: &str = "nodes/";
@@ -215,7 +218,10 @@ fn spool_path_of(path: &str, rename: &dyn Fn(&str) -> String) -> Option<String> 
     let mut parts = path.get(at + NODES.len()..)?.split('/');
     let node = rename(parts.next()?);
     let rest: Vec<String> = parts.map(file_name).collect();
-    let is_plain = rest.len() == PATH_DEPTH && path.len() < 400 && !node.is_empty();
+    let is_of_files = rest.first().is_some_and(|folder| folder == FILES);
+    let max_depth = if is_of_files { MAX_FIGURES_DEPTH } else { PATH_DEPTH };
+    let is_plain =
+        (PATH_DEPTH..=max_depth).contains(&rest.len()) && path.len() < 400 && !node.is_empty();
     is_plain.then(|| format!("{NODES}{node}/{}", rest.join("/")))
 }
 

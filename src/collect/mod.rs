@@ -6,6 +6,7 @@
 mod budget;
 mod conditions;
 mod cost;
+mod figures;
 mod files;
 mod intake;
 mod kubectl;
@@ -37,6 +38,7 @@ use std::{
 };
 
 pub use budget::ByteBudget;
+pub use figures::{FILES, FileSource, MemberFolders, SCRIPT_REASON};
 pub use kubectl::{Pod, Pods, is_kubernetes_name, local_time_to_unix_seconds};
 pub use plan::{Options, Plan, Step, StepAction, When};
 pub use record::Keep;

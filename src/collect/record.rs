@@ -19,7 +19,7 @@ use sha2::{Digest, Sha256};
 use super::{newest_first::NewestFirst, process::Sink};
 use crate::{
     catalog::messages::Landmarks,
-    redact::{ConfigFilter, Redactor, filter_vars, is_vars_file},
+    redact::{ConfigFilter, Redactor, filter_vars, is_figures_file, is_vars_file},
     text::hex,
 };
 
@@ -69,6 +69,8 @@ pub(super) struct Recorder<'a> {
     config: Option<ConfigFilter>,
     /// Whether the file is a member's `/debug/vars`.
     is_vars: bool,
+    /// Whether the file holds the figures of one of etcd's own files.
+    is_figures: bool,
     /// If not empty, only lines that contain one of these strings are kept.
     only: &'static [&'static str],
     line: Vec<u8>,
@@ -115,6 +117,7 @@ impl<'a> Recorder<'a> {
         Self {
             config: ConfigFilter::for_path(&path),
             is_vars: is_vars_file(&path),
+            is_figures: is_figures_file(&path),
             path,
             keep,
             redactor,
@@ -160,7 +163,8 @@ impl<'a> Recorder<'a> {
                 None if self.is_vars => filter_vars(&line),
                 None => Cow::Borrowed(&*line),
             };
-            let clean = redactor.line(&known);
+            let clean =
+                if self.is_figures { redactor.figure(&known) } else { redactor.line(&known) };
             self.keep_line(&clean, newline)
         };
         line.clear();

@@ -77,6 +77,7 @@ pub(super) fn planned(step: &Step, node: &str) -> Row {
         StepAction::Run { argv, env, .. } => (row.argv, row.env) = (argv.clone(), env.clone()),
         StepAction::Read(files) | StepAction::Logs(files) => row.reads.clone_from(files),
         StepAction::Excerpt { from, .. } => row.reads = vec![from.clone()],
+        StepAction::Figures(source) => row.reads = source.paths(),
         StepAction::Nothing { .. } => {}
     }
     row
@@ -127,6 +128,8 @@ impl Runner<'_> {
                 let state = if *missed { RowState::NotFound } else { RowState::Skipped };
                 set_state(row, state, why.clone().into_owned());
             }
+            // The schedule gathers these itself, since they give a row for each file.
+            StepAction::Figures(_) => {}
             StepAction::Read(files) | StepAction::Logs(files) => {
                 row.started = Some(timestamp());
                 self.read(step, files, row)?;
@@ -284,7 +287,7 @@ fn absent(step: &Step) -> RowState {
     if step.has_option("optional") { RowState::Skipped } else { RowState::NotFound }
 }
 
-fn record_output(out: Recorded, row: &mut Row) {
+pub(super) fn record_output(out: Recorded, row: &mut Row) {
     if out.bytes > 0 {
         row.bytes = Some(out.bytes);
         row.sha256 = Some(out.sha256);

@@ -14,6 +14,7 @@ use std::{
 use super::{
     ByteBudget, DEADLINE_REASON, Event, Plan, SIGNAL_REASON, Step, StepAction, When,
     conditions::Conditions,
+    figures::{self, FileSource},
     other_members::{MAX_MEMBERS, Member, Membership, NO_OTHER_MEMBERS_REASON, NONE_LISTED_REASON},
     pace::Pace,
     plan::{AskedMember, file_name},
@@ -185,7 +186,10 @@ impl<'a> Schedule<'a> {
     where
         'a: 'scope,
     {
-        for index in 0.. {
+        let mut next = 0;
+        loop {
+            let index = next;
+            next += 1;
             self.expand_members(index);
             let Some(step) = self.steps.get(index).cloned() else { break };
             self.runner.spool.write_manifest(self.manifest)?;
@@ -200,7 +204,9 @@ impl<'a> Schedule<'a> {
             let Some(row) = self.manifest.rows.get_mut(index) else { break };
             (self.watch)(Event::Begins(index + 1, self.steps.len(), row));
             let mut row = row.clone();
-            if !(in_background && self.spawn(scope, index, &step, &row)) {
+            if let StepAction::Figures(source) = &step.action {
+                next = index + self.read_files(index, (&step, source), &row)?;
+            } else if !(in_background && self.spawn(scope, index, &step, &row)) {
                 self.shared.await_turn(index, &step);
                 self.shared.collect(&step, self.runner, &mut row)?;
                 self.finish(index, row);
@@ -216,6 +222,26 @@ impl<'a> Schedule<'a> {
             self.manifest.ended_by = self.runner.stop.reason();
         }
         Ok(())
+    }
+
+    /// Reads etcd's own files, and replaces the step at `index` and its row with one for each file.
+    /// Returns their number.
+    fn read_files(
+        &mut self,
+        index: usize,
+        (step, source): (&Step, &FileSource),
+        planned: &Row,
+    ) -> io::Result<usize> {
+        let state = self.shared.lock();
+        let (is_answering, mut room) = (state.conditions.is_responsive(), state.room);
+        drop(state);
+        let rows = figures::gather(self.runner, (step, source), planned, is_answering, &mut room)?;
+        let (count, bytes) = (rows.len(), rows.iter().filter_map(|row| row.bytes).sum());
+        self.shared.lock().room.spend(step.kind, bytes);
+        self.steps.splice(index..=index, vec![step.clone(); count]);
+        self.manifest.rows.splice(index..=index, rows.clone());
+        (index..).zip(rows).for_each(|(index, row)| self.finish(index, row));
+        Ok(count)
     }
 
     fn is_for_background(&self, step: &Step) -> bool {

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use super::{
-    ByteBudget, Login, Options, Stop, budget, conditions, learners, other_members, pace,
+    ByteBudget, Login, Options, Stop, budget, conditions, figures, learners, other_members, pace,
     plan::{self, connection, filters::LINE_FILTERS, table},
     row,
     site::{self, places},
@@ -81,6 +81,8 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
         ("UNNAMED", quoted(other_members::NO_OTHER_MEMBERS_REASON)),
         ("MOST_MEMBERS", other_members::MAX_MEMBERS.to_string()),
         ("NO_DATA_DIR", quoted(plan::NO_DATA_DIR)),
+        ("RUNNING", quoted(figures::RUNNING_REASON)),
+        ("CANNOT_READ_FILES", quoted(figures::SCRIPT_REASON)),
         ("NO_PROCESS", quoted(plan::NO_PROCESS)),
         ("NO_OWN_PROCESS", quoted(plan::NO_OWN_PROCESS)),
         ("NO_CERTIFICATE", quoted(connection::NO_CERTIFICATE)),

@@ -9,13 +9,16 @@ use std::{
 };
 
 use super::{
-    Event, Job, Target,
+    Event, FILES, Job, Target,
     spool::{self, Spool, write_atomically},
 };
 use crate::{
     bundle::{DROPPED, MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile},
-    redact::{Masks, detect_secret},
+    redact::{Masks, detect_secret, detect_secret_in_figure, is_figures_file},
 };
+
+/// The folder for the figures of a member's files, below that of its node.
+const MEMBER_FILES: &str = "/files/member/";
 
 /// The options for dropping files and masking names.
 #[derive(Clone, Debug, Default)]
@@ -100,6 +103,7 @@ pub(super) fn share(
         }
     }
     scan(spool, manifest)?;
+    withhold_partial_members(spool, manifest)?;
     if job.sharing.preview {
         preview(spool, manifest, watch)?;
     }
@@ -116,7 +120,11 @@ fn masks(job: &Job, spool: &Spool, manifest: &Manifest) -> io::Result<Option<Mas
     manifest.rows.iter().for_each(|row| masks.learn(row.path.as_bytes()));
     for path in manifest.rows.iter().flat_map(files) {
         spool.lines(&path, |line| {
-            masks.learn(line);
+            if is_figures_file(&path) {
+                masks.learn_figure(line)
+            } else {
+                masks.learn(line)
+            }
             ControlFlow::Continue(())
         })?;
     }
@@ -168,6 +176,10 @@ fn destination(masks: &Masks, word: &str) -> String {
 /// Masks a row's path. A file that is named after a URL gets the name of the masked URL, because
 /// an IPv6 address is not recognised with underscores for its colons.
 fn masked_path(masks: &Masks, row: &Row) -> String {
+    // The names of etcd's own files tell their purpose, whatever a host is called.
+    if let Some((node, name)) = split_member_file(row) {
+        return format!("{}{MEMBER_FILES}{name}", mask_text(masks, node));
+    }
     let by_url = |word: &String| {
         let (_, rest) = word.split_once("://[")?;
         let address = format!("[{}", rest.split('/').next()?);
@@ -190,8 +202,10 @@ fn mask(masks: &Masks, spool: &Spool, manifest: &mut Manifest) -> io::Result<()>
         let from = std::mem::replace(&mut row.path, to);
         let counts = &mut row.redactions;
         if row.bytes.is_some() {
-            let (bytes, sha256) =
-                spool.rewrite(&from, &row.path, |line| masks.mask(line, counts))?;
+            let is_figures = is_figures_file(&from);
+            let (bytes, sha256) = spool.rewrite(&from, &row.path, |line| {
+                if is_figures { masks.mask_figure(line, counts) } else { masks.mask(line, counts) }
+            })?;
             (row.bytes, row.sha256) = (Some(bytes), Some(sha256));
         }
         if row.stderr.is_some() {
@@ -210,9 +224,11 @@ fn scan(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
     for row in &mut manifest.rows {
         for path in files(row) {
             let (mut number, mut found) = (0_u64, None);
+            let detect =
+                if is_figures_file(&path) { detect_secret_in_figure } else { detect_secret };
             spool.lines(&path, |line| {
                 number += 1;
-                found = detect_secret(line);
+                found = detect(line);
                 if found.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
             })?;
             if let Some(detector) = found {
@@ -228,6 +244,26 @@ fn scan(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
     replace_texts(manifest, |text| {
         detect_secret(text.as_bytes()).map(|detector| format!("[withheld: {detector}]"))
     });
+    Ok(())
+}
+
+/// Splits the path of a row for one of a member's files into the node's folder and the file.
+fn split_member_file(row: &Row) -> Option<(&str, &str)> {
+    row.path.split_once(MEMBER_FILES).filter(|_| row.kind == FILES)
+}
+
+/// Withholds all figures of a member if some are withheld. The analysis would take the others for
+/// a data directory that has lost files.
+fn withhold_partial_members(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
+    let node = |row: &Row| split_member_file(row).map(|(node, _)| node.to_owned());
+    let withheld = manifest.rows.iter().filter(|row| row.state == Some(RowState::Withheld));
+    let nodes: Vec<String> = withheld.filter_map(node).collect();
+    for row in &mut manifest.rows {
+        if node(row).is_some_and(|node| nodes.contains(&node)) {
+            let path = row.path.clone();
+            withhold(spool, row, &path, "left out with another file of this member")?;
+        }
+    }
     Ok(())
 }
 
@@ -274,6 +310,7 @@ fn preview(
                 withhold(spool, row, path, DROPPED)?;
             }
         }
+        withhold_partial_members(spool, manifest)?;
     }
 }
 

@@ -11,7 +11,7 @@ use super::{
 };
 
 /// The key prefixes under which Kubernetes and OpenShift store their resources.
-const PREFIXES: [&str; 3] = ["/registry", "/kubernetes.io", "/openshift.io"];
+pub(super) const PREFIXES: [&str; 3] = ["/registry", "/kubernetes.io", "/openshift.io"];
 /// The keys of etcd's health check and of kube-apiserver's compaction. They are not user data.
 const SYSTEM_KEYS: [&str; 2] = ["health", "compact_rev_key"];
 /// The number of hexadecimal digits in a pseudonym.

@@ -8,6 +8,7 @@
 
 mod asking;
 mod bundles;
+mod files;
 mod halfway;
 mod kubectl;
 mod limits;

@@ -37,6 +37,14 @@ fn without_volatile_fields(row: &Value) -> Value {
 #[track_caller]
 fn assert_same_rows(by_script: &Value, by_program: &Value, shell: &str) {
     for (script, program) in rows(by_script).into_iter().zip(rows(by_program)) {
+        // Only the program looks at etcd's own files, so the two give different reasons.
+        if script["kind"] == "files" {
+            assert_eq!(
+                ["path", "state"].map(|it| &script[it]),
+                ["path", "state"].map(|it| &program[it])
+            );
+            continue;
+        }
         assert_eq!(without_volatile_fields(script), without_volatile_fields(program), "{shell}");
         assert_eq!(
             script.get("started").is_some(),

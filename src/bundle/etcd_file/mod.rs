@@ -9,6 +9,7 @@ mod stream;
 use std::io::{self, Read};
 
 pub(super) use identify::{Identified, Identity, identify};
+pub(super) use name::as_backup;
 pub use spool::Spool;
 use spool::Unpacked;
 use stream::FileStream;

@@ -56,6 +56,11 @@ pub(super) fn is_of_container_runtime(path: &str) -> bool {
     folder.starts_with("io.containerd.") || matches!(name, "bolt_state.db" | "local-kv.db")
 }
 
+/// Returns a name that claims to be a backup, and has the wrappings of `name`.
+pub(in crate::bundle) fn as_backup(name: &str) -> String {
+    format!("backup.db{}", name.strip_prefix(without_wrappings(name)).unwrap_or_default())
+}
+
 fn folder_and_name(path: &str) -> (&str, &str) {
     let mut parts = path.rsplit('/');
     let name = parts.next().unwrap_or_default();

@@ -1,10 +1,13 @@
 //! Resolves the variables and actions of the plan table for the local host.
 
+use std::path::Path;
+
 use super::{
     Options, Site, Step, StepAction, connection::Connection, file_name, placeholders::Port, run,
     table::PlanValues,
 };
 use crate::collect::{
+    figures::{FileSource, MemberFolders},
     other_members::{host_of, is_loopback, port_of},
     site::ApiServer,
 };
@@ -40,6 +43,23 @@ pub(super) struct Host<'a> {
 }
 
 impl Host<'_> {
+    /// Returns the folders of the member whose data directory is `data_dir`.
+    fn member_folders(&self, data_dir: &str) -> MemberFolders {
+        let configured = |name: &str| self.site.lasting_path(name);
+        let is_it = |path: String| Path::new(&path) == Path::new(data_dir);
+        // A directory that the operator names may be a copy, or belong to a second member.
+        let is_configured = self.options.data_dir.is_none()
+            || configured("data-dir").is_some_and(is_it)
+            || self.site.setting("data-dir").is_some_and(|found| is_it(found.value));
+        let of_setting = |name: &str| configured(name).filter(|_| is_configured);
+        let processes = self.site.processes.first().filter(|_| is_configured);
+        MemberFolders {
+            data: of_setting("data-dir").unwrap_or_else(|| data_dir.to_owned()),
+            wal: self.options.wal_dir.clone().or_else(|| of_setting("wal-dir")),
+            pids: processes.map(|process| process.pid).into_iter().collect(),
+        }
+    }
+
     /// Returns the values of the variables about the API server.
     fn of_api_server(&self, name: &str) -> Option<Vec<String>> {
         let server = self.api_server.as_ref()?;
@@ -189,6 +209,7 @@ impl PlanValues for Host<'_> {
         step.action = match action {
             "read" if step.kind == "log" => StepAction::Logs(words),
             "read" => StepAction::Read(words),
+            "figures" => StepAction::Figures(FileSource::Member(self.member_folders(item))),
             "excerpt" => StepAction::Excerpt {
                 from: item.to_owned(),
                 lines: words.into_iter().skip(1).collect(),

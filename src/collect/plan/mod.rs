@@ -1,6 +1,7 @@
 //! The collection plan: the commands to run and the files to read, as data. `--dry-run` prints the
 //! same plan that a real run executes.
 
+mod backups;
 pub(in crate::collect) mod connection;
 pub(in crate::collect) mod filters;
 mod host;
@@ -12,6 +13,7 @@ mod tests;
 use std::{borrow::Cow, collections::BTreeMap, path::PathBuf, time::Duration};
 
 use super::{
+    figures::FileSource,
     other_members::OtherMembers,
     record::Keep,
     site::{Found, Site},
@@ -42,6 +44,8 @@ pub struct Options {
     pub command_timeout: Duration,
     /// The data directory, if given.
     pub data_dir: Option<String>,
+    /// The folder of the WAL, if given.
+    pub wal_dir: Option<String>,
     /// The systemd units in which etcd runs, if given.
     pub units: Vec<String>,
     /// A folder of journal files to read in place of the host's journal.
@@ -83,6 +87,8 @@ pub enum StepAction {
         /// The lines.
         lines: Vec<String>,
     },
+    /// Read etcd's own files, and store only their figures.
+    Figures(FileSource),
     /// Do nothing, because the step is impossible or does not apply.
     Nothing {
         /// The reason, recorded in the manifest.
@@ -127,7 +133,7 @@ pub enum When {
 pub struct Step {
     /// The path of the output, relative to the node's folder.
     pub path: String,
-    /// The kind of evidence: `etcdctl`, `metrics`, `http`, `journal`, `log`, `host`.
+    /// The kind of evidence: `etcdctl`, `metrics`, `http`, `journal`, `log`, `host`, `files`.
     pub kind: &'static str,
     /// The command to run or the files to read.
     pub action: StepAction,

@@ -37,6 +37,7 @@ fn describe(plan: &Plan, path: &str) -> String {
             env.chain(argv.iter().cloned()).collect::<Vec<_>>().join(" ")
         }
         StepAction::Read(files) | StepAction::Logs(files) => files.join(" "),
+        StepAction::Figures(source) => source.paths().join(" "),
         StepAction::Excerpt { lines, .. } => lines.join(" "),
         StepAction::Nothing { why, .. } => why.clone().into_owned(),
     }
@@ -392,4 +393,15 @@ fn http_is_not_asked_at_a_port_that_serves_grpc_alone() {
         "http://10.0.0.9:4001/version",
         "another cluster"
     );
+}
+
+#[test]
+fn the_files_of_a_stopped_pod_are_read_from_its_volumes_unless_another_directory_is_named() {
+    let manifest = "spec:\n  containers:\n  - command:\n    - etcd\n    - --data-dir=/var/lib/etcd\n    \
+        - --wal-dir=/wal\n    volumeMounts:\n    - mountPath: /var/lib/etcd\n      name: data\n  \
+        volumes:\n  - hostPath:\n      path: /srv/restored\n    name: data\n";
+    let host = Host::with(&[], &[("/etc/kubernetes/manifests/etcd.yaml", manifest)]);
+    assert_eq!(describe(&host.plan(&options()), "files/member"), "/srv/restored /wal");
+    let copy = Options { data_dir: Some("/root/copy".into()), ..options() };
+    assert_eq!(describe(&host.plan(&copy), "files/member"), "/root/copy");
 }

@@ -16,6 +16,7 @@
 # Never: changes or lists etcd keys, reads their values, defragments, compacts, takes a snapshot, reads a private key (it only passes the
 #   path to etcdctl and curl), opens a connection itself, prompts for a password or changes a setting. `cut_secrets` removes passwords,
 #   tokens, private keys and key names before anything is stored.
+# Cannot: read the database and the WAL of a member that is not running, or a backup. The program can: run etcd-triage collect on the host.
 # Cost to etcd: health and alarm queries add a few raft entries. While a member computes a hash, its writes wait.
 # Limits: the seconds and bytes set below, at low priority (nice, ionice). On a signal it stops and packs the evidence collected so far.
 #

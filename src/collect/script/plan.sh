@@ -267,6 +267,7 @@ finish() {
     say "the bundle: $place/$bundle${help_only:+ (a folder)}${packed:+$ending}"
     say 'it is an ordinary archive: look into it before you send it. etcd-triage collect --from BUNDLE packs it again as the program does'
   fi
+  if [ -n "$unread_files" ]; then tell "$unread_files"; fi
   if [ "$missing" -gt 0 ]; then tell "$missing rows are missing; manifest.json says why"; fi
   if [ "$missing" -gt 0 ] || [ -n "$stop" ]; then return 3; fi
 }
@@ -393,7 +394,7 @@ listen() { while read -r word; do if [ "$word" = stop ]; then kill -TERM $$; fi;
 
 main() {
   listener='' denial='' refused=0 asked_for_version=0 login_refused='' login_wanted='' has_users=''
-  dry='' target='' stop='' dog='' packed='' help='' help_only='' missing=0 commands=0 all_bytes=0
+  dry='' target='' stop='' dog='' packed='' help='' help_only='' unread_files='' missing=0 commands=0 all_bytes=0
   server_version='' client_version='' version_name='' largest_db='' has_journal='' slow_ms=0 quick_etcdctl='' quick_metrics='' quick_http=''
   api='' cri_config='' silent=' ' has_healthy='' is_learner='' voters='' looked='' listed='' has_version='' stalled='' answering=' ' refusing=' '
   background='' pending='' started_rows=0 is_background='' manifest_rows=rows it='' member='' its_login=''

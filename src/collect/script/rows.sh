@@ -59,6 +59,9 @@ row_now() {
   elif [ "$does" = skipped ]; then
     settle skipped "$1"
     return
+  elif [ "$does" = figures ]; then
+    if [ -n "$first_pid" ] && [ -d "$root/proc/$first_pid" ]; then settle skipped @RUNNING@; else settle skipped @CANNOT_READ_FILES@ && unread_files=$why; fi
+    return
   elif [ "$does" = run ] && ! program "${1##*/}"; then
     settle "$(absent)" "there is no $1 in PATH or the usual folders"
     return
@@ -559,7 +562,7 @@ planned() {
       esac
       ;;
     excerpt) printf ',"reads":[%s]' "$(printf '%s\n' "$1" | json)" ;;
-    read | logs) printf ',"reads":[%s]' "$(printf '%s\n' "$@" | json)" ;;
+    read | logs | figures) printf ',"reads":[%s]' "$(printf '%s\n' "$@" | json)" ;;
   esac
 }
 

@@ -13,6 +13,7 @@ pub(super) mod places;
 mod process;
 mod purpose;
 mod settings;
+mod volumes;
 
 use std::{
     fs,
@@ -26,7 +27,7 @@ pub use container::{Container, Engine};
 use places::Source;
 pub use process::Process;
 pub(in crate::collect) use process::{
-    CLIENT_SETTING_MARKER, CLIENT_SETTINGS, NON_MEMBER_SUBCOMMANDS, PATH_SETTINGS,
+    CLIENT_SETTING_MARKER, CLIENT_SETTINGS, NON_MEMBER_SUBCOMMANDS, PATH_SETTINGS, is_alive,
 };
 #[cfg(test)]
 pub(in crate::collect) use purpose::SERVER_ONLY_CERTIFICATE;
@@ -225,6 +226,19 @@ impl Site {
             },
             None => found,
         }
+    }
+
+    /// Returns the host's path for a setting of etcd, valid also after its container has ended.
+    pub fn lasting_path(&self, name: &str) -> Option<String> {
+        let found = self.setting(name)?;
+        let is_pod = self.container().is_some() || self.processes.is_empty();
+        let is_manifest = |path: &&String| places::MANIFESTS.iter().any(|it| path.starts_with(it));
+        let alike = self.server.iter().filter(|(_, all)| all.get(name) == Some(&found.value));
+        let manifests = alike.map(|(path, _)| path).filter(is_manifest);
+        let mounted = manifests.filter(|_| is_pod).find_map(|path| {
+            volumes::host_path(&files::text(&files::under_root(&self.root, path))?, &found.value)
+        });
+        Some(mounted.unwrap_or_else(|| self.host_path(found).value))
     }
 
     /// Whether a file can be opened.

@@ -55,6 +55,7 @@ pub struct Process {
 pub(in crate::collect) const PATH_SETTINGS: &[&str] = &[
     "config-file",
     "data-dir",
+    "wal-dir",
     "cert-file",
     "key-file",
     "trusted-ca-file",
@@ -265,6 +266,12 @@ fn is_in_other_network(root: &Path, folder: &Path) -> bool {
     network(folder)
         .zip(network(&root.join("proc/self")))
         .is_some_and(|(process_namespace, own_namespace)| process_namespace != own_namespace)
+}
+
+/// Whether a process that was seen earlier still runs.
+pub(in crate::collect) fn is_alive(pid: u32) -> bool {
+    let folder = Path::new("/proc").join(pid.to_string());
+    files::exists(&folder) && !is_zombie(&folder)
 }
 
 /// Whether a process is a zombie, by its state in `stat`: `1234 (etcd) Z 1 …`.

@@ -21,6 +21,12 @@ struct Map {
     domains: BTreeMap<String, String>,
     #[serde(default)]
     names: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    prefixes: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    groups: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    writers: BTreeMap<String, String>,
 }
 
 /// A failure to read a pseudonym map.
@@ -50,6 +56,9 @@ impl Masks {
             hosts: self.hosts.clone(),
             domains: self.domains.clone(),
             names: self.names.clone(),
+            prefixes: self.keys.prefixes.clone(),
+            groups: self.keys.groups.clone(),
+            writers: self.keys.writers.clone(),
         };
         Ok(serde_json::to_string_pretty(&map)? + "\n")
     }
@@ -67,7 +76,10 @@ impl Masks {
         let mut masks =
             Self { hosts: map.hosts, domains: map.domains, names: map.names, ..Self::default() };
         let mut seen = std::collections::BTreeSet::new();
-        for with in masks.hosts.values().chain(masks.domains.values()).chain(masks.names.values()) {
+        (masks.keys.prefixes, masks.keys.groups) = (map.prefixes, map.groups);
+        masks.keys.writers = map.writers;
+        let tables = [&masks.hosts, &masks.domains, &masks.names].into_iter();
+        for with in tables.chain(masks.keys.tables()).flat_map(BTreeMap::values) {
             if !words::is_pseudonym(with) || !seen.insert(with) {
                 return Err(MapError::Ambiguous(with.clone()));
             }

@@ -2,6 +2,7 @@
 //! stays with the customer.
 
 mod addresses;
+mod figures;
 mod file;
 mod places;
 mod words;
@@ -18,6 +19,7 @@ use std::{
 use aho_corasick::AhoCorasick;
 
 use addresses::Addresses;
+use figures::KeyNames;
 pub use file::MapError;
 use places::NameKind;
 
@@ -34,6 +36,8 @@ pub enum Hide {
     Hosts,
     /// Names of etcd's members.
     Names,
+    /// Prefixes of keys, their API groups and their writers, as the figures of a database name them.
+    KeyNames,
 }
 
 impl Hide {
@@ -43,6 +47,7 @@ impl Hide {
             Self::Addresses => "address",
             Self::Hosts => "host name",
             Self::Names => "member name",
+            Self::KeyNames => "prefix or writer",
         }
     }
 }
@@ -56,6 +61,8 @@ impl Hide {
 /// - An IPv4 address maps into the unused range 240.0.0.0/4, preserving shared prefixes of 8, 16 or
 ///   24 bits. An IPv6 address maps into 2001:db8::/32 (RFC 3849), preserving shared prefixes of 48
 ///   or 64 bits. Loopback, link-local, multicast and unspecified addresses are kept.
+/// - In figures, a prefix becomes `prefix-1`, an API group `api-group-1.example` and a writer
+///   `key-writer-1`. The built-in resources of Kubernetes are kept.
 /// - Pseudonyms that were assigned together sort like the real names, so a report keeps its row
 ///   order.
 /// - Text that looks like a pseudonym is kept, so masking again, with any table, changes nothing.
@@ -66,6 +73,7 @@ pub struct Masks {
     hosts: BTreeMap<String, String>,
     domains: BTreeMap<String, String>,
     names: BTreeMap<String, String>,
+    keys: KeyNames,
     /// Strings in the evidence that already look like pseudonyms. They are never assigned.
     taken: BTreeSet<String>,
     new_hosts: BTreeSet<String>,
@@ -180,6 +188,7 @@ impl Masks {
         );
         names.retain(|name| !self.is_covered_by_host(name));
         number(&mut self.names, names, |n| format!("member-{n}"), &taken);
+        self.keys.assign_pseudonyms(&taken);
         self.taken = taken;
         self.search = self.search();
     }
@@ -226,6 +235,7 @@ impl Masks {
             .into_iter()
             .chain(domains)
             .chain(distinctive_names(&self.names, Hide::Names))
+            .chain(self.keys.words().into_iter().map(|(word, with)| (word, (with, Hide::KeyNames))))
             .filter(|(_, (_, h))| self.hides.contains(h))
             .unzip();
         let words = AhoCorasick::builder().ascii_case_insensitive(true).build(words).ok()?;
@@ -321,6 +331,8 @@ impl Masks {
             let real = tables.iter().find_map(|table| table.iter().find(|(_, with)| *with == word));
             if let Some((real, _)) = real {
                 swaps.push((span, real.clone(), Hide::Hosts));
+            } else if let Some(real) = self.keys.real_name(word) {
+                swaps.push((span, real, Hide::KeyNames));
             }
         });
         apply_replacements(line, swaps)

@@ -24,9 +24,10 @@ const PUBLIC: &str = "members members-http members-metrics members-peer localhos
     openshift.com suse.com fedoraproject.org googleapis.com metadata.google.internal";
 
 /// The prefixes of pseudonyms, which are followed by digits.
-const PSEUDONYM_PREFIXES: [&str; 3] = ["host-", "site-", "member-"];
+const PSEUDONYM_PREFIXES: [&str; 6] =
+    ["host-", "site-", "member-", "prefix-", "api-group-", "key-writer-"];
 
-/// The suffix of a domain's pseudonym.
+/// The suffix of the pseudonyms of domains and API groups.
 const DOMAIN_SUFFIX: &str = ".example";
 
 /// The matcher for the prefixes. It is never `None` in practice: the patterns are few and constant.
@@ -97,7 +98,7 @@ pub(super) fn pseudonym_spans(line: &[u8], mut take: impl FnMut(Range<usize>)) {
         let rest = line.get(found.end()..).unwrap_or_default();
         let digits = rest.iter().take_while(|b| b.is_ascii_digit()).count();
         let mut end = found.end() + digits;
-        if line.get(found.start()..).is_some_and(|here| here.starts_with(b"site-")) {
+        if matches!(line.get(found.range()), Some(b"site-" | b"api-group-")) {
             if !line.get(end..).is_some_and(|rest| rest.starts_with(DOMAIN_SUFFIX.as_bytes())) {
                 continue;
             }

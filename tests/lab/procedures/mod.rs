@@ -16,6 +16,7 @@ mod operator;
 mod scenarios;
 mod shell;
 mod steps;
+mod stopped;
 mod systemd;
 
 use std::{env, fs, path::Path, sync::Mutex, thread, time::Instant};
@@ -43,22 +44,25 @@ fn matrix() -> Vec<String> {
         .iter()
         .flat_map(|version| [format!("systemd/{version}"), format!("kubeadm/{version}")]);
     let places = places.chain([format!("kubeadm-volume/{}", VERSIONS[1])]);
-    places
-        .flat_map(|place| scenarios::ALL.map(|scenario| format!("{}/{place}", scenario.name)))
-        .collect()
+    let names = scenarios::ALL.map(|scenario| scenario.name).into_iter();
+    let names = names.chain(stopped::ALL.map(|outage| outage.name));
+    places.flat_map(|place| names.clone().map(move |name| format!("{name}/{place}"))).collect()
 }
 
 fn play(cell: &str) -> String {
     let [scenario, layout, version] = cell.split('/').collect::<Vec<_>>()[..] else {
         panic!("{cell} is not SCENARIO/LAYOUT/VERSION")
     };
-    let scenario =
-        scenarios::ALL.iter().find(|known| known.name == scenario).expect("the scenario is known");
     let (_, layout) =
         LAYOUTS.iter().find(|(name, _)| *name == layout).expect("the layout is known");
     let folder =
         Path::new(env!("CARGO_TARGET_TMPDIR")).join("procedures").join(cell.replace('/', "-"));
     fs::create_dir_all(&folder).expect("a folder can be made in the build folder");
+    if let Some(outage) = stopped::ALL.iter().find(|known| known.name == scenario) {
+        return outage.play(*layout, version, &folder);
+    }
+    let scenario =
+        scenarios::ALL.iter().find(|known| known.name == scenario).expect("the scenario is known");
     scenario.play(*layout, version, &folder)
 }
 
@@ -94,6 +98,12 @@ fn assert_cured(cells: &[impl AsRef<str> + Sync]) {
 #[ignore = "needs root; tests/run runs it"]
 fn printed_procedures_lead_back_to_the_old_data_under_systemd() {
     assert_cured(&["restore-one/systemd/3.4.23", "quota-keys/systemd/3.5.30"]);
+}
+
+#[test]
+#[ignore = "needs root; tests/run runs it"]
+fn the_advice_from_the_files_of_stopped_members_keeps_the_promised_writes() {
+    assert_cured(&["files-start/systemd/3.5.30"]);
 }
 
 #[test]

@@ -30,6 +30,8 @@ pub(super) struct Operator<'a> {
     default_host: usize,
     /// Whether a step asked for a restart of etcd's clients.
     pub(super) restarted_clients: bool,
+    /// The last diagnosis, as JSON.
+    pub(super) report: Value,
     /// All that was read, pasted and printed.
     transcript: String,
     /// Where the transcript and the bundles are kept.
@@ -44,6 +46,7 @@ impl<'a> Operator<'a> {
             shells: BTreeMap::new(),
             default_host: 0,
             restarted_clients: false,
+            report: Value::Null,
             transcript: String::new(),
             folder,
         }
@@ -84,6 +87,7 @@ impl<'a> Operator<'a> {
             .find(|finding| finding["code"] == *code);
         let steps = finding.map(|finding| Step::all_of_json(&finding["do"])).unwrap_or_default();
         self.note(&format!("{:#}\n{steps:#?}\n", report["verdict"]));
+        self.report = report;
         (code, steps)
     }
 
@@ -109,6 +113,22 @@ impl<'a> Operator<'a> {
 
     fn read(&mut self, command: &str) -> String {
         self.paste(0, command).unwrap_or_else(|printed| panic!("`{command}` failed:\n{printed}"))
+    }
+
+    /// Follows the steps of a report, and in place of the first one that prints a procedure, that
+    /// procedure. No step with a condition applies.
+    pub(super) fn follow_with_procedure(&mut self, steps: &[Step]) {
+        let procedure = |step: &Step| {
+            let name = step.command.as_deref()?.strip_prefix("etcd-triage explain ")?;
+            name.split(' ').next().filter(|_| !step.has_condition()).map(str::to_owned)
+        };
+        for step in steps {
+            if let Some(procedure) = procedure(step) {
+                let steps = self.look_up(&procedure);
+                return self.follow(&steps, |_| false);
+            }
+            self.follow(std::slice::from_ref(step), |_| false);
+        }
     }
 
     /// Follows the steps in their order. `applies` decides those with a condition.

@@ -259,7 +259,7 @@ fn largest_database(hosts: &Hosts) -> u64 {
 }
 
 /// Every host has a started voter of the same cluster, and there is no other member.
-fn assert_one_cluster(hosts: &Hosts) {
+pub(super) fn assert_one_cluster(hosts: &Hosts) {
     let list = hosts.etcdctl_stdout(0, "member list");
     assert_eq!(list.lines().count(), hosts.nodes.len(), "{list}");
     for (member_index, node) in hosts.nodes.iter().enumerate() {
