@@ -21,8 +21,11 @@ use super::figures::RecordDigests;
 
 const PRIME: u64 = (1 << 61) - 1;
 
-/// The most blocks in a line.
-const BLOCKS: u64 = 256;
+/// The number of newest revisions that have a block each. Their line takes 72 kB.
+const SINGLE_REVISIONS: u64 = 2048;
+
+/// The most blocks in each further line.
+const BLOCKS: u64 = 512;
 
 /// The width of the blocks grows by this power of two from line to line.
 const WIDTH_STEP_BITS: usize = 4;
@@ -131,7 +134,8 @@ impl Builder {
         self.last_revision = last_revision;
         for width_bits in (0..64).step_by(WIDTH_STEP_BITS) {
             let end = (last_revision >> width_bits) + 1;
-            let first_block = end.saturating_sub(BLOCKS);
+            let most_blocks = if width_bits == 0 { SINGLE_REVISIONS } else { BLOCKS };
+            let first_block = end.saturating_sub(most_blocks);
             let blocks = vec![Sums::default(); (end - first_block) as usize];
             self.lines.push(Line { width_bits, first_block, blocks });
             if first_block == 0 {

@@ -14,6 +14,8 @@ mod project;
 mod analysis;
 #[path = "../support/archives.rs"]
 mod archives;
+#[path = "../support/bbolt.rs"]
+mod bbolt;
 #[path = "../support/fixtures.rs"]
 mod fixtures;
 #[path = "../support/made_up_log.rs"]

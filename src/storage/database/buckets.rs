@@ -73,6 +73,11 @@ struct ConfState {
 }
 
 impl Visitor for Buckets {
+    fn enters(&mut self, bucket: &[u8]) -> bool {
+        self.database.is_etcd |= bucket == b"key";
+        true
+    }
+
     fn entry(&mut self, bucket: &[u8], entry: Entry<'_>) {
         let Entry { key, value, page } = entry;
         self.database.entries += 1;
@@ -108,7 +113,6 @@ impl Visitor for Buckets {
 
     fn end_of_bucket(&mut self, bucket: &[u8]) {
         self.status_hash.prepend(bucket);
-        self.database.is_etcd |= bucket == b"key";
     }
 }
 

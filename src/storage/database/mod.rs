@@ -1,7 +1,7 @@
 //! Reads a bbolt database, a member's `db` or a saved snapshot, into figures.
 //!
 //! The tree is walked once, from the last key to the first, because only that order tells live
-//! records from old ones in little memory. A second pass checks the SHA-256 of a snapshot.
+//! records from old ones in little memory. Another pass checks the SHA-256 of a snapshot.
 
 mod buckets;
 mod free_list;
@@ -52,25 +52,32 @@ fn read_content(source: Source<'_>, most_keys: usize) -> Result<Vec<Figure>, Unr
     if let Some(page) = meta.invalid_page {
         pages.report(DamageKind::OneMetaPage, page);
     }
-    let mut buckets = Buckets::new(most_keys);
-    let tree = tree::walk(&mut pages, &meta, &mut buckets)?;
-    let free_pages = free_list::check(&mut pages, &meta, tree.is_whole)?;
     let ending = snapshot_hash::check(source, meta.size_bytes())?;
     if ending.is_cut {
         pages.report_cut();
     }
+    let with_size_and_hash = |database| Database {
+        size_bytes: meta.size_bytes(),
+        page_bytes: meta.page_bytes,
+        sha256: ending.sha256,
+        bytes_behind_hash: ending.bytes_behind_hash,
+        ..database
+    };
+    // A report of a whole host has large bbolt files of other programs, which are of no interest.
+    if tree::lacks_bucket(Pages::new(source, &meta)?, &meta, b"key")? {
+        let database = Figure::Database(with_size_and_hash(Database::default()));
+        return Ok(pages.into_damage().map(Figure::Damage).chain([database]).collect());
+    }
+
+    let mut buckets = Buckets::new(most_keys);
+    let tree = tree::walk(&mut pages, &meta, &mut buckets)?;
+    let free_pages = free_list::check(&mut pages, &meta, tree.is_whole)?;
     for page in buckets.pages_with_bad_records() {
         pages.report(DamageKind::Record, page);
     }
 
     let contents = buckets.finish(tree.is_whole);
-    let database = Database {
-        size_bytes: meta.size_bytes(),
-        page_bytes: meta.page_bytes,
-        sha256: ending.sha256,
-        bytes_behind_hash: ending.bytes_behind_hash,
-        ..contents.database
-    };
+    let database = with_size_and_hash(contents.database);
     let mut space = Space {
         free_bytes: free_pages * meta.page_bytes,
         unused_bytes: tree.unused_bytes,

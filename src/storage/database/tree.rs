@@ -35,13 +35,16 @@ pub(super) struct Entry<'n> {
 
 /// Receives the top-level buckets and their entries, both in descending order.
 pub(super) trait Visitor {
-    fn entry(&mut self, bucket: &[u8], entry: Entry<'_>);
+    /// Whether the pages of a top-level bucket are to be read.
+    fn enters(&mut self, bucket: &[u8]) -> bool;
+
+    fn entry(&mut self, _bucket: &[u8], _entry: Entry<'_>) {}
 
     /// Receives the room without data in one node of a bucket.
-    fn unused(&mut self, bucket: &[u8], bytes: u64);
+    fn unused(&mut self, _bucket: &[u8], _bytes: u64) {}
 
     /// Follows the entries of a bucket.
-    fn end_of_bucket(&mut self, bucket: &[u8]);
+    fn end_of_bucket(&mut self, _bucket: &[u8]) {}
 }
 
 /// The result of a walk.
@@ -58,7 +61,7 @@ pub(super) struct Tree {
 enum Owner<'n> {
     Root,
     TopLevel(&'n [u8]),
-    /// etcd nests no buckets. Those of other programs are walked to check their pages.
+    /// etcd nests no buckets. If a file has some, their pages are checked and counted as used.
     Nested,
 }
 
@@ -96,6 +99,24 @@ pub(super) fn walk(
     let top = Position { owner, parent, lowest: None, limit: None, level: 0, held_bytes: 0 };
     walk.page(meta.root, top)?;
     Ok(walk.tree)
+}
+
+/// Whether the root is sound and has no bucket of this name. Only the root's pages are read.
+pub(super) fn lacks_bucket(mut pages: Pages<'_>, meta: &Meta, name: &[u8]) -> Result<bool, Unread> {
+    let mut search = Search { name, is_found: false };
+    Ok(walk(&mut pages, meta, &mut search)?.is_whole && !search.is_found)
+}
+
+struct Search<'n> {
+    name: &'n [u8],
+    is_found: bool,
+}
+
+impl Visitor for Search<'_> {
+    fn enters(&mut self, bucket: &[u8]) -> bool {
+        self.is_found |= bucket == self.name;
+        false
+    }
 }
 
 impl Walk<'_, '_> {
@@ -139,8 +160,10 @@ impl Walk<'_, '_> {
                     below.limit = Some(key);
                 }
                 (Content::Bucket(value), Owner::Root) => {
-                    self.bucket(value, Position { owner: Owner::TopLevel(key), ..below })?;
-                    self.visitor.end_of_bucket(key);
+                    if self.visitor.enters(key) {
+                        self.bucket(value, Position { owner: Owner::TopLevel(key), ..below })?;
+                        self.visitor.end_of_bucket(key);
+                    }
                 }
                 (Content::Bucket(value), owner) => {
                     self.bucket(value, Position { owner: Owner::Nested, ..below })?;
