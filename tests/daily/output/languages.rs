@@ -322,7 +322,8 @@ const SOURCES_WITH_MESSAGES: &[&str] = &[
 
 /// Files that always print English, and the `--help` epilog, which a separate test checks against
 /// `HelpWords`.
-const ENGLISH_ONLY: &[&str] = &["src/cli/epilog.rs", "src/cli/inspect.rs", "src/cli/verify.rs"];
+const ENGLISH_ONLY: &[&str] =
+    &["src/cli/epilog.rs", "src/cli/figures.rs", "src/cli/inspect.rs", "src/cli/verify.rs"];
 
 /// Strings that need no translation: output of other programs, and text stored only in a manifest.
 const UNTRANSLATED: &[&str] = &[

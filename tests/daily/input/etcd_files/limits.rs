@@ -1,6 +1,6 @@
 //! The spool file, and the limits on zeros. The limits are small here, so that the inputs can be.
 
-use std::fs;
+use std::{fs, process::Command};
 
 use etcd_triage::{
     bundle::{Limits, Spool},
@@ -10,7 +10,10 @@ use tempfile::TempDir;
 use zip::CompressionMethod::Deflated;
 
 use super::{File, PAGE_BYTES, owned, read_file, snapshot, wal};
-use crate::archives::{Files, gzip, tar, zip};
+use crate::{
+    archives::{Files, gzip, tar, zip},
+    program::program,
+};
 
 const MIB: usize = 1 << 20;
 
@@ -86,4 +89,20 @@ fn without_a_spool_file_only_a_large_packed_database_stays_unread() {
     assert_eq!(found.only().header.unread, Some(Unread::NoRoom));
     assert_eq!(found.only().damage(), []);
     assert!(found.notes.iter().any(|note| note.why.contains("TMPDIR")), "{found:?}");
+}
+
+#[test]
+fn a_limit_on_the_size_of_files_leaves_a_database_unread_and_does_not_end_the_process() {
+    let at = TempDir::new().expect("a folder");
+    let path = at.path().join("a.db.gz");
+    let large = [snapshot(), vec![0; 9 * MIB], vec![1]].concat();
+    fs::write(&path, gzip(&large)).expect("a file can be written");
+    let output = Command::new("sh")
+        .args(["-c", r#"ulimit -f 1000 && exec "$0" analyze --format json "$1""#])
+        .args([program(), path])
+        .output()
+        .expect("the program can be started");
+    let printed = String::from_utf8_lossy(&output.stdout);
+    assert_eq!(output.status.code(), Some(3), "{printed}");
+    assert!(printed.contains("there is no room to unpack it"), "{printed}");
 }
