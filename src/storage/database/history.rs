@@ -17,8 +17,8 @@ use crate::storage::{
     kubernetes,
 };
 
-/// The most keys that are remembered at one time. They take about 32 MiB.
-pub(super) const MOST_REMEMBERED_KEYS: usize = 500_000;
+/// The most keys that are remembered at one time. They take about 28 MiB.
+pub(super) const MOST_REMEMBERED_KEYS: usize = 400_000;
 
 /// The number of rewritten keys that get a line.
 const LISTED_KEYS: usize = 10;

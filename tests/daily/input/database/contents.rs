@@ -169,7 +169,10 @@ proptest! {
 
     #[test]
     fn live_and_old_are_those_of_a_forward_replay(
-        steps in prop::collection::vec((0..20_u8, prop::option::weighted(0.8, 0..3000_usize)), 0..120),
+        steps in prop::collection::vec(
+            (0..20_u8, prop::option::weighted(0.8, 0..3000_usize)),
+            0..120,
+        ),
         compacted in 0..80_i64,
         page_bytes in prop::sample::select(vec![1024, 4096, 65536]),
     ) {
