@@ -31,7 +31,7 @@ pub struct Evidence {
     pub member: Option<Untrusted>,
     /// An explanation, if the line is not self-explanatory.
     pub note: Option<String>,
-    /// The kind of evidence: `log`, `system-log`, `metrics`, `answers`, `host` or `text`.
+    /// The kind of evidence: `log`, `system-log`, `metrics`, `answers`, `host`, `files` or `text`.
     pub kind: Option<&'static str>,
     /// Whether the line proves nothing by itself and is quoted only because similar reports contain
     /// such lines.
@@ -93,8 +93,9 @@ impl Serialize for Evidence {
         if let Some(note) = &self.note {
             row.serialize_field("note", note)?;
         }
-        if let Some(kind) = &self.kind {
-            row.serialize_field("kind", kind)?;
+        if let Some(kind) = self.kind {
+            // The released schema lists all kinds, so etcd's files count as the state of a host.
+            row.serialize_field("kind", if kind == "files" { "host" } else { kind })?;
         }
         row.end()
     }
