@@ -25,8 +25,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 fn finding(backup: &Backup<'_>) -> Option<FindingBuilder> {
     let figures = &backup.file.figures;
     let has_right_hash = backup.database().is_some_and(|it| it.sha256 == SnapshotHash::Right);
+    let extra_bytes = backup.database().map_or(0, |it| it.bytes_behind_hash);
     let variant = match backup.condition {
         Condition::Sound | Condition::NoHash | Condition::Unread(_) => return None,
+        Condition::WrongHash if extra_bytes > 0 => "extra-bytes",
         Condition::WrongHash => "hash",
         Condition::NotASnapshot => match figures.header.value.kind {
             FileKind::Empty => "empty",
@@ -34,6 +36,7 @@ fn finding(backup: &Backup<'_>) -> Option<FindingBuilder> {
             _ => "other",
         },
         Condition::Damaged(damage) => match damage.kind {
+            DamageKind::Cut if backup.packed().is_some() => "cut-packed",
             DamageKind::Cut => "cut",
             DamageKind::OneMetaPage | DamageKind::BothMetaPages => "meta",
             DamageKind::FreeList => "free-list",
@@ -51,6 +54,10 @@ fn finding(backup: &Backup<'_>) -> Option<FindingBuilder> {
     let size = figures.database.as_ref().map(|database| database.value.size_bytes);
     if let Some(size) = size.filter(|size| *size > figures.header.value.bytes) {
         draft.value("missing", quotas::format_size(size - figures.header.value.bytes));
+    }
+    if variant == "extra-bytes" {
+        draft.value("extra", quotas::format_size(extra_bytes));
+        draft.value("whole-bytes", figures.header.value.bytes.saturating_sub(extra_bytes));
     }
     let conditions = [
         ("source-damaged", variant == "saved-damaged"),
