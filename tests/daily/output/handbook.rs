@@ -10,13 +10,14 @@ use std::{fs, path::Path, process::Command};
 
 use crate::recorded;
 
-const PAGES: [&str; 13] = [
+const PAGES: [&str; 14] = [
     "architecture.md",
     "at-the-desk.md",
     "bundle.md",
     "collecting.md",
     "contracts.md",
     "dependencies.md",
+    "files.md",
     "foreign-bundles.md",
     "hostile-input.md",
     "on-site.md",
