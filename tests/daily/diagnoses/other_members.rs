@@ -91,16 +91,15 @@ impl Bundle {
         };
         let row = |(name, (command, text)): (&String, &(String, String))| {
             let second = if name.ends_with("-2.prom") { 15 } else { 0 };
-            let mut row = serde_json::json!({
+            let has_failed = text.starts_with("curl: ");
+            let row = serde_json::json!({
                 "path": path(name, ""), "kind": name.split('/').next(),
-                "argv": command.split(' ').collect::<Vec<_>>(), "state": "collected",
-                "exit_code": 0, "started": format!("2026-03-09T10:30:{second:02}.100Z"), "ms": 100,
+                "argv": command.split(' ').collect::<Vec<_>>(),
+                "state": if has_failed { "failed" } else { "collected" },
+                "exit_code": if has_failed { 28 } else { 0 },
+                "stderr": has_failed.then(|| serde_json::json!({ "bytes": text.len() })),
+                "started": format!("2026-03-09T10:30:{second:02}.100Z"), "ms": 100,
             });
-            if text.starts_with("curl: ") {
-                row["state"] = "failed".into();
-                row["exit_code"] = 28.into();
-                row["stderr"] = serde_json::json!({ "bytes": text.len() });
-            }
             row.to_string()
         };
         let manifest = format!(

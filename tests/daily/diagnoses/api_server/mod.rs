@@ -125,6 +125,7 @@ fn primary(diagnosis: &Diagnosis) -> &str {
     diagnosis.verdict.primary.map_or("none", |code| code.as_str())
 }
 
+#[expect(clippy::panic, reason = "a missing finding fails the test")]
 fn finding<'d>(diagnosis: &'d Diagnosis, code: &str) -> &'d Finding {
     let found = diagnosis.findings.iter().find(|finding| finding.code.as_str() == code);
     found.unwrap_or_else(|| panic!("no {code}, but {}", primary(diagnosis)))
