@@ -18,6 +18,9 @@ const MAX_NAME_COLUMNS: usize = 80;
 const MIN_PART_SHARE: f64 = 0.001;
 const MIN_KEY_SHARE: f64 = 0.005;
 
+/// Nobody who sends a data directory asks what fills a smaller database.
+const MIN_SHOWN_BYTES: u64 = 500_000;
+
 /// The faults whose cure depends on the contents of the database.
 const OF_SIZE: [Code; 3] = [Code::DB_QUOTA_EXCEEDED, Code::DB_QUOTA_NEAR, Code::DB_FRAGMENTED];
 
@@ -70,10 +73,12 @@ impl<'a> Answer<'a> {
     /// file unless the verdict is about another fault.
     pub(super) fn main_database(&self) -> Option<Contents<'a>> {
         let first = *self.databases().first()?;
-        let is_about_files = !self.has_cause()
-            || self.finding().is_some_and(|named| {
-                named.severity == Severity::Info || named.code.as_str().starts_with("backup.")
-            });
+        let named = self.finding().filter(|_| self.has_cause());
+        let is_about_files = match named {
+            Some(named) if named.code.as_str().starts_with("backup.") => true,
+            Some(named) if named.severity != Severity::Info => false,
+            _ => first.row.bytes.is_some_and(|size| size >= MIN_SHOWN_BYTES),
+        };
         let is_file = first.row.space.is_some() && self.contents_note().is_some();
         (self.is_about_size() || is_about_files && is_file).then_some(first)
     }
@@ -149,6 +154,16 @@ impl Contents<'_> {
     pub(super) fn name_of(&self, row: &PrefixRow) -> String {
         let own = row.prefix.as_ref().or(row.resource.as_ref());
         own.map_or_else(|| self.words.other_keys.to_owned(), name)
+    }
+
+    /// Returns the number of prefixes that have at least a share of the file. All resources count,
+    /// since their sizes may be unknown.
+    pub(super) fn prefixes_from(&self, least: f64) -> usize {
+        let is_large = |row: &&PrefixRow| {
+            let size = row.live_bytes.unwrap_or(0).saturating_add(row.old_bytes.unwrap_or(0));
+            self.row.space.is_none() || self.share(size) >= least
+        };
+        self.row.prefixes.iter().filter(is_large).count()
     }
 
     /// Returns the table of the `limit` largest prefixes or resources.

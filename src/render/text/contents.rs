@@ -13,6 +13,9 @@ const MAX_FIRST_PREFIXES: usize = 3;
 const MAX_PREFIXES: usize = 20;
 const MAX_KEYS: usize = 5;
 
+/// The share of the database that a further prefix needs for a row on the first page.
+const MIN_FIRST_SHARE: f64 = 0.01;
+
 impl Page<'_> {
     /// Writes the sentence and the largest prefixes of one database, for the first page.
     pub(super) fn main_database(&self, out: &mut dyn Write) -> io::Result<()> {
@@ -29,7 +32,8 @@ impl Page<'_> {
             }
             None => {}
         }
-        self.contents_table(out, &contents.prefixes(MAX_FIRST_PREFIXES))
+        let rows = contents.prefixes_from(MIN_FIRST_SHARE).clamp(1, MAX_FIRST_PREFIXES);
+        self.contents_table(out, &contents.prefixes(rows))
     }
 
     /// Writes the tables of all databases, and the cure for the first. Its sentence is a note.

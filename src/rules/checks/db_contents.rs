@@ -55,7 +55,8 @@ fn by_file(facts: &Facts, found: &Contents<'_>) -> Option<FindingBuilder> {
         draft.values.extend(found.has_quota_alarm().then(|| ("stored-alarm", String::new())));
         answering::add_responding_members(facts, &mut draft);
     } else {
-        draft.value("room", if quota(facts).is_some() { "its quota" } else { "the default quota" });
+        let own = quota(facts).map(|it| format!("its quota of {}", quotas::format_size(it)));
+        draft.value("room", own.as_deref().unwrap_or("the default quota (2 GiB)"));
         draft.value("would-free", quotas::format_size(reclaimable));
     }
     Some(draft)

@@ -59,7 +59,7 @@ impl StepContext<'_> {
                     && (all_stopped
                         || (0..self.facts.members.len()).any(|at| is_down(self.facts, at)))
             }
-            "kubernetes" => self.facts.holds_kubernetes(),
+            "kubernetes" => self.facts.holds_kubernetes() || self.holds("kubernetes-data"),
             // Authentication was just enabled, which locks out Kubernetes: it has no password.
             "needless" => self.facts.holds_kubernetes() && self.in_words("enabled").is_some(),
             // `_etcd-server._tcp.example.org` has no address.
@@ -79,7 +79,8 @@ impl StepContext<'_> {
             "own-root" => self.facts.data_root.is_some(),
             // The first compaction of a new API server is still to come.
             "uncompacted" => {
-                self.facts.was_never_compacted() && !self.facts.has_compacting_api_server()
+                (self.facts.was_never_compacted() || self.holds("no-compaction"))
+                    && !self.facts.has_compacting_api_server()
             }
             // The figures of the database, which name a filler, show how much can be freed.
             "full" if self.holds("filler") => !self.holds("reclaimable"),
@@ -92,6 +93,7 @@ impl StepContext<'_> {
                 let can_delete = self.holds("near") && self.holds("has-pile");
                 self.holds("full") && !can_delete && self.commands("raise-quota").is_empty()
             }
+            "sizes-known" => self.holds("has-figures") && self.holds("all-running"),
             "has-pile" => self.holds("piled-keys") || self.holds("piled-leases"),
             // A deleted key stays in the database until a compaction.
             "needs-compaction" => {

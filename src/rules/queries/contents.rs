@@ -92,8 +92,11 @@ pub(in crate::rules) fn add_cure(
         && (kind == Filler::Leases || draft.values.contains_key("prefix"));
     let is_rewritten = stands_out && kind == Filler::OldRevisions && !is_heartbeat;
     let has_pile = stands_out && kind == Filler::LiveKeys;
+    let has_history = contents.share(contents.parts.old) >= MIN_COMPACTED_SHARE;
+    let is_compacted = contents.database.scheduled_compaction.is_some_and(|revision| revision > 0);
     let conditions = [
-        ("has-history", contents.share(contents.parts.old) >= MIN_COMPACTED_SHARE),
+        ("has-history", has_history),
+        ("no-compaction", has_history && !is_compacted),
         ("piled-keys", has_pile),
         ("piled-leases", stands_out && kind == Filler::Leases),
         ("rewritten", is_rewritten),
