@@ -364,8 +364,21 @@ fn without_place(step: String, [begins, end]: [&str; 2]) -> String {
     let rest = step
         .split_once(end)
         .filter(|(clause, _)| is_place(clause))
-        .map(|(_, rest)| rest.to_owned());
+        .map(|(_, rest)| behind_further_hosts(rest).to_owned());
     rest.unwrap_or(step)
+}
+
+/// Skips the rest of a list of hosts, whose commas do not end the clause: `db-2 and db-3, `.
+fn behind_further_hosts(text: &str) -> &str {
+    let mut rest = text;
+    while let Some((item, behind)) = rest.split_once(", ") {
+        match item.split(' ').collect::<Vec<_>>().as_slice() {
+            [_] => rest = behind,
+            [_, "and", _] => return behind,
+            _ => break,
+        }
+    }
+    text
 }
 
 #[test]
@@ -374,6 +387,8 @@ fn a_shortened_step_loses_its_location_but_keeps_its_action() {
     let [en, zh] = [&EN, &ZH]
         .map(|words| move |step: &str| without_place(step.to_owned(), words.answer.place));
     assert_eq!(en("in the client's log, look at the time before"), "look at the time before");
+    assert_eq!(en("on db-1, db-2, db-3 and db-4, raise the quota"), "raise the quota");
+    assert_eq!(en("on db-1, wait, then start etcd"), "wait, then start etcd");
     assert_eq!(en("find the client, and stop it"), "find the client, and stop it");
     assert_eq!(
         [zh("在另一个成员上，做一份备份"), zh("在 db-1 上，启动 etcd")],
