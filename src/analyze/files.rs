@@ -12,6 +12,7 @@ pub(super) fn files(facts: &Facts) -> Option<Files> {
     let files = Files {
         backups: backups(facts).iter().map(backup_row).collect(),
         databases: super::databases::rows(facts),
+        ..super::data_dirs::answers(facts)
     };
     (files != Files::default()).then_some(files)
 }

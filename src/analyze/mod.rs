@@ -5,6 +5,7 @@ mod cluster;
 mod commands;
 mod container_runs;
 mod coverage;
+mod data_dirs;
 mod databases;
 mod earlier;
 mod entries;

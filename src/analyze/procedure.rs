@@ -12,6 +12,7 @@ use crate::{
         PageEvidence, Rule, numbered,
         procedures::{Procedure, Subject},
     },
+    state::files::{cluster::StoredCluster, recovery::Recovery},
     words::{Values, Words, fill, join_list},
 };
 
@@ -171,6 +172,11 @@ fn default_members(
         }
         Subject::Cluster => Vec::from_iter(running().next().or(voters.first().copied())),
         _ if facts.members.len() == 1 && voters.len() == 1 => voters.clone(),
+        Subject::Survivor if !facts.data_dirs.is_empty() => {
+            let cluster = StoredCluster::of(facts);
+            let recovery = Recovery::of(facts, &cluster);
+            Vec::from_iter(recovery.and_then(|it| it.sources.first()?.dir.member))
+        }
         Subject::Survivor => facts
             .furthest(&voters)
             .map_or_else(|| only(running().collect()), |progress| vec![progress.member]),

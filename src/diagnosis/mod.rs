@@ -20,7 +20,10 @@ pub use client::ClientRow;
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;
 pub use episode::EpisodeRow;
-pub use files::{BackupRow, DatabaseRow, Files, PrefixRow, RewrittenKeyRow, SpaceRow};
+pub use files::{
+    BackupRow, ComparisonRow, DataDirRow, DatabaseRow, Files, PrefixRow, RecoveryRow,
+    RewrittenKeyRow, SpaceRow,
+};
 pub use finding::{DefectRow, Evidence, Finding, Link, Moment, Step};
 pub use id::{id, meaning};
 pub use outcome::{Gap, Outcome};

@@ -17,6 +17,7 @@ mod patroni;
 mod present;
 mod questions;
 mod requests;
+mod stored_members;
 mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -221,6 +222,7 @@ impl FactsBuilder {
         all.join_ended_pod();
         all.join_hosts();
         all.enter_logged_members();
+        all.enter_stored_members();
         all.enter_published_flags();
         all.enter_hosts_without_etcd();
         all.close()

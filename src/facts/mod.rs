@@ -66,8 +66,10 @@ pub use requests::misdirected::Misdirected;
 pub use requests::probes::{Port, Probe, Reach};
 pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
 pub use storage::alarms::AlarmSeen;
+pub use storage::data_dirs::DataDir;
 pub use storage::files::{DataFile, FileRole};
 pub use storage::hashes::{BareHash, HashOutlier};
+pub use storage::raft_log::{Membership, RaftLog, best_informed};
 pub use timeline::LogEvent;
 
 /// A value with the line it came from.
@@ -295,6 +297,8 @@ pub struct Facts {
     pub patroni: Vec<PatroniNode>,
     /// etcd's own files, in the order of their paths.
     pub files: Vec<DataFile>,
+    /// Those of them that belong to members, by data directory.
+    pub data_dirs: Vec<DataDir>,
     /// The Kubernetes API servers, sorted by host.
     pub api_servers: Vec<ApiServer>,
     /// The writes in the collected logs, by resource of Kubernetes.

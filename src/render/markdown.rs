@@ -8,6 +8,7 @@ use std::io::{self, Write};
 
 use super::{
     answer::Answer,
+    data_dirs::DataDirTable,
     instant::in_sentence,
     lines::{Line, MAX_EVIDENCE_LINES as MOST_LINES, evidence_title, lines},
     member_table::MemberTable,
@@ -44,6 +45,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     ticket.evidence(out)?;
     ticket.database(out)?;
     ticket.members(out)?;
+    ticket.data_dirs(out)?;
     ticket.folded(out)?;
     ticket.why(out)?;
     writeln!(out, "\n{}", plain(&ticket.answer.last_line(MAX_FACT_COLUMNS)))
@@ -165,6 +167,13 @@ impl Ticket<'_> {
         writeln!(out, "\n### {}\n", plain(&members.title))?;
         table(out, &members.head, members.rows.iter().map(|row| row.cells.clone()))?;
         members.notes.iter().try_for_each(|note| writeln!(out, "\n{}", plain(note)))
+    }
+
+    fn data_dirs(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Some(dirs) = DataDirTable::of(self.diagnosis, self.words) else { return Ok(()) };
+        writeln!(out, "\n### {}\n", plain(self.words.recovery.title))?;
+        table(out, &dirs.head, dirs.rows.iter().map(|(cells, _)| cells))?;
+        dirs.notes.iter().try_for_each(|note| writeln!(out, "\n{}", plain(note)))
     }
 
     /// Writes the folded section: other findings, open questions and missing evidence.

@@ -6,6 +6,7 @@ mod certainty;
 mod cluster;
 mod commands;
 mod contents;
+mod data_dirs;
 mod fsync;
 mod gist;
 pub mod html;

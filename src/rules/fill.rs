@@ -4,6 +4,7 @@
 mod checks_only;
 mod commands;
 mod conditions;
+mod files;
 mod known;
 mod place;
 mod repair;

@@ -68,6 +68,8 @@ pub enum Mark {
     Inline,
     /// `[no member]`: the procedure that the step refers to is not for the finding's member.
     NoMember,
+    /// `[on NAME]`: the step is for the members that this value lists, not for the finding's.
+    On(String),
     /// The place that the step's English sentence names, if any. A finding sets it; it is not
     /// written on a page.
     Place(Option<Place>),
@@ -207,6 +209,7 @@ pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
             ("each", "member") => marks.push(Mark::EachMember),
             ("each", "other") => marks.push(Mark::EachOther),
             ("no", "member") => marks.push(Mark::NoMember),
+            ("on", name) => marks.push(Mark::On(name.to_owned())),
             ("part", name) => marks.push(Mark::Part(name.to_owned())),
             _ => break,
         }

@@ -340,6 +340,10 @@ pub struct RecordDigests {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Wal {
+    /// Its last hard state.
+    pub hard_state: Option<HardState>,
+    /// Its entries after later ones have replaced earlier ones, in order.
+    pub runs: Vec<EntryRun>,
     /// The member that wrote it.
     pub member: Option<Id>,
     /// That member's cluster.
@@ -352,10 +356,6 @@ pub struct Wal {
     pub sound_bytes: u64,
     /// Whether a half-written record follows, and nothing behind that.
     pub is_torn: bool,
-    /// Its entries after later ones have replaced earlier ones, in order.
-    pub runs: Vec<EntryRun>,
-    /// Its last hard state.
-    pub hard_state: Option<HardState>,
     /// The term and index of the last sound entry behind damage.
     pub last_behind_damage: Option<(u64, u64)>,
 }

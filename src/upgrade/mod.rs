@@ -3,6 +3,7 @@
 
 mod auth;
 mod flags;
+mod member_lists;
 mod releases;
 mod steps;
 mod v2_data;
@@ -164,6 +165,7 @@ impl Check<'_> {
         requirements.extend((self.to.series() >= (3, 6)).then(|| self.learners()));
         requirements.extend(hop.refuses_v2.then(|| self.v2_data()));
         requirements.extend(hop.refuses_v2.then(|| self.members_marked_removed()).flatten());
+        requirements.extend((self.to.series() == (3, 6)).then(|| self.member_lists()).flatten());
         let is_before = |patch: u64| patch < hop.first_patch_reading_old_wal;
         requirements.extend(self.to.patch.is_some_and(is_before).then(|| self.snapshot(hop)));
         requirements.extend(self.space());

@@ -6,6 +6,7 @@
 mod by_classifier;
 mod by_files;
 mod by_signs;
+mod one_advice;
 mod open;
 
 use std::cell::OnceCell;
@@ -97,6 +98,7 @@ impl Case<'_> {
         let (mut findings, open, counts, denied) = apply_rules(self.facts, words);
         findings.extend(earlier(&findings));
         yield_to_outage(&mut findings, &open);
+        one_advice::follow_files(&mut findings);
         let clients = health::client_rows(self.facts, words);
         let has_failing_client = clients.iter().any(ClientRow::is_active);
         // While requests fail, lower non-urgent findings to info.

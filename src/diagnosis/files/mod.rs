@@ -2,11 +2,13 @@
 
 mod backup;
 mod database;
+mod members;
 
 use serde::Serialize;
 
 pub use backup::BackupRow;
 pub use database::{DatabaseRow, PrefixRow, RewrittenKeyRow, SpaceRow};
+pub use members::{ComparisonRow, DataDirRow, RecoveryRow};
 
 /// What etcd's own files show.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -17,4 +19,13 @@ pub struct Files {
     /// What fills each sound database. The finding `db.contents` is about the first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub databases: Vec<DatabaseRow>,
+    /// The data directories, in the order of their folders.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub members: Vec<DataDirRow>,
+    /// What to start, or from which member to recover, if the files suffice to tell.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recovery: Option<RecoveryRow>,
+    /// Whether the members' data agree, if two databases can be compared.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub comparison: Option<ComparisonRow>,
 }

@@ -74,7 +74,6 @@ impl FactsBuilder {
         facts.statuses =
             statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
         let zones = zones::of_hosts(&facts.tool_outputs);
-        facts.files.sort_by(|a, b| a.path().cmp(b.path()));
         super::patroni::close(&mut facts.patroni, &zones);
         facts.logs = logs
             .into_iter()
@@ -150,6 +149,7 @@ impl FactsBuilder {
         facts.not_understood.sort();
         facts.measured = measured;
         link_possible_matches(&mut facts.members);
+        super::stored_members::assign_data_dirs(&mut facts);
         facts
     }
 }

@@ -157,7 +157,11 @@ impl Facts {
     pub fn has_older(&self, than: Release) -> bool {
         let mut versions =
             self.members.iter().filter_map(|member| release(member.version.as_ref()?.raw()));
-        versions.any(|version| ([2, 3, 0]..than).contains(&version))
+        // A cluster version does not tell the patch release.
+        let stored = self.stored_release().map(|[major, minor, _]| [major, minor, u8::MAX]);
+        let stored = stored.filter(|_| self.members.iter().all(|member| member.version.is_none()));
+        let is_older = |version| ([2, 3, 0]..than).contains(&version);
+        versions.any(is_older) || stored.is_some_and(is_older)
     }
 
     /// Whether a member is older than `--cluster`, which etcdctl has from 3.3 on.

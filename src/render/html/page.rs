@@ -130,6 +130,13 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         text.members,
         members::section,
     );
+    add(
+        diagnosis.files.as_ref().is_some_and(|files| !files.members.is_empty()),
+        "<section id=\"data-directories\" class=\"members",
+        "#data-directories",
+        report.all.recovery.title,
+        super::data_dirs::section,
+    );
     let events = !diagnosis.timeline.is_empty();
     add(
         events,

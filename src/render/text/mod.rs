@@ -3,6 +3,7 @@
 
 mod contents;
 mod context;
+mod data_dirs;
 mod detail;
 mod evidence;
 mod finding;
@@ -26,7 +27,7 @@ use super::{
     wrap,
 };
 use crate::{
-    diagnosis::Diagnosis,
+    diagnosis::{Diagnosis, MemberRow},
     text::Untrusted,
     words::{Values, Words, fill},
 };
@@ -149,7 +150,14 @@ impl<'a> Page<'a> {
         self.missing(&mut head)?;
         self.questions(&mut questions)?;
         self.main_database(&mut foot)?;
-        self.members(&mut foot)?;
+        // The table of data directories names the members too, and the steps need the room.
+        let is_seen = |row: &MemberRow| row.health.is_some() || row.state.is_some();
+        if self.diagnosis.files.as_ref().is_none_or(|files| files.members.is_empty())
+            || self.diagnosis.members.iter().any(is_seen)
+        {
+            self.members(&mut foot)?;
+        }
+        self.data_dirs(&mut foot)?;
         self.more_to_see(&mut foot)?;
         self.last_line(&mut foot)?;
         let length = |part: &[u8]| part.iter().filter(|byte| **byte == b'\n').count();
@@ -183,6 +191,7 @@ impl<'a> Page<'a> {
         self.tolerated_fsyncs(out)?;
         self.open_questions(out)?;
         self.members(out)?;
+        self.data_dirs(out)?;
         self.cluster(out)?;
         self.timeline(out)?;
         self.measurements(out)?;

@@ -6,6 +6,7 @@ use super::prelude::*;
 use crate::{
     facts::{AlarmSeen, KeyspaceHash, RevisionAt},
     parse::etcdctl::AlarmKind,
+    state::files::cluster::{StoredCluster, name_of},
     words::ITEM_SEPARATOR,
 };
 
@@ -80,7 +81,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         (true, true, _) => "told",
     };
     let Some(mut draft) = FindingBuilder::from_lines(variant, shown.into_iter().take(9)) else {
-        if let Some(draft) = by_failed_compactions(facts) {
+        if let Some(draft) = by_files(facts).or_else(|| by_failed_compactions(facts)) {
             return RuleResult::Fail(vec![draft]);
         }
         if let Some(open) = dissent
@@ -138,6 +139,23 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         draft.time_range(moment(&sighting.first), moment(&sighting.last));
     }
     RuleResult::Fail(vec![draft])
+}
+
+/// Returns the finding from the members' own databases, if their records differ.
+fn by_files(facts: &Facts) -> Option<FindingBuilder> {
+    let comparison = StoredCluster::of(facts).comparison?;
+    let (first, last) = comparison.difference?;
+    let mut lines = comparison.odd.iter().chain(&comparison.compared).filter_map(|dir| {
+        Some(Evidence::of(dir.sound_database()?.quote.clone()).member(Some(name_of(facts, dir))))
+    });
+    let variant = if comparison.odd.is_empty() { "files-split" } else { "files" };
+    let mut draft = FindingBuilder::new(variant, lines.next()?);
+    draft.show(lines).harms(Harm::Data).confirmed_if(true);
+    draft.value("revision", first).number("revision", first);
+    draft.values.extend((last > first).then(|| ("up-to", last.to_string())));
+    draft.value(if comparison.odd.is_empty() { "none-agree" } else { "alone" }, "");
+    draft.for_members(comparison.odd.iter().filter_map(|dir| dir.member));
+    Some(draft)
 }
 
 /// Whether all alarms belong to removed members, and the remaining members have the same data.

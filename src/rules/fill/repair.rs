@@ -36,7 +36,7 @@ impl StepContext<'_> {
                     .then(String::new)
             }
             "frees-space" | "only-member" => self.holds(name).then(String::new),
-            _ => None,
+            _ => self.file_words(name),
         }
     }
 
@@ -110,6 +110,8 @@ impl StepContext<'_> {
     pub(super) fn can_bump_revision(&self) -> bool {
         let mut releases =
             self.facts.members.iter().filter_map(|member| release(member.version.as_ref()?.raw()));
-        !releases.any(|release| release < [3, 4, 27] || ([3, 5, 0]..[3, 5, 10]).contains(&release))
+        let lacks_it =
+            |release: [u8; 3]| release < [3, 4, 27] || ([3, 5, 0]..[3, 5, 10]).contains(&release);
+        !releases.any(lacks_it) && !self.facts.has_older([3, 4, 0])
     }
 }

@@ -3,7 +3,7 @@
 use super::StepContext;
 use crate::{
     diagnosis::{Risk, Step},
-    facts::HostToolOutput,
+    facts::{HostToolOutput, MemberIndex},
     parse::tool_output::RunState,
     platform::{Kind, flags_in},
     rules::{
@@ -11,7 +11,7 @@ use crate::{
         procedures::Procedure,
     },
     state::preconditions::is_down,
-    words::{append, fill},
+    words::{ITEM_SEPARATOR, append, fill},
 };
 
 /// Commands that leave etcd running.
@@ -51,6 +51,21 @@ impl StepContext<'_> {
         let (mut context, mut place) = (*self, Place::Members);
         let mut steps: Vec<Step> = Vec::new();
         for planned in planned.iter().filter(applies) {
+            if let Some(members) = self.members_of_step(planned) {
+                let marks = planned.marks.iter().filter(|mark| !matches!(mark, Mark::On(_)));
+                let own = Planned { marks: marks.cloned().collect(), ..planned.clone() };
+                let mut own = StepContext { members: &members, ..*self }.steps_if(&[own], holds);
+                // A report names no survivor unless the step says which one.
+                if let ([at], Some(step)) = (&members[..], own.last_mut())
+                    && step.command == planned.step.command
+                    && let Some(procedure) =
+                        step.command.as_deref().and_then(Procedure::referred_to_by)
+                {
+                    step.command = Some(procedure.command_for(&self.facts.key(*at)));
+                }
+                steps.extend(own);
+                continue;
+            }
             match planned.step.command.as_deref().and_then(Procedure::referred_to_by) {
                 Some(procedure) if planned.marks.contains(&Mark::Inline) => {
                     steps.extend(procedure.steps(self).into_iter().map(|planned| planned.step));
@@ -62,6 +77,20 @@ impl StepContext<'_> {
             }
         }
         steps
+    }
+
+    /// Returns the members of a step that is marked `[on NAME]`.
+    fn members_of_step(&self, planned: &Planned) -> Option<Vec<MemberIndex>> {
+        let name = planned.marks.iter().find_map(|mark| match mark {
+            Mark::On(name) => Some(name.as_str()),
+            _ => None,
+        })?;
+        let find = |key: &str| {
+            let mut all = self.facts.expected().chain(0..self.facts.members.len());
+            all.find(|at| self.facts.key(*at).escaped().to_string() == key)
+        };
+        let keys = self.values.get(name).into_iter().flat_map(|list| list.split(ITEM_SEPARATOR));
+        Some(keys.filter_map(find).collect())
     }
 
     /// Adds a step that refers to a procedure. If the evidence contradicts a precondition of the

@@ -28,5 +28,6 @@ pub(super) mod restart_order;
 pub(super) mod restores;
 pub(super) mod round_trips;
 pub(super) mod setups;
+pub(super) mod stored_members;
 pub(super) mod tool_output;
 pub(super) mod wal_syncs;

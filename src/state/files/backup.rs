@@ -159,6 +159,7 @@ fn is_backup(facts: &Facts, file: &DataFile) -> bool {
         // A member's database that was sent without its other files can only be restored.
         FileRole::Database => {
             facts.collections.is_empty()
+                && facts.data_dirs.is_empty()
                 && facts.files.iter().filter(|other| other.role == FileRole::Database).count() == 1
                 && facts.files.iter().filter(|other| other.folder == file.folder).count() == 1
         }

@@ -321,7 +321,10 @@ fn on_every_page_a_step_that_stops_etcd_is_marked_and_followed_by_a_start() {
             };
             let mut later = steps.iter().skip(at).filter(agrees);
             assert!(
-                later.any(|planned| has(planned, &["{start}", "{restart}"])),
+                later.any(|planned| has(
+                    planned,
+                    &["{start}", "{restart}", "explain recover-from-member"]
+                )),
                 "{}: {}",
                 rule.code,
                 stop.step.step
