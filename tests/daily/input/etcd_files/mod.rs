@@ -2,7 +2,6 @@
 //! by etcd 3.5.30 with twenty keys; `wal.gz` has the first 8 KiB of the WAL file.
 
 #![expect(clippy::disallowed_methods, reason = "these tests write inputs and run the program")]
-#![expect(clippy::indexing_slicing, reason = "what fails here fails the test")]
 
 mod limits;
 mod names;
