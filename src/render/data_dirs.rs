@@ -55,7 +55,10 @@ fn notes(files: &Files, words: &Words) -> Vec<String> {
     {
         let mut values = Values::from([("keeps", keeps.to_string())]);
         values.extend(recovery.start_keeps.map(|index| ("start", index.to_string())));
-        let sound = files.members.iter().filter(|row| row.condition == "sound");
+        let sound = files
+            .members
+            .iter()
+            .filter(|row| row.condition == "sound" && row.role == Some("voter"));
         let is_ranked = !recovery.best.is_empty() && recovery.best.len() < sound.count();
         values.extend(is_ranked.then(|| ("best", names(&recovery.best))));
         notes.push(fill(words.recovery.keeps, &values).trim().to_owned());

@@ -19,7 +19,7 @@ pub struct Files {
     /// What fills each sound database. The finding `db.contents` is about the first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub databases: Vec<DatabaseRow>,
-    /// The data directories, in the order of their folders.
+    /// The data directories, in the order of their members' names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub members: Vec<DataDirRow>,
     /// What to start, or from which member to recover, if the files suffice to tell.

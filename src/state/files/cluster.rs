@@ -70,7 +70,7 @@ impl MemberFiles<'_> {
 /// The data directories in the evidence.
 #[derive(Clone, Debug)]
 pub struct StoredCluster<'f> {
-    /// The directories, in the order of their folders.
+    /// The directories, in the order of their names.
     pub members: Vec<MemberFiles<'f>>,
     /// The newest committed membership.
     pub membership: Option<Membership<'f>>,
@@ -84,6 +84,7 @@ impl<'f> StoredCluster<'f> {
         let membership = best_informed(&facts.data_dirs).map(|(_, membership)| membership);
         let judge = |dir| judge(facts, dir, membership.as_ref());
         let mut members: Vec<MemberFiles<'f>> = facts.data_dirs.iter().map(judge).collect();
+        members.sort_by(|a, b| a.name.cmp(&b.name));
         mark_copies(&mut members);
         let comparison = Comparison::of(&members);
         let odd = comparison.iter().flat_map(|it| &it.odd);
