@@ -75,7 +75,9 @@ impl<'a> Operator<'a> {
             nodes[0].write(&format!("{BUNDLES}/{name}"), bundle);
             fs::write(self.folder.join(name), bundle).expect("a bundle can be kept");
         }
-        nodes[0].shell(&format!("ln -sf {PROGRAM} /usr/local/bin/etcd-triage"));
+        for node in nodes {
+            node.shell(&format!("ln -sf {PROGRAM} /usr/local/bin/etcd-triage"));
+        }
         let analyze = format!("etcd-triage analyze --format json {BUNDLES}/*");
         let output = nodes[0].run_within(&["sh", "-c", &analyze], &[], RETRY_TIMEOUT);
         let report: Value = serde_json::from_slice(&output.stdout).expect("the report is JSON");
@@ -148,7 +150,13 @@ impl<'a> Operator<'a> {
                 self.restarted_clients |= step.says("restart") && step.says("client");
                 continue;
             };
-            let command = command.replace("<BACKUP_FILE>", BACKUP);
+            let mut command = command.replace("<BACKUP_FILE>", BACKUP);
+            if step.says("do not wait for one member") {
+                command = format!("{{ {command}; }} >/dev/null 2>&1 &");
+            } else if command.starts_with("etcd-triage analyze ") {
+                // The exit codes 1 and 3 are verdicts.
+                command += " || case $? in 1 | 3) ;; *) false ;; esac";
+            }
             for member_index in self.hosts_of(step) {
                 let command = self.with_initial_cluster(step, &command, member_index);
                 let is_restart = step.says("wait until the restarted member answers");
