@@ -67,6 +67,7 @@ find_members() {
       if [ -n "$named" ]; then break; fi
     done
     peers=$(members_in_logs | tr '\n' ' ')
+    # shellcheck disable=SC2016 # the fields of awk
     printf '%s\n' "$named" | with_urls '/./ { n = split(peers, peer, " "); its = "-"
       for (i = n; i > 0; i--) if (host_of(peer[i]) == host_of($0) && is_other_peer(peer[i])) its = peer[i]
       print $0, its }' -v peers="${peers:-$(initial_peers | tr '\n' ' ')}" >"$help/members"
@@ -76,6 +77,7 @@ find_members() {
 # Prints the other members of a member list. A URL that several members advertise is a service in front of them. The URLs become arguments,
 # so they may have only a host and a port.
 in_list() {
+  # shellcheck disable=SC2016 # the fields of awk
   with_urls '
     function urls(text, into,  n, i, part, count) { sub(/"\].*/, "", text); n = text ~ /^"/ ? split(substr(text, 2), part, "\",\"") : 0
       for (i = 1; i <= n; i++) { sub(/\/*$/, "", part[i]); if (part[i] ~ /^https?:\/\/([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):[0-9]+$/) into[++count] = part[i] }
