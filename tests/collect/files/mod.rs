@@ -65,6 +65,8 @@ fn answers(input: &Path) -> Value {
                 fields.values_mut().for_each(strip);
             }
             Value::Array(items) => items.iter_mut().for_each(strip),
+            // Only `collect` removes secrets.
+            Value::String(text) if text.starts_with("/ghp_") => "/[token removed]".clone_into(text),
             _ => {}
         }
     }
@@ -194,10 +196,12 @@ fn the_site_and_the_desk_give_the_same_answer_on_a_member() {
         let site = stopped_member();
         harm(&site);
         collect(&site, &[]);
-        // The other rows tell the member's name and that it does not answer.
+        // The figures are analysed alone, in the place of the files: the desk has no other rows.
         let on_site = site::find(&site.unpack(&site.bundle()), "db.figures");
-        let on_site = on_site.ancestors().nth(3).unwrap();
-        assert_eq!(answers(on_site), answers(&site.home().join("data")), "harm {number}");
+        let at_desk = answers(&site.home().join("data"));
+        fs::remove_dir_all(data(&site, "member")).unwrap();
+        fs::rename(on_site.ancestors().nth(2).unwrap(), data(&site, "member")).unwrap();
+        assert_eq!(answers(&site.home().join("data")), at_desk, "harm {number}");
     }
 }
 
