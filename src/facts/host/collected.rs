@@ -19,8 +19,11 @@ const DEFAULT_WINDOW_SECS: i64 = 24 * 3600;
 const MAX_PLANNING_SECS: u64 = 600;
 
 /// The kinds of pseudonyms as a manifest counts them, with their values of `--redact`.
-const PSEUDONYMS: [(&str, &str); 3] =
-    [("address", "ips"), ("host name", "hosts"), ("member name", "names")];
+const PSEUDONYMS: [(&[&str], &str); 3] = [
+    (&["address"], "ips"),
+    (&["host name"], "hosts"),
+    (&["member name", "prefix or writer"], "names"),
+];
 
 /// The scope of one collection.
 #[derive(Clone, Debug, Default)]
@@ -84,7 +87,7 @@ impl Scope {
             window: window(manifest).unwrap_or_default(),
             redacted: PSEUDONYMS
                 .into_iter()
-                .filter_map(|(kind, value)| is_counted(kind).then_some(value))
+                .filter_map(|(kinds, value)| kinds.iter().copied().any(is_counted).then_some(value))
                 .collect(),
             ..Self::default()
         };
