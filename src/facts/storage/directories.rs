@@ -36,7 +36,9 @@ impl Facts {
     /// through `/proc/PID/root` counts. A static pod mounts the host's folder of the same name.
     pub fn lacks_data_dir(&self, at: MemberIndex) -> Option<&Quote> {
         let host = self.member(at)?.host.as_ref().filter(|host| !self.has_wal(host))?;
-        let data_dir = self.flag_of(at, "data-dir")?.raw().trim_end_matches('/');
+        // Up to 3.4, etcd logs its data directory but not its flags.
+        let data_dir = self.data_dir_of(at)?;
+        let data_dir = data_dir.raw().trim_end_matches('/');
         let kind = self.platform.as_ref().map(|known| known.value.kind);
         let of_host = self.bare_listings.iter().filter(|(of, _)| of.as_ref() == Some(host));
         of_host.filter_map(|(_, listing)| listing.folder_without_data()).find_map(
