@@ -172,14 +172,16 @@ fn default_members(
         }
         Subject::Cluster => Vec::from_iter(running().next().or(voters.first().copied())),
         _ if facts.members.len() == 1 && voters.len() == 1 => voters.clone(),
-        Subject::Survivor if !facts.data_dirs.is_empty() => {
-            let cluster = StoredCluster::of(facts);
-            let recovery = Recovery::of(facts, &cluster);
-            Vec::from_iter(recovery.and_then(|it| it.sources.first()?.dir.member))
+        Subject::Survivor => {
+            let cluster = (!facts.data_dirs.is_empty()).then(|| StoredCluster::of(facts));
+            // The files give no advice while the survivor runs, since its own are not read.
+            match cluster.as_ref().and_then(|cluster| Recovery::of(facts, cluster)) {
+                Some(it) => Vec::from_iter(it.sources.first().and_then(|first| first.dir.member)),
+                None => facts
+                    .furthest(&voters)
+                    .map_or_else(|| only(running().collect()), |progress| vec![progress.member]),
+            }
         }
-        Subject::Survivor => facts
-            .furthest(&voters)
-            .map_or_else(|| only(running().collect()), |progress| vec![progress.member]),
         Subject::Faulty => {
             let active = diagnosis.findings.iter().filter(|finding| finding.state == State::Active);
             let commands: Vec<&str> = active

@@ -12,7 +12,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     }
     let cluster = StoredCluster::of(facts);
     let Some(recovery) = Recovery::of(facts, &cluster) else {
-        return RuleResult::Unknown((!facts.is_served()).then(|| question(&cluster)));
+        return RuleResult::Unknown(
+            (!facts.is_served() && !has_all_files(facts, &cluster)).then(|| question(&cluster)),
+        );
     };
     if recovery.advice != Advice::Start {
         return RuleResult::Pass;
@@ -25,6 +27,14 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         draft
     });
     RuleResult::from_findings(draft, true)
+}
+
+/// Whether all files were judged but those of running members, which `collect` does not read.
+fn has_all_files(facts: &Facts, cluster: &StoredCluster<'_>) -> bool {
+    let has_files = |at| facts.data_dirs.iter().any(|dir| dir.member == Some(at));
+    facts.expected().any(|at| facts.is_running(at))
+        && facts.expected().all(|at| facts.is_running(at) || has_files(at))
+        && cluster.members.iter().all(|it| it.is_sound() || it.condition.is_damaged())
 }
 
 /// Returns the question for the files that an advice needs.

@@ -159,7 +159,10 @@ impl<'f> Files<'f> {
         let damage = figures.damage.iter().find(|it| it.value.kind != DamageKind::OneMetaPage);
         let is_other = self.dir.sound_database().is_none();
         let quote = damage.map(|it| &it.quote).or(is_other.then_some(&figures.header.quote));
-        quote.map_or(Ok(()), |quote| Err(Condition::Damaged(Fault::DbDamaged, quote)))
+        // A start that fails in an empty directory leaves a sound database without buckets.
+        let is_empty = figures.database.as_ref().is_some_and(|it| it.value.entries == 0);
+        let fault = if is_empty && damage.is_none() { Fault::DbMissing } else { Fault::DbDamaged };
+        quote.map_or(Ok(()), |quote| Err(Condition::Damaged(fault, quote)))
     }
 
     /// Checks each file, and that it goes on from the one before. etcd reads all of them at its
