@@ -34,8 +34,8 @@ pub(super) fn read(path: &Path, spool_folder: &Path, worker: &Worker) -> Vec<Rea
     }
 }
 
-/// Returns the figures of an entry that is a database or is named like one. They are parsed, so that
-/// no other text of the file is kept.
+/// Returns the figures of an entry that is a database or is named like one. They are parsed, so
+/// that no other text of the file is kept.
 fn figures_of_backup(lines: &mut Lines<'_>) -> Option<Vec<Figure>> {
     if !lines.peek_text(BEGINNING.len()).starts_with(BEGINNING) {
         return None;

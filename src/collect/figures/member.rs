@@ -88,8 +88,8 @@ pub(super) fn read(
     Ok(if is_better { second } else { first })
 }
 
-/// Reads the files, and discards the figures of those that changed meanwhile. A crash-looping member
-/// holds no lock between its starts.
+/// Reads the files, and discards the figures of those that changed meanwhile. A crash-looping
+/// member holds no lock between its starts.
 fn read_and_check(folders: &MemberFolders, files: &[ListedFile], worker: &Worker) -> Vec<Reading> {
     let before: Vec<Option<Stamp>> = files.iter().map(Stamp::of).collect();
     let wal_files = files.iter().filter(|file| file.kind == FileKind::Wal).count();

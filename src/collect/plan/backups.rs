@@ -32,8 +32,8 @@ impl PlanValues for Backups<'_> {
 }
 
 impl Plan {
-    /// Adds the steps for backups, and moves the reading of etcd's files to the end: it may take all
-    /// the time that is left, and would show in the samples of the disk's counters.
+    /// Adds the steps for backups, and moves the reading of etcd's files to the end: it may take
+    /// all the time that is left, and would show in the samples of the disk's counters.
     pub fn add_backups(&mut self, files: &[String], options: &Options) {
         self.steps.extend(table::steps(options, &Backups(files)));
         self.steps.sort_by_key(|step| step.kind == FILES);

@@ -18,16 +18,17 @@ const BUILT_IN_RESOURCES: &str = "apiextensions.k8s.io apiregistration.k8s.io ap
     apiservices certificatesigningrequests clusterrolebindings clusterroles clustertrustbundles \
     configmaps controllerrevisions controllers cronjobs csidrivers csinodes csistoragecapacities \
     customresourcedefinitions daemonsets deployments deviceclasses endpoints endpointslices events \
-    flowschemas horizontalpodautoscalers ingress ingressclasses ipaddresses jobs leases limitranges \
-    masterleases minions mutatingadmissionpolicies mutatingadmissionpolicybindings \
-    mutatingwebhookconfigurations namespaces networkpolicies peerserverleases persistentvolumeclaims \
-    persistentvolumes podcertificaterequests poddisruptionbudgets pods podsecuritypolicy podtemplates \
-    priorityclasses prioritylevelconfigurations ranges replicasets resourceclaims \
-    resourceclaimtemplates resourcequotas resourceslices rolebindings roles runtimeclasses secrets \
-    serviceaccounts servicecidrs services specs statefulsets storageclasses storageversionmigrations \
-    storageversions validatingadmissionpolicies validatingadmissionpolicybindings \
-    validatingwebhookconfigurations volumeattachments volumeattributesclasses buildconfigs builds \
-    deploymentconfigs images imagestreams oauth routes templates useridentities users groups";
+    flowschemas horizontalpodautoscalers ingress ingressclasses ipaddresses jobs leases \
+    limitranges masterleases minions mutatingadmissionpolicies mutatingadmissionpolicybindings \
+    mutatingwebhookconfigurations namespaces networkpolicies peerserverleases \
+    persistentvolumeclaims persistentvolumes podcertificaterequests poddisruptionbudgets pods \
+    podsecuritypolicy podtemplates priorityclasses prioritylevelconfigurations ranges replicasets \
+    resourceclaims resourceclaimtemplates resourcequotas resourceslices rolebindings roles \
+    runtimeclasses secrets serviceaccounts servicecidrs services specs statefulsets storageclasses \
+    storageversionmigrations storageversions validatingadmissionpolicies \
+    validatingadmissionpolicybindings validatingwebhookconfigurations volumeattachments \
+    volumeattributesclasses buildconfigs builds deploymentconfigs images imagestreams oauth routes \
+    templates useridentities users groups";
 
 /// The tables of pseudonyms for the names in keys.
 #[derive(Clone, Debug, Default)]

@@ -36,7 +36,8 @@ pub enum Hide {
     Hosts,
     /// Names of etcd's members.
     Names,
-    /// Prefixes of keys, their API groups and their writers, as the figures of a database name them.
+    /// Prefixes of keys, their API groups and their writers, as the figures of a database name
+    /// them.
     KeyNames,
 }
 

@@ -1,5 +1,5 @@
-//! All members are killed one after the other, each with more writes than the one before. The advice
-//! from their files is followed, and every write that the report promised must be there.
+//! All members are killed one after the other, each with more writes than the one before. The
+//! advice from their files is followed, and every write that the report promised must be there.
 
 use std::path::Path;
 
