@@ -85,6 +85,12 @@ fn every_command_and_flag_of_the_pages_exists() {
     }
 }
 
+/// Yields the anchors that GitHub gives the headings of a page.
+fn anchors(page: &str) -> impl Iterator<Item = String> {
+    let headings = page.lines().filter_map(|line| line.trim_start_matches('#').strip_prefix(' '));
+    headings.map(|heading| heading.to_lowercase().replace(' ', "-").replace(['\'', ',', '?'], ""))
+}
+
 #[test]
 fn every_link_of_the_pages_and_of_the_readme_leads_to_a_file() {
     let readme = fs::read_to_string(root().join("README.md")).expect("there is a README");
@@ -94,10 +100,15 @@ fn every_link_of_the_pages_and_of_the_readme_leads_to_a_file() {
         .chain([(root().to_path_buf(), readme.clone())]);
     for (folder, text) in pages {
         for target in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
-            assert!(
-                target.contains("://") || folder.join(target).exists(),
-                "{target} is not there"
-            );
+            if target.contains("://") {
+                continue;
+            }
+            let (file, anchor) = target.split_once('#').unwrap_or((target, ""));
+            assert!(folder.join(file).exists(), "{target} is not there");
+            if !anchor.is_empty() {
+                let linked = fs::read_to_string(folder.join(file)).unwrap_or_else(|_| text.clone());
+                assert!(anchors(&linked).any(|it| it == anchor), "{target} is no heading");
+            }
         }
     }
     assert!(
