@@ -339,9 +339,11 @@ impl<'a> Answer<'a> {
         // With little evidence, "nothing urgent" would be an overstatement.
         let is_sure = self.diagnosis.verdict.confidence > Confidence::Low
             || self.diagnosis.undecided.is_empty();
+        let mut backups = self.diagnosis.files.iter().flat_map(|files| &files.backups);
+        let has_stored_alarm = backups.any(|backup| !backup.alarms.is_empty());
         let is_quiet = self.is_healthy() && !is_urgent
             || self.diagnosis.verdict.is_calm
-            || self.diagnosis.verdict.status == Status::Restorable;
+            || self.diagnosis.verdict.status == Status::Restorable && !has_stored_alarm;
         let next = match (is_quiet, is_sure) {
             (true, true) => Some(words.not_urgent.to_owned()),
             (true, false) => self.question(),
