@@ -2,6 +2,8 @@
 //! separate, so that a later build is judged on the same bundles. `benches/one-host.md` has the
 //! method and the figures.
 
+#![expect(clippy::disallowed_macros, reason = "the trial prints its figures")]
+
 mod judge;
 mod lot;
 mod play;

@@ -1,5 +1,7 @@
 //! Measures how long a collection with default options takes, with and without a quorum.
 
+#![expect(clippy::disallowed_macros, reason = "the trial prints its figures")]
+
 use std::{
     env,
     time::{Duration, Instant},
