@@ -50,7 +50,7 @@ fn renamed(masks: &Masks, path: &str) -> String {
         String::from_utf8(masks.mask(text.as_bytes(), &mut BTreeMap::new()).into_owned()).unwrap()
     };
     let (folder, file) = path.rsplit_once('/').unwrap_or_default();
-    let Some((stem, kind)) = file.split_once('.').filter(|(stem, _)| mask(stem) == *stem) else {
+    let Some((stem, kind)) = file.split_once('.').filter(|_| mask(file) == file) else {
         return mask(path);
     };
     format!("{}/{}.{kind}", mask(folder), mask(&format!("{FLAG}{stem}")).trim_start_matches(FLAG))
