@@ -55,8 +55,9 @@ fn collect_both_ways(site: &Site, more: &[&str]) -> [Collection; 2] {
     let flags = [&["--interval", "0s"], more].concat();
     let take = || {
         let log = site.ran().with_extension("urls");
-        let urls = fs::read_to_string(&log).unwrap().lines().map(str::to_owned).collect();
-        fs::remove_file(log).unwrap();
+        let urls =
+            fs::read_to_string(&log).expect("curl was run").lines().map(str::to_owned).collect();
+        fs::remove_file(log).expect("curl was run");
         let text = site.whole_text();
         Collection { manifest: site.take().0, urls, text }
     };

@@ -106,6 +106,7 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
             "host/date.txt",
         ],
     ),
+    ("the data directories", &["files/member"]),
     ("chronyc tracking", &["host/chronyc.txt"]),
     ("ntpq", &["host/ntpq.txt"]),
     ("timedatectl", &["host/timedatectl.txt"]),

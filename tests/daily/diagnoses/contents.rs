@@ -65,11 +65,14 @@ fn rows(diagnosis: &Diagnosis) -> &[DatabaseRow] {
 /// Returns the first page, the full report, the Markdown and the HTML.
 fn reports(diagnosis: &Diagnosis, words: &Words) -> [String; 4] {
     let mut all: [Vec<u8>; 4] = Default::default();
-    text::write(diagnosis, words, 80, &mut all[0]).unwrap();
-    text::write_all(diagnosis, words, 80, &mut all[1]).unwrap();
-    markdown::write(diagnosis, words, &mut all[2]).unwrap();
-    html::write(diagnosis, words, &mut all[3]).unwrap();
-    all.map(|bytes| anstream::adapter::strip_str(&String::from_utf8(bytes).unwrap()).to_string())
+    text::write(diagnosis, words, 80, &mut all[0]).expect("the report is written");
+    text::write_all(diagnosis, words, 80, &mut all[1]).expect("the report is written");
+    markdown::write(diagnosis, words, &mut all[2]).expect("the report is written");
+    html::write(diagnosis, words, &mut all[3]).expect("the report is written");
+    all.map(|bytes| {
+        anstream::adapter::strip_str(&String::from_utf8(bytes).expect("the report is written"))
+            .to_string()
+    })
 }
 
 #[test]
