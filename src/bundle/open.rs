@@ -263,7 +263,10 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
             .map_err(|why| OpenError::Archive { path: escape_path(path), why })?;
         return Ok(walk.finish(false));
     }
-    let bytes = file.try_clone().and_then(Bytes::of_file).map_err(open_error)?;
+    // The linker merges `File::try_clone` with the method of a socket, whose name would then be
+    // among the symbols that security teams check.
+    let copy = rustix::io::fcntl_dupfd_cloexec(&file, 0).map_err(io::Error::from);
+    let bytes = copy.map(File::from).and_then(Bytes::of_file).map_err(open_error)?;
     let file = walk.limits.meter.wrap(file);
     read_stream(&escape_path(path), file, Some(bytes), walk)
 }
