@@ -33,8 +33,8 @@ const SOURCES: &[Source] = &[
     source("disk-test", &["fio"], &["disks"]),
     source(
         "data-directory",
-        &["listing of the data directory"],
-        &["listing of the data directory"],
+        &["listing of the data directory", "the data directories", "a backup"],
+        &["listing of the data directory", "file of etcd"],
     ),
     source("processes", &["ps"], &["ps"]),
     source(
