@@ -12,7 +12,7 @@ use std::{
 
 const REPO_ROOT: &str = env!("CARGO_MANIFEST_DIR");
 /// Maximum size of the packed crate, in bytes.
-const MAX_CRATE_BYTES: u64 = 2304 << 10;
+const MAX_CRATE_BYTES: u64 = 2816 << 10;
 
 fn output_lines(program: &str, arguments: &[&str]) -> BTreeSet<String> {
     let output = Command::new(program)

@@ -114,7 +114,7 @@ fn in_an_empty_chroot_collect_reports_missing_tools_and_analyze_gives_the_same_r
         describe_output(&output)
     );
     let gaps = here["coverage"]["gaps"].to_string();
-    assert!(gaps.contains("http/version.json and 3 more (not found: there is no curl"), "{gaps}");
+    assert!(gaps.contains("http/version.json and 4 more (not found: there is no curl"), "{gaps}");
     // The final summary also reports every missing tool.
     for program in ["curl", "etcdctl", "journalctl", "ps"] {
         assert!(

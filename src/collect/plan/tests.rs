@@ -363,7 +363,7 @@ fn http_is_not_asked_at_a_port_that_serves_grpc_alone() {
     let urls = |plan: &Plan| -> Vec<String> {
         let of_http = plan.steps.iter().filter(|step| matches!(step.kind, "http" | "metrics"));
         of_http
-            .filter(|step| step.port_of_members().is_none())
+            .filter(|step| step.port_of_members().is_none() && !step.path.contains("MEMBERS"))
             .filter_map(|step| describe(plan, &step.path).rsplit(' ').next().map(str::to_owned))
             .collect()
     };

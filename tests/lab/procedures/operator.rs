@@ -218,7 +218,9 @@ impl<'a> Operator<'a> {
         node.write("/run/edits", step.edits().as_bytes());
         let until = Instant::now() + RETRY_TIMEOUT;
         while let Err(printed) = self.paste(member_index, command) {
-            if step.tolerates(&printed) {
+            // Under an alarm the health checks fail, so `collect` exits with 3 but writes its bundle.
+            let has_bundle = command.contains("collect --snapshot") && printed.contains("Bundle: ");
+            if step.tolerates(&printed) || has_bundle {
                 return;
             }
             let (name, sentence) = (node.name(), &step.sentence);
