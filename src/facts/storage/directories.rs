@@ -36,8 +36,11 @@ impl Facts {
     /// through `/proc/PID/root` counts. A static pod mounts the host's folder of the same name.
     pub fn lacks_data_dir(&self, at: MemberIndex) -> Option<&Quote> {
         let host = self.member(at)?.host.as_ref().filter(|host| !self.has_wal(host))?;
-        // Up to 3.4, etcd logs its data directory but not its flags.
-        let data_dir = self.data_dir_of(at)?;
+        // Up to 3.4, etcd logs its data directory but not its flags. A member that runs may have
+        // other mounts than the collector, so only its flags tie the listing to its process.
+        let is_stopped = self.member(at)?.runs.is_none();
+        let has_flag = self.flag_of(at, "data-dir").is_some();
+        let data_dir = self.data_dir_of(at).filter(|_| has_flag || is_stopped)?;
         let data_dir = data_dir.raw().trim_end_matches('/');
         let kind = self.platform.as_ref().map(|known| known.value.kind);
         let of_host = self.bare_listings.iter().filter(|(of, _)| of.as_ref() == Some(host));
