@@ -1,4 +1,4 @@
-//! What is known of the Kubernetes API server on one host.
+//! The facts about the Kubernetes API server on one host.
 
 use std::collections::BTreeMap;
 

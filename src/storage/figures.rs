@@ -52,7 +52,7 @@ pub enum Figure {
     Unknown,
 }
 
-/// What kind of file the figures describe.
+/// The kind and size of the file that the figures describe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Header {
     /// The version of the figures.

@@ -19,7 +19,7 @@ const MOST_PART_BYTES: usize = 253;
 /// The longest name of a manager that the API server accepts.
 const MOST_MANAGER_BYTES: usize = 128;
 
-/// What a stored object tells about its writing.
+/// The details of the last write that a stored object records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Object<'v> {
     pub(super) is_encrypted: bool,

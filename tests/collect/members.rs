@@ -43,7 +43,7 @@ fn cluster() -> Site {
     site
 }
 
-/// What one collection did.
+/// The manifest, requested URLs and text of one collection.
 struct Collection {
     manifest: Value,
     urls: Vec<String>,

@@ -40,7 +40,7 @@ pub(in crate::bundle) enum Identity {
     OtherProgram,
 }
 
-/// What is known of a file before it is read.
+/// The facts about a file that are known before it is read.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::bundle) struct Identified {
     pub(super) kind: FileKind,

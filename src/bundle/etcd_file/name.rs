@@ -6,7 +6,7 @@ use crate::{bundle::path::is_housekeeping, storage::figures::FileKind};
 const WRAPPINGS: &[&str] =
     &["gz", "xz", "zst", "zstd", "bz2", "zlib", "zip", "Z", "lz4", "age", "gpg", "enc", "final"];
 
-/// What a name says about a file.
+/// The kind of file that a name suggests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Claim {
     /// It is this file of a member's data directory.

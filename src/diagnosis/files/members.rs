@@ -44,7 +44,7 @@ pub struct DataDirRow {
     pub revision: Option<i64>,
 }
 
-/// What to start, or from which member to recover.
+/// The advice on which members to start, or from which one to recover.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct RecoveryRow {
     /// `start-them`, `start-the-sound-ones`, `recover-from-one`, `restore-from-the-db` or

@@ -10,19 +10,19 @@ pub use backup::BackupRow;
 pub use database::{DatabaseRow, PrefixRow, RewrittenKeyRow, SpaceRow};
 pub use members::{ComparisonRow, DataDirRow, RecoveryRow};
 
-/// What etcd's own files show.
+/// The results of reading backups, databases and data directories.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Files {
     /// The backups, the one with the highest revision first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub backups: Vec<BackupRow>,
-    /// What fills each sound database. The finding `db.contents` is about the first.
+    /// The contents of each sound database. The finding `db.contents` is about the first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub databases: Vec<DatabaseRow>,
     /// The data directories, in the order of their members' names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub members: Vec<DataDirRow>,
-    /// What to start, or from which member to recover, if the files suffice to tell.
+    /// The advice on starting or recovering the cluster, if the files suffice for one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recovery: Option<RecoveryRow>,
     /// Whether the members' data agree, if two databases can be compared.

@@ -7,7 +7,7 @@ use crate::{bundle::Line, parse::etcdctl::Quoted};
 /// Maximum number of kept figures. A cluster with a thousand custom resources has 6000.
 const MAX_FIGURES: usize = 16_384;
 
-/// What is counted for each resource.
+/// The quantities that are counted for each resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Figure {
     /// The stored objects.

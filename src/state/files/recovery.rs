@@ -13,7 +13,7 @@ use crate::{
     state::{impact::quorum, serving},
 };
 
-/// What to do with the members.
+/// The advice on starting, replacing or recovering the members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Advice {
     /// No member is damaged, and enough are sound or run.

@@ -39,7 +39,7 @@ impl Meta {
     }
 }
 
-/// What lies at the place of a meta page.
+/// The content found at the offset of a meta page.
 enum Found {
     Valid(Meta),
     Invalid,

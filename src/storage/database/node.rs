@@ -40,7 +40,7 @@ impl PageHeader {
     }
 }
 
-/// What a key of a node stands for.
+/// The target of a key in a node.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Content<'n> {
     /// The page with this key and those up to the next one.

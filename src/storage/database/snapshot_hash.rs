@@ -14,7 +14,7 @@ const SECTOR_BYTES: u64 = 512;
 
 const BYTES_PER_READ: u64 = 128 << 10;
 
-/// What the end of the file shows.
+/// The result of checking the end of the file for a SHA-256.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Ending {
     pub(super) sha256: SnapshotHash,

@@ -35,7 +35,7 @@ enum Failure {
     Unframed { claimed_end: u64 },
 }
 
-/// What lies behind a failure.
+/// The content of a WAL file behind a record that cannot be read.
 #[derive(Debug, Default)]
 struct Behind {
     has_records: bool,

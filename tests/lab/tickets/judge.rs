@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::{program::run, record::program};
 
-/// What a report must say.
+/// The expectations of one report.
 struct Expected {
     /// The bundles that are analysed together, without `.tar.gz`.
     bundles: &'static str,
