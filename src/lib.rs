@@ -18,6 +18,7 @@ pub mod layout;
 pub mod line;
 pub mod parse;
 pub mod platform;
+pub mod recording;
 pub mod redact;
 pub mod render;
 pub mod rules;

@@ -372,6 +372,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         timeline: timeline::timeline(facts, &findings, words),
         coverage: Coverage { rules: counts, ..coverage::coverage(evidence, words) },
         files: files::files(facts),
+        history: None,
         upgrade: None,
         why: None,
         verdict,

@@ -7,6 +7,7 @@ mod code;
 mod episode;
 mod files;
 mod finding;
+mod history;
 mod id;
 mod outcome;
 mod ranking;
@@ -25,6 +26,7 @@ pub use files::{
     RewrittenKeyRow, SpaceRow,
 };
 pub use finding::{DefectRow, Evidence, Finding, Link, Moment, Step};
+pub use history::{History, PatternRow, SeriesGap, SeriesRow, SuspectRow, TimeSpan};
 pub use id::{id, meaning};
 pub use outcome::{Gap, Outcome};
 pub use ranking::{Kinship, Measure, Ranked, measure, rank};

@@ -9,6 +9,7 @@ use super::{
     episode::EpisodeRow,
     files::Files,
     finding::{Evidence, Finding, Moment},
+    history::History,
     outcome::Gap,
     scale::{Confidence, Impact, Severity, State, Status, Weight},
     upgrade::Upgrade,
@@ -53,6 +54,9 @@ pub struct Diagnosis {
     /// The answers from etcd's own files, if the evidence has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub files: Option<Files>,
+    /// What measurements over time show, if the evidence has any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub history: Option<History>,
     /// The result of the upgrade check, if requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<Upgrade>,

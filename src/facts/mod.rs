@@ -13,6 +13,7 @@ mod raft;
 mod recovery;
 mod replay;
 mod requests;
+mod series;
 mod storage;
 mod timeline;
 pub mod times;
@@ -65,6 +66,7 @@ pub use requests::health::{Health, HealthAnswer};
 pub use requests::misdirected::Misdirected;
 pub use requests::probes::{Port, Probe, Reach};
 pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
+pub use series::{HostJobs, Series};
 pub use storage::alarms::AlarmSeen;
 pub use storage::data_dirs::DataDir;
 pub use storage::files::{DataFile, FileRole};
@@ -305,6 +307,10 @@ pub struct Facts {
     pub logged_writes: LoggedWrites,
     /// Metrics, one row a member.
     pub measured: Vec<SampledMetrics>,
+    /// Measurements over time, sorted by host and source.
+    pub series: Vec<Series>,
+    /// The scheduled jobs, sorted by host.
+    pub jobs: Vec<HostJobs>,
     /// File system usage, with the host it was measured on.
     pub file_systems: Vec<(Option<Untrusted>, FileSystem)>,
     /// The output of other tools, in the order of the texts.

@@ -22,5 +22,6 @@ pub mod patroni;
 pub mod prose;
 mod repeated;
 pub mod responses;
+pub mod series;
 pub mod text;
 pub mod tool_output;

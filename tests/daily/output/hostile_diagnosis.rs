@@ -135,6 +135,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             .collect(),
         timeline: timeline.into_iter().map(event).collect(),
         files: Some(Files { databases: vec![database()], ..Files::default() }),
+        history: None,
         upgrade: None,
         why: None,
         coverage: Coverage {

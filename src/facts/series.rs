@@ -1,0 +1,50 @@
+//! Measurements over time, and the runs of scheduled jobs.
+
+use super::MemberIndex;
+use crate::{
+    bundle::Quote,
+    parse::series::{Job, Step},
+    recording::format::{Note, Origin},
+    text::Untrusted,
+};
+
+/// All measurements of one member or host from one source.
+#[derive(Clone, Debug)]
+pub struct Series {
+    /// The member, if the host is known to have one.
+    pub member: Option<MemberIndex>,
+    /// The host, or the label by which Prometheus knows the member.
+    pub host: Untrusted,
+    /// The source.
+    pub origin: Origin,
+    /// The time between two samples at the source.
+    pub step_ms: i64,
+    /// The disk that was measured.
+    pub device: Option<Untrusted>,
+    /// Whether the disk and CPU use of all processes could be read.
+    pub sees_all_processes: bool,
+    /// The steps, oldest first. They do not overlap, and the time between two of them is a gap.
+    pub steps: Vec<Step>,
+    /// The events of the recorder, oldest first.
+    pub notes: Vec<(Note, Quote)>,
+}
+
+impl Series {
+    /// Returns the steps that overlap a time, given in milliseconds since 1970.
+    pub fn between(&self, from_ms: i64, to_ms: i64) -> &[Step] {
+        let first = self.steps.partition_point(|step| step.interval.to_ms() <= from_ms);
+        let end = self.steps.partition_point(|step| step.interval.from_ms < to_ms);
+        self.steps.get(first..end).unwrap_or_default()
+    }
+}
+
+/// The scheduled jobs of one host.
+#[derive(Clone, Debug)]
+pub struct HostJobs {
+    /// The member on the host.
+    pub member: Option<MemberIndex>,
+    /// The host.
+    pub host: Option<Untrusted>,
+    /// The jobs, sorted by name.
+    pub jobs: Vec<Job>,
+}
