@@ -5,173 +5,38 @@
     reason = "the environment is read here, and the file with the password"
 )]
 
+mod arguments;
+mod dry_run;
+mod events;
+
 use std::{
     collections::BTreeMap,
     env, fs, io,
-    path::PathBuf,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
     },
-    time::Duration,
 };
-
-use unicode_width::UnicodeWidthStr;
 
 use super::{
-    Exit,
-    analyze::FailOn,
-    closing,
+    Exit, closing,
     output::Output,
     place::{self, PlaceError},
-    remote::{self, RemoteArguments},
-    sharing,
+    remote, sharing,
 };
 use crate::{
-    bundle::{Input, Row, RowState},
+    bundle::Input,
     collect::{
-        Collected, Event, FileSource, Found, Job, Login, Options, Plan, Progress, RepackError,
-        Site, Step, StepAction, Stop, StopNotice, When, Window, collect,
-        local_time_to_unix_seconds, now, repack,
+        Collected, Event, Found, Job, Login, Options, Plan, RepackError, Site, Stop, StopNotice,
+        Window, collect, local_time_to_unix_seconds, now, repack,
     },
-    redact::Redactor,
-    render::units::bytes,
     text::{escape, escape_path, without_errno},
     words::{CollectWords, Values, Words, fill},
 };
-
-/// What to gather, and how to reach etcd. Flags of etcdctl and of journalctl have their names
-/// there.
-#[derive(Debug, clap::Args)]
-pub(super) struct Arguments {
-    /// Client URLs of etcd, separated by commas [default: those of the etcd that runs here]
-    #[arg(long, value_name = "URLS", help_heading = "Reaching etcd")]
-    endpoints: Option<String>,
-    /// Verify etcd's certificate with this authority
-    #[arg(long, value_name = "FILE", help_heading = "Reaching etcd")]
-    cacert: Option<String>,
-    /// Client certificate
-    #[arg(long, value_name = "FILE", help_heading = "Reaching etcd")]
-    cert: Option<String>,
-    /// Key of the client certificate
-    #[arg(long, value_name = "FILE", help_heading = "Reaching etcd")]
-    key: Option<String>,
-    /// Do not verify etcd's certificate
-    #[arg(long, help_heading = "Reaching etcd")]
-    insecure_skip_tls_verify: bool,
-    /// Name of a user of etcd with the role root; the password comes from --password-file or
-    /// ETCDCTL_PASSWORD
-    #[arg(long, value_name = "USER", help_heading = "Reaching etcd")]
-    user: Option<String>,
-    /// File whose first line is the password
-    #[arg(long, value_name = "FILE", help_heading = "Reaching etcd")]
-    password_file: Option<PathBuf>,
-    /// Most time for a connection
-    #[arg(long, value_name = "TIME", default_value = "2s", value_parser = duration, help_heading = "Reaching etcd")]
-    dial_timeout: Duration,
-    /// Most time for a request
-    #[arg(long, value_name = "TIME", default_value = "5s", value_parser = duration, help_heading = "Reaching etcd")]
-    command_timeout: Duration,
-
-    /// Unit of systemd in which etcd runs; can be given again [default: that of the etcd that runs
-    /// here, else etcd]
-    #[arg(short, long, value_name = "UNIT", help_heading = "Logs")]
-    unit: Vec<String>,
-    /// Logs from this time on, as journalctl takes it [default: the last 24 hours]
-    #[arg(
-        long,
-        value_name = "TIME",
-        conflicts_with = "around",
-        allow_hyphen_values = true,
-        help_heading = "Logs"
-    )]
-    since: Option<String>,
-    /// Logs up to this time
-    #[arg(
-        long,
-        value_name = "TIME",
-        conflicts_with = "around",
-        allow_hyphen_values = true,
-        help_heading = "Logs"
-    )]
-    until: Option<String>,
-    /// Logs of an hour before and after this time, like "2018-08-28 09:36:01"
-    #[arg(long, value_name = "TIME", help_heading = "Logs")]
-    around: Option<String>,
-    /// Read the journal files in this folder, not the host's
-    #[arg(short = 'D', long, value_name = "DIR", help_heading = "Logs")]
-    directory: Option<String>,
-    /// File with etcd's log; can be given again [default: the files into which the etcd that runs
-    /// here writes]
-    #[arg(long, value_name = "FILE", help_heading = "Logs")]
-    log_file: Vec<PathBuf>,
-
-    /// etcd's data directory [default: that of the etcd that runs here]
-    #[arg(long, value_name = "DIR", help_heading = "The host")]
-    data_dir: Option<String>,
-    /// The folder of etcd's WAL, if it lies outside the data directory [default: that of the etcd
-    /// that runs here]
-    #[arg(long, value_name = "DIR", help_heading = "The host")]
-    wal_dir: Option<String>,
-    /// Also check this backup, plain or packed, and find what fills it; only figures are kept, no
-    /// value and of keys only their prefixes; can be given again
-    #[arg(long, value_name = "FILE", conflicts_with = "from", help_heading = "The host")]
-    snapshot: Vec<String>,
-    /// Compare the members' data by their hashes even where a database has more than 256 MiB in
-    /// use: each member reads all of its own, and its writes wait meanwhile
-    #[arg(long, help_heading = "Reaching etcd")]
-    deep: bool,
-    /// Ask only this host's member, or the endpoints, and no other member of the cluster
-    #[arg(long, help_heading = "Reaching etcd")]
-    this_host_only: bool,
-    /// Time between the two samples of metrics and counters
-    #[arg(long, value_name = "TIME", default_value = "15s", value_parser = duration, help_heading = "The host")]
-    interval: Duration,
-
-    #[command(flatten)]
-    sharing: sharing::SharingArguments,
-
-    /// The bundle: a folder for it, a file that ends with .tar.gz or .zip, or - for standard output
-    /// [default: this folder, or one for temporary files where this one has no room]
-    #[arg(short, long, value_name = "PATH")]
-    output: Option<PathBuf>,
-    /// All must be over within this time
-    #[arg(long, value_name = "TIME", default_value = "3m", value_parser = duration)]
-    deadline: Duration,
-    #[command(flatten)]
-    elsewhere: RemoteArguments,
-    /// Print what would be run and read, and do nothing
-    #[arg(long)]
-    dry_run: bool,
-    /// End with 1 if the diagnosis has an active finding at or above this
-    #[arg(long, value_enum, value_name = "SEVERITY")]
-    fail_on: Option<FailOn>,
-}
-
-impl Arguments {
-    /// Turns on `--kubectl`, unless another flag selects the source of the evidence.
-    pub(super) fn default_to_kubectl(&mut self) {
-        let elsewhere = &mut self.elsewhere;
-        elsewhere.kubectl |=
-            elsewhere.ssh.is_empty() && !elsewhere.print_script && elsewhere.from.is_none();
-    }
-}
-
-/// Parses a duration such as `15s`, `500ms` or `2m`. A number without a unit means seconds.
-fn duration(text: &str) -> Result<Duration, String> {
-    let (number, unit) =
-        text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));
-    let scale = match unit {
-        "ms" => 0.001,
-        "" | "s" => 1.0,
-        "m" => 60.0,
-        "h" => 3600.0,
-        _ => return Err("give it like 15s, 500ms or 2m".to_owned()),
-    };
-    let seconds =
-        number.parse::<f64>().map_err(|_| "give it like 15s, 500ms or 2m".to_owned())? * scale;
-    Duration::try_from_secs_f64(seconds).map_err(|_| "it is too long".to_owned())
-}
+pub(super) use arguments::Arguments;
+use dry_run::dry_run;
+use events::print_event;
+pub(super) use events::row_name;
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
     // Create this first, because a signal may arrive at any time.
@@ -482,160 +347,5 @@ fn login(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option
             "there is no password for user {}: give --password-file, or set ETCDCTL_PASSWORD",
             escape(&user)
         )),
-    }
-}
-
-/// Prints the progress message for an event of the collection.
-fn print_event(event: &Event<'_>, words: &Words, output: &Output) {
-    match event {
-        Event::Leftovers(folders) => {
-            for folder in *folders {
-                output.print_error(&fill(
-                    words.collect.leftover,
-                    &Values::from([("path", escape_path(folder))]),
-                ));
-            }
-        }
-        Event::Waiting(left) => output.progress(&fill(
-            words.collect.waiting,
-            &Values::from([("n", left.as_secs_f64().ceil().to_string())]),
-        )),
-        Event::Begins(..) | Event::Preview(..) => {}
-        Event::Ended(at, of, row) => output.progress(&row_progress_line(*at, *of, row, words)),
-        Event::Node(node, progress) => output.progress(&node_progress_line(node, progress, words)),
-        Event::Sealing => output.progress(words.collect.sealing),
-    }
-}
-
-/// Formats the progress of a remote node.
-fn node_progress_line(node: &str, progress: &Progress, words: &Words) -> String {
-    let mut values = Values::from([("node", escape(node).to_string())]);
-    let template = match progress {
-        Progress::Row { rows, path } => {
-            values.extend([("n", rows.to_string()), ("path", escape(path).to_string())]);
-            words.collect.node_row
-        }
-        Progress::Done { bytes: size, ms } => {
-            values.extend([("size", bytes(*size)), ("n", ms.div_ceil(1000).to_string())]);
-            words.collect.node_done
-        }
-        Progress::Failed(why) => {
-            values.insert("why", escape(&words.translate(why)).to_string());
-            words.collect.node_failed
-        }
-    };
-    fill(template, &values)
-}
-
-fn row_progress_line(at: usize, total: usize, row: &Row, words: &Words) -> String {
-    let state = words.translate(row.state.map_or("", RowState::as_str));
-    let state = format!("{state}{}", " ".repeat(9_usize.saturating_sub(state.width())));
-    let bytes = row.bytes.map_or_else(|| "-".to_owned(), bytes);
-    let seconds =
-        row.ms.map_or_else(|| "-".to_owned(), |ms| format!("{}.{} s", ms / 1000, ms % 1000 / 100));
-    format!(
-        "{at:3}/{total} {:42} {state} {bytes:>9} {seconds:>7}",
-        escape(row_name(row)).to_string()
-    )
-}
-
-/// Returns a row's path relative to its node's folder. For an ssh row, which covers a whole node,
-/// the path includes the node.
-pub(super) fn row_name(row: &Row) -> &str {
-    if row.kind == "ssh" {
-        return row.path.strip_prefix("nodes/").unwrap_or(&row.path);
-    }
-    row.path.splitn(3, '/').nth(2).unwrap_or(&row.path)
-}
-
-/// Describes the commands that would be run and the files that would be read.
-fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
-    let mut text = format!("{}\n", words.collect.found);
-    plan.found.iter().for_each(|found| {
-        text.push_str(&format!("  {}\n", escape(&words.translate_discovery(found))))
-    });
-    let (sentence, count) = match (plan.steps.len(), job.nodes.hosts.len()) {
-        (0, hosts @ 1..) => (words.collect.plan_elsewhere, hosts),
-        (rows, _) => (words.collect.plan, rows),
-    };
-    let values =
-        Values::from([("n", count.to_string()), ("path", escape_path(&job.target.path()))]);
-    text.push_str(&format!("\n{}\n", fill(sentence, &values)));
-    for step in &plan.steps {
-        text.push_str(&format!(
-            "\n  {}\n    {}\n",
-            escape(&step.path),
-            escape(&describe_step(step, words))
-        ));
-        let mut notes = Vec::new();
-        notes.extend(match step.when {
-            When::Always => None,
-            When::AfterInterval => Some(fill(
-                words.collect.when[0],
-                &Values::from([("n", job.interval.as_secs_f64().to_string())]),
-            )),
-            When::Api2 => Some(words.collect.when[1].to_owned()),
-            When::Api3 | When::Voter => Some(words.collect.when[2].to_owned()),
-            When::SmallDatabase => Some(words.collect.when[3].to_owned()),
-            When::AnyDatabase => Some(words.collect.when[4].to_owned()),
-            When::NoJournal => Some(words.collect.when[5].to_owned()),
-            When::Users => Some(words.collect.when[6].to_owned()),
-            When::NoHealthyMember => Some(words.collect.when[7].to_owned()),
-            When::NoMemberList => Some(words.collect.when[8].to_owned()),
-            When::InDoubt => Some(words.collect.when[9].to_owned()),
-        });
-        notes.extend(step.is_for_members().then(|| words.collect.members.to_owned()));
-        match &step.action {
-            StepAction::Run { file: None, .. } => notes.push(words.collect.absent.to_owned()),
-            StepAction::Figures(FileSource::Member(_)) => {
-                notes.push(words.collect.if_stopped.to_owned())
-            }
-            StepAction::Run { login: true, .. } => notes.push(words.collect.login.to_owned()),
-            _ => {}
-        }
-        notes.extend(step.denied.as_deref().map(|why| escape(&words.translate(why)).to_string()));
-        let limits = Values::from([
-            ("time", step.timeout.as_secs_f64().to_string()),
-            ("size", bytes(step.keep.cap())),
-        ]);
-        let is_figures = matches!(step.action, StepAction::Figures(_));
-        let template = if is_figures { words.collect.figure_limits } else { words.collect.limits };
-        notes.push(fill(template, &limits));
-        text.push_str(&format!(
-            "    {}\n",
-            words.marks.aside(&notes.join(words.marks.clause)).trim_start()
-        ));
-    }
-    text.push_str(&remote::dry_run(&job.nodes));
-    if !job.nodes.hosts.is_empty() {
-        text.push_str(&format!("\n{}\n", words.collect.their_plan));
-    }
-    text.push_str(&format!("\n{}\n", words.collect.dry));
-    // Redact the text like the bundle, because the screen may be recorded or pasted and a URL may
-    // contain a password.
-    let mut redactor = Redactor::new(&[]);
-    text.lines()
-        .map(|line| String::from_utf8_lossy(&redactor.line(line.as_bytes())).into_owned() + "\n")
-        .collect()
-}
-
-/// Describes a step by its command line or the files that it reads.
-fn describe_step(step: &Step, words: &Words) -> String {
-    match &step.action {
-        StepAction::Run { argv, env, .. } => {
-            Row { argv: argv.clone(), env: env.clone(), ..Row::default() }.command_line()
-        }
-        StepAction::Excerpt { from, .. } => {
-            fill(words.collect.reads, &Values::from([("files", from.clone())]))
-        }
-        StepAction::Read(files) | StepAction::Logs(files) => {
-            fill(words.collect.reads, &Values::from([("files", files.join(" "))]))
-        }
-        StepAction::Figures(source) => {
-            fill(words.collect.figures, &Values::from([("files", source.paths().join(" "))]))
-        }
-        StepAction::Nothing { why, .. } => {
-            fill(words.collect.nothing, &Values::from([("why", words.translate(why))]))
-        }
     }
 }
