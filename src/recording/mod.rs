@@ -3,8 +3,10 @@
 //! `collect --watch` and `collect --prometheus` both write recordings, and `analyze` reads them, so
 //! the site and the support desk use the same signals and the same triggers.
 
+mod columns;
 pub mod format;
 mod interval;
+pub mod metrics;
 mod signal;
 mod trigger;
 
