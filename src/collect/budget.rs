@@ -22,6 +22,11 @@ pub(super) const MIN_BUDGET_BYTES: u64 = 4 << 20;
 /// The data is on disk twice: in the spool folder and in the archive.
 const COPIES: u64 = 2;
 
+/// Returns what may be written to a disk of `size` bytes with `available` bytes free.
+pub(super) fn spare_bytes(available: u64, size: u64) -> u64 {
+    available.saturating_sub(RESERVED_BYTES.min(size / RESERVED_DIVISOR))
+}
+
 /// The number of bytes that a collection may still write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ByteBudget {
@@ -61,8 +66,7 @@ impl ByteBudget {
 
     /// Returns the budget for a disk of `size` bytes with `available` bytes free.
     fn for_disk(available: u64, size: u64) -> Option<Self> {
-        let all = (available.saturating_sub(RESERVED_BYTES.min(size / RESERVED_DIVISOR)) / COPIES)
-            .min(MAX_TOTAL_BYTES);
+        let all = (spare_bytes(available, size) / COPIES).min(MAX_TOTAL_BYTES);
         (all >= MIN_BUDGET_BYTES).then(|| Self { all, journal: MAX_JOURNAL_BYTES.min(all / 2) })
     }
 

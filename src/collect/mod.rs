@@ -18,6 +18,7 @@ mod pace;
 mod plan;
 mod process;
 mod record;
+pub mod ring;
 mod row;
 mod schedule;
 mod script;

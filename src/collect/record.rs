@@ -19,7 +19,9 @@ use sha2::{Digest, Sha256};
 use super::{newest_first::NewestFirst, process::Sink};
 use crate::{
     catalog::messages::Landmarks,
-    redact::{ConfigFilter, Redactor, filter_vars, is_figures_file, is_vars_file},
+    redact::{
+        ConfigFilter, Redactor, filter_vars, is_figures_file, is_recording_file, is_vars_file,
+    },
     text::hex,
 };
 
@@ -71,6 +73,8 @@ pub(super) struct Recorder<'a> {
     is_vars: bool,
     /// Whether the file holds the figures of one of etcd's own files.
     is_figures: bool,
+    /// Whether the file is a recording.
+    is_recording: bool,
     /// If not empty, only lines that contain one of these strings are kept.
     only: &'static [&'static str],
     line: Vec<u8>,
@@ -118,6 +122,7 @@ impl<'a> Recorder<'a> {
             config: ConfigFilter::for_path(&path),
             is_vars: is_vars_file(&path),
             is_figures: is_figures_file(&path),
+            is_recording: is_recording_file(&path),
             path,
             keep,
             redactor,
@@ -163,8 +168,13 @@ impl<'a> Recorder<'a> {
                 None if self.is_vars => filter_vars(&line),
                 None => Cow::Borrowed(&*line),
             };
-            let clean =
-                if self.is_figures { redactor.figure(&known) } else { redactor.line(&known) };
+            let clean = if self.is_figures {
+                redactor.figure(&known)
+            } else if self.is_recording {
+                redactor.recording(&known)
+            } else {
+                redactor.line(&known)
+            };
             self.keep_line(&clean, newline)
         };
         line.clear();

@@ -3,7 +3,7 @@
 
 use std::{borrow::Cow, path::Path};
 
-use super::{Redactor, detect_secret};
+use super::{Redactor, detect_secret, json_strings};
 
 /// The fields whose strings the readers make themselves: fixed words, ids, digests and versions.
 const FIXED_FIELDS: &str = "figure kind sha256 unread action alarm packed id member cluster voters \
@@ -52,28 +52,8 @@ pub(super) fn replace_strings(
     line: &[u8],
     mut with: impl FnMut(Field, &str) -> String,
 ) -> Option<Cow<'_, [u8]>> {
-    let mut rest = std::str::from_utf8(line).ok().filter(|it| it.starts_with("{\"figure\":\""))?;
-    serde_json::from_str::<serde::de::IgnoredAny>(rest).ok()?;
-    let (mut out, mut name) = (String::new(), String::new());
-    while let Some(quote) = rest.find('"') {
-        let (before, from_quote) = rest.split_at(quote);
-        let mut strings = serde_json::Deserializer::from_str(from_quote).into_iter::<String>();
-        let text = strings.next()?.ok()?;
-        let (written, after) = from_quote.split_at(strings.byte_offset());
-        let replaced = if after.trim_start().starts_with(':') {
-            name = text;
-            None
-        } else {
-            Field::of(&name, &text).map(|field| with(field, &text)).filter(|new| *new != text)
-        };
-        out.push_str(before);
-        match replaced {
-            Some(new) => out.push_str(&serde_json::to_string(&new).ok()?),
-            None => out.push_str(written),
-        }
-        rest = after;
-    }
-    out.push_str(rest);
+    let json = std::str::from_utf8(line).ok().filter(|it| it.starts_with("{\"figure\":\""))?;
+    let out = json_strings::replace(json, |name, text| Some(with(Field::of(name, text)?, text)))?;
     Some(if out.as_bytes() == line { Cow::Borrowed(line) } else { Cow::Owned(out.into_bytes()) })
 }
 
@@ -88,7 +68,8 @@ impl Redactor {
         redacted.unwrap_or_else(|| self.line(line))
     }
 
-    fn string(&mut self, text: &str) -> String {
+    /// Redacts a string on its own, and removes it whole if it still seems to hold a secret.
+    pub(super) fn string(&mut self, text: &str) -> String {
         let clean = String::from_utf8_lossy(&self.line(text.as_bytes())).into_owned();
         self.start_file();
         if detect_secret(clean.as_bytes()).is_none() {
