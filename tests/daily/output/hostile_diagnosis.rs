@@ -45,6 +45,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         upgrade: _,
         why: _,
         files: _,
+        history: _,
     } = diagnosis;
     let Verdict {
         primary,
