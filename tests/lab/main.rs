@@ -45,6 +45,7 @@ mod tickets;
 mod tls;
 mod trial;
 mod unit;
+mod watch;
 
 use std::{
     fs,

@@ -22,13 +22,19 @@ pub(crate) struct Group(PathBuf);
 
 impl Drop for Group {
     fn drop(&mut self) {
-        // Move the process to the root group, because only an empty group can be removed.
-        let top = self.0.parent().unwrap_or(Path::new("/")).join("cgroup.procs");
-        for process in fs::read_to_string(self.0.join("cgroup.procs")).unwrap_or_default().lines() {
-            let _ = fs::write(&top, process);
-        }
-        let _ = fs::remove_dir(&self.0);
+        remove(&self.0, &self.0.with_file_name("cgroup.procs"));
     }
+}
+
+/// Removes a group and those below it. Their processes move to the root group, because only an
+/// empty group can be removed.
+fn remove(group: &Path, root_processes: &Path) {
+    let entries = fs::read_dir(group).into_iter().flatten().flatten().map(|entry| entry.path());
+    entries.filter(|path| path.is_dir()).for_each(|below| remove(&below, root_processes));
+    for process in fs::read_to_string(group.join("cgroup.procs")).unwrap_or_default().lines() {
+        let _ = fs::write(root_processes, process);
+    }
+    let _ = fs::remove_dir(group);
 }
 
 impl Group {
@@ -54,6 +60,11 @@ impl Group {
         group
     }
 
+    /// Returns the folder of the group.
+    pub(crate) fn path(&self) -> &Path {
+        &self.0
+    }
+
     /// Sets a limit, which is given as for `new`.
     pub(crate) fn set(&self, [first, second]: &[(&str, String); 2]) {
         let (file, content) = if self.0.parent() == Some(Path::new(TOP)) { second } else { first };
@@ -69,7 +80,8 @@ impl Group {
         self
     }
 
-    fn write(&self, file: &str, content: &str) {
+    /// Writes a file of the group.
+    pub(crate) fn write(&self, file: &str, content: &str) {
         fs::write(self.0.join(file), content)
             .unwrap_or_else(|error| panic!("{}/{file}: {error}", self.0.display()));
     }
