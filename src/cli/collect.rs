@@ -127,7 +127,8 @@ fn local_plan(arguments: &Arguments, site: &Site, options: &Options, job: &Job) 
     if arguments.elsewhere.skips_local_host(site, options, &job.nodes) {
         return Plan::remote_only();
     }
-    let plan = Plan::new(site, options);
+    let mut plan = Plan::new(site, options);
+    plan.add_ring(options.ring.as_deref(), from_env("SUDO_UID").and_then(|uid| uid.parse().ok()));
     let has_etcd = Plan::has_local_etcd(site, options)
         || plan.has_data_dir()
         || options.endpoints.is_some()
@@ -251,6 +252,7 @@ fn options(
         interval: arguments.interval,
         deep: arguments.deep,
         this_host_only: arguments.this_host_only,
+        ring: None,
     }
 }
 

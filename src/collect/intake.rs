@@ -15,8 +15,9 @@ use super::{
 };
 use crate::bundle::{Input, Limits, Lines, MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile};
 
-/// The maximum number of rows in an imported bundle. The largest plan has about two hundred.
-const MAX_ROWS: usize = 2_000;
+/// The maximum number of rows in an imported bundle. The largest plan has about two hundred, and
+/// 14 days of recordings add about 370 for each node.
+const MAX_ROWS: usize = 6_000;
 
 /// The maximum size of a file, equal to the plan's limit for a log.
 const MAX_FILE_BYTES: u64 = 25 << 20;
@@ -29,6 +30,9 @@ const PATH_DEPTH: usize = 2;
 
 /// The largest number of components for figures, as in `files/member/snap/db.figures`.
 const MAX_FIGURES_DEPTH: usize = 4;
+
+/// The number of components for captures, as in `history/captures/TIME.txt`.
+const CAPTURE_DEPTH: usize = 3;
 
 /// The folder of a bundle that contains the folders of the nodes.
 const NODES: &str = "nodes/";
@@ -218,8 +222,11 @@ fn spool_path_of(path: &str, rename: &dyn Fn(&str) -> String) -> Option<String> 
     let mut parts = path.get(at + NODES.len()..)?.split('/');
     let node = rename(parts.next()?);
     let rest: Vec<String> = parts.map(file_name).collect();
-    let is_of_files = rest.first().is_some_and(|folder| folder == FILES);
-    let max_depth = if is_of_files { MAX_FIGURES_DEPTH } else { PATH_DEPTH };
+    let max_depth = match rest.first().map(String::as_str) {
+        Some(FILES) => MAX_FIGURES_DEPTH,
+        Some("history") => CAPTURE_DEPTH,
+        _ => PATH_DEPTH,
+    };
     let is_plain =
         (PATH_DEPTH..=max_depth).contains(&rest.len()) && path.len() < 400 && !node.is_empty();
     is_plain.then(|| format!("{NODES}{node}/{}", rest.join("/")))

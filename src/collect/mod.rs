@@ -367,6 +367,9 @@ const DEADLINE_REASON: &str = "the deadline of the collection came before";
 /// The reason recorded for a row skipped because of a signal.
 const SIGNAL_REASON: &str = "the collection was told to stop before";
 
+/// The reason recorded for a row skipped because of the size limit of the collection.
+const NO_ROOM_REASON: &str = "the collection has written as much as it may";
+
 /// The reasons recorded for rows that applied but were skipped because the collection ended early.
 const CUT_SHORT_REASONS: &[&str] =
     &[SIGNAL_REASON, "the collection was told to stop while it ran", DEADLINE_REASON];

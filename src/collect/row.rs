@@ -78,6 +78,7 @@ pub(super) fn planned(step: &Step, node: &str) -> Row {
         StepAction::Read(files) | StepAction::Logs(files) => row.reads.clone_from(files),
         StepAction::Excerpt { from, .. } => row.reads = vec![from.clone()],
         StepAction::Figures(source) => row.reads = source.paths(),
+        StepAction::Ring(folder) => row.reads = vec![folder.to_string_lossy().into_owned()],
         StepAction::Nothing { .. } => {}
     }
     row
@@ -129,7 +130,7 @@ impl Runner<'_> {
                 set_state(row, state, why.clone().into_owned());
             }
             // The schedule gathers these itself, since they give a row for each file.
-            StepAction::Figures(_) => {}
+            StepAction::Figures(_) | StepAction::Ring(_) => {}
             StepAction::Read(files) | StepAction::Logs(files) => {
                 row.started = Some(timestamp());
                 self.read(step, files, row)?;

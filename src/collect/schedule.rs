@@ -6,19 +6,22 @@ use std::{
     collections::BTreeMap,
     io,
     ops::ControlFlow,
+    path::Path,
     sync::{Condvar, Mutex, MutexGuard, PoisonError},
     thread::{self, Scope},
     time::{Duration, Instant},
 };
 
 use super::{
-    ByteBudget, DEADLINE_REASON, Event, Plan, SIGNAL_REASON, Step, StepAction, When,
+    ByteBudget, DEADLINE_REASON, Event, NO_ROOM_REASON, Plan, SIGNAL_REASON, Step, StepAction,
+    When,
     conditions::Conditions,
     figures::{self, FileSource},
     other_members::{MAX_MEMBERS, Member, Membership, NO_OTHER_MEMBERS_REASON, NONE_LISTED_REASON},
     pace::Pace,
     plan::{AskedMember, file_name},
     redact_text,
+    ring::pack::pack,
     row::{self, Runner, clock, is_log_kind},
     skip_unanswered::{FailedRequests, is_named},
 };
@@ -128,9 +131,9 @@ impl State {
         }
         // The answers of all members can arrive at once, before any of them is counted.
         let room = if step.member.is_some() { self.room.per_node(MAX_MEMBERS) } else { self.room };
-        let keep = room.keep(step.kind, step.keep).ok_or_else(|| {
-            (RowState::Skipped, "the collection has written as much as it may".to_owned())
-        })?;
+        let keep = room
+            .keep(step.kind, step.keep)
+            .ok_or_else(|| (RowState::Skipped, NO_ROOM_REASON.to_owned()))?;
         Ok(Step { keep, ..step })
     }
 }
@@ -206,6 +209,8 @@ impl<'a> Schedule<'a> {
             let mut row = row.clone();
             if let StepAction::Figures(source) = &step.action {
                 next = index + self.read_files(index, (&step, source), &row)?;
+            } else if let StepAction::Ring(folder) = &step.action {
+                next = index + self.pack_ring(index, (&step, folder), &row)?;
             } else if !(in_background && self.spawn(scope, index, &step, &row)) {
                 self.shared.await_turn(index, &step);
                 self.shared.collect(&step, self.runner, &mut row)?;
@@ -241,6 +246,34 @@ impl<'a> Schedule<'a> {
         self.steps.splice(index..=index, vec![step.clone(); count]);
         self.manifest.rows.splice(index..=index, rows.clone());
         (index..).zip(rows).for_each(|(index, row)| self.finish(index, row));
+        Ok(count)
+    }
+
+    /// Copies a ring, and replaces the step at `index` and its row with one for each file. Returns
+    /// their number. There are hundreds, so they are reported as one.
+    fn pack_ring(
+        &mut self,
+        index: usize,
+        ring: (&Step, &Path),
+        planned: &Row,
+    ) -> io::Result<usize> {
+        let (begun, room) = (clock(), self.shared.lock().room);
+        let rows = pack(self.runner, ring, planned, room)?;
+        let (count, bytes) = (rows.len(), rows.iter().filter_map(|row| row.bytes).sum());
+        self.shared.lock().room.spend(ring.0.kind, bytes);
+        let all = Row {
+            state: rows
+                .iter()
+                .rfind(|row| row.bytes.is_some())
+                .or(rows.last())
+                .and_then(|row| row.state),
+            bytes: Some(bytes).filter(|bytes| *bytes > 0),
+            ms: u64::try_from(begun.elapsed().as_millis()).ok(),
+            ..planned.clone()
+        };
+        (self.watch)(Event::Ended(index + 1, self.steps.len(), &all));
+        self.steps.splice(index..=index, vec![ring.0.clone(); count]);
+        self.manifest.rows.splice(index..=index, rows);
         Ok(count)
     }
 

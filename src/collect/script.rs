@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::{
     ByteBudget, Login, Options, Stop, budget, conditions, figures, learners, other_members, pace,
     plan::{self, connection, filters::LINE_FILTERS, table},
+    ring::{self, pack},
     row,
     site::{self, places},
     skip_unanswered,
@@ -20,7 +21,7 @@ use crate::{
 };
 
 /// The parts of the script: header, redaction, small helpers, running and recording rows, finding
-/// etcd, its members and its clients, and the plan.
+/// etcd, its members and its clients, the recordings, and the plan.
 const TEMPLATES: &[&str] = &[
     include_str!("script/head.sh"),
     include_str!("script/secrets.sh"),
@@ -30,6 +31,7 @@ const TEMPLATES: &[&str] = &[
     include_str!("script/find.sh"),
     include_str!("script/members.sh"),
     include_str!("script/clients.sh"),
+    include_str!("script/ring.sh"),
     include_str!("script/plan.sh"),
 ];
 
@@ -52,6 +54,7 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
     values.extend(caps(room));
     values.extend(times(options));
     values.extend(places_to_look_at());
+    values.extend(of_ring(options));
     values.extend([
         ("VERSION", env!("CARGO_PKG_VERSION").to_owned()),
         ("FORMAT", FORMAT.to_owned()),
@@ -147,6 +150,22 @@ fn times(options: &Options) -> Vec<(&'static str, String)> {
         ("COMMAND_WHOLE", connection::whole_seconds(command)),
         ("DIAL_MS", format!("{}ms", dial.as_millis())),
         ("COMMAND_MS", format!("{}ms", command.as_millis())),
+    ]
+}
+
+fn of_ring(options: &Options) -> Vec<(&'static str, String)> {
+    let given = options.ring.as_ref().map(|folder| folder.to_string_lossy()).unwrap_or_default();
+    vec![
+        ("RING_OF_ROOT", ring::FOLDER_OF_ROOT.to_owned()),
+        ("RING_OF_USER", ring::FOLDER_OF_USER.to_owned()),
+        ("RING_SECONDS", ceil_seconds(pack::TIMEOUT)),
+        ("RING_BYTES", pack::MAX_PACKED_BYTES.to_string()),
+        ("RING_FILE_BYTES", pack::MAX_FILE_BYTES.to_string()),
+        ("NO_RING", pack::NO_RING_REASON.to_owned()),
+        ("UNSAFE_RING", pack::UNSAFE_REASON.to_owned()),
+        ("NOT_OWNER", pack::NOT_OWNER_REASON.to_owned()),
+        ("NO_ROOM", quoted(super::NO_ROOM_REASON)),
+        ("RING", quoted(&given)),
     ]
 }
 

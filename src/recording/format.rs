@@ -206,6 +206,8 @@ impl Reader {
                 (self.columns, self.known) = (names.map(Signal::named).collect(), None);
                 return None;
             }
+            // A power failure can overwrite the beginning of a line.
+            _ if !word.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-') => None,
             _ => serde_json::from_str(line.strip_prefix(BEGINNING)?).ok().map(Record::Header),
         };
         if record.is_none() {

@@ -93,6 +93,9 @@ fn describe_step(step: &Step, words: &Words) -> String {
         StepAction::Read(files) | StepAction::Logs(files) => {
             fill(words.collect.reads, &Values::from([("files", files.join(" "))]))
         }
+        StepAction::Ring(folder) => {
+            fill(words.collect.reads, &Values::from([("files", folder.display().to_string())]))
+        }
         StepAction::Figures(source) => {
             fill(words.collect.figures, &Values::from([("files", source.paths().join(" "))]))
         }

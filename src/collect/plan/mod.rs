@@ -60,6 +60,8 @@ pub struct Options {
     pub deep: bool,
     /// Send no request to members other than the endpoints.
     pub this_host_only: bool,
+    /// The folder of `collect --watch`, if given.
+    pub ring: Option<PathBuf>,
 }
 
 /// The action of a step.
@@ -89,6 +91,8 @@ pub enum StepAction {
     },
     /// Read etcd's own files, and store only their figures.
     Figures(FileSource),
+    /// Copy the recordings and captures that `collect --watch` has written to a folder.
+    Ring(PathBuf),
     /// Do nothing, because the step is impossible or does not apply.
     Nothing {
         /// The reason, recorded in the manifest.

@@ -37,6 +37,7 @@ fn describe(plan: &Plan, path: &str) -> String {
             env.chain(argv.iter().cloned()).collect::<Vec<_>>().join(" ")
         }
         StepAction::Read(files) | StepAction::Logs(files) => files.join(" "),
+        StepAction::Ring(folder) => folder.display().to_string(),
         StepAction::Figures(source) => source.paths().join(" "),
         StepAction::Excerpt { lines, .. } => lines.join(" "),
         StepAction::Nothing { why, .. } => why.clone().into_owned(),

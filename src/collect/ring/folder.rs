@@ -20,18 +20,17 @@ use rustix::{
 use super::RingError;
 use crate::collect::budget::spare_bytes;
 
-/// The default folder of root. The script has the same two names.
-const FOLDER_OF_ROOT: &str = "/var/lib/etcd-triage-watch";
+/// The default folder of root.
+pub(in crate::collect) const FOLDER_OF_ROOT: &str = "/var/lib/etcd-triage-watch";
 
 /// The default folder of any user, before the user's id. Unlike `/tmp`, it survives a reboot.
-const FOLDER_OF_USER: &str = "/var/tmp/etcd-triage-watch-";
+pub(in crate::collect) const FOLDER_OF_USER: &str = "/var/tmp/etcd-triage-watch-";
 
 const TIME_FORMAT: &str = "%Y%m%dT%H%M%SZ";
 
 /// Returns the folders in which this user's recorder writes unless it is told otherwise.
 pub fn default_folders() -> Vec<PathBuf> {
-    let of_root = geteuid().is_root().then(|| FOLDER_OF_ROOT.into());
-    of_root.into_iter().chain([folder_of_user(geteuid().as_raw())]).collect()
+    folders_of(geteuid().as_raw())
 }
 
 /// Returns the default folder that already has a ring, else one on another disk than etcd's data.
@@ -46,8 +45,9 @@ pub fn default_folder(data_dir: Option<&Path>) -> PathBuf {
     default_folders().into_iter().min_by_key(rank).unwrap_or_default()
 }
 
-pub(super) fn folder_of_user(uid: u32) -> PathBuf {
-    format!("{FOLDER_OF_USER}{uid}").into()
+pub(super) fn folders_of(uid: u32) -> Vec<PathBuf> {
+    let of_root = (uid == 0).then(|| FOLDER_OF_ROOT.into());
+    of_root.into_iter().chain([format!("{FOLDER_OF_USER}{uid}").into()]).collect()
 }
 
 /// What a file of a ring holds.
@@ -126,7 +126,7 @@ pub(super) struct Listed {
 pub(super) struct Folder {
     pub path: PathBuf,
     fd: OwnedFd,
-    owner: u32,
+    pub owner: u32,
 }
 
 impl Folder {

@@ -4,6 +4,7 @@
 //! on measuring the stall.
 
 mod folder;
+pub(super) mod pack;
 mod recording_file;
 mod retention;
 mod state;
@@ -20,6 +21,7 @@ use std::{
     time::Duration,
 };
 
+pub(super) use folder::{FOLDER_OF_ROOT, FOLDER_OF_USER};
 pub use folder::{default_folder, default_folders};
 pub use state::{Status, signal_recorder, status};
 

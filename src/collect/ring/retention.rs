@@ -110,7 +110,7 @@ pub(super) fn trim(folder: &Folder, sizes: Sizes, current: Option<Name>) -> bool
 
 /// Sorts captures, given oldest first, so that any part from the beginning has first, worst and
 /// newest ones.
-pub(super) fn most_valuable_first(captures: Vec<Listed>) -> Vec<Listed> {
+fn most_valuable_first(captures: Vec<Listed>) -> Vec<Listed> {
     let newest = captures.iter().rev().take(NEWEST_CAPTURES);
     let first = captures.iter().take(FIRST_CAPTURES);
     let mut worst: Vec<&Listed> = captures.iter().collect();

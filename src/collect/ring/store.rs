@@ -26,7 +26,7 @@ const MAX_WAITING_RECORDS: usize = 20_000;
 const MAX_WAITING_CAPTURES: usize = 3;
 
 /// The size of a capture. A scrape with `--metrics=extensive` has about 240 kB.
-pub(super) const MAX_CAPTURE_BYTES: usize = 1 << 20;
+const MAX_CAPTURE_BYTES: usize = 1 << 20;
 
 /// The files of a ring and what waits to be written to them.
 #[derive(Debug)]

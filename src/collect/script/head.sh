@@ -12,6 +12,7 @@
 #   systemctl status, openssl, date, chronyc, ntpq and timedatectl.
 # Reads: the /proc files and log files listed in the plan, and etcd's configuration files to find etcd. From the logs of other programs
 #   it keeps only lines about etcd, those of the kernel and systemd, an API server's starts and fatal errors, and Patroni's decisions.
+#   If `etcd-triage collect --watch` has recorded this host, it copies those recordings.
 # Writes: a private folder, which is then replaced by the archive, and nothing else. It leaves 100 MiB free, or a tenth of a small disk.
 # Never: changes or lists etcd keys, reads their values, defragments, compacts, takes a snapshot, reads a private key (it only passes the
 #   path to etcdctl and curl), opens a connection itself, prompts for a password or changes a setting. `cut_secrets` removes passwords,
@@ -40,6 +41,8 @@ given_units=@UNITS@
 journal=@JOURNAL@
 # etcd's log files, one per line.
 given_logs=@LOG_FILES@
+# The folder of `etcd-triage collect --watch`; if empty, its default folders are searched.
+given_ring=@RING@
 # The time range of the logs in journalctl's syntax; if all are empty, the last 24 hours. A moment comes with an hour on each side.
 since=@SINCE@
 until=@UNTIL@

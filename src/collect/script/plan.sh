@@ -39,6 +39,7 @@ the_plan() {
   IFS=$blanks
   finish_background
   set +f
+  pack_ring
 }
 
 # Collects the current row for the value $it.
@@ -330,7 +331,7 @@ own_environment() {
   searched=${PATH:-}:$usual_folders
   folders=$(printf '%s:%s\n' "$searched" "$more_folders" | tr ':' '\n' | grep '^/' | awk '!seen[$0]++' | tr '\n' ':')
   folders=${folders%:}
-  tmp=${TMPDIR:-}
+  tmp=${TMPDIR:-} sudo_user=${SUDO_UID:-}
   for variable in $(env | sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*\)=.*/\1/p'); do
     case $variable in PATH | HOME | TZ | PWD | SHLVL | _) ;; *) unset "$variable" ;; esac
   done

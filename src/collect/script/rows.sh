@@ -48,7 +48,7 @@ row_now() {
   elif is_refused "$@"; then
     return
   elif [ "$cap" -le 0 ]; then
-    settle skipped 'the collection has written as much as it may'
+    settle skipped @NO_ROOM@
     return
   elif [ -n "$its_denial" ]; then
     settle denied "$its_denial"
