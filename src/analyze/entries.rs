@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::Text;
 use crate::{
     bundle::{Entry, Quote, Source},
-    parse::{kinds::kinds, log::When, logbook::Mark},
+    parse::{kinds::kinds, log::When, logbook::Mark, series::HistoryKind},
     text::Untrusted,
 };
 
@@ -29,7 +29,7 @@ pub struct EntryRow {
     pub kinds: Vec<&'static str>,
     /// The hosts or members that the entry belongs to.
     pub whose: Vec<Untrusted>,
-    /// The first and the last date of its logs, as written.
+    /// The first and the last date of its logs, as written, or of its series.
     pub window: Option<(Untrusted, Untrusted)>,
 }
 
@@ -47,6 +47,13 @@ impl EntryRow {
         let mut owners: BTreeSet<Untrusted> =
             node.map(Untrusted::from).into_iter().chain(hosts).collect();
         owners.extend(written().filter_map(|(writer, _)| writer.host.clone()));
+        // The host that asked Prometheus keeps the series of all members in its folder.
+        if let Some(history) = &extract.history
+            && let Some(host) = &history.host
+            && (owners.is_empty() || history.kind == HistoryKind::PrometheusRecording)
+        {
+            owners = BTreeSet::from([host.clone()]);
+        }
         if owners.is_empty() {
             owners.extend(written().flat_map(|(_, log)| log.names.iter().cloned()));
         }
@@ -69,7 +76,9 @@ impl EntryRow {
             missed: extract.missed.clone(),
             kinds: kinds(extract),
             whose: owners.into_iter().collect(),
-            window: read(marks.first()).zip(read(marks.last())),
+            window: read(marks.first())
+                .zip(read(marks.last()))
+                .or_else(|| extract.history.as_ref()?.window()),
         }
     }
 }

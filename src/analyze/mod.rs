@@ -57,6 +57,7 @@ use crate::{
     facts::{Facts, FactsBuilder, PlatformHints, has_etcd_log, is_log_of_other_program},
     heuristics::{Knowledge, ObservedSigns},
     layout::{BundleFormat, Layout, named_in, node_by_pod, node_of},
+    parse::series::Store,
     rules::Rule,
     text::Untrusted,
     verdict::{Case, Decision},
@@ -187,10 +188,12 @@ fn read_parts(
     limits: &Limits,
     knowledge: &Knowledge,
 ) -> Result<Parts, OpenError> {
+    let store = Store::default();
     let all = inputs
         .iter()
-        .map(|input| input.read_at_once(limits, &|lines| read_text(lines, knowledge)))
+        .map(|input| input.read_at_once(limits, &|lines| read_text(lines, knowledge, &store)))
         .collect::<Result<_, _>>()?;
+    store.finish();
     Parts::from_inputs(all)
 }
 

@@ -8,6 +8,7 @@ use crate::{
     diagnosis::Evidence,
     facts::Facts,
     line::metric::{ends_with_etcd_metric, is_metric_with_value},
+    parse::series::HistoryKind,
     text::Untrusted,
 };
 
@@ -79,6 +80,10 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
     let has = |kind: &str| kinds.contains(&kind);
     match shown.when {
         _ if has("file of etcd") => "files",
+        _ if has(HistoryKind::Recording.as_str()) => "metrics",
+        _ if has(HistoryKind::PrometheusRecording.as_str()) => "metrics",
+        _ if has(HistoryKind::Jobs.as_str()) => "system-log",
+        None if has(HistoryKind::Answers.as_str()) => "metrics",
         Some(_)
             if words.contains("kernel:")
                 || words.contains("systemd[")

@@ -2,6 +2,7 @@
 
 mod api_server;
 mod export;
+mod history;
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -24,6 +25,7 @@ use crate::{
         logged_writes::LoggedWrites,
         manifest,
         responses::{read_peer, read_vars},
+        series::{Sar, Store},
         text::{Reader, Taken},
         tool_output::{Pods, Visibility},
     },
@@ -58,13 +60,18 @@ pub(crate) struct Observations {
 }
 
 /// Reads a text to its end.
-pub(super) fn read_text(lines: &mut Lines<'_>, knowledge: &Knowledge) -> Text {
-    read_with(lines, true, knowledge)
+pub(super) fn read_text(lines: &mut Lines<'_>, knowledge: &Knowledge, store: &Store) -> Text {
+    read_with(lines, true, knowledge, store)
 }
 
 /// Reads a text. `use_fast_path` lets lines that resemble earlier ones skip the full parse; it
 /// affects only speed.
-fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) -> Text {
+fn read_with(
+    lines: &mut Lines<'_>,
+    use_fast_path: bool,
+    knowledge: &Knowledge,
+    store: &Store,
+) -> Text {
     if is_manifest(lines.source().path()) {
         return read_manifest(lines);
     }
@@ -77,6 +84,9 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
     if figures::are_figures(lines) {
         return read_figures(lines);
     }
+    if let Some(extract) = history::read_alone(lines, store) {
+        return Text { extract: Box::new(extract), ..Text::default() };
+    }
     if is_unrelated_component(lines.source().path()) {
         return skip_text(lines);
     }
@@ -84,15 +94,17 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
         log @ (None | Some(ApiServerFile::Log(_))) => log,
         Some(file) => return api_server::read_alone(lines, file),
     };
-    // The fast path would hide repeated lines from the parser of the API server's log.
-    let use_fast_path = use_fast_path && api_server_log.is_none();
+    let sar = Sar::is_report(lines).then(Box::default);
+    // The fast path would hide repeated lines from these two parsers.
+    let use_fast_path = use_fast_path && api_server_log.is_none() && sar.is_none();
     let is_report = lines.number() == 0 && is_report(&lines.peek_text(BEGINNING));
     let reader = if use_fast_path { start_reader(lines) } else { Reader::without_fast_paths() };
     let (mut transcript, mut reader, mut identity_lines) =
         (Transcript::default(), reader, Vec::new());
     let (mut observers, mut pods) = (LineObservers::new(knowledge), Pods::default());
-    observers.api_server_log = api_server_log;
+    (observers.api_server_log, observers.sar) = (api_server_log, sar);
     observers.writes = is_collected(lines.source().path()).then(LoggedWrites::default);
+    let answers = history::read_answers(lines, store, &mut transcript, &mut reader, &mut observers);
     // A report in JSON quotes log lines in its strings too.
     let is_unread = lines.number() == 0 && !is_report;
     if let Some(form) =
@@ -129,6 +141,7 @@ fn read_with(lines: &mut Lines<'_>, use_fast_path: bool, knowledge: &Knowledge) 
         lines.source().path().ends_with(STDERR) || is_package_log(lines.source().path());
     let mut extract = Box::new(reader.finish());
     extract.api_server = observers.api_server_log.take().map(Box::new);
+    extract.history = answers.or_else(|| observers.sar.take()?.finish(store)).map(Box::new);
     extract.logged_writes = observers.writes.take().unwrap_or_default();
     // For collected files we know what is missing, so the classifier, trained on users' reports,
     // does not apply.
@@ -157,6 +170,8 @@ struct LineObservers<'k> {
     seen: BTreeSet<u64>,
     /// Summarizes the text, if it is the log of an API server.
     api_server_log: Option<ApiServerFile>,
+    /// Collects the series, if the text is a report of sar.
+    sar: Option<Box<Sar>>,
     /// Counts the writes by resource. Only collected files, whose size is limited, pay for this.
     writes: Option<LoggedWrites>,
 }
@@ -171,6 +186,7 @@ impl<'k> LineObservers<'k> {
             mentions: PlatformHints::default(),
             seen: BTreeSet::new(),
             api_server_log: None,
+            sar: None,
             writes: None,
         }
     }
@@ -178,6 +194,9 @@ impl<'k> LineObservers<'k> {
     fn line(&mut self, line: Line<'_>) {
         if let Some(log) = &mut self.api_server_log {
             log.line(line);
+        }
+        if let Some(sar) = &mut self.sar {
+            sar.line(line);
         }
         if let Some(writes) = &mut self.writes {
             writes.add(line.text());

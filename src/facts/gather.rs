@@ -17,6 +17,7 @@ mod patroni;
 mod present;
 mod questions;
 mod requests;
+mod series;
 mod stored_members;
 mod zones;
 
@@ -106,6 +107,7 @@ pub struct FactsBuilder {
     /// Hosts where etcd is not running, with the evidence and its time.
     without_etcd: Vec<(Untrusted, Quote, Option<When>)>,
     api_server_files: Vec<super::api_server::Collected>,
+    histories: series::Histories,
     readings: Readings,
     timings: Timings,
     signs: BestHint,
@@ -336,6 +338,10 @@ impl FactsBuilder {
                 (node.map(Untrusted::from), row_setting.started, name.to_owned(), *file)
             }),
         );
+        if let Some(history) = extract.history {
+            self.facts.dropped += u64::from(history.is_incomplete());
+            self.histories.add(node, *history);
+        }
         self.facts.logged_writes.join(&extract.logged_writes);
         // A log pasted next to etcdctl answers belongs to the same cluster.
         let is_log_alone = extract.passages.iter().all(|passage| passage.answers.is_empty());

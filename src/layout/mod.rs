@@ -29,7 +29,10 @@ pub use foreign::{
     is_hostname_file, is_version_file, kubespray_host, node_of_archive, talos_node,
 };
 pub use loose::{named_in, node_of};
-pub use native::{folder_of, is_collected, is_manifest, is_peer_response, is_vars_response};
+pub use native::{
+    folder_of, history_name, is_capture, is_collected, is_manifest, is_peer_response,
+    is_vars_response,
+};
 pub use paste::{PASTE_PROBE_BYTES, Piece, has_no_chat_header, looks_pasted, repair_paste};
 pub use pods::{container_of, is_previous, node_by_pod};
 pub use prompt::Prompt;

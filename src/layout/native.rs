@@ -32,6 +32,22 @@ pub fn is_peer_response(path: &str) -> bool {
     response_name(path).is_some_and(|name| name.starts_with("peer-"))
 }
 
+/// Returns the name of a file in the folder `history` of a node.
+pub fn history_name(path: &str) -> Option<&str> {
+    let (folder, name) = path.rsplit_once('/')?;
+    (folder.ends_with("/history") && is_collected(path)).then_some(name)
+}
+
+/// Whether a path is that of a recorder's capture, in a bundle or in the recorder's own folder:
+/// `captures/20261226T122800Z.txt`.
+pub fn is_capture(path: &str) -> bool {
+    let mut parts = path.rsplit('/');
+    let time = parts.next().and_then(|name| name.get(..16)).unwrap_or_default();
+    let shape = time.bytes().map(|byte| if byte.is_ascii_digit() { b'0' } else { byte });
+    let is_timed = shape.eq(*b"00000000T000000Z");
+    parts.next() == Some("captures") && (is_timed || parts.next() == Some("history"))
+}
+
 fn response_name(path: &str) -> Option<&str> {
     let (folder, name) = path.rsplit_once('/')?;
     (folder.ends_with("/http") && is_collected(path)).then_some(name)

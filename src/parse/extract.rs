@@ -22,9 +22,16 @@ use super::{
     patroni::PatroniLogs,
     prose::Prose,
     responses::Response,
+    series::History,
     tool_output::ToolOutput,
 };
-use crate::{bundle::Quote, text::Untrusted};
+use crate::{
+    bundle::{Line, Quote},
+    text::Untrusted,
+};
+
+/// Maximum number of lines kept as examples of lines that were not understood.
+pub(super) const MAX_MISSED_LINES: usize = 5;
 
 /// The output after one prompt, or the whole text if it has no prompts.
 #[derive(Clone, Debug, Default)]
@@ -98,6 +105,8 @@ pub struct Extract {
     pub commands: Vec<commands::Row>,
     /// The figures of one of etcd's own files.
     pub figures: Option<Arc<FileFigures>>,
+    /// The measurements over time, or the runs of jobs.
+    pub history: Option<Box<History>>,
     /// The manifest of a bundle.
     pub planned: Option<Box<ParsedManifest>>,
     /// The number of non-blank lines.
@@ -110,4 +119,16 @@ pub struct Extract {
     pub unread_records: Option<(u64, Quote)>,
     /// The number of passages dropped because of the limit.
     pub dropped: u64,
+}
+
+impl Extract {
+    /// Counts a line that is not blank, and keeps it if it is one of the first that were not
+    /// understood.
+    pub fn count(&mut self, line: Line<'_>, is_understood: bool) {
+        self.lines += 1;
+        self.understood += u64::from(is_understood);
+        if !is_understood && self.missed.len() < MAX_MISSED_LINES {
+            self.missed.push(line.quote());
+        }
+    }
 }

@@ -57,5 +57,6 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
         ("container", screen(|s| matches!(s, ToolOutput::Container(_) | ToolOutput::Restart(_)))),
         ("state of the API server", has_api_server_state),
     ];
-    all.into_iter().filter(|(_, is_there)| *is_there).map(|(kind, _)| kind).collect()
+    let present = all.into_iter().filter(|(_, is_there)| *is_there).map(|(kind, _)| kind);
+    extract.history.iter().map(|history| history.kind.as_str()).chain(present).collect()
 }

@@ -210,7 +210,7 @@ impl Exposition {
     }
 
     /// Records lines that contain metrics, so that metric names are not mistaken for messages.
-    fn record_metric_lines(&mut self, lines: RangeInclusive<u64>) {
+    pub(super) fn record_metric_lines(&mut self, lines: RangeInclusive<u64>) {
         let is_next = |last: &&mut RangeInclusive<u64>| {
             last.start() <= lines.start() && *lines.start() <= *last.end() + 1
         };

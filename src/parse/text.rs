@@ -5,7 +5,7 @@ mod flags;
 mod run;
 mod take;
 
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 pub use run::Taken;
 
@@ -14,7 +14,7 @@ use super::{
     commands,
     config::setup::Setups,
     etcdctl::{self, Place, Quoted},
-    extract::{Extract, Passage},
+    extract::{Extract, MAX_MISSED_LINES, Passage},
     host::rows::{LeadingRows, Row, row},
     journal,
     log::{
@@ -27,6 +27,7 @@ use super::{
         MemberMetrics, diagnosis_report::ReportMetrics, is_progress_meter, json_behind_meter,
     },
     repeated::RepeatedLines,
+    series::AnswerSeries,
     tool_output::{Pod, ToolOutput, ToolOutputParser},
 };
 use crate::{bundle::Line, text::Untrusted};
@@ -47,9 +48,6 @@ fn is_dated(text: &str) -> bool {
 
 /// Maximum number of passages per text; a pasted terminal session has a few dozen.
 const MAX_PASSAGES: usize = 2_000;
-
-/// Maximum number of lines kept as examples of lines that were not understood.
-const MAX_MISSED_LINES: usize = 5;
 
 /// Reads a text line by line.
 pub struct Reader {
@@ -346,6 +344,21 @@ impl Reader {
         self.extract.understood += is_any;
         self.passage.output_lines += is_any;
         self.context = LineContext::default();
+    }
+
+    /// Counts the lines of an answer of Prometheus, which is parsed separately as a stream.
+    pub fn count_answer_lines(&mut self, numbers: RangeInclusive<u64>) {
+        let count = (numbers.end() + 1).saturating_sub(*numbers.start());
+        self.extract.lines += count;
+        self.extract.understood += count;
+        self.passage.output_lines += count;
+        self.passage.metrics.record_metric_lines(numbers);
+        self.context = LineContext::default();
+    }
+
+    /// Adds the first and last value of a series in such an answer.
+    pub fn add_series(&mut self, series: &AnswerSeries) {
+        self.passage.metrics.add_series(series);
     }
 
     /// Adds a pod as a separate passage of its node, with the last lines that its containers

@@ -11,11 +11,13 @@ use super::{PASTE_PROBE_BYTES, Text, looks_pasted, read_with, start_reader};
 use crate::{
     bundle::{Input, Limits, Lines},
     heuristics::Knowledge,
+    parse::series::Store,
 };
 
 fn read(input: &Input, use_fast_path: bool) -> Vec<(String, String)> {
-    let mut each =
-        |lines: &mut Lines<'_>| -> Text { read_with(lines, use_fast_path, &Knowledge::built_in()) };
+    let mut each = |lines: &mut Lines<'_>| -> Text {
+        read_with(lines, use_fast_path, &Knowledge::built_in(), &Store::default())
+    };
     let contents = input.read(&Limits::default(), &mut each).unwrap();
     contents
         .entries

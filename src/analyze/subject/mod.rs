@@ -18,6 +18,7 @@ use crate::{
     heuristics::{Knowledge, ObservedSigns},
     layout::{is_version_file, node_by_pod},
     parse::{extract::Extract, logbook::Mark},
+    recording::format::Origin,
     text::Untrusted,
 };
 
@@ -133,6 +134,7 @@ impl LeftOut {
             || !facts.patroni.is_empty()
             || !facts.files.is_empty()
             || !facts.measured.is_empty()
+            || facts.series.iter().any(|series| series.origin != Origin::Sar)
             || !facts.errors.is_empty()
             || !facts.warnings.is_empty()
             || !facts.alarms.is_empty()
@@ -159,6 +161,9 @@ pub(super) fn keep_evidence_of_etcd(
     let disks = logs::DataDisks::of(texts);
     let mut left_out = LeftOut { has_mention: is_excerpt, ..LeftOut::default() };
     for text in texts {
+        if text.extract.history.is_some() && text.signs.is_none() {
+            continue;
+        }
         logs::drop_other_units(&mut text.extract);
         let is_terminal = text.extract.passages.iter().any(|it| it.command.is_some());
         left_out.has_terminal_about_etcd |= is_by_hand && is_terminal && text.mentions_etcd();

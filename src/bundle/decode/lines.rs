@@ -171,6 +171,15 @@ impl<'r> Lines<'r> {
         self.rest()
     }
 
+    /// Returns the next `bytes` bytes without consuming them, or fewer at the end of the entry.
+    pub fn peek_exactly(&mut self, bytes: usize) -> &[u8] {
+        if self.rest().len() < bytes {
+            self.refill();
+        }
+        let rest = self.rest();
+        rest.get(..bytes).unwrap_or(rest)
+    }
+
     /// Returns the unread part of the buffer.
     fn rest(&self) -> &[u8] {
         self.block.get(self.at..self.filled).unwrap_or_default()

@@ -22,6 +22,7 @@ use crate::facts::{
 
 impl FactsBuilder {
     pub(super) fn close(mut self) -> Facts {
+        let histories = self.find_members_of_histories();
         let dropped = self.registry.dropped();
         let (identities, place) = std::mem::take(&mut self.registry).close();
         self.note_times(None);
@@ -75,6 +76,7 @@ impl FactsBuilder {
             statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
         let zones = zones::of_hosts(&facts.tool_outputs);
         super::patroni::close(&mut facts.patroni, &zones);
+        histories.close(&mut facts, &zones, &place);
         facts.logs = logs
             .into_iter()
             .map(|(member, writer, mut log)| {

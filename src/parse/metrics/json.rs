@@ -17,6 +17,7 @@ use crate::{
     parse::{
         alerts::has_only_inactive_alerts,
         etcdctl::{Place, elements},
+        series::AnswerSeries,
     },
 };
 
@@ -124,6 +125,17 @@ impl Exposition {
     pub(in crate::parse) fn json_line(&mut self, line: Line<'_>) -> bool {
         let text = line.text().trim();
         text.starts_with(['{', '[']) && self.json(text, &Place::Line(line.with_text(text)))
+    }
+
+    /// Keeps the first and last value of a series that was read as a stream.
+    pub(in crate::parse) fn add_series(&mut self, series: &AnswerSeries) {
+        let Some(name) = series.labels.get("__name__") else {
+            self.unread.get_or_insert_with(|| (Unread::Nameless, series.quote.clone()));
+            return;
+        };
+        for (at, value) in series.ends.into_iter().flatten() {
+            self.keep(name, labels_of(&series.labels), value, Some(at), || series.quote.clone());
+        }
     }
 
     /// Extracts metrics from a JSON text, or from the complete parts of a truncated one. Returns
@@ -382,12 +394,8 @@ impl Walk<'_> {
     ) {
         let place = self.place;
         let Some(quote) = place.quote_part(raw, raw) else { return };
-        let labels = labels.iter().filter(|(label, _)| *label != "__name__");
-        let mut labels: Labels =
-            labels.map(|(label, value)| (label_name(label), value.as_str().into())).collect();
-        labels.sort();
         self.is_known |= exposition::is_known(name);
-        self.metrics.keep(name, labels, value, at, || quote);
+        self.metrics.keep(name, labels_of(labels), value, at, || quote);
     }
 
     /// Parses an exposition, or one line of it, inside a string.
@@ -417,6 +425,14 @@ impl Walk<'_> {
             self.metrics.keep(name, labels, value, at, || quote);
         }
     }
+}
+
+fn labels_of(labels: &BTreeMap<String, String>) -> Labels {
+    let labels = labels.iter().filter(|(label, _)| *label != "__name__");
+    let mut labels: Labels =
+        labels.map(|(label, value)| (label_name(label), value.as_str().into())).collect();
+    labels.sort();
+    labels
 }
 
 fn in_ms(seconds: f64) -> i64 {

@@ -1,7 +1,42 @@
 //! Parses evidence about the past: recordings, answers of Prometheus, sar's reports and the runs of
 //! scheduled jobs.
 
+mod answers;
+mod coarsen;
+mod jobs;
+mod merge;
+mod piece;
+mod prometheus;
+mod recording;
+mod runs;
+mod sar;
+mod store;
+
+pub use answers::{AnswerSeries, Answers};
+pub use jobs::{JobEvent, read_jobs};
+pub use merge::merge;
+pub use piece::{Piece, Points, Recorded};
+pub use prometheus::recorded_of_points;
+pub use recording::read_recording;
+pub use runs::jobs_of;
+pub use sar::Sar;
+pub use store::{History, HistoryKind, Store};
+
 use crate::{bundle::Quote, recording::Interval, text::Untrusted};
+
+/// Maximum length of the name of a host, program or unit, in characters. DNS and systemd allow as
+/// many.
+const MAX_NAME_CHARS: usize = 255;
+
+/// The times that a report can print: the years 1970 to 9998, in milliseconds.
+const VALID_TIMES_MS: std::ops::Range<i64> = 0..253_370_764_800_000;
+
+fn short_name(mut name: String) -> String {
+    if name.len() > MAX_NAME_CHARS {
+        name = name.chars().take(MAX_NAME_CHARS).collect();
+    }
+    name
+}
 
 /// An interval of a series, with its line and the programs that were busy in it.
 ///
