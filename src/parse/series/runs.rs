@@ -8,10 +8,13 @@ use crate::{bundle::Quote, parse::log::When, text::Untrusted};
 /// A timer's last run is a logged one if their starts are at most this far apart.
 const TIMER_TOLERANCE_MS: u64 = 5000;
 
+/// The time of a line in milliseconds since 1970, what it says, and the line.
+type TimedChange = (i64, Change, Quote);
+
 /// Returns the jobs of one host, sorted by name. `millis` gives the time of a line since 1970; lines
 /// whose year or zone it does not know are left out.
 pub fn jobs_of(events: Vec<JobEvent>, millis: impl Fn(When) -> Option<i64>) -> Vec<Job> {
-    let mut by_job: BTreeMap<(Untrusted, bool), Vec<(i64, Change, Quote)>> = BTreeMap::new();
+    let mut by_job: BTreeMap<(Untrusted, bool), Vec<TimedChange>> = BTreeMap::new();
     for JobEvent { name, is_cron, change, when, quote } in events {
         if let Some(at_ms) = millis(when).filter(|at_ms| VALID_TIMES_MS.contains(at_ms)) {
             by_job.entry((name, is_cron)).or_default().push((at_ms, change, quote));
@@ -27,7 +30,7 @@ pub fn jobs_of(events: Vec<JobEvent>, millis: impl Fn(When) -> Option<i64>) -> V
     jobs.filter(|job| !job.runs.is_empty()).collect()
 }
 
-fn runs_of(events: Vec<(i64, Change, Quote)>) -> Vec<JobRun> {
+fn runs_of(events: Vec<TimedChange>) -> Vec<JobRun> {
     let (mut runs, mut of_timers) = (Vec::<JobRun>::new(), Vec::new());
     // The position and time of each `Started` that followed a `Starting`.
     let mut started: Vec<(usize, i64)> = Vec::new();
