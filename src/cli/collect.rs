@@ -8,6 +8,10 @@
 mod arguments;
 mod dry_run;
 mod events;
+mod systemd;
+mod watch;
+mod watch_flags;
+mod watch_progress;
 
 use std::{
     collections::BTreeMap,
@@ -37,26 +41,30 @@ pub(super) use arguments::Arguments;
 use dry_run::dry_run;
 use events::print_event;
 pub(super) use events::row_name;
+use watch::Watched;
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
+    match arguments.recording.watch {
+        Some(end) => watch::run(arguments, end, words, output),
+        None if arguments.recording.watch_stop => watch::stop(arguments, words, output),
+        None => collect_once(arguments, None, words, output),
+    }
+}
+
+/// Runs an ordinary collection, which may follow a watch.
+fn collect_once(
+    arguments: &Arguments,
+    watched: Option<&Watched>,
+    words: &Words,
+    output: &Output,
+) -> Result<Exit, Exit> {
     // Create this first, because a signal may arrive at any time.
     let stop = Stop::within(arguments.deadline);
     if arguments.elsewhere.print_script {
         return print_script(arguments, words, output);
     }
-    arguments
-        .snapshot
-        .iter()
-        .try_for_each(|file| check_backup(file))
-        .map_err(|why| output.usage_error(why))?;
     let (site, options, job, to_stdout) =
-        prepare(arguments, words, &stop, output).map_err(|error| match error {
-            PlaceError::Usage(words) => output.usage_error(words),
-            PlaceError::NoSpace(words) => {
-                output.print_error(&words);
-                Exit::Output
-            }
-        })?;
+        prepare_or_report(arguments, watched, words, &stop, output)?;
     let mut plan = remote::with_pods(
         local_plan(arguments, &site, &options, &job),
         &arguments.elsewhere,
@@ -79,7 +87,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
             signal_output.progress(&signal_message(notice, &signal_words));
         }
     };
-    if let Err(error) = stop.handle_signals(on_signal) {
+    if let Err(error) = stop.handle_signals(watched.is_none(), on_signal) {
         output.print_error(&format!(
             "signals cannot be heeded ({error}): Ctrl-C will leave an unfinished bundle behind"
         ));
@@ -106,6 +114,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         Ok(collected) => {
             if !to_stdout {
                 collected.keep(&stop);
+                watched.iter().for_each(|watched| watched.link_bundle(&collected.path));
             }
             closing::close(&collected, arguments.fail_on, to_stdout, words, output)
         }
@@ -252,7 +261,7 @@ fn options(
         interval: arguments.interval,
         deep: arguments.deep,
         this_host_only: arguments.this_host_only,
-        ring: None,
+        ring: arguments.recording.watch_dir.clone(),
     }
 }
 
@@ -261,10 +270,34 @@ fn from_env(name: &str) -> Option<String> {
     env::var(name).ok().filter(|value| !value.is_empty())
 }
 
+/// Checks the flags and calls [`prepare`]. Prints the reason for a failure.
+fn prepare_or_report(
+    arguments: &Arguments,
+    watched: Option<&Watched>,
+    words: &Words,
+    stop: &Stop,
+    output: &Output,
+) -> Result<(Site, Options, Job, bool), Exit> {
+    arguments
+        .snapshot
+        .iter()
+        .try_for_each(|file| check_backup(file))
+        .map_err(|why| output.usage_error(why))?;
+
+    prepare(arguments, watched, words, &stop, output).map_err(|error| match error {
+        PlaceError::Usage(words) => output.usage_error(words),
+        PlaceError::NoSpace(words) => {
+            output.print_error(&words);
+            Exit::Output
+        }
+    })
+}
+
 /// Prepares the collection from the flags and the environment. The last value is whether the bundle
 /// goes to stdout.
 fn prepare(
     arguments: &Arguments,
+    watched: Option<&Watched>,
     words: &Words,
     stop: &Stop,
     output: &Output,
@@ -273,9 +306,13 @@ fn prepare(
     if arguments.endpoints.as_deref().is_some_and(|urls| urls.trim().is_empty()) {
         output.print_error(words.collect.no_endpoints);
     }
-    let window = window(arguments).map_err(PlaceError::Usage)?;
+    let window = match watched.filter(|_| arguments.since.is_none()) {
+        Some(watched) => Window::between(Some(watched.logs_since()), None, now()),
+        None => window(arguments).map_err(PlaceError::Usage)?,
+    };
     let login = login(arguments, words, output).map_err(PlaceError::Usage)?;
-    let options = options(arguments, window, login.is_some(), &from_env);
+    let mut options = options(arguments, window, login.is_some(), &from_env);
+    options.ring = watched.map(|watched| watched.folder.clone()).or(options.ring);
     let place = place::choose(arguments.output.as_deref(), &site.host)?;
     place.note.iter().for_each(|note| output.print_error(note));
     // Child processes get a minimal environment, so that they print English without colours and

@@ -28,6 +28,7 @@ mod skip_unanswered;
 mod spool;
 mod ssh;
 mod stop;
+pub mod watch;
 mod window;
 
 use std::{
@@ -45,7 +46,7 @@ pub use plan::{Options, Plan, Step, StepAction, When};
 pub use record::Keep;
 pub use script::{script, with_login};
 pub use share::{Choice, PreviewFile, Sharing};
-pub use site::{Container, Engine, Found, Process, Site};
+pub use site::{Container, Engine, Found, Process, Site, is_alive};
 pub use spool::Target;
 pub use ssh::{Nodes, Secret, WITHOUT_SUDO, is_host, name_of_host};
 pub use stop::{Stop, StopNotice};

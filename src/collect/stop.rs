@@ -85,15 +85,19 @@ impl Stop {
         whole.saturating_sub((whole / 5).min(Duration::from_secs(10)))
     }
 
-    /// Installs handlers for Ctrl-C, SIGTERM and SIGHUP. The first signal requests a stop. A second
-    /// one requests an immediate stop, and ends the program if that takes more than a second.
-    /// `notify` is called with the notices for the user.
+    /// Installs handlers for Ctrl-C, SIGTERM and, with `heeds_hangup`, SIGHUP. The first signal
+    /// requests a stop. A second one requests an immediate stop, and ends the program if that takes
+    /// more than a second. `notify` is called with the notices for the user.
     ///
     /// # Errors
     /// Fails if the handlers cannot be installed.
-    pub fn handle_signals(&self, notify: impl Fn(&StopNotice) + Send + 'static) -> io::Result<()> {
+    pub fn handle_signals(
+        &self,
+        heeds_hangup: bool,
+        notify: impl Fn(&StopNotice) + Send + 'static,
+    ) -> io::Result<()> {
         let [came, is_late] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
-        for signal in [SIGINT, SIGTERM, SIGHUP] {
+        for signal in [SIGINT, SIGTERM].into_iter().chain(heeds_hangup.then_some(SIGHUP)) {
             signal_hook::flag::register_conditional_shutdown(
                 signal,
                 INTERRUPTED,
@@ -150,6 +154,11 @@ impl Stop {
         let mut traces = self.created.lock().unwrap_or_else(PoisonError::into_inner);
         traces.unfinished.clear();
         traces.archive = Some(archive);
+    }
+
+    /// Requests a stop, as a signal does.
+    pub(super) fn request(&self) {
+        self.signal.store(true, Ordering::Relaxed);
     }
 
     /// Whether a signal asked to stop.

@@ -2,6 +2,7 @@
 
 use std::{path::PathBuf, time::Duration};
 
+use super::watch_flags::WatchArguments;
 use crate::cli::{analyze::FailOn, remote::RemoteArguments, sharing};
 
 /// What to gather, and how to reach etcd. Flags of etcdctl and of journalctl have their names
@@ -93,6 +94,9 @@ pub(in crate::cli) struct Arguments {
     pub(super) interval: Duration,
 
     #[command(flatten)]
+    pub(super) recording: WatchArguments,
+
+    #[command(flatten)]
     pub(super) sharing: sharing::SharingArguments,
 
     /// The bundle: a folder for it, a file that ends with .tar.gz or .zip, or - for standard output
@@ -115,6 +119,9 @@ pub(in crate::cli) struct Arguments {
 impl Arguments {
     /// Turns on `--kubectl`, unless another flag selects the source of the evidence.
     pub(in crate::cli) fn default_to_kubectl(&mut self) {
+        if self.recording.watch.is_some() {
+            return;
+        }
         let elsewhere = &mut self.elsewhere;
         elsewhere.kubectl |=
             elsewhere.ssh.is_empty() && !elsewhere.print_script && elsewhere.from.is_none();
@@ -122,7 +129,7 @@ impl Arguments {
 }
 
 /// Parses a duration such as `15s`, `500ms` or `2m`. A number without a unit means seconds.
-fn duration(text: &str) -> Result<Duration, String> {
+pub(super) fn duration(text: &str) -> Result<Duration, String> {
     let (number, unit) =
         text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));
     let scale = match unit {

@@ -39,7 +39,7 @@ const SCOPES: &[(&str, Engine)] = &[
 impl Container {
     /// Parses the text of `/proc/PID/cgroup`: `docker-ID.scope`, `/docker/ID`, `/kubepods/…/ID`,
     /// `…:cri-containerd:ID`.
-    pub(super) fn from_cgroup(cgroup: &str) -> Option<Self> {
+    pub(in crate::collect) fn from_cgroup(cgroup: &str) -> Option<Self> {
         cgroup.lines().filter_map(|line| line.splitn(3, ':').nth(2)).find_map(in_path)
     }
 

@@ -25,10 +25,10 @@ pub(in crate::collect) use api_server::{API_SERVER_ENV_FILES, API_SERVER_FLAGS, 
 pub(in crate::collect) use by_hand::{ETCD_LOG_MARKERS, LOCAL_FILE_SYSTEMS, SEARCH_ROOTS};
 pub use container::{Container, Engine};
 use places::Source;
-pub use process::Process;
 pub(in crate::collect) use process::{
-    CLIENT_SETTING_MARKER, CLIENT_SETTINGS, NON_MEMBER_SUBCOMMANDS, PATH_SETTINGS, is_alive,
+    CLIENT_SETTING_MARKER, CLIENT_SETTINGS, NON_MEMBER_SUBCOMMANDS, PATH_SETTINGS, may_be_etcd,
 };
+pub use process::{Process, is_alive};
 #[cfg(test)]
 pub(in crate::collect) use purpose::SERVER_ONLY_CERTIFICATE;
 
@@ -145,6 +145,16 @@ impl Site {
             });
         let left = left.into_iter().map(|process| process.pid).collect();
         (Self { processes: kept.into_iter().cloned().collect(), ..self.clone() }, left)
+    }
+
+    /// Returns the site with the present process of the member that ran here, or with all present
+    /// processes if none ran.
+    pub(in crate::collect) fn after_restart(&self) -> Self {
+        let mut processes = process::all(&self.root);
+        if let Some(earlier) = self.processes.first() {
+            processes.retain(|process| process.is_same_member(earlier));
+        }
+        Self { processes, ..self.clone() }
     }
 
     /// Finds a program.

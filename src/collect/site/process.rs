@@ -86,6 +86,16 @@ pub(in crate::collect) const CLIENT_SETTING_MARKER: &str = "client-";
 const DEFAULT_CLIENT_URL: &str = "http://localhost:2379";
 
 impl Process {
+    /// Whether both processes run the same member. A restore may change the data directory, and a
+    /// new pod the address.
+    pub(super) fn is_same_member(&self, other: &Self) -> bool {
+        let is_same = |name: &&str| {
+            self.settings.get(*name).is_some_and(|own| other.settings.get(*name) == Some(own))
+        };
+        self.is_embedded && other.is_embedded
+            || ["data-dir", "advertise-client-urls"].iter().any(is_same)
+    }
+
     /// Whether this process has default client settings, so no TLS, and owns all `sockets`: the
     /// inode numbers of the port's listeners.
     pub(super) fn is_plain_at(&self, root: &Path, sockets: &[String]) -> bool {
@@ -156,6 +166,11 @@ fn host_and_port(url: &str) -> Option<(&str, &str)> {
     let rest = rest.rsplit('@').next().unwrap_or(rest);
     let (host, port) = rest.rsplit_once(':')?;
     Some((host.trim_start_matches('[').trim_end_matches(']'), port))
+}
+
+/// Whether a process of this name may run a member.
+pub(in crate::collect) fn may_be_etcd(name: &str) -> bool {
+    name == "etcd" || EMBEDDING_PROGRAMS.iter().any(|(program, _)| *program == name)
 }
 
 /// Returns the processes named `etcd`, sorted by PID. If there are none, returns the processes that
@@ -269,7 +284,7 @@ fn is_in_other_network(root: &Path, folder: &Path) -> bool {
 }
 
 /// Whether a process that was seen earlier still runs.
-pub(in crate::collect) fn is_alive(pid: u32) -> bool {
+pub fn is_alive(pid: u32) -> bool {
     let folder = Path::new("/proc").join(pid.to_string());
     files::exists(&folder) && !is_zombie(&folder)
 }

@@ -1,0 +1,43 @@
+//! The signals that end a watch.
+
+use std::{
+    io,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+use signal_hook::{
+    consts::{SIGHUP, SIGINT, SIGTERM},
+    flag::register,
+};
+
+use super::Ending;
+
+/// The signals that have arrived.
+#[derive(Debug, Default)]
+pub struct Signals {
+    interrupted: Arc<AtomicBool>,
+    terminated: Arc<AtomicBool>,
+}
+
+impl Signals {
+    /// Installs the handlers. SIGHUP is ignored, so that the watch outlasts a logout.
+    ///
+    /// # Errors
+    /// Fails if a handler cannot be installed.
+    pub fn install() -> io::Result<Self> {
+        let signals = Self::default();
+        register(SIGINT, Arc::clone(&signals.interrupted))?;
+        register(SIGTERM, Arc::clone(&signals.terminated))?;
+        register(SIGHUP, Arc::default())?;
+        Ok(signals)
+    }
+
+    pub(super) fn ending(&self) -> Option<Ending> {
+        let all =
+            [(&self.terminated, Ending::Terminated), (&self.interrupted, Ending::Interrupted)];
+        all.into_iter().find(|(came, _)| came.load(Ordering::Relaxed)).map(|(_, ending)| ending)
+    }
+}
