@@ -309,6 +309,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         status,
         mut episodes,
         mut clients,
+        mut history,
     } = evidence
         .case()
         .decide(|present| earlier::findings(&evidence.earlier, present, words), words);
@@ -317,6 +318,8 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     quoted_lines::complete(signs.iter_mut(), evidence);
     quoted_lines::complete(episodes.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     quoted_lines::complete(clients.iter_mut().flat_map(|row| &mut row.evidence), evidence);
+    let patterns = history.iter_mut().flat_map(|history| &mut history.patterns);
+    quoted_lines::complete(patterns.flat_map(|row| &mut row.evidence), evidence);
     let verdict = Verdict {
         status,
         episodes,
@@ -375,7 +378,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         timeline: timeline::timeline(facts, &findings, words),
         coverage: Coverage { rules: counts, ..coverage::coverage(evidence, words) },
         files: files::files(facts),
-        history: None,
+        history,
         upgrade: None,
         why: None,
         verdict,

@@ -15,7 +15,7 @@ use crate::{
 /// Fills in the kind and member of each quoted line.
 pub(super) fn complete<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, read: &Read) {
     for shown in evidence {
-        shown.kind = Some(kind(shown, read));
+        shown.kind = shown.kind.filter(|kind| *kind == "series").or(Some(kind(shown, read)));
         if shown.member.is_none() {
             shown.member = owner(&shown.quote, read);
         }

@@ -26,6 +26,8 @@ pub enum Trigger {
     NoAnswer,
     /// etcd took over 1 s to answer that request.
     SlowAnswer,
+    /// etcd waited for a CPU half of the time, and was slow to answer that request.
+    CpuWait,
     /// The process was stopped by a signal, a debugger or a frozen cgroup.
     Paused,
     /// etcd was started again.
@@ -38,7 +40,7 @@ pub enum Trigger {
 
 impl Trigger {
     /// All triggers.
-    pub const ALL: [Self; 14] = [
+    pub const ALL: [Self; 15] = [
         Self::SlowFsyncs,
         Self::SlowCommits,
         Self::NoLeader,
@@ -49,6 +51,7 @@ impl Trigger {
         Self::PeerLost,
         Self::NoAnswer,
         Self::SlowAnswer,
+        Self::CpuWait,
         Self::Paused,
         Self::Restart,
         Self::LateWakeUp,
@@ -68,6 +71,7 @@ impl Trigger {
             Self::PeerLost => "peer-lost",
             Self::NoAnswer => "no-answer",
             Self::SlowAnswer => "slow-answer",
+            Self::CpuWait => "cpu-wait",
             Self::Paused => "paused",
             Self::Restart => "restart",
             Self::LateWakeUp => "late-wake-up",
@@ -99,6 +103,10 @@ impl Trigger {
             Self::PeerLost => amount(Signal::PeerDisconnects) > 0,
             Self::NoAnswer => interval.get(Signal::Up) == Some(0),
             Self::SlowAnswer => amount(Signal::AnswerMs) > 1000,
+            Self::CpuWait => {
+                let waited = amount(Signal::EtcdCpuWaitMs).max(amount(Signal::EtcdThrottledMs));
+                waited >= interval.length_ms() / 2 && amount(Signal::AnswerMs) > 300
+            }
             Self::Paused => amount(Signal::EtcdPaused) > 0,
             Self::LateWakeUp => amount(Signal::WakeDelayMs) > 1000,
             Self::Restart | Self::MemoryGrowth => false,

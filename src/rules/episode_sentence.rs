@@ -2,6 +2,7 @@
 
 use jiff::SignedDuration;
 
+use super::recorded::Company;
 use crate::{
     facts::Facts,
     parse::log::When,
@@ -9,6 +10,10 @@ use crate::{
         episodes::{Episode, Kind},
         history::History,
         limits::QUIET_TIME,
+        recorded::{
+            suspect::{Resource, Search},
+            track::Span,
+        },
     },
     words::{ITEM_SEPARATOR, Values, Words, fill},
 };
@@ -58,9 +63,30 @@ pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> O
         );
         fill(texts.daily, &Values::from([("time", time)]))
     });
+    let company = company(facts, history).sentence(history.episodes.len(), words);
     let parts: Vec<String> =
-        [fill(template, &values)].into_iter().chain(timeouts).chain(daily).collect();
+        [fill(template, &values)].into_iter().chain(timeouts).chain(company.or(daily)).collect();
     Some(parts.join(words.answer.list[2]))
+}
+
+/// Returns what the runs of jobs and the measurements of the host show for the episodes of a log.
+pub(super) fn company<'f>(facts: &'f Facts, history: &History<'_>) -> Company<'f> {
+    let millis = |when: &When| Some(when.instant()?.as_millisecond());
+    let found = || {
+        let spans = history.episodes.iter().map(|episode| {
+            let span = Span { from_ms: millis(&episode.from)?, to_ms: millis(&episode.until)? };
+            Some(span.widened(0, 1000))
+        });
+        let episodes: Vec<Span> = spans.collect::<Option<_>>()?;
+        let observed = Span {
+            from_ms: millis(&history.episodes.first()?.log.log.first.as_ref()?.when?)?,
+            to_ms: millis(&history.episodes.last()?.log.until?)?,
+        };
+        let search = Search { facts, members: &history.members, episodes: &episodes, observed };
+        Some(Company::find(&search, (history.kind == Kind::DiskStall).then_some(Resource::Disk)))
+    };
+    let has_sources = !facts.jobs.is_empty() || !facts.series.is_empty();
+    has_sources.then(found).flatten().unwrap_or_default()
 }
 
 /// Formats a date in whole seconds, with as much of year and zone as the log shows.
@@ -75,7 +101,7 @@ fn date(when: &When, words: &Words) -> String {
 }
 
 /// Formats a duration with about two digits: `4.7 s`, `40 s`, `2 min`, `24 h`.
-fn span(span: SignedDuration, words: &Words) -> String {
+pub(super) fn span(span: SignedDuration, words: &Words) -> String {
     let [seconds, minutes, hours] = words.episodes.units;
     let (unit, number) = match span.as_secs_f64() {
         secs if secs < 9.95 => (seconds, format!("{secs:.1}")),

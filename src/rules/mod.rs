@@ -14,6 +14,7 @@ mod manual;
 pub mod page;
 pub mod procedures;
 mod queries;
+pub mod recorded;
 mod row;
 pub(crate) mod thresholds;
 mod unproven;

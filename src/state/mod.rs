@@ -12,6 +12,7 @@ pub mod impact;
 pub mod limits;
 pub mod members;
 pub mod preconditions;
+pub mod recorded;
 pub mod serving;
 pub mod status;
 pub mod witness;

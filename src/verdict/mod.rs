@@ -5,21 +5,23 @@
 
 mod by_classifier;
 mod by_files;
+mod by_recording;
 mod by_signs;
 mod one_advice;
 mod open;
 
 use std::cell::OnceCell;
 
+use self::by_recording::Recording;
 use crate::{
     diagnosis::{
-        ClientRow, Code, Confidence, EpisodeRow, Evidence, Finding, Gap, Ground, Impact, Kinship,
-        Outcome, Ranked, RuleCounts, Severity, State, Status, Wellbeing, rank,
+        ClientRow, Code, Confidence, EpisodeRow, Evidence, Finding, Gap, Ground, History, Impact,
+        Kinship, Outcome, Ranked, RuleCounts, Severity, State, Status, Wellbeing, rank,
     },
     facts::Facts,
     heuristics::{Judgement, Knowledge, ObservedSigns, judge},
     rules::{RULES, Rule, RuleRelations, Trait, can_wait, has_trait, health},
-    state::status::status,
+    state::{recorded::Recorded, status::status},
     words::Words,
 };
 
@@ -69,6 +71,8 @@ pub struct Decision {
     pub episodes: Vec<EpisodeRow>,
     /// The effects on known clients.
     pub clients: Vec<ClientRow>,
+    /// What measurements over time show.
+    pub history: Option<History>,
 }
 
 /// The state of a verdict while it is being decided.
@@ -95,7 +99,10 @@ impl Case<'_> {
         earlier: impl FnOnce(&[Finding]) -> Vec<Finding>,
         words: &Words,
     ) -> Decision {
-        let (mut findings, open, counts, denied) = apply_rules(self.facts, words);
+        let (mut findings, mut open, counts, denied) = apply_rules(self.facts, words);
+        let recorded = Recorded::of(self.facts);
+        let recording = Recording::new(&recorded, self.facts, words);
+        recording.add_findings(&mut findings, &mut open);
         findings.extend(earlier(&findings));
         yield_to_outage(&mut findings, &open);
         one_advice::follow_files(&mut findings);
@@ -108,8 +115,11 @@ impl Case<'_> {
                 .filter(|f| can_wait(f.code, self.facts))
                 .for_each(|f| f.severity = Severity::Info);
         }
-        let episodes = health::episode_rows(self.facts, words);
-        let wellbeing = health::assess(self.facts, &open, &episodes, words);
+        let mut episodes = health::episode_rows(self.facts, words);
+        let mut wellbeing = health::assess(self.facts, &open, &episodes, words);
+        let history = recording.history();
+        recording.remove_repeated(&mut episodes);
+        recording.revise_wellbeing(&mut wellbeing, history.as_ref());
         let ranked = rank(findings, &wellbeing, &RuleRelations);
         let mut remaining_signs = self.signs_without_recovered_faults(&ranked.findings);
         let is_serving = wellbeing.is_serving;
@@ -181,6 +191,7 @@ impl Case<'_> {
             status: status(&ranked, self.facts, is_calm),
             episodes,
             clients,
+            history,
             ranked,
             undecided,
             grounds,

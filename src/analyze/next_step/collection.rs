@@ -4,6 +4,7 @@ use super::held::{hosts_in_urls, is_known_as};
 use crate::{
     facts::{Collection, Facts, Member, MemberIndex, SshAttempt},
     platform::{COLLECT, Kind, PLAIN, Platform, shell_quote},
+    recording::format::Origin,
     rules,
     text::{Untrusted, is_masked},
     words::{Values, Words, append, fill},
@@ -17,10 +18,6 @@ const SYSTEM_FOLDERS: [&str; 5] = ["/etc/", "/opt/", "/srv/", "/usr/", "/var/lib
 
 /// Platforms whose nodes are containers or virtual machines on the operator's own host.
 const LOCAL_PLATFORMS: [&str; 3] = ["kind", "minikube", "docker-compose"];
-
-/// A time between two samples that is long enough to catch a fault that comes and goes. It fits
-/// into the default deadline of three minutes.
-const LONG_INTERVAL: &str = "--interval 2m";
 
 /// A command, with the sentence that says where and why to run it.
 pub(super) struct NextCollection {
@@ -99,20 +96,19 @@ impl<'f> Site<'f> {
         Some(next)
     }
 
-    /// Returns the first collection again, with a longer time between its samples.
-    pub(super) fn longer_collection(&self) -> Option<NextCollection> {
-        if self.first.scope.has_pods {
+    /// Returns the recording that waits for a fault, unless there is one already.
+    pub(super) fn recording(&self) -> Option<NextCollection> {
+        let is_recorded = self.facts.series.iter().any(|series| series.origin == Origin::Watch);
+        if self.first.scope.has_pods || is_recorded {
             return None;
         }
-        let mut flags = self.ssh_flags(Vec::new());
-        flags.push(LONG_INTERVAL.to_owned());
+        let mut flags = vec!["--watch".to_owned()];
+        flags.extend(self.certificate_flags().unwrap_or_default());
         flags.extend(self.sharing_flags());
-        let hosts = vec![self.first.host.clone()];
-        let values = Values::from([("hosts", self.first.host.escaped().to_string())]);
         Some(NextCollection {
-            sentence: fill(self.words.next.during_fault, &values),
+            sentence: self.words.recorded.watch_all.to_owned(),
             command: format!("{COLLECT} {}", flags.join(" ")),
-            hosts,
+            hosts: Vec::new(),
         })
     }
 

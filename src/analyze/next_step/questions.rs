@@ -81,7 +81,7 @@ impl NextSteps<'_> {
     /// Asks for a measurement while the fault occurs, when the evidence has everything else.
     fn ask_during_fault(&self, gap: &mut Gap, members: &[MemberIndex]) {
         gap.missing = vec![self.words.kinds.during_fault];
-        if let Some(next) = self.site.as_ref().and_then(|site| site.longer_collection()) {
+        if let Some(next) = self.site.as_ref().and_then(|site| site.recording()) {
             return ask_for(gap, next);
         }
         let members = if is_host_local(&gap.ask) { members } else { &[] };

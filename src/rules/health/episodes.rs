@@ -7,7 +7,10 @@ use crate::{
     diagnosis::{Code, EpisodeRow},
     facts::Facts,
     parse::{log::When, logbook::bursts::MAX_GAP},
-    rules::{episode_sentence::sentence, finding_builder::line_of},
+    rules::{
+        episode_sentence::{company, sentence},
+        finding_builder::line_of,
+    },
     state::{
         episodes::Kind,
         history::{Course, History},
@@ -48,15 +51,16 @@ pub(super) fn current_episode(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
-/// Returns the histories worth telling. A single crash or disk stall has a finding of its own, and
-/// requests that waited for a stalled disk add nothing unless they failed.
+/// Returns the histories worth telling. A single crash or disk stall has a finding of its own, which
+/// lacks only the job that ran then. Requests that waited for a stalled disk add nothing unless they failed.
 fn notable(facts: &Facts) -> Vec<History<'_>> {
     let mut kept: Vec<History<'_>> = Vec::new();
     for history in History::all(facts) {
         let count = history.episodes.len();
         let is_explained = kept.iter().any(|cause| cause.accounts_for(&history));
         let is_notable = match history.kind {
-            Kind::Crash | Kind::DiskStall => count > 1,
+            Kind::Crash => count > 1,
+            Kind::DiskStall => count > 1 || !company(facts, &history).is_empty(),
             Kind::Restart => history.course == Course::Recurring,
             Kind::LeaderMove => count >= MIN_RECURRENCES,
             Kind::Election | Kind::PeerLoss => count >= MIN_RECURRENCES && !is_explained,
@@ -75,6 +79,7 @@ fn row(facts: &Facts, history: &History<'_>, words: &Words) -> Option<EpisodeRow
     let mut evidence: Vec<_> =
         [history.worst()?, last].map(|shown| line_of(facts, shown.log, shown.mark)).into();
     evidence.dedup();
+    evidence.extend(company(facts, history).evidence(words));
     let micros = |span: Duration| u64::try_from(span.as_micros()).ok();
     let instant = |when: &When| when.instant().map(|at| at.to_string());
     Some(EpisodeRow {

@@ -19,6 +19,7 @@ mod other_programs;
 mod pages;
 mod patroni;
 mod questions;
+mod recordings;
 mod recovery;
 mod reformatted_pastes;
 mod replay;

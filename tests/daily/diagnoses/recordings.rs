@@ -1,0 +1,264 @@
+//! Measurements over time give episodes, their cause and period, and the program behind them.
+
+use etcd_triage::{
+    diagnosis::{Code, Diagnosis, PatternRow, State},
+    recording::{
+        Sample, Signal,
+        format::{Header, Note, Record, Usage, Writer},
+    },
+    words::ZH,
+};
+
+use crate::{
+    analysis::{diagnose_files, read_files},
+    made_up_log::ALL_HEALTHY,
+};
+
+/// 2026-01-05T00:00:00Z.
+const START_SECS: i64 = 1_767_571_200;
+
+/// What happens between two rows, beyond the normal work of a member.
+#[derive(Default)]
+struct Events {
+    increases: Vec<(Signal, i64)>,
+    values: Vec<(Signal, i64)>,
+    users: Vec<Usage>,
+    is_missing: bool,
+}
+
+fn writer(unit: &str, kib_written: u64) -> Usage {
+    Usage { program: "tar".into(), unit: Some(unit.into()), kib_written, ..Usage::default() }
+}
+
+/// Writes a recording with a row every `step` seconds. `at` gives the events of the step that begins
+/// at a second.
+fn recording(host: &str, secs: i64, step: i64, at: impl Fn(i64) -> Events) -> (String, String) {
+    let (mut out, mut text) = (Writer::default(), String::new());
+    let header = Header {
+        host: host.into(),
+        device: Some("sdb".into()),
+        step_ms: 2000,
+        max_distance_ms: 30_000,
+        sees_all_processes: true,
+        ..Header::default()
+    };
+    out.write(&Record::Header(header), &mut text);
+    let mut totals = Sample::new(0);
+    for second in (-step..secs).step_by(usize::try_from(step).expect("a positive step")) {
+        let events = if second < 0 { Events::default() } else { at(second) };
+        let normal = [(Signal::Fsyncs, 10), (Signal::FsyncMs, 20), (Signal::ClientKibSent, 50)];
+        let quiet = Signal::ALL.iter().filter(|one| one.name().contains("_over_"));
+        let more = [
+            Signal::EtcdCpuWaitMs,
+            Signal::LeaderChanges,
+            Signal::SlowApplies,
+            Signal::DiskKibWritten,
+            Signal::PeerDisconnects,
+        ];
+        let all = (normal.into_iter().map(|(signal, rate)| (signal, rate * step)))
+            .chain(quiet.copied().chain(more).map(|signal| (signal, 0)));
+        for (signal, increase) in all.chain(events.increases) {
+            totals.set(signal, totals.get(signal).unwrap_or_default() + increase);
+        }
+        totals.at_ms = (START_SECS + second + step) * 1000;
+        let mut sample = totals.clone();
+        let usual = [(Signal::Up, 1), (Signal::HasLeader, 1), (Signal::ActivePeers, 2)];
+        usual
+            .into_iter()
+            .chain(events.values)
+            .for_each(|(signal, value)| sample.set(signal, value));
+        if !events.is_missing {
+            out.write(&Record::Sample(Box::new(sample)), &mut text);
+            let innocent = writer("indexer.service", 4096 * step.unsigned_abs());
+            for usage in events.users.into_iter().chain([innocent]) {
+                out.write(&Record::Usage(usage), &mut text);
+            }
+        }
+    }
+    (format!("nodes/{host}/history/watch-1.recording"), text)
+}
+
+fn quiet(host: &str, secs: i64) -> (String, String) {
+    recording(host, secs, 2, |_| Events::default())
+}
+
+/// Ten seconds of every two minutes, from the first minute on.
+fn is_fault(second: i64) -> bool {
+    (60..70).contains(&(second % 120))
+}
+
+fn during(is_bad: bool, events: Events) -> Events {
+    if is_bad { events } else { Events::default() }
+}
+
+fn disk_stall(secs: i64) -> Events {
+    let slow = [Signal::FsyncsOver128Ms, Signal::FsyncsOver512Ms, Signal::FsyncsOver1024Ms];
+    let mut increases = slow.map(|signal| (signal, 1)).to_vec();
+    increases.extend([(Signal::FsyncMs, secs * 1000), (Signal::DiskKibWritten, secs * 50_000)]);
+    Events { increases, ..Events::default() }
+}
+
+fn backup(secs: i64) -> Events {
+    Events {
+        users: vec![writer("backup.service", secs.unsigned_abs() * 48_828)],
+        ..disk_stall(secs)
+    }
+}
+
+/// Diagnoses a cluster in which db-2 has these events, and all members are healthy at the end.
+fn cluster(secs: i64, at: impl Fn(i64) -> Events) -> Diagnosis {
+    let answers = ("terminal.txt".to_owned(), ALL_HEALTHY.to_owned());
+    diagnose_files(&[
+        quiet("db-1", secs),
+        recording("db-2", secs, 2, at),
+        quiet("db-3", secs),
+        answers,
+    ])
+}
+
+fn only_pattern(diagnosis: &Diagnosis) -> &PatternRow {
+    let patterns = &diagnosis.history.as_ref().expect("a history").patterns;
+    assert_eq!(patterns.len(), 1, "{patterns:#?}");
+    patterns.first().expect("one pattern")
+}
+
+#[test]
+fn an_hourly_stall_is_told_with_its_minute_and_its_writer() {
+    let is_stall = |second: i64| (1020..1060).contains(&(second % 3600));
+    let files = [recording("db-2", 6 * 3600, 10, |second| during(is_stall(second), backup(10)))];
+    let diagnosis = diagnose_files(&files);
+    assert_eq!(diagnosis.verdict.primary, Some(Code::new("disk.slow-fsync")));
+    assert_eq!(
+        diagnosis.verdict.headline,
+        "The disk of db-2 stalls for 40 s every hour at :17 (6 of 6 hours), last at \
+         2026-01-05T05:16:55Z. Each time, backup.service wrote about 2.0 GB to that disk."
+    );
+    let chinese = etcd_triage::analyze::judge(&read_files(&files), &ZH).verdict.headline;
+    assert!(chinese.contains("每小时第 17 分") && chinese.contains("backup.service"), "{chinese}");
+}
+
+#[test]
+fn a_program_that_always_runs_is_not_named() {
+    let diagnosis = cluster(600, |second| during(is_fault(second), disk_stall(2)));
+    let pattern = only_pattern(&diagnosis);
+    assert_eq!((pattern.period_us, &pattern.suspect), (Some(120_000_000), &None));
+}
+
+#[test]
+fn one_episode_is_over_and_its_writer_may_be_a_coincidence() {
+    let diagnosis = cluster(600, |second| during((60..70).contains(&second), backup(2)));
+    let says = &only_pattern(&diagnosis).says;
+    assert!(says.contains("At the same time, backup.service") && !says.contains("Each"), "{says}");
+    assert_eq!(diagnosis.verdict.primary, Some(Code::TRANSIENT));
+}
+
+#[test]
+fn three_episodes_recur_but_have_no_period() {
+    let diagnosis = cluster(400, |second| during(is_fault(second), disk_stall(2)));
+    let pattern = only_pattern(&diagnosis);
+    assert_eq!((pattern.count, pattern.state, pattern.period_us), (3, "recurring", None));
+}
+
+#[test]
+fn a_fault_is_over_after_two_missed_episodes_but_not_after_a_gap() {
+    let stalls = |second| during(second < 600 && is_fault(second), disk_stall(2));
+    let state = |diagnosis: Diagnosis| diagnosis.findings.first().map(|finding| finding.state);
+    assert_eq!(state(cluster(700, stalls)), Some(State::Active));
+    assert_eq!(state(cluster(1200, stalls)), Some(State::Recovered));
+    let gap = cluster(1200, |second| Events {
+        is_missing: (600..1150).contains(&second),
+        ..stalls(second)
+    });
+    let says = &gap.history.as_ref().unwrap().says;
+    assert!(says.contains("Nothing is known of db-2 for 9 min"), "{says}");
+    assert_eq!(state(gap), Some(State::Active));
+}
+
+#[test]
+fn causes_that_also_make_fsyncs_slow_are_not_blamed_on_the_disk() {
+    let with = |increases: &[(Signal, i64)], values: &[(Signal, i64)]| {
+        let diagnosis = cluster(600, |second| {
+            let mut events = disk_stall(2);
+            events.increases.extend(increases);
+            events.values.extend(values);
+            during(is_fault(second), events)
+        });
+        let pattern = only_pattern(&diagnosis);
+        assert_eq!(pattern.members, ["db-2"]);
+        (pattern.kind, diagnosis.verdict.primary.map(Code::as_str))
+    };
+    assert_eq!(with(&[], &[(Signal::EtcdPaused, 1)]), ("pause", Some("cpu.starvation")));
+    assert_eq!(
+        with(&[(Signal::EtcdCpuWaitMs, 5000)], &[]),
+        ("cpu-shortage", Some("cpu.starvation"))
+    );
+    assert_eq!(
+        with(&[(Signal::ClientKibSent, 100_000), (Signal::SlowApplies, 10)], &[]),
+        ("large-lists", Some("load.expensive-requests"))
+    );
+}
+
+#[test]
+fn a_member_that_alone_loses_its_leader_is_cut_off() {
+    let leaderless = || Events { values: vec![(Signal::HasLeader, 0)], ..Events::default() };
+    let diagnosis = cluster(600, |second| during(is_fault(second), leaderless()));
+    assert_eq!(diagnosis.verdict.primary, Some(Code::new("net.partition")));
+
+    // Without the other members, the leader itself may have stalled.
+    let alone = recording("db-2", 600, 2, |second| during(is_fault(second), leaderless()));
+    let diagnosis = diagnose_files(&[alone, ("terminal.txt".into(), ALL_HEALTHY.to_owned())]);
+    assert_eq!((only_pattern(&diagnosis).kind, diagnosis.verdict.primary), ("election", None));
+}
+
+#[test]
+fn scattered_slow_fsyncs_are_no_episode() {
+    let slow = || Events { increases: vec![(Signal::FsyncsOver128Ms, 1)], ..Events::default() };
+    let diagnosis = cluster(600, |second| during(second % 14 == 0, slow()));
+    assert_eq!(diagnosis.history.unwrap().patterns, []);
+    assert_eq!(diagnosis.verdict.primary, Some(Code::HEALTHY));
+}
+
+#[test]
+fn a_gap_is_told_with_its_reason() {
+    let missing = |second| Events { is_missing: (100..200).contains(&second), ..Events::default() };
+    let (path, mut text) = recording("db-2", 300, 2, missing);
+    let note =
+        Note { at_ms: (START_SECS + 200) * 1000, what: Note::DISK_FULL.into(), detail: None };
+    Writer::default().write(&Record::Note(note), &mut text);
+    let says = diagnose_files(&[(path, text)]).history.unwrap().says;
+    assert!(says.contains("from 2026-01-05T00:01:40Z: the recorder's disk was full."), "{says}");
+}
+
+#[test]
+fn the_signal_that_moves_first_is_named_only_if_samples_lie_between() {
+    let writes =
+        || Events { increases: vec![(Signal::DiskKibWritten, 90_000)], ..Events::default() };
+    let early = cluster(600, |second| match second % 120 {
+        50..60 => writes(),
+        _ => during(is_fault(second), disk_stall(2)),
+    });
+    let order = only_pattern(&early).moved_first.clone().unwrap();
+    assert!(
+        order.starts_with("First sign: more writes to the disk, about 9 s before slow"),
+        "{order}"
+    );
+    let together = cluster(600, |second| during(is_fault(second), disk_stall(2)));
+    assert_eq!(only_pattern(&together).moved_first, None);
+}
+
+#[test]
+fn a_job_is_named_if_it_runs_in_the_episodes_and_not_between_them() {
+    let line = |minute: i64, program: &str| {
+        format!("2026-01-05T00:{minute:02}:00+0000 db-2 CRON[4711]: (-) CMD ({program})\n")
+    };
+    let runs = (0..50).flat_map(|minute| {
+        [line(minute, "ping.sh")]
+            .into_iter()
+            .chain((minute % 10 == 1).then(|| line(minute, "dump.sh")))
+    });
+    let stalls = |second| during((62..72).contains(&(second % 600)), disk_stall(2));
+    let jobs = ("nodes/db-2/history/jobs-cron.txt".to_owned(), runs.collect());
+    let diagnosis = diagnose_files(&[recording("db-2", 3000, 2, stalls), jobs]);
+    let says = &only_pattern(&diagnosis).says;
+    assert!(says.ends_with("Each time, the job dump.sh ran."), "{says}");
+}
