@@ -26,7 +26,7 @@ pub enum Trigger {
     NoAnswer,
     /// etcd took over 1 s to answer that request.
     SlowAnswer,
-    /// etcd waited for a CPU half of the time, and was slow to answer that request.
+    /// etcd's threads waited for a CPU most of the time, and eight times as long as they ran.
     CpuWait,
     /// The process was stopped by a signal, a debugger or a frozen cgroup.
     Paused,
@@ -105,7 +105,7 @@ impl Trigger {
             Self::SlowAnswer => amount(Signal::AnswerMs) > 1000,
             Self::CpuWait => {
                 let waited = amount(Signal::EtcdCpuWaitMs).max(amount(Signal::EtcdThrottledMs));
-                waited >= interval.length_ms() / 2 && amount(Signal::AnswerMs) > 300
+                waited >= interval.length_ms() / 4 * 3 && waited / 8 > amount(Signal::EtcdCpuMs)
             }
             Self::Paused => amount(Signal::EtcdPaused) > 0,
             Self::LateWakeUp => amount(Signal::WakeDelayMs) > 1000,

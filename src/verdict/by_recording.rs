@@ -66,11 +66,13 @@ impl<'a> Recording<'a> {
                 is_same(other) && (other.state < finding.state || !self.is_unrecorded(other))
             };
             let replaced: Vec<Finding> = findings.extract_if(.., is_replaced).collect();
-            for other in replaced {
-                if finding.confidence == Confidence::Medium && other.confidence > Confidence::Low {
+            // Totals since the start of etcd say nothing about the episodes, but dated lines do.
+            let lines = replaced.into_iter().flat_map(|other| other.evidence);
+            for line in lines.filter(|line| line.when.is_some()).take(MAX_INHERITED_LINES) {
+                if finding.confidence == Confidence::Medium {
                     finding.confidence = Confidence::High;
                 }
-                finding.evidence.extend(other.evidence.into_iter().take(MAX_INHERITED_LINES));
+                finding.evidence.push(line);
             }
             true
         });

@@ -73,6 +73,8 @@ fn draft(described: &Described<'_>, facts: &Facts) -> Option<FindingBuilder> {
     }
     let condition = match pattern.cause {
         Cause::Pause => Some("paused"),
+        Cause::CpuShortage if pattern.worst()?.is_throttled => Some("throttled"),
+        Cause::CpuShortage if pattern.worst()?.is_stolen => Some("steal"),
         Cause::NetworkLoss => Some("flapping"),
         Cause::DiskStall if keys.len() > 1 && facts.voters().is_none_or(|n| n == keys.len()) => {
             Some("shared")

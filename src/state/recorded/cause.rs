@@ -127,7 +127,11 @@ impl<'a> Observation<'a> {
     }
 
     fn resolution_ms(&self) -> i64 {
-        self.steps.iter().map(|timed| timed.series.step_ms).max().unwrap_or_default()
+        let of_source = self.steps.iter().map(|timed| timed.series.step_ms).max();
+        let first_bad = self.steps.iter().find(|timed| is_bad(timed));
+        // A recorder writes samples as one row if none of them met a trigger on its own.
+        let of_row = first_bad.filter(|timed| !timed.has(Trigger::LateWakeUp));
+        of_source.max(of_row.map(|timed| timed.span.length_ms())).unwrap_or_default()
     }
 
     fn is_watched(&self) -> bool {
@@ -318,6 +322,10 @@ pub(super) fn decide(all: &[Observation<'_>]) -> Option<Episode> {
         stall_ms: own.iter().filter_map(|seen| seen.stall_ms(cause)).max(),
         resolution_ms: own.iter().map(|seen| seen.resolution_ms()).max()?,
         is_harmful: own.iter().any(|seen| seen.is_harmful(cause)),
+        is_throttled: own.iter().any(|seen| seen.total(Signal::EtcdThrottledMs) >= NOTICEABLE_MS),
+        is_stolen: own.iter().any(|seen| {
+            seen.total(Signal::CpuStealMs).saturating_mul(5) > seen.total(Signal::CpuTotalMs)
+        }),
         // A member cannot tell its own network from peers that have all failed.
         is_uncertain: cause == Cause::NetworkLoss && all.len() == 1,
     })

@@ -28,6 +28,10 @@ pub struct Episode {
     pub resolution_ms: i64,
     /// Whether clients can have noticed it.
     pub is_harmful: bool,
+    /// Whether a CPU limit stopped etcd.
+    pub is_throttled: bool,
+    /// Whether the hypervisor took a fifth of the CPU time.
+    pub is_stolen: bool,
     /// Whether the measurements leave room for another cause.
     pub is_uncertain: bool,
 }

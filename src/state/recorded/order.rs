@@ -26,12 +26,11 @@ const COUNTERS: [(&str, Signal, i64); 7] = [
 ];
 
 /// Triggers with their names.
-const SYMPTOMS: [(&str, Trigger); 6] = [
+const SYMPTOMS: [(&str, Trigger); 5] = [
     ("slow-fsyncs", Trigger::SlowFsyncs),
     ("paused", Trigger::Paused),
     ("slow-requests", Trigger::SlowRequests),
     ("no-leader", Trigger::NoLeader),
-    ("leader-change", Trigger::LeaderChange),
     ("peer-lost", Trigger::PeerLost),
 ];
 
