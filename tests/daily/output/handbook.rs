@@ -10,7 +10,7 @@ use std::{fs, path::Path, process::Command};
 
 use crate::recorded;
 
-const PAGES: [&str; 14] = [
+const PAGES: [&str; 15] = [
     "architecture.md",
     "at-the-desk.md",
     "bundle.md",
@@ -19,6 +19,7 @@ const PAGES: [&str; 14] = [
     "dependencies.md",
     "files.md",
     "foreign-bundles.md",
+    "history.md",
     "hostile-input.md",
     "on-site.md",
     "performance.md",
