@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     bundle::{Row, RowState},
-    collect::{FILES, SCRIPT_REASON, WITHOUT_SUDO},
+    collect::{FILES, Prometheus, SCRIPT_REASON, WITHOUT_SUDO},
     words::{CollectWords, Values, fill},
 };
 
@@ -84,8 +84,11 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
             });
         }
     }
-    // etcd's own files hold its values, so nobody is asked to print them.
-    let is_command = |row: &&Row| row.kind != FILES && !asked_by_ssh.contains(node_of(row));
+    // etcd's own files hold its values and cron's lines hold passwords, so nobody is asked to print
+    // them.
+    let is_command = |row: &&Row| {
+        ![FILES, "history"].contains(&row.kind.as_str()) && !asked_by_ssh.contains(node_of(row))
+    };
     let commands = sudo_commands(denied().filter(is_command));
     if !commands.is_empty() {
         all.push(Advice { text: words.rights.to_owned(), commands });
@@ -101,7 +104,9 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
         all.push(Advice { text, commands: Vec::new() });
     }
     if asked_by_ssh.is_empty()
-        && rows.iter().any(|row| row.bytes.is_some() && row.kind != FILES)
+        && rows
+            .iter()
+            .any(|row| row.bytes.is_some() && row.kind != FILES && !Prometheus::has_row(row))
         && !rows.iter().any(is_log)
     {
         let sentence = if has_no_data(rows) { words.no_etcd } else { words.no_log };

@@ -20,7 +20,7 @@ use super::{
 use crate::{
     analyze,
     bundle::{EndedBy, Input, Limits, Row, RowState},
-    collect::{Collected, was_cut_short},
+    collect::{Collected, Prometheus, was_cut_short},
     diagnosis::Diagnosis,
     render::{self, units, wrap},
     text::{Untrusted, escape},
@@ -136,6 +136,12 @@ fn write_bundle_summary(
     }
     for line in by_reason(&missing, words) {
         wrap::item(out, width, "  - ", &collected.unmask(&line))?;
+    }
+    // A Prometheus that was not found, or that warned, leaves the collection complete.
+    let of_prometheus = manifest.rows.iter().filter(|row| Prometheus::has_row(row));
+    let remarks = of_prometheus.filter(|row| row.is_obtained() && !was_cut_short(row));
+    for remark in remarks.filter_map(|row| row.why.as_deref()).collect::<BTreeSet<_>>() {
+        wrap::item(out, width, "  - ", &collected.unmask(&words.translate(remark)))?;
     }
     for advice in advice::for_rows(&manifest.rows, &words.collect) {
         wrap::item(out, width, "", &collected.unmask(&advice.text))?;

@@ -8,6 +8,7 @@
 mod arguments;
 mod dry_run;
 mod events;
+mod prometheus;
 mod systemd;
 mod watch;
 mod watch_flags;
@@ -65,6 +66,8 @@ fn collect_once(
     }
     let (site, options, job, to_stdout) =
         prepare_or_report(arguments, watched, words, &stop, output)?;
+    let prometheus = prometheus::of(arguments, (&site, &job), &stop, output)
+        .map_err(|why| output.usage_error(why))?;
     let mut plan = remote::with_pods(
         local_plan(arguments, &site, &options, &job),
         &arguments.elsewhere,
@@ -72,6 +75,7 @@ fn collect_once(
         arguments.dry_run,
         &stop,
     );
+    prometheus.iter().for_each(|prometheus| plan.add_prometheus(prometheus, &options));
     plan.add_backups(&arguments.snapshot, &options);
     if arguments.dry_run {
         output.data(|out| out.write_all(dry_run(&plan, &job, words).as_bytes()))?;
@@ -144,7 +148,11 @@ fn local_plan(arguments: &Arguments, site: &Site, options: &Options, job: &Job) 
         || options.journal.is_some()
         || !options.units.is_empty()
         || !options.log_files.is_empty();
-    if has_etcd || arguments.snapshot.is_empty() { plan } else { Plan::backups_only() }
+    match (has_etcd, arguments.snapshot.is_empty(), arguments.prometheus.is_given()) {
+        (true, ..) | (false, true, false) => plan,
+        (false, true, true) => Plan::prometheus_only(),
+        (false, false, _) => Plan::backups_only(),
+    }
 }
 
 /// Fails if a backup cannot be opened, so that a mistyped name costs no collection.

@@ -27,6 +27,9 @@ pub(super) const ANSWERED_REASON: &str = "the member answered at its client URL"
 /// The reason recorded when hashes are not asked of a cluster that would let each request time out.
 pub(super) const STALLED_REASON: &str = "no member that was asked is healthy";
 
+/// The reason recorded when the log files are not searched for runs of cron.
+pub(super) const CRON_REASON: &str = "the journal has the runs of cron";
+
 /// Facts from earlier rows that later rows depend on.
 #[derive(Debug, Default)]
 pub(super) struct Conditions {
@@ -38,6 +41,8 @@ pub(super) struct Conditions {
     lowest_revision: Option<u64>,
     /// Whether some journal had lines of etcd.
     has_journal: bool,
+    /// Whether the journal had runs of cron.
+    has_cron: bool,
     /// Whether etcd has users.
     has_users: bool,
     /// Whether a voter that was asked is healthy.
@@ -120,6 +125,7 @@ impl Conditions {
                 (has_answered && !self.is_stalled).then(|| ANSWERED_REASON.to_owned())
             }
             When::NoJournal => self.has_journal.then(|| "the journal has etcd's lines".to_owned()),
+            When::NoCron => self.has_cron.then(|| CRON_REASON.to_owned()),
             When::SmallDatabase => match self.largest_db {
                 Some(bytes) if bytes <= MAX_HASHED_DB_BYTES => None,
                 Some(bytes) => Some(format!(
@@ -149,6 +155,7 @@ impl Conditions {
             }
             return;
         }
+        self.has_cron |= step.path == "history/jobs-cron.txt" && row.bytes.is_some();
         if step.kind == "journal" {
             let is_of_etcd = step.path != "journal/kernel.log" && step.line_filter().is_empty();
             self.has_journal |= is_of_etcd && has_output;

@@ -6,6 +6,9 @@ use serde::Deserialize;
 /// The URLs of a member, as the cluster knows them.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub(super) struct ListedMember {
+    /// The id, which is a number.
+    #[serde(default, alias = "ID")]
+    pub id: serde_json::Value,
     /// The client URLs. A member that has never started has none.
     #[serde(default, rename = "clientURLs")]
     pub client_urls: Vec<String>,

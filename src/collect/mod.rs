@@ -9,6 +9,7 @@ mod cost;
 mod figures;
 mod files;
 mod intake;
+mod job_runs;
 mod kubectl;
 mod learners;
 mod member_list;
@@ -17,6 +18,7 @@ mod other_members;
 mod pace;
 mod plan;
 mod process;
+mod prometheus;
 mod record;
 pub mod ring;
 mod row;
@@ -43,6 +45,7 @@ pub use budget::ByteBudget;
 pub use figures::{FILES, FileSource, MemberFolders, SCRIPT_REASON};
 pub use kubectl::{Pod, Pods, is_kubernetes_name, local_time_to_unix_seconds};
 pub use plan::{Options, Plan, Step, StepAction, When};
+pub use prometheus::{Address, Credentials, Prometheus, Service};
 pub use record::Keep;
 pub use script::{script, with_login};
 pub use share::{Choice, PreviewFile, Sharing};
@@ -50,7 +53,7 @@ pub use site::{Container, Engine, Found, Process, Site, is_alive};
 pub use spool::Target;
 pub use ssh::{Nodes, Secret, WITHOUT_SUDO, is_host, name_of_host};
 pub use stop::{Stop, StopNotice};
-pub use window::Window;
+pub use window::{MAX_HISTORY_SECS, Window};
 
 use crate::{
     bundle::{EndedBy, FORMAT, Input, Limits, Manifest, Row, RowState, Writer},

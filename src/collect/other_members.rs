@@ -317,6 +317,7 @@ mod tests {
     /// on the host 10.0.0.N, and the first is this host's.
     fn asked(clients: &[&[&str]], http: HttpPort, port: Port) -> Vec<String> {
         let listed = |(at, urls): (usize, &&[&str])| ListedMember {
+            id: at.into(),
             client_urls: urls.iter().map(|url| (*url).to_owned()).collect(),
             peer_urls: vec![format!("https://10.0.0.{}:2380", at + 1)],
         };

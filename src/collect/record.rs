@@ -16,7 +16,7 @@ use std::{
 
 use sha2::{Digest, Sha256};
 
-use super::{newest_first::NewestFirst, process::Sink};
+use super::{Step, job_runs::job_run, newest_first::NewestFirst, process::Sink};
 use crate::{
     catalog::messages::Landmarks,
     redact::{
@@ -75,6 +75,8 @@ pub(super) struct Recorder<'a> {
     is_figures: bool,
     /// Whether the file is a recording.
     is_recording: bool,
+    /// Whether the lines are reduced to the runs of jobs.
+    is_job_runs: bool,
     /// If not empty, only lines that contain one of these strings are kept.
     only: &'static [&'static str],
     line: Vec<u8>,
@@ -127,6 +129,7 @@ impl<'a> Recorder<'a> {
             keep,
             redactor,
             landmarks,
+            is_job_runs: false,
             only: &[],
             line: Vec::new(),
             dropped_bytes: 0,
@@ -141,6 +144,12 @@ impl<'a> Recorder<'a> {
         }
     }
 
+    /// Applies the filters that the options of a step name.
+    pub(super) fn filtered_for(mut self, step: &Step) -> Self {
+        self.is_job_runs = step.has_option("runs");
+        self.only(step.line_filter())
+    }
+
     /// Keeps only lines that contain one of `words`. An empty list keeps all lines.
     pub(super) fn only(mut self, words: &'static [&'static str]) -> Self {
         self.only = words;
@@ -150,6 +159,11 @@ impl<'a> Recorder<'a> {
     /// Processes the line that has just been completed.
     fn end_line(&mut self, newline: bool) -> io::Result<()> {
         let mut line = std::mem::take(&mut self.line);
+        if self.is_job_runs {
+            self.dropped_bytes = 0;
+            let Some(run) = job_run(&line) else { return Ok(()) };
+            line = run.into_bytes();
+        }
         if self.dropped_bytes > 0 {
             self.cut_lines += 1;
             line.extend_from_slice(

@@ -79,6 +79,7 @@ pub(super) fn planned(step: &Step, node: &str) -> Row {
         StepAction::Excerpt { from, .. } => row.reads = vec![from.clone()],
         StepAction::Figures(source) => row.reads = source.paths(),
         StepAction::Ring(folder) => row.reads = vec![folder.to_string_lossy().into_owned()],
+        StepAction::Prometheus(prometheus) => row.argv = prometheus.argv(),
         StepAction::Nothing { .. } => {}
     }
     row
@@ -130,7 +131,7 @@ impl Runner<'_> {
                 set_state(row, state, why.clone().into_owned());
             }
             // The schedule gathers these itself, since they give a row for each file.
-            StepAction::Figures(_) | StepAction::Ring(_) => {}
+            StepAction::Figures(_) | StepAction::Ring(_) | StepAction::Prometheus(_) => {}
             StepAction::Read(files) | StepAction::Logs(files) => {
                 row.started = Some(timestamp());
                 self.read(step, files, row)?;
@@ -203,7 +204,7 @@ impl Runner<'_> {
         let place = self.spool.prepare_path(&row.path)?;
         let stderr_path = self.spool.prepare_path(&format!("{}{STDERR}", row.path))?;
         let mut out =
-            Recorder::new(place, step.keep, self.redactor, self.landmarks).only(step.line_filter());
+            Recorder::new(place, step.keep, self.redactor, self.landmarks).filtered_for(step);
         let mut err = Recorder::new(stderr_path, Keep::Head(MAX_STDERR_BYTES), self.redactor, None);
         let program = Program {
             file,
@@ -228,13 +229,14 @@ impl Runner<'_> {
     fn read(&self, step: &Step, files: &[String], row: &mut Row) -> io::Result<()> {
         let mut out =
             Recorder::new(self.spool.prepare_path(&row.path)?, step.keep, self.redactor, None)
-                .only(step.line_filter());
+                .filtered_for(step);
         let reading = match step.action {
             // With a line filter, it is unknown how far back the last matching lines are, so
             // everything is read.
             StepAction::Logs(_) => BackgroundReader::logs(
                 files.to_vec(),
-                step.line_filter().is_empty().then(|| step.keep.cap()),
+                (step.line_filter().is_empty() && !step.has_option("runs"))
+                    .then(|| step.keep.cap()),
             ),
             _ => BackgroundReader::small_files(files.to_vec(), step.keep.cap()),
         };

@@ -20,6 +20,7 @@ use super::{
     other_members::{MAX_MEMBERS, Member, Membership, NO_OTHER_MEMBERS_REASON, NONE_LISTED_REASON},
     pace::Pace,
     plan::{AskedMember, file_name},
+    prometheus::{self, Prometheus},
     redact_text,
     ring::pack::pack,
     row::{self, Runner, clock, is_log_kind},
@@ -211,6 +212,8 @@ impl<'a> Schedule<'a> {
                 next = index + self.read_files(index, (&step, source), &row)?;
             } else if let StepAction::Ring(folder) = &step.action {
                 next = index + self.pack_ring(index, (&step, folder), &row)?;
+            } else if let StepAction::Prometheus(prometheus) = &step.action {
+                next = index + self.ask_prometheus(index, (&step, prometheus), &row)?;
             } else if !(in_background && self.spawn(scope, index, &step, &row)) {
                 self.shared.await_turn(index, &step);
                 self.shared.collect(&step, self.runner, &mut row)?;
@@ -241,12 +244,34 @@ impl<'a> Schedule<'a> {
         let (is_answering, mut room) = (state.conditions.is_responsive(), state.room);
         drop(state);
         let rows = figures::gather(self.runner, (step, source), planned, is_answering, &mut room)?;
+        Ok(self.replace_step(index, step, rows))
+    }
+
+    /// Asks a Prometheus, and replaces the step at `index` and its row with one for each recording.
+    /// Returns their number.
+    fn ask_prometheus(
+        &mut self,
+        index: usize,
+        (step, prometheus): (&Step, &Prometheus),
+        planned: &Row,
+    ) -> io::Result<usize> {
+        let state = self.shared.lock();
+        let keep = state.room.keep(step.kind, step.keep).unwrap_or(step.keep.within(0));
+        let listed = state.conditions.listed.clone().unwrap_or_default();
+        drop(state);
+        let step = Step { keep, ..step.clone() };
+        let rows = prometheus::gather(self.runner, (&step, prometheus), planned, &listed)?;
+        Ok(self.replace_step(index, &step, rows))
+    }
+
+    /// Replaces the step at `index` and its row with finished rows. Returns their number.
+    fn replace_step(&mut self, index: usize, step: &Step, rows: Vec<Row>) -> usize {
         let (count, bytes) = (rows.len(), rows.iter().filter_map(|row| row.bytes).sum());
         self.shared.lock().room.spend(step.kind, bytes);
         self.steps.splice(index..=index, vec![step.clone(); count]);
         self.manifest.rows.splice(index..=index, rows.clone());
         (index..).zip(rows).for_each(|(index, row)| self.finish(index, row));
-        Ok(count)
+        count
     }
 
     /// Copies a ring, and replaces the step at `index` and its row with one for each file. Returns

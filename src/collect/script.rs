@@ -7,7 +7,8 @@
 use std::time::Duration;
 
 use super::{
-    ByteBudget, Login, Options, Stop, budget, conditions, figures, learners, other_members, pace,
+    ByteBudget, Login, Options, Stop, budget, conditions, figures, job_runs, learners,
+    other_members, pace,
     plan::{self, connection, filters::LINE_FILTERS, table},
     ring::{self, pack},
     row,
@@ -21,7 +22,7 @@ use crate::{
 };
 
 /// The parts of the script: header, redaction, small helpers, running and recording rows, finding
-/// etcd, its members and its clients, the recordings, and the plan.
+/// etcd, its members and its clients, the recordings, the host's jobs, and the plan.
 const TEMPLATES: &[&str] = &[
     include_str!("script/head.sh"),
     include_str!("script/secrets.sh"),
@@ -32,6 +33,7 @@ const TEMPLATES: &[&str] = &[
     include_str!("script/members.sh"),
     include_str!("script/clients.sh"),
     include_str!("script/ring.sh"),
+    include_str!("script/jobs.sh"),
     include_str!("script/plan.sh"),
 ];
 
@@ -55,6 +57,7 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
     values.extend(times(options));
     values.extend(places_to_look_at());
     values.extend(of_ring(options));
+    values.extend(history(options));
     values.extend([
         ("VERSION", env!("CARGO_PKG_VERSION").to_owned()),
         ("FORMAT", FORMAT.to_owned()),
@@ -124,6 +127,23 @@ fn given(options: &Options, deadline: Duration) -> Vec<(&'static str, String)> {
         ("THIS_HOST_ONLY", is(options.this_host_only)),
         ("INTERVAL", (options.interval.as_millis() / 10).to_string()),
         ("WORK", ceil_seconds(Stop::time_for_commands(deadline))),
+    ]
+}
+
+/// Returns the template values for the runs of jobs and the files of sysstat.
+fn history(options: &Options) -> Vec<(&'static str, String)> {
+    let [from, to] = options.window.widest_from_any_time();
+    vec![
+        ("HISTORY_FROM", from.to_string()),
+        ("HISTORY_TO", to.to_string()),
+        ("SAR_FOLDERS", site::history::SAR_FOLDERS.join(" ")),
+        ("SAR_FILE_SECS", site::history::SAR_FILE_SECS.to_string()),
+        ("MOST_DAYS", site::history::MAX_DAYS.to_string()),
+        ("UNIT_MESSAGE_IDS", job_runs::UNIT_MESSAGE_IDS.join(" ")),
+        ("CRON_TAGS", job_runs::CRON_TAGS.join(" ")),
+        ("PREPARATIONS", job_runs::PREPARATIONS.join(" ")),
+        ("WRAPPERS", job_runs::WRAPPERS.join(" ")),
+        ("HAS_CRON", quoted(conditions::CRON_REASON)),
     ]
 }
 

@@ -1,11 +1,26 @@
 //! The time range of logs to collect, in journalctl's time syntax.
 
-use jiff::{SignedDuration, Span, Timestamp, civil};
+use jiff::{SignedDuration, Span, Timestamp, civil, tz::TimeZone};
 
 /// The hours collected before and after a given moment.
 const AROUND_HOURS: i64 = 1;
 
 const SECONDS_PER_DAY: i64 = 24 * 3600;
+
+/// How far back a Prometheus is asked. It keeps 15 days by default.
+pub const MAX_HISTORY_SECS: i64 = 14 * SECONDS_PER_DAY;
+
+/// The most by which a time zone differs from UTC.
+const MAX_ZONE_SECS: i64 = 14 * 3600;
+
+/// The units of a time span and their seconds (`man systemd.time`).
+const UNITS: [(&[&str], i64); 5] = [
+    (&["s", "sec", "second", "seconds"], 1),
+    (&["m", "min", "minute", "minutes"], 60),
+    (&["h", "hr", "hour", "hours"], 3600),
+    (&["d", "day", "days"], SECONDS_PER_DAY),
+    (&["w", "week", "weeks"], 7 * SECONDS_PER_DAY),
+];
 
 /// A time range of the logs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -104,10 +119,77 @@ impl Window {
         Some(Timestamp::from_second(seconds).ok()?.to_string())
     }
 
+    /// Returns the start and the end in Unix seconds. Local times must have been converted by
+    /// [`Self::zone_independent`]. Without a start, the window is one day long.
+    ///
+    /// # Errors
+    /// Fails if a time cannot be read, or if the window is empty.
+    pub fn seconds(&self, now: Timestamp) -> Result<[i64; 2], String> {
+        let read = |text: &str| match seconds_or_offset(text) {
+            Some(time) => Ok(absolute(time, now)),
+            None => Err(format!(
+                "{text:?} is no time that Prometheus can be asked for: give it like -3d or 2018-08-28T09:36:01+08:00"
+            )),
+        };
+        let to = read(self.until.as_deref().unwrap_or("now"))?.min(now.as_second());
+        let from = self.since.as_deref().map_or(Ok(to - SECONDS_PER_DAY), read)?;
+        if from >= to {
+            return Err("the time of --since must lie before now and before --until".to_owned());
+        }
+        Ok([from, to])
+    }
+
+    /// Returns a start and an end that enclose the window in every time zone, as Unix seconds or,
+    /// if not positive, as seconds from now.
+    pub(super) fn widest_from_any_time(&self) -> [i64; 2] {
+        let read = |text: &str, margin: i64| {
+            let in_utc =
+                text.parse::<civil::DateTime>().ok().and_then(|at| at.to_zoned(TimeZone::UTC).ok());
+            seconds_or_offset(text).or(in_utc.map(|at| at.timestamp().as_second() + margin))
+        };
+        let to = self.until.as_deref().and_then(|text| read(text, MAX_ZONE_SECS)).unwrap_or(0);
+        // `yesterday` is the earliest of the times that are not read here.
+        let from = |text| read(text, -MAX_ZONE_SECS).unwrap_or(-2 * SECONDS_PER_DAY);
+        [self.since.as_deref().map_or(to - SECONDS_PER_DAY, from), to]
+    }
+
+    /// Returns a start and an end in Unix seconds that enclose the window in every time zone.
+    pub fn widest(&self, now: Timestamp) -> [i64; 2] {
+        self.widest_from_any_time().map(|time| absolute(time, now))
+    }
+
     /// Returns the start, the end and the moment; each is empty if unset.
     pub(super) fn parts(&self) -> [&str; 3] {
         [&self.since, &self.until, &self.moment].map(|part| part.as_deref().unwrap_or_default())
     }
+}
+
+/// Reads `@SECONDS` as a positive number, and `now`, `-1h 30min` or `2 days ago` as seconds from now.
+fn seconds_or_offset(text: &str) -> Option<i64> {
+    let text = text.trim();
+    if let Some(seconds) = text.strip_prefix('@') {
+        return seconds.parse::<u32>().ok().map(|seconds| i64::from(seconds).max(1));
+    }
+    if text == "now" {
+        return Some(0);
+    }
+    let mut rest = text.strip_prefix('-').or_else(|| text.strip_suffix(" ago"))?.trim();
+    let mut total = None;
+    while !rest.is_empty() {
+        let (number, after) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit())?);
+        let after = after.trim_start();
+        let (unit, after) =
+            after.split_at(after.find(|c: char| !c.is_alphabetic()).unwrap_or(after.len()));
+        let (_, seconds) = UNITS.iter().find(|(names, _)| names.contains(&unit))?;
+        let span = i64::from(number.parse::<u32>().ok()?) * seconds;
+        total = Some(total.unwrap_or(0_i64).saturating_sub(span).max(-i64::from(u32::MAX)));
+        rest = after.trim_start();
+    }
+    total
+}
+
+fn absolute(time: i64, now: Timestamp) -> i64 {
+    if time > 0 { time } else { now.as_second() + time }
 }
 
 #[cfg(test)]

@@ -144,16 +144,6 @@ pub fn metric_names() -> impl Iterator<Item = &'static str> {
     FORMULAS.iter().flat_map(|formula| formula.names).copied()
 }
 
-/// Yields the finite upper bounds of the buckets that give a signal, in seconds.
-pub fn bucket_bounds() -> impl Iterator<Item = f64> {
-    FORMULAS.iter().filter_map(|formula| match formula.selection {
-        Selection::Bucket(bound) if bound.is_finite() && formula.names == FSYNC_BUCKETS => {
-            Some(bound)
-        }
-        _ => None,
-    })
-}
-
 /// The positions in [`FORMULAS`] of the formulas that take one series.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Uses(Vec<usize>);

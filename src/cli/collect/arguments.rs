@@ -2,6 +2,7 @@
 
 use std::{path::PathBuf, time::Duration};
 
+use super::prometheus::PrometheusArguments;
 use super::watch_flags::WatchArguments;
 use crate::cli::{analyze::FailOn, remote::RemoteArguments, sharing};
 
@@ -108,6 +109,8 @@ pub(in crate::cli) struct Arguments {
     pub(super) deadline: Duration,
     #[command(flatten)]
     pub(super) elsewhere: RemoteArguments,
+    #[command(flatten)]
+    pub(super) prometheus: PrometheusArguments,
     /// Print what would be run and read, and do nothing
     #[arg(long)]
     pub(super) dry_run: bool,

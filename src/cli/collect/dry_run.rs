@@ -10,6 +10,8 @@ use crate::{
     words::{Values, Words, fill},
 };
 
+const ONLY_RUNS: &str = "only the time and the name of each program or unit are kept";
+
 /// Describes the commands that would be run and the files that would be read.
 pub(super) fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
     let mut text = format!("{}\n", words.collect.found);
@@ -45,13 +47,18 @@ pub(super) fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
             When::NoHealthyMember => Some(words.collect.when[7].to_owned()),
             When::NoMemberList => Some(words.collect.when[8].to_owned()),
             When::InDoubt => Some(words.collect.when[9].to_owned()),
+            When::NoCron => Some(words.translate("if the journal has no runs of cron")),
         });
+        notes.extend(step.has_option("runs").then(|| words.translate(ONLY_RUNS)));
         notes.extend(step.is_for_members().then(|| words.collect.members.to_owned()));
         match &step.action {
             StepAction::Run { file: None, .. } => notes.push(words.collect.absent.to_owned()),
             StepAction::Figures(FileSource::Member(_)) => {
                 notes.push(words.collect.if_stopped.to_owned())
             }
+            StepAction::Prometheus(_) => notes.push(words.translate(
+                "many requests for series of etcd and node_exporter, newest first; with kubectl, the service is looked for in all namespaces unless it is named",
+            )),
             StepAction::Run { login: true, .. } => notes.push(words.collect.login.to_owned()),
             _ => {}
         }
@@ -86,6 +93,9 @@ fn describe_step(step: &Step, words: &Words) -> String {
     match &step.action {
         StepAction::Run { argv, env, .. } => {
             Row { argv: argv.clone(), env: env.clone(), ..Row::default() }.command_line()
+        }
+        StepAction::Prometheus(prometheus) => {
+            Row { argv: prometheus.argv(), ..Row::default() }.command_line()
         }
         StepAction::Excerpt { from, .. } => {
             fill(words.collect.reads, &Values::from([("files", from.clone())]))

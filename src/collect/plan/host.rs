@@ -8,6 +8,8 @@ use super::{
 };
 use crate::collect::{
     figures::{FileSource, MemberFolders},
+    job_runs::{CRON_TAGS, UNIT_MESSAGE_IDS},
+    now,
     other_members::{host_of, is_loopback, port_of},
     site::ApiServer,
 };
@@ -166,6 +168,13 @@ impl PlanValues for Host<'_> {
                 site.patroni.as_ref().map(|patroni| patroni.logs.clone()).unwrap_or_default()
             }
             "system_logs" => site.system_logs(),
+            "sar_files" => site.sar_files(options.window.widest(now())),
+            "cron_logs" => site.cron_logs(options.window.widest(now())[0]),
+            "cron_tags" => {
+                let tags = CRON_TAGS.iter().chain(&["run-parts"]);
+                tags.map(|tag| format!("SYSLOG_IDENTIFIER={tag}")).collect()
+            }
+            "unit_messages" => UNIT_MESSAGE_IDS.map(|id| format!("MESSAGE_ID={id}")).to_vec(),
             "own_log" => own_logs.iter().take(1).cloned().collect(),
             "more_own_logs" => own_logs.iter().skip(1).cloned().collect(),
             "engine_logs" => {
@@ -207,7 +216,7 @@ impl PlanValues for Host<'_> {
 
     fn set_action(&self, step: &mut Step, item: &str, action: &str, words: Vec<String>) {
         step.action = match action {
-            "read" if step.kind == "log" => StepAction::Logs(words),
+            "read" if step.kind == "log" || step.has_option("runs") => StepAction::Logs(words),
             "read" => StepAction::Read(words),
             "figures" => StepAction::Figures(FileSource::Member(self.member_folders(item))),
             "excerpt" => StepAction::Excerpt {

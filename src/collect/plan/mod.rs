@@ -15,6 +15,7 @@ use std::{borrow::Cow, collections::BTreeMap, path::PathBuf, time::Duration};
 use super::{
     figures::FileSource,
     other_members::OtherMembers,
+    prometheus::Prometheus,
     record::Keep,
     site::{Found, Site},
     window::Window,
@@ -93,6 +94,8 @@ pub enum StepAction {
     Figures(FileSource),
     /// Copy the recordings and captures that `collect --watch` has written to a folder.
     Ring(PathBuf),
+    /// Ask a Prometheus, and store its answers as recordings.
+    Prometheus(Box<Prometheus>),
     /// Do nothing, because the step is impossible or does not apply.
     Nothing {
         /// The reason, recorded in the manifest.
@@ -124,6 +127,8 @@ pub enum When {
     Users,
     /// If the journal contained no lines from etcd.
     NoJournal,
+    /// If the journal contained no runs of cron.
+    NoCron,
     /// If none of the queried members is a healthy voter.
     NoHealthyMember,
     /// If etcdctl did not list the members.

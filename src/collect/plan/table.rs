@@ -106,6 +106,7 @@ fn when_of(word: &str, options: &Options) -> When {
         "small" => When::SmallDatabase,
         "users" => When::Users,
         "nojournal" => When::NoJournal,
+        "nocron" => When::NoCron,
         "unserved" => When::NoHealthyMember,
         "unlisted" => When::NoMemberList,
         "doubt" => When::InDoubt,
@@ -135,7 +136,7 @@ fn keep_of(word: &str) -> Keep {
 
 impl Step {
     /// Whether the step's options include `word`.
-    pub(in crate::collect) fn has_option(&self, word: &str) -> bool {
+    pub fn has_option(&self, word: &str) -> bool {
         self.options.split(',').any(|it| it == word)
     }
 

@@ -39,6 +39,7 @@ fn describe(plan: &Plan, path: &str) -> String {
         StepAction::Read(files) | StepAction::Logs(files) => files.join(" "),
         StepAction::Ring(folder) => folder.display().to_string(),
         StepAction::Figures(source) => source.paths().join(" "),
+        StepAction::Prometheus(prometheus) => prometheus.argv().join(" "),
         StepAction::Excerpt { lines, .. } => lines.join(" "),
         StepAction::Nothing { why, .. } => why.clone().into_owned(),
     }

@@ -396,7 +396,7 @@ listen() { while read -r word; do if [ "$word" = stop ]; then kill -TERM $$; fi;
 main() {
   listener='' denial='' refused=0 asked_for_version=0 login_refused='' login_wanted='' has_users=''
   dry='' target='' stop='' dog='' packed='' help='' help_only='' unread_files='' missing=0 commands=0 all_bytes=0
-  server_version='' client_version='' version_name='' largest_db='' has_journal='' slow_ms=0 quick_etcdctl='' quick_metrics='' quick_http=''
+  server_version='' client_version='' version_name='' largest_db='' has_journal='' has_cron='' slow_ms=0 quick_etcdctl='' quick_metrics='' quick_http=''
   api='' cri_config='' silent=' ' has_healthy='' is_learner='' voters='' looked='' listed='' has_version='' stalled='' answering=' ' refusing=' '
   background='' pending='' started_rows=0 is_background='' manifest_rows=rows it='' member='' its_login=''
   while getopts no: flag; do
@@ -442,6 +442,7 @@ END
   find_ways
   find_api_server
   find_logs
+  find_history
   name_values
   if [ -n "$dry" ]; then
     cut_secrets <"$help/found" | sed 's/^/# /'

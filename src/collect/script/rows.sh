@@ -5,6 +5,7 @@ row() {
   when=$its_when within=$its_time keep=${its_keep%:*} cap=$((${its_keep#*:} * 1024)) kind=${path%%/*} does=$1 its_needs=''
   shift
   case $kind$does in logsread) kind=log does=logs ;; logs*) kind=log ;; esac
+  case $how$does in *runs*read) does=logs ;; esac
   case $how in *needs=*) its_needs=${how#*needs=} ;; esac
   state='' why='' code='' signal='' begun='' ms='' bytes='' sum='' err_bytes='' err_sum='' cut=''
   its_denial=$denial denial=''
@@ -177,6 +178,7 @@ against() {
     unlisted) if [ -n "$listed" ]; then why=@LISTED@; fi ;;
     doubt) case $stalled$answering in " "*" $member "* | " $member "*) why=@ANSWERED@ ;; esac ;;
     nojournal) if [ -n "$has_journal" ]; then why="the journal has etcd's lines"; fi ;;
+    nocron) if [ -n "$has_cron" ]; then why=@HAS_CRON@; fi ;;
     small | users)
       if older 3003; then
         why="$version_name cannot hash keys"
@@ -333,6 +335,7 @@ kept() {
 wanted() {
   case $how in
     @FILTERS@
+    *runs*) only_job_runs ;;
     *) case $out in */etcd-config.txt) only_settings ;; */http/vars*.json) only_flags ;; *) cat ;; esac ;;
   esac
 }
@@ -490,6 +493,7 @@ take_note() {
       ;;
     # The auth revision starts at 1 and rises with every change to users.
     metrics/*) case $(sed -n 's/^etcd_debugging_auth_revision //p' "$out") in '' | 0 | 1) ;; *) has_users=yes ;; esac ;;
+    history/jobs-cron.txt) has_cron=$bytes ;;
     journal/kernel.log) ;;
     journal/*) case $state$how in *about=*) ;; collected* | truncated*) has_journal=yes ;; esac ;;
   esac 2>/dev/null

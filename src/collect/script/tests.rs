@@ -75,6 +75,7 @@ fn planned(step: &Step, node: &str) -> Value {
         When::SmallDatabase | When::AnyDatabase => "small",
         When::Users => "users",
         When::NoJournal => "nojournal",
+        When::NoCron => "nocron",
         When::NoHealthyMember => "unserved",
         When::NoMemberList => "unlisted",
         When::InDoubt => "doubt",

@@ -5,6 +5,7 @@ mod api_server;
 mod by_hand;
 mod container;
 mod files;
+pub(super) mod history;
 pub(super) mod logs;
 #[cfg(test)]
 pub(in crate::collect) mod made_up;

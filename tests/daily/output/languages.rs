@@ -316,6 +316,7 @@ const SOURCES_WITH_MESSAGES: &[&str] = &[
     "src/collect/plan/host.rs",
     "src/collect/plan/mod.rs",
     "src/collect/plan/connection.rs",
+    "src/collect/prometheus",
     "src/collect/site/mod.rs",
     "src/sandbox",
 ];

@@ -1,0 +1,135 @@
+//! The flags for a Prometheus.
+
+use std::{env, fs, path::PathBuf};
+
+use super::{Arguments, window};
+use crate::{
+    cli::{output::Output, remote::RemoteArguments},
+    collect::{
+        Address, Job, MAX_HISTORY_SECS, Prometheus, Site, Stop, local_time_to_unix_seconds, now,
+    },
+    text::{escape_path, without_errno},
+};
+
+/// Flags for the history in a Prometheus.
+#[derive(Debug, clap::Args)]
+pub(super) struct PrometheusArguments {
+    /// Also get the members' metrics for the time of the logs, at most 14 days, from this
+    /// Prometheus: a URL, or with --kubectl NAMESPACE/SERVICE:PORT [default: with --kubectl, the one
+    /// in the cluster]
+    #[arg(long, value_name = "URL", conflicts_with_all = ["print_script", "from"], help_heading = "Elsewhere")]
+    prometheus: Option<String>,
+    /// File whose first line is a bearer token, or the password of the user in the URL [default:
+    /// PROMETHEUS_TOKEN]
+    #[arg(long, value_name = "FILE", requires = "prometheus", help_heading = "Elsewhere")]
+    prometheus_token_file: Option<PathBuf>,
+    /// Verify the certificate of Prometheus with this authority
+    #[arg(long, value_name = "FILE", requires = "prometheus", help_heading = "Elsewhere")]
+    prometheus_cacert: Option<String>,
+    /// Labels of this cluster, if Prometheus has several, like job="etcd",cluster="prod"
+    #[arg(long, value_name = "LABELS", help_heading = "Elsewhere")]
+    prometheus_selector: Option<String>,
+    /// With --kubectl, do not look for a Prometheus
+    #[arg(long, conflicts_with = "prometheus", help_heading = "Elsewhere")]
+    no_prometheus: bool,
+}
+
+/// Returns the Prometheus that the flags ask for, if any.
+pub(super) fn of(
+    arguments: &Arguments,
+    (site, job): (&Site, &Job),
+    stop: &Stop,
+    output: &Output,
+) -> Result<Option<Prometheus>, String> {
+    // A dry run starts no process, and does not show the times.
+    let seconds_of = |moment: &str| local_time_to_unix_seconds(moment, site, &job.env, stop);
+    let window = || match window(arguments)? {
+        window if arguments.dry_run => Ok(window.widest(now())),
+        window => window.zone_independent(&seconds_of).seconds(now()),
+    };
+    arguments.prometheus.read(
+        (site, &arguments.elsewhere),
+        !arguments.this_host_only,
+        &window,
+        output,
+    )
+}
+
+impl PrometheusArguments {
+    /// Whether a Prometheus is named, so that this host need not run etcd.
+    pub(super) fn is_given(&self) -> bool {
+        self.prometheus.is_some()
+    }
+
+    /// Returns the Prometheus to ask, if any. `window` gives the start and end in seconds.
+    fn read(
+        &self,
+        (site, elsewhere): (&Site, &RemoteArguments),
+        may_search: bool,
+        window: &dyn Fn() -> Result<[i64; 2], String>,
+        output: &Output,
+    ) -> Result<Option<Prometheus>, String> {
+        let (address, mut credentials) = match &self.prometheus {
+            Some(text) => Address::parse(text)?,
+            None if elsewhere.kubectl && may_search && !self.no_prometheus => {
+                (Address::AnyService, Default::default())
+            }
+            None if self.prometheus_selector.is_some() => {
+                return Err("--prometheus-selector needs --prometheus or --kubectl".to_owned());
+            }
+            None => return Ok(None),
+        };
+        if credentials.secret.is_some() {
+            output.print_error("every user of this host can see a password in a URL: use --prometheus-token-file instead");
+        }
+        match address {
+            Address::Url(_) => credentials.secret = self.secret(credentials.secret.take())?,
+            Address::Service(_) if !elsewhere.kubectl => {
+                return Err(
+                    "give --prometheus a URL with http:// or https://; a service needs --kubectl"
+                        .to_owned(),
+                );
+            }
+            _ if self.prometheus_token_file.is_some() || self.prometheus_cacert.is_some() => {
+                return Err(
+                    "a token and an authority apply only to a URL: kubectl has its own".to_owned()
+                );
+            }
+            _ => {}
+        }
+        let [from, to] = match window() {
+            Ok(window) => window,
+            // journalctl may understand a time that is not understood here.
+            Err(_) if address == Address::AnyService => return Ok(None),
+            Err(why) => return Err(why),
+        };
+        if to - from > MAX_HISTORY_SECS {
+            output.print_error("Prometheus is asked only for the newest 14 days of this time");
+        }
+        let mut prometheus = Prometheus::new(site, address, [from.max(to - MAX_HISTORY_SECS), to]);
+        let of_pods = elsewhere.kubectl_namespace.as_ref().filter(|name| *name != "kube-system");
+        prometheus.selector = match &self.prometheus_selector {
+            Some(text) => Some(text.trim().trim_matches(['{', '}', ',']).to_owned()),
+            // The series of the control plane's etcd must not pass for those of another one.
+            None => of_pods.filter(|_| !self.is_given()).map(|name| format!("namespace={name:?}")),
+        };
+        (prometheus.credentials, prometheus.cacert) = (credentials, self.prometheus_cacert.clone());
+        Ok(Some(prometheus))
+    }
+
+    /// Returns the token or password from the file, the URL or the environment.
+    fn secret(&self, in_url: Option<String>) -> Result<Option<String>, String> {
+        let Some(file) = &self.prometheus_token_file else {
+            let token = env::var("PROMETHEUS_TOKEN").ok().map(|token| token.trim().to_owned());
+            return Ok(in_url.or(token.filter(|token| !token.is_empty())));
+        };
+        // The name is not shown if there is no such file, since it may be the token itself.
+        let text = fs::read_to_string(file).map_err(|error| {
+            format!("cannot read the file of --prometheus-token-file: {}", without_errno(&error))
+        })?;
+        let line = text.lines().next().map(str::trim).filter(|line| !line.is_empty());
+        let line =
+            line.ok_or_else(|| format!("{} has no token in its first line", escape_path(file)))?;
+        Ok(Some(line.to_owned()))
+    }
+}
