@@ -10,11 +10,13 @@ mod asking;
 mod bundles;
 mod files;
 mod halfway;
+mod jobs;
 mod kubectl;
 mod limits;
 mod members;
 #[path = "../support/program.rs"]
 mod program;
+mod prometheus;
 mod script;
 #[path = "../support/secrets.rs"]
 mod secrets;

@@ -17,7 +17,7 @@ pub(super) struct PrometheusArguments {
     /// Also get the members' metrics for the time of the logs, at most 14 days, from this
     /// Prometheus: a URL, or with --kubectl NAMESPACE/SERVICE:PORT [default: with --kubectl, the one
     /// in the cluster]
-    #[arg(long, value_name = "URL", conflicts_with_all = ["print_script", "from"], help_heading = "Elsewhere")]
+    #[arg(long, value_name = "URL", conflicts_with_all = ["print_script", "from", "watch", "watch_stop"], help_heading = "Elsewhere")]
     prometheus: Option<String>,
     /// File whose first line is a bearer token, or the password of the user in the URL [default:
     /// PROMETHEUS_TOKEN]

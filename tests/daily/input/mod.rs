@@ -11,5 +11,6 @@ mod long_logs;
 mod multiple_inputs;
 mod nested_archives;
 mod platform_reports;
+mod signals;
 mod truncated;
 mod wrappers;

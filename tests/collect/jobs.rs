@@ -1,0 +1,84 @@
+//! Checks that the program and the script keep the same runs of jobs, without their arguments.
+
+use crate::site::Site;
+
+/// Commands of cron, and the name that is kept of each.
+const COMMANDS: &[(&str, &str)] = &[
+    ("/usr/local/bin/backup.sh --password s3cret", "backup.sh"),
+    ("   cd / && run-parts --report /etc/cron.hourly", "cron.hourly"),
+    ("test -x /usr/sbin/anacron || { cd / && run-parts --report /etc/cron.daily; }", "cron.daily"),
+    ("command -v debian-sa1 > /dev/null && debian-sa1 1 1", "debian-sa1"),
+    ("PGPASSWORD=s3cret pg_dump shop", "pg_dump"),
+    ("PGPASSWORD='a s3cret && s3cret' pg_dump shop", "pg_dump"),
+    ("PW=\"it's s3cret\" nice -n 19 ionice -c3 /opt/dump s3cret", "dump"),
+    ("PW=a\\ s3cret dump", "unknown"),
+    ("PW=$(echo s3cret) dump", "unknown"),
+    ("PW='torn s3cret", "unknown"),
+    ("export PW=s3cret; flock -n /run/s3cret.lock $HOME/sync s3cret", "sync"),
+    ("sh -c 's3cret'", "sh"),
+    ("bash -s s3cret", "bash"),
+    ("mysql%s3cret", "unknown"),
+    ("[4712] echo s3cret | passwd --stdin", "echo"),
+    ("https://ops:pw@example.org/s3cret", "unknown"),
+];
+
+/// Other lines, and what is kept of each.
+const LINES: &[(&str, &str)] = &[
+    (
+        "Dec  6 03:17:01 db-2 CROND[7]: (ops) CMDEND (dump s3cret)",
+        "Dec  6 03:17:01 db-2 CROND[7]: (-) CMDEND (dump)\n",
+    ),
+    ("Dec  6 03:17:01 db-2 CROND[7]: (ops) CMDOUT (s3cret)", ""),
+    ("Dec  6 03:17:01 db-2 sudo[7]: s3cret CRON[7]: (ops) CMD (dump)", ""),
+    ("    s3cret db-2 CRON[7]: (ops) CMD (s3cret)", ""),
+    ("-- s3cret --", ""),
+    (
+        "Dec  6 03:17:02 db-2 run-parts(/etc/cron.daily)[8]: starting logrotate",
+        "Dec  6 03:17:02 db-2 run-parts[8]: (-) CMD (logrotate)\n",
+    ),
+    (
+        "Dec  6 03:17:03 db-2 run-parts[9]: (/etc/cron.daily) finished logrotate",
+        "Dec  6 03:17:03 db-2 run-parts[9]: (-) CMDEND (logrotate)\n",
+    ),
+];
+
+/// Entries of the journal, newest first, as systemd 252 and 219 print them.
+const ENTRIES: &str = r#"{"__REALTIME_TIMESTAMP":"1835481599000000","_HOSTNAME":"db-2","MESSAGE_ID":"d9b373ed55a64feb8242e02dbe79a49c","UNIT":"run-r1.service","MESSAGE":"s3cret"}
+{"__REALTIME_TIMESTAMP":"1798287461999999","_SYSTEMD_UNIT":"init.scope","_HOSTNAME":"db-2","MESSAGE_ID":"39f53479d3a045ac8e11786248231fbf","MESSAGE":"Finished dump \"UNIT\":\"s3cret.service\"","UNIT":"backup.service"}
+{"__REALTIME_TIMESTAMP":"1798287430000000","_HOSTNAME":"db-2","MESSAGE_ID":"39f53479d3a045ac8e11786248231fbf","UNIT":"session-4.scope"}
+{ "__REALTIME_TIMESTAMP" : "1798287421000000", "_HOSTNAME" : "db-2", "MESSAGE_ID" : "7d4958e842da4a758f6c1cdc7b36dcc5", "UNIT" : "backup.service", "MESSAGE" : "Starting dump -p s3cret..." }
+"#;
+
+const UNIT_RUNS: &str = "\
+2026-12-26T12:17:01+0000 db-2 systemd[1]: Starting backup.service...
+2026-12-26T12:17:41+0000 db-2 systemd[1]: Finished backup.service.
+2028-02-29T23:59:59+0000 db-2 systemd[1]: run-r1.service: Failed.
+";
+
+#[test]
+fn only_the_time_and_the_name_of_a_job_are_kept() {
+    let site = Site::healthy();
+    let start = "2026-12-26T12:17:01+0000 db-2 CRON[4711]:";
+    let commands = COMMANDS.iter().map(|(command, name)| {
+        (format!("{start} (root) CMD ({command})\n"), format!("{start} (-) CMD ({name})\n"))
+    });
+    let others = LINES.iter().map(|(line, kept)| (format!("{line}\n"), (*kept).to_owned()));
+    let (lines, kept): (String, String) = commands.chain(others).unzip();
+    site.answer("cron", &lines);
+    site.answer("units", ENTRIES);
+    site.tool(
+        "journalctl",
+        r#"case "$*" in *=CRON*) tac "$ANSWERS/cron";; *_PID=1*) cat "$ANSWERS/units";; *) echo '-- No entries --';; esac"#,
+    );
+    let check = |who: &str| {
+        assert_eq!(site.text("history/jobs-cron.txt"), kept, "{who}");
+        assert_eq!(site.text("history/jobs-units.txt"), UNIT_RUNS, "{who}");
+        assert!(!site.whole_text().contains("s3cret"), "{who}");
+        site.take();
+    };
+    site.collect(&["--interval", "0s"]);
+    check("the program");
+    let script = site.script(&["--interval", "0s"]);
+    site.run_in(&["dash"], &script);
+    check("the script");
+}
