@@ -29,6 +29,11 @@ const PODS: &str = r#"{"items":[
 
 const API_SERVER_METRICS: &str = "get --raw /metrics --request-timeout=10s";
 
+const PROMETHEUS_SEARCHES: [&str; 2] = [
+    "get services --all-namespaces -l operated-prometheus=true -o json --request-timeout=10s",
+    "get services --all-namespaces -l app.kubernetes.io/name=prometheus -o json --request-timeout=10s",
+];
+
 fn site() -> Site {
     let site = Site::healthy();
     site.tool("kubectl", KUBECTL);
@@ -70,7 +75,9 @@ fn pods_get_only_read_only_commands_and_are_filed_under_their_nodes() {
     ] {
         assert!(asked.lines().any(|asked| asked == line), "{line} is not in\n{asked}");
     }
-    for line in asked.lines().filter(|line| *line != API_SERVER_METRICS) {
+    let is_of_cluster =
+        |line: &&str| *line == API_SERVER_METRICS || PROMETHEUS_SEARCHES.contains(line);
+    for line in asked.lines().filter(|line| !is_of_cluster(line)) {
         let verb = line.split(' ').nth(2).unwrap();
         assert!(
             verb != "get" || line.contains(" get pods -l "),

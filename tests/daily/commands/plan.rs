@@ -118,6 +118,14 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
 const READ_BY_PEOPLE: &[&str] =
     &["host/mounts.txt", "host/diskstats-1.txt", "host/diskstats-2.txt", "etcdctl/login.txt"];
 
+/// Bundle paths that name the suspect of a recurring fault, whichever rule finds that fault.
+const READ_FOR_HISTORY: &[&str] = &[
+    "history/jobs-cron.txt",
+    "history/jobs-cron-file.txt",
+    "history/jobs-units.txt",
+    "history/jobs-timers.txt",
+];
+
 /// The files of a host that runs etcd as a systemd unit.
 const SYSTEMD_HOST: &[(&str, &str)] = &[
     ("proc/812/comm", "etcd\n"),
@@ -202,6 +210,7 @@ fn the_plan_collects_exactly_the_evidence_that_is_read() {
         .iter()
         .flat_map(|(_, rows)| rows.iter())
         .chain(READ_BY_PEOPLE)
+        .chain(READ_FOR_HISTORY)
         .map(|row| (*row).to_owned())
         .collect();
     let unread: Vec<&String> = rows.difference(&known).collect();
