@@ -1,6 +1,7 @@
 //! The pipeline: inputs → texts → records → facts → rules → diagnosis. A pure function of the
 //! evidence.
 
+mod charts;
 mod cluster;
 mod commands;
 mod container_runs;
@@ -9,6 +10,7 @@ mod data_dirs;
 mod databases;
 mod earlier;
 mod entries;
+mod event_topics;
 mod files;
 mod headline;
 mod host_reports;
@@ -378,6 +380,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         timeline: timeline::timeline(facts, &findings, words),
         coverage: Coverage { rules: counts, ..coverage::coverage(evidence, words) },
         files: files::files(facts),
+        charts: charts::charts(facts, history.as_ref()),
         history,
         upgrade: None,
         why: None,

@@ -3,6 +3,7 @@
 
 use jiff::{SignedDuration, civil::DateTime, tz::Offset};
 
+use super::event_topics::topic;
 use crate::{
     bundle::Quote,
     catalog::messages::Class,
@@ -49,6 +50,8 @@ pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Ve
                 Class::Symptom => "fault",
                 _ => "fault",
             },
+            topic: topic(h.message),
+            peer: h.peer.map(|at| facts.key(at)),
             elapsed_us: axis.as_ref().and_then(|axis| axis.elapsed_us(corrected_time(&h, key)?)),
             lasted_us: h.lasted.and_then(|lasted| u64::try_from(lasted.as_micros()).ok()),
             path: escape(cited.path()).to_string(),

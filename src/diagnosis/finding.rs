@@ -31,7 +31,8 @@ pub struct Evidence {
     pub member: Option<Untrusted>,
     /// An explanation, if the line is not self-explanatory.
     pub note: Option<String>,
-    /// The kind of evidence: `log`, `system-log`, `metrics`, `answers`, `host`, `files` or `text`.
+    /// The kind of evidence: `log`, `system-log`, `metrics`, `answers`, `host`, `files`, `series`
+    /// or `text`.
     pub kind: Option<&'static str>,
     /// Whether the line proves nothing by itself and is quoted only because similar reports contain
     /// such lines.
@@ -61,6 +62,12 @@ impl Evidence {
     pub fn member(mut self, key: Option<Untrusted>) -> Self {
         self.member = key;
         self
+    }
+
+    /// Returns the note that reports show in place of the line. A line of a series is a row of
+    /// numbers that means nothing to a reader.
+    pub fn in_words(&self) -> Option<&str> {
+        self.note.as_deref().filter(|_| self.kind == Some("series"))
     }
 
     /// Adds a note that explains the line.
@@ -94,8 +101,13 @@ impl Serialize for Evidence {
             row.serialize_field("note", note)?;
         }
         if let Some(kind) = self.kind {
-            // The released schema lists all kinds, so etcd's files count as the state of a host.
-            row.serialize_field("kind", if kind == "files" { "host" } else { kind })?;
+            // The released schema lists all kinds, so newer ones count as the nearest of those.
+            let released = match kind {
+                "files" => "host",
+                "series" => "metrics",
+                kind => kind,
+            };
+            row.serialize_field("kind", released)?;
         }
         row.end()
     }

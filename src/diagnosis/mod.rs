@@ -1,6 +1,7 @@
 //! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the
 //! ranking of causes.
 
+mod chart;
 mod client;
 mod cluster;
 mod code;
@@ -17,6 +18,7 @@ mod tree;
 mod upgrade;
 mod why;
 
+pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};
 pub use client::ClientRow;
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;

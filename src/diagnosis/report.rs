@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::{
+    chart::Charts,
     client::ClientRow,
     cluster::ClusterRow,
     code::Code,
@@ -57,6 +58,9 @@ pub struct Diagnosis {
     /// What measurements over time show, if the evidence has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<History>,
+    /// The measurements over time, reduced for drawing.
+    #[serde(skip)]
+    pub charts: Option<Charts>,
     /// The result of the upgrade check, if requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<Upgrade>,
@@ -356,6 +360,12 @@ pub struct Event {
     pub clock_offset_us: Option<i64>,
     /// The kind of event: `start`, `stop`, `fault`, `symptom` or `peer-down`.
     pub kind: &'static str,
+    /// What the event is about, such as `leader-lost`. It selects the label in a chart.
+    #[serde(skip)]
+    pub topic: &'static str,
+    /// The key of the peer that the event is about.
+    #[serde(skip)]
+    pub peer: Option<Untrusted>,
     /// Microseconds since the first event. `None` if the date cannot be compared with those of most
     /// other events.
     #[serde(skip_serializing_if = "Option::is_none")]

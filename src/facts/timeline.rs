@@ -25,6 +25,8 @@ pub struct LogEvent {
     pub member: Option<MemberIndex>,
     /// The logged message.
     pub message: &'static Message,
+    /// The peer that the message is about.
+    pub peer: Option<MemberIndex>,
     /// The number of occurrences, if this is the first of several.
     pub count: u64,
     /// The offset of the writer's clock in microseconds, positive if it is ahead.
@@ -96,6 +98,7 @@ impl Facts {
                     mark: mark.clone(),
                     member,
                     message,
+                    peer: sighting.peer.as_ref().and_then(|id| self.member_of_id(id.raw())),
                     count,
                     clock_offset_us,
                     lasted,

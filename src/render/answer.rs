@@ -117,11 +117,15 @@ impl<'a> Answer<'a> {
     /// Returns the sentences under the headline: harmless lines, impact, certainty, other causes
     /// and truncated inputs.
     pub(super) fn sentences(&self) -> Vec<String> {
+        let (episodes, also): (Vec<String>, _) = (self.episodes().collect(), self.also());
+        let patterns = self.pattern_sentences(&[&[self.headline()][..], &episodes, &also].concat());
         self.harmless_reasons()
-            .chain(self.episodes())
+            .chain(patterns)
+            .chain(episodes)
             .chain(self.impact_sentence())
             .chain(self.certainty_sentence())
-            .chain(self.also())
+            .chain(also)
+            .chain(self.history_sentence())
             .chain(self.truncated_inputs())
             .collect()
     }

@@ -6,7 +6,7 @@ use super::{
     answer::Answer,
     fsync,
     gist::gist,
-    instant::span,
+    instant::{in_sentence, span},
     names::lookup_text,
     units::{bucket, bytes, grouped, seconds},
     window, wrap,
@@ -106,6 +106,11 @@ fn deduplicated_lines<'d>(
                 .episode_rows()
                 .filter(|_| primary.is_none())
                 .flat_map(|row| row.evidence.first()),
+        )
+        .chain(
+            (answer.patterns().iter())
+                .filter(|_| primary.is_none())
+                .flat_map(|pattern| pattern.evidence.first()),
         )
         .filter(is_new);
     let of_findings = of_findings.map(|shown| line(diagnosis, words, primary, shown));
@@ -262,12 +267,18 @@ fn relevant_flags(own: Option<&Finding>, message: &str) -> Option<String> {
     (!joined.is_empty()).then_some(joined)
 }
 
-fn line(
+/// Returns the short form of one piece of evidence.
+pub(super) fn line(
     diagnosis: &Diagnosis,
     words: &TextWords,
     finding: Option<&Finding>,
     shown: &Evidence,
 ) -> Line {
+    if let Some(note) = shown.in_words() {
+        let (member, text) = (shown.member.as_ref(), escape(&in_sentence(note)).to_string());
+        let name = member.map(key).unwrap_or_default();
+        return Line::new(name, with_clock(shown, &text), place(shown, member), text);
+    }
     let measured = measured(diagnosis, finding, shown);
     let member = shown.member.as_ref().or(measured.and_then(|m| m.member.as_ref()));
     let excerpt = shown.quote.excerpt().escaped().to_string();

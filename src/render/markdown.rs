@@ -9,8 +9,9 @@ use std::io::{self, Write};
 use super::{
     answer::Answer,
     data_dirs::DataDirTable,
+    history::{episode_times, pattern_sentence, source_lines},
     instant::in_sentence,
-    lines::{Line, MAX_EVIDENCE_LINES as MOST_LINES, evidence_title, lines},
+    lines::{Line, MAX_EVIDENCE_LINES as MOST_LINES, evidence_title, line, lines, place},
     member_table::MemberTable,
     names::lookup_text,
     why::{Item, parts},
@@ -46,6 +47,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     ticket.database(out)?;
     ticket.members(out)?;
     ticket.data_dirs(out)?;
+    ticket.history(out)?;
     ticket.folded(out)?;
     ticket.why(out)?;
     writeln!(out, "\n{}", plain(&ticket.answer.last_line(MAX_FACT_COLUMNS)))
@@ -174,6 +176,35 @@ impl Ticket<'_> {
         writeln!(out, "\n### {}\n", plain(self.words.recovery.title))?;
         table(out, &dirs.head, dirs.rows.iter().map(|(cells, _)| cells))?;
         dirs.notes.iter().try_for_each(|note| writeln!(out, "\n{}", plain(note)))
+    }
+
+    /// Writes the recorded history, folded: the patterns with their times, and the sources.
+    fn history(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Some(history) = &self.diagnosis.history else { return Ok(()) };
+        let (words, marks) = (self.words, self.words.marks);
+        writeln!(out, "\n<details>\n<summary>{}</summary>\n", plain(words.history.title))?;
+        for pattern in history.patterns.iter().take(MAX_FOLDED_ITEMS) {
+            writeln!(out, "- {}", strong(&pattern_sentence(pattern, words), marks))?;
+            for shown in pattern.evidence.iter().take(MOST_LINES) {
+                let line = line(self.diagnosis, &words.text, None, shown);
+                let fact = plain(&wrap::cut(&line.fact, MAX_FACT_COLUMNS));
+                let place = plain(&place(shown, None));
+                writeln!(out, "  - {fact}{}", marks.aside(&place))?;
+            }
+            let (title, times) = episode_times(pattern, words);
+            if !times.is_empty() {
+                writeln!(out, "  - {}", plain(&title))?;
+            }
+            times.iter().try_for_each(|time| writeln!(out, "    - {}", plain(time)))?;
+        }
+        self.more(out, history.patterns.len())?;
+        for source in history.sources.iter().take(MAX_FOLDED_ITEMS) {
+            let (line, gaps) = source_lines(source, words);
+            writeln!(out, "- {}", plain(&line))?;
+            gaps.iter().try_for_each(|gap| writeln!(out, "  - {}", plain(gap)))?;
+        }
+        self.more(out, history.sources.len())?;
+        writeln!(out, "\n</details>")
     }
 
     /// Writes the folded section: other findings, open questions and missing evidence.

@@ -9,6 +9,7 @@ mod contents;
 mod data_dirs;
 mod fsync;
 mod gist;
+mod history;
 pub mod html;
 mod impact;
 mod instant;

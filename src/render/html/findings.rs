@@ -298,11 +298,11 @@ fn list(html: &mut Html, evidence: &[Evidence]) {
 
 fn quote(html: &mut Html, shown: &Evidence) {
     let place = shown.quote.citation();
-    html.element(
-        "<li><pre class=\"quote\">",
-        shown.quote.excerpt().raw(),
-        "</pre><p class=\"place\"><span class=\"path\">",
-    );
+    match shown.in_words() {
+        Some(note) => html.tag("<li><p class=\"reading\">").prose(&in_sentence(note)).tag("</p>"),
+        None => html.element("<li><pre class=\"quote\">", shown.quote.excerpt().raw(), "</pre>"),
+    };
+    html.tag("<p class=\"place\"><span class=\"path\">");
     html.path(place.path())
         .tag("</span>:<span class=\"line\">")
         .text(&place.line().to_string())
@@ -316,7 +316,7 @@ fn quote(html: &mut Html, shown: &Evidence) {
     if let Some(member) = &shown.member {
         html.tag(" · ").text(member.raw());
     }
-    if let Some(note) = &shown.note {
+    if let Some(note) = shown.note.as_ref().filter(|_| shown.in_words().is_none()) {
         html.tag(" · <em>").prose(note).tag("</em>");
     }
     html.tag("</p></li>\n");

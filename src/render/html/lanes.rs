@@ -2,7 +2,9 @@
 //! on a phone and on paper.
 
 use super::{
-    Html, Report, lookup_text,
+    Html, Report,
+    captions::{self, Caption, Slot},
+    lookup_text,
     shapes::{self, Anchor},
     timeline::{Picture, time_of},
     verdict,
@@ -14,21 +16,22 @@ use crate::{
     words::{Values, fill},
 };
 
-/// Heights in pixels: of a lane, and of the axis below the lanes.
-const LANE: f64 = 46.0;
+/// Heights in pixels: of a lane without its captions, of a row of captions, and of the axis.
+const LANE: f64 = 44.0;
+const ROW: f64 = 14.0;
 const AXIS: f64 = 44.0;
+
+/// The chart is drawn twice, because a phone has room for fewer captions. These are the class by
+/// which the stylesheet shows one of them, and its smallest width in pixels.
+const LAYOUTS: [(&str, f64); 2] = [("broad", 640.0), ("narrow", 300.0)];
 
 /// Returns the top margin in pixels, which is larger if the incident's label needs space.
 fn top(picture: &Picture<'_>) -> f64 {
     if picture.window.is_some() { 20.0 } else { 2.0 }
 }
 
-/// Marks closer than `1 / SLOTS` of the width are merged. That is the width of a mark on a phone.
-const SLOTS: f64 = 36.0;
-
-/// The shape of a merged mark, which shows the number of events. It differs from all other shapes,
-/// since the events can be of any kind. It is hollow if all are ordinary.
-const MERGED_MARK: &str = "<rect x=\"-11\" y=\"-8\" width=\"22\" height=\"16\" rx=\"8\"/>";
+/// Marks closer than this many pixels are merged.
+const MARK_PIXELS: f64 = 13.0;
 
 /// Minimum distance between axis labels, as a share of the width.
 const MIN_LABEL_DISTANCE: f64 = 0.24;
@@ -39,29 +42,65 @@ fn x_percent(place: f64) -> f64 {
     1.5 + 97.0 * place
 }
 
-pub(super) fn draw(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
-    let words = &report.all.timeline;
-    let height = top(picture) + LANE * picture.lanes.len() as f64 + AXIS;
-    html.tag(
-        "<figure class=\"picture\"><svg role=\"img\" aria-labelledby=\"timeline-name timeline-text\" width=\"100%\" height=\"",
-    );
-    html.number(height).tag("\">\n<title id=\"timeline-name\">");
-    let names: Vec<String> = picture.lanes.iter().map(|lane| name_of(report, *lane)).collect();
-    html.text(&fill(words.label, &Values::from([("members", names.join(", "))])));
-    html.tag("</title>\n<desc id=\"timeline-text\">").text(&described(report)).tag("</desc>\n");
-    band(html, report, picture);
-    axis(html, report.diagnosis, picture);
-    for (at, lane) in (0..).zip(&picture.lanes) {
-        let y = top(picture) + LANE * f64::from(at);
-        shapes::label(html, "name", Anchor::Start, (0.0, y + 14.0), &name_of(report, *lane));
-        shapes::line(html, "lane", (0.0, y + 30.0), (100.0, y + 30.0));
-        marks(html, report, picture, &of_lane(report.diagnosis, *lane), y + 30.0);
-    }
-    html.tag("</svg></figure>\n");
+/// A member's marks and their captions.
+struct Lane<'e> {
+    name: String,
+    slots: Vec<Slot<'e>>,
+    captions: Vec<Caption>,
 }
 
-fn of_lane<'d>(diagnosis: &'d Diagnosis, lane: Option<&Untrusted>) -> Vec<&'d Event> {
-    diagnosis.timeline.iter().filter(|event| event.member.as_ref() == lane).collect()
+impl Lane<'_> {
+    fn height(&self) -> f64 {
+        LANE + ROW * self.captions.iter().map(|it| it.row + 1).max().unwrap_or(0) as f64
+    }
+}
+
+pub(super) fn draw(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
+    let names: Vec<String> = picture.lanes.iter().map(|lane| name_of(report, *lane)).collect();
+    let title = fill(report.all.timeline.label, &Values::from([("members", names.join(", "))]));
+    html.element("<figure class=\"picture\"><p hidden=\"\" id=\"timeline-name\">", &title, "</p>");
+    html.element("<p hidden=\"\" id=\"timeline-text\">", &described(report), "</p>\n");
+    for (class, pixels) in LAYOUTS {
+        let lane = |member: &Option<&Untrusted>| {
+            let slots = slots(report.diagnosis, picture, *member, pixels);
+            let captions = captions::arrange(report, &slots, pixels);
+            Lane { name: name_of(report, *member), slots, captions }
+        };
+        let lanes: Vec<Lane<'_>> = picture.lanes.iter().map(lane).collect();
+        let height: f64 = lanes.iter().map(Lane::height).sum();
+        html.tag("<svg class=\"").tag(class);
+        html.tag("\" role=\"img\" aria-labelledby=\"timeline-name timeline-text\" width=\"100%\"");
+        html.tag(" height=\"").number(top(picture) + height + AXIS).tag("\">\n");
+        band(html, report, picture, height);
+        axis(html, report.diagnosis, picture, top(picture) + height + 8.0);
+        let mut y = top(picture);
+        for lane in &lanes {
+            shapes::label(html, "name", Anchor::Start, (0.0, y + 14.0), &lane.name);
+            shapes::line(html, "lane", (0.0, y + 28.0), (100.0, y + 28.0));
+            draw_captions(html, &lane.captions, y + 28.0);
+            marks(html, report, picture, &lane.slots, y + 28.0);
+            y += lane.height();
+        }
+        html.tag("</svg>");
+    }
+    html.tag("</figure>\n");
+}
+
+/// Draws the captions below the lane at `y`, each with a pointer to its mark.
+fn draw_captions(html: &mut Html, captions: &[Caption], y: f64) {
+    let baseline = |caption: &Caption| y + 21.0 + ROW * caption.row as f64;
+    for caption in captions {
+        shapes::line(html, "pointer", (caption.x, y), (caption.x, baseline(caption) + 1.0));
+    }
+    for caption in captions.iter().rev() {
+        let class = match caption.weight {
+            4.. => "caption bad",
+            3 => "caption warn",
+            _ => "caption",
+        };
+        let anchor = if caption.is_leftward { Anchor::End } else { Anchor::Start };
+        shapes::label(html, class, anchor, (caption.x, baseline(caption)), &caption.text);
+    }
 }
 
 fn name_of(report: &Report<'_>, lane: Option<&Untrusted>) -> String {
@@ -84,14 +123,14 @@ fn described(report: &Report<'_>) -> String {
 }
 
 /// Draws the band that highlights the incident.
-fn band(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
+fn band(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>, lanes_height: f64) {
     let Some(window) = picture.window else { return };
     let (left, right) =
         (x_percent(picture.scale.place(window.from)), x_percent(picture.scale.place(window.to)));
     // Widen the band so that a single moment is visible too.
     let left = (left - 1.0).max(0.0);
     let width = (right + 1.0 - left).min(100.0 - left);
-    let height = LANE * picture.lanes.len() as f64 + 6.0;
+    let height = lanes_height + 6.0;
     shapes::bar(html, ["window", verdict::tone(report)], (left, top(picture) - 4.0), width, height);
     // Align the label to the side that has space.
     let (anchor, x) = if left > 60.0 { (Anchor::End, left + width) } else { (Anchor::Start, left) };
@@ -99,8 +138,7 @@ fn band(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
 }
 
 /// Draws the axis with its cuts and time labels.
-fn axis(html: &mut Html, diagnosis: &Diagnosis, picture: &Picture<'_>) {
-    let y = top(picture) + LANE * picture.lanes.len() as f64 + 8.0;
+fn axis(html: &mut Html, diagnosis: &Diagnosis, picture: &Picture<'_>, y: f64) {
     for stretch in &picture.scale.stretches {
         shapes::line(html, "axis", (x_percent(stretch.left), y), (x_percent(stretch.right), y));
     }
@@ -219,37 +257,36 @@ fn weight(diagnosis: &Diagnosis, event: &Event) -> u8 {
     }
 }
 
-fn marks(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>, events: &[&Event], y: f64) {
-    let placed = || events.iter().filter_map(|event| Some((*event, event.elapsed_us?)));
-    for (event, at) in placed() {
-        let Some(lasted) = event.lasted_us.filter(|lasted| *lasted > 0) else { continue };
+fn marks(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>, slots: &[Slot<'_>], y: f64) {
+    for (event, weight) in slots.iter().flat_map(|slot| &slot.events) {
+        let Some((at, lasted)) = event.elapsed_us.zip(event.lasted_us) else { continue };
         let (left, right) =
             (picture.scale.place(at), picture.scale.place(at.saturating_add(lasted)));
-        let classes = [class(weight(report.diagnosis, event)), "lasted"];
+        let classes = [class(*weight), "lasted"];
         shapes::bar(html, classes, (x_percent(left), y - 2.0), (right - left) * 97.0, 4.0);
     }
-    for slot in slots(picture, events) {
-        mark(html, report, slot.place, &slot.events, y);
-    }
+    slots.iter().for_each(|slot| mark(html, report, slot, y));
     html.tag("\n");
 }
 
-/// The events that share one mark, and its position.
-struct Slot<'e> {
-    place: f64,
-    events: Vec<&'e Event>,
-}
-
-fn slots<'e>(picture: &Picture<'_>, events: &[&'e Event]) -> Vec<Slot<'e>> {
-    let placed =
-        events.iter().filter_map(|event| Some((*event, picture.scale.place(event.elapsed_us?))));
-    let mut in_order: Vec<(&Event, f64)> = placed.collect();
+/// Groups a member's events into the marks of a chart that is `pixels` wide.
+fn slots<'d>(
+    diagnosis: &'d Diagnosis,
+    picture: &Picture<'_>,
+    member: Option<&Untrusted>,
+    pixels: f64,
+) -> Vec<Slot<'d>> {
+    let own = diagnosis.timeline.iter().filter(|event| event.member.as_ref() == member);
+    let mut in_order: Vec<(&Event, f64)> = own
+        .filter_map(|event| Some((event, x_percent(picture.scale.place(event.elapsed_us?)))))
+        .collect();
     in_order.sort_by(|a, b| a.1.total_cmp(&b.1));
-    let mut slots: Vec<Slot<'e>> = Vec::new();
-    for (event, place) in in_order {
+    let mut slots: Vec<Slot<'d>> = Vec::new();
+    for (event, x) in in_order {
+        let weighed = (event, weight(diagnosis, event));
         match slots.last_mut() {
-            Some(slot) if place - slot.place < 1.0 / SLOTS => slot.events.push(event),
-            _ => slots.push(Slot { place, events: vec![event] }),
+            Some(slot) if x - slot.x < 100.0 * MARK_PIXELS / pixels => slot.events.push(weighed),
+            _ => slots.push(Slot { x, events: vec![weighed] }),
         }
     }
     slots
@@ -265,35 +302,22 @@ fn class(weight: u8) -> &'static str {
     }
 }
 
-/// Draws the mark for one or more events, in the colour of the worst one and with a tooltip.
-fn mark(html: &mut Html, report: &Report<'_>, place: f64, slot: &[&Event], y: f64) {
-    let Some(worst) = slot.iter().max_by_key(|event| weight(report.diagnosis, event)) else {
-        return;
-    };
-    html.tag("<svg class=\"mark ")
-        .tag(class(weight(report.diagnosis, worst)))
-        .tag("\" x=\"")
-        .number(x_percent(place))
-        .tag("%\" y=\"");
-    html.number(y).tag("\" overflow=\"visible\"><title>");
-    let time = time_of(worst, report.words.unknown);
-    if slot.len() > 1 {
-        let mut descriptions: Vec<&str> = slot.iter().map(|event| event.what.as_str()).collect();
-        descriptions.dedup();
-        let values =
-            Values::from([("n", slot.len().to_string()), ("what", descriptions.join(" "))]);
-        html.text(&format!("{time} · {}", fill(report.all.timeline.several, &values)));
-        html.tag("</title>")
-            .tag(MERGED_MARK)
-            .tag("<text text-anchor=\"middle\" y=\"4\">")
-            .number(slot.len().min(99) as f64)
-            .tag("</text></svg>");
-        return;
+/// Draws a mark with the shape and colour of its most important event. The tooltip has all events.
+fn mark(html: &mut Html, report: &Report<'_>, slot: &Slot<'_>, y: f64) {
+    let main =
+        slot.events.iter().max_by_key(|(event, weight)| captions::importance(event, *weight));
+    let (Some((main, weight)), Some((first, _))) = (main, slot.events.first()) else { return };
+    let mut descriptions: Vec<&str> = slot.events.iter().map(|(it, _)| it.what.as_str()).collect();
+    descriptions.dedup();
+    let mut what = descriptions.join(" ");
+    if slot.events.len() > 1 {
+        let values = Values::from([("n", slot.events.len().to_string()), ("what", what)]);
+        what = fill(report.all.timeline.several, &values);
     }
-    html.text(&format!("{time} · {}", worst.what))
-        .tag("</title>")
-        .tag(shape(worst.kind))
-        .tag("</svg>");
+    html.tag("<svg class=\"mark ").tag(class(*weight)).tag("\" x=\"").number(slot.x);
+    html.tag("%\" y=\"").number(y).tag("\" overflow=\"visible\"><title>");
+    html.text(&format!("{} · {what}", time_of(first, report.words.unknown)));
+    html.tag("</title>").tag(shape(main.kind)).tag("</svg>");
 }
 
 /// Returns the shape for a kind of event, so that kinds do not differ by colour alone.
@@ -307,7 +331,7 @@ fn shape(kind: &str) -> &'static str {
 }
 
 /// Writes the legend of shapes and colours.
-pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
+pub(super) fn legend(html: &mut Html, report: &Report<'_>) {
     let is_there = |kind: &str| report.diagnosis.timeline.iter().any(|event| event.kind == kind);
     html.tag("<ul class=\"legend\">\n");
     for kind in ["start", "stop", "fault", "peer-down"].into_iter().filter(|kind| is_there(kind)) {
@@ -315,7 +339,6 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>
             .tag(shape(kind));
         html.tag("</svg> ").text(lookup_text(report.all.timeline.kinds, kind)).tag("</li>\n");
     }
-    legend_of_several(html, report, picture);
     let weights =
         |w: u8| report.diagnosis.timeline.iter().any(|event| weight(report.diagnosis, event) == w);
     let colours = [(4, "critical", ""), (3, "warning", ""), (2, "", "recovered")];
@@ -331,25 +354,4 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>
         html.text(name).tag("</li>\n");
     }
     html.tag("</ul>\n");
-}
-
-/// Writes the legend entries for hollow and filled merged marks.
-fn legend_of_several(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) {
-    let of_lane = |lane: &Option<&Untrusted>| slots(picture, &of_lane(report.diagnosis, *lane));
-    let several: Vec<Slot<'_>> =
-        picture.lanes.iter().flat_map(of_lane).filter(|slot| slot.events.len() > 1).collect();
-    let is_ordinary =
-        |slot: &Slot<'_>| slot.events.iter().all(|event| weight(report.diagnosis, event) == 0);
-    for (of_ordinary, name) in [true, false].into_iter().zip(report.all.timeline.together) {
-        if several.iter().any(|slot| is_ordinary(slot) == of_ordinary) {
-            html.tag("<li><svg class=\"mark ").tag(class(u8::from(!of_ordinary)));
-            html.tag(
-                "\" width=\"24\" height=\"18\" viewBox=\"-12 -9 24 18\" aria-hidden=\"true\">",
-            )
-            .tag(MERGED_MARK);
-            html.tag("<text text-anchor=\"middle\" y=\"4\">2</text></svg> ")
-                .text(name)
-                .tag("</li>\n");
-        }
-    }
 }

@@ -11,7 +11,7 @@ use crate::{
 
 /// The mixin's `etcdMemberCommunicationSlow` (3.4 to 3.7) fires above this 99th percentile, in
 /// seconds.
-const SLOW_ROUND_TRIP_SECS: f64 = 0.15;
+pub(super) const SLOW_ROUND_TRIP_SECS: f64 = 0.15;
 
 /// Maximum number of members in the matrix, and of characters in a heading.
 const MAX_MEMBERS: usize = 16;

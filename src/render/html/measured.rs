@@ -37,8 +37,8 @@ pub(super) struct Kind {
 /// The limits that etcd's FAQ recommends for the 99th percentile of `wal_fsync_duration_seconds`
 /// and `backend_commit_duration_seconds` (`faq.md` of 3.3 to 3.5, on warnings about late heartbeats
 /// and slow applies).
-const RECOMMENDED_FSYNC_SECS: f64 = 0.010;
-const RECOMMENDED_COMMIT_SECS: f64 = 0.025;
+pub(super) const RECOMMENDED_FSYNC_SECS: f64 = 0.010;
+pub(super) const RECOMMENDED_COMMIT_SECS: f64 = 0.025;
 
 /// The mixin's `etcdHighFsyncDurations` and `etcdHighCommitDurations` (3.4 to 3.7) warn above these
 /// 99th percentiles, in seconds.

@@ -4,11 +4,13 @@
 //! The page has no scripts and loads no external resources, and its Content Security Policy forbids
 //! both. The numbers of each chart are also given as text.
 
+mod captions;
 mod contents;
 mod data_dirs;
 mod escape;
 mod findings;
 mod histogram;
+mod history;
 mod lanes;
 mod matrix;
 mod measured;

@@ -2,8 +2,8 @@
 //! in order.
 
 use super::{
-    Report, escape::Html, findings, findings::Group, measured, members, style, timeline, verdict,
-    why,
+    Report, escape::Html, findings, findings::Group, history, measured, members, style, timeline,
+    verdict, why,
 };
 use crate::{
     diagnosis::Code,
@@ -18,13 +18,17 @@ const LAST_LINE_COLUMNS: usize = 160;
 pub(super) fn render(report: &Report<'_>) -> String {
     let mut html = Html::default();
     head(&mut html, report);
-    html.tag("<body>\n<a class=\"skip\" href=\"#verdict\">").text(report.words.skip).tag("</a>\n");
+    // The charts stand beside the other sections, so the page is wider.
+    let is_wide = report.diagnosis.charts.is_some();
+    html.tag("<body>\n").tag(if is_wide { "<div class=\"charted\">\n" } else { "" });
+    html.tag("<a class=\"skip\" href=\"#verdict\">").text(report.words.skip).tag("</a>\n");
     header(&mut html, report);
     html.tag("<main>\n");
     verdict::section(&mut html, report);
     why::section(&mut html, report);
     let sections = sections(report);
     contents(&mut html, report, &sections);
+    history::section(&mut html, report);
     for section in &sections {
         html.tag(section.body);
         html.tag("\">\n<h2>").text(section.title).tag("</h2>\n");
@@ -33,7 +37,7 @@ pub(super) fn render(report: &Report<'_>) -> String {
     }
     html.tag("</main>\n");
     footer(&mut html, report);
-    html.tag("</body>\n</html>\n");
+    html.tag(if is_wide { "</div>\n" } else { "" }).tag("</body>\n</html>\n");
     html.into_string()
 }
 

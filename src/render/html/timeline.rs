@@ -35,7 +35,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     if let Some(picture) = picture(report.diagnosis) {
         notes(html, report, &picture);
         lanes::draw(html, report, &picture);
-        lanes::legend(html, report, &picture);
+        lanes::legend(html, report);
     }
     let title = fill(words.table, &Values::from([("n", events.len().to_string())]));
     html.element(

@@ -58,7 +58,8 @@ fn fsync_share(html: &mut Html, report: &Report<'_>) {
 
 /// Writes a sentence with the part before its colon in bold.
 fn labelled_sentence(html: &mut Html, sentence: &str) {
-    let at = sentence.find([':', '：']);
+    // The colons in a time of day have no space after them.
+    let at = [": ", "："].into_iter().filter_map(|colon| sentence.find(colon)).min();
     let (mark, rest) = sentence.split_at(at.unwrap_or(0));
     html.element("<p class=\"said\"><strong>", mark, "</strong>").prose(rest).tag("</p>\n");
 }

@@ -7,6 +7,7 @@ mod data_dirs;
 mod detail;
 mod evidence;
 mod finding;
+mod history;
 mod manual;
 mod members;
 mod quotes;
@@ -186,6 +187,7 @@ impl<'a> Page<'a> {
         self.summary(out)?;
         self.clients(out)?;
         self.findings(out)?;
+        self.history(out)?;
         self.databases(out)?;
         self.grounds(out)?;
         self.tolerated_fsyncs(out)?;

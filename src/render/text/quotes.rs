@@ -59,12 +59,14 @@ impl Page<'_> {
         place: &str,
         max_lines: usize,
     ) -> io::Result<()> {
-        let whole = shown.quote.excerpt().escaped().to_string();
+        let in_words = shown.in_words().map(instant::in_sentence);
+        let whole = escape(in_words.as_deref().unwrap_or(shown.quote.excerpt().raw())).to_string();
         let words = if max_lines == 1 { from_message(&whole) } else { whole };
         let time = time_beside(shown, &words).map_or_else(String::new, |time| format!("  {time}"));
-        let note = shown.note.as_ref().map_or_else(String::new, |note| {
-            format!(" {}", self.words.marks.aside(&escape(note).to_string()))
-        });
+        let note =
+            shown.note.as_ref().filter(|_| in_words.is_none()).map_or_else(String::new, |note| {
+                format!(" {}", self.words.marks.aside(&escape(note).to_string()))
+            });
         let taken = indent.width() + place.width() + time.width() + 2;
         if taken + words.width() + note.width() <= self.width {
             return writeln!(

@@ -5,9 +5,10 @@ use std::sync::OnceLock;
 use etcd_triage::{
     bundle::Limits,
     diagnosis::{
-        ClockRow, ClusterRow, Coverage, DatabaseRow, Diagnosis, ElectionRow, Event, Evidence,
-        Files, Finding, Gap, Ground, InputFacts, Link, LinkRow, Measurement, MemberRow, Moment,
-        PrefixRow, ReachRow, RewrittenKeyRow, RoundTrip, SpaceRow, Step, Unreadable, Verdict,
+        Charts, ClockRow, ClusterRow, Coverage, DatabaseRow, Diagnosis, ElectionRow, Event,
+        Evidence, Files, Finding, Gap, Ground, History, InputFacts, Link, LinkRow, Measurement,
+        MemberRow, Moment, PatternRow, PrefixRow, ReachRow, RewrittenKeyRow, RoundTrip, SeriesRow,
+        SpaceRow, Step, SuspectRow, Unreadable, Verdict,
     },
     text::Untrusted,
 };
@@ -46,6 +47,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         why: _,
         files: _,
         history: _,
+        charts: _,
     } = diagnosis;
     let Verdict {
         primary,
@@ -63,6 +65,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         episodes: _,
         clients: _,
     } = verdict;
+    let recorded = super::reports::history::recorded();
     let mut grounds: Vec<Ground> = grounds;
     grounds.push(Ground {
         says: String::new(),
@@ -136,7 +139,8 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             .collect(),
         timeline: timeline.into_iter().map(event).collect(),
         files: Some(Files { databases: vec![database()], ..Files::default() }),
-        history: None,
+        history: recorded.history.map(history),
+        charts: recorded.charts.map(charts),
         upgrade: None,
         why: None,
         coverage: Coverage {
@@ -152,6 +156,29 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             ..coverage
         },
     }
+}
+
+fn history(history: History) -> History {
+    let source = |row: SeriesRow| SeriesRow { member: untrusted(), ..row };
+    let pattern = |row: PatternRow| PatternRow {
+        label: hostile_text(),
+        members: vec![untrusted()],
+        says: format!("often {}", hostile_text()),
+        moved_first: Some(hostile_text()),
+        suspect: Some(SuspectRow { name: untrusted(), episodes: 1, may_be_coincidence: true }),
+        evidence: vec![Evidence { kind: Some("series"), ..evidence() }, evidence()],
+        ..row
+    };
+    History {
+        says: hostile_text(),
+        sources: history.sources.into_iter().map(source).collect(),
+        patterns: history.patterns.into_iter().map(pattern).collect(),
+    }
+}
+
+fn charts(mut charts: Charts) -> Charts {
+    charts.whole.members.iter_mut().for_each(|member| member.key = untrusted());
+    Charts { close: Some((0, charts.whole.clone())), ..charts }
 }
 
 fn database() -> DatabaseRow {
@@ -328,6 +355,7 @@ fn event(event: Event) -> Event {
         time: None,
         member: Some(untrusted()),
         what: hostile_text(),
+        peer: Some("<b-evil>\u{1b}".into()),
         path: hostile_text(),
         ..event
     }

@@ -1,6 +1,7 @@
 //! Tests the contents of the HTML and Markdown reports, and that hostile text in any field of a
 //! diagnosis is harmless.
 
+pub(super) mod history;
 mod markup;
 
 use etcd_triage::{diagnosis::Diagnosis, render, words::EN};
@@ -117,23 +118,16 @@ fn an_exit_follows_its_reason_in_the_timeline_and_names_the_member() {
 }
 
 #[test]
-fn a_mark_for_several_events_looks_like_none_of_a_single_one() {
-    let page = html(&fixture("lab-five-members-3.5.30"));
-    let marks: Vec<&str> =
-        page.split("<svg class=\"mark ").filter(|mark| mark.contains("rx=\"8\"/><text")).collect();
-    assert!(!page.contains("<circle r=\"9\"/>"), "a circle is an error");
-    assert!(
-        marks.iter().any(|mark| mark.starts_with("plain") && mark.contains("etcd started")),
-        "{marks:#?}"
-    );
-    assert!(
-        marks.iter().any(|mark| mark.starts_with("unsure") && mark.contains("starts an election")),
-        "{marks:#?}"
-    );
-    assert!(
-        page.contains("</svg> several events</li>")
-            && page.contains("</svg> several events, with an error</li>")
-    );
+fn the_timeline_says_what_happened() {
+    for (name, wanted) in [
+        ("lab-quorum-lost-3.5.1", ["etcd-a killed", "leader lost", "link to etcd-a lost"]),
+        ("lab-rolling-restart-3.5.16", ["etcd-a stopped", "etcd-b stopped", "etcd-c started"]),
+    ] {
+        let page = html_text(&fixture(name));
+        for caption in wanted {
+            assert!(page.lines().any(|line| line == caption), "{name} lacks {caption:?}:\n{page}");
+        }
+    }
 }
 
 #[test]
@@ -244,8 +238,10 @@ fn hostile_words_in_every_field_are_harmless_on_a_page() {
         parsed(&page).unwrap_or_else(|wrong| panic!("hostile words broke the markup: {wrong}"));
     assert!(nodes.iter().all(|node| !["script", "img", "b-evil"].contains(&node.name.as_str())));
     assert_self_contained(&nodes);
-    let plain = parsed(&html(&fixture("lab-snap-corrupt-3.5.1")))
-        .expect("the page without hostile words is whole");
+    let plain: Vec<Node> = [fixture("lab-snap-corrupt-3.5.1"), history::recorded()]
+        .iter()
+        .flat_map(|it| parsed(&html(it)).expect("the page without hostile words is whole"))
+        .collect();
     let kinds = |nodes: &[Node]| {
         nodes.iter().map(|node| node.name.clone()).collect::<std::collections::BTreeSet<_>>()
     };
