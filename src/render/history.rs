@@ -85,7 +85,7 @@ pub(super) fn source_lines(source: &SeriesRow, words: &Words) -> (String, Vec<St
     let earlier = source.gaps.len().checked_sub(MAX_TIMES).filter(|n| *n > 0);
     let earlier = earlier.map(|n| fill(own.earlier_gaps, &Values::from([("n", n.to_string())])));
     let gaps = newest(&source.gaps).iter().map(|gap| {
-        let why = lookup_text(own.gap_reasons, gap.why).to_owned();
+        let why = lookup_text(words.recorded.gap_reasons, gap.why).to_owned();
         fill(own.gap, &Values::from([("period", period(gap.span, words)), ("why", why)]))
     });
     (fill(own.source, &values), earlier.into_iter().chain(gaps).collect())

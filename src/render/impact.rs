@@ -142,15 +142,18 @@ impl<'a> Answer<'a> {
         // A certificate fault that names no member and no link is a client's.
         let is_client_refused = code.starts_with("tls.")
             && self.finding().is_some_and(|f| f.members.is_empty() && f.links.is_empty());
+        let recurring = || self.patterns().iter().filter(|row| row.state == "recurring");
         let recurs = |kind: &str| {
-            self.diagnosis
-                .verdict
-                .episodes
-                .iter()
-                .any(|row| row.kind == kind && row.state == "recurring")
+            let mut logged = self.diagnosis.verdict.episodes.iter();
+            logged.any(|row| row.kind == kind && row.state == "recurring")
+                || recurring().any(|row| row.kind == kind)
         };
+        let does_cause_recur =
+            recurring().any(|row| row.code.is_some_and(|own| own.as_str() == code));
+        let are_all_healthy = healthy.is_none_or(|(healthy, voters)| healthy >= voters);
         match (known, healthy) {
             _ if code.starts_with("disk.slow") && recurs("disk-stall") => words.stalled,
+            _ if does_cause_recur && are_all_healthy => words.in_each_episode,
             (Some((_, says)), _) => says,
             (None, Some((healthy, voters))) if healthy < voters => words.short,
             (None, _) if recurs("crash") => words.interrupted,
