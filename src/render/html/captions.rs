@@ -43,6 +43,8 @@ pub(super) struct Caption {
     /// Whether the text ends at the mark, because there is no room to its right.
     pub(super) is_leftward: bool,
     importance: Importance,
+    /// A second start or stop is news, and not a repetition of the first.
+    is_start_or_stop: bool,
     /// The position among the lane's captions in the order of time.
     order: usize,
 }
@@ -62,7 +64,7 @@ pub(super) fn arrange(report: &Report<'_>, slots: &[Slot<'_>], pixels: f64) -> V
     all.iter_mut().enumerate().for_each(|(order, caption)| caption.order = order);
     let is_repeated = |it: &Caption| all.iter().take(it.order).any(|other| other.text == it.text);
     let mut wanted: Vec<&Caption> = all.iter().collect();
-    wanted.sort_by_cached_key(|it| (is_repeated(it), Reverse(it.importance)));
+    wanted.sort_by_cached_key(|it| (!it.is_start_or_stop && is_repeated(it), Reverse(it.importance)));
     let mut placed = Vec::new();
     for caption in wanted {
         let more = placed.iter().chain([caption]).cloned().collect();
@@ -95,6 +97,7 @@ fn of_slot(report: &Report<'_>, slot: &Slot<'_>) -> Vec<Caption> {
             row: 0,
             is_leftward: false,
             importance: importance(first, weight),
+            is_start_or_stop: matches!(first.kind, "start" | "stop"),
             order,
         });
     }
@@ -118,7 +121,7 @@ fn names<'k>(report: &Report<'_>, keys: impl Iterator<Item = &'k Untrusted>) -> 
 }
 
 /// Gives each caption a row, or returns `None` if they need too many. Going from right to left
-/// puts a caption below those that it would run into, so that no pointer crosses a text.
+/// puts a caption below those that it would run into, so that few pointers cross a text.
 fn in_rows(mut captions: Vec<Caption>, pixels: f64) -> Option<Vec<Caption>> {
     captions.sort_by(|a, b| b.x.total_cmp(&a.x).then(a.order.cmp(&b.order)));
     let mut taken: Vec<(usize, f64, f64)> = Vec::new();

@@ -34,7 +34,7 @@ fn top(picture: &Picture<'_>) -> f64 {
 const MARK_PIXELS: f64 = 13.0;
 
 /// Minimum distance between axis labels, as a share of the width.
-const MIN_LABEL_DISTANCE: f64 = 0.24;
+const MIN_LABEL_DISTANCE: f64 = 0.29;
 
 /// Converts a position from 0 to 1 into percent of the width, leaving half a mark of margin on both
 /// sides.

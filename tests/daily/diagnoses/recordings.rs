@@ -262,3 +262,14 @@ fn a_job_is_named_if_it_runs_in_the_episodes_and_not_between_them() {
     let says = &only_pattern(&diagnosis).says;
     assert!(says.ends_with("Each time, the job dump.sh ran."), "{says}");
 }
+
+#[test]
+fn a_long_recording_gets_a_close_view_of_its_worst_episode() {
+    let length = |second: i64| if second / 3600 == 1 { 60 } else { 20 };
+    let is_stall = |second: i64| (1020..1020 + length(second)).contains(&(second % 3600));
+    let files = [recording("db-2", 3 * 3600, 10, |second| during(is_stall(second), backup(10)))];
+    let (_, close) = diagnose_files(&files).charts.and_then(|it| it.close).expect("a close view");
+    let worst_ms = (START_SECS + 3600 + 1050) * 1000;
+    assert!((close.range.from..close.range.to).contains(&worst_ms), "{:?}", close.range);
+    assert!(close.range.length() < 300_000, "{:?}", close.range);
+}

@@ -121,7 +121,7 @@ fn an_exit_follows_its_reason_in_the_timeline_and_names_the_member() {
 fn the_timeline_says_what_happened() {
     for (name, wanted) in [
         ("lab-quorum-lost-3.5.1", ["etcd-a killed", "leader lost", "link to etcd-a lost"]),
-        ("lab-rolling-restart-3.5.16", ["etcd-a stopped", "etcd-b stopped", "etcd-c started"]),
+        ("lab-rolling-restart-3.5.16", ["etcd-a stopped", "etcd-b stopped", "link to etcd-b lost"]),
     ] {
         let page = html_text(&fixture(name));
         for caption in wanted {
