@@ -64,7 +64,8 @@ pub(super) fn arrange(report: &Report<'_>, slots: &[Slot<'_>], pixels: f64) -> V
     all.iter_mut().enumerate().for_each(|(order, caption)| caption.order = order);
     let is_repeated = |it: &Caption| all.iter().take(it.order).any(|other| other.text == it.text);
     let mut wanted: Vec<&Caption> = all.iter().collect();
-    wanted.sort_by_cached_key(|it| (!it.is_start_or_stop && is_repeated(it), Reverse(it.importance)));
+    wanted
+        .sort_by_cached_key(|it| (!it.is_start_or_stop && is_repeated(it), Reverse(it.importance)));
     let mut placed = Vec::new();
     for caption in wanted {
         let more = placed.iter().chain([caption]).cloned().collect();

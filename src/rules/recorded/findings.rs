@@ -72,6 +72,7 @@ fn draft(described: &Described<'_>, facts: &Facts) -> Option<FindingBuilder> {
         draft.value("suspect", name.escaped());
     }
     let condition = match pattern.cause {
+        Cause::Pause if pattern.worst()?.is_process_stopped => Some("process-stopped"),
         Cause::Pause => Some("paused"),
         Cause::CpuShortage if pattern.worst()?.is_throttled => Some("throttled"),
         Cause::CpuShortage if pattern.worst()?.is_stolen => Some("steal"),

@@ -10,7 +10,9 @@ use crate::{
     state::{
         history::Course,
         recorded::{
-            Pattern, median,
+            Pattern,
+            cause::Cause,
+            median,
             period::Period,
             suspect::{Activity, HostLoad, Resource, Search, Suspect},
         },
@@ -68,7 +70,13 @@ pub(super) fn what_happened(
     };
     values.extend(stall_ms.filter(|ms| *ms >= 100).map(|ms| ("longest", duration(ms, words))));
     values.insert("what", fill(what, &values));
-    Some(fill(template, &values))
+    let sentence = fill(template, &values);
+    if pattern.cause != Cause::LargeLists {
+        return Some(sentence);
+    }
+    let amount = size(median(pattern.episodes.iter().map(|episode| episode.sent_kib))?);
+    values.insert("amount", amount);
+    Some([sentence, fill(texts.sent, &values)].join(words.answer.list[2]))
 }
 
 /// Returns the words for a period, and for how many of the expected episodes came.

@@ -232,7 +232,9 @@ impl<'a> Observation<'a> {
         }
         let leaderless_ms = self.time_with(Trigger::NoLeader);
         if others().next().is_none() {
-            return leaderless_ms > 0 && self.stands_out(Signal::Retransmissions, 10, 5);
+            // Members that reach each other replace a stalled leader within two election timeouts.
+            return leaderless_ms > (5 * NOTICEABLE_MS).max(self.resolution_ms())
+                || leaderless_ms > 0 && self.stands_out(Signal::Retransmissions, 10, 5);
         }
         // A member that finds its leader again counts that as a change, which no other member sees.
         let has_changed_alone = self.has(Trigger::LeaderChange)
@@ -322,6 +324,8 @@ pub(super) fn decide(all: &[Observation<'_>]) -> Option<Episode> {
         stall_ms: own.iter().filter_map(|seen| seen.stall_ms(cause)).max(),
         resolution_ms: own.iter().map(|seen| seen.resolution_ms()).max()?,
         is_harmful: own.iter().any(|seen| seen.is_harmful(cause)),
+        sent_kib: own.iter().map(|seen| seen.excess(Signal::ClientKibSent)).sum(),
+        is_process_stopped: own.iter().any(|seen| seen.has(Trigger::Paused)),
         is_throttled: own.iter().any(|seen| seen.total(Signal::EtcdThrottledMs) >= NOTICEABLE_MS),
         is_stolen: own.iter().any(|seen| {
             seen.total(Signal::CpuStealMs).saturating_mul(5) > seen.total(Signal::CpuTotalMs)

@@ -28,6 +28,10 @@ pub struct Episode {
     pub resolution_ms: i64,
     /// Whether clients can have noticed it.
     pub is_harmful: bool,
+    /// How much more than usual the members sent to clients.
+    pub sent_kib: i64,
+    /// Whether etcd was stopped while its host kept running.
+    pub is_process_stopped: bool,
     /// Whether a CPU limit stopped etcd.
     pub is_throttled: bool,
     /// Whether the hypervisor took a fifth of the CPU time.

@@ -66,8 +66,11 @@ impl<'f> Recorded<'f> {
         let mut groups: BTreeMap<Key, Vec<Episode>> = BTreeMap::new();
         for episode in episodes::find(&tracks) {
             // Requests stall and leaders change wherever they happen to be at that time.
-            let members =
-                if episode.cause.is_of_cluster() { Vec::new() } else { episode.tracks.clone() };
+            let members = if episode.cause.is_of_cluster() && tracks.len() > 1 {
+                Vec::new()
+            } else {
+                episode.tracks.clone()
+            };
             groups.entry((episode.cause, members)).or_default().push(episode);
         }
         let mut patterns: Vec<Pattern> = join_subsets(groups)

@@ -1,7 +1,7 @@
 //! Measurements over time give episodes, their cause and period, and the program behind them.
 
 use etcd_triage::{
-    diagnosis::{Code, Diagnosis, PatternRow, State},
+    diagnosis::{Code, Confidence, Diagnosis, PatternRow, State},
     recording::{
         Sample, Signal,
         format::{Header, Note, Record, Usage, Writer},
@@ -204,10 +204,17 @@ fn a_member_that_alone_loses_its_leader_is_cut_off() {
     let diagnosis = cluster(600, |second| during(is_fault(second), leaderless()));
     assert_eq!(diagnosis.verdict.primary, Some(Code::new("net.partition")));
 
-    // Without the other members, the leader itself may have stalled.
+    // Without the other members, they may all have failed instead.
     let alone = recording("db-2", 600, 2, |second| during(is_fault(second), leaderless()));
     let diagnosis = diagnose_files(&[alone, ("terminal.txt".into(), ALL_HEALTHY.to_owned())]);
+    assert_eq!(only_pattern(&diagnosis).kind, "network-loss");
+    assert_eq!(diagnosis.verdict.confidence, Confidence::Low);
+
+    // A short time without a leader also follows a stall of the leader.
+    let short = recording("db-2", 600, 2, |second| during(second % 120 == 60, leaderless()));
+    let diagnosis = diagnose_files(&[short, ("terminal.txt".into(), ALL_HEALTHY.to_owned())]);
     assert_eq!((only_pattern(&diagnosis).kind, diagnosis.verdict.primary), ("election", None));
+    assert_eq!(diagnosis.undecided.first().unwrap().ask, "etcd-triage collect --watch");
 }
 
 #[test]
