@@ -56,7 +56,7 @@ enum RedactKind {
     Ips,
     /// Names of hosts and domains
     Hosts,
-    /// Names of etcd's members; prefixes of keys and their writers
+    /// Names of etcd's members; prefixes of keys and their writers; recorded programs and pods
     Names,
 }
 
@@ -65,7 +65,7 @@ impl RedactKind {
         match self {
             Self::Ips => &[Hide::Addresses],
             Self::Hosts => &[Hide::Hosts],
-            Self::Names => &[Hide::Names, Hide::KeyNames],
+            Self::Names => &[Hide::Names, Hide::KeyNames, Hide::JobNames],
         }
     }
 }

@@ -14,11 +14,14 @@ use super::{
 };
 use crate::{
     bundle::{DROPPED, MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile},
-    redact::{Masks, detect_secret, detect_secret_in_figure, is_figures_file},
+    redact::{Content, Masks, detect_secret},
 };
 
 /// The folder for the figures of a member's files, below that of its node.
 const MEMBER_FILES: &str = "/files/member/";
+
+/// The folder for the files about the past, below that of their node.
+const HISTORY: &str = "/history/";
 
 /// The options for dropping files and masking names.
 #[derive(Clone, Debug, Default)]
@@ -118,13 +121,18 @@ fn masks(job: &Job, spool: &Spool, manifest: &Manifest) -> io::Result<Option<Mas
     masks.learn_host(&job.host);
     masks.learn_host(&manifest.host);
     manifest.rows.iter().for_each(|row| masks.learn(row.path.as_bytes()));
+    for row in manifest.rows.iter().filter(|row| row.kind == "journal") {
+        row.argv
+            .iter()
+            .skip_while(|word| *word != "-u")
+            .skip(1)
+            .take(1)
+            .for_each(|unit| masks.keep_unit(unit));
+    }
     for path in manifest.rows.iter().flat_map(files) {
+        let content = Content::of(&path);
         spool.lines(&path, |line| {
-            if is_figures_file(&path) {
-                masks.learn_figure(line)
-            } else {
-                masks.learn(line)
-            }
+            masks.learn_in(content, line);
             ControlFlow::Continue(())
         })?;
     }
@@ -176,9 +184,13 @@ fn destination(masks: &Masks, word: &str) -> String {
 /// Masks a row's path. A file that is named after a URL gets the name of the masked URL, because
 /// an IPv6 address is not recognised with underscores for its colons.
 fn masked_path(masks: &Masks, row: &Row) -> String {
-    // The names of etcd's own files tell their purpose, whatever a host is called.
+    // The names of etcd's own files and of those about the past tell their purpose, whatever a host
+    // is called.
     if let Some((node, name)) = split_member_file(row) {
         return format!("{}{MEMBER_FILES}{name}", mask_text(masks, node));
+    }
+    if let Some((node, name)) = row.path.rsplit_once(HISTORY).filter(|_| row.kind == "history") {
+        return format!("{}{HISTORY}{name}", mask_text(masks, node));
     }
     let by_url = |word: &String| {
         let (_, rest) = word.split_once("://[")?;
@@ -202,10 +214,9 @@ fn mask(masks: &Masks, spool: &Spool, manifest: &mut Manifest) -> io::Result<()>
         let from = std::mem::replace(&mut row.path, to);
         let counts = &mut row.redactions;
         if row.bytes.is_some() {
-            let is_figures = is_figures_file(&from);
-            let (bytes, sha256) = spool.rewrite(&from, &row.path, |line| {
-                if is_figures { masks.mask_figure(line, counts) } else { masks.mask(line, counts) }
-            })?;
+            let content = Content::of(&from);
+            let (bytes, sha256) =
+                spool.rewrite(&from, &row.path, |line| masks.mask_in(content, line, counts))?;
             (row.bytes, row.sha256) = (Some(bytes), Some(sha256));
         }
         if row.stderr.is_some() {
@@ -224,11 +235,10 @@ fn scan(spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
     for row in &mut manifest.rows {
         for path in files(row) {
             let (mut number, mut found) = (0_u64, None);
-            let detect =
-                if is_figures_file(&path) { detect_secret_in_figure } else { detect_secret };
+            let content = Content::of(&path);
             spool.lines(&path, |line| {
                 number += 1;
-                found = detect(line);
+                found = content.detect_secret(line);
                 if found.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
             })?;
             if let Some(detector) = found {

@@ -4,6 +4,7 @@
 mod base64;
 mod commands;
 mod config;
+mod content;
 mod cut;
 mod detect;
 mod echoed;
@@ -33,6 +34,7 @@ use aho_corasick::{AhoCorasick, AhoCorasickKind, Input, MatchKind};
 
 pub(crate) use commands::COMMANDS;
 pub(crate) use config::{ConfigFilter, SETTINGS};
+pub use content::Content;
 use cut::Cut;
 pub use detect::detect_secret;
 pub use figures::detect_secret_in_figure;

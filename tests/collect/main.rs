@@ -17,6 +17,7 @@ mod members;
 #[path = "../support/program.rs"]
 mod program;
 mod prometheus;
+mod ring;
 mod script;
 #[path = "../support/secrets.rs"]
 mod secrets;

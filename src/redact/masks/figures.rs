@@ -121,8 +121,7 @@ impl KeyNames {
         [&self.prefixes, &self.groups, &self.writers]
     }
 
-    /// Returns the name behind a pseudonym. Any client of etcd can choose it, so characters that a
-    /// terminal, a shell, JSON or HTML would interpret are written as in a URL.
+    /// Returns the name behind a pseudonym. Any client of etcd can choose it.
     pub(super) fn real_name(&self, pseudonym: &str) -> Option<String> {
         let in_table = |table: &'_ BTreeMap<String, String>| {
             table.iter().find(|(_, with)| *with == pseudonym).map(|(real, _)| real.clone())
@@ -130,13 +129,7 @@ impl KeyNames {
         let resource = |listed: String| listed.rsplit('/').next().unwrap_or_default().to_owned();
         let real = in_table(&self.prefixes).map(resource);
         let real = real.or_else(|| in_table(&self.groups)).or_else(|| in_table(&self.writers))?;
-        let written = |c: char| {
-            if c.is_alphanumeric() || "._-:@+=/,".contains(c) {
-                return c.to_string();
-            }
-            c.to_string().bytes().map(|byte| format!("%{byte:02X}")).collect()
-        };
-        Some(real.chars().map(written).collect())
+        Some(words::percent_encoded(&real))
     }
 }
 

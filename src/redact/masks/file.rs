@@ -27,6 +27,8 @@ struct Map {
     groups: BTreeMap<String, String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     writers: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    jobs: BTreeMap<String, String>,
 }
 
 /// A failure to read a pseudonym map.
@@ -59,6 +61,7 @@ impl Masks {
             prefixes: self.keys.prefixes.clone(),
             groups: self.keys.groups.clone(),
             writers: self.keys.writers.clone(),
+            jobs: self.jobs.stems.clone(),
         };
         Ok(serde_json::to_string_pretty(&map)? + "\n")
     }
@@ -77,8 +80,8 @@ impl Masks {
             Self { hosts: map.hosts, domains: map.domains, names: map.names, ..Self::default() };
         let mut seen = std::collections::BTreeSet::new();
         (masks.keys.prefixes, masks.keys.groups) = (map.prefixes, map.groups);
-        masks.keys.writers = map.writers;
-        let tables = [&masks.hosts, &masks.domains, &masks.names].into_iter();
+        (masks.keys.writers, masks.jobs.stems) = (map.writers, map.jobs);
+        let tables = [&masks.hosts, &masks.domains, &masks.names, &masks.jobs.stems].into_iter();
         for with in tables.chain(masks.keys.tables()).flat_map(BTreeMap::values) {
             if !words::is_pseudonym(with) || !seen.insert(with) {
                 return Err(MapError::Ambiguous(with.clone()));

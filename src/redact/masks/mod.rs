@@ -4,6 +4,8 @@
 mod addresses;
 mod figures;
 mod file;
+mod history;
+mod jobs;
 mod places;
 mod words;
 
@@ -21,6 +23,7 @@ use aho_corasick::AhoCorasick;
 use addresses::Addresses;
 use figures::KeyNames;
 pub use file::MapError;
+use jobs::JobNames;
 use places::NameKind;
 
 /// The maximum number of hosts, of domains and of members that get a pseudonym. Further names stay
@@ -39,6 +42,8 @@ pub enum Hide {
     /// Prefixes of keys, their API groups and their writers, as the figures of a database name
     /// them.
     KeyNames,
+    /// The site's own programs, units and pods, as the files about the past name them.
+    JobNames,
 }
 
 impl Hide {
@@ -49,6 +54,7 @@ impl Hide {
             Self::Hosts => "host name",
             Self::Names => "member name",
             Self::KeyNames => "prefix or writer",
+            Self::JobNames => "program, unit or pod",
         }
     }
 }
@@ -64,6 +70,7 @@ impl Hide {
 ///   or 64 bits. Loopback, link-local, multicast and unspecified addresses are kept.
 /// - In figures, a prefix becomes `prefix-1`, an API group `api-group-1.example` and a writer
 ///   `key-writer-1`. The built-in resources of Kubernetes are kept.
+/// - A program, unit or pod becomes `job-name-1`. Those that any site has are kept.
 /// - Pseudonyms that were assigned together sort like the real names, so a report keeps its row
 ///   order.
 /// - Text that looks like a pseudonym is kept, so masking again, with any table, changes nothing.
@@ -75,6 +82,7 @@ pub struct Masks {
     domains: BTreeMap<String, String>,
     names: BTreeMap<String, String>,
     keys: KeyNames,
+    jobs: JobNames,
     /// Strings in the evidence that already look like pseudonyms. They are never assigned.
     taken: BTreeSet<String>,
     new_hosts: BTreeSet<String>,
@@ -190,6 +198,7 @@ impl Masks {
         names.retain(|name| !self.is_covered_by_host(name));
         number(&mut self.names, names, |n| format!("member-{n}"), &taken);
         self.keys.assign_pseudonyms(&taken);
+        self.jobs.assign_pseudonyms(&taken);
         self.taken = taken;
         self.search = self.search();
     }
@@ -237,6 +246,7 @@ impl Masks {
             .chain(domains)
             .chain(distinctive_names(&self.names, Hide::Names))
             .chain(self.keys.words().into_iter().map(|(word, with)| (word, (with, Hide::KeyNames))))
+            .chain(self.jobs.words().into_iter().map(|(word, with)| (word, (with, Hide::JobNames))))
             .filter(|(_, (_, h))| self.hides.contains(h))
             .unzip();
         let words = AhoCorasick::builder().ascii_case_insensitive(true).build(words).ok()?;
@@ -334,6 +344,8 @@ impl Masks {
                 swaps.push((span, real.clone(), Hide::Hosts));
             } else if let Some(real) = self.keys.real_name(word) {
                 swaps.push((span, real, Hide::KeyNames));
+            } else if let Some(real) = self.jobs.real_name(word) {
+                swaps.push((span, real, Hide::JobNames));
             }
         });
         apply_replacements(line, swaps)

@@ -24,8 +24,8 @@ const PUBLIC: &str = "members members-http members-metrics members-peer localhos
     openshift.com suse.com fedoraproject.org googleapis.com metadata.google.internal";
 
 /// The prefixes of pseudonyms, which are followed by digits.
-const PSEUDONYM_PREFIXES: [&str; 6] =
-    ["host-", "site-", "member-", "prefix-", "api-group-", "key-writer-"];
+const PSEUDONYM_PREFIXES: [&str; 7] =
+    ["host-", "site-", "member-", "prefix-", "api-group-", "key-writer-", "job-name-"];
 
 /// The suffix of the pseudonyms of domains and API groups.
 const DOMAIN_SUFFIX: &str = ".example";
@@ -111,6 +111,18 @@ pub(super) fn pseudonym_spans(line: &[u8], mut take: impl FnMut(Range<usize>)) {
             take(found.start()..end);
         }
     }
+}
+
+/// Returns a name in which the characters that a terminal, a shell, JSON or HTML would interpret are
+/// written as in a URL.
+pub(super) fn percent_encoded(name: &str) -> String {
+    let written = |c: char| {
+        if c.is_alphanumeric() || "._-:@+=/,".contains(c) {
+            return c.to_string();
+        }
+        c.to_string().bytes().map(|byte| format!("%{byte:02X}")).collect()
+    };
+    name.chars().map(written).collect()
 }
 
 /// Whether a name is long and distinctive enough to be replaced wherever it occurs as a word.

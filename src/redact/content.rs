@@ -1,0 +1,47 @@
+//! The kinds of files in a bundle whose lines are checked and masked in a way of their own.
+
+use super::{
+    detect_secret, detect_secret_in_figure, detect_secret_in_recording, is_figures_file,
+    is_recording_file,
+};
+
+/// What a file of a bundle holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Content {
+    /// Any text.
+    Text,
+    /// The figures of one of etcd's own files.
+    Figures,
+    /// Measurements over time.
+    Recording,
+    /// What the recorder saw around a trigger.
+    Capture,
+    /// The runs of cron jobs and units, or the list of timers.
+    Jobs,
+    /// The output of `sadf -d`.
+    Sar,
+}
+
+impl Content {
+    /// Returns the content of the file with this path in a bundle.
+    pub fn of(path: &str) -> Self {
+        let below_node = path.splitn(3, '/').nth(2).unwrap_or_default();
+        match below_node.strip_prefix("history/") {
+            _ if is_figures_file(path) => Self::Figures,
+            _ if is_recording_file(path) => Self::Recording,
+            Some(name) if name.starts_with("captures/") => Self::Capture,
+            Some(name) if name.starts_with("jobs") => Self::Jobs,
+            Some(name) if name.starts_with("sar") => Self::Sar,
+            _ => Self::Text,
+        }
+    }
+
+    /// Returns the name of the first detector that finds a secret in a line of such a file.
+    pub fn detect_secret(self, line: &[u8]) -> Option<&'static str> {
+        match self {
+            Self::Figures => detect_secret_in_figure(line),
+            Self::Recording => detect_secret_in_recording(line),
+            Self::Text | Self::Capture | Self::Jobs | Self::Sar => detect_secret(line),
+        }
+    }
+}
