@@ -5,7 +5,7 @@
 
 use std::{
     fs::File,
-    io::{self, Read},
+    io::{self, BufRead, BufReader, Read},
     os::unix::fs::{FileExt, MetadataExt},
 };
 
@@ -18,6 +18,9 @@ use super::{
 
 /// A recording is finished after this time.
 const RECORDING_MS: u64 = 3_600_000;
+
+/// The header and the names of the columns take about 1 kB.
+const MAX_BEGINNING_BYTES: u64 = 16 << 10;
 
 /// Names that are tried if foreign files have taken the first.
 const NAME_ATTEMPTS: i64 = 8;
@@ -60,12 +63,15 @@ impl RecordingFile {
         Ok(created)
     }
 
-    /// Continues the newest recording if it has this beginning. Its last line may be torn.
-    pub(super) fn resume(folder: &Folder, sizes: Sizes, beginning: &str) -> Option<Self> {
+    /// Continues the newest recording, whose last line may be torn, if it has the columns of
+    /// `beginning`. Also returns whether it has the same header.
+    pub(super) fn resume(folder: &Folder, sizes: Sizes, beginning: &str) -> Option<(Self, bool)> {
         let name = newest(folder).filter(|name| name.kind == Kind::Plain)?;
-        let mut file = folder.open_file(&name.text(), OFlags::RDWR).ok()?;
-        let mut found = vec![0; beginning.len()];
-        file.read_exact(&mut found).ok().filter(|()| found == beginning.as_bytes())?;
+        let file = folder.open_file(&name.text(), OFlags::RDWR).ok()?;
+        let mut lines = BufReader::new((&file).take(MAX_BEGINNING_BYTES)).lines();
+        let (header, columns) = beginning.trim_end().split_once('\n')?;
+        let has_same_header = lines.next()?.ok()? == header;
+        lines.next()?.ok().filter(|line| line == columns)?;
         let stat = file.metadata().ok()?;
         let (length, allocated) = (stat.len(), stat.blocks().saturating_mul(512));
         let mut last = [0];
@@ -75,7 +81,7 @@ impl RecordingFile {
         if last != *b"\n" {
             resumed.append(folder, "\n").ok()?;
         }
-        Some(resumed)
+        Some((resumed, has_same_header))
     }
 
     /// Whether a row of this time belongs in a new file.

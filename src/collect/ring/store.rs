@@ -77,7 +77,11 @@ impl Store {
             problem: None,
         };
         let beginning = store.text_of(&[Record::Header(store.header.clone())]);
-        store.current = RecordingFile::resume(&store.folder, store.sizes, &beginning);
+        // Even under another header, the old file may have the only space on a full disk.
+        if let Some((file, is_same)) = RecordingFile::resume(&store.folder, store.sizes, &beginning)
+        {
+            (store.current, store.has_new_header) = (Some(file), !is_same);
+        }
         store.append(vec![note(now_ms, if has_rebooted { Note::REBOOTED } else { Note::STARTED })]);
         Ok(store)
     }
