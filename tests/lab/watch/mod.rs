@@ -11,6 +11,7 @@ mod judge;
 mod lot;
 mod play;
 mod prometheus;
+mod survival;
 mod truth;
 
 use std::{
