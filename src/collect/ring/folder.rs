@@ -119,6 +119,8 @@ pub(super) struct Listed {
     pub name: Name,
     /// The space that it takes on the disk.
     pub bytes: u64,
+    /// Its length, without the space that is allocated ahead.
+    pub length: u64,
 }
 
 /// An open folder in which only its owner can create files.
@@ -195,7 +197,8 @@ impl Folder {
             let name = Name::parse(entry.file_name().to_str().ok()?)?;
             let stat = fs::statat(&self.fd, entry.file_name(), AtFlags::SYMLINK_NOFOLLOW).ok()?;
             let bytes = u64::try_from(stat.st_size.max(stat.st_blocks.saturating_mul(512))).ok()?;
-            self.is_own(&stat).then_some(Listed { name, bytes })
+            let length = u64::try_from(stat.st_size).ok()?;
+            self.is_own(&stat).then_some(Listed { name, bytes, length })
         });
         let mut files: Vec<Listed> = listed.collect();
         files.sort_by_key(|file| file.name);

@@ -74,7 +74,7 @@ pub enum RingError {
 /// The condition of a ring after its last write.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Health {
-    /// The space that it takes on the disk.
+    /// The size of its files.
     pub bytes: u64,
     /// The number of captures on the disk.
     pub captures: usize,

@@ -143,7 +143,7 @@ impl Store {
     pub(super) fn health(&self) -> Health {
         let files = self.folder.list();
         Health {
-            bytes: files.iter().map(|file| file.bytes).fold(0, u64::saturating_add),
+            bytes: files.iter().map(|file| file.length).fold(0, u64::saturating_add),
             captures: files.iter().filter(|file| file.name.is_capture()).count(),
             waiting_rows: self.waiting.iter().filter(|record| is_row(record)).count(),
             problem: self.problem.clone(),
