@@ -38,9 +38,13 @@ pub fn default_folder(data_dir: Option<&Path>) -> PathBuf {
     let disk_of = |path: &Path| fs::stat(path).ok().map(|stat| stat.st_dev);
     let of_etcd = data_dir.and_then(disk_of);
     let rank = |folder: &PathBuf| {
-        let has_ring = Folder::open(folder).is_ok_and(|it| it.is_mine() && !it.list().is_empty());
+        let own = Folder::open(folder).ok().filter(Folder::is_mine);
         let parent = folder.parent().unwrap_or(folder);
-        (!has_ring, fs::access(parent, fs::Access::WRITE_OK).is_err(), disk_of(parent) == of_etcd)
+        // Another user may have taken the name in `/var/tmp`.
+        let is_free =
+            fs::lstat(folder).is_err() && fs::access(parent, fs::Access::WRITE_OK).is_ok();
+        let is_usable = own.is_some() || is_free;
+        (own.is_none_or(|own| own.list().is_empty()), !is_usable, disk_of(parent) == of_etcd)
     };
     default_folders().into_iter().min_by_key(rank).unwrap_or_default()
 }

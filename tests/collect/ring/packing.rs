@@ -79,7 +79,7 @@ fn the_program_the_script_and_ssh_pack_the_same_files_of_a_running_ring() {
     assert_eq!(outline(&site.text(FILES[3])), ["3600", "7200"]);
     assert_eq!(site.text(FILES[0]), CAPTURE);
     let (manifest, _) = site.take();
-    assert_eq!(manifest["format"], "etcd-triage/bundle/1");
+    assert_eq!(manifest["format"], "etcd-triage/bundle/1.0");
     let by_program = listed(&manifest, manifest["host"].as_str().unwrap());
     assert_eq!(by_program.iter().map(|(name, _)| name).collect::<Vec<_>>(), FILES);
     assert_eq!(listed(&manifest, "db-2"), by_program);
