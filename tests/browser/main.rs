@@ -51,7 +51,22 @@ fn synthetic_evidence(at: &Path) -> PathBuf {
     let node = folder.join("nodes").join(format!("数据库一号-{}", "n".repeat(60)));
     std::fs::create_dir_all(&node).expect("a folder for evidence can be made");
     std::fs::write(node.join("<script>磁盘.log"), log).expect("evidence can be written");
+    std::fs::write(node.join("watch.recording"), recording()).expect("evidence can be written");
     folder
+}
+
+/// Returns an hour of a recording with one stall and one gap, so that the page has charts.
+fn recording() -> String {
+    let host = format!("数据库一号-{}", "n".repeat(60));
+    let header =
+        format!(r#"{{"origin":"watch","host":"{host}","step_ms":10000,"max_distance_ms":30000}}"#);
+    let mut text = format!("etcd-triage recording {header}\n");
+    text += "signals up is_leader fsyncs fsync_ms fsyncs_over_1024ms ;\n";
+    for row in (0..100_i64).chain(200..360) {
+        let (at_ms, stalls) = (1_795_360_000_000 + row * 10_000, i64::from(row >= 300));
+        text += &format!("= {at_ms} 1 1 {} {} {stalls} ;\n", row * 50, row * 100 + stalls * 3000);
+    }
+    text
 }
 
 fn find_on_path(names: &[&str]) -> Option<PathBuf> {

@@ -25,6 +25,9 @@ const MAX_ROWS: usize = 4;
 /// Maximum width of the names in a caption. Longer ones give way to "etcd" or "peers".
 const MAX_NAMES_COLUMNS: usize = 20;
 
+/// Equal captions within this time are one event: etcd logs several lines for a single start.
+const SAME_EVENT_US: u64 = 1_000_000;
+
 /// The events that share one mark, oldest first, and its position in percent of the width.
 pub(super) struct Slot<'e> {
     pub(super) x: f64,
@@ -42,6 +45,8 @@ pub(super) struct Caption {
     pub(super) row: usize,
     /// Whether the text ends at the mark, because there is no room to its right.
     pub(super) is_leftward: bool,
+    /// The time of the first event, in microseconds from the start of the axis.
+    at_us: u64,
     importance: Importance,
     /// A second start or stop is news, and not a repetition of the first.
     is_start_or_stop: bool,
@@ -61,6 +66,10 @@ pub(super) fn importance(event: &Event, weight: u8) -> Importance {
 /// are left out first, and then the least important ones.
 pub(super) fn arrange(report: &Report<'_>, slots: &[Slot<'_>], pixels: f64) -> Vec<Caption> {
     let mut all: Vec<Caption> = slots.iter().flat_map(|slot| of_slot(report, slot)).collect();
+    all.dedup_by(|next, last| {
+        let is_soon = next.at_us.abs_diff(last.at_us) < SAME_EVENT_US;
+        is_soon && next.text == last.text
+    });
     all.iter_mut().enumerate().for_each(|(order, caption)| caption.order = order);
     let is_repeated = |it: &Caption| all.iter().take(it.order).any(|other| other.text == it.text);
     let mut wanted: Vec<&Caption> = all.iter().collect();
@@ -97,6 +106,7 @@ fn of_slot(report: &Report<'_>, slot: &Slot<'_>) -> Vec<Caption> {
             weight,
             row: 0,
             is_leftward: false,
+            at_us: first.elapsed_us.unwrap_or_default(),
             importance: importance(first, weight),
             is_start_or_stop: matches!(first.kind, "start" | "stop"),
             order,

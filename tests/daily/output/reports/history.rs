@@ -156,7 +156,7 @@ fn the_page_names_peaks_episodes_limits_and_gaps() {
     let page = html_text(&diagnosis);
     for words in [
         "WAL fsync peak ≥ 4 s on db-2 recommended p99: 10 ms",
-        "disk stall on db-2 1 episode",
+        "disk stall (db-2) 1 episode",
         "Role leader follower not recorded",
         "\nnot recorded\n",
     ] {
