@@ -1,11 +1,7 @@
 //! Tests the ring of `collect --watch`: its files, and their way into a bundle. `tests/lab/watch`
 //! kills a real recorder and fills its disk.
 
-#![expect(
-    clippy::unwrap_used,
-    clippy::indexing_slicing,
-    reason = "what fails here fails the test, with its place"
-)]
+#![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
 
 mod packing;
 mod writing;
