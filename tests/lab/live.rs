@@ -60,7 +60,7 @@ fn stdout(output: &Output) -> String {
 
 /// Starts a cluster that requires client certificates and collects on one node. The diagnosis must
 /// be the same on the node and in isolation.
-fn check_healthy_cluster(plan: Plan) {
+fn check_healthy_cluster(plan: Plan) -> Cluster {
     let cluster = Cluster::start(plan, &mut Dice::new(21));
     cluster.await_all();
     let node = &cluster.members[1].node;
@@ -86,6 +86,17 @@ fn check_healthy_cluster(plan: Plan) {
     let is_old = plan.version.starts_with("3.3");
     let expected = if is_old { "collected" } else { "skipped" };
     assert_eq!(state(&manifest(&bundle), "etcdctl/cluster-health.txt"), expected);
+    cluster
+}
+
+/// A short `collect --watch` must end in a bundle with a series of the node's member.
+fn check_short_watch(node: &Node) {
+    let (_, bundle) = run_collect(node, &["--watch", "5s", "--interval", "1s"]);
+    let history = &analyze_isolated(&bundle).0["history"];
+    let series = &history["sources"][0];
+    assert_eq!(series["origin"], "watch", "{history:#}");
+    assert_eq!(series["member"], node.name(), "{history:#}");
+    assert!(series["from"].as_str() < series["to"].as_str(), "{history:#}");
 }
 
 #[test]
@@ -102,8 +113,9 @@ fn a_healthy_3_4_cluster_with_tls_gets_the_same_diagnosis_anywhere() {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_healthy_3_5_1_cluster_with_tls_gets_the_same_diagnosis_anywhere() {
-    check_healthy_cluster(Plan::of("3.5.1").tls());
+fn a_healthy_3_5_1_cluster_with_tls_gets_the_same_diagnosis_anywhere_and_can_be_watched() {
+    let cluster = check_healthy_cluster(Plan::of("3.5.1").tls());
+    check_short_watch(&cluster.members[1].node);
 }
 
 #[test]

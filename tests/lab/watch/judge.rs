@@ -30,6 +30,7 @@ type Check = (&'static str, bool);
 
 const ALL_RIGHT: &str = "cause, member, period and neighbour";
 const NO_EPISODE: &str = "quiet run without an episode";
+const NO_ALARM: &str = "quiet run without an alarm";
 const NO_INNOCENT: &str = "no wrong suspect";
 const NOT_HEALTHY: &str = "fault not called healthy";
 
@@ -72,7 +73,7 @@ impl Tally {
         assert!(!self.0.is_empty(), "no run was judged");
         for (&(view, name), &(passed, judged)) in &self.0 {
             let percent = match (view, name) {
-                (_, NO_EPISODE | NO_INNOCENT) | (View::All, NOT_HEALTHY) => 100,
+                (_, NO_EPISODE | NO_ALARM | NO_INNOCENT) | (View::All, NOT_HEALTHY) => 100,
                 (View::All, ALL_RIGHT | "verdict") => 90,
                 _ => 0,
             };
@@ -117,6 +118,8 @@ fn checks(truth: &Truth, view: View, report: &Value) -> Vec<Check> {
             // A diagnosis that has read no series has no episode either.
             let has_read_all = list(&report["history"]["sources"]).len() >= truth.members.len();
             checks.push((NO_EPISODE, has_read_all && patterns.is_empty()));
+            let status = report["verdict"]["status"].as_str();
+            checks.push((NO_ALARM, matches!(status, Some("healthy" | "unknown"))));
         }
     }
     checks

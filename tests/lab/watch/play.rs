@@ -17,7 +17,7 @@ use super::{
     truth::{Member, PROMETHEUS_BUNDLE, Truth},
 };
 use crate::{
-    cluster::Cluster,
+    cluster::{Cluster, DATA},
     dice::Dice,
     journal::now_us,
     plan::Plan,
@@ -88,13 +88,15 @@ pub(super) fn record(run: &Run, folder: &Path, setup: &Mutex<()>) {
         load: load.split(' ').next().unwrap_or_default().to_owned(),
         slow_writes: clients.slow_writes(),
     };
-    truth.write(folder);
-    println!("{}", truth.summary());
     if prometheus.is_some() {
+        // Every node has a folder for etcd's data, which a host without etcd would not have.
+        client_host.node.must(&["rmdir", DATA]);
         bring_program(&client_host.node);
         let flags = format!("--prometheus http://{}", prometheus::ADDRESS);
         collect(&client_host, &flags, 0, &folder.join(PROMETHEUS_BUNDLE));
     }
+    truth.write(folder);
+    println!("{}", truth.summary());
 }
 
 /// Runs `collect`, which waits for `secs` before it collects. Stores its bundle and its output.
