@@ -4,3 +4,4 @@ mod cli;
 mod each;
 mod plan;
 mod released;
+mod watch;
