@@ -70,9 +70,11 @@ pub(super) fn run(
     // A mistake in the flags of the final collection must show now, and not in two weeks.
     let stop = Stop::within(arguments.deadline);
     let (site, options, job, _) = prepare_or_report(arguments, None, words, &stop, output)?;
-    let member = Member::find(&site, &options)
-        .map_err(|why| output.usage_error(describe_refusal(&why, words)))?;
     let given = arguments.recording.watch_dir.clone();
+    let is_unfinished =
+        |folder: &PathBuf| ring::status(folder).is_ok_and(|it| it.ends_ms.is_some());
+    let member = Member::find(&site, &options, given.as_ref().is_some_and(is_unfinished))
+        .map_err(|why| output.usage_error(describe_refusal(&why, words)))?;
     let folder = given.unwrap_or_else(|| ring::default_folder(member.folder.as_deref()));
     let folder = std::path::absolute(&folder).unwrap_or(folder);
     let kept = ring::status(&folder).map_err(|error| output.usage_error(error))?;
@@ -83,7 +85,10 @@ pub(super) fn run(
             return Err(output.usage_error(TOO_LONG));
         }
         End::At(at) => at.as_millisecond(),
-        End::After(length) => kept.ends_ms.filter(|at| *at > now_ms).unwrap_or(now_ms + ms(length)),
+        End::After(length) => kept
+            .ends_ms
+            .filter(|at| *at > now_ms)
+            .unwrap_or((now_ms + ms(length) + 500) / 1000 * 1000),
     };
     let is_continued = kept.ends_ms == Some(ends_ms);
     let began_ms = kept.began_ms.filter(|_| is_continued).unwrap_or(now_ms);
@@ -99,7 +104,7 @@ pub(super) fn run(
         return Ok(Exit::Ok);
     }
     if arguments.dry_run {
-        let command = redacted(&member.request_words().join(" "));
+        let command = redacted(&systemd::for_shell(member.request_words()));
         let values = values.into_iter().chain([("command", command)]).collect();
         output.data(|out| writeln!(out, "{}\n", fill(words.watch.dry, &values)))?;
         return collect_once(arguments, Some(&watched), words, output);
@@ -118,7 +123,7 @@ pub(super) fn run(
     }
     let say = |sentence: &str| output.progress(&fill(sentence, &values));
     say(if is_continued { words.watch.continues } else { words.watch.begins });
-    warn(&recorder, pid, failure, &words.watch, output);
+    warn(&recorder, pid, failure.map(|why| words.translate(&why)), &words.watch, output);
     print_hints(arguments, (&site, &watched), ends_ms, &words.watch, output);
 
     let mut progress = Progress::new(&ring, ends_ms, words, output);

@@ -12,7 +12,6 @@ use crate::{
     cli::output::Output,
     collect::{now, ring::Ring, watch::Report},
     recording::{Trigger, Triggers},
-    render::units::bytes,
     words::{Values, Words, fill},
 };
 
@@ -61,7 +60,9 @@ impl<'a> Progress<'a> {
     pub(super) fn show(&mut self, report: Report) {
         let words = &self.words.watch;
         match report {
-            Report::NoAnswer(why) => self.print(words.no_answer, [("why", redacted(&why))]),
+            Report::NoAnswer(why) => {
+                self.print(words.no_answer, [("why", redacted(&self.words.translate(&why)))]);
+            }
             Report::AnswersAgain => self.print(words.answers, []),
             Report::Found(pid) => self.print(words.found, [("pid", pid.to_string())]),
             Report::Sampled { at_ms, triggers, is_in_episode } => {
@@ -112,7 +113,7 @@ impl<'a> Progress<'a> {
         self.samples += 1;
         let mut values = Values::from([
             ("left", time_left(self.ends_ms - at_ms)),
-            ("size", bytes(health.bytes)),
+            ("n", self.samples.to_string()),
             ("caught", self.caught()),
         ]);
         if is_in_foreground() {

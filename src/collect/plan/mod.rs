@@ -201,6 +201,21 @@ impl Plan {
         }
     }
 
+    /// Returns only the step that requests the member's metrics. Unlike [`Self::new`], this looks at
+    /// no process besides those of `site`.
+    pub(super) fn metrics_step(site: &Site, options: &Options) -> Option<Step> {
+        let host = Host {
+            site,
+            options,
+            connection: Connection::new(site, options, &mut Vec::new()),
+            has_other_clusters: false,
+            data_dir: None,
+            own_logs: Vec::new(),
+            api_server: None,
+        };
+        table::steps(options, &host).into_iter().find(|step| step.path == "metrics/1.prom")
+    }
+
     /// Builds the plan for a host.
     pub fn new(site: &Site, options: &Options) -> Self {
         let (site, others) =

@@ -50,11 +50,12 @@ pub struct Member {
 }
 
 impl Member {
-    /// Finds the member as an ordinary collection does.
+    /// Finds the member as an ordinary collection does. With `is_expected`, the host is known to
+    /// have a member, which may not have started yet after a reboot.
     ///
     /// # Errors
     /// Fails if this host has no member, or if its metrics cannot be requested.
-    pub fn find(site: &Site, options: &Options) -> Result<Self, Unwatchable> {
+    pub fn find(site: &Site, options: &Options, is_expected: bool) -> Result<Self, Unwatchable> {
         let endpoints = options.endpoints.as_ref().map(|found| found.value.as_str());
         let (mut site, others) = site.serving(endpoints);
         site.processes.truncate(1);
@@ -69,6 +70,7 @@ impl Member {
             });
             match own {
                 Some(url) => given.value = url.to_owned(),
+                None if site.processes.is_empty() && is_expected => {}
                 None if site.processes.is_empty() => {
                     return Err(Unwatchable::OtherHost(given.value.clone()));
                 }
@@ -80,7 +82,7 @@ impl Member {
         let folder = options.wal_dir.clone().or_else(wal_dir).or(options.data_dir.clone());
         let folder = folder.or_else(data_dir).map(PathBuf::from);
         let pid = site.processes.first().map(|process| process.pid);
-        if pid.is_none() && folder.is_none() && options.endpoints.is_none() {
+        if !is_expected && pid.is_none() && folder.is_none() && options.endpoints.is_none() {
             return Err(Unwatchable::NoEtcd);
         }
         let timeout = options.command_timeout.max(PATIENT_TIMEOUT);
@@ -92,7 +94,11 @@ impl Member {
 
     /// Finds the member's new process. Its address and the paths into its container may have changed.
     pub(super) fn find_again(&self) -> Option<Self> {
-        Self::find(&self.site.after_restart(), &self.options).ok().filter(|it| it.pid.is_some())
+        let site = self.site.after_restart();
+        let endpoints = self.options.endpoints.as_ref().map(|found| found.value.as_str());
+        // Without a process, the search for a data directory would read the disks.
+        site.serving(endpoints).0.processes.first()?;
+        Self::find(&site, &self.options, true).ok()
     }
 
     /// Returns the words of the command that requests the metrics.
@@ -146,9 +152,7 @@ fn is_local(site: &Site, url: &str) -> bool {
 
 /// Returns the command with which an ordinary collection requests the metrics.
 fn request(site: &Site, options: &Options) -> Result<Command, Unwatchable> {
-    let steps = Plan::new(site, options).steps;
-    let step = steps.into_iter().find(|step| step.path == "metrics/1.prom");
-    let step = step.ok_or(Unwatchable::NoEtcd)?;
+    let step = Plan::metrics_step(site, options).ok_or(Unwatchable::NoEtcd)?;
     match (step.denied, step.action) {
         (Some(why), _) => Err(Unwatchable::Refused(why)),
         (None, StepAction::Nothing { why, .. }) => Err(Unwatchable::Refused(why.into_owned())),

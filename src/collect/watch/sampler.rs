@@ -4,6 +4,7 @@
 
 use std::{
     sync::mpsc::SyncSender,
+    thread,
     time::{Duration, Instant},
 };
 
@@ -24,6 +25,12 @@ const STEP: Duration = Duration::from_millis(STEP_MS);
 
 /// The time between two checks for new processes, a paused etcd and signals.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
+
+/// The time within which a signal's handler has run.
+const SIGNAL_DELIVERY: Duration = Duration::from_millis(20);
+
+/// A process that may be the member, but could not be used, is examined again after this many samples.
+const SAMPLES_BETWEEN_SEARCHES: u64 = 15;
 
 /// Triggers belong to one episode unless this many quiet samples, or 10 s, lie between them.
 const QUIET_SAMPLES_BETWEEN_EPISODES: u64 = 5;
@@ -48,6 +55,7 @@ pub(super) struct Sampler<'a> {
     thinning: Thinning,
     /// The processes that were last examined for being the member.
     candidates: Vec<u32>,
+    samples_without_process: u64,
     quiet_samples: u64,
 }
 
@@ -67,6 +75,7 @@ impl<'a> Sampler<'a> {
             differences: Differences::new(MAX_DISTANCE_MS),
             thinning: Thinning::default(),
             candidates: Vec::new(),
+            samples_without_process: 0,
             quiet_samples: QUIET_SAMPLES_BETWEEN_EPISODES,
         }
     }
@@ -81,22 +90,32 @@ impl<'a> Sampler<'a> {
                 break ending;
             }
             let began = Instant::now();
-            let Some(late) = began.checked_duration_since(due) else {
-                let sleep = CHECK_INTERVAL.min(due - began);
-                let answer = self.scraper.wait(sleep);
-                delay = delay.max(began.elapsed().saturating_sub(sleep));
-                if let Some(answer) = answer {
-                    self.complete(waiting.take(), Some(answer));
-                }
+            let sleep = CHECK_INTERVAL.min(due.saturating_duration_since(began));
+            let answer = self.scraper.wait(sleep);
+            let woke = Instant::now();
+            let late = woke.saturating_duration_since(due.min(began + sleep));
+            // Another thread may still have to run the signal's handler.
+            if late > STEP / 4 {
+                thread::sleep(SIGNAL_DELIVERY);
+            }
+            // The user suspended the recorder, which is no stall of the host or of etcd.
+            if signals.was_continued() && late.max(delay) > STEP / 4 {
+                self.scraper.disregard_request();
+                (waiting, due, delay) = (None, woke, Duration::ZERO);
+                continue;
+            }
+            delay = delay.max(late);
+            if answer.is_some() || woke >= due {
+                self.complete(waiting.take(), answer);
+            }
+            if woke < due {
                 self.recorder.processes.read_new();
                 self.recorder.host.check_for_pause();
                 continue;
-            };
-            let answer = self.scraper.wait(Duration::ZERO);
-            self.complete(waiting.take(), answer);
-            waiting = Some(self.measure(std::mem::take(&mut delay).max(late)));
+            }
+            waiting = Some(self.measure(std::mem::take(&mut delay)));
             // Samples that were missed are not made up for.
-            due = if late < STEP / 2 { due + STEP } else { began + STEP };
+            due = if late < STEP / 2 { due + STEP } else { woke + STEP };
         };
         // A request that has just begun says nothing about etcd.
         let has_waited = Instant::now() + STEP / 2 > due;
@@ -121,6 +140,10 @@ impl<'a> Sampler<'a> {
 
     /// Looks for the member among the processes, if one that may be etcd has appeared.
     fn look_for_etcd(&mut self) {
+        self.samples_without_process += 1;
+        if self.samples_without_process.is_multiple_of(SAMPLES_BETWEEN_SEARCHES) {
+            self.candidates.clear();
+        }
         self.recorder.processes.read_new();
         let candidates = self.recorder.processes.named(may_be_etcd);
         let has_new = candidates.iter().any(|pid| !self.candidates.contains(pid));

@@ -49,6 +49,8 @@ pub(super) struct Scraper {
     /// The start of the latest request.
     asked_at: Instant,
     is_waiting: bool,
+    /// Whether the answer that is awaited must not be used.
+    is_void: bool,
     has_failed: bool,
     has_timed_out: bool,
     rejections: u32,
@@ -69,6 +71,7 @@ impl Scraper {
             answers,
             asked_at: Instant::now(),
             is_waiting: false,
+            is_void: false,
             has_failed: false,
             has_timed_out: false,
             rejections: 0,
@@ -97,13 +100,22 @@ impl Scraper {
                 return None;
             }
         };
-        (self.is_waiting, self.has_failed) = (false, answer.text.is_err());
+        self.is_waiting = false;
+        if std::mem::take(&mut self.is_void) {
+            return None;
+        }
+        self.has_failed = answer.text.is_err();
         self.has_timed_out = self.has_failed && answer.took >= MIN_TIMEOUT;
         let is_rejected = self.has_failed
             && !self.has_timed_out
             && !answer.code.is_some_and(|code| NOT_LISTENING.contains(&code));
         self.rejections = if is_rejected { self.rejections.saturating_add(1) } else { 0 };
         Some(answer)
+    }
+
+    /// Gives up the request that is under way, because its duration says nothing about etcd.
+    pub(super) fn disregard_request(&mut self) {
+        (self.is_void, self.asked_at) = (self.is_waiting, Instant::now());
     }
 
     /// Sets what is known of etcd in a sample that got no answer of its own.

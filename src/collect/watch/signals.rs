@@ -1,4 +1,4 @@
-//! The signals that end a watch.
+//! The signals that end or suspend a watch.
 
 use std::{
     io,
@@ -9,7 +9,7 @@ use std::{
 };
 
 use signal_hook::{
-    consts::{SIGHUP, SIGINT, SIGTERM},
+    consts::{SIGCONT, SIGHUP, SIGINT, SIGTERM},
     flag::register,
 };
 
@@ -20,6 +20,7 @@ use super::Ending;
 pub struct Signals {
     interrupted: Arc<AtomicBool>,
     terminated: Arc<AtomicBool>,
+    continued: Arc<AtomicBool>,
 }
 
 impl Signals {
@@ -31,8 +32,14 @@ impl Signals {
         let signals = Self::default();
         register(SIGINT, Arc::clone(&signals.interrupted))?;
         register(SIGTERM, Arc::clone(&signals.terminated))?;
+        register(SIGCONT, Arc::clone(&signals.continued))?;
         register(SIGHUP, Arc::default())?;
         Ok(signals)
+    }
+
+    /// Whether the recorder was continued since the last call, as after Ctrl-Z and `bg`.
+    pub(super) fn was_continued(&self) -> bool {
+        self.continued.swap(false, Ordering::Relaxed)
     }
 
     pub(super) fn ending(&self) -> Option<Ending> {

@@ -25,7 +25,8 @@ fn run(site: &Site, flags: &[&str]) -> Run {
 
 /// Starts a watch, and returns it with its first messages once it is recording.
 fn start(site: &Site, flags: &[&str]) -> (Child, String) {
-    let mut child = command(site, flags).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut child =
+        command(site, flags).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
     let lines = BufReader::new(child.stderr.take().unwrap()).lines().map(Result::unwrap);
     (child, lines.take_while(|line| !line.contains("--watch-stop")).collect())
 }
@@ -70,7 +71,11 @@ fn a_watch_ignores_a_hangup_is_continued_after_sigterm_and_packs_when_told_to_st
     second.wait().unwrap();
     assert!(stopped.stdout.contains(site.bundle().to_str().unwrap()), "{}", stopped.describe());
     let again = Run::of(&stop.output().unwrap());
-    assert!(again.code == 2 && again.stderr.contains("no watch is running"), "{}", again.describe());
+    assert!(
+        again.code == 2 && again.stderr.contains("no watch is running"),
+        "{}",
+        again.describe()
+    );
 }
 
 #[test]

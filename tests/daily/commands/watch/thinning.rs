@@ -32,7 +32,8 @@ fn seconds(rows: &[Sample]) -> Vec<i64> {
 fn a_quiet_time_has_a_row_every_ten_seconds_that_keeps_the_peaks() {
     let (rows, longest_ms) = rows(None);
     assert_eq!(seconds(&rows), (0..=200).step_by(10).collect::<Vec<_>>());
-    let pending: Vec<_> = rows.iter().take(4).map(|row| row.get(Signal::ProposalsPending)).collect();
+    let pending: Vec<_> =
+        rows.iter().take(4).map(|row| row.get(Signal::ProposalsPending)).collect();
     assert_eq!(pending, [1, 1, 9, 1].map(Some));
     assert!(longest_ms <= 40_000, "a kill would lose {longest_ms} ms");
 }
