@@ -116,3 +116,12 @@ fn the_unit_has_a_fixed_end_and_quoted_flags_but_no_password() {
     }
     assert!(!site.was_run() && !site.home().join("ring").exists());
 }
+
+#[test]
+fn every_trigger_has_words_in_every_language() {
+    let names = etcd_triage::recording::Trigger::ALL.map(|trigger| trigger.name());
+    for (language, words) in etcd_triage::words::LANGUAGES {
+        let known: Vec<_> = words.watch.triggers.iter().map(|(name, _)| *name).collect();
+        assert!(names.iter().all(|name| known.contains(name)), "{language}: {known:?}");
+    }
+}
