@@ -131,12 +131,13 @@ After=local-fs.target network.target
 ExecStart={start}
 Restart=on-abnormal
 RestartSec=5
-# 1 and 3 are results of the diagnosis.
+# {results}
 SuccessExitStatus=1 3
 
 [Install]
 WantedBy=multi-user.target
 ",
+        results = words.unit_results,
         remove = words.unit_remove,
         folder = command.folder.replace('%', "%%").replace('\n', " "),
         start = start.join(" "),

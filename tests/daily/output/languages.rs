@@ -312,12 +312,15 @@ const SOURCES_WITH_MESSAGES: &[&str] = &[
     "src/bundle/decode",
     "src/bundle/stream",
     "src/cli",
+    "src/cli/collect",
     "src/collect",
     "src/collect/plan/host.rs",
     "src/collect/plan/mod.rs",
     "src/collect/plan/connection.rs",
     "src/collect/prometheus",
     "src/collect/site/mod.rs",
+    "src/collect/watch/command.rs",
+    "src/collect/watch/scraper.rs",
     "src/sandbox",
 ];
 
