@@ -55,6 +55,8 @@ pub(super) enum Failure {
     TooSlow(String),
     /// The time for Prometheus, or for the whole collection, is over.
     OutOfTime,
+    /// A signal stopped the collection.
+    Stopped,
     /// Asking again would not help.
     Other(String),
 }
@@ -73,7 +75,8 @@ impl Failure {
     pub(super) fn reason(&self) -> &str {
         match self {
             Self::TooLarge(why) | Self::TooSlow(why) | Self::Other(why) => why,
-            Self::OutOfTime => "the time for asking Prometheus ran out",
+            Self::OutOfTime => "the time for asking Prometheus ran out: raise --deadline",
+            Self::Stopped => "the collection was told to stop while it ran",
         }
     }
 }
@@ -237,7 +240,10 @@ impl Client<'_> {
             let name = self.prometheus.tool;
             return Err(Failure::Other(format!("there is no {name} in PATH or the usual folders")));
         };
-        if stop.is_requested() || clock() >= self.deadline {
+        if stop.is_requested() {
+            return Err(Failure::Stopped);
+        }
+        if clock() >= self.deadline {
             return Err(Failure::OutOfTime);
         }
         let (mut env, mut config) = (job.env.clone(), None);
@@ -277,7 +283,8 @@ impl Client<'_> {
             Ended::TimedOut if clock() < self.deadline => {
                 Err(Failure::TooSlow(format!("did not end within {REQUEST_SECS} s")))
             }
-            Ended::TimedOut | Ended::Stopped => Err(Failure::OutOfTime),
+            Ended::TimedOut => Err(Failure::OutOfTime),
+            Ended::Stopped => Err(Failure::Stopped),
             Ended::NotStarted(error) => {
                 Err(Failure::Other(format!("could not be started: {}", without_errno(&error))))
             }

@@ -128,7 +128,10 @@ pub(super) fn gather(
     planned: &Row,
     listed: &[ListedMember],
 ) -> io::Result<Vec<Row>> {
-    let (address, deadline) = (prometheus.address.clone(), runner.stop.deadline(step.timeout));
+    // A quarter of the remaining time is left for the files of a stopped member.
+    let deadline = runner.stop.wind_down_deadline(step.timeout);
+    let deadline = deadline.min(runner.stop.deadline(step.timeout));
+    let address = prometheus.address.clone();
     let mut client = Client { prometheus, runner, address, deadline };
     let (begun, started) = (clock(), timestamp());
     let found = connect(&mut client, listed);
@@ -167,6 +170,7 @@ fn state_of(failure: &Failure) -> RowState {
     match failure {
         Failure::TooSlow(_) | Failure::OutOfTime => RowState::TimedOut,
         Failure::TooLarge(_) | Failure::Other(_) => RowState::Failed,
+        Failure::Stopped => RowState::Skipped,
     }
 }
 
@@ -279,9 +283,9 @@ fn text_of(header: &Header, samples: &[Sample], warnings: &[(i64, String)]) -> S
     let (mut writer, mut text) = (Writer::default(), String::new());
     writer.write(&Record::Header(header.clone()), &mut text);
     let mut starts: Vec<i64> = warnings.iter().map(|(secs, _)| secs * 1000).collect();
+    starts.sort_by(|a, b| b.cmp(a));
     starts.dedup();
     for sample in samples {
-        // The ranges were asked newest first, so the last one is the oldest.
         while let Some(at_ms) = starts.pop_if(|at_ms| *at_ms <= sample.at_ms) {
             let note = Note { at_ms, what: Note::PARTIAL.to_owned(), detail: None };
             writer.write(&Record::Note(note), &mut text);

@@ -134,7 +134,7 @@ impl<'a> Ranges<'a> {
                 Err(failure @ Failure::TooLarge(_)) if secs / 4 >= SHORTEST_RANGE_SECS => {
                     return Err(failure);
                 }
-                Err(Failure::OutOfTime) => break,
+                Err(Failure::OutOfTime | Failure::Stopped) => break,
                 Err(failure) => {
                     (self.targets.hosts, self.failure_of_hosts) = (None, Some(failure));
                     break;

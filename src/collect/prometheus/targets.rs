@@ -92,9 +92,10 @@ fn choose<'a>(
     let having = |test: &dyn Fn(&Labels) -> bool| -> Vec<&'a Labels> {
         all.iter().filter(|labels| test(labels)).collect()
     };
-    // Ids decide, because one host can run members of several clusters. A restore changes the ids.
+    // Ids decide, because one host can run members of several clusters.
     let mut matching = having(&|labels| id_of(labels).is_some_and(|id| ids.contains(&id)));
-    if matching.is_empty() {
+    let are_ids_known = !ids.is_empty() && all.iter().any(|labels| id_of(labels).is_some());
+    if !are_ids_known {
         matching = having(&|labels| !Columns::hosts_of(labels).is_disjoint(&hosts));
     }
     if !matching.is_empty() {
@@ -105,8 +106,7 @@ fn choose<'a>(
     all.iter().for_each(|labels| clusters.entry(cluster_of(labels)).or_default().push(labels));
     // Two jobs may scrape the same members.
     let is_one = clusters.values().any(|series| owners(series) == owners(&all));
-    let is_another = !ids.is_empty() && all.iter().any(|labels| id_of(labels).is_some());
-    let is_clear = is_selected || is_one && !is_another;
+    let is_clear = is_selected || is_one && !are_ids_known;
     (is_clear && owners(&all).len() <= MAX_MEMBERS).then_some(all)
 }
 
