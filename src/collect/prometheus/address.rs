@@ -53,7 +53,8 @@ impl Credentials {
             (None, Some(token)) => ("header", format!("Authorization: Bearer {token}")),
             (None, None) => return String::new(),
         };
-        let value = value.replace('\\', r"\\").replace('"', "\\\"").replace(char::is_control, "");
+        let escaped = |c: char| matches!(c, '\\' | '"').then_some('\\').into_iter().chain([c]);
+        let value: String = value.chars().filter(|c| !c.is_control()).flat_map(escaped).collect();
         format!("{option} = \"{value}\"\n")
     }
 

@@ -362,6 +362,8 @@ const UNTRANSLATED: &[&str] = &[
     "tls handshake timeout",
     "did not end within",
     "currently unable to handle the request",
+    "request is invalid",
+    "error in our",
     "Cannot execute command-line and remote command",
     "sh -c 'if sudo -n true </dev/null 2>/dev/null; then exec sudo -n 7; fi; echo \"7\" >&2; exec 7'",
 ];
