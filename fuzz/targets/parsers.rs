@@ -9,7 +9,7 @@ use etcd_triage::{
 };
 use libfuzzer_sys::fuzz_target;
 
-const NAMES: [&str; 8] = [
+const NAMES: [&str; 10] = [
     "input",
     "manifest.json",
     "nodes/a/etcdctl/endpoint-status.json",
@@ -18,6 +18,8 @@ const NAMES: [&str; 8] = [
     "nodes/a/host/mounts.txt",
     "namespaces/openshift-etcd/pods/etcd-a/etcd/etcd/logs/current.log",
     "sos_commands/etcd/etcdctl_member_list",
+    "nodes/a/history/jobs-units.txt",
+    "nodes/a/history/sar.txt",
 ];
 
 fuzz_target!(|bytes: &[u8]| {

@@ -222,17 +222,39 @@ impl Reader {
             self.known = Some(Sample::new(0));
         }
         let known = self.known.as_mut()?;
-        let mut fields = row.strip_suffix(" ;")?.split_ascii_whitespace();
-        known.at_ms = known.at_ms.wrapping_add(fields.next()?.parse().ok()?);
+        let mut rest = row.strip_suffix(';')?.as_bytes();
+        known.at_ms = known.at_ms.wrapping_add(take_field(&mut rest)??);
         let mut sample = Sample::new(known.at_ms);
         for column in &self.columns {
-            let field = fields.next()?;
-            if let Some(signal) = column.filter(|_| field != "?") {
-                let value = known.get(signal).unwrap_or_default().wrapping_add(field.parse().ok()?);
+            if let (Some(change), Some(signal)) = (take_field(&mut rest)?, *column) {
+                let value = known.get(signal).unwrap_or_default().wrapping_add(change);
                 known.set(signal, value);
                 sample.set(signal, value);
             }
         }
-        fields.next().is_none().then_some(sample)
+        rest.is_empty().then_some(sample)
+    }
+}
+
+/// Removes a number or a `?` and the space after it from a row. Two weeks of three members have
+/// 26 million fields, which `str::parse` takes twice as long for.
+fn take_field(rest: &mut &[u8]) -> Option<Option<i64>> {
+    let (sign, mut digits) = match *rest {
+        [b'?', b' ', after @ ..] => {
+            *rest = after;
+            return Some(None);
+        }
+        [b'-', digits @ ..] => (-1, digits),
+        digits => (1, digits),
+    };
+    let mut number = 0_i64;
+    loop {
+        let [digit @ b'0'..=b'9', after @ ..] = digits else { return None };
+        number = number.checked_mul(10)?.checked_add(sign * i64::from(digit - b'0'))?;
+        if let [b' ', after @ ..] = after {
+            *rest = after;
+            return Some(Some(number));
+        }
+        digits = after;
     }
 }

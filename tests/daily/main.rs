@@ -18,6 +18,8 @@ mod archives;
 mod bbolt;
 #[path = "../support/fixtures.rs"]
 mod fixtures;
+#[path = "../support/made_up_history.rs"]
+mod made_up_history;
 #[path = "../support/made_up_log.rs"]
 mod made_up_log;
 #[path = "../support/page_cases.rs"]

@@ -76,7 +76,7 @@ impl FactsBuilder {
             statuses.into_iter().map(|(member, status)| (place(member), status)).collect();
         let zones = zones::of_hosts(&facts.tool_outputs);
         super::patroni::close(&mut facts.patroni, &zones);
-        histories.close(&mut facts, &zones, &place);
+        histories.close(&mut facts, &place);
         facts.logs = logs
             .into_iter()
             .map(|(member, writer, mut log)| {

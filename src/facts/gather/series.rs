@@ -4,7 +4,10 @@ use std::collections::BTreeMap;
 
 use jiff::{SignedDuration, civil::Date};
 
-use super::{FactsBuilder, zones::Zones};
+use super::{
+    FactsBuilder,
+    zones::{self, Zones},
+};
 use crate::{
     facts::{
         Facts, HostJobs, MemberIndex, Series, address_of, host_of,
@@ -38,6 +41,9 @@ struct SourceKey {
     node: Option<Untrusted>,
     id: Option<u64>,
 }
+
+/// The member of a series, or else its host and id, and its origin.
+type Owner = (Result<MemberIndex, (Untrusted, Option<u64>)>, Origin);
 
 #[derive(Default)]
 struct Source {
@@ -89,13 +95,8 @@ impl Histories {
     }
 
     /// Fills in the series and the jobs.
-    pub(super) fn close(
-        self,
-        facts: &mut Facts,
-        zones: &Zones,
-        place: &impl Fn(MemberRef) -> MemberIndex,
-    ) {
-        type Owner = (Result<MemberIndex, (Untrusted, Option<u64>)>, Origin);
+    pub(super) fn close(self, facts: &mut Facts, place: &impl Fn(MemberRef) -> MemberIndex) {
+        let zones = &zones::configured(&facts.tool_outputs);
         let mut joined: BTreeMap<Owner, Vec<Recorded>> = BTreeMap::new();
         for (key, Source { mut pieces, member, .. }) in self.sources {
             let zone = zones.get(key.node.as_ref().unwrap_or(&key.host));

@@ -67,3 +67,12 @@ pub(super) fn zone_of_log(
     let fits = [*zone, Offset::UTC].into_iter().filter_map(|zone| Some((age(zone)?, zone)));
     fits.min_by_key(|(age, _)| *age).map(|(_, zone)| zone)
 }
+
+/// The zone of each host according to `timedatectl`. A collection runs `date -u`, which shows none.
+pub(super) fn configured(screens: &[HostToolOutput]) -> Zones {
+    let zone_of = |shown: &HostToolOutput| {
+        let ToolOutput::Clock(clock) = &shown.screen else { return None };
+        Some((shown.host.clone()?, (clock.zone?, shown.asked?)))
+    };
+    screens.iter().filter_map(zone_of).collect()
+}

@@ -3,9 +3,8 @@
 //! Each level divides the time into slots of twice the length of the level before, and the quiet
 //! steps that begin in one slot become one. Copies of a series are thus joined at the same times.
 
-use std::cmp::Reverse;
-
 use super::{Step, User};
+use crate::recording::Interval;
 
 /// The highest level. Its slots are 68 minutes long.
 pub(super) const MAX_LEVEL: u8 = 10;
@@ -17,8 +16,8 @@ const BASE_SLOT_MS: i64 = 4000;
 const MARGIN_MS: i64 = 60_000;
 const MARGIN_STEPS: usize = 3;
 
-/// Maximum number of users of one step. The recorder writes fewer for one row.
-const MAX_USERS: usize = 24;
+/// Maximum number of users of one step. One piece has fewer programs, so within it none is lost.
+const MAX_USERS: usize = 512;
 
 /// The traffic to a disk that ranks like a millisecond of CPU time: a second is 100 MiB.
 const KIB_PER_CPU_MS: u64 = 100;
@@ -26,14 +25,10 @@ const KIB_PER_CPU_MS: u64 = 100;
 /// Joins the quiet steps of each slot, and returns how many a higher level may join. With
 /// `keeps_ends`, the first and last steps stay whole, since another file may have a trigger there.
 pub(super) fn join_quiet(steps: &mut Vec<Step>, level: u8, keeps_ends: bool) -> usize {
-    let slot = |step: &Step| step.interval.from_ms.div_euclid(BASE_SLOT_MS << level);
-    let whole = stay_whole(steps, keeps_ends);
-    let whole_count = whole.iter().filter(|is_whole| **is_whole).count();
-    let mut pairs = whole.windows(2);
+    let (is_joined, joinable) = plan(steps.iter().map(|step| &step.interval), level, keeps_ends);
+    let mut is_joined = is_joined.into_iter().skip(1);
     steps.dedup_by(|next, kept| {
-        let is_joined = pairs.next() == Some(&[false, false][..])
-            && kept.interval.to_ms() == next.interval.from_ms
-            && slot(kept) == slot(next);
+        let is_joined = is_joined.next() == Some(true);
         if is_joined {
             kept.interval.extend(&next.interval);
             std::mem::swap(&mut kept.quote, &mut next.quote);
@@ -41,63 +36,92 @@ pub(super) fn join_quiet(steps: &mut Vec<Step>, level: u8, keeps_ends: bool) -> 
         }
         is_joined
     });
-    steps.len() - whole_count
+    steps.shrink_to_fit();
+    joinable
 }
 
-/// Returns how many steps of a piece may be joined.
-pub(super) fn count_joinable(steps: &[Step]) -> usize {
-    stay_whole(steps, true).into_iter().filter(|is_whole| !is_whole).count()
+/// Returns for each interval whether it is joined to the one before, and how many quiet steps that
+/// leaves. At level 0 none is joined.
+pub(super) fn plan<'a>(
+    intervals: impl Iterator<Item = &'a Interval>,
+    level: u8,
+    keeps_ends: bool,
+) -> (Vec<bool>, usize) {
+    let mut spans: Vec<Span> = intervals.map(Span::of).collect();
+    mark_after_triggers(spans.iter_mut(), |span| (span.from_ms, span.to_ms), keeps_ends);
+    mark_after_triggers(spans.iter_mut().rev(), |span| (span.to_ms, span.from_ms), keeps_ends);
+    let slot = |span: &Span| span.from_ms.div_euclid(BASE_SLOT_MS << level);
+    let joins = |(before, span): (&Span, &Span)| {
+        let are_quiet = !before.stays_whole && !span.stays_whole;
+        level > 0 && are_quiet && before.to_ms == span.from_ms && slot(before) == slot(span)
+    };
+    let later = spans.iter().zip(spans.iter().skip(1)).map(joins);
+    let is_joined: Vec<bool> = spans.first().map(|_| false).into_iter().chain(later).collect();
+    let quiet =
+        spans.iter().zip(&is_joined).filter(|(span, joined)| !span.stays_whole && !**joined);
+    let joinable = quiet.count();
+    (is_joined, joinable)
 }
 
-/// Returns for each step whether it has a trigger or is close to one.
-fn stay_whole(steps: &[Step], keeps_ends: bool) -> Vec<bool> {
-    let mut whole = vec![false; steps.len()];
-    let forwards = |step: &Step| (step.interval.from_ms, step.interval.to_ms());
-    mark_after_triggers(steps.iter().zip(&mut whole), forwards, keeps_ends);
-    let backwards = |step: &Step| (step.interval.to_ms(), step.interval.from_ms);
-    mark_after_triggers(steps.iter().zip(&mut whole).rev(), backwards, keeps_ends);
-    whole
+struct Span {
+    from_ms: i64,
+    to_ms: i64,
+    has_trigger: bool,
+    stays_whole: bool,
 }
 
-/// Marks triggers and the steps that follow them in one direction. `ends` gives the near and the
-/// far end of a step in that direction.
+impl Span {
+    fn of(interval: &Interval) -> Self {
+        let (from_ms, has_trigger) = (interval.from_ms, !interval.triggers.is_empty());
+        Self { from_ms, to_ms: interval.to_ms(), has_trigger, stays_whole: has_trigger }
+    }
+}
+
+/// Marks the steps that follow a trigger in one direction. `ends` gives the near and the far end of
+/// a step in that direction.
 fn mark_after_triggers<'a>(
-    steps: impl Iterator<Item = (&'a Step, &'a mut bool)>,
-    ends: impl Fn(&Step) -> (i64, i64),
+    spans: impl Iterator<Item = &'a mut Span>,
+    ends: impl Fn(&Span) -> (i64, i64),
     keeps_first: bool,
 ) {
     // The position of the first step after the last trigger, and the time of that trigger.
     let mut margin = None;
-    for (position, (step, is_whole)) in steps.enumerate() {
-        let (near_ms, far_ms) = ends(step);
-        if !step.interval.triggers.is_empty() {
+    for (position, span) in spans.enumerate() {
+        let (near_ms, far_ms) = ends(span);
+        if span.has_trigger {
             margin = Some((position + 1, far_ms));
-            *is_whole = true;
         } else if position == 0 && keeps_first {
             margin = Some((0, near_ms));
         }
-        *is_whole |= margin.is_some_and(|(first, at_ms)| {
+        span.stays_whole |= margin.is_some_and(|(first, at_ms)| {
             position < first + MARGIN_STEPS || (near_ms - at_ms).abs() < MARGIN_MS
         });
     }
 }
 
 /// Adds what a program used. Of too many programs, the one that used least is dropped.
-pub(super) fn add_user(users: &mut Vec<User>, user: User) {
+fn add_user(users: &mut Vec<User>, user: User) {
     let is_same = |known: &&mut User| known.program == user.program && known.unit == user.unit;
     if let Some(known) = users.iter_mut().find(is_same) {
-        known.cpu_ms = known.cpu_ms.saturating_add(user.cpu_ms);
-        known.kib_read = known.kib_read.saturating_add(user.kib_read);
-        known.kib_written = known.kib_written.saturating_add(user.kib_written);
-        return;
+        let sums = [&mut known.cpu_ms, &mut known.kib_read, &mut known.kib_written];
+        return add_amounts(sums, [user.cpu_ms, user.kib_read, user.kib_written]);
     }
     users.reserve_exact(1);
     users.push(user);
-    if users.len() > MAX_USERS {
-        users.sort_by_key(|user| {
-            let kib = user.kib_read.saturating_add(user.kib_written);
-            Reverse(user.cpu_ms.saturating_mul(KIB_PER_CPU_MS).saturating_add(kib))
-        });
-        users.pop();
+    let rank = |(_, user): &(usize, &User)| {
+        let kib = user.kib_read.saturating_add(user.kib_written);
+        user.cpu_ms.saturating_mul(KIB_PER_CPU_MS).saturating_add(kib)
+    };
+    if users.len() > MAX_USERS
+        && let Some((least, _)) = users.iter().enumerate().min_by_key(rank)
+    {
+        users.swap_remove(least);
+    }
+}
+
+/// Adds the CPU time, the reads and the writes of a program to their sums.
+pub(super) fn add_amounts(sums: [&mut u64; 3], amounts: [u64; 3]) {
+    for (sum, amount) in sums.into_iter().zip(amounts) {
+        *sum = sum.saturating_add(amount);
     }
 }

@@ -40,10 +40,7 @@ pub fn merge(mut pieces: Vec<Recorded>) -> Option<Recorded> {
         }
     }
     all.steps.sort_by_cached_key(|step| step.interval.from_ms);
-    if level > 0 {
-        join_quiet(&mut all.steps, level, false);
-    }
-    all.steps.shrink_to_fit();
+    join_quiet(&mut all.steps, level, false);
     all.notes.sort_by(|(a, _), (b, _)| {
         (a.at_ms, Reverse(&a.what), &a.detail).cmp(&(b.at_ms, Reverse(&b.what), &b.detail))
     });

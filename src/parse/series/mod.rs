@@ -8,6 +8,7 @@ mod merge;
 mod piece;
 mod prometheus;
 mod recording;
+mod rows;
 mod runs;
 mod sar;
 mod store;

@@ -13,7 +13,7 @@ use crate::{
 pub(super) const PIECE_ITEMS: usize = 4096;
 
 /// The memory that the allocator needs beside each string.
-const ALLOCATION_BYTES: usize = 16;
+pub(super) const ALLOCATION_BYTES: usize = 16;
 
 /// A part of one file.
 #[derive(Clone, Debug)]
@@ -39,8 +39,8 @@ pub struct Recorded {
     pub notes: Vec<(Note, Quote)>,
     /// How far quiet steps are joined: see [`coarsen`].
     pub(super) level: u8,
-    /// The number of steps that a higher level may join.
-    pub(super) joinable: usize,
+    /// The number of steps that a higher level may join, once they were counted.
+    pub(super) joinable: Option<usize>,
 }
 
 /// Values of one series of Prometheus.
@@ -56,13 +56,19 @@ pub struct Points {
 impl Recorded {
     pub(super) fn new(header: Header) -> Self {
         let (steps, notes) = (Vec::new(), Vec::new());
-        Self { header, is_local_time: false, steps, notes, level: 0, joinable: 0 }
+        Self { header, is_local_time: false, steps, notes, level: 0, joinable: None }
     }
 
     /// Returns the first and the last time, in milliseconds since 1970.
     pub fn span(&self) -> Option<(i64, i64)> {
         let from = self.steps.iter().map(|step| step.interval.from_ms).min()?;
         Some((from, self.steps.iter().map(|step| step.interval.to_ms()).max()?))
+    }
+
+    /// Returns the memory that the piece needs apart from its steps.
+    pub(super) fn bytes_without_steps(&self) -> usize {
+        let notes: usize = self.notes.iter().map(|(_, quote)| bytes_of_note(quote)).sum();
+        size_of::<Piece>() + self.header.host.len() + notes
     }
 
     /// Converts local times to UTC.
@@ -76,19 +82,15 @@ impl Recorded {
 }
 
 impl Piece {
-    /// Joins quiet steps up to a level, and returns how many a higher one may join. Each level is
-    /// applied in turn, so the result does not depend on when a level was asked for.
+    /// Joins quiet steps up to a level, and returns how many a higher one may join. The result is
+    /// the same whether or not lower levels came before.
     pub(super) fn coarsen(&mut self, level: u8) -> usize {
         let Self::Recorded(recorded) = self else { return 0 };
-        while recorded.level < level {
-            recorded.level += 1;
-            recorded.joinable = coarsen::join_quiet(&mut recorded.steps, recorded.level, true);
+        if recorded.level < level || recorded.joinable.is_none() {
+            recorded.level = level;
+            recorded.joinable = Some(coarsen::join_quiet(&mut recorded.steps, level, true));
         }
-        if level == 0 {
-            recorded.joinable = coarsen::count_joinable(&recorded.steps);
-        }
-        recorded.steps.shrink_to_fit();
-        recorded.joinable
+        recorded.joinable.unwrap_or_default()
     }
 
     /// Returns the memory of all that is not older than a time, or zero if nothing is left.
@@ -97,7 +99,7 @@ impl Piece {
             Self::Recorded(Recorded { header, steps, notes, .. }) => {
                 let steps = steps.iter().filter(|step| step.interval.to_ms() >= since_ms);
                 let notes = notes.iter().filter(|(note, _)| note.at_ms >= since_ms);
-                let notes = notes.map(|(_, quote)| size_of::<(Note, Quote)>() + 2 * bytes(quote));
+                let notes = notes.map(|(_, quote)| bytes_of_note(quote));
                 (steps.map(bytes_of_step).chain(notes).sum(), header.host.len())
             }
             Self::Points(Points { labels, points, quote }) => {
@@ -136,6 +138,10 @@ impl Piece {
 
 fn bytes(quote: &Quote) -> usize {
     quote.excerpt().raw().len() + ALLOCATION_BYTES
+}
+
+fn bytes_of_note(quote: &Quote) -> usize {
+    size_of::<(Note, Quote)>() + 2 * bytes(quote)
 }
 
 fn bytes_of_step(step: &Step) -> usize {

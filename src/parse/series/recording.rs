@@ -1,11 +1,11 @@
 //! Parses a recording into steps with their users, and notes.
 
 use super::{
-    History, HistoryKind, Piece, Recorded, Step, Store, User, VALID_TIMES_MS, coarsen::add_user,
-    piece::PIECE_ITEMS, short_name,
+    History, HistoryKind, Piece, Recorded, Store, VALID_TIMES_MS, piece::PIECE_ITEMS, rows::Rows,
+    short_name,
 };
 use crate::{
-    bundle::{Line, Lines},
+    bundle::{Line, Lines, Source},
     parse::extract::Extract,
     recording::{
         Differences,
@@ -20,6 +20,8 @@ const MAX_DISTANCE_MS: i64 = 86_400_000;
 pub fn read_recording(lines: &mut Lines<'_>, store: &Store) -> Extract {
     let mut parser = Parser {
         store,
+        source: lines.source().clone(),
+        rows: Rows::default(),
         history: History::new(HistoryKind::Recording),
         reader: Reader::default(),
         open: None,
@@ -44,10 +46,13 @@ pub fn read_recording(lines: &mut Lines<'_>, store: &Store) -> Extract {
 
 struct Parser<'s> {
     store: &'s Store,
+    source: Source,
     history: History,
     reader: Reader,
     /// The current piece, unless its header is damaged.
     open: Option<(Recorded, Differences)>,
+    /// The rows of the current piece.
+    rows: Rows,
     /// Whether the last row ended a step, to which the following users belong.
     takes_users: bool,
     extract: Extract,
@@ -58,6 +63,9 @@ impl Parser<'_> {
         let text = line.text().trim_end();
         if text.is_empty() {
             return;
+        }
+        if self.takes_users && self.rows.has_room_for_user() && self.rows.push_known_user(line) {
+            return self.extract.count(line, true);
         }
         let skipped = self.reader.skipped;
         let is_understood = match self.reader.read(text) {
@@ -81,35 +89,26 @@ impl Parser<'_> {
             self.begin(header);
             return true;
         }
-        let Some((piece, differences)) = &mut self.open else { return false };
-        if !matches!(record, Record::Usage(_))
-            && piece.steps.len() + piece.notes.len() >= PIECE_ITEMS
-        {
-            let full = std::mem::replace(piece, Recorded::new(piece.header.clone()));
-            self.store.add(&self.history, Piece::Recorded(full));
+        let Some((piece, _)) = &self.open else { return false };
+        let is_full = self.rows.is_full() || piece.notes.len() >= PIECE_ITEMS;
+        if is_full && !matches!(record, Record::Usage(_)) {
+            self.store_piece();
         }
+        let Some((piece, differences)) = &mut self.open else { return false };
         match record {
             Record::Sample(sample) if VALID_TIMES_MS.contains(&sample.at_ms) => {
                 self.history.note_time(sample.at_ms);
                 let interval = differences.next(&sample);
                 self.takes_users = interval.is_some();
                 if let Some(interval) = interval {
-                    piece.steps.push(Step { interval, quote: line.quote(), users: Vec::new() });
+                    self.rows.push(interval, line);
                 }
             }
-            Record::Usage(usage) => {
-                if let Some(step) = piece.steps.last_mut().filter(|_| self.takes_users) {
-                    let user = User {
-                        program: short_name(usage.program).into(),
-                        unit: usage.unit.map(|unit| short_name(unit).into()),
-                        cpu_ms: usage.cpu_ms,
-                        kib_read: usage.kib_read,
-                        kib_written: usage.kib_written,
-                        quote: line.quote(),
-                    };
-                    add_user(&mut step.users, user);
-                }
+            Record::Usage(_) if !self.takes_users => {}
+            Record::Usage(usage) if self.rows.has_room_for_user() => {
+                self.rows.push_user(usage, line)
             }
+            Record::Usage(_) => self.history.mark_incomplete(),
             Record::Note(Note { at_ms, what, detail }) if VALID_TIMES_MS.contains(&at_ms) => {
                 let note = Note { at_ms, what: short_name(what), detail: detail.map(short_name) };
                 piece.notes.push((note, line.quote()));
@@ -144,9 +143,21 @@ impl Parser<'_> {
     }
 
     fn close(&mut self) {
+        self.store_piece();
+        self.open = None;
+    }
+
+    /// Moves the rows and notes so far to the store.
+    fn store_piece(&mut self) {
         self.takes_users = false;
-        if let Some((piece, _)) = self.open.take() {
-            self.store.add(&self.history, Piece::Recorded(piece));
-        }
+        let Some((open, _)) = &mut self.open else { return };
+        let mut piece = std::mem::replace(open, Recorded::new(open.header.clone()));
+        let rows = std::mem::take(&mut self.rows);
+        let whole_bytes = piece.bytes_without_steps() + rows.whole_bytes();
+        piece.level = self.store.level_of(&piece.header);
+        let (steps, joinable) = rows.into_steps(&self.source, piece.level);
+        (piece.steps, piece.joinable) = (steps, Some(joinable));
+        piece.steps.shrink_to_fit();
+        self.store.add_joined(&self.history, Piece::Recorded(piece), whole_bytes);
     }
 }

@@ -12,7 +12,10 @@ use std::{
 use jiff::Timestamp;
 
 use super::{Piece, VALID_TIMES_MS, coarsen::MAX_LEVEL};
-use crate::{recording::format::Origin, text::Untrusted};
+use crate::{
+    recording::format::{Header, Origin},
+    text::Untrusted,
+};
 
 /// The memory for all series. While files are read, they may need a quarter more.
 const MAX_TOTAL_BYTES: usize = 256 << 20;
@@ -139,7 +142,7 @@ enum Key {
 #[derive(Debug, Default)]
 struct Group {
     pieces: Vec<(Weak<Mutex<Kept>>, Piece)>,
-    /// The memory that the pieces needed when they came.
+    /// The memory that the pieces would need without any joining.
     offered_bytes: usize,
     bytes: usize,
     joinable: usize,
@@ -148,24 +151,38 @@ struct Group {
     since_ms: Option<i64>,
 }
 
+impl Key {
+    fn of(header: &Header) -> Self {
+        Self::Recorded(header.origin, header.host.clone(), header.member_id.clone())
+    }
+}
+
 impl Store {
+    /// Returns the level to which the quiet steps of a series are joined by now.
+    pub(super) fn level_of(&self, header: &Header) -> u8 {
+        lock(&self.0).by_key.get(&Key::of(header)).map_or(0, |group| group.level)
+    }
+
     /// Adds a piece of a file.
     pub(super) fn add(&self, file: &History, piece: Piece) {
         let bytes = piece.bytes_since(i64::MIN);
-        if bytes == 0 {
+        self.add_joined(file, piece, bytes);
+    }
+
+    /// Adds a piece whose quiet steps may be joined already. `whole_bytes` is the memory that it
+    /// needs at most without that, so that it does not depend on the pieces before it.
+    pub(super) fn add_joined(&self, file: &History, piece: Piece, whole_bytes: usize) {
+        if piece.bytes_since(i64::MIN) == 0 {
             return;
         }
         let key = match &piece {
             Piece::Points(_) => Key::Points,
-            Piece::Recorded(recorded) => {
-                let header = &recorded.header;
-                Key::Recorded(header.origin, header.host.clone(), header.member_id.clone())
-            }
+            Piece::Recorded(recorded) => Key::of(&recorded.header),
             Piece::Jobs(host, _) => Key::Jobs(host.clone()),
         };
         let mut groups = lock(&self.0);
         let group = groups.by_key.entry(key).or_default();
-        group.offered_bytes = group.offered_bytes.saturating_add(bytes);
+        group.offered_bytes = group.offered_bytes.saturating_add(whole_bytes);
         group.push(Arc::downgrade(&file.kept), piece);
         if groups.by_key.len() > MAX_SERIES
             && let Some((_, last)) = groups.by_key.pop_last()

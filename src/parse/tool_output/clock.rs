@@ -1,9 +1,11 @@
 //! Parses clock information from `chronyc tracking`, `timedatectl`, `ntpq -p` and `date`.
 
+use jiff::tz::Offset;
+
 use super::{Out, ToolOutput, number};
 use crate::{
     bundle::{Line, Quote},
-    parse::log::parse_printed_date,
+    parse::log::{When, parse_printed_date},
 };
 
 /// The synchronisation state of a clock.
@@ -13,6 +15,8 @@ pub struct Clock {
     pub ahead_us: Option<i64>,
     /// Whether the clock is synchronised with a time source.
     pub synchronised: Option<bool>,
+    /// The present offset of the host's time zone from UTC.
+    pub zone: Option<Offset>,
 }
 
 /// A line-by-line parser for the output of clock tools.
@@ -149,6 +153,12 @@ impl Reader {
                     out.push(ToolOutput::Date(when), line.quote());
                 }
             }
+            // `Asia/Shanghai (CST, +0800)`.
+            "Time zone" => {
+                let offset = value.strip_suffix(')').and_then(|value| value.rsplit(' ').next());
+                let when = offset.and_then(|it| When::read(&format!("2000-01-01T00:00:00{it}")));
+                self.clock.zone = when.and_then(|when| when.offset());
+            }
             "System clock synchronized" | "NTP synchronized" => {
                 self.in_timedatectl = true;
                 self.note(line, None, Some(value == "yes"));
@@ -244,7 +254,7 @@ mod tests {
     use crate::parse::tool_output::tests::{read, unknown};
 
     fn clock(ahead_us: Option<i64>, synchronised: Option<bool>) -> ToolOutput {
-        ToolOutput::Clock(Clock { ahead_us, synchronised })
+        ToolOutput::Clock(Clock { ahead_us, synchronised, zone: None })
     }
 
     #[test]

@@ -5,6 +5,7 @@ mod database;
 mod determinism;
 mod etcd_files;
 mod exports;
+mod history;
 mod hostile;
 mod limits;
 mod long_logs;
