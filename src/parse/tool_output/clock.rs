@@ -278,7 +278,9 @@ mod tests {
         assert!(
             matches!(outputs.first(), Some(ToolOutput::Date(when)) if when.instant().unwrap().to_string() == "2026-11-22T08:00:00Z")
         );
-        assert_eq!(outputs.get(1), Some(&clock(None, Some(false))));
+        let zone = Some(jiff::tz::offset(8));
+        let expected = Clock { ahead_us: None, synchronised: Some(false), zone };
+        assert_eq!(outputs.get(1), Some(&ToolOutput::Clock(expected)));
         assert!(unknown(text).is_empty());
         assert_eq!(
             read("timedatectl timesync-status", "       Offset: -1min 2.300s"),
