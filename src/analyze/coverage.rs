@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 
 use super::{DiskErrors, Evidence};
 use crate::{
@@ -14,6 +14,7 @@ use crate::{
         log::When,
         metrics::{Exposition, Unread},
     },
+    recording::format::Origin,
     text::{Untrusted, escape},
     words::{Values, Words, fill},
 };
@@ -27,12 +28,16 @@ pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
             || facts.answers_of(*at).any(|a| a.health != Health::Unreachable)
             || facts.logs.iter().any(|log| log.member == Some(*at))
     };
-    let (from, to) = window(facts);
+    let of_logs = window(facts);
+    let of_series = window_of_series(facts).filter(|_| of_logs.0.is_none());
+    let is_window_of_series = of_series.is_some();
+    let (from, to) = of_series.map_or(of_logs, |(from, to)| (Some(from), Some(to)));
     Coverage {
         members_expected: (expected > 0).then_some(expected),
         members_seen: facts.expected().filter(seen).count() as u64,
         from,
         to,
+        is_window_of_series,
         artifacts: facts.entries,
         gaps: gaps(evidence, words),
         unread: unread(evidence, words),
@@ -120,6 +125,15 @@ fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
     let key = When::sort_key_among(&mut dated.iter().map(|(when, _)| *when));
     dated.sort_by_key(|(when, _)| key(*when));
     (dated.first().map(|d| d.1.clone()), dated.last().map(|d| d.1.clone()))
+}
+
+/// Returns the first and last time of the series about etcd.
+fn window_of_series(facts: &Facts) -> Option<(Untrusted, Untrusted)> {
+    let all = || facts.series.iter().filter(|series| series.origin != Origin::Sar);
+    let from_ms = all().filter_map(|series| Some(series.steps.first()?.interval.from_ms)).min()?;
+    let to_ms = all().filter_map(|series| Some(series.steps.last()?.interval.to_ms())).max()?;
+    let shown = |ms: i64| Some(Timestamp::from_second(ms / 1000).ok()?.to_string().into());
+    shown(from_ms).zip(shown(to_ms))
 }
 
 /// Describes the planned items that a collection did not obtain.

@@ -422,6 +422,9 @@ pub struct Coverage {
     /// Last time in the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<Untrusted>,
+    /// Whether these times are those of series, because no log has a date.
+    #[serde(skip)]
+    pub is_window_of_series: bool,
     /// Number of entries that were read.
     pub artifacts: u64,
     /// Sentences that describe missing or partly read evidence.
@@ -430,6 +433,13 @@ pub struct Coverage {
     pub unread: Vec<Unreadable>,
     /// The outcomes of the rules.
     pub rules: RuleCounts,
+}
+
+impl Coverage {
+    /// Returns the first and the last time in the logs.
+    pub fn window_of_logs(&self) -> Option<(&Untrusted, &Untrusted)> {
+        self.from.as_ref().zip(self.to.as_ref()).filter(|_| !self.is_window_of_series)
+    }
 }
 
 impl From<&Moment> for Untrusted {

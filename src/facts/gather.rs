@@ -19,6 +19,7 @@ mod questions;
 mod requests;
 mod series;
 mod stored_members;
+mod stored_metrics;
 mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -79,6 +80,8 @@ pub struct FactsBuilder {
     /// The messages quoted in prose, one log per text.
     quoted: Vec<Log>,
     samples: Vec<(Option<MemberRef>, Option<When>, Exposition)>,
+    /// The first and last values of members in a time series database.
+    stored_samples: Vec<(MemberRef, When, Exposition)>,
     /// Health answers with the querying host, which a later text may link to a member.
     health: Vec<(MemberRef, HealthAnswer, Option<Untrusted>)>,
     statuses: Vec<(MemberRef, Known<Status>)>,
@@ -552,12 +555,10 @@ impl FactsBuilder {
             if let Some((version, _)) = metrics.label(Metric::ServerVersion, "server_version") {
                 self.about.push((member, MemberFact::Version(version.clone())));
             }
-            if let Some((leads, quote)) = metrics.gauge(Metric::IsLeader) {
-                self.about.push((
-                    member,
-                    MemberFact::Leader(Known { value: leads > 0.0, quote: quote.clone() }),
-                ));
+            if let Some(taken) = taken.filter(|_| instance.is_some()) {
+                return self.stored_samples.push((member, taken, metrics));
             }
+            self.enter_role(member, &metrics);
         }
         self.samples.push((member, taken.or(setting.started), metrics));
     }

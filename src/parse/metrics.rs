@@ -314,6 +314,18 @@ impl Exposition {
         }
     }
 
+    /// Adds the metrics that it lacks from another text about the same scrape.
+    pub fn complete_with(&mut self, other: Self) {
+        for (name, family) in other.families {
+            if !self.families.contains_key(&name) {
+                self.samples += family.len();
+                self.families.insert(name, family);
+            }
+        }
+        self.has_grpc_handled |= other.has_grpc_handled;
+        self.histogram_cache.clear();
+    }
+
     /// Removes and returns the samples from a time series database, grouped by member.
     pub fn take_stored(&mut self) -> Vec<MemberMetrics> {
         let stored = std::mem::take(&mut self.stored).finish();

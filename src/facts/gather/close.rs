@@ -22,6 +22,7 @@ use crate::facts::{
 
 impl FactsBuilder {
     pub(super) fn close(mut self) -> Facts {
+        self.enter_stored_metrics();
         let histories = self.find_members_of_histories();
         let dropped = self.registry.dropped();
         let (identities, place) = std::mem::take(&mut self.registry).close();

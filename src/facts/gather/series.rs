@@ -68,6 +68,11 @@ impl Histories {
         }
     }
 
+    /// Whether there is an answer of Prometheus with series.
+    pub(super) fn has_answers(&self) -> bool {
+        !self.points.is_empty()
+    }
+
     fn add_recorded(&mut self, node: Option<&str>, recorded: Recorded) {
         let header = &recorded.header;
         let key = SourceKey {

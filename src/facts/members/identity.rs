@@ -183,6 +183,11 @@ impl Registry {
         self.rows.get(self.root(member.0)).is_some_and(is_bare)
     }
 
+    /// Returns the one handle that stands for all handles of a member so far.
+    pub(in crate::facts) fn first_handle(&self, member: MemberRef) -> MemberRef {
+        MemberRef(self.root(member.0))
+    }
+
     /// Whether both handles refer to the same member.
     pub(in crate::facts) fn is_same(&self, a: MemberRef, b: MemberRef) -> bool {
         self.root(a.0) == self.root(b.0)

@@ -79,7 +79,7 @@ pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
         ("seen", coverage.members_seen.to_string()),
         ("expected", coverage.members_expected.map_or_else(|| "?".to_owned(), |n| n.to_string())),
     ]);
-    if let (Some(from), Some(to)) = (&coverage.from, &coverage.to) {
+    if let Some((from, to)) = coverage.window_of_logs() {
         let time = |time: &Untrusted| to_the_second(&time.escaped().to_string());
         values.insert(
             "window",

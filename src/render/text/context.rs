@@ -96,7 +96,7 @@ impl Page<'_> {
                 coverage.members_expected.map_or_else(|| "?".to_owned(), |n| n.to_string()),
             ),
         ]);
-        if let (Some(from), Some(to)) = (&coverage.from, &coverage.to) {
+        if let Some((from, to)) = coverage.window_of_logs() {
             let [from, to] = instant::span(&from.escaped().to_string(), &to.escaped().to_string());
             let sentence = if from == to { words.moment } else { words.window };
             values.insert("window", fill(sentence, &Values::from([("from", from), ("to", to)])));

@@ -144,6 +144,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         upgrade: None,
         why: None,
         coverage: Coverage {
+            is_window_of_series: false,
             from: Some(untrusted()),
             to: Some(untrusted()),
             gaps: vec![hostile_text(), hostile_text()],

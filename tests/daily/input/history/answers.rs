@@ -4,14 +4,14 @@ use etcd_triage::{
     analyze,
     bundle::Limits,
     facts::{Facts, Series},
-    parse::series::Step,
+    parse::{metrics::Metric, series::Step},
     recording::Trigger,
 };
 use serde_json::{Value, json};
 
 use super::{covered, facts_of, file, members, owners};
 use crate::{
-    analysis::{input_of, read_files},
+    analysis::{diagnose_file, input_of, read_files},
     made_up_history::START_MS,
 };
 
@@ -63,6 +63,9 @@ fn an_answer_makes_its_members_and_a_step_quotes_the_series_of_its_trigger() {
     assert!(excerpt.starts_with(r#"{"metric":{"__name__":"etcd_disk_wal_fsync"#), "{excerpt}");
     assert!(excerpt.contains(r#""192.0.2.12:2379","le":"0.128""#), "{excerpt}");
     assert_eq!(owners(&facts)[1].as_deref(), Some("192.0.2.12"));
+    let coverage = diagnose_file("a.json", whole(20).to_string()).coverage;
+    assert_eq!(coverage.to, Some("2026-03-02T00:04:45Z".into()));
+    assert_eq!(coverage.window_of_logs(), None);
 }
 
 #[test]
@@ -131,4 +134,26 @@ fn damaged_answers_give_no_steps_beyond_their_times() {
             );
         }
     }
+}
+
+#[test]
+fn the_last_values_of_all_files_are_the_present_unless_the_member_was_scraped() {
+    let gauge = |name: &str, host: u8, values: [&str; 2]| {
+        let metric = json!({ "__name__": name, "instance": format!("192.0.2.{host}:2379") });
+        let at = START_MS / 1000;
+        json!({ "metric": metric, "values": [[at, values[0]], [at + 15, values[1]]] })
+    };
+    let role = "etcd_server_is_leader";
+    let roles = answer(vec![gauge(role, 11, ["1", "0"]), gauge(role, 12, ["0", "1"])]);
+    let changes = answer(vec![gauge("etcd_server_leader_changes_seen_total", 11, ["7", "8"])]);
+    let mut files = members();
+    files.extend([file("a.json", roles.to_string()), file("b.json", changes.to_string())]);
+    let facts = facts_of(&files);
+    let leads = facts.members.iter().map(|member| member.leader.as_ref().map(|it| it.value));
+    assert_eq!(leads.collect::<Vec<_>>(), [Some(false), Some(true), None]);
+    assert_eq!(facts.measured[0].rise(Metric::LeaderChanges, &|_| true), Some(1.0));
+    let scrape = "etcd_server_id{server_id=\"1a2b3c4d5e6f7001\"} 1\n\
+        etcd_server_leader_changes_seen_total 20\n";
+    files.extend(["1", "2"].map(|n| file(&format!("nodes/db-1/metrics/{n}.prom"), scrape)));
+    assert_eq!(facts_of(&files).measured[0].rise(Metric::LeaderChanges, &|_| true), Some(0.0));
 }
