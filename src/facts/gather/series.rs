@@ -23,10 +23,15 @@ use crate::{
     text::Untrusted,
 };
 
+/// Maximum number of sources. Each is compared with all others.
+const MAX_SOURCES: usize = 1024;
+
 /// The pieces of all files about the past.
 #[derive(Default)]
 pub(super) struct Histories {
     sources: BTreeMap<SourceKey, Source>,
+    /// The number of pieces that were dropped because of [`MAX_SOURCES`].
+    dropped: u64,
     points: Vec<Points>,
     jobs: BTreeMap<Option<Untrusted>, (Option<MemberRef>, Vec<JobEvent>)>,
 }
@@ -81,6 +86,10 @@ impl Histories {
             node: node.filter(|_| header.origin != Origin::Prometheus).map(Untrusted::from),
             id: header.member_id.as_deref().and_then(hex_id),
         };
+        if self.sources.len() >= MAX_SOURCES && !self.sources.contains_key(&key) {
+            self.dropped += 1;
+            return;
+        }
         let source = self.sources.entry(key).or_default();
         let spans = source.span.into_iter().chain(recorded.span());
         source.span = spans.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
@@ -126,6 +135,7 @@ impl Histories {
             })
         });
         facts.series = all.collect();
+        facts.dropped += self.dropped;
         facts.series.sort_by(|a, b| (&a.host, a.origin).cmp(&(&b.host, b.origin)));
         // Quantiles and rates have no names, but add nothing to the series they were computed from.
         if facts.series.iter().any(|series| series.origin == Origin::Prometheus) {

@@ -93,7 +93,7 @@ fn a_folder_of_the_recorder_makes_its_member_and_its_captures_are_not_the_presen
     assert!(facts.measured.is_empty() && facts.logs.is_empty());
     assert!(!evidence.heard.recognises(Code::DB_QUOTA_EXCEEDED));
     assert!(facts.understood == facts.lines && facts.lines > 2000);
-    let row = |name| evidence.entries.iter().find(|row| row.path().ends_with(name)).unwrap();
+    let row = |name: &str| evidence.entries.iter().find(|row| row.path().ends_with(name)).unwrap();
     assert_eq!(row("Z.txt").kinds, ["capture of the recorder"]);
     assert_eq!(row("z.gz").kinds, ["recording"]);
     let window = ("2026-03-02T00:00:00Z".into(), "2026-03-02T01:00:00Z".into());
