@@ -10,11 +10,13 @@ use crate::{
         Code, Confidence, EpisodeRow, Finding, Gap, History, Impact, Moment, State, Wellbeing,
     },
     facts::Facts,
+    recording::Signal,
     rules::recorded::{self, Described, code_of},
     state::{
         history::Course,
         recorded::{Pattern, Recorded},
     },
+    text::Untrusted,
     words::Words,
 };
 
@@ -49,7 +51,8 @@ impl<'a> Recording<'a> {
     /// Adds the recorded findings, and removes the findings and questions that they settle.
     pub(super) fn add_findings(&self, findings: &mut Vec<Finding>, open: &mut Vec<Gap>) {
         let mut own = recorded::findings(&self.described, self.facts, self.words);
-        findings.retain(|other| !self.is_look_alike(other));
+        findings
+            .retain(|other| !self.is_look_alike(other) && !self.is_total_of_episodes(other, &own));
         own.retain_mut(|finding| {
             let is_same = |other: &Finding| {
                 other.code == finding.code
@@ -111,6 +114,26 @@ impl<'a> Recording<'a> {
             && !is_missing
             && finding.last_seen.as_ref().is_some_and(is_explained)
             && finding.first_seen.as_ref().is_none_or(is_explained)
+    }
+
+    /// Whether a finding rests on a histogram that the episodes of another cause have filled, while
+    /// the operation is fast between them. The limits are those of etcd's FAQ and tuning guide.
+    fn is_total_of_episodes(&self, finding: &Finding, recorded: &[Finding]) -> bool {
+        let (total, count, limit) = match finding.code {
+            Code::NET_LATENCY => (Signal::RoundTripMicros, Signal::RoundTrips, 50_000),
+            Code::DISK_SLOW_FSYNC => (Signal::FsyncMs, Signal::Fsyncs, 10),
+            Code::DISK_SLOW_COMMIT => (Signal::CommitMs, Signal::Commits, 25),
+            _ => return false,
+        };
+        let is_fast = |member: &Untrusted| {
+            let track = self.recorded.tracks.iter().find(|track| track.name == *member);
+            track.and_then(|track| track.usual_mean(total, count)).is_some_and(|mean| mean < limit)
+        };
+        let is_other_cause = |one: &Finding| one.code != finding.code && one.state == State::Active;
+        finding.last_seen.is_none()
+            && recorded.iter().any(is_other_cause)
+            && !finding.members.is_empty()
+            && finding.members.iter().all(is_fast)
     }
 
     /// Removes the episodes of logs that a recorded pattern tells already.

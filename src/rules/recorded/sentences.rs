@@ -95,7 +95,7 @@ fn rhythm(period: &Period, words: &Words) -> [(&'static str, String); 2] {
         "other"
     };
     // The first bad sample may begin just before the minute in which a job starts.
-    let time = timestamp(period.last_ms.saturating_add(5000));
+    let time = timestamp(period.last_ms.saturating_add(15_000));
     let values = Values::from([
         ("period", duration(period.ms, words)),
         ("minute", time.strftime("%M").to_string()),

@@ -66,6 +66,16 @@ impl Cause {
         self < Self::NoAnswer
     }
 
+    /// Returns the triggers that show the cause itself, as opposed to its consequences.
+    fn triggers(self) -> &'static [Trigger] {
+        match self {
+            Self::Pause => &[Trigger::Paused],
+            Self::CpuShortage => &[Trigger::CpuWait],
+            Self::DiskStall => &[Trigger::SlowFsyncs, Trigger::SlowCommits],
+            _ => &[],
+        }
+    }
+
     /// Whether the members that see it are not the ones to look at.
     pub(super) fn is_of_cluster(self) -> bool {
         matches!(self, Self::Election | Self::RequestStall)
@@ -246,17 +256,21 @@ impl<'a> Observation<'a> {
                 && (leaderless_ms > self.resolution_ms() || self.resolution_ms() > MAX_FINE_STEP_MS)
     }
 
-    /// Returns the time in which the member was bad.
-    fn bad_span(&self) -> Option<Span> {
-        let times = || self.steps.iter().filter(|timed| is_bad(timed)).map(bad_time);
-        let from_ms = times().map(|span| span.from_ms).min()?;
-        Some(Span { from_ms, to_ms: times().map(|span| span.to_ms).max()? })
+    /// Returns the time in which the member showed a cause, or else in which it was bad at all. Other
+    /// trouble shortly before would shift the beginning, and so hide the period.
+    fn bad_span(&self, cause: Cause) -> Option<Span> {
+        let span_where = |is_meant: &dyn Fn(&TimedStep<'_>) -> bool| {
+            self.steps.iter().filter(|timed| is_meant(timed)).map(bad_time).reduce(Span::joined)
+        };
+        let shows_cause =
+            |timed: &TimedStep<'_>| cause.triggers().iter().any(|one| timed.has(*one));
+        span_where(&shows_cause).or_else(|| span_where(&is_bad))
     }
 
     /// Returns how long the cause lasted, if the samples show it.
     fn stall_ms(&self, cause: Cause) -> Option<i64> {
         let is_fine = self.resolution_ms() <= MAX_FINE_STEP_MS;
-        let bad_ms = self.bad_span().map(Span::length_ms);
+        let bad_ms = self.bad_span(cause).map(Span::length_ms);
         match cause {
             Cause::DiskStall => {
                 // Over several samples, the short pauses between slow fsyncs are part of the stall.
@@ -267,6 +281,7 @@ impl<'a> Observation<'a> {
             Cause::Defragmentation => Some(self.total(Signal::DefragMs)),
             Cause::Pause if self.has(Trigger::Paused) => Some(self.time_with(Trigger::Paused)),
             Cause::Pause => Some(self.total(Signal::WakeDelayMs)),
+            Cause::Election => Some(self.time_with(Trigger::NoLeader)).filter(|_| is_fine),
             _ => bad_ms.filter(|ms| is_fine || *ms >= 4 * self.resolution_ms()),
         }
     }
@@ -312,10 +327,7 @@ pub(super) fn decide(all: &[Observation<'_>]) -> Option<Episode> {
         own.retain(|seen| seen.disk_wait_ms().saturating_mul(4) >= longest);
     }
     let span_of = |seen: &mut dyn Iterator<Item = &Observation<'_>>| {
-        seen.filter_map(Observation::bad_span).reduce(|one, other| Span {
-            from_ms: one.from_ms.min(other.from_ms),
-            to_ms: one.to_ms.max(other.to_ms),
-        })
+        seen.filter_map(|seen| seen.bad_span(cause)).reduce(Span::joined)
     };
     Some(Episode {
         span: span_of(&mut own.iter().copied()).or_else(|| span_of(&mut all.iter()))?,

@@ -136,7 +136,9 @@ impl Pattern {
         let is_measured = |at_ms| own.iter().any(|track| track.covers(at_ms));
         let starts: Vec<i64> = episodes.iter().map(|episode| episode.span.from_ms).collect();
         let resolution = median(episodes.iter().map(|episode| episode.resolution_ms));
-        let period = Period::find(&starts, resolution.unwrap_or_default(), &is_measured);
+        let steps = own.iter().filter_map(|track| track.between(episodes.last()?.span).first());
+        let step_ms = steps.map(|timed| timed.series.step_ms).min().unwrap_or_default();
+        let period = Period::find(&starts, step_ms, resolution.unwrap_or_default(), &is_measured);
         // A gap is not quiet, so only measured time counts.
         let after =
             Span { from_ms: episodes.last().map_or(0, |last| last.span.to_ms), to_ms: i64::MAX };

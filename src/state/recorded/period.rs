@@ -36,14 +36,15 @@ pub struct Period {
 
 impl Period {
     /// Returns the period that fits most `starts`, which are sorted. `is_measured` says whether an
-    /// episode at a time would have been seen.
+    /// episode at a time would have been seen. `step_ms` is the time between the source's samples.
     pub fn find(
         starts: &[i64],
+        step_ms: i64,
         resolution_ms: i64,
         is_measured: &dyn Fn(i64) -> bool,
     ) -> Option<Self> {
         let newest = starts.get(starts.len().saturating_sub(CANDIDATE_EPISODES)..)?;
-        let least = MIN_PERIOD_MS.max(resolution_ms.saturating_mul(MIN_SAMPLES * 9) / 10);
+        let least = MIN_PERIOD_MS.max(step_ms.saturating_mul(MIN_SAMPLES * 9) / 10);
         let distances = (1..=3).flat_map(|skip| {
             newest.iter().zip(newest.iter().skip(skip)).map(|(one, later)| later - one)
         });
@@ -101,7 +102,8 @@ mod tests {
 
     fn find(secs: &[i64]) -> Option<(i64, usize, usize)> {
         let starts: Vec<i64> = secs.iter().map(|secs| secs * 1000).collect();
-        let period = Period::find(&starts, 2000, &|at_ms| !(1_000_000..1_300_000).contains(&at_ms));
+        let period =
+            Period::find(&starts, 2000, 2000, &|at_ms| !(1_000_000..1_300_000).contains(&at_ms));
         period.map(|period| ((period.ms + 500) / 1000, period.hits, period.expected))
     }
 

@@ -44,6 +44,12 @@ impl Span {
         self.to_ms.min(other.to_ms).saturating_sub(self.from_ms.max(other.from_ms)).max(0)
     }
 
+    /// Returns the time from the earlier beginning to the later end.
+    #[must_use]
+    pub fn joined(self, other: Self) -> Self {
+        Self { from_ms: self.from_ms.min(other.from_ms), to_ms: self.to_ms.max(other.to_ms) }
+    }
+
     /// Returns the span with more time before and after it.
     #[must_use]
     pub fn widened(self, before_ms: i64, after_ms: i64) -> Self {
@@ -140,6 +146,15 @@ impl<'f> Track<'f> {
     /// Returns how many milliseconds of a span were measured.
     pub fn measured_ms(&self, span: Span) -> i64 {
         self.between(span).iter().map(|timed| timed.span.shared_ms(span)).sum()
+    }
+
+    /// Returns the mean duration of an operation in a typical quiet step, in the unit of `total`.
+    pub fn usual_mean(&self, total: Signal, count: Signal) -> Option<i64> {
+        let quiet = self.steps.iter().filter(|timed| timed.step.interval.triggers.is_empty());
+        let measured = quiet.filter(|timed| timed.step.interval.get(total).is_some());
+        super::median(
+            measured.filter_map(|timed| timed.amount(total).checked_div(timed.amount(count))),
+        )
     }
 
     /// Returns the quiet steps of the five minutes before a span, or else of those after it.

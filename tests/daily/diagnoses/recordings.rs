@@ -131,7 +131,7 @@ fn an_hourly_stall_is_told_with_its_minute_and_its_writer() {
     assert_eq!(
         diagnosis.verdict.headline,
         "The disk of db-2 stalls for 40 s every hour at :17 (6 of 6 hours), last at \
-         2026-01-05T05:16:55Z. Each time, backup.service wrote about 2.0 GB to that disk."
+         2026-01-05T05:16:54Z. Each time, backup.service wrote about 2.0 GB to that disk."
     );
     let chinese = etcd_triage::analyze::judge(&read_files(&files), &ZH).verdict.headline;
     assert!(chinese.contains("每小时第 17 分") && chinese.contains("backup.service"), "{chinese}");
