@@ -144,6 +144,7 @@ fn local_plan(arguments: &Arguments, site: &Site, options: &Options, job: &Job) 
     plan.add_ring(options.ring.as_deref(), from_env("SUDO_UID").and_then(|uid| uid.parse().ok()));
     let has_etcd = Plan::has_local_etcd(site, options)
         || plan.has_data_dir()
+        || options.data_dir.is_some()
         || options.endpoints.is_some()
         || options.journal.is_some()
         || !options.units.is_empty()

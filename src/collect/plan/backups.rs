@@ -39,10 +39,17 @@ impl Plan {
         self.steps.sort_by_key(|step| step.kind == FILES);
     }
 
-    /// Whether the plan has a data directory.
+    /// Whether the plan has a data directory with a member in it. Packages leave an empty one on
+    /// hosts that have only etcdctl.
     pub fn has_data_dir(&self) -> bool {
-        let is_member =
-            |step: &Step| matches!(step.action, StepAction::Figures(FileSource::Member(_)));
+        let is_member = |step: &Step| match &step.action {
+            StepAction::Figures(FileSource::Member(folders)) => {
+                // Without root, a folder that cannot be entered may well have a member.
+                let member = std::path::Path::new(&folders.data).join("member");
+                member.try_exists().unwrap_or(true)
+            }
+            _ => false,
+        };
         self.steps.iter().any(is_member)
     }
 
