@@ -11,6 +11,7 @@ use crate::{
     facts::{Facts, Series},
     recording::format::{Note, Origin},
     rules::finding_builder::list,
+    state::limits::CURRENT_FAULT_WINDOW,
     state::recorded::{
         Recorded,
         gaps::gaps,
@@ -120,6 +121,10 @@ fn summary(recorded: &Recorded<'_>, facts: &Facts, words: &Words) -> String {
         let others = facts.expected().filter(|at| are_all_known && !is_measured(at));
         sentences.push(measured);
         sentences.extend(named(texts.not_measured, others.map(|at| facts.key(at)).collect()));
+        if i128::from(recorded.unmeasured_ms) > CURRENT_FAULT_WINDOW.as_millis() {
+            let values = Values::from([("length", duration(recorded.unmeasured_ms, words))]);
+            sentences.push(fill(texts.outdated, &values));
+        }
         sentences.extend(gap_sentence(facts, words));
     }
     let is_unanswered = |series: &Series| series.origin != Origin::Sar && !is_of_etcd(series);

@@ -4,7 +4,7 @@
 //! others are tried first.
 
 use super::{
-    episodes::{Episode, bad_time, is_bad},
+    episodes::{Episode, MAX_ANSWER_MS, bad_time, is_bad},
     track::{Span, TimedStep, Track, usual_rate},
 };
 use crate::recording::{Signal, Trigger, format::Origin};
@@ -104,6 +104,11 @@ impl<'a> Observation<'a> {
         self.steps.iter().any(is_bad)
     }
 
+    fn has_stopped_answering(&self) -> bool {
+        self.has(Trigger::NoAnswer)
+            || self.steps.iter().any(|timed| timed.amount(Signal::AnswerMs) > MAX_ANSWER_MS)
+    }
+
     fn total(&self, signal: Signal) -> i64 {
         self.steps.iter().map(|timed| timed.amount(signal)).sum()
     }
@@ -180,7 +185,7 @@ impl<'a> Observation<'a> {
             Cause::Pause => self.has(Trigger::Paused) || self.was_host_paused(),
             Cause::Defragmentation => self.total(Signal::DefragMs) >= NOTICEABLE_MS / 2,
             Cause::LargeLists => self.has_large_lists(),
-            Cause::CpuShortage => self.is_bad() && self.lacks_cpu(),
+            Cause::CpuShortage => self.is_bad() && self.lacks_cpu() || self.is_slow_all_over(),
             // A pause makes the one fsync slow that it interrupts. Only the recorder rules it out.
             Cause::DiskStall => {
                 self.has_slow_disk()
@@ -189,7 +194,7 @@ impl<'a> Observation<'a> {
                         || self.total(Signal::FsyncsOver128Ms) > 2)
             }
             Cause::NetworkLoss => self.is_cut_off(all),
-            Cause::NoAnswer => self.is_silent(),
+            Cause::NoAnswer => self.has_stopped_answering(),
             Cause::PeerLoss => self.has(Trigger::PeerLost),
             Cause::Election => self.has(Trigger::NoLeader) || self.has(Trigger::LeaderChange),
             Cause::RequestStall => self.is_bad(),
@@ -212,6 +217,15 @@ impl<'a> Observation<'a> {
         let least_kib = MIN_KIB.max(self.length_ms() / 2);
         self.stands_out(Signal::ClientKibSent, least_kib, 10)
             && (self.total(Signal::SlowApplies) > 2 || self.stands_out(Signal::Ranges, 5, 2))
+    }
+
+    /// Whether Prometheus saw slow fsyncs and also slow metrics, which need no disk. That suggests a
+    /// lack of CPU, which it does not measure for a single process.
+    fn is_slow_all_over(&self) -> bool {
+        !self.is_watched()
+            && self.has_slow_disk()
+            && self.has(Trigger::SlowAnswer)
+            && !self.has(Trigger::NoAnswer)
     }
 
     fn lacks_cpu(&self) -> bool {
@@ -343,6 +357,7 @@ pub(super) fn decide(all: &[Observation<'_>]) -> Option<Episode> {
             seen.total(Signal::CpuStealMs).saturating_mul(5) > seen.total(Signal::CpuTotalMs)
         }),
         // A member cannot tell its own network from peers that have all failed.
-        is_uncertain: cause == Cause::NetworkLoss && all.len() == 1,
+        is_uncertain: cause == Cause::NetworkLoss && all.len() == 1
+            || cause == Cause::CpuShortage && !own.iter().any(|seen| seen.lacks_cpu()),
     })
 }

@@ -13,6 +13,10 @@ const MAX_PAUSE_MS: i64 = 10_000;
 /// day would join all episodes of the others into one.
 const MAX_SHARED_MS: i64 = 300_000;
 
+/// The time of an answer includes the start of curl and the TLS handshake, which alone took up to
+/// 1.5 s on an overloaded host. A faster answer than this is no episode without another sign.
+pub(super) const MAX_ANSWER_MS: i64 = 3000;
+
 /// A time in which at least one member was bad.
 #[derive(Clone, Debug)]
 pub struct Episode {
@@ -43,8 +47,11 @@ pub struct Episode {
 /// Whether etcd itself was affected in a step. A late recorder and growing memory only trigger a
 /// capture.
 pub(super) fn is_bad(timed: &TimedStep<'_>) -> bool {
-    let mut triggers = timed.step.interval.triggers.iter();
-    triggers.any(|trigger| !matches!(trigger, Trigger::LateWakeUp | Trigger::MemoryGrowth))
+    timed.step.interval.triggers.iter().any(|trigger| match trigger {
+        Trigger::LateWakeUp | Trigger::MemoryGrowth => false,
+        Trigger::SlowAnswer => timed.amount(Signal::AnswerMs) > MAX_ANSWER_MS,
+        _ => true,
+    })
 }
 
 /// Returns the time of a bad step. An fsync is counted when it ends, so a long one began earlier.

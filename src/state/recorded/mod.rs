@@ -22,7 +22,9 @@ use self::{
 };
 use super::{
     history::Course,
-    limits::{MANY_EPISODES, MAX_IRREGULAR_PERIOD, MAX_MILD_PERIOD, MIN_RECURRENCES},
+    limits::{
+        CURRENT_FAULT_WINDOW, MANY_EPISODES, MAX_IRREGULAR_PERIOD, MAX_MILD_PERIOD, MIN_RECURRENCES,
+    },
 };
 use crate::facts::Facts;
 
@@ -42,6 +44,8 @@ pub struct Recorded<'f> {
     pub tracks: Vec<Track<'f>>,
     /// The patterns, current and harmful ones first.
     pub patterns: Vec<Pattern>,
+    /// The time from the last sample to the end of the evidence.
+    pub unmeasured_ms: i64,
 }
 
 /// The episodes that have the same cause on the same members.
@@ -77,11 +81,13 @@ impl<'f> Recorded<'f> {
             .into_iter()
             .map(|((cause, members), episodes)| Pattern::new(cause, members, episodes, &tracks))
             .collect();
+        let unmeasured_ms = unmeasured_since(&tracks, facts);
+        patterns.iter_mut().for_each(|pattern| pattern.age(unmeasured_ms));
         patterns.sort_by_key(|pattern| {
             let count = pattern.episodes.len();
             std::cmp::Reverse((pattern.is_harmful(), pattern.course, count))
         });
-        Self { tracks, patterns }
+        Self { tracks, patterns, unmeasured_ms }
     }
 
     /// Yields the tracks of a pattern's members; for a pattern of the whole cluster, all tracks.
@@ -97,6 +103,14 @@ impl<'f> Recorded<'f> {
         let mut patterns = self.patterns.iter();
         patterns.find(|pattern| pattern.episodes.iter().any(|one| one.span.overlaps(moment)))
     }
+}
+
+fn unmeasured_since(tracks: &[Track<'_>], facts: &Facts) -> i64 {
+    let ends = tracks.iter().filter_map(|track| track.steps.last());
+    let end_ms = ends.map(|timed| timed.span.to_ms).max();
+    end_ms
+        .and_then(|end_ms| Some(facts.latest_instant()?.as_millisecond() - end_ms))
+        .unwrap_or_default()
 }
 
 fn own_tracks<'a, 'f>(
@@ -150,6 +164,17 @@ impl Pattern {
             pattern.course = Course::Over;
         }
         pattern
+    }
+
+    /// Moves the pattern into the past if the measurements ended long before the evidence. A
+    /// recording stays on its host, and may be packed months later.
+    fn age(&mut self, unmeasured_ms: i64) {
+        const MAX_RECURRING_AGE: SignedDuration = SignedDuration::from_hours(7 * 24);
+        let limit =
+            if self.course == Course::Recurring { MAX_RECURRING_AGE } else { CURRENT_FAULT_WINDOW };
+        if i128::from(unmeasured_ms) > limit.as_millis() {
+            self.course = Course::Over;
+        }
     }
 
     /// Returns the time of the last episode.

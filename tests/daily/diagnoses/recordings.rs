@@ -218,6 +218,23 @@ fn a_member_that_alone_loses_its_leader_is_cut_off() {
 }
 
 #[test]
+fn an_old_recording_is_not_the_present() {
+    let old = recording("db-2", 600, 2, |second| during(is_fault(second), disk_stall(2)));
+    let today = r#"{"level":"info","ts":"2026-03-05T00:00:00.000Z","msg":"ready to serve client requests"}"#;
+    let diagnosis =
+        diagnose_files(&[old, ("nodes/db-2/journal/etcd.log".into(), today.to_owned())]);
+    assert_eq!(only_pattern(&diagnosis).state, "over");
+    assert!(diagnosis.history.unwrap().says.contains("since then were not measured"));
+}
+
+#[test]
+fn a_slow_answer_alone_is_no_episode() {
+    let slow = || Events { values: vec![(Signal::AnswerMs, 1500)], ..Events::default() };
+    let diagnosis = cluster(600, |second| during(is_fault(second), slow()));
+    assert_eq!(diagnosis.history.unwrap().patterns, []);
+}
+
+#[test]
 fn scattered_slow_fsyncs_are_no_episode() {
     let slow = || Events { increases: vec![(Signal::FsyncsOver128Ms, 1)], ..Events::default() };
     let diagnosis = cluster(600, |second| during(second % 14 == 0, slow()));
