@@ -313,10 +313,14 @@ fn begins_answer(text: &[u8]) -> bool {
     if !BEGINNINGS.iter().any(|start| dense().take(start.len()).eq(start.bytes())) {
         return false;
     }
-    // The first series must be one of a matrix: a vector has `value`, and an export no pairs.
+    // The first series must be one of a matrix. A vector has `value`, an export of VictoriaMetrics
+    // no pairs, and a stream of Loki no `metric`.
     let dense: Vec<u8> = dense().collect();
-    let field = memchr::memmem::find(&dense, b"},\"value").and_then(|at| dense.get(at..));
-    field.is_some_and(|field| field.starts_with(b"},\"values\":[["))
+    let from = |words: &[u8]| memchr::memmem::find(&dense, words);
+    let field = from(b"},\"value").filter(|at| from(b"\"metric\":{").is_some_and(|it| it < *at));
+    field.and_then(|at| dense.get(at..)).is_some_and(|field| {
+        matches!(field.strip_prefix(b"},\"values\":[["), Some([b'0'..=b'9', ..]))
+    })
 }
 
 /// Whether the next line can belong to an open answer. Other text may follow one that is cut off.
