@@ -293,7 +293,7 @@ fn prepare_or_report(
         .try_for_each(|file| check_backup(file))
         .map_err(|why| output.usage_error(why))?;
 
-    prepare(arguments, watched, words, &stop, output).map_err(|error| match error {
+    prepare(arguments, watched, words, stop, output).map_err(|error| match error {
         PlaceError::Usage(words) => output.usage_error(words),
         PlaceError::NoSpace(words) => {
             output.print_error(&words);

@@ -111,7 +111,8 @@ impl Rows {
 
     fn hold(&mut self, line: Line<'_>) -> HeldLine {
         let (text, start) = (line.text(), self.text.len());
-        self.text.push_str(text.get(..text.floor_char_boundary(MAX_LINE_BYTES)).unwrap_or(text));
+        let cut = (0..=MAX_LINE_BYTES.min(text.len())).rev().find_map(|end| text.get(..end));
+        self.text.push_str(cut.unwrap_or_default());
         HeldLine(line.number(), start..self.text.len())
     }
 

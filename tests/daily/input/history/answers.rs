@@ -51,9 +51,10 @@ fn check(facts: &Facts, points: i64) -> &Step {
     for series in &facts.series {
         assert_eq!(covered(series), [(START_MS, START_MS + (points - 1) * 15_000)]);
     }
-    assert_eq!((facts.members.len(), slow[1][0].interval.from_ms), (3, START_MS + 60_000));
+    let step = *slow.iter().flatten().next().expect("one slow step");
+    assert_eq!((facts.members.len(), step.interval.from_ms), (3, START_MS + 60_000));
     assert!(facts.measured.len() == 3 && facts.measured.iter().all(|it| it.samples.len() > 1));
-    slow[1][0]
+    step
 }
 
 #[test]

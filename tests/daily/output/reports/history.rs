@@ -72,7 +72,7 @@ fn diagnose(series: Vec<Series>) -> Diagnosis {
 }
 
 fn span(range: MsRange) -> TimeSpan {
-    let at = |ms| Timestamp::from_millisecond(ms).unwrap();
+    let at = |ms| Timestamp::from_millisecond(ms).expect("a time in 2026");
     TimeSpan { from: at(range.from), to: at(range.to) }
 }
 
@@ -116,8 +116,12 @@ fn member_chart(series: Vec<Series>) -> MemberChart {
 fn text(diagnosis: &Diagnosis, words: &Words, is_full: bool) -> String {
     let mut out = Vec::new();
     let write = if is_full { render::text::write_all } else { render::text::write };
-    write(diagnosis, words, 200, &mut out).unwrap();
-    String::from_utf8(out).unwrap().split_whitespace().collect::<Vec<_>>().join(" ")
+    write(diagnosis, words, 200, &mut out).expect("memory takes all output");
+    String::from_utf8(out)
+        .expect("reports are UTF-8")
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[test]
