@@ -134,7 +134,7 @@ pub fn unexplained(
         hosts: Vec::new(),
         how: Some(how.to_owned()),
         of: described.keys.clone(),
-        shown: described.evidence.first().map(|line| line.quote.clone()),
+        shown: None,
         is_possible_cause: false,
     };
     Some((gap, suspects))

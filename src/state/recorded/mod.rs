@@ -77,6 +77,7 @@ impl<'f> Recorded<'f> {
             };
             groups.entry((episode.cause, members)).or_default().push(episode);
         }
+        settle_disk_or_cpu(&mut groups);
         let mut patterns: Vec<Pattern> = join_subsets(groups)
             .into_iter()
             .map(|((cause, members), episodes)| Pattern::new(cause, members, episodes, &tracks))
@@ -119,6 +120,25 @@ fn own_tracks<'a, 'f>(
 ) -> impl Iterator<Item = &'a Track<'f>> {
     let numbered = all.iter().enumerate();
     numbered.filter(|(at, _)| own.is_empty() || own.contains(at)).map(|(_, track)| track)
+}
+
+/// Gives one cause to a member's episodes if Prometheus showed some as a slow disk and others as a
+/// possible lack of CPU. One slow scrape separates the two, so the more frequent kind decides.
+fn settle_disk_or_cpu(groups: &mut BTreeMap<Key, Vec<Episode>>) {
+    let doubtful = groups.iter().filter(|((cause, _), episodes)| {
+        *cause == Cause::CpuShortage && episodes.iter().all(|episode| episode.is_uncertain)
+    });
+    let members: Vec<Vec<usize>> = doubtful.map(|((_, members), _)| members.clone()).collect();
+    for members in members {
+        let [cpu, disk] = [Cause::CpuShortage, Cause::DiskStall]
+            .map(|cause| groups.remove(&(cause, members.clone())).unwrap_or_default());
+        let is_disk = disk.len() > cpu.len() * 2;
+        let cause = if is_disk { Cause::DiskStall } else { Cause::CpuShortage };
+        let settled = |episode| Episode { cause, is_uncertain: !is_disk, ..episode };
+        let mut all: Vec<Episode> = cpu.into_iter().chain(disk).map(settled).collect();
+        all.sort_by_key(|episode| episode.span);
+        groups.insert((cause, members), all);
+    }
 }
 
 /// Adds episodes to the more frequent ones of the same cause that concern their members and more.
