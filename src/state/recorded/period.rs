@@ -60,7 +60,7 @@ impl Period {
             .filter(|period| {
                 period.hits >= MIN_HITS
                     && period.hits * 100 >= period.expected * MIN_HIT_PERCENT
-                    && period.hits * 2 >= starts.len()
+                    && period.hits * 2 > starts.len()
             })
             .max_by_key(|period| (period.hits, std::cmp::Reverse(period.expected), period.last_ms))
     }
@@ -73,7 +73,7 @@ impl Period {
         resolution_ms: i64,
         is_measured: &dyn Fn(i64) -> bool,
     ) -> Option<Self> {
-        let tolerance = (distance / 20).clamp(4000, 300_000).max(resolution_ms + 1000);
+        let tolerance = (distance / 100).clamp(4000, 300_000).max(resolution_ms + 1000);
         let (last_ms, earlier) = starts.split_last()?;
         let (mut hit_ms, mut periods, mut hits, mut expected) = (*last_ms, 0, 1, 1);
         for start in earlier.iter().rev() {
@@ -136,6 +136,6 @@ mod tests {
             find(&starts).is_some()
         };
         let false_periods = (0..500).filter(has_period).count();
-        assert!(false_periods <= 10, "{false_periods} of 500");
+        assert!(false_periods <= 5, "{false_periods} of 500");
     }
 }
