@@ -105,6 +105,7 @@ pub(super) enum Trait {
     OfTheStart,
     NamedByALine,
     AnAnswer,
+    ARisk,
 }
 
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq)]

@@ -1,10 +1,13 @@
 //! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the
 //! ranking of causes.
 
+mod changes;
 mod chart;
+mod checklist;
 mod client;
 mod cluster;
 mod code;
+mod coming_up;
 mod episode;
 mod files;
 mod finding;
@@ -18,10 +21,13 @@ mod tree;
 mod upgrade;
 mod why;
 
+pub use changes::Changes;
 pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};
+pub use checklist::Checklist;
 pub use client::ClientRow;
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;
+pub use coming_up::ComingUp;
 pub use episode::EpisodeRow;
 pub use files::{
     BackupRow, ComparisonRow, DataDirRow, DatabaseRow, Files, PrefixRow, RecoveryRow,

@@ -3,10 +3,13 @@
 use serde::Serialize;
 
 use super::{
+    changes::Changes,
     chart::Charts,
+    checklist::Checklist,
     client::ClientRow,
     cluster::ClusterRow,
     code::Code,
+    coming_up::ComingUp,
     episode::EpisodeRow,
     files::Files,
     finding::{Evidence, Finding, Moment},
@@ -36,6 +39,9 @@ pub struct Diagnosis {
     pub verdict: Verdict,
     /// The findings, causes first.
     pub findings: Vec<Finding>,
+    /// The risks among the findings, the nearest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub coming_up: Vec<ComingUp>,
     /// The questions that the evidence leaves open.
     pub undecided: Vec<Gap>,
     /// The members of the cluster.
@@ -61,6 +67,12 @@ pub struct Diagnosis {
     /// The measurements over time, reduced for drawing.
     #[serde(skip)]
     pub charts: Option<Charts>,
+    /// The changes since an earlier bundle, if one was given.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub changes: Option<Changes>,
+    /// All checks with their results, if requested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub checklist: Option<Checklist>,
     /// The result of the upgrade check, if requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<Upgrade>,

@@ -309,6 +309,8 @@ pub struct Facts {
     pub measured: Vec<SampledMetrics>,
     /// Measurements over time, sorted by host and source.
     pub series: Vec<Series>,
+    /// The facts of earlier bundles of the same cluster, oldest first.
+    pub earlier_facts: Vec<std::sync::Arc<Facts>>,
     /// The scheduled jobs, sorted by host.
     pub jobs: Vec<HostJobs>,
     /// File system usage, with the host it was measured on.

@@ -235,6 +235,7 @@ impl<'a> Answer<'a> {
         };
         alike
             .chain(self.diagnosis.verdict.also.iter().filter_map(finding_for))
+            .filter(|finding| !self.is_coming_up(&finding.says))
             .map(describe)
             .collect()
     }
@@ -252,7 +253,10 @@ impl<'a> Answer<'a> {
     pub(super) fn next_step(&self) -> Option<String> {
         let steps = self.steps();
         // Setting up etcdctl does not count as a step.
-        let first = steps.iter().find(|step| !step.is_setup)?;
+        self.short_step(steps.iter().find(|step| !step.is_setup)?)
+    }
+
+    fn short_step(&self, first: &Step) -> Option<String> {
         if let Some(command) = first.command.as_deref().filter(|it| it.starts_with(COLLECT)) {
             return Some(self.run(command, &first.hosts));
         }
@@ -349,7 +353,10 @@ impl<'a> Answer<'a> {
             || self.diagnosis.verdict.is_calm
             || self.diagnosis.verdict.status == Status::Restorable && !has_stored_alarm;
         let next = match (is_quiet, is_sure) {
-            (true, true) => Some(words.not_urgent.to_owned()),
+            (true, true) => match self.diagnosis.coming_up.first() {
+                Some(risk) => risk.step.as_ref().and_then(|step| self.short_step(step)),
+                None => Some(words.not_urgent.to_owned()),
+            },
             (true, false) => self.question(),
             (false, _) => {
                 self.next_step().or_else(|| self.question().filter(|_| !self.has_cause()))

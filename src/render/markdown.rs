@@ -43,6 +43,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     ticket.summary(out)?;
     ticket.steps(out)?;
     ticket.means(out)?;
+    ticket.coming_up(out)?;
     ticket.evidence(out)?;
     ticket.database(out)?;
     ticket.members(out)?;
@@ -90,6 +91,20 @@ impl Ticket<'_> {
                 plain(gap.how.as_deref().unwrap_or(text.ask))
             )?;
             fenced(out, "", "sh", &command_lines(&gap.ask))?;
+        }
+        Ok(())
+    }
+
+    fn coming_up(&self, out: &mut dyn Write) -> io::Result<()> {
+        let rows = self.answer.coming_up();
+        if !rows.is_empty() {
+            writeln!(out, "\n### {}\n", plain(self.words.coming_up.title))?;
+        }
+        for row in rows {
+            writeln!(out, "- {}", prose(&self.answer.risk_with_step(row)))?;
+            if let Some(command) = row.step.as_ref().and_then(|step| step.command.as_deref()) {
+                fenced(out, "  ", "sh", &command_lines(command))?;
+            }
         }
         Ok(())
     }

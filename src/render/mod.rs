@@ -4,6 +4,7 @@
 mod answer;
 mod certainty;
 mod cluster;
+mod coming_up;
 mod commands;
 mod contents;
 mod data_dirs;

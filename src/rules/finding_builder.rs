@@ -17,6 +17,7 @@ use super::{
     fill::StepContext,
     page::Values,
     queries::clients,
+    risks,
 };
 use crate::{
     bundle::Quote,
@@ -280,6 +281,15 @@ impl FindingBuilder {
         self
     }
 
+    /// Dates a risk, counted from the end of the evidence. It gives the page `{left}` and `{due}`, and
+    /// is only a note if it is more than a week away.
+    pub(super) fn due_in(&mut self, seconds: i64) -> &mut Self {
+        if seconds > risks::WARNING_TIME.as_secs() {
+            self.at_most(Severity::Info);
+        }
+        self.number(risks::SECONDS_LEFT, seconds)
+    }
+
     /// Records the times of the first and last sign.
     pub(super) fn time_range(&mut self, first: Option<Moment>, last: Option<Moment>) -> &mut Self {
         if let Some(last) = &last {
@@ -406,6 +416,10 @@ impl FindingBuilder {
     fn into_finding(mut self, rule: &Rule, facts: &Facts, words: &Words) -> Finding {
         let page = rule.page_in(words);
         self.use_exact_sentence(rule);
+        if let Some(&seconds) = self.numbers.get(risks::SECONDS_LEFT) {
+            self.value("left", risks::time_left(seconds, words));
+            self.values.extend(risks::due(facts, seconds).map(|at| ("due", at.to_string())));
+        }
         if matches!(self.harm, Harm::Missing | Harm::Untold)
             && rule.has_trait(Trait::OfFiles)
             && has_no_copy_source(facts)

@@ -15,6 +15,7 @@ pub mod page;
 pub mod procedures;
 mod queries;
 pub mod recorded;
+pub mod risks;
 mod row;
 pub(crate) mod thresholds;
 mod unproven;

@@ -118,6 +118,8 @@ pub enum Trait {
     NamedByALine,
     /// A note that answers a question about etcd's own files. It is the verdict if nothing else is.
     AnAnswer,
+    /// Something that will break. It is added after the verdict, so that it hides no present fault.
+    ARisk,
 }
 
 /// The signs of a diagnosis, each list in the order of their table.

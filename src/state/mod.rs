@@ -9,6 +9,7 @@ pub mod files;
 pub mod good_signs;
 pub mod history;
 pub mod impact;
+pub mod inspection;
 pub mod limits;
 pub mod members;
 pub mod preconditions;

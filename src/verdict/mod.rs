@@ -6,6 +6,7 @@
 mod by_classifier;
 mod by_files;
 mod by_recording;
+mod by_risks;
 mod by_signs;
 mod one_advice;
 mod open;
@@ -100,6 +101,7 @@ impl Case<'_> {
         words: &Words,
     ) -> Decision {
         let (mut findings, mut open, counts, denied) = apply_rules(self.facts, words);
+        let risks = findings.extract_if(.., |f| has_trait(f.code, Trait::ARisk)).collect();
         let recorded = Recorded::of(self.facts);
         let recording = Recording::new(&recorded, self.facts, words);
         recording.add_findings(&mut findings, &mut open);
@@ -165,6 +167,7 @@ impl Case<'_> {
         if builder.answer_by_files(is_troubled) {
             undecided.retain(|gap| !gap.code.is_healthy());
         }
+        builder.add_risks(risks, &mut undecided, is_troubled);
 
         let signs = undecided
             .first()

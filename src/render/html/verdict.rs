@@ -36,7 +36,25 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
             .tag("</p>");
         findings::command(html, &gap.ask);
     }
+    coming_up(html, report);
     html.tag("</section>\n");
+}
+
+/// Writes the risks that have not struck yet, each with its step.
+fn coming_up(html: &mut Html, report: &Report<'_>) {
+    let rows = report.answer.coming_up();
+    if rows.is_empty() {
+        return;
+    }
+    html.element("<h2>", report.all.coming_up.title, "</h2>\n<ul class=\"steps\">\n");
+    for row in rows {
+        html.tag("<li>").prose(&report.answer.risk_with_step(row));
+        if let Some(command) = row.step.as_ref().and_then(|step| step.command.as_deref()) {
+            findings::command(html, command);
+        }
+        html.tag("</li>\n");
+    }
+    html.tag("</ul>\n");
 }
 
 /// For a healthy verdict, writes the share of fast fsyncs on the slowest disk.

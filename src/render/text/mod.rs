@@ -1,6 +1,7 @@
 //! Renders the diagnosis as text. The answer, steps, evidence and members fit on one screen; `-v`
 //! prints everything.
 
+mod coming_up;
 mod contents;
 mod context;
 mod data_dirs;
@@ -51,6 +52,9 @@ const SCREEN_LINES: usize = 45;
 const MIN_STEPS: usize = 3;
 const MAX_FACT_LINES: usize = 3;
 
+/// Maximum number of risks on the first page.
+const MAX_RISKS: usize = 3;
+
 /// Maximum display width of a name. Real host and member names are shorter, but a hostile bundle
 /// can supply a megabyte.
 const MAX_NAME_COLUMNS: usize = 80;
@@ -99,6 +103,7 @@ pub fn write_verdict(
 ) -> io::Result<()> {
     let page = Page::new(diagnosis, words, width, false);
     page.summary(out)?;
+    page.nearest_warning(out)?;
     page.last_line(out)
 }
 
@@ -150,6 +155,7 @@ impl<'a> Page<'a> {
         self.summary(&mut head)?;
         self.missing(&mut head)?;
         self.questions(&mut questions)?;
+        self.coming_up(&mut questions, MAX_RISKS)?;
         self.main_database(&mut foot)?;
         // The table of data directories names the members too, and the steps need the room.
         let is_seen = |row: &MemberRow| row.health.is_some() || row.state.is_some();
@@ -187,6 +193,7 @@ impl<'a> Page<'a> {
         self.summary(out)?;
         self.clients(out)?;
         self.findings(out)?;
+        self.coming_up(out, usize::MAX)?;
         self.history(out)?;
         self.databases(out)?;
         self.grounds(out)?;

@@ -49,6 +49,7 @@ pub(super) mod recovery_start;
 pub(super) mod snap_corrupt;
 pub(super) mod tls_bad_cert;
 pub(super) mod tls_expired;
+pub(super) mod tls_expiring;
 pub(super) mod tls_not_yet_valid;
 pub(super) mod tls_plaintext;
 pub(super) mod version_known_bug;

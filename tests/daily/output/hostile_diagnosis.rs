@@ -47,6 +47,9 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         why: _,
         files: _,
         history: _,
+        coming_up: _,
+        changes: _,
+        checklist: _,
         charts: _,
     } = diagnosis;
     let Verdict {
@@ -141,6 +144,9 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         files: Some(Files { databases: vec![database()], ..Files::default() }),
         history: recorded.history.map(history),
         charts: recorded.charts.map(charts),
+        coming_up: Vec::new(),
+        changes: None,
+        checklist: None,
         upgrade: None,
         why: None,
         coverage: Coverage {

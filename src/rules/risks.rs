@@ -1,0 +1,67 @@
+//! Dates the risks that have not struck yet, and lists them for "Coming up".
+
+use jiff::{SignedDuration, Timestamp};
+
+use super::{Trait, episode_sentence::span, has_trait};
+use crate::{
+    diagnosis::{Code, ComingUp, Finding, Risk, Severity, State},
+    facts::Facts,
+    words::{Values, Words, fill},
+};
+
+/// A risk that is at most this far away is a warning: a weekly inspection sees it for the last time.
+pub const WARNING_TIME: SignedDuration = SignedDuration::from_hours(7 * 24);
+
+/// A risk that is further away than this is not reported: the next quarterly inspection sees it.
+pub const HORIZON: SignedDuration = SignedDuration::from_hours(90 * 24);
+
+/// The number of a finding that holds the time from the end of the evidence until the risk strikes.
+pub const SECONDS_LEFT: &str = "seconds_left";
+
+/// Returns the time that lies some seconds after the end of the evidence.
+pub fn due(facts: &Facts, seconds_left: i64) -> Option<Timestamp> {
+    let now = facts.latest_instant()?.as_second();
+    Timestamp::from_second(now.checked_add(seconds_left)?).ok()
+}
+
+/// Formats the time that is left: `40 s`, `47 h`, `9 days`. Days are rounded down.
+pub fn time_left(seconds: i64, words: &Words) -> String {
+    const DAY_SECS: i64 = 86_400;
+    if seconds < 3 * DAY_SECS {
+        return span(SignedDuration::from_secs(seconds.max(0)), words);
+    }
+    fill(words.coming_up.days, &Values::from([("n", (seconds / DAY_SECS).to_string())]))
+}
+
+/// Returns the risks among the findings: dated ones first, the nearest at the top.
+pub fn coming_up(findings: &[Finding], facts: &Facts) -> Vec<ComingUp> {
+    let row = |finding: &Finding| {
+        let seconds_left = finding.numbers.get(SECONDS_LEFT).copied();
+        let mut steps = finding.steps.iter().filter(|step| !step.is_setup);
+        // The page of known defects begins with a backup, which is not what removes the defect.
+        let is_defect = finding.code == Code::VERSION_KNOWN_BUG;
+        ComingUp {
+            code: finding.code,
+            severity: finding.severity,
+            members: finding.members.clone(),
+            says: finding.says.clone(),
+            due: seconds_left.and_then(|left| due(facts, left)).map(|at| at.to_string()),
+            seconds_left,
+            step: steps.find(|step| !is_defect || step.risk != Risk::None).cloned(),
+        }
+    };
+    let mut rows: Vec<ComingUp> = findings.iter().filter(|one| is_risk(one)).map(row).collect();
+    rows.sort_by_key(|row| (row.seconds_left.unwrap_or(i64::MAX), std::cmp::Reverse(row.severity)));
+    rows
+}
+
+fn is_risk(finding: &Finding) -> bool {
+    finding.state == State::Active
+        && match finding.code {
+            Code::DB_QUOTA_NEAR => true,
+            Code::VERSION_KNOWN_BUG => finding.severity == Severity::Info,
+            // With one or two voters, no member may fail.
+            Code::CLUSTER_FRAGILE => finding.numbers.get("voters").is_some_and(|n| *n <= 2),
+            code => has_trait(code, Trait::ARisk),
+        }
+}
