@@ -1,7 +1,7 @@
 //! Selects the risks that a report lists under "Coming up".
 
 use super::{answer::Answer, instant::in_sentence};
-use crate::diagnosis::ComingUp;
+use crate::diagnosis::{ComingUp, Impact, Severity};
 
 impl<'a> Answer<'a> {
     /// Returns the risks, nearest first, except the one that is the headline.
@@ -9,6 +9,24 @@ impl<'a> Answer<'a> {
         let named = self.finding().filter(|_| self.has_cause());
         let is_headline = |row: &ComingUp| named.is_some_and(|finding| finding.says == row.says);
         self.diagnosis.coming_up.iter().filter(|row| !is_headline(row)).collect()
+    }
+
+    /// Whether something is wrong now, so that notes about the future have to wait.
+    pub(super) fn has_present_fault(&self) -> bool {
+        let is_fault = self.finding().is_some_and(|finding| {
+            self.has_cause()
+                && finding.severity > Severity::Info
+                && !self.is_coming_up(&finding.says)
+        });
+        let verdict = &self.diagnosis.verdict;
+        is_fault && !verdict.is_calm || verdict.impact >= Impact::Degraded
+    }
+
+    /// Returns the title of the list. An upgrade or a new member must not come before a repair.
+    pub(super) fn coming_up_title(&self) -> &'static str {
+        let words = &self.language.coming_up;
+        let are_notes = self.coming_up().iter().all(|row| row.severity == Severity::Info);
+        if self.has_present_fault() && are_notes { words.title_after_repair } else { words.title }
     }
 
     /// Whether a finding's sentence stands under "Coming up".
@@ -21,4 +39,10 @@ impl<'a> Answer<'a> {
         let sentences = [&row.says].into_iter().chain(row.step.as_ref().map(|step| &step.step));
         sentences.map(|says| in_sentence(says)).collect::<Vec<_>>().join(self.words.list[2])
     }
+}
+
+/// Returns the command of a risk's step, unless it needs the setup of etcdctl, which only the
+/// finding's own steps have.
+pub(super) fn command_of(row: &ComingUp) -> Option<&str> {
+    row.step.as_ref()?.command.as_deref().filter(|command| !command.contains("etcdctl "))
 }

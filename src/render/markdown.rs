@@ -8,6 +8,7 @@ use std::io::{self, Write};
 
 use super::{
     answer::Answer,
+    coming_up::command_of,
     data_dirs::DataDirTable,
     history::{episode_times, pattern_sentence, source_lines},
     instant::in_sentence,
@@ -98,11 +99,11 @@ impl Ticket<'_> {
     fn coming_up(&self, out: &mut dyn Write) -> io::Result<()> {
         let rows = self.answer.coming_up();
         if !rows.is_empty() {
-            writeln!(out, "\n### {}\n", plain(self.words.coming_up.title))?;
+            writeln!(out, "\n### {}\n", plain(self.answer.coming_up_title()))?;
         }
         for row in rows {
             writeln!(out, "- {}", prose(&self.answer.risk_with_step(row)))?;
-            if let Some(command) = row.step.as_ref().and_then(|step| step.command.as_deref()) {
+            if let Some(command) = command_of(row) {
                 fenced(out, "  ", "sh", &command_lines(command))?;
             }
         }

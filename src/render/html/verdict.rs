@@ -4,7 +4,7 @@
 use super::{Html, Report, findings};
 use crate::{
     diagnosis::Weight,
-    render::{answer::Tone, fsync},
+    render::{answer::Tone, coming_up::command_of, fsync},
 };
 
 /// Maximum number of characters shown of a member's name. A hostile bundle can supply a megabyte.
@@ -46,10 +46,10 @@ fn coming_up(html: &mut Html, report: &Report<'_>) {
     if rows.is_empty() {
         return;
     }
-    html.element("<h2>", report.all.coming_up.title, "</h2>\n<ul class=\"steps\">\n");
+    html.element("<h2>", report.answer.coming_up_title(), "</h2>\n<ul class=\"steps\">\n");
     for row in rows {
         html.tag("<li>").prose(&report.answer.risk_with_step(row));
-        if let Some(command) = row.step.as_ref().and_then(|step| step.command.as_deref()) {
+        if let Some(command) = command_of(row) {
             findings::command(html, command);
         }
         html.tag("</li>\n");

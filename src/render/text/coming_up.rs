@@ -3,31 +3,47 @@
 use std::io::{self, Write};
 
 use super::{Page, steps::command_line};
-use crate::{diagnosis::Severity, render::instant::in_sentence};
+use crate::{
+    diagnosis::Severity,
+    render::{coming_up::command_of, instant::in_sentence},
+    words::{Values, fill},
+};
 
 impl Page<'_> {
-    /// Writes the nearest risks with their steps. Notes get their commands only in the whole report.
+    /// Writes the nearest risks with their steps. Beside a present fault, the first page needs its
+    /// room for the repair, and gives the notes one line.
     pub(super) fn coming_up(&self, out: &mut dyn Write, limit: usize) -> io::Result<()> {
-        let rows = self.answer.coming_up();
+        let mut rows = self.answer.coming_up();
+        let all = rows.len();
+        if !self.is_verbose && self.answer.has_present_fault() {
+            rows.retain(|row| row.severity > Severity::Info);
+        }
         if rows.is_empty() {
             return Ok(());
         }
-        self.title(out, self.words.coming_up.title)?;
+        self.title(out, self.answer.coming_up_title())?;
         writeln!(out)?;
         for row in rows.iter().take(limit) {
             self.item(out, "- ", &self.answer.risk_with_step(row))?;
-            let command = row.step.as_ref().and_then(|step| step.command.as_deref());
-            // An etcdctl command needs the setup that only the finding's own steps have.
-            let stands_alone = |command: &&str| !command.contains("etcdctl ");
-            if let Some(command) = command.filter(stands_alone)
-                && (self.is_verbose
-                    || row.severity > Severity::Info
-                    || command.starts_with("etcd-triage"))
-            {
+            if let Some(command) = command_of(row) {
                 command_line(out, "    ", command)?;
             }
         }
-        self.more(out, "  ", rows.len(), limit)
+        self.more(out, "  ", all, limit.min(rows.len()))
+    }
+
+    /// Writes the codes of the notes that [`Self::coming_up`] leaves out altogether.
+    pub(super) fn later_risks(&self, out: &mut dyn Write) -> io::Result<()> {
+        let rows = self.answer.coming_up();
+        let are_notes = rows.iter().all(|row| row.severity == Severity::Info);
+        if rows.is_empty() || !are_notes || !self.answer.has_present_fault() {
+            return Ok(());
+        }
+        let mut codes: Vec<&str> = rows.iter().map(|row| row.code.as_str()).collect();
+        codes.dedup();
+        let values = Values::from([("codes", codes.join(self.words.marks.item))]);
+        writeln!(out)?;
+        self.item(out, "", &fill(self.words.coming_up.later, &values))
     }
 
     /// Writes the nearest risk that is a warning, for the answer alone.

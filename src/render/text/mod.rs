@@ -185,6 +185,12 @@ impl<'a> Page<'a> {
             steps.clear();
             self.steps(&mut steps, max_steps)?;
         }
+        // A note about the future must not push a step of the repair off the page.
+        let mut later = Vec::new();
+        self.later_risks(&mut later)?;
+        if length(&steps) + length(&evidence) + length(&later) <= room {
+            questions.append(&mut later);
+        }
         [head, steps, questions, evidence, foot].iter().try_for_each(|part| out.write_all(part))
     }
 

@@ -3,6 +3,7 @@
 mod all_clear;
 mod api_server;
 mod classifier;
+mod coming_up;
 mod contents;
 mod defects;
 mod episodes;

@@ -5,10 +5,10 @@ use std::sync::OnceLock;
 use etcd_triage::{
     bundle::Limits,
     diagnosis::{
-        Charts, ClockRow, ClusterRow, Coverage, DatabaseRow, Diagnosis, ElectionRow, Event,
-        Evidence, Files, Finding, Gap, Ground, History, InputFacts, Link, LinkRow, Measurement,
-        MemberRow, Moment, PatternRow, PrefixRow, ReachRow, RewrittenKeyRow, RoundTrip, SeriesRow,
-        SpaceRow, Step, SuspectRow, Unreadable, Verdict,
+        Charts, ClockRow, ClusterRow, ComingUp, Coverage, DatabaseRow, Diagnosis, ElectionRow,
+        Event, Evidence, Files, Finding, Gap, Ground, History, InputFacts, Link, LinkRow,
+        Measurement, MemberRow, Moment, PatternRow, PrefixRow, ReachRow, RewrittenKeyRow,
+        RoundTrip, SeriesRow, SpaceRow, Step, SuspectRow, Unreadable, Verdict,
     },
     text::Untrusted,
 };
@@ -47,7 +47,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         why: _,
         files: _,
         history: _,
-        coming_up: _,
+        coming_up,
         changes: _,
         checklist: _,
         charts: _,
@@ -144,7 +144,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         files: Some(Files { databases: vec![database()], ..Files::default() }),
         history: recorded.history.map(history),
         charts: recorded.charts.map(charts),
-        coming_up: Vec::new(),
+        coming_up: coming_up.into_iter().map(risk).collect(),
         changes: None,
         checklist: None,
         upgrade: None,
@@ -163,6 +163,11 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             ..coverage
         },
     }
+}
+
+fn risk(row: ComingUp) -> ComingUp {
+    let step = row.step.map(|step| Step { step: hostile_text(), hosts: vec![untrusted()], ..step });
+    ComingUp { members: vec![untrusted()], says: format!("soon {}", hostile_text()), step, ..row }
 }
 
 fn history(history: History) -> History {
