@@ -271,6 +271,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         refused_program,
         data_root,
         is_quorum_loss_reported: is_headless,
+        earlier_facts: earlier.iter().map(|round| round.facts.clone()).collect(),
         etcd_silence: observed.etcd_silence.map(std::time::Duration::from_secs),
         ..gathered
     };

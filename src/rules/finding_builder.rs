@@ -416,6 +416,9 @@ impl FindingBuilder {
     fn into_finding(mut self, rule: &Rule, facts: &Facts, words: &Words) -> Finding {
         let page = rule.page_in(words);
         self.use_exact_sentence(rule);
+        if let Some(&seconds) = self.numbers.get(risks::BASIS_SECONDS) {
+            self.value("basis", risks::time_left(seconds, words));
+        }
         if let Some(&seconds) = self.numbers.get(risks::SECONDS_LEFT) {
             self.value("left", risks::time_left(seconds, words));
             self.values.extend(risks::due(facts, seconds).map(|at| ("due", at.to_string())));
@@ -551,6 +554,14 @@ impl RuleResult {
         drafts: impl IntoIterator<Item = FindingBuilder>,
     ) -> Self {
         Self::from_findings(drafts, facts.has_logs())
+    }
+
+    /// Whether it has a finding that is not over, about this member or about no known one.
+    pub(super) fn is_active_for(&self, member: Option<MemberIndex>) -> bool {
+        let is_about = |draft: &FindingBuilder| {
+            draft.members.is_empty() || member.is_none_or(|at| draft.members.contains(&at))
+        };
+        matches!(self, Self::Fail(drafts) if drafts.iter().any(|it| !it.is_over && is_about(it)))
     }
 
     /// Returns an open question.

@@ -18,6 +18,9 @@ pub const HORIZON: SignedDuration = SignedDuration::from_hours(90 * 24);
 /// The number of a finding that holds the time from the end of the evidence until the risk strikes.
 pub const SECONDS_LEFT: &str = "seconds_left";
 
+/// The number of a finding that holds the time over which its forecast was measured.
+pub const BASIS_SECONDS: &str = "basis_seconds";
+
 /// Returns the time that lies some seconds after the end of the evidence.
 pub fn due(facts: &Facts, seconds_left: i64) -> Option<Timestamp> {
     let now = facts.latest_instant()?.as_second();

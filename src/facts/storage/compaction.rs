@@ -71,6 +71,24 @@ impl Facts {
         Some((size(last.quote.excerpt().raw(), "")?, last))
     }
 
+    /// Returns the bytes in use after the first and the last compaction in a member's logs, if it
+    /// logged at least `fewest` of them.
+    pub fn use_at_compactions(
+        &self,
+        member: Option<MemberIndex>,
+        fewest: u64,
+    ) -> Option<[(f64, &Mark); 2]> {
+        let own = || {
+            self.sightings(msg::DB_COMPACTION_FINISHED).filter(move |(log, _)| log.member == member)
+        };
+        own().find(|(_, seen)| seen.count >= fewest)?;
+        let firsts = own().filter_map(|(_, seen)| Some((seen.first.when?.instant()?, &seen.first)));
+        let (_, first) = firsts.min_by_key(|(at, _)| *at)?;
+        let last = self.last_line_of(member, msg::DB_COMPACTION_FINISHED)?;
+        let in_use = |mark: &Mark| size(mark.quote.excerpt().raw(), "-in-use");
+        Some([(in_use(first)?, first), (in_use(last)?, last)])
+    }
+
     /// Returns the quota that a member logged at its last start. Unlike the command line, this
     /// covers the environment and a configuration file.
     pub fn logged_quota(&self, member: Option<MemberIndex>) -> Option<(f64, &Mark)> {

@@ -15,6 +15,9 @@ pub struct FileSystem {
     pub mount: Untrusted,
     /// Percent in use.
     pub used: u8,
+    /// The bytes or inodes that are available, if the header gives their unit and they are not
+    /// rounded.
+    pub available: Option<u64>,
     /// Whether the row counts inodes (`df -i`), not blocks.
     pub inodes: bool,
     /// The line.
@@ -27,6 +30,8 @@ pub struct Df {
     /// The rows.
     pub rows: Vec<FileSystem>,
     inodes: bool,
+    /// The bytes in a block, or 1 for inodes.
+    unit: Option<u64>,
     /// A device name that was too long for its column, so that its numbers follow on the next line.
     device: Option<Untrusted>,
 }
@@ -42,6 +47,8 @@ impl Df {
             .is_some_and(|rest| rest.starts_with(char::is_whitespace));
         if is_head && text.split_whitespace().rev().take(2).eq(["on", "Mounted"]) || is_chinese {
             self.inodes = text.contains("Inode");
+            let is_kib = ["1024-", "1K-"].iter().any(|unit| text.contains(unit));
+            self.unit = if self.inodes { Some(1) } else { is_kib.then_some(1024) };
             return true;
         }
         let held = self.device.take();
@@ -76,7 +83,9 @@ impl Df {
         };
         if self.rows.len() < MAX_ROWS {
             let (device, mount) = ((*device).into(), (*mount).into());
+            let count = numbers.last().and_then(|word| word.parse::<u64>().ok());
             self.rows.push(FileSystem {
+                available: count.zip(self.unit).and_then(|(count, unit)| count.checked_mul(unit)),
                 device,
                 mount,
                 used,

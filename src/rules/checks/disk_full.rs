@@ -1,10 +1,10 @@
 //! `disk.full`: the file system under etcd's data directory has no space left.
 
 use super::prelude::*;
-use crate::parse::host::df::FileSystem;
-
-/// The default data directory of packages, kubeadm and OpenShift.
-const DEFAULT_DATA_DIR: &str = "/var/lib/etcd";
+use crate::{
+    parse::host::df::FileSystem,
+    state::inspection::capacity::{file_systems, is_mentioned_in_logs},
+};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::DISK_FULL.search(facts);
@@ -14,7 +14,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         let apart = apart.filter(|folder| draft.lines().any(|line| line.contains(folder.raw())));
         draft.values.extend(apart.map(|folder| ("mount", folder.escaped().to_string())));
     }
-    let rows = etcd_file_systems(facts);
+    let rows = file_systems(facts);
     // A file needs both space and an inode, so running out of either fills the file system.
     let lacks = |host, row: &FileSystem, inodes: bool| {
         let is_twin = |twin: &FileSystem| {
@@ -109,18 +109,6 @@ fn freed(
     });
 }
 
-/// Whether etcd's log mentions a data file under this mount point, other than `/`.
-fn is_mentioned_in_logs(facts: &Facts, row: &FileSystem) -> bool {
-    let folder = format!("{}/", row.mount.raw());
-    let mut lines = facts
-        .logs
-        .iter()
-        .flat_map(|log| log.log.sightings())
-        .map(|sighting| sighting.last.quote.excerpt().raw());
-    row.mount.raw().len() > 1
-        && lines.any(|line| line.contains("/member/") && line.contains(&folder))
-}
-
 /// Reports a full file system that etcd has not logged yet. Its next write will fail.
 fn by_df(
     facts: &Facts,
@@ -138,48 +126,4 @@ fn by_df(
         draft.harms(Harm::None).at_most(Severity::Warning);
     }
     draft
-}
-
-/// Returns the file system that most likely holds etcd's data, per host and per kind of row (space
-/// or inodes). It prefers one that etcd's log mentions or that is named after etcd, then the
-/// closest parent of the default directory, then the only one listed. Mounted images (snaps,
-/// CD-ROMs) are always full.
-fn etcd_file_systems(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
-    // If a file lists a file system twice, the later row counts.
-    let is_outdated = |host: Option<&Untrusted>, row: &FileSystem| {
-        let place = row.quote.citation();
-        facts.file_systems.iter().any(|(other, later)| {
-            let is_same =
-                other.as_ref() == host && later.mount == row.mount && later.inodes == row.inodes;
-            is_same
-                && later.quote.citation().path() == place.path()
-                && later.quote.citation().line() > place.line()
-        })
-    };
-    let all = || facts.file_systems.iter().map(|(host, row)| (host.as_ref(), row));
-    let rows = || all().filter(|(host, row)| !is_outdated(*host, row));
-    let rank = |row: &FileSystem| {
-        let mount = row.mount.raw();
-        let is_above = mount == "/"
-            || DEFAULT_DATA_DIR
-                .strip_prefix(mount)
-                .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-        match () {
-            () if is_mentioned_in_logs(facts, row) => 1_000 + mount.len(),
-            () if mount.contains("etcd") => 1_000 - mount.len().min(900),
-            () if is_above => mount.len(),
-            () => 0,
-        }
-    };
-    let mut out: Vec<(Option<&Untrusted>, &FileSystem)> = Vec::new();
-    for (host, row) in rows() {
-        let mut same = rows().filter(|(other, r)| *other == host && r.inodes == row.inodes);
-        let best = same.clone().map(|(_, r)| rank(r)).max().unwrap_or(0);
-        let is_alone = same.all(|(_, r)| r.mount == row.mount);
-        let is_chosen = if best == 0 { is_alone } else { rank(row) == best };
-        if is_chosen && !out.iter().any(|(h, r)| *h == host && r.inodes == row.inodes) {
-            out.push((host, row));
-        }
-    }
-    out
 }

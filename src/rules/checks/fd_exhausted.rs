@@ -3,6 +3,7 @@
 use super::prelude::*;
 use crate::facts::{Port, Reach};
 use crate::parse::tool_output::Listener;
+use crate::state::inspection::capacity::RESERVED_FDS;
 
 /// etcd's warning at 80% of the limit (`etcdserver/metrics.go`, 2.1 to 3.7; checked every 5 s, in
 /// later versions every 10 min).
@@ -135,10 +136,6 @@ fn member_ignoring_clients(facts: &Facts) -> Option<MemberIndex> {
         .filter(|at| is_silent(at) && !is_counted(*at) && !is_blocked(*at))
         .find(|at| facts.takes_part(*at))
 }
-
-/// File descriptors that etcd reserves for itself; clients get the rest (`ReservedInternalFDNum`,
-/// embed/etcd.go of 3.x).
-const RESERVED_FDS: u64 = 150;
 
 /// The default client port.
 const DEFAULT_CLIENT_PORT: u16 = 2379;

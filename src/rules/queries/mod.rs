@@ -15,6 +15,7 @@ pub(super) mod defect_needs;
 pub(super) mod disk_errors;
 pub(super) mod emptied;
 pub(super) mod endings;
+pub(super) mod forecasts;
 pub(super) mod late_heartbeats;
 pub(super) mod leader_changes;
 pub(super) mod log_lines;

@@ -1,13 +1,14 @@
 //! Determines a member's backend quota from its metrics or status, or else from its flags.
 
+pub(in crate::rules) use crate::state::inspection::capacity::{
+    DEFAULT_QUOTA as DEFAULT, quota_by_flags as by_flags,
+};
 use crate::{
     facts::{Facts, Known, MemberIndex},
     parse::{etcdctl::Status, metrics::Metric},
     rules::finding_builder::FindingBuilder,
+    state::inspection::capacity::quota_in_bytes as in_bytes,
 };
-
-/// The quota where the flag is not set, in bytes (DefaultQuotaBytes, all 3.x: 2 GiB).
-pub(in crate::rules) const DEFAULT: u64 = 2 << 30;
 
 /// A quarter of the default. A cluster that reaches such a quota has it set too low.
 pub(in crate::rules) const LOW: u64 = DEFAULT / 4;
@@ -38,18 +39,6 @@ pub(in crate::rules) fn of_member(
         .or(status.value.quota.map(|size| size.bytes))
         .filter(|bytes| *bytes > 0);
     reported.or_else(|| by_flags(facts, at))
-}
-
-/// Returns the quota from the member's flags, or else the one that all members share, since they
-/// are usually configured alike.
-pub(in crate::rules) fn by_flags(facts: &Facts, at: MemberIndex) -> Option<u64> {
-    let configured_quota_of = |at: MemberIndex| facts.flags_of(Some(at))?.value.quota;
-    let common = || {
-        let mut all = facts.flags.iter().filter_map(|(_, known)| known.value.quota);
-        let first = all.next()?;
-        all.all(|other| other == first).then_some(first)
-    };
-    in_bytes(configured_quota_of(at).or_else(common)?)
 }
 
 /// Adds the other members' quota (`theirs` and `their-bytes`) if the given members have a smaller
@@ -100,11 +89,6 @@ pub(in crate::rules) fn format_size(bytes: u64) -> String {
         Some((size, unit)) => format!("{:.1} {unit}", bytes as f64 / *size as f64),
         None => format!("{bytes} B"),
     }
-}
-
-/// Converts a flag value to bytes: 0 means the default, and a negative value disables the quota.
-fn in_bytes(flag: i64) -> Option<u64> {
-    if flag == 0 { Some(DEFAULT) } else { u64::try_from(flag).ok() }
 }
 
 /// Returns the smallest quota in any member's metrics or flags.

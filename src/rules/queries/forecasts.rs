@@ -1,0 +1,28 @@
+//! Puts a forecast and its basis into a finding.
+
+use super::quotas::format_size;
+use crate::{
+    facts::Facts,
+    rules::{
+        finding_builder::{FindingBuilder, member_evidence},
+        risks::{BASIS_SECONDS, SECONDS_LEFT},
+    },
+    state::inspection::growth::{Basis, Forecast},
+};
+
+/// Gives the page `{left}`, `{growth}`, `{basis}` and the source. The severity stays as it is.
+pub(in crate::rules) fn describe(facts: &Facts, forecast: &Forecast, draft: &mut FindingBuilder) {
+    let source = match forecast.basis {
+        Basis::Series => "by-series",
+        Basis::EarlierBundle => "by-bundle",
+        Basis::Compactions => "by-log",
+        Basis::Samples => "by-samples",
+    };
+    let growth = forecast.growth as u64;
+    draft
+        .show_first(forecast.quotes.iter().map(|it| member_evidence(facts, forecast.member, it)))
+        .value(source, "")
+        .value("growth", if forecast.inodes { growth.to_string() } else { format_size(growth) })
+        .number(SECONDS_LEFT, forecast.seconds_left)
+        .number(BASIS_SECONDS, forecast.basis_seconds);
+}
