@@ -556,14 +556,6 @@ impl RuleResult {
         Self::from_findings(drafts, facts.has_logs())
     }
 
-    /// Whether it has a finding that is not over, about this member or about no known one.
-    pub(super) fn is_active_for(&self, member: Option<MemberIndex>) -> bool {
-        let is_about = |draft: &FindingBuilder| {
-            draft.members.is_empty() || member.is_none_or(|at| draft.members.contains(&at))
-        };
-        matches!(self, Self::Fail(drafts) if drafts.iter().any(|it| !it.is_over && is_about(it)))
-    }
-
     /// Returns an open question.
     pub(super) fn open(variant: &'static str, values: Values, missing: Vec<&'static str>) -> Self {
         Self::Unknown(Some(OpenQuestion::new(variant, values, missing)))

@@ -58,6 +58,23 @@ pub fn coming_up(findings: &[Finding], facts: &Facts) -> Vec<ComingUp> {
     rows
 }
 
+/// Whether a present finding about the same members already says what a risk would say.
+pub fn is_superseded(risk: &Finding, present: &[Finding]) -> bool {
+    let codes: &[Code] = match risk.code {
+        Code::DB_FILLING | Code::DB_NO_COMPACTION => {
+            &[Code::DB_QUOTA_NEAR, Code::DB_QUOTA_EXCEEDED]
+        }
+        Code::DISK_FILLING => &[Code::DISK_FULL],
+        Code::FD_NEAR_LIMIT => &[Code::FD_EXHAUSTED],
+        _ => &[],
+    };
+    present.iter().filter(|it| it.state == State::Active && codes.contains(&it.code)).any(|it| {
+        it.members.is_empty()
+            || risk.members.is_empty()
+            || it.members.iter().any(|member| risk.members.contains(member))
+    })
+}
+
 fn is_risk(finding: &Finding) -> bool {
     finding.state == State::Active
         && match finding.code {

@@ -3,7 +3,7 @@
 use super::VerdictBuilder;
 use crate::{
     diagnosis::{Finding, Gap, Impact},
-    rules::risks::SECONDS_LEFT,
+    rules::risks::{SECONDS_LEFT, is_superseded},
 };
 
 impl VerdictBuilder<'_> {
@@ -15,6 +15,7 @@ impl VerdictBuilder<'_> {
         undecided: &mut Vec<Gap>,
         is_troubled: bool,
     ) {
+        risks.retain(|risk| !is_superseded(risk, &self.ranked.findings));
         risks.sort_by_key(|risk| risk.numbers.get(SECONDS_LEFT).copied().unwrap_or(i64::MAX));
         let (warnings, notes): (Vec<_>, Vec<_>) = risks.into_iter().partition(Finding::is_cause);
         let is_sound = self.is_healthy() && self.ranked.impact <= Impact::Unknown;

@@ -1,5 +1,6 @@
 //! Parses a member's configuration from a systemd unit, a compose file, an environment file, etcd's
-//! YAML or a multi-line command. Only the settings for peer discovery and certificates are kept.
+//! YAML or a multi-line command. Only the settings for peer discovery, certificates and compaction
+//! are kept.
 
 use std::collections::BTreeMap;
 
@@ -23,6 +24,8 @@ const KEPT_FLAGS: &[&str] = &[
     "key-file",
     "peer-cert-file",
     "peer-key-file",
+    "auto-compaction-mode",
+    "auto-compaction-retention",
 ];
 
 /// The prefixes of lines that can contain a setting. A prefix is required because prose mentions
@@ -137,7 +140,7 @@ impl Setups {
     fn close(&mut self) {
         let setup = std::mem::take(&mut self.current);
         // A name alone does not identify a member; many other things have one.
-        let is_member = setup.0.keys().any(|flag| *flag != "name");
+        let is_member = setup.0.keys().any(|flag| *flag != "name" && !flag.starts_with("auto-"));
         if is_member && self.done.len() < MAX_SETUPS {
             self.done.push(setup);
         }

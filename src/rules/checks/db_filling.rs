@@ -1,21 +1,14 @@
 //! `db.filling`: the database is not near its quota yet, but grows towards it.
 
-use super::{db_quota_near, prelude::*};
+use super::prelude::*;
 use crate::{
-    parse::etcdctl::AlarmKind,
     rules::risks::HORIZON,
     state::inspection::{capacity, growth},
 };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut all = growth::databases(facts);
-    if !all.is_empty() {
-        let near = db_quota_near::decide(facts);
-        let is_reached = facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
-        all.retain(|it| {
-            it.seconds_left <= HORIZON.as_secs() && !is_reached && !near.is_active_for(it.member)
-        });
-    }
+    all.retain(|it| it.seconds_left <= HORIZON.as_secs());
     let draft = all.first().and_then(|first| {
         let shown = member_evidence(facts, first.member, first.quotes.last()?);
         let mut draft = FindingBuilder::new("active", shown);

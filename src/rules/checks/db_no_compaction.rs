@@ -1,8 +1,7 @@
 //! `db.no-compaction`: old revisions pile up, because nothing compacts them.
 
-use super::{db_quota_near, prelude::*};
+use super::prelude::*;
 use crate::{
-    parse::etcdctl::AlarmKind,
     rules::risks::BASIS_SECONDS,
     state::inspection::{
         capacity::{self, DatabaseSize},
@@ -47,11 +46,6 @@ fn draft(facts: &Facts, kept: &KeptHistory) -> Option<FindingBuilder> {
         _ if is_overdue => "stopped",
         _ => return None,
     };
-    // The findings about the quota have the steps for compaction.
-    let is_reached = facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
-    if is_reached || db_quota_near::decide(facts).is_active_for(None) {
-        return None;
-    }
     let flags = facts.api_servers_without_compaction().map(|(_, flag)| flag);
     let lines = kept.quotes.iter().chain(flags).cloned().map(Evidence::of);
     let mut draft = FindingBuilder::from_lines(variant, lines)?;

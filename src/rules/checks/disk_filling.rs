@@ -1,11 +1,11 @@
 //! `disk.filling`: the file system of etcd's data is nearly full, or fills steadily.
 
-use super::{disk_full, prelude::*};
+use super::prelude::*;
 use crate::{
     parse::host::df::FileSystem,
     rules::risks::HORIZON,
     state::inspection::{
-        capacity::{self, DISK_NOTE_PERCENT, DISK_WARNING_PERCENT},
+        capacity::{self, DISK_NOTE_PERCENT},
         growth::{self, Forecast},
     },
 };
@@ -23,7 +23,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         };
         let forecast = dated.iter().find(|it| is_same(it)).cloned();
         dated.retain(|it| !is_same(it));
-        if forecast.is_some() || row.used >= DISK_NOTE_PERCENT {
+        let is_short = row.used >= DISK_NOTE_PERCENT || capacity::is_nearly_full(row);
+        if row.used < 100 && (forecast.is_some() || is_short) {
             drafts.push(by_row(facts, *host, row, forecast.as_ref()));
         }
     }
@@ -34,10 +35,6 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         draft.for_host(forecast.member, forecast.host.as_ref()).harms(Harm::None);
         forecasts::describe(facts, forecast, draft.due_in(forecast.seconds_left));
         drafts.push(draft);
-    }
-    if !drafts.is_empty() {
-        let full = disk_full::decide(facts);
-        drafts.retain(|draft| !full.is_active_for(draft.members.first().copied()));
     }
     RuleResult::from_findings(drafts, !rows.is_empty())
 }
@@ -63,7 +60,7 @@ fn by_row(
     if let Some(forecast) = forecast {
         forecasts::describe(facts, forecast, &mut draft);
     }
-    if row.used < DISK_WARNING_PERCENT {
+    if !capacity::is_nearly_full(row) {
         match forecast {
             Some(forecast) => draft.due_in(forecast.seconds_left),
             None => draft.at_most(Severity::Info),

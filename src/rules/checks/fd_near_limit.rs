@@ -1,16 +1,12 @@
 //! `fd.near-limit`: etcd has opened most of the files that it may open.
 
-use super::{fd_exhausted, prelude::*};
+use super::prelude::*;
 use crate::state::inspection::capacity::{self, OpenFiles};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut all = capacity::open_files(facts);
     let is_known = !all.is_empty();
     all.retain(OpenFiles::is_near_limit);
-    if !all.is_empty() {
-        let exhausted = fd_exhausted::decide(facts);
-        all.retain(|files| !exhausted.is_active_for(files.member));
-    }
     RuleResult::from_findings(all.iter().filter_map(|files| draft(facts, files)), is_known)
 }
 

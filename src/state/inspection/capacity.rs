@@ -82,6 +82,14 @@ impl OpenFiles {
     }
 }
 
+/// Whether a file system deserves a warning by its level. A small one does so earlier: etcd
+/// allocates each WAL file whole (`SegmentSizeBytes`, 64 MB), and holds the next one ready.
+pub fn is_nearly_full(row: &FileSystem) -> bool {
+    const TWO_WAL_FILES: u64 = 128_000_000;
+    let lacks_room = !row.inodes && row.available.is_some_and(|bytes| bytes < TWO_WAL_FILES);
+    row.used >= DISK_WARNING_PERCENT || lacks_room && row.used >= 80
+}
+
 /// Returns the open files of each member, by its newest metrics.
 pub fn open_files(facts: &Facts) -> Vec<OpenFiles> {
     let of_member = |measured: &SampledMetrics| {
@@ -178,14 +186,18 @@ pub fn quota_in_bytes(flag: i64) -> Option<u64> {
 /// CD-ROMs) are always full.
 pub fn file_systems(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
     // If a file lists a file system twice, the later row counts.
+    // So does the row of a later collection.
+    let is_earlier = |row: &FileSystem| {
+        facts.earlier_facts.iter().flat_map(|it| &it.file_systems).any(|(_, then)| then == row)
+    };
     let is_outdated = |host: Option<&Untrusted>, row: &FileSystem| {
         let place = row.quote.citation();
         facts.file_systems.iter().any(|(other, later)| {
             let is_same =
                 other.as_ref() == host && later.mount == row.mount && later.inodes == row.inodes;
-            is_same
-                && later.quote.citation().path() == place.path()
-                && later.quote.citation().line() > place.line()
+            let is_below = later.quote.citation().path() == place.path()
+                && later.quote.citation().line() > place.line();
+            is_same && (is_below || is_earlier(row) && !is_earlier(later))
         })
     };
     let all = || facts.file_systems.iter().map(|(host, row)| (host.as_ref(), row));

@@ -15,6 +15,8 @@ const USUAL_INTERVAL_SECS: f64 = 300.0;
 /// The longest interval of etcd's periodic mode (`v3compactor/periodic.go`).
 const HOUR_SECS: f64 = 3600.0;
 
+const SETTINGS: [&str; 2] = ["auto-compaction-retention", "auto-compaction-mode"];
+
 /// What is set up to compact the history.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Compactor {
@@ -45,20 +47,23 @@ impl Compactor {
 
 /// Returns what compacts the history. The leader does it for all, so any member's setting counts.
 pub fn compactor(facts: &Facts) -> Compactor {
-    let own = facts.flags.iter().find_map(|(_, flags)| {
-        let retention = flags.value.value("auto-compaction-retention")?.raw();
-        let mode = flags.value.value("auto-compaction-mode");
-        by_retention(retention, mode.is_some_and(|mode| mode.raw() == "revision"))
-    });
-    let has_file = facts.flags.iter().any(|(_, flags)| flags.value.value("config-file").is_some());
+    let flagged = facts
+        .flags
+        .iter()
+        .map(|(_, flags)| SETTINGS.map(|name| flags.value.value(name).map(|value| value.raw())));
+    let filed = facts.setups.iter().map(|setup| SETTINGS.map(|name| setup.config.value(name)));
+    let own = flagged
+        .chain(filed)
+        .find_map(|[retention, mode]| by_retention(retention?, mode == Some("revision")));
+    // A bare command line shows nothing: the settings are then in the environment or in a file.
+    let has_settings = facts.flags.iter().any(|(_, flags)| !flags.value.client_urls.is_empty())
+        || facts.setups.iter().any(|it| !it.is_logged && it.value("listen-client-urls").is_some());
     let is_off = facts.api_servers_without_compaction().next().is_some();
     match own {
         _ if facts.has_compacting_api_server() => Compactor::ApiServer,
         Some(own) => own,
         None if is_off => Compactor::TurnedOff,
-        None if facts.flags.is_empty() || has_file || facts.holds_kubernetes() => {
-            Compactor::Unknown
-        }
+        None if !has_settings || facts.holds_kubernetes() => Compactor::Unknown,
         None => Compactor::NotSet,
     }
 }
@@ -167,6 +172,11 @@ pub(super) fn stays_away(facts: &Facts, seconds: f64) -> bool {
     match compactor {
         Compactor::TurnedOff => true,
         Compactor::NotSet if is_never => true,
+        // An API server first compacts after two intervals (`storage/etcd3/compact.go`).
+        Compactor::ApiServer | Compactor::Unknown if is_never && facts.holds_kubernetes() => {
+            let first = 2.0 * USUAL_INTERVAL_SECS;
+            without > 2.0 * first || uptime_secs(facts).is_some_and(|up| up + seconds < first)
+        }
         // A client that has not compacted for as long as is left is not counted on.
         Compactor::NotSet | Compactor::Unknown => without > seconds.max(2.0 * HOUR_SECS),
         Compactor::Periodic(retention) => {

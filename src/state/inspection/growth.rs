@@ -38,7 +38,7 @@ const MIN_COMPACTIONS: usize = 4;
 const MIN_LOGGED_SHARE: f64 = 0.25;
 
 /// Two outputs of `df` count only from this use, for the same reason.
-const MIN_DISK_PERCENT: u8 = 50;
+const MIN_DISK_PERCENT: u8 = 25;
 
 /// The source of a forecast.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -186,7 +186,7 @@ fn by_series(facts: &Facts, series: &Series, quota: f64) -> (Option<Forecast>, b
     (uncompacted().or_else(despite_compaction), lows.len() > MIN_COMPACTIONS)
 }
 
-/// Returns a forecast from two measurements. Growth that seconds prove is the most urgent.
+/// Returns a forecast from two measurements. The longer basis wins, unless growth has doubled.
 fn by_two_sizes(facts: &Facts, member: Option<MemberIndex>, quota: f64) -> Option<Forecast> {
     by_earlier_bundle(facts, member, quota)
         .into_iter()
