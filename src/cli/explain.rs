@@ -176,6 +176,7 @@ pub(super) fn add_inputs_to_explain_commands(diagnosis: &mut Diagnosis, inputs: 
         .findings
         .iter_mut()
         .flat_map(|finding| &mut finding.steps)
+        .chain(diagnosis.coming_up.iter_mut().filter_map(|risk| risk.step.as_mut()))
         .filter_map(|step| step.command.as_mut());
     for command in commands.filter(|command| command.starts_with(EXPLAIN)) {
         *command = format!("{command} {inputs}");

@@ -1,7 +1,7 @@
 //! Selects the risks that a report lists under "Coming up".
 
-use super::{answer::Answer, instant::in_sentence};
-use crate::diagnosis::{ComingUp, Impact, Severity};
+use super::{answer::Answer, instant::in_sentence, names::lookup_text};
+use crate::diagnosis::{ComingUp, Impact, Risk, Severity};
 
 impl<'a> Answer<'a> {
     /// Returns the risks, nearest first, except the one that is the headline.
@@ -36,8 +36,15 @@ impl<'a> Answer<'a> {
 
     /// Returns the sentence of a risk, followed by its step.
     pub(super) fn risk_with_step(&self, row: &ComingUp) -> String {
-        let sentences = [&row.says].into_iter().chain(row.step.as_ref().map(|step| &step.step));
-        sentences.map(|says| in_sentence(says)).collect::<Vec<_>>().join(self.words.list[2])
+        let Some(step) = &row.step else { return in_sentence(&row.says) };
+        let mark = match step.risk {
+            Risk::None => String::new(),
+            Risk::Careful | Risk::Dangerous => {
+                let name = if step.risk == Risk::Careful { "careful" } else { "dangerous" };
+                format!("{}{}", lookup_text(self.language.text.risks, name), self.words.marks.colon)
+            }
+        };
+        [in_sentence(&row.says), mark + &in_sentence(&step.step)].join(self.words.list[2])
     }
 }
 

@@ -10,13 +10,11 @@ use crate::{
 };
 
 /// The roles of certificates, by the files in which `collect` stores their dates.
-const COLLECTED: [(&str, &str); 6] = [
+const COLLECTED: [(&str, &str); 4] = [
     ("certificate-server.txt", "server"),
     ("certificate-peer.txt", "peer"),
     ("certificate-authority.txt", "authority"),
     ("certificate-peer-authority.txt", "peer-authority"),
-    ("certificate-apiserver-client.txt", "api-server-client"),
-    ("certificate-apiserver-authority.txt", "api-server-authority"),
 ];
 
 /// The roles of other certificates, by words in their subject or command. These are kubeadm's names.
@@ -62,11 +60,30 @@ pub fn all(facts: &Facts) -> Vec<CertificateEnd> {
             host: shown.host.clone(),
             subject: certificate.subject.clone(),
             ends,
-            seconds_left: ends.duration_since(now).as_secs(),
+            seconds_left: ends.as_second() - now.as_second(),
             quote: shown.quote.clone(),
         })
     };
     let mut all: Vec<CertificateEnd> = facts.certificates().filter_map(end_of).collect();
+    for server in &facts.api_servers {
+        let both = [
+            ("api-server-client", &server.certificate),
+            ("api-server-authority", &server.authority),
+        ];
+        all.extend(both.into_iter().filter_map(|(role, validity)| {
+            let end = validity.not_after.as_ref()?;
+            let ends = end.value.instant()?;
+            Some(CertificateEnd {
+                role,
+                member: server.host.as_ref().and_then(|host| facts.member_on(host)),
+                host: server.host.clone(),
+                subject: None,
+                ends,
+                seconds_left: ends.as_second() - now.as_second(),
+                quote: end.quote.clone(),
+            })
+        }));
+    }
     let identity = |one: &CertificateEnd| {
         let is_unique = one.role != "other" && one.host.is_some();
         (one.host.clone(), one.role, one.subject.clone().filter(|_| !is_unique))

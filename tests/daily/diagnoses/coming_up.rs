@@ -58,6 +58,13 @@ fn a_risk_within_a_week_is_the_verdict_and_a_later_one_follows_it() {
 }
 
 #[test]
+fn the_certificate_of_the_api_server_is_a_risk_of_its_own() {
+    let text = report(&with_certificates(ALL_HEALTHY, &[("apiserver-client", 3)]));
+    assert!(text.starts_with("PROBLEM: The certificate that the Kubernetes API server"), "{text}");
+    assert!(text.contains("etcd needs no restart"), "{text}");
+}
+
+#[test]
 fn a_later_risk_is_a_note_whose_step_replaces_nothing_urgent() {
     let diagnosis = with_certificates(ALL_HEALTHY, &[("server", 20)]);
     assert_eq!(diagnosis.verdict.primary, Some(Code::HEALTHY));
