@@ -2,6 +2,8 @@
 
 use super::quotas::format_size;
 use crate::{
+    bundle::Quote,
+    diagnosis::Evidence,
     facts::Facts,
     rules::{
         finding_builder::{FindingBuilder, member_evidence},
@@ -18,9 +20,19 @@ pub(in crate::rules) fn describe(facts: &Facts, forecast: &Forecast, draft: &mut
         Basis::Compactions => "by-log",
         Basis::Samples => "by-samples",
     };
+    let line = |(quote, value): (&Quote, f64)| {
+        let line = member_evidence(facts, forecast.member, quote);
+        if forecast.basis != Basis::Series {
+            return line;
+        }
+        // A row of a recording holds differences, which no reader can add up.
+        let what = if value < 0.0 { "free disk space" } else { "database in use" };
+        let note = format!("{what} {}", format_size(value.abs() as u64));
+        Evidence { kind: Some("series"), ..line.note(note) }
+    };
     let growth = forecast.growth as u64;
     draft
-        .show_first(forecast.quotes.iter().map(|it| member_evidence(facts, forecast.member, it)))
+        .show_first(forecast.quotes.iter().zip(forecast.values).map(line))
         .value(source, "")
         .value("growth", if forecast.inodes { growth.to_string() } else { format_size(growth) })
         .number(SECONDS_LEFT, forecast.seconds_left)

@@ -21,8 +21,8 @@ pub const QUOTA_WARNING_SHARE: f64 = 0.85;
 /// (`NodeFilesystemAlmostOutOfSpace`, `NodeFilesystemAlmostOutOfFiles`).
 pub const DISK_WARNING_PERCENT: u8 = 95;
 
-/// The use that is worth a note. A kubelet evicts pods from here on (`nodefs.available<10%`).
-pub const DISK_NOTE_PERCENT: u8 = 90;
+/// The use that is worth a note. A kubelet begins to evict pods here (`imagefs.available<15%`).
+pub const DISK_NOTE_PERCENT: u8 = 85;
 
 /// The share of the limit of open files at which etcd itself warns (`etcdserver/metrics.go`).
 pub const FILES_WARNING_SHARE: f64 = 0.8;

@@ -74,6 +74,8 @@ pub struct Forecast {
     pub growth: f64,
     /// The first and the last measurement.
     pub quotes: Vec<Quote>,
+    /// Their values: the bytes in use of a database, or the negated free space of a disk.
+    pub values: [f64; 2],
 }
 
 /// Extends a trend until it has used up `room`. Returns `None` if it is too short or too old.
@@ -97,6 +99,7 @@ fn extend(
         basis,
         basis_seconds: trend.seconds().round() as i64,
         growth: trend.growth(),
+        values: [trend.first.value, trend.last.value],
         quotes: vec![trend.first.quote.clone(), trend.last.quote.clone()],
     })
 }
@@ -302,7 +305,10 @@ fn disk_by_series(facts: &Facts, series: &Series) -> Option<Forecast> {
 
 fn disk_by_earlier_bundle(facts: &Facts, host: &Untrusted, row: &FileSystem) -> Option<Forecast> {
     fn point<'f>(facts: &Facts, row: &'f FileSystem) -> Option<Point<'f>> {
-        Some(Point { at: now(facts)?, value: -(row.available? as f64), quote: &row.quote })
+        // A collection runs `df` at its start, about when it takes the first sample.
+        let sampled = facts.measured.iter().filter_map(|it| it.between).max().unwrap_or_default();
+        let at = now(facts)? - sampled.as_secs_f64().min(MIN_HISTORY_SECS);
+        Some(Point { at, value: -(row.available? as f64), quote: &row.quote })
     }
     let last = point(facts, row).filter(|_| row.used >= MIN_DISK_PERCENT)?;
     let first = facts.earlier_facts.iter().rev().find_map(|earlier| {
