@@ -77,6 +77,7 @@ fn collect_once(
     );
     prometheus.iter().for_each(|prometheus| plan.add_prometheus(prometheus, &options));
     plan.add_backups(&arguments.snapshot, &options);
+    plan.add_last_backup(&options);
     if arguments.dry_run {
         output.data(|out| out.write_all(dry_run(&plan, &job, words).as_bytes()))?;
         return Ok(Exit::Ok);
@@ -154,6 +155,12 @@ fn local_plan(arguments: &Arguments, site: &Site, options: &Options, job: &Job) 
         (false, true, true) => Plan::prometheus_only(),
         (false, false, _) => Plan::backups_only(),
     }
+}
+
+/// Fails if the folder of snapshots cannot be listed.
+fn check_backup_dir(folder: &str) -> Result<(), String> {
+    let listed = fs::read_dir(folder).map(drop);
+    listed.map_err(|error| format!("cannot open {}: {}", escape(folder), without_errno(&error)))
 }
 
 /// Fails if a backup cannot be opened, so that a mistyped name costs no collection.
@@ -258,6 +265,7 @@ fn options(
         dial_timeout: arguments.dial_timeout,
         command_timeout: arguments.command_timeout,
         data_dir: arguments.data_dir.clone(),
+        backup_dir: arguments.backup_dir.clone(),
         wal_dir: arguments.wal_dir.clone(),
         units: arguments.unit.clone(),
         journal: arguments.directory.clone(),
@@ -291,6 +299,7 @@ fn prepare_or_report(
         .snapshot
         .iter()
         .try_for_each(|file| check_backup(file))
+        .and_then(|()| arguments.backup_dir.as_deref().map_or(Ok(()), check_backup_dir))
         .map_err(|why| output.usage_error(why))?;
 
     prepare(arguments, watched, words, stop, output).map_err(|error| match error {

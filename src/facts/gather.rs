@@ -334,7 +334,11 @@ impl FactsBuilder {
         }) {
             self.facts.no_alarms.get_or_insert(row.quote);
         }
-        self.facts.files.extend(extract.figures.iter().map(|it| super::DataFile::new(it, node)));
+        if let Some(figures) = &extract.figures {
+            let Facts { files, last_backups, .. } = &mut self.facts;
+            let list = if figures.backup_times.is_some() { last_backups } else { files };
+            list.push(super::DataFile::new(figures, node));
+        }
         patroni::enter(&mut self.facts.patroni, &extract.patroni, node, row_setting.started);
         self.api_server_files.extend(
             extract.api_server.map(|file| {

@@ -297,6 +297,9 @@ pub struct Facts {
     pub logs: Vec<MemberLog>,
     /// The logs of Patroni, sorted by host.
     pub patroni: Vec<PatroniNode>,
+    /// The newest snapshot that `collect` found on each host. Nobody asked about these, so they
+    /// are kept apart from the files that a verdict may be about.
+    pub last_backups: Vec<DataFile>,
     /// etcd's own files, in the order of their paths.
     pub files: Vec<DataFile>,
     /// Those of them that belong to members, by data directory.

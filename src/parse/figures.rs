@@ -4,8 +4,8 @@ use super::etcdctl::Quoted;
 use crate::{
     bundle::Lines,
     storage::figures::{
-        Alarm, BEGINNING, Damage, Database, EntryDigests, Figure, Header, Member, MemberChange,
-        Prefix, RaftSnapshot, RecordDigests, RewrittenKey, Space, Wal,
+        Alarm, BEGINNING, BackupTimes, Damage, Database, EntryDigests, Figure, Header, Member,
+        MemberChange, Prefix, RaftSnapshot, RecordDigests, RewrittenKey, Space, Wal,
     },
 };
 
@@ -19,6 +19,8 @@ pub struct FileFigures {
     pub header: Quoted<Header>,
     /// Whether all lines were there and understood. Otherwise, damage may have gone unseen.
     pub is_complete: bool,
+    /// The times of the snapshots in its folder, if `collect` found it there as the newest.
+    pub backup_times: Option<Quoted<BackupTimes>>,
     /// The damaged places.
     pub damage: Vec<Quoted<Damage>>,
     /// The state that a database holds.
@@ -74,6 +76,7 @@ pub fn read(lines: &mut Lines<'_>) -> Option<FileFigures> {
             Some(Figure::MemberChange(value)) => file.member_changes.push(Quoted { value, quote }),
             Some(Figure::EntryDigests(value)) => file.entry_digests.push(Quoted { value, quote }),
             Some(Figure::RaftSnapshot(value)) => file.raft_snapshots.push(Quoted { value, quote }),
+            Some(Figure::BackupTimes(value)) => file.backup_times = Some(Quoted { value, quote }),
             Some(Figure::Unknown) => {}
             // A second header begins the figures of another file that were pasted behind these.
             Some(Figure::EtcdFile(_)) => (bytes, has_lost_line) = (MAX_FIGURE_BYTES, true),
@@ -89,6 +92,7 @@ impl FileFigures {
         Self {
             header,
             is_complete: false,
+            backup_times: None,
             damage: Vec::new(),
             database: None,
             space: None,

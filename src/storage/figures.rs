@@ -45,6 +45,8 @@ pub enum Figure {
     EntryDigests(EntryDigests),
     /// A raft snapshot: a `.snap` file, or its record in the WAL.
     RaftSnapshot(RaftSnapshot),
+    /// The times of the snapshots in the folder in which this one is the newest.
+    BackupTimes(BackupTimes),
     /// The last line. Figures without it were cut.
     End,
     /// A line of a later release.
@@ -67,6 +69,15 @@ pub struct Header {
     /// The reason why the file was not read, or not to its end. It says nothing about damage.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unread: Option<Unread>,
+}
+
+/// The times of the snapshots in a folder, in seconds since 1970.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackupTimes {
+    /// When the folder was listed.
+    pub listed_unix: i64,
+    /// When the snapshots were written, the newest first.
+    pub modified_unix: Vec<i64>,
 }
 
 /// The kinds of etcd's files.

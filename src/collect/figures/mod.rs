@@ -2,6 +2,7 @@
 //! never enter a bundle.
 
 mod backup;
+mod last_backup;
 mod member;
 
 use std::{
@@ -16,6 +17,7 @@ use std::{
     time::Duration,
 };
 
+pub use last_backup::{BackupFolders, SHARED_FOLDER};
 pub use member::MemberFolders;
 
 use super::{
@@ -59,6 +61,8 @@ pub enum FileSource {
     Member(MemberFolders),
     /// The backup with this path.
     Backup(String),
+    /// The newest snapshot in some folders.
+    LastBackup(BackupFolders),
 }
 
 impl FileSource {
@@ -69,6 +73,7 @@ impl FileSource {
                 [&folders.data].into_iter().chain(&folders.wal).cloned().collect()
             }
             Self::Backup(file) => vec![file.clone()],
+            Self::LastBackup(source) => source.folders.clone(),
         }
     }
 }
@@ -161,11 +166,13 @@ pub(super) fn gather(
     room: &mut ByteBudget,
 ) -> io::Result<Vec<Row>> {
     let (started, begun) = (timestamp(), clock());
+    // Nobody asked for the last backup, so a collection is complete without it.
+    let is_optional = matches!(source, FileSource::LastBackup(_));
     let readings = match read_in_background(runner, step, source, is_answering) {
         Ok(readings) => readings,
         Err((state, why)) => {
             let mut row = planned.clone();
-            set_state(&mut row, state, why);
+            set_state(&mut row, if is_optional { RowState::Skipped } else { state }, why);
             return Ok(vec![row]);
         }
     };
@@ -180,10 +187,21 @@ pub(super) fn gather(
         };
         let max_bytes = room.keep(step.kind, step.keep).map_or(0, |keep| keep.cap());
         let fits = to_text(&reading.figures).len() as u64 <= max_bytes;
+        if is_optional && !fits {
+            set_state(&mut row, RowState::Skipped, reason(Unread::NoRoom).to_owned());
+            row.reads.clone_from(&planned.reads);
+            rows.push(row);
+            continue;
+        }
         let is_kept = fits || reading.why_unread().is_some();
         let reading =
             if is_kept { reading } else { Reading::unread(&reading.file, Unread::NoRoom) };
         record(runner, step, &reading, &mut row)?;
+        if is_optional {
+            // Its times are there in any case. Its name may hold that of a host or a customer.
+            (row.state, row.why) = (Some(RowState::Collected), None);
+            row.reads.clone_from(&planned.reads);
+        }
         room.spend(step.kind, row.bytes.unwrap_or_default());
         rows.push(row);
     }
@@ -211,6 +229,7 @@ fn read_in_background(
         let result = match &source {
             FileSource::Member(folders) => member::read(folders, is_answering, &worker),
             FileSource::Backup(file) => Ok(backup::read(file.as_ref(), &spool_folder, &worker)),
+            FileSource::LastBackup(source) => last_backup::read(source, &spool_folder, &worker),
         };
         let _ = worker.messages.send(Message::Done(result));
     };

@@ -1,16 +1,68 @@
 //! Resolves the row of the plan table for the backups that the operator names.
 
-use std::path::Path;
+use std::{path::Path, time::Duration};
 
 use super::{
     Options, Plan, Step, StepAction, file_name,
     table::{self, PlanValues},
 };
-use crate::collect::figures::{FILES, FileSource};
+use crate::collect::figures::{BackupFolders, FILES, FileSource, SHARED_FOLDER};
+use crate::collect::files::contents;
 
 /// The length of a backup's name in the bundle. With its endings it stays within the 64 characters
 /// that an imported bundle keeps of a name.
 const MAX_NAME_CHARS: usize = 50;
+
+/// The folders into which k3s, RKE2, RKE and OpenShift's documented command save snapshots.
+pub(in crate::collect) const PLATFORM_FOLDERS: [&str; 4] = [
+    "/var/lib/rancher/k3s/server/db/snapshots",
+    "/var/lib/rancher/rke2/server/db/snapshots",
+    "/opt/rke/etcd-snapshots",
+    "/home/core/assets/backup",
+];
+
+/// The files in which k3s and RKE2 may name another folder.
+const CONFIGURATIONS: [&str; 2] = ["/etc/rancher/k3s/config.yaml", "/etc/rancher/rke2/config.yaml"];
+
+/// The largest snapshot that is read without `--backup-dir` or `--deep`. It takes a few seconds.
+const MAX_UNASKED_BYTES: u64 = 256 << 20;
+
+/// The timeout for a snapshot that the operator asked for, as for `--snapshot`.
+const ASKED_TIMEOUT: Duration = Duration::from_secs(3600);
+
+/// Returns the folders of snapshots that this host has.
+fn platform_folders() -> Vec<String> {
+    let (bytes, _) = contents(&CONFIGURATIONS.map(str::to_owned), 1 << 20);
+    let text = String::from_utf8_lossy(&bytes);
+    let values = text.lines().filter_map(|line| line.strip_prefix("etcd-snapshot-dir:"));
+    let configured = values.filter_map(|value| value.split(" #").next());
+    let configured = configured.map(|value| value.trim().trim_matches(['"', '\'']));
+    let is_of_etcd =
+        |entry: std::fs::DirEntry| entry.file_name().to_string_lossy().contains("etcd");
+    let has_shared = std::fs::read_dir(SHARED_FOLDER)
+        .is_ok_and(|entries| entries.flatten().take(10_000).any(is_of_etcd));
+    // A configured folder may be on a server that hangs, so only the reading thread touches it.
+    let usual = PLATFORM_FOLDERS.into_iter().filter(|folder| Path::new(folder).is_dir());
+    let mut folders: Vec<String> = configured
+        .filter(|folder| folder.starts_with('/'))
+        .chain(usual)
+        .chain(has_shared.then_some(SHARED_FOLDER))
+        .map(str::to_owned)
+        .collect();
+    folders.sort();
+    folders.dedup();
+    folders
+}
+
+impl PlanValues for BackupFolders {
+    fn values(&self, name: &str, _: &str) -> Vec<String> {
+        self.folders.first().filter(|_| name == "last_backup").cloned().into_iter().collect()
+    }
+
+    fn set_action(&self, step: &mut Step, _: &str, _: &str, _: Vec<String>) {
+        step.action = StepAction::Figures(FileSource::LastBackup(self.clone()));
+    }
+}
 
 struct Backups<'a>(&'a [String]);
 
@@ -32,6 +84,22 @@ impl PlanValues for Backups<'_> {
 }
 
 impl Plan {
+    /// Adds the step for the newest snapshot in the given folder, or else in the platform's.
+    pub fn add_last_backup(&mut self, options: &Options) {
+        let is_local = self.steps.iter().any(|step| step.kind == "host" && step.node.is_none());
+        let folders = match &options.backup_dir {
+            Some(folder) => vec![folder.clone()],
+            None if is_local => platform_folders(),
+            None => return,
+        };
+        let is_asked = options.backup_dir.is_some() || options.deep;
+        let max_bytes = if is_asked { u64::MAX } else { MAX_UNASKED_BYTES };
+        for mut step in table::steps(options, &BackupFolders { folders, max_bytes }) {
+            step.timeout = if is_asked { ASKED_TIMEOUT } else { step.timeout };
+            self.steps.push(step);
+        }
+    }
+
     /// Adds the steps for backups, and moves the reading of etcd's files to the end: it may take
     /// all the time that is left, and would show in the samples of the disk's counters.
     pub fn add_backups(&mut self, files: &[String], options: &Options) {

@@ -45,6 +45,8 @@ pub struct Options {
     pub command_timeout: Duration,
     /// The data directory, if given.
     pub data_dir: Option<String>,
+    /// The folder of snapshots, if given.
+    pub backup_dir: Option<String>,
     /// The folder of the WAL, if given.
     pub wal_dir: Option<String>,
     /// The systemd units in which etcd runs, if given.

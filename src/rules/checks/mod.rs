@@ -5,6 +5,7 @@
 
 pub(super) mod backup_no_hash;
 pub(super) mod backup_restorable;
+pub(super) mod backup_stale;
 pub(super) mod backup_unusable;
 pub(super) mod client_lease;
 pub(super) mod client_proxy;

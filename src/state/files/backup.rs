@@ -43,7 +43,8 @@ pub struct Backup<'f> {
 }
 
 impl<'f> Backup<'f> {
-    fn of(file: &'f DataFile) -> Self {
+    /// Judges a file as a backup.
+    pub fn of(file: &'f DataFile) -> Self {
         let figures = &*file.figures;
         let header = &figures.header;
         let with = |condition, quote| Self { file, condition, quote };
