@@ -13,8 +13,8 @@ def backed_up(days_old: int, is_cut: bool) -> Callable[[Lab], None]:
         folder.mkdir()
         lab.start_cluster(member)
         lab.etcdctl("put", "/orders/earlier", "x" * 100_000)
-        # One backup a day. Only the dates of the files are set back.
-        for days in (days_old + 2, days_old + 1, days_old):
+        # One backup a day for a week. Only the dates of the files are set back.
+        for days in reversed(range(days_old, days_old + 7)):
             taken = time.time() - days * 86400 - 60
             newest = folder / time.strftime("etcd-%Y%m%d.db", time.gmtime(taken))
             lab.etcdctl("snapshot", "save", newest)
