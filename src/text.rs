@@ -85,6 +85,15 @@ pub fn without_errno(error: &io::Error) -> String {
     escape(words.split(" (os error").next().unwrap_or(&words)).to_string()
 }
 
+/// Formats a size as `20.5 kB` or `2.1 GB`, in powers of 1000 like the sentences of the rules.
+pub fn bytes(bytes: u64) -> String {
+    const UNITS: &[(u64, &str)] = &[(1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
+    match UNITS.iter().find(|(size, _)| bytes >= *size) {
+        Some((size, unit)) => format!("{:.1} {unit}", bytes as f64 / *size as f64),
+        None => format!("{bytes} B"),
+    }
+}
+
 /// Formats bytes as lower-case hex.
 pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()

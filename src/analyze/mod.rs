@@ -1,6 +1,7 @@
 //! The pipeline: inputs → texts → records → facts → rules → diagnosis. A pure function of the
 //! evidence.
 
+mod changes;
 mod charts;
 mod cluster;
 mod commands;
@@ -32,6 +33,7 @@ mod subject;
 mod timeline;
 mod why;
 
+pub use changes::{Mismatch, add_earlier, changes};
 use container_runs::ContainerMembers;
 pub use earlier::Earlier;
 pub use entries::EntryRow;

@@ -48,6 +48,10 @@ pub(super) struct Arguments {
     /// (Markdown, HTML: folded; JSON: `why`)
     #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "upgrade_to"])]
     why: bool,
+    /// An earlier bundle of the same cluster: say what changed since. Repeat it for more bundles:
+    /// the latest is compared, and all serve the forecasts
+    #[arg(long, value_name = "OLD", conflicts_with_all = ["each", "upgrade_to", "why"])]
+    before: Vec<PathBuf>,
     /// Width of the text [default: that of the terminal, or 100]
     #[arg(long, value_name = "COLUMNS", value_parser = clap::value_parser!(u16).range(40..=1000))]
     width: Option<u16>,
@@ -128,21 +132,21 @@ fn knowledge(file: Option<&Path>) -> Result<Arc<Knowledge>, String> {
 }
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
-    let inputs = inputs(&arguments.inputs);
-    if inputs.iter().filter(|input| matches!(input, Input::Stdin)).count() > 1 {
+    let paths = [arguments.inputs.as_slice(), arguments.before.as_slice()].concat();
+    let (all_inputs, inputs) = (inputs(&paths), inputs(&arguments.inputs));
+    if all_inputs.iter().filter(|input| matches!(input, Input::Stdin)).count() > 1 {
         return Err(output.usage_error("standard input (-) can be used only once"));
     }
     let knowledge =
         knowledge(arguments.knowledge.as_deref()).map_err(|error| output.usage_error(error))?;
     // Create no output file if an input is missing. With `--each`, a missing input still gets its
     // line.
-    let will_write_report = arguments.each
-        || arguments.inputs.iter().all(|path| path.as_os_str() == "-" || path.exists());
-    let read: Vec<&Path> =
-        arguments.inputs.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
+    let will_write_report =
+        arguments.each || paths.iter().all(|path| path.as_os_str() == "-" || path.exists());
+    let read: Vec<&Path> = paths.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
     let to = output.open(arguments.output.as_deref().filter(|_| will_write_report), &read)?;
     let limits = limits::with_spool();
-    arguments.confined.enter(&arguments.inputs, arguments.verbose, output)?;
+    arguments.confined.enter(&paths, arguments.verbose, output)?;
     // With `--each`, the inputs are read in parallel, so each gets a share of the processors.
     let threads =
         if arguments.each { (processors() / inputs.len().max(1)).max(1) } else { processors() };
@@ -159,11 +163,13 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let format = arguments.format.unwrap_or(Format::Text);
     // JSON is read by programs, so it is always in English.
     let report_words = if matches!(format, Format::Json) { &EN } else { words };
-    let judge = |evidence: analyze::Evidence| {
+    let judge = |(evidence, old): (analyze::Evidence, Option<analyze::Evidence>)| {
         let mut diagnosis = analyze::judge(&evidence, report_words);
         diagnosis.upgrade = arguments
             .upgrade_to
             .and_then(|to| upgrade::check(&evidence.facts, &diagnosis, to, report_words));
+        diagnosis.changes =
+            old.and_then(|old| analyze::changes(&old, &evidence, &diagnosis, report_words));
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
         // Readers of other formats or of a saved report may not have the input files.
         if matches!(format, Format::Text) && arguments.output.is_none() {
@@ -171,8 +177,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         }
         diagnosis
     };
-    let read = progress::watch(&limits.meter, &inputs, output, &words.shell, || {
-        analyze::read_with(&inputs, &limits, &knowledge).map(judge)
+    let read = progress::watch(&limits.meter, &all_inputs, output, &words.shell, || {
+        read_with_earlier(&inputs, &arguments.before, &limits, &knowledge).map(judge)
     });
     let diagnosis = read.map_err(|error| output.usage_error(error))?;
     let upgrade = diagnosis.upgrade.as_ref();
@@ -204,6 +210,25 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         || exit(&diagnosis, arguments.fail_on),
         |upgrade| upgrade_exit(upgrade.answer),
     ))
+}
+
+/// Reads the inputs and each earlier bundle. Returns the evidence, and the latest earlier bundle.
+fn read_with_earlier(
+    new: &[Input],
+    before: &[PathBuf],
+    limits: &Limits,
+    knowledge: &Arc<Knowledge>,
+) -> Result<(analyze::Evidence, Option<analyze::Evidence>), String> {
+    let read = |inputs: &[Input]| {
+        analyze::read_with(inputs, limits, knowledge).map_err(|error| error.to_string())
+    };
+    let mut evidence = read(new)?;
+    let mut earlier = Vec::new();
+    for path in before {
+        earlier.push((escape_path(path), read(&inputs(std::slice::from_ref(path)))?));
+    }
+    let old = analyze::add_earlier(&mut evidence, earlier).map_err(|error| error.to_string())?;
+    Ok((evidence, old))
 }
 
 /// Warns if plain text was written to a file whose extension suggests another format.

@@ -21,7 +21,7 @@ mod tree;
 mod upgrade;
 mod why;
 
-pub use changes::Changes;
+pub use changes::{Change, ChangeKind, Changes};
 pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};
 pub use checklist::Checklist;
 pub use client::ClientRow;

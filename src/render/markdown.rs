@@ -45,6 +45,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     ticket.steps(out)?;
     ticket.means(out)?;
     ticket.coming_up(out)?;
+    ticket.changes(out)?;
     ticket.evidence(out)?;
     ticket.database(out)?;
     ticket.members(out)?;
@@ -108,6 +109,13 @@ impl Ticket<'_> {
             }
         }
         Ok(())
+    }
+
+    fn changes(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Some(changes) = &self.diagnosis.changes else { return Ok(()) };
+        writeln!(out, "\n### {}\n", plain(&super::changes::title(changes, self.words)))?;
+        let sentences = super::changes::sentences(changes, self.words);
+        sentences.iter().try_for_each(|says| writeln!(out, "- {}", prose(says)))
     }
 
     /// Writes the meaning of the finding, because readers of a ticket or knowledge base cannot run

@@ -3,6 +3,7 @@
 
 mod answer;
 mod certainty;
+mod changes;
 mod cluster;
 mod coming_up;
 mod commands;

@@ -1,6 +1,7 @@
 //! Formats durations, sizes and percentages for people.
 
 use crate::diagnosis::Quantile;
+pub use crate::text::bytes;
 
 /// Formats seconds as `100 µs`, `8 ms` or `1.024 s`. The bounds of etcd's buckets are printed
 /// exactly.
@@ -38,15 +39,6 @@ fn unit(seconds: f64) -> (f64, &'static str) {
 /// Rounds to four decimals, which keeps a bound like 0.0128 s and removes floating-point noise.
 fn rounded(value: f64) -> f64 {
     (value * 1e4).round() / 1e4
-}
-
-/// Formats a size as `20.5 kB` or `2.1 GB`, in powers of 1000 like the sentences of the rules.
-pub fn bytes(bytes: u64) -> String {
-    const UNITS: &[(u64, &str)] = &[(1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
-    match UNITS.iter().find(|(size, _)| bytes >= *size) {
-        Some((size, unit)) => format!("{:.1} {unit}", bytes as f64 / *size as f64),
-        None => format!("{bytes} B"),
-    }
 }
 
 /// Formats a time span in microseconds as `45 s`, `12 min`, `3 h` or `6 d`.

@@ -37,6 +37,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         findings::command(html, &gap.ask);
     }
     coming_up(html, report);
+    changes(html, report);
     html.tag("</section>\n");
 }
 
@@ -53,6 +54,17 @@ fn coming_up(html: &mut Html, report: &Report<'_>) {
             findings::command(html, command);
         }
         html.tag("</li>\n");
+    }
+    html.tag("</ul>\n");
+}
+
+fn changes(html: &mut Html, report: &Report<'_>) {
+    use crate::render::changes::{sentences, title};
+    let Some(changes) = &report.diagnosis.changes else { return };
+    let words = report.answer.language;
+    html.element("<h2>", &title(changes, words), "</h2>\n<ul class=\"steps\">\n");
+    for says in sentences(changes, words) {
+        html.tag("<li>").prose(&says).tag("</li>\n");
     }
     html.tag("</ul>\n");
 }

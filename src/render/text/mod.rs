@@ -104,6 +104,10 @@ pub fn write_verdict(
     let page = Page::new(diagnosis, words, width, false);
     page.summary(out)?;
     page.nearest_warning(out)?;
+    page.changes(out)?;
+    if diagnosis.changes.is_some() {
+        writeln!(out)?;
+    }
     page.last_line(out)
 }
 
@@ -191,6 +195,8 @@ impl<'a> Page<'a> {
         if length(&steps) + length(&evidence) + length(&later) <= room {
             questions.append(&mut later);
         }
+        // The changes were asked for, so they are complete and take no room from the steps.
+        self.changes(&mut questions)?;
         [head, steps, questions, evidence, foot].iter().try_for_each(|part| out.write_all(part))
     }
 
@@ -200,6 +206,7 @@ impl<'a> Page<'a> {
         self.clients(out)?;
         self.findings(out)?;
         self.coming_up(out, usize::MAX)?;
+        self.changes(out)?;
         self.history(out)?;
         self.databases(out)?;
         self.grounds(out)?;
@@ -213,6 +220,15 @@ impl<'a> Page<'a> {
         self.coverage(out)?;
         writeln!(out)?;
         self.last_line(out)
+    }
+
+    /// Writes the changes since an earlier bundle, if one was given.
+    fn changes(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Some(changes) = &self.diagnosis.changes else { return Ok(()) };
+        self.title(out, &super::changes::title(changes, self.words))?;
+        writeln!(out)?;
+        let sentences = super::changes::sentences(changes, self.words);
+        sentences.iter().try_for_each(|says| self.item(out, "- ", says))
     }
 
     /// Writes the headline, the impact and the certainty.
