@@ -3,6 +3,7 @@
 
 mod changes;
 mod charts;
+mod checklist;
 mod cluster;
 mod commands;
 mod container_runs;
@@ -34,6 +35,7 @@ mod timeline;
 mod why;
 
 pub use changes::{Mismatch, add_earlier, changes};
+pub use checklist::checklist;
 use container_runs::ContainerMembers;
 pub use earlier::Earlier;
 pub use entries::EntryRow;

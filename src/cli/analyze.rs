@@ -52,6 +52,9 @@ pub(super) struct Arguments {
     /// the latest is compared, and all serve the forecasts
     #[arg(long, value_name = "OLD", conflicts_with_all = ["each", "upgrade_to", "why"])]
     before: Vec<PathBuf>,
+    /// List every check as passed, failed or not checked, with value and limit (HTML: for printing)
+    #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "why", "upgrade_to"])]
+    checklist: bool,
     /// Width of the text [default: that of the terminal, or 100]
     #[arg(long, value_name = "COLUMNS", value_parser = clap::value_parser!(u16).range(40..=1000))]
     width: Option<u16>,
@@ -80,6 +83,8 @@ enum Format {
     Markdown,
     /// A page with charts, for a browser
     Html,
+    /// Metrics for the textfile collector of node_exporter
+    Prometheus,
 }
 
 /// From which severity on a diagnosis ends the program with 1.
@@ -171,6 +176,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         diagnosis.changes =
             old.and_then(|old| analyze::changes(&old, &evidence, &diagnosis, report_words));
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
+        diagnosis.checklist = (arguments.checklist || matches!(format, Format::Prometheus))
+            .then(|| analyze::checklist(&evidence, &diagnosis, report_words));
         // Readers of other formats or of a saved report may not have the input files.
         if matches!(format, Format::Text) && arguments.output.is_none() {
             explain::add_inputs_to_explain_commands(&mut diagnosis, &arguments.inputs);
@@ -185,6 +192,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let width =
         arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);
     output.data_to(to, |out| match (format, upgrade) {
+        (Format::Prometheus, _) => write_checklist(&diagnosis, format, words, width, out),
+        _ if arguments.checklist => write_checklist(&diagnosis, format, words, width, out),
         (Format::Text, Some(upgrade)) => render::upgrade::text(upgrade, &words.upgrade, width, out),
         (Format::Markdown, Some(upgrade)) => {
             render::upgrade::markdown(upgrade, &words.upgrade, out)
@@ -231,6 +240,23 @@ fn read_with_earlier(
     Ok((evidence, old))
 }
 
+fn write_checklist(
+    diagnosis: &Diagnosis,
+    format: Format,
+    words: &Words,
+    width: usize,
+    out: &mut dyn std::io::Write,
+) -> std::io::Result<()> {
+    let Some(checklist) = &diagnosis.checklist else { return Ok(()) };
+    match format {
+        Format::Text => render::checklist::text(diagnosis, checklist, words, width, out),
+        Format::Markdown => render::checklist::markdown(diagnosis, checklist, words, out),
+        Format::Html => render::html::checklist::write(diagnosis, checklist, words, out),
+        Format::Json => render::json::write(diagnosis, out),
+        Format::Prometheus => render::prometheus::write(diagnosis, checklist, out),
+    }
+}
+
 /// Warns if plain text was written to a file whose extension suggests another format.
 fn warn_if_extension_differs(path: &Path, output: &Output) {
     let ending = path
@@ -241,6 +267,7 @@ fn warn_if_extension_differs(path: &Path, output: &Output) {
     let format = match ending.as_str() {
         "json" => "json",
         "html" | "htm" => "html",
+        "prom" => "prometheus",
         "md" | "markdown" => "markdown",
         _ => return,
     };

@@ -27,11 +27,18 @@ use crate::{
     words::{Values, Words, fill},
 };
 
+/// What the operator asked of the summary.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Summary {
+    pub(super) fail_on: Option<FailOn>,
+    pub(super) has_checklist: bool,
+}
+
 /// Analyses the finished bundle and prints the summary. With `to_stdout`, the bundle is copied to
 /// stdout and the summary goes to stderr.
 pub(super) fn close(
     collected: &Collected,
-    fail_on: Option<FailOn>,
+    summary: Summary,
     to_stdout: bool,
     words: &Words,
     output: &Output,
@@ -39,29 +46,33 @@ pub(super) fn close(
     if to_stdout {
         let sent = output.copy_file(&collected.path);
         let exit =
-            sent.err().unwrap_or_else(|| print_summary(collected, fail_on, None, words, output));
+            sent.err().unwrap_or_else(|| print_summary(collected, summary, None, words, output));
         // The bundle was built in a temporary folder and is no longer needed.
         let _ = fs::remove_file(&collected.path);
         return exit;
     }
-    print_summary(collected, fail_on, Some(&collected.path), words, output)
+    print_summary(collected, summary, Some(&collected.path), words, output)
 }
 
 /// Prints the diagnosis and the missing evidence. `kept` is the bundle's path, unless it went to
 /// stdout.
 fn print_summary(
     collected: &Collected,
-    fail_on: Option<FailOn>,
+    summary: Summary,
     kept: Option<&Path>,
     words: &Words,
     output: &Output,
 ) -> Exit {
-    let mut diagnosis = match analyze::analyze(
+    let mut diagnosis = match analyze::read(
         &[Input::Path(collected.path.clone())],
         &Limits { threads: processors(), ..super::limits::with_spool() },
-        words,
     ) {
-        Ok(diagnosis) => diagnosis,
+        Ok(evidence) => {
+            let mut diagnosis = analyze::judge(&evidence, words);
+            diagnosis.checklist =
+                summary.has_checklist.then(|| analyze::checklist(&evidence, &diagnosis, words));
+            diagnosis
+        }
         Err(error) => {
             output.print_error(&error.to_string());
             return Exit::Unsure;
@@ -70,12 +81,15 @@ fn print_summary(
     unmask_steps(&mut diagnosis, collected, words);
     let width = output.width();
     let write = |out: &mut dyn Write| {
-        render::text::write_verdict(&diagnosis, words, width, out)?;
+        match &diagnosis.checklist {
+            Some(checklist) => render::checklist::text(&diagnosis, checklist, words, width, out)?,
+            None => render::text::write_verdict(&diagnosis, words, width, out)?,
+        }
         write_bundle_summary(collected, kept, &diagnosis.input.digest, words, width, out)?;
         sharing::write_summary(collected, words, width, out)
     };
     let written = if kept.is_some() { output.data(write) } else { output.data_to_stderr(write) };
-    match (written, fail_on) {
+    match (written, summary.fail_on) {
         (Err(exit), _) => exit,
         (Ok(()), Some(fail_on)) if fail_on.is_met(&diagnosis) => Exit::Found,
         (Ok(()), _) if collected.is_complete() => Exit::Ok,
@@ -96,6 +110,16 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
     for step in diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps) {
         [&mut step.step].into_iter().chain(&mut step.command).for_each(unmask);
         unmask_hosts(&mut step.hosts);
+    }
+    if let Some(checklist) = &mut diagnosis.checklist {
+        for check in &mut checklist.checks {
+            let texts = [&mut check.title].into_iter().chain(&mut check.value);
+            texts.chain(&mut check.says).for_each(unmask);
+        }
+        diagnosis.coming_up.iter_mut().for_each(|row| unmask(&mut row.says));
+        for member in &mut diagnosis.members {
+            unmask_hosts(std::slice::from_mut(&mut member.key));
+        }
     }
     for gap in &mut diagnosis.undecided {
         [&mut gap.why, &mut gap.ask].into_iter().chain(&mut gap.how).for_each(unmask);

@@ -121,7 +121,9 @@ fn collect_once(
                 collected.keep(&stop);
                 watched.iter().for_each(|watched| watched.link_bundle(&collected.path));
             }
-            closing::close(&collected, arguments.fail_on, to_stdout, words, output)
+            let summary =
+                closing::Summary { fail_on: arguments.fail_on, has_checklist: arguments.checklist };
+            closing::close(&collected, summary, to_stdout, words, output)
         }
         Err(RepackError::InvalidBundle(why)) => output.usage_error(why),
         Err(RepackError::WriteFailed(error)) if error.why.kind() == io::ErrorKind::Interrupted => {

@@ -23,7 +23,7 @@ mod why;
 
 pub use changes::{Change, ChangeKind, Changes};
 pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};
-pub use checklist::Checklist;
+pub use checklist::{CertificateRow, Check, CheckResult, Checklist};
 pub use client::ClientRow;
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;

@@ -4,6 +4,7 @@
 mod answer;
 mod certainty;
 mod changes;
+pub mod checklist;
 mod cluster;
 mod coming_up;
 mod commands;
@@ -20,6 +21,7 @@ mod lines;
 pub mod markdown;
 mod member_table;
 mod names;
+pub mod prometheus;
 pub mod table;
 pub mod text;
 pub mod units;

@@ -117,6 +117,9 @@ pub(in crate::cli) struct Arguments {
     /// Print what would be run and read, and do nothing
     #[arg(long)]
     pub(super) dry_run: bool,
+    /// Print every check as passed, failed or not checked, instead of the short answer
+    #[arg(long)]
+    pub(super) checklist: bool,
     /// End with 1 if the diagnosis has an active finding at or above this
     #[arg(long, value_enum, value_name = "SEVERITY")]
     pub(super) fail_on: Option<FailOn>,

@@ -5,6 +5,7 @@
 //! both. The numbers of each chart are also given as text.
 
 mod captions;
+pub mod checklist;
 mod contents;
 mod data_dirs;
 mod escape;

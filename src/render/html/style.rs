@@ -8,7 +8,12 @@ pub(super) const STYLE: &str = include_str!("style.css");
 
 /// Returns the base64 SHA-256 of the stylesheet, as a CSP 2 `hash-source` needs it.
 pub(super) fn digest() -> String {
-    base64(&Sha256::digest(STYLE.as_bytes()))
+    digest_of(STYLE)
+}
+
+/// Returns the digest of any stylesheet.
+pub(super) fn digest_of(style: &str) -> String {
+    base64(&Sha256::digest(style.as_bytes()))
 }
 
 fn base64(bytes: &[u8]) -> String {

@@ -33,6 +33,7 @@ fn validator() -> Validator {
 fn diagnose(label: &str, files: &[(String, String)]) -> LabeledDiagnosis {
     let evidence = read_files(files);
     let mut diagnosis = analyze::judge(&evidence, &EN);
+    diagnosis.checklist = Some(analyze::checklist(&evidence, &diagnosis, &EN));
     diagnosis.why = Some(analyze::why(&evidence, &diagnosis, &EN));
     as_json(label, &diagnosis)
 }
