@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use super::{Inspection, fail, state_named, text_of, unchecked};
 use crate::{
     diagnosis::{Check, CheckResult, Code, Quantile, Severity, State},
+    parse::etcdctl::AlarmKind,
     rules::{risks, thresholds},
     state::inspection::{
         capacity,
@@ -191,8 +192,12 @@ impl Inspection<'_> {
 
     fn alarms(&self) -> Option<Reading> {
         let facts = &self.evidence.facts;
-        let kinds: BTreeSet<String> =
-            facts.alarms.iter().map(|alarm| format!("{:?}", alarm.kind).to_uppercase()).collect();
+        let name = |kind: &AlarmKind| match kind {
+            AlarmKind::NoSpace => "NOSPACE".to_owned(),
+            AlarmKind::Corrupt => "CORRUPT".to_owned(),
+            AlarmKind::Other(name) => name.escaped().to_string(),
+        };
+        let kinds: BTreeSet<String> = facts.alarms.iter().map(|alarm| name(&alarm.kind)).collect();
         if kinds.is_empty() {
             return facts.no_alarms.as_ref().map(|_| reading(self.phrase("none", "", ""), true));
         }

@@ -10,7 +10,7 @@ use std::{fs, path::Path, process::Command};
 
 use crate::recorded;
 
-const PAGES: [&str; 15] = [
+const PAGES: [&str; 16] = [
     "architecture.md",
     "at-the-desk.md",
     "bundle.md",
@@ -21,6 +21,7 @@ const PAGES: [&str; 15] = [
     "foreign-bundles.md",
     "history.md",
     "hostile-input.md",
+    "inspection.md",
     "on-site.md",
     "performance.md",
     "procedures.md",

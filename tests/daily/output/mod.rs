@@ -1,5 +1,6 @@
 //! Reports, their formats and languages, and the commands that they print.
 
+mod checklist;
 mod handbook;
 mod hostile_diagnosis;
 mod languages;

@@ -1,0 +1,42 @@
+//! Tests that the checklist agrees with the diagnosis, on the cases of all rules' pages.
+
+use etcd_triage::{
+    analyze,
+    diagnosis::{CheckResult, Code},
+    rules::{Trait, has_trait},
+    words::EN,
+};
+
+use crate::{analysis::read_files, page_cases};
+
+#[test]
+fn every_finding_fails_a_check_and_no_open_question_passes() {
+    for case in page_cases::all() {
+        let evidence = read_files(&case.case.files);
+        let diagnosis = analyze::judge(&evidence, &EN);
+        let checks = analyze::checklist(&evidence, &diagnosis, &EN).checks;
+        let results = |code: Code| -> Vec<CheckResult> {
+            checks.iter().filter(|it| it.codes.contains(&code)).map(|it| it.result).collect()
+        };
+        let judges = |code: &Code| !has_trait(*code, Trait::AnAnswer) && *code != Code::DB_CONTENTS;
+        for code in diagnosis.findings.iter().map(|finding| finding.code).filter(judges) {
+            assert!(results(code).contains(&CheckResult::Failed), "{code}");
+            assert!(!results(code).contains(&CheckResult::Passed), "{code}");
+        }
+        for gap in &diagnosis.undecided {
+            assert!(!results(gap.code).contains(&CheckResult::Passed), "{}", gap.code);
+        }
+        for check in &checks {
+            let is_open = check.result == CheckResult::NotChecked;
+            assert_eq!(check.missing.is_some(), is_open, "{}", check.id);
+        }
+    }
+}
+
+#[test]
+fn nothing_passes_without_evidence() {
+    let evidence = read_files(&[("note.txt".to_owned(), "Good morning.\n".to_owned())]);
+    let checklist = analyze::checklist(&evidence, &analyze::judge(&evidence, &EN), &EN);
+    assert!(checklist.checks.len() > 40);
+    assert_eq!(checklist.count(CheckResult::NotChecked), checklist.checks.len());
+}
