@@ -8,6 +8,7 @@ use crate::{
     parse::etcdctl::AlarmKind,
     rules::{risks, thresholds},
     state::inspection::{
+        backups::{self, Soundness},
         capacity,
         certificates::{self, CertificateEnd},
         compaction,
@@ -36,7 +37,7 @@ pub(super) const CHECKS: [(&str, &[Code]); 19] = [
     ("file-descriptors", &[Code::FD_EXHAUSTED, Code::FD_NEAR_LIMIT]),
     ("clocks", &[Code::CLOCK_SKEW]),
     ("certificates", &[Code::TLS_EXPIRED, Code::TLS_EXPIRING, Code::TLS_NOT_YET_VALID]),
-    ("backup", &[Code::BACKUP_UNUSABLE, Code::BACKUP_NO_HASH]),
+    ("backup", &[Code::BACKUP_STALE, Code::BACKUP_UNUSABLE, Code::BACKUP_NO_HASH]),
 ];
 
 /// A measured value.
@@ -126,7 +127,7 @@ impl Inspection<'_> {
             "file-descriptors" => (self.open_files(), percent(capacity::FILES_WARNING_SHARE)),
             "clocks" => plain(self.clocks()),
             "certificates" => (self.certificates(), self.time(risks::HORIZON.as_secs())),
-            "backup" => plain(self.backup()),
+            "backup" => self.backup(),
             _ => plain(None),
         }
     }
@@ -346,17 +347,15 @@ impl Inspection<'_> {
         check
     }
 
-    /// Returns the time since the last write that the newest backup holds.
-    pub(super) fn backup_age(&self) -> Option<i64> {
-        let backups = self.diagnosis.files.iter().flat_map(|files| &files.backups);
-        let times =
-            backups.filter_map(|it| it.newest_write.as_ref()?.parse::<jiff::Timestamp>().ok());
-        Some(self.evidence.facts.latest_instant()?.duration_since(times.max()?).as_secs().max(0))
-    }
-
-    fn backup(&self) -> Option<Reading> {
-        let value = self.phrase("old", self.time(self.backup_age()?), "");
-        let is_sound = self.diagnosis.findings.iter().any(|it| it.code == Code::BACKUP_RESTORABLE);
-        Some(Reading { value, is_within_limit: is_sound.then_some(true) })
+    fn backup(&self) -> (Option<Reading>, String) {
+        let Some(last) = backups::newest(&self.evidence.facts) else {
+            return (None, String::new());
+        };
+        let is_bad = last.is_too_old() || last.soundness == Soundness::Damaged;
+        let reading = Reading {
+            value: self.phrase("old", self.time(last.age_seconds), ""),
+            is_within_limit: (is_bad || last.soundness == Soundness::Sound).then_some(!is_bad),
+        };
+        (Some(reading), self.words.marks.aside(&format!("≤ {}", self.time(last.limit_seconds))))
     }
 }

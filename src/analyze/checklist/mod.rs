@@ -10,7 +10,7 @@ use crate::{
         Status,
     },
     rules::{RULES, Rule, Trait},
-    state::inspection::certificates,
+    state::inspection::{backups, certificates},
     words::Words,
 };
 
@@ -53,7 +53,7 @@ pub fn checklist(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> C
         unix_time: evidence.facts.latest_instant().map(|at| at.as_second()),
         checks,
         certificates: certificates.collect(),
-        backup_age_seconds: inspection.backup_age(),
+        backup_age_seconds: backups::newest(&evidence.facts).map(|last| last.age_seconds),
     }
 }
 
