@@ -60,7 +60,7 @@ fn milliseconds(seconds: f64) -> String {
 }
 
 fn megabytes(bytes: f64) -> String {
-    format!("{:.1} MB", bytes / 1e6)
+    if bytes < 1e6 { format!("{:.0} kB", bytes / 1e3) } else { format!("{:.1} MB", bytes / 1e6) }
 }
 
 impl Inspection<'_> {
@@ -276,7 +276,13 @@ impl Inspection<'_> {
     fn compaction(&self) -> Option<Reading> {
         let kept = compaction::history(&self.evidence.facts)?;
         let name = if kept.compacted == 0 { "never-compacted" } else { "revisions" };
-        Some(reading(self.phrase(name, kept.revisions(), ""), true))
+        // The rule leaves a full database to the rules of the quota, so its silence proves nothing.
+        let is_full = self.diagnosis.findings.iter().any(|it| {
+            it.state == State::Active
+                && (it.code == Code::DB_QUOTA_EXCEEDED || it.code == Code::DB_QUOTA_NEAR)
+        });
+        let value = self.phrase(name, kept.revisions(), "");
+        Some(Reading { value, is_within_limit: (!is_full).then_some(true) })
     }
 
     fn file_system(&self, inodes: bool) -> Option<Reading> {
