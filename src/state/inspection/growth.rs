@@ -304,18 +304,19 @@ fn disk_by_series(facts: &Facts, series: &Series) -> Option<Forecast> {
 }
 
 fn disk_by_earlier_bundle(facts: &Facts, host: &Untrusted, row: &FileSystem) -> Option<Forecast> {
-    fn point<'f>(facts: &Facts, row: &'f FileSystem) -> Option<Point<'f>> {
-        // A collection runs `df` at its start, about when it takes the first sample.
-        let sampled = facts.measured.iter().filter_map(|it| it.between).max().unwrap_or_default();
-        let at = now(facts)? - sampled.as_secs_f64().min(MIN_HISTORY_SECS);
+    fn point<'f>(facts: &Facts, host: &Untrusted, row: &'f FileSystem) -> Option<Point<'f>> {
+        // A collection runs `date` right after `df`, and ends some time later.
+        let dates = facts.dates().filter(|(shown, _)| shown.host.as_ref() == Some(host));
+        let read_at = dates.filter_map(|(_, when)| when.instant()).max();
+        let at = read_at.map(seconds).or_else(|| now(facts))?;
         Some(Point { at, value: -(row.available? as f64), quote: &row.quote })
     }
-    let last = point(facts, row).filter(|_| row.used >= MIN_DISK_PERCENT)?;
+    let last = point(facts, host, row).filter(|_| row.used >= MIN_DISK_PERCENT)?;
     let first = facts.earlier_facts.iter().rev().find_map(|earlier| {
         let (_, then) = earlier.file_systems.iter().rfind(|(other, then)| {
             other.as_ref() == Some(host) && then.mount == row.mount && then.inodes == row.inodes
         })?;
-        point(earlier, then).filter(|first| last.at - first.at >= MIN_HISTORY_SECS / 2.0)
+        point(earlier, host, then).filter(|first| last.at - first.at >= MIN_HISTORY_SECS / 2.0)
     })?;
     let trend = Trend { first, last };
     let forecast = extend(facts, Basis::EarlierBundle, trend, -last.value, MAX_CAUTIOUS_REACH)?;
