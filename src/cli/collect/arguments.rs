@@ -84,7 +84,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "FILE", conflicts_with = "from", help_heading = "The host")]
     pub(super) snapshot: Vec<String>,
     /// Check the age and soundness of the newest snapshot in this folder [default: the platform's]
-    #[arg(long, value_name = "DIR", conflicts_with = "from", help_heading = "The host")]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["from", "print_script"], help_heading = "The host")]
     pub(super) backup_dir: Option<String>,
     /// Compare the members' data by their hashes even where a database has more than 256 MiB in
     /// use: each member reads all of its own, and its writes wait meanwhile
