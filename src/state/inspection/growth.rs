@@ -147,6 +147,15 @@ fn database(facts: &Facts, basis: Basis, trend: Trend<'_>, room: f64) -> Option<
     extend(facts, basis, trend, room, reach).filter(|_| trend.growth() >= MIN_DATABASE_GROWTH)
 }
 
+/// Returns the bytes that count against the quota, given the size of the file at both ends of a
+/// trend. A file that grows with its contents has no free pages that could be used.
+fn taken(trend: &Trend<'_>, files: [Option<f64>; 2]) -> f64 {
+    match files {
+        [Some(first), Some(last)] if last - first > trend.growth() * 0.8 => last,
+        _ => trend.last.value,
+    }
+}
+
 /// Whether a period is long enough to tell growth from history that is still to be compacted.
 fn outlasts_history(facts: &Facts, trend: &Trend<'_>) -> bool {
     compaction::compactor(facts).longest_history_secs().is_none_or(|most| trend.seconds() > most)
@@ -173,7 +182,12 @@ fn by_series(facts: &Facts, series: &Series, quota: f64) -> (Option<Forecast>, b
         cycles.iter().skip(1).filter_map(|it| it.iter().copied().min_by(by_value)).collect();
     let uncompacted = || {
         let trend = steady(cycles.last()?, MIN_HISTORY_SECS)?;
-        database(facts, Basis::Series, trend, quota - trend.last.value)
+        let files = [trend.first, trend.last].map(|point| {
+            let step =
+                series.steps.iter().find(|it| it.interval.to_ms() as f64 / 1e3 >= point.at)?;
+            Some(step.interval.get(Signal::DbKib)? as f64 * 1024.0)
+        });
+        database(facts, Basis::Series, trend, quota - taken(&trend, files))
             .filter(|it| compaction::stays_away(facts, it.seconds_left as f64))
     };
     let despite_compaction = || {
@@ -229,10 +243,9 @@ fn by_samples(facts: &Facts, member: Option<MemberIndex>, quota: f64) -> Option<
     let (value, quote) = measured.samples.first()?.gauge(Metric::DbInUse)?;
     let last = in_use(facts, member).filter(|_| own_rise > 0.0 && !catches_up)?;
     let trend = Trend { first: Point { at: last.at - between, value, quote }, last };
-    // A file that grows with its contents has no free pages that could be used.
-    let file_rise = measured.rise(Metric::DbTotalSize, &|_| true).unwrap_or_default();
-    let file = measured.gauge(Metric::DbTotalSize).filter(|_| file_rise > trend.growth() * 0.8);
-    database(facts, Basis::Samples, trend, quota - file.unwrap_or(last.value))
+    let files = [measured.samples.first(), measured.last()]
+        .map(|sample| Some(sample?.gauge(Metric::DbTotalSize)?.0));
+    database(facts, Basis::Samples, trend, quota - taken(&trend, files))
         .filter(|it| compaction::stays_away(facts, it.seconds_left as f64))
 }
 
@@ -244,7 +257,10 @@ fn by_earlier_bundle(facts: &Facts, member: Option<MemberIndex>, quota: f64) -> 
         (last.at - first.at >= MIN_HISTORY_SECS / 2.0).then_some((earlier, first))
     })?;
     let trend = Trend { first, last };
-    let forecast = database(facts, Basis::EarlierBundle, trend, quota - last.value)?;
+    let then = earlier.members.iter().position(|it| it.key == own.key);
+    let files = [metrics_of(earlier, then), metrics_of(facts, member)]
+        .map(|measured| measured?.gauge(Metric::DbTotalSize));
+    let forecast = database(facts, Basis::EarlierBundle, trend, quota - taken(&trend, files))?;
     let (then, kept) = (compaction::history(earlier)?, compaction::history(facts)?);
     let is_lasting = if then.compacted == kept.compacted {
         compaction::stays_away(facts, forecast.seconds_left as f64)
