@@ -1,7 +1,5 @@
 //! Keeps the findings of earlier collections when the inputs also include a later one.
 
-use std::sync::Arc;
-
 use jiff::Timestamp;
 
 use crate::{
@@ -19,7 +17,7 @@ use crate::{
 pub struct Earlier {
     /// The time at which the last of these collections ended.
     until: Timestamp,
-    pub(super) facts: Arc<Facts>,
+    pub(super) facts: Facts,
 }
 
 /// Gathers the facts of each collection time except the last, oldest first.
@@ -30,7 +28,7 @@ pub(super) fn gather(texts: &[Text]) -> Vec<Earlier> {
         let own = texts
             .iter()
             .filter(|(path, ..)| time.folders.iter().any(|folder| is_below(path, folder)));
-        Earlier { until: time.until, facts: Arc::new(FactsBuilder::gather(own.cloned().collect())) }
+        Earlier { until: time.until, facts: FactsBuilder::gather(own.cloned().collect()) }
     };
     times.into_iter().map(analyze_round).collect()
 }

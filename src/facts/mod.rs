@@ -313,7 +313,7 @@ pub struct Facts {
     /// Measurements over time, sorted by host and source.
     pub series: Vec<Series>,
     /// The facts of earlier bundles of the same cluster, oldest first.
-    pub earlier_facts: Vec<std::sync::Arc<Facts>>,
+    pub earlier_facts: Vec<Facts>,
     /// The scheduled jobs, sorted by host.
     pub jobs: Vec<HostJobs>,
     /// File system usage, with the host it was measured on.

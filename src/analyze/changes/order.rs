@@ -1,6 +1,6 @@
 //! Checks that earlier bundles are earlier and of the same cluster, and adds their facts.
 
-use std::{collections::BTreeSet, fmt, sync::Arc};
+use std::{collections::BTreeSet, fmt};
 
 use jiff::Timestamp;
 
@@ -72,7 +72,7 @@ pub fn add_earlier(
     let others = earlier.into_iter().map(|(_, old)| old.facts);
     for mut facts in others.chain(latest.iter().map(|old| old.facts.clone())) {
         all.append(&mut facts.earlier_facts);
-        all.push(Arc::new(facts));
+        all.push(facts);
     }
     all.sort_by_cached_key(|facts| facts.latest_instant());
     Ok(latest)

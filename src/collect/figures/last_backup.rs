@@ -76,6 +76,7 @@ pub(super) fn read(
 }
 
 /// Returns the snapshots in the folders and in their subfolders, with their times.
+#[expect(clippy::disallowed_methods, reason = "the snapshots are files of this host")]
 fn list(folders: &[String]) -> Result<Vec<(i64, ListedFile)>, NoFigures> {
     use std::os::unix::fs::MetadataExt;
     let mut pending: Vec<(PathBuf, bool)> = folders.iter().map(|it| (it.into(), true)).collect();
@@ -114,7 +115,7 @@ fn list(folders: &[String]) -> Result<Vec<(i64, ListedFile)>, NoFigures> {
 }
 
 /// The folder in which kubespray keeps its backups, among those of the system.
-pub const SHARED_FOLDER: &str = "/var/backups";
+pub(in crate::collect) const SHARED_FOLDER: &str = "/var/backups";
 
 fn lowercase_name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase()

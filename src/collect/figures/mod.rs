@@ -17,7 +17,7 @@ use std::{
     time::Duration,
 };
 
-pub use last_backup::{BackupFolders, SHARED_FOLDER};
+pub(super) use last_backup::{BackupFolders, SHARED_FOLDER};
 pub use member::MemberFolders;
 
 use super::{

@@ -39,6 +39,7 @@ fn platform_folders() -> Vec<String> {
     let configured = configured.map(|value| value.trim().trim_matches(['"', '\'']));
     let is_of_etcd =
         |entry: std::fs::DirEntry| entry.file_name().to_string_lossy().contains("etcd");
+    #[expect(clippy::disallowed_methods, reason = "the plan depends on the folders of this host")]
     let has_shared = std::fs::read_dir(SHARED_FOLDER)
         .is_ok_and(|entries| entries.flatten().take(10_000).any(is_of_etcd));
     // A configured folder may be on a server that hangs, so only the reading thread touches it.

@@ -1,5 +1,7 @@
 //! `analyze --before`: the changes between two bundles, and the pairs that it refuses.
 
+#![expect(clippy::disallowed_methods, reason = "the test writes bundles, and runs the program")]
+
 use std::{fs, path::Path, process::Command};
 
 use serde_json::{Value, json};
@@ -32,20 +34,20 @@ fn write(root: &Path, name: &str, moment: Moment) {
         r#"{{"level":"info","ts":"2025-03-{day}T12:00:00.000Z","caller":"mvcc/index.go:214","#
     ) + r#""msg":"compact tree index","revision":5}"#;
     let folder = root.join(name).join("nodes/oak");
-    fs::create_dir_all(&folder).unwrap();
+    fs::create_dir_all(&folder).expect("the folder can be made");
     for (file, text) in [
         ("endpoint-status.json", status.to_string()),
         ("member-list.json", list.to_string()),
         ("etcd.log", log),
         ("etcd-cmdline.txt", format!("/usr/bin/etcd --name=oak --data-dir=/srv/etcd {flags}")),
     ] {
-        fs::write(folder.join(file), text + "\n").unwrap();
+        fs::write(folder.join(file), text + "\n").expect("the file can be written");
     }
 }
 
 /// Returns the exit code, standard output and standard error.
 fn run(old: Moment, new: Moment, more: &[&str]) -> (Option<i32>, String, String) {
-    let root = tempfile::tempdir().unwrap();
+    let root = tempfile::tempdir().expect("there is a temporary folder");
     write(root.path(), "old", old);
     write(root.path(), "new", new);
     let output = Command::new(program())
@@ -54,15 +56,27 @@ fn run(old: Moment, new: Moment, more: &[&str]) -> (Option<i32>, String, String)
         .args(["analyze", "new", "--before", "old", "--format", "json"])
         .args(more)
         .output()
-        .unwrap();
-    let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
+        .expect("the program starts");
+    let text = |bytes: Vec<u8>| String::from_utf8(bytes).expect("the output is UTF-8");
     (output.status.code(), text(output.stdout), text(output.stderr))
 }
 
 fn changes(old: Moment, new: Moment) -> Vec<String> {
-    let report: Value = serde_json::from_str(&run(old, new, &[]).1).unwrap();
-    let rows = report.pointer("/changes/changed").unwrap().as_array().unwrap();
-    rows.iter().map(|row| row.get("says").unwrap().as_str().unwrap().to_owned()).collect()
+    let report: Value = serde_json::from_str(&run(old, new, &[]).1).expect("the output is JSON");
+    let rows = report
+        .pointer("/changes/changed")
+        .expect("the report lists changes")
+        .as_array()
+        .expect("the report lists changes");
+    rows.iter()
+        .map(|row| {
+            row.get("says")
+                .expect("a change has a sentence")
+                .as_str()
+                .expect("a change has a sentence")
+                .to_owned()
+        })
+        .collect()
 }
 
 #[test]
