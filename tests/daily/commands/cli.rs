@@ -367,7 +367,7 @@ fn completions_and_manual_pages_know_every_command() {
     };
     for (line, offers) in [
         ("etcd-triage analyze ", ""),
-        ("etcd-triage analyze --format ", "text json markdown html"),
+        ("etcd-triage analyze --format ", "text json markdown html prometheus"),
         ("etcd-triage analyze --format = j", "json"),
         ("etcd-triage analyze --format json a.log ", ""),
         ("etcd-triage analyze -o ", ""),
