@@ -30,8 +30,11 @@ fn finding(f: &Finding) -> Value {
     if let Some(count) = f.count {
         row.insert("count".into(), json!(count));
     }
-    if !f.numbers.is_empty() {
-        row.insert("numbers".into(), json!(f.numbers));
+    // The time until a risk strikes falls with every second, while the conclusion stays.
+    let mut numbers = f.numbers.clone();
+    numbers.remove("seconds_left");
+    if !numbers.is_empty() {
+        row.insert("numbers".into(), json!(numbers));
     }
     Value::Object(row)
 }
