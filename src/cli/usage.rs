@@ -122,7 +122,7 @@ mod tests {
             ("etcd-triage analyze", "缺少参数：<INPUT>...\n\n用法：etcd-triage analyze"),
             (
                 "etcd-triage analyze --format xml x",
-                "--format <FORMAT> 的值无效：xml\n可选值：text、json、markdown、html\n",
+                "--format <FORMAT> 的值无效：xml\n可选值：text、json、markdown、html、prometheus\n",
             ),
             ("etcd-triage analyze x --format", "--format <FORMAT> 后面缺少值\n可选值：text、"),
             (
