@@ -27,7 +27,7 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// What the operator asked of the summary.
+/// The flags that shape the summary of a collection.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Summary {
     pub(super) fail_on: Option<FailOn>,

@@ -1,4 +1,4 @@
-//! What changed between two bundles of one cluster.
+//! The changes between two bundles of one cluster.
 
 use serde::Serialize;
 

@@ -84,7 +84,7 @@ pub struct ChartPoint {
     pub is_joined: bool,
 }
 
-/// What a chart shows.
+/// The quantity that a chart shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Quantity {
     /// The seconds that slow WAL fsyncs took at least.

@@ -49,7 +49,7 @@ pub struct Check {
     pub id: &'static str,
     /// [`Check::MEASURED`], or the subject of the rule.
     pub group: &'static str,
-    /// What is checked.
+    /// The subject of the check.
     pub title: String,
     /// The result.
     pub result: CheckResult,
@@ -62,7 +62,7 @@ pub struct Check {
     /// The worst value that was measured.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
-    /// What the value should be.
+    /// The limit for the value.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<String>,
     /// The sentence of the worst finding.

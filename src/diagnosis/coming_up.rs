@@ -14,7 +14,7 @@ pub struct ComingUp {
     pub severity: Severity,
     /// The keys of the members.
     pub members: Vec<Untrusted>,
-    /// What will happen and when.
+    /// The risk and its date, as a sentence.
     pub says: String,
     /// The time at which it strikes, if that is known.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -1,4 +1,4 @@
-//! What measurements over time show: episodes, their period, and what else was active in them.
+//! The results of measurements over time: episodes, their period, and the programs active in them.
 
 use jiff::Timestamp;
 use serde::{Serialize, Serializer};
@@ -9,7 +9,7 @@ use crate::text::Untrusted;
 /// The past, as far as recordings, Prometheus, sar and the runs of jobs show it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct History {
-    /// What was measured, for how long, and what is missing, in a few sentences.
+    /// The extent of the measurements and their gaps, in a few sentences.
     pub says: String,
     /// The series, by member and source.
     pub sources: Vec<SeriesRow>,
@@ -75,7 +75,7 @@ pub struct PatternRow {
     pub state: &'static str,
     /// The keys of the members.
     pub members: Vec<Untrusted>,
-    /// What happened and how often, and which program or job was active then.
+    /// The episodes in words: their kind, their frequency, and the program or job active in them.
     pub says: String,
     /// Which signal moved first, if the samples show an order.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -61,7 +61,7 @@ pub struct Diagnosis {
     /// The answers from etcd's own files, if the evidence has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub files: Option<Files>,
-    /// What measurements over time show, if the evidence has any.
+    /// The results of measurements over time, if the evidence has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<History>,
     /// The measurements over time, reduced for drawing.
@@ -372,7 +372,7 @@ pub struct Event {
     pub clock_offset_us: Option<i64>,
     /// The kind of event: `start`, `stop`, `fault`, `symptom` or `peer-down`.
     pub kind: &'static str,
-    /// What the event is about, such as `leader-lost`. It selects the label in a chart.
+    /// The subject of the event, such as `leader-lost`. It selects the label in a chart.
     #[serde(skip)]
     pub topic: &'static str,
     /// The key of the peer that the event is about.

@@ -47,7 +47,7 @@ impl Origin {
     }
 }
 
-/// What a recording is of.
+/// The source and the member of a recording.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Header {
@@ -69,7 +69,7 @@ pub struct Header {
     pub sees_all_processes: bool,
 }
 
-/// What all processes of one program in one unit or pod used. Arguments are never recorded.
+/// The disk and CPU use of one program in one unit or pod. Arguments are never recorded.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Usage {
@@ -130,7 +130,7 @@ pub enum Record {
     Header(Header),
     /// The values at one time.
     Sample(Box<Sample>),
-    /// What a program used between the last two samples.
+    /// The disk and CPU use of a program between the last two samples.
     Usage(Usage),
     /// An event of the recorder.
     Note(Note),

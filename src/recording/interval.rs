@@ -35,7 +35,7 @@ impl Sample {
     }
 }
 
-/// What happened between two samples. Counters hold their increase.
+/// The measurements between two samples. Counters hold their increase.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Interval {
     /// The beginning, in milliseconds since 1970.

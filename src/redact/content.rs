@@ -5,7 +5,7 @@ use super::{
     is_recording_file,
 };
 
-/// What a file of a bundle holds.
+/// The kind of content in a file of a bundle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Content {
     /// Any text.
@@ -14,7 +14,7 @@ pub enum Content {
     Figures,
     /// Measurements over time.
     Recording,
-    /// What the recorder saw around a trigger.
+    /// A capture of the recorder, taken around a trigger.
     Capture,
     /// The runs of cron jobs and units, or the list of timers.
     Jobs,

@@ -72,7 +72,7 @@ pub struct Decision {
     pub episodes: Vec<EpisodeRow>,
     /// The effects on known clients.
     pub clients: Vec<ClientRow>,
-    /// What measurements over time show.
+    /// The results of measurements over time.
     pub history: Option<History>,
 }
 

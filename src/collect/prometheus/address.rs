@@ -30,7 +30,7 @@ pub struct Service {
     pub(super) prefix: String,
 }
 
-/// What proves the caller's identity to a Prometheus.
+/// The credentials for a Prometheus.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Credentials {
     /// The user name for basic authentication.

@@ -34,7 +34,7 @@ use crate::{
 /// The points that are held in memory before they are written, at 16 bytes each.
 const MAX_PART_POINTS: u64 = 750_000;
 
-/// What a point takes in a recording, with the signals that are not measured.
+/// The size of a point in a recording, including the signals that are not measured.
 const BYTES_PER_POINT: u64 = 4;
 
 /// A Prometheus, and what to ask of it.

@@ -55,7 +55,7 @@ pub(super) struct Ranges<'a> {
     pub reached_secs: i64,
     range_secs: i64,
     timeouts: u32,
-    /// What ended the requests before the start of the window.
+    /// The reason why the requests ended before the start of the window.
     pub failure: Option<Failure>,
     /// Why node_exporter's series are no longer asked for.
     pub failure_of_hosts: Option<Failure>,

@@ -54,7 +54,7 @@ pub(super) fn folders_of(uid: u32) -> Vec<PathBuf> {
     of_root.into_iter().chain([format!("{FOLDER_OF_USER}{uid}").into()]).collect()
 }
 
-/// What a file of a ring holds.
+/// The kind of a file in a ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
     /// A recording as text.

@@ -65,7 +65,7 @@ impl Plan {
     }
 }
 
-/// What a folder holds, from the least to the most useful.
+/// The contents of a folder, from the least to the most useful.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Content {
     Nothing,
@@ -123,7 +123,7 @@ impl Found {
     }
 }
 
-/// What the reading thread sends: first the list, then the text of each file in its order.
+/// A message of the reading thread: first the list, then the text of each file in its order.
 enum Part {
     List(Vec<Name>),
     Text(Vec<u8>, Option<io::Error>),

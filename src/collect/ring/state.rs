@@ -29,7 +29,7 @@ const BEGINNING: &str = "etcd-triage ring ";
 /// The state is padded to this size and written over the old one, which needs no free space.
 const STATE_BYTES: usize = 256;
 
-/// What a recorder leaves for the next one.
+/// The state that a recorder leaves for the next one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct State {
@@ -95,7 +95,7 @@ impl StateFile {
     }
 }
 
-/// What another process can tell about a ring.
+/// The status of a ring, as another process sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Status {
     /// Whether a recorder is writing to it.

@@ -57,7 +57,7 @@ enum Task {
     Store(Box<Capture>),
 }
 
-/// What one sample adds to a capture.
+/// The part of a capture that comes from one sample.
 #[derive(Debug)]
 pub(super) struct Moment<'a> {
     pub at_ms: i64,

@@ -1,4 +1,4 @@
-//! What a process's control groups tell: its unit or pod, and the files about limits and freezing.
+//! Reads a process's control groups: its unit or pod, and the files about limits and freezing.
 
 use super::procfs::{Root, names};
 use crate::collect::site::{Container, logs::PODS};

@@ -12,7 +12,7 @@ use crate::collect::{
 
 const MAX_ERROR_BYTES: usize = 4096;
 
-/// What a program printed, and how it ended.
+/// The output of a program, and how it ended.
 #[derive(Debug)]
 pub(super) struct Ran {
     pub output: String,

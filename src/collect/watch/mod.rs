@@ -62,7 +62,7 @@ pub enum Ending {
     Terminated,
 }
 
-/// What the recorder tells the user.
+/// An event that the recorder reports to the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Report {
     /// A sample was taken.
@@ -85,7 +85,7 @@ pub enum Report {
 /// A recorder for the member on this host.
 #[derive(Debug)]
 pub struct Recorder {
-    /// What the recording is of.
+    /// The subject of the recording.
     pub header: Header,
     member: Member,
     host: HostMeter,

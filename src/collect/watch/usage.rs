@@ -1,4 +1,4 @@
-//! What programs used in some time, and which of them are worth recording.
+//! Sums the disk and CPU use of programs, and selects those that are worth recording.
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
@@ -48,7 +48,7 @@ impl Amount {
     }
 }
 
-/// What each program used in some time.
+/// The disk and CPU use of each program in a period.
 #[derive(Clone, Debug, Default)]
 pub struct Usages(BTreeMap<Program, Amount>);
 

@@ -36,7 +36,7 @@ pub(super) struct Histories {
     jobs: BTreeMap<Option<Untrusted>, (Option<MemberRef>, Vec<JobEvent>)>,
 }
 
-/// What the header and the folder of a piece say about its member.
+/// The identity of a piece's member, from its header and its folder.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct SourceKey {
     origin: Origin,

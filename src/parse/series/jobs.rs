@@ -30,7 +30,7 @@ pub struct JobEvent {
     pub(super) quote: Quote,
 }
 
-/// What a line says of a job.
+/// The event of a job that a line reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Change {
     /// cron's `CMD`, or systemd's `Starting`.

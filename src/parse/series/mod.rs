@@ -44,7 +44,7 @@ fn short_name(mut name: String) -> String {
 /// In a long series, quiet intervals that are not next to a bad one are joined to bound the memory.
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// What was measured.
+    /// The measured values.
     pub interval: Interval,
     /// The line that shows the interval's first trigger, or else its end.
     pub quote: Quote,
@@ -52,7 +52,7 @@ pub struct Step {
     pub users: Vec<User>,
 }
 
-/// What all processes of one program in one unit or pod used during a step.
+/// The disk and CPU use of one program in one unit or pod during a step.
 #[derive(Clone, Debug)]
 pub struct User {
     /// The name of the program.

@@ -36,7 +36,7 @@ pub enum HistoryKind {
     Recording,
     /// A recording of `collect --prometheus`.
     PrometheusRecording,
-    /// What the recorder saved for people at a trigger. It is not analysed.
+    /// A capture, which the recorder saves for people at a trigger. It is not analysed.
     Capture,
     /// A file in which the recorder keeps its own state.
     RecorderState,

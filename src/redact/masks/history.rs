@@ -10,7 +10,7 @@ use crate::redact::{Content, recording};
 /// takes it for torn too.
 const TORN_LINE: &[u8] = b"use torn";
 
-/// What a name in a file about the past stands for.
+/// The kind of a name in a file under `history/`.
 #[derive(Clone, Copy)]
 enum Subject {
     Host,

@@ -107,7 +107,7 @@ fn rhythm(period: &Period, words: &Words) -> [(&'static str, String); 2] {
     [("every", word(words.recorded.every)), ("share", word(words.recorded.shares))]
 }
 
-/// What else was active during episodes.
+/// The suspect and the load of the host during episodes.
 #[derive(Debug, Default)]
 pub(in crate::rules) struct Company<'f> {
     suspect: Option<Suspect<'f>>,

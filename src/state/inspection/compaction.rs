@@ -1,4 +1,4 @@
-//! What compacts the history of a cluster, and how much history it keeps.
+//! Finds the program that compacts a cluster's old revisions, and how many of them it keeps.
 
 use crate::{
     bundle::Quote,
@@ -17,7 +17,7 @@ const HOUR_SECS: f64 = 3600.0;
 
 const SETTINGS: [&str; 2] = ["auto-compaction-retention", "auto-compaction-mode"];
 
-/// What is set up to compact the history.
+/// The program or setting that compacts old revisions.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Compactor {
     /// etcd keeps the history of this many seconds.

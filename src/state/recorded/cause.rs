@@ -16,7 +16,7 @@ const MAX_FINE_STEP_MS: i64 = 5000;
 /// about an fsync.
 const NOTICEABLE_MS: i64 = 1000;
 
-/// What lies behind an episode, or else what was seen of it.
+/// The cause of an episode, or else its symptom.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Cause {
     /// etcd ended or was started again.
@@ -82,7 +82,7 @@ impl Cause {
     }
 }
 
-/// What one member measured during an episode.
+/// The measurements of one member during an episode.
 pub(super) struct Observation<'a> {
     track: usize,
     steps: &'a [TimedStep<'a>],

@@ -1,4 +1,4 @@
-//! What measurements over time show: episodes, their cause and period, and what else was active.
+//! Finds episodes in measurements over time, with their cause, period and suspect.
 //!
 //! Unless a source is named, the limits are our own, from the trials in `benches/watch.md`.
 

@@ -28,7 +28,7 @@ const JOB_MS: i64 = 120_000;
 /// With less quiet time, nothing shows that a program rests between the episodes.
 const MIN_QUIET_MS: i64 = 20_000;
 
-/// What the members were short of.
+/// The resource that the members were short of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Resource {
     /// Their disk.
@@ -37,7 +37,7 @@ pub enum Resource {
     Cpu,
 }
 
-/// What a suspect did during the episodes.
+/// The activity of a suspect during the episodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Activity {
     /// It wrote this much in a typical episode.
@@ -62,7 +62,7 @@ pub enum Activity {
 pub struct Suspect<'f> {
     /// The unit, pod or program.
     pub name: Untrusted,
-    /// What it did.
+    /// Its activity.
     pub activity: Activity,
     /// The number of episodes in which it was active.
     pub hits: usize,

@@ -38,7 +38,7 @@ const SYMBOLS_PER_LINE: usize = 3;
 /// The quota is drawn if the database has reached this share of it. A smaller one would be flat.
 const MIN_QUOTA_SHARE: f64 = 0.25;
 
-/// What all charts of a view share: the time axis and the shaded episodes.
+/// The parts that all charts of a view share: the time axis and the shaded episodes.
 pub(super) struct Frame<'v> {
     pub(super) view: &'v ChartView,
     ticks: Vec<(i64, String)>,
