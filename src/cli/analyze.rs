@@ -24,8 +24,8 @@ use crate::{
 /// What to analyse, and how to tell it.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Folders, archives (.tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2, .zip), text files, or etcd's
-    /// own files (a snapshot, a db, data directories) of one cluster; - for standard input
+    /// Evidence from one cluster: folders, archives (.tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2,
+    /// .zip), text files, snapshots, db files or data directories; - for standard input
     #[arg(required = true, value_name = "INPUT")]
     inputs: Vec<PathBuf>,
     /// Analyse each input on its own, and print one line of JSON for each
@@ -37,35 +37,36 @@ pub(super) struct Arguments {
     /// Write the report to this file
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
-    /// Print everything: all findings and evidence, the timeline, measurements, missing files (text
-    /// only)
+    /// Print the full report: all findings and evidence, the timeline, measurements and missing
+    /// files (text only)
     #[arg(short, long)]
     verbose: bool,
-    /// Print only the answer (text only)
+    /// Print only the verdict (text only)
     #[arg(short, long, conflicts_with = "verbose")]
     quiet: bool,
-    /// Print the reasons: what shows the cause, what follows from it, what speaks against others
-    /// (Markdown, HTML: folded; JSON: `why`)
+    /// Explain the verdict: the evidence for the cause, its consequences, and why other causes rank
+    /// lower (a collapsed section in Markdown and HTML, `why` in JSON)
     #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "upgrade_to"])]
     why: bool,
-    /// An earlier bundle of the same cluster: say what changed since. Repeat it for more bundles:
-    /// the latest is compared, and all serve the forecasts
+    /// Report the changes since this earlier bundle of the same cluster. Can be repeated: the
+    /// latest bundle is compared, and all are used for forecasts
     #[arg(long, value_name = "OLD", conflicts_with_all = ["each", "upgrade_to", "why"])]
     before: Vec<PathBuf>,
-    /// List every check as passed, failed or not checked, with value and limit (HTML: for printing)
+    /// List every check as passed, failed or not checked, with its value and limit (use --format
+    /// html for a printable page)
     #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "why", "upgrade_to"])]
     checklist: bool,
-    /// Width of the text [default: that of the terminal, or 100]
+    /// Wrap text at this width [default: the terminal's width, or 100]
     #[arg(long, value_name = "COLUMNS", value_parser = clap::value_parser!(u16).range(40..=1000))]
     width: Option<u16>,
-    /// Table with texts of your own programs, or with defects of etcd (docs/knowledge.md)
+    /// Load a table of your own programs' log messages, or of etcd defects (see docs/knowledge.md)
     #[arg(long, value_name = "FILE")]
     knowledge: Option<PathBuf>,
-    /// Answer whether the cluster may be upgraded to this minor release, such as 3.6: ends with 0
-    /// if it may, with 1 if something has to be done first, with 3 if the evidence does not tell
+    /// Check whether the cluster is ready for an upgrade to this minor release, such as 3.6. Exits
+    /// with 0 if it is, 1 if something must be done first, and 3 if the evidence is not enough
     #[arg(long, value_name = "RELEASE", value_parser = release, conflicts_with_all = ["each", "verbose", "quiet", "fail_on"])]
     upgrade_to: Option<Release>,
-    /// End with exit code 1 for active findings of this severity or higher
+    /// Exit with 1 if there is an active finding of this severity or higher
     #[arg(long, value_enum, default_value = "warning", value_name = "SEVERITY")]
     fail_on: FailOn,
     #[command(flatten)]
@@ -74,16 +75,16 @@ pub(super) struct Arguments {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Format {
-    /// For the terminal. For Jira's wiki markup, paste it between {noformat} lines
+    /// For the terminal. In Jira, paste it between {noformat} lines
     Text,
-    /// For programs; docs/diagnosis.schema.json has the schema
+    /// For programs; see docs/diagnosis.schema.json
     Json,
-    /// For a ticket, as GitHub shows it
+    /// For a ticket (GitHub Flavored Markdown)
     #[value(alias = "md")]
     Markdown,
     /// A page with charts, for a browser
     Html,
-    /// Metrics for the textfile collector of node_exporter
+    /// Metrics for node_exporter's textfile collector
     Prometheus,
 }
 
@@ -93,7 +94,7 @@ pub(super) enum FailOn {
     Info,
     Warning,
     Critical,
-    /// Never
+    /// No finding causes exit code 1
     Never,
 }
 

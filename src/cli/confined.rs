@@ -8,8 +8,8 @@ use crate::sandbox::confine;
 /// Whether the sandbox must hold.
 #[derive(Debug, clap::Args)]
 pub(super) struct Confined {
-    /// Refuse to read (exit code 2) unless the kernel can block all access to networks, programs
-    /// and other files
+    /// Exit with 2 before reading anything unless the kernel can block all access to the network,
+    /// other programs and other files
     #[arg(long)]
     require_sandbox: bool,
 }

@@ -4,52 +4,68 @@ use clap::Command;
 
 use crate::words::HelpWords;
 
+/// The name of the top-level command.
+pub(super) const PROGRAM: &str = "etcd-triage";
+
 /// The end of a command's help.
 struct Epilog {
     /// The name of the subcommand, or of the program itself.
     command: &'static str,
     /// The meanings of exit codes 0 to 4.
     exits: [&'static str; 5],
-    /// Command lines to paste.
-    examples: [&'static str; 2],
+    /// Command lines to paste, each with its purpose.
+    examples: &'static [(&'static str, &'static str)],
 }
 
 const EPILOGS: &[Epilog] = &[
     Epilog {
-        command: "etcd-triage",
+        command: PROGRAM,
         exits: [
             "no problem",
             "a problem was found",
-            "wrong usage, or an input cannot be opened",
+            "invalid usage, or an input cannot be opened",
             "the evidence is not enough",
             "the output cannot be written",
         ],
-        examples: ["etcd-triage collect", "etcd-triage analyze bundle.tar.gz"],
+        examples: &[
+            ("etcd-triage collect", "diagnose the local member"),
+            ("etcd-triage analyze bundle.tar.gz", "diagnose a bundle or logs"),
+            ("etcd-triage analyze snapshot.db", "check a backup"),
+            ("etcd-triage collect --checklist", "run a routine inspection"),
+            ("etcd-triage collect --watch 1d", "catch an intermittent fault"),
+            ("etcd-triage analyze --upgrade-to 3.6 DIR", "check before an upgrade"),
+            ("etcd-triage explain etcdNoLeader", "look up an alert"),
+        ],
     },
     Epilog {
         command: "analyze",
         exits: [
             "no problem",
             "a problem was found: an active finding at or above --fail-on",
-            "wrong usage, or an input cannot be opened",
-            "the evidence is not enough for an answer",
+            "invalid usage, or an input cannot be opened",
+            "the evidence is not enough for a verdict",
             "the output cannot be written",
         ],
-        examples: [
-            "etcd-triage analyze node1/ node2/ extra.log",
-            "journalctl -u etcd | etcd-triage analyze -",
+        examples: &[
+            ("etcd-triage analyze node1/ node2/ extra.log", "combine several inputs"),
+            ("journalctl -u etcd | etcd-triage analyze -", "read standard input"),
+            ("etcd-triage analyze --before old/ new/", "compare two collections"),
         ],
     },
     Epilog {
         command: "collect",
         exits: [
-            "the bundle is complete, whatever its diagnosis says",
+            "the bundle is complete, regardless of the diagnosis",
             "a problem was found (only with --fail-on)",
-            "wrong usage",
+            "invalid usage",
             "the bundle is incomplete",
             "no bundle was written",
         ],
-        examples: ["etcd-triage collect", "etcd-triage collect --ssh db-2,db-3 -o /var/tmp"],
+        examples: &[
+            ("etcd-triage collect", "diagnose the local member"),
+            ("etcd-triage collect --ssh db-2,db-3 -o /var/tmp", "include other hosts"),
+            ("etcd-triage collect --redact ips,hosts", "hide IPs and host names"),
+        ],
     },
 ];
 
@@ -58,10 +74,12 @@ const EPILOGS: &[Epilog] = &[
 pub(super) fn add_to(program: Command, words: Option<&HelpWords>) -> Command {
     let with_epilog =
         |command: Command, name: &str| match EPILOGS.iter().find(|epilog| epilog.command == name) {
+            // The examples introduce the program, so `-h` and a bare call show them too.
+            Some(epilog) if name == PROGRAM => command.after_help(epilog.text(words)),
             Some(epilog) => command.after_long_help(epilog.text(words)),
             None => command,
         };
-    with_epilog(program, "etcd-triage").mut_subcommands(|command| {
+    with_epilog(program, PROGRAM).mut_subcommands(|command| {
         let name = command.get_name().to_owned();
         with_epilog(command, &name)
     })
@@ -75,7 +93,7 @@ pub(super) fn roff(command: &str) -> String {
     };
     let exits =
         (0..).zip(epilog.exits).map(|(code, means)| format!(".TP\n{code}\n{}\n", escaped(means)));
-    let examples = epilog.examples.map(escaped).join("\n");
+    let examples = escaped(&epilog.example_lines(None).join("\n"));
     format!(
         ".SH \"EXIT STATUS\"\n{}.SH EXAMPLES\n.nf\n{examples}\n.fi\n",
         exits.collect::<String>()
@@ -96,7 +114,18 @@ impl Epilog {
         let exits = known.map_or(self.exits, |&(_, a, b, c, d, e)| [a, b, c, d, e]);
         let exits: String =
             (0..).zip(exits).map(|(code, means)| format!("\n  {code}  {means}")).collect();
-        format!("{exit_codes}{exits}\n\n{examples}\n  {}", self.examples.join("\n  "))
+        format!("{exit_codes}{exits}\n\n{examples}\n  {}", self.example_lines(words).join("\n  "))
+    }
+
+    /// Returns the examples, each with its purpose as an aligned shell comment.
+    fn example_lines(&self, words: Option<&HelpWords>) -> Vec<String> {
+        let width = self.examples.iter().map(|(command, _)| command.len()).max().unwrap_or(0);
+        let purposes = words.map(|words| words.purposes).unwrap_or_default();
+        let line = |&(command, english): &(&str, &str)| {
+            let translated = purposes.iter().find(|(known, _)| *known == english);
+            format!("{command:width$}  # {}", translated.map_or(english, |(_, purpose)| *purpose))
+        };
+        self.examples.iter().map(line).collect()
     }
 }
 
@@ -110,6 +139,15 @@ mod tests {
         for words in LANGUAGES.iter().filter_map(|(_, words)| words.help) {
             let known: Vec<&str> = words.exits.iter().map(|(command, ..)| *command).collect();
             assert_eq!(known, EPILOGS.iter().map(|epilog| epilog.command).collect::<Vec<_>>());
+        }
+    }
+
+    #[test]
+    fn every_language_translates_the_purpose_of_each_example() {
+        for words in LANGUAGES.iter().filter_map(|(_, words)| words.help) {
+            for (_, purpose) in EPILOGS.iter().flat_map(|epilog| epilog.examples) {
+                assert!(words.purposes.iter().any(|(known, _)| known == purpose), "{purpose}");
+            }
         }
     }
 }

@@ -20,21 +20,21 @@ use crate::{
 /// What to explain.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// A code such as wal.missing, an alert such as etcdNoLeader, or a procedure: replace-member,
-    /// restore-backup, recover-from-member, free-quota, renew-certificates, stop-and-start
+    /// A diagnosis such as wal.missing, an alert such as etcdNoLeader, or a procedure:
+    /// replace-member, restore-backup, recover-from-member, free-quota, renew-certificates,
+    /// stop-and-start
     #[arg(value_name = "CODE")]
     code: String,
-    /// Evidence that fills in the commands of the page: folders, archives or text files; - for
-    /// standard input
+    /// Evidence for filling in the commands: folders, archives or text files; - for standard input
     #[arg(value_name = "INPUT")]
     inputs: Vec<PathBuf>,
     /// Also print the test cases of the diagnosis
     #[arg(long)]
     cases: bool,
-    /// The member that a procedure is for: its name, host or ID
+    /// The member to run the procedure on: its name, host or ID
     #[arg(long, value_name = "MEMBER", requires = "inputs")]
     member: Option<String>,
-    /// The platform that a procedure is for, such as kubeadm or k3s, if the evidence does not show
+    /// The platform to run the procedure on, such as kubeadm or k3s, if the evidence does not show
     /// it
     #[arg(long, value_name = "PLATFORM", value_parser = platform)]
     platform: Option<&'static Platform>,

@@ -3,6 +3,7 @@
 
 use clap::{Arg, Command};
 
+use super::epilog::PROGRAM;
 use crate::{
     render::wrap,
     words::{HelpWords, Values, fill},
@@ -26,7 +27,7 @@ fn translate_command(command: Command, words: &'static HelpWords) -> Command {
         .mut_args(|arg| translate_argument(arg, &name, words))
         .subcommand_help_heading(commands)
         .help_template(format!("{{about}}\n\n{}\n\n{{all-args}}{{after-help}}", words.usage))
-        .next_line_help(true);
+        .next_line_help(name != PROGRAM);
     if let Some(about) = about {
         command =
             command.about(about).long_about(wrap::lines(about, DESCRIPTION_COLUMNS).join("\n"));

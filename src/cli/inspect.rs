@@ -24,17 +24,17 @@ use crate::{
 /// What to look into.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Folders, archives, text files or etcd's own files; - for standard input
+    /// Folders, archives, text files or etcd's data files; - for standard input
     #[arg(required = true, value_name = "INPUT")]
     inputs: Vec<PathBuf>,
-    /// Also print the length and checksums of each file, and check a bundle against its manifest
+    /// Also print the size and checksums of each file, and check a bundle against its manifest
     #[arg(long)]
     hashes: bool,
-    /// Also print which known messages each log has: their ids, how often, and the error in them
+    /// Also list the known messages in each log, with their IDs, counts and errors
     #[arg(long)]
     messages: bool,
-    /// Print only the figures of databases, WAL files and .snap files: the lines that a report
-    /// cites, and all that `collect` packs of these files
+    /// Print only the statistics of databases, WAL files and .snap files. Reports cite these lines,
+    /// and `collect` packs nothing else from these files
     #[arg(long, conflicts_with_all = ["hashes", "messages"])]
     figures: bool,
     #[command(flatten)]

@@ -12,7 +12,7 @@ use crate::text::escape;
 /// Which page, and where to.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// The command [default: the program itself]
+    /// Print the page of this subcommand [default: the main page]
     #[arg(value_name = "COMMAND")]
     command: Option<String>,
     /// Write all pages to this folder

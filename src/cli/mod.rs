@@ -74,46 +74,46 @@ impl From<Exit> for ExitCode {
     }
 }
 
-/// Finds out why an etcd cluster misbehaves, from logs, metrics, etcdctl output, a pasted terminal
-/// or a support bundle
+/// Diagnose an etcd cluster from its logs, metrics, etcdctl output or data files
 #[derive(Debug, Parser)]
 #[command(name = "etcd-triage", version = version::VERSION, max_term_width = 100, arg_required_else_help = true)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
-    /// When to use colours
+    /// When to use color
     #[arg(long, global = true, value_enum, default_value = "auto")]
     color: ColorChoice,
-    /// Language of reports, pages and help [default: that of the locale where its charset is UTF-8,
-    /// else en]
+    /// Output language [default: from a UTF-8 locale, otherwise en]
     #[arg(long, global = true, value_parser = PossibleValuesParser::new(LANGUAGES.iter().map(|(name, _)| *name)))]
     lang: Option<String>,
 }
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Diagnose a cluster from folders, archives, files, or - for standard input
+    /// Diagnose a cluster from a bundle, logs, metrics or a backup
+    ///
+    /// The analysis is offline: it reads only the inputs and never contacts the cluster. An input
+    /// can also be a pasted terminal session or another tool's support bundle.
     // The second usage line shows users who pipe their input that they need the `-`.
     #[command(
         override_usage = "etcd-triage analyze [OPTIONS] <INPUT>...\n       COMMAND | etcd-triage analyze -"
     )]
     Analyze(analyze::Arguments),
-    /// Collect the evidence of this host into one file, and diagnose it
+    /// Collect evidence from this host into a bundle, and diagnose it
     Collect(Box<collect::Arguments>),
-    /// Explain a diagnosis or an alert: what it means, how to confirm it, what to do, when it can
-    /// be wrong
+    /// Explain a diagnosis or an alert, or print a repair procedure
     Explain(explain::Arguments),
-    /// List all diagnoses with the evidence that they need
+    /// List all diagnoses and the evidence that each one needs
     Rules(rules::Arguments),
-    /// Show what an input contains
+    /// List the contents of an input without diagnosing it
     Inspect(inspect::Arguments),
-    /// Put the real names back into a report that has pseudonyms
+    /// Restore the real names in a report that has pseudonyms
     Unmask(unmask::Arguments),
-    /// Compare stored cases with their expected diagnosis
+    /// Check that stored cases still get their expected diagnosis
     Verify(verify::Arguments),
-    /// Print completions for a shell
+    /// Print a shell completion script
     Completions(completions::Arguments),
-    /// Print a manual page, or write all of them to a folder
+    /// Print a man page, or write all of them to a folder
     Man(man::Arguments),
 }
 

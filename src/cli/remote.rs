@@ -14,32 +14,32 @@ use crate::{
 /// Flags for evidence from elsewhere.
 #[derive(Debug, clap::Args)]
 pub(super) struct RemoteArguments {
-    /// Also ask these nodes, separated by commas, by the system's ssh as it is set up here, with
-    /// the same plan as a shell script: HOST, USER@HOST, HOST:PORT, or a name of ssh's
-    /// configuration. No password is asked for. Files named by other flags are theirs. This host is
-    /// left out where no etcd runs on it
-    #[arg(long, value_name = "HOSTS", value_delimiter = ',', value_parser = host, help_heading = "Elsewhere")]
+    /// Also collect from these comma-separated hosts, by running a shell script over ssh. Each is
+    /// HOST, USER@HOST, HOST:PORT or an alias from your ssh configuration, and must not ask for a
+    /// password. Paths in other flags refer to those hosts. This host is skipped if it does not run
+    /// etcd
+    #[arg(long, value_name = "HOSTS", value_delimiter = ',', value_parser = host, help_heading = "Other hosts")]
     pub ssh: Vec<String>,
-    /// Run the script there by sudo; where that is missing or asks for a password, without it
-    #[arg(long, requires = "ssh", help_heading = "Elsewhere")]
+    /// Run the remote script with sudo, unless sudo is missing or asks for a password
+    #[arg(long, requires = "ssh", help_heading = "Other hosts")]
     pub ssh_sudo: bool,
-    /// Ask the pods in which etcd runs by kubectl, as it is set up here: their logs, descriptions
-    /// and events, and etcd through them. This host is left out where no etcd runs on it
-    #[arg(long, conflicts_with = "print_script", help_heading = "Elsewhere")]
+    /// Collect from the etcd pods with your kubectl configuration: their logs, descriptions and
+    /// events, and etcd's answers. This host is skipped if it does not run etcd
+    #[arg(long, conflicts_with = "print_script", help_heading = "Other hosts")]
     pub kubectl: bool,
-    /// The pods' namespace [default: kube-system, then openshift-etcd]
-    #[arg(long, value_name = "NAME", requires = "kubectl", value_parser = name, help_heading = "Elsewhere")]
+    /// Namespace of the etcd pods [default: kube-system, then openshift-etcd]
+    #[arg(long, value_name = "NAME", requires = "kubectl", value_parser = name, help_heading = "Other hosts")]
     pub kubectl_namespace: Option<String>,
-    /// The pods' labels [default: component=etcd, in openshift-etcd app=etcd]
-    #[arg(long, value_name = "LABELS", requires = "kubectl", help_heading = "Elsewhere")]
+    /// Label selector for the etcd pods [default: component=etcd, or app=etcd in openshift-etcd]
+    #[arg(long, value_name = "LABELS", requires = "kubectl", help_heading = "Other hosts")]
     pub kubectl_selector: Option<String>,
-    /// Print the same plan as a POSIX shell script, for a host that allows no foreign binary; what
-    /// is given by other flags stands in it
-    #[arg(long, conflicts_with = "ssh", help_heading = "Elsewhere")]
+    /// Print the collection as a POSIX shell script, for hosts that do not allow third-party
+    /// binaries. The values of other flags are written into the script
+    #[arg(long, conflicts_with = "ssh", help_heading = "Other hosts")]
     pub print_script: bool,
-    /// Gather nothing: pack a bundle again that the script wrote, with pseudonyms for what it cut,
-    /// and diagnose it
-    #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["ssh", "kubectl", "print_script", "dry_run"], help_heading = "Elsewhere")]
+    /// Instead of collecting, repack and diagnose a bundle that the script wrote. Add --redact to
+    /// replace addresses and names with pseudonyms
+    #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["ssh", "kubectl", "print_script", "dry_run"], help_heading = "Other hosts")]
     pub from: Option<PathBuf>,
 }
 

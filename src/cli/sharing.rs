@@ -27,36 +27,30 @@ use crate::{
 /// What may be shared, and under which names.
 #[derive(Debug, clap::Args)]
 pub(super) struct SharingArguments {
-    /// Replace these by pseudonyms that keep what belongs together; the map is written beside the
+    /// Replace these with consistent pseudonyms. The map to the real names is written next to the
     /// bundle
-    #[arg(
-        long,
-        value_name = "WHAT",
-        value_enum,
-        value_delimiter = ',',
-        help_heading = "What is shared"
-    )]
+    #[arg(long, value_name = "WHAT", value_enum, value_delimiter = ',', help_heading = "Privacy")]
     redact: Vec<RedactKind>,
-    /// Go on with this map of pseudonyms, so that several bundles have the same ones; it is made if
-    /// it is not there
-    #[arg(long, value_name = "FILE", requires = "redact", help_heading = "What is shared")]
+    /// Use this pseudonym map, so that several bundles get the same pseudonyms. It is created if it
+    /// does not exist
+    #[arg(long, value_name = "FILE", requires = "redact", help_heading = "Privacy")]
     map: Option<PathBuf>,
-    /// Leave a file out, by its path below the node's folder, like "journal/*"; can be given again
-    #[arg(long, value_name = "PATH", help_heading = "What is shared")]
+    /// Leave out files by their path within the host's folder, such as "journal/*"; can be repeated
+    #[arg(long, value_name = "PATH", help_heading = "Privacy")]
     drop: Vec<String>,
-    /// List what would be shared before it is packed; on a terminal, ask what to leave out
-    #[arg(long, help_heading = "What is shared")]
+    /// List the files before packing them; on a terminal, ask which to leave out
+    #[arg(long, help_heading = "Privacy")]
     preview: bool,
 }
 
 /// What can be replaced.
 #[derive(Clone, Copy, Debug, clap::ValueEnum)]
 enum RedactKind {
-    /// Addresses, but no ports
+    /// IP addresses (ports are kept)
     Ips,
-    /// Names of hosts and domains
+    /// Host and domain names
     Hosts,
-    /// Names of etcd's members; prefixes of keys and their writers; recorded programs and pods
+    /// Member names, key prefixes and their writers, and the names of recorded programs and pods
     Names,
 }
 

@@ -31,13 +31,13 @@ use crate::{
 /// What to verify.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Cases, or folders that contain them at any depth
+    /// Case folders, or folders to search recursively for cases
     #[arg(required = true, value_name = "DIR")]
     folders: Vec<PathBuf>,
-    /// Accept differences after showing them. Read them before you commit
+    /// Show the differences and store the new results. Review them before you commit
     #[arg(long, conflicts_with = "require_sandbox")]
     bless: bool,
-    /// Also fail on new notes, changed numbers and settled questions
+    /// Also fail on new notes, changed numbers and open questions that are now answered
     #[arg(long)]
     strict: bool,
     #[command(flatten)]

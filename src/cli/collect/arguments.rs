@@ -10,40 +10,38 @@ use crate::cli::{analyze::FailOn, remote::RemoteArguments, sharing};
 /// there.
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct Arguments {
-    /// Client URLs of etcd, separated by commas [default: those of the etcd that runs here]
-    #[arg(long, value_name = "URLS", help_heading = "Reaching etcd")]
+    /// Comma-separated client URLs [default: those of the local etcd]
+    #[arg(long, value_name = "URLS", help_heading = "Connecting to etcd")]
     pub(super) endpoints: Option<String>,
-    /// Verify etcd's certificate with this authority
-    #[arg(long, value_name = "FILE", help_heading = "Reaching etcd")]
+    /// CA certificate for verifying etcd's certificate
+    #[arg(long, value_name = "FILE", help_heading = "Connecting to etcd")]
     pub(super) cacert: Option<String>,
     /// Client certificate
-    #[arg(long, value_name = "FILE", help_heading = "Reaching etcd")]
+    #[arg(long, value_name = "FILE", help_heading = "Connecting to etcd")]
     pub(super) cert: Option<String>,
-    /// Key of the client certificate
-    #[arg(long, value_name = "FILE", help_heading = "Reaching etcd")]
+    /// Private key of the client certificate
+    #[arg(long, value_name = "FILE", help_heading = "Connecting to etcd")]
     pub(super) key: Option<String>,
     /// Do not verify etcd's certificate
-    #[arg(long, help_heading = "Reaching etcd")]
+    #[arg(long, help_heading = "Connecting to etcd")]
     pub(super) insecure_skip_tls_verify: bool,
-    /// Name of a user of etcd with the role root; the password comes from --password-file or
-    /// ETCDCTL_PASSWORD
-    #[arg(long, value_name = "USER", help_heading = "Reaching etcd")]
+    /// etcd user with the root role; the password is read from --password-file or ETCDCTL_PASSWORD
+    #[arg(long, value_name = "USER", help_heading = "Connecting to etcd")]
     pub(super) user: Option<String>,
-    /// File whose first line is the password
-    #[arg(long, value_name = "FILE", help_heading = "Reaching etcd")]
+    /// Read the password from the first line of this file
+    #[arg(long, value_name = "FILE", help_heading = "Connecting to etcd")]
     pub(super) password_file: Option<PathBuf>,
-    /// Most time for a connection
-    #[arg(long, value_name = "TIME", default_value = "2s", value_parser = duration, help_heading = "Reaching etcd")]
+    /// Timeout for each connection attempt
+    #[arg(long, value_name = "TIME", default_value = "2s", value_parser = duration, help_heading = "Connecting to etcd")]
     pub(super) dial_timeout: Duration,
-    /// Most time for a request
-    #[arg(long, value_name = "TIME", default_value = "5s", value_parser = duration, help_heading = "Reaching etcd")]
+    /// Timeout for each request
+    #[arg(long, value_name = "TIME", default_value = "5s", value_parser = duration, help_heading = "Connecting to etcd")]
     pub(super) command_timeout: Duration,
 
-    /// Unit of systemd in which etcd runs; can be given again [default: that of the etcd that runs
-    /// here, else etcd]
+    /// etcd's systemd unit; can be repeated [default: the unit of the local etcd, otherwise etcd]
     #[arg(short, long, value_name = "UNIT", help_heading = "Logs")]
     pub(super) unit: Vec<String>,
-    /// Logs from this time on, as journalctl takes it [default: the last 24 hours]
+    /// Collect logs from this time on, in journalctl's syntax [default: the last 24 hours]
     #[arg(
         long,
         value_name = "TIME",
@@ -52,7 +50,7 @@ pub(in crate::cli) struct Arguments {
         help_heading = "Logs"
     )]
     pub(super) since: Option<String>,
-    /// Logs up to this time
+    /// Collect logs up to this time
     #[arg(
         long,
         value_name = "TIME",
@@ -61,40 +59,39 @@ pub(in crate::cli) struct Arguments {
         help_heading = "Logs"
     )]
     pub(super) until: Option<String>,
-    /// Logs of an hour before and after this time, like "2018-08-28 09:36:01"
+    /// Collect logs from an hour before to an hour after this time, such as "2018-08-28 09:36:01"
     #[arg(long, value_name = "TIME", help_heading = "Logs")]
     pub(super) around: Option<String>,
-    /// Read the journal files in this folder, not the host's
+    /// Read the journal files in this folder instead of the host's journal
     #[arg(short = 'D', long, value_name = "DIR", help_heading = "Logs")]
     pub(super) directory: Option<String>,
-    /// File with etcd's log; can be given again [default: the files into which the etcd that runs
-    /// here writes]
+    /// etcd's log file; can be repeated [default: the log files of the local etcd]
     #[arg(long, value_name = "FILE", help_heading = "Logs")]
     pub(super) log_file: Vec<PathBuf>,
 
-    /// etcd's data directory [default: that of the etcd that runs here]
-    #[arg(long, value_name = "DIR", help_heading = "The host")]
+    /// etcd's data directory [default: that of the local etcd]
+    #[arg(long, value_name = "DIR", help_heading = "This host")]
     pub(super) data_dir: Option<String>,
-    /// The folder of etcd's WAL, if it lies outside the data directory [default: that of the etcd
-    /// that runs here]
-    #[arg(long, value_name = "DIR", help_heading = "The host")]
+    /// etcd's WAL directory, if it is outside the data directory [default: that of the local etcd]
+    #[arg(long, value_name = "DIR", help_heading = "This host")]
     pub(super) wal_dir: Option<String>,
-    /// Also check this backup, plain or packed, and find what fills it; only figures are kept, no
-    /// value and of keys only their prefixes; can be given again
-    #[arg(long, value_name = "FILE", conflicts_with = "from", help_heading = "The host")]
+    /// Also check this backup (plain or compressed) and report its space usage. The bundle gets
+    /// only statistics and key prefixes, no values. Can be repeated
+    #[arg(long, value_name = "FILE", conflicts_with = "from", help_heading = "This host")]
     pub(super) snapshot: Vec<String>,
-    /// Check the age and soundness of the newest snapshot in this folder [default: the platform's]
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["from", "print_script"], help_heading = "The host")]
+    /// Check the age and integrity of the newest snapshot in this folder [default: the platform's
+    /// backup folder]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["from", "print_script"], help_heading = "This host")]
     pub(super) backup_dir: Option<String>,
-    /// Compare the members' data by their hashes even where a database has more than 256 MiB in
-    /// use: each member reads all of its own, and its writes wait meanwhile
-    #[arg(long, help_heading = "Reaching etcd")]
+    /// Compare the members' data hashes even if a database has more than 256 MiB in use. Each
+    /// member reads its whole database, and its writes wait meanwhile
+    #[arg(long, help_heading = "Connecting to etcd")]
     pub(super) deep: bool,
-    /// Ask only this host's member, or the endpoints, and no other member of the cluster
-    #[arg(long, help_heading = "Reaching etcd")]
+    /// Query only the local member (or --endpoints), not the rest of the cluster
+    #[arg(long, help_heading = "Connecting to etcd")]
     pub(super) this_host_only: bool,
     /// Time between the two samples of metrics and counters
-    #[arg(long, value_name = "TIME", default_value = "15s", value_parser = duration, help_heading = "The host")]
+    #[arg(long, value_name = "TIME", default_value = "15s", value_parser = duration, help_heading = "This host")]
     pub(super) interval: Duration,
 
     #[command(flatten)]
@@ -103,24 +100,24 @@ pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     pub(super) sharing: sharing::SharingArguments,
 
-    /// The bundle: a folder for it, a file that ends with .tar.gz or .zip, or - for standard output
-    /// [default: this folder, or one for temporary files where this one has no room]
+    /// Where to write the bundle: a folder, a .tar.gz or .zip file, or - for standard output
+    /// [default: the current folder, or a temporary folder if it has no space]
     #[arg(short, long, value_name = "PATH")]
     pub(super) output: Option<PathBuf>,
-    /// All must be over within this time
+    /// Time limit for the whole collection
     #[arg(long, value_name = "TIME", default_value = "3m", value_parser = duration)]
     pub(super) deadline: Duration,
     #[command(flatten)]
     pub(super) elsewhere: RemoteArguments,
     #[command(flatten)]
     pub(super) prometheus: PrometheusArguments,
-    /// Print what would be run and read, and do nothing
+    /// Print the commands and files that would be used, without collecting anything
     #[arg(long)]
     pub(super) dry_run: bool,
-    /// Print every check as passed, failed or not checked, instead of the short answer
+    /// Print every check as passed, failed or not checked, instead of the short report
     #[arg(long)]
     pub(super) checklist: bool,
-    /// End with 1 if the diagnosis has an active finding at or above this
+    /// Exit with 1 if there is an active finding of this severity or higher
     #[arg(long, value_enum, value_name = "SEVERITY")]
     pub(super) fail_on: Option<FailOn>,
 }

@@ -14,23 +14,24 @@ use crate::{
 /// Flags for the history in a Prometheus.
 #[derive(Debug, clap::Args)]
 pub(super) struct PrometheusArguments {
-    /// Also get the members' metrics for the time of the logs, at most 14 days, from this
-    /// Prometheus: a URL, or with --kubectl NAMESPACE/SERVICE:PORT [default: with --kubectl, the one
-    /// in the cluster]
-    #[arg(long, value_name = "URL", conflicts_with_all = ["print_script", "from", "watch", "watch_stop"], help_heading = "Elsewhere")]
+    /// Also fetch the members' metrics from this Prometheus, for the same period as the logs (at
+    /// most 14 days). Give a URL or, with --kubectl, NAMESPACE/SERVICE:PORT [default: with
+    /// --kubectl, the cluster's own Prometheus]
+    #[arg(long, value_name = "URL", conflicts_with_all = ["print_script", "from", "watch", "watch_stop"], help_heading = "Prometheus")]
     prometheus: Option<String>,
-    /// File whose first line is a bearer token, or the password of the user in the URL [default:
-    /// PROMETHEUS_TOKEN]
-    #[arg(long, value_name = "FILE", requires = "prometheus", help_heading = "Elsewhere")]
+    /// Read a bearer token, or the password of the user in the URL, from the first line of this
+    /// file [default: the variable PROMETHEUS_TOKEN]
+    #[arg(long, value_name = "FILE", requires = "prometheus", help_heading = "Prometheus")]
     prometheus_token_file: Option<PathBuf>,
-    /// Verify the certificate of Prometheus with this authority
-    #[arg(long, value_name = "FILE", requires = "prometheus", help_heading = "Elsewhere")]
+    /// CA certificate for verifying Prometheus's certificate
+    #[arg(long, value_name = "FILE", requires = "prometheus", help_heading = "Prometheus")]
     prometheus_cacert: Option<String>,
-    /// Labels of this cluster, if Prometheus has several, like job="etcd",cluster="prod"
-    #[arg(long, value_name = "LABELS", help_heading = "Elsewhere")]
+    /// Labels that select this cluster if Prometheus monitors several, such as
+    /// job="etcd",cluster="prod"
+    #[arg(long, value_name = "LABELS", help_heading = "Prometheus")]
     prometheus_selector: Option<String>,
-    /// With --kubectl, do not look for a Prometheus
-    #[arg(long, conflicts_with = "prometheus", help_heading = "Elsewhere")]
+    /// With --kubectl, do not look for Prometheus
+    #[arg(long, conflicts_with = "prometheus", help_heading = "Prometheus")]
     no_prometheus: bool,
 }
 

@@ -10,8 +10,8 @@ use crate::collect::watch::MAX_DURATION;
 /// Flags for faults that come and go.
 #[derive(Debug, clap::Args)]
 pub(super) struct WatchArguments {
-    /// Record this host's member every 2 s for this long (90m, 3d, at most 14d) or until this time
-    /// (2027-01-31T06:00Z), then collect; Ctrl-C ends it early [default: 1d]
+    /// Sample the local member every 2 s, then collect. Give a duration (90m, 3d, at most 14d) or
+    /// an end time (2027-01-31T06:00Z). Ctrl-C ends the watch early [default: 1d]
     #[arg(
         long,
         value_name = "DURATION",
@@ -22,18 +22,18 @@ pub(super) struct WatchArguments {
         help_heading = "Faults that come and go"
     )]
     pub watch: Option<End>,
-    /// Folder for the recording, which takes at most 64 MiB [default: etcd-triage-watch in /var/lib
-    /// or /var/tmp, preferring a disk other than etcd's]
+    /// Folder for the recording, which uses at most 64 MiB [default: etcd-triage-watch in /var/lib
+    /// or /var/tmp, preferably not on etcd's disk]
     #[arg(long, value_name = "DIR", help_heading = "Faults that come and go")]
     pub watch_dir: Option<PathBuf>,
-    /// Tell the running watch to end and to write its bundle
+    /// Stop the running watch and have it write its bundle
     #[arg(
         long,
         conflicts_with_all = ["watch", "ssh", "kubectl", "print_script", "from", "dry_run", "output"],
         help_heading = "Faults that come and go"
     )]
     pub watch_stop: bool,
-    /// Print a systemd unit for this watch, which continues it after a reboot
+    /// Print a systemd unit that runs this watch and resumes it after a reboot
     #[arg(
         long,
         requires = "watch",

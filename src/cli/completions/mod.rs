@@ -15,7 +15,7 @@ use crate::{
 /// For which shell.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// The shell
+    /// The shell to print the script for
     #[arg(value_enum, value_name = "SHELL")]
     shell: Shell,
 }
