@@ -5,7 +5,7 @@
 //! if the classifier agrees and becomes one of several leads otherwise. Without a description from
 //! the user, the classifier only contributes leads. If a member answered, it can only question a
 //! weak "healthy". The thresholds were chosen on reports that neither the rules nor the classifier
-//! had seen (`docs/knowledge.md`).
+//! had seen (`benches/accuracy.md`).
 
 use super::{Case, VerdictBuilder};
 use crate::{

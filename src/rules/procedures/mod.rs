@@ -1,7 +1,7 @@
 //! Repair procedures: each is written once, in a file of this folder, with its variants by
 //! platform. Pages refer to them by name.
 //!
-//! `docs/architecture.md` describes the files.
+//! `CONTRIBUTING.md` describes the files.
 
 mod plan;
 
