@@ -215,7 +215,7 @@ fn the_page_says_of_each_form_what_is_lost_of_any_recording() {
     };
     let (known, page) = (rows(&lost::by_code(&lost::known())), rows(&table::read_page()));
     let missing: Vec<_> = known.difference(&page).collect();
-    assert!(missing.is_empty(), "docs/foreign-bundles.md does not say: {missing:#?}");
+    assert!(missing.is_empty(), "benches/foreign-bundles.md does not say: {missing:#?}");
     let stale: Vec<_> = page.difference(&known).collect();
-    assert!(stale.is_empty(), "docs/foreign-bundles.md says, and it is not so: {stale:#?}");
+    assert!(stale.is_empty(), "benches/foreign-bundles.md says, and it is not so: {stale:#?}");
 }

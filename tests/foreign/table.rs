@@ -1,12 +1,12 @@
-//! Reads and writes the table in `docs/foreign-bundles.md`: the diagnoses that each form misses, or
-//! shows with other counts or findings.
+//! Reads and writes the table in `benches/foreign-bundles.md`: the diagnoses that each form misses,
+//! or shows with other counts or findings.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
 };
 
-const PAGE: &str = "docs/foreign-bundles.md";
+const PAGE: &str = "benches/foreign-bundles.md";
 const HEADER: &str =
     "| form | not shown | shown with other members, counts or companions |\n| --- | --- | --- |\n";
 
