@@ -117,15 +117,17 @@ enum Command {
     Man(man::Arguments),
 }
 
+/// Returns the definition of the command line, which can check arguments without running them.
+pub fn definition() -> clap::Command {
+    Arguments::command()
+}
+
 /// Parses the arguments, with clap's help in the selected language. As a kubectl plugin, the
 /// program shows `kubectl etcd-triage` in its help, and `collect` reads from the cluster's pods.
 fn parse_arguments() -> Result<Arguments, clap::Error> {
     let is_plugin = version::is_plugin();
-    let command = if is_plugin {
-        Arguments::command().bin_name("kubectl etcd-triage")
-    } else {
-        Arguments::command()
-    };
+    let command =
+        if is_plugin { definition().bin_name("kubectl etcd-triage") } else { definition() };
     let help = language::words_for_help().help;
     let command = epilog::add_to(command, help);
     let command = match help {

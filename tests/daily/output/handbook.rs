@@ -10,35 +10,33 @@ use std::{fs, path::Path, process::Command};
 
 use crate::recorded;
 
-const PAGES: [&str; 16] = [
-    "architecture.md",
-    "at-the-desk.md",
-    "bundle.md",
-    "collecting.md",
-    "contracts.md",
-    "dependencies.md",
-    "files.md",
-    "foreign-bundles.md",
-    "history.md",
-    "hostile-input.md",
-    "inspection.md",
-    "on-site.md",
-    "performance.md",
-    "procedures.md",
-    "regression.md",
-    "releasing.md",
-];
+const READMES: [&str; 2] = ["README.md", "README.zh.md"];
 
-/// The maximum word count of the README, `CONTRIBUTING.md` and all pages together. A longer manual
-/// would not be read.
+/// The maximum of `wc -w README.md README.zh.md docs/*.md`. A longer manual would not be read.
 const MAX_WORDS: usize = 15_000;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
+fn read(path: &str) -> String {
+    fs::read_to_string(root().join(path)).expect("the page is there")
+}
+
 fn page(name: &str) -> String {
-    fs::read_to_string(root().join("docs").join(name)).expect("the page is there")
+    read(&format!("docs/{name}"))
+}
+
+/// Returns the names of `docs/*.md`, sorted.
+fn pages() -> Vec<String> {
+    let entries = fs::read_dir(root().join("docs")).expect("the folder is there");
+    let mut names: Vec<String> = entries
+        .map(|entry| entry.expect("the folder can be listed").path())
+        .filter(|path| path.extension().is_some_and(|extension| extension == "md"))
+        .filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()))
+        .collect();
+    names.sort();
+    names
 }
 
 fn help(command: &str) -> String {
@@ -52,12 +50,10 @@ fn help(command: &str) -> String {
 
 #[test]
 fn the_manual_stays_short() {
-    let others = ["README.md", "CONTRIBUTING.md"]
-        .map(|name| fs::read_to_string(root().join(name)).expect("the page is there"));
-    let words: usize = PAGES
+    let words: usize = pages()
         .iter()
         .map(|name| page(name))
-        .chain(others)
+        .chain(READMES.map(read))
         .map(|text| text.split_whitespace().count())
         .sum();
     assert!(words <= MAX_WORDS, "{words} words: shorten what is outdated, and say each thing once");
@@ -65,8 +61,8 @@ fn the_manual_stays_short() {
 
 #[test]
 fn every_command_and_flag_of_the_pages_exists() {
-    for name in PAGES {
-        let text = page(name);
+    for name in pages() {
+        let text = page(&name);
         for typed in text
             .split("etcd-triage ")
             .skip(1)
@@ -95,12 +91,9 @@ fn anchors(page: &str) -> impl Iterator<Item = String> {
 
 #[test]
 fn every_link_of_the_pages_and_of_the_readme_leads_to_a_file() {
-    let readme = fs::read_to_string(root().join("README.md")).expect("there is a README");
-    let pages = PAGES
-        .iter()
-        .map(|name| (root().join("docs"), page(name)))
-        .chain([(root().to_path_buf(), readme.clone())]);
-    for (folder, text) in pages {
+    let in_docs = pages().into_iter().map(|name| (root().join("docs"), page(&name)));
+    let in_root = READMES.into_iter().chain(["CONTRIBUTING.md"]);
+    for (folder, text) in in_docs.chain(in_root.map(|name| (root().to_path_buf(), read(name)))) {
         for target in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
             if target.contains("://") {
                 continue;
@@ -113,10 +106,10 @@ fn every_link_of_the_pages_and_of_the_readme_leads_to_a_file() {
             }
         }
     }
-    assert!(
-        PAGES.iter().all(|name| readme.contains(&format!("docs/{name}"))),
-        "the README links all pages"
-    );
+    let readmes = READMES.map(read).concat();
+    for name in pages() {
+        assert!(readmes.contains(&format!("(docs/{name})")), "no README links docs/{name}");
+    }
 }
 
 #[test]

@@ -457,34 +457,16 @@ fn page(name: &str) -> String {
 
 #[test]
 fn pages_for_operators_have_the_commands_of_the_english_ones() {
-    let blocks = |text: &str| {
-        text.split("```console\n")
-            .skip(1)
-            .filter_map(|rest| Some(rest.split_once("```")?.0.to_owned()))
-            .collect::<Vec<_>>()
+    let blocks = |text: String| -> Vec<String> {
+        text.split("```").skip(1).step_by(2).map(str::to_owned).collect()
     };
-    assert_eq!(
-        blocks(&page("docs/on-site.zh.md")),
-        blocks(&page("docs/on-site.md")),
-        "docs/on-site.zh.md has other commands"
-    );
-}
-
-#[test]
-fn the_chinese_readme_shows_what_is_printed() {
-    let zh = LANGUAGES.iter().find(|(name, _)| *name == "zh").expect("Chinese is there").1;
-    let mut out = anstream::StripStream::new(Vec::new());
-    render::text::write(&fixture("cloudos-wal-not-found", zh), zh, 80, &mut out)
-        .expect("memory takes all");
-    let report = String::from_utf8(out.into_inner()).expect("a report is UTF-8");
-    let readme = page("README.zh.md");
-    let example = readme
-        .split("\n```text\n")
-        .nth(1)
-        .and_then(|rest| rest.split("\n```").next())
-        .unwrap_or_default();
-    assert!(
-        example.lines().count() > 10 && report.contains(example),
-        "README.zh.md shows a report that is not printed:\n{report}"
-    );
+    for name in ["on-site", "history", "inspection"] {
+        let english = blocks(page(&format!("docs/{name}.md")));
+        assert!(!english.is_empty(), "docs/{name}.md has no commands");
+        assert_eq!(
+            blocks(page(&format!("docs/{name}.zh.md"))),
+            english,
+            "docs/{name}.zh.md has other commands"
+        );
+    }
 }

@@ -1,5 +1,5 @@
 //! Checks that `docs/rules/`, which is generated from the rule pages for reading in a browser, is
-//! up to date. Also checks the number of diagnoses in `README.md` and of defects in `CHANGELOG.md`.
+//! up to date. Also checks the number of diagnoses in the READMEs and of defects in `CHANGELOG.md`.
 //!
 //! `ETCD_TRIAGE_WRITE=1 cargo test --test daily project::rule_docs` regenerates them.
 
@@ -126,6 +126,10 @@ fn the_readme_and_the_changelog_count_what_there_is() {
         (
             "README.md",
             with_count(&read("README.md"), " causes](docs/rules/README.md)", RULES.len()),
+        ),
+        (
+            "README.zh.md",
+            with_count(&read("README.zh.md"), " 种原因](docs/rules/README.md)", RULES.len()),
         ),
         ("CHANGELOG.md", with_count(newest, " published defects of etcd", defects) + earlier),
     ];
