@@ -179,8 +179,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
         diagnosis.checklist = (arguments.checklist || matches!(format, Format::Prometheus))
             .then(|| analyze::checklist(&evidence, &diagnosis, report_words));
-        // Readers of other formats or of a saved report may not have the input files.
-        if matches!(format, Format::Text) && arguments.output.is_none() {
+        // Programs compare the JSON of the same evidence, wherever its files are.
+        if !matches!(format, Format::Json) {
             explain::add_inputs_to_explain_commands(&mut diagnosis, &arguments.inputs);
         }
         diagnosis
