@@ -218,6 +218,21 @@ pub(super) fn prepare_steps(
     }
 }
 
+/// Prepares a command outside the steps. It gets the etcdctl setup in front, unless a step has
+/// already set up the shell.
+pub(super) fn prepare_command(
+    command: &mut String,
+    is_set_up: bool,
+    facts: &Facts,
+    is_outage: bool,
+) {
+    let setup = EtcdctlSetup::new(facts, is_outage);
+    setup.apply_to(command);
+    if !is_set_up && !setup.lines.is_empty() && runs_etcdctl(command) {
+        *command = format!("{}; {command}", setup.lines.join("; "));
+    }
+}
+
 /// Appends to a step how to find the value of each placeholder in its command.
 fn explain_placeholders(step: &mut Step, facts: &Facts, words: &Words) {
     let Some(command) = &step.command else { return };

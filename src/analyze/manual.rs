@@ -3,9 +3,9 @@
 
 use super::{Evidence, commands, judge};
 use crate::{
-    diagnosis::{Finding, Impact, State},
+    diagnosis::{Impact, State},
     rules::{
-        PageEvidence, Rule,
+        PageAnalysis, PageEvidence, Rule,
         procedures::{Procedure, Subject},
     },
     words::Words,
@@ -14,10 +14,10 @@ use crate::{
 /// Returns the manual page of a rule, filled in for the members of its finding.
 pub fn manual(rule: &Rule, evidence: &Evidence, words: &Words) -> String {
     let (diagnosis, facts) = (judge(evidence, words), &evidence.facts);
-    let finding = diagnosis
-        .findings
-        .iter()
-        .find(|finding: &&Finding| finding.state == State::Active && finding.code == rule.code);
+    let in_state = |state: State| {
+        diagnosis.findings.iter().find(|it| it.state == state && it.code == rule.code)
+    };
+    let finding = in_state(State::Active);
     let members = finding.map(|finding| finding.members.as_slice()).unwrap_or_default();
     let members: Vec<usize> =
         (0..facts.members.len()).filter(|at| members.contains(&facts.key(*at))).collect();
@@ -31,7 +31,12 @@ pub fn manual(rule: &Rule, evidence: &Evidence, words: &Words) -> String {
         commands::prepare_steps(&mut steps, &mut [], facts, read.is_outage, None, words);
         steps
     });
-    let page = rule.manual_of(read, &steps, words);
+    let prepare = |command: &mut String, is_set_up: bool| {
+        commands::prepare_command(command, is_set_up, facts, read.is_outage);
+    };
+    let finding = finding.or_else(|| in_state(State::Recovered));
+    let analysis = PageAnalysis { finding, steps: &steps, prepare: &prepare };
+    let page = rule.manual_of(read, analysis, words);
     // Procedures for the whole cluster are among the steps already.
     let is_referred_to = |procedure: &&Procedure| {
         let mut referred_to =

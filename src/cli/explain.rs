@@ -46,32 +46,30 @@ pub(super) struct Arguments {
 const VERDICTS: &[&str] = &[Code::HEALTHY.as_str(), Code::TRANSIENT.as_str(), "undecided"];
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
-    let (name, page, cases) =
-        match (Procedure::named(&arguments.code), rules::find(&arguments.code)) {
-            (Some(procedure), _) => {
-                (procedure.name, procedure_page(procedure, arguments, words, output)?, "")
-            }
-            (None, Some(_)) if arguments.member.is_some() || arguments.platform.is_some() => {
-                return Err(output.usage_error(format!(
-                    "--member and --platform are for procedures: {}",
-                    procedure_names()
-                )));
-            }
-            (None, Some(rule)) => {
-                let cases = rule
-                    .source()
-                    .strip_prefix(rule.words())
-                    .filter(|_| arguments.cases)
-                    .unwrap_or_default();
-                (rule.code.as_str(), rule_page(rule, arguments, words, output)?, cases)
-            }
-            (None, None) => return Err(output.usage_error(unknown_code_message(&arguments.code))),
-        };
-    let hint = placeholder(&page).filter(|_| arguments.inputs.is_empty()).map(|placeholder| {
-        let values = Values::from([("code", name.to_owned()), ("name", placeholder.to_owned())]);
-        format!("\n\n{}", fill(words.shell.fills_in, &values))
-    });
-    let page = format!("{}{}", (page + cases).trim_end(), hint.unwrap_or_default());
+    let page = match (Procedure::named(&arguments.code), rules::find(&arguments.code)) {
+        (Some(procedure), _) => {
+            let page = procedure_page(procedure, arguments, words, output)?;
+            let hint = placeholder(&page).filter(|_| arguments.inputs.is_empty()).map(|name| {
+                let values =
+                    Values::from([("code", procedure.name.to_owned()), ("name", name.to_owned())]);
+                fill(words.shell.fills_in, &values)
+            });
+            format!("{}\n\n{}", page.trim_end(), hint.unwrap_or_default())
+        }
+        (None, Some(_)) if arguments.member.is_some() || arguments.platform.is_some() => {
+            return Err(output.usage_error(format!(
+                "--member and --platform are for procedures: {}",
+                procedure_names()
+            )));
+        }
+        (None, Some(rule)) => rule_page(rule, arguments, words, output)?,
+        (None, None) => return Err(output.usage_error(unknown_code_message(&arguments.code))),
+    };
+    let mut page = with_arguments(page.trim_end(), &arguments.inputs, arguments.platform);
+    if let Some(rule) = rules::find(&arguments.code).filter(|_| arguments.cases) {
+        let cases = rule.source().strip_prefix(rule.words()).unwrap_or_default();
+        page = format!("{page}\n\n{}{}", rule.sentences(words), cases.trim_end());
+    }
     // Pipes and files get the page's Markdown source.
     match output.is_terminal() {
         true => output.data(|out| render::text::write_manual(&page, output.width(), out))?,
@@ -130,20 +128,33 @@ fn procedure_page(
     if choice.platform.is_none()
         && evidence.is_none_or(|evidence| evidence.facts.platform.is_none())
     {
-        page += &format!(
-            "\n{}\n",
-            fill(
-                words.procedure.choose_platform,
-                &Values::from([("name", procedure.name.to_owned())])
-            )
-        );
+        // The reader has to know the platform before the first step.
+        let values = Values::from([("name", procedure.name.to_owned())]);
+        let note = fill(words.procedure.choose_platform, &values);
+        page = page.replacen("\n## ", &format!("\n{note}\n\n## "), 1);
     }
-    // A step that refers to another procedure needs the same inputs.
-    let with_inputs = |line: &str| match input_words(&arguments.inputs) {
-        Some(inputs) if line.trim_start().starts_with(EXPLAIN) => format!("{line} {inputs}\n"),
-        _ => format!("{line}\n"),
+    Ok(page)
+}
+
+/// Passes the inputs and the platform on to each `explain` command of a page, so that the next page
+/// is for the same cluster.
+fn with_arguments(page: &str, inputs: &[PathBuf], platform: Option<&Platform>) -> String {
+    let inputs = input_words(inputs);
+    let complete = |text: &str| {
+        if !text.trim_start().starts_with(EXPLAIN) {
+            return text.to_owned();
+        }
+        let (command, wanted) =
+            text.strip_suffix(" INPUT").map_or((text, None), |command| (command, Some("INPUT")));
+        let option = platform
+            .filter(|_| Procedure::referred_to_by(command.trim_start()).is_some())
+            .map(|platform| format!("--platform {}", platform.id));
+        let parts = [Some(command), option.as_deref(), inputs.as_deref().or(wanted)];
+        parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
     };
-    Ok(page.lines().map(with_inputs).collect())
+    // A command is a line of its own, or stands between backticks.
+    let line = |line: &str| line.split('`').map(complete).collect::<Vec<_>>().join("`");
+    page.lines().map(line).collect::<Vec<_>>().join("\n")
 }
 
 /// Reads the evidence, if there are any inputs.
@@ -190,19 +201,51 @@ fn unknown_code_message(code: &str) -> String {
     if VERDICTS.contains(&code) {
         return format!("{name} is not a diagnosis; `etcd-triage analyze -v` shows its evidence");
     }
-    let codes = RULES.iter().map(|rule| rule.code.as_str());
-    let mut near: Vec<&str> = codes
-        .filter(|known| known.split('.').any(|part| code.split('.').any(|word| word == part)))
-        .collect();
-    let procedures = PROCEDURES.iter().map(|procedure| procedure.name);
-    near.extend(
-        procedures
-            .filter(|known| known.split('-').any(|part| code.split('-').any(|word| word == part))),
-    );
+    let near = similar_names(code);
     if near.is_empty() {
         return format!("unknown diagnosis {name}; `etcd-triage rules` lists all");
     }
     format!("unknown diagnosis {name}; similar: {}", near.join(", "))
+}
+
+/// Returns the codes, procedures and alerts that share the most words with a name.
+fn similar_names(given: &str) -> Vec<&'static str> {
+    let given = words_of(given);
+    let shared = |name: &&str| {
+        let known = words_of(name);
+        given.iter().filter(|word| known.iter().any(|known| is_similar(word, known))).count()
+    };
+    let mut names: Vec<&str> = RULES.iter().map(|rule| rule.code.as_str()).collect();
+    names.extend(PROCEDURES.iter().map(|procedure| procedure.name));
+    let alerts = RULES.iter().flat_map(|rule| &rule.page().alerts).map(String::as_str);
+    let most = names.iter().map(shared).max().unwrap_or_default();
+    // An alert leads to the page of a code, so it is suggested only if it fits better.
+    names.extend(alerts.filter(|alert| shared(alert) > most));
+    let most = names.iter().map(shared).max().unwrap_or_default();
+    names.retain(|name| most > 0 && shared(name) == most);
+    names
+}
+
+/// Splits `disk.slow-fsync` or `etcdNoLeader` into lowercase words, without `etcd`.
+fn words_of(name: &str) -> Vec<String> {
+    let mut spaced = String::new();
+    for (before, c) in std::iter::once(' ').chain(name.chars()).zip(name.chars()) {
+        if before.is_ascii_lowercase() && c.is_ascii_uppercase() {
+            spaced.push(' ');
+        }
+        spaced.push(if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { ' ' });
+    }
+    spaced.split_whitespace().filter(|word| *word != "etcd").map(str::to_owned).collect()
+}
+
+/// Whether two words are equal, one begins with the other, or they differ by one typing error.
+fn is_similar(one: &str, other: &str) -> bool {
+    let shorter = one.len().min(other.len());
+    let start = one.bytes().zip(other.bytes()).take_while(|(a, b)| a == b).count();
+    let end = one.bytes().rev().zip(other.bytes().rev()).take_while(|(a, b)| a == b).count();
+    let is_typing_error =
+        one.len().abs_diff(other.len()) <= 1 && start + end + 1 >= one.len().max(other.len());
+    one == other || shorter >= 3 && start == shorter || shorter >= 4 && start > 0 && is_typing_error
 }
 
 #[cfg(test)]
@@ -216,14 +259,35 @@ mod tests {
     }
 
     #[test]
+    fn a_word_or_a_mistyped_name_finds_its_pages() {
+        assert_eq!(similar_names("fsync"), ["disk.slow-fsync"]);
+        assert_eq!(similar_names("disk.ful"), ["disk.full"]);
+        assert_eq!(similar_names("replace_member"), ["replace-member"]);
+        assert_eq!(similar_names("etcdNoLeadr"), ["etcdNoLeader"]);
+        assert_eq!(similar_names("quota"), ["db.quota-exceeded", "db.quota-near", "free-quota"]);
+        assert!(similar_names("").is_empty());
+    }
+
+    #[test]
+    fn the_next_page_gets_the_inputs_and_the_platform() {
+        let page = "  etcd-triage explain free-quota\nOr: `etcd-triage explain disk.full INPUT`";
+        assert_eq!(with_arguments(page, &[], None), page);
+        assert_eq!(
+            with_arguments(page, &["a.log".into()], Platform::of_id("k3s")),
+            "  etcd-triage explain free-quota --platform k3s a.log\n\
+             Or: `etcd-triage explain disk.full a.log`"
+        );
+    }
+
+    #[test]
     fn an_unknown_code_gets_suggestions() {
         assert_eq!(
             unknown_code_message("wal.mising"),
-            "unknown diagnosis wal.mising; similar: wal.corrupt, wal.missing"
+            "unknown diagnosis wal.mising; similar: wal.missing"
         );
         assert_eq!(
-            unknown_code_message("slowness"),
-            "unknown diagnosis slowness; `etcd-triage rules` lists all"
+            unknown_code_message("weather"),
+            "unknown diagnosis weather; `etcd-triage rules` lists all"
         );
         assert!(
             unknown_code_message("healthy.transient")

@@ -1,15 +1,18 @@
 //! Renders a page for reading, with the steps and commands of the detected platform. Without
 //! evidence it assumes a systemd service, and uses `<NAME>` for each unknown value.
+//!
+//! Sentences and commands are filled separately, as in a report, because they share names: `{start}`
+//! is a date in a sentence, and starts etcd in a command.
 
 use super::{
+    Rule,
     fill::{StepContext, placeholder},
-    page::{Values, prefixes},
+    page::{Planned, Values, items, paragraph, planned, sections},
 };
 use crate::{
-    diagnosis::{Risk, Step},
+    diagnosis::{Confidence, Finding, Risk, State, Step},
     facts::{Facts, MemberIndex},
-    text::is_number,
-    words::{Words, fill_sentence_with},
+    words::{Words, fill},
 };
 
 /// Conditions that usually hold. A rendered page includes the steps that depend on them.
@@ -22,6 +25,13 @@ const WITH_VALUE: &[&str] = &["new-leader", "others", "older-version"];
 /// Conditions that are always decided by the evidence.
 const OF_EVIDENCE: &[&str] = &["kubernetes", "history", "uncompacted", "only-member"];
 
+/// The sections in the order of reading.
+const ORDER: [&str; 7] =
+    ["Means", "Do", "Last resort", "Confirm", "Do afterwards", "Misleads when", "Ask"];
+
+/// The indentation of a command. Markdown needs this much for a code block in a numbered list.
+const COMMAND_INDENT: &str = "        ";
+
 /// The evidence with which a page is read.
 #[derive(Clone, Copy, Debug)]
 pub struct PageEvidence<'e> {
@@ -33,22 +43,71 @@ pub struct PageEvidence<'e> {
     pub is_outage: bool,
 }
 
-impl super::Rule {
+/// What the analysis of the evidence adds to a page.
+#[derive(Clone, Copy)]
+pub(crate) struct PageAnalysis<'a> {
+    /// The finding of the page's rule, if there is one.
+    pub(crate) finding: Option<&'a Finding>,
+    /// The steps while the fault is active, ready to paste.
+    pub(crate) steps: &'a [Step],
+    /// Makes any other command reach the cluster. The flag says that an earlier step has prepared
+    /// the shell for etcdctl.
+    pub(crate) prepare: &'a dyn Fn(&mut String, bool),
+}
+
+impl Rule {
     /// Returns the steps of the rule's page, for evidence that has no finding of this rule.
     pub fn steps_for(&self, read: PageEvidence<'_>, words: &Words) -> Vec<Step> {
-        let (page, values) = (self.page_in(words), Values::new());
+        let values = Values::new();
         let context = read.step_context(&values, words);
-        let holds = |name: &str| {
-            if WITH_VALUE.contains(&name) { context.holds(name) } else { is_usual(&context, name) }
-        };
-        context.steps_if(&page.steps, &holds)
+        let mut steps = self.page_in(words).steps.clone();
+        for planned in &mut steps {
+            planned.step.step = without_unknown_values(&planned.step.step, &context);
+        }
+        context.steps_if(&steps, &|name| is_assumed(&context, name, true))
     }
 
-    /// Renders the rule's page with values from the evidence and the given steps.
-    pub fn manual_of(&self, read: PageEvidence<'_>, steps: &[Step], words: &Words) -> String {
+    /// Renders the rule's page without evidence.
+    pub fn manual(&self, words: &Words) -> String {
+        let (facts, values) = (Facts::default(), Values::new());
+        let context = StepContext::of_cluster(&facts, &values, false, words);
+        Manual { rule: self, context, analysis: None }.render()
+    }
+
+    /// Renders the rule's page for the cluster of the evidence.
+    pub(crate) fn manual_of(
+        &self,
+        read: PageEvidence<'_>,
+        analysis: PageAnalysis<'_>,
+        words: &Words,
+    ) -> String {
         let values = Values::new();
-        let page = steps_first(self.words_in(words));
-        render_page(&page, &read.step_context(&values, words), Some(steps))
+        let context = read.step_context(&values, words);
+        Manual { rule: self, context, analysis: Some(analysis) }.render()
+    }
+
+    /// Renders the section with the sentences that reports can have for this diagnosis.
+    pub fn sentences(&self, words: &Words) -> String {
+        let (facts, values) = (Facts::default(), Values::new());
+        let context = StepContext::of_cluster(&facts, &values, false, words);
+        let says = sections(self.words_in(words)).into_iter().filter(|(name, _)| *name == "Says");
+        let list = says.flat_map(|(_, body)| items(body)).map(|item| {
+            format!("- {}", context.sentence(&without_unknown_values(&item, &context)))
+        });
+        format!("## {}\n\n{}\n", title("Says", words), list.collect::<Vec<_>>().join("\n"))
+    }
+
+    /// Returns the diagnosis in one sentence, or else the first sentence of its explanation.
+    pub fn summary(&self, words: &Words) -> String {
+        self.general_sentence(words).unwrap_or_else(|| {
+            let means = &self.page_in(words).means;
+            means.split_inclusive(". ").next().unwrap_or_default().trim_end().to_owned()
+        })
+    }
+
+    /// Returns the page's sentence that needs no values from evidence, if it has one.
+    fn general_sentence(&self, words: &Words) -> Option<String> {
+        self.page_in(words).says.get("likely").map(|sentence| fill(sentence, &Values::new()))
     }
 }
 
@@ -61,32 +120,207 @@ impl PageEvidence<'_> {
     }
 }
 
-/// Renders a page without evidence.
-pub(super) fn manual(page: &str, words: &Words) -> String {
-    render_page(
-        page,
-        &StepContext::of_cluster(&Facts::default(), &Values::new(), false, words),
-        None,
-    )
+/// What the evidence shows of a diagnosis.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Shown {
+    Active,
+    Unproved,
+    Over,
+    Absent,
 }
 
-/// Reorders a page for a user who has the fault: the steps come first, and the report sentences are
-/// dropped.
-fn steps_first(page: &str) -> String {
-    let mut parts = page.split("\n## ");
-    let (title, mut parts) = (
-        parts.next().unwrap_or_default(),
-        parts.filter(|part| !part.starts_with("Says\n")).collect::<Vec<_>>(),
-    );
-    parts.sort_by_key(|part| !part.starts_with("Do\n"));
-    [title].into_iter().chain(parts).collect::<Vec<_>>().join("\n## ")
+/// A page that is being rendered.
+struct Manual<'m> {
+    rule: &'m Rule,
+    context: StepContext<'m>,
+    analysis: Option<PageAnalysis<'m>>,
 }
 
-/// Whether a page for reading has the steps with this condition.
-fn is_usual(context: &StepContext<'_>, name: &str) -> bool {
+impl Manual<'_> {
+    fn render(&self) -> String {
+        let words = self.context.words;
+        let mut blocks = vec![format!("# {}", self.rule.code)];
+        let alerts = &self.rule.page().alerts;
+        if !alerts.is_empty() {
+            let names = alerts.join(words.marks.item);
+            blocks.push(format!("{}{}{names}", title("Alerts", words), words.marks.colon));
+        }
+        blocks.extend(self.verdict());
+        // Nobody should repair a fault that is not proved, or that is over.
+        let before_steps = match self.shown() {
+            Some(Shown::Unproved | Shown::Absent) => "Confirm",
+            Some(Shown::Over) => "Do afterwards",
+            Some(Shown::Active) | None => "Do",
+        };
+        let mut order = ORDER;
+        order.sort_by_key(|name| (*name != "Means", *name != before_steps));
+        let sections = sections(self.rule.words_in(words));
+        let mut is_set_up = false;
+        for name in order {
+            let Some((_, body)) = sections.iter().find(|(known, _)| *known == name) else {
+                continue;
+            };
+            let text = self.section(name, body, is_set_up);
+            if !text.trim().is_empty() {
+                blocks.push(format!("## {}\n\n{}", title(name, words), text.trim_matches('\n')));
+            }
+            is_set_up |= name == "Do"
+                && self.analysis.is_some_and(|it| it.steps.iter().any(|step| step.is_setup));
+        }
+        blocks.join("\n\n") + "\n"
+    }
+
+    fn finding(&self) -> Option<&Finding> {
+        self.analysis?.finding
+    }
+
+    /// Returns `None` without evidence.
+    fn shown(&self) -> Option<Shown> {
+        Some(match self.analysis?.finding {
+            None => Shown::Absent,
+            Some(it) if it.state == State::Recovered => Shown::Over,
+            Some(it) if it.steps_if_confirmed.is_some() || it.confidence == Confidence::Low => {
+                Shown::Unproved
+            }
+            Some(_) => Shown::Active,
+        })
+    }
+
+    /// Returns the paragraph that says whether the page applies to the evidence.
+    fn verdict(&self) -> Option<String> {
+        let words = &self.context.words.manual;
+        let sentence = match self.shown()? {
+            Shown::Active => words.active,
+            Shown::Unproved => words.unproved,
+            Shown::Over => words.over,
+            Shown::Absent => words.absent,
+        };
+        let says = self.finding().map(|finding| ("says", finding.says.clone()));
+        Some(fill(sentence, &Values::from_iter(says)))
+    }
+
+    fn section(&self, name: &str, body: &str, is_set_up: bool) -> String {
+        let words = self.context.words;
+        let over = self.finding().filter(|it| it.state == State::Recovered && !it.steps.is_empty());
+        match (name, self.analysis, over) {
+            ("Means", ..) => {
+                let general =
+                    self.rule.general_sentence(words).filter(|_| self.finding().is_none());
+                let paragraphs = body.split("\n\n").map(paragraph).filter(|it| !it.is_empty());
+                general.into_iter().chain(paragraphs).collect::<Vec<_>>().join("\n\n")
+            }
+            ("Do", Some(analysis), _) => numbered(analysis.steps, words),
+            ("Do", None, _) => self.usual_steps(body),
+            ("Do afterwards", _, Some(finding)) => numbered(&finding.steps, words),
+            ("Ask", ..) => {
+                let command = self.context.ask(&paragraph(body).replace('`', ""));
+                indented(&self.prepared(command, is_set_up))
+            }
+            _ => {
+                let blocks = body.split("\n\n").map(|block| self.block(block.trim(), is_set_up));
+                blocks.filter(|block| !block.is_empty()).collect::<Vec<_>>().join("\n\n")
+            }
+        }
+    }
+
+    /// Renders the steps without evidence, and says that evidence can lead to others.
+    fn usual_steps(&self, body: &str) -> String {
+        let words = self.context.words;
+        let steps = numbered(&self.steps(body, false), words);
+        let mut values = Values::from([("code", self.rule.code.to_string())]);
+        if steps.contains("systemctl ") || steps.contains("journalctl -u ") {
+            values.insert("systemd", String::new());
+        }
+        let is_empty = steps.trim().is_empty();
+        let note = if is_empty { words.manual.no_usual_steps } else { words.manual.usual_steps };
+        steps + &fill(note, &values)
+    }
+
+    /// Renders numbered steps, a list or a paragraph.
+    fn block(&self, block: &str, is_set_up: bool) -> String {
+        if block.starts_with(|c: char| c.is_ascii_digit()) && !items(block).is_empty() {
+            let steps = numbered(&self.steps(block, is_set_up), self.context.words);
+            return steps.trim_matches('\n').to_owned();
+        }
+        if !block.starts_with("- ") {
+            return self.sentence(&paragraph(block));
+        }
+        let list: Vec<String> =
+            items(block).iter().filter_map(|item| self.list_item(item, is_set_up)).collect();
+        list.join(if block.starts_with("- `") { "\n\n" } else { "\n" })
+    }
+
+    /// Renders a list item. Returns `None` if it is about a command that the platform lacks.
+    fn list_item(&self, item: &str, is_set_up: bool) -> Option<String> {
+        let parts = item.strip_prefix('`').and_then(|rest| rest.split_once("`: "));
+        Some(match parts.filter(|(command, _)| !command.contains('`')) {
+            Some((command, shows)) => {
+                let command = self.prepared(self.context.command(command)?, is_set_up);
+                format!("- `{command}`: {}", self.sentence(shows))
+            }
+            None => format!("- {}", self.sentence(item)),
+        })
+    }
+
+    /// Fills the steps of a list whose conditions are assumed to hold.
+    fn steps(&self, list: &str, is_set_up: bool) -> Vec<Step> {
+        let applies = |planned: &Planned| {
+            let holds = |name: &str| is_assumed(&self.context, name, self.analysis.is_some());
+            planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted)
+        };
+        let mut context = self.context;
+        let mut steps: Vec<Step> = Vec::new();
+        for planned in items(list).iter().map(|item| planned(item)).filter(applies) {
+            let sentence = without_unknown_values(&planned.step.step, &context);
+            let mut step = context.next_step(&Step { step: sentence, ..planned.step });
+            step.command = step.command.map(|command| self.prepared(command, is_set_up));
+            steps.push(step);
+        }
+        steps
+    }
+
+    fn sentence(&self, text: &str) -> String {
+        self.context.sentence(&without_unknown_values(text, &self.context))
+    }
+
+    fn prepared(&self, mut command: String, is_set_up: bool) -> String {
+        let Some(analysis) = self.analysis else { return with_endpoints_variable(&command) };
+        (analysis.prepare)(&mut command, is_set_up);
+        command
+    }
+}
+
+/// Whether a page for reading has the steps with this condition, where no finding decides it.
+fn is_assumed(context: &StepContext<'_>, name: &str, has_evidence: bool) -> bool {
+    if has_evidence && WITH_VALUE.contains(&name) {
+        return context.holds(name);
+    }
     USUAL.contains(&name)
         || context.has_command(name)
         || OF_EVIDENCE.contains(&name) && context.holds(name)
+}
+
+/// Rewrites the placeholders of a sentence that only a finding could fill: `{count}` becomes
+/// `<COUNT>`, and `{count#request|requests}` becomes `requests`. Members stay singular.
+fn without_unknown_values(sentence: &str, context: &StepContext<'_>) -> String {
+    let replacement = |inside: &str| {
+        let (name, forms) = inside.split_once('#').unwrap_or((inside, ""));
+        let is_name = name.starts_with(|c: char| c.is_ascii_lowercase())
+            && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-');
+        (is_name && context.in_words(name).is_none()).then(|| match forms.split_once('|') {
+            Some((one, _)) if name == "members" => one.to_owned(),
+            Some((_, many)) => many.to_owned(),
+            None => placeholder(name),
+        })
+    };
+    let mut parts = sentence.split('{');
+    let mut out = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let replaced =
+            part.split_once('}').and_then(|(inside, rest)| Some(replacement(inside)? + rest));
+        out.push_str(&replaced.unwrap_or_else(|| format!("{{{part}")));
+    }
+    out
 }
 
 /// The mark in front of a step with a risk.
@@ -101,67 +335,9 @@ fn risk_mark(risk: Risk, words: &Words) -> String {
     format!("{}{}", words.marks.aside(&mark.to_lowercase()).trim_start(), words.answer.list[2])
 }
 
-/// A heading in the language of the words.
-fn title<'t>(english: &'t str, words: &Words) -> &'t str {
-    words.headings.iter().find(|(known, _)| *known == english).map_or(english, |(_, title)| *title)
-}
-
-/// Renders a page. Given steps replace the page's own.
-fn render_page(page: &str, context: &StepContext<'_>, given: Option<&[Step]>) -> String {
-    let words = context.words;
-    let (mut out, mut number, mut is_left_out, mut is_skipped) = (String::new(), 0, false, false);
-    // The line that names the page's procedure is followed by an empty line.
-    let procedure = page.lines().find(|line| line.starts_with("Procedure: "));
-    let page = procedure
-        .map_or_else(|| page.to_owned(), |line| page.replacen(&format!("{line}\n\n"), "", 1));
-    for line in page.lines() {
-        if let Some(heading) = line.strip_prefix("## ") {
-            number = 0;
-            out.push_str(&format!("## {}\n", title(heading, words)));
-            let steps = given.filter(|_| heading == "Do");
-            is_skipped = steps.is_some();
-            out.extend(steps.map(|steps| numbered(steps, words)));
-            continue;
-        }
-        if is_skipped {
-            continue;
-        }
-        let item = line.split_once(". ").filter(|(n, _)| is_number(n));
-        let mut line = line.to_owned();
-        if let Some((_, item)) = item {
-            let (conditions, _, step) = prefixes(item);
-            is_left_out =
-                conditions.iter().any(|(wanted, name)| is_usual(context, name) != *wanted);
-            number += u32::from(!is_left_out);
-            let step =
-                match step.rsplit_once(" `").filter(|(_, command)| command.contains("{hashkv}")) {
-                    Some((sentence, command)) => {
-                        format!("[careful] {sentence} {} `{command}", words.hash_blocks_writes)
-                    }
-                    None => step.to_owned(),
-                };
-            let step = step.replacen("[careful] ", &risk_mark(Risk::Careful, words), 1);
-            line = format!(
-                "{number}. {}",
-                step.replacen("[dangerous] ", &risk_mark(Risk::Dangerous, words), 1)
-            );
-        } else if !line.starts_with(' ') {
-            is_left_out = false;
-        }
-        if !is_left_out && let Some(line) = with_commands(&line, context) {
-            let alerts = || {
-                Some(format!(
-                    "{}{}{}",
-                    title("Alerts", words),
-                    words.marks.colon,
-                    line.strip_prefix("Alerts: ")?
-                ))
-            };
-            out.push_str(&alerts().unwrap_or(line));
-            out.push('\n');
-        }
-    }
-    out
+/// The heading that a reader sees for a section of a page's source.
+fn title<'t>(section: &'t str, words: &Words) -> &'t str {
+    words.headings.iter().find(|(known, _)| *known == section).map_or(section, |(_, title)| *title)
 }
 
 /// Steps as a list, each command on lines of its own.
@@ -172,30 +348,15 @@ pub fn numbered(steps: &[Step], words: &Words) -> String {
         out.push_str(&format!("\n{n}. {mark}{}\n", step.step));
         if let Some(command) = &step.command {
             out.push('\n');
-            command.lines().for_each(|line| out.push_str(&format!("     {line}\n")));
+            out.push_str(&indented(command));
         }
     }
     out.push('\n');
     out
 }
 
-/// A line with its sentences and commands filled. None where it is about a command that the
-/// platform does not have.
-fn with_commands(line: &str, context: &StepContext<'_>) -> Option<String> {
-    let value = |name: &str| context.in_shell(name, 0).or_else(|| context.in_words(name));
-    let mut out = String::new();
-    for (n, part) in line.split('`').enumerate() {
-        if n % 2 == 0 {
-            out.push_str(&fill_sentence_with(&in_plural(part), &value, &placeholder));
-        } else if !part.contains('{') {
-            out.push_str(&format!("`{part}`"));
-        } else if let Some(command) = context.command(part) {
-            out.push_str(&format!("`{}`", with_endpoints_variable(&command)));
-        } else if out.trim_matches(['-', ' ']).is_empty() {
-            return None;
-        }
-    }
-    Some(if line.ends_with(' ') { out } else { out.trim_end().to_owned() })
+fn indented(command: &str) -> String {
+    command.lines().flat_map(|line| [COMMAND_INDENT, line, "\n"]).collect()
 }
 
 /// Rewrites `etcdctl --endpoints=A defrag` as `ETCDCTL_ENDPOINTS=A etcdctl defrag`. etcdctl rejects
@@ -210,54 +371,5 @@ pub fn with_endpoints_variable(text: &str) -> String {
     out
 }
 
-/// Chooses plural forms when no count is known: `{count#request|requests}` becomes `requests`.
-/// Members stay singular.
-fn in_plural(line: &str) -> String {
-    let mut parts = line.split('{');
-    let mut out = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let forms =
-            part.split_once('}').and_then(|(inside, rest)| Some((inside.split_once('#')?, rest)));
-        match forms.and_then(|((name, forms), rest)| Some((name, forms.split_once('|')?, rest))) {
-            Some((name, (one, many), rest)) => {
-                out.push_str(if name == "members" { one } else { many });
-                out.push_str(rest);
-            }
-            None => {
-                out.push('{');
-                out.push_str(part);
-            }
-        }
-    }
-    out
-}
-
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::words::EN;
-
-    #[test]
-    fn steps_come_first_for_a_user_with_the_fault() {
-        let page = "# disk.full\n\n## Says\n\n- active: It is full.\n\n## Means\n\nA.\n\n## Do\n\n1. Free some.\n\n## Ask\n\n`df`\n";
-        assert_eq!(
-            steps_first(page),
-            "# disk.full\n\n## Do\n\n1. Free some.\n\n## Means\n\nA.\n\n## Ask\n\n`df`\n"
-        );
-    }
-
-    #[test]
-    fn rendered_page_passes_endpoints_in_a_variable() {
-        assert_eq!(
-            with_endpoints_variable("`etcdctl --endpoints=a x; etcdctl y`"),
-            "`ETCDCTL_ENDPOINTS=a etcdctl x; etcdctl y`"
-        );
-        let page = manual("## Do\n\n1. Save it. `{backup-each}`\n", &EN);
-        assert!(
-            page.contains(
-                "`ETCDCTL_ENDPOINTS=<ENDPOINT> etcdctl snapshot save before-repair-$(date +%s).db`"
-            ),
-            "{page}"
-        );
-    }
-}
+mod tests;

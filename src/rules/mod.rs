@@ -35,6 +35,7 @@ pub use fill::{
     command_for_placeholder, endpoints_to_query, etcdctl, hosts_of, pods_of_etcd, question,
     usual_path,
 };
+pub(crate) use manual::PageAnalysis;
 pub use manual::{PageEvidence, numbered, with_endpoints_variable};
 use page::Values;
 pub use row::{CAUSES, Nature, RULES, Rule, Signs, Trait};

@@ -8,7 +8,6 @@ use std::{
 use super::{
     checks,
     finding_builder::{Harm, RuleResult},
-    manual,
     page::{self, Case, Page},
     procedures::Procedure,
     queries::{
@@ -213,11 +212,6 @@ impl Rule {
     /// translation.
     pub fn words_in(&self, words: &Words) -> &'static str {
         page::without_cases(self.text_in(words).unwrap_or_else(|| self.source()))
-    }
-
-    /// Its page for reading, without the cases.
-    pub fn manual(&self, words: &Words) -> String {
-        manual::manual(self.words_in(words), words)
     }
 
     /// The procedure that `explain` prints below its page.

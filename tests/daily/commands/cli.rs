@@ -452,15 +452,45 @@ fn explain_knows_codes_and_alerts_and_rules_lists_them() {
     let page = out(&run(&["explain", "quorum.lost"]));
     assert!(
         page.starts_with("# quorum.lost")
-            && page.contains("## Misleads when")
+            && page.contains("## When this diagnosis can be wrong")
+            && !page.contains("## What reports say")
             && !page.contains("## Cases")
     );
+    let with_cases = out(&run(&["explain", "quorum.lost", "--cases"]));
+    let added = with_cases.strip_prefix(&page).expect("the page comes first");
+    assert!(added.starts_with("\n## What reports say") && added.contains("## Cases"), "{added}");
     assert_eq!(out(&run(&["explain", "etcdNoLeader"])), page);
     let rules = out(&run(&["rules"]));
     assert!(
         etcd_triage::rules::RULES.iter().all(|entry| rules.contains(entry.code.as_str())),
         "{rules}"
     );
+}
+
+#[test]
+fn explain_says_whether_the_evidence_shows_the_diagnosis() {
+    let input = "fixtures/lab-disk-full-3.5.1";
+    let headings = |page: &str| -> Vec<String> {
+        page.lines().filter_map(|line| line.strip_prefix("## ")).map(str::to_owned).collect()
+    };
+    let shown = out(&run(&["explain", "disk.full", input]));
+    assert!(shown.starts_with("# disk.full\n\nThe evidence shows this: "), "{shown}");
+    assert_eq!(headings(&shown)[..2], ["What it means", "What to do"]);
+    let absent = out(&run(&["explain", "data.lost", input]));
+    assert!(absent.contains("The evidence does not show this diagnosis."), "{absent}");
+    assert_eq!(headings(&absent)[..3], ["What it means", "How to confirm it", "What to do"]);
+    assert!(absent.contains(&format!("etcd-triage explain replace-member {input}\n")), "{absent}");
+}
+
+#[test]
+fn reports_for_people_pass_their_inputs_on_to_explain() {
+    let input = "fixtures/lab-snap-corrupt-3.5.1";
+    let passes_on = |format: &str| {
+        let report = out(&run(&["analyze", "--format", format, input]));
+        let mut commands = report.split("etcd-triage explain ").skip(1);
+        commands.any(|rest| rest.lines().next().is_some_and(|line| line.contains(input)))
+    };
+    assert_eq!(["text", "markdown", "html", "json"].map(passes_on), [true, true, true, false]);
 }
 
 /// Runs the program in a 72-column terminal, types `typed`, and returns the screen text.
@@ -481,9 +511,9 @@ fn on_terminal(arguments: &str, typed: &[u8]) -> String {
 #[test]
 #[ignore = "needs script: tests/run runs it"]
 fn a_page_fits_the_terminal_and_says_how_to_fill_it_in() {
-    let hint = "With evidence, this page has the values for names such as <MOUNT>: `etcd-triage explain disk.full INPUT`";
+    let hint = "fills in their commands: `etcd-triage explain disk.full INPUT`";
     let page = out(&run(&["explain", "disk.full"]));
-    assert!(page.starts_with("# disk.full\n") && page.trim_end().ends_with(hint), "{page}");
+    assert!(page.starts_with("# disk.full\n") && page.contains(hint), "{page}");
     let shown = on_terminal("explain disk.full", b"");
     let is_command = |line: &&str| line.starts_with("     ");
     assert!(

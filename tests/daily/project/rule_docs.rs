@@ -22,8 +22,7 @@ fn folder() -> PathBuf {
 
 /// Formats a rule's page as `explain` prints it, without the cases.
 fn document(rule: &Rule) -> String {
-    let page = rule.manual(&EN);
-    let (title, rest) = page.split_once('\n').unwrap_or((&page, ""));
+    let page = rule.manual(&EN).lines().map(escaped).collect::<Vec<_>>().join("\n");
     let list =
         |words: Vec<String>| if words.is_empty() { "nothing".to_owned() } else { words.join(", ") };
     let explains = list(rule.explains.iter().map(|code| link(code.as_str())).collect());
@@ -39,13 +38,22 @@ fn document(rule: &Rule) -> String {
         Nature::Note => "a note: never the verdict",
     };
     format!(
-        "{title}\n\nMade from `src/rules/pages/{file}.md`, which also has its cases, and from its row in `src/rules/rows.toml`.\n\n\
-         | | |\n| --- | --- |\n| what it is | {nature} |\n| reads | {reads} |\n| accounts for | {explains} |\n| accounted for by | {by} |\n\n{body}\n",
+        "{page}\n\n## How it is found\n\n\
+         | | |\n| --- | --- |\n| what it is | {nature} |\n| reads | {reads} |\n| accounts for | {explains} |\n| accounted for by | {by} |\n\n\
+         Made from `src/rules/pages/{file}.md`, which also has its cases, and from its row in `src/rules/rows.toml`.\n",
         file = rule.code,
         reads = rule.reads.join(", "),
         by = list(accounted),
-        body = rest.trim(),
     )
+}
+
+/// Escapes `<` outside of code, because a browser hides `<NAME>` as an unknown tag.
+fn escaped(line: &str) -> String {
+    let is_command = line.starts_with(' ');
+    let part = |(n, part): (usize, &str)| {
+        if is_command || n % 2 == 1 { part.to_owned() } else { part.replace('<', "\\<") }
+    };
+    line.split('`').enumerate().map(part).collect::<Vec<_>>().join("`")
 }
 
 fn link(code: &str) -> String {
@@ -56,12 +64,13 @@ fn link(code: &str) -> String {
 fn index() -> String {
     let mut text = String::from(
         "# Diagnoses\n\nMade from the pages of the rules. `etcd-triage explain CODE` prints the same on site.\n\n\
-         | diagnosis | reads | alerts of the etcd mixin |\n| --- | --- | --- |\n",
+         | diagnosis | meaning | reads | alerts of the etcd mixin |\n| --- | --- | --- | --- |\n",
     );
     for rule in RULES {
         let code = link(rule.code.as_str());
         text.push_str(&format!(
-            "| {code} | {} | {} |\n",
+            "| {code} | {} | {} | {} |\n",
+            rule.summary(&EN),
             rule.reads.join(", "),
             rule.page().alerts.join(", ")
         ));

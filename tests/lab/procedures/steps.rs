@@ -20,7 +20,8 @@ impl Step {
                 let sentence =
                     sentence.trim_start_matches("(careful) ").trim_start_matches("(dangerous) ");
                 steps.push(Self { sentence: sentence.to_owned(), command: None });
-            } else if let (Some(text), Some(step)) = (line.strip_prefix("     "), steps.last_mut())
+            } else if let (Some(text), Some(step)) =
+                (line.strip_prefix("        "), steps.last_mut())
             {
                 step.command = Some(
                     step.command
@@ -103,7 +104,7 @@ impl Step {
 
 #[test]
 fn a_page_gives_its_steps_with_their_hosts_commands_and_edits() {
-    let page = "# A page\n\n1. (careful) On a, b and c, set `--x=1,2`, and remove `--y`.\n\n     one\n       two\n\n\
+    let page = "# A page\n\n1. (careful) On a, b and c, set `--x=1,2`, and remove `--y`.\n\n        one\n          two\n\n\
         2. On a, stop it and wait.\n3. Restart the clients.\n";
     let [first, second, third] = &Step::all_of_markdown(page)[..] else {
         panic!("there are three steps")
