@@ -67,7 +67,7 @@ fn a_signal_finishes_the_bundle_and_a_second_one_does_so_at_once() {
     assert_eq!(state_of(&manifest, "metrics/1.prom")["state"], "collected");
     assert_eq!(state_of(&manifest, "host/mounts.txt")["state"], "skipped");
     assert!(run.stdout.contains("signal"), "{}", run.stdout);
-    assert!(run.stderr.contains("press Ctrl-C again to stop at once"), "{}", run.stderr);
+    assert!(run.stderr.contains("press Ctrl-C again to stop immediately"), "{}", run.stderr);
     assert_eq!(site.leftovers(), Vec::<String>::new());
 
     // A tool that ignores SIGTERM leaves time for a second signal.

@@ -237,7 +237,7 @@ fn a_signal_finishes_the_bundle_with_the_rows_so_far() {
             "nothing is left running"
         );
         assert_eq!(site.entries_in_out(), 0, "nothing is left behind");
-        assert!(stderr.contains("Ctrl-C again stops at once"), "{stderr}");
+        assert!(stderr.contains("Ctrl-C again to stop immediately"), "{stderr}");
     }
 }
 
@@ -269,7 +269,10 @@ fn a_second_signal_ends_the_script_at_once_without_a_trace() {
             (Some(130), 0),
             "{shell:?}: {stderr}"
         );
-        assert!(stderr.lines().last().unwrap().contains("nothing is left"), "{shell:?}: {stderr}");
+        assert!(
+            stderr.lines().last().unwrap().contains("no files were kept"),
+            "{shell:?}: {stderr}"
+        );
         assert_eq!(
             site::processes_with(&["7618"]),
             Vec::<String>::new(),

@@ -245,7 +245,7 @@ fn a_second_signal_waits_for_no_node_and_leaves_no_folder() {
     );
     let last: Vec<&str> = run.stderr.lines().rev().take(2).collect();
     assert!(
-        last[0].contains("nothing is left") && last[1].contains("press Ctrl-C again"),
+        last[0].contains("no files were kept") && last[1].contains("press Ctrl-C again"),
         "{}",
         run.stderr
     );

@@ -132,12 +132,12 @@ fn the_coverage_says_what_a_form_never_holds_and_what_to_ask_for() {
         let gaps = diagnosis["coverage"]["gaps"].as_array().cloned().unwrap_or_default();
         gaps.iter()
             .filter_map(Value::as_str)
-            .filter(|gap| gap.contains("bundles do not hold"))
+            .filter(|gap| gap.contains("bundles do not include"))
             .collect::<Vec<_>>()
             .join("\n")
     };
     let alone = gaps(&["must-gather-partition-3.5.30"]);
-    assert!(alone.starts_with("must-gather bundles do not hold: "));
+    assert!(alone.starts_with("must-gather bundles do not include: "));
     assert!(
         gaps(&["cluster-info-wal-not-found-3.5.1"]).contains("`etcdctl endpoint health --cluster`")
     );

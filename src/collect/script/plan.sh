@@ -305,13 +305,13 @@ asked() {
   trap asked INT TERM HUP
   if [ "$stop" != signal ]; then
     stop=signal asked_at=$asked_now
-    tell 'stopping: a bundle of what was collected until now follows; Ctrl-C again stops at once'
+    tell 'stopping: packing the evidence collected so far; press Ctrl-C again to stop immediately'
     hurry
   elif [ $((asked_now - asked_at)) -gt 30 ]; then
     end_child KILL
     if [ -n "$dog" ]; then kill "$dog" 2>/dev/null; fi
     clean_up
-    tell 'stopped at once: nothing is left of this collection'
+    tell 'stopped immediately: no files were kept'
     exit 130
   fi
 }

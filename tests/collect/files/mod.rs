@@ -81,7 +81,7 @@ fn a_stopped_member_has_a_row_for_each_file_with_the_database_last() {
     let site = stopped_member();
     fs::write(data(&site, "member/wal/0.tmp"), "a spare").unwrap();
     let plan = collect(&site, &["--dry-run"]).stdout;
-    assert!(plan.contains("\n  files/member\n") && plan.contains("keep only figures"), "{plan}");
+    assert!(plan.contains("\n  files/member\n") && plan.contains("keep only statistics"), "{plan}");
     collect(&site, &[]);
     let manifest = site.manifest();
     let of_files = rows(&manifest).into_iter().filter(|row| row["kind"] == "files");

@@ -26,7 +26,7 @@ fn a_log_that_goes_on_earns_the_all_clear_and_says_what_was_not_seen() {
         (status, primary, impact, confidence),
         (Status::NoProblemFound, Some(Code::HEALTHY), Impact::None, Confidence::Medium)
     );
-    assert!(diagnosis.undecided[0].why.contains("Not seen: the health of all members"));
+    assert!(diagnosis.undecided[0].why.contains("Missing: the health of all members"));
 }
 
 #[test]

@@ -41,7 +41,7 @@ fn a_member_that_is_killed_every_20_seconds_is_not_healthy_in_between() {
         (verdict.primary, verdict.impact),
         (Some(Code::new("member.down")), Impact::Degraded)
     );
-    let told = "etcd on db-1 ended without a stop signal and was started again 5 times, about every \
+    let told = "etcd on db-1 exited without a stop signal and was started again 5 times, about every \
                 20 s, last at 2026-03-10 01:01:40 UTC.";
     assert_eq!(summary(&diagnosis, &EN).matches(told).count(), 1, "{}", summary(&diagnosis, &EN));
     let row = &verdict.episodes[0];
@@ -123,8 +123,7 @@ fn a_stall_that_made_requests_fail_is_told_when_it_is_over() {
         (diagnosis.verdict.status, diagnosis.verdict.primary),
         (Status::Healthy, Some(Code::TRANSIENT))
     );
-    let told =
-        "Earlier: Requests on db-1 stalled for 35 s from 2026-03-10 01:01:40 UTC. Some timed out.";
+    let told = "Earlier: Requests on db-1 stalled for 35 s, starting at 2026-03-10 01:01:40 UTC. Some timed out.";
     assert!(summary(&diagnosis, &EN).contains(told), "{}", summary(&diagnosis, &EN));
     assert!(summary(&diagnosis, &ZH).contains("此前："));
 }
@@ -136,7 +135,10 @@ fn a_stall_is_as_long_as_its_timeouts_go_on() {
         log.line(second, "warn", timeout).slow_reads(&[second], "7s")
     });
     let told = summary(&with_answers(&[log.compactions(900)]), &EN);
-    assert!(told.contains("Requests on db-1 stalled for 35 s from 2026-03-10 01:01:40"), "{told}");
+    assert!(
+        told.contains("Requests on db-1 stalled for 35 s, starting at 2026-03-10 01:01:40"),
+        "{told}"
+    );
 }
 
 #[test]

@@ -69,7 +69,7 @@ fn the_syncs_are_counted_though_a_progress_meter_runs_through_them() {
             .coverage
             .gaps
             .iter()
-            .any(|gap| gap == "Metric lines that were broken by other output and repaired: 10.")
+            .any(|gap| gap == "Metric lines that were split by other output and repaired: 10.")
     );
 }
 
@@ -195,7 +195,7 @@ fn a_healthy_report_shows_the_share_even_if_most_fsyncs_took_longer() {
     render::text::write(&diagnosis, &EN, 80, &mut out).unwrap();
     let text = String::from_utf8(out).unwrap();
     assert!(
-        text.contains("All 3 members answered healthy")
+        text.contains("All 3 members reported healthy")
             && text.contains("40.00 % of WAL fsyncs within 8 ms (400 of 1000)"),
         "{text}"
     );

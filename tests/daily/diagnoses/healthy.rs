@@ -29,7 +29,7 @@ fn diagnose(text: &str) -> Diagnosis {
 fn healthy_answers_from_all_voters_give_a_healthy_verdict() {
     let verdict = diagnose(&format!("{MEMBERS}{HEALTHY}")).verdict;
     assert_eq!(verdict.primary.map(|code| code.to_string()).as_deref(), Some("healthy"));
-    assert!(verdict.headline.starts_with("All 3 members answered healthy, but"), "{verdict:?}");
+    assert!(verdict.headline.starts_with("All 3 members reported healthy, but"), "{verdict:?}");
     // Only a log reveals intermittent problems.
     assert_eq!(verdict.confidence, Confidence::Low);
     let log = "May 01 10:00:00 db-1 etcd[812]: ready to serve client requests\n";
@@ -510,13 +510,13 @@ fn with_complete_evidence_slow_fsyncs_are_named_as_the_reason_for_doubt() {
         String::from_utf8_lossy(&text).into_owned()
     };
     assert!(
-        found([215, 215]).contains("Certain: all members answered healthy"),
+        found([215, 215]).contains("Certain: all members reported healthy"),
         "{}",
         found([215, 215])
     );
     assert!(
         found([214, 215])
-            .contains("Likely: all members answered healthy, but a few WAL fsyncs were slow."),
+            .contains("Likely: all members reported healthy, but a few WAL fsyncs were slow."),
         "{}",
         found([214, 215])
     );

@@ -170,7 +170,7 @@ fn a_fault_is_over_after_two_missed_episodes_but_not_after_a_gap() {
         ..stalls(second)
     });
     let says = &gap.history.as_ref().unwrap().says;
-    assert!(says.contains("Nothing is known of db-2 for 9 min"), "{says}");
+    assert!(says.contains("There is no data on db-2 for 9 min"), "{says}");
     assert_eq!(state(gap), Some(State::Active));
 }
 

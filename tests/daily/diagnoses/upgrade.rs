@@ -89,7 +89,7 @@ fn every_member_needs_its_own_check_for_old_data() {
     let (old, each) = (["3.5.33"; 3], no_old_data());
     let one = with(old, &each[..1]);
     assert_eq!(unmet(&one), [("v2-data", Readiness::CannotTell)]);
-    assert!(one.requirements[0].says.contains("for m2, m3."), "{one:#?}");
+    assert!(one.requirements[0].says.contains("on m2, m3."), "{one:#?}");
     assert_eq!(
         with(["3.6.17", "3.5.33", "3.5.33"], &each[1..]).answer,
         Readiness::Ready,
@@ -161,13 +161,13 @@ fn an_older_target_is_a_downgrade_and_the_supported_path_is_reported() {
     let (headline, steps) = back(["3.6.17"; 3], "3.4");
     assert_eq!(
         headline,
-        "m1, m2, m3 run 3.6.17, and 3.4 is older. etcd can only go back one minor release at a time: to 3.5 first."
+        "m1, m2, m3 run 3.6.17, and 3.4 is older. etcd can only be downgraded one minor release at a time, so go to 3.5 first."
     );
     assert!(
         steps.contains("etcdctl downgrade enable 3.5") && steps.contains("\"etcdcluster\" is 3.5"),
         "{steps}"
     );
-    assert!(back(["3.6.17"; 3], "3.5").0.ends_with("etcd can go back to it."));
+    assert!(back(["3.6.17"; 3], "3.5").0.ends_with("etcd supports this downgrade."));
     assert!(back(["3.5.33"; 3], "3.4").1.contains("--next-cluster-version-compatible"));
     // An upgrade that has begun can be taken back.
     assert!(
@@ -244,7 +244,7 @@ fn flags_that_the_new_release_refuses_are_named_with_what_replaces_them() {
     let upgrade = check(&cluster(["3.6.14"; 3], flags), "3.7");
     assert_eq!(upgrade.answer, Readiness::NotYet);
     assert!(
-        upgrade.headline.contains("--experimental-initial-corrupt-check of m1, m2, m3"),
+        upgrade.headline.contains("--experimental-initial-corrupt-check on m1, m2, m3"),
         "{}",
         upgrade.headline
     );
@@ -448,10 +448,10 @@ fn the_way_back_to_three_four_removes_the_users_and_brings_them_back() {
         in_order(
             &up,
             &[
-                "Change no users",
+                "Do not change users",
                 "Replace the binary",
                 "auth enable",
-                "The way back",
+                "To roll back",
                 "delete all users"
             ]
         ),

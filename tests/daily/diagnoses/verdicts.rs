@@ -346,7 +346,7 @@ fn the_first_members_of_a_list_that_was_cut_are_not_all_members() {
     };
     assert_eq!(
         expected(""),
-        "All 2 members answered healthy, but that alone does not rule out a fault."
+        "All 2 members reported healthy, but that alone does not rule out a fault."
     );
     assert_eq!(
         expected(" | head -2"),

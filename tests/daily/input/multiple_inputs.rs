@@ -114,7 +114,7 @@ fn where_no_id_proves_it_the_report_says_that_they_were_given_together() {
     .unwrap();
     fs::write(&b, "Nov 22 15:46:32 db03 etcd[6302]: etcd Version: 2.3.8\n").unwrap();
     let gaps = diagnosis(&[&a, &b])["coverage"]["gaps"].to_string();
-    assert!(gaps.contains("analysed as one cluster"), "{gaps}");
+    assert!(gaps.contains("analyzed as one cluster"), "{gaps}");
 }
 
 #[test]

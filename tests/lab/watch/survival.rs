@@ -122,7 +122,7 @@ fn rows_and_notes(text: &str) -> (Vec<i64>, Vec<Note>) {
 fn assert_gap_is_told(history: &Value, why: &str) {
     let gaps = history["sources"][0]["gaps"].as_array().cloned().unwrap_or_default();
     assert!(!gaps.is_empty() && gaps.iter().all(|gap| gap["why"] == why), "{why}: {history:#}");
-    assert!(history["says"].as_str().is_some_and(|says| says.contains("Nothing is known")));
+    assert!(history["says"].as_str().is_some_and(|says| says.contains("There is no data on")));
 }
 
 #[test]

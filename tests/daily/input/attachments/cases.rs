@@ -225,7 +225,7 @@ pub(crate) const CASES: &[Case] = &[
         primary: Some("healthy"),
         findings: &[],
         members: ALL_MEMBERS,
-        diagnosis_contains: &["3 of 3 members answered healthy", "There is no etcd log."],
+        diagnosis_contains: &["3 of 3 members reported healthy", "There is no etcd log."],
         ..DEFAULTS
     },
     Case {
@@ -310,7 +310,7 @@ pub(crate) const CASES: &[Case] = &[
         primary: Some("healthy.transient"),
         findings: &[("wal.missing", "recovered", "etcd-c")],
         members: &[],
-        diagnosis_contains: &["3 of 3 members answered healthy"],
+        diagnosis_contains: &["3 of 3 members reported healthy"],
         ..DEFAULTS
     },
     Case {

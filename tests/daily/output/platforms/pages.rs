@@ -83,7 +83,7 @@ fn only_the_first_step_notes_that_it_assumes_systemd() {
     )]);
     let steps = &diagnosis.findings[0].steps;
     let mentions_systemd: Vec<bool> =
-        steps.iter().map(|step| step.step.contains("for systemd")).collect();
+        steps.iter().map(|step| step.step.contains("assumes systemd")).collect();
     assert_eq!(mentions_systemd.iter().position(|said| *said), Some(0), "{steps:?}");
     assert_eq!(mentions_systemd.iter().filter(|said| **said).count(), 1, "{steps:?}");
     let give_back = steps[1].command.as_deref().unwrap_or_default();

@@ -81,7 +81,7 @@ fn a_healthy_report_says_why_it_accepts_a_p99_above_the_recommendation() {
         assert!(["16–32 ms", "10 ms", "500"].iter().all(|part| page.contains(part)), "{page}");
     }
     let fast = first_page(&analyze::judge(&evidence(8), &EN));
-    assert!(fast.contains("3 of 3 members answered healthy"), "{fast}");
+    assert!(fast.contains("3 of 3 members reported healthy"), "{fast}");
     assert!(!fast.contains("above the recommended"), "{fast}");
 }
 

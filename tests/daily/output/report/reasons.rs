@@ -33,11 +33,9 @@ fn a_cause_is_shown_with_its_evidence_consequences_and_rejected_alternatives() {
     let place =
         |words: &str| why.find(words).unwrap_or_else(|| panic!("{words:?} is not in:\n{why}"));
     assert!(why.starts_with("DEGRADED: A snapshot file of etcd-a is damaged."), "{why}");
-    assert!(place("What shows it") < place("snap file is corrupt"));
-    assert!(
-        place("What follows from it") < place("  - member.down: etcd is not running on etcd-a.")
-    );
-    assert!(place("Why not something else") < place("  - disk.full: No sign of it in"));
+    assert!(place("Evidence for it") < place("snap file is corrupt"));
+    assert!(place("Consequences") < place("  - member.down: etcd is not running on etcd-a."));
+    assert!(place("Other causes considered") < place("  - disk.full: No sign of it in"));
     assert_eq!(why.matches("snap.missing").count(), 1, "what follows is told once:\n{why}");
     assert!(
         matches!(against(&diagnosis, "snap.missing"), Some(Against::Follows { from }) if from.as_str() == "snap.corrupt")
@@ -51,13 +49,13 @@ fn a_cause_is_shown_with_its_evidence_consequences_and_rejected_alternatives() {
 fn for_a_healthy_cluster_why_lists_the_checks_made() {
     let why = text(render::text::write_why, &explained("lab-idle-3.5.1", &EN), 80);
     for words in [
-        "3 of 3 members answered healthy",
+        "3 of 3 members reported healthy",
         "What would have changed the answer",
         "the log: a sign of",
     ] {
         assert!(why.contains(words), "{words:?} is not in:\n{why}");
     }
-    assert!(!why.contains("Why not something else"), "{why}");
+    assert!(!why.contains("Other causes considered"), "{why}");
 }
 
 #[test]
@@ -98,7 +96,8 @@ fn reasons_are_there_only_where_they_were_asked_for_and_change_nothing_else() {
     };
     for (with, without) in forms(&with).iter().zip(&forms(&without)) {
         assert!(
-            with.contains("Why not something else") && !without.contains("Why not something else")
+            with.contains("Other causes considered")
+                && !without.contains("Other causes considered")
         );
     }
 }
