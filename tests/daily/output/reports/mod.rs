@@ -111,7 +111,7 @@ fn an_exit_follows_its_reason_in_the_timeline_and_names_the_member() {
     let place = |what: &str| {
         timeline.iter().position(|event| event.what.starts_with(what)).expect("it is told")
     };
-    let (full, exited) = (place("The file system is full"), place("etcd exited with an exit code"));
+    let (full, exited) = (place("The file system is full"), place("The etcd process exited"));
     assert_eq!(exited, full + 1);
     assert_eq!(timeline[exited].member, timeline[full].member);
     assert!(timeline[exited].elapsed_us >= timeline[full].elapsed_us);
