@@ -162,7 +162,7 @@ fn where_the_kernel_cannot_confine_it_reads_all_the_same_and_says_so_or_refuses_
     assert_eq!(strict.status.code(), Some(2));
     assert!(strict.stdout.is_empty());
     let told = String::from_utf8_lossy(&strict.stderr).into_owned();
-    assert!(told.contains("--require-sandbox: this kernel does not confine"), "{told}");
+    assert!(told.contains("--require-sandbox: this kernel cannot fully confine"), "{told}");
 }
 
 #[test]

@@ -21,7 +21,7 @@ fn difference(entry: &Entry<Text>, planned: &SidecarFile) -> Option<String> {
         ));
     }
     let is_other = entry.sha256.as_ref().is_some_and(|sha256| *sha256 != planned.sha256);
-    is_other.then(|| "its SHA-256 is not the manifest's: it was altered".to_owned())
+    is_other.then(|| "its SHA-256 does not match the manifest: it was altered".to_owned())
 }
 
 /// Checks an input against the manifests in it.
@@ -73,7 +73,7 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
     for path in missing.into_keys().filter(|path| !is_listed(path, &contents.unread)) {
         unread.push(Unread::new(
             path,
-            "in the manifest, and not in what was sent: the bundle was cut off or altered",
+            "listed in the manifest but missing: the bundle was cut off or altered",
         ));
     }
     contents.digest = Digest::of_entries(contents.entries.iter().map(|entry| {

@@ -53,7 +53,7 @@ pub(super) fn leave_out(contents: &mut Contents<Text>) {
         .into_iter()
         .partition(|entry| entry.content.is_report);
     contents.entries = kept;
-    let unread = |path: &str| Unread::new(path, "it is a report of etcd-triage, and no evidence");
+    let unread = |path: &str| Unread::new(path, "it is an etcd-triage report, not evidence");
     let left: Vec<crate::bundle::Entry<Text>> = left;
     contents.unread.extend(left.iter().map(|entry| unread(entry.source.path())));
     contents.unread.sort();

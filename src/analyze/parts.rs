@@ -148,7 +148,8 @@ impl Parts {
             if let (Some(first), Some(archive), false) =
                 (first, &part.archive, part.contents.entries.is_empty())
             {
-                let why = format!("it holds the same as {}, and was read once", escape(first));
+                let why =
+                    format!("it has the same content as {}, and was read once", escape(first));
                 let archive = archive.clone();
                 let mut contents = part.contents;
                 contents.prefix_with_archive(&archive);
@@ -239,7 +240,7 @@ impl Parts {
             let lines = clusters.iter().map(|(ids, members)| {
                 let ids: Vec<String> = ids.iter().map(|id| format!("{id:x}")).collect();
                 let label = if ids.is_empty() {
-                    "of none that shows".to_owned()
+                    "unknown cluster".to_owned()
                 } else {
                     format!("cluster {}", ids.join(" or "))
                 };
@@ -247,10 +248,9 @@ impl Parts {
             });
             let hint = match parts.iter().any(|part| part.archive.is_some()) {
                 true => {
-                    "give those of one cluster in one call, or all of them with --each; \
-                     what lies in an archive has to be taken out of it first"
+                    "pass the inputs of one cluster at a time, or all of them with --each; unpack an archive first if it mixes clusters"
                 }
-                false => "give those of one cluster in one call, or all of them with --each",
+                false => "pass the inputs of one cluster at a time, or all of them with --each",
             };
             return Err(OpenError::Clusters { clusters: lines.collect(), hint });
         }

@@ -34,7 +34,7 @@ use crate::{
 
 /// The message for an entry that fails its checksum.
 pub(super) const CHECKSUM_MISMATCH: &str =
-    "its checksum is not the one that the archive gives: it was altered or damaged";
+    "its checksum does not match the one in the archive: it was altered or damaged";
 
 /// The length and checksum that an archive declares for an entry. They are verified, not trusted.
 #[derive(Clone, Copy, Debug)]
@@ -262,7 +262,7 @@ impl Reader<'_> {
                         Ok(self.lines(detect_utf16(head.first()), &mut head.chain(inner), each))
                     }
                     _ => Err(format!(
-                        "binary data within {name} is not read; give it as an input of its own"
+                        "binary data within {name} is not read; pass it as a separate input"
                     )),
                 }
             }
@@ -282,7 +282,7 @@ impl Reader<'_> {
             Content::Other(what) => {
                 let short_description = what.split([':', ',']).next().unwrap_or(what);
                 Err(format!(
-                    "{short_description} within {name} is not read; give it as an input of its own"
+                    "{short_description} within {name} is not read; pass it as a separate input"
                 ))
             }
         }
@@ -292,9 +292,9 @@ impl Reader<'_> {
     fn check_depth(&self, what: &str) -> Result<(), String> {
         match self.tally.depth() {
             depth if depth < self.limits.layers => Ok(()),
-            0 => Err(format!("{what}: give it as an input of its own")),
+            0 => Err(format!("{what}: pass it as a separate input")),
             depth => Err(format!(
-                "{what} below {depth} archives of the input, where no more is read: take it out, and give it as an input of its own"
+                "{what} below {depth} levels of archives is not read: extract it, and pass it as a separate input"
             )),
         }
     }
@@ -304,7 +304,7 @@ impl Reader<'_> {
         let mut buffer = Vec::new();
         let error = from.take(mail::MAX_MAIL_BYTES + 1).read_to_end(&mut buffer).err();
         if buffer.len() as u64 > mail::MAX_MAIL_BYTES {
-            return Err("a very large mail: save what is attached to it, and give that".to_owned());
+            return Err("a very large email: save its attachments and analyze those".to_owned());
         }
         let note = error.map(|error| {
             format!("cut off after {} bytes: {}", buffer.len(), escape(&error.to_string()))
@@ -314,7 +314,7 @@ impl Reader<'_> {
             let (found, cut) = self.lines(None, &mut buffer.as_slice(), each);
             return Ok((found, note.or(cut)));
         };
-        self.check_depth("a mail with attachments")?;
+        self.check_depth("an email with attachments")?;
         let mut walk = Walk::with_tally(
             self.limits,
             self.tally.for_nested_archive(),
@@ -408,12 +408,12 @@ impl Reader<'_> {
                 Some(format!("cut off in line {}: {}", lines.number(), escape(&error.to_string())))
             }
             (None, 0) => lines.cut().map(|(line, why)| format!("cut off in line {line}: {why}")),
-            (None, 1) => Some(format!(
-                "a line is longer than {max_line_bytes} bytes and was read up to there"
-            )),
-            (None, n) => Some(format!(
-                "{n} lines are longer than {max_line_bytes} bytes and were read up to there"
-            )),
+            (None, 1) => {
+                Some(format!("a line is longer than {max_line_bytes} bytes and was truncated"))
+            }
+            (None, n) => {
+                Some(format!("{n} lines are longer than {max_line_bytes} bytes and were truncated"))
+            }
         };
         (EntryContent::Text(content), note)
     }

@@ -239,7 +239,7 @@ impl RowState {
             Self::Truncated => "truncated",
             Self::Skipped => "skipped",
             Self::Withheld => "withheld",
-            Self::Other => "of a state that a newer version knows",
+            Self::Other => "in a state that only a newer version knows",
         }
     }
 }
@@ -249,14 +249,14 @@ impl RowState {
 pub enum ManifestError {
     /// The manifest has a newer major version.
     #[error(
-        "is of the bundle format {found}, and this version reads up to {MAJOR}: it takes an etcd-triage that writes {found}"
+        "has bundle format {found}, and this version reads up to {MAJOR}: use an etcd-triage that supports format {found}"
     )]
     Newer {
         /// The format's number, like `2.0`.
         found: String,
     },
     /// The manifest is damaged or invalid.
-    #[error("is no manifest that can be read: {why}")]
+    #[error("is not a readable manifest: {why}")]
     Damaged {
         /// The parser's error message.
         why: String,

@@ -88,7 +88,7 @@ pub enum OpenError {
     },
     /// The inputs belong to more than one cluster.
     #[error(
-        "what was given is of several clusters, and a report is of one: analyse them apart\n{clusters}{hint}"
+        "the inputs are from several clusters, but a report covers only one: analyze them separately\n{clusters}{hint}"
     )]
     Clusters {
         /// One line per cluster, listing its inputs as the user gave them.
@@ -276,9 +276,9 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
 const DENIED: &str = "Permission denied";
 
 /// The permission error with advice, for a file and for a folder.
-const DENIED_FILE: &str =
-    "Permission denied: run this as root (sudo), or get a copy that you may read";
-const DENIED_FOLDER: &str = "Permission denied for all of its files: run this as root (sudo), or get a copy that you may read";
+const DENIED_FILE: &str = "Permission denied: run this as root (sudo), or get a readable copy";
+const DENIED_FOLDER: &str =
+    "Permission denied for all of its files: run this as root (sudo), or get a readable copy";
 
 fn with_advice(error: &io::Error) -> String {
     if error.kind() == io::ErrorKind::PermissionDenied {
@@ -373,7 +373,7 @@ fn open_file(path: &Path) -> io::Result<File> {
     if file.metadata()?.is_file() {
         Ok(file)
     } else {
-        Err(io::Error::other("it is no file any more"))
+        Err(io::Error::other("it is no longer a file"))
     }
 }
 
@@ -436,7 +436,7 @@ fn read_single_file<T>(
     if is_html_document(&head) {
         walk.unread(
             "input",
-            "an HTML page: where a file was expected, the site may have sent its page for logging in; fetch it again",
+            "an HTML page: the site may have sent its login page instead of the file; download it again",
         );
     }
     walk.single_file(name, &mut stream, bytes);

@@ -69,7 +69,7 @@ impl Counts {
             Some(format!("more than {} entries", limits.entries))
         } else if get(&self.paths) > limits.paths_bytes as u64 {
             Some(format!(
-                "the paths of its entries are longer than {} bytes together",
+                "the paths of its entries are longer than {} bytes in total",
                 limits.paths_bytes
             ))
         } else {
@@ -189,10 +189,10 @@ impl Tally {
         let within = self.input_len.map_or(read, |whole| whole.min(read));
         let growth = self.counts.growth(limits);
         if out >= limits.total_bytes {
-            Some(format!("more than {} bytes come out of the input", limits.total_bytes))
+            Some(format!("more than {} bytes after unpacking", limits.total_bytes))
         } else if within > 0 && growth > limits.free_bytes && growth / limits.ratio > within {
             Some(format!(
-                "the input unpacks to more than {} times its size, as no logs do",
+                "the input unpacks to more than {} times its size, which is implausible for logs",
                 limits.ratio
             ))
         } else {
@@ -213,7 +213,7 @@ impl Tally {
         if grows || get(&all.counts.out) >= limits.total_bytes {
             all.may_exceed_limit.store(true, Ordering::Relaxed);
         }
-        self.may_exceed_limit().then(|| "a limit of the input is near".to_owned())
+        self.may_exceed_limit().then(|| "an input limit is nearly reached".to_owned())
     }
 }
 

@@ -83,7 +83,7 @@ impl Unread {
 
     /// Whether the entry was read to its end, except for the ends of overlong lines.
     pub fn is_about_long_lines(&self) -> bool {
-        self.why.contains("longer than") && self.why.ends_with("there")
+        self.why.contains("longer than") && self.why.ends_with("truncated")
     }
 }
 

@@ -116,7 +116,7 @@ fn release(text: &str) -> Result<Release, String> {
     let is_known = |release: &Release| upgrade::is_known(*release);
     Release::read(text)
         .filter(is_known)
-        .ok_or_else(|| format!("known are {}", upgrade::known_series()))
+        .ok_or_else(|| format!("the known releases are {}", upgrade::known_series()))
 }
 
 pub(super) fn inputs(paths: &[PathBuf]) -> Vec<Input> {
@@ -273,7 +273,7 @@ fn warn_if_extension_differs(path: &Path, output: &Output) {
         _ => return,
     };
     output.print_error(&format!(
-        "{} has plain text: for another format, add --format {format}",
+        "{} will contain plain text: for another format, add --format {format}",
         escape_path(path)
     ));
 }

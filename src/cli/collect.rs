@@ -94,7 +94,7 @@ fn collect_once(
     };
     if let Err(error) = stop.handle_signals(watched.is_none(), on_signal) {
         output.print_error(&format!(
-            "signals cannot be heeded ({error}): Ctrl-C will leave an unfinished bundle behind"
+            "cannot handle signals ({error}): Ctrl-C will leave an unfinished bundle behind"
         ));
     }
     // Files created from here on are accessible only to their owner.
@@ -173,7 +173,7 @@ fn check_backup(file: &str) -> Result<(), String> {
         }
         // Opening a pipe would wait for its writer.
         if !metadata.is_file() {
-            return Err(io::Error::other("it is no plain file"));
+            return Err(io::Error::other("it is not a regular file"));
         }
         fs::File::open(file).map(drop)
     });

@@ -203,7 +203,7 @@ fn unknown_code_message(code: &str) -> String {
     }
     let near = similar_names(code);
     if near.is_empty() {
-        return format!("unknown diagnosis {name}; `etcd-triage rules` lists all");
+        return format!("unknown diagnosis {name}; `etcd-triage rules` lists them all");
     }
     format!("unknown diagnosis {name}; similar: {}", near.join(", "))
 }
@@ -287,7 +287,7 @@ mod tests {
         );
         assert_eq!(
             unknown_code_message("weather"),
-            "unknown diagnosis weather; `etcd-triage rules` lists all"
+            "unknown diagnosis weather; `etcd-triage rules` lists them all"
         );
         assert!(
             unknown_code_message("healthy.transient")

@@ -160,7 +160,7 @@ fn print_entry(
     if let Some((first, last)) = &entry.window {
         writeln!(out, "    {} to {}", first.escaped(), last.escaped())?;
     }
-    let missed_intro = if entry.missed.is_empty() { "" } else { "; the first of the others:" };
+    let missed_intro = if entry.missed.is_empty() { "" } else { "; first lines not understood:" };
     writeln!(out, "    {} of {} lines understood{missed_intro}", entry.understood, entry.lines)?;
     for missed in &entry.missed {
         let line = format!("      {}: {}", missed.citation().line(), missed.excerpt().escaped());

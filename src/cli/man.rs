@@ -29,7 +29,7 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> 
     let Some(folder) = &arguments.output else {
         let Some((_, page)) = pages.iter().find(|(called, _)| *called == name) else {
             let command = escape(arguments.command.as_deref().unwrap_or_default());
-            return Err(output.usage_error(format!("no command is called {command}")));
+            return Err(output.usage_error(format!("unknown command {command}")));
         };
         match page {
             Ok(page) => output.data(|out| out.write_all(page))?,

@@ -89,7 +89,7 @@ impl Output {
         let name = escape_path(path);
         if overwrite::is_input(path, read) {
             return Err(self.usage_error(format!(
-                "{name} is read as an input, and would be overwritten: name another file with -o"
+                "{name} is an input and would be overwritten: choose another file with -o"
             )));
         }
         match File::options().write(true).create(true).truncate(false).open(path) {

@@ -40,7 +40,7 @@ pub(super) enum PlaceError {
 }
 
 /// Advice for when no disk has enough free space.
-const NO_SPACE_HINT: &str = "name another place with -o, or let the bundle go elsewhere as it is: etcd-triage collect -o - >/mnt/usb/bundle.tar.gz";
+const NO_SPACE_HINT: &str = "choose another location with -o, or stream the bundle to another disk: etcd-triage collect -o - >/mnt/usb/bundle.tar.gz";
 
 /// Chooses the location for the bundle of `host`, given the value of `--output`.
 pub(super) fn choose(output: Option<&Path>, host: &str) -> Result<Place, PlaceError> {
@@ -49,7 +49,7 @@ pub(super) fn choose(output: Option<&Path>, host: &str) -> Result<Place, PlaceEr
         Some(path) if path == Path::new("-") => {
             if io::stdout().is_terminal() {
                 return Err(PlaceError::Usage(
-                    "the bundle is no text for a terminal: send standard output to a file or a program".to_owned(),
+                    "the bundle is binary and cannot be written to a terminal: redirect standard output to a file or a pipe".to_owned(),
                 ));
             }
             let folders = temporary_folders().chain([PathBuf::from("/dev/shm")]);
@@ -69,7 +69,7 @@ pub(super) fn choose(output: Option<&Path>, host: &str) -> Result<Place, PlaceEr
             let is_here = place.target.folder == Path::new(".");
             let note = (!is_here).then(|| {
                 format!(
-                    "this folder has no room or cannot be written to: the bundle goes to {}",
+                    "the current folder is full or not writable: writing the bundle to {}",
                     escape_path(&place.target.folder)
                 )
             });
@@ -106,7 +106,7 @@ fn first_with_free_space(
     });
     place.ok_or_else(|| {
         PlaceError::NoSpace(format!(
-            "neither this folder nor those for temporary files can be written to and have room; {NO_SPACE_HINT}"
+            "neither the current folder nor a temporary folder is writable and has enough space; {NO_SPACE_HINT}"
         ))
     })
 }
@@ -126,7 +126,7 @@ fn target_for_file(output: &Path) -> Result<Target, String> {
         .find(|form| name.ends_with(form.extension()) && name.len() > form.extension().len());
     let Some(form) = form else {
         return Err(format!(
-            "{} is no folder, and does not end with .tar.gz or .zip",
+            "{} is not a folder, and does not end with .tar.gz or .zip",
             escape_path(output)
         ));
     };
@@ -136,7 +136,7 @@ fn target_for_file(output: &Path) -> Result<Target, String> {
         return Err(format!("there is no folder {}", escape_path(folder)));
     }
     if output.exists() {
-        return Err(format!("{} exists already: name another file", escape_path(output)));
+        return Err(format!("{} already exists: choose another file name", escape_path(output)));
     }
     let name = name.strip_suffix(form.extension()).unwrap_or(&name).to_owned();
     Ok(Target { folder: folder.to_owned(), name, form })
@@ -153,8 +153,9 @@ mod tests {
         assert!(target_for_file(&path).is_ok());
         std::fs::write(&path, "evidence").unwrap();
         assert!(
-            target_for_file(&path)
-                .is_err_and(|why| why.ends_with("c.tar.gz exists already: name another file"))
+            target_for_file(&path).is_err_and(
+                |why| why.ends_with("c.tar.gz already exists: choose another file name")
+            )
         );
         let Ok(place) = choose(Some(folder.path()), "db-1") else { panic!("the folder has room") };
         assert!(!place.target.path().exists());

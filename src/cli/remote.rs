@@ -48,7 +48,7 @@ fn host(text: &str) -> Result<String, String> {
     if is_host(text.strip_prefix("ssh://").unwrap_or(text)) {
         Ok(text.to_owned())
     } else {
-        Err("give hosts like db-2, root@10.0.0.2 or a name of ssh's configuration".to_owned())
+        Err("use hosts like db-2, root@10.0.0.2 or an alias from your ssh configuration".to_owned())
     }
 }
 
@@ -56,7 +56,7 @@ fn name(text: &str) -> Result<String, String> {
     if is_kubernetes_name(text) {
         Ok(text.to_owned())
     } else {
-        Err("that is no name of Kubernetes".to_owned())
+        Err("not a valid Kubernetes name".to_owned())
     }
 }
 
@@ -153,7 +153,7 @@ pub(super) fn with_pods(
         (
             pods.example(),
             format!(
-                "pods of etcd are looked for by {}; for each POD on its NODE as below",
+                "etcd pods are found with {}; the commands below run for each POD on its NODE",
                 searches.join(", then ")
             ),
         )

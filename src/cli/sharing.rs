@@ -75,7 +75,7 @@ impl SharingArguments {
     pub(super) fn read(&self, to_stdout: bool) -> Result<Sharing, String> {
         if to_stdout && !self.redact.is_empty() && self.map.is_none() {
             return Err(
-                "the bundle goes to standard output: say with --map FILE where the map of its pseudonyms stays".to_owned()
+                "the bundle goes to standard output, so use --map FILE to choose where the pseudonym map is saved".to_owned()
             );
         }
         let hides = || self.redact.iter().flat_map(|what| what.hides()).copied();

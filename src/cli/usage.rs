@@ -13,7 +13,7 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-const NO_COMMAND: &str = "To diagnose {file}, write: etcd-triage analyze {file}";
+const NO_COMMAND: &str = "To diagnose {file}, run: etcd-triage analyze {file}";
 
 /// Returns the translated error with the usage line. Returns `None` if there is no translation, or
 /// if the user asked for help.
@@ -153,7 +153,7 @@ mod tests {
         };
         assert_eq!(
             hint("Cargo.toml").as_deref(),
-            Some("\nTo diagnose Cargo.toml, write: etcd-triage analyze Cargo.toml")
+            Some("\nTo diagnose Cargo.toml, run: etcd-triage analyze Cargo.toml")
         );
         assert!(hint("-").is_some_and(|hint| hint.ends_with("etcd-triage analyze -")));
         assert_eq!([hint("analyse"), hint("--nothing")], [None, None]);

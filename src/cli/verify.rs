@@ -63,11 +63,11 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     for folder in &arguments.folders {
         let found = find(folder, &mut fixtures);
         found.map_err(|error| {
-            output.usage_error(format!("cannot look into {}: {error}", escape_path(folder)))
+            output.usage_error(format!("cannot list {}: {error}", escape_path(folder)))
         })?;
     }
     if fixtures.is_empty() {
-        let message = "no fixture found: a fixture is a folder with expected.json beside its input, input.tar.gz or input.txt";
+        let message = "no fixture found: a fixture is a folder with expected.json next to input, input.tar.gz or input.txt";
         return Err(output.usage_error(message));
     }
     let mut count = Count::default();

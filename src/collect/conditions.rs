@@ -28,7 +28,7 @@ pub(super) const ANSWERED_REASON: &str = "the member answered at its client URL"
 pub(super) const STALLED_REASON: &str = "no member that was asked is healthy";
 
 /// The reason recorded when the log files are not searched for runs of cron.
-pub(super) const CRON_REASON: &str = "the journal has the runs of cron";
+pub(super) const CRON_REASON: &str = "the journal has the cron runs";
 
 /// Facts from earlier rows that later rows depend on.
 #[derive(Debug, Default)]
@@ -132,10 +132,10 @@ impl Conditions {
                     "a database with {} MiB in use is too large to be read as a whole",
                     bytes >> 20
                 )),
-                None => Some("the members did not tell how large their databases are".to_owned()),
+                None => Some("the members did not report their database sizes".to_owned()),
             },
             When::Api2 => (!known || !older((3, 4))).then(|| {
-                format!("API version 2 is asked of etcd before 3.4, and this is {}", name())
+                format!("the v2 API is queried only before etcd 3.4, and this is {}", name())
             }),
         }
     }

@@ -147,7 +147,7 @@ pub(super) fn contents(files: &[String], cap: u64) -> (Vec<u8>, Option<io::Error
 fn read(file: &str, from: u64, take: &mut dyn FnMut(Vec<u8>) -> bool) -> io::Result<bool> {
     let mut open = File::open(file)?;
     if !open.metadata()?.is_file() {
-        return Err(io::Error::other("it is no plain file"));
+        return Err(io::Error::other("it is not a regular file"));
     }
     open.seek(SeekFrom::Start(from))?;
     let mut reader: Box<dyn Read> = if file.ends_with(".gz") {

@@ -84,7 +84,7 @@ pub(super) fn import_bundle(
     };
     let Some(mut manifest) = intake.manifest else {
         return Ok(Err(intake.manifest_error.unwrap_or_else(|| {
-            "it has no manifest: it is no bundle, or its beginning is missing".to_owned()
+            "it has no manifest: it is not a bundle, or its beginning is missing".to_owned()
         })));
     };
     let sums: BTreeMap<String, String> = contents
@@ -170,7 +170,10 @@ impl Intake<'_, '_> {
         }
         match Manifest::read(&text) {
             Ok(Some(manifest)) => self.manifest = Some(self.cleaned(manifest)),
-            Ok(None) => self.manifest_error = Some("its manifest is of something else".to_owned()),
+            Ok(None) => {
+                self.manifest_error =
+                    Some("its manifest does not describe an etcd-triage bundle".to_owned())
+            }
             Err(error) => self.manifest_error = Some(format!("its manifest {error}")),
         }
     }
@@ -254,8 +257,9 @@ fn update_row(
             row.redactions.extend(counts);
             row.bytes = Some(out.bytes);
             row.sha256 = Some(out.sha256);
-            let not_whole = checksum_differs
-                .then(|| "it is not as it was written: it came damaged, or in part".to_owned());
+            let not_whole = checksum_differs.then(|| {
+                "it differs from the original: it arrived damaged or incomplete".to_owned()
+            });
             let cut = not_whole.or(out.truncated);
             if cut.is_some() && row.state == Some(RowState::Collected) {
                 row.state = Some(RowState::Truncated);
@@ -263,8 +267,11 @@ fn update_row(
             row.truncated = cut.or(row.truncated.take());
         }
         None if was_there => {
-            let why =
-                if is_cut { "the bundle broke off before it" } else { "it is not in the bundle" };
+            let why = if is_cut {
+                "the bundle is cut off before this file"
+            } else {
+                "it is not in the bundle"
+            };
             (row.state, row.why, row.truncated) =
                 (Some(RowState::Failed), Some(why.to_owned()), None);
         }

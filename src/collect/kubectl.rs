@@ -76,10 +76,10 @@ const API_DOWN: &[&str] = &[
 ];
 
 /// The advice when the API server is down.
-const ASK_HOSTS: &str = "kubectl gets no answer from the API server, which cannot run without its etcd: ask the hosts themselves with --ssh HOST,HOST,HOST";
+const ASK_HOSTS: &str = "kubectl gets no answer from the API server, which cannot run without its etcd: collect from the hosts directly with --ssh HOST,HOST,HOST";
 
 /// The advice when no pod is found.
-const NO_POD: &str = "no pod of etcd was found: name it with --kubectl-namespace and --kubectl-selector, or ask the hosts with --ssh; in k3s and MicroK8s etcd is no pod";
+const NO_POD: &str = "no etcd pod was found: select it with --kubectl-namespace and --kubectl-selector, or collect from the hosts with --ssh; k3s and MicroK8s do not run etcd in a pod";
 
 impl Pods {
     fn namespaces_and_selectors(&self) -> Vec<(String, String)> {
@@ -171,10 +171,7 @@ impl Pods {
                             .iter()
                             .map(|pod| format!("{} on {}", pod.name, pod.node))
                             .collect();
-                        return (
-                            pods,
-                            format!("pods of etcd in {namespace}: {}", names.join(", ")),
-                        );
+                        return (pods, format!("etcd pods in {namespace}: {}", names.join(", ")));
                     }
                 }
                 Err(why)
@@ -508,7 +505,7 @@ fn curl(options: &Options) -> Vec<String> {
 
 /// The reason recorded in place of a query to a pod with unknown settings.
 const UNKNOWN_SETTINGS_REASON: &str =
-    "where this etcd listens stands in a file of its host: ask that with --ssh";
+    "the listen address of this etcd is in a file on its host: collect from that host with --ssh";
 
 /// Supplies the values and commands for the pod rows of the table of collection steps.
 struct PodValues<'a> {

@@ -324,7 +324,7 @@ pub fn repack(
     manifest.found.push(by);
     manifest
         .found
-        .extend(taken.broken.map(|why| format!("what was packed again did not come whole: {why}")));
+        .extend(taken.broken.map(|why| format!("the bundle to repack is incomplete: {why}")));
     manifest.format = FORMAT.to_owned();
     manifest.tool = writer();
     let shared = share::share(job, &spool, &mut manifest, watch).map_err(unwritable)?;
@@ -366,17 +366,24 @@ fn redact_text(redactor: &RefCell<Redactor>, text: &str) -> String {
 
 /// The reason recorded, by both the program and the script, for a row skipped because of the
 /// deadline.
-const DEADLINE_REASON: &str = "the deadline of the collection came before";
+const DEADLINE_REASON: &str = "the deadline passed before this could run";
 
 /// The reason recorded for a row skipped because of a signal.
-const SIGNAL_REASON: &str = "the collection was told to stop before";
+const SIGNAL_REASON: &str = "the collection was stopped before this could run";
 
 /// The reason recorded for a row skipped because of the size limit of the collection.
-const NO_ROOM_REASON: &str = "the collection has written as much as it may";
+const NO_ROOM_REASON: &str = "the collection reached its size limit";
 
 /// The reasons recorded for rows that applied but were skipped because the collection ended early.
-const CUT_SHORT_REASONS: &[&str] =
-    &[SIGNAL_REASON, "the collection was told to stop while it ran", DEADLINE_REASON];
+const CUT_SHORT_REASONS: &[&str] = &[
+    SIGNAL_REASON,
+    "the collection was stopped while this ran",
+    DEADLINE_REASON,
+    // As the scripts of earlier versions write them, whose bundles `--from` repacks.
+    "the collection was told to stop before",
+    "the collection was told to stop while it ran",
+    "the deadline of the collection came before",
+];
 
 /// Whether the end of the collection came before a row was obtained.
 pub fn was_cut_short(row: &Row) -> bool {

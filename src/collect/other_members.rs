@@ -11,7 +11,7 @@ pub(super) const MAX_MEMBERS: usize = 8;
 
 /// The reason recorded when no other member is known.
 pub(super) const NO_OTHER_MEMBERS_REASON: &str =
-    "no file, setting or log of this host tells how to ask another member";
+    "no file, setting or log of this host shows how to reach another member";
 
 /// The reason recorded when the member list has no other member to ask at a port.
 pub(super) const NONE_LISTED_REASON: &str = "no other member is known to listen for this request";

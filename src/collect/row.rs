@@ -345,7 +345,7 @@ fn record_outcome(
             return set_state(
                 row,
                 RowState::Skipped,
-                "the collection was told to stop while it ran".to_owned(),
+                "the collection was stopped while this ran".to_owned(),
             );
         }
         Ended::Exited(status) => *status,

@@ -348,7 +348,7 @@ fn record_outcome(row: &mut Row, ended: &Ended, bytes: u64, words: &str) {
         Ended::Stopped => set_state(
             row,
             RowState::Skipped,
-            "the collection was told to stop while it ran".to_owned(),
+            "the collection was stopped while this ran".to_owned(),
         ),
         Ended::NotStarted(error) => {
             set_state(row, RowState::Failed, format!("could not be started: {error}"))
@@ -422,7 +422,7 @@ fn import_host_result(
                     set_state(
                         &mut row,
                         RowState::Failed,
-                        format!("what came back is no bundle: {}{more}", without_path(&why)),
+                        format!("the response is not a bundle: {}{more}", without_path(&why)),
                     );
                 }
             }

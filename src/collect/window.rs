@@ -70,7 +70,7 @@ impl Window {
             });
         }
         let civil = moment.parse::<civil::DateTime>().map_err(|_| {
-            format!("{moment:?} is no moment: give it like \"2018-08-28 09:36:01\" in this host's zone, or like 2018-08-28T09:36:01+08:00")
+            format!("{moment:?} is not a valid time: use a form like \"2018-08-28 09:36:01\" in this host's time zone, or 2018-08-28T09:36:01+08:00")
         })?;
         let edge = |at: Result<civil::DateTime, jiff::Error>| {
             at.ok().map(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string())
@@ -128,13 +128,13 @@ impl Window {
         let read = |text: &str| match seconds_or_offset(text) {
             Some(time) => Ok(absolute(time, now)),
             None => Err(format!(
-                "{text:?} is no time that Prometheus can be asked for: give it like -3d or 2018-08-28T09:36:01+08:00"
+                "{text:?} is not a valid time for Prometheus: use a form like -3d or 2018-08-28T09:36:01+08:00"
             )),
         };
         let to = read(self.until.as_deref().unwrap_or("now"))?.min(now.as_second());
         let from = self.since.as_deref().map_or(Ok(to - SECONDS_PER_DAY), read)?;
         if from >= to {
-            return Err("the time of --since must lie before now and before --until".to_owned());
+            return Err("--since must be in the past and before --until".to_owned());
         }
         Ok([from, to])
     }

@@ -455,7 +455,7 @@ impl FindingBuilder {
             self.values.entry("members").or_insert_with(|| list(&members));
         }
         if self.is_quoted(facts) {
-            let note = |shown: Evidence| shown.note("quoted, not in a log of etcd");
+            let note = |shown: Evidence| shown.note("quoted, not in an etcd log");
             self.evidence = self.evidence.into_iter().map(note).collect();
         }
         let concerns_clients = rule.has_trait(Trait::OfClients);

@@ -35,8 +35,8 @@ impl Confinement {
 /// applied as far as the kernel supports it.
 pub fn confine(readable: &[PathBuf]) -> Confinement {
     let mut out = Confinement::default();
-    out.note("limits of memory and files", bounds::set());
+    out.note("memory and file limits", bounds::set());
     out.note("no other file can be opened", files::restrict(readable));
-    out.note("no network, no other program, no change of files", calls::filter());
+    out.note("no network, no other programs, no file changes", calls::filter());
     out
 }

@@ -19,7 +19,7 @@ fn a_truncated_bundle_is_read_and_reported_as_truncated() {
         let unread = diagnosis["coverage"]["unread"].to_string();
         assert!(unread.contains("cut off"), "{share} %: {unread}");
         assert!(
-            unread.contains("in the manifest, and not in what was sent") || share > 95,
+            unread.contains("listed in the manifest but missing") || share > 95,
             "{share} %: {unread}"
         );
     }
@@ -48,7 +48,7 @@ fn checksums_reveal_an_altered_file() {
     let altered: Vec<&str> = stdout.lines().filter(|line| line.contains("altered")).collect();
     assert_eq!(altered.len(), 1, "{stdout}");
     assert!(
-        altered[0].contains("etcdctl/endpoint-health.txt: its SHA-256 is not the manifest's"),
+        altered[0].contains("etcdctl/endpoint-health.txt: its SHA-256 does not match the manifest"),
         "{altered:?}"
     );
 }

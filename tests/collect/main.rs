@@ -225,7 +225,7 @@ fn usage_errors_are_reported_before_anything_runs() {
     for (flags, words) in [
         (vec!["-o", "/nowhere/at/all.tar.gz"], "no folder /nowhere/at"),
         (vec!["-o", "notes.txt"], ".tar.gz or .zip"),
-        (vec!["-o", &format!("{folder}/there.tar.gz")], "exists already"),
+        (vec!["-o", &format!("{folder}/there.tar.gz")], "already exists"),
         (vec!["--around", "yesterday-ish"], "2018-08-28 09:36:01"),
         (vec!["--around", "2018-08-28 09:36:01", "--since", "-1h"], "cannot be used with"),
         (vec!["--interval", "soon"], "15s"),

@@ -212,9 +212,9 @@ fn a_signal_or_deadline_keeps_a_nodes_earlier_rows_and_does_not_wait_for_a_silen
         );
         let (manifest, _) = site.take();
         let why = if ends == "signal" {
-            "the collection was told to stop before"
+            "the collection was stopped before this could run"
         } else {
-            "the deadline of the collection came before"
+            "the deadline passed before this could run"
         };
         assert_eq!(row(&manifest, "nodes/db-2/host/mounts.txt")["why"], why, "{ends}");
         assert_eq!(

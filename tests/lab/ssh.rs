@@ -262,7 +262,7 @@ fn interrupted_while_hosts_are_asked(cluster: &Cluster, before: &[Vec<String>]) 
     assert_eq!(manifest["ended_by"], "signal");
     assert_eq!(
         row(&manifest, "nodes/etcd-a/ssh")["why"],
-        "the collection was told to stop while it ran"
+        "the collection was stopped while this ran"
     );
     for (member, before) in cluster.members.iter().zip(before) {
         await_nothing_left(&member.node, before);

@@ -27,16 +27,16 @@ impl fmt::Display for Mismatch {
             Self::Twice(name) => write!(f, "--before {name}: the same bundle is given twice"),
             Self::Undated(name) => write!(
                 f,
-                "--before {name}: it has no time with year and zone, so it cannot be compared"
+                "--before {name}: it has no timestamp with a year and time zone, so it cannot be compared"
             ),
             Self::NewUndated => f.write_str(
-                "--before: the new input has no time with year and zone, so it cannot be compared",
+                "--before: the new input has no timestamp with a year and time zone, so it cannot be compared",
             ),
             Self::OtherCluster(name, old, new) => write!(
                 f,
-                "--before {name}: it is of cluster {old:x}, the new input of cluster {new:x}. A \
-                 cluster that was restored from a snapshot can have a new id too: analyse each \
-                 bundle on its own"
+                "--before {name}: it is from cluster {old:x}, but the new input is from cluster \
+                 {new:x}. A cluster that was restored from a snapshot can have a new ID too: \
+                 analyze each bundle separately"
             ),
             Self::NotEarlier(name, old, new) => write!(
                 f,

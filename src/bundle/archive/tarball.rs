@@ -90,14 +90,14 @@ fn read_entries<T, R: Read>(
                 let max_bytes = walk.limits.header_bytes;
                 walk.unread(
                     "",
-                    format!("a name or the PAX records behind {last} are longer than {max_bytes} bytes: the rest was not read"),
+                    format!("a name or the PAX records after {last} are longer than {max_bytes} bytes: the rest was not read"),
                 );
                 return (false, last);
             }
             Err(error) => {
                 let error = escape(&error.to_string()).to_string();
                 walk.damaged(format!(
-                    "the archive is cut off or damaged behind {last}, the rest is missing: {error}"
+                    "the archive is cut off or damaged after {last}, the rest is missing: {error}"
                 ));
                 return (false, last);
             }
@@ -192,15 +192,14 @@ impl PaxRecords {
     fn sparse_note(&self) -> Option<&'static str> {
         let is_sparse = self.keys.iter().any(|key| key.starts_with("GNU.sparse."));
         is_sparse.then_some(
-            "a file with holes in PAX form, which is not read: pack it again without `--sparse`",
+            "a sparse file in PAX format, which is not read: pack it again without `--sparse`",
         )
     }
 
     fn ambiguity_note(&self) -> Option<String> {
         if self.is_broken {
             return Some(
-                "its PAX records are damaged: name and length may be others than were meant"
-                    .to_owned(),
+                "its PAX records are damaged: its name and length may be wrong".to_owned(),
             );
         }
         let twice = ["path", "size"]
@@ -216,8 +215,7 @@ fn describe_special_entry(kind: EntryType) -> String {
     match kind {
         EntryType::Symlink => "a symbolic link, which is not followed".to_owned(),
         EntryType::Link => {
-            "a hard link, which is not followed: the file that it names is read under its own name"
-                .to_owned()
+            "a hard link, which is not followed: its target is read under its own name".to_owned()
         }
         EntryType::Char | EntryType::Block => "a device, not a file".to_owned(),
         EntryType::Fifo => "a named pipe, not a file".to_owned(),
@@ -233,7 +231,7 @@ fn describe_special_entry(kind: EntryType) -> String {
 fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Walk<'_, T>) {
     if is_ended {
         return walk.damaged(format!(
-            "the archive has no end behind {last}: it may have been cut off there"
+            "the archive has no end marker after {last}: it may have been cut off there"
         ));
     }
     let mut counted = Counted::new(stream, &walk.tally, walk.limits, false);
@@ -247,15 +245,14 @@ fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Wal
                     .get(..n)
                     .is_some_and(|block| block.windows(5).any(|five| five == b"ustar")) =>
             {
-                break "behind its end another archive follows, which was not read: give it as an input of its own".to_owned();
+                break "another archive follows its end and was not read: pass it as a separate input".to_owned();
             }
             Ok(_) => {
-                break "behind its end the archive goes on with something else, which was not read"
-                    .to_owned();
+                break "other data follows the end of the archive and was not read".to_owned();
             }
             Err(error) => {
                 return walk.damaged(format!(
-                    "behind its last entry the archive is damaged: {}",
+                    "the archive is damaged after its last entry: {}",
                     escape(&error.to_string())
                 ));
             }

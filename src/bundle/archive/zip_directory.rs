@@ -189,7 +189,7 @@ impl Directory {
         if self.next >= self.end {
             return Ok(None);
         }
-        let damaged = || io::Error::other("something else stands there");
+        let damaged = || io::Error::other("there is unexpected data");
         let head = read_at(file, self.next, CENTRAL_HEADER.1)?
             .filter(|head| head.starts_with(CENTRAL_HEADER.0))
             .ok_or_else(damaged)?;

@@ -44,19 +44,13 @@ pub(in crate::bundle) fn read_zip<T>(
     if directory.leading_bytes > 0 {
         walk.unread(
             "",
-            format!(
-                "{} bytes stand before the zip archive and were not read",
-                directory.leading_bytes
-            ),
+            format!("{} bytes before the zip archive were not read", directory.leading_bytes),
         );
     }
     if directory.trailing_bytes > 0 {
         walk.unread(
             "",
-            format!(
-                "{} bytes stand behind the zip archive and were not read",
-                directory.trailing_bytes
-            ),
+            format!("{} bytes after the zip archive were not read", directory.trailing_bytes),
         );
     }
     let mut taken = UsedRanges::default();
@@ -73,7 +67,7 @@ pub(in crate::bundle) fn read_zip<T>(
             Ok(None) => break,
             Err(error) => {
                 let rest = format!(
-                    "the archive's directory is damaged behind entry {number}, the rest is missing"
+                    "the archive's directory is damaged after entry {number}, the rest is missing"
                 );
                 walk.damaged(format!("{rest}: {}", failed(error)));
                 return Ok(());
@@ -92,7 +86,7 @@ pub(in crate::bundle) fn read_zip<T>(
     for name in
         taken.unlisted(&mut file, directory.leading_bytes, directory.start).map_err(failed)?
     {
-        walk.unread(&name, "it lies in the archive and is not in its directory: it was not read");
+        walk.unread(&name, "it is in the archive but not in its directory: it was not read");
     }
     Ok(())
 }
@@ -115,14 +109,13 @@ fn read_listed<T>(
     let local = match local_header_at(file, listed.at) {
         Ok(Some(local)) => local,
         Ok(None) => {
-            return walk
-                .unread(&name, "the archive's directory says that it lies where it does not");
+            return walk.unread(&name, "the archive's directory gives a wrong position for it");
         }
         Err(error) => return walk.unread(&name, escape(&error.to_string()).to_string()),
     };
     let why = match (local.content_offset.checked_add(listed.packed), listed.kind) {
         (None, _) => Some("its length is impossible".to_owned()),
-        (Some(to), _) if to > end => Some("it reaches into the archive's directory".to_owned()),
+        (Some(to), _) if to > end => Some("it overlaps the archive's directory".to_owned()),
         (Some(to), _) if !taken.reserve(listed.at, to) => {
             Some("it shares its bytes with another entry of the archive".to_owned())
         }
@@ -186,13 +179,13 @@ fn header_mismatch(listed: &CentralHeader, local: &LocalHeader) -> Option<String
         let name = String::from_utf8_lossy(&local.name);
         format!("it is called {} there", display_path(&name))
     } else if listed.method != local.method {
-        "it is compressed otherwise there".to_owned()
+        "it has a different compression method there".to_owned()
     } else if (listed.flags ^ local.flags) & ENCRYPTED != 0 {
         "only one of them says that it is encrypted".to_owned()
     } else if !sums_follow && (listed.length, listed.packed) != (local.length, local.packed) {
         format!("it has {} bytes there, and {} by the directory", local.length, listed.length)
     } else if !sums_follow && listed.crc32 != local.crc32 {
-        "its checksum is another one there".to_owned()
+        "it has a different checksum there".to_owned()
     } else {
         return None;
     };

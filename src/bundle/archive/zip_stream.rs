@@ -22,7 +22,7 @@ pub(in crate::bundle) fn read_stream<T>(
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
     match read_in_order(&mut stream, walk).map_err(failed)? {
         Stop::NoEntries => {
-            return Err("no entry stands at its beginning: give it as an input of its own".into());
+            return Err("it does not begin with an entry: pass it as a separate input".into());
         }
         Stop::LimitReached => {}
         Stop::Broken(stopped) => walk.damaged(format!("{TRUNCATED_NOTE}; {stopped}")),
@@ -32,8 +32,7 @@ pub(in crate::bundle) fn read_stream<T>(
                 walk.unread(
                     "",
                     format!(
-                        "a zip archive of more than {max_bytes} bytes within another archive, whose directory tells of links, or otherwise than the \
-                         headers before its entries, which were followed: give it as an input of its own"
+                        "a zip archive of more than {max_bytes} bytes within another archive, read by its entry headers, although its directory lists links or disagrees with them: pass it as a separate input"
                     ),
                 );
             }
@@ -137,7 +136,7 @@ mod tests {
             ];
             for (number, bytes) in cases.iter().enumerate() {
                 assert!(
-                    notes(bytes).contains("give it as an input of its own"),
+                    notes(bytes).contains("pass it as a separate input"),
                     "case {number}: {:?}",
                     notes(bytes)
                 );
@@ -174,7 +173,7 @@ mod tests {
             let at = listed(archive);
             for cut in 60..archive.len() {
                 let cut_notes = notes(&archive[..cut]);
-                let words = if cut < at + 4 { "cut off" } else { "give it as an input of its own" };
+                let words = if cut < at + 4 { "cut off" } else { "pass it as a separate input" };
                 assert!(cut_notes.contains(words), "{cut} of {}: {cut_notes:?}", archive.len());
             }
         }

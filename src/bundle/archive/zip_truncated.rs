@@ -74,7 +74,7 @@ pub(in crate::bundle) fn read_truncated<T>(
 }
 
 /// The message for an archive without a central directory.
-pub(in crate::bundle) const TRUNCATED_NOTE: &str = "the archive is cut off: its directory, which stands at the end, is missing or in part, and each entry was read by its own header";
+pub(in crate::bundle) const TRUNCATED_NOTE: &str = "the archive is cut off: the directory at its end is missing or incomplete, so each entry was read by its own header";
 
 /// Reads the entries sequentially from the start.
 pub(in crate::bundle) fn read_in_order<T>(
@@ -89,11 +89,11 @@ pub(in crate::bundle) fn read_in_order<T>(
             return Ok(match record_at(file, at)? {
                 NextRecord::Directory => Stop::Directory(ScannedEntries { entries, last, end: at }),
                 NextRecord::End => {
-                    Stop::Broken(format!("it ends behind {last}, what followed is missing"))
+                    Stop::Broken(format!("it ends after {last}, the rest is missing"))
                 }
-                NextRecord::Other => Stop::Broken(format!(
-                    "something else stands behind {last}, the rest is missing"
-                )),
+                NextRecord::Other => {
+                    Stop::Broken(format!("unexpected data follows {last}, the rest is missing"))
+                }
             });
         };
         if walk.is_full() {
@@ -144,7 +144,7 @@ fn read_entry<T>(
     } else if let Some(why) = unreadable(local.flags, local.method) {
         walk.unread(&name, why);
     } else if !is_sized {
-        walk.unread(&name, "the archive does not say before it how long it is");
+        walk.unread(&name, "its header does not give its length");
     } else {
         file.seek(SeekFrom::Start(local.content_offset))?;
         let crc32 = (!sums_follow || local.crc32 != 0).then_some(local.crc32);

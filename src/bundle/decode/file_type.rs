@@ -30,18 +30,17 @@ impl Archive {
     }
 }
 
-const IMAGE: &str = "an image, which is not read: ask for the text, that is the command that is seen in it, with its output";
+const IMAGE: &str = "an image, which is not read: ask for the text of the command and its output";
 /// The description of a bbolt file that is not etcd's.
-pub(in crate::bundle) const OTHER_DATABASE: &str = "a database of a container runtime";
+pub(in crate::bundle) const OTHER_DATABASE: &str = "a container runtime's database";
 const SQLITE_MAGIC: &[u8] = b"SQLite format 3\0";
-const SQLITE: &str = "a database of SQLite: binary data";
+const SQLITE: &str = "an SQLite database: binary data";
 const PROGRAM: &str = "a program";
 const SPLIT: &str =
     "the first part of a split zip archive: unpack all parts together, and give the folder";
 const EMPTY_ZIP: &str = "an empty zip archive";
 const ZEROS: &str = "only NUL bytes";
-const OFFICE: &str =
-    "a document of an office program: ask for the text, copied out of it into a plain file";
+const OFFICE: &str = "an office document: ask for the text, saved as a plain file";
 
 /// Minimum length of a first line that counts as proof of text, in bytes.
 const MIN_FIRST_LINE_BYTES: usize = 16;
@@ -57,18 +56,18 @@ const MAGIC: &[(&[u8], &str)] = &[
     (b"GIF8", IMAGE),
     (b"II*\0", IMAGE),
     (b"MM\0*", IMAGE),
-    (b"%PDF", "a PDF, which is not read: ask for the text, copied out of it into a plain file"),
+    (b"%PDF", "a PDF, which is not read: ask for the text, saved as a plain file"),
     (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", OFFICE),
     (b"{\\rtf", OFFICE),
     (b"\xff\xfe\0\0", "UTF-32 text (save it as UTF-8)"),
     (b"LPKSHHRH", "a binary journal: ask for `journalctl --file FILE -o short-iso`"),
     (
         b"\xd4\xc3\xb2\xa1",
-        "a packet capture: ask for `tcpdump -nr FILE` of the minutes in question",
+        "a packet capture: ask for `tcpdump -nr FILE` for the minutes in question",
     ),
     (
         b"\x0a\x0d\x0d\x0a",
-        "a packet capture: ask for `tcpdump -nr FILE` of the minutes in question",
+        "a packet capture: ask for `tcpdump -nr FILE` for the minutes in question",
     ),
     (SQLITE_MAGIC, SQLITE),
 ];

@@ -32,8 +32,7 @@ use crate::{
 const PREALLOCATED_BYTES: u64 = 64 << 20;
 
 /// The note on a database that could not be unpacked.
-const NO_ROOM: &str =
-    "there is no room to unpack it: set TMPDIR to a folder with more free space, or unpack it";
+const NO_ROOM: &str = "there is not enough space to unpack it: set TMPDIR to a folder with more free space, or unpack it";
 
 /// The figures of one of etcd's files. They become text when the archive has been read to its end,
 /// because its checksum comes last.

@@ -143,9 +143,9 @@ pub(super) fn duration(text: &str) -> Result<Duration, String> {
         "" | "s" => 1.0,
         "m" => 60.0,
         "h" => 3600.0,
-        _ => return Err("give it like 15s, 500ms or 2m".to_owned()),
+        _ => return Err("use a form like 15s, 500ms or 2m".to_owned()),
     };
     let seconds =
-        number.parse::<f64>().map_err(|_| "give it like 15s, 500ms or 2m".to_owned())? * scale;
+        number.parse::<f64>().map_err(|_| "use a form like 15s, 500ms or 2m".to_owned())? * scale;
     Duration::try_from_secs_f64(seconds).map_err(|_| "it is too long".to_owned())
 }

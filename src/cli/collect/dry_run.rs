@@ -47,7 +47,7 @@ pub(super) fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
             When::NoHealthyMember => Some(words.collect.when[7].to_owned()),
             When::NoMemberList => Some(words.collect.when[8].to_owned()),
             When::InDoubt => Some(words.collect.when[9].to_owned()),
-            When::NoCron => Some(words.translate("if the journal has no runs of cron")),
+            When::NoCron => Some(words.translate("if the journal has no cron runs")),
         });
         notes.extend(step.has_option("runs").then(|| words.translate(ONLY_RUNS)));
         notes.extend(step.is_for_members().then(|| words.collect.members.to_owned()));
@@ -57,7 +57,7 @@ pub(super) fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
                 notes.push(words.collect.if_stopped.to_owned())
             }
             StepAction::Prometheus(_) => notes.push(words.translate(
-                "many requests for series of etcd and node_exporter, newest first; with kubectl, the service is looked for in all namespaces unless it is named",
+                "multiple requests for etcd and node_exporter series, newest first; with kubectl, the service is looked for in all namespaces unless it is named",
             )),
             StepAction::Run { login: true, .. } => notes.push(words.collect.login.to_owned()),
             _ => {}

@@ -93,7 +93,7 @@ impl PrometheusArguments {
             }
             _ if self.prometheus_token_file.is_some() || self.prometheus_cacert.is_some() => {
                 return Err(
-                    "a token and an authority apply only to a URL: kubectl has its own".to_owned()
+                    "a token and a CA certificate apply only to a URL: kubectl uses its own credentials".to_owned()
                 );
             }
             _ => {}
@@ -105,7 +105,7 @@ impl PrometheusArguments {
             Err(why) => return Err(why),
         };
         if to - from > MAX_HISTORY_SECS {
-            output.print_error("Prometheus is asked only for the newest 14 days of this time");
+            output.print_error("only the last 14 days of this period are fetched from Prometheus");
         }
         let mut prometheus = Prometheus::new(site, address, [from.max(to - MAX_HISTORY_SECS), to]);
         let of_pods = elsewhere.kubectl_namespace.as_ref().filter(|name| *name != "kube-system");
@@ -126,7 +126,7 @@ impl PrometheusArguments {
         };
         // The name is not shown if there is no such file, since it may be the token itself.
         let text = fs::read_to_string(file).map_err(|error| {
-            format!("cannot read the file of --prometheus-token-file: {}", without_errno(&error))
+            format!("cannot read --prometheus-token-file: {}", without_errno(&error))
         })?;
         let line = text.lines().next().map(str::trim).filter(|line| !line.is_empty());
         let line =

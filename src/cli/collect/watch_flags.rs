@@ -66,6 +66,6 @@ fn end(text: &str) -> Result<End, String> {
     match length.filter(|length| length.as_secs() > 0) {
         Some(length) if length > MAX_DURATION => Err(TOO_LONG.to_owned()),
         Some(length) => Ok(End::After(length)),
-        None => Err("give it like 90m, 12h, 3d or 2027-01-31T06:00Z".to_owned()),
+        None => Err("use a form like 90m, 12h, 3d or 2027-01-31T06:00Z".to_owned()),
     }
 }

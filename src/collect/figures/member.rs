@@ -143,7 +143,7 @@ pub(super) fn open(path: &Path) -> io::Result<(File, u64)> {
     let file = File::options().read(true).custom_flags(flags).open(path)?;
     let metadata = file.metadata()?;
     if !metadata.is_file() {
-        return Err(io::Error::other("it is no plain file"));
+        return Err(io::Error::other("it is not a regular file"));
     }
     Ok((file, metadata.len()))
 }
@@ -174,7 +174,7 @@ fn list_folder(
     kind_of: fn(&str) -> Option<FileKind>,
 ) -> Result<Vec<ListedFile>, NoFigures> {
     let failed = |error: io::Error| {
-        let why = format!("cannot look into {}: {}", folder.display(), without_errno(&error));
+        let why = format!("cannot list {}: {}", folder.display(), without_errno(&error));
         (state_of(&error), why)
     };
     let entries = match fs::read_dir(folder) {

@@ -284,7 +284,7 @@ fn record(runner: &Runner<'_>, step: &Step, reading: &Reading, row: &mut Row) ->
 fn reason(unread: Unread) -> &'static str {
     match unread {
         Unread::Changed => "it changed while it was read",
-        Unread::NoRoom => "there was no room to read it",
+        Unread::NoRoom => "there was not enough space to read it",
         Unread::ByteOrder | Unread::PageSize | Unread::Wrapping => "its format is not supported",
         Unread::Deadline | Unread::ReadError => "it could not be read to its end",
     }

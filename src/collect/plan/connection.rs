@@ -48,13 +48,13 @@ pub(super) struct Connection {
 type TlsFiles = [Option<String>; 3];
 
 /// The reason recorded when etcd requires a client certificate and none was found.
-pub(in crate::collect) const NO_CERTIFICATE: &str = "etcd takes only clients with a certificate, and none for clients was found here: name one with --cert and --key";
+pub(in crate::collect) const NO_CERTIFICATE: &str = "etcd requires a client certificate, and none was found on this host: give one with --cert and --key";
 
 /// The reason recorded when the given certificate is valid only for servers.
-pub(in crate::collect) const SERVER_CERTIFICATE_REASON: &str = "the certificate given with --cert is for servers only, and etcd refuses it: name one for clients with --cert and --key";
+pub(in crate::collect) const SERVER_CERTIFICATE_REASON: &str = "the certificate given with --cert is for servers only, and etcd refuses it: give a client certificate with --cert and --key";
 
 /// The reason recorded when the client port is open but may or may not use TLS.
-pub(in crate::collect) const NO_SCHEME: &str = "something listens on port 2379, and no process or file tells whether with TLS: name it with --endpoints http://127.0.0.1:2379, or with --endpoints https://127.0.0.1:2379, --cacert, --cert and --key";
+pub(in crate::collect) const NO_SCHEME: &str = "something listens on port 2379, but no process or file shows whether it uses TLS: select it with --endpoints http://127.0.0.1:2379, or with --endpoints https://127.0.0.1:2379, --cacert, --cert and --key";
 
 impl Connection {
     /// Detects the connection settings and appends each one, with its source, to `found`.
@@ -409,7 +409,7 @@ impl Host<'_> {
             // crictl does not forward environment variables. Since 3.4, etcdctl defaults to API
             // version 3.
             let not_passed = if has_login {
-                Some(("crictl passes no user name and password on", true))
+                Some(("crictl cannot pass on a user name and password", true))
             } else {
                 is_api2.then_some(("crictl cannot tell etcdctl to use API version 2", false))
             };

@@ -22,10 +22,11 @@ pub(in crate::collect) const NO_DATA_DIR: &str =
     "no data directory was found: name it with --data-dir";
 
 /// The reason recorded for rows that need an etcd process when none was found.
-pub(in crate::collect) const NO_PROCESS: &str = "no etcd process is seen here";
+pub(in crate::collect) const NO_PROCESS: &str = "no etcd process was found on this host";
 
 /// The reason recorded when all etcd processes belong to other clusters.
-pub(in crate::collect) const NO_OWN_PROCESS: &str = "no etcd process of this cluster is seen here";
+pub(in crate::collect) const NO_OWN_PROCESS: &str =
+    "no etcd process of this cluster was found on this host";
 
 /// The reason recorded when the other members cannot be asked for their metrics.
 pub(in crate::collect) const CLOSED_HTTP: &str =
@@ -232,8 +233,9 @@ impl PlanValues for Host<'_> {
                 return self.run_etcdctl(step, action, words);
             }
             "printed" => {
-                step.denied =
-                    Some(format!("this user may not see where process {item} writes its log"));
+                step.denied = Some(format!(
+                    "this user is not allowed to see where process {item} writes its log"
+                ));
                 // Read only regular files: reading a pipe would take data away from its real
                 // reader.
                 let script =

@@ -197,7 +197,7 @@ impl Plan {
     pub fn remote_only() -> Self {
         Self {
             found: vec![
-                "this host: no etcd runs here, so that only the others are asked".to_owned(),
+                "this host: no etcd runs here, so only the other hosts are asked".to_owned(),
             ],
             ..Self::default()
         }
@@ -227,14 +227,14 @@ impl Plan {
         let processes: Vec<String> =
             site.processes.iter().map(|process| process.pid.to_string()).collect();
         found.push(match processes.as_slice() {
-            [] => "etcd: no process is seen".to_owned(),
+            [] => "etcd: no process found".to_owned(),
             pids if site.processes.iter().all(|process| process.is_embedded) => {
                 format!("etcd: within process {}", pids.join(", "))
             }
             pids => format!("etcd: process {}", pids.join(", ")),
         });
         found.extend(others.iter().map(|pid| {
-            format!("process {pid} is left out: it is an etcd of other URLs, of another cluster, or in a network of its own")
+            format!("process {pid} is left out: it serves other URLs, belongs to another cluster, or has its own network namespace")
         }));
         found.extend(
             site.container()

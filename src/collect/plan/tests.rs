@@ -262,7 +262,7 @@ fn a_server_only_certificate_is_not_used_as_a_client_certificate() {
     let alone = plan("--listen-metrics-urls=http://127.0.0.1:2381\0", &options());
     for path in ["http/version.json", "etcdctl/member-list.json"] {
         assert!(
-            describe(&alone, path).contains("name one with --cert and --key"),
+            describe(&alone, path).contains("give one with --cert and --key"),
             "{}",
             describe(&alone, path)
         );

@@ -75,8 +75,8 @@ impl Failure {
     pub(super) fn reason(&self) -> &str {
         match self {
             Self::TooLarge(why) | Self::TooSlow(why) | Self::Other(why) => why,
-            Self::OutOfTime => "the time for asking Prometheus ran out: raise --deadline",
-            Self::Stopped => "the collection was told to stop while it ran",
+            Self::OutOfTime => "time ran out while querying Prometheus: raise --deadline",
+            Self::Stopped => "the collection was stopped while this ran",
         }
     }
 }
@@ -168,7 +168,7 @@ impl Client<'_> {
                 status => return self.read(status, body),
             }
         }
-        Err(Failure::Other("the server redirects in a circle".to_owned()))
+        Err(Failure::Other("the server redirects in a loop".to_owned()))
     }
 
     /// Follows a redirect to the API on the same server. curl does not do it, because some of its
@@ -217,11 +217,11 @@ impl Client<'_> {
                 Failure::of_error(format!("Prometheus answered with an error: {}", self.quoted(&error)))
             }
             (404, None) => Failure::Other(
-                "there is no API of Prometheus at this URL: add its path, as in http://HOST/prometheus".into(),
+                "there is no Prometheus API at this URL: add its path, as in http://HOST/prometheus".into(),
             ),
             (504, None) => Failure::TooSlow(format!("the server answered with HTTP status {status}")),
             (200, None) => Failure::Other(
-                "the answer is cut off, or not from the API of Prometheus: check the URL".into(),
+                "the response is cut off, or not from the Prometheus API: check the URL".into(),
             ),
             (_, None) => Failure::Other(format!("the server answered with HTTP status {status}")),
         })
@@ -273,7 +273,7 @@ impl Client<'_> {
                 let why = failure(status, &line);
                 Err(match (status.code(), &self.address) {
                     (Some(CURL_UNVERIFIED), Address::Url(_)) => Failure::Other(format!(
-                        "the certificate of Prometheus cannot be verified: name its authority with --prometheus-cacert ({line})"
+                        "the certificate of Prometheus cannot be verified: give its CA certificate with --prometheus-cacert ({line})"
                     )),
                     (Some(CURL_TIMEOUT), _) => Failure::TooSlow(why),
                     (_, Address::Url(_)) => Failure::Other(why),

@@ -184,7 +184,7 @@ fn connect(
     }
     let not_asked = |why: &str| {
         Failure::Other(format!(
-            "no Prometheus could be asked through kubectl: name one with --prometheus ({why})"
+            "no Prometheus could be queried through kubectl: choose one with --prometheus ({why})"
         ))
     };
     let mut outcome = Err(not_asked("none was found"));
@@ -232,7 +232,7 @@ impl Files<'_> {
             (Some(failure), _) => (state_of(failure), failure.reason()),
             _ if since.is_none() => (RowState::NotFound, targets::NO_SERIES),
             (None, Some(failure)) => {
-                let why = format!("series of node_exporter are missing: {}", failure.reason());
+                let why = format!("node_exporter series are missing: {}", failure.reason());
                 return Ok(Some((RowState::Skipped, why)));
             }
             (None, None) => return Ok(None),

@@ -18,7 +18,7 @@ const MAX_INSTANCES: usize = 40;
 const CLUSTER_LABELS: [&str; 3] = ["job", "namespace", "cluster"];
 
 /// The reason recorded when Prometheus knows no etcd.
-pub(super) const NO_SERIES: &str = "Prometheus has no series of etcd for this time: see whether etcd is up on its page of targets (kubeadm serves metrics only on 127.0.0.1), and check its retention and --prometheus-selector";
+pub(super) const NO_SERIES: &str = "Prometheus has no etcd series for this period: see whether etcd is up on its Targets page (kubeadm serves metrics only on 127.0.0.1), and check its retention and --prometheus-selector";
 
 /// The instances to ask for, as label matchers.
 #[derive(Debug)]

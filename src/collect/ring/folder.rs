@@ -212,7 +212,7 @@ impl Folder {
     /// Opens a file of the ring. Without `O_NONBLOCK`, opening a named pipe would never return.
     pub(super) fn open_file(&self, name: &str, flags: OFlags) -> io::Result<File> {
         let flags = flags | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
-        let foreign = || io::Error::other(format!("{name} is not a file of the recorder"));
+        let foreign = || io::Error::other(format!("{name} does not belong to the recorder"));
         let fd = match fs::openat(&self.fd, name, flags, Mode::RUSR | Mode::WUSR) {
             Err(Errno::LOOP) => return Err(foreign()),
             opened => opened?,

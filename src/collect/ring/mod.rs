@@ -43,7 +43,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 pub enum RingError {
     /// Another recorder writes to the folder.
     #[error(
-        "a recorder{} already writes to {}",
+        "a recorder{} is already writing to {}",
         pid.map(|pid| format!(" (process {pid})")).unwrap_or_default(),
         escape_path(folder)
     )]
@@ -141,7 +141,7 @@ impl Ring {
         let (reply, closed) = sync_channel(1);
         self.send(Message::Close { now_ms, reply });
         closed.recv_timeout(CLOSE_TIMEOUT).unwrap_or_else(|_| Health {
-            problem: Some("the disk does not answer".to_owned()),
+            problem: Some("the disk is not responding".to_owned()),
             ..self.health()
         })
     }

@@ -78,7 +78,7 @@ impl StateFile {
             Err(Errno::AGAIN | Errno::ACCESS) => return Err(in_use()),
             locked => locked.map_err(|why| folder.error(why))?,
         }
-        let foreign = || io::Error::other(format!("{FILE_NAME} is not a file of the recorder"));
+        let foreign = || io::Error::other(format!("{FILE_NAME} does not belong to the recorder"));
         let state = State::read(&file).ok_or_else(|| folder.error(foreign()))?;
         Ok((Self { file, saved: None }, state))
     }

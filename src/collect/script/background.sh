@@ -12,7 +12,7 @@ in_background() {
   started_rows=$((started_rows + 1))
   if ! mkdir "$shared/$started_rows" || ! echo "$started_rows" >>"$shared/rows"; then unwritable; fi
   help=$shared/$started_rows kind=${path%%/*}
-  left_out 'the collection was told to stop while it ran'
+  left_out 'the collection was stopped while this ran'
   background_row </dev/null >/dev/null &
   help=$shared background="$background $!" pending="$pending $started_rows,$queue,/$path"
 }

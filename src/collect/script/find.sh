@@ -434,7 +434,7 @@ etcd.service
     if [ -z "$data_dir$kept_pids$strangers" ]; then
       briefly "$help/left" left_data
       data_dir=$(head -n 1 "$help/left")
-      if [ -n "$data_dir" ]; then note "data directory: $data_dir (by what is in it: no process, unit or file names it)"; fi
+      if [ -n "$data_dir" ]; then note "data directory: $data_dir (recognized by its contents: no process, unit or file names it)"; fi
     fi
     if [ -z "$data_dir" ]; then usual_dir ''; fi
   fi

@@ -193,7 +193,7 @@ by_etcdctl() {
   shift 2
   if [ $# -gt 1 ]; then asks=yes; else asks=''; fi
   if [ -n "$cri" ] && [ -n "$its_login" ]; then
-    set -- missed 'crictl passes no user name and password on'
+    set -- missed 'crictl cannot pass on a user name and password'
   elif [ "$cri$api" = yes2 ]; then
     set -- skipped 'crictl cannot tell etcdctl to use API version 2'
   elif [ -n "$asks" ] && [ -n "$barred" ] && [ -z "$denied" ]; then
@@ -224,7 +224,7 @@ by_etcdctl() {
 
 # printed PID: reads the file that the process logs to, which this user may not see. A pipe is not read: that would take data from its reader.
 printed() {
-  denial="this user may not see where process $1 writes its log"
+  denial="this user is not allowed to see where process $1 writes its log"
   row run sh -c "f=\$(readlink /proc/$1/fd/2) && [ -f \"\$f\" ] && cat \"\$f\""
 }
 
@@ -255,18 +255,18 @@ finish() {
   } >"$work/manifest.json" || unwritable
   mv "$work" "$place/$bundle" && packed=$place/$bundle || return 4
   if ! program tar; then
-    say "there is no tar: the bundle stays the folder $packed"
+    say "tar is missing: the bundle is left as the folder $packed"
     packed='' help_only=yes
   elif program gzip; then
     seal gzip -c || return 4
   else
-    say 'there is no gzip: the bundle is not compressed'
+    say 'gzip is missing: the bundle is not compressed'
     ending=.tar
     seal cat || return 4
   fi
   if [ "$target" != - ]; then
     say "the bundle: $place/$bundle${help_only:+ (a folder)}${packed:+$ending}"
-    say 'it is an ordinary archive: look into it before you send it. etcd-triage collect --from BUNDLE packs it again as the program does'
+    say 'it is an ordinary archive: review it before you send it. To repack and diagnose it: etcd-triage collect --from BUNDLE'
   fi
   if [ -n "$unread_files" ]; then tell "$unread_files"; fi
   if [ "$missing" -gt 0 ]; then tell "$missing rows are missing; manifest.json says why"; fi
@@ -361,7 +361,7 @@ choose_place() {
       place=${target%/*} bundle=${target##*/}
       if [ "$place" = "$target" ]; then place=.; fi
       bundle=${bundle%.tar.gz}
-      if [ -e "$target" ]; then say "$target exists already: name another file" && exit 2; fi
+      if [ -e "$target" ]; then say "$target already exists: choose another file name" && exit 2; fi
       set -- "$place"
       ;;
     - | '') set -- ${tmp:+"$tmp"} /var/tmp /tmp /dev/shm ;;
@@ -386,7 +386,7 @@ choose_place() {
       bundle=$base
     fi
   done
-  say 'no folder can be written to and has room; name another place with -o, or send the bundle elsewhere: -o - >/mnt/usb/bundle.tar.gz'
+  say 'no folder is writable and has enough space; choose another location with -o, or stream the bundle to another disk: -o - >/mnt/usb/bundle.tar.gz'
   exit 4
 }
 
@@ -434,8 +434,8 @@ main() {
 @LANDMARKS@
 END
   find_processes
-  if [ -n "$kept_pids" ]; then note "etcd: ${embedded:+within }process $(printf '%s' "$kept_pids" | sed 's/,/, /g')"; else note 'etcd: no process is seen'; fi
-  for pid in $strangers; do note "process $pid is left out: it is an etcd of other URLs, of another cluster, or in a network of its own"; done
+  if [ -n "$kept_pids" ]; then note "etcd: ${embedded:+within }process $(printf '%s' "$kept_pids" | sed 's/,/, /g')"; else note 'etcd: no process found'; fi
+  for pid in $strangers; do note "process $pid is left out: it serves other URLs, belongs to another cluster, or has its own network namespace"; done
   if [ -n "$container" ]; then note "container: $container ($engine)"; fi
   find_patroni
   read_files

@@ -56,8 +56,8 @@ pack_ring() {
     now
     if [ -z "$stop" ] && [ "$now" -ge "$deadline_at" ]; then stop=deadline && hurry; fi
     case $stop in
-      signal) left_out 'the collection was told to stop before' ;;
-      deadline) left_out 'the deadline of the collection came before' ;;
+      signal) left_out 'the collection was stopped before this could run' ;;
+      deadline) left_out 'the deadline passed before this could run' ;;
       *) pack_ring_file "$root$ring/$name" ;;
     esac
   done

@@ -17,8 +17,8 @@ row() {
   now
   if [ -z "$stop" ] && [ "$now" -ge "$deadline_at" ]; then stop=deadline && hurry; fi
   case $stop in
-    signal) left_out 'the collection was told to stop before' ;;
-    deadline) left_out 'the deadline of the collection came before' ;;
+    signal) left_out 'the collection was stopped before this could run' ;;
+    deadline) left_out 'the deadline passed before this could run' ;;
     *)
       row_now "$@"
       write_row "$@"
@@ -172,7 +172,7 @@ against() {
       fi
       ;;
     api2)
-      if ! older 3004; then why="API version 2 is asked of etcd before 3.4, and this is ${version_name:-of unknown version}"; fi
+      if ! older 3004; then why="the v2 API is queried only before etcd 3.4, and this is ${version_name:-of unknown version}"; fi
       ;;
     unserved) if [ -n "$has_healthy" ]; then why=@SERVED@; fi ;;
     unlisted) if [ -n "$listed" ]; then why=@LISTED@; fi ;;
@@ -193,7 +193,7 @@ against() {
       elif [ -n "$deep" ]; then
         return
       elif [ -z "$largest_db" ]; then
-        why='the members did not tell how large their databases are'
+        why='the members did not report their database sizes'
       elif [ "$largest_db" -gt @SMALL_DATABASE@ ]; then
         why="a database with $((largest_db / 1048576)) MiB in use is too large to be read as a whole"
       fi
@@ -312,7 +312,7 @@ of_read() {
 of_logs() {
   for name; do
     if [ -e "$root$name" ] && [ ! -f "$root$name" ]; then
-      echo 'it is no plain file' >"$help/said"
+      echo 'it is not a regular file' >"$help/said"
     else
       case $name in *.gz) gzip -dc "$root$name" ;; *) cat "$root$name" && ended "$root$name" ;; esac 2>"$help/said" && continue
     fi
@@ -364,7 +364,7 @@ turned() {
 
 # Exits because the disk is full. No bundle is left.
 unwritable() {
-  say "cannot write $place/$bundle$ending; name another place with -o"
+  say "cannot write $place/$bundle$ending; choose another location with -o"
   exit 4
 }
 
@@ -401,7 +401,7 @@ first_words() {
 
 judge() {
   if [ "$stop" = signal ]; then
-    settle skipped 'the collection was told to stop while it ran'
+    settle skipped 'the collection was stopped while this ran'
     code=''
     return
   elif [ -e "$help/late" ]; then

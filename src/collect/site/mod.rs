@@ -215,8 +215,9 @@ impl Site {
         let left = (is_alone && self.processes.is_empty())
             .then(|| by_hand::data_dir(&self.root))
             .flatten();
-        let left =
-            left.map(|dir| found(&dir, "by what is in it: no process, unit or file names it"));
+        let left = left.map(|dir| {
+            found(&dir, "recognized by its contents: no process, unit or file names it")
+        });
         left.or_else(|| default_dir_with("").map(|dir| found(dir, "the usual place")))
     }
 

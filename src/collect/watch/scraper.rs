@@ -139,7 +139,7 @@ pub(super) fn scrape(commands: &Commands, command: &Command, folder: Option<&Pat
     let mut sample = sample_of_scrape(if ran.code == Some(0) { &ran.output } else { "" }, 0);
     let text = match ran.code {
         Some(0) if sample != Sample::new(0) => Ok(ran.output),
-        Some(0) => Err("the answer has no metrics of etcd".to_owned()),
+        Some(0) => Err("the response has no etcd metrics".to_owned()),
         _ => Err(ran.error),
     };
     sample.set(Signal::Up, i64::from(text.is_ok()));

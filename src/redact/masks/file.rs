@@ -35,10 +35,10 @@ struct Map {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MapError {
     /// The file is not a pseudonym map in a known format.
-    #[error("is no map of pseudonyms: {0}")]
+    #[error("is not a pseudonym map: {0}")]
     InvalidFormat(String),
     /// A pseudonym is malformed or is used for two names.
-    #[error("is no map of pseudonyms: \"{0}\" is none, or stands for two")]
+    #[error("is not a pseudonym map: \"{0}\" is not a pseudonym, or stands for two names")]
     Ambiguous(String),
 }
 

@@ -22,7 +22,7 @@ const REFUSED: &[(MessageId, &str)] = &[
     (emptied::BOOTSTRAPPED, EMPTIED),
     (
         msg::START_DISCOVERY_REGISTERED,
-        "the discovery service knows this name already, but the data directory is empty",
+        "the discovery service already knows this name, but the data directory is empty",
     ),
     (emptied::MEMBER_COUNT, "its initial cluster does not match the members of the cluster"),
     (msg::START_NAMES_TWICE, "two members in its initial cluster have the same name"),
@@ -30,7 +30,7 @@ const REFUSED: &[(MessageId, &str)] = &[
 ];
 /// The start failures that a correct member list fixes.
 const UNEQUAL: &[MessageId] = &[emptied::MEMBER_COUNT, msg::START_NAMES_TWICE];
-const EMPTIED: &str = "its data directory is empty, but the cluster knows this member already";
+const EMPTIED: &str = "its data directory is empty, but the cluster already knows this member";
 /// A member that serves as a cluster of its own, as after a restore on one host.
 const OWN: &str = "own";
 

@@ -74,9 +74,7 @@ fn loss(facts: &Facts) -> Option<(Vec<Evidence>, u64, u64)> {
             .retransmission()
             .filter(|s| s.retransmitted as f64 >= s.sent as f64 * MIN_RETRANSMIT_SHARE)?;
         let line = |quote: Quote| {
-            Evidence::of(quote)
-                .member(machine.host.clone())
-                .note("TCP segments that were sent again")
+            Evidence::of(quote).member(machine.host.clone()).note("retransmitted TCP segments")
         };
         Some((
             segments.quotes.into_iter().map(line).collect(),
@@ -120,9 +118,11 @@ fn by_packet_loss(facts: &Facts) -> Option<FindingBuilder> {
             .filter(|row| row.label("To") == Some(peer))
             .map(|row| member_evidence(facts, by, row.quote()));
         let mut draft = FindingBuilder::from_lines("lossy", rows)?;
-        draft.confirm(sent.quotes.iter().map(|quote| {
-            member_evidence(facts, by, quote).note("TCP segments that were sent again")
-        }));
+        draft.confirm(
+            sent.quotes
+                .iter()
+                .map(|quote| member_evidence(facts, by, quote).note("retransmitted TCP segments")),
+        );
         draft
             .for_members([to])
             .harms(Harm::Slow)

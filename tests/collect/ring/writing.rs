@@ -187,8 +187,8 @@ fn a_folder_or_a_state_file_that_somebody_else_could_have_prepared_is_refused() 
         ("link", "it is a symbolic link"),
         ("link/", "it is a symbolic link"),
         ("shared", "other users can write to it"),
-        ("linked-state", "ring-state.txt is not a file of the recorder"),
-        ("foreign-state", "ring-state.txt is not a file of the recorder"),
+        ("linked-state", "ring-state.txt does not belong to the recorder"),
+        ("foreign-state", "ring-state.txt does not belong to the recorder"),
     ] {
         let error = Ring::open(&path(name), header(), START_MS).unwrap_err().to_string();
         assert!(error.ends_with(why), "{name}: {error}");

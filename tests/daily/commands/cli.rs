@@ -76,7 +76,7 @@ fn a_truncated_bundle_is_reported_on_the_first_page() {
     assert!(!report(&whole).contains("cut off"), "{}", report(&whole));
     let half = report(whole.get(..5000).expect("it is longer"));
     assert!(
-        half.starts_with("OUTAGE: ") && half.contains("the archive is cut off or damaged behind"),
+        half.starts_with("OUTAGE: ") && half.contains("the archive is cut off or damaged after"),
         "{half}"
     );
 }
@@ -197,7 +197,7 @@ fn a_report_never_overwrites_an_input() {
     }
     assert!(
         err(&run(&["analyze", &log, "-o", &same]))
-            .contains("would be overwritten: name another file with -o")
+            .contains("would be overwritten: choose another file with -o")
     );
     for to in [&log, &map] {
         let output = run(&["unmask", &log, "--map", &map, "-o", to]);
@@ -223,7 +223,7 @@ fn an_output_extension_that_does_not_match_the_format_gets_a_hint() {
     };
     assert!(
         stderr("r.html", &[])
-            .ends_with("r.html has plain text: for another format, add --format html\n")
+            .ends_with("r.html will contain plain text: for another format, add --format html\n")
     );
     assert!(stderr("r.json", &[]).contains("--format json"));
     for quiet in [
@@ -259,7 +259,7 @@ fn a_missing_subcommand_gets_a_hint() {
     let output = run(&["Cargo.toml"]);
     assert_eq!(code(&output), 2);
     assert!(
-        err(&output).ends_with("To diagnose Cargo.toml, write: etcd-triage analyze Cargo.toml\n"),
+        err(&output).ends_with("To diagnose Cargo.toml, run: etcd-triage analyze Cargo.toml\n"),
         "{}",
         err(&output)
     );

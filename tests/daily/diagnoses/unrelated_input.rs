@@ -101,7 +101,7 @@ fn binary_input_is_identified_with_advice_on_what_to_send() {
         (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR".to_vec(), "ask for the text"),
         (b"\xff\xd8\xff\xe0\0\x10JFIF".to_vec(), "ask for the text"),
         (b"%PDF-1.7\n".to_vec(), "ask for the text"),
-        (docx, "a document of an office program"),
+        (docx, "an office document"),
     ] {
         let evidence = crate::analysis::read_files(&[("x", &bytes)]);
         let unread: Vec<&str> = evidence.unread.iter().map(|unread| unread.why.as_str()).collect();

@@ -114,8 +114,7 @@ fn at_the_total_limit_the_truncated_entry_is_named_and_the_rest_is_skipped() {
             let cut: Vec<&str> = unread
                 .iter()
                 .filter(|(path, why)| {
-                    path.ends_with(".log")
-                        && why.contains("more than 100000 bytes come out of the input")
+                    path.ends_with(".log") && why.contains("more than 100000 bytes after unpacking")
                 })
                 .map(|(path, _)| path.as_str())
                 .collect();
@@ -126,7 +125,7 @@ fn at_the_total_limit_the_truncated_entry_is_named_and_the_rest_is_skipped() {
             );
             let is_rest_reported = unread
                 .iter()
-                .any(|(_, why)| why.ends_with("come out of the input: the rest was not read"));
+                .any(|(_, why)| why.ends_with("after unpacking: the rest was not read"));
             assert!(is_rest_reported, "{kind}, {threads} threads: {unread:?}");
         }
     }

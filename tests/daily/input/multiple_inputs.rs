@@ -58,7 +58,7 @@ fn bundles_of_two_clusters_are_refused_with_both_ids() {
     };
     assert_ne!(id(&a[0]), id(&b[1]), "the members are others, too");
     assert!(
-        stderr.contains("analyse them apart") && stderr.contains("etcd-triage_etcd-b"),
+        stderr.contains("analyze them separately") && stderr.contains("etcd-triage_etcd-b"),
         "{stderr}"
     );
     let ids: Vec<&str> = stderr

@@ -207,8 +207,8 @@ fn a_nested_ticket_is_read_and_deeper_archives_are_reported_as_unread() {
                 .as_str()
                 .unwrap();
             assert!(
-                why.contains("below 2 archives of the input")
-                    && why.ends_with("give it as an input of its own"),
+                why.contains("below 2 levels of archives")
+                    && why.ends_with("pass it as a separate input"),
                 "{why}"
             );
         }
@@ -273,7 +273,7 @@ fn each_archive_keeps_its_form_its_top_folder_and_its_manifest() {
     let flat = listing.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
         flat.contains(&format!(
-            "{first}/nodes/etcd-a/journal/etcd.log: in the manifest, and not in what was sent"
+            "{first}/nodes/etcd-a/journal/etcd.log: listed in the manifest but missing"
         )),
         "{listing}"
     );
@@ -371,12 +371,9 @@ fn archives_of_two_clusters_are_refused_by_their_names() {
             let id = matching[0].split(':').next().unwrap();
             assert!(u64::from_str_radix(id, 16).is_ok(), "{id} in {stderr}");
         }
+        assert!(stderr.contains("unknown cluster: ") && stderr.contains("/call.tar "), "{stderr}");
         assert!(
-            stderr.contains("of none that shows: ") && stderr.contains("/call.tar "),
-            "{stderr}"
-        );
-        assert!(
-            stderr.contains("give those of one cluster in one call, or all of them with --each; what lies in an archive"),
+            stderr.contains("pass the inputs of one cluster at a time, or all of them with --each; what lies in an archive"),
             "{stderr}"
         );
         assert_listed_by_cluster(&ticket, &[&one, &other]);
@@ -456,7 +453,7 @@ fn a_bundle_twice_under_two_names_counts_once() {
     assert_eq!((&once["id"], &once["input"]["digest"]), (&again["id"], &again["input"]["digest"]));
     assert_eq!(once["coverage"]["artifacts"], again["coverage"]["artifacts"]);
     let unread = again["coverage"]["unread"].to_string();
-    assert_eq!(unread.matches("it holds the same as").count(), 3, "{unread}");
+    assert_eq!(unread.matches("it has the same content as").count(), 3, "{unread}");
 }
 
 #[test]

@@ -348,7 +348,7 @@ fn usage_errors_are_reported_before_anything_runs() {
     for (flags, words) in [
         (vec!["--redact", "everything"], "ips"),
         (vec!["--map", "x.json"], "--redact"),
-        (vec!["--redact", "ips", "--map", &*map], "no map of pseudonyms"),
+        (vec!["--redact", "ips", "--map", &*map], "not a pseudonym map"),
         (vec!["--redact", "ips", "--map", "/nowhere/x.json"], "no folder /nowhere"),
         (vec!["--redact", "ips", "-o", "-"], "--map FILE"),
     ] {

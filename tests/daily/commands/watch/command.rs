@@ -85,7 +85,7 @@ fn a_watch_that_cannot_work_is_refused_at_the_start() {
         (&["--watch", "15d"][..], "at most 14 days"),
         (&["--watch", "2999-01-01T00:00Z"], "at most 14 days"),
         (&["--watch", "2001-01-01T00:00Z"], "has passed"),
-        (&["--watch", "3"], "give it like 90m"),
+        (&["--watch", "3"], "use a form like 90m"),
         (&["--watch", "--ssh", "db-2"], "cannot be used with"),
         (&["--watch", "--kubectl"], "cannot be used with"),
         (&["--watch", "-o", "missing/bundle.zip"], "there is no folder"),

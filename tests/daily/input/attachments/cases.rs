@@ -78,7 +78,7 @@ pub(crate) const CASES: &[Case] = &[
         primary: Some("healthy"),
         diagnosis_contains: &[
             "The evidence shows no current fault, but is not enough to call the cluster healthy.",
-            "a document of an office program",
+            "an office document",
             "\"impact\":\"unknown\"",
         ],
         ..DEFAULTS

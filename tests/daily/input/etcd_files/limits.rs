@@ -104,5 +104,5 @@ fn a_limit_on_the_size_of_files_leaves_a_database_unread_and_does_not_end_the_pr
         .expect("the program can be started");
     let printed = String::from_utf8_lossy(&output.stdout);
     assert_eq!(output.status.code(), Some(3), "{printed}");
-    assert!(printed.contains("there is no room to unpack it"), "{printed}");
+    assert!(printed.contains("there is not enough space to unpack it"), "{printed}");
 }
