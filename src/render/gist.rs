@@ -22,22 +22,25 @@ pub(super) fn gist(line: &str) -> String {
     let line = &journal_message(line).unwrap_or_else(|| line.clone());
     let line = &unescaped_record(line);
     let from_json =
-        || alarm(line).or_else(|| status(line)).or_else(|| hash(line)).or_else(|| structured(line));
-    let summary =
-        || figure(line).or_else(from_json).or_else(|| file(line)).or_else(|| file_system(line));
+        || alarm(line).or_else(|| status(line)).or_else(|| hash(line)).or_else(|| member(line));
+    let summary = || {
+        from_json()
+            .or_else(|| structured(line))
+            .or_else(|| file(line))
+            .or_else(|| file_system(line))
+    };
     let message = summary().unwrap_or_else(|| strip_log_header(line).to_owned());
     let words: Vec<&str> = message.trim_matches(['|', ' ']).split_whitespace().collect();
     words.join(" ")
 }
 
-/// Shortens a line of the figures of one of etcd's files to `kind: name=value …`. The line may be
-/// truncated, so it is not parsed as JSON.
-fn figure(line: &str) -> Option<String> {
-    let (kind, fields) = line.strip_prefix("{\"figure\":\"")?.split_once("\",")?;
-    let has_value = |field: &&str| !field.ends_with(":null") && !field.ends_with(":[]");
-    let fields = fields.strip_suffix('}').unwrap_or(fields).split(",\"").filter(has_value);
-    let fields: Vec<String> = fields.map(|it| it.replace("\":", "=").replace('"', "")).collect();
-    Some(format!("{kind}: {}", fields.join(" ")))
+/// Summarizes a member in etcdctl's JSON as its text output does: id, name and peer URLs.
+fn member(line: &str) -> Option<String> {
+    let id: u64 = value(line, "ID").filter(|_| line.starts_with("{\"ID\":"))?.parse().ok()?;
+    let (urls, _) = line.split_once("\"peerURLs\":[")?.1.split_once(']')?;
+    let name = value(line, "name").map(|name| format!("{name}, ")).unwrap_or_default();
+    let learner = if value(line, "isLearner") == Some("true") { ", learner" } else { "" };
+    Some(format!("{id:x}, {name}{}{learner}", urls.replace('"', "")))
 }
 
 /// Extracts the message from a journal record in JSON, which may be truncated.
@@ -74,7 +77,8 @@ fn alarm(line: &str) -> Option<String> {
     {
         return Some(format!("alarm {}", kind.trim()));
     }
-    let kind = value(line, "alarm").filter(|_| line.starts_with("{\"memberID\""))?;
+    let is_alarm = line.starts_with("{\"memberID\"") || line.starts_with("{\"alarm\"");
+    let kind = value(line, "alarm").filter(|_| is_alarm)?;
     Some(format!(
         "alarm {}",
         ALARMS.iter().find(|(number, _)| *number == kind).map_or(kind, |(_, name)| name)
@@ -320,6 +324,8 @@ mod tests {
             gist(listed),
             "0000000000000001-00000000000004d7.wal (64.0 MB, 2026-12-21 03:01:00)"
         );
+        let member = r#"{"ID":255,"name":"db-1","peerURLs":["http://a:2380"],"clientURLs":[]}"#;
+        assert_eq!(gist(member), "ff, db-1, http://a:2380");
         assert_eq!(gist("|  a   |  b |"), "a | b");
         let hash = r#"{"Endpoint":"http://a","HashKV":{"header":{"member_id":17,"revision":929,"raft_term":3},"hash":1793,"compact_revision":-1}}"#;
         assert_eq!(gist(hash), "hash 1793");

@@ -4,7 +4,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     answer::Answer,
-    fsync,
+    figures, fsync,
     gist::gist,
     instant::{in_sentence, span},
     names::lookup_text,
@@ -44,8 +44,8 @@ pub(super) struct Line {
     pub(super) place: String,
     /// A suffix with the number of repetitions and the other members that have the same line.
     pub(super) tail: String,
-    /// The message without its time, for detecting repetitions.
-    message: String,
+    /// The message without its time and note.
+    pub(super) message: String,
     /// The key by which similar lines are merged; `None` if the line is never merged.
     kind: Option<String>,
     /// Other members that have a similar line.
@@ -288,7 +288,9 @@ pub(super) fn line(
     });
     let summary = summary
         .or_else(|| describe_round_trip(diagnosis, words, shown))
+        .or_else(|| figures::describe(shown, words))
         .or_else(|| size(words, &excerpt))
+        .or_else(|| describe_empty_alarm_list(words, shown))
         .or_else(|| describe_missing_process(words, &excerpt));
     let mut text = summary.clone().unwrap_or_else(|| gist(&excerpt));
     let note = shown.note.as_ref().map(|note| escape(note).to_string());
@@ -452,6 +454,15 @@ fn describe_missing_process(words: &TextWords, excerpt: &str) -> Option<String> 
     let is_head = columns.contains(&"PID")
         && columns.iter().any(|column| ["COMMAND", "CMD"].contains(column));
     is_head.then(|| words.no_process.to_owned())
+}
+
+/// Describes the JSON of `alarm list` without alarms, which is empty or only a header.
+fn describe_empty_alarm_list(words: &TextWords, shown: &Evidence) -> Option<String> {
+    let line = shown.quote.excerpt().raw().trim();
+    let is_header =
+        line.starts_with("{\"header\":{") && line.ends_with("}}") && !line.contains("alarm");
+    let (_, file) = shown.quote.citation().path().rsplit_once('/')?;
+    (file.starts_with("alarm") && (line == "{}" || is_header)).then(|| words.no_alarm.to_owned())
 }
 
 /// Prefixes a message with its time of day, unless it already contains it.

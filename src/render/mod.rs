@@ -10,6 +10,7 @@ mod coming_up;
 mod commands;
 mod contents;
 mod data_dirs;
+mod figures;
 mod fsync;
 mod gist;
 mod history;

@@ -8,7 +8,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{FAINT, Page};
 use crate::{
     diagnosis::Evidence,
-    render::{instant, wrap},
+    render::{figures, instant, wrap},
     text::escape,
 };
 
@@ -60,7 +60,9 @@ impl Page<'_> {
         max_lines: usize,
     ) -> io::Result<()> {
         let in_words = shown.in_words().map(instant::in_sentence);
-        let whole = escape(in_words.as_deref().unwrap_or(shown.quote.excerpt().raw())).to_string();
+        let whole = figures::describe(shown, &self.words.text).unwrap_or_else(|| {
+            escape(in_words.as_deref().unwrap_or(shown.quote.excerpt().raw())).to_string()
+        });
         let words = if max_lines == 1 { from_message(&whole) } else { whole };
         let time = time_beside(shown, &words).map_or_else(String::new, |time| format!("  {time}"));
         let note =
