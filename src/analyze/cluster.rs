@@ -72,17 +72,21 @@ fn time(mark: &Mark) -> Option<Untrusted> {
 }
 
 fn elections(facts: &Facts) -> Vec<ElectionRow> {
+    let terms = facts.terms();
+    let first = terms.iter().find_map(|term| term.mark.when);
     let row = |term: crate::facts::Term| {
+        let elapsed = term.mark.when.zip(first).and_then(|(when, first)| when.difference(&first));
         let (path, line) = path_and_line(&term.mark);
         ElectionRow {
             term: term.term,
             leader: term.member.map_or(term.leader, |at| facts.key(at)),
             time: time(&term.mark),
+            elapsed_us: elapsed.and_then(|elapsed| i64::try_from(elapsed.as_micros()).ok()),
             path,
             line,
         }
     };
-    facts.terms().into_iter().map(row).collect()
+    terms.into_iter().map(row).collect()
 }
 
 fn links(facts: &Facts) -> Vec<LinkRow> {

@@ -38,6 +38,7 @@ pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
         from,
         to,
         is_window_of_series,
+        has_backtick_in_path: evidence.entries.iter().any(|entry| entry.path().contains('`')),
         artifacts: facts.entries,
         gaps: gaps(evidence, words),
         unread: unread(evidence, words),

@@ -77,6 +77,9 @@ pub struct ElectionRow {
     /// the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time: Option<Untrusted>,
+    /// Microseconds since the first dated election, if the two dates can be compared.
+    #[serde(skip)]
+    pub elapsed_us: Option<i64>,
     /// The file that records the election.
     pub path: String,
     /// The line number in that file.

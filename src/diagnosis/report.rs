@@ -437,6 +437,9 @@ pub struct Coverage {
     /// Whether these times are those of series, because no log has a date.
     #[serde(skip)]
     pub is_window_of_series: bool,
+    /// Whether the path of an entry has a backtick, which a sentence in `gaps` may then quote.
+    #[serde(skip)]
+    pub has_backtick_in_path: bool,
     /// Number of entries that were read.
     pub artifacts: u64,
     /// Sentences that describe missing or partly read evidence.

@@ -8,6 +8,7 @@ use std::io::{self, Write};
 
 use super::{
     answer::Answer,
+    backticks::Backticks,
     coming_up::command_of,
     data_dirs::DataDirTable,
     history::{episode_times, pattern_sentence, source_lines},
@@ -40,7 +41,8 @@ const MAX_KEYS: usize = 3;
 /// # Errors
 /// When the output cannot be written.
 pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::Result<()> {
-    let ticket = Ticket { diagnosis, words, answer: Answer::of(diagnosis, words) };
+    let (answer, backticks) = (Answer::of(diagnosis, words), Backticks::of(diagnosis));
+    let ticket = Ticket { diagnosis, words, answer, backticks };
     ticket.summary(out)?;
     ticket.steps(out)?;
     ticket.means(out)?;
@@ -60,20 +62,31 @@ struct Ticket<'a> {
     diagnosis: &'a Diagnosis,
     words: &'a Words,
     answer: Answer<'a>,
+    backticks: Backticks,
 }
 
 impl Ticket<'_> {
+    fn prose(&self, words: &str) -> String {
+        with_code(words, self.backticks)
+    }
+
+    /// Formats a sentence like `Impact: none.` with the part before the colon in bold.
+    fn strong(&self, sentence: &str) -> String {
+        let marks = self.words.marks;
+        match sentence.split_once(marks.colon) {
+            Some((word, rest)) => titled(&plain(word), marks, &self.prose(rest)),
+            None => self.prose(sentence),
+        }
+    }
+
     fn summary(&self, out: &mut dyn Write) -> io::Result<()> {
         let words = &self.words.answer;
         let first = Values::from([
             ("state", self.answer.state().to_owned()),
             ("headline", self.answer.headline()),
         ]);
-        writeln!(out, "## {}\n", prose(&fill(words.first, &first)))?;
-        self.answer
-            .sentences()
-            .iter()
-            .try_for_each(|says| writeln!(out, "- {}", strong(says, self.words.marks)))
+        writeln!(out, "## {}\n", self.prose(&fill(words.first, &first)))?;
+        self.answer.sentences().iter().try_for_each(|says| writeln!(out, "- {}", self.strong(says)))
     }
 
     fn steps(&self, out: &mut dyn Write) -> io::Result<()> {
@@ -103,7 +116,7 @@ impl Ticket<'_> {
             writeln!(out, "\n### {}\n", plain(self.answer.coming_up_title()))?;
         }
         for row in rows {
-            writeln!(out, "- {}", prose(&self.answer.risk_with_step(row)))?;
+            writeln!(out, "- {}", self.prose(&self.answer.risk_with_step(row)))?;
             if let Some(command) = command_of(row) {
                 fenced(out, "  ", "sh", &command_lines(command))?;
             }
@@ -115,7 +128,7 @@ impl Ticket<'_> {
         let Some(changes) = &self.diagnosis.changes else { return Ok(()) };
         writeln!(out, "\n### {}\n", plain(&super::changes::title(changes, self.words)))?;
         let sentences = super::changes::sentences(changes, self.words);
-        sentences.iter().try_for_each(|says| writeln!(out, "- {}", prose(says)))
+        sentences.iter().try_for_each(|says| writeln!(out, "- {}", self.prose(says)))
     }
 
     /// Writes the meaning of the finding, because readers of a ticket or knowledge base cannot run
@@ -123,7 +136,12 @@ impl Ticket<'_> {
     fn means(&self, out: &mut dyn Write) -> io::Result<()> {
         match self.answer.finding().filter(|finding| !finding.means.is_empty()) {
             Some(finding) => {
-                writeln!(out, "\n### {}\n\n{}", plain(self.words.text.means), prose(&finding.means))
+                writeln!(
+                    out,
+                    "\n### {}\n\n{}",
+                    plain(self.words.text.means),
+                    self.prose(&finding.means)
+                )
             }
             None => Ok(()),
         }
@@ -136,7 +154,7 @@ impl Ticket<'_> {
             Risk::Careful => Some("careful"),
             Risk::Dangerous => Some("dangerous"),
         };
-        let step_text = prose(&in_sentence(&step.step));
+        let step_text = self.prose(&in_sentence(&step.step));
         let line = match risk.map(|risk| plain(lookup_text(self.words.text.risks, risk))) {
             Some(risk) => titled(&risk, self.words.marks, &step_text),
             None => step_text,
@@ -191,7 +209,15 @@ impl Ticket<'_> {
             return Ok(());
         }
         writeln!(out, "\n### {}\n", plain(&members.title))?;
-        table(out, &members.head, members.rows.iter().map(|row| row.cells.clone()))?;
+        let has_causes = members.rows.iter().any(|row| !row.causes.is_empty());
+        let with_causes = |cells: &[String], causes: String| -> Vec<String> {
+            cells.iter().cloned().chain(has_causes.then_some(causes)).collect()
+        };
+        let rows = members.rows.iter().map(|row| {
+            let codes: Vec<&str> = row.causes.iter().map(|code| code.as_str()).collect();
+            with_causes(&row.cells, codes.join(self.words.marks.item))
+        });
+        table(out, &with_causes(&members.head, self.words.markdown.diagnosis.to_owned()), rows)?;
         members.notes.iter().try_for_each(|note| writeln!(out, "\n{}", plain(note)))
     }
 
@@ -208,7 +234,7 @@ impl Ticket<'_> {
         let (words, marks) = (self.words, self.words.marks);
         writeln!(out, "\n<details>\n<summary>{}</summary>\n", plain(words.history.title))?;
         for pattern in history.patterns.iter().take(MAX_FOLDED_ITEMS) {
-            writeln!(out, "- {}", strong(&pattern_sentence(pattern, words), marks))?;
+            writeln!(out, "- {}", self.strong(&pattern_sentence(pattern, words)))?;
             for shown in pattern.evidence.iter().take(MOST_LINES) {
                 let line = line(self.diagnosis, &words.text, None, shown);
                 let fact = plain(&wrap::cut(&line.fact, MAX_FACT_COLUMNS));
@@ -255,7 +281,7 @@ impl Ticket<'_> {
                 "- `{}`{}{}{by}",
                 finding.code,
                 self.words.marks.colon,
-                prose(&in_sentence(&finding.says))
+                self.prose(&in_sentence(&finding.says))
             )?;
         }
         self.more(out, others.len())?;
@@ -265,13 +291,13 @@ impl Ticket<'_> {
                 out,
                 "- `{code}`{}{}{between}{}",
                 marks.colon,
-                prose(&in_sentence(why)),
+                self.prose(&in_sentence(why)),
                 plain(how.as_deref().unwrap_or(text.ask))
             )?;
             fenced(out, "  ", "sh", &command_lines(ask))?;
         }
         for gap in gaps.iter().take(MAX_FOLDED_ITEMS) {
-            writeln!(out, "- {}", prose(gap))?;
+            writeln!(out, "- {}", self.prose(gap))?;
         }
         self.more(out, gaps.len())?;
         writeln!(out, "\n</details>")
@@ -296,7 +322,12 @@ impl Ticket<'_> {
             } else {
                 marks.aside(&plain(&item.place))
             };
-            writeln!(out, "{indent}- {}{}{place}", plain(&item.title(marks)), prose(&item.text))?;
+            writeln!(
+                out,
+                "{indent}- {}{}{place}",
+                plain(&item.title(marks)),
+                self.prose(&item.text)
+            )?;
             if let Some(command) = &item.command {
                 fenced(out, &inner, "sh", &command_lines(command))?;
             }
@@ -356,14 +387,6 @@ fn cut(words: &str, max_chars: usize) -> String {
     }
 }
 
-/// Formats a sentence like `Impact: none.` with the part before the colon in bold.
-fn strong(sentence: &str, marks: Marks) -> String {
-    match sentence.split_once(marks.colon) {
-        Some((word, rest)) => titled(&plain(word), marks, &prose(rest)),
-        None => prose(sentence),
-    }
-}
-
 /// Formats a bold title followed by text. A Chinese colon stays outside the bold part, or GitHub
 /// would show the asterisks.
 pub(super) fn titled(title: &str, marks: Marks, text: &str) -> String {
@@ -373,16 +396,11 @@ pub(super) fn titled(title: &str, marks: Marks, text: &str) -> String {
     }
 }
 
-/// Escapes a sentence, but keeps spans between backticks as code.
-fn prose(words: &str) -> String {
+/// Escapes a sentence, but keeps its spans of code.
+fn with_code(words: &str, backticks: Backticks) -> String {
     let words = cut(words, MAX_TEXT_CHARS);
     let (mut out, mut rest) = (String::new(), words.as_str());
-    while let Some((before, behind)) = rest.split_once('`') {
-        let Some((code, after)) =
-            behind.split_once('`').filter(|(code, _)| !code.trim().is_empty())
-        else {
-            break;
-        };
+    while let Some((before, code, after)) = backticks.next_code(rest) {
         out.push_str(&plain(before));
         out.push_str(&format!("`{}`", escape(code)));
         rest = after;
@@ -444,7 +462,10 @@ mod tests {
             [plain("- x"), plain("1. x"), plain("http://a")],
             ["\\- x", "1\\. x", "http\\://a"]
         );
-        assert_eq!(prose("run `a | b_c` *now*, `"), r"run `a | b_c` \*now\*, \`");
+        assert_eq!(
+            with_code("run `a | b_c` *now*, `", Backticks::Code),
+            r"run `a | b_c` \*now\*, \`"
+        );
     }
 
     #[test]

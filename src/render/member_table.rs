@@ -51,6 +51,8 @@ pub(super) struct Row {
     pub(super) cells: Vec<String>,
     /// Whether the member reported unhealthy or did not answer.
     pub(super) is_unhealthy: bool,
+    /// The verdict's active causes that name the member.
+    pub(super) causes: Vec<Code>,
     /// Whether another cell repeats the name, because the member is named after its address or id.
     is_named_twice: bool,
 }
@@ -183,8 +185,22 @@ impl Row {
         };
         let is_named_twice =
             cells.iter().skip(STATE + 1).any(|cell| repeats_name(cell) == Some(true));
-        Self { cells, is_unhealthy: is_unhealthy(row), is_named_twice }
+        Self {
+            cells,
+            is_unhealthy: is_unhealthy(row),
+            causes: causes(diagnosis, row),
+            is_named_twice,
+        }
     }
+}
+
+fn causes(diagnosis: &Diagnosis, row: &MemberRow) -> Vec<Code> {
+    let names_member = |code: &&Code| {
+        let mut active = diagnosis.findings.iter().filter(|f| f.state == State::Active);
+        active.any(|f| f.code == **code && f.members.contains(&row.key))
+    };
+    let verdict = &diagnosis.verdict;
+    verdict.primary.iter().chain(&verdict.also).filter(names_member).copied().collect()
 }
 
 fn name(name: &Untrusted) -> String {

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use super::{escape::Html, style};
 use crate::{
     diagnosis::{CheckResult, Checklist, Diagnosis},
-    render::checklist::Sheet,
+    render::{backticks::Backticks, checklist::Sheet},
     words::Words,
 };
 
@@ -22,7 +22,7 @@ pub fn write(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let (sheet, own) = (Sheet::of(diagnosis, checklist, words), &words.checklist);
-    let mut html = Html::default();
+    let mut html = Html::new(Backticks::of(diagnosis));
     html.tag("<!DOCTYPE html>\n<html lang=\"").text(words.html.lang);
     html.tag("\">\n<head>\n<meta charset=\"utf-8\">\n");
     html.tag("<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; ");

@@ -3,7 +3,10 @@
 
 use std::fmt::Write as _;
 
-use crate::{render::units::grouped, text::escape};
+use crate::{
+    render::{backticks::Backticks, units::grouped},
+    text::escape,
+};
 
 /// Maximum number of characters shown of one piece of text. The cited file has the rest.
 const MAX_TEXT_CHARS: usize = 4000;
@@ -12,12 +15,16 @@ const MAX_TEXT_CHARS: usize = 4000;
 const MAX_PATH_BREAKS: usize = 32;
 
 /// A page that is being written.
-#[derive(Default)]
 pub(super) struct Html {
     out: String,
+    backticks: Backticks,
 }
 
 impl Html {
+    pub(super) fn new(backticks: Backticks) -> Self {
+        Self { out: String::new(), backticks }
+    }
+
     /// Appends markup. It cannot contain text from a bundle, which is never `'static`.
     pub(super) fn tag(&mut self, tag: &'static str) -> &mut Self {
         self.out.push_str(tag);
@@ -56,11 +63,7 @@ impl Html {
     /// Appends a sentence, rendering spans between backticks as code.
     pub(super) fn prose(&mut self, words: &str) -> &mut Self {
         let mut rest = words;
-        while let Some((before, behind)) = rest.split_once('`') {
-            let Some((code, after)) = behind.split_once('`').filter(|(code, _)| !code.is_empty())
-            else {
-                break;
-            };
+        while let Some((before, code, after)) = self.backticks.next_code(rest) {
             self.text(before).tag("<code>").text(code).tag("</code>");
             rest = after;
         }
@@ -113,7 +116,7 @@ mod tests {
     use super::*;
 
     fn rendered(write: impl Fn(&mut Html)) -> String {
-        let mut html = Html::default();
+        let mut html = Html::new(Backticks::Code);
         write(&mut html);
         html.into_string()
     }

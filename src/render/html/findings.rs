@@ -1,17 +1,13 @@
 //! Renders the findings: each cause with its evidence, steps and checks, and its consequences
 //! folded below.
 
-use super::{Html, Report, lookup_text, severity_name, state_name, to_the_second};
+use super::{Html, Report, lookup_text, quotes, severity_name, state_name, time_of_moment};
 use crate::{
-    diagnosis::{Code, Evidence, Finding, Moment, Risk, Severity, State, Step, tree},
+    diagnosis::{Code, Finding, Risk, Severity, State, Step, tree},
     render::{commands, instant::in_sentence},
     text::Untrusted,
     words::{Values, fill},
 };
-
-/// The number of quotes visible without unfolding, for an active and for a recovered finding.
-const VISIBLE_QUOTES: usize = 4;
-const VISIBLE_PAST_QUOTES: usize = 2;
 
 /// The section in which a top-level finding is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -66,7 +62,7 @@ fn detailed(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&
     }
     meta(html, report, finding);
     html.element("<h4>", report.words.evidence, "</h4>\n");
-    quotes_of(html, report, finding);
+    quotes::of_finding(html, report, finding);
     // The steps of the finding that the verdict names are already in the answer.
     if !finding.steps.is_empty()
         && !report.answer.finding().is_some_and(|named| std::ptr::eq(named, finding))
@@ -111,7 +107,7 @@ fn brief(html: &mut Html, report: &Report<'_>, finding: &Finding) {
     heading(html, report, finding);
     html.tag("<p class=\"says\">").prose(&in_sentence(&finding.says)).tag("</p>\n");
     meta(html, report, finding);
-    quotes_of(html, report, finding);
+    quotes::of_finding(html, report, finding);
     html.tag("</article>\n");
 }
 
@@ -150,10 +146,10 @@ fn meta(html: &mut Html, report: &Report<'_>, finding: &Finding) {
     if !finding.members.is_empty() {
         parts.push(finding.members.iter().map(shown).collect::<Vec<_>>().join(", "));
     }
-    let moment =
-        |m: &Moment| m.at.map_or_else(|| shown(&m.as_read), |at| to_the_second(&at.to_string()));
-    let (first, last) =
-        (finding.first_seen.as_ref().map(moment), finding.last_seen.as_ref().map(moment));
+    let (first, last) = (
+        finding.first_seen.as_ref().map(time_of_moment),
+        finding.last_seen.as_ref().map(time_of_moment),
+    );
     if let Some(from) = first.clone().or(last.clone()) {
         let to = last.filter(|to| *to != from);
         let sentence = if to.is_some() { report.words.seen } else { report.words.seen_once };
@@ -257,67 +253,4 @@ pub(super) fn command(html: &mut Html, command: &str) {
     for line in commands::lines(command) {
         html.element("<pre class=\"command\"><code>", line, "</code></pre>");
     }
-}
-
-fn quotes_of(html: &mut Html, report: &Report<'_>, finding: &Finding) {
-    let visible =
-        if finding.state == State::Recovered { VISIBLE_PAST_QUOTES } else { VISIBLE_QUOTES };
-    folded(html, report, &finding.evidence, visible);
-}
-
-/// Writes quotes, folding all but the first few.
-pub(super) fn quotes(html: &mut Html, report: &Report<'_>, evidence: &[Evidence]) {
-    folded(html, report, evidence, VISIBLE_QUOTES);
-}
-
-fn folded(html: &mut Html, report: &Report<'_>, evidence: &[Evidence], visible: usize) {
-    // A single extra quote takes no more space than its fold would.
-    let (visible, more) = if evidence.len() <= visible + 1 {
-        (evidence, [].as_slice())
-    } else {
-        evidence.split_at(visible)
-    };
-    list(html, visible);
-    if !more.is_empty() {
-        let title =
-            fill(report.words.more_evidence, &Values::from([("n", more.len().to_string())]));
-        html.element("<details class=\"more\"><summary>", &title, "</summary>\n");
-        list(html, more);
-        html.tag("</details>\n");
-    }
-}
-
-fn list(html: &mut Html, evidence: &[Evidence]) {
-    if evidence.is_empty() {
-        return;
-    }
-    html.tag("<ul class=\"quotes\">\n");
-    evidence.iter().for_each(|shown| quote(html, shown));
-    html.tag("</ul>\n");
-}
-
-fn quote(html: &mut Html, shown: &Evidence) {
-    let place = shown.quote.citation();
-    match shown.in_words() {
-        Some(note) => html.tag("<li><p class=\"reading\">").prose(&in_sentence(note)).tag("</p>"),
-        None => html.element("<li><pre class=\"quote\">", shown.quote.excerpt().raw(), "</pre>"),
-    };
-    html.tag("<p class=\"place\"><span class=\"path\">");
-    html.path(place.path())
-        .tag("</span>:<span class=\"line\">")
-        .text(&place.line().to_string())
-        .tag("</span>");
-    let when = shown.when.as_ref().map(|m| {
-        m.at.map_or_else(|| m.as_read.escaped().to_string(), |at| to_the_second(&at.to_string()))
-    });
-    if let Some(when) = when {
-        html.element(" · <span class=\"time\">", &when, "</span>");
-    }
-    if let Some(member) = &shown.member {
-        html.tag(" · ").text(member.raw());
-    }
-    if let Some(note) = shown.note.as_ref().filter(|_| shown.in_words().is_none()) {
-        html.tag(" · <em>").prose(note).tag("</em>");
-    }
-    html.tag("</p></li>\n");
 }

@@ -29,11 +29,9 @@ const DECADES: f64 = 5.0;
 /// The diagnosis's name for the window since etcd started.
 const SINCE_START: &str = "since start";
 
-pub(super) fn legend(html: &mut Html, report: &Report<'_>) {
+fn legend(html: &mut Html, report: &Report<'_>, all: &[&Measurement]) {
     let words = &report.all.charts;
-    let is_drawn = |is_past: bool| {
-        report.diagnosis.measurements.iter().any(|m| (m.window == SINCE_START) == is_past)
-    };
+    let is_drawn = |is_past: bool| all.iter().any(|m| (m.window == SINCE_START) == is_past);
     html.tag("<ul class=\"legend\">\n");
     if is_drawn(true) {
         html.element("<li><span class=\"swatch past\"></span> ", words.past, "</li>\n");
@@ -45,9 +43,9 @@ pub(super) fn legend(html: &mut Html, report: &Report<'_>) {
 }
 
 pub(super) fn group(html: &mut Html, report: &Report<'_>, kind: &Kind, all: &[&Measurement]) {
-    html.element("<h3>", kind.title, "</h3>\n<p class=\"note\">")
-        .prose(kind.note)
-        .tag("</p>\n<div class=\"plots\">\n");
+    html.element("<h3>", kind.title, "</h3>\n<p class=\"note\">").prose(kind.note).tag("</p>\n");
+    legend(html, report, all);
+    html.tag("<div class=\"plots\">\n");
     let bounds = bounds(all);
     for windows in figures(all) {
         let member = windows.first().and_then(|m| m.member.as_ref());

@@ -1,8 +1,8 @@
 //! Renders the measurements: disk histograms, round trips and database sizes.
 
-use super::{Html, Report, histogram, matrix, sizes};
+use super::{Html, KeyChart, Report, histogram, matrix, sizes};
 use crate::{
-    diagnosis::{Diagnosis, Measurement},
+    diagnosis::Measurement,
     render::{
         member_table::member_p99,
         units::{bucket, seconds},
@@ -14,11 +14,20 @@ use crate::{
 /// Maximum number of characters shown of a name.
 const MAX_NAME_CHARS: usize = 80;
 
-/// Whether there is anything to show.
-pub(super) fn has_any(diagnosis: &Diagnosis) -> bool {
-    !diagnosis.measurements.is_empty()
-        || !diagnosis.round_trips.is_empty()
-        || sizes::has_any(diagnosis)
+/// Whether there is anything to show beside the key chart.
+pub(super) fn has_any(report: &Report<'_>) -> bool {
+    let mut all = report.diagnosis.measurements.iter();
+    all.any(|it| it.member.is_some() || report.key_chart != Some(KeyChart::Histograms(it.name)))
+        || has_round_trips(report)
+        || has_sizes(report)
+}
+
+fn has_round_trips(report: &Report<'_>) -> bool {
+    !report.diagnosis.round_trips.is_empty() && report.key_chart != Some(KeyChart::RoundTrips)
+}
+
+fn has_sizes(report: &Report<'_>) -> bool {
+    sizes::has_any(report.diagnosis) && report.key_chart != Some(KeyChart::Sizes)
 }
 
 /// A histogram metric with its thresholds.
@@ -45,9 +54,9 @@ pub(super) const RECOMMENDED_COMMIT_SECS: f64 = 0.025;
 const FSYNC_ALERT_SECS: f64 = 0.5;
 const COMMIT_ALERT_SECS: f64 = 0.25;
 
-pub(super) fn section(html: &mut Html, report: &Report<'_>) {
+fn kinds(report: &Report<'_>) -> [Kind; 2] {
     let words = &report.all.charts;
-    let kinds = [
+    [
         Kind {
             metric: "wal_fsync",
             title: words.fsync,
@@ -62,23 +71,41 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
             recommended: RECOMMENDED_COMMIT_SECS,
             alert: COMMIT_ALERT_SECS,
         },
-    ];
-    let all = &report.diagnosis.measurements;
-    if !all.is_empty() {
-        p99_table(html, report, &kinds);
-        histogram::legend(html, report);
-    }
+    ]
+}
+
+pub(super) fn section(html: &mut Html, report: &Report<'_>) {
+    let kinds = kinds(report);
+    p99_table(html, report, &kinds);
     for kind in &kinds {
-        let of_kind: Vec<&Measurement> = all.iter().filter(|m| m.name == kind.metric).collect();
-        if !of_kind.is_empty() {
-            histogram::group(html, report, kind, &of_kind);
+        if report.key_chart != Some(KeyChart::Histograms(kind.metric)) {
+            histograms(html, report, kind);
         }
     }
-    if !report.diagnosis.round_trips.is_empty() {
+    if has_round_trips(report) {
         matrix::draw(html, report);
     }
-    if sizes::has_any(report.diagnosis) {
+    if has_sizes(report) {
         sizes::draw(html, report);
+    }
+}
+
+/// Draws the histograms of the metric that the diagnosis calls `metric`.
+pub(super) fn histograms_of(html: &mut Html, report: &Report<'_>, metric: &str) {
+    if let Some(kind) = kinds(report).iter().find(|kind| kind.metric == metric) {
+        histograms(html, report, kind);
+    }
+}
+
+/// Draws a chart for each member. Those of the cause come first, since a phone shows only one.
+fn histograms(html: &mut Html, report: &Report<'_>, kind: &Kind) {
+    let all = report.diagnosis.measurements.iter();
+    let mut of_kind: Vec<&Measurement> = all.filter(|it| it.name == kind.metric).collect();
+    if let Some(cause) = report.answer.finding().filter(|_| report.answer.has_cause()) {
+        of_kind.sort_by_key(|it| it.member.as_ref().is_none_or(|key| !cause.members.contains(key)));
+    }
+    if !of_kind.is_empty() {
+        histogram::group(html, report, kind, &of_kind);
     }
 }
 

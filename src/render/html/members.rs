@@ -1,6 +1,6 @@
 //! Renders the member table, the cluster summary, the open questions and the coverage.
 
-use super::{Html, Report, findings, lookup_text, to_the_second};
+use super::{Html, Report, findings, lookup_text, to_the_second, verdict};
 use crate::{
     diagnosis::{Gap, Impact},
     render::{cluster, instant::in_sentence, member_table::MemberTable},
@@ -25,7 +25,11 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     html.tag("</tr></thead>\n<tbody>\n");
     let state = table.state_column();
     for row in &table.rows {
-        html.tag("<tr>");
+        if row.causes.is_empty() {
+            html.tag("<tr>");
+        } else {
+            html.tag("<tr class=\"blamed ").tag(verdict::tone(report)).tag("\">");
+        }
         for (cell, at) in row.cells.iter().zip(0..) {
             let (open, close) = match at {
                 0 => ("<th scope=\"row\">", "</th>"),
@@ -34,7 +38,11 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
                 }
                 _ => ("<td>", "</td>"),
             };
-            html.element(open, if cell.is_empty() { report.words.unknown } else { cell }, close);
+            html.element(open, if cell.is_empty() { report.words.unknown } else { cell }, "");
+            for code in row.causes.iter().filter(|_| at == 0) {
+                html.element(" <code class=\"mark severity\">", code.as_str(), "</code>");
+            }
+            html.tag(close);
         }
         html.tag("</tr>\n");
     }

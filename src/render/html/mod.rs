@@ -12,28 +12,32 @@ mod escape;
 mod findings;
 mod histogram;
 mod history;
+mod key_chart;
 mod lanes;
 mod matrix;
 mod measured;
 mod members;
 mod page;
+mod quotes;
 mod scale;
 mod shapes;
 mod sizes;
 mod style;
+mod terms;
 mod timeline;
 mod verdict;
 mod why;
 
 use std::io::{self, Write};
 
-use self::escape::Html;
+use self::{escape::Html, key_chart::KeyChart};
 use super::{
     answer::Answer,
+    instant::readable,
     names::{lookup_text, severity_name, state_name},
 };
 use crate::{
-    diagnosis::Diagnosis,
+    diagnosis::{Diagnosis, Moment},
     words::{HtmlWords, TextWords, Words},
 };
 
@@ -43,7 +47,9 @@ use crate::{
 /// When the output cannot be written.
 pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::Result<()> {
     let answer = Answer::of(diagnosis, words);
-    let report = Report { diagnosis, answer, all: words, words: &words.html, text: &words.text };
+    let key_chart = KeyChart::of(&answer);
+    let report =
+        Report { diagnosis, answer, key_chart, all: words, words: &words.html, text: &words.text };
     out.write_all(page::render(&report).as_bytes())
 }
 
@@ -51,6 +57,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
 struct Report<'a> {
     diagnosis: &'a Diagnosis,
     answer: Answer<'a>,
+    key_chart: Option<KeyChart>,
     all: &'a Words,
     words: &'a HtmlWords,
     text: &'a TextWords,
@@ -60,6 +67,12 @@ struct Report<'a> {
 /// unchanged.
 fn to_the_second(time: &str) -> String {
     to_the_digits(time, 0)
+}
+
+/// Formats the time of a line to the second. Without year or zone, it keeps the form of the log.
+fn time_of_moment(moment: &Moment) -> String {
+    let as_read = || readable(&moment.as_read.escaped().to_string());
+    moment.at.map_or_else(as_read, |at| to_the_second(&at.to_string()))
 }
 
 /// Formats an RFC 3339 time to the millisecond.

@@ -2,12 +2,17 @@
 //! in order.
 
 use super::{
-    Report, escape::Html, findings, findings::Group, history, measured, members, style, timeline,
-    verdict, why,
+    Report,
+    escape::Html,
+    findings,
+    findings::Group,
+    history,
+    key_chart::{self, KeyChart},
+    measured, members, style, timeline, verdict, why,
 };
 use crate::{
     diagnosis::Code,
-    render::lines::evidence_title,
+    render::{backticks::Backticks, lines::evidence_title},
     words::{Values, fill},
 };
 
@@ -16,7 +21,7 @@ const LAST_LINE_COLUMNS: usize = 160;
 
 /// Renders the page. Equal diagnoses give identical bytes.
 pub(super) fn render(report: &Report<'_>) -> String {
-    let mut html = Html::default();
+    let mut html = Html::new(Backticks::of(report.diagnosis));
     head(&mut html, report);
     // The charts stand beside the other sections, so the page is wider.
     let is_wide = report.diagnosis.charts.is_some();
@@ -28,13 +33,10 @@ pub(super) fn render(report: &Report<'_>) -> String {
     why::section(&mut html, report);
     let sections = sections(report);
     contents(&mut html, report, &sections);
+    let (first, rest) = sections.split_at(usize::from(report.key_chart.is_some()));
+    first.iter().for_each(|section| section.render(&mut html, report));
     history::section(&mut html, report);
-    for section in &sections {
-        html.tag(section.body);
-        html.tag("\">\n<h2>").text(section.title).tag("</h2>\n");
-        (section.write)(&mut html, report);
-        html.tag("</section>\n");
-    }
+    rest.iter().for_each(|section| section.render(&mut html, report));
     html.tag("</main>\n");
     footer(&mut html, report);
     html.tag(if is_wide { "</div>\n" } else { "" }).tag("</body>\n</html>\n");
@@ -97,13 +99,29 @@ struct Section {
     write: fn(&mut Html, &Report<'_>),
 }
 
-/// Returns the non-empty sections in order.
+impl Section {
+    fn render(&self, html: &mut Html, report: &Report<'_>) {
+        html.tag(self.body).element("\">\n<h2>", self.title, "</h2>\n");
+        (self.write)(html, report);
+        html.tag("</section>\n");
+    }
+}
+
+/// Returns the non-empty sections in order. The one with the key chart is the first.
 fn sections(report: &Report<'_>) -> Vec<Section> {
     let (diagnosis, text) = (report.diagnosis, report.text);
     let mut out = Vec::new();
     let mut add = |is_there: bool, body, link, title, write| {
         out.extend(is_there.then_some(Section { body, link, title, write }));
     };
+    let is_timeline_first = report.key_chart == Some(KeyChart::Timeline);
+    add(
+        report.key_chart.is_some() && !is_timeline_first,
+        "<section id=\"key-chart\" class=\"key-chart",
+        "#key-chart",
+        report.words.key_chart,
+        key_chart::section,
+    );
     let has = |group| !findings::of_group(&diagnosis.findings, group).is_empty();
     add(
         has(Group::Cause),
@@ -149,7 +167,7 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         report.all.timeline.title,
         timeline::section,
     );
-    let measured = measured::has_any(diagnosis);
+    let measured = measured::has_any(report);
     add(
         measured,
         "<section id=\"measured\" class=\"measured",
@@ -181,6 +199,9 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         text.coverage,
         members::coverage,
     );
+    if is_timeline_first {
+        out.sort_by_key(|section| section.link != "#timeline");
+    }
     out
 }
 

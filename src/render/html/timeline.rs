@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 
-use super::{Html, Report, lanes, lookup_text, scale::Scale, to_the_millisecond};
+use super::{Html, KeyChart, Report, lanes, lookup_text, scale::Scale, terms, to_the_millisecond};
 use crate::{
     diagnosis::{Diagnosis, Event, Finding, State},
     text::Untrusted,
@@ -54,6 +54,9 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     html.tag("</tr></thead>\n<tbody>\n");
     events.iter().for_each(|event| row(html, report, event, has_codes));
     html.tag("</tbody></table></div></details>\n");
+    if report.key_chart != Some(KeyChart::Terms) {
+        terms::draw(html, report);
+    }
 }
 
 fn picture(diagnosis: &Diagnosis) -> Option<Picture<'_>> {

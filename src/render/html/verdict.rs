@@ -1,7 +1,7 @@
 //! Renders the answer (problem, impact, certainty and next steps) and the reasons for a healthy
 //! verdict.
 
-use super::{Html, Report, findings};
+use super::{Html, Report, findings, quotes};
 use crate::{
     diagnosis::Weight,
     render::{answer::Tone, coming_up::command_of, fsync},
@@ -21,7 +21,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         .tag("</span> ");
     html.prose(&answer.headline()).tag("</h1>\n");
     answer.sentences().iter().for_each(|says| labelled_sentence(html, says));
-    answer.client_rows().for_each(|row| findings::quotes(html, report, &row.evidence));
+    answer.client_rows().for_each(|row| quotes::write(html, report, &row.evidence));
     fsync_share(html, report);
     let steps = answer.steps();
     if !steps.is_empty() {
@@ -113,7 +113,7 @@ pub(super) fn grounds(html: &mut Html, report: &Report<'_>) {
             html.element(" <span class=\"mark\">", report.text.support, "</span>");
         }
         html.tag("</summary>\n");
-        findings::quotes(html, report, &ground.evidence);
+        quotes::write(html, report, &ground.evidence);
         html.tag("</details>\n");
     }
     html.tag("</div>\n");

@@ -4,12 +4,12 @@
 mod axes;
 mod plot;
 mod strips;
-mod symbols;
+pub(super) mod symbols;
 
 use jiff::Timestamp;
 
 use self::{axes::ValueAxis, plot::Frame};
-use super::{Html, Report, findings};
+use super::{Html, Report, quotes};
 use crate::{
     diagnosis::{ChartView, Charts, History, MsRange, Quantity, TimeSpan},
     render::{
@@ -120,7 +120,7 @@ fn patterns(html: &mut Html, report: &Report<'_>, history: &History) {
     for pattern in &history.patterns {
         html.element("<h3>", &strips::name(report, pattern), "</h3>\n<p>");
         html.prose(&pattern_sentence(pattern, report.all)).tag("</p>\n");
-        findings::quotes(html, report, &pattern.evidence);
+        quotes::write(html, report, &pattern.evidence);
         let (title, times) = episode_times(pattern, report.all);
         if !times.is_empty() {
             html.element("<details><summary>", &title, "</summary>\n");

@@ -22,14 +22,14 @@ pub(super) fn class(member: usize) -> &'static str {
 }
 
 /// Draws a member's shape at a point of a chart.
-pub(super) fn draw(html: &mut Html, member: usize, at: Point) {
+pub(in crate::render::html) fn draw(html: &mut Html, member: usize, at: Point) {
     let (class, shape) = symbol(member);
     html.tag("<svg class=\"symbol ").tag(class).tag("\" x=\"").number(at.0).tag("%\" y=\"");
     html.number(at.1).tag("\">").tag(shape).tag("</svg>");
 }
 
 /// Writes a piece of a member's line with its shape, for use in text.
-pub(super) fn key(html: &mut Html, member: usize) {
+pub(in crate::render::html) fn key(html: &mut Html, member: usize) {
     let (class, shape) = symbol(member);
     html.tag("<svg class=\"symbol key ").tag(class);
     html.tag("\" width=\"22\" height=\"12\" viewBox=\"-11 -6 22 12\" aria-hidden=\"true\">");

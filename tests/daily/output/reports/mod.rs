@@ -3,6 +3,7 @@
 
 pub(super) mod history;
 mod markup;
+mod proof;
 
 use etcd_triage::{diagnosis::Diagnosis, render, words::EN};
 
