@@ -151,7 +151,11 @@ impl Planner {
     /// each time.
     fn add_member_by_member(&mut self, steps: &[Planned], context: StepContext<'_>) {
         if self.others.is_empty() {
-            self.add(steps, StepContext { members: &[], cluster: &[], ..context }, false);
+            // "Its host" would be taken for that of the member whose data is kept.
+            let mut values = context.values.clone();
+            values.insert("members", context.words.procedure.joining_host.to_owned());
+            let context = StepContext { members: &[], cluster: &[], values: &values, ..context };
+            self.add(steps, context, false);
         }
         let mut cluster = context.members.to_vec();
         for at in self.others.clone() {

@@ -31,6 +31,15 @@ fn assert_in_order(text: &str, parts: &[&str]) {
 }
 
 #[test]
+fn without_evidence_the_steps_for_other_members_cannot_be_taken_for_the_survivor() {
+    let procedure = Procedure::named("recover-from-member").unwrap();
+    let page = analyze::procedure(procedure, None, Choice::default(), &EN).unwrap();
+    let renames_old_data = |step: &&str| step.contains("empty data directory");
+    let step = page.lines().rfind(renames_old_data).unwrap();
+    assert!(step.contains(EN.procedure.joining_host), "{step}");
+}
+
+#[test]
 fn a_member_is_removed_by_its_listed_id_after_the_others_have_shown_a_quorum() {
     let evidence = cluster(3, 1, "3.5.30");
     let steps = analyze::judge(&evidence, &EN).findings.remove(0).steps;
