@@ -146,6 +146,7 @@ impl Manual<'_> {
             blocks.push(format!("{}{}{names}", title("Alerts", words), words.marks.colon));
         }
         blocks.extend(self.verdict());
+        blocks.extend(self.cause());
         // Nobody should repair a fault that is not proved, or that is over.
         let before_steps = match self.shown() {
             Some(Shown::Unproved | Shown::Absent) => "Confirm",
@@ -161,8 +162,10 @@ impl Manual<'_> {
                 continue;
             };
             let text = self.section(name, body, is_set_up);
+            let is_over = name == "Do" && self.shown() == Some(Shown::Over);
+            let heading = if is_over { words.manual.steps_if_back } else { title(name, words) };
             if !text.trim().is_empty() {
-                blocks.push(format!("## {}\n\n{}", title(name, words), text.trim_matches('\n')));
+                blocks.push(format!("## {heading}\n\n{}", text.trim_matches('\n')));
             }
             is_set_up |= name == "Do"
                 && self.analysis.is_some_and(|it| it.steps.iter().any(|step| step.is_setup));
@@ -197,6 +200,12 @@ impl Manual<'_> {
         };
         let says = self.finding().map(|finding| ("says", finding.says.clone()));
         Some(fill(sentence, &Values::from_iter(says)))
+    }
+
+    /// Returns the paragraph that leads from a symptom to the page of its cause.
+    fn cause(&self) -> Option<String> {
+        let code = self.finding()?.explained_by?.to_string();
+        Some(fill(self.context.words.manual.caused_by, &Values::from([("code", code)])))
     }
 
     fn section(&self, name: &str, body: &str, is_set_up: bool) -> String {

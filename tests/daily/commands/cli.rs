@@ -483,6 +483,17 @@ fn explain_says_whether_the_evidence_shows_the_diagnosis() {
 }
 
 #[test]
+fn explain_leads_from_a_symptom_to_its_cause_and_tells_a_fault_that_is_over() {
+    let input = "fixtures/kubectl-logs-permission-3.4.23";
+    let symptom = out(&run(&["explain", "member.down", input]));
+    let (top, _) = symptom.split_once("\n## ").unwrap();
+    assert!(top.contains(&format!("`etcd-triage explain config.permission {input}`")), "{top}");
+    let over = out(&run(&["explain", "quorum.lost", "fixtures/live-outage-that-is-over-3.5.30"]));
+    let (_, below) = over.split_once("## What to do when it is over\n").unwrap();
+    assert!(below.contains("## What to do if it comes back\n"), "{over}");
+}
+
+#[test]
 fn reports_for_people_pass_their_inputs_on_to_explain() {
     let input = "fixtures/lab-snap-corrupt-3.5.1";
     let passes_on = |format: &str| {
