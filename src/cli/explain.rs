@@ -1,7 +1,7 @@
 //! `explain`: prints the page of a diagnosis or a procedure. Given evidence, it fills in the
 //! commands so that they can be pasted.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::{Exit, analyze::inputs, confined, output::Output, processors::processors, progress};
 use crate::{
@@ -63,6 +63,12 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
             )));
         }
         (None, Some(rule)) => rule_page(rule, arguments, words, output)?,
+        (None, None) if Path::new(&arguments.code).exists() => {
+            return Err(output.usage_error(format!(
+                "{} is an input: put a code before it; `etcd-triage analyze` finds the code",
+                crate::text::escape(&arguments.code)
+            )));
+        }
         (None, None) => return Err(output.usage_error(unknown_code_message(&arguments.code))),
     };
     let mut page = with_arguments(page.trim_end(), &arguments.inputs, arguments.platform);
@@ -201,7 +207,10 @@ fn unknown_code_message(code: &str) -> String {
     if VERDICTS.contains(&code) {
         return format!("{name} is not a diagnosis; `etcd-triage analyze -v` shows its evidence");
     }
-    let near = similar_names(code);
+    let (by_name, by_text) = (similar_names(code), codes_that_mention(code));
+    // Several words are more likely a message of etcd than a name.
+    let is_message = code.contains(' ') && !by_text.is_empty();
+    let near = if by_name.is_empty() || is_message { by_text } else { by_name };
     if near.is_empty() {
         return format!("unknown diagnosis {name}; `etcd-triage rules` lists them all");
     }
@@ -224,6 +233,16 @@ fn similar_names(given: &str) -> Vec<&'static str> {
     let most = names.iter().map(shared).max().unwrap_or_default();
     names.retain(|name| most > 0 && shared(name) == most);
     names
+}
+
+/// Returns the codes whose explanation has this text, such as `NOSPACE`. A text that many of them
+/// have is no help.
+fn codes_that_mention(text: &str) -> Vec<&'static str> {
+    const MAX_CODES: usize = 5;
+    let text = text.to_lowercase();
+    let rules = RULES.iter().filter(|rule| rule.page().means.to_lowercase().contains(&text));
+    let codes: Vec<&str> = rules.map(|rule| rule.code.as_str()).collect();
+    if codes.len() > MAX_CODES { Vec::new() } else { codes }
 }
 
 /// Splits `disk.slow-fsync` or `etcdNoLeader` into lowercase words, without `etcd`.
@@ -265,7 +284,10 @@ mod tests {
         assert_eq!(similar_names("replace_member"), ["replace-member"]);
         assert_eq!(similar_names("etcdNoLeadr"), ["etcdNoLeader"]);
         assert_eq!(similar_names("quota"), ["db.quota-exceeded", "db.quota-near", "free-quota"]);
-        assert!(similar_names("").is_empty());
+        assert!(similar_names("").is_empty() && codes_that_mention("").is_empty());
+        for message in ["NOSPACE", "database space exceeded"] {
+            assert!(unknown_code_message(message).contains("db.quota-exceeded"), "{message}");
+        }
     }
 
     #[test]
