@@ -379,6 +379,3 @@ pub fn with_endpoints_variable(text: &str) -> String {
     }
     out
 }
-
-#[cfg(test)]
-mod tests;

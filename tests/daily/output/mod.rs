@@ -10,5 +10,6 @@ mod printed_procedures;
 mod procedures;
 mod report;
 mod reports;
+mod rule_pages;
 mod schema;
 mod wording;

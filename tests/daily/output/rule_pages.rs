@@ -1,16 +1,20 @@
 //! Checks the rendered pages of all diagnoses and procedures.
 
-use super::*;
-use crate::{
-    bundle::Source,
-    facts::Known,
-    platform::{PLAIN, Platform},
-    rules::{RULES, find, procedures::PROCEDURES},
+use std::collections::BTreeSet;
+
+use etcd_triage::{
+    diagnosis::Step,
+    facts::Facts,
+    rules::{
+        PageEvidence, RULES, find, numbered, procedures::PROCEDURES, question,
+        with_endpoints_variable,
+    },
     words::{EN, ZH},
 };
 
-/// Returns the text between each pair of braces that could be a placeholder, up to the end of its
-/// name.
+use crate::analysis::read_files;
+
+/// Returns the names of the placeholders in a text.
 fn placeholder_names(text: &str) -> impl Iterator<Item = &str> {
     text.match_indices('{').filter_map(|(at, _)| {
         let (before, inside) = (text.get(..at)?, text.get(at + 1..)?);
@@ -23,15 +27,15 @@ fn placeholder_names(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns what is wrong with a page that was rendered from `source`.
-fn faults(page: &str, source: &str, context: &StepContext<'_>) -> Vec<String> {
+fn faults(page: &str, source: &str, facts: &Facts) -> Vec<String> {
     let mut faults: Vec<String> = placeholder_names(page).map(|it| format!("{{{it}}}")).collect();
     let marks = ["[if ", "[on ", "[each ", "[part ", "[no ", "[check]", "[change]", "[inline]"];
     let marks = marks.into_iter().chain(["[careful]", "[dangerous]"]);
     faults.extend(marks.filter(|mark| page.contains(mark)).map(str::to_owned));
-    let lines = page.lines().filter(|line| !line.starts_with(COMMAND_INDENT));
+    let lines = page.lines().filter(|line| !line.starts_with(' '));
     let sentences: String = lines.flat_map(|line| line.split('`').step_by(2)).collect();
-    let names = placeholder_names(source).filter(|name| context.has_command(name));
-    let commands = names.filter_map(|name| context.in_shell(name, 0));
+    let names: BTreeSet<&str> = placeholder_names(source).collect();
+    let commands = names.iter().map(|name| question(facts, None, &format!("{{{name}}}"), &EN));
     faults.extend(commands.filter(|command| {
         command.contains(' ') && sentences.contains(command) && !source.contains(command)
     }));
@@ -40,23 +44,23 @@ fn faults(page: &str, source: &str, context: &StepContext<'_>) -> Vec<String> {
 
 #[test]
 fn no_sentence_gets_a_command_and_no_template_shows() {
-    let others = ["kubeadm", "k3s", "talos"].map(|id| Platform::of_id(id).unwrap());
-    for platform in others.into_iter().chain([&PLAIN]) {
-        let quote = Source::new("etcd.log").line(1, platform.id).quote();
-        let facts = Facts { platform: Some(Known { value: platform, quote }), ..Facts::default() };
-        let (read, values) =
-            (PageEvidence { facts: &facts, members: &[], is_outage: false }, Values::new());
+    for (platform, sign) in [
+        (None, "nothing\n"),
+        (Some("k3s"), "[INFO]  systemd: Creating service file /etc/systemd/system/k3s.service\n"),
+        (Some("kubeadm"), "kube-system   etcd-node-1   1/1   Running\n"),
+    ] {
+        let text = format!("{sign}\npanic: tocommit(170018) is out of range [lastIndex(0)]\n");
+        let facts = read_files(&[("issue.txt", &text)]).facts;
+        assert_eq!(facts.platform.as_ref().map(|known| known.value.id), platform);
+        let read = PageEvidence { facts: &facts, members: &[], is_outage: false };
         for words in [&EN, &ZH] {
-            let context = read.step_context(&values, words);
             let check = |name: &str, page: &str, source: &str| {
-                let faults = faults(page, source, &context);
-                assert!(faults.is_empty(), "{name} on {}: {faults:?} in\n{page}", platform.id);
+                let faults = faults(page, source, &facts);
+                assert!(faults.is_empty(), "{name} on {platform:?}: {faults:?} in\n{page}");
             };
             for rule in RULES {
-                let steps = rule.steps_for(read, words);
-                let analysis = PageAnalysis { finding: None, steps: &steps, prepare: &|_, _| () };
-                let mut page = rule.manual_of(read, analysis, words);
-                if platform.id == PLAIN.id {
+                let mut page = numbered(&rule.steps_for(read, words), words);
+                if platform.is_none() {
                     page.extend([rule.manual(words), rule.sentences(words), rule.summary(words)]);
                 }
                 check(rule.code.as_str(), &page, rule.words_in(words));
@@ -73,9 +77,7 @@ fn no_sentence_gets_a_command_and_no_template_shows() {
 
 #[test]
 fn the_check_notices_a_command_in_a_sentence_and_a_template() {
-    let (facts, values) = (Facts::default(), Values::new());
-    let context = StepContext::of_cluster(&facts, &values, false, &EN);
-    let faults = |page| faults(page, "Valid from {start}.", &context);
+    let faults = |page| faults(page, "Valid from {start}.", &Facts::default());
     assert_eq!(faults("Valid from systemctl start etcd."), ["systemctl start etcd"]);
     assert_eq!(faults("1. [if early] Valid from {start|then}."), ["{start}", "[if "]);
     assert!(faults("Run `systemctl start etcd; echo ${x}`.").is_empty());
@@ -93,9 +95,9 @@ fn every_page_begins_with_its_meaning_and_its_steps() {
         let page = rule.manual(&EN);
         let headings: Vec<&str> = page.lines().filter_map(|it| it.strip_prefix("## ")).collect();
         assert_eq!(headings[..2], ["What it means", "What to do"], "{page}");
-        assert!(!headings.contains(&title("Says", &EN)), "{page}");
-        let known = |name: &str| ["", "Says"].contains(&name) || ORDER.contains(&name);
-        assert!(sections(rule.words()).iter().all(|(name, _)| known(name)), "{}", rule.code);
+        assert!(!headings.contains(&"What reports say"), "{page}");
+        let in_source = rule.words().lines().filter(|line| line.starts_with("## ")).count();
+        assert_eq!(headings.len(), in_source - 1, "only the sentences are left out of\n{page}");
     }
 }
 
