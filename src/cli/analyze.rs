@@ -6,6 +6,7 @@ use std::{
 };
 
 use clap::ValueEnum;
+use serde::{Deserialize, Serialize};
 
 use super::{
     Exit, confined, each, explain, limits, output::Output, processors::processors, progress,
@@ -21,16 +22,35 @@ use crate::{
     words::{EN, Words},
 };
 
+/// The arguments that exclude `--from`. Those that exclude `--each` are repeated, because clap drops
+/// the need for `--each` when one of them is given.
+const NOT_WITH_FROM: [&str; 10] = [
+    "inputs",
+    "format",
+    "verbose",
+    "quiet",
+    "width",
+    "knowledge",
+    "why",
+    "before",
+    "checklist",
+    "upgrade_to",
+];
+
 /// What to analyse, and how to tell it.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// Evidence from one cluster: folders, archives (.tar, .tar.gz, .tar.xz, .tar.zst, .tar.bz2,
     /// .zip), text files, snapshots, db files or data directories; - for standard input
-    #[arg(required = true, value_name = "INPUT")]
+    #[arg(required_unless_present = "from", value_name = "INPUT")]
     inputs: Vec<PathBuf>,
     /// Analyse each input on its own, and print one line of JSON for each
     #[arg(long, conflicts_with_all = ["format", "verbose", "quiet", "width", "knowledge"])]
     each: bool,
+    /// With --each, read the names of the inputs from this file, separated by newlines or NUL; -
+    /// for standard input
+    #[arg(long, value_name = "FILE", requires = "each", conflicts_with_all = NOT_WITH_FROM)]
+    from: Option<PathBuf>,
     /// Output format [default: text]
     #[arg(long, value_enum)]
     format: Option<Format>,
@@ -89,7 +109,7 @@ enum Format {
 }
 
 /// From which severity on a diagnosis ends the program with 1.
-#[derive(Clone, Copy, Debug, ValueEnum)]
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, ValueEnum)]
 pub(super) enum FailOn {
     Info,
     Warning,
@@ -143,29 +163,25 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     if all_inputs.iter().filter(|input| matches!(input, Input::Stdin)).count() > 1 {
         return Err(output.usage_error("standard input (-) can be used only once"));
     }
+    if arguments.each {
+        let arguments = each::Arguments {
+            inputs: &arguments.inputs,
+            list: arguments.from.as_deref(),
+            output: arguments.output.as_deref(),
+            fail_on: arguments.fail_on,
+            confined: arguments.confined,
+        };
+        return each::run(&arguments, words, output);
+    }
     let knowledge =
         knowledge(arguments.knowledge.as_deref()).map_err(|error| output.usage_error(error))?;
-    // Create no output file if an input is missing. With `--each`, a missing input still gets its
-    // line.
-    let will_write_report =
-        arguments.each || paths.iter().all(|path| path.as_os_str() == "-" || path.exists());
+    // Create no output file if an input is missing.
+    let will_write_report = paths.iter().all(|path| path.as_os_str() == "-" || path.exists());
     let read: Vec<&Path> = paths.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
     let to = output.open(arguments.output.as_deref().filter(|_| will_write_report), &read)?;
     let limits = limits::with_spool();
     arguments.confined.enter(&paths, arguments.verbose, output)?;
-    // With `--each`, the inputs are read in parallel, so each gets a share of the processors.
-    let threads =
-        if arguments.each { (processors() / inputs.len().max(1)).max(1) } else { processors() };
-    let limits = Limits { threads, ..limits };
-    if arguments.each {
-        let mut exit = Exit::Ok;
-        output.data_to(to, |out| {
-            let run = || each::run(&inputs, arguments.fail_on, &limits, &EN, out);
-            exit = progress::watch(&limits.meter, &inputs, output, &words.shell, run)?;
-            Ok(())
-        })?;
-        return Ok(exit);
-    }
+    let limits = Limits { threads: processors(), ..limits };
     let format = arguments.format.unwrap_or(Format::Text);
     // JSON is read by programs, so it is always in English.
     let report_words = if matches!(format, Format::Json) { &EN } else { words };

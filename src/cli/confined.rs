@@ -2,11 +2,13 @@
 
 use std::path::PathBuf;
 
+use serde::{Deserialize, Serialize};
+
 use super::{Exit, output::Output};
 use crate::sandbox::confine;
 
 /// Whether the sandbox must hold.
-#[derive(Debug, clap::Args)]
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, clap::Args)]
 pub(super) struct Confined {
     /// Exit with 2 before reading anything unless the kernel can block all access to the network,
     /// other programs and other files
@@ -15,6 +17,10 @@ pub(super) struct Confined {
 }
 
 impl Confined {
+    pub(super) fn is_required(self) -> bool {
+        self.require_sandbox
+    }
+
     /// Confines the process. Afterwards it can read only the given paths and files that are already
     /// open.
     pub(super) fn enter(

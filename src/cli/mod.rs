@@ -96,7 +96,7 @@ enum Command {
     /// can also be a pasted terminal session or another tool's support bundle.
     // The second usage line shows users who pipe their input that they need the `-`.
     #[command(
-        override_usage = "etcd-triage analyze [OPTIONS] <INPUT>...\n       COMMAND | etcd-triage analyze -"
+        override_usage = "etcd-triage analyze [OPTIONS] <INPUT>...\n       COMMAND | etcd-triage analyze -\n       etcd-triage analyze --each --from <FILE>"
     )]
     Analyze(analyze::Arguments),
     /// Collect evidence from this host into a bundle, and diagnose it
@@ -145,6 +145,9 @@ fn parse_arguments() -> Result<Arguments, clap::Error> {
 
 /// Runs the command line.
 pub fn main() -> ExitCode {
+    if let Some(exit) = each::worker::run_if_requested() {
+        return exit.into();
+    }
     let arguments = match parse_arguments() {
         Ok(arguments) => arguments,
         Err(error) => {

@@ -13,11 +13,13 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use serde::{Deserialize, Serialize};
+
 use crate::analyze::{BEGINNING, is_report};
 
 /// Identifies a file by device and inode, which are the same under all of its names.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Identity {
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+pub(super) struct Identity {
     device: u64,
     inode: u64,
 }
@@ -42,12 +44,31 @@ pub(super) fn is_input(output: &Path, read: &[&Path]) -> bool {
     })
 }
 
-/// Whether a file begins like a report of this program.
+/// Whether the file at `output` has content other than a report of this program.
+pub(super) fn has_data(output: &Path) -> bool {
+    fs::metadata(output).is_ok_and(|file| file.is_file() && file.len() > 0)
+        && !is_earlier_report(output)
+}
+
+/// Returns the identity of the output file, or else of stdout.
+pub(super) fn destination(output: Option<&Path>) -> Option<Identity> {
+    let file = output.map_or_else(|| rustix::fs::fstat(io::stdout()), rustix::fs::stat).ok()?;
+    Some(Identity { device: file.st_dev, inode: file.st_ino })
+}
+
+/// Whether `path` is a regular file with this identity.
+pub(super) fn is_same(path: &Path, file: Option<Identity>) -> bool {
+    fs::metadata(path).is_ok_and(|it| it.is_file() && Some(Identity::from_metadata(&it)) == file)
+}
+
+/// Whether a file begins like a report of this program, or like the lines of `--each`.
 fn is_earlier_report(output: &Path) -> bool {
     let mut beginning = Vec::new();
     let read = fs::File::open(output)
         .and_then(|file| file.take(BEGINNING as u64).read_to_end(&mut beginning));
-    read.is_ok() && is_report(&String::from_utf8_lossy(&beginning))
+    let beginning = String::from_utf8_lossy(&beginning);
+    let is_lines = beginning.starts_with("{\"given\":\"") && beginning.contains("\",\"exit\":");
+    read.is_ok() && (is_lines || is_report(&beginning))
 }
 
 /// Returns the identity of stdin, which can be a file: `analyze - <c.log -o c.log`.

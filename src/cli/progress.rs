@@ -53,13 +53,39 @@ pub(super) fn watch<T>(
         return work();
     }
     let total = inputs.iter().map(Input::bytes).sum();
+    show(&|elapsed| line(meter.bytes(), total, elapsed, words), output, work)
+}
+
+/// Like [`watch`], but shows the number of finished inputs.
+pub(super) fn count<T>(
+    done: &(dyn Fn() -> usize + Sync),
+    output: &Output,
+    words: &ShellWords,
+    work: impl FnOnce() -> T,
+) -> T {
+    if !io::stderr().is_terminal() {
+        return work();
+    }
+    let line = |elapsed| {
+        let values = Values::from([("n", done().to_string())]);
+        (elapsed >= INITIAL_DELAY).then(|| fill(words.inputs_done, &values))
+    };
+    show(&line, output, work)
+}
+
+/// Runs `work`, and keeps the line for the elapsed time on stderr until it ends.
+fn show<T>(
+    line: &(dyn Fn(Duration) -> Option<String> + Sync),
+    output: &Output,
+    work: impl FnOnce() -> T,
+) -> T {
     let start = Instant::now();
     let (done, wait) = mpsc::channel::<()>();
     thread::scope(|scope| {
         scope.spawn(move || {
             let mut is_shown = false;
             while wait.recv_timeout(REFRESH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                let Some(line) = line(meter.bytes(), total, start.elapsed(), words) else {
+                let Some(line) = line(start.elapsed()) else {
                     continue;
                 };
                 output.write_stderr(&format!("{ERASE}{line}"));

@@ -31,6 +31,7 @@ use crate::{
     words::{Words, fill},
 };
 
+pub(crate) use checks::version_known_bug::running_releases;
 pub use fill::{
     command_for_placeholder, endpoints_to_query, etcdctl, hosts_of, pods_of_etcd, question,
     usual_path,

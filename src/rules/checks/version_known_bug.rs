@@ -447,6 +447,11 @@ fn note(running: &[Running], variant: &'static str, all: &[&Defect]) -> Option<F
     Some(draft)
 }
 
+/// Returns the releases that the members run, the oldest first.
+pub(crate) fn running_releases(facts: &Facts) -> BTreeSet<Release> {
+    running(facts).into_iter().map(|(release, ..)| release).collect()
+}
+
 /// Returns the releases that members report in their status, latest start or metrics, with the
 /// evidence.
 fn running(facts: &Facts) -> Vec<Running> {
