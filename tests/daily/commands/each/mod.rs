@@ -3,21 +3,65 @@
 #![expect(clippy::disallowed_methods, reason = "the program is run on files that are made here")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
 
+mod failures;
+mod fields;
+mod list;
+mod queries;
+
 use std::{
     fs,
-    process::{Command, Output},
+    io::{BufRead, BufReader, Lines},
+    path::Path,
+    process::{Child, ChildStdout, Command, Output, Stdio},
 };
 
 use serde_json::Value;
 
 use crate::program;
 
+/// A log that gives the diagnosis `wal.missing`.
+const NO_WAL: &str =
+    "2026-11-22 10:00:01.000000 C | etcdserver: open wal error: wal: file not found\n";
+
+/// Returns a terminal in which openssl printed the end of etcd's server certificate.
+fn certificate_until(date: &str) -> String {
+    format!(
+        "$ date -u\nThu Jan  8 10:00:00 UTC 2026\n\
+         $ openssl x509 -noout -subject -enddate -in /etc/etcd/server.crt\n\
+         subject=CN = etcd-server\nnotAfter={date} GMT\n"
+    )
+}
+
+fn command(folder: &Path, arguments: &[&str]) -> Command {
+    let mut command = Command::new(fs::canonicalize(program::program()).unwrap());
+    command.current_dir(folder).env("LC_ALL", "C").args(["analyze", "--each"]).args(arguments);
+    command
+}
+
+/// Starts the program with a pipe as its standard input, and returns its lines as they come.
+fn start(folder: &Path, arguments: &[&str]) -> (Child, Lines<BufReader<ChildStdout>>) {
+    let mut command = command(folder, arguments);
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let lines = BufReader::new(child.stdout.take().unwrap()).lines();
+    (child, lines)
+}
+
+fn next_line(lines: &mut Lines<BufReader<ChildStdout>>) -> Value {
+    serde_json::from_str(&lines.next().unwrap().unwrap()).unwrap()
+}
+
+/// Returns the text at a JSON pointer of each line, or an empty text.
+fn column<'l>(lines: &'l [Value], pointer: &str) -> Vec<&'l str> {
+    let text = |line: &'l Value| line.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
+    lines.iter().map(text).collect()
+}
+
 fn analyze_each(arguments: &[&str]) -> (Option<i32>, Vec<Value>, Output) {
-    let output = Command::new(program::program())
-        .args(["analyze", "--each"])
-        .args(arguments)
-        .output()
-        .unwrap();
+    analyze_in(Path::new("."), arguments)
+}
+
+fn analyze_in(folder: &Path, arguments: &[&str]) -> (Option<i32>, Vec<Value>, Output) {
+    let output = command(folder, arguments).output().unwrap();
     let lines = String::from_utf8_lossy(&output.stdout)
         .lines()
         .map(|line| serde_json::from_str(line).unwrap())
