@@ -85,7 +85,8 @@ impl<'a> Process<'a> {
         let message = String::from_utf8_lossy(&message);
         // Rust's advice about backtraces does not apply to a worker.
         let lines = message.lines().filter(|line| !line.is_empty() && !line.starts_with("note: "));
-        let parts: Vec<&str> = lines.chain([status.as_str()]).collect();
+        let mut parts = vec![lines.collect::<Vec<_>>().join(" "), status];
+        parts.retain(|part| !part.is_empty());
         Failure::Crashed(escape(&parts.join("; ")).to_string())
     }
 }

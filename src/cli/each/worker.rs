@@ -66,6 +66,8 @@ impl Settings {
         command.arg(MARKER).arg(serde_json::to_string(self).unwrap_or_default()).args(names);
         // An input such as /dev/stdin must not consume the list.
         command.stdin(if self.is_listed { Stdio::null() } else { Stdio::inherit() });
+        // The error line of a crash has room only for the message.
+        command.env_remove("RUST_BACKTRACE");
         command
     }
 }
