@@ -145,7 +145,11 @@ fn a_few_logged_lists_are_reported_if_the_traffic_shows_that_they_go_on() {
     };
     let diagnosis = sending(700).diagnose();
     let says = &finding(&diagnosis, "load.expensive-requests").says;
-    assert!(says.contains("of /registry/events again") && says.contains("700.0 MB"), "{says}");
+    assert!(
+        says.contains("repeatedly read large lists of /registry/events")
+            && says.contains("700.0 MB"),
+        "{says}"
+    );
     let quiet = sending(5).diagnose();
     assert!(quiet.findings.iter().all(|it| it.code.as_str() != "load.expensive-requests"));
 }
