@@ -68,7 +68,7 @@ fn a_member_with_data_needs_more_than_the_right_token() {
     ];
     let rename_steps = |diagnosis: &Diagnosis| {
         let steps = diagnosis.findings.iter().flat_map(|finding| &finding.steps);
-        steps.filter(|step| step.step.contains("Rename the data directory")).count()
+        steps.filter(|step| step.step.contains("Rename its data directory")).count()
     };
     assert_eq!(rename_steps(&diagnose_files(&files)), 0);
     files.push(("nodes/db-3/etcd.log", refusal.to_owned()));
