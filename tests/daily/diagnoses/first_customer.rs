@@ -106,7 +106,7 @@ fn an_empty_grep_is_support_but_not_proof() {
 fn the_advice_is_to_investigate_the_restart_and_names_the_missing_evidence() {
     let diagnosis = pasted();
     let finding = &diagnosis.findings[0];
-    assert!(finding.means.starts_with("etcd prints this line only when it"));
+    assert!(finding.means.starts_with("etcd cannot start without its"));
     assert!(finding.steps[0].step.contains("find out why etcd was restarted at that time"));
     assert!(
         finding.steps.iter().any(|s| s.step.starts_with("Check the WAL files"))
@@ -148,7 +148,7 @@ fn every_format_and_language_shows_the_share_of_fast_fsyncs_and_asks_about_the_n
         (
             &EN,
             "99.95 % of WAL fsyncs within 8 ms (292001 of 292136)",
-            "Check the network at that minute",
+            "Check the network at that time",
         ),
         (&ZH, "99.95% 的 WAL fsync 不超过 8 ms（292001 / 292136）", "那一分钟的网络"),
     ] {
