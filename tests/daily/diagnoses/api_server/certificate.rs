@@ -51,13 +51,13 @@ fn each_fault_is_named_as_the_api_servers_and_renewal_is_the_first_step() {
         (
             verified("error 26 at 0 depth lookup: unsuitable certificate purpose"),
             "tls.bad-cert",
-            "is not issued for client use",
+            "was not issued for client use",
         ),
     ] {
         let diagnosis = bundle.running(false).diagnose();
         let found = finding(&diagnosis, code);
         assert_eq!((primary(&diagnosis), found.impact), (code, Impact::Degraded));
-        let sentence = format!("Kubernetes API server on m1 shows to etcd {words}");
+        let sentence = format!("Kubernetes API server on m1 presents to etcd {words}");
         assert!(found.says.contains(&sentence) && found.members.is_empty(), "{}", found.says);
         assert_eq!(commands(found)[0], RENEW);
         assert!(!commands(found).concat().contains("^etcd$"), "{:?}", commands(found));
