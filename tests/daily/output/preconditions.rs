@@ -98,11 +98,10 @@ fn on_every_platform_a_replacement_begins_with_the_open_checks() {
         let choice = Choice { member: Some("db-1"), platform };
         let page = analyze::procedure(procedure, Some(&evidence), choice, &EN).unwrap();
         let before = page.split("(careful)").next().unwrap().split("(dangerous)").next().unwrap();
-        for words in ["does not show which members", "restore-backup", "have a quorum without db-1"]
-        {
+        for words in ["this is the only member", "restore-backup", "have a quorum without db-1"] {
             assert!(before.contains(words), "{words}:\n{page}");
         }
-        assert_eq!(before.contains("prints the unit of etcd"), platform.is_none(), "{page}");
+        assert_eq!(before.contains("prints etcd's systemd unit"), platform.is_none(), "{page}");
     }
 }
 
