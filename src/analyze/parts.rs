@@ -248,7 +248,8 @@ impl Parts {
             });
             let hint = match parts.iter().any(|part| part.archive.is_some()) {
                 true => {
-                    "pass the inputs of one cluster at a time, or all of them with --each; unpack an archive first if it mixes clusters"
+                    "pass the inputs of one cluster at a time, or all of them with --each; unpack \
+                     an archive first if it mixes clusters"
                 }
                 false => "pass the inputs of one cluster at a time, or all of them with --each",
             };

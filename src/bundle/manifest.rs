@@ -249,7 +249,8 @@ impl RowState {
 pub enum ManifestError {
     /// The manifest has a newer major version.
     #[error(
-        "has bundle format {found}, and this version reads up to {MAJOR}: use an etcd-triage that supports format {found}"
+        "has bundle format {found}, and this version reads up to {MAJOR}: use an etcd-triage that \
+         supports format {found}"
     )]
     Newer {
         /// The format's number, like `2.0`.

@@ -436,7 +436,8 @@ fn read_single_file<T>(
     if is_html_document(&head) {
         walk.unread(
             "input",
-            "an HTML page: the site may have sent its login page instead of the file; download it again",
+            "an HTML page: the site may have sent its login page instead of the file; download it \
+             again",
         );
     }
     walk.single_file(name, &mut stream, bytes);

@@ -41,7 +41,8 @@ impl Confined {
         if self.require_sandbox && !confinement.is_complete() {
             let lacks = output.listed(&confinement.unavailable);
             return Err(output.usage_error(format!(
-                "--require-sandbox: this kernel cannot fully confine the process, so nothing was read: {lacks}"
+                "--require-sandbox: this kernel cannot fully confine the process, so nothing was \
+                 read: {lacks}"
             )));
         }
         Ok(())

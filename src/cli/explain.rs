@@ -28,7 +28,7 @@ pub(super) struct Arguments {
     /// Evidence for filling in the commands: folders, archives or text files; - for standard input
     #[arg(value_name = "INPUT")]
     inputs: Vec<PathBuf>,
-    /// Also print the sentences that reports can have, and the test cases of the diagnosis
+    /// Also print the sentences that reports use for this diagnosis, and its test cases
     #[arg(long)]
     cases: bool,
     /// The member to run the procedure on: its name, host or ID

@@ -106,7 +106,8 @@ fn first_with_free_space(
     });
     place.ok_or_else(|| {
         PlaceError::NoSpace(format!(
-            "neither the current folder nor a temporary folder is writable and has enough space; {NO_SPACE_HINT}"
+            "neither the current folder nor a temporary folder is writable and has enough space; \
+             {NO_SPACE_HINT}"
         ))
     })
 }

@@ -128,7 +128,8 @@ impl Window {
         let read = |text: &str| match seconds_or_offset(text) {
             Some(time) => Ok(absolute(time, now)),
             None => Err(format!(
-                "{text:?} is not a valid time for Prometheus: use a form like -3d or 2018-08-28T09:36:01+08:00"
+                "{text:?} is not a valid time for Prometheus: use a form like -3d or \
+                 2018-08-28T09:36:01+08:00"
             )),
         };
         let to = read(self.until.as_deref().unwrap_or("now"))?.min(now.as_second());

@@ -156,8 +156,8 @@ fn only_a_redirect_within_the_server_is_followed() {
 fn every_failure_ends_with_a_bundle_and_a_reason_in_both_languages() {
     for (first, english, chinese) in [
         ("say '401 ' ''", "failed: Prometheus needs a login", "需要认证"),
-        ("say '404 ' 'not found'", "failed: there is no API", "请补上路径"),
-        ("say '200 ' '<html>'", "failed: the answer is cut off", "应答不完整"),
+        ("say '404 ' 'not found'", "failed: there is no Prometheus API", "请补上路径"),
+        ("say '200 ' '<html>'", "failed: the response is cut off", "应答不完整"),
         (
             r#"say '200 ' '{"status":"success","data":[]}'"#,
             "not found: Prometheus has no",
@@ -223,7 +223,7 @@ fn a_cluster_without_a_prometheus_lacks_nothing() {
     let site = site("say '' '{\"items\":[]}'");
     site.tool("kubectl", PROMETHEUS);
     collect(&site, &["--kubectl"]);
-    assert!(outcomes(&site)[0].starts_with("skipped: no Prometheus could be asked"));
+    assert!(outcomes(&site)[0].starts_with("skipped: no Prometheus could be queried"));
     site.take();
     collect(&site, &["--kubectl", "--no-prometheus"]);
     assert_eq!(outcomes(&site), Vec::<String>::new());

@@ -27,10 +27,12 @@ impl fmt::Display for Mismatch {
             Self::Twice(name) => write!(f, "--before {name}: the same bundle is given twice"),
             Self::Undated(name) => write!(
                 f,
-                "--before {name}: it has no timestamp with a year and time zone, so it cannot be compared"
+                "--before {name}: it has no timestamp with a year and time zone, so it cannot be \
+                 compared"
             ),
             Self::NewUndated => f.write_str(
-                "--before: the new input has no timestamp with a year and time zone, so it cannot be compared",
+                "--before: the new input has no timestamp with a year and time zone, so it cannot \
+                 be compared",
             ),
             Self::OtherCluster(name, old, new) => write!(
                 f,

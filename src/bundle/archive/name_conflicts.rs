@@ -46,7 +46,8 @@ pub(in crate::bundle) fn find_name_conflicts(
             _ => note(
                 first.path,
                 format!(
-                    "it is there {same} times with different content: all were read, but other programs may show only one"
+                    "it is there {same} times with different content: all were read, but other \
+                     programs may show only one"
                 ),
             ),
         }
@@ -88,7 +89,8 @@ pub(in crate::bundle) fn find_name_conflicts(
             note(
                 other,
                 format!(
-                    "it differs from {} only in case: both were read, but on a case-insensitive file system one hides the other",
+                    "it differs from {} only in case: both were read, but on a case-insensitive \
+                     file system one hides the other",
                     display_path(first)
                 ),
             );
@@ -169,7 +171,8 @@ mod tests {
             [
                 "d\u{1b}[2J: its name has control characters, which are shown escaped",
                 "b: it is a file, and the folder of b/c",
-                "a/X: it differs from A/x only in case: both were read, but on a case-insensitive file system one hides the other",
+                "a/X: it differs from A/x only in case: both were read, but on a case-insensitive \
+                 file system one hides the other",
             ]
         );
         assert_eq!(

@@ -32,7 +32,9 @@ pub(in crate::bundle) fn read_stream<T>(
                 walk.unread(
                     "",
                     format!(
-                        "a zip archive of more than {max_bytes} bytes within another archive, read by its entry headers, although its directory lists links or disagrees with them: pass it as a separate input"
+                        "a zip archive of more than {max_bytes} bytes within another archive, read \
+                         by its entry headers, although its directory lists links or disagrees \
+                         with them: pass it as a separate input"
                     ),
                 );
             }

@@ -57,7 +57,8 @@ pub(super) fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
                 notes.push(words.collect.if_stopped.to_owned())
             }
             StepAction::Prometheus(_) => notes.push(words.translate(
-                "multiple requests for etcd and node_exporter series, newest first; with kubectl, the service is looked for in all namespaces unless it is named",
+                "multiple requests for etcd and node_exporter series, newest first; with kubectl, \
+                 the service is looked for in all namespaces unless it is named",
             )),
             StepAction::Run { login: true, .. } => notes.push(words.collect.login.to_owned()),
             _ => {}

@@ -273,7 +273,8 @@ impl Client<'_> {
                 let why = failure(status, &line);
                 Err(match (status.code(), &self.address) {
                     (Some(CURL_UNVERIFIED), Address::Url(_)) => Failure::Other(format!(
-                        "the certificate of Prometheus cannot be verified: give its CA certificate with --prometheus-cacert ({line})"
+                        "the certificate of Prometheus cannot be verified: give its CA certificate \
+                         with --prometheus-cacert ({line})"
                     )),
                     (Some(CURL_TIMEOUT), _) => Failure::TooSlow(why),
                     (_, Address::Url(_)) => Failure::Other(why),

@@ -265,6 +265,6 @@ fn the_script_and_ssh_say_that_only_the_program_reads_the_files() {
     site.tool("ssh", r#"while [ "$1" != -- ]; do shift; done; shift 2; sh -c "$*""#);
     let screen = collect(&site, &["--ssh", "db-2"]).stdout;
     let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(screen.contains("stopped member on db-2. The program can"), "{screen}");
+    assert!(screen.contains("stopped member on db-2. To include them"), "{screen}");
     assert_eq!(state_of(&site.manifest(), "db-2/files/member")["why"], why);
 }

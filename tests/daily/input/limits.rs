@@ -199,7 +199,8 @@ fn the_limits_apply_to_standard_input() {
     }
     let unread_report = unread_from_stdin(&archive, "all");
     let is_reported = |line: &str| {
-        line.starts_with("db-2/etcd.log: ") && line.contains("more than 100000 bytes come out")
+        line.starts_with("db-2/etcd.log: ")
+            && line.contains("more than 100000 bytes after unpacking")
     };
     assert!(
         unread_report.lines().any(is_reported) && unread_report.contains("the rest was not read"),
@@ -214,7 +215,7 @@ fn the_limits_apply_to_standard_input() {
     let unread_report = unread_from_stdin(&log().repeat(2), "all");
     assert!(
         unread_report.contains("input: ")
-            && unread_report.contains("more than 100000 bytes come out"),
+            && unread_report.contains("more than 100000 bytes after unpacking"),
         "{unread_report}"
     );
 }

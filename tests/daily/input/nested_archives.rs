@@ -373,7 +373,7 @@ fn archives_of_two_clusters_are_refused_by_their_names() {
         }
         assert!(stderr.contains("unknown cluster: ") && stderr.contains("/call.tar "), "{stderr}");
         assert!(
-            stderr.contains("pass the inputs of one cluster at a time, or all of them with --each; what lies in an archive"),
+            stderr.contains("pass the inputs of one cluster at a time, or all of them with --each; unpack an archive first"),
             "{stderr}"
         );
         assert_listed_by_cluster(&ticket, &[&one, &other]);
