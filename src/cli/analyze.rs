@@ -44,7 +44,7 @@ pub(super) struct Arguments {
     /// .zip), text files, snapshots, db files or data directories; - for standard input
     #[arg(required_unless_present = "from", value_name = "INPUT")]
     inputs: Vec<PathBuf>,
-    /// Analyse each input on its own, and print one line of JSON for each
+    /// Analyze each input separately, and print one line of JSON for each
     #[arg(long, conflicts_with_all = ["format", "verbose", "quiet", "width", "knowledge"])]
     each: bool,
     /// With --each, read the names of the inputs from this file, separated by newlines or NUL; -

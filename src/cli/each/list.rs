@@ -72,7 +72,7 @@ impl List {
             || beginning.windows(8).any(|bytes| bytes == [0; 8])
         {
             return Err(format!(
-                "--from needs a list of names, but {name} is an archive or binary data: to analyse it, leave out --from"
+                "--from needs a list of names, but {name} is an archive or binary data: to analyze it, leave out --from"
             ));
         }
         let separator = if beginning.contains(&0) { 0 } else { b'\n' };

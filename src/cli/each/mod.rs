@@ -46,7 +46,7 @@ pub(super) fn run(arguments: &Arguments<'_>, words: &Words, output: &Output) -> 
     // The names of a list are not known yet, so any file could be among them.
     if let Some(path) = arguments.output.filter(|to| list.is_some() && overwrite::has_data(to)) {
         return Err(output.usage_error(format!(
-            "{} exists and could be in the list: remove it, or name another file with -o",
+            "{} exists and could be in the list: remove it, or choose another file with -o",
             escape_path(path)
         )));
     }
