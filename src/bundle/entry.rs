@@ -294,7 +294,7 @@ impl Reader<'_> {
             depth if depth < self.limits.layers => Ok(()),
             0 => Err(format!("{what}: pass it as a separate input")),
             depth => Err(format!(
-                "{what} below {depth} levels of archives is not read: extract it, and pass it as a \
+                "{what} inside {depth} levels of archives is not read: extract it, and pass it as a \
                  separate input"
             )),
         }

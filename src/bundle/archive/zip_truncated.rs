@@ -65,7 +65,7 @@ pub(in crate::bundle) fn read_truncated<T>(
         Stop::NoEntries => return Ok(false),
         Stop::LimitReached => return Ok(true),
         Stop::Directory(ScannedEntries { last, .. }) => {
-            format!("behind {last} the directory begins: no entry is missing")
+            format!("the directory follows {last}: no entry is missing")
         }
         Stop::Broken(stopped) => stopped,
     };
@@ -265,7 +265,7 @@ mod tests {
             assert!(
                 part.unread[0]
                     .why
-                    .ends_with("behind a/two.log the directory begins: no entry is missing"),
+                    .ends_with("the directory follows a/two.log: no entry is missing"),
                 "{:?}",
                 part.unread
             );

@@ -31,11 +31,11 @@ const MAX_MESSAGE_BYTES: u64 = 500;
 /// Why a worker gave no line. The text follows the name of the input.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Failure {
-    #[error("was not analysed, because no process could be started: {0}")]
+    #[error("was not analyzed, because no process could be started: {0}")]
     NotStarted(String),
-    #[error("was not analysed, because etcd-triage crashed on it: {0}")]
+    #[error("was not analyzed, because etcd-triage crashed on it: {0}")]
     Crashed(String),
-    #[error("was not analysed, because reading it was blocked for {} s", .0.as_secs())]
+    #[error("was not analyzed, because reading it was blocked for {} s", .0.as_secs())]
     Blocked(Duration),
 }
 

@@ -207,7 +207,7 @@ fn a_nested_ticket_is_read_and_deeper_archives_are_reported_as_unread() {
                 .as_str()
                 .unwrap();
             assert!(
-                why.contains("below 2 levels of archives")
+                why.contains("inside 2 levels of archives")
                     && why.ends_with("pass it as a separate input"),
                 "{why}"
             );

@@ -40,7 +40,7 @@ fn an_input_that_ends_its_worker_gets_an_error_and_the_others_their_diagnosis() 
     let cause = "wal.missing";
     assert_eq!(column(&lines, "/diagnosis/verdict/primary"), [cause, cause, "", cause, cause]);
     let error = lines[2]["error"].as_str().unwrap();
-    assert!(error.starts_with("standard input was not analysed") && error.contains("SIGABRT"));
+    assert!(error.starts_with("standard input was not analyzed") && error.contains("SIGABRT"));
     assert_eq!(child.wait().unwrap().code(), Some(1));
 }
 
