@@ -12,11 +12,16 @@ use std::{
     io::{self, BufReader, BufWriter, Read, Write},
     os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},
+    sync::LazyLock,
 };
 
+use memchr::memmem::Finder;
 use sha2::{Digest, Sha256};
 
-use super::{Step, job_runs::job_run, newest_first::NewestFirst, process::Sink};
+use super::{
+    Step, job_runs::job_run, newest_first::NewestFirst, plan::filters::QUOTED_COMMANDS,
+    process::Sink,
+};
 use crate::{
     catalog::messages::Landmarks,
     redact::{
@@ -163,6 +168,10 @@ impl<'a> Recorder<'a> {
             self.dropped_bytes = 0;
             let Some(run) = job_run(&line) else { return Ok(()) };
             line = run.into_bytes();
+        }
+        if !self.only.is_empty() && quotes_command(&line) {
+            self.dropped_bytes = 0;
+            return Ok(());
         }
         if self.dropped_bytes > 0 {
             self.cut_lines += 1;
@@ -361,6 +370,12 @@ impl Recorder<'_> {
         self.line.extend_from_slice(part.get(..room).unwrap_or_default());
         self.dropped_bytes += (part.len() - room) as u64;
     }
+}
+
+fn quotes_command(line: &[u8]) -> bool {
+    static MARKS: LazyLock<Vec<Finder<'static>>> =
+        LazyLock::new(|| QUOTED_COMMANDS.iter().map(|mark| Finder::new(*mark)).collect());
+    MARKS.iter().any(|mark| mark.find(line).is_some())
 }
 
 fn older(path: &Path) -> PathBuf {

@@ -9,7 +9,11 @@ use std::time::Duration;
 use super::{
     ByteBudget, Login, Options, Stop, budget, conditions, figures, job_runs, learners,
     other_members, pace,
-    plan::{self, connection, filters::LINE_FILTERS, table},
+    plan::{
+        self, connection,
+        filters::{LINE_FILTERS, QUOTED_COMMANDS},
+        table,
+    },
     ring::{self, pack},
     row,
     site::{self, places},
@@ -62,6 +66,7 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
         ("VERSION", env!("CARGO_PKG_VERSION").to_owned()),
         ("FORMAT", FORMAT.to_owned()),
         ("FILTERS", filter_cases()),
+        ("QUOTED_COMMANDS", patterns_in_lines(QUOTED_COMMANDS)),
         ("DENIED", format!("-F {}", patterns(row::DENIED))),
         ("NO_JOURNAL", format!("-F {}", patterns(row::NO_JOURNAL))),
         ("NOT_HERE", format!("-F {}", patterns(row::NOT_APPLICABLE))),
@@ -253,14 +258,18 @@ fn patterns(words: &[&str]) -> String {
     words.iter().map(|word| format!("-e {}", quoted(word))).collect::<Vec<_>>().join(" ")
 }
 
+/// Returns patterns for grep, broken into lines.
+fn patterns_in_lines(words: &[&str]) -> String {
+    words.chunks(6).map(patterns).collect::<Vec<_>>().join(" \\\n      ")
+}
+
 /// Returns a branch of a `case` statement for each line filter that the script's rows use.
 fn filter_cases() -> String {
     let used = LINE_FILTERS
         .iter()
         .filter(|(name, _)| table::host_rows().contains(&format!("about={name}")));
     let case = |(name, words): &(&str, &[&str])| {
-        let lines: Vec<String> = words.chunks(6).map(patterns).collect();
-        format!("*about={name}*) with_words {} ;;", lines.join(" \\\n      "))
+        format!("*about={name}*) with_words {} ;;", patterns_in_lines(words))
     };
     used.map(case).collect::<Vec<_>>().join("\n    ")
 }

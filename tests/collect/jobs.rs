@@ -82,3 +82,33 @@ fn only_the_time_and_the_name_of_a_job_are_kept() {
     site.run_in(&["dash"], &script);
     check("the script");
 }
+
+#[test]
+fn a_filtered_log_keeps_no_line_that_quotes_a_command() {
+    let site = Site::healthy();
+    let kept = "Dec  6 03:17:05 db-2 kube-apiserver[9]: etcd at 10.0.0.1:2379 does not answer\n";
+    let quoting = [
+        "CRON[7]: (root) CMD (/opt/etcd-backup.sh root s3cret)",
+        "CROND[7]: (root) CMDOUT (etcd login with s3cret)",
+        "cron.info crond[7]: USER root pid 8 cmd /opt/etcd-backup.sh s3cret",
+        "sudo: ops : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/opt/etcd-backup.sh s3cret",
+        "systemd[1]: Started /opt/etcd-backup.sh s3cret.",
+        "systemd[1]: Started run-r1.service - /opt/etcd-backup.sh s3cret.",
+    ];
+    let lines = quoting.map(|line| format!("Dec  6 03:17:01 db-2 {line}\n")).concat();
+    site.answer("lines", &(lines + kept));
+    // The system log has a fixed path, so the lines go to another row with a filter.
+    site.tool(
+        "journalctl",
+        r#"case "$*" in *kube-apiserver*) cat "$ANSWERS/lines";; *) echo '-- No entries --';; esac"#,
+    );
+    let check = |who: &str| {
+        assert_eq!(site.text("journal/kube-apiserver.log"), kept, "{who}");
+        assert!(!site.whole_text().contains("s3cret"), "{who}");
+        site.take();
+    };
+    site.collect(&["--interval", "0s"]);
+    check("the program");
+    site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
+    check("the script");
+}

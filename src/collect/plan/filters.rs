@@ -10,6 +10,35 @@ pub(in crate::collect) const LINE_FILTERS: &[(&str, &[&str])] = &[
     ("resources", API_SERVER_SERIES),
 ];
 
+/// Marks of lines that quote a command or its output. No filter keeps them: a password that is a
+/// plain argument cannot be told from other words. The runs of jobs have rows of their own.
+pub(in crate::collect) const QUOTED_COMMANDS: &[&str] = &[
+    // The cron daemons, under any tag.
+    ") CMD (",
+    ") CMDEND (",
+    ") CMDOUT (",
+    ") END (",
+    "CRON[",
+    "CROND[",
+    " cron[",
+    " crond[",
+    " crond:",
+    // sudo, the audit log and Ansible.
+    "COMMAND=",
+    " argc=",
+    " proctitle=",
+    " Invoked with ",
+    // The description of a unit from systemd-run is its command.
+    ": Starting /",
+    ": Started /",
+    ": Stopping /",
+    ": Stopped /",
+    ": Finished /",
+    ": Failed to start /",
+    ".service - /",
+    ".scope - /",
+];
+
 /// Lines about etcd, including the kubelet's lines about its container.
 const ABOUT_ETCD: &[&str] = &["etcd", ":2379", ":2380"];
 

@@ -341,7 +341,11 @@ wanted() {
 }
 
 # Keeps the lines with one of the given strings, and journalctl's own lines, which show the time range of its entries.
-with_words() { tr -d '\000' | sed 's/^-- /-- ~~/' | grep -F -e '-- ~~' "$@" | sed 's/^-- ~~/-- /'; }
+# Drops lines that quote a command, whose arguments can be passwords.
+with_words() {
+  tr -d '\000' | sed 's/^-- /-- ~~/' | grep -F -e '-- ~~' "$@" | sed 's/^-- ~~/-- /' |
+    grep -F -v @QUOTED_COMMANDS@
+}
 
 counted() {
   { { tee /dev/fd/4 | case $keep in newest | landmarks) turned ;; *) cat ;; esac | { cut_secrets || : >"$help/full"; } >&5; } 4>&1 |
