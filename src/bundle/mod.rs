@@ -6,6 +6,7 @@ mod decode;
 mod digest;
 mod entry;
 mod etcd_file;
+pub(crate) mod failed_checks;
 mod limits;
 mod manifest;
 mod open;

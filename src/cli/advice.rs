@@ -37,7 +37,7 @@ const WRONG_LOGIN: &str = "authentication failed, invalid user ID or password";
 pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
     let asked_by_ssh: BTreeSet<&str> =
         rows.iter().filter(|row| row.kind == "ssh").map(node_of).collect();
-    let missing: Vec<&Row> = rows.iter().filter(|row| !row.is_obtained()).collect();
+    let missing: Vec<&Row> = rows.iter().filter(|row| row.is_missing()).collect();
     let mut all = Vec::new();
     let unreached: Vec<&Row> = missing
         .iter()

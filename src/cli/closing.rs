@@ -144,7 +144,7 @@ fn write_bundle_summary(
     // node may still have been cut short.
     let is_cut_short = |row: &&Row| manifest.ended_by.is_none() && was_cut_short(row);
     let missing: Vec<&Row> =
-        manifest.rows.iter().filter(|row| !row.is_obtained() || is_cut_short(row)).collect();
+        manifest.rows.iter().filter(|row| row.is_missing() || is_cut_short(row)).collect();
     writeln!(out)?;
     match manifest.ended_by {
         Some(EndedBy::Signal) => wrap::item(out, width, "", words.collect.by_signal)?,

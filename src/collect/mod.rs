@@ -183,7 +183,7 @@ impl Collected {
     /// early.
     pub fn is_complete(&self) -> bool {
         self.manifest.ended_by.is_none()
-            && self.manifest.rows.iter().all(|row| row.is_obtained() && !was_cut_short(row))
+            && self.manifest.rows.iter().all(|row| !row.is_missing() && !was_cut_short(row))
     }
 }
 

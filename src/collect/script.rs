@@ -20,7 +20,10 @@ use super::{
     skip_unanswered,
 };
 use crate::{
-    bundle::FORMAT,
+    bundle::{
+        FORMAT,
+        failed_checks::{FAILED_CHECKS, REFUSALS},
+    },
     catalog::messages::Landmarks,
     redact::{COMMANDS, SETTINGS},
 };
@@ -67,6 +70,7 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
         ("FORMAT", FORMAT.to_owned()),
         ("FILTERS", filter_cases()),
         ("QUOTED_COMMANDS", patterns_in_lines(QUOTED_COMMANDS)),
+        ("FAILED_CHECKS", failed_check_cases()),
         ("DENIED", format!("-F {}", patterns(row::DENIED))),
         ("NO_JOURNAL", format!("-F {}", patterns(row::NO_JOURNAL))),
         ("NOT_HERE", format!("-F {}", patterns(row::NOT_APPLICABLE))),
@@ -256,6 +260,15 @@ fn quoted(words: &str) -> String {
 /// Returns a grep `-e` argument for each literal string.
 fn patterns(words: &[&str]) -> String {
     words.iter().map(|word| format!("-e {}", quoted(word))).collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the branches of a `case` statement that tell whether a row's failure is its answer.
+fn failed_check_cases() -> String {
+    let refusals = REFUSALS.iter().map(|words| format!("*'{words}'*) return 1 ;;"));
+    let checks = FAILED_CHECKS.iter().map(|(path, reason, min_bytes)| {
+        format!("*'{path}'*'{reason}'*) [ \"${{bytes:-0}}\" -ge {min_bytes} ] ;;")
+    });
+    refusals.chain(checks).collect::<Vec<_>>().join("\n    ")
 }
 
 /// Returns patterns for grep, broken into lines.

@@ -240,7 +240,7 @@ impl FactsBuilder {
         let top = path.rsplit_once('/').map_or(String::new(), |(folder, _)| format!("{folder}/"));
         let of_host = manifest.rows.iter().filter(|row| row.kind == "host");
         self.known.extend(of_host.map(|row| format!("{top}{}", row.path)));
-        let missing = manifest.rows.iter().filter(|row| !row.is_obtained()).filter_map(|row| {
+        let missing = manifest.rows.iter().filter(|row| row.is_missing()).filter_map(|row| {
             let path = row.path.splitn(3, '/').nth(2).unwrap_or(&row.path);
             Some((path.into(), row.state?, row.why.as_deref().map(Untrusted::from)))
         });

@@ -182,6 +182,36 @@ fn the_peers_in_the_log_of_a_dead_member_are_queried() {
 }
 
 #[test]
+fn an_unhealthy_answer_is_not_missing_but_a_refused_check_is() {
+    let site = Site::healthy();
+    let script = site.script(&["--interval", "0s"]);
+    let collect_with = |error: &str| {
+        let answer =
+            format!("http://10.0.0.1:2379 is unhealthy: failed to commit proposal: {error}");
+        site.answer("health", &answer);
+        let program = site.collect(&["--interval", "0s"]);
+        site.take();
+        let script = site.run_in(&["dash"], &script);
+        site.take();
+        (program.stdout, program.code, script.code)
+    };
+    let each = r#"case "$*" in *'endpoint health'*) cat "$ANSWERS/health" >&2; exit 1;; esac"#;
+    std::fs::write(site.home().join("each"), each).unwrap();
+    site.tool(
+        "journalctl",
+        "echo '2026-03-01T10:15:02+0000 a etcd[8]: ready to serve client requests'",
+    );
+    for tool in ["systemctl", "timedatectl", "chronyc", "ntpq"] {
+        site.tool(tool, "true");
+    }
+    let (summary, program, script) = collect_with("Active Alarm(s): NOSPACE");
+    assert_eq!((program, script), (0, 0), "{summary}");
+    assert!(!summary.contains("Missing"), "{summary}");
+    let (summary, program, script) = collect_with("etcdserver: user name is empty");
+    assert_eq!((program, script), (3, 3), "{summary}");
+}
+
+#[test]
 fn a_collection_without_a_user_name_is_not_diagnosed_as_an_auth_failure() {
     let site = Site::healthy();
     site.tool(

@@ -24,7 +24,7 @@ background_row() {
   await_turn
   this_row
   mv "$help/next" "$help/rows"
-  printf '%s\n' "$path" "$when" "$kind" "$how" "$member" "$it" "$state" "$ms" "$bytes" "$err_bytes" "$does" >"$help/facts"
+  printf '%s\n' "$path" "$when" "$kind" "$how" "$member" "$it" "$state" "$ms" "$bytes" "$err_bytes" "$does" "$why" >"$help/facts"
   exit
 }
 
@@ -53,19 +53,19 @@ await_briefly() {
 
 # Takes note of the background rows that have finished. The subshell of a row does so too, before it starts.
 take_finished() {
-  unfinished='' own_member=$member own_it=$it
+  unfinished='' own_member=$member own_it=$it own_why=${why:-}
   for earlier in $pending; do
     if [ ! -e "$shared/${earlier%%,*}/done" ]; then
       unfinished="$unfinished $earlier"
     elif [ -s "$shared/${earlier%%,*}/facts" ]; then
-      for fact in path when kind how member it state ms bytes err_bytes does; do read -r "${fact?}"; done <"$shared/${earlier%%,*}/facts"
+      for fact in path when kind how member it state ms bytes err_bytes does why; do read -r "${fact?}"; done <"$shared/${earlier%%,*}/facts"
       out=$work/nodes/$node/$path err=$work/nodes/$node/$path.stderr
       if [ -n "$ms" ]; then heed_silence && take_note; fi
       if [ -z "$ms" ] && [ "$state" = 'timed out' ]; then silent="$silent$path "; fi
       count_row
     fi
   done
-  pending=$unfinished member=$own_member it=$own_it
+  pending=$unfinished member=$own_member it=$own_it why=$own_why
 }
 
 # Waits for all background rows, or ends them after a signal, and puts their lines into the manifest.

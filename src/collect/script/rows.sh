@@ -553,8 +553,17 @@ write_row() {
   if [ "$target" = - ]; then printf 'etcd-triage: %s\n' "$path" >&2 || exit 130; else say "  $path: $state${why:+ ($why)}"; fi
 }
 
+# Whether the row's failure is its answer, such as a health check of an unhealthy member.
+is_failed_check() {
+  [ "$state" = failed ] || return 1
+  case "$path $why" in
+    @FAILED_CHECKS@
+    *) return 1 ;;
+  esac
+}
+
 count_row() {
-  case $state in '' | collected | empty | truncated | skipped | withheld) ;; *) missing=$((missing + 1)) ;; esac
+  case $state in '' | collected | empty | truncated | skipped | withheld) ;; *) is_failed_check || missing=$((missing + 1)) ;; esac
   if [ -n "$ms" ] && [ "$does" = run ]; then commands=$((commands + 1)); fi
 }
 

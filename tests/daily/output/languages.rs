@@ -338,6 +338,8 @@ const UNTRANSLATED: &[&str] = &[
     "added local member",
     "user name is empty",
     "user name not found",
+    "user not found",
+    "Failed to get the status of endpoint",
     "auth: user not found",
     "invalid auth token",
     "refused this user",
