@@ -62,8 +62,23 @@ pub(super) fn headline(
                 && !is_about_etcd
                 && !evidence.left_out.has_terminal_about_etcd;
             trouble
-                .unwrap_or(if is_nothing { words.nothing } else { words.insufficient })
+                .unwrap_or(if is_nothing {
+                    without_evidence(evidence, words)
+                } else {
+                    words.insufficient
+                })
                 .to_owned()
         }
+    }
+}
+
+/// Returns the headline for an input that yielded nothing. Its unread parts may be about etcd.
+fn without_evidence(evidence: &Evidence, words: &Words) -> &'static str {
+    if evidence.lost().is_empty() && evidence.unread.iter().all(|file| !file.is_cut) {
+        words.nothing
+    } else if evidence.entries.iter().all(|entry| entry.lines == 0) {
+        words.not_read
+    } else {
+        words.partly_read
     }
 }

@@ -110,6 +110,8 @@ pub(super) fn read_entry<T>(
     let problem = match (beyond, drained, claim) {
         // The note already reports where reading stopped.
         (Some(_), ..) | (_, Err(_), _) if has_note => None,
+        // The refusal already gives the reason.
+        (None, Err(_), _) if read.is_err() && length == 0 => None,
         (Some(why), ..) => Some(format!("read in part: {why}")),
         (None, Err(error), _) => {
             Some(format!("cut off after {length} bytes: {}", escape(&error.to_string())))
@@ -196,7 +198,10 @@ impl Reader<'_> {
             }
             Some(Identity::OtherProgram) => Content::Other(OTHER_DATABASE),
             Some(Identity::Zlib) => Content::Compressed(Compression::Zlib),
-            None => sniff(&mut head, counted),
+            None => match head.refusal() {
+                Some(error) => return Err(error.to_string()),
+                None => sniff(&mut head, counted),
+            },
         };
         let encoding = detect_utf16(head.first());
         // A tar archive's bytes are counted when its entries are read, so do not count them here
@@ -250,6 +255,9 @@ impl Reader<'_> {
             _ if head.bytes.starts_with(&[0; MIN_HOLE_BYTES]) => Content::Text,
             _ => detect_content(head.first()),
         };
+        if let Some(error) = head.refusal() {
+            return Err(error.to_string());
+        }
         let mut rest = head.chain(unpacked);
         let name = packing.name();
         match kind {

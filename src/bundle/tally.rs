@@ -192,7 +192,7 @@ impl Tally {
             Some(format!("more than {} bytes after unpacking", limits.total_bytes))
         } else if within > 0 && growth > limits.free_bytes && growth / limits.ratio > within {
             Some(format!(
-                "the input unpacks to more than {} times its size, which is implausible for logs",
+                "the input unpacks to more than {} times its size; if you trust it, unpack it first",
                 limits.ratio
             ))
         } else {

@@ -272,7 +272,7 @@ impl<'a, T> Walk<'a, T> {
     fn stop_if(&mut self, why: Option<String>) -> bool {
         let Some(why) = why else { return false };
         if !std::mem::replace(&mut self.full, true) {
-            self.unread("", format!("{why}: the rest was not read"));
+            self.unread("", format!("the rest was not read: {why}"));
         }
         true
     }

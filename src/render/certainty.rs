@@ -25,6 +25,10 @@ impl Answer<'_> {
         let why = match (verdict.primary, first) {
             // Without any sign of etcd there is no cluster whose health could be in doubt.
             (None, _) if verdict.headline == self.language.nothing => return None,
+            (None, _) if self.is_about_unread_input() => {
+                let (row, colon) = (self.refused_input()?, self.language.marks.colon);
+                return Some(format!("{}{colon}{}", row.path.escaped(), row.why));
+            }
             (None, Some(gap)) if gap.why == verdict.headline => return None,
             (None, Some(gap)) if gap.is_possible_cause => return Some(in_sentence(&gap.why)),
             (None, Some(gap)) => in_sentence(&gap.why),
@@ -33,6 +37,18 @@ impl Answer<'_> {
             (Some(_), _) => self.reason_for_cause(),
         };
         Some(fill(sentence, &Values::from([("why", why)])))
+    }
+
+    fn is_about_unread_input(&self) -> bool {
+        let headline = self.diagnosis.verdict.headline.as_str();
+        [self.language.not_read, self.language.partly_read].contains(&headline)
+    }
+
+    /// Returns the file whose reason follows a headline about unread input. Files that were read in
+    /// part have their own sentences.
+    pub(super) fn refused_input(&self) -> Option<&Unreadable> {
+        let mut rows = self.diagnosis.coverage.unread.iter();
+        rows.find(|row| row.is_lost && !row.is_cut).filter(|_| self.is_about_unread_input())
     }
 
     /// Returns the evidence that a healthy verdict rests on, or the evidence that it lacks.

@@ -166,8 +166,8 @@ mod tests {
         );
         assert_eq!(words("cannot open /var/x: Permission denied"), "无法打开 /var/x：没有权限");
         assert_eq!(
-            words("more than 9 entries: the rest was not read"),
-            "文件超过 9 个，其余部分没有读取"
+            words("the rest was not read: more than 9 entries"),
+            "其余部分没有读取：文件超过 9 个"
         );
         assert_eq!(words("binary data, not text"), "二进制文件，不是文本");
         assert_eq!([words("process 812"), found("process 812")], ["process 812", "进程 812"]);

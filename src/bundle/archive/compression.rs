@@ -87,12 +87,24 @@ impl<R: Read> Read for Decompressor<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         match self {
             Self::Gzip(stream) => stream.read(into),
-            Self::Xz(stream) => stream.read(into),
+            Self::Xz(stream) => stream.read(into).map_err(|error| match error.kind() {
+                io::ErrorKind::OutOfMemory => over_limit("xz", u64::from(MAX_XZ_MEMORY_KIB) << 10),
+                _ => error,
+            }),
             Self::Zstd(stream) => stream.read(into),
             Self::Bzip2(stream) => stream.read(into),
             Self::Zlib(stream) => stream.read(into),
         }
     }
+}
+
+/// Returns the error for a stream that requests more memory than is allowed.
+fn over_limit(format: &str, max_bytes: u64) -> io::Error {
+    let max_mib = max_bytes >> 20;
+    let why = format!(
+        "its {format} compression needs more than {max_mib} MiB of memory: unpack it first"
+    );
+    io::Error::new(io::ErrorKind::OutOfMemory, why)
 }
 
 /// Decodes a sequence of zstd frames, ignoring skippable frames.
@@ -123,8 +135,8 @@ impl<R: BufRead> Frames<R> {
                 })) => {
                     io::copy(&mut self.from.by_ref().take(u64::from(length)), &mut io::sink())?;
                 }
-                Err(error @ FrameDecoderError::WindowSizeTooBig { .. }) => {
-                    return Err(io::Error::new(io::ErrorKind::OutOfMemory, error));
+                Err(FrameDecoderError::WindowSizeTooBig { .. }) => {
+                    return Err(over_limit("zstd", MAX_ZSTD_WINDOW_BYTES));
                 }
                 Err(error) => return Err(io::Error::other(error)),
             }
@@ -222,10 +234,6 @@ mod tests {
             unpacked(hungry)
         );
         let wide = include_bytes!("compression/wide.zst").as_slice();
-        assert!(
-            unpacked(wide).unwrap_err().to_string().to_lowercase().contains("window"),
-            "{:?}",
-            unpacked(wide)
-        );
+        assert!(unpacked(wide).unwrap_err().to_string().contains("memory"), "{:?}", unpacked(wide));
     }
 }

@@ -46,6 +46,12 @@ impl Head {
         self.bytes.get(..PEEK_BYTES).unwrap_or(&self.bytes)
     }
 
+    /// Returns the error of a stream that was refused for its need of memory before its first byte.
+    pub(in crate::bundle) fn refusal(&self) -> Option<&io::Error> {
+        let error = self.error.as_ref().filter(|_| self.bytes.is_empty());
+        error.filter(|error| error.kind() == io::ErrorKind::OutOfMemory)
+    }
+
     /// Reads on until there are `length` bytes, or the stream ends or fails.
     pub(in crate::bundle) fn extend_to(&mut self, length: usize, from: &mut impl Read) {
         if self.error.is_none() {

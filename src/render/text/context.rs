@@ -115,7 +115,11 @@ impl Page<'_> {
     pub(super) fn missing(&self, out: &mut dyn Write) -> io::Result<()> {
         let is_open = self.diagnosis.verdict.primary.is_none();
         let is_healthy = self.answer.is_healthy();
-        let is_shown = |row: &&Unreadable| !row.is_cut && (is_open || is_healthy && row.is_lost);
+        let told = self.answer.refused_input();
+        let is_told = |row: &Unreadable| told.is_some_and(|told| std::ptr::eq(told, row));
+        let is_shown = |row: &&Unreadable| {
+            !row.is_cut && !is_told(row) && (is_open || is_healthy && row.is_lost)
+        };
         let missing: Vec<&Unreadable> =
             self.diagnosis.coverage.unread.iter().filter(is_shown).collect();
         if missing.is_empty() {

@@ -123,9 +123,9 @@ fn at_the_total_limit_the_truncated_entry_is_named_and_the_rest_is_skipped() {
                 cut.len() == 1 && logs.iter().any(|log| cut == [log]),
                 "{kind}, {threads} threads: {unread:?}"
             );
-            let is_rest_reported = unread
-                .iter()
-                .any(|(_, why)| why.ends_with("after unpacking: the rest was not read"));
+            let is_rest_reported = unread.iter().any(|(_, why)| {
+                why.starts_with("the rest was not read") && why.ends_with("after unpacking")
+            });
             assert!(is_rest_reported, "{kind}, {threads} threads: {unread:?}");
         }
     }

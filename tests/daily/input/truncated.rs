@@ -196,3 +196,22 @@ fn a_truncated_download_gives_exit_code_3() {
     };
     assert_eq!([exit("whole.gz"), exit("cut.gz")], [Some(0), Some(3)]);
 }
+
+#[test]
+fn an_input_beyond_a_limit_of_unpacking_is_called_unread_with_advice() {
+    let xz = include_bytes!("../../../src/bundle/archive/compression/hungry.xz").to_vec();
+    let zstd = include_bytes!("../../../src/bundle/archive/compression/wide.zst").to_vec();
+    let limits = Limits { free_bytes: 1000, ..Limits::default() };
+    for (bytes, advice) in [
+        (tar(&files("etcd.log.xz", xz.clone())), "80 MiB of memory: unpack it first"),
+        (xz, "80 MiB of memory: unpack it first"),
+        (zstd, "128 MiB of memory: unpack it first"),
+        (gzip(&gzip(&healthy())), "unpack it once"),
+        (gzip(&vec![b' '; 4 << 20]), "if you trust it, unpack it first"),
+    ] {
+        let [short, _, markdown, html] = reports(&diagnose(&bytes, &limits, &EN), &EN);
+        for report in [short, markdown, html] {
+            assert!(report.contains(EN.not_read) && report.contains(advice), "{report}");
+        }
+    }
+}
