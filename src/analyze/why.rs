@@ -6,11 +6,12 @@ use std::cmp::Reverse;
 use super::{Evidence, sources};
 use crate::{
     diagnosis::{
-        Against, Code, Diagnosis, Finding, Gap, Kinship, Lead, Looked, Other, Outcome, Severity,
-        State, Why, measure, tree,
+        Against, Code, Diagnosis, Finding, Gap, Kinship, Lead, Looked, Measure, Other, Outcome,
+        Severity, State, Why, measure, tree,
     },
     heuristics::{CauseSupport, weigh},
     rules::{CAUSES, Rule, RuleRelations},
+    verdict::is_backup_fault,
     words::Words,
 };
 
@@ -62,6 +63,11 @@ impl Explainer<'_> {
             (Some(from), _) => Some(Against::Follows { from }),
             (None, State::Recovered) => {
                 Some(Against::Over { last: f.last_seen.as_ref().map(Into::into) })
+            }
+            (None, State::Active)
+                if is_backup_fault(f.code) && first.is_some_and(|it| !is_backup_fault(it.code)) =>
+            {
+                Some(Against::Behind { by: Measure::Impact })
             }
             (None, State::Active) => {
                 first.map(|first| Against::Behind { by: measure(first, f, &RuleRelations) })

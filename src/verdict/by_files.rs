@@ -1,12 +1,35 @@
-//! Lets a note about etcd's own files be the verdict when nothing else is wrong or known.
+//! Lets a finding about etcd's own files be the verdict when nothing else is wrong or known.
 
 use super::VerdictBuilder;
 use crate::{
-    diagnosis::{Confidence, Impact},
-    rules::{Trait, has_trait},
+    diagnosis::{Code, Confidence, Finding, Impact},
+    rules::{Trait, can_wait, has_trait},
 };
 
+/// Whether a code is about a backup that was given. Its fault does not affect the running cluster.
+pub(crate) fn is_backup_fault(code: Code) -> bool {
+    matches!(code, Code::BACKUP_UNUSABLE | Code::BACKUP_NO_HASH)
+}
+
 impl VerdictBuilder<'_> {
+    /// Adds the faults of backups once the cluster is judged, so that they hide no urgent cause.
+    pub(super) fn add_backup_faults(&mut self, faults: Vec<Finding>) {
+        if faults.is_empty() {
+            return;
+        }
+        let facts = self.case.facts;
+        if self.ranked.primary.is_none_or(|code| code.is_healthy() || can_wait(code, facts)) {
+            return self.revise(|findings| findings.extend(faults));
+        }
+        let ranked = &mut self.ranked;
+        for fault in faults.iter().filter(|fault| fault.is_cause()) {
+            let is_new = !ranked.also.contains(&fault.code);
+            ranked.also.extend(is_new.then_some(fault.code));
+        }
+        let causes = ranked.findings.iter().take_while(|finding| finding.is_cause()).count();
+        ranked.findings.splice(causes..causes, faults);
+    }
+
     /// Makes the first answer about the files the verdict, and returns whether there is one. A
     /// cause, unexplained trouble and a cluster that is seen to be healthy all come first. So does
     /// anything that was not read, since exit code 0 tells a backup job that all is well.

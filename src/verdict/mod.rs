@@ -13,6 +13,7 @@ mod open;
 
 use std::cell::OnceCell;
 
+pub(crate) use self::by_files::is_backup_fault;
 use self::by_recording::Recording;
 use crate::{
     diagnosis::{
@@ -108,6 +109,7 @@ impl Case<'_> {
         findings.extend(earlier(&findings));
         yield_to_outage(&mut findings, &open);
         one_advice::follow_files(&mut findings);
+        let backup_faults = findings.extract_if(.., |f| is_backup_fault(f.code)).collect();
         let clients = health::client_rows(self.facts, words);
         let has_failing_client = clients.iter().any(ClientRow::is_active);
         // While requests fail, lower non-urgent findings to info.
@@ -162,6 +164,7 @@ impl Case<'_> {
                 .gap
                 .take_if(|_| !leads.is_empty() || builder.ranked.primary.is_none());
         }
+        builder.add_backup_faults(backup_faults);
         let is_unsure = builder.doubt_health();
         let (mut undecided, is_troubled) = builder.undecided(leads);
         if builder.answer_by_files(is_troubled) {

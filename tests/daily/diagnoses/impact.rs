@@ -119,3 +119,16 @@ fn a_step_does_not_take_a_member_id_for_a_host() {
     let mut steps = found.findings.iter().flat_map(|finding| &finding.steps);
     assert!(steps.any(|step| step.step.contains("the host of member 3c5e07a9b3d1f243,")));
 }
+
+#[test]
+fn a_bad_backup_hides_no_fault_of_the_cluster() {
+    let beside = |name: &str, text: String| {
+        diagnose_files(&[(name, text), ("backup.db", "upload failed\n".to_owned())]).verdict
+    };
+    let line = "2026-03-02 10:00:00.000000 C | etcdmain: \
+                listen tcp 10.0.0.1:2380: bind: address already in use\n";
+    let failing = beside("etcd.log", line.to_owned());
+    assert_eq!(failing.primary, Some(Code::CONFIG_PORT_IN_USE));
+    assert_eq!(failing.also, [Code::BACKUP_UNUSABLE]);
+    assert_eq!(beside("health.txt", health(ALL_WELL)).primary, Some(Code::BACKUP_UNUSABLE));
+}
