@@ -611,6 +611,13 @@ pub(super) fn are_several(kinds: impl IntoIterator<Item = bool>) -> bool {
 
 /// Joins keys into one value, which a sentence formats as a list in its language.
 pub(super) fn list(keys: &[Untrusted]) -> String {
+    let keys = distinct(keys.iter().cloned());
     let keys: Vec<String> = keys.iter().map(|key| key.escaped().to_string()).collect();
     keys.join(&ITEM_SEPARATOR.to_string())
+}
+
+/// Returns each name once, in order. Several members can share a host.
+pub(super) fn distinct(names: impl Iterator<Item = Untrusted>) -> Vec<Untrusted> {
+    let mut seen = std::collections::BTreeSet::new();
+    names.filter(|name| seen.insert(name.clone())).collect()
 }

@@ -6,7 +6,7 @@ use crate::{
     facts::MemberIndex,
     platform::is_host_local,
     rules::{
-        finding_builder::list,
+        finding_builder::{distinct, list},
         page::{Mark, Place, Planned, Values},
     },
     text::Untrusted,
@@ -90,7 +90,7 @@ impl StepContext<'_> {
             Place::Others => self.members.get(1..).unwrap_or_default(),
             Place::Elsewhere => &[],
         };
-        step.hosts = members.iter().map(|at| self.host(*at)).collect();
+        step.hosts = distinct(members.iter().map(|at| self.host(*at)));
         if named.is_none() {
             self.name_hosts(&mut step.step, members);
         }
@@ -100,7 +100,7 @@ impl StepContext<'_> {
     /// Sets the hosts of a step that runs on all members to act on.
     pub(super) fn locate_on_members(&self, mut step: Step) -> Step {
         if step.command.as_deref().is_some_and(is_host_local) {
-            step.hosts = self.members.iter().map(|at| self.host(*at)).collect();
+            step.hosts = distinct(self.members.iter().map(|at| self.host(*at)));
             self.name_hosts(&mut step.step, self.members);
         }
         step
@@ -136,7 +136,13 @@ pub fn hosts_of(
 ) -> (Vec<Untrusted>, String) {
     let values = Values::new();
     let context = StepContext { members, ..StepContext::of_cluster(facts, &values, false, words) };
-    let hosts: Vec<Untrusted> = members.iter().map(|at| context.host(*at)).collect();
+    let hosts = distinct(members.iter().map(|at| context.host(*at)));
     let phrase = context.in_words("host-of").unwrap_or_else(|| list(&hosts));
     (hosts, phrase)
+}
+
+#[test]
+fn a_host_of_several_members_is_named_once() {
+    let hosts = ["vm", "db-2", "vm"].map(Untrusted::from);
+    assert_eq!(crate::words::EN.value(&list(&hosts)), "vm and db-2");
 }
