@@ -6,6 +6,7 @@ use jiff::Timestamp;
 
 use super::{
     answer::Answer,
+    changes,
     instant::in_sentence,
     markdown::plain,
     names::lookup_text,
@@ -23,7 +24,7 @@ pub(super) struct Sheet {
     /// Cluster, time, verdict and totals, each with its label.
     pub(super) summary: [(&'static str, String); 4],
     /// Lists of sentences, each with its title.
-    pub(super) lists: Vec<(&'static str, Vec<String>)>,
+    pub(super) lists: Vec<(String, Vec<String>)>,
     /// The measured checks: title, result, value, limit.
     pub(super) measured: Vec<(CheckResult, [String; 4])>,
     /// The other checks: group, result, titles.
@@ -58,7 +59,14 @@ impl Sheet {
             }
         }
         let risks = diagnosis.coming_up.iter().map(|row| in_sentence(&row.says)).collect();
-        let mut lists = vec![(own.findings, found), (words.coming_up.title, risks)];
+        let mut lists =
+            vec![(own.findings.to_owned(), found), (words.coming_up.title.to_owned(), risks)];
+        lists.extend(
+            diagnosis
+                .changes
+                .iter()
+                .map(|it| (changes::title(it, words), changes::sentences(it, words))),
+        );
         lists.retain(|(_, sentences)| !sentences.is_empty());
         let (measured, others): (Vec<&Check>, Vec<&Check>) =
             checklist.checks.iter().partition(|check| check.group == Check::MEASURED);
@@ -142,7 +150,7 @@ pub fn text(
         item(out, "", &format!("{label}{}{text}", marks.colon))?;
     }
     for (title, sentences) in &sheet.lists {
-        writeln!(out, "\n{title}")?;
+        writeln!(out, "\n{}", escape(title))?;
         sentences.iter().try_for_each(|says| item(out, "- ", says))?;
     }
     let cells = |row: &[String; 4]| row.iter().map(|text| Cell::from(text.as_str())).collect();
@@ -178,7 +186,7 @@ pub fn markdown(
         writeln!(out, "- **{label}**{}{}", words.marks.colon, plain(text))?;
     }
     for (title, sentences) in &sheet.lists {
-        writeln!(out, "\n### {title}\n")?;
+        writeln!(out, "\n### {}\n", plain(title))?;
         sentences.iter().try_for_each(|says| writeln!(out, "- {}", plain(says)))?;
     }
     markdown_table(own.measured_title, own.columns, &sheet.measured, out)?;

@@ -53,7 +53,8 @@ fn run(old: Moment, new: Moment, more: &[&str]) -> (Option<i32>, String, String)
     let output = Command::new(program())
         .current_dir(root.path())
         .env("LC_ALL", "C.UTF-8")
-        .args(["analyze", "new", "--before", "old", "--format", "json"])
+        .args(["analyze", "new", "--before", "old"])
+        .args(if more.contains(&"--format") { &[][..] } else { &["--format", "json"][..] })
         .args(more)
         .output()
         .expect("the program starts");
@@ -94,6 +95,16 @@ fn an_upgrade_is_one_change() {
     let flags = "--corrupt-check-time=1h --initial-cluster-state=existing";
     let new = Moment { version: "3.6.4", term: 3, flags, ..NEW };
     assert_eq!(changes(old, new), ["oak went from etcd 3.5.21 to 3.6.4."]);
+}
+
+#[test]
+fn a_checklist_has_the_changes_in_every_format() {
+    let new = Moment { version: "3.5.22", ..NEW };
+    let says = changes(OLD, new).remove(0);
+    for format in ["text", "markdown", "html"] {
+        let (_, report, _) = run(OLD, new, &["--checklist", "--format", format]);
+        assert!(report.contains(&says), "{says}: {report}");
+    }
 }
 
 #[test]
