@@ -358,8 +358,9 @@ impl Inspection<'_> {
             return (None, String::new());
         };
         let is_bad = last.is_too_old() || last.soundness == Soundness::Damaged;
+        let name = if last.soundness == Soundness::Damaged { "damaged" } else { "old" };
         let reading = Reading {
-            value: self.phrase("old", self.time(last.age_seconds), ""),
+            value: self.phrase(name, self.time(last.age_seconds), ""),
             is_within_limit: (is_bad || last.soundness == Soundness::Sound).then_some(!is_bad),
         };
         (Some(reading), self.words.marks.aside(&format!("≤ {}", self.time(last.limit_seconds))))

@@ -40,3 +40,16 @@ fn nothing_passes_without_evidence() {
     assert!(checklist.checks.len() > 40);
     assert_eq!(checklist.count(CheckResult::NotChecked), checklist.checks.len());
 }
+
+#[test]
+fn a_recent_backup_that_fails_its_check_is_called_damaged() {
+    let figures = r#"{"figure":"etcd-file","format":1,"kind":"text","bytes":412}
+{"figure":"backup-times","listed_unix":1767607200,"modified_unix":[1767600000]}
+{"figure":"end"}
+"#;
+    let evidence = read_files(&[("nodes/db-1/files/last-backup.figures", figures)]);
+    let checks = analyze::checklist(&evidence, &analyze::judge(&evidence, &EN), &EN).checks;
+    let check = checks.iter().find(|check| check.id == "backup").unwrap();
+    assert_eq!(check.result, CheckResult::Failed);
+    assert!(check.value.as_ref().unwrap().starts_with("damaged"), "{:?}", check.value);
+}
