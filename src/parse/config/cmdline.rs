@@ -208,17 +208,45 @@ fn logged_args(text: &str) -> Option<Vec<String>> {
 /// Splits at whitespace and NULs (`/proc/PID/cmdline`), except within quotes.
 pub fn split(text: &str) -> Vec<String> {
     let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
-    for c in text.chars() {
+    let mut has_literal_quote = false;
+    for (at, c) in text.char_indices() {
         match (c, quote) {
             (c, Some(open)) if c == open => quote = None,
             (c, Some(_)) => word.push(c),
-            ('"' | '\'', None) => quote = Some(c),
-            (c, None) if c.is_whitespace() || c == '\0' => words.extend(take(&mut word)),
-            (c, None) => word.push(c),
+            ('"' | '\'', None) if opens_quote(text, at, c, has_literal_quote) => quote = Some(c),
+            (c, None) if is_separator(c) => words.extend(take(&mut word)),
+            (c, None) => {
+                has_literal_quote |= matches!(c, '"' | '\'');
+                word.push(c);
+            }
         }
     }
     words.extend(take(&mut word));
     words
+}
+
+fn is_separator(c: char) -> bool {
+    c.is_whitespace() || c == '\0'
+}
+
+/// Whether the `mark` at `at` is a shell's quote. `ps` and `/proc` print arguments without quoting,
+/// so the mark can also belong to a name such as `o'brien`.
+fn opens_quote(text: &str, at: usize, mark: char, has_literal_quote: bool) -> bool {
+    let (before, rest) =
+        (text.get(..at).unwrap_or_default(), text.get(at + 1..).unwrap_or_default());
+    let starts_value = !before.ends_with(char::is_alphanumeric);
+    match rest.split_once(mark) {
+        Some((inside, after)) => {
+            !inside.contains(|c: char| is_separator(c) || c == ',')
+                || starts_value && !after.starts_with(char::is_alphanumeric)
+        }
+        // The line may be cut within its last value.
+        None => {
+            starts_value
+                && !has_literal_quote
+                && !rest.split(is_separator).skip(1).any(|word| word.starts_with('-'))
+        }
+    }
 }
 
 fn take(word: &mut String) -> Option<String> {
@@ -316,6 +344,18 @@ mod tests {
                 "{text}"
             );
         }
+    }
+
+    #[test]
+    fn a_quote_without_a_partner_belongs_to_the_name() {
+        for name in ["o'brien", "a\"b", "'ab", "ab'"] {
+            let text =
+                format!("etcd --name {name} --data-dir /d --initial-cluster {name}=http://a:1");
+            let flags = etcd_flags(&text).unwrap();
+            assert_eq!((flags.name, flags.data_dir), (Some(name.into()), Some("/d".into())));
+            assert_eq!(flags.initial_cluster, [(name.into(), "http://a:1".into())]);
+        }
+        assert_eq!(split(r#"a="b -c" http://"$IP":1 'd e"#), ["a=b -c", "http://$IP:1", "d e"]);
     }
 
     #[test]
