@@ -13,7 +13,7 @@ use crate::{
         certificates::{self, CertificateEnd},
         compaction,
     },
-    text::Untrusted,
+    text::{self, Untrusted},
     words::{Values, fill},
 };
 
@@ -57,10 +57,6 @@ fn percent(share: f64) -> String {
 
 fn milliseconds(seconds: f64) -> String {
     format!("{} ms", (seconds * 1e4).round() / 10.0)
-}
-
-fn megabytes(bytes: f64) -> String {
-    if bytes < 1e6 { format!("{:.0} kB", bytes / 1e3) } else { format!("{:.1} MB", bytes / 1e6) }
 }
 
 impl Inspection<'_> {
@@ -255,7 +251,7 @@ impl Inspection<'_> {
     fn quota(&self) -> Option<Reading> {
         let all = capacity::databases(&self.evidence.facts);
         let worst = all.iter().max_by(|a, b| a.share().total_cmp(&b.share()))?;
-        let value = self.phrase("share", percent(worst.share()), megabytes(worst.quota));
+        let value = self.phrase("share", percent(worst.share()), text::bytes(worst.quota as u64));
         let value = self.with_scope(value, all.iter().map(|it| it.member));
         Some(reading(value, worst.share() < capacity::QUOTA_WARNING_SHARE))
     }
@@ -267,8 +263,7 @@ impl Inspection<'_> {
         });
         let (total, used) =
             sizes.clone().max_by_key(|(total, used)| total.saturating_sub(*used))?;
-        let value =
-            self.phrase("in-use", percent(used as f64 / total as f64), megabytes(total as f64));
+        let value = self.phrase("in-use", percent(used as f64 / total as f64), text::bytes(total));
         Some(reading(self.with_scope(value, 0..sizes.count()), true))
     }
 

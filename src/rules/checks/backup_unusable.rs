@@ -53,10 +53,10 @@ fn finding(backup: &Backup<'_>) -> Option<FindingBuilder> {
     }
     let size = figures.database.as_ref().map(|database| database.value.size_bytes);
     if let Some(size) = size.filter(|size| *size > figures.header.value.bytes) {
-        draft.value("missing", quotas::format_size(size - figures.header.value.bytes));
+        draft.value("missing", text::bytes(size - figures.header.value.bytes));
     }
     if variant == "extra-bytes" {
-        draft.value("extra", quotas::format_size(extra_bytes));
+        draft.value("extra", text::bytes(extra_bytes));
         draft.value("whole-bytes", figures.header.value.bytes.saturating_sub(extra_bytes));
     }
     let conditions = [

@@ -29,7 +29,7 @@ fn by_file(facts: &Facts, found: &Contents<'_>) -> Option<FindingBuilder> {
     contents::describe(found, kind, &mut draft);
     // Every page was counted, so no second kind of evidence could add anything.
     draft.confirmed_if(!found.space.value.is_estimate).harms(Harm::None);
-    draft.value("file-size", quotas::format_size(size)).number("database_bytes", size);
+    draft.value("file-size", text::bytes(size)).number("database_bytes", size);
     let shows_cluster = !facts.members.is_empty() || facts.has_logs() || has_alarm(facts);
     if shows_cluster && !found.is_present(facts) {
         // The other evidence may show another state, so a cure could contradict its steps.
@@ -50,14 +50,14 @@ fn by_file(facts: &Facts, found: &Contents<'_>) -> Option<FindingBuilder> {
     if has_alarm(facts) || found.has_quota_alarm() || is_short_of_room(facts, size) {
         // During an alarm, the procedure for the quota has the steps in the order that works.
         draft.value(if has_alarm(facts) { "alarm" } else { "shrink" }, "");
-        draft.value("urgent", "").value("frees", quotas::format_size(reclaimable));
+        draft.value("urgent", "").value("frees", text::bytes(reclaimable));
         draft.values.extend(is_rewritten.then(|| ("stop", String::new())));
         draft.values.extend(found.has_quota_alarm().then(|| ("stored-alarm", String::new())));
         answering::add_responding_members(facts, &mut draft);
     } else {
-        let own = quota(facts).map(|it| format!("its quota of {}", quotas::format_size(it)));
+        let own = quota(facts).map(|it| format!("its quota of {}", text::bytes(it)));
         draft.value("room", own.as_deref().unwrap_or("the default quota (2 GiB)"));
-        draft.value("would-free", quotas::format_size(reclaimable));
+        draft.value("would-free", text::bytes(reclaimable));
     }
     Some(draft)
 }

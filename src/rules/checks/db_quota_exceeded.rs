@@ -152,8 +152,8 @@ fn add_full_members(facts: &Facts, mut members: Vec<MemberIndex>, draft: &mut Fi
         .filter(|(at, ..)| members.is_empty() || members.contains(at))
         .max_by_key(|(_, bytes, _)| *bytes);
     if let Some((_, bytes, quota)) = largest {
-        draft.value("size", quotas::format_size(*bytes));
-        draft.values.extend(quota.map(|quota| ("quota", quotas::format_size(quota))));
+        draft.value("size", text::bytes(*bytes));
+        draft.values.extend(quota.map(|quota| ("quota", text::bytes(quota))));
         draft.values.extend(
             quota.filter(|quota| *quota < MIN_SANE_QUOTA_BYTES).map(|_| ("tiny", String::new())),
         );
@@ -178,7 +178,7 @@ fn add_full_members(facts: &Facts, mut members: Vec<MemberIndex>, draft: &mut Fi
     } else if let Some(quota) = quotas::smallest(facts) {
         quotas::mark_if_maximal(draft, quota);
         // Raising the quota does not clear the alarm.
-        draft.values.extend(quotas::is_raised(quota).then(|| ("set", quotas::format_size(quota))));
+        draft.values.extend(quotas::is_raised(quota).then(|| ("set", text::bytes(quota))));
     }
     quotas::compare(facts, &members, draft);
     let has_quota_explanation =

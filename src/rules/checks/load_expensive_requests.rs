@@ -126,8 +126,8 @@ fn repeated_lists(facts: &Facts) -> Option<FindingBuilder> {
             .show([member_evidence(facts, log.member, counter)])
             .harms(Harm::None)
             .at_most(Severity::Warning)
-            .value("size", quotas::format_size(*bytes))
-            .value("sent", quotas::format_size(sent));
+            .value("size", text::bytes(*bytes))
+            .value("sent", text::bytes(sent));
         resources::explain_lists(facts, &mut draft);
         Some(draft)
     })

@@ -74,10 +74,10 @@ fn excessive_memory(facts: &Facts) -> Option<OpenQuestion> {
     };
     let (shown, usage) = facts.usages().find(|(_, usage)| is_much(usage))?;
     let mut values = Values::from([
-        ("memory", quotas::format_size(usage.memory as u64)),
+        ("memory", text::bytes(usage.memory as u64)),
         ("share", format!("{:.0} %", usage.share.unwrap_or_default())),
     ]);
-    values.extend(database.map(|size| ("database", quotas::format_size(size as u64))));
+    values.extend(database.map(|size| ("database", text::bytes(size as u64))));
     let counts =
         "process_resident|heap_inuse|mvcc_(keys|watcher|slow_watcher)_total|client_grpc_sent_bytes";
     values.insert(

@@ -34,5 +34,5 @@ pub(in crate::rules) use crate::{
     state::age::{current_failures, is_collected_soon, is_fresh, is_long_over},
     state::impact::{impact_without, is_quorum_lost, quorum},
     state::witness::STARTS,
-    text::Untrusted,
+    text::{self, Untrusted},
 };

@@ -1,10 +1,10 @@
 //! Describes a backup for the sentences and steps of a page.
 
-use super::quotas::format_size;
 use crate::{
     diagnosis::Evidence,
     rules::finding_builder::{FindingBuilder, list},
     state::files::backup::Backup,
+    text,
 };
 
 /// Maximum number of backups with a finding of their own. `files.backups` in JSON lists all.
@@ -15,7 +15,7 @@ pub(in crate::rules) fn finding(variant: &'static str, backup: &Backup<'_>) -> F
     let mut draft = FindingBuilder::new(variant, Evidence::of(backup.quote.clone()));
     let header = &backup.file.figures.header.value;
     // All bytes of the file were checked, so no second kind of evidence could add anything.
-    draft.confirmed_if(true).value("bytes", format_size(header.bytes));
+    draft.confirmed_if(true).value("bytes", text::bytes(header.bytes));
     draft.number("file_bytes", header.bytes);
     if let Some(name) = backup.file.shown_name() {
         draft.value("file", name.escaped());

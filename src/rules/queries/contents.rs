@@ -1,6 +1,5 @@
 //! Describes what fills a database for the sentences and steps of a page.
 
-use super::quotas::format_size;
 use crate::{
     diagnosis::Evidence,
     rules::finding_builder::FindingBuilder,
@@ -8,7 +7,7 @@ use crate::{
         contents::{Contents, Filler},
         resources::{HEARTBEATS, resource_of},
     },
-    text::escape,
+    text::{self, escape},
 };
 
 /// The share of a database from which freeing it is a cure. `free-quota` asks for a database below
@@ -82,7 +81,7 @@ pub(in crate::rules) fn add_cure(
 ) {
     let reclaimable = contents.reclaimable_bytes();
     if contents.share(reclaimable) >= MIN_RECLAIMABLE_SHARE {
-        draft.value("reclaimable", format_size(reclaimable));
+        draft.value("reclaimable", text::bytes(reclaimable));
     }
     let resource = contents.prefix(kind).and_then(resource_of);
     let is_heartbeat = resource.as_deref().is_some_and(|it| HEARTBEATS.contains(&it));

@@ -1,6 +1,5 @@
 //! Puts a forecast and its basis into a finding.
 
-use super::quotas::format_size;
 use crate::{
     bundle::Quote,
     diagnosis::Evidence,
@@ -10,6 +9,7 @@ use crate::{
         risks::{BASIS_SECONDS, SECONDS_LEFT},
     },
     state::inspection::growth::{Basis, Forecast},
+    text,
 };
 
 /// Gives the page `{left}`, `{growth}`, `{basis}` and the source. The severity stays as it is.
@@ -27,14 +27,14 @@ pub(in crate::rules) fn describe(facts: &Facts, forecast: &Forecast, draft: &mut
         }
         // A row of a recording holds differences, which no reader can add up.
         let what = if value < 0.0 { "free disk space" } else { "database in use" };
-        let note = format!("{what} {}", format_size(value.abs() as u64));
+        let note = format!("{what} {}", text::bytes(value.abs() as u64));
         Evidence { kind: Some("series"), ..line.note(note) }
     };
     let growth = forecast.growth as u64;
     draft
         .show_first(forecast.quotes.iter().zip(forecast.values).map(line))
         .value(source, "")
-        .value("growth", if forecast.inodes { growth.to_string() } else { format_size(growth) })
+        .value("growth", if forecast.inodes { growth.to_string() } else { text::bytes(growth) })
         .number(SECONDS_LEFT, forecast.seconds_left)
         .number(BASIS_SECONDS, forecast.basis_seconds);
 }

@@ -8,6 +8,7 @@ use crate::{
     parse::{etcdctl::Status, metrics::Metric},
     rules::finding_builder::FindingBuilder,
     state::inspection::capacity::quota_in_bytes as in_bytes,
+    text,
 };
 
 /// A quarter of the default. A cluster that reaches such a quota has it set too low.
@@ -76,18 +77,9 @@ pub(in crate::rules) fn compare(
         largest.zip(others_quota).filter(|(own, theirs)| *own > 0 && own < theirs)
     {
         draft
-            .value("theirs", format_size(theirs))
+            .value("theirs", text::bytes(theirs))
             .value("their-bytes", theirs)
             .number("quota_bytes", own);
-    }
-}
-
-/// Formats a size in decimal units, as etcdctl does: `2.1 GB`.
-pub(in crate::rules) fn format_size(bytes: u64) -> String {
-    const UNITS: &[(u64, &str)] = &[(1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
-    match UNITS.iter().find(|(size, _)| bytes >= *size) {
-        Some((size, unit)) => format!("{:.1} {unit}", bytes as f64 / *size as f64),
-        None => format!("{bytes} B"),
     }
 }
 

@@ -6,7 +6,7 @@ use super::timestamp;
 use crate::{
     diagnosis::{Evidence, SuspectRow},
     recording::format::Origin,
-    rules::{episode_sentence::span, finding_builder::list, queries::quotas::format_size},
+    rules::{episode_sentence::span, finding_builder::list},
     state::{
         history::Course,
         recorded::{
@@ -17,7 +17,7 @@ use crate::{
             suspect::{Activity, HostLoad, Resource, Search, Suspect},
         },
     },
-    text::Untrusted,
+    text::{self, Untrusted},
     words::{Values, Words, fill},
 };
 
@@ -38,7 +38,7 @@ pub(super) fn date(at_ms: i64) -> String {
 
 /// Formats KiB in decimal units.
 pub(super) fn size(kib: i64) -> String {
-    format_size(u64::try_from(kib).unwrap_or_default().saturating_mul(1024))
+    text::bytes(u64::try_from(kib).unwrap_or_default().saturating_mul(1024))
 }
 
 /// Returns the sentence on the episodes of a pattern.
