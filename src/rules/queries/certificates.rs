@@ -12,7 +12,7 @@ use crate::{
     facts::{Facts, HostToolOutput, MemberIndex, address_of, host_of},
     parse::tool_output::Certificate,
     rules::finding_builder::{FindingBuilder, Harm, RuleResult, member_evidence},
-    state::members::voters,
+    state::{inspection::certificates::is_authority, members::voters},
     text::Untrusted,
 };
 
@@ -116,11 +116,38 @@ pub(in crate::rules) fn check_validity(
     }
     join_if_all_fail(facts, &mut drafts);
     for draft in &mut drafts {
+        if side == Side::After {
+            name_authority(facts, draft);
+        }
         draft
             .values
             .extend(are_others_good(facts, &draft.members).then(|| ("others-good", String::new())));
     }
     RuleResult::from_logs(facts, drafts)
+}
+
+/// Rewords a finding if the certificate authority of its members has expired: new certificates from
+/// it would be refused too.
+fn name_authority(facts: &Facts, draft: &mut FindingBuilder) {
+    if !["shown", "all", "active"].iter().any(|variant| draft.has_variant(variant)) {
+        return;
+    }
+    let is_concerned = |(shown, one): &(&HostToolOutput, &Certificate)| {
+        is_outside(facts, one, Side::After)
+            && owner_of(facts, shown, one).is_none_or(|at| draft.members.contains(&at))
+    };
+    let (authorities, others): (Vec<_>, Vec<_>) = facts
+        .certificates()
+        .filter(is_concerned)
+        .partition(|(shown, one)| is_authority(shown, one));
+    let Some((_, authority)) = authorities.first() else { return };
+    let end = authority.not_after.as_ref().map(|(_, as_read)| as_read.escaped().to_string());
+    let marks =
+        [("blocks-clients", draft.has_variant("all")), ("only-authority", others.is_empty())];
+    let marks = marks.into_iter().filter(|(_, holds)| *holds);
+    draft.values.extend(marks.map(|(name, _)| (name, "yes".to_owned())));
+    draft.values.extend(end.map(|end| ("date", end)));
+    draft.reword("authority").value("authority", "yes");
 }
 
 /// Merges the findings of single certificates if every voter has one, and none of them answers. No

@@ -94,6 +94,14 @@ pub fn all(facts: &Facts) -> Vec<CertificateEnd> {
     all
 }
 
+/// Whether a certificate is that of etcd's certificate authority. A command does not show this,
+/// since it may name the authority only to verify another certificate.
+pub fn is_authority(shown: &HostToolOutput, certificate: &Certificate) -> bool {
+    let path = shown.quote.citation().path();
+    COLLECTED.iter().any(|(file, role)| role.ends_with("authority") && path.ends_with(file))
+        || certificate.subject.as_ref().is_some_and(|subject| subject.raw().ends_with("etcd-ca"))
+}
+
 /// Returns `None` for a certificate that nothing connects with etcd.
 fn role(shown: &HostToolOutput, certificate: &Certificate) -> Option<&'static str> {
     let path = shown.quote.citation().path();
