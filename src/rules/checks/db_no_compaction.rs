@@ -47,7 +47,18 @@ fn draft(facts: &Facts, kept: &KeptHistory) -> Option<FindingBuilder> {
         _ => return None,
     };
     let flags = facts.api_servers_without_compaction().map(|(_, flag)| flag);
-    let lines = kept.quotes.iter().chain(flags).cloned().map(Evidence::of);
+    let in_words = |line: Evidence| {
+        if !kept.is_of_series {
+            return line;
+        }
+        let note = match kept.compacted {
+            0 => format!("revision {}, never compacted", kept.revision),
+            compacted => format!("revision {}, compacted up to {compacted}", kept.revision),
+        };
+        Evidence { kind: Some("series"), ..line.note(note) }
+    };
+    let revisions = kept.quotes.iter().cloned().map(Evidence::of).map(in_words);
+    let lines = revisions.chain(flags.cloned().map(Evidence::of));
     let mut draft = FindingBuilder::from_lines(variant, lines)?;
     draft.harms(Harm::None).value("revisions", kept.revisions());
     draft.number("revisions_kept", kept.revisions());

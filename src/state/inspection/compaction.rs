@@ -92,6 +92,8 @@ pub struct KeptHistory {
     pub keys: Option<i64>,
     /// The lines that show the revisions.
     pub quotes: Vec<Quote>,
+    /// Whether that is a row of measurements over time, which does not name its numbers.
+    pub is_of_series: bool,
 }
 
 impl KeptHistory {
@@ -112,11 +114,18 @@ pub fn history(facts: &Facts) -> Option<KeptHistory> {
             compacted: (compacted as i64).max(0),
             keys: sample.gauge(Metric::Keys).map(|(keys, _)| keys as i64),
             quotes: vec![shows_compacted.clone(), shows_revision.clone()],
+            is_of_series: false,
         })
     });
     let hashed = facts.hashes.iter().filter_map(|hash| {
         let (compacted, quotes) = (hash.compact_revision?.max(0), vec![hash.quote.clone()]);
-        Some(KeptHistory { revision: hash.revision, compacted, keys: None, quotes })
+        Some(KeptHistory {
+            revision: hash.revision,
+            compacted,
+            keys: None,
+            quotes,
+            is_of_series: false,
+        })
     });
     let recorded = facts.series.iter().filter_map(|series| {
         series.steps.iter().rev().find_map(|step| {
@@ -125,6 +134,7 @@ pub fn history(facts: &Facts) -> Option<KeptHistory> {
                 compacted: step.interval.get(Signal::CompactRevision)?.max(0),
                 keys: None,
                 quotes: vec![step.quote.clone()],
+                is_of_series: true,
             })
         })
     });
