@@ -79,7 +79,7 @@ impl Parts<'_> {
             }
             Figure::RewrittenKey(key) => {
                 self.add("rewritten", Some(grouped(key.old_revisions)));
-                self.add("old", Some(bytes(key.old_bytes)));
+                self.add("together", Some(bytes(key.old_bytes)));
                 self.add("prefix", key.prefix.as_ref());
                 self.add("writer", key.writer.as_ref());
             }

@@ -145,9 +145,9 @@ fn file_system(line: &str) -> Option<String> {
 }
 
 /// Returns the scalar value of a JSON field, even if the record is truncated after it.
-fn value<'a>(record: &'a str, name: &str) -> Option<&'a str> {
+pub(super) fn value<'a>(record: &'a str, name: &str) -> Option<&'a str> {
     let (_, behind) = record.split_once(&format!("\"{name}\":"))?;
-    let value = match behind.strip_prefix('"') {
+    let value = match behind.trim_start().strip_prefix('"') {
         Some(text) => text.split_once('"')?.0,
         None => behind.get(..behind.find([',', '}'])?)?,
     };

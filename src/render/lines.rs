@@ -8,6 +8,7 @@ use super::{
     gist::gist,
     instant::{in_sentence, span},
     names::lookup_text,
+    series::{Series, as_sample},
     units::{bucket, bytes, grouped, seconds},
     window, wrap,
 };
@@ -281,7 +282,7 @@ pub(super) fn line(
     }
     let measured = measured(diagnosis, finding, shown);
     let member = shown.member.as_ref().or(measured.and_then(|m| m.member.as_ref()));
-    let excerpt = shown.quote.excerpt().escaped().to_string();
+    let excerpt = escape(&as_sample(shown.quote.excerpt().raw())).to_string();
     let summary = measured.map(|measured| {
         describe_earlier_sample(finding, shown, measured, words)
             .unwrap_or_else(|| describe_measurement(measured, words))
@@ -290,6 +291,7 @@ pub(super) fn line(
         .or_else(|| describe_round_trip(diagnosis, words, shown))
         .or_else(|| figures::describe(shown, words))
         .or_else(|| size(words, &excerpt))
+        .or_else(|| describe_range(words, shown))
         .or_else(|| describe_empty_alarm_list(words, shown))
         .or_else(|| describe_missing_process(words, &excerpt));
     let mut text = summary.clone().unwrap_or_else(|| gist(&excerpt));
@@ -354,7 +356,7 @@ fn measured<'a>(
     finding: Option<&Finding>,
     shown: &Evidence,
 ) -> Option<&'a Measurement> {
-    let metric = match shown.quote.excerpt().raw().split_once("_bucket{")?.0 {
+    let metric = match as_sample(shown.quote.excerpt().raw()).split_once("_bucket{")?.0 {
         name if name.contains("fsync") => "wal_fsync",
         name if name.contains("backend_commit") => "backend_commit",
         _ => return None,
@@ -423,8 +425,8 @@ fn describe_round_trip(
     words: &TextWords,
     shown: &Evidence,
 ) -> Option<String> {
-    let (_, labels) =
-        shown.quote.excerpt().raw().split_once("peer_round_trip_time_seconds_bucket{")?;
+    let sample = as_sample(shown.quote.excerpt().raw());
+    let (_, labels) = sample.split_once("peer_round_trip_time_seconds_bucket{")?;
     let id = labels.split_once("To=\"")?.1.split('"').next()?;
     let is_to = |to: &Untrusted| {
         to.raw() == id
@@ -446,6 +448,13 @@ fn size(words: &TextWords, excerpt: &str) -> Option<String> {
         words.metrics.iter().find(|(known, _)| *known == name && name.ends_with("_bytes"))?;
     let size = value.trim().parse::<f64>().ok().filter(|size| *size >= 0.0)?;
     Some(format!("{shown} {}", bytes(size as u64)))
+}
+
+/// Names the metric of a range query. Its quote ends before the values that matter.
+fn describe_range(words: &TextWords, shown: &Evidence) -> Option<String> {
+    let series = Series::of(shown.quote.excerpt().raw()).filter(|it| it.value.is_none())?;
+    let name = escape(lookup_text(words.metrics, &series.name)).to_string();
+    Some(fill(words.series, &Values::from([("name", name)])))
 }
 
 /// Describes the header of a process list, which is quoted when etcd is missing from the list.

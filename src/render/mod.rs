@@ -24,6 +24,7 @@ pub mod markdown;
 mod member_table;
 mod names;
 pub mod prometheus;
+mod series;
 pub mod table;
 pub mod text;
 pub mod units;
