@@ -46,13 +46,26 @@ fn synthetic_evidence(at: &Path) -> PathBuf {
             3,
             "<script>console.log(1)</script><img src=http://127.0.0.1:9/x onerror=alert(1)>\u{202e}\u{1b}[31m\"'&amp;",
         )
-        + &line(4, &"x".repeat(200_000));
+        + &line(4, &"x".repeat(200_000))
+        + &elections();
     let folder = at.join("made-up");
     let node = folder.join("nodes").join(format!("数据库一号-{}", "n".repeat(60)));
     std::fs::create_dir_all(&node).expect("a folder for evidence can be made");
     std::fs::write(node.join("<script>磁盘.log"), log).expect("evidence can be written");
     std::fs::write(node.join("watch.recording"), recording()).expect("evidence can be written");
     folder
+}
+
+/// Returns enough elections for the curve of leader changes, the last one after a long time.
+fn elections() -> String {
+    let line = |(minute, leader): (u32, &str)| {
+        format!(
+            "2026-11-22 16:{minute:02}:00.000000 I | raft: raft.node: 8f225d325773c893 elected \
+             leader {leader} at term {minute}\n"
+        )
+    };
+    let [one, other] = ["8f225d325773c893", "1c70f9bbb41018f2"];
+    [(6, one), (7, other), (8, one), (9, other), (50, one)].map(line).concat()
 }
 
 /// Returns an hour of a recording with one stall and one gap, so that the page has charts.

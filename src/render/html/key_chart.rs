@@ -29,7 +29,11 @@ impl KeyChart {
         };
         let timeline = || {
             let mut placed = diagnosis.timeline.iter().filter(|event| event.elapsed_us.is_some());
-            placed.any(|event| event.code == Some(cause.code)).then_some(Self::Timeline)
+            let is_of_cause = |code: Code| {
+                let mut findings = diagnosis.findings.iter().filter(|it| it.code == code);
+                code == cause.code || findings.any(|it| it.explained_by == Some(cause.code))
+            };
+            placed.any(|event| event.code.is_some_and(is_of_cause)).then_some(Self::Timeline)
         };
         match cause.code {
             Code::DISK_SLOW_FSYNC => histograms("wal_fsync").or_else(timeline),

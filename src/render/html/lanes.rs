@@ -1,6 +1,8 @@
 //! Draws the timeline chart. Its x coordinates are shares of the width, so that text keeps its size
 //! on a phone and on paper.
 
+use unicode_width::UnicodeWidthStr;
+
 use super::{
     Html, Report,
     captions::{self, Caption, Slot},
@@ -33,6 +35,9 @@ fn top(picture: &Picture<'_>) -> f64 {
 /// Marks closer than this many pixels are merged.
 const MARK_PIXELS: f64 = 13.0;
 
+/// The width of a column of a lane's name in pixels, enough for wide system fonts.
+const NAME_COLUMN_PIXELS: f64 = 8.0;
+
 /// Minimum distance between axis labels, as a share of the width.
 const MIN_LABEL_DISTANCE: f64 = 0.29;
 
@@ -45,6 +50,8 @@ fn x_percent(place: f64) -> f64 {
 /// A member's marks and their captions.
 struct Lane<'e> {
     name: String,
+    /// The condition of a member that does not serve at the end. A killed etcd logs no event.
+    condition: Option<String>,
     slots: Vec<Slot<'e>>,
     captions: Vec<Caption>,
 }
@@ -64,7 +71,12 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) 
         let lane = |member: &Option<&Untrusted>| {
             let slots = slots(report.diagnosis, picture, *member, pixels);
             let captions = captions::arrange(report, &slots, pixels);
-            Lane { name: name_of(report, *member), slots, captions }
+            Lane {
+                name: name_of(report, *member),
+                condition: condition(report, *member),
+                slots,
+                captions,
+            }
         };
         let lanes: Vec<Lane<'_>> = picture.lanes.iter().map(lane).collect();
         let height: f64 = lanes.iter().map(Lane::height).sum();
@@ -76,6 +88,12 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>, picture: &Picture<'_>) 
         let mut y = top(picture);
         for lane in &lanes {
             shapes::label(html, "name", Anchor::Start, (0.0, y + 14.0), &lane.name);
+            let fits = |text: &&String| {
+                (lane.name.width() + text.width()) as f64 * NAME_COLUMN_PIXELS <= pixels
+            };
+            if let Some(condition) = lane.condition.as_ref().filter(fits) {
+                shapes::label(html, "caption bad", Anchor::End, (100.0, y + 14.0), condition);
+            }
             shapes::line(html, "lane", (0.0, y + 28.0), (100.0, y + 28.0));
             draw_captions(html, &lane.captions, y + 28.0);
             marks(html, report, picture, &lane.slots, y + 28.0);
@@ -105,6 +123,12 @@ fn draw_captions(html: &mut Html, captions: &[Caption], y: f64) {
 
 fn name_of(report: &Report<'_>, lane: Option<&Untrusted>) -> String {
     lane.map_or_else(|| report.all.timeline.nobody.to_owned(), |key| key.escaped().to_string())
+}
+
+fn condition(report: &Report<'_>, lane: Option<&Untrusted>) -> Option<String> {
+    let state = report.diagnosis.members.iter().find(|row| Some(&row.key) == lane)?.state?;
+    let state = lookup_text(report.text.conditions, state).to_owned();
+    Some(fill(report.all.timeline.at_end, &Values::from([("state", state)])))
 }
 
 /// Returns a one-sentence description of the chart.

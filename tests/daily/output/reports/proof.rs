@@ -5,7 +5,7 @@ use etcd_triage::{diagnosis::Diagnosis, render, words::LANGUAGES};
 
 use super::{html, html_text, markdown, markup::parsed};
 use crate::{
-    analysis::diagnose_file,
+    analysis::{diagnose_file, diagnose_files},
     fixtures::fixture,
     page_cases::{self, PageCase},
 };
@@ -87,9 +87,57 @@ fn the_chart_of_the_cause_follows_the_answer_and_is_drawn_once() {
         assert!(between(&page, "id=\"key-chart\"", "</section>")[0].contains(title), "{name}");
         assert_eq!(page.matches(title).count(), 1, "{name}");
     }
-    for (name, second) in [("watch-disk-3.6.17", "history"), ("lab-snap-corrupt-3.5.1", "causes")] {
+    for (name, second) in [
+        ("lab-quorum-lost-3.5.1", "timeline"),
+        ("watch-disk-3.6.17", "history"),
+        ("lab-snap-corrupt-3.5.1", "causes"),
+    ] {
         assert_eq!(sections(&html(&fixture(name)))[1], second, "{name}");
     }
+}
+
+#[test]
+fn the_timeline_gives_the_last_condition_of_members_that_do_not_serve() {
+    let page = html_text(&fixture("lab-quorum-lost-3.5.1"));
+    assert!(page.contains("\netcd-a\nat the end: stopped\n"), "{page}");
+    assert!(!html(&fixture("lab-rolling-restart-3.5.16")).contains("at the end: "));
+}
+
+#[test]
+fn series_of_prometheus_are_quoted_without_their_unix_times() {
+    let answer = |kind: &str, points: &dyn Fn(u64) -> String| {
+        let series = |(name, value): (&str, u64)| {
+            let labels = format!(r#"{{"__name__":"{name}","instance":"10.0.0.1:2379"}}"#);
+            format!(r#"{{"metric":{labels},{}}}"#, points(value))
+        };
+        let all = [
+            ("etcd_mvcc_db_total_size_in_bytes", 2_100_000_000),
+            ("etcd_server_quota_backend_bytes", 2_147_483_648),
+        ];
+        let data = format!(r#"{{"resultType":"{kind}","result":[{}]}}"#, all.map(series).join(","));
+        html(&diagnose_file("answer.json", format!(r#"{{"status":"success","data":{data}}}"#)))
+    };
+    let instant = answer("vector", &|value| format!(r#""value":[1700000000,"{value}"]"#));
+    assert_eq!(messages(&instant), ["database size 2.1 GB", "quota 2.1 GB"]);
+    let range = answer("matrix", &|value| {
+        format!(r#""values":[[1700000000,"{value}"],[1700000015,"{value}"]]"#)
+    });
+    assert_eq!(messages(&range), ["time series of database size", "time series of quota"]);
+}
+
+#[test]
+fn a_row_of_a_recording_is_quoted_by_the_revisions_that_it_shows() {
+    let mut recording = "etcd-triage recording {\"origin\":\"watch\",\"host\":\"db-1\",\
+        \"step_ms\":10000,\"max_distance_ms\":30000}\nsignals up revision compact_revision ;\n"
+        .to_owned();
+    for row in 0..10_i64 {
+        recording += &format!("= {} 1 500000 0 ;\n", 1_700_000_000_000 + row * 10_000);
+    }
+    let flags = "/usr/bin/etcd --name=db-1 --initial-advertise-peer-urls=http://10.0.0.1:2380 \
+        --advertise-client-urls=http://10.0.0.1:2379\n";
+    let files = [("nodes/db-1/watch.recording", &*recording), ("nodes/db-1/cmdline.txt", flags)];
+    let page = html(&diagnose_files(&files));
+    assert!(messages(&page).contains(&"revision 500000, never compacted"), "{page}");
 }
 
 #[test]
