@@ -167,7 +167,8 @@ mod tests {
     fn sizes_times_and_kinds_are_put_into_words() {
         for (line, wanted) in [
             (
-                r#"{"figure":"backup-times","listed_unix":1700086400,"modified_unix":[1700000000]}"#,
+                r#"{"figure":"backup-times","listed_unix":1700086400,
+                    "modified_unix":[1700000000]}"#,
                 "newest snapshot written 2023-11-14 22:13:20 UTC, folder listed 2023-11-15 \
                  22:13:20 UTC",
             ),
