@@ -206,7 +206,7 @@ fn an_input_beyond_a_limit_of_unpacking_is_called_unread_with_advice() {
         (tar(&files("etcd.log.xz", xz.clone())), "80 MiB of memory: unpack it first"),
         (xz, "80 MiB of memory: unpack it first"),
         (zstd, "128 MiB of memory: unpack it first"),
-        (gzip(&gzip(&healthy())), "unpack it once"),
+        (gzip(&gzip(&gzip(&healthy()))), "unpack it once"),
         (gzip(&vec![b' '; 4 << 20]), "if you trust it, unpack it first"),
     ] {
         let [short, _, markdown, html] = reports(&diagnose(&bytes, &limits, &EN), &EN);
