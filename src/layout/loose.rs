@@ -38,10 +38,10 @@ fn whole_word_matches(path: &str, name: &str) -> Vec<Range<usize>> {
         is_edge(before.and_then(|text| text.chars().next_back()))
             && is_edge(behind.and_then(|text| text.chars().next()))
     };
-    let all = path.match_indices(name).map(|(at, _)| at);
-    if name.len() < 2 {
+    if name.len() < 2 || !path.contains(name) {
         Vec::new()
     } else {
+        let all = path.match_indices(name).map(|(at, _)| at);
         all.filter(|at| is_whole_word(*at)).map(|at| at..at + name.len()).collect()
     }
 }

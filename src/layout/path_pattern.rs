@@ -23,9 +23,12 @@ pub(super) fn match_path<'p>(pattern: &str, path: &'p str) -> Option<PathMatch<'
     if !path.ends_with(end) {
         return None;
     }
-    let starts = path.match_indices('/').map(|(at, _)| at + 1);
-    // Check the literal prefix first, which rules out most positions.
+    // Check the literal prefix first, which rules out most paths and positions.
     let begin = pattern.split(['{', '*', '…']).next().unwrap_or_default();
+    if !path.contains(begin) {
+        return None;
+    }
+    let starts = path.match_indices('/').map(|(at, _)| at + 1);
     std::iter::once(0).chain(starts).find_map(|at| {
         let mut fit = PathMatch { at, ..PathMatch::default() };
         let mut parts = path.get(at..).filter(|rest| rest.starts_with(begin))?.split('/');

@@ -132,6 +132,7 @@ impl Platform {
         let select_commands = |list: &'static [Command]| -> Vec<&'static str> {
             let named = |prefix: &str| -> Vec<&'static str> {
                 list.iter()
+                    .filter(|(known, _)| known.len() == prefix.len() + name.len())
                     .filter(|(known, _)| known.strip_prefix(prefix) == Some(name))
                     .map(|(_, command)| *command)
                     .collect()

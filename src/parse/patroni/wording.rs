@@ -1,6 +1,10 @@
 //! The messages of Patroni about etcd and the leader lock, as `ha.py` and `dcs/etcd.py` of 1.6.5,
 //! 2.1.7, 3.3.8 and 4.1.0 word them.
 
+use std::sync::LazyLock;
+
+use aho_corasick::AhoCorasick;
+
 /// The meaning of one of Patroni's lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Report {
@@ -74,6 +78,12 @@ const OTHER_STORES: &[&str] = &["consul", "zookeeper", "exhibitor", "kubernetes"
 impl Report {
     /// Returns the meaning of a message, if it is one of Patroni's.
     pub(super) fn of(message: &str) -> Option<Self> {
+        // Every dated line of every program comes here, so all wordings are searched at once.
+        static ANY: LazyLock<Option<AhoCorasick>> =
+            LazyLock::new(|| AhoCorasick::new(WORDINGS.iter().map(|(words, _)| words)).ok());
+        if ANY.as_ref().is_some_and(|any| !any.is_match(message)) {
+            return None;
+        }
         WORDINGS.iter().find(|(words, _)| message.contains(words)).map(|(_, report)| *report)
     }
 
