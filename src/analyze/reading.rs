@@ -14,8 +14,8 @@ use crate::{
     heuristics::{Knowledge, ObservedSigns, SignScanner},
     layout::{
         LineRole, PASTE_PROBE_BYTES, Piece, Transcript, has_no_chat_header, is_collected,
-        is_hostname_file, is_manifest, is_package_log, is_peer_response, is_unrelated_component,
-        is_vars_response, is_version_file, looks_pasted, repair_paste,
+        is_command_output, is_hostname_file, is_manifest, is_package_log, is_peer_response,
+        is_unrelated_component, is_vars_response, is_version_file, looks_pasted, repair_paste,
     },
     parse::{
         api_server::ApiServerFile,
@@ -105,14 +105,15 @@ fn read_with(
     (observers.api_server_log, observers.sar) = (api_server_log, sar);
     observers.writes = is_collected(lines.source().path()).then(LoggedWrites::default);
     let answers = history::read_answers(lines, store, &mut transcript, &mut reader, &mut observers);
+    let may_be_edited = !is_command_output(lines.source().path());
     // A report in JSON quotes log lines in its strings too.
-    let is_unread = lines.number() == 0 && !is_report;
+    let is_unread = may_be_edited && lines.number() == 0 && !is_report;
     if let Some(form) =
         is_unread.then(|| detect_export(&lines.peek_text(PASTE_PROBE_BYTES))).flatten()
     {
         read_export(form, lines, &mut transcript, &mut reader, &mut observers, &mut pods);
     }
-    if lines.number() == 0 && looks_pasted(&lines.peek_text(PASTE_PROBE_BYTES)) {
+    if may_be_edited && lines.number() == 0 && looks_pasted(&lines.peek_text(PASTE_PROBE_BYTES)) {
         read_paste(lines, &mut transcript, &mut reader, &mut observers, &mut pods);
     } else if is_hostname_file(lines.source().path()) || is_version_file(lines.source().path()) {
         while let Some(line) = lines.next_line() {
@@ -143,11 +144,9 @@ fn read_with(
     extract.api_server = observers.api_server_log.take().map(Box::new);
     extract.history = answers.or_else(|| observers.sar.take()?.finish(store)).map(Box::new);
     extract.logged_writes = observers.writes.take().unwrap_or_default();
-    // For collected files we know what is missing, so the classifier, trained on users' reports,
-    // does not apply.
-    let is_compared = !is_collected(lines.source().path());
+    let may_be_report = !is_collected(lines.source().path());
     let observations = (extract.lines > 0 && !is_unrelated).then(|| {
-        let signs = observers.scanner.finish(lines.source(), is_compared, &extract.measured);
+        let signs = observers.scanner.finish(lines.source(), may_be_report, &extract.measured);
         Box::new(Observations { signs, mentions: observers.mentions })
     });
     Text {
@@ -268,7 +267,11 @@ fn take_ahead(
         loop {
             let taken = if pods.is_open() { Taken::default() } else { reader.run(&block) };
             if taken.lines > 0 {
-                observers.scanner.run(&block, taken.lines, reader.lines_to_scan());
+                if reader.is_within_metrics() {
+                    observers.scanner.metrics(&block, taken.bytes);
+                } else {
+                    observers.scanner.run(&block, taken.lines, reader.lines_to_scan());
+                }
                 if let Some(writes) = &mut observers.writes {
                     writes
                         .add(block.text.get(block.at..block.at + taken.bytes).unwrap_or_default());

@@ -22,6 +22,13 @@ pub fn is_collected(path: &str) -> bool {
     below.is_some_and(|below| below.matches('/').count() >= 2)
 }
 
+/// Whether `collect` saved a command's output at this path, and it is not a log. Nobody has pasted,
+/// exported or commented on such a file.
+pub fn is_command_output(path: &str) -> bool {
+    let folder = path.rsplit('/').nth(1);
+    matches!(folder, Some("etcdctl" | "host" | "http" | "metrics")) && is_collected(path)
+}
+
 /// Whether a path is that of a collected `/debug/vars`.
 pub fn is_vars_response(path: &str) -> bool {
     response_name(path).is_some_and(|name| name.starts_with("vars") && name.ends_with(".json"))

@@ -125,6 +125,15 @@ impl<'k> SignScanner<'k> {
         }
     }
 
+    /// Records `bytes` bytes of a block that hold only metrics. They have no signs: a metric's name
+    /// appears even if its event never happened.
+    pub fn metrics(&mut self, block: &Block<'_>, bytes: usize) {
+        let text = block.text.get(block.at..block.at + bytes).unwrap_or_default();
+        self.observed.is_about_etcd = self.observed.is_about_etcd || has_etcd_marker(text);
+        self.prose.end_paragraph();
+        self.last = (String::new(), self.last.1, true);
+    }
+
     /// Starts a section of a dump at the line with this number. `program` wrote its lines.
     pub fn section(&mut self, number: u64, program: Option<&str>) {
         self.programs.section(number, program);
@@ -539,20 +548,20 @@ impl<'k> SignScanner<'k> {
         }
     }
 
-    /// Returns the signs of the text. `is_compared` enables feature extraction for the classifier,
-    /// which takes another pass over all words. Lines in `measured` are ignored, since a metric's
+    /// Returns the signs of the text. Questions and the classifier's features are only looked for
+    /// if it `may_be_report` of a user, which a collected file is not. Lines in `measured` are ignored, since a metric's
     /// name appears even if its event never happened.
     pub fn finish(
         mut self,
         source: &Source,
-        is_compared: bool,
+        may_be_report: bool,
         measured: &[RangeInclusive<u64>],
     ) -> ObservedSigns {
         self.report.leave_out(measured);
         self.prose.leave_out(measured);
         let last = std::mem::take(&mut self.last);
         let last_number = last.1;
-        if !last.2 {
+        if !last.2 && may_be_report {
             let line = source.line(last.1, &last.0);
             let words = normalize_line(&last.0);
             for at in self.knowledge.truncated_matches(&words) {
@@ -564,7 +573,8 @@ impl<'k> SignScanner<'k> {
         let is_long = self.is_long();
         self.observed.add_others(std::mem::take(&mut self.others), is_long);
         self.date_quotations();
-        for (kind, quote) in self.report.questions(self.knowledge) {
+        let questions = may_be_report.then(|| self.report.questions(self.knowledge));
+        for (kind, quote) in questions.unwrap_or_default() {
             let is_trouble = self.knowledge.kind(kind).is_some_and(|kind| !kind.is_good);
             self.observed.recognised.insert(kind);
             self.observed.note(
@@ -575,7 +585,7 @@ impl<'k> SignScanner<'k> {
                 ),
             );
         }
-        if is_compared {
+        if may_be_report {
             self.observed.text_features =
                 std::mem::take(&mut self.report).into_features(self.knowledge);
         }

@@ -52,6 +52,11 @@ impl Reader {
         }
     }
 
+    /// Whether the last line was a metric or its description.
+    pub fn is_within_metrics(&self) -> bool {
+        self.context.metrics && !self.context.log
+    }
+
     /// Copies out the needed lines of a block. Call this before the next block.
     pub fn finish_block(&mut self, block: &Block<'_>) {
         self.repeated.finish_block(block, &mut self.extract.logbook);
