@@ -23,6 +23,8 @@ pub struct EntryRow {
     pub lines: u64,
     /// The number of lines that were understood.
     pub understood: u64,
+    /// Whether the entry is mostly about other programs, so that at most some lines were parsed.
+    pub is_about_other_programs: bool,
     /// The first lines that were not understood.
     pub missed: Vec<Quote>,
     /// The kinds of evidence in the entry.
@@ -73,6 +75,7 @@ impl EntryRow {
             sha256: entry.sha256.clone(),
             lines: extract.lines,
             understood: extract.understood,
+            is_about_other_programs: extract.is_about_other_programs,
             missed: extract.missed.clone(),
             kinds: kinds(extract),
             whose: owners.into_iter().collect(),

@@ -231,12 +231,11 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         let of_report = || reports.host_of(&path);
         let of_run = || runs.member_of(&path);
         let by_name = || named_in(&path, names.iter().map(String::as_str));
-        let node = node_of(&path)
-            .or_else(of_pod)
-            .or_else(of_report)
-            .or_else(by_name)
-            .or_else(of_run)
-            .map(str::to_owned);
+        let find_node =
+            || node_of(&path).or_else(of_pod).or_else(of_report).or_else(by_name).or_else(of_run);
+        let extract = &entry.content.extract;
+        let is_skipped = extract.is_about_other_programs && extract.lines == 0;
+        let node = if is_skipped { None } else { find_node().map(str::to_owned) };
         entries.push(EntryRow::from_entry(&entry, node.as_deref()));
         let signs = entry.content.observations.map(|observations| {
             let (extract, hints) = (&entry.content.extract, observations.mentions);

@@ -3,6 +3,7 @@
 mod api_server;
 mod export;
 mod history;
+mod selected;
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -13,9 +14,9 @@ use crate::{
     facts::PlatformHints,
     heuristics::{Knowledge, ObservedSigns, SignScanner},
     layout::{
-        LineRole, PASTE_PROBE_BYTES, Piece, Transcript, has_no_chat_header, is_collected,
-        is_command_output, is_hostname_file, is_manifest, is_package_log, is_peer_response,
-        is_unrelated_component, is_vars_response, is_version_file, looks_pasted, repair_paste,
+        LineRole, PASTE_PROBE_BYTES, Piece, Relevance, Transcript, has_no_chat_header,
+        is_collected, is_command_output, is_hostname_file, is_manifest, is_package_log,
+        is_peer_response, is_vars_response, is_version_file, looks_pasted, relevance, repair_paste,
     },
     parse::{
         api_server::ApiServerFile,
@@ -81,14 +82,23 @@ fn read_with(
     if is_peer_response(lines.source().path()) {
         return Text { extract: Box::new(read_peer(lines)), ..Text::default() };
     }
+    let relevance = relevance(lines.source().path());
+    if relevance == Relevance::Unrelated {
+        return skip_text(lines);
+    }
     if figures::are_figures(lines) {
         return read_figures(lines);
     }
     if let Some(extract) = history::read_alone(lines, store) {
         return Text { extract: Box::new(extract), ..Text::default() };
     }
-    if is_unrelated_component(lines.source().path()) {
-        return skip_text(lines);
+    match relevance {
+        Relevance::NeighbourLog if selected::has_times(lines) => {
+            return selected::read_log(lines, knowledge);
+        }
+        Relevance::Objects => return selected::read_objects(lines, false, knowledge),
+        Relevance::EtcdEvents => return selected::read_objects(lines, true, knowledge),
+        _ => {}
     }
     let api_server_log = match api_server::parser_for(lines.source().path()) {
         log @ (None | Some(ApiServerFile::Log(_))) => log,
@@ -379,11 +389,10 @@ fn take_as(
     }
 }
 
-/// Counts the lines of a text that is unrelated to etcd.
+/// Leaves out a text that is unrelated to etcd.
 fn skip_text(lines: &mut Lines<'_>) -> Text {
-    while lines.next_line().is_some() {}
-    let extract =
-        Extract { lines: lines.number(), understood: lines.number(), ..Extract::default() };
+    lines.skip_rest();
+    let extract = Extract { is_about_other_programs: true, ..Extract::default() };
     Text { extract: Box::new(extract), ..Text::default() }
 }
 

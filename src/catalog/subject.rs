@@ -39,24 +39,26 @@ pub fn has_etcd_format(line: &str) -> bool {
         })
 }
 
+/// The words by which a normalized line mentions etcd.
+pub const ETCD_NAMES: [&str; 12] = [
+    "etcd",
+    ":2379",
+    ":2380",
+    ":4001",
+    ":7001",
+    "/registry/",
+    "raft",
+    "k3s",
+    "rke2",
+    "k0s",
+    HANDSHAKE,
+    REJECTS,
+];
+
 /// Whether a normalized line mentions etcd, or a program that stores its data in etcd.
 pub fn is_about_etcd(line: &str) -> bool {
-    const NAMES: [&str; 12] = [
-        "etcd",
-        ":2379",
-        ":2380",
-        ":4001",
-        ":7001",
-        "/registry/",
-        "raft",
-        "k3s",
-        "rke2",
-        "k0s",
-        HANDSHAKE,
-        REJECTS,
-    ];
     let words = after_host_name(line).unwrap_or(line);
-    NAMES.iter().any(|name| words.contains(name))
+    ETCD_NAMES.iter().any(|name| words.contains(name))
 }
 
 /// Strips the time and host name from a journal line. Hosts have names like `etcd-1` and

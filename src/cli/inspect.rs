@@ -150,6 +150,7 @@ fn print_entry(
     let more = if entry.whose.len() > MAX_HOSTS { ", …" } else { "" };
     // `[]` and `{}` are valid but empty answers, for example from etcdctl.
     let kinds = match (entry.kinds.is_empty(), entry.understood) {
+        (true, _) if entry.is_about_other_programs => "no evidence of etcd".to_owned(),
         (true, 0) => "unknown content".to_owned(),
         (true, _) => "an empty answer".to_owned(),
         (false, _) => entry.kinds.join(", "),
@@ -159,6 +160,12 @@ fn print_entry(
     item(out, width, "    ", &format!("{kinds}{hosts_suffix}"))?;
     if let Some((first, last)) = &entry.window {
         writeln!(out, "    {} to {}", first.escaped(), last.escaped())?;
+    }
+    if entry.is_about_other_programs {
+        return match entry.lines {
+            0 => writeln!(out, "    not read: it belongs to another component"),
+            lines => writeln!(out, "    {lines} lines searched for what concerns etcd"),
+        };
     }
     let missed_intro = if entry.missed.is_empty() { "" } else { "; first lines not understood:" };
     writeln!(out, "    {} of {} lines understood{missed_intro}", entry.understood, entry.lines)?;

@@ -37,7 +37,7 @@ pub use paste::{PASTE_PROBE_BYTES, Piece, has_no_chat_header, looks_pasted, repa
 pub use pods::{container_of, is_previous, node_by_pod};
 pub use prompt::Prompt;
 pub use transcript::{LineRole, Transcript};
-pub use unrelated::{is_package_log, is_unrelated_component};
+pub use unrelated::{Relevance, is_package_log, relevance};
 
 /// The layout of an input, as reported in `input.layout`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,5 +1,5 @@
-//! Recognizes routine files that are unrelated to etcd but contain words that resemble etcd
-//! problems.
+//! Recognizes files that are wholly or mostly unrelated to etcd. They are large, and contain words
+//! that resemble etcd problems.
 
 use super::path_pattern::match_path;
 
@@ -18,7 +18,7 @@ const PACKAGE_LOGS: &[&str] = &[
 
 /// Whether a file is a package manager's log, possibly rotated: `dpkg.log.1`.
 pub fn is_package_log(path: &str) -> bool {
-    PACKAGE_LOGS.iter().any(|name| {
+    PACKAGE_LOGS.iter().filter(|name| path.contains(*name)).any(|name| {
         let around_name = path.rfind(name).map(|at| {
             (path.get(..at).unwrap_or_default(), path.get(at + name.len()..).unwrap_or_default())
         });
@@ -29,6 +29,22 @@ pub fn is_package_log(path: &str) -> bool {
     })
 }
 
+/// How much of a file concerns etcd, as far as its path shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Relevance {
+    /// Nothing. Such files are two thirds of a must-gather, and their settings and alerts mention
+    /// all kinds of problems.
+    Unrelated,
+    /// The log of a program that uses etcd or runs on its hosts, but is not etcd.
+    NeighbourLog,
+    /// Objects of Kubernetes in YAML, whose states and messages may concern etcd.
+    Objects,
+    /// Events in etcd's own namespace. Their messages concern etcd even if they do not name it.
+    EtcdEvents,
+    /// Possibly all of it.
+    Whole,
+}
+
 /// OpenShift components that run etcd, use it or show its dependencies. `oc adm inspect` writes a
 /// folder for each of about sixty components.
 const RELATED_COMPONENTS: &[&str] = &["etcd", "apiserver", "machine-config"];
@@ -37,49 +53,96 @@ const RELATED_COMPONENTS: &[&str] = &["etcd", "apiserver", "machine-config"];
 const RELATED_RESOURCES: &[&str] =
     &["nodes", "etcds", "etcds.yaml", "clusteroperators", "clusterversions", "machineconfigpools"];
 
-/// Whether a must-gather file belongs to an OpenShift component unrelated to etcd. Such files are
-/// nine tenths of a must-gather, and their settings and alerts mention all kinds of problems.
+/// Pods in etcd's namespace that copy and remove the files of static pods.
+const INSTALLER_PODS: &[&str] = &["installer-", "revision-pruner-"];
+
+/// Returns how much of a must-gather's file concerns etcd. Files of other layouts are read whole.
 ///
 /// In a bundle of Talos the logs of other pods are unrelated too. etcd is no pod there, so an etcd
 /// log among them is that of an add-on, such as Cilium's cluster mesh.
-pub fn is_unrelated_component(path: &str) -> bool {
+pub fn relevance(path: &str) -> Relevance {
+    let related_if = |is_related, relevance| match is_related {
+        true => relevance,
+        false => Relevance::Unrelated,
+    };
     if let Some(pod) = match_path("kubernetes-logs/kube-system/{pod}", path).and_then(|fit| fit.pod)
     {
-        return !["kube-apiserver", "etcd"].iter().any(|near| pod.starts_with(near));
+        let is_related = ["kube-apiserver", "etcd"].iter().any(|near| pod.starts_with(near));
+        return related_if(is_related, Relevance::Whole);
     }
     if let Some(found) = match_path("namespaces/{space}/…", path) {
-        let part = found.space.and_then(|space| space.strip_prefix("openshift-"));
-        return part.is_some_and(|part| !RELATED_COMPONENTS.iter().any(|near| part.contains(near)));
+        let below = path.get(found.at..).and_then(|path| path.splitn(3, '/').nth(2));
+        return in_namespace(found.space.unwrap_or_default(), below.unwrap_or_default());
     }
-    let Some((_, object)) = path.split_once("cluster-scoped-resources/") else {
-        return path.ends_with("/event-filter.html");
-    };
-    !object.split('/').any(|part| RELATED_RESOURCES.contains(&part))
+    if let Some((_, object)) = path.split_once("cluster-scoped-resources/") {
+        let is_related = object.split('/').any(|part| RELATED_RESOURCES.contains(&part));
+        let is_yaml = object.ends_with(".yaml");
+        return related_if(is_related, if is_yaml { Relevance::Objects } else { Relevance::Whole });
+    }
+    if match_path("host_service_logs/*/*_service.log", path).is_some() && !path.ends_with(ETCD_UNIT)
+    {
+        return Relevance::NeighbourLog;
+    }
+    related_if(!path.ends_with("/event-filter.html"), Relevance::Whole)
+}
+
+/// The journal of a unit called etcd, as `gather_service_logs etcd` would name it.
+const ETCD_UNIT: &str = "etcd_service.log";
+
+/// Returns the relevance of the file at `path` in a namespace's folder.
+fn in_namespace(namespace: &str, path: &str) -> Relevance {
+    if namespace == "openshift" || path.starts_with("core/secrets") {
+        return Relevance::Unrelated;
+    }
+    // Any other namespace may run an etcd of the customer's.
+    let Some(component) = namespace.strip_prefix("openshift-") else { return Relevance::Whole };
+    if !RELATED_COMPONENTS.iter().any(|near| component.contains(near)) {
+        return Relevance::Unrelated;
+    }
+    let is_etcd = component == "etcd";
+    let pod = path.strip_prefix("pods/");
+    if path.ends_with(".yaml") {
+        return match path {
+            "core/events.yaml" if is_etcd => Relevance::EtcdEvents,
+            "core/events.yaml" | "core/pods.yaml" => Relevance::Objects,
+            _ if pod.is_some() => Relevance::Objects,
+            _ => Relevance::Unrelated,
+        };
+    }
+    let is_installer = |pod: &str| INSTALLER_PODS.iter().any(|name| pod.starts_with(name));
+    match pod {
+        Some(pod) if !is_etcd || is_installer(pod) => Relevance::NeighbourLog,
+        _ => Relevance::Whole,
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use super::{Relevance::*, *};
 
     #[test]
-    fn only_etcd_related_files_of_a_must_gather_are_read() {
-        for near in [
-            "must-gather/namespaces/openshift-etcd/pods/etcd-m0/etcd/etcd/logs/current.log",
-            "namespaces/openshift-kube-apiserver/core/events.yaml",
-            "namespaces/kube-system/core/events.yaml",
-            "namespaces/shop/pods/etcd-0/etcd/etcd/logs/current.log",
-            "cluster-scoped-resources/core/nodes/m0.yaml",
-            "cluster-scoped-resources/operator.openshift.io/etcds/cluster.yaml",
-            "etcd_info/endpoint_health.json",
+    fn a_path_of_a_must_gather_shows_how_much_of_the_file_concerns_etcd() {
+        for (path, expected) in [
+            ("top/namespaces/openshift-etcd/pods/etcd-m0/etcd/etcd/logs/current.log", Whole),
+            ("namespaces/shop/pods/etcd-0/etcd/etcd/logs/current.log", Whole),
+            ("namespaces/kube-system/core/events.yaml", Whole),
+            ("etcd_info/endpoint_health.json", Whole),
+            ("host_service_logs/masters/etcd_service.log", Whole),
+            ("host_service_logs/masters/kubelet_service.log", NeighbourLog),
+            ("namespaces/openshift-etcd/pods/installer-2-m0/a/a/logs/current.log", NeighbourLog),
+            ("namespaces/openshift-kube-apiserver/pods/a/b/b/logs/current.log", NeighbourLog),
+            ("namespaces/openshift-etcd/core/events.yaml", EtcdEvents),
+            ("namespaces/openshift-etcd/pods/etcd-m0/etcd-m0.yaml", Objects),
+            ("namespaces/openshift-kube-apiserver/core/events.yaml", Objects),
+            ("cluster-scoped-resources/core/nodes/m0.yaml", Objects),
+            ("cluster-scoped-resources/operator.openshift.io/etcds/cluster.yaml", Objects),
+            ("namespaces/kube-system/core/secrets.yaml", Unrelated),
+            ("namespaces/openshift-kube-apiserver/core/configmaps.yaml", Unrelated),
+            ("top/namespaces/openshift-monitoring/core/events.yaml", Unrelated),
+            ("cluster-scoped-resources/storage.k8s.io/storageclasses/a.yaml", Unrelated),
+            ("top/event-filter.html", Unrelated),
         ] {
-            assert!(!is_unrelated_component(near), "{near}");
-        }
-        for other in [
-            "must-gather/namespaces/openshift-monitoring/core/configmaps.yaml",
-            "cluster-scoped-resources/apiextensions.k8s.io/customresourcedefinitions/a.yaml",
-            "must-gather/event-filter.html",
-        ] {
-            assert!(is_unrelated_component(other), "{other}");
+            assert_eq!(relevance(path), expected, "{path}");
         }
     }
 }

@@ -87,6 +87,8 @@ pub struct Passage {
 pub struct Extract {
     /// The output, split at prompts.
     pub passages: Vec<Passage>,
+    /// Whether the text is mostly about other programs, so that at most some lines were parsed.
+    pub is_about_other_programs: bool,
     /// The summaries of the logs.
     pub logbook: Logbook,
     /// The summaries of Patroni's logs.

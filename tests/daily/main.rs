@@ -22,6 +22,8 @@ mod fixtures;
 mod made_up_history;
 #[path = "../support/made_up_log.rs"]
 mod made_up_log;
+#[path = "../support/made_up_must_gather.rs"]
+mod made_up_must_gather;
 #[path = "../support/page_cases.rs"]
 mod page_cases;
 #[path = "../support/program.rs"]

@@ -249,6 +249,23 @@ impl<'r> Lines<'r> {
         self.number += lines;
     }
 
+    /// Skips the lines before the one in which `find` returns an offset, and returns their number.
+    /// The last line in the buffer is never skipped, and so neither is the last line of the entry.
+    pub fn skip_to(&mut self, find: impl Fn(&[u8]) -> Option<usize>) -> u64 {
+        let rest = self.rest();
+        let whole = memrchr(b'\n', rest).and_then(|end| rest.get(..end)).unwrap_or_default();
+        let before = find(whole).and_then(|at| whole.get(..at)).unwrap_or(whole);
+        let bytes = memrchr(b'\n', before).map_or(0, |end| end + 1);
+        let lines = memchr::memchr_iter(b'\n', before).count() as u64;
+        self.advance(bytes, lines);
+        lines
+    }
+
+    /// Ends the text here, so that the rest is neither decoded nor unpacked.
+    pub fn skip_rest(&mut self) {
+        (self.at, self.ended, self.is_within_line) = (self.filled, true, false);
+    }
+
     /// Returns the entry's first lines, up to `bytes` bytes, as one block. Returns `None` if they
     /// are not plain UTF-8 without carriage returns, or the last line is incomplete.
     pub fn first_block(&mut self, bytes: usize) -> Option<Block<'_>> {

@@ -17,6 +17,8 @@ const MAX_SCANNED_LINES: u32 = 20_000;
 #[derive(Clone, Debug, Default)]
 pub struct PlatformHints {
     lines: u32,
+    /// The number of lines to scan, if it is not the usual one.
+    max_lines: Option<u32>,
     /// The first line of a file that a platform's own collector wrote, and that platform's id.
     collector: Option<(&'static str, Quote)>,
     /// The first line in which etcd is a pod that the kubelet starts.
@@ -42,6 +44,11 @@ pub struct PlatformHints {
 }
 
 impl PlatformHints {
+    /// Scans only the first `lines` lines.
+    pub fn limit_to(&mut self, lines: u32) {
+        self.max_lines = Some(lines);
+    }
+
     /// Counts a repeated line without scanning it.
     pub fn skip_line(&mut self) {
         self.lines = self.lines.saturating_add(1);
@@ -55,7 +62,7 @@ impl PlatformHints {
     /// Scans a line of any kind for hints.
     pub fn line(&mut self, line: Line<'_>) {
         self.lines = self.lines.saturating_add(1);
-        if self.lines > MAX_SCANNED_LINES {
+        if self.lines > self.max_lines.unwrap_or(MAX_SCANNED_LINES) {
             return;
         }
         let text = line.text();

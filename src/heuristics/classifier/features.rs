@@ -28,6 +28,10 @@ const MAX_EVIDENCE_LINES: usize = 3;
 /// every cause.
 const MAX_REPORT_LINES: usize = 200;
 
+/// Maximum length of a line in a report. A longer one is a whole document in JSON, such as all
+/// alerting rules of a cluster, and contains the words of every cause.
+const MAX_LINE_BYTES: usize = 64 * 1024;
+
 /// Maximum number of lines kept as evidence for the classifier's result.
 const MAX_INFORMATIVE_LINES: usize = 6;
 
@@ -127,6 +131,9 @@ impl ReportBuffer {
         is_programs: bool,
     ) {
         self.count += 1;
+        if line.text().len() > MAX_LINE_BYTES {
+            return;
+        }
         if self.count <= MAX_REPORT_LINES {
             self.lines.push(ReportLine {
                 quote: line.quote(),
@@ -136,6 +143,11 @@ impl ReportBuffer {
         } else {
             self.lines = Vec::new();
         }
+    }
+
+    /// Counts lines that are not buffered.
+    pub(crate) fn count_skipped(&mut self, lines: usize) {
+        self.count = self.count.saturating_add(lines);
     }
 
     /// Removes the lines in these ranges.

@@ -8,13 +8,15 @@ mod built_in;
 
 use std::sync::{Arc, LazyLock, OnceLock};
 
+use aho_corasick::{AhoCorasick, AhoCorasickKind};
+
 use super::{
     Classifier, FeatureId, Speech,
     classifier::model::{self, words},
     prose::grammar,
 };
 use crate::catalog::{
-    Defect, Kind, SignId, Strength, TableError, Text, TextId,
+    Defect, ETCD_NAMES, Kind, SignId, Strength, TableError, Text, TextId,
     signs::{definition, pattern},
     table,
 };
@@ -38,6 +40,8 @@ pub struct Knowledge {
     /// The patterns of known bugs and site tables, numbered after the built-in ones.
     added: Vec<Text>,
     index: Index,
+    /// The search for [`Knowledge::find_mention`], built on first use.
+    mentions: OnceLock<Option<AhoCorasick>>,
 }
 
 static BUILT_IN: LazyLock<Arc<Knowledge>> =
@@ -72,6 +76,7 @@ impl Knowledge {
             ideas: OnceLock::new(),
             added: Vec::new(),
             index: Index::new(Texts(&[], &[])),
+            mentions: OnceLock::new(),
         }
     }
 
@@ -98,7 +103,7 @@ impl Knowledge {
         } else {
             known.added.extend(pattern::read(file, table, &definition::names(&self.kinds))?);
         }
-        known.index = Index::new(known.texts());
+        (known.index, known.mentions) = (Index::new(known.texts()), OnceLock::new());
         Ok(known)
     }
 
@@ -176,6 +181,24 @@ impl Knowledge {
     /// Returns a pattern by its index.
     pub fn text(&self, at: TextId) -> Option<&Text> {
         self.texts().get(at)
+    }
+
+    /// Returns the offset of the first words in raw text that can make another program's line count:
+    /// a name of etcd or its client, or a sign that concerns the whole host.
+    pub fn find_mention(&self, text: &[u8]) -> Option<usize> {
+        let search = self.mentions.get_or_init(|| {
+            let is_host_wide =
+                |text: &&Text| self.kind(text.sign).is_some_and(|it| it.is_host_wide);
+            let signs = built_in::TEXTS.iter().chain(&self.added).filter(is_host_wide);
+            let names = ETCD_NAMES.into_iter().chain(["clientv3", "mvcc"]);
+            AhoCorasick::builder()
+                .ascii_case_insensitive(true)
+                .kind(Some(AhoCorasickKind::DFA))
+                .build(signs.map(Text::key).filter(|key| key.is_ascii()).chain(names))
+                .ok()
+        });
+        // Without the search, every line is read.
+        search.as_ref().map_or(Some(0), |search| search.find(text).map(|found| found.start()))
     }
 
     /// Returns the patterns in a normalized line, and whether a line that differs only in digits

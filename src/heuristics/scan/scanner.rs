@@ -134,6 +134,11 @@ impl<'k> SignScanner<'k> {
         self.last = (String::new(), self.last.1, true);
     }
 
+    /// Counts lines that were never offered, since they show that the text is no excerpt.
+    pub fn count_skipped(&mut self, lines: u64) {
+        self.report.count_skipped(usize::try_from(lines).unwrap_or(usize::MAX));
+    }
+
     /// Starts a section of a dump at the line with this number. `program` wrote its lines.
     pub fn section(&mut self, number: u64, program: Option<&str>) {
         self.programs.section(number, program);

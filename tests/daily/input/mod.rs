@@ -10,6 +10,7 @@ mod hostile;
 mod limits;
 mod long_logs;
 mod multiple_inputs;
+mod must_gather;
 mod nested_archives;
 mod platform_reports;
 mod signals;
