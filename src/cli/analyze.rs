@@ -195,9 +195,14 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
         diagnosis.checklist = (arguments.checklist || matches!(format, Format::Prometheus))
             .then(|| analyze::checklist(&evidence, &diagnosis, report_words));
-        // Programs compare the JSON of the same evidence, wherever its files are.
-        if !matches!(format, Format::Json) {
-            explain::add_inputs_to_explain_commands(&mut diagnosis, &arguments.inputs);
+        // A report that is passed on must not depend on where the files are, nor disclose it.
+        let inputs = match format {
+            Format::Json => None,
+            Format::Text if arguments.output.is_none() => explain::input_words(&arguments.inputs),
+            _ => Some("<INPUT>".to_owned()),
+        };
+        if let Some(inputs) = inputs {
+            explain::add_inputs_to_explain_commands(&mut diagnosis, &inputs);
         }
         diagnosis
     };

@@ -180,15 +180,14 @@ fn read(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option<
 
 /// Returns the inputs as shell arguments, or `None` if there are none or one cannot be pasted
 /// safely.
-fn input_words(inputs: &[PathBuf]) -> Option<String> {
+pub(super) fn input_words(inputs: &[PathBuf]) -> Option<String> {
     let words: Vec<String> =
         inputs.iter().map(|path| shell_quote(path.to_str()?)).collect::<Option<_>>()?;
     (!words.is_empty()).then(|| words.join(" "))
 }
 
 /// Appends the inputs to each `explain` command in the steps of the findings.
-pub(super) fn add_inputs_to_explain_commands(diagnosis: &mut Diagnosis, inputs: &[PathBuf]) {
-    let Some(inputs) = input_words(inputs) else { return };
+pub(super) fn add_inputs_to_explain_commands(diagnosis: &mut Diagnosis, inputs: &str) {
     let commands = diagnosis
         .findings
         .iter_mut()

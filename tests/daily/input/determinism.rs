@@ -325,6 +325,18 @@ fn the_thread_count_does_not_change_the_output() {
 }
 
 #[test]
+fn a_report_to_pass_on_has_a_placeholder_for_the_path_of_its_input() {
+    let at = TempDir::new().unwrap();
+    let log = r#"{"level":"panic","ts":"2026-03-04T10:00:00.000Z","logger":"raft","caller":"etcdserver/zap_raft.go:101","msg":"tocommit(2158) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?"}"#;
+    let input = written(&at, "ticket-4711.log", format!("{log}\n").as_bytes());
+    assert!(analysed(&input, "text", &[]).0.contains("ticket-4711.log"));
+    for (format, placeholder) in [("markdown", "<INPUT>"), ("html", "&lt;INPUT&gt;")] {
+        let (report, _) = analysed(&input, format, &[]);
+        assert!(report.contains(placeholder) && !report.contains("ticket-4711"), "{report}");
+    }
+}
+
+#[test]
 fn reports_for_people_are_the_same_from_a_folder_and_from_archives() {
     let at = TempDir::new().unwrap();
     let inside = below("another-name_20260102/", files());
