@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use super::scanner::LineSigns;
+use super::line_signs::LineSigns;
 
 /// Maximum number of cached lines.
 const MAX_CACHED_LINES: usize = 4096;

@@ -3,6 +3,7 @@
 pub(super) mod defects;
 mod journal_end;
 pub(super) mod line_cache;
+mod line_signs;
 pub(super) mod observed;
 pub(super) mod programs;
 mod replay;
