@@ -200,7 +200,7 @@ mod tests {
         assert_eq!(
             sentences(&row, false, ListLimits::DEFAULT, &EN.cluster),
             [
-                "1 of 3 voting members is healthy, and 2 are needed for a quorum.",
+                "1 of 3 voting members is healthy, and a quorum needs 2.",
                 "a and b cannot reach each other: no answer (log lines: 12, 09:00 to 09:05)",
             ]
         );

@@ -90,9 +90,9 @@ fn empty_command_output_is_reported_with_its_host() {
     let gap_text = gaps(emptied);
     assert!(
         gap_text.contains(&format!(
-            "All answers of {silent} are empty. The playbook writes them with `&>`"
+            "All command outputs from {silent} are empty. The playbook writes them with `&>`"
         )),
         "{gap_text}"
     );
-    assert!(!gaps(files).contains("is empty"));
+    assert!(!gaps(files).contains("All command outputs from"));
 }
