@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{DiskErrors, Evidence};
+use super::{Evidence, remarks::disk_sentence};
 use crate::{
     bundle::{Quote, RowState},
     diagnosis::{Coverage, Unreadable},
@@ -254,14 +254,6 @@ fn unread_records(facts: &Facts, words: &Words) -> Vec<String> {
     files.into_iter().take(MAX_LISTED_PATHS).map(sentence).collect()
 }
 
-/// Describes the kernel's errors about a disk that nothing links to etcd.
-fn disk_note(errors: &DiskErrors, words: &Words) -> String {
-    let mut values =
-        Values::from([("n", errors.count.to_string()), ("place", errors.last.quote.place())]);
-    values.extend(errors.host.as_ref().map(|host| ("host", host.escaped().to_string())));
-    fill(words.coverage.other_disk, &values)
-}
-
 /// Maximum number of paths listed in one sentence.
 const MAX_LISTED_PATHS: usize = 3;
 
@@ -278,7 +270,7 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
         ));
         out.extend(gap_if(facts.membership.is_none(), words.coverage.no_membership));
         let disk_errors = evidence.left_out.disk_errors.iter().take(MAX_LISTED_PATHS);
-        out.extend(disk_errors.map(|errors| disk_note(errors, words)));
+        out.extend(disk_errors.map(|errors| disk_sentence(errors, facts, words)));
     }
     out.extend(evidence.form.and_then(|form| format_gaps(form, evidence, words)));
     out.extend(empty_kubespray_outputs(evidence, words));

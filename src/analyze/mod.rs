@@ -28,6 +28,7 @@ mod parts;
 mod procedure;
 mod quoted_lines;
 mod reading;
+mod remarks;
 mod same_cluster;
 mod sources;
 mod subject;
@@ -326,7 +327,13 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     quoted_lines::complete(clients.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     let patterns = history.iter_mut().flat_map(|history| &mut history.patterns);
     quoted_lines::complete(patterns.flat_map(|row| &mut row.evidence), evidence);
+    let has_cause = ranked.primary.is_some_and(|code| !code.is_healthy());
+    let mut remarks = if has_cause { Vec::new() } else { remarks::remarks(evidence, words) };
+    quoted_lines::complete(remarks.iter_mut().flat_map(|row| &mut row.evidence), evidence);
+    let mut coverage = Coverage { rules: counts, ..coverage::coverage(evidence, words) };
+    coverage.gaps.retain(|gap| remarks.iter().all(|remark| remark.says != *gap));
     let verdict = Verdict {
+        remarks,
         status,
         episodes,
         clients,
@@ -382,7 +389,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         measurements: measurements::measurements(facts),
         round_trips: measurements::round_trips(facts),
         timeline: timeline::timeline(facts, &findings, words),
-        coverage: Coverage { rules: counts, ..coverage::coverage(evidence, words) },
+        coverage,
         files: files::files(facts),
         charts: charts::charts(facts, history.as_ref()),
         history,

@@ -35,7 +35,7 @@ pub fn why(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> Why {
         evidence,
         diagnosis,
         words,
-        outcomes: CAUSES.iter().map(|rule| (*rule, rule.apply(&evidence.facts, words))).collect(),
+        outcomes: CAUSES.iter().map(|rule| (*rule, outcome(rule, evidence, words))).collect(),
         weighed: weigh(&evidence.heard, &evidence.facts, &evidence.knowledge),
     };
     let mut others = explainer.found();
@@ -47,6 +47,18 @@ pub fn why(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> Why {
         leads: explainer.leads(),
         looked_at: explainer.looked_at(),
     }
+}
+
+/// Applies a rule. It cannot rule out its cause if lines of that cause were kept from it.
+fn outcome(rule: &Rule, evidence: &Evidence, words: &Words) -> Outcome {
+    match rule.apply(&evidence.facts, words) {
+        Outcome::Pass if has_lines_left_out(rule, evidence) => Outcome::Unknown(None),
+        outcome => outcome,
+    }
+}
+
+fn has_lines_left_out(rule: &Rule, evidence: &Evidence) -> bool {
+    rule.code == Code::DISK_IO_ERROR && !evidence.left_out.disk_errors.is_empty()
 }
 
 impl Explainer<'_> {
@@ -98,6 +110,7 @@ impl Explainer<'_> {
             self.outcomes.iter().filter(|(rule, _)| !is_known(rule.code)).collect();
         if self.diagnosis.verdict.primary.is_some_and(Code::is_healthy) {
             rivals.retain(|(_, outcome)| matches!(outcome, Outcome::Unknown(_)));
+            rivals.sort_by_key(|(rule, _)| !has_lines_left_out(rule, self.evidence));
         } else {
             rivals.retain(|(rule, _)| self.similarity(rule) > (0, 0, 0));
             rivals.sort_by_key(|(rule, _)| Reverse(self.similarity(rule)));

@@ -40,7 +40,7 @@ pub use outcome::{Gap, Outcome};
 pub use ranking::{Kinship, Measure, Ranked, measure, rank};
 pub use report::{
     Bucket, Coverage, Diagnosis, Event, Ground, InputFacts, Measurement, MemberRow, Quantile,
-    RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
+    Remark, RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
 pub use scale::{Confidence, Impact, Risk, Severity, State, Status, Weight};
 pub use tree::{Branch, tree};

@@ -152,6 +152,18 @@ pub struct Verdict {
     /// The effects on known clients, lasting ones first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub clients: Vec<ClientRow>,
+    /// If no cause is named, the alarming lines that the verdict does not rest on.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub remarks: Vec<Remark>,
+}
+
+/// Alarming lines that were left out or judged harmless.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Remark {
+    /// Their number, and why they do not count.
+    pub says: String,
+    /// One of the lines.
+    pub evidence: Vec<Evidence>,
 }
 
 /// A reason to consider the cluster healthy.

@@ -124,10 +124,16 @@ impl<'a> Answer<'a> {
             .chain(episodes)
             .chain(self.impact_sentence())
             .chain(self.certainty_sentence())
+            .chain(self.remarks())
             .chain(also)
             .chain(self.history_sentence())
             .chain(self.truncated_inputs())
             .collect()
+    }
+
+    /// Returns the sentences on alarming lines that were left out or judged harmless.
+    pub(super) fn remarks(&self) -> impl Iterator<Item = String> {
+        self.diagnosis.verdict.remarks.iter().map(|remark| remark.says.clone())
     }
 
     /// Returns the episodes for the first page. Beside a cause, these are the faults that recur and

@@ -122,7 +122,9 @@ fn deduplicated_lines<'d>(
     let grounds =
         grounds.filter_map(|ground| ground_line(diagnosis, words, ground, proofs.is_empty()));
     let mut out: Vec<Line> = Vec::new();
-    for line in of_findings.chain(grounds) {
+    let remarks = diagnosis.verdict.remarks.iter().flat_map(|remark| &remark.evidence);
+    let remarks = remarks.map(|shown| line(diagnosis, words, None, shown));
+    for line in of_findings.chain(grounds).chain(remarks) {
         // Show the buckets of one histogram as one line, and a line quoted both with and without
         // its member only once.
         let is_same = |other: &Line| {

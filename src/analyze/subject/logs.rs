@@ -143,7 +143,8 @@ pub(super) fn drop_other_programs(
         };
         if let Some(last) = Mark::latest(errors().map(|seen| &seen.last)) {
             let count = errors().map(|seen| seen.count).sum();
-            disk_errors.push(DiskErrors { host: host.clone(), count, last: last.clone() });
+            let devices = errors().flat_map(|seen| seen.devices.iter().cloned()).collect();
+            disk_errors.push(DiskErrors { host: host.clone(), count, devices, last: last.clone() });
         }
         log.retain(counts);
         if is_own {
@@ -222,10 +223,12 @@ impl DataDisks {
         };
         reporter(seen) == "kernel"
             && devices.any(|(_, device)| {
-                ends(seen).any(|line| {
-                    let mut words = line.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
-                    words.any(|word| is_device(device, word))
-                })
+                seen.devices.iter().any(|(named, _)| is_device(device, named.raw()))
+                    || ends(seen).any(|line| {
+                        let mut words =
+                            line.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
+                        words.any(|word| is_device(device, word))
+                    })
             })
     }
 }
@@ -241,6 +244,7 @@ fn ends(seen: &Sighting) -> impl Iterator<Item = String> {
 
 fn names_etcd(seen: &Sighting) -> bool {
     seen.peer.as_ref().is_some_and(|process| runs_etcd(process.raw()))
+        || seen.devices.iter().flat_map(|(_, program)| program).any(|name| name.raw() == "etcd")
         || ends(seen).any(|line| is_about_etcd(&line))
 }
 

@@ -112,6 +112,8 @@ pub struct DiskErrors {
     pub host: Option<Untrusted>,
     /// The number of lines.
     pub count: u64,
+    /// The devices that the lines name, each with the program that met the error.
+    pub devices: BTreeSet<(Untrusted, Option<Untrusted>)>,
     /// The last line.
     pub last: Mark,
 }

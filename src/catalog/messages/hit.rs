@@ -60,7 +60,8 @@ pub struct Measures<'a> {
 const DURATIONS: [&str; 3] = ["took", "late", "difference"];
 
 /// The captures that identify an object, a client or a cause.
-pub const NAMING: &[&str] = &["want", "got", "tocommit", "last", "type", "remote", "user", "error"];
+pub const NAMING: &[&str] =
+    &["want", "got", "tocommit", "last", "type", "remote", "user", "error", "disk", "comm"];
 
 /// The indexes of a wording's measure captures, computed once to avoid lookups by name for each
 /// line.

@@ -10,8 +10,10 @@ use crate::{catalog::messages::Measures, parse::duration::go_duration};
 /// [`NamedValues`], and those that distinguish sightings.
 pub(in crate::parse) const SIGHTING_CAPTURES: &[&str] = &[
     "alarm",
+    "comm",
     "count",
     "difference",
+    "disk",
     "error",
     "got",
     "last",
@@ -62,6 +64,9 @@ pub(in crate::parse) struct NamedValues<'h> {
     pub remote: Option<&'h str>,
     pub user: Option<&'h str>,
     pub error: Option<&'h str>,
+    pub disk: Option<&'h str>,
+    /// The kernel's name for the program that met an error.
+    pub comm: Option<&'h str>,
 }
 
 /// Returns the keys and bytes of a response, from `range_response_count:500 size:1048576` or from
@@ -96,6 +101,8 @@ impl<'h> NamedValues<'h> {
             b"remote" => &mut self.remote,
             b"user" => &mut self.user,
             b"error" => &mut self.error,
+            b"disk" => &mut self.disk,
+            b"comm" => &mut self.comm,
             _ => return None,
         })
     }

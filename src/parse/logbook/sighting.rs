@@ -67,6 +67,8 @@ pub struct Sighting {
     pub kinds: BTreeSet<Untrusted>,
     /// The remote addresses or users in the lines; bounded.
     pub remotes: BTreeSet<Untrusted>,
+    /// The disks in the kernel's errors, each with the program that met the error; bounded.
+    pub devices: BTreeSet<(Untrusted, Option<Untrusted>)>,
     /// The largest number of keys in a response, with its line.
     pub max_keys: Option<(u64, Mark)>,
     /// The largest response size in bytes, with its line.
@@ -190,6 +192,7 @@ impl Sighting {
             reasons: BTreeMap::new(),
             kinds: BTreeSet::new(),
             remotes: BTreeSet::new(),
+            devices: BTreeSet::new(),
             is_paced: pace::is_paced(hit.message.id),
             provides: ProvidedFacts::of(hit.message),
             max_keys: None,
@@ -283,11 +286,25 @@ impl Sighting {
         if let Some(kind) = named.kind.filter(|_| self.message.id == msg::PEER_SEND_BUFFER_FULL) {
             insert_bounded(&mut self.kinds, kind);
         }
+        if let Some(device) = named.disk {
+            self.add_device(device, named.comm);
+        }
         let remote = named.remote.or(named.user);
         if let Some(remote) = remote {
             insert_bounded(&mut self.remotes, remote);
         }
         self.add_error(named.error?, remote, moment, repeats)
+    }
+
+    fn add_device(&mut self, device: &str, program: Option<&str>) {
+        // Other programs must not fill the set before etcd is named.
+        let limit = if program == Some("etcd") { 2 * MAX_PEERS } else { MAX_PEERS };
+        let is_same = |(known, by): &(Untrusted, Option<Untrusted>)| {
+            known.raw() == device && by.as_ref().map(Untrusted::raw) == program
+        };
+        if self.devices.len() < limit && !self.devices.iter().any(is_same) {
+            self.devices.insert((device.into(), program.map(Untrusted::from)));
+        }
     }
 
     fn add_error(

@@ -22,6 +22,9 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     html.prose(&answer.headline()).tag("</h1>\n");
     answer.sentences().iter().for_each(|says| labelled_sentence(html, says));
     answer.client_rows().for_each(|row| quotes::write(html, report, &row.evidence));
+    for remark in &report.diagnosis.verdict.remarks {
+        quotes::write(html, report, &remark.evidence);
+    }
     fsync_share(html, report);
     let steps = answer.steps();
     if !steps.is_empty() {

@@ -29,6 +29,7 @@ impl Page<'_> {
         );
         self.highlighted(out, state, self.style(), &first)?;
         self.answer.certainty_sentence().iter().try_for_each(|says| self.item(out, "", says))?;
+        self.answer.remarks().try_for_each(|says| self.item(out, "", &says))?;
         let signs = signs(self.diagnosis, &self.answer, &self.words.text);
         if !signs.is_empty() {
             self.title(out, self.words.why.shown)?;

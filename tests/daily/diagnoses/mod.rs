@@ -23,6 +23,7 @@ mod questions;
 mod recordings;
 mod recovery;
 mod reformatted_pastes;
+mod remarks;
 mod replay;
 mod samples;
 mod successive_bundles;

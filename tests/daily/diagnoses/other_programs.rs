@@ -173,7 +173,8 @@ fn with_disk_error(etcd: &str, df: &str) -> Diagnosis {
 #[test]
 fn a_disk_error_is_a_note_unless_it_concerns_etcd() {
     let is_noted = |diagnosis: &Diagnosis| {
-        diagnosis.coverage.gaps.iter().any(|gap| gap.contains("db-1 reports 1 disk error"))
+        let remarks = diagnosis.verdict.remarks.iter().map(|remark| &remark.says);
+        remarks.chain(&diagnosis.coverage.gaps).any(|it| it.contains("db-1 reports 1 disk error"))
     };
     let df = |device| {
         format!(

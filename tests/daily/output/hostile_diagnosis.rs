@@ -67,6 +67,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         status,
         episodes: _,
         clients: _,
+        remarks: _,
     } = verdict;
     let recorded = super::reports::history::recorded();
     let mut grounds: Vec<Ground> = grounds;
@@ -101,6 +102,10 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
                 })
                 .collect(),
             signs: vec![evidence()],
+            remarks: vec![etcd_triage::diagnosis::Remark {
+                says: hostile_text(),
+                evidence: vec![evidence()],
+            }],
             status,
             episodes: vec![etcd_triage::diagnosis::EpisodeRow {
                 kind: "crash",

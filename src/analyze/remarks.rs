@@ -1,0 +1,73 @@
+//! Names the alarming lines that were left out or judged harmless. The reader has seen them in the
+//! logs, and often asks because of them.
+
+use std::collections::BTreeMap;
+
+use super::{DiskErrors, Evidence};
+use crate::{
+    diagnosis::{self, Remark},
+    facts::Facts,
+    rules,
+    text::Untrusted,
+    words::{Values, Words, fill},
+};
+
+/// Maximum number of remarks of one kind.
+const MAX_REMARKS: usize = 2;
+
+/// Maximum number of devices in a sentence, and of programs for one device.
+const MAX_NAMES: usize = 4;
+
+/// Maximum length of such a name. The kernel's own are shorter.
+const MAX_NAME_CHARS: usize = 32;
+
+/// Returns the remarks for a verdict that names no cause.
+pub(super) fn remarks(evidence: &Evidence, words: &Words) -> Vec<Remark> {
+    if evidence.facts.understood == 0 {
+        return Vec::new();
+    }
+    let of_disks = evidence.left_out.disk_errors.iter().take(MAX_REMARKS).map(|errors| Remark {
+        says: disk_sentence(errors, &evidence.facts, words),
+        evidence: vec![
+            diagnosis::Evidence::of(errors.last.quote.clone()).member(errors.host.clone()),
+        ],
+    });
+    of_disks.collect()
+}
+
+/// Describes the kernel's errors about disks that nothing links to etcd.
+pub(super) fn disk_sentence(errors: &DiskErrors, facts: &Facts, words: &Words) -> String {
+    let mut programs: BTreeMap<&Untrusted, Vec<String>> = BTreeMap::new();
+    for (device, program) in &errors.devices {
+        programs.entry(device).or_default().extend(program.iter().map(short_name));
+    }
+    let describe = |(device, programs): (&Untrusted, Vec<String>)| {
+        let aside = listed(programs, words).map(|names| words.marks.aside(&names));
+        short_name(device) + &aside.unwrap_or_default()
+    };
+    let mut values = Values::from([
+        ("n", errors.count.to_string()),
+        ("disks", programs.len().max(1).to_string()),
+        ("place", errors.last.quote.place()),
+    ]);
+    let devices = listed(programs.into_iter().map(describe).collect(), words);
+    values.extend(devices.map(|devices| ("devices", devices)));
+    values.extend(errors.host.as_ref().map(|host| ("host", host.escaped().to_string())));
+    let member = errors.host.as_ref().and_then(|host| facts.member_on(host));
+    // A platform without a shell gets another command, which says nothing about disks.
+    let command = rules::question(facts, member, "findmnt -T {data-dir}", words);
+    values.extend(command.starts_with("findmnt").then_some(("command", command)));
+    fill(words.coverage.other_disk, &values)
+}
+
+fn short_name(name: &Untrusted) -> String {
+    name.escaped().to_string().chars().take(MAX_NAME_CHARS).collect()
+}
+
+fn listed(mut names: Vec<String>, words: &Words) -> Option<String> {
+    if names.len() > MAX_NAMES {
+        names.truncate(MAX_NAMES);
+        names.push("…".to_owned());
+    }
+    (!names.is_empty()).then(|| names.join(words.marks.item))
+}
