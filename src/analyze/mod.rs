@@ -306,7 +306,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     let Decision {
         ranked,
         mut undecided,
-        grounds,
+        mut grounds,
         mut signs,
         counts,
         trouble,
@@ -332,6 +332,8 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     quoted_lines::complete(remarks.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     let mut coverage = Coverage { rules: counts, ..coverage::coverage(evidence, words) };
     coverage.gaps.retain(|gap| remarks.iter().all(|remark| remark.says != *gap));
+    // A remark says what the explanation says, and how many lines there are.
+    grounds.retain(|it| !it.is_excuse || remarks.iter().all(|row| !row.says.contains(&it.says)));
     let verdict = Verdict {
         remarks,
         status,

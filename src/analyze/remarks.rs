@@ -1,7 +1,7 @@
 //! Names the alarming lines that were left out or judged harmless. The reader has seen them in the
 //! logs, and often asks because of them.
 
-use std::collections::BTreeMap;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use super::{DiskErrors, Evidence};
 use crate::{
@@ -14,6 +14,9 @@ use crate::{
 
 /// Maximum number of remarks of one kind.
 const MAX_REMARKS: usize = 2;
+
+/// The number of lines from which an error is hard to miss in a log: more than two screens.
+const MIN_FREQUENT_LINES: u64 = 100;
 
 /// Maximum number of devices in a sentence, and of programs for one device.
 const MAX_NAMES: usize = 4;
@@ -32,7 +35,31 @@ pub(super) fn remarks(evidence: &Evidence, words: &Words) -> Vec<Remark> {
             diagnosis::Evidence::of(errors.last.quote.clone()).member(errors.host.clone()),
         ],
     });
-    of_disks.collect()
+    let of_clients = evidence.left_out.connection_errors.iter();
+    let of_clients = of_clients.filter(|(count, _)| *count >= MIN_FREQUENT_LINES);
+    let of_clients = of_clients.take(MAX_REMARKS).map(|(count, last)| Remark {
+        says: fill(words.coverage.other_server, &Values::from([("n", count.to_string())])),
+        evidence: vec![diagnosis::Evidence::of(last.quote.clone())],
+    });
+    harmless_errors(evidence, words).into_iter().chain(of_disks).chain(of_clients).collect()
+}
+
+/// Explains the most frequent errors that are harmless whatever else the evidence shows: those
+/// whose sign accounts for the whole line.
+fn harmless_errors(evidence: &Evidence, words: &Words) -> Vec<Remark> {
+    let mut signs: Vec<_> = evidence.heard.signs.iter().collect();
+    signs.retain(|(_, sign)| sign.count >= MIN_FREQUENT_LINES && !sign.is_from_prose);
+    signs.sort_by_key(|(_, sign)| Reverse(sign.count));
+    let remarks = signs.into_iter().filter_map(|(id, sign)| {
+        let kind = evidence.knowledge.kind(*id).filter(|it| it.is_whole && !it.why.is_empty())?;
+        let values =
+            Values::from([("n", sign.count.to_string()), ("why", words.translate(&kind.why))]);
+        Some(Remark {
+            says: fill(words.coverage.harmless_errors, &values),
+            evidence: vec![diagnosis::Evidence::of(sign.quotes.first()?.clone())],
+        })
+    });
+    remarks.take(MAX_REMARKS).collect()
 }
 
 /// Describes the kernel's errors about disks that nothing links to etcd.

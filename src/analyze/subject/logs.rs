@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    DiskErrors, MAX_EXCERPT_LINES, ReadText,
+    DiskErrors, LeftOut, MAX_EXCERPT_LINES, ReadText,
     trouble::{Troubles, may_be_same_host, time_of},
 };
 use crate::{
@@ -104,14 +104,15 @@ pub(super) fn drop_other_units(extract: &mut Extract) {
 }
 
 /// Removes the messages of other programs that are not about etcd, and then their logs if nothing
-/// is left. Returns the removed disk errors.
+/// is left. Records the removed errors of disks and connections in `left_out`.
 pub(super) fn drop_other_programs(
     text: &mut ReadText,
     troubles: &Troubles,
     disks: &DataDisks,
-) -> Vec<DiskErrors> {
+    left_out: &mut LeftOut,
+) {
     let own: BTreeSet<Writer> = own_logs(text).map(|(writer, _)| writer.clone()).collect();
-    let (node, mut disk_errors) = (text.node.as_deref(), Vec::new());
+    let node = text.node.as_deref();
     text.extract.logbook.retain(|writer, log| {
         let is_own = own.contains(writer);
         let host = writer.host.clone().or_else(|| node.map(Untrusted::from));
@@ -144,8 +145,16 @@ pub(super) fn drop_other_programs(
         if let Some(last) = Mark::latest(errors().map(|seen| &seen.last)) {
             let count = errors().map(|seen| seen.count).sum();
             let devices = errors().flat_map(|seen| seen.devices.iter().cloned()).collect();
-            disk_errors.push(DiskErrors { host: host.clone(), count, devices, last: last.clone() });
+            left_out.disk_errors.push(DiskErrors {
+                host: host.clone(),
+                count,
+                devices,
+                last: last.clone(),
+            });
         }
+        let failed = log.sightings().filter(|seen| seen.message.id == msg::GRPC_RECONNECT);
+        let failed = failed.filter(|seen| is_of_other_server(seen) && !counts(seen));
+        left_out.connection_errors.extend(failed.map(|seen| (seen.count, seen.last.clone())));
         log.retain(counts);
         if is_own {
             return true;
@@ -159,7 +168,6 @@ pub(super) fn drop_other_programs(
         }
         true
     });
-    disk_errors
 }
 
 /// Keeps the addresses in a client's log from becoming members. A client may reach etcd through a

@@ -95,6 +95,8 @@ impl ReadText {
 pub struct LeftOut {
     /// The kernel's errors about disks that may or may not hold etcd's data.
     pub disk_errors: Vec<DiskErrors>,
+    /// For each log, the number of failed gRPC connections that nothing links to etcd, and the last.
+    pub(super) connection_errors: Vec<(u64, Mark)>,
     /// The paths of other programs' logs that never mention etcd.
     pub(super) unrelated_logs: BTreeSet<String>,
     /// The number of lines in texts that never mention etcd, and how many of them were understood.
@@ -187,7 +189,7 @@ pub(super) fn keep_evidence_of_etcd(
                 left_out.unrelated_lines.1 += text.extract.understood;
             }
         }
-        left_out.disk_errors.extend(logs::drop_other_programs(text, &troubles, &disks));
+        logs::drop_other_programs(text, &troubles, &disks, &mut left_out);
         logs::drop_other_addresses(&mut text.extract, names);
         let origin = signs::Origin { has_own_log, is_by_hand };
         let has_signs = signs::drop_other_programs(text, origin, &troubles, knowledge);

@@ -71,3 +71,34 @@ fn one_disk_error_of_etcd_among_those_of_others_is_not_left_out() {
     let mut codes = found.chain(diagnosis.undecided.iter().map(|gap| gap.code));
     assert!(codes.any(|code| code == Code::DISK_IO_ERROR));
 }
+
+/// Returns gRPC's message about a refused connection to a local port.
+fn refusal(port: u16) -> String {
+    format!(
+        "grpc: addrConn.createTransport failed to connect to {{http://127.0.0.1:{port}  <nil> 0 \
+         <nil>}}. Err :connection error: desc = \"transport: Error while dialing dial tcp \
+         127.0.0.1:{port}: connect: connection refused\". Reconnecting..."
+    )
+}
+
+#[test]
+fn frequent_harmless_errors_are_named_with_their_number_and_reason() {
+    let journal =
+        |count| SNAPSHOTS.to_owned() + &lines(count, &format!("rke2[901]: {}", refusal(2399)));
+    let kernel = kernel_log("mail");
+    for (words, count) in [(&EN, "150 lines are harmless"), (&ZH, "150 条日志")] {
+        for report in reports(&diagnose(&journal(150), &kernel, words), words) {
+            assert!(report.contains(count) && report.contains("RKE2"), "{report}");
+        }
+    }
+    assert_eq!(diagnose(&journal(5), &kernel, &EN).verdict.remarks.len(), 1);
+}
+
+#[test]
+fn frequent_connection_errors_of_other_programs_are_named_as_left_out() {
+    let other =
+        lines(150, &format!("shop[77]: W0504 13:00:00.000000 77 conn.go:1] {}", refusal(9000)));
+    for report in reports(&diagnose(SNAPSHOTS, &other, &EN), &EN) {
+        assert!(report.contains("150 connection errors of a gRPC client"), "{report}");
+    }
+}
