@@ -60,6 +60,13 @@ impl<'a> Answer<'a> {
         matches!(self.diagnosis.verdict.primary, Some(Code::HEALTHY | Code::TRANSIENT))
     }
 
+    /// Returns the title of the reasons for health, which claims no more than the verdict does.
+    pub(super) fn grounds_title(&self) -> &'static str {
+        let text = &self.language.text;
+        let is_open = self.diagnosis.verdict.status == Status::Unknown;
+        if is_open { text.signs_of_health } else { text.why_healthy }
+    }
+
     /// Whether a cause is named.
     pub(super) fn has_cause(&self) -> bool {
         self.diagnosis.verdict.primary.is_some() && !self.is_healthy()

@@ -180,7 +180,7 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         grounds,
         "<section id=\"health\" class=\"health",
         "#health",
-        text.why_healthy,
+        report.answer.grounds_title(),
         verdict::grounds,
     );
     let open = !diagnosis.undecided.is_empty();

@@ -33,7 +33,7 @@ impl Page<'_> {
     pub(super) fn grounds(&self, out: &mut dyn Write) -> io::Result<()> {
         let grounds = &self.diagnosis.verdict.grounds;
         if !grounds.is_empty() {
-            self.title(out, self.words.text.why_healthy)?;
+            self.title(out, self.answer.grounds_title())?;
         }
         let (proofs, supports): (Vec<&Ground>, Vec<&Ground>) =
             grounds.iter().partition(|g| g.weight == Weight::Proof);

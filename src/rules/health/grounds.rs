@@ -85,9 +85,25 @@ pub(super) fn all(facts: &Facts, words: &Words) -> Vec<Ground> {
             is_excuse: false,
         });
     }
+    out.extend(snapshot_ground(facts, words));
     out.extend(harmless_line_grounds(facts, words));
     out.extend(empty_searches(facts, words));
     out
+}
+
+/// Returns the last snapshot that a client fetched. It proves nothing about a quorum.
+fn snapshot_ground(facts: &Facts, words: &Words) -> Option<Ground> {
+    let all = || facts.sightings(msg::CLIENT_SNAPSHOT_FETCHED).filter(|(log, _)| !log.is_prose);
+    let (log, seen) = all().reduce(|a, b| if a.1.last.is_before(&b.1.last) { b } else { a })?;
+    let count: u64 = all().map(|(_, seen)| seen.count).sum();
+    let mut values = Values::from([("n", count.to_string())]);
+    values.extend(seen.last.as_read.as_ref().map(|time| ("time", time.escaped().to_string())));
+    Some(Ground {
+        says: fill(words.ground_snapshots, &values),
+        weight: Weight::Support,
+        evidence: vec![line_of(facts, log, &seen.last)],
+        is_excuse: false,
+    })
 }
 
 /// The maximum number of kinds of harmless lines that are reported, most frequent first.

@@ -102,3 +102,11 @@ fn frequent_connection_errors_of_other_programs_are_named_as_left_out() {
         assert!(report.contains("150 connection errors of a gRPC client"), "{report}");
     }
 }
+
+#[test]
+fn the_last_snapshot_is_shown_as_a_sign_of_health() {
+    for report in reports(&diagnose(SNAPSHOTS, &kernel_log("mail"), &EN), &EN) {
+        assert!(report.contains("etcd delivered 2 snapshots"), "{report}");
+        assert!(!report.contains(EN.text.why_healthy), "{report}");
+    }
+}
