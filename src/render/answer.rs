@@ -6,8 +6,8 @@ use unicode_width::UnicodeWidthStr;
 use super::{commands, instant::in_sentence, names::lookup_text, wrap};
 use crate::{
     diagnosis::{
-        Code, Confidence, Diagnosis, EpisodeRow, Finding, Ground, Risk, Severity, State, Status,
-        Step, Unreadable, Weight,
+        Code, Confidence, Diagnosis, EpisodeRow, Finding, Gap, Ground, Risk, Severity, State,
+        Status, Step, Unreadable, Weight,
     },
     text::Untrusted,
     words::{AnswerWords, Values, Words, fill},
@@ -260,6 +260,15 @@ impl<'a> Answer<'a> {
             .flat_map(|f| &f.steps)
             .filter(|step| step.risk != Risk::Dangerous)
             .collect()
+    }
+
+    /// Returns the open question whose command takes the place of steps: if there is no verdict, or
+    /// a healthy one that is not proved.
+    pub(super) fn deciding_question(&self) -> Option<&'a Gap> {
+        let verdict = &self.diagnosis.verdict;
+        let is_unproved =
+            self.is_healthy() && verdict.confidence == Confidence::Low && self.steps().is_empty();
+        self.diagnosis.undecided.first().filter(|_| verdict.primary.is_none() || is_unproved)
     }
 
     /// Returns the first sentence of the next step, shortened for the last line.

@@ -91,14 +91,14 @@ impl Ticket<'_> {
 
     fn steps(&self, out: &mut dyn Write) -> io::Result<()> {
         let text = &self.words.text;
-        let (steps, gap) = (self.answer.steps(), self.diagnosis.undecided.first());
+        let steps = self.answer.steps();
         if !steps.is_empty() {
             writeln!(out, "\n### {}\n", plain(text.do_))?;
         }
         for (step, n) in steps.into_iter().zip(1_usize..) {
             self.step(out, n, step)?;
         }
-        if let Some(gap) = gap.filter(|_| self.diagnosis.verdict.primary.is_none()) {
+        if let Some(gap) = self.answer.deciding_question() {
             writeln!(
                 out,
                 "\n### {}\n\n{}\n",
@@ -168,11 +168,16 @@ impl Ticket<'_> {
 
     fn evidence(&self, out: &mut dyn Write) -> io::Result<()> {
         let text = &self.words.text;
-        writeln!(out, "\n### {}\n", plain(&evidence_title(self.diagnosis, text)))?;
+        let lines = lines(self.diagnosis, &self.answer, text);
+        let title = evidence_title(self.diagnosis, text);
+        if lines.is_empty() {
+            let has_source = title != text.evidence;
+            return if has_source { writeln!(out, "\n{}", plain(&title)) } else { Ok(()) };
+        }
+        writeln!(out, "\n### {}\n", plain(&title))?;
         let fact =
             |line: &Line| format!("{}{}", wrap::cut(&line.fact, MAX_FACT_COLUMNS), line.tail);
         let cells = |line: &Line| [line.member.clone(), fact(line), line.place.clone()];
-        let lines = lines(self.diagnosis, &self.answer, text);
         table(out, &text.evidence_columns, lines.iter().take(MOST_LINES).map(cells))?;
         super::fsync::why_tolerated(self.diagnosis, &self.answer, text)
             .map_or(Ok(()), |why| writeln!(out, "\n{}", plain(&why)))
@@ -264,7 +269,7 @@ impl Ticket<'_> {
             |f: &&Finding| self.answer.finding().is_some_and(|named| std::ptr::eq(named, *f));
         let others: Vec<&Finding> =
             self.diagnosis.findings.iter().filter(|f| !is_named(f)).collect();
-        let is_first_gap_shown = self.diagnosis.verdict.primary.is_none();
+        let is_first_gap_shown = self.answer.deciding_question().is_some();
         let open: Vec<&Gap> =
             self.diagnosis.undecided.iter().skip(usize::from(is_first_gap_shown)).collect();
         if others.is_empty() && open.is_empty() && gaps.is_empty() {

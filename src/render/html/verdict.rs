@@ -31,9 +31,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         html.element("<h2>", report.text.do_, "</h2>\n<ol class=\"steps\">\n");
         steps.iter().for_each(|step| findings::step(html, report, step));
         html.tag("</ol>\n");
-    } else if let Some(gap) =
-        report.diagnosis.undecided.first().filter(|_| report.diagnosis.verdict.primary.is_none())
-    {
+    } else if let Some(gap) = answer.deciding_question() {
         html.element("<h2>", report.text.do_, "</h2>\n<p>")
             .text(gap.how.as_deref().unwrap_or(report.text.ask))
             .tag("</p>");
