@@ -210,6 +210,17 @@ fn unknown_code_message(code: &str) -> String {
     // Several words are more likely a message of etcd than a name.
     let is_message = code.contains(' ') && !by_text.is_empty();
     let near = if by_name.is_empty() || is_message { by_text } else { by_name };
+    if code.trim().contains(' ') {
+        // One line can have many causes, and only the lines around it tell them apart.
+        let advice = format!(
+            "{name} is not a code; to explain a log line, give the whole log to `etcd-triage analyze`"
+        );
+        return if near.is_empty() {
+            advice
+        } else {
+            format!("{advice}; see also: {}", near.join(", "))
+        };
+    }
     if near.is_empty() {
         return format!("unknown diagnosis {name}; `etcd-triage rules` lists them all");
     }

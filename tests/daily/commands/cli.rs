@@ -448,6 +448,17 @@ fn several_inputs_give_one_diagnosis_whatever_their_order() {
 }
 
 #[test]
+fn explain_sends_a_log_line_to_analyze() {
+    for line in ["connection refused", "purple elephants"] {
+        for (language, advice) in [("en", "give the whole log to"), ("zh", "请把完整日志交给")]
+        {
+            let said = err(&run(&["explain", "--lang", language, line]));
+            assert!(said.contains(&format!("{advice} `etcd-triage analyze`")), "{said}");
+        }
+    }
+}
+
+#[test]
 fn explain_knows_codes_and_alerts_and_rules_lists_them() {
     let page = out(&run(&["explain", "quorum.lost"]));
     assert!(
