@@ -371,6 +371,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
     }
     NextSteps::new(evidence, verdict.impact == Impact::Outage, words)
         .revise(&mut findings, &mut undecided);
+    next_step::ask_for_readable_input(&mut undecided, &verdict.headline, evidence, words);
     commands::prepare(&mut findings, &mut undecided, facts, words);
     Diagnosis {
         schema: SCHEMA,

@@ -282,16 +282,19 @@ impl<'a> Answer<'a> {
         if let Some(command) = first.command.as_deref().filter(|it| it.starts_with(COLLECT)) {
             return Some(self.run(command, &first.hosts));
         }
+        Self::first_sentence(&first.step)
+    }
+
+    /// Returns the first sentence of a step, in the form that follows `next:`.
+    fn first_sentence(step: &str) -> Option<String> {
         let ends = |(at, c): (usize, char)| {
-            let after_char = first.step.get(at + c.len_utf8()..).unwrap_or_default();
+            let after_char = step.get(at + c.len_utf8()..).unwrap_or_default();
             // `10.77.0.13:2379` is one word.
             let is_end = "。：；".contains(c)
                 || ".:;".contains(c) && after_char.chars().next().is_none_or(char::is_whitespace);
             is_end.then_some(at)
         };
-        let sentence = first
-            .step
-            .get(..first.step.char_indices().find_map(ends).unwrap_or(first.step.len()))?;
+        let sentence = step.get(..step.char_indices().find_map(ends).unwrap_or(step.len()))?;
         let is_whole = |c: char| !".:;。：；".contains(c);
         let sentence = sentence.trim_end_matches(|c| !is_whole(c));
         let mut letters = sentence.chars();
@@ -307,6 +310,9 @@ impl<'a> Answer<'a> {
     /// Returns an instruction to run the command that settles the first open question.
     fn question(&self) -> Option<String> {
         let gap = self.diagnosis.undecided.first()?;
+        if let Some(how) = gap.how.as_deref().filter(|_| self.is_about_unread_input()) {
+            return Self::first_sentence(how);
+        }
         let command = *commands::lines(&gap.ask).last()?;
         // Keep only the first command, without variable assignments and redirections.
         let command = command.split(['|', ';', '#']).next().unwrap_or(command);

@@ -39,7 +39,7 @@ impl Answer<'_> {
         Some(fill(sentence, &Values::from([("why", why)])))
     }
 
-    fn is_about_unread_input(&self) -> bool {
+    pub(super) fn is_about_unread_input(&self) -> bool {
         let headline = self.diagnosis.verdict.headline.as_str();
         [self.language.not_read, self.language.partly_read].contains(&headline)
     }

@@ -5,9 +5,11 @@ mod collection;
 mod held;
 mod questions;
 mod steps;
+mod unread;
 
 use collection::Site;
 use held::Held;
+pub(super) use unread::ask_for_readable_input;
 
 use super::Evidence;
 use crate::{

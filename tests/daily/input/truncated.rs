@@ -212,6 +212,7 @@ fn an_input_beyond_a_limit_of_unpacking_is_called_unread_with_advice() {
         let [short, _, markdown, html] = reports(&diagnose(&bytes, &limits, &EN), &EN);
         for report in [short, markdown, html] {
             assert!(report.contains(EN.not_read) && report.contains(advice), "{report}");
+            assert!(report.contains(EN.next.unpack) && !report.contains("etcdctl"), "{report}");
         }
     }
 }
