@@ -115,6 +115,7 @@ fn the_last_snapshot_is_shown_as_a_sign_of_health() {
 fn markdown_has_no_empty_table_and_does_not_fold_its_only_command() {
     let mut diagnosis = diagnose(SNAPSHOTS, &kernel_log("mail"), &EN);
     assert_eq!(diagnosis.verdict.primary, Some(Code::HEALTHY));
+    diagnosis.undecided.retain(|gap| gap.code == Code::HEALTHY);
     diagnosis.verdict.grounds.clear();
     diagnosis.verdict.remarks.clear();
     let [_, markdown, _] = reports(&diagnosis, &EN);
