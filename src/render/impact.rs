@@ -7,7 +7,7 @@ use super::{
     wrap,
 };
 use crate::{
-    diagnosis::{ClientRow, Code, Confidence, Finding, Impact, State, Status},
+    diagnosis::{ClientRow, Code, Confidence, Finding, Impact, Severity, State, Status},
     text::Untrusted,
     words::{Values, fill},
 };
@@ -62,13 +62,7 @@ impl<'a> Answer<'a> {
             Impact::None if !verdict.clients.is_empty() => {
                 is_last_margin.then(|| words.can_lose_none.to_owned()).into_iter().collect()
             }
-            Impact::None if is_last_margin => vec![words.unaffected_spent.to_owned()],
-            Impact::None if self.has_cause() => vec![words.unaffected_yet.to_owned()],
-            Impact::None if verdict.status == Status::Unknown => vec![words.answered.to_owned()],
-            Impact::None if verdict.status == Status::NoProblemFound => {
-                vec![words.none_seen.to_owned()]
-            }
-            Impact::None => vec![words.unaffected.to_owned()],
+            Impact::None => vec![self.no_impact(is_last_margin).to_owned()],
             Impact::Unknown => Vec::new(),
             Impact::Outage => vec![words.outage.to_owned()],
             Impact::DataRisk if self.has_backup_step() => vec![words.data_risk.to_owned()],
@@ -79,6 +73,29 @@ impl<'a> Answer<'a> {
             parts.extend(self.tolerance());
         }
         parts
+    }
+
+    /// Says that clients are not affected. Beside a past fault it speaks only of the present.
+    fn no_impact(&self, is_last_margin: bool) -> &'static str {
+        let words = self.words;
+        let [unaffected_now, unseen_now, spent_now, answered_now] = words.none_now;
+        let (ever, now) = match self.diagnosis.verdict.status {
+            _ if is_last_margin => (words.unaffected_spent, spent_now),
+            _ if self.has_cause() => (words.unaffected_yet, unaffected_now),
+            Status::Unknown => (words.answered, answered_now),
+            Status::NoProblemFound => (words.none_seen, unseen_now),
+            _ => (words.unaffected, unaffected_now),
+        };
+        if self.has_past_fault() { now } else { ever }
+    }
+
+    fn has_past_fault(&self) -> bool {
+        let verdict = &self.diagnosis.verdict;
+        let is_past = |f: &Finding| f.state == State::Recovered && f.severity > Severity::Info;
+        verdict.primary == Some(Code::TRANSIENT)
+            || !verdict.episodes.is_empty()
+            || !self.patterns().is_empty()
+            || self.diagnosis.findings.iter().any(is_past)
     }
 
     /// Returns the time at which the impact began, with the date unless it is the last day of the

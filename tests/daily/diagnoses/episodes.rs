@@ -208,3 +208,14 @@ fn a_severe_stall_is_told_even_if_the_disk_explains_all_others() {
     assert_eq!(kinds(log.clone()), ["disk-stall"]);
     assert_eq!(kinds(log.slow_reads(&[5000], "40s")), ["request-stall", "disk-stall"]);
 }
+
+#[test]
+fn the_impact_beside_a_past_stall_speaks_only_of_the_present() {
+    let quiet = MadeUpLog::of(1).compactions(3000);
+    assert!(summary(&alone(&quiet), &EN).contains("Impact: none seen."));
+    let stalled = quiet.slow_reads(&[135], "35s");
+    assert!(summary(&alone(&stalled), &EN).contains("Impact: none now."));
+    let answered = with_answers(&[stalled]);
+    assert!(summary(&answered, &EN).contains("Impact: none now. Clients"));
+    assert!(summary(&answered, &ZH).contains("目前没有，"));
+}
