@@ -40,6 +40,7 @@ pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> O
             .then(|| ("members", words.value(&keys.join(&ITEM_SEPARATOR.to_string())))),
     );
     values.extend(history.period().map(|period| ("period", span(period, words))));
+    values.extend(history.is_older_than_logs(facts).then(|| ("cut", String::new())));
     let longest = history.episodes.iter().filter_map(Episode::stall).max();
     let longest = longest.and_then(|took| SignedDuration::try_from(took).ok());
     values.extend(longest.map(|took| ("longest", span(took, words))));

@@ -11,7 +11,7 @@ use super::{
         MAX_REGULAR_MILD_PERIOD, MIN_RECURRENCES, QUIET_AFTER_LONG_EPISODE, QUIET_TIME,
         REGULAR_WITHIN_ONE_IN, SAME_TIME_OF_DAY,
     },
-    witness::Witness,
+    witness::{Witness, is_at_least, is_of_server},
 };
 use crate::{
     facts::{Facts, MemberIndex, MemberLog},
@@ -167,6 +167,18 @@ impl<'f> History<'f> {
         };
         let median = median_distance(&self.episodes).filter(has_no_pause);
         median.filter(|median| is_regular(&self.episodes, *median))
+    }
+
+    /// Whether the logs begin during the first stall, so that the fault may be older.
+    pub fn is_older_than_logs(&self, facts: &Facts) -> bool {
+        let is_stall = matches!(self.kind, Kind::DiskStall | Kind::RequestStall);
+        let Some(first) = self.episodes.first().filter(|_| is_stall) else { return false };
+        let is_own = |log: &&MemberLog| {
+            std::ptr::eq(*log, first.log) || log.member.is_some_and(|at| self.members.contains(&at))
+        };
+        let logs = facts.logs.iter().filter(is_own).filter(|log| is_of_server(log));
+        logs.filter_map(|log| log.log.first.as_ref()?.when)
+            .all(|begin| is_at_least(&begin, &first.from, SignedDuration::ZERO))
     }
 
     /// Returns the episode that hurt most, and of equal ones the latest.

@@ -219,3 +219,14 @@ fn the_impact_beside_a_past_stall_speaks_only_of_the_present() {
     assert!(summary(&answered, &EN).contains("Impact: none now. Clients"));
     assert!(summary(&answered, &ZH).contains("目前没有，"));
 }
+
+#[test]
+fn a_stall_at_the_beginning_of_a_cut_log_may_be_older() {
+    let whole = MadeUpLog::of(1).slow_reads(&[200, 1500], "12s").compactions(4000);
+    assert!(!summary(&alone(&whole), &EN).contains("or earlier"));
+    let text = whole.text();
+    let rest: Vec<&str> = text.lines().skip_while(|line| !line.contains("too long")).collect();
+    let cut = diagnose_files(&[("etcd.log", rest.join("\n"))]);
+    let told = "first at 2026-03-10 01:03:08 UTC or earlier (already when the log begins), last";
+    assert!(summary(&cut, &EN).contains(told), "{}", summary(&cut, &EN));
+}
