@@ -15,6 +15,7 @@ use crate::{
         metrics::{Exposition, Unread},
     },
     recording::format::Origin,
+    state::witness::is_of_server,
     text::{Untrusted, escape},
     words::{Values, Words, fill},
 };
@@ -23,18 +24,13 @@ use crate::{
 pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
     let facts = &evidence.facts;
     let expected = facts.expected().count() as u64;
-    let seen = |at: &MemberIndex| {
-        facts.member(*at).is_some_and(|m| m.runs.is_some())
-            || facts.answers_of(*at).any(|a| a.health != Health::Unreachable)
-            || facts.logs.iter().any(|log| log.member == Some(*at))
-    };
     let of_logs = window(facts);
     let of_series = window_of_series(facts).filter(|_| of_logs.0.is_none());
     let is_window_of_series = of_series.is_some();
     let (from, to) = of_series.map_or(of_logs, |(from, to)| (Some(from), Some(to)));
     Coverage {
         members_expected: (expected > 0).then_some(expected),
-        members_seen: facts.expected().filter(seen).count() as u64,
+        members_seen: members_seen(facts) as u64,
         from,
         to,
         is_window_of_series,
@@ -44,6 +40,22 @@ pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
         unread: unread(evidence, words),
         rules: Default::default(),
     }
+}
+
+/// Counts the members with evidence: those of the member list, or all if there is no list.
+fn members_seen(facts: &Facts) -> usize {
+    let seen = |at: &MemberIndex| {
+        facts.member(*at).is_some_and(|m| m.runs.is_some())
+            || facts.answers_of(*at).any(|a| a.health != Health::Unreachable)
+            || facts.logs.iter().any(|log| log.member == Some(*at))
+    };
+    let known = match facts.expected().next() {
+        Some(_) => facts.expected().filter(seen).count(),
+        None => (0..facts.members.len()).filter(seen).count(),
+    };
+    // Logs that name no member may all be of the same one.
+    let has_unnamed_log = facts.logs.iter().any(|log| log.member.is_none() && is_of_server(log));
+    known.max(usize::from(has_unnamed_log))
 }
 
 /// Lists unreadable files, and metrics in formats that lack needed detail.

@@ -85,8 +85,8 @@ pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
         ("artifacts", coverage.artifacts.to_string()),
         ("layout", lookup_text(report.text.layouts, report.diagnosis.input.layout).to_owned()),
         ("seen", coverage.members_seen.to_string()),
-        ("expected", coverage.members_expected.map_or_else(|| "?".to_owned(), |n| n.to_string())),
     ]);
+    values.extend(coverage.members_expected.map(|n| ("expected", n.to_string())));
     if let Some((from, to)) = coverage.window_of_logs() {
         let time = |time: &Untrusted| to_the_second(&time.escaped().to_string());
         values.insert(

@@ -91,11 +91,8 @@ impl Page<'_> {
             ("artifacts", coverage.artifacts.to_string()),
             ("layout", scale::lookup_text(words.layouts, self.diagnosis.input.layout).to_owned()),
             ("seen", coverage.members_seen.to_string()),
-            (
-                "expected",
-                coverage.members_expected.map_or_else(|| "?".to_owned(), |n| n.to_string()),
-            ),
         ]);
+        values.extend(coverage.members_expected.map(|n| ("expected", n.to_string())));
         if let Some((from, to)) = coverage.window_of_logs() {
             let [from, to] = instant::span(&from.escaped().to_string(), &to.escaped().to_string());
             let sentence = if from == to { words.moment } else { words.window };

@@ -218,3 +218,13 @@ proptest! {
         prop_assert_eq!(verdict.status == Status::Degraded, verdict.impact == Impact::Degraded);
     }
 }
+
+#[test]
+fn a_member_with_a_log_is_counted_without_a_member_list() {
+    let named = MadeUpLog::of(1).compactions(1200).text();
+    let unnamed = named.lines().skip(3).collect::<Vec<_>>().join("\n");
+    for log in [named, unnamed] {
+        let coverage = diagnose(log).coverage;
+        assert_eq!((coverage.members_seen, coverage.members_expected), (1, None));
+    }
+}
