@@ -19,6 +19,9 @@ impl Answer<'_> {
         let sentence = match verdict.confidence {
             _ if verdict.primary.is_none() => open,
             Confidence::High => certain,
+            Confidence::Medium if verdict.status == Status::NoProblemFound => {
+                self.words.likely_no_problem
+            }
             Confidence::Medium => likely,
             Confidence::Low => unproved,
         };

@@ -230,3 +230,11 @@ fn a_stall_at_the_beginning_of_a_cut_log_may_be_older() {
     let told = "first at 2026-03-10 01:03:08 UTC or earlier (already when the log begins), last";
     assert!(summary(&cut, &EN).contains(told), "{}", summary(&cut, &EN));
 }
+
+#[test]
+fn the_doubt_about_an_all_clear_reads_neither_as_a_cause_nor_as_health() {
+    let diagnosis = alone(&MadeUpLog::of(1).compactions(1200));
+    let doubt = "This evidence cannot show every fault. Missing: ";
+    assert!(diagnosis.undecided[0].why.starts_with(doubt));
+    assert!(summary(&diagnosis, &EN).contains(&format!("Likely, but not certain: {doubt}")));
+}
