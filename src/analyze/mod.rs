@@ -369,6 +369,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
             is_setup: false,
         });
     }
+    next_step::add_step_of_episodes(&mut findings, &verdict.episodes);
     NextSteps::new(evidence, verdict.impact == Impact::Outage, words)
         .revise(&mut findings, &mut undecided);
     next_step::ask_for_readable_input(&mut undecided, &verdict.headline, evidence, words);

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::finding::Evidence;
+use super::finding::{Evidence, Step};
 use crate::text::Untrusted;
 
 /// The episodes of one kind of fault on one or more members.
@@ -35,4 +35,7 @@ pub struct EpisodeRow {
     /// Whether clients got errors, as opposed to late answers.
     #[serde(skip)]
     pub is_severe: bool,
+    /// The step that the times of the episodes suggest.
+    #[serde(skip)]
+    pub step: Option<Step>,
 }

@@ -255,11 +255,15 @@ impl<'a> Answer<'a> {
 
     /// Returns the steps for the first page, which excludes any that can destroy data.
     pub(super) fn steps(&self) -> Vec<&'a Step> {
-        self.finding()
-            .into_iter()
-            .flat_map(|f| &f.steps)
-            .filter(|step| step.risk != Risk::Dangerous)
-            .collect()
+        let own = self.finding().map_or(&[][..], |f| f.steps.as_slice());
+        let of_episodes = self.step_of_episodes().filter(|step| !own.contains(step));
+        of_episodes.into_iter().chain(own).filter(|step| step.risk != Risk::Dangerous).collect()
+    }
+
+    /// Returns the step for past stalls of a cluster that is healthy now. They need no finding.
+    fn step_of_episodes(&self) -> Option<&'a Step> {
+        let mut rows = self.diagnosis.verdict.episodes.iter();
+        rows.find_map(|row| row.step.as_ref()).filter(|_| self.is_healthy())
     }
 
     /// Returns the open question whose command takes the place of steps: if there is no verdict, or
@@ -383,7 +387,10 @@ impl<'a> Answer<'a> {
         let next = match (is_quiet, is_sure) {
             (true, true) => match self.diagnosis.coming_up.first() {
                 Some(risk) => risk.step.as_ref().and_then(|step| self.short_step(step)),
-                None => Some(words.not_urgent.to_owned()),
+                None => match self.step_of_episodes() {
+                    Some(step) => self.short_step(step),
+                    None => Some(words.not_urgent.to_owned()),
+                },
             },
             (true, false) => self.question(),
             (false, _) => {

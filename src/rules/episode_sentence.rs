@@ -2,8 +2,9 @@
 
 use jiff::SignedDuration;
 
-use super::recorded::Company;
+use super::{page::planned, recorded::Company};
 use crate::{
+    diagnosis::Step,
     facts::Facts,
     parse::log::When,
     state::{
@@ -57,17 +58,28 @@ pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> O
     let timeouts = (history.kind == Kind::RequestStall
         && history.episodes.iter().any(has_timeouts))
     .then_some(texts.timed_out.to_owned());
-    let daily = history.daily().map(|episode| {
-        let time = episode.from.instant().map_or_else(
-            || episode.from.time().strftime("%H:%M").to_string(),
-            |at| at.strftime("%H:%M UTC").to_string(),
-        );
-        fill(texts.daily, &Values::from([("time", time)]))
-    });
+    let daily = time_of_day(history).map(|time| fill(texts.daily, &time));
     let company = company(facts, history).sentence(history.episodes.len(), words);
     let parts: Vec<String> =
         [fill(template, &values)].into_iter().chain(timeouts).chain(company.or(daily)).collect();
     Some(parts.join(words.answer.list[2]))
+}
+
+/// Returns the step for episodes that come at the same time of day, unless the job is known.
+pub(super) fn daily_step(facts: &Facts, history: &History<'_>, words: &Words) -> Option<Step> {
+    let time = time_of_day(history)?;
+    let company = company(facts, history).sentence(history.episodes.len(), words);
+    company.is_none().then(|| planned(&fill(words.episodes.daily_step, &time)).step)
+}
+
+/// Returns the `{time}` at which episodes came on several days.
+fn time_of_day(history: &History<'_>) -> Option<Values> {
+    let from = history.daily()?.from;
+    let time = from.instant().map_or_else(
+        || from.time().strftime("%H:%M").to_string(),
+        |at| at.strftime("%H:%M UTC").to_string(),
+    );
+    Some(Values::from([("time", time)]))
 }
 
 /// Returns what the runs of jobs and the measurements of the host show for the episodes of a log.

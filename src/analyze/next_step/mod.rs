@@ -13,8 +13,9 @@ pub(super) use unread::ask_for_readable_input;
 
 use super::Evidence;
 use crate::{
-    diagnosis::{Finding, Gap},
+    diagnosis::{EpisodeRow, Finding, Gap, State},
     facts::{Facts, MemberIndex},
+    rules::{Trait, has_trait},
     text::Untrusted,
     words::Words,
 };
@@ -27,6 +28,20 @@ pub(super) struct NextSteps<'e> {
     site: Option<Site<'e>>,
     is_outage: bool,
     words: &'e Words,
+}
+
+/// Adds the step that the times of stalls suggest to the findings of slowness on the same members.
+/// It comes first once the fault is over, since nothing can be measured then.
+pub(super) fn add_step_of_episodes(findings: &mut [Finding], episodes: &[EpisodeRow]) {
+    for finding in findings.iter_mut().filter(|it| has_trait(it.code, Trait::Slowness)) {
+        let is_own = |row: &&EpisodeRow| {
+            row.members.is_empty() || row.members.iter().any(|key| finding.members.contains(key))
+        };
+        if let Some(step) = episodes.iter().filter(is_own).find_map(|row| row.step.clone()) {
+            let at = if finding.state == State::Recovered { 0 } else { finding.steps.len() };
+            finding.steps.insert(at, step);
+        }
+    }
 }
 
 impl<'e> NextSteps<'e> {

@@ -8,7 +8,7 @@ use crate::{
     facts::Facts,
     parse::{log::When, logbook::bursts::MAX_GAP},
     rules::{
-        episode_sentence::{company, sentence},
+        episode_sentence::{company, daily_step, sentence},
         finding_builder::line_of,
     },
     state::{
@@ -94,5 +94,6 @@ fn row(facts: &Facts, history: &History<'_>, words: &Words) -> Option<EpisodeRow
         last: instant(&last.until),
         evidence,
         is_severe: history.is_severe(),
+        step: daily_step(facts, history, words),
     })
 }

@@ -238,3 +238,19 @@ fn the_doubt_about_an_all_clear_reads_neither_as_a_cause_nor_as_health() {
     assert!(diagnosis.undecided[0].why.starts_with(doubt));
     assert!(summary(&diagnosis, &EN).contains(&format!("Likely, but not certain: {doubt}")));
 }
+
+#[test]
+fn stalls_on_two_nights_make_the_daily_job_the_next_step() {
+    let nights = [4000, 4040, DAY + 4000, DAY + 4040];
+    let end = r#""compact tree index","revision":9"#;
+    let log = MadeUpLog::of(1).slow_reads(&nights, "12s").line(DAY + 8000, "info", end);
+    let with_finding = alone(&log.clone().slow_fsyncs(&[4000, 4010, 4020, 4040], "3s"));
+    assert!(with_finding.findings[0].steps[0].step.starts_with("Look for a daily job"));
+    for diagnosis in [alone(&log), with_finding] {
+        let mut out = Vec::new();
+        render::text::write(&diagnosis, &EN, 100, &mut out).unwrap();
+        let text = String::from_utf8(out).unwrap();
+        assert_eq!(text.matches("Look for a daily job around 02:06 UTC").count(), 1, "{text}");
+        assert!(text.contains("next: look for a daily job around 02:06 UTC"), "{text}");
+    }
+}

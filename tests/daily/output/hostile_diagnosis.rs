@@ -119,6 +119,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
                 last: None,
                 evidence: vec![evidence()],
                 is_severe: true,
+                step: None,
             }],
             clients: vec![etcd_triage::diagnosis::ClientRow {
                 program: "patroni",
