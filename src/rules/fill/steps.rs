@@ -28,6 +28,14 @@ pub(super) fn controls_etcd(command: &str) -> bool {
     STARTS.iter().chain(&EDITS).chain(&STOPS).any(|name| command.contains(name))
 }
 
+/// Removes the sentences that have one of the `marks`. The first one is the action, and stays.
+fn without_remarks(step: &str, marks: &str) -> String {
+    let mut sentences = step.split_inclusive(". ").flat_map(|part| part.split_inclusive('。'));
+    let action = sentences.next();
+    let others = sentences.filter(|sentence| !marks.split('|').any(|mark| sentence.contains(mark)));
+    action.into_iter().chain(others).collect::<String>().trim_end().to_owned()
+}
+
 impl StepContext<'_> {
     /// The steps that apply, ready to paste.
     pub(in crate::rules) fn steps(&self, planned: &[Planned]) -> Vec<Step> {
@@ -128,9 +136,13 @@ impl StepContext<'_> {
     pub(in crate::rules) fn next_step(&mut self, step: &Step) -> Step {
         let text = step.command.as_deref().unwrap_or_default();
         self.is_stopped |= STOPS.iter().any(|stop| text.contains(stop));
+        let (mut sentence, command) = (self.sentence(&step.step), self.command(text));
+        if command.is_none() && !text.is_empty() {
+            sentence = without_remarks(&sentence, self.words.about_command);
+        }
         let mut filled = Step {
-            step: self.with_platform_notes(self.sentence(&step.step), step.command.as_deref()),
-            command: self.command(text),
+            step: self.with_platform_notes(sentence, step.command.as_deref()),
+            command,
             risk: step.risk,
             hosts: Vec::new(),
             is_setup: false,

@@ -1,6 +1,11 @@
 //! Checks that pages and their steps adapt to the platform detected in the evidence.
 
-use etcd_triage::{analyze, diagnosis::Risk, rules, words::EN};
+use etcd_triage::{
+    analyze,
+    diagnosis::Risk,
+    rules,
+    words::{EN, ZH},
+};
 
 use super::{NO_DATA, NO_SPACE, commands};
 use crate::analysis::{diagnose_files, read_files};
@@ -171,4 +176,24 @@ fn a_quota_is_raised_first_only_where_nothing_can_be_freed() {
     };
     assert!(first("4096").contains("raise the quota"), "{}", first("4096"));
     assert!(!first("-1900000000").contains("raise the quota"), "{}", first("-1900000000"));
+}
+
+#[test]
+fn a_step_without_its_command_says_nothing_about_the_command() {
+    let flag = "--cert-file=/system/secrets/etcd/server.crt";
+    let plain = page("disk.slow-fsync", "--data-dir=/srv/etcd", "");
+    assert!(plain.contains("No output means no limit."), "{plain}");
+    let talos = page("disk.slow-fsync", flag, "");
+    assert!(talos.contains("talosctl") && talos.contains("an I/O limit on etcd.\n"), "{talos}");
+
+    let evidence = read_files(&[("terminal.txt", "$ talosctl -n 10.0.0.1 service etcd\n")]);
+    assert_eq!(evidence.facts.platform.as_ref().map(|known| known.value.id), Some("talos"));
+    let read = rules::PageEvidence { facts: &evidence.facts, members: &[], is_outage: false };
+    for (words, marks) in [(&EN, ["command shows", "No output"]), (&ZH, ["以下命令", "没有输出"])]
+    {
+        let steps = rules::RULES.iter().flat_map(|rule| rule.steps_for(read, words));
+        for step in steps.filter(|step| step.command.is_none()) {
+            assert!(!marks.iter().any(|mark| step.step.contains(mark)), "{}", step.step);
+        }
+    }
 }
