@@ -45,6 +45,12 @@ pub(super) struct Arguments {
 /// Verdict codes that a report's last line can show instead of a diagnosis.
 const VERDICTS: &[&str] = &[Code::HEALTHY.as_str(), Code::TRANSIENT.as_str(), "undecided"];
 
+/// Returns the lines that explain one of [`VERDICTS`].
+fn meaning_of_verdict(code: &str, words: &Words) -> Option<[&'static str; 3]> {
+    let meanings = [words.manual.healthy, words.manual.transient, words.manual.undecided];
+    VERDICTS.iter().zip(meanings).find(|(known, _)| **known == code).map(|(_, meaning)| meaning)
+}
+
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
     let page = match (Procedure::named(&arguments.code), rules::find(&arguments.code)) {
         (Some(procedure), _) => {
@@ -69,7 +75,12 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
                 crate::text::escape(&arguments.code)
             )));
         }
-        (None, None) => return Err(output.usage_error(unknown_code_message(&arguments.code))),
+        (None, None) => {
+            if let Some(meaning) = meaning_of_verdict(&arguments.code, words) {
+                output.write_stderr(&format!("{}\n\n", meaning.join("\n")));
+            }
+            return Err(output.usage_error(unknown_code_message(&arguments.code)));
+        }
     };
     let mut page = with_arguments(page.trim_end(), &arguments.inputs, arguments.platform);
     if let Some(rule) = rules::find(&arguments.code).filter(|_| arguments.cases) {

@@ -650,3 +650,18 @@ fn a_printed_script_warns_that_it_leaves_no_file_out() {
     assert!(warning(&["--drop", "journal/*"]).contains("collect --from BUNDLE"));
     assert_eq!(warning(&[]), "");
 }
+
+#[test]
+fn explain_says_what_the_verdict_in_a_last_line_means() {
+    for (word, english, chinese) in [
+        ("healthy", "healthy: the evidence shows no fault", "没有发现故障"),
+        ("healthy.transient", "healthy.transient: there was a fault", "出现过故障"),
+        ("undecided", "undecided: the evidence is not enough", "不足以确定原因"),
+    ] {
+        for (language, meaning) in [("en", english), ("zh", chinese)] {
+            let output = run(&["explain", word, "--lang", language]);
+            assert_eq!(code(&output), 2);
+            assert!(err(&output).contains(meaning), "{}", err(&output));
+        }
+    }
+}
