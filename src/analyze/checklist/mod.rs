@@ -2,6 +2,7 @@
 //! the checklist never contradicts the report.
 
 mod measured;
+mod required;
 
 use super::{Evidence, sources};
 use crate::{
@@ -10,7 +11,10 @@ use crate::{
         Status,
     },
     rules::{RULES, Rule, Trait},
-    state::inspection::{backups, certificates},
+    state::{
+        inspection::{backups, certificates},
+        witness::is_of_server,
+    },
     words::Words,
 };
 
@@ -101,11 +105,14 @@ impl Inspection<'_> {
         // Most rules pass on any log, but an excerpt does not show that a fault is absent.
         let status = self.diagnosis.verdict.status;
         let is_complete = matches!(status, Status::Healthy | Status::NoProblemFound)
-            || facts.has_answers() && facts.has_logs()
+            || facts.has_answers() && facts.logs.iter().any(is_of_server)
             || group == "recovery";
         let (present, absent) = sources::present_and_missing(rule, self.evidence);
         if outcome == Outcome::Pass && is_complete && !present.is_empty() {
-            check.result = CheckResult::Passed;
+            match required::missing(rule.code, self.evidence) {
+                Some(name) => check.missing = Some(text_of(words.checklist.required, name).into()),
+                None => check.result = CheckResult::Passed,
+            }
         } else if absent.is_empty() || outcome == Outcome::Pass && !present.is_empty() {
             check.missing = Some(words.checklist.more_evidence.to_owned());
         } else {

@@ -7,7 +7,11 @@ use etcd_triage::{
     words::EN,
 };
 
-use crate::{analysis::read_files, page_cases};
+use crate::{
+    analysis::read_files,
+    made_up_log::{ALL_HEALTHY, MadeUpLog},
+    page_cases,
+};
 
 #[test]
 fn every_finding_fails_a_check_and_no_open_question_passes() {
@@ -52,4 +56,24 @@ fn a_recent_backup_that_fails_its_check_is_called_damaged() {
     let check = checks.iter().find(|check| check.id == "backup").unwrap();
     assert_eq!(check.result, CheckResult::Failed);
     assert!(check.value.as_ref().unwrap().starts_with("damaged"), "{:?}", check.value);
+}
+
+#[test]
+fn a_check_passes_only_on_evidence_that_could_have_failed_it() {
+    let results = |files: &[(&str, String)]| {
+        let evidence = read_files(files);
+        let checks = analyze::checklist(&evidence, &analyze::judge(&evidence, &EN), &EN).checks;
+        ["db.corrupt", "wal.missing", "disk.io-error", "net.partition"]
+            .map(|id| checks.iter().find(|check| check.id == id).unwrap().result)
+    };
+    let log = |member| MadeUpLog::of(member).compactions(1200).text();
+    let without_start = log(1).lines().skip(3).collect::<Vec<_>>().join("\n");
+    let answers = ("terminal.txt", ALL_HEALTHY.to_owned());
+    assert_eq!(
+        results(&[("db-1.log", without_start), answers.clone()]),
+        [CheckResult::NotChecked; 4]
+    );
+    let kernel = ("dmesg.txt", "[    1.204711] EXT4-fs (vda1): mounted filesystem\n".to_owned());
+    let all = [("db-1.log", log(1)), ("db-2.log", log(2)), ("db-3.log", log(3)), answers, kernel];
+    assert_eq!(results(&all), [CheckResult::Passed; 4]);
 }
