@@ -32,7 +32,10 @@ pub use zap::{Value, Zap};
 pub use crate::line::level::Level;
 pub(super) use crate::line::level::capnslog_level;
 
-use crate::catalog::messages::{self, Fit, Hit};
+use crate::catalog::{
+    messages::{self, Fit, Hit},
+    msg,
+};
 
 /// A line of a log.
 #[derive(Clone, Debug, PartialEq)]
@@ -163,6 +166,15 @@ pub(super) fn find_message(text: &str, has_header: bool) -> Option<Hit<'_>> {
 pub(super) fn find_partial_message(text: &str, has_header: bool) -> Option<Hit<'_>> {
     messages::find_fallback(text)
         .or_else(|| if has_header { messages::find_embedded(text) } else { None })
+        .or_else(|| if has_header { find_unserved_request(text) } else { None })
+}
+
+/// Finds a request that etcd did not serve in a structured line of Kubernetes. The text begins at
+/// etcd's error, and a quote and further fields follow it: `etcdserver: no leader" logger="…"`.
+fn find_unserved_request(text: &str) -> Option<Hit<'_>> {
+    let (error, _) = text.starts_with("etcdserver: ").then(|| text.split_once('"'))??;
+    let hit = messages::find_fit(error)?.into_hit();
+    [msg::CLIENT_REQUEST_TIMEOUT, msg::CLIENT_NO_LEADER].contains(&hit.message.id).then_some(hit)
 }
 
 /// Parses a leading date in ISO, Go log or syslog format.

@@ -2,6 +2,7 @@
 
 mod certificate;
 mod figures;
+mod log_alone;
 mod resources;
 mod state;
 
