@@ -78,6 +78,7 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
         .find(|entry| entry.path() == shown.quote.citation().path())
         .map_or(&[][..], |entry| &entry.kinds);
     let has = |kind: &str| kinds.contains(&kind);
+    let has_known_log = has("log of etcd") || has("log of a client");
     match shown.when {
         _ if has("file of etcd") => "files",
         _ if has(HistoryKind::Recording.as_str()) => "metrics",
@@ -87,13 +88,13 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
         Some(_)
             if words.contains("kernel:")
                 || words.contains("systemd[")
-                || !has("log of etcd") && has("log of the system") =>
+                || !has_known_log && has("log of the system") =>
         {
             "system-log"
         }
         Some(_) => "log",
         None if has("etcdctl") || has("etcd's HTTP") => "answers",
-        None if has("log of etcd") || kinds == ["log"] => "log",
+        None if has_known_log || kinds == ["log"] => "log",
         None if kinds == ["log of the system"] => "system-log",
         // Not host output: a client's error message in an arbitrary file.
         None if kinds.is_empty() => "text",

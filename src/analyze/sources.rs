@@ -21,7 +21,7 @@ const fn source(
 
 /// All kinds of evidence. The first match wins.
 const SOURCES: &[Source] = &[
-    source("log", &["etcd log", "a client's log"], &["log of etcd", "log"]),
+    source("log", &["etcd log", "a client's log"], &["log of etcd", "log of a client", "log"]),
     source("metrics", &["metrics", "/metrics"], &["metrics"]),
     source(
         "answers",

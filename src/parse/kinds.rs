@@ -3,9 +3,14 @@
 use super::{
     api_server::ApiServerFile,
     extract::{Extract, Passage},
-    logbook::is_etcd,
+    logbook::{Log, Sighting, is_etcd},
     tool_output::ToolOutput,
 };
+
+/// Whether a log names no member ID, and has only messages of etcd's client library.
+fn is_of_client(log: &Log) -> bool {
+    log.ids.is_empty() && log.sightings().all(Sighting::is_of_client)
+}
 
 /// Returns the kinds of evidence in a text, each once, in a fixed order.
 pub fn kinds(extract: &Extract) -> Vec<&'static str> {
@@ -15,16 +20,18 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
     };
     // A log without any known message could be from any program.
     let logs = || extract.logbook.logs();
+    let known_logs = || {
+        let unnamed = logs().filter(|(writer, _)| is_etcd(writer)).map(|(_, log)| log);
+        unnamed.filter(|log| log.sightings().next().is_some())
+    };
     let has_api_server_state =
         extract.api_server.as_deref().is_some_and(|file| !matches!(file, ApiServerFile::Log(_)));
     let all = [
         ("manifest", extract.planned.is_some()),
         ("file of etcd", extract.figures.is_some()),
         ("table of commands", !extract.commands.is_empty()),
-        (
-            "log of etcd",
-            logs().any(|(writer, log)| is_etcd(writer) && log.sightings().next().is_some()),
-        ),
+        ("log of etcd", known_logs().any(|log| !is_of_client(log))),
+        ("log of a client", known_logs().any(is_of_client)),
         ("log", logs().any(|(writer, log)| is_etcd(writer) && log.sightings().next().is_none())),
         ("log of the system", logs().any(|(writer, _)| !is_etcd(writer))),
         ("etcdctl", has(&|p| !p.answers.is_empty())),

@@ -70,7 +70,7 @@ pub(super) fn own_logs(text: &ReadText) -> impl Iterator<Item = (&Writer, &Log)>
 /// Whether etcd wrote a log. It may log under any name, such as its container's id, or under none.
 fn is_own(text: &ReadText, writer: &Writer, log: &Log) -> bool {
     let of_server =
-        || log.sightings().filter(|seen| is_worded_as_etcd(seen) && !is_of_client(seen));
+        || log.sightings().filter(|seen| is_worded_as_etcd(seen) && !seen.is_of_client());
     if !log.ids.is_empty() || of_server().any(|seen| !is_generic_error(seen)) {
         return true;
     }
@@ -265,13 +265,6 @@ fn is_generic_error(seen: &Sighting) -> bool {
 /// Whether gRPC reports on a connection that need not be one to etcd.
 fn is_of_other_server(seen: &Sighting) -> bool {
     seen.message.id.as_str().starts_with("grpc-") && !names_etcd(seen)
-}
-
-/// Whether etcd's client library or gRPC prints the message, in whichever program.
-fn is_of_client(seen: &Sighting) -> bool {
-    let id = seen.message.id;
-    ["client-", "grpc-"].iter().any(|family| id.as_str().starts_with(family))
-        && id != msg::CLIENT_TLS_REJECTED
 }
 
 /// Whether the catalogue attributes the message to etcd rather than to the kernel, systemd or the

@@ -101,6 +101,13 @@ pub const MANY_KEYS: u64 = 1000;
 pub const MANY_BYTES: u64 = 1 << 20;
 
 impl Sighting {
+    /// Whether etcd's client library or gRPC prints the message, in whichever program.
+    pub fn is_of_client(&self) -> bool {
+        let id = self.message.id;
+        ["client-", "grpc-"].iter().any(|family| id.as_str().starts_with(family))
+            && id != msg::CLIENT_TLS_REJECTED
+    }
+
     /// Returns the last line whose error means that nothing listens at the address. Later lines may
     /// have other errors.
     pub fn last_refused(&self) -> &Mark {

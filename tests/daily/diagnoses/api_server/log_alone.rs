@@ -26,3 +26,8 @@ fn timeouts_in_structured_lines_are_counted() {
     let seen = evidence.facts.sightings(msg::CLIENT_REQUEST_TIMEOUT);
     assert_eq!(seen.map(|(_, seen)| seen.count).sum::<u64>(), 40);
 }
+
+#[test]
+fn it_is_not_called_a_log_of_etcd() {
+    assert_eq!(read_files(&[("api.log", log(None))]).entries[0].kinds, ["log of a client"]);
+}
