@@ -23,7 +23,7 @@ use crate::{
     facts::Facts,
     heuristics::{Judgement, Knowledge, ObservedSigns, judge},
     rules::{RULES, Rule, RuleRelations, Trait, can_wait, has_trait, health},
-    state::{recorded::Recorded, status::status},
+    state::{recorded::Recorded, status::status, witness::is_of_server},
     words::Words,
 };
 
@@ -153,6 +153,10 @@ impl Case<'_> {
         // The state has judged the slow requests of a serving cluster by their times.
         if builder.is_healthy() && builder.wellbeing.is_serving && !builder.is_pasted_session() {
             leads.retain(|lead| !has_trait(lead.code, Trait::Slowness));
+        }
+        // The other leads keep the problem open.
+        if leads.len() > 1 && builder.has_client_recovered() {
+            leads.retain(|lead| lead.code != Code::QUORUM_LOST);
         }
         if leads.is_empty() {
             builder.confirm_service();
@@ -298,6 +302,17 @@ impl VerdictBuilder<'_> {
         self.case.observed.has_prose && has_complaint()
             || self.is_pasted_session()
             || self.judgement().finding.as_ref().is_some_and(is_proved)
+    }
+
+    /// Whether the only evidence is a client's log, which goes on after its last failure. Without a
+    /// quorum the failures would not stop.
+    fn has_client_recovered(&self) -> bool {
+        let Case { facts, observed, knowledge, texts, .. } = self.case;
+        texts == 1
+            && !observed.has_prose
+            && !facts.has_answers()
+            && !facts.logs.iter().any(is_of_server)
+            && observed.has_gone_on_without(Code::QUORUM_LOST, knowledge)
     }
 
     /// Whether somebody typed commands and pasted their output, which may be newer than the log.

@@ -7,7 +7,7 @@ use std::{
 
 use crate::{
     bundle::Quote,
-    catalog::{SignId, Strength, TextId, sign},
+    catalog::{Kind, SignId, Strength, TextId, sign},
     diagnosis::{Code, Impact},
     heuristics::{Knowledge, classifier::features::TextFeatures, signs::stopped_repeating},
     line::time::LineTime,
@@ -102,6 +102,7 @@ impl ObservedSigns {
         self.recognised.extend(other.recognised);
         self.members_down_quote = self.members_down_quote.take().or(other.members_down_quote);
         self.has_prose |= other.has_prose;
+        self.end = self.end.max(other.end);
         self.etcd_silence = self.etcd_silence.into_iter().chain(other.etcd_silence).min();
         self.text_features.add(other.text_features);
     }
@@ -132,6 +133,20 @@ impl ObservedSigns {
             knowledge
                 .kind(*at)
                 .is_some_and(|kind| kind.affects_clients && !stopped_repeating(kind, sign))
+        })
+    }
+
+    /// Whether a single text goes on for [`QUIET_TIME`] after the last sign that a cause explains.
+    pub fn has_gone_on_without(&self, code: Code, knowledge: &Knowledge) -> bool {
+        let Some((rule, end)) = Rule::of(code).zip(self.end) else { return false };
+        let is_explained = |at: &SignId| {
+            let points_to = |kind: &Kind| kind.points_to.iter().any(|it| **it == *code.as_str());
+            rule.signs.own().chain(rule.signs.accounts_for).any(|own| own == at)
+                || knowledge.kind(*at).is_some_and(points_to)
+        };
+        let signs = self.signs.iter().filter(|(at, _)| is_explained(at));
+        signs.map(|(_, sign)| sign.last.0).max().is_some_and(|last| {
+            last != LineTime::NOW && end.seconds_since(last) > QUIET_TIME.as_secs().unsigned_abs()
         })
     }
 
