@@ -5,7 +5,7 @@ use super::{Evidence, commands, judge};
 use crate::{
     bundle::Source,
     diagnosis::{Diagnosis, Finding, Impact, State, Step},
-    facts::{Facts, Known, MemberIndex},
+    facts::{Facts, Known, Member, MemberIndex},
     parse::etcdctl::hex_id,
     platform::Platform,
     rules::{
@@ -83,15 +83,16 @@ pub fn procedure(
             }
         };
     let mut page = format!("# {}\n\n{}\n\n", procedure.name, procedure.document(words).summary);
+    // The data of a removed member is outdated, and etcd refuses to run on it.
+    let is_candidate =
+        |member: &&Member| procedure.subject != Subject::Survivor || !facts.is_removed(member);
+    let candidates = member_names(facts.members.iter().filter(is_candidate), words);
     if members.is_empty()
         && procedure.subject != Subject::Cluster
-        && !facts.members.is_empty()
+        && !candidates.is_empty()
         && !plan.requires.is_empty()
     {
-        let values = Values::from([
-            ("name", procedure.name.to_owned()),
-            ("members", member_names(&facts, words)),
-        ]);
+        let values = Values::from([("name", procedure.name.to_owned()), ("members", candidates)]);
         page += &format!("{}\n\n", fill(words.procedure.choose_member, &values));
     }
     if !plan.requires.is_empty() {
@@ -137,15 +138,14 @@ fn find_member(facts: &Facts, given: &str) -> Result<MemberIndex, UnknownMember>
         let known = if facts.members.is_empty() {
             "none".to_owned()
         } else {
-            member_names(facts, &crate::words::EN)
+            member_names(facts.members.iter(), &crate::words::EN)
         };
         UnknownMember { given: crate::text::escape(given).to_string(), known }
     })
 }
 
-fn member_names(facts: &Facts, words: &Words) -> String {
-    let mut names: Vec<String> =
-        facts.members.iter().map(|member| member.key.escaped().to_string()).collect();
+fn member_names<'m>(members: impl Iterator<Item = &'m Member>, words: &Words) -> String {
+    let mut names: Vec<String> = members.map(|member| member.key.escaped().to_string()).collect();
     names.dedup();
     let [between, last, _] = words.answer.list;
     join_list(names.iter().map(String::as_str), between, last)

@@ -15,7 +15,9 @@ const MAX_MEMBERS: usize = 64;
 
 /// Messages that report a member: at startup for each stored member, later for each added one.
 const MEMBER_ADDED: &[MessageId] = &[msg::MEMBER_ADDED, msg::MEMBER_RECOVERED];
-const MEMBER_REMOVED: MessageId = msg::MEMBER_REMOVED;
+/// Messages that report a removal. A start that replays one may log only the last two.
+const MEMBER_REMOVED: &[MessageId] =
+    &[msg::MEMBER_REMOVED, msg::MEMBER_REMOVED_ALREADY, msg::PEER_REMOVED_UNKNOWN];
 
 /// The start of an election. A vote request to each other voter follows.
 const ELECTION: MessageId = msg::RAFT_ELECTION_STARTED;
@@ -52,7 +54,7 @@ impl Membership {
     /// Whether a message is irrelevant to membership.
     pub(in crate::parse) fn ignores(id: MessageId) -> bool {
         !MEMBER_ADDED.contains(&id)
-            && id != MEMBER_REMOVED
+            && !MEMBER_REMOVED.contains(&id)
             && id != ELECTION
             && id != VOTE_REQUESTED
     }
@@ -72,13 +74,13 @@ impl Membership {
                     VoteRequests { first: now, last: now, mark: moment.mark() },
                 );
             }
-        } else if id == MEMBER_REMOVED || MEMBER_ADDED.contains(&id) {
-            self.note_member(says, id != MEMBER_REMOVED, moment);
+        } else if MEMBER_REMOVED.contains(&id) || MEMBER_ADDED.contains(&id) {
+            self.note_member(says, MEMBER_ADDED.contains(&id), moment);
         }
     }
 
     fn note_member(&mut self, says: &impl MessageMatch, is_added: bool, moment: &dyn CurrentLine) {
-        let Some(id) = says.capture("member") else { return };
+        let Some(id) = says.capture("member").or_else(|| says.capture("peer")) else { return };
         let urls = || {
             let words = says
                 .capture("urls")

@@ -5,6 +5,7 @@ mod api_server;
 mod classifier;
 mod coming_up;
 mod contents;
+mod crash_loop;
 mod defects;
 mod episodes;
 mod first_customer;
