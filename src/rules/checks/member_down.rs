@@ -3,8 +3,8 @@
 mod host;
 
 use host::{
-    by_container, by_crash, by_kubelet, by_manager, by_neighbour, by_own_end, by_past_end,
-    by_restarts, by_sigkill, by_signal, find_sigkill,
+    add_crash_loop, by_container, by_crash, by_kubelet, by_manager, by_neighbour, by_own_end,
+    by_past_end, by_restarts, by_sigkill, by_signal, find_sigkill,
 };
 use jiff::SignedDuration;
 
@@ -49,6 +49,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     join_alike(facts, &mut drafts);
     for draft in drafts.iter_mut().filter(|draft| draft.has_variant("still")) {
         endings::add_exit_kind(facts, draft);
+        add_crash_loop(facts, draft);
     }
     for draft in &mut drafts {
         draft.harms(Harm::Missing).at_most(Severity::Warning);

@@ -53,6 +53,30 @@ pub(in crate::rules) fn final_exit(
     (!goes_on).then_some((log, mark))
 }
 
+/// Returns the first of a series of equal fatal lines that ends with `last`, if etcd was started
+/// between them and never served.
+pub(in crate::rules) fn first_exit_of_loop<'f>(
+    log: &'f MemberLog,
+    last: &Mark,
+) -> Option<&'f Mark> {
+    let is_last = |seen: &&Sighting| seen.last.quote.citation() == last.quote.citation();
+    let first = &log.log.sightings().filter(|seen| seen.message.fatal).find(is_last)?.first;
+    // One end can print its message twice, so only a start between two lines shows a second run.
+    let is_between = |mark: &Mark| first.is_before(mark) && mark.is_before(last);
+    let mut starts = log.log.sightings().filter(|seen| seen.message.class == Class::Start);
+    let was_started = starts.any(|seen| {
+        is_between(&seen.first)
+            || is_between(&seen.last)
+            || seen.count > 2 && seen.first.is_before(first) && last.is_before(&seen.last)
+    });
+    // etcd logs that it is serving before it replays its WAL, so only these lines count.
+    const SERVED: &[MessageId] =
+        &[msg::SERVING_READY, msg::SERVING_PUBLISHED, msg::DB_COMPACTION_FINISHED];
+    let has_served =
+        |seen: &Sighting| SERVED.contains(&seen.message.id) && first.is_before(&seen.last);
+    (was_started && !log.log.sightings().any(has_served)).then_some(first)
+}
+
 /// Whether a member was shutting down at that time. It then closes all connections, so its peer
 /// errors mean nothing.
 pub(in crate::rules) fn was_ending(facts: &Facts, at: MemberIndex, mark: &Mark) -> bool {

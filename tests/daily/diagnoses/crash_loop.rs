@@ -7,7 +7,7 @@ use etcd_triage::{
     words::EN,
 };
 
-use crate::analysis::read_files;
+use crate::analysis::{diagnose_file, read_files};
 
 const REMOVED: &str = "c3c3c3c3c3c3c3c3";
 
@@ -37,7 +37,14 @@ fn failed_run(minute: u8) -> String {
     let panic = format!(
         r#""msg":"unexpected removal of unknown remote peer","remote-peer-id":"{REMOVED}""#
     );
-    [start(minute), line(minute, 8, "warn", &skipped), line(minute, 9, "panic", &panic)].concat()
+    let listens = line(
+        minute,
+        7,
+        "info",
+        r#""msg":"now serving peer/client/metrics","local-member-id":"a1a1a1a1a1a1a1a1""#,
+    );
+    [start(minute), listens, line(minute, 8, "warn", &skipped), line(minute, 9, "panic", &panic)]
+        .concat()
 }
 
 fn crash_loop() -> String {
@@ -59,4 +66,28 @@ fn a_member_whose_removal_is_replayed_is_neither_listed_nor_offered_for_a_recove
     assert!(page.contains("db-1") && !page.contains(REMOVED), "{page}");
     let cause = finding(&diagnosis, "version.known-bug");
     assert_eq!(diagnosis.verdict.primary, Some(cause.code));
+}
+
+/// Returns the sentence about the member's end, and the time at which that began.
+fn end_in(log: &str) -> (String, Option<String>) {
+    let diagnosis = diagnose_file("etcd.log", log);
+    let down = finding(&diagnosis, "member.down");
+    (down.says.clone(), down.first_seen.as_ref().and_then(|first| Some(first.at?.to_string())))
+}
+
+#[test]
+fn a_crash_loop_is_called_one_and_begins_with_its_first_crash() {
+    let (says, began) = end_in(&crash_loop());
+    assert_eq!(says, "etcd on db-1 stops with an error after each start.");
+    assert_eq!(began.as_deref(), Some("2026-11-22T16:01:09.1Z"));
+    assert!(end_in(&failed_run(1)).0.ends_with("did not start again."));
+    assert!(end_in(&[failed_run(1), start(2)].concat()).0.contains("It was started again"));
+}
+
+#[test]
+fn a_crash_after_which_the_member_served_is_no_part_of_a_loop() {
+    let serves = line(2, 9, "info", r#""msg":"ready to serve client requests""#);
+    let (says, began) = end_in(&[failed_run(1), start(2), serves, failed_run(3)].concat());
+    assert!(says.ends_with("did not start again."), "{says}");
+    assert_eq!(began.as_deref(), Some("2026-11-22T16:03:09.1Z"));
 }

@@ -5,7 +5,7 @@ use jiff::SignedDuration;
 use crate::{
     diagnosis::Moment,
     parse::tool_output::{Container, RunState},
-    rules::checks::prelude::*,
+    rules::{checks::prelude::*, queries::presence::first_exit_of_loop},
 };
 
 /// Reports a process that is suspended by a signal and does not respond.
@@ -17,7 +17,7 @@ pub(super) fn by_signal(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder
     Some(draft)
 }
 
-/// Reports a member whose log ends with an exit, with no later sign of a restart.
+/// Reports a member whose log ends with an exit, with no later sign that it runs again.
 pub(super) fn by_own_end(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let member = facts.member(at).filter(|m| m.runs.is_none())?;
     // A member that is not in the member list does not matter to the cluster.
@@ -25,9 +25,27 @@ pub(super) fn by_own_end(facts: &Facts, at: MemberIndex) -> Option<FindingBuilde
         return None;
     }
     let (log, mark) = final_exit(facts, at)?;
-    let mut draft = FindingBuilder::new("ended", line_of(facts, log, mark));
-    draft.for_members([at]).time_range(moment(mark), moment(mark));
+    let first = first_exit_of_loop(log, mark);
+    let variant = match first {
+        Some(_) => "looping",
+        None if starts_after(facts, at, log, mark) => "retried",
+        None => "ended",
+    };
+    let mut draft = FindingBuilder::new(variant, line_of(facts, log, mark));
+    draft.show(first.map(|first| line_of(facts, log, first)));
+    draft.for_members([at]).time_range(moment(first.unwrap_or(mark)), moment(mark));
     Some(draft)
+}
+
+/// Adds the value `loops` and the time of the first end, if the finding's only member ends with an
+/// error after each start.
+pub(super) fn add_crash_loop(facts: &Facts, draft: &mut FindingBuilder) {
+    let [at] = draft.members[..] else { return };
+    let Some((log, last)) = final_exit(facts, at) else { return };
+    if let Some(first) = first_exit_of_loop(log, last) {
+        draft.value("loops", "").show([line_of(facts, log, first)]);
+        draft.time_range(moment(first), moment(last));
+    }
 }
 
 /// Reports a member whose host runs only the etcd of another cluster.
