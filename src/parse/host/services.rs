@@ -148,7 +148,9 @@ impl Services {
         if self.table == Some(Table::Pods) {
             self.api_servers.row(text);
         }
-        let state = self.table.and_then(|table| row(table, text));
+        // `docker ps | grep etcd` has no header.
+        let table = if is_docker_row(text) { Some(Table::Docker) } else { self.table };
+        let state = table.and_then(|table| row(table, text));
         let is_row = state.is_some();
         if let Some((runs, node)) = state {
             // Exit code 0 means a deliberate stop, as does the row of an earlier container.
@@ -162,7 +164,7 @@ impl Services {
                 oom_killed: by_oom,
                 node,
                 check_passes: text.contains(" (unhealthy)").then_some(false),
-                container: self.table.and_then(|table| ListedContainer::read(table, text)),
+                container: table.and_then(|table| ListedContainer::read(table, text)),
                 ..Service::new(runs, line.quote())
             });
         }
@@ -240,6 +242,16 @@ fn unit_runs(state: &str) -> Option<bool> {
     }
 }
 
+/// Whether a line is a row of `docker ps`: a short id, an image, a quoted command and an age.
+fn is_docker_row(text: &str) -> bool {
+    const ID_LENGTH: usize = 12;
+    let Some((id, rest)) = text.split_at_checked(ID_LENGTH) else { return false };
+    id.bytes().all(|byte| byte.is_ascii_hexdigit())
+        && rest.starts_with(' ')
+        && rest.split_whitespace().nth(1).is_some_and(|command| command.starts_with('"'))
+        && rest.contains(" ago ")
+}
+
 fn table_of(text: &str) -> Option<Table> {
     let has = |words: &[&str]| words.iter().all(|word| text.contains(word));
     if has(&["NAME", "READY", "STATUS", "RESTARTS", "AGE"]) {
@@ -312,6 +324,10 @@ fn row(table: Table, text: &str) -> Option<(bool, Option<Untrusted>)> {
             let is_etcd = words.last().is_some_and(|name| {
                 *name == "etcd" || name.starts_with("etcd-") || name.starts_with("k8s_etcd_")
             });
+            // RKE1 names its tools after etcd too: `etcd-rolling-snapshots`, `etcd-fix-perm`.
+            if words.get(1).is_some_and(|image| image.contains("/rke-tools")) {
+                return None;
+            }
             let exited = text.contains(" Exited (")
                 || text.contains(" Restarting (")
                 || text.contains(" Dead ");

@@ -91,3 +91,21 @@ fn a_crash_after_which_the_member_served_is_no_part_of_a_loop() {
     assert!(says.ends_with("did not start again."), "{says}");
     assert_eq!(began.as_deref(), Some("2026-11-22T16:03:09.1Z"));
 }
+
+/// Returns a terminal on a host of RKE1, with a list of containers that has lost its header.
+fn terminal() -> String {
+    let containers = r#"root@db-1:~# docker ps -a | grep etcd
+0a1b2c3d4e5f   rancher/rke-tools:v0.1.80   "/docker-entrypoint.…"   9 minutes ago   Up 9 minutes   etcd-rolling-snapshots
+1b2c3d4e5f6a   rancher/mirrored-coreos-etcd:v3.5.0   "/usr/local/bin/etcd…"   9 minutes ago   Restarting (2) 5 seconds ago   etcd
+root@db-1:~# docker logs etcd
+"#;
+    [containers, &crash_loop()].concat()
+}
+
+#[test]
+fn a_restarting_container_is_read_without_a_header_and_beside_a_running_tool() {
+    let diagnosis = diagnose_file("paste.txt", terminal());
+    let down = finding(&diagnosis, "member.down");
+    assert!(down.evidence.iter().any(|it| it.quote.citation().line() == 3), "{down:?}");
+    assert!(down.says.ends_with("stops with an error after each start."), "{}", down.says);
+}
