@@ -42,7 +42,10 @@ pub fn coming_up(findings: &[Finding], facts: &Facts) -> Vec<ComingUp> {
         let seconds_left = finding.numbers.get(SECONDS_LEFT).copied();
         let mut steps = finding.steps.iter().filter(|step| !step.is_setup);
         // The page of known defects begins with a backup, which is not what removes the defect.
-        let is_defect = finding.code == Code::VERSION_KNOWN_BUG;
+        let step = match finding.code {
+            Code::VERSION_KNOWN_BUG => steps.rfind(|step| step.risk != Risk::None),
+            _ => steps.next(),
+        };
         ComingUp {
             code: finding.code,
             severity: finding.severity,
@@ -50,7 +53,7 @@ pub fn coming_up(findings: &[Finding], facts: &Facts) -> Vec<ComingUp> {
             says: finding.says.clone(),
             due: seconds_left.and_then(|left| due(facts, left)).map(|at| at.to_string()),
             seconds_left,
-            step: steps.find(|step| !is_defect || step.risk != Risk::None).cloned(),
+            step: step.cloned(),
         }
     };
     let mut rows: Vec<ComingUp> = findings.iter().filter(|one| is_risk(one)).map(row).collect();

@@ -271,8 +271,18 @@ fn draft(facts: &Facts, running: &[Running], shown: DefectMatch<'_>) -> Option<F
     let has_ended = is_end && leaves_learners(defect).is_none() && is_over(facts, &first, &members);
     draft.recovered_if(has_ended || is_fixed_since(defect, release, running));
     let cure = with_safe_releases(&defect.cure, &facts.defects.all);
+    // Other cures upgrade a proxy or etcdctl, or name an upgrade only as an alternative.
+    if cure.contains("Upgrade to ") {
+        draft.value("upgrade", "");
+        let fixed = release.and_then(|release| defect.fixed_in(release));
+        draft.values.extend(fixed.map(|[major, minor, _]| ("series", format!("{major}.{minor}"))));
+    }
+    if is_end || defect.harms == Effect::Upgrade {
+        draft.value("ends", "");
+    }
+    draft.value("source", &defect.source);
     match serving_release(facts, running, &first).filter(|own| names_only_older(&cure, *own)) {
-        Some(own) => draft.value("upgraded", format_release(own)).value("source", &defect.source),
+        Some(own) => draft.value("upgraded", format_release(own)),
         None => draft.value("cure", cure),
     };
     // A newer release's own error shows that it hit the defect. Without any known release this is a

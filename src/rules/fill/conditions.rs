@@ -22,6 +22,17 @@ impl StepContext<'_> {
         Preconditions { facts: self.facts, members: self.members }
     }
 
+    /// Whether no member is healthy and etcd is known to have ended. A snapshot needs a member that
+    /// runs.
+    fn is_snapshot_unlikely(&self) -> bool {
+        let facts = self.facts;
+        let has_healthy_answer = facts.health.iter().any(|answer| answer.health == Health::Healthy);
+        let mut services = facts.services().map(|(_, service)| service.running).peekable();
+        let all_stopped = services.peek().is_some() && services.all(|runs| !runs);
+        let has_ended = |at| is_down(facts, at) || self.is_outage && facts.last_stop(at).is_some();
+        !has_healthy_answer && (all_stopped || (0..facts.members.len()).any(has_ended))
+    }
+
     /// Whether a step's condition holds.
     pub(in crate::rules) fn holds(&self, name: &str) -> bool {
         let preconditions = self.preconditions();
@@ -48,16 +59,15 @@ impl StepContext<'_> {
                 };
                 self.is_outage || self.facts.voters().is_some() && self.facts.expected().all(fails)
             }
-            // A snapshot needs a member that runs.
-            "unanswered" => {
-                let has_healthy_answer =
-                    self.facts.health.iter().any(|answer| answer.health == Health::Healthy);
-                let mut services =
-                    self.facts.services().map(|(_, service)| service.running).peekable();
-                let all_stopped = services.peek().is_some() && services.all(|runs| !runs);
-                !has_healthy_answer
-                    && (all_stopped
-                        || (0..self.facts.members.len()).any(|at| is_down(self.facts, at)))
+            "copy-first" => self.is_snapshot_unlikely(),
+            "stops-container" => {
+                self.holds("container-settings")
+                    && (self.holds("copy-first") || self.holds("may-need-copy"))
+            }
+            "may-need-copy" => {
+                (self.holds("ends") || self.holds("crashed"))
+                    && !self.facts.is_served()
+                    && !self.is_snapshot_unlikely()
             }
             "kubernetes" => self.facts.holds_kubernetes() || self.holds("kubernetes-data"),
             // Authentication was just enabled, which locks out Kubernetes: it has no password.

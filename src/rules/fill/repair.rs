@@ -29,7 +29,15 @@ impl StepContext<'_> {
             "all-hosts" => hosts(known_voters(self.facts)),
             "listed-id" => self.unquoted_value("id"),
             "other-ip" => self.in_shell("healthy-ip", 0),
-            "guide" | "token-file" | "join-port" | "initial-cluster" => self.in_shell(name, 0),
+            // Other platforms choose the image themselves.
+            "image" => match self.platform().kind {
+                Kind::Container(_) => Some(String::new()),
+                Kind::StaticPod(_) if self.has_command("self-managed") => Some(String::new()),
+                _ => None,
+            },
+            "guide" | "image-setting" | "token-file" | "join-port" | "initial-cluster" => {
+                self.in_shell(name, 0)
+            }
             "without-list" => (!self.facts.listed).then(String::new),
             "blocked-api-server" => {
                 (self.is_outage && self.holds("kubernetes-data") && !self.holds("control-plane"))

@@ -2,7 +2,7 @@
 
 use etcd_triage::{
     analyze::{self, Choice},
-    diagnosis::{Diagnosis, Finding},
+    diagnosis::{Diagnosis, Finding, Risk},
     rules::procedures::Procedure,
     words::EN,
 };
@@ -94,7 +94,8 @@ fn a_crash_after_which_the_member_served_is_no_part_of_a_loop() {
 
 /// Returns a terminal on a host of RKE1, with a list of containers that has lost its header.
 fn terminal() -> String {
-    let containers = r#"root@db-1:~# docker ps -a | grep etcd
+    let containers = r#"root@db-1:~# ls /opt/rke/etcd-snapshots
+root@db-1:~# docker ps -a | grep etcd
 0a1b2c3d4e5f   rancher/rke-tools:v0.1.80   "/docker-entrypoint.…"   9 minutes ago   Up 9 minutes   etcd-rolling-snapshots
 1b2c3d4e5f6a   rancher/mirrored-coreos-etcd:v3.5.0   "/usr/local/bin/etcd…"   9 minutes ago   Restarting (2) 5 seconds ago   etcd
 root@db-1:~# docker logs etcd
@@ -106,6 +107,19 @@ root@db-1:~# docker logs etcd
 fn a_restarting_container_is_read_without_a_header_and_beside_a_running_tool() {
     let diagnosis = diagnose_file("paste.txt", terminal());
     let down = finding(&diagnosis, "member.down");
-    assert!(down.evidence.iter().any(|it| it.quote.citation().line() == 3), "{down:?}");
+    assert!(down.evidence.iter().any(|it| it.quote.citation().line() == 4), "{down:?}");
     assert!(down.says.ends_with("stops with an error after each start."), "{}", down.says);
+}
+
+#[test]
+fn the_repair_copies_the_data_and_then_changes_the_image_within_the_minor_version() {
+    let diagnosis = diagnose_file("paste.txt", terminal());
+    let steps = &finding(&diagnosis, "version.known-bug").steps;
+    let first = steps[0].command.as_deref().unwrap();
+    assert!(first.starts_with("docker stop etcd && cp -a /var/lib/etcd "), "{steps:?}");
+    let upgrade = steps.iter().rfind(|step| step.risk == Risk::Careful).unwrap();
+    for words in ["every member", "newest patch release of 3.5", "image", "system_images.etcd"] {
+        assert!(upgrade.step.contains(words), "{}", upgrade.step);
+    }
+    assert!(steps.iter().any(|step| step.step.contains("issue 13119")), "{steps:?}");
 }
