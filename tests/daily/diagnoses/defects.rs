@@ -9,7 +9,7 @@ use etcd_triage::{
     catalog::{Defect, Harm, Need},
     diagnosis::{Diagnosis, Severity},
     heuristics::Knowledge,
-    words::EN,
+    words::{EN, ZH},
 };
 
 use crate::analysis::input_of;
@@ -405,4 +405,13 @@ fn older_series_that_got_a_fix_had_the_defect() {
         ("defrag-leftover-file-corruption", &[[3, 2, 28]], &[[3, 2, 29]]),
         ("future-watch-panic-3-3", &[[3, 1, 15], [3, 2, 20]], &[[3, 1, 16], [3, 2, 21]]),
     ]);
+}
+
+#[test]
+fn a_chinese_headline_refers_to_no_member_that_it_has_not_introduced() {
+    let rows = include_str!("../../../src/catalog/defects.tsv").lines().skip(1);
+    for harm in rows.map(|row| ZH.translate(row.split('\t').nth(7).unwrap())) {
+        let before = harm.split_once("成员").map_or("", |(before, _)| before);
+        assert!(!before.ends_with('该'), "{harm}");
+    }
 }
