@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::{Page, steps::command_line};
+use super::{MAX_RISKS, Page, steps::command_line};
 use crate::{
     diagnosis::Severity,
     render::{coming_up::command_of, instant::in_sentence},
@@ -32,16 +32,17 @@ impl Page<'_> {
         self.more(out, "  ", all, limit.min(rows.len()))
     }
 
-    /// Writes the codes of the notes that [`Self::coming_up`] leaves out altogether.
+    /// Writes the first sentences of the notes that [`Self::coming_up`] leaves out altogether.
     pub(super) fn later_risks(&self, out: &mut dyn Write) -> io::Result<()> {
         let rows = self.answer.coming_up();
         let are_notes = rows.iter().all(|row| row.severity == Severity::Info);
         if rows.is_empty() || !are_notes || !self.answer.has_present_fault() {
             return Ok(());
         }
-        let mut codes: Vec<&str> = rows.iter().map(|row| row.code.as_str()).collect();
-        codes.dedup();
-        let values = Values::from([("codes", codes.join(self.words.marks.item))]);
+        let mut notes: Vec<String> =
+            rows.iter().take(MAX_RISKS).map(|row| in_sentence(first_sentence(&row.says))).collect();
+        notes.dedup();
+        let values = Values::from([("notes", notes.join(self.words.answer.list[2]))]);
         writeln!(out)?;
         self.item(out, "", &fill(self.words.coming_up.later, &values))
     }
@@ -53,4 +54,12 @@ impl Page<'_> {
         let (title, colon) = (self.words.coming_up.title, self.words.marks.colon);
         self.item(out, "", &format!("{title}{colon}{}", in_sentence(&row.says)))
     }
+}
+
+/// Returns the first sentence of a text with its full stop.
+fn first_sentence(text: &str) -> &str {
+    [". ", "。"]
+        .into_iter()
+        .fold(text, |text, stop| text.split_inclusive(stop).next().unwrap_or(text))
+        .trim_end()
 }

@@ -3,8 +3,9 @@
 use etcd_triage::{
     analyze::{self, Choice},
     diagnosis::{Diagnosis, Finding, Risk},
+    render,
     rules::procedures::Procedure,
-    words::EN,
+    words::{EN, ZH},
 };
 
 use crate::analysis::{diagnose_file, read_files};
@@ -122,4 +123,14 @@ fn the_repair_copies_the_data_and_then_changes_the_image_within_the_minor_versio
         assert!(upgrade.step.contains(words), "{}", upgrade.step);
     }
     assert!(steps.iter().any(|step| step.step.contains("issue 13119")), "{steps:?}");
+}
+
+#[test]
+fn the_first_page_gives_a_note_in_words_and_not_as_a_code() {
+    let diagnosis = analyze::judge(&read_files(&[("paste.txt", terminal())]), &ZH);
+    let mut page = Vec::new();
+    render::text::write(&diagnosis, &ZH, 140, &mut page).unwrap();
+    let page = String::from_utf8(page).unwrap();
+    let (note, _) = finding(&diagnosis, "cluster.fragile").says.split_once('。').unwrap();
+    assert!(page.contains(note) && !page.contains("cluster.fragile"), "{page}");
 }
