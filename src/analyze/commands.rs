@@ -212,6 +212,7 @@ pub(super) fn prepare_steps(
             risk: Risk::None,
             hosts: Vec::new(),
             is_setup: true,
+            is_warning: false,
         };
         explain_placeholders(&mut setup_step, facts, words);
         steps.insert(at, setup_step);

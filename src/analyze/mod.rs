@@ -367,6 +367,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
             risk: Risk::None,
             hosts: Vec::new(),
             is_setup: false,
+            is_warning: false,
         });
     }
     next_step::add_step_of_episodes(&mut findings, &verdict.episodes);

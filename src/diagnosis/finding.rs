@@ -138,6 +138,9 @@ pub struct Step {
     /// Whether the step only prepares a shell for the etcdctl commands after it.
     #[serde(skip)]
     pub is_setup: bool,
+    /// Whether the step warns against an action that can destroy data. No report leaves it out.
+    #[serde(skip)]
+    pub is_warning: bool,
 }
 
 /// A conclusion about the cluster. It always has evidence.

@@ -90,6 +90,7 @@ pub fn from_earlier_collection(mut finding: Finding, at: Timestamp, words: &Word
         risk: step.risk,
         hosts: Vec::new(),
         is_setup: false,
+        is_warning: false,
     };
     finding.steps = steps.map(|planned| step(&planned.step)).collect();
     finding

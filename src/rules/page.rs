@@ -57,6 +57,8 @@ pub enum Mark {
     /// `[change]`: the step changes something, although it has no risk and does not start, stop or
     /// configure etcd. A cause that is not proved does not get it.
     Change,
+    /// `[warning]`: the step warns against an action that can destroy data.
+    Warning,
     /// `[each member]`: the step is done for every member.
     EachMember,
     /// `[each other]`: the step is done for every member but the chosen one.
@@ -190,7 +192,8 @@ pub(super) fn items(body: &str) -> Vec<String> {
 /// Reads `[if name] [if no name] [check] [careful] Words. `command``.
 pub(super) fn planned(item: &str) -> Planned {
     let (conditions, marks, item) = prefixes(item);
-    Planned { conditions, marks, step: step(item) }
+    let is_warning = marks.contains(&Mark::Warning);
+    Planned { conditions, marks, step: Step { is_warning, ..step(item) } }
 }
 
 /// Splits a step into its conditions, its marks, and the rest, which begins with its risk.
@@ -205,6 +208,7 @@ pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
             }
             ("check", "") => marks.push(Mark::Check),
             ("change", "") => marks.push(Mark::Change),
+            ("warning", "") => marks.push(Mark::Warning),
             ("inline", "") => marks.push(Mark::Inline),
             ("each", "member") => marks.push(Mark::EachMember),
             ("each", "other") => marks.push(Mark::EachOther),
@@ -232,6 +236,7 @@ fn step(item: &str) -> Step {
             risk,
             hosts: Vec::new(),
             is_setup: false,
+            is_warning: false,
         },
         None => Step {
             step: item.replace('`', ""),
@@ -239,6 +244,7 @@ fn step(item: &str) -> Step {
             risk,
             hosts: Vec::new(),
             is_setup: false,
+            is_warning: false,
         },
     }
 }

@@ -116,6 +116,7 @@ impl NextSteps<'_> {
             risk: Risk::None,
             hosts: next.hosts,
             is_setup: false,
+            is_warning: false,
         };
         finding.steps.insert(at.min(finding.steps.len()), step);
     }

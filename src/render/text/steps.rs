@@ -25,6 +25,8 @@ impl Page<'_> {
         // the limit.
         let is_setup_step = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
         let mut limit = limit + (0..steps.len().min(limit)).filter(is_setup_step).count();
+        // A warning is never cut. The steps before it stay too, because it can refer to them.
+        limit = limit.max(steps.iter().rposition(|step| step.is_warning).map_or(0, |at| at + 1));
         // Never end on a risky step: after removing a member, the user must see how to add it
         // again. A setup step is of no use without the command after it.
         while limit < steps.len()

@@ -38,6 +38,7 @@ impl StepContext<'_> {
             risk: Risk::None,
             hosts: Vec::new(),
             is_setup: false,
+            is_warning: false,
         }));
         steps
     }
@@ -64,6 +65,7 @@ impl StepContext<'_> {
                 risk: Risk::None,
                 hosts: Vec::new(),
                 is_setup: false,
+                is_warning: false,
             };
             let filled = { *self }.next_step(&step);
             (filled.command.is_some() && filled.risk == Risk::None)

@@ -146,6 +146,7 @@ impl StepContext<'_> {
             risk: step.risk,
             hosts: Vec::new(),
             is_setup: false,
+            is_warning: step.is_warning,
         };
         // `hashByRev` holds the store's read lock for its whole scan (mvcc/kvstore.go, 3.4 to 3.7).
         if text.contains("{hashkv}") && filled.command.is_some() {

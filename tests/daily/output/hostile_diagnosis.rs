@@ -285,6 +285,7 @@ fn finding(finding: Finding) -> Finding {
         risk: step.risk,
         hosts: vec![untrusted()],
         is_setup: false,
+        is_warning: false,
     });
     Finding {
         members: vec![untrusted(), untrusted()],

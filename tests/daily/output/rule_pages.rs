@@ -29,7 +29,17 @@ fn placeholder_names(text: &str) -> impl Iterator<Item = &str> {
 /// Returns what is wrong with a page that was rendered from `source`.
 fn faults(page: &str, source: &str, facts: &Facts) -> Vec<String> {
     let mut faults: Vec<String> = placeholder_names(page).map(|it| format!("{{{it}}}")).collect();
-    let marks = ["[if ", "[on ", "[each ", "[part ", "[no ", "[check]", "[change]", "[inline]"];
+    let marks = [
+        "[if ",
+        "[on ",
+        "[each ",
+        "[part ",
+        "[no ",
+        "[check]",
+        "[change]",
+        "[warning]",
+        "[inline]",
+    ];
     let marks = marks.into_iter().chain(["[careful]", "[dangerous]"]);
     faults.extend(marks.filter(|mark| page.contains(mark)).map(str::to_owned));
     let lines = page.lines().filter(|line| !line.starts_with(' '));

@@ -146,6 +146,12 @@ fn the_whole_report_has_every_quote_the_timeline_and_the_measurements() {
 }
 
 #[test]
+fn a_warning_stays_on_a_first_page_that_is_too_long() {
+    let report = text(render::text::write, &fixture("lab-quorum-lost-3.5.1"), 60);
+    assert!(report.contains("--force-new-cluster"), "{report}");
+}
+
+#[test]
 fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where_it_is() {
     let mut diagnosis = fixture("lab-quorum-lost-3.5.1");
     let finding = diagnosis
@@ -159,6 +165,7 @@ fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where
         risk: Risk::Dangerous,
         hosts: Vec::new(),
         is_setup: false,
+        is_warning: false,
     };
     finding.steps.insert(0, step);
     let first = text(render::text::write, &diagnosis, 80);
