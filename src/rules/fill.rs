@@ -120,6 +120,7 @@ impl StepContext<'_> {
             "others" => names(self.members.get(1..)?),
             "leads" => self.leader().map(|_| String::new()),
             "new-leader" => self.new_leader().map(|at| self.host(at).escaped().to_string()),
+            "peer-port" => Some(self.peer_port()),
             "older-version" => self.older_version(),
             "enabled" => {
                 let (_, enabled) = self.facts.sightings(msg::AUTH_ENABLED).last()?;
@@ -194,8 +195,8 @@ pub fn command_for_placeholder(facts: &Facts, name: &str) -> Option<String> {
         | "CERT" | "KEY" => "{settings}",
         // Without a quorum there is no member list, and after a recovery it lacks the lost members.
         "NAME" | "PEER_URL" if facts.lists.is_empty() && !facts.is_served() => "{settings}",
-        "PEER" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "ID" | "NAME" | "PEER_URL" | "TLS_URL"
-        | "CLIENT_ADDRESS" => "{member-list}",
+        "PEER" | "PEER_IP" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "ID" | "NAME" | "PEER_URL"
+        | "TLS_URL" | "CLIENT_ADDRESS" => "{member-list}",
         "DEVICE" | "MOUNT" => "df -h",
         "LOG_FILE" => "find / -xdev -name '*.log' -mtime -7 -exec grep -ls etcdserver {} +",
         "INTERFACE" => "ip -brief link",

@@ -142,6 +142,14 @@ fn add_address_to_test(
         let mut complaints = unreached.iter().filter(|a| is_named(a) == of_named);
         complaints.find_map(|a| clients::dialed_host(a.last.quote.excerpt().raw()))
     };
+    let dialed_port = unreached.iter().find_map(|a| {
+        let (_, behind) = a.last.quote.excerpt().raw().split_once("dial tcp ")?;
+        behind.split_once(": ")?.0.rsplit_once(':')?.1.parse::<u16>().ok()
+    });
+    // A log without a member list shows the peer port only in its errors.
+    if facts.members.iter().all(|member| member.peers.is_empty()) {
+        draft.values.extend(dialed_port.map(|port| ("peer-port", port.to_string())));
+    }
     let others = facts.expected().filter(|at| !draft.members.contains(at));
     let has_other_address = others
         .filter_map(|at| facts.member(at))

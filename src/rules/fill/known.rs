@@ -192,17 +192,23 @@ impl StepContext<'_> {
 
     /// The port at which clients are served.
     pub(super) fn client_port(&self) -> String {
+        self.port("client-port", |member| &member.endpoints).unwrap_or_else(|| "2379".to_owned())
+    }
+
+    /// The port at which the members reach each other.
+    pub(super) fn peer_port(&self) -> String {
+        self.port("peer-port", |member| &member.peers).unwrap_or_else(|| "2380".to_owned())
+    }
+
+    /// Returns the port that the rule supplies as `name`, or else that of the members' URLs.
+    fn port(&self, name: &str, urls: fn(&Member) -> &Vec<Untrusted>) -> Option<String> {
         let port = |at: MemberIndex| {
-            let urls = &self.facts.member(at)?.endpoints;
-            let ports = urls
+            let mut ports = urls(self.facts.member(at)?)
                 .iter()
                 .filter_map(|url| address_of(url.raw()).rsplit_once(':').map(|(_, port)| port));
-            ports.into_iter().find(|port| port.parse::<u16>().is_ok()).map(Untrusted::from)
+            ports.find(|port| port.parse::<u16>().is_ok()).map(Untrusted::from)
         };
-        let from_finding = self.values.get("client-port").cloned();
-        from_finding
-            .or_else(|| Some(self.common(&port)?.raw().to_owned()))
-            .unwrap_or_else(|| "2379".to_owned())
+        self.values.get(name).cloned().or_else(|| Some(self.common(&port)?.raw().to_owned()))
     }
 
     /// Returns the first member to act on, or else the only known member. A member known only from

@@ -100,9 +100,7 @@ impl StepContext<'_> {
             }),
             "older-version" => self.older_version(),
             "client-port" => Some(self.client_port()),
-            "peer-port" => {
-                Some(self.values.get(name).cloned().unwrap_or_else(|| "2380".to_owned()))
-            }
+            "peer-port" => Some(self.peer_port()),
             "data-dir" => self.mounted(),
             // A file system named by the rule is backed by a `df` row. In a chroot, the flag's path
             // is on a different one.
