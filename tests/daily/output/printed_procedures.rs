@@ -40,6 +40,17 @@ fn without_evidence_the_steps_for_other_members_cannot_be_taken_for_the_survivor
 }
 
 #[test]
+fn a_restore_names_the_flag_for_a_backup_without_a_hash() {
+    let evidence = cluster(3, 1, "3.5.30");
+    for (platform, flag) in
+        [("kubeadm", "--skip-hash-check"), ("talos", "--recover-skip-hash-check")]
+    {
+        let page = printed("restore-backup", &evidence, None, Some(platform));
+        assert!(page.contains(flag), "{page}");
+    }
+}
+
+#[test]
 fn a_member_is_removed_by_its_listed_id_after_the_others_have_shown_a_quorum() {
     let evidence = cluster(3, 1, "3.5.30");
     let steps = analyze::judge(&evidence, &EN).findings.remove(0).steps;
