@@ -53,7 +53,7 @@ const RELATED_COMPONENTS: &[&str] = &["etcd", "apiserver", "machine-config"];
 const RELATED_RESOURCES: &[&str] =
     &["nodes", "etcds", "etcds.yaml", "clusteroperators", "clusterversions", "machineconfigpools"];
 
-/// Pods in etcd's namespace that copy and remove the files of static pods.
+/// Pods that copy and remove the files of static pods. Their logs list those files.
 const INSTALLER_PODS: &[&str] = &["installer-", "revision-pruner-"];
 
 /// Returns how much of a must-gather's file concerns etcd. Files of other layouts are read whole.
@@ -109,9 +109,11 @@ fn in_namespace(namespace: &str, path: &str) -> Relevance {
             _ => Relevance::Unrelated,
         };
     }
-    let is_installer = |pod: &str| INSTALLER_PODS.iter().any(|name| pod.starts_with(name));
     match pod {
-        Some(pod) if !is_etcd || is_installer(pod) => Relevance::NeighbourLog,
+        Some(pod) if INSTALLER_PODS.iter().any(|name| pod.starts_with(name)) => {
+            Relevance::Unrelated
+        }
+        Some(_) if !is_etcd => Relevance::NeighbourLog,
         _ => Relevance::Whole,
     }
 }
@@ -129,7 +131,7 @@ mod tests {
             ("etcd_info/endpoint_health.json", Whole),
             ("host_service_logs/masters/etcd_service.log", Whole),
             ("host_service_logs/masters/kubelet_service.log", NeighbourLog),
-            ("namespaces/openshift-etcd/pods/installer-2-m0/a/a/logs/current.log", NeighbourLog),
+            ("namespaces/openshift-etcd/pods/installer-2-m0/a/a/logs/current.log", Unrelated),
             ("namespaces/openshift-kube-apiserver/pods/a/b/b/logs/current.log", NeighbourLog),
             ("namespaces/openshift-etcd/core/events.yaml", EtcdEvents),
             ("namespaces/openshift-etcd/pods/etcd-m0/etcd-m0.yaml", Objects),
