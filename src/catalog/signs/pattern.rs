@@ -177,7 +177,7 @@ impl Text {
             Near::At(begin) => {
                 line.as_bytes().get(begin..).is_some_and(|rest| rest.starts_with(key.as_bytes()))
             }
-            Near::Anywhere => line.contains(key),
+            Near::Anywhere => contains(line, key),
         };
         if !has_key {
             return false;
@@ -200,8 +200,16 @@ impl Text {
 
     /// Whether the pattern could match a line that differs from `line` only in digits.
     pub(crate) fn could_match(&self, line: &str) -> bool {
-        self.key().split(|c: char| c.is_ascii_digit()).all(|part| line.contains(part))
+        self.key().split(|c: char| c.is_ascii_digit()).all(|part| contains(line, part))
     }
+}
+
+/// Like `str::contains`, whose vectorized search takes only short needles: a long one is ruled out
+/// by its beginning.
+fn contains(line: &str, piece: &str) -> bool {
+    const MAX_VECTORIZED_LEN: usize = 32;
+    piece.get(..MAX_VECTORIZED_LEN).is_none_or(|beginning| line.contains(beginning))
+        && line.contains(piece)
 }
 
 /// Splits a template at its first placeholder into the text before, the placeholder's content, and

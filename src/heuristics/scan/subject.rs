@@ -80,10 +80,15 @@ pub(crate) fn names_other_program(line: &str) -> bool {
         })
 }
 
+/// Like `str::split_once`, for words that few lines have. `contains` rules them out much faster.
+fn split_at_rare<'l>(line: &'l str, words: &str) -> Option<(&'l str, &'l str)> {
+    line.contains(words).then(|| line.split_once(words)).flatten()
+}
+
 /// Whether a request to `localhost` was sent to an address that is not local.
 pub(crate) fn is_localhost_misresolved(line: &str) -> bool {
     let dialled =
-        line.split_once("://localhost:").and_then(|(_, rest)| rest.split_once(": dial tcp "));
+        split_at_rare(line, "://localhost:").and_then(|(_, rest)| rest.split_once(": dial tcp "));
     let address = dialled.and_then(|(_, address)| {
         address.split(' ').next()?.trim_end_matches(':').parse::<SocketAddr>().ok()
     });
@@ -93,7 +98,7 @@ pub(crate) fn is_localhost_misresolved(line: &str) -> bool {
 /// Whether a candidate received its own vote, as in
 /// `5f0d received msgvoteresp from 5f0d at term 7`. `None` if the line reports no vote.
 pub(crate) fn is_own_vote(line: &str) -> Option<bool> {
-    let (before, rest) = line.split_once(" received msg")?;
+    let (before, rest) = split_at_rare(line, " received msg")?;
     let (_, voter) = rest.split_once("voteresp from ")?;
     let is_hex = |c: &char| c.is_ascii_hexdigit();
     let (candidate, voter): (String, String) = (
@@ -154,7 +159,7 @@ fn addresses(line: &str) -> impl Iterator<Item = &str> {
 
 /// Whether a line has the log format of etcd 0.4: `[etcd] aug  5 09:20:46.915 info      | …`.
 fn has_0_4_format(line: &str) -> bool {
-    let (_, rest) = line.split_once("[etcd] ").unwrap_or_default();
+    let (_, rest) = split_at_rare(line, "[etcd] ").unwrap_or_default();
     rest.split_whitespace().nth(4) == Some("|")
 }
 
