@@ -154,7 +154,7 @@ fn unread(diagnosis: &Diagnosis) -> Option<Unread<'_>> {
     if let Some(cut) = first("cut", |note| note.is_cut) {
         return Some(cut);
     }
-    if is_single_file && diagnosis.verdict.headline == EN.nothing {
+    if is_single_file && (coverage.artifacts == 0 || diagnosis.verdict.headline == EN.nothing) {
         return first("no-archive", |_| true)
             .or_else(|| without_note("no-archive", "text without evidence of etcd"));
     }

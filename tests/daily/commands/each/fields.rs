@@ -45,6 +45,15 @@ fn an_input_that_is_not_a_whole_bundle_keeps_its_diagnosis_and_gives_the_reason(
 }
 
 #[test]
+fn binary_data_with_the_name_of_a_bundle_is_no_archive() {
+    let folder = tempfile::tempdir().unwrap();
+    let input = folder.path().join("bundle.tar.gz");
+    fs::write(&input, [1, 2, 3, 4].repeat(500)).unwrap();
+    let (_, lines, _) = analyze_each(&[input.to_str().unwrap()]);
+    assert_eq!(lines[0]["unread"]["kind"], "no-archive", "{}", lines[0]["unread"]);
+}
+
+#[test]
 fn the_inventory_has_all_defects_and_certificates_that_end_in_years() {
     let folder = tempfile::tempdir().unwrap();
     let dates = folder.path().join("dates.txt");
