@@ -43,7 +43,7 @@ pub struct PageEvidence<'e> {
     pub is_outage: bool,
 }
 
-/// What the analysis of the evidence adds to a page.
+/// The results of the analysis that a page uses.
 #[derive(Clone, Copy)]
 pub(crate) struct PageAnalysis<'a> {
     /// The finding of the page's rule, if there is one.
@@ -120,7 +120,7 @@ impl PageEvidence<'_> {
     }
 }
 
-/// What the evidence shows of a diagnosis.
+/// The state of a diagnosis in the evidence.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shown {
     Active,

@@ -35,7 +35,7 @@ const MARKER: &str = "--worker-of-each";
 /// The running program, even if its file has been replaced since the start.
 const OWN_PROGRAM: &str = "/proc/self/exe";
 
-/// What all workers of a run are told.
+/// The settings that all workers of a run share.
 #[derive(Deserialize, Serialize)]
 pub(super) struct Settings {
     pub(super) fail_on: FailOn,
