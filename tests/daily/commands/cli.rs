@@ -505,14 +505,14 @@ fn explain_leads_from_a_symptom_to_its_cause_and_tells_a_fault_that_is_over() {
 }
 
 #[test]
-fn reports_for_people_pass_their_inputs_on_to_explain() {
+fn only_the_text_report_passes_its_inputs_on_to_explain() {
     let input = "fixtures/lab-snap-corrupt-3.5.1";
     let passes_on = |format: &str| {
         let report = out(&run(&["analyze", "--format", format, input]));
         let mut commands = report.split("etcd-triage explain ").skip(1);
         commands.any(|rest| rest.lines().next().is_some_and(|line| line.contains(input)))
     };
-    assert_eq!(["text", "markdown", "html", "json"].map(passes_on), [true, true, true, false]);
+    assert_eq!(["text", "markdown", "html", "json"].map(passes_on), [true, false, false, false]);
 }
 
 /// Runs the program in a 72-column terminal, types `typed`, and returns the screen text.
