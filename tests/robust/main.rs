@@ -41,8 +41,12 @@ static SAMPLES: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
 });
 
 fn survives(files: Vec<(String, Vec<u8>)>) {
-    let texts: Vec<String> =
-        files.iter().map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned()).collect();
+    let as_text = |(_, bytes): &(String, Vec<u8>)| {
+        let text = String::from_utf8_lossy(bytes).into_owned();
+        // In a text without any newline, carriage returns end the lines.
+        if text.contains('\n') { text } else { text.replace('\r', "\n") }
+    };
+    let texts: Vec<String> = files.iter().map(as_text).collect();
     let diagnosis = analyze::analyze(&[Input::Memory(files)], &Limits::default(), &EN)
         .expect("memory can always be read");
     let mut text = Vec::new();
