@@ -21,7 +21,7 @@ pub struct Changes {
 /// One change, on one or more members.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Change {
-    /// What changed.
+    /// The kind of change.
     pub kind: ChangeKind,
     /// The keys of the members concerned.
     pub members: Vec<Untrusted>,

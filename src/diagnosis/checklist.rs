@@ -83,7 +83,7 @@ impl Check {
 /// The time that a certificate has left.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct CertificateRow {
-    /// What it is used for.
+    /// The certificate's purpose.
     pub role: &'static str,
     /// The host that has it.
     #[serde(skip_serializing_if = "Option::is_none")]
