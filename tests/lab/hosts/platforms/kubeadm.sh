@@ -1,0 +1,41 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # sourced after site.sh, and used by other scripts
+# The platform kubeadm: control-plane nodes with etcd as a static pod, which always has TLS.
+
+name_prefix='cp'
+platform_settings=(kubernetes cluster)
+
+provide_parts() {
+  kubernetes=$(kubernetes_part)
+  layers=("$(crictl_part)/usr" "$kubernetes/usr" "${layers[@]}")
+  cluster=
+  [ -z "$blank" ] || return 0
+  # kubeadm's certificates last a year, so a cluster is used only in the month that it was built.
+  cluster=$(part "kubeadm-$members-$etcd-$(date +%Y-%m)" build-{debian,system,image} \
+    build-{kubernetes,kubeadm-cluster} files/kubeadm)
+  provide "$cluster" build-kubeadm-cluster "$members" "$etcd"
+}
+
+configure_site() {
+  true
+}
+
+first_files() {
+  if [ -n "$blank" ]; then echo "$system/root"; else echo "$cluster/$1"; fi
+}
+
+configure_host() {
+  sed -i "s|PAUSE_IMAGE|$(grep /pause: "$kubernetes/image-names")|" "$2/etc/containerd/config.toml"
+  ln -sf /lib/systemd/system/kubelet.service "$2/etc/systemd/system/multi-user.target.wants/"
+  # In place of a load balancer, the name leads to the node's own API server and then to the others.
+  awk 'BEGIN { print "127.0.0.1 k8s-api" } { print $2, "k8s-api" }' "$dir/hosts" >>"$2/etc/hosts"
+}
+
+# The kubelet starts it.
+start_member() {
+  true
+}
+
+is_healthy() {
+  on "$1" 'curl -fs --max-time 3 http://127.0.0.1:2381/health &&
+    curl -fsk --max-time 3 https://127.0.0.1:6443/readyz' >/dev/null 2>&1 </dev/null
+}
