@@ -71,6 +71,7 @@ pub use storage::alarms::AlarmSeen;
 pub use storage::data_dirs::DataDir;
 pub use storage::files::{DataFile, FileRole};
 pub use storage::hashes::{BareHash, HashOutlier};
+pub use storage::place::{DataPlace, MissingMount, OtherCopy};
 pub use storage::raft_log::{Membership, RaftLog, best_informed};
 pub use timeline::LogEvent;
 
@@ -304,6 +305,8 @@ pub struct Facts {
     pub files: Vec<DataFile>,
     /// Those of them that belong to members, by data directory.
     pub data_dirs: Vec<DataDir>,
+    /// The place of each member's data on its host.
+    pub data_places: BTreeMap<MemberIndex, DataPlace>,
     /// The Kubernetes API servers, sorted by host.
     pub api_servers: Vec<ApiServer>,
     /// The writes in the collected logs, by resource of Kubernetes.

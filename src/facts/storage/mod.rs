@@ -6,4 +6,5 @@ pub(super) mod data_dirs;
 pub(super) mod directories;
 pub(super) mod files;
 pub(super) mod hashes;
+pub(super) mod place;
 pub(super) mod raft_log;
