@@ -10,8 +10,8 @@ provide_parts() {
   cluster=
   [ -z "$blank" ] || return 0
   # kubeadm's certificates last a year, so a cluster is used only in the month that it was built.
-  cluster=$(part "kubeadm-$members-$etcd-$(date +%Y-%m)" build-{debian,system,image} \
-    build-{kubernetes,kubeadm-cluster} files/kubeadm)
+  cluster=$(part "kubeadm-$members-$etcd-$(date +%Y-%m)" \
+    build-{debian,system,image,etcd-image,kubernetes,kubeadm-cluster})
   provide "$cluster" build-kubeadm-cluster "$members" "$etcd"
 }
 
