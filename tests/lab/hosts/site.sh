@@ -116,6 +116,6 @@ has_booted() {
   local jobs
   jobs=$(on "$1" 'systemctl -q is-active systemd-journald && systemctl list-jobs --no-legend' \
     2>/dev/null </dev/null) || return 1
-  ! grep -qvE ' (etcd|systemd-update-utmp-runlevel)\.service | (multi-user|graphical)\.target |^$' \
+  awk '$2 ~ /^(ssh|docker|kubelet)\.service$/ || ($4 == "running" && $2 !~ /^etcd/) { exit 1 }' \
     <<<"$jobs"
 }

@@ -17,6 +17,11 @@ system_part() { part "system-$1" build-debian build-system; }
 crictl_part() { part crictl build-crictl; }
 kubernetes_part() { part kubernetes build-kubernetes build-image pause.c; }
 
+require_etcd() {
+  [ -x "$store/etcd/$etcd/etcd" ] ||
+    fail "the store has no etcd $etcd: run tests/lab/etcd-versions $store/etcd $etcd"
+}
+
 # provide FOLDER SCRIPT ARGUMENT...: unless FOLDER exists, has SCRIPT build it, once and whole.
 provide() (
   local folder=$1 begun=$SECONDS

@@ -8,9 +8,13 @@ provide_parts() {
   kubernetes=$(kubernetes_part)
   layers=("$(crictl_part)/usr" "$kubernetes/usr" "${layers[@]}")
   cluster=
-  [ -z "$blank" ] || return 0
+  [ -z "${blank:-}" ] || return 0
   # kubeadm's certificates last a year, so a cluster is used only in the month that it was built.
-  cluster=$(part "kubeadm-$members-$etcd-$(date +%Y-%m)" \
+  local month
+  month=$(date +%Y-%m)
+  find "$store/hosts" -maxdepth 1 -name 'kubeadm-*' ! -name "*-$month-*" -mtime +1 \
+    -exec rm -rf --one-file-system {} +
+  cluster=$(part "kubeadm-$members-$etcd-$month" \
     build-{debian,system,image,etcd-image,kubernetes,kubeadm-cluster})
   provide "$cluster" build-kubeadm-cluster "$members" "$etcd"
 }
