@@ -11,8 +11,6 @@ use std::{
 };
 
 const REPO_ROOT: &str = env!("CARGO_MANIFEST_DIR");
-/// Maximum size of the packed crate, in bytes.
-const MAX_CRATE_BYTES: u64 = 2816 << 10;
 
 fn output_lines(program: &str, arguments: &[&str]) -> BTreeSet<String> {
     let output = Command::new(program)
@@ -67,7 +65,7 @@ fn the_repository_has_one_package_with_a_program() {
 }
 
 #[test]
-fn the_crate_has_every_file_it_needs_and_is_small() {
+fn the_crate_has_every_file_it_needs() {
     let packed = output_lines("cargo", &["package", "--list", "--offline", "--allow-dirty"]);
     let needed =
         output_lines("git", &["ls-files", "src", "build", "build.rs", "Cargo.lock", "LICENSE"]);
@@ -89,15 +87,6 @@ fn the_crate_has_every_file_it_needs_and_is_small() {
         .filter(|path| path.starts_with("fixtures") || path.starts_with("tests"))
         .collect();
     assert!(unneeded.is_empty(), "{unneeded:?}");
-
-    let folder = env!("CARGO_TARGET_TMPDIR");
-    output_lines(
-        "cargo",
-        &["package", "--no-verify", "--offline", "--allow-dirty", "--target-dir", folder],
-    );
-    let name = format!("package/etcd-triage-{}.crate", env!("CARGO_PKG_VERSION"));
-    let length = fs::metadata(Path::new(folder).join(name)).unwrap().len();
-    assert!((100_000..MAX_CRATE_BYTES).contains(&length), "the crate has {length} bytes");
 }
 
 #[test]

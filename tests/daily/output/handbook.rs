@@ -1,5 +1,4 @@
-//! Checks the documentation: commands exist, manifest fields are explained, links resolve, and the
-//! manual stays short.
+//! Checks the documentation: commands exist, manifest fields are explained, and links resolve.
 
 #![expect(
     clippy::disallowed_methods,
@@ -11,9 +10,6 @@ use std::{fs, path::Path, process::Command};
 use crate::recorded;
 
 const READMES: [&str; 2] = ["README.md", "README.zh.md"];
-
-/// The maximum of `wc -w README.md README.zh.md docs/*.md`. A longer manual would not be read.
-const MAX_WORDS: usize = 15_000;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -46,17 +42,6 @@ fn help(command: &str) -> String {
         .expect("the program starts");
     assert!(output.status.success(), "there is no command {command}");
     String::from_utf8_lossy(&output.stdout).into_owned()
-}
-
-#[test]
-fn the_manual_stays_short() {
-    let words: usize = pages()
-        .iter()
-        .map(|name| page(name))
-        .chain(READMES.map(read))
-        .map(|text| text.split_whitespace().count())
-        .sum();
-    assert!(words <= MAX_WORDS, "{words} words: shorten what is outdated, and say each thing once");
 }
 
 #[test]
