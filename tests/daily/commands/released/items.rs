@@ -24,3 +24,5 @@ macro_rules! traits {
 mod first;
 #[path = "../../../released/3a19ae31/items.rs"]
 mod second;
+#[path = "../../../released/e472cc2a/items.rs"]
+mod third;

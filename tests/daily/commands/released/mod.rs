@@ -16,6 +16,9 @@ mod later_command_lines;
 #[path = "../../../released/9a234a5/library.rs"]
 mod library;
 mod schema;
+mod stored_files;
+#[path = "../../../released/e472cc2a/command_lines.rs"]
+mod third_command_lines;
 
 use std::{
     fs,
@@ -30,17 +33,21 @@ use crate::page_cases::{self, PageCase};
 use crate::program;
 use crate::site::{self, Run, Site};
 
-/// The released commits, oldest first. Both have version 0.1.0.
-const RELEASES: [&str; 2] = ["9a234a5", "3a19ae31"];
+/// The released commits, oldest first. Two have version 0.1.0, and the third is 0.2.0.
+const RELEASES: [&str; 3] = ["9a234a5", "3a19ae31", "e472cc2a"];
 
 /// Bundles that the releases wrote from real clusters, with the number of members and the cause.
-const BUNDLES: [(&str, usize, &str); 6] = [
+const BUNDLES: [(&str, usize, &str); 10] = [
     ("9a234a5/healthy.tar.gz", 3, "healthy"),
     ("9a234a5/nospace.tar.gz", 1, "db.quota-exceeded"),
     ("3a19ae31/cases/nospace/input.tar.gz", 3, "db.quota-exceeded"),
     ("3a19ae31/member-down.zip", 3, "member.down"),
     ("3a19ae31/redacted.tar.gz", 3, "healthy"),
     ("3a19ae31/script.tar.gz", 3, "member.down"),
+    ("e472cc2a/cases/stopped/input.tar.gz", 3, "member.down"),
+    ("e472cc2a/redacted.tar.gz", 3, "healthy"),
+    ("e472cc2a/script.tar.gz", 3, "member.down"),
+    ("e472cc2a/watched.tar.gz", 3, "cpu.starvation"),
 ];
 
 fn path(name: &str) -> String {
@@ -140,6 +147,7 @@ fn a_released_map_puts_the_real_names_back() {
     for (bundle, map) in [
         ("9a234a5/healthy.tar.gz", "9a234a5/healthy.map.json"),
         ("3a19ae31/redacted.tar.gz", "3a19ae31/redacted.map.json"),
+        ("e472cc2a/redacted.tar.gz", "e472cc2a/redacted.map.json"),
     ] {
         assert_eq!(site::run(&["analyze", "-v", "-o", &report, &path(bundle)]).code, 0);
         assert!(!fs::read_to_string(&report).unwrap().contains("db-2"), "{bundle}");
@@ -252,6 +260,19 @@ fn command_lines_of_the_second_release_keep_their_exit_codes() {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
+fn command_lines_of_the_third_release_keep_their_exit_codes() {
+    let files = [
+        ("BUNDLE", "e472cc2a/redacted.tar.gz"),
+        ("WATCHED", "e472cc2a/watched.tar.gz"),
+        ("STOPPED", "e472cc2a/cases/stopped/input.tar.gz"),
+        ("SCRIPT", "e472cc2a/script.tar.gz"),
+        ("RELEASE", "e472cc2a"),
+    ];
+    assert_exit_codes(third_command_lines::OF_THE_DESK, &files);
+}
+
+#[test]
+#[ignore = "slow: tests/run runs it"]
 fn released_collect_command_lines_are_still_accepted() {
     let site = Site::healthy();
     let password = site.home().join("password");
@@ -269,7 +290,8 @@ fn released_collect_command_lines_are_still_accepted() {
             .arg("collect");
         run_line(command, &format!("{line}{more}"), &names)
     };
-    for line in command_lines::OF_COLLECT.iter().chain(later_command_lines::OF_COLLECT) {
+    let earlier = command_lines::OF_COLLECT.iter().chain(later_command_lines::OF_COLLECT);
+    for line in earlier.chain(third_command_lines::OF_COLLECT) {
         for more in [" --dry-run", " --print-script"] {
             let run = collect(line, more);
             assert!(
@@ -279,7 +301,7 @@ fn released_collect_command_lines_are_still_accepted() {
             );
         }
     }
-    for line in command_lines::OF_OTHERS {
+    for line in command_lines::OF_OTHERS.iter().chain(third_command_lines::OF_THE_PROGRAM) {
         assert_eq!(
             collect(line, " --dry-run").code,
             0,
@@ -287,7 +309,11 @@ fn released_collect_command_lines_are_still_accepted() {
             collect(line, " --dry-run").describe()
         );
     }
-    for line in command_lines::WRONG {
+    for (code, line) in third_command_lines::OF_A_WATCH {
+        let run = collect(line, "");
+        assert_eq!(run.code, *code, "collect {line}: {}", run.describe());
+    }
+    for line in command_lines::WRONG.iter().chain(third_command_lines::WRONG) {
         assert_eq!(collect(line, "").code, 2, "collect {line}");
     }
     assert!(!site.was_run() && site.entries_in_out() == 0, "nothing was run and nothing written");
@@ -358,6 +384,9 @@ fn the_schema_changed_by_addition_only() {
             broken.join("\n")
         );
     }
+    let [released, present] =
+        ["tests/released/e472cc2a/each.schema.json", "docs/each.schema.json"].map(schema::read);
+    assert_eq!(schema::breaking_changes(&released, &present, ""), Vec::<String>::new());
     // Check that each kind of breaking change is detected.
     for (place, value) in [
         ("/properties/id", Value::Null),

@@ -11,7 +11,8 @@ const EXTENSIBLE_ENUM: &str = "/properties/input/properties/layout/enum";
 /// Keys that hold documentation, which may change.
 const DOC_KEYS: &[&str] = &["description", "title"];
 
-fn read(path: &str) -> Value {
+/// Returns the schema at a path in the repository.
+pub(crate) fn read(path: &str) -> Value {
     let text = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path))
         .expect("the schema can be read");
     serde_json::from_str(&text).expect("it is JSON")
