@@ -32,14 +32,25 @@ configure_host() {
   ln -sf /lib/systemd/system/kubelet.service "$2/etc/systemd/system/multi-user.target.wants/"
   # In place of a load balancer, the name leads to the node's own API server and then to the others.
   awk 'BEGIN { print "127.0.0.1 k8s-api" } { print $2, "k8s-api" }' "$dir/hosts" >>"$2/etc/hosts"
+  [ -n "$blank" ] || mv "$2"/etc/kubernetes/manifests/*.yaml "$2/etc/kubernetes/"
 }
 
-# The kubelet starts it.
+answers() {
+  on "$2" curl -fsk --max-time 3 "$1" >/dev/null 2>&1 </dev/null
+}
+
+# The pods start one after the other. All at once they starve etcd of processor time, and two etcds
+# that start together wait 7 s for each other's answer. Either shows as a slow network for minutes.
 start_member() {
-  true
+  local release='cd /etc/kubernetes && mv -t manifests' previous=$name_prefix$((${1: -1} - 1))
+  [ "$1" = cp1 ] || wait_until 180 answers http://127.0.0.1:2381/metrics "$previous" || return 1
+  on "$1" "$release etcd.yaml" </dev/null &&
+    wait_until 180 answers http://127.0.0.1:2381/health "$1" &&
+    on "$1" "$release kube-apiserver.yaml" </dev/null &&
+    wait_until 180 is_healthy "$1" &&
+    on "$1" "$release kube-controller-manager.yaml kube-scheduler.yaml" </dev/null
 }
 
 is_healthy() {
-  on "$1" 'curl -fs --max-time 3 http://127.0.0.1:2381/health &&
-    curl -fsk --max-time 3 https://127.0.0.1:6443/readyz' >/dev/null 2>&1 </dev/null
+  answers http://127.0.0.1:2381/health "$1" && answers https://127.0.0.1:6443/readyz "$1"
 }
