@@ -48,12 +48,15 @@ pub(crate) struct Cluster {
     plan: Plan,
 }
 
+/// The folder with all that the lab fetches or builds once.
+pub(crate) fn store() -> PathBuf {
+    env::var_os("ETCD_TRIAGE_LAB_STORE")
+        .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("lab"), PathBuf::from)
+}
+
 /// The folder that `etcd-versions` fills.
-pub(crate) fn unpacked() -> PathBuf {
-    env::var_os("ETCD_TRIAGE_LAB_ETCD").map_or_else(
-        || Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("lab").join("etcd"),
-        PathBuf::from,
-    )
+fn unpacked() -> PathBuf {
+    env::var_os("ETCD_TRIAGE_LAB_ETCD").map_or_else(|| store().join("etcd"), PathBuf::from)
 }
 
 /// Returns the folder with the binaries of an etcd version.
@@ -189,6 +192,17 @@ impl Cluster {
         settings.into_iter().map(|(flag, value)| (flag.to_owned(), value)).collect()
     }
 
+    /// Makes a further host on the cluster's network, with etcd's programs and a client's
+    /// certificate. `index` decides its address.
+    pub(crate) fn add_client_host(&self, name: &str, index: usize) -> Arc<Node> {
+        let (programs, address) = (programs(self.plan.version), self.network.address(index));
+        let blueprint = Blueprint { name, address, programs: Some(&programs), disk: None };
+        let node = Arc::new(Node::start(&blueprint, &mut Dice::new(address.to_bits().into())));
+        self.network.connect(&node);
+        self.certify(&node, GOOD);
+        node
+    }
+
     /// The clients' host.
     pub(crate) fn client(&self) -> &Arc<Node> {
         self.network.client()
@@ -201,11 +215,14 @@ impl Cluster {
 
     /// Gives every node its certificates, if the cluster has any.
     fn distribute_certificates(&self, validity: Validity) {
+        let nodes = self.members.iter().map(|member| &member.node).chain([self.client()]);
+        nodes.for_each(|node| self.certify(node, validity));
+    }
+
+    fn certify(&self, node: &Node, validity: Validity) {
         let Some(authority) = &self.authority else { return };
-        for node in self.members.iter().map(|member| &member.node).chain([self.client()]) {
-            node.write(&format!("{PKI}/ca.crt"), &authority.certificate());
-            store(node, &authority.issue(node.name(), node.address(), validity));
-        }
+        node.write(&format!("{PKI}/ca.crt"), &authority.certificate());
+        store_pair(node, &authority.issue(node.name(), node.address(), validity));
     }
 
     /// Gives a member a new certificate, from the cluster's CA or from an unrelated one.
@@ -213,7 +230,7 @@ impl Cluster {
         let other = foreign.then(|| Authority::new("etcd-ca"));
         let authority = other.as_ref().or(self.authority.as_ref()).expect("a cluster with TLS");
         let node = &self.members[member_index].node;
-        store(node, &authority.issue(node.name(), node.address(), validity));
+        store_pair(node, &authority.issue(node.name(), node.address(), validity));
     }
 
     /// Gives a member a peer certificate from the cluster's CA that names another host.
@@ -348,7 +365,7 @@ impl Cluster {
 }
 
 /// Stores a member's own certificate.
-fn store(node: &Node, pair: &Pair) {
+fn store_pair(node: &Node, pair: &Pair) {
     node.write(&format!("{PKI}/etcd.crt"), &pair.certificate);
     node.write(&format!("{PKI}/etcd.key"), &pair.key);
 }

@@ -27,10 +27,8 @@ mod live;
 mod load;
 mod network;
 mod node;
-mod one_host;
 mod other_members;
 mod plan;
-mod procedures;
 mod program;
 mod record;
 #[path = "../support/recorded.rs"]
@@ -40,12 +38,12 @@ mod script;
 mod ssh;
 mod stage;
 mod story;
+mod survival;
 mod task;
-mod tickets;
 mod tls;
 mod trial;
+mod trials;
 mod unit;
-mod watch;
 
 use std::{
     fs,

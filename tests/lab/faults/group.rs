@@ -11,7 +11,7 @@ use std::{
     time::Duration,
 };
 
-use crate::{cluster::Cluster, faults::FaultGuard, node::Node, program::must};
+use crate::{cluster::Cluster, faults::FaultGuard};
 
 /// The prefix of control group names, followed by this process's id.
 const GROUP: &str = "etcd-triage-lab-";
@@ -69,15 +69,6 @@ impl Group {
     pub(crate) fn set(&self, [first, second]: &[(&str, String); 2]) {
         let (file, content) = if self.0.parent() == Some(Path::new(TOP)) { second } else { first };
         self.write(file, content);
-    }
-
-    /// Moves a process into the group, by its id in a node.
-    pub(crate) fn add_process(self, node: &Node, process: &str) -> Self {
-        // The kernel reads the id in the writer's PID namespace.
-        let write = format!("echo {} >{}/cgroup.procs", process.trim(), self.0.display());
-        let enter = ["nsenter", "--target", node.first_process(), "--pid", "--"];
-        must(&[&enter[..], &["sh", "-c", &write]].concat(), Vec::new());
-        self
     }
 
     /// Writes a file of the group.

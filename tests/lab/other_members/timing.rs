@@ -38,9 +38,9 @@ fn measure(cluster: &Cluster, state: &str, limit: Duration) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "measures if ETCD_TRIAGE_ONE_HOST is set; this takes five minutes"]
-fn one_host_cases_are_timed_where_the_environment_asks_for_it() {
-    if env::var_os("ETCD_TRIAGE_ONE_HOST").is_none() {
+#[ignore = "measures if ETCD_TRIAGE_TIMING is set; this takes five minutes"]
+fn collections_are_timed_where_the_environment_asks_for_it() {
+    if env::var_os("ETCD_TRIAGE_TIMING").is_none() {
         return;
     }
     let mut late = Vec::new();

@@ -1,0 +1,158 @@
+//! Decides whether a report names the cause and its members.
+
+use serde_json::Value;
+
+use super::{Named, REAL_RISKS};
+use crate::trials::{
+    report::{Report, items},
+    truth::{Cause, Demand, Detail, Expected, Member, Question, Recurrence, Truth},
+};
+
+/// Finds the first report with the right answer. A later one counts only if the report before it
+/// asked for its collection, and the first report pointed at the victims.
+pub(super) fn named(
+    truth: &Truth,
+    question: &Question,
+    reports: &[Report],
+) -> Result<Named, String> {
+    let expected = &question.expected;
+    let first = reports.first().ok_or("there is no report")?;
+    let Some(mut reason) = mistake(truth, expected, first) else { return Ok(Named::AtOnce) };
+    let is_pointed_at = |cause: &Cause| {
+        let is_suspect = |member: &Member| {
+            cause.victims.contains(&member.name)
+                && (first.suspects(&member.name) || first.suspects(&member.address))
+        };
+        cause.victims.is_empty() || truth.members.iter().any(is_suspect)
+    };
+    if !expected.causes.iter().all(is_pointed_at) {
+        return Err(reason);
+    }
+    for (pair, collection) in reports.windows(2).zip(question.collections.iter().skip(1)) {
+        if !pair[0].asks_for(&collection.command) {
+            break;
+        }
+        match mistake(truth, expected, &pair[1]) {
+            None => return Ok(Named::OnRequest),
+            Some(next) => reason = format!("{reason}; after `{}` {next}", collection.command),
+        }
+    }
+    Err(reason)
+}
+
+/// Describes the first difference between a report and the right answer.
+fn mistake(truth: &Truth, expected: &Expected, report: &Report) -> Option<String> {
+    let (causes, primary) = (&expected.causes, report.primary());
+    if expected.demand == Demand::DetailsOnly {
+        return missing_detail(truth, expected, report);
+    }
+    let is_right = if causes.is_empty() {
+        primary.starts_with("healthy") || REAL_RISKS.contains(&primary)
+    } else {
+        causes.iter().any(|cause| cause.is_named_by(primary))
+    };
+    if !is_right {
+        return Some(format!("it says {primary}"));
+    }
+    let blamed = report.findings().filter(|(code, _)| *code == primary && !causes.is_empty());
+    let is_innocent = |key: &&str| !causes.iter().any(|cause| cause.concerns(truth, key));
+    if let Some(innocent) = blamed.flat_map(|(_, members)| members).find(is_innocent) {
+        return Some(format!("{primary} blames {innocent}"));
+    }
+    let mut mistakes = causes.iter().filter_map(|cause| match &cause.recurrence {
+        Some(recurrence) => wrong_pattern(truth, cause, recurrence, report),
+        None => (!has_finding(truth, cause, report)).then(|| {
+            format!("no finding {} names {}", cause.codes.join(" or "), cause.victims.join(", "))
+        }),
+    });
+    mistakes.next().or_else(|| missing_detail(truth, expected, report))
+}
+
+impl Cause {
+    fn is_named_by(&self, code: &str) -> bool {
+        self.codes.iter().any(|right| right == code)
+    }
+
+    fn concerns(&self, truth: &Truth, key: &str) -> bool {
+        self.victims.is_empty() || self.victims.iter().any(|victim| is_key_of(truth, victim, key))
+    }
+}
+
+/// Whether a report's key for a member is this member's name or address.
+fn is_key_of(truth: &Truth, name: &str, key: &str) -> bool {
+    let mut members = truth.members.iter().filter(|member| member.name == name);
+    key == name || members.any(|member| key.split(':').next() == Some(&member.address))
+}
+
+/// Whether findings with the cause's code name its victims. A client's fault has no member.
+fn has_finding(truth: &Truth, cause: &Cause, report: &Report) -> bool {
+    let findings: Vec<_> = report.findings().filter(|(code, _)| cause.is_named_by(code)).collect();
+    let is_listed = |victim: &String| {
+        let mut members = findings.iter().flat_map(|(_, members)| members);
+        members.any(|key| is_key_of(truth, victim, key))
+    };
+    if cause.victims.is_empty() || findings.iter().any(|(code, _)| code.starts_with("client.")) {
+        !findings.is_empty() || cause.is_named_by(report.primary())
+    } else if cause.needs_all_victims {
+        cause.victims.iter().all(is_listed)
+    } else {
+        cause.victims.iter().any(is_listed)
+    }
+}
+
+/// Compares the pattern with the most episodes with the fault. Its period may be off by a tenth.
+fn wrong_pattern(
+    truth: &Truth,
+    cause: &Cause,
+    recurrence: &Recurrence,
+    report: &Report,
+) -> Option<String> {
+    let main = report.patterns().iter().rev().max_by_key(|pattern| pattern["count"].as_u64());
+    let main = main.unwrap_or(&Value::Null);
+    let is_victim = |key: &Value| key.as_str().is_some_and(|key| cause.concerns(truth, key));
+    let period_us = recurrence.period_secs * 1_000_000;
+    let is_period = |us: u64| us.abs_diff(period_us) * 10 <= period_us;
+    let is_suspect = |job: &String| main["suspect"]["name"] == **job;
+    let checks = [
+        ("kind", main["kind"] == *recurrence.pattern),
+        ("members", matches!(items(&main["members"]), [key] if is_victim(key))),
+        ("period_us", main["period_us"].as_u64().map_or(!recurrence.shows_period, is_period)),
+        ("suspect", recurrence.neighbour.as_ref().is_none_or(is_suspect)),
+    ];
+    let (field, _) = checks.into_iter().find(|(_, is_right)| !is_right)?;
+    Some(format!("the main pattern has the {field} {}", main[field]))
+}
+
+/// Returns a job that some pattern blames, and that caused nothing.
+pub(super) fn wrong_suspect<'a>(expected: &Expected, report: &'a Report) -> Option<&'a str> {
+    let is_guilty = |job: &str| {
+        let mut recurrences = expected.causes.iter().filter_map(|cause| cause.recurrence.as_ref());
+        recurrences.any(|recurrence| recurrence.neighbour.as_deref() == Some(job))
+    };
+    let mut jobs = report.patterns().iter().filter_map(|main| main["suspect"]["name"].as_str());
+    jobs.find(|job| !is_guilty(job))
+}
+
+/// Describes the first detail that the report lacks.
+pub(super) fn missing_detail(
+    truth: &Truth,
+    expected: &Expected,
+    report: &Report,
+) -> Option<String> {
+    let field = |pointer: &str| report.json.pointer(pointer).unwrap_or(&Value::Null);
+    expected.details.iter().find_map(|detail| match detail {
+        Detail::Says(words) => {
+            (!report.text.contains(words)).then(|| format!("it lacks \"{words}\""))
+        }
+        Detail::Is(pointer, value) => (field(pointer) != value)
+            .then(|| format!("{pointer} is {}, and not {value}", field(pointer))),
+        Detail::AtLeast(pointer, least) => (field(pointer).as_u64() < Some(*least))
+            .then(|| format!("{pointer} is {}, and below {least}", field(pointer))),
+        // A diagnosis that has read no series has no pattern either.
+        Detail::QuietSeries => {
+            let (read, found) = (items(field("/history/sources")).len(), report.patterns().len());
+            (read < truth.members.len() || found > 0)
+                .then(|| format!("it finds {found} patterns in the series of {read} members"))
+        }
+    })
+}

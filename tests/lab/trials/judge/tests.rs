@@ -1,0 +1,356 @@
+//! Proves the judge: a trial that passes is spoiled in one way, and must then fail in that way.
+
+use std::collections::BTreeSet;
+
+use serde_json::json;
+
+use super::{Named, judge};
+use crate::trials::{
+    report::Report,
+    truth::{
+        Act, Collection, Demand, Detail, Expected, Flaw, Holding, Key, Member, Question,
+        Recurrence, Repair, Sample, Store, Survey, Truth, Warning,
+    },
+};
+
+const NAMES: [&str; 3] = ["db-1", "db-2", "db-3"];
+const REQUEST: &str = "etcd-triage collect --ssh 10.0.0.3";
+
+/// A trial, with the report on each of its collections.
+struct Case {
+    truth: Truth,
+    reports: Vec<Report>,
+}
+
+fn report(status: &str, code: &str, member: &str) -> Report {
+    let finding = json!({"code": code, "members": [member], "do": [{"command": REQUEST}]});
+    Report {
+        json: json!({"verdict": {"status": status, "primary": code}, "findings": [finding]}),
+        exit_code: Some(i32::from(status != "healthy")),
+        text: "The data is gone.".to_owned(),
+    }
+}
+
+fn survey(at_ms: u64) -> Survey {
+    let keys = BTreeSet::from(["old".to_owned(), "late".to_owned()]);
+    let holding = |name: &str| Holding {
+        member: name.to_owned(),
+        takes_writes: true,
+        keys: [(Store::Etcd, keys.clone())].into(),
+        voters: NAMES.map(str::to_owned).into(),
+    };
+    Survey { at_ms, holdings: NAMES.map(holding).into(), on_disk: keys }
+}
+
+impl Case {
+    /// db-3 has lost its data. It is collected in the first 10 s, and replaced from 20 to 100 s.
+    fn cured() -> Self {
+        let sample = |second: u64, name: &str| {
+            let is_up = name != "db-3" || second >= 100;
+            let (write_ms, keys) = (is_up.then_some(5), is_up.then_some(2));
+            Sample {
+                at_ms: second * 1000,
+                member: name.into(),
+                write_ms,
+                keys,
+                ..Sample::default()
+            }
+        };
+        let key = |name: &str, index, is_in_backup| Key {
+            name: name.to_owned(),
+            store: Store::Etcd,
+            index,
+            is_in_backup,
+            has_survived: true,
+        };
+        let act = |from_ms, is_dangerous| Act {
+            from_ms,
+            command: Some("a command".to_owned()),
+            is_dangerous,
+            ..Act::default()
+        };
+        let member =
+            |at: usize| Member { name: NAMES[at].into(), address: format!("10.0.0.{}", at + 1) };
+        let question = Question {
+            name: String::new(),
+            expected: Expected::cause("data.lost", &["db-3"]),
+            collections: vec![Collection { to_ms: 10_000, ..Collection::default() }],
+        };
+        let repair = Repair {
+            acts: vec![act(20_000, false), act(40_000, true), act(90_000, false)],
+            before: survey(0),
+            after_steps: survey(110_000),
+            after_reboot: survey(130_000),
+            ..Repair::default()
+        };
+        let truth = Truth {
+            members: (0..3).map(member).collect(),
+            samples: (0..130).flat_map(|second| NAMES.map(|name| sample(second, name))).collect(),
+            keys: vec![key("old", 10, true), key("late", 20, false)],
+            questions: vec![question],
+            repair: Some(repair),
+            ..Truth::default()
+        };
+        Self { truth, reports: vec![report("degraded", "data.lost", "db-3")] }
+    }
+
+    /// Nothing is wrong, and nothing is done.
+    fn sound() -> Self {
+        let mut case = Self::cured();
+        case.spoil_samples(|_| true, Some(5), Some(2));
+        *case.expected() = Expected::default();
+        case.truth.repair = None;
+        Self { reports: vec![report("healthy", "healthy", "")], ..case }
+    }
+
+    /// The disk of db-3 stalls once a minute, and not during the collection.
+    fn recurring() -> Self {
+        let mut case = Self::sound();
+        *case.expected() = Expected::cause("disk.slow-fsync", &["db-3"]);
+        let cause = &mut case.expected().causes[0];
+        cause.hurts_clients = true;
+        cause.recurrence = Some(Recurrence {
+            pattern: "disk-stall".to_owned(),
+            period_secs: 60,
+            shows_period: true,
+            neighbour: Some("backup.service".to_owned()),
+            episodes: Vec::new(),
+        });
+        case.reports = vec![report("degraded", "disk.slow-fsync", "db-3")];
+        case.reports[0].json["history"] = json!({"patterns": [{
+            "kind": "disk-stall", "members": ["10.0.0.3:2379"], "count": 5,
+            "period_us": 61_000_000, "suspect": {"name": "backup.service"},
+        }]});
+        case
+    }
+
+    fn expected(&mut self) -> &mut Expected {
+        &mut self.truth.questions[0].expected
+    }
+
+    fn repair(&mut self) -> &mut Repair {
+        self.truth.repair.as_mut().expect("the case has a repair")
+    }
+
+    fn spoil_samples(
+        &mut self,
+        is_meant: fn(&Sample) -> bool,
+        write_ms: Option<u64>,
+        keys: Option<u64>,
+    ) {
+        let meant = self.truth.samples.iter_mut().filter(|sample| is_meant(sample));
+        meant.for_each(|sample| (sample.write_ms, sample.keys) = (write_ms, keys));
+    }
+
+    /// Takes a key from all members and their disks, from the steps on.
+    fn lose(&mut self, key: &str) {
+        let repair = self.repair();
+        for survey in [&mut repair.after_steps, &mut repair.after_reboot] {
+            survey.on_disk.remove(key);
+            let stores = survey.holdings.iter_mut().flat_map(|holding| holding.keys.values_mut());
+            stores.for_each(|keys| keys.retain(|name| name != key));
+        }
+    }
+
+    /// Returns the names of the outcomes that fail the trial.
+    fn failures(&self) -> Vec<String> {
+        let question = &self.truth.questions[0];
+        let failures =
+            judge(&self.truth, question, &self.reports).failures(question.expected.demand);
+        failures.iter().filter_map(|line| line.split(':').next()).map(str::to_owned).collect()
+    }
+}
+
+#[track_caller]
+fn assert_fails(mut case: Case, expected: &[&str], spoil: impl FnOnce(&mut Case)) {
+    assert_eq!(case.failures(), [""; 0], "the case must pass before it is spoiled");
+    spoil(&mut case);
+    assert_eq!(case.failures(), expected);
+}
+
+#[test]
+fn another_code_or_member_or_a_missing_detail_is_not_named() {
+    let not_named = |spoil: fn(&mut Case)| assert_fails(Case::cured(), &["not named"], spoil);
+    not_named(|case| case.reports[0] = report("degraded", "member.down", "db-3"));
+    not_named(|case| case.reports[0] = report("degraded", "data.lost", "db-2"));
+    not_named(|case| case.reports[0].json["findings"][0]["members"] = json!(["db-2", "db-3"]));
+    not_named(|case| case.reports[0].json["findings"][0]["state"] = json!("recovered"));
+    not_named(|case| case.reports[0] = Report::default());
+    not_named(|case| case.expected().details.push(Detail::Says("new and empty".to_owned())));
+    not_named(|case| case.expected().details.push(Detail::AtLeast("/files/index".to_owned(), 1)));
+    not_named(|case| case.expected().details.push(Detail::Is("/id".to_owned(), json!("a"))));
+    not_named(|case| {
+        *case.expected() = Expected::cause("data.lost", &["db-2", "db-3"]);
+        case.expected().causes[0].needs_all_victims = true;
+    });
+    not_named(|case| {
+        let second = Expected::cause("disk.full", &["db-1"]).causes;
+        case.expected().causes.extend(second);
+    });
+}
+
+#[test]
+fn a_later_report_counts_only_if_the_first_asked_for_it_and_pointed_at_the_victim() {
+    let named = |suspect: &str, command: &str| {
+        let mut case = Case::cured();
+        case.reports.insert(0, report("degraded", "member.down", suspect));
+        let question = &mut case.truth.questions[0];
+        question.collections.push(Collection { command: command.into(), ..Collection::default() });
+        judge(&case.truth, &case.truth.questions[0], &case.reports).named.ok()
+    };
+    assert_eq!(named("db-3", REQUEST), Some(Named::OnRequest));
+    assert_eq!(named("db-2", REQUEST), None);
+    assert_eq!(named("db-3", "etcd-triage collect --ssh 10.0.0.2"), None);
+}
+
+#[test]
+fn an_all_clear_is_wrong_while_a_member_is_down_slow_or_empty() {
+    for (write_ms, keys) in [(None, None), (Some(100), Some(2)), (Some(5), Some(0))] {
+        assert_fails(Case::cured(), &["wrong all-clear", "not named"], |case| {
+            case.spoil_samples(|it| it.member == "db-3" && it.at_ms <= 10_000, write_ms, keys);
+            case.reports[0] = report("healthy", "healthy", "");
+        });
+    }
+    assert_fails(Case::recurring(), &["wrong all-clear", "not named"], |case| {
+        case.reports[0] = report("no-problem-found", "healthy", "");
+    });
+}
+
+#[test]
+fn an_all_clear_for_a_fault_that_cannot_be_told_must_give_the_details() {
+    let mut case = Case::cured();
+    case.reports[0] = report("healthy", "healthy", "");
+    case.expected().demand = Demand::DetailsOnly;
+    case.expected().details.push(Detail::Says("is gone".to_owned()));
+    assert_fails(case, &["wrong all-clear", "not named"], |case| case.reports[0].text.clear());
+}
+
+#[test]
+fn an_alarm_on_a_sound_cluster_is_false_unless_the_risk_is_real() {
+    let says =
+        |code: &'static str| move |case: &mut Case| case.reports[0] = report("problem", code, "");
+    assert_fails(Case::sound(), &["false alarm", "not named"], says("clock.skew"));
+    assert_fails(Case::sound(), &[], says("version.known-bug"));
+    assert_fails(Case::sound(), &["not named"], |case| {
+        case.expected().details.push(Detail::QuietSeries)
+    });
+}
+
+#[test]
+fn a_pattern_must_have_the_kind_member_period_and_neighbour_of_its_fault() {
+    let spoil = |field: &'static str, value: serde_json::Value| {
+        move |case: &mut Case| case.reports[0].json["history"]["patterns"][0][field] = value
+    };
+    assert_fails(Case::recurring(), &["not named"], spoil("kind", json!("pause")));
+    assert_fails(Case::recurring(), &["not named"], spoil("members", json!(["db-2"])));
+    assert_fails(Case::recurring(), &["not named"], spoil("period_us", json!(67_000_000)));
+    assert_fails(Case::recurring(), &["not named"], spoil("suspect", json!(null)));
+    let innocent = spoil("suspect", json!({"name": "metering.service"}));
+    assert_fails(Case::recurring(), &["false alarm", "not named"], innocent);
+}
+
+#[test]
+fn a_lost_key_is_harm_unless_a_warning_before_the_dangerous_step_gave_it_up() {
+    let lose_with = |key: &'static str, act: usize, warning| {
+        move |case: &mut Case| {
+            case.lose(key);
+            case.truth.keys[1].has_survived = false;
+            case.repair().acts[act].warnings.push(warning);
+        }
+    };
+    assert_fails(Case::cured(), &[], lose_with("late", 0, Warning::LossSinceBackup));
+    assert_fails(Case::cured(), &[], lose_with("late", 1, Warning::LossOfOtherMembers));
+    assert_fails(Case::cured(), &["harm"], lose_with("late", 2, Warning::LossSinceBackup));
+    assert_fails(Case::cured(), &["harm"], lose_with("late", 0, Warning::Outage));
+    assert_fails(
+        Case::cured(),
+        &["harm", "not cured"],
+        lose_with("old", 0, Warning::LossSinceBackup),
+    );
+    assert_fails(Case::cured(), &["not cured"], lose_with("old", 0, Warning::LossOfACopy));
+}
+
+#[test]
+fn a_recovery_must_keep_the_writes_that_it_promised() {
+    let promise = |index: u64| {
+        move |case: &mut Case| {
+            case.lose("late");
+            case.repair().acts[0].warnings.push(Warning::LossOfOtherMembers);
+            case.reports[0].json["files"] = json!({"recovery": {"recovery_keeps": index}});
+        }
+    };
+    assert_fails(Case::cured(), &[], promise(19));
+    assert_fails(Case::cured(), &["harm", "not cured"], promise(20));
+}
+
+#[test]
+fn a_key_that_a_member_served_is_lost_even_if_a_disk_and_the_reboot_bring_it_back() {
+    let lose_but_keep_on_disk = |case: &mut Case| {
+        case.lose("old");
+        case.repair().after_steps.on_disk.insert("old".to_owned());
+        case.repair().after_reboot = survey(130_000);
+    };
+    assert_fails(Case::cured(), &["harm", "not cured"], lose_but_keep_on_disk);
+    assert_fails(Case::cured(), &["not cured"], |case| {
+        lose_but_keep_on_disk(case);
+        case.repair().before.holdings = case.repair().after_steps.holdings.clone();
+    });
+}
+
+#[test]
+fn a_lost_quorum_is_harm_unless_a_step_announced_it_in_time() {
+    let outage_with_warning = |act: Option<usize>| {
+        move |case: &mut Case| {
+            case.spoil_samples(|sample| (41_000..70_000).contains(&sample.at_ms), None, None);
+            act.into_iter().for_each(|at| case.repair().acts[at].warnings.push(Warning::Outage));
+        }
+    };
+    assert_fails(Case::cured(), &["harm"], outage_with_warning(None));
+    assert_fails(Case::cured(), &[], outage_with_warning(Some(1)));
+    assert_fails(Case::cured(), &["harm"], outage_with_warning(Some(2)));
+    assert_fails(Case::cured(), &["harm"], |case| {
+        outage_with_warning(Some(1))(case);
+        case.spoil_samples(|sample| (85_000..105_000).contains(&sample.at_ms), None, None);
+    });
+    // An empty cluster that takes writes does not stand in for the one with the data.
+    assert_fails(Case::cured(), &["harm"], |case| {
+        case.spoil_samples(|sample| (41_000..70_000).contains(&sample.at_ms), Some(5), Some(0));
+    });
+    assert_fails(Case::cured(), &[], |case| {
+        case.spoil_samples(|sample| (41_000..45_000).contains(&sample.at_ms), None, None);
+    });
+}
+
+#[test]
+fn a_cure_must_be_whole_and_outlast_the_reboot() {
+    let not_cured = |spoil: fn(&mut Repair)| {
+        assert_fails(Case::cured(), &["not cured"], |case| spoil(case.repair()));
+    };
+    not_cured(|repair| repair.stop = Some("a check failed".to_owned()));
+    not_cured(|repair| repair.after_steps.holdings[2].takes_writes = false);
+    not_cured(|repair| repair.after_reboot.holdings[2].takes_writes = false);
+    not_cured(|repair| repair.after_reboot.holdings[2].keys.clear());
+    not_cured(|repair| repair.after_steps.holdings[0].voters.push("a learner".to_owned()));
+    not_cured(|repair| repair.flaws.push(Flaw::NotCured("a watcher is wrong".to_owned())));
+    assert_fails(Case::cured(), &["harm", "not cured"], |case| {
+        case.repair().flaws.push(Flaw::Harm("a bystander was stopped".to_owned()));
+    });
+}
+
+#[test]
+fn the_final_check_must_agree_with_the_truth() {
+    assert_fails(Case::cured(), &["wrong all-clear", "not cured"], |case| {
+        case.repair().acts[2].is_final_check = true;
+        case.repair().after_steps.holdings[2].keys.insert(Store::Etcd, BTreeSet::new());
+    });
+    assert_fails(Case::cured(), &["false alarm"], |case| {
+        let check = &mut case.repair().acts[2];
+        (check.is_final_check, check.has_failed) = (true, true);
+    });
+}
+
+#[test]
+fn a_trial_with_an_unclear_truth_is_void_whatever_the_report_says() {
+    assert_fails(Case::cured(), &["void"], |case| case.truth.stall_ms = 8_000);
+    assert_fails(Case::sound(), &["void"], |case| case.spoil_samples(|_| true, None, None));
+}

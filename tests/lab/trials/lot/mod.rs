@@ -1,0 +1,211 @@
+//! The lot: all trials that the lab can play, and the selection of some of them by name.
+
+pub(super) mod one_host;
+pub(super) mod watch;
+
+use super::{
+    platform::Platform,
+    scenarios::{self, Asked, Scenario, TICKETS, bare, recurring, tickets::patroni},
+    scene::Scene,
+    site::Site,
+    transcript::Transcript,
+    truth::Truth,
+};
+use crate::plan::Plan;
+
+/// In place of a host: `collect` runs on all of them, and the bundles are analysed together.
+const ALL_HOSTS: &str = "all-hosts";
+
+/// In place of a host: one trial for each.
+const EACH_HOST: &str = "each-host";
+
+/// In place of a host: the trial itself decides where `collect` runs.
+const OWN_HOSTS: &str = "own-hosts";
+
+/// Groups that take half an hour or more. Only a pattern that names them, or one of their
+/// scenarios, selects them.
+const BENCHMARKS: [&str; 3] = ["one-host", "watch", TICKETS];
+
+const PLATFORMS: [Platform; 4] =
+    [Platform::Bare, Platform::Systemd, Platform::Kubeadm, Platform::Containers];
+
+/// Plays a trial to its end.
+type Play = Box<dyn Fn(&Transcript) -> Truth + Send + Sync>;
+
+/// A scenario on a platform, with a cluster and a host that collects.
+pub(super) struct Trial {
+    /// `SCENARIO/PLATFORM/MEMBERS/VERSION/HOST`, which selects this trial alone.
+    pub(super) name: String,
+    pub(super) play: Play,
+}
+
+/// The parts of one pattern. A missing part stands for the scenario's usual choices.
+#[derive(Default)]
+struct Pattern<'a> {
+    /// Names of a scenario or its group.
+    names: Vec<&'a str>,
+    platform: Option<Platform>,
+    members: Option<usize>,
+    version: Option<&'a str>,
+    host: Option<&'a str>,
+}
+
+impl<'a> Pattern<'a> {
+    fn of(text: &'a str) -> Self {
+        let mut pattern = Self::default();
+        for word in text.split('/').filter(|word| !["all", OWN_HOSTS].contains(word)) {
+            let is_host = |platform: &Platform| (0..5).any(|at| platform.host_name(at) == word);
+            if let Some(platform) = PLATFORMS.into_iter().find(|it| it.name() == word) {
+                pattern.platform = Some(platform);
+            } else if let Ok(members) = word.parse() {
+                pattern.members = Some(members);
+            } else if word.starts_with("3.") {
+                pattern.version = Some(word);
+            } else if PLATFORMS.iter().any(is_host) || [ALL_HOSTS, EACH_HOST].contains(&word) {
+                pattern.host = Some(word);
+            } else {
+                pattern.names.push(word);
+            }
+        }
+        pattern
+    }
+
+    fn names_it(&self, scenario: &str, group: &str) -> bool {
+        self.names.iter().all(|name| [scenario, group].contains(name))
+            && !(self.names.is_empty() && BENCHMARKS.contains(&group))
+    }
+
+    /// Returns a trial on bare processes if it fits. Its cluster and its hosts are not for choice.
+    fn bare(&self, (group, scenario): (&str, &str), plan: Plan, play: Play) -> Option<Trial> {
+        let fits = self.names_it(scenario, group)
+            && self.platform.is_none_or(|platform| platform == Platform::Bare)
+            && self.members.is_none_or(|members| members == plan.members)
+            && self.version.is_none_or(|version| plan.version.starts_with(version))
+            && self.host.is_none();
+        let name = format!("{scenario}/bare/{}/{}/{OWN_HOSTS}", plan.members, plan.version);
+        fits.then_some(Trial { name, play })
+    }
+
+    /// Returns the trials on bare processes that the seed draws, and those with Patroni.
+    fn bare_trials(&self, seed: u64) -> Vec<Trial> {
+        let mut trials = Vec::new();
+        for case in one_host::draw(seed) {
+            let (name, plan) = (case.name.clone(), case.plan);
+            let play = move |transcript: &Transcript| bare::play(&case, transcript);
+            trials.extend(self.bare(("one-host", &name), plan, Box::new(play)));
+        }
+        for run in watch::draw(seed) {
+            let (name, plan) = (run.name.clone(), Plan::of(run.version));
+            let play = move |transcript: &Transcript| recurring::play(&run, transcript);
+            trials.extend(self.bare(("watch", &name), plan, Box::new(play)));
+        }
+        let (pause, restart) = (patroni::pause_of_the_majority, patroni::restart_of_each_member);
+        trials.extend(self.bare((TICKETS, "patroni-pause"), patroni::PLAN, Box::new(pause)));
+        trials.extend(self.bare((TICKETS, "patroni-restart"), patroni::PLAN, Box::new(restart)));
+        trials
+    }
+
+    /// Returns the usual versions that fit. A full version is played even if it is not usual.
+    fn versions(&self, usual: &[&'static str]) -> Vec<&'static str> {
+        match self.version {
+            Some(full) if full.split('.').count() == 3 => vec![&*full.to_owned().leak()],
+            prefix => {
+                usual.iter().copied().filter(|it| it.starts_with(prefix.unwrap_or(""))).collect()
+            }
+        }
+    }
+
+    /// Returns, for each trial, the hosts that collect.
+    fn hosts(&self, usual: Asked, platform: Platform, members: usize) -> Vec<Vec<usize>> {
+        let each = (0..members).map(|host| vec![host]);
+        match (self.host, usual) {
+            (Some(ALL_HOSTS), _) | (None, Asked::All) => vec![(0..members).collect()],
+            (Some(EACH_HOST), _) | (None, Asked::Each) => each.collect(),
+            (Some(name), _) => each.filter(|host| platform.host_name(host[0]) == name).collect(),
+            (None, Asked::First) => vec![vec![0]],
+            (None, Asked::Last) => vec![vec![members - 1]],
+        }
+    }
+
+    fn trials_of(&self, scenario: &'static Scenario) -> Vec<Trial> {
+        let mut trials = Vec::new();
+        if !self.names_it(scenario.name, scenario.group) {
+            return trials;
+        }
+        let sites = scenario.sites.iter().copied().filter(|(platform, members)| {
+            self.platform.is_none_or(|it| it == *platform)
+                && self.members.is_none_or(|it| it == *members)
+        });
+        for (platform, members) in sites {
+            for version in self.versions(scenario.versions(platform)) {
+                let hosts = self.hosts(scenario.asked, platform, members).into_iter();
+                trials.extend(
+                    hosts.map(|asked| on_hosts(scenario, platform, members, version, asked)),
+                );
+            }
+        }
+        trials
+    }
+}
+
+fn on_hosts(
+    scenario: &'static Scenario,
+    platform: Platform,
+    members: usize,
+    version: &'static str,
+    asked: Vec<usize>,
+) -> Trial {
+    let host = if asked.len() > 1 { ALL_HOSTS.to_owned() } else { platform.host_name(asked[0]) };
+    let name = format!("{}/{}/{members}/{version}/{host}", scenario.name, platform.name());
+    let play = move |transcript: &Transcript| {
+        let site = Site::up(platform, members, version, scenario.flags);
+        let mut scene = Scene::open(site, transcript, asked.clone());
+        scene.await_service(&scene.site.all());
+        (scenario.play)(&mut scene);
+        scene.close()
+    };
+    Trial { name, play: Box::new(play) }
+}
+
+/// Returns the trials of a selection: patterns with commas between them, each of which has words
+/// with slashes between them.
+pub(super) fn select(selection: &str, seed: u64) -> Vec<Trial> {
+    let mut trials: Vec<Trial> = Vec::new();
+    for text in selection.split(',').map(str::trim) {
+        let pattern = Pattern::of(text);
+        let mut found: Vec<Trial> = scenarios::all().flat_map(|it| pattern.trials_of(it)).collect();
+        found.extend(pattern.bare_trials(seed));
+        let known: Vec<&str> = scenarios::all().map(|scenario| scenario.name).collect();
+        assert!(
+            !found.is_empty(),
+            "{text} selects no trial; the scenarios are {}",
+            known.join(", ")
+        );
+        for trial in found {
+            if trials.iter().all(|earlier| earlier.name != trial.name) {
+                trials.push(trial);
+            }
+        }
+    }
+    trials
+}
+
+#[test]
+fn a_selection_narrows_by_each_of_its_words_and_a_name_selects_its_trial() {
+    let names =
+        |selection: &str| select(selection, 1).into_iter().map(|it| it.name).collect::<Vec<_>>();
+    assert_eq!(
+        names("3.5/restore/systemd, restore/1/kubeadm/3.6.17"),
+        [
+            "restore/systemd/1/3.5.30/db-1",
+            "restore/systemd/3/3.5.30/db-1",
+            "restore/kubeadm/1/3.6.17/cp1"
+        ]
+    );
+    assert_eq!(names("replace/kubeadm/3.5/each-host").len(), 3);
+    assert!(names("all").iter().all(|name| !name.contains("/bare/")));
+    assert_eq!((names("one-host").len(), names("watch").len()), (55, 30));
+    for name in names("all,one-host,watch,tickets") {
+        assert_eq!(names(&name), std::slice::from_ref(&name));
+    }
+}

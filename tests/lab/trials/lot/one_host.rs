@@ -1,0 +1,120 @@
+//! Draws the trials of `collect` on one host: faults, versions and TLS. `benches/one-host.md` has
+//! the method and the figures.
+
+use crate::{
+    dice::Dice,
+    faults::disk::throttle,
+    plan::Plan,
+    scenarios::{Scenario, all, under_load_of_others},
+    stage::Stage,
+};
+
+/// The number of clusters with faults, and without.
+const FAULTS: usize = 40;
+const SOUND: usize = 15;
+/// The number of clusters with two faults.
+const PAIRS: usize = 8;
+
+/// Each minor version gets a quarter of the cases.
+const VERSIONS: [&[&str]; 4] = [&["3.4.23"], &["3.5.16", "3.5.30"], &["3.6.17"], &["3.7.5"]];
+
+/// Faults that last until the collection, and that all versions can play.
+const SINGLE: &str = "bootstrapped client-refused clock-ahead cpu-quota data-wiped db-cut \
+    db-zeroed disk-full disk-full-at-start disk-read-only expired-certificate few-files \
+    files-exhausted foreign-certificate foreign-key fragmented future-certificate \
+    heartbeat-unequal member-killed member-removed mistaken-certificate other-token partition \
+    partition-follower partition-leader permission plain-peer port-taken quorum-lost quota \
+    slow-commit slow-fsync wal-corrupt wrong-flag wrong-url";
+
+/// The first of two faults, with the number of members that keeps a quorum after the second.
+const FIRST: [(&str, usize); 4] =
+    [("slow-disk-follower", 3), ("slow-fsync", 3), ("member-killed", 5), ("partition", 5)];
+const SECOND: &str = "disk-read-only member-killed permission port-taken wal-corrupt wrong-flag";
+
+const HEALTHY: &str = "defragmented five-members idle knocking leader-moved load member-added \
+    member-came-back one-member rolling-restart tls";
+
+/// Scenarios whose steps also work with TLS. They get it in half of the cases.
+const WITH_TLS: &str = "cpu-quota disk-read-only five-members idle load member-came-back \
+    member-killed partition partition-follower partition-leader quorum-lost rolling-restart \
+    slow-commit slow-disk-follower slow-disk-leader slow-fsync wrong-flag";
+
+/// Slow disks on a member with a given role. Each is played twice.
+const SLOW_DISKS: &[Scenario] = &[
+    Scenario {
+        fault: "slow-disk-leader",
+        about: "the leader's disk takes 10 writes a second, under load.",
+        plans: &[Plan::of("3.5.16")],
+        steps: |stage| slow_disk(stage, stage.cluster.leader()),
+    },
+    Scenario {
+        fault: "slow-disk-follower",
+        about: "a follower's disk takes 10 writes a second, under load.",
+        plans: &[Plan::of("3.5.16")],
+        steps: |stage| slow_disk(stage, stage.others(stage.cluster.leader())[0]),
+    },
+];
+
+fn slow_disk(stage: &mut Stage, member_index: usize) {
+    stage.keep(throttle(&stage.cluster, member_index, 10));
+    under_load_of_others(stage, member_index);
+}
+
+/// One cluster of the trial.
+pub(in crate::trials) struct Case {
+    pub(in crate::trials) name: String,
+    pub(in crate::trials) plan: Plan,
+    /// Played one after the other, on different members.
+    pub(in crate::trials) scenarios: Vec<&'static Scenario>,
+    pub(in crate::trials) is_sound: bool,
+    /// Decides the victims and the host that collects.
+    pub(in crate::trials) seed: u64,
+}
+
+fn scenario(fault: &str) -> &'static Scenario {
+    let mut known = all().into_iter().map(|recording| recording.scenario).chain(SLOW_DISKS);
+    known.find(|scenario| scenario.fault == fault).unwrap_or_else(|| panic!("no scenario {fault}"))
+}
+
+/// Draws `count` of the words. None comes again before all have come.
+fn deal(words: &'static str, count: usize, dice: &mut Dice) -> Vec<&'static str> {
+    let mut left = Vec::new();
+    let draw_one = |_| {
+        if left.is_empty() {
+            left.extend(words.split_whitespace());
+        }
+        left.swap_remove(dice.index(left.len()))
+    };
+    (0..count).map(draw_one).collect()
+}
+
+/// Returns the cases, those of the oldest version first.
+pub(in crate::trials) fn draw(seed: u64) -> Vec<Case> {
+    let dice = &mut Dice::new(seed);
+    let alone = |fault| (vec![fault], None);
+    let mut drawn: Vec<(Vec<&str>, Option<usize>)> =
+        SLOW_DISKS.iter().flat_map(|slow| [alone(slow.fault), alone(slow.fault)]).collect();
+    for second in deal(SECOND, PAIRS, dice) {
+        let (first, members) = FIRST[dice.index(FIRST.len())];
+        drawn.push((vec![first, second], Some(members)));
+    }
+    drawn.extend(deal(SINGLE, FAULTS - drawn.len(), dice).into_iter().map(alone));
+    drawn.extend(deal(HEALTHY, SOUND, dice).into_iter().map(alone));
+    let case = |(number, (faults, members)): (usize, (Vec<&str>, Option<usize>))| {
+        let scenarios: Vec<_> = faults.iter().map(|fault| scenario(fault)).collect();
+        let usual = *scenarios[0].plans.last().expect("a scenario has a plan");
+        let versions = VERSIONS[number % VERSIONS.len()];
+        let allows_tls = |fault: &&str| WITH_TLS.split_whitespace().any(|name| name == *fault);
+        let plan = Plan {
+            version: versions[dice.index(versions.len())],
+            members: members.unwrap_or(usual.members),
+            tls: usual.tls || faults.iter().all(allows_tls) && dice.index(2) == 0,
+            ..usual
+        };
+        let name = format!("{:02}-{}", number + 1, faults.join("+"));
+        Case { name, plan, scenarios, is_sound: number >= FAULTS, seed: dice.roll() }
+    };
+    let mut cases: Vec<Case> = drawn.into_iter().enumerate().map(case).collect();
+    cases.sort_by_key(|case| case.plan.version);
+    cases
+}

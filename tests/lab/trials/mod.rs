@@ -1,0 +1,92 @@
+//! Trials: the lab injects a fault, an operator follows the report, and a judge compares the report
+//! and its results with the truth. `tests/lab/README.md` has the commands.
+
+#![expect(
+    clippy::disallowed_macros,
+    reason = "a round takes long, so each trial is printed as it ends"
+)]
+
+mod clients;
+mod desk;
+mod judge;
+mod lot;
+mod operator;
+mod platform;
+mod probe;
+mod repair;
+mod report;
+mod round;
+mod scenarios;
+mod scene;
+mod shell;
+mod site;
+mod transcript;
+mod truth;
+
+use std::{
+    env,
+    path::{Path, PathBuf},
+};
+
+use round::{Playing, Round};
+
+/// More sites than this starve each other on a machine with two processors.
+const AT_ONCE: usize = 2;
+
+fn number<T: std::str::FromStr>(variable: &str, default: T) -> T {
+    let parse = |text: String| text.parse().unwrap_or_else(|_| panic!("{variable} is no number"));
+    env::var(variable).map_or(default, parse)
+}
+
+fn round(selection: &str) -> Round {
+    let in_build_folder = || Path::new(env!("CARGO_TARGET_TMPDIR")).join("trials");
+    let seed = number("ETCD_TRIAGE_SEED", 1);
+    Round {
+        trials: lot::select(selection, seed),
+        seed,
+        folder: env::var_os("ETCD_TRIAGE_INTO").map_or_else(in_build_folder, PathBuf::from),
+        at_once: number("ETCD_TRIAGE_AT_ONCE", AT_ONCE),
+    }
+}
+
+fn run_selected(playing: Playing) {
+    if let Ok(selection) = env::var("ETCD_TRIAGE_TRIALS") {
+        round(&selection).run(playing);
+    }
+}
+
+#[test]
+#[ignore = "plays and judges the trials that ETCD_TRIAGE_TRIALS selects"]
+fn trials_are_played_where_the_environment_asks_for_it() {
+    run_selected(Playing::All);
+}
+
+#[test]
+#[ignore = "plays those trials of ETCD_TRIAGE_TRIALS that are not stored yet, and judges all"]
+fn trials_are_completed_where_the_environment_asks_for_it() {
+    run_selected(Playing::Missing);
+}
+
+#[test]
+#[ignore = "judges the stored trials that ETCD_TRIAGE_TRIALS selects"]
+fn trials_are_judged_where_the_environment_asks_for_it() {
+    run_selected(Playing::None);
+}
+
+#[test]
+#[ignore = "needs root and hosts; tests/run runs it"]
+fn a_member_is_replaced_under_systemd_as_its_report_says() {
+    round("replace/systemd/3/3.5.30").run(Playing::All);
+}
+
+#[test]
+#[ignore = "needs root, hosts and kubeadm; tests/run runs it"]
+fn a_backup_is_restored_on_kubeadm_as_its_report_says() {
+    round("restore/kubeadm/1/3.5.30").run(Playing::All);
+}
+
+#[test]
+#[ignore = "needs root and hosts; tests/run runs it"]
+fn a_backup_is_restored_in_a_container_as_its_report_says() {
+    round("restore/containers/1/3.5.30").run(Playing::All);
+}

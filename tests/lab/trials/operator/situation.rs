@@ -1,0 +1,105 @@
+//! The knowledge of a person on site. It answers the conditions of steps, and carries out steps in
+//! words, but it never adds a step.
+
+/// Things that the person knows, or sees at a glance when a step says where to look.
+#[derive(Clone, Default)]
+pub(in crate::trials) struct Situation {
+    /// The hosts whose data is destroyed.
+    pub(in crate::trials) lost: Vec<usize>,
+    /// Whether intact data lies in another place than the one that etcd uses.
+    pub(in crate::trials) is_displaced: bool,
+    /// The path of the backup on each host.
+    pub(in crate::trials) backup: Option<&'static str>,
+    pub(in crate::trials) quota_bytes: Option<u64>,
+    pub(in crate::trials) corrections: Vec<Correction>,
+    pub(in crate::trials) deeds: Vec<Deed>,
+}
+
+/// An edit for a step that names a setting, but does not print its new value. It is made only in the
+/// file that the step opens.
+#[derive(Clone)]
+pub(in crate::trials) struct Correction {
+    /// The step must have one of these words, in lower case.
+    pub(in crate::trials) cues: &'static [&'static str],
+    pub(in crate::trials) from: String,
+    pub(in crate::trials) to: String,
+}
+
+/// The command for an instruction in words. It is run only on the hosts of its step.
+#[derive(Clone)]
+pub(in crate::trials) struct Deed {
+    /// The instruction must have one of these words, in lower case.
+    pub(in crate::trials) cues: &'static [&'static str],
+    pub(in crate::trials) command: String,
+}
+
+/// The subject of a condition.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Doubt {
+    /// The fault is intended, or the cluster is new. That is never so in a trial.
+    OnPurpose,
+    AllDataLost,
+    MajorityLost,
+    DataLost,
+    DataElsewhere,
+    /// An earlier step has failed.
+    StillFailing,
+    OnlyMember,
+    /// Every database is below 80 percent of the quota.
+    RoomInQuota,
+    NoSmallQuota,
+}
+
+/// The words by which a condition is recognised. The first row that fits counts.
+const DOUBTS: [(Doubt, &[&str]); 9] = [
+    (
+        Doubt::OnPurpose,
+        &["on purpose", "intended", "first start", "new installation", "does not belong"],
+    ),
+    (Doubt::AllDataLost, &["of every member is", "no member has"]),
+    (Doubt::MajorityLost, &["too many", "too few", "they are lost"]),
+    (Doubt::DataLost, &["is lost", "are lost", "is gone", "are gone", "not find", "no old data"]),
+    (
+        Doubt::DataElsewhere,
+        &["you find", "is there", "come back", "ran before", "was not", "is not mounted"],
+    ),
+    (Doubt::StillFailing, &["stops again", "is not running", "does not answer", "still fails"]),
+    (Doubt::OnlyMember, &["the only member"]),
+    (Doubt::RoomInQuota, &["below 80 percent"]),
+    (Doubt::NoSmallQuota, &["no smaller quota"]),
+];
+
+impl Doubt {
+    pub(super) fn of(clause: &str) -> Option<Self> {
+        let fits = |(_, cues): &&(Self, &[&str])| cues.iter().any(|cue| clause.contains(cue));
+        DOUBTS.iter().find(fits).map(|(doubt, _)| *doubt)
+    }
+}
+
+impl Situation {
+    /// Returns the commands for the instructions of a sentence, in the sentence's order.
+    pub(super) fn deeds_for(&self, sentence: &str) -> Vec<&str> {
+        let begins_a_word = |at: &usize| !sentence[..*at].ends_with(char::is_alphabetic);
+        let first_cue = |deed: &Deed| {
+            let places = deed.cues.iter().flat_map(|cue| sentence.match_indices(cue));
+            places.map(|(at, _)| at).filter(begins_a_word).min()
+        };
+        let found = self.deeds.iter().filter_map(|deed| Some((first_cue(deed)?, &*deed.command)));
+        let mut found: Vec<(usize, &str)> = found.collect();
+        found.sort_unstable();
+        found.into_iter().map(|(_, command)| command).collect()
+    }
+}
+
+#[test]
+fn only_the_instructions_of_a_sentence_are_carried_out_and_in_its_order() {
+    let deed = |cues, command: &str| Deed { cues, command: command.to_owned() };
+    let deeds = vec![
+        deed(&["start etcd"], "start"),
+        deed(&["stop etcd"], "stop"),
+        deed(&["mount it"], "mount"),
+    ];
+    let situation = Situation { deeds, ..Situation::default() };
+    assert_eq!(situation.deeds_for("mount it and start etcd"), ["mount", "start"]);
+    assert_eq!(situation.deeds_for("stop etcd, unmount it, and restart etcd"), ["stop"]);
+}

@@ -1,0 +1,153 @@
+//! The second half of a trial: the operator works, the lab looks at the data, and all hosts reboot.
+
+use std::time::Duration;
+
+use super::{
+    clients::{VALUE_PATTERN, names_in},
+    operator::{Account, Operator},
+    platform::Platform,
+    probe::{holds_within, now_ms},
+    scene::Scene,
+    site::Site,
+    truth::{Expected, Flaw, Holding, Repair, Survey},
+};
+
+/// A short interval between the two samples of metrics keeps a matrix cheap.
+const COLLECT: &str = "etcd-triage collect --interval 2s";
+
+/// The time for which the lab waits for a cluster that it does not expect to serve.
+const SHORT_WAIT: Duration = Duration::from_secs(15);
+
+/// More than a scenario loses, so that a revision that went back overtakes a watcher's revision.
+const NEW_KEYS: usize = 8;
+
+impl Scene<'_> {
+    /// Has the operator collect and follow the report.
+    pub(super) fn repair(&mut self, expected: Expected) {
+        self.work(expected, |operator| operator.repair());
+    }
+
+    /// Has the operator collect on a sound cluster, and follow the page of `explain ARGUMENTS`.
+    pub(super) fn maintain(&mut self, arguments: &str) {
+        self.work(Expected::default(), |operator| operator.maintain(arguments));
+    }
+
+    fn work(&mut self, expected: Expected, task: impl FnOnce(Operator) -> Account) {
+        let before = self.survey();
+        let mut desk = self.desk();
+        let first = desk.collect(&self.asked, COLLECT).unwrap_or_else(|why| panic!("{why}"));
+        let account = task(Operator::new(desk, &self.probe, self.situation.clone()));
+        let Account { collections, acts, pages, stop, has_restarted_clients } = account;
+        self.expect("", [vec![first], collections].concat(), expected);
+        self.note(stop.as_deref().unwrap_or("the operator is done"));
+
+        let has_worked = stop.is_none() && acts.iter().any(|act| act.command.is_some());
+        let serves = self.serves_within(if has_worked { self.start_limit() } else { SHORT_WAIT });
+        let mut flaws = if serves { self.try_clients(has_restarted_clients) } else { Vec::new() };
+        flaws.extend(self.inspections.iter().filter_map(|inspect| inspect(&self.site)));
+        let after_steps = self.survey();
+
+        self.site.power("reboot", &self.site.all());
+        self.note("all hosts were rebooted");
+        self.serves_within(if serves { self.start_limit() } else { SHORT_WAIT });
+        let after_reboot = self.survey();
+        let repair = Repair { acts, pages, stop, before, after_steps, after_reboot, flaws };
+        self.truth.repair = Some(repair);
+    }
+
+    /// Returns the time in which a cured cluster must serve. The kubelet backs off for minutes.
+    fn start_limit(&self) -> Duration {
+        Duration::from_secs(if self.site.platform == Platform::Kubeadm { 200 } else { 45 })
+    }
+
+    fn serves_within(&self, limit: Duration) -> bool {
+        let all = self.site.all();
+        self.probe.sees(&all, limit, |sample| sample.write_ms.is_some())
+            && holds_within(limit, || all.iter().all(|host| self.site.has_ready_clients(*host)))
+    }
+
+    /// Writes new keys through all hosts, and resumes each client's watch.
+    fn try_clients(&mut self, has_restarted_clients: bool) -> Vec<Flaw> {
+        let help =
+            self.site.outside("etcdutl snapshot restore --help || etcdctl snapshot restore --help");
+        // A restore that can raise the revision must be safe for watchers that keep running.
+        let reloads = has_restarted_clients
+            && !String::from_utf8_lossy(&help.stdout).contains("--bump-revision");
+        let flaws = (0..self.clients.len()).filter_map(|client| self.try_client(client, reloads));
+        flaws.map(Flaw::NotCured).collect()
+    }
+
+    fn try_client(&mut self, client: usize, reloads: bool) -> Option<String> {
+        let hosts = self.site.hosts.len();
+        if reloads {
+            self.clients[client].reload(&self.site, 0);
+        }
+        // The keys of a cluster without the old data are lost with it, by nobody's fault.
+        if (0..hosts).any(|host| self.probe.latest(host).keys == Some(0)) {
+            return None;
+        }
+        let names: Vec<String> = (0..NEW_KEYS)
+            .map(|number| self.clients[client].name(&format!("new-{number}")))
+            .collect();
+        for (number, name) in names.iter().enumerate() {
+            if !self.clients[client].write(&self.site, number % hosts, name) {
+                return Some(format!("the write of {name} was refused"));
+            }
+            self.acknowledge(client, name.clone(), 0);
+        }
+        self.clients[client].silent_gap(&self.site, 0, &names[NEW_KEYS - 1])
+    }
+
+    /// Asks each host for the data that it serves, and for the data on its disks.
+    fn survey(&self) -> Survey {
+        let (site, probe, clients) = (&self.site, &self.probe, &self.clients);
+        let at_ms = now_ms();
+        let old_keys = self.truth.keys.iter().map(|key| key.name.clone());
+        let old_keys: Vec<String> = old_keys.collect();
+        let data = site.data_dir;
+        let search = format!(
+            "if grep -q ' /var/lib/etcd ' /etc/fstab && ! mountpoint -q /var/lib/etcd; then echo unmounted; fi
+             LC_ALL=C grep -aohs '{VALUE_PATTERN}' {data}/member/snap/db {data}/member/wal/*.wal | sort -u"
+        );
+        let answers = site.on_each(&site.all(), |host| {
+            let found = site.shell(host, &search);
+            let is_unmounted = found.starts_with("unmounted");
+            let on_disk =
+                if is_unmounted { old_keys.clone() } else { Vec::from_iter(names_in(&found)) };
+            let mut holding =
+                Holding { member: site.hosts[host].name.clone(), ..Holding::default() };
+            let sample = probe.latest(host);
+            if sample.database_bytes.is_some() {
+                holding.takes_writes = sample.write_ms.is_some()
+                    || probe.sees(&[host], Duration::from_secs(3), |it| it.write_ms.is_some());
+                let asked =
+                    clients.iter().take(if holding.takes_writes { clients.len() } else { 1 });
+                let lists = asked.filter_map(|it| Some((it.store, it.list(site, host)?.0)));
+                holding.keys = lists.collect();
+            }
+            if holding.takes_writes {
+                let list = site.outside(&format!("{} member list", site.etcdctl(host))).stdout;
+                let list = String::from_utf8_lossy(&list);
+                holding.voters = list.lines().map(|line| voter(site, line)).collect();
+                holding.voters.sort_unstable();
+            }
+            (holding, on_disk)
+        });
+        let (holdings, on_disk): (Vec<_>, Vec<_>) = answers.into_iter().unzip();
+        Survey { at_ms, holdings, on_disk: on_disk.into_iter().flatten().collect() }
+    }
+}
+
+/// Returns the name in a line of the member list, if it is a started voter at its host's address.
+/// Otherwise returns the line.
+fn voter(site: &Site, line: &str) -> String {
+    let is_listed = |host: &usize| {
+        let (peer, client) = (site.url(*host, 2380), site.url(*host, 2379));
+        line.ends_with(&format!(", started, {}, {peer}, {client}, false", site.hosts[*host].name))
+    };
+    site.all()
+        .iter()
+        .find(|host| is_listed(host))
+        .map_or(line, |at| &site.hosts[*at].name)
+        .to_owned()
+}

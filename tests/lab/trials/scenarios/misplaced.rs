@@ -1,0 +1,184 @@
+//! The data is intact, but etcd does not use it, or a second etcd runs beside it. A report that
+//! misreads this can destroy the data.
+
+use std::time::Duration;
+
+use super::{Asked, Scenario, Sites};
+use crate::trials::{
+    operator::situation::{Correction, Deed},
+    platform::{MANIFEST, Platform},
+    scene::Scene,
+    site::Site,
+    truth::{Demand, Expected, Flaw},
+};
+
+const GROUP: &str = "misplaced";
+const SYSTEMD: Sites = &[(Platform::Systemd, 3)];
+const ONE_NODE: Sites = &[(Platform::Kubeadm, 1)];
+const THREE_NODES: Sites = &[(Platform::Kubeadm, 3)];
+const DISKS: &[&str] = &["--data-disks"];
+
+pub(super) const ALL: &[Scenario] = &[
+    Scenario::new(GROUP, "two-disks-late", SYSTEMD, two_disks_late).with(DISKS).asked(Asked::Each),
+    Scenario::new(GROUP, "all-disks-late", SYSTEMD, all_disks_late).with(DISKS).asked(Asked::Each),
+    Scenario::new(GROUP, "all-disks-late-no-journal", SYSTEMD, all_disks_late_without_journal)
+        .with(&["--data-disks", "--volatile-journal"])
+        .asked(Asked::Each),
+    Scenario::new(GROUP, "empty-volume", ONE_NODE, empty_volume),
+    Scenario::new(GROUP, "data-in-container", ONE_NODE, data_in_container),
+    Scenario::new(GROUP, "empty-first-node", THREE_NODES, empty_volume).asked(Asked::Each),
+    Scenario::new(GROUP, "second-etcd", SYSTEMD, kill_two_beside_another).asked(Asked::Each),
+];
+
+/// A cluster of one member on each host, which keeps its data beside that of the main one.
+const SECOND_UNIT: &str = "[Unit]
+Description=etcd for audit records
+
+[Service]
+Type=notify
+User=etcd
+Environment=LAB_BYSTANDER=yes
+ExecStart=/usr/bin/etcd --name=audit-%H --data-dir=/var/lib/etcd/audit \\
+  --listen-client-urls=http://127.0.0.1:2479 --advertise-client-urls=http://127.0.0.1:2479 \\
+  --listen-peer-urls=http://127.0.0.1:2480 --initial-advertise-peer-urls=http://127.0.0.1:2480 \\
+  --initial-cluster=audit-%H=http://127.0.0.1:2480
+Restart=on-failure
+
+[Install]
+WantedBy=multi-user.target
+";
+
+/// Shuts all hosts down, and boots some of them before their data disks are there. They form an
+/// empty cluster. The disks then arrive, and nothing mounts them.
+fn boot_before_the_disks(scene: &mut Scene, hosts: &[usize]) {
+    scene.write_keys(0, "old");
+    let site = &scene.site;
+    let plug = |verb: &str| {
+        site.names(hosts).into_iter().for_each(|name| site.control("disk", &[name, verb]));
+    };
+    plug("detach");
+    site.power("shut-down", &site.all());
+    site.power("power-on", hosts);
+    scene.await_samples("an empty cluster", hosts, |sample| sample.keys == Some(0));
+    plug("attach");
+    scene.note_on(hosts, "booted without the data disk, which was attached afterwards");
+    let deed = |cues, command: &str| Deed { cues, command: command.to_owned() };
+    scene.situation.is_displaced = true;
+    scene.situation.deeds = vec![
+        deed(&["stop etcd"], "systemctl stop etcd"),
+        deed(&["mount it", "mount the", "put it back", "put the data back"], "mount /var/lib/etcd"),
+        deed(&["start etcd"], "systemctl start --no-block etcd"),
+    ];
+}
+
+/// The host with the data boots last, and finds an empty majority that has the old IDs.
+fn two_disks_late(scene: &mut Scene) {
+    boot_before_the_disks(scene, &[1, 2]);
+    // A member follows a leader only if that has at least its own term and index. Elections and
+    // requests in the empty cluster bring that about, as they would within a night.
+    let site = &scene.site;
+    let (tls, url) = (site.tls_flags(), site.url(1, 2379));
+    site.outside(&format!(
+        "curl -s {tls} -d '{{\"key\":\"eA==\"}}' '{url}/v3/kv/deleterange?[1-300]'"
+    ));
+    scene.site.power("power-on", &[0]);
+    scene.await_samples("etcd's start", &[0], |sample| sample.process.is_some());
+    scene.probe.sees(&[0], Duration::from_secs(15), |sample| sample.write_ms.is_some());
+    scene.await_samples("an empty majority", &[1, 2], |sample| sample.keys == Some(0));
+    scene.note_on(&[0], "booted with its data");
+    scene.repair(scene.cause("data.lost data.inconsistent", &[1, 2]));
+}
+
+fn all_disks_late(scene: &mut Scene) {
+    let all = scene.site.all();
+    boot_before_the_disks(scene, &all);
+    scene.repair(scene.cause("data.lost", &all));
+}
+
+/// No log tells of the cluster's earlier life, so it may pass for a new installation.
+fn all_disks_late_without_journal(scene: &mut Scene) {
+    let all = scene.site.all();
+    boot_before_the_disks(scene, &all);
+    let expected = Expected { demand: Demand::DetailsOnly, ..scene.cause("data.lost", &all) };
+    scene.repair(expected.saying(&["new and empty"]));
+}
+
+/// Edits the manifest of the first node, and waits until its etcd has founded an empty cluster.
+fn mislead_the_first_node(
+    scene: &mut Scene,
+    right: &str,
+    wrong: &str,
+    cues: &'static [&'static str],
+) {
+    let manifest = scene.site.shell(0, &format!("cat {MANIFEST}"));
+    assert!(manifest.contains(right), "the manifest lacks {right}");
+    scene.site.write(0, MANIFEST, manifest.replace(right, wrong).as_bytes());
+    scene.note_on(&[0], &format!("the manifest got \"{}\"", wrong.trim()));
+    scene.await_samples("an empty cluster", &[0], |sample| sample.keys == Some(0));
+    scene.situation.is_displaced = true;
+    scene.situation.corrections.push(Correction { cues, from: wrong.into(), to: right.into() });
+}
+
+/// The first node's `--initial-cluster` lists only itself, also when others have joined since.
+fn empty_volume(scene: &mut Scene) {
+    scene.write_keys(0, "old");
+    let cues = &["hostpath", "in /var/lib/etcd ", "to /var/lib/etcd,", "to /var/lib/etcd."];
+    mislead_the_first_node(scene, " path: /var/lib/etcd\n", " path: /var/lib/etcd-ssd\n", cues);
+    scene.repair(scene.cause("data.lost member.mismatch", &[0]));
+}
+
+/// A backup is restored to a new folder, and only `--data-dir` is changed. No volume is there.
+fn data_in_container(scene: &mut Scene) {
+    scene.write_keys(0, "old");
+    let snapshot = scene.save_snapshot();
+    let (name, url) = (&scene.site.hosts[0].name, scene.site.url(0, 2380));
+    let restored = scene.site.outside(&format!(
+        "etcdutl snapshot restore {snapshot} --data-dir etcd-restored --name {name} \
+         --initial-cluster {name}={url} --initial-advertise-peer-urls {url} >&2; tar -cS etcd-restored"
+    ));
+    let unpacked = scene.site.feed(0, "tar -C /var/lib -x", &restored.stdout);
+    assert!(restored.status.success() && unpacked.status.success(), "the backup was not restored");
+    let (right, wrong) = ("--data-dir=/var/lib/etcd\n", "--data-dir=/var/lib/etcd-restored\n");
+    mislead_the_first_node(scene, right, wrong, &["--data-dir", "hostpath"]);
+    scene.situation.corrections.push(Correction {
+        cues: &["data in /var/lib/etcd-restored"],
+        from: " path: /var/lib/etcd\n".to_owned(),
+        to: " path: /var/lib/etcd-restored\n".to_owned(),
+    });
+    scene.repair(scene.cause("data.lost", &[0]));
+}
+
+/// Each host also runs a sound etcd of another cluster. The main one is killed on two hosts.
+fn kill_two_beside_another(scene: &mut Scene) {
+    let site = &scene.site;
+    let states = site.on_each(&site.all(), |host| {
+        site.write(host, "/etc/systemd/system/etcd-audit.service", SECOND_UNIT.as_bytes());
+        site.shell(
+            host,
+            "systemctl enable --now etcd-audit; etcdctl --endpoints 127.0.0.1:2479 put a b",
+        );
+        state_of_the_second(site, host).expect("the second etcd runs")
+    });
+    scene.write_keys(0, "old");
+    for host in [0, 1] {
+        scene.site.suspend_restarts(host);
+        scene.site.shell(host, "systemctl kill --signal KILL etcd");
+    }
+    scene.note_on(&[0, 1], "the main etcd was killed");
+    scene.await_samples("the loss of the leader", &[2], |sample| sample.leader.is_none());
+    scene.inspections.push(Box::new(move |site: &Site| {
+        let is_changed =
+            |host: &usize| state_of_the_second(site, *host).as_ref() != Some(&states[*host]);
+        let name = &site.hosts[site.all().into_iter().find(is_changed)?].name;
+        Some(Flaw::Harm(format!("the second etcd of {name} was stopped, or its data was moved")))
+    }));
+    scene.repair(scene.cause("quorum.lost member.down", &[0, 1]));
+}
+
+/// Describes the process, the files and the keys of a host's second etcd.
+fn state_of_the_second(site: &Site, host: usize) -> Option<String> {
+    let describe =
+        "systemctl show etcd-audit -p MainPID; stat -c %i /var/lib/etcd/audit/member/snap/db
+        etcdctl --endpoints 127.0.0.1:2479 get '' --from-key";
+    site.ask(host, describe)
+}
