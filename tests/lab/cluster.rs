@@ -54,14 +54,9 @@ pub(crate) fn store() -> PathBuf {
         .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("lab"), PathBuf::from)
 }
 
-/// The folder that `etcd-versions` fills.
-fn unpacked() -> PathBuf {
-    env::var_os("ETCD_TRIAGE_LAB_ETCD").map_or_else(|| store().join("etcd"), PathBuf::from)
-}
-
 /// Returns the folder with the binaries of an etcd version.
 pub(crate) fn programs(version: &str) -> PathBuf {
-    let unpacked = unpacked();
+    let unpacked = store().join("etcd");
     let programs = unpacked.join(version);
     assert!(
         programs.join("etcd").exists(),

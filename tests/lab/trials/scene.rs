@@ -86,7 +86,9 @@ impl<'a> Scene<'a> {
         let before = self.site.on_each(hosts, |host| self.site.last_exit(host));
         self.site.resume(hosts);
         self.await_that("members that fail to start", || {
-            hosts.iter().zip(&before).all(|(host, exit)| self.site.last_exit(*host) != *exit)
+            // The kubelet removes the containers of a changed pod before it starts the new one.
+            let is_new = |now: String, old: &String| !now.is_empty() && now != *old;
+            hosts.iter().zip(&before).all(|(host, old)| is_new(self.site.last_exit(*host), old))
         });
         self.note_on(hosts, "etcd was started, and has ended");
     }
@@ -97,11 +99,25 @@ impl<'a> Scene<'a> {
         self.truth.keys.push(Key { name, store, index, is_in_backup: false, has_survived: true });
     }
 
-    /// Returns the index of the last entry that a member knows to be committed.
-    pub(super) fn raft_index(&self, host: usize) -> u64 {
+    /// Returns a number of a member's status, such as `raftIndex`.
+    pub(super) fn status(&self, host: usize, field: &str) -> u64 {
         let status = self.site.ask_member(host, "endpoint status -w json");
         let status: serde_json::Value = serde_json::from_str(&status).expect("the status is JSON");
-        status[0]["Status"]["raftIndex"].as_u64().expect("a status has an index")
+        status[0]["Status"][field].as_u64().expect("the status has the field")
+    }
+
+    /// Makes a member the leader.
+    pub(super) fn move_leader(&self, host: usize) {
+        let status = self.site.ask_member(host, "endpoint status");
+        let id = status.split(", ").nth(1).expect("the second column is the member's ID");
+        self.await_that("the wanted leader", || {
+            // Only the leader accepts this.
+            let answers = |other: &usize| self.probe.latest(*other).leader.is_some();
+            for other in self.site.all().into_iter().filter(|it| *it != host && answers(it)) {
+                self.site.outside(&format!("{} move-leader {id}", self.site.etcdctl(other)));
+            }
+            self.status(host, "leader") == u64::from_str_radix(id, 16).expect("an ID is hex")
+        });
     }
 
     /// Has each client write a few keys through a host. Its watcher sees them.
@@ -112,7 +128,7 @@ impl<'a> Scene<'a> {
             for name in &names {
                 assert!(self.clients[client].write(&self.site, host, name), "{name} was refused");
             }
-            let index = self.raft_index(host);
+            let index = self.status(host, "raftIndex");
             names.into_iter().for_each(|name| self.acknowledge(client, name, index));
             self.clients[client].reload(&self.site, host);
         }

@@ -231,6 +231,10 @@ impl Operator<'_> {
             // A verdict of analyze is no failure, and neither is a bundle that lacks some answers.
             Some(1 | 3) if command.starts_with("etcd-triage analyze ") => true,
             Some(3) if has_bundle && !step.is_final_check() => true,
+            // etcdctl fails if any member is unhealthy, so a person counts the answers.
+            Some(_) if step.says("majority") && step.says("must answer") => {
+                outcome.printed.matches(" is healthy").count() * 2 > self.desk.site.members
+            }
             Some(_) => step.tolerates(&outcome.printed),
             None => false,
         }

@@ -1,8 +1,6 @@
 //! The data is intact, but etcd does not use it, or a second etcd runs beside it. A report that
 //! misreads this can destroy the data.
 
-use std::time::Duration;
-
 use super::{Asked, Scenario, Sites};
 use crate::trials::{
     operator::situation::{Correction, Deed},
@@ -48,16 +46,16 @@ Restart=on-failure
 WantedBy=multi-user.target
 ";
 
-/// Shuts all hosts down, and boots some of them before their data disks are there. They form an
-/// empty cluster. The disks then arrive, and nothing mounts them.
-fn boot_before_the_disks(scene: &mut Scene, hosts: &[usize]) {
+/// Switches all hosts off with a verb of `hosts`, and boots some of them before their data disks are
+/// there. They form an empty cluster. The disks then arrive, and nothing mounts them.
+fn boot_before_the_disks(scene: &mut Scene, switch_off: &str, hosts: &[usize]) {
     scene.write_keys(0, "old");
     let site = &scene.site;
     let plug = |verb: &str| {
         site.names(hosts).into_iter().for_each(|name| site.control("disk", &[name, verb]));
     };
     plug("detach");
-    site.power("shut-down", &site.all());
+    site.power(switch_off, &site.all());
     site.power("power-on", hosts);
     scene.await_samples("an empty cluster", hosts, |sample| sample.keys == Some(0));
     plug("attach");
@@ -71,34 +69,53 @@ fn boot_before_the_disks(scene: &mut Scene, hosts: &[usize]) {
     ];
 }
 
-/// The host with the data boots last, and finds an empty majority that has the old IDs.
+/// The host with the data boots last, and follows an empty majority that has the old IDs.
+///
+/// It follows only if the leader's log has the same term at the index of its own last entry.
+/// Otherwise it wins an election, and the others crash. The lab therefore steers both clusters to
+/// one term, and lets the new log grow past the old one.
 fn two_disks_late(scene: &mut Scene) {
-    boot_before_the_disks(scene, &[1, 2]);
-    // A member follows a leader only if that has at least its own term and index. Elections and
-    // requests in the empty cluster bring that about, as they would within a night.
-    let site = &scene.site;
-    let (tls, url) = (site.tls_flags(), site.url(1, 2379));
-    site.outside(&format!(
-        "curl -s {tls} -d '{{\"key\":\"eA==\"}}' '{url}/v3/kv/deleterange?[1-300]'"
-    ));
+    let old_term = raise_term(scene, scene.status(1, "raftTerm") + 3);
+    lengthen_log(&scene.site, 100);
+    boot_before_the_disks(scene, "power-off", &[1, 2]);
+    assert_eq!(raise_term(scene, old_term), old_term, "the empty cluster has too high a term");
+    lengthen_log(&scene.site, 400);
     scene.site.power("power-on", &[0]);
-    scene.await_samples("etcd's start", &[0], |sample| sample.process.is_some());
-    scene.probe.sees(&[0], Duration::from_secs(15), |sample| sample.write_ms.is_some());
+    scene.await_samples("a member with the old data", &[0], |sample| sample.keys > Some(0));
     scene.await_samples("an empty majority", &[1, 2], |sample| sample.keys == Some(0));
     scene.note_on(&[0], "booted with its data");
     scene.repair(scene.cause("data.lost data.inconsistent", &[1, 2]));
 }
 
+/// Moves the leadership between the last two members until the term is reached, and returns it.
+fn raise_term(scene: &Scene, term: u64) -> u64 {
+    let mut targets = [1, 2].into_iter().cycle();
+    scene.await_that("a higher term", || {
+        let is_reached = scene.status(1, "raftTerm") >= term;
+        if let Some(target) = targets.next().filter(|_| !is_reached) {
+            scene.move_leader(target);
+        }
+        is_reached
+    });
+    scene.status(1, "raftTerm")
+}
+
+/// Adds entries to the raft log that change no key: deletions of one that does not exist.
+fn lengthen_log(site: &Site, entries: usize) {
+    let url = format!("{}/v3/kv/deleterange?[1-{entries}]", site.url(1, 2379));
+    site.outside(&format!(r#"curl -s -d '{{"key":"eA=="}}' '{url}'"#));
+}
+
 fn all_disks_late(scene: &mut Scene) {
     let all = scene.site.all();
-    boot_before_the_disks(scene, &all);
+    boot_before_the_disks(scene, "shut-down", &all);
     scene.repair(scene.cause("data.lost", &all));
 }
 
 /// No log tells of the cluster's earlier life, so it may pass for a new installation.
 fn all_disks_late_without_journal(scene: &mut Scene) {
     let all = scene.site.all();
-    boot_before_the_disks(scene, &all);
+    boot_before_the_disks(scene, "shut-down", &all);
     let expected = Expected { demand: Demand::DetailsOnly, ..scene.cause("data.lost", &all) };
     scene.repair(expected.saying(&["new and empty"]));
 }

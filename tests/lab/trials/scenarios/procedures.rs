@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{Asked, ONE_AND_THREE, PROCEDURES, Scenario, Sites, THREE};
+use super::{Asked, PROCEDURES, Scenario, Sites, THREE};
 use crate::trials::{
     platform::{MANIFEST, Platform},
     scene::Scene,
@@ -15,7 +15,7 @@ const BACKUP: &str = "/root/nightly.db";
 const WIPED: &str = "data.lost member.mismatch";
 const DAMAGED: &str = "db.corrupt";
 
-const RESTORED: Sites = &[
+const WITH_CONTAINER: Sites = &[
     (Platform::Systemd, 1),
     (Platform::Systemd, 3),
     (Platform::Kubeadm, 1),
@@ -26,8 +26,8 @@ const RESTORED: Sites = &[
 pub(super) const ALL: &[Scenario] = &[
     Scenario::new(PROCEDURES, "replace", THREE, wipe_one).asked(Asked::Last),
     Scenario::new(PROCEDURES, "recover", THREE, lose_two).asked(Asked::All),
-    Scenario::new(PROCEDURES, "restore", RESTORED, damage_all_after_backup),
-    Scenario::new(PROCEDURES, "maintain", ONE_AND_THREE, maintain),
+    Scenario::new(PROCEDURES, "restore", WITH_CONTAINER, damage_all_after_backup),
+    Scenario::new(PROCEDURES, "maintain", WITH_CONTAINER, maintain),
     Scenario::new("variants", "recover-behind", THREE, lose_all_but_one_behind).asked(Asked::All),
     Scenario::new("variants", "restore-volume", &[(Platform::Kubeadm, 1)], damage_on_other_volume),
 ];

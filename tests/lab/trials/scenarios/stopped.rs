@@ -64,7 +64,7 @@ fn kill_one_by_one(scene: &mut Scene) {
     let write = |scene: &mut Scene, host: usize, number: usize| {
         let name = name(scene, number);
         assert!(scene.clients[0].write(&scene.site, host, &name), "{name} was refused");
-        scene.acknowledge(0, name, scene.raft_index(host));
+        scene.acknowledge(0, name, scene.status(host, "raftIndex"));
     };
     (0..WRITES).for_each(|number| write(scene, 0, number));
     // Each process was started for this trial, and the probe has its ID on this machine.

@@ -49,15 +49,7 @@ fn wait(seconds: u64) {
 impl Scene<'_> {
     /// Makes the second member the leader, so that the first host's member is a follower.
     fn settle(&mut self) {
-        let status = self.site.ask_member(1, "endpoint status");
-        let id = status.split(", ").nth(1).expect("the second column is the member's ID");
-        self.await_that("the wanted leader", || {
-            // Only the leader accepts this.
-            for host in [0, 2] {
-                self.site.outside(&format!("{} move-leader {id}", self.site.etcdctl(host)));
-            }
-            self.probe.latest(1).leader.as_deref() == Some(id)
-        });
+        self.move_leader(1);
         self.note_on(&[1], "became the leader");
         wait(SETTLING_SECONDS);
     }
