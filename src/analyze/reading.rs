@@ -3,6 +3,7 @@
 mod api_server;
 mod export;
 mod history;
+mod instance;
 mod selected;
 
 use std::{collections::BTreeSet, sync::Arc};
@@ -81,6 +82,9 @@ fn read_with(
     }
     if is_peer_response(lines.source().path()) {
         return Text { extract: Box::new(read_peer(lines)), ..Text::default() };
+    }
+    if let Some(text) = instance::read_alone(lines) {
+        return text;
     }
     let relevance = relevance(lines.source().path());
     if relevance == Relevance::Unrelated {

@@ -29,7 +29,7 @@ use crate::{
 };
 
 /// The parts of the script: header, redaction, small helpers, running and recording rows, finding
-/// etcd, its members and its clients, the recordings, the host's jobs, and the plan.
+/// etcd, its data, its members and its clients, the recordings, the host's jobs, and the plan.
 const TEMPLATES: &[&str] = &[
     include_str!("script/head.sh"),
     include_str!("script/secrets.sh"),
@@ -37,6 +37,8 @@ const TEMPLATES: &[&str] = &[
     include_str!("script/rows.sh"),
     include_str!("script/background.sh"),
     include_str!("script/find.sh"),
+    include_str!("script/instance.sh"),
+    include_str!("script/place.sh"),
     include_str!("script/members.sh"),
     include_str!("script/clients.sh"),
     include_str!("script/ring.sh"),
@@ -96,6 +98,7 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
         ("UNNAMED", quoted(other_members::NO_OTHER_MEMBERS_REASON)),
         ("MOST_MEMBERS", other_members::MAX_MEMBERS.to_string()),
         ("NO_DATA_DIR", quoted(plan::NO_DATA_DIR)),
+        ("IN_STOPPED_CONTAINER", quoted(plan::IN_STOPPED_CONTAINER)),
         ("RUNNING", quoted(figures::RUNNING_REASON)),
         ("CANNOT_READ_FILES", quoted(figures::SCRIPT_REASON)),
         ("NO_PROCESS", quoted(plan::NO_PROCESS)),
@@ -221,6 +224,12 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
         ("VARIABLES", places::ENV_FILES.join(" ")),
         ("YAML", places::YAML_FILES.join(" ")),
         ("MANIFESTS", places::MANIFESTS.join(" ")),
+        ("STOPPED_MANIFEST", site::definitions::STOPPED_MANIFEST.to_owned()),
+        ("OTHER_JOBS", patterns(site::definitions::OTHER_JOBS)),
+        ("RANCHER", site::instance::RANCHER.to_owned()),
+        ("MOST_ENTRIES", site::copies::MAX_ENTRIES.to_string()),
+        ("MOST_FOLDERS", site::copies::MAX_FOLDERS.to_string()),
+        ("STAT_FORMAT", quoted(site::copies::STAT_FORMAT)),
         ("API_SERVERS", site::API_SERVER_ENV_FILES.join(" ")),
         ("API_SERVER_FLAGS", site::API_SERVER_FLAGS.join(" ")),
         ("PATRONI", site::patroni::PATRONI.join(" ")),
@@ -313,6 +322,9 @@ fn ceil_seconds(time: Duration) -> String {
 
 #[cfg(test)]
 mod tests;
+
+#[cfg(test)]
+mod instance_tests;
 
 #[cfg(test)]
 mod same;

@@ -7,16 +7,20 @@ mod host_owner;
 mod hosts;
 mod log_writers;
 mod logged_members;
+mod manifests;
 mod moments;
 mod newest;
+mod node_folders;
 mod observations;
 mod order;
 mod other_clusters;
 mod other_token;
 mod patroni;
+mod places;
 mod present;
 mod questions;
 mod requests;
+mod second_etcd;
 mod series;
 mod stored_members;
 mod stored_metrics;
@@ -32,8 +36,8 @@ use questions::Questions;
 use requests::Requests;
 
 use super::{
-    AlarmSeen, BareHash, ClientError, ClientWarning, Collection, Facts, HealthAnswer, KeyspaceHash,
-    Known, MemberList, MemberSetup, OptionSource, Port, TypedCommand,
+    AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Known,
+    MemberList, MemberSetup, OptionSource, Port, TypedCommand,
     host::{
         machine::Readings,
         platform::{BestHint, HintSource, has_etcd_log, is_client_message},
@@ -50,7 +54,7 @@ use super::{
     times::collection_rounds,
 };
 use crate::{
-    bundle::{Quote, Row, RowState, STDERR},
+    bundle::{Quote, STDERR},
     catalog::messages::Class,
     parse::{
         commands,
@@ -60,7 +64,6 @@ use crate::{
         http::Body,
         log::When,
         logbook::{Log, Writer, is_etcd},
-        manifest::ParsedManifest,
         metrics::{Exposition, Instance, Metric},
     },
     text::Untrusted,
@@ -109,6 +112,8 @@ pub struct FactsBuilder {
     peers: BTreeSet<(u64, Option<Untrusted>)>,
     /// Hosts where etcd is not running, with the evidence and its time.
     without_etcd: Vec<(Untrusted, Quote, Option<When>)>,
+    /// The place of the data on each host.
+    places: Vec<places::HostPlace>,
     api_server_files: Vec<super::api_server::Collected>,
     histories: series::Histories,
     readings: Readings,
@@ -186,6 +191,8 @@ impl FactsBuilder {
         }
         put_in_order(&mut texts);
         let mut all = Self::default();
+        second_etcd::set_aside(&mut texts, &mut all.facts);
+        all.enter_places(&mut texts);
         all.times.began = collection_rounds(&texts).iter().skip(1).map(|time| time.began).collect();
         all.facts.wrong_ports = wrong_ports(&texts);
         all.facts.wrong_urls = wrong_urls(&texts);
@@ -231,68 +238,6 @@ impl FactsBuilder {
         all.enter_published_flags();
         all.enter_hosts_without_etcd();
         all.close()
-    }
-
-    /// Records a bundle's manifest: the planned items and their outcomes.
-    fn enter_plan(&mut self, path: &str, planned: &ParsedManifest) {
-        self.enter_table(path, &planned.commands);
-        let manifest = &planned.manifest;
-        let top = path.rsplit_once('/').map_or(String::new(), |(folder, _)| format!("{folder}/"));
-        let of_host = manifest.rows.iter().filter(|row| row.kind == "host");
-        self.known.extend(of_host.map(|row| format!("{top}{}", row.path)));
-        let missing = manifest.rows.iter().filter(|row| row.is_missing()).filter_map(|row| {
-            let path = row.path.splitn(3, '/').nth(2).unwrap_or(&row.path);
-            Some((path.into(), row.state?, row.why.as_deref().map(Untrusted::from)))
-        });
-        let has_reason = |words: &str| {
-            manifest.rows.iter().any(|row| row.why.as_ref().is_some_and(|why| why.contains(words)))
-        };
-        self.facts.collections.push(Collection {
-            host: manifest.host.as_str().into(),
-            missing: missing.collect(),
-            finished: manifest.finished.is_some(),
-            ended_by: manifest.ended_by,
-            scope: super::Scope::of(manifest),
-            log_files: log_files(&manifest.rows),
-            has_no_journal: has_reason(NO_JOURNAL),
-            // Inside a container, `systemctl` reports this even if the host has systemd; a journal
-            // shows that it does.
-            has_no_systemd: has_reason(NO_SYSTEMD) && with_journal(&manifest.rows).next().is_none(),
-        });
-    }
-
-    fn enter_table(&mut self, path: &str, rows: &[commands::Row]) {
-        let top = path.rsplit_once('/').map_or("", |(folder, _)| folder);
-        for row in rows {
-            // A manifest names files in folders below its own.
-            let (below, name) = row.file.raw().rsplit_once('/').unwrap_or(("", row.file.raw()));
-            let folder = [top, below]
-                .into_iter()
-                .filter(|part| !part.is_empty())
-                .collect::<Vec<_>>()
-                .join("/");
-            self.facts.connection.take_command(
-                &row.command,
-                if row.exit_code == Some(0) { OptionSource::Answered } else { OptionSource::Tried },
-            );
-            // The shell exits with 126 or 127 if the program is not executable or not found.
-            if row.exit_code.is_some_and(|code| !matches!(code, 126 | 127)) {
-                self.facts.connection.take_program(&row.command);
-            }
-            // A failed command is no evidence of the platform.
-            if row.exit_code == Some(0) {
-                self.signs.take(HintSource::Command, row.command.raw(), &row.quote);
-            }
-            let started = row.started.clone();
-            if started.as_ref().is_some_and(|(at, _)| {
-                self.facts.collected.as_ref().is_none_or(|(old, _)| {
-                    old.order_within(at).is_some_and(std::cmp::Ordering::is_lt)
-                })
-            }) {
-                self.facts.collected = started;
-            }
-            self.table.insert((folder, name.to_owned()), row.clone());
-        }
     }
 
     fn enter(&mut self, path: &str, node: Option<&str>, extract: Extract) {
@@ -447,7 +392,7 @@ impl FactsBuilder {
         self.logs.push((member, writer, log));
     }
 
-    fn enter_passage(&mut self, passage: Passage, setting: &PassageContext) {
+    fn enter_passage(&mut self, mut passage: Passage, setting: &PassageContext) {
         self.questions.note(&passage, setting);
         if let (Some(quote), Some(command)) = (passage.command.clone(), passage.typed.clone()) {
             let host = setting.host.clone();
@@ -505,6 +450,7 @@ impl FactsBuilder {
             passage.services.api_servers.are_all_crashing().or(self.facts.are_api_servers_down);
         self.enter_services(passage.services.states, setting);
         self.enter_screens(passage.screens, setting);
+        passage.listing.taken = setting.started;
         if !passage.listing.is_empty() {
             self.facts.listings.push((setting.host.clone(), passage.listing));
         } else if passage.listing.folder_without_data().is_some() {
@@ -566,28 +512,4 @@ impl FactsBuilder {
         }
         self.samples.push((member, taken.or(setting.started), metrics));
     }
-}
-
-/// The message of `journalctl` on a host without a journal.
-const NO_JOURNAL: &str = "No journal files were found";
-
-/// The message of `systemctl` on a host with another init system.
-const NO_SYSTEMD: &str = "not been booted with systemd";
-
-/// The nodes whose journal had lines of etcd's unit, as paths in the bundle.
-fn with_journal(rows: &[Row]) -> impl Iterator<Item = &str> {
-    let kept = rows.iter().filter(|row| row.state == Some(RowState::Collected));
-    kept.filter_map(|row| row.path.split_once("/journal/etcd").map(|(node, _)| node))
-}
-
-/// Maps bundle paths to the host files read as etcd's log, for nodes without etcd lines in the
-/// journal.
-fn log_files(rows: &[Row]) -> BTreeMap<String, Untrusted> {
-    let is_alone = |row: &&Row| {
-        row.path
-            .split_once("/logs/etcd")
-            .is_some_and(|(of, _)| with_journal(rows).all(|node| node != of))
-    };
-    let files = rows.iter().filter(is_alone);
-    files.filter_map(|row| Some((row.path.clone(), row.reads.last()?.as_str().into()))).collect()
 }

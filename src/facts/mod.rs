@@ -372,8 +372,10 @@ pub struct Facts {
     pub not_understood: Vec<String>,
     /// The log records in a form that was not understood: their number and the first, by entry.
     pub unread_records: Vec<(u64, Quote)>,
-    /// Ignored logs from another cluster. Maps the path that identifies their node to the cited
-    /// path.
+    /// The hosts on which the only running etcd is another cluster's, each with its process.
+    pub neighbours: Vec<(Untrusted, Quote)>,
+    /// Ignored logs and other files from another cluster. Maps the path that identifies their node
+    /// to the cited path.
     pub foreign_logs: BTreeMap<String, String>,
     /// Entries that were read.
     pub entries: u64,
@@ -418,6 +420,12 @@ impl Facts {
             .iter()
             .position(|m| is(&m.host))
             .or_else(|| self.members.iter().position(|m| is(&m.name)))
+    }
+
+    /// Returns the member on a host, unless the host has several.
+    fn only_member_on(&self, host: &Untrusted) -> Option<MemberIndex> {
+        let is_here = |member: &&Member| member.host.as_ref() == Some(host);
+        self.member_on(host).filter(|_| self.members.iter().filter(is_here).count() < 2)
     }
 
     /// Yields the indexes of the cluster's members, or nothing if the membership is unknown.

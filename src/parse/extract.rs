@@ -12,7 +12,10 @@ use super::{
     },
     etcdctl::{Answer, Quoted},
     figures::FileFigures,
-    host::{df::Df, kernel::Kernel, listing::Listing, ping::Pings, services::Services},
+    host::{
+        df::Df, instance::InstanceFile, kernel::Kernel, listing::Listing, ping::Pings,
+        services::Services,
+    },
     http,
     log::When,
     logbook::Logbook,
@@ -95,6 +98,8 @@ pub struct Extract {
     pub patroni: PatroniLogs,
     /// The content of a collected file about a Kubernetes API server.
     pub api_server: Option<Box<ApiServerFile>>,
+    /// The content of a collected file about the chosen etcd and its data.
+    pub instance: Option<Box<InstanceFile>>,
     /// The writes in a collected log, by resource of Kubernetes.
     pub logged_writes: LoggedWrites,
     /// The ranges of lines that hold only measurements and no messages, in ascending order.

@@ -47,6 +47,7 @@ pub fn kinds(extract: &Extract) -> Vec<&'static str> {
             "listing of the data directory",
             has(&|p| !p.listing.is_empty() || p.listing.folder_without_data().is_some()),
         ),
+        ("place of the data", extract.instance.is_some()),
         ("states of services", has(&|p| !p.services.states.is_empty())),
         ("Kubernetes's status", screen(|s| matches!(s, ToolOutput::Cluster(_)))),
         ("Talos's member", screen(|s| matches!(s, ToolOutput::TalosMember(_)))),

@@ -14,6 +14,7 @@ mod jobs;
 mod kubectl;
 mod limits;
 mod members;
+mod place;
 #[path = "../support/program.rs"]
 mod program;
 mod prometheus;

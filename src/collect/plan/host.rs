@@ -1,7 +1,5 @@
 //! Resolves the variables and actions of the plan table for the local host.
 
-use std::path::Path;
-
 use super::{
     Options, Site, Step, StepAction, connection::Connection, file_name, placeholders::Port, run,
     table::PlanValues,
@@ -11,7 +9,7 @@ use crate::collect::{
     job_runs::{CRON_TAGS, UNIT_MESSAGE_IDS},
     now,
     other_members::{host_of, is_loopback, port_of},
-    site::ApiServer,
+    site::{ApiServer, Data, copies::STAT_FORMAT},
 };
 
 /// The units of etcd clients. Their log lines about etcd show the impact on them.
@@ -20,6 +18,10 @@ pub(in crate::collect) const CLIENTS: &[&str] = &["kube-proxy"];
 /// The reason recorded for rows that need the data directory when none was found.
 pub(in crate::collect) const NO_DATA_DIR: &str =
     "no data directory was found: name it with --data-dir";
+
+/// The reason recorded for those rows when the host has no path to the data directory.
+pub(in crate::collect) const IN_STOPPED_CONTAINER: &str =
+    "the data directory is in no folder of the host, and its container is not running";
 
 /// The reason recorded for rows that need an etcd process when none was found.
 pub(in crate::collect) const NO_PROCESS: &str = "no etcd process was found on this host";
@@ -39,7 +41,11 @@ pub(super) struct Host<'a> {
     pub connection: Connection,
     /// Whether etcd of other clusters runs here.
     pub has_other_clusters: bool,
-    pub data_dir: Option<String>,
+    pub data: Data,
+    /// The source and the lines of the description of the chosen etcd.
+    pub instance: Option<(String, Vec<String>)>,
+    /// The member's folder and others like it, with their main files.
+    pub data_files: Vec<String>,
     /// Files into which etcd writes its log.
     pub own_logs: Vec<String>,
     pub api_server: Option<ApiServer>,
@@ -48,17 +54,13 @@ pub(super) struct Host<'a> {
 impl Host<'_> {
     /// Returns the folders of the member whose data directory is `data_dir`.
     fn member_folders(&self, data_dir: &str) -> MemberFolders {
-        let configured = |name: &str| self.site.lasting_path(name);
-        let is_it = |path: String| Path::new(&path) == Path::new(data_dir);
         // A directory that the operator names may be a copy, or belong to a second member.
-        let is_configured = self.options.data_dir.is_none()
-            || configured("data-dir").is_some_and(is_it)
-            || self.site.setting("data-dir").is_some_and(|found| is_it(found.value));
-        let of_setting = |name: &str| configured(name).filter(|_| is_configured);
+        let is_configured = self.data.is_configured;
         let processes = self.site.processes.first().filter(|_| is_configured);
+        let wal = self.site.lasting_path("wal-dir").filter(|_| is_configured);
         MemberFolders {
-            data: of_setting("data-dir").unwrap_or_else(|| data_dir.to_owned()),
-            wal: self.options.wal_dir.clone().or_else(|| of_setting("wal-dir")),
+            data: data_dir.to_owned(),
+            wal: self.options.wal_dir.clone().or(wal),
             pids: processes.map(|process| process.pid).into_iter().collect(),
         }
     }
@@ -192,8 +194,18 @@ impl PlanValues for Host<'_> {
                     .map(|pid| pid.to_string()),
             ),
             "no_login" => only_if(!options.has_login, &["yes"]),
-            "data_dir" => list(self.data_dir.clone()),
-            "no_data_dir" => only_if(self.data_dir.is_none(), &[NO_DATA_DIR]),
+            "data_dir" => list(self.data.folder.as_ref().map(|found| found.value.clone())),
+            "no_data_dir" => {
+                only_if(self.data.place.is_none() && self.data.folder.is_none(), &[NO_DATA_DIR])
+            }
+            "hidden_data_dir" => only_if(
+                self.data.place.is_some() && self.data.folder.is_none(),
+                &[IN_STOPPED_CONTAINER],
+            ),
+            "instance" => list(self.instance.as_ref().map(|(from, _)| from.clone())),
+            "instance_lines" => self.instance.iter().flat_map(|(_, lines)| lines.clone()).collect(),
+            "data_files" => self.data_files.clone(),
+            "stat_format" => vec![STAT_FORMAT.to_owned()],
             "processes" => match site
                 .processes
                 .iter()

@@ -17,12 +17,14 @@ use super::{
     other_members::OtherMembers,
     prometheus::Prometheus,
     record::Keep,
-    site::{Found, Site},
+    site::{Data, Found, Site},
     window::Window,
 };
 use connection::Connection;
 use host::Host;
-pub(in crate::collect) use host::{CLIENTS, CLOSED_HTTP, NO_DATA_DIR, NO_OWN_PROCESS, NO_PROCESS};
+pub(in crate::collect) use host::{
+    CLIENTS, CLOSED_HTTP, IN_STOPPED_CONTAINER, NO_DATA_DIR, NO_OWN_PROCESS, NO_PROCESS,
+};
 
 /// The caller's options for a plan.
 #[derive(Clone, Debug, Default)]
@@ -189,8 +191,7 @@ pub struct Plan {
 impl Plan {
     /// Whether the selected etcd has a process on this host.
     pub fn has_local_etcd(site: &Site, options: &Options) -> bool {
-        let (site, _) = site.serving(options.endpoints.as_ref().map(|found| found.value.as_str()));
-        !site.processes.is_empty()
+        !site.asked_for(options).0.processes.is_empty()
     }
 
     /// Returns an empty plan, for a host that only collects from other nodes.
@@ -211,7 +212,9 @@ impl Plan {
             options,
             connection: Connection::new(site, options, &mut Vec::new()),
             has_other_clusters: false,
-            data_dir: None,
+            data: Data::default(),
+            instance: None,
+            data_files: Vec::new(),
             own_logs: Vec::new(),
             api_server: None,
         };
@@ -220,8 +223,7 @@ impl Plan {
 
     /// Builds the plan for a host.
     pub fn new(site: &Site, options: &Options) -> Self {
-        let (site, others) =
-            site.serving(options.endpoints.as_ref().map(|found| found.value.as_str()));
+        let (site, others) = site.asked_for(options);
         let site = &site;
         let mut found = vec![format!("host: {}", site.host)];
         let processes: Vec<String> =
@@ -233,6 +235,10 @@ impl Plan {
             }
             pids => format!("etcd: process {}", pids.join(", ")),
         });
+        found.extend(site.defined_by().map(|name| format!("defined by: {name}")));
+        let other_names = site.others_defined_by().into_iter();
+        found
+            .extend(other_names.map(|name| format!("{name} is left out: it defines another etcd")));
         found.extend(others.iter().map(|pid| {
             format!("process {pid} is left out: it serves other URLs, belongs to another cluster, or has its own network namespace")
         }));
@@ -243,14 +249,11 @@ impl Plan {
         let reach = Connection::new(site, options, &mut found);
         let members = OtherMembers::new(site, &reach.endpoints, reach.is_guessed)
             .with_ports(reach.shared.clone());
-        let data_dir = options.data_dir.clone().map(|value| Found { value, from: "flag".into() });
-        let data_dir = data_dir.or_else(|| site.data_dir(others.is_empty()));
-        found.extend(
-            data_dir.as_ref().map(|it| format!("data directory: {} ({})", it.value, it.from)),
-        );
-        let data_dir = data_dir.map(|found| found.value);
+        let data = site.data(options.data_dir.as_deref(), others.is_empty());
+        let data_dir = data.folder.as_ref();
+        found.extend(data_dir.map(|it| format!("data directory: {} ({})", it.value, it.from)));
         let own_logs = match options.log_files.as_slice() {
-            [] => site.own_logs(data_dir.as_deref()),
+            [] => site.own_logs(data_dir.map(|found| found.value.as_str())),
             given => given.to_vec(),
         };
         if !own_logs.is_empty() {
@@ -261,7 +264,9 @@ impl Plan {
             options,
             connection: reach,
             has_other_clusters: !others.is_empty(),
-            data_dir,
+            instance: Some(site.instance_lines(data.place.as_ref())),
+            data_files: data.place.as_ref().map(|it| site.data_files(it)).unwrap_or_default(),
+            data,
             own_logs,
             api_server: site.api_server(),
         };

@@ -50,14 +50,6 @@ of_manifest() {
   sed -n -e "s/^ *- [\"']*\\(--[^= ]*=.*\\)\$/\\1/p" | sed -e "s/[\"' ]*\$//" | of_flags
 }
 
-# Parses the command line and environment of a unit. Skips flags whose value refers to a variable, since that is defined elsewhere.
-of_unit() {
-  awk '{ sub(/\r$/, ""); if (sub(/\\$/, " ")) { held = held $0; next } print held $0; held = "" }' <"$1" >"$help/unit"
-  sed -n 's/^ *ExecStart=[^ ]* *//p' "$help/unit" | tr -s ' ' '\n' | of_flags | grep -v "$tab"'.*[$]'
-  sed -n 's/^ *Environment=//p' "$help/unit" | awk "$of_text"'{ whole = plain($0); if (whole != bare($0)) { print whole; next }
-    n = split($0, words, " "); for (i = 1; i <= n; i++) print plain(words[i]) }' | of_variables ETCD_
-}
-
 # Appends the source to each line as the third field.
 from() { awk -v from="$1" '{ print $0 "\t" from }'; }
 
@@ -92,38 +84,21 @@ folder_of_program() {
   its_program=$(readlink "$at/exe" 2>/dev/null) && printf '%s\n' "$root${its_program%/*}"
 }
 
-# Finds etcd's processes in PID order or, if there are none, processes that embed etcd.
+# Finds etcd's processes in PID order or, if there are none, processes that embed etcd. Writes the settings of each to $help/process.PID.
 find_processes() {
   of_name() { grep -lx -e "$1" "$root"/proc/[0-9]*/comm 2>/dev/null | sed -e 's#/comm$##' -e 's#.*/##' | sort -n; }
-  embedded='' pids=$(for pid in $(of_name etcd); do at=$root/proc/$pid && is_member && echo "$pid"; done)
+  embedded='' reachable='' pids=$(for pid in $(of_name etcd); do at=$root/proc/$pid && is_member && echo "$pid"; done)
   if [ -z "$pids" ]; then
     embedded=$(of_name k3s-server)
     embedded=${embedded:-$(of_name k3s)}
     pids=$embedded
   fi
-  kept_pids='' unit='' container='' engine='' inside='' cpu_file='' first_token='' strangers=''
-  : >"$help/server"
   for pid in $pids; do
     at=$root/proc/$pid
     its_folder=$(folder_of_program) && folders=$folders:$its_folder
-    if [ -n "$embedded" ]; then : >"$help/process"; else settings_of_process >"$help/process"; fi
-    token=$(sed -n "s/^initial-cluster$tab//p" "$help/process" | head -n 1)
-    if is_apart; then
-      strangers="$strangers $pid"
-      continue
-    elif [ -n "$given_endpoints" ]; then
-      serves || { strangers="$strangers $pid" && continue; }
-    elif [ -z "$kept_pids" ]; then
-      first_token=$token
-    elif [ -z "$first_token" ] || [ "$token" != "$first_token" ]; then
-      strangers="$strangers $pid"
-      continue
-    fi
-    kept_pids=${kept_pids:+$kept_pids,}$pid
-    from "process $pid" <"$help/process" >>"$help/server"
-    look_at_group
+    if [ -z "$embedded" ]; then settings_of_process; fi >"$help/process.$pid"
+    is_apart || reachable="$reachable $pid"
   done
-  first_pid=${kept_pids%%,*}
 }
 
 # Whether a process runs in a separate network namespace outside any known container. Its addresses would reach other machines, or none.
@@ -163,7 +138,7 @@ settings_of_process() {
 # Whether a process serves one of the given URLs: exactly, or by port if it listens on all addresses or either side is a host name.
 serves() {
   [ -z "$embedded" ] || return 0
-  own=$(sed -n -e "s/^listen-client-urls$tab//p" -e "s/^advertise-client-urls$tab//p" "$help/process")
+  own=$(sed -n -e "s/^listen-client-urls$tab//p" -e "s/^advertise-client-urls$tab//p" "$help/process.$pid")
   { printf '%s\n' "${own:-http://localhost:2379}" | tr ',' '\n' | sed 's/^/own /' && printf '%s\n' "$given_endpoints" | tr ',' '\n'; } |
     sed -e 's#[a-z]*://##' -e 's#/.*##' -e 's#\(own \)*.*@#\1#' | tr -d ' []' | awk '
       function host(s) { sub(/:[0-9]*$/, "", s); return s }
@@ -175,19 +150,22 @@ serves() {
       END { exit !ok }'
 }
 
+unit_of() { sed -n 's#.*/\([^/]*\.service\)$#\1#p' "$root/proc/$1/cgroup" 2>/dev/null | head -n 1; }
+is_in_container() { [ -n "$({ container_in <"$root/proc/$1/cgroup"; } 2>/dev/null)" ]; }
+
+# Whether a process has a root folder of its own.
+is_inside() { is_in_container "$1" || case $(readlink "$root/proc/$1/root" 2>/dev/null) in '' | /) return 1 ;; esac }
+
 # Finds the unit, the container and the cpu.stat file, which counts CPU throttling, from the control group.
 look_at_group() {
   group=$at/cgroup
-  if [ -z "$unit" ]; then unit=$(sed -n 's#.*/\([^/]*\.service\)$#\1#p' "$group" 2>/dev/null | head -n 1); fi
+  if [ -z "$unit" ]; then unit=$(unit_of "$pid"); fi
   if [ -z "$unit" ] && [ -n "$embedded" ]; then unit=k3s.service; fi
   if [ -z "$container" ]; then
     found=$({ container_in <"$group"; } 2>/dev/null)
     container=${found#* } engine=${found% *}
   fi
-  if [ -z "$inside" ]; then
-    elsewhere=$(readlink "$at/root" 2>/dev/null)
-    if [ -n "$container" ] || { [ -n "$elsewhere" ] && [ "$elsewhere" != / ]; }; then inside=$at/root; fi
-  fi
+  if [ -z "$inside" ] && is_inside "$pid"; then inside=$at/root; fi
   if [ -z "$cpu_file" ]; then
     # Prefer the CPU hierarchy of cgroup v1 to the unified one. A path outside this namespace's root cannot be resolved.
     of_cpu=$(sed -n -e 's#^[0-9]*:\([a-z_=]*,\)*cpu\(,[a-z_=]*\)*:/*#cpu/#p' "$group" 2>/dev/null | head -n 1)
@@ -197,31 +175,17 @@ look_at_group() {
   fi
 }
 
-# Lists etcd's unit files. Drop-ins come first, because they take precedence.
-unit_files() {
-  for folder in @UNIT_FOLDERS@; do
-    for path in "$root$folder"/etcd*.service.d/*.conf "$root$folder"/etcd*.service; do
-      case ${path#"$root$folder/"} in *backup* | *defrag* | *exporter*) continue ;; esac
-      if [ -s "$path" ]; then printf '%s\n' "${path#"$root"}"; fi
-    done
-  done
-}
-
 # Reads etcd's settings and the client settings from files.
 read_files() {
-  unit_files >"$help/units"
-  if [ -z "$kept_pids" ] || [ -n "$embedded" ]; then
-    while read -r path; do
-      of_unit "$root$path" | from "$path"
-      sed -n -e 's/^ *EnvironmentFile=-*//p' "$help/unit" | tr -d "\"'" >"$help/named"
-      while read -r named; do [ -f "$root$named" ] && of_variables ETCD_ <"$root$named" | from "$named"; done <"$help/named"
-    done <"$help/units"
-    for path in @VARIABLES@; do [ -f "$root$path" ] && of_variables ETCD_ <"$root$path" | from "$path"; done
-    for path in @YAML@; do [ -f "$root$path" ] && of_yaml <"$root$path" | from "$path"; done
-    for folder in @MANIFESTS@; do
-      for path in "$root$folder"/etcd*.y*ml; do [ -f "$path" ] && of_manifest <"$path" | from "${path#"$root"}"; done
-    done
-  fi >>"$help/server" 2>/dev/null
+  if [ -n "$kept_pids" ] && [ -z "$embedded" ]; then
+    :
+  elif [ -n "$own_definition" ]; then
+    cat "$help/definition.$own_definition"
+  elif [ -n "$kept_pids" ] && has_embedded_etcd; then
+    grep "$tab@RANCHER@[^$tab]*\$" "$help/usual"
+  else
+    cat "$help/usual"
+  fi >>"$help/server"
   {
     for path in @VARIABLES@; do [ -f "$root$path" ] && of_variables ETCDCTL_ <"$root$path" | from "$path"; done
     while read -r ca cert key; do
@@ -232,7 +196,7 @@ read_files() {
 	@CLIENT_FILES@
 	END
     while read -r path; do of_patroni <"$root$path" | from "$path"; done <"$help/patroni"
-  } >"$help/client" 2>/dev/null
+  } 2>/dev/null | grep -v "^${is_secondary:+endpoints}$tab" >"$help/client"
 }
 
 note() { printf '%s\n' "$*" >>"$help/found"; }
@@ -402,15 +366,9 @@ find_ctl() {
 # Finds the units whose journal is etcd's log, its supervisors, the data directory and the log files.
 find_logs() {
   own_units=$unit
-  if [ -z "$own_units" ]; then
-    own_units=$(sed -n 's#.*/\([^/]*\.service\)$#\1#p' "$help/units" | sort -u)
-    case "
-$own_units
-" in *'
-etcd.service
-'*) own_units=etcd.service ;; *) own_units=$(printf '%s\n' "$own_units" | head -n 1) ;; esac
-    if [ -z "$own_units" ] && [ -z "$container" ]; then own_units=etcd; fi
-  fi
+  if [ -z "$own_units" ]; then case $defined_by in /*) ;; *) own_units=$defined_by ;; esac fi
+  # A unit of the usual name that was not chosen is another etcd's.
+  if [ -z "$own_units$container" ] && [ -z "$(definition_named etcd.service)" ]; then own_units=etcd; fi
   log_units=${given_units:-$own_units}
   others=''
   while read -r folder name; do
@@ -422,35 +380,10 @@ etcd.service
   for name in $log_units; do others=$(printf '%s \n' "$others" | sed "s/ $(unit_name "$name") / /"); done
   # shellcheck disable=SC2086 # a name a line
   others=$(printf '%s\n' $others @CLIENTS@)
-  data_dir=$given_data_dir
-  if [ -n "$data_dir" ]; then
-    note "data directory: $data_dir (flag)"
-  elif setting data-dir; then
-    reached
-    data_dir=$value
-    note "data directory: $data_dir ($from)"
-  else
-    usual_dir /member
-    if [ -z "$data_dir$kept_pids$strangers" ]; then
-      briefly "$help/left" left_data
-      data_dir=$(head -n 1 "$help/left")
-      if [ -n "$data_dir" ]; then note "data directory: $data_dir (recognized by its contents: no process, unit or file names it)"; fi
-    fi
-    if [ -z "$data_dir" ]; then usual_dir ''; fi
-  fi
+  find_data
   own_files=$given_logs
   if [ -z "$own_files" ]; then own_files=$(own_logs); fi
   if [ -n "$own_files" ]; then note "log: $(printf '%s\n' "$own_files" | sed '$!s/$/,/' | tr '\n' ' ' | sed 's/ $//')"; fi
-}
-
-usual_dir() {
-  for folder in @DATA_DIRS@; do
-    if [ -d "$root$folder$1" ]; then
-      data_dir=$folder
-      note "data directory: $data_dir (the usual place)"
-      break
-    fi
-  done
 }
 
 # Prints the data directories of an etcd that was started by hand, most recently written first. Searches two levels below each local mount
@@ -495,10 +428,13 @@ by_age() {
       print folder "\t" age "\t" part "\t" $0 }' | sort -t "$tab" -k 1,1 -k 2,2n -k 3,3 | cut -f 4 | tail -n @MOST_FILES@
 }
 
+# Prints the logs of containers, except those of another etcd's pod. The kubelet appends the node to a pod's name, so the longest name decides.
 container_logs() {
   for path in "$root@PODS@"/*_"$1"_*/"$1"/*.log* "$root@PODS@"/*_"$1"-*_*/"$1"/*.log*; do
     case $path in *.tmp) ;; *) if [ -e "$path" ]; then printf '%s\n' "${path#"$root"}"; fi ;; esac
-  done | by_age
+  done | by_age | awk -F _ -v own="$own_pod" -v others="$other_pods" '
+    function fit(name) { return name != "" && index($2, name "-") == 1 ? length(name) : 0 }
+    { n = split(others, other, " "); for (i = 1; i <= n; i++) if (fit(other[i]) > fit(own)) next; print }'
 }
 
 system_logs() {
@@ -524,7 +460,7 @@ told_logs() {
       for number in 2 1; do readlink "$root/proc/$first_pid/fd/$number" 2>/dev/null | grep -v '[[:space:]]'; done
     fi
     printf '%s\n' "$value" | tr ',' '\n' | tr -d ' '
-    printf '%s\n' @OWN@
+    if [ -z "$is_secondary" ]; then printf '%s\n' @OWN@; fi
   } | grep '^/' | grep -v '^/dev/' | awk '!seen[$0]++' | while read -r path; do
     if [ -e "$root$path" ]; then printf '%s\n' "$path"; fi
   done

@@ -104,7 +104,10 @@ name_values() {
   if [ -n "$first_pid" ] && [ -z "$own_files$embedded$unit$container" ] && at=$root/proc/$first_pid/fd/2 && [ -L "$at" ] && ! readlink "$at" >/dev/null; then
     unseen_pid=$first_pid
   fi
-  if [ -z "$data_dir" ]; then no_data_dir=@NO_DATA_DIR@; fi
+  hidden_data_dir='' stat_format=@STAT_FORMAT@ instance=/proc/${first_pid:-self}/mountinfo instance_lines=$(instance_lines)
+  if [ -z "$named$data_dir" ]; then no_data_dir=@NO_DATA_DIR@; elif [ -z "$data_dir" ]; then hidden_data_dir=@IN_STOPPED_CONTAINER@; fi
+  briefly "$help/copies" data_files
+  data_files=$(cat "$help/copies")
   if [ -n "$embedded" ]; then own_pid=''; fi
   if [ -z "$own_pid" ]; then no_process=@NO_PROCESS@; fi
   if [ -n "$kept_pids" ]; then
@@ -434,7 +437,11 @@ main() {
 @LANDMARKS@
 END
   find_processes
+  find_definitions
+  choose_instance
   if [ -n "$kept_pids" ]; then note "etcd: ${embedded:+within }process $(printf '%s' "$kept_pids" | sed 's/,/, /g')"; else note 'etcd: no process found'; fi
+  if [ -n "$defined_by" ]; then note "defined by: $defined_by"; fi
+  for number in $other_definitions; do note "$(field "$number" 1) is left out: it defines another etcd"; done
   for pid in $strangers; do note "process $pid is left out: it serves other URLs, belongs to another cluster, or has its own network namespace"; done
   if [ -n "$container" ]; then note "container: $container ($engine)"; fi
   find_patroni

@@ -586,7 +586,10 @@ planned() {
 dry_row() {
   planned "$@" | sed 's/^ *//'
   printf ',"when":"%s","seconds":%s,"keep":"%s:%s","how":"%s"' "$when" "$within" "$keep" "$cap" "$how"
-  case $does in missed | skipped) printf ',"why":"%s"' "$1" ;; esac
+  case $does in
+    missed | skipped) printf ',"why":"%s"' "$1" ;;
+    excerpt) shift && printf ',"lines":[%s]' "$(printf '%s\n' "$@" | json)" ;;
+  esac
   echo '}'
 }
 

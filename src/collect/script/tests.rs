@@ -14,7 +14,7 @@ use crate::collect::{
     },
 };
 
-fn options() -> Options {
+pub(super) fn options() -> Options {
     let window = Window::between(Some("@1535362561".into()), None, jiff::Timestamp::UNIX_EPOCH);
     Options {
         window,
@@ -86,16 +86,31 @@ fn planned(step: &Step, node: &str) -> Value {
     if let StepAction::Nothing { why, .. } = &step.action {
         row["why"] = why.as_ref().into();
     }
+    if let StepAction::Excerpt { lines, .. } = &step.action {
+        row["lines"] = lines.clone().into();
+    }
     row
+}
+
+/// Returns the plan of the program, after checking that the script has the same.
+#[track_caller]
+pub(super) fn same_plan(tools: &[&str], files: &[(&str, &str)], options: &Options) -> Plan {
+    let root = host(tools, files);
+    let site = Site::inspect_root(root.path(), None);
+    let plan = Plan::new(&site, options);
+    assert_same_as_script(&plan, &site, root.path(), options);
+    plan
 }
 
 #[track_caller]
 fn assert_same(tools: &[&str], files: &[(&str, &str)], options: &Options) {
-    let root = host(tools, files);
-    let site = Site::inspect_root(root.path(), None);
-    let plan = Plan::new(&site, options);
+    same_plan(tools, files, options);
+}
+
+#[track_caller]
+fn assert_same_as_script(plan: &Plan, site: &Site, root: &Path, options: &Options) {
     let node = crate::collect::plan::file_name(&site.host);
-    let (found, rows) = by_script(root.path(), options);
+    let (found, rows) = by_script(root, options);
     let lines = |found: &[String]| found.join("\n").to_lowercase();
     assert_eq!(lines(&found), lines(&plan.found), "what was found");
     for (step, row) in plan.steps.iter().zip(&rows) {
@@ -112,7 +127,7 @@ fn assert_same(tools: &[&str], files: &[(&str, &str)], options: &Options) {
     );
 }
 
-const TOOLS: &[&str] =
+pub(super) const TOOLS: &[&str] =
     &["curl", "etcdctl", "journalctl", "openssl", "ss", "ps", "df", "ls", "systemctl"];
 
 #[test]

@@ -16,11 +16,20 @@ const MAX_FILE_BYTES: u64 = 256 * 1024;
 /// Returns the text of a readable file. Reads only regular files, which include those in `/proc`,
 /// because a pipe might never end.
 pub(super) fn text(path: &Path) -> Option<String> {
+    text_up_to(path, MAX_FILE_BYTES)
+}
+
+/// Returns the text of a table of mounts, which has several long lines for each container.
+pub(super) fn long_text(path: &Path) -> Option<String> {
+    text_up_to(path, 16 * MAX_FILE_BYTES)
+}
+
+fn text_up_to(path: &Path, max_bytes: u64) -> Option<String> {
     if !fs::metadata(path).ok()?.is_file() {
         return None;
     }
     let mut bytes = Vec::new();
-    File::open(path).ok()?.take(MAX_FILE_BYTES).read_to_end(&mut bytes).ok()?;
+    File::open(path).ok()?.take(max_bytes).read_to_end(&mut bytes).ok()?;
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }
 

@@ -48,6 +48,14 @@ pub(super) fn container_logs(root: &Path, name: &str) -> Vec<String> {
     newest(found)
 }
 
+/// Whether a container's log belongs to one of the static pods `others` rather than to `own`. The
+/// kubelet appends the node to a pod's name, so `etcd-events-db-1` fits `etcd` too.
+pub(super) fn is_of_other_pod(path: &str, own: Option<&str>, others: &[&str]) -> bool {
+    let pod = path.split('_').nth(1).unwrap_or_default();
+    let fit = |name: &str| pod.starts_with(&format!("{name}-")).then_some(name.len());
+    others.iter().filter_map(|name| fit(name)).max() > own.and_then(fit)
+}
+
 /// Returns the syslog files, oldest first: `messages-20261115.gz`, `syslog.2.gz`, `syslog.1`,
 /// `syslog`.
 pub(super) fn system_logs(root: &Path) -> Vec<String> {
@@ -73,6 +81,7 @@ pub(super) fn etcd_logs(
     root: &Path,
     output_files: &[String],
     outputs: Option<&str>,
+    usual: &[&str],
 ) -> Vec<String> {
     let named = outputs
         .unwrap_or_default()
@@ -80,7 +89,7 @@ pub(super) fn etcd_logs(
         .map(str::trim)
         .filter(|name| name.starts_with('/'))
         .map(str::to_owned);
-    let default_logs = USUAL_ETCD_LOGS.iter().map(|path| (*path).to_owned());
+    let default_logs = usual.iter().map(|path| (*path).to_owned());
     let mut seen = std::collections::BTreeSet::new();
     let all = output_files.iter().cloned().chain(named).chain(default_logs);
     let is_file =
@@ -181,7 +190,7 @@ mod tests {
         let printed_to =
             ["/dev/null".to_owned(), "/data/log/etcd.log".to_owned(), "/gone.log".to_owned()];
         assert_eq!(
-            etcd_logs(root.path(), &printed_to, Some("stderr,/data/log/etcd.log,/dev/stderr")),
+            etcd_logs(root.path(), &printed_to, Some("stderr,/data/log/etcd.log,/dev/stderr"), &[]),
             ["/data/log/etcd.log"]
         );
     }

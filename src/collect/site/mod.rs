@@ -4,12 +4,17 @@
 mod api_server;
 mod by_hand;
 mod container;
+pub(super) mod copies;
+pub(super) mod definitions;
 mod files;
 pub(super) mod history;
+pub(super) mod instance;
 pub(super) mod logs;
 #[cfg(test)]
 pub(in crate::collect) mod made_up;
+mod mounts;
 pub(super) mod patroni;
+mod place;
 pub(super) mod places;
 mod process;
 mod purpose;
@@ -25,7 +30,9 @@ use std::{
 pub(in crate::collect) use api_server::{API_SERVER_ENV_FILES, API_SERVER_FLAGS, ApiServer};
 pub(in crate::collect) use by_hand::{ETCD_LOG_MARKERS, LOCAL_FILE_SYSTEMS, SEARCH_ROOTS};
 pub use container::{Container, Engine};
-use places::Source;
+use definitions::Definition;
+pub(in crate::collect) use place::{Data, Place};
+use places::{Source, first_setting};
 pub(in crate::collect) use process::{
     CLIENT_SETTING_MARKER, CLIENT_SETTINGS, NON_MEMBER_SUBCOMMANDS, PATH_SETTINGS, may_be_etcd,
 };
@@ -77,7 +84,7 @@ pub struct Found {
 pub struct Site {
     /// The host name.
     pub host: String,
-    /// etcd's processes, sorted by PID.
+    /// etcd's processes, sorted by PID. Once an etcd is chosen, its process comes first.
     pub processes: Vec<Process>,
     /// The folders that are searched for programs.
     pub folders: Vec<PathBuf>,
@@ -87,6 +94,12 @@ pub struct Site {
     searched: usize,
     /// The file system root: `/`, except in tests.
     root: PathBuf,
+    /// The units and manifests that define an etcd, the main one first.
+    definitions: Vec<Definition>,
+    /// The one of them that defines the chosen etcd.
+    definition: Option<Definition>,
+    /// The processes that were not chosen.
+    left_out: Vec<Process>,
     server: Vec<Source>,
     client: Vec<Source>,
 }
@@ -116,36 +129,21 @@ impl Site {
         let patroni = patroni::find(root);
         let mut client = places::client_sources(root);
         client.extend(patroni.iter().flat_map(|patroni| patroni.sources.clone()));
-        Self {
-            host: host_name(),
+        let host = host_name();
+        let mut site = Self {
+            definitions: definitions::all(root, &host, &[]),
+            host,
             patroni,
             processes,
             folders,
             searched,
             root: root.to_owned(),
-            server: places::server_sources(root),
             client,
-        }
-    }
-
-    /// Returns the site with only the etcd processes that serve `endpoints`, and the PIDs of the
-    /// others. Without endpoints, keeps the first process and those in its cluster. Some hosts run
-    /// two clusters: for Kubernetes objects and for events, or one for a network plugin.
-    pub fn serving(&self, endpoints: Option<&str>) -> (Self, Vec<u32>) {
-        let initial_cluster = |process: &Process| process.settings.get("initial-cluster").cloned();
-        let first = self.processes.iter().find(|process| !process.is_network_isolated);
-        let (kept, left): (Vec<&Process>, Vec<&Process>) =
-            self.processes.iter().partition(|process| match endpoints {
-                _ if process.is_network_isolated => false,
-                Some(urls) => process.is_embedded || process.serves(urls),
-                None => first.is_some_and(|first| {
-                    first.pid == process.pid
-                        || initial_cluster(first).is_some()
-                            && initial_cluster(first) == initial_cluster(process)
-                }),
-            });
-        let left = left.into_iter().map(|process| process.pid).collect();
-        (Self { processes: kept.into_iter().cloned().collect(), ..self.clone() }, left)
+            ..Self::default()
+        };
+        let is_embedded = site.processes.iter().any(|process| process.is_embedded);
+        site.take_settings_of(site.definitions.first().filter(|_| !is_embedded).cloned());
+        site
     }
 
     /// Returns the site with the present process of the member that ran here, or with all present
@@ -195,32 +193,6 @@ impl Site {
         first_setting(&self.client, name)
     }
 
-    /// Returns the data directory: the configured one, else the first usual location that contains
-    /// a member, else one found by searching the disks. The search runs only if no other etcd runs
-    /// here, since the result might belong to that one.
-    pub fn data_dir(&self, is_alone: bool) -> Option<Found> {
-        if let Some(found) = self.setting("data-dir") {
-            return Some(self.host_path(found));
-        }
-        let default_dir_with = |below: &str| {
-            DATA_DIRS
-                .iter()
-                .find(|dir| files::under_root(&self.root, &format!("{dir}{below}")).is_dir())
-        };
-        let found =
-            |value: &str, from: &str| Found { value: value.to_owned(), from: from.to_owned() };
-        if let Some(dir) = default_dir_with("/member") {
-            return Some(found(dir, "the usual place"));
-        }
-        let left = (is_alone && self.processes.is_empty())
-            .then(|| by_hand::data_dir(&self.root))
-            .flatten();
-        let left = left.map(|dir| {
-            found(&dir, "recognized by its contents: no process, unit or file names it")
-        });
-        left.or_else(|| default_dir_with("").map(|dir| found(dir, "the usual place")))
-    }
-
     /// Translates one of etcd's paths to a path on the host, which can differ if etcd runs in a
     /// container.
     pub fn host_path(&self, found: Found) -> Found {
@@ -240,19 +212,6 @@ impl Site {
         }
     }
 
-    /// Returns the host's path for a setting of etcd, valid also after its container has ended.
-    pub fn lasting_path(&self, name: &str) -> Option<String> {
-        let found = self.setting(name)?;
-        let is_pod = self.container().is_some() || self.processes.is_empty();
-        let is_manifest = |path: &&String| places::MANIFESTS.iter().any(|it| path.starts_with(it));
-        let alike = self.server.iter().filter(|(_, all)| all.get(name) == Some(&found.value));
-        let manifests = alike.map(|(path, _)| path).filter(is_manifest);
-        let mounted = manifests.filter(|_| is_pod).find_map(|path| {
-            volumes::host_path(&files::text(&files::under_root(&self.root, path))?, &found.value)
-        });
-        Some(mounted.unwrap_or_else(|| self.host_path(found).value))
-    }
-
     /// Whether a file can be opened.
     pub fn can_read(&self, path: &str) -> bool {
         files::can_read(&files::under_root(&self.root, path))
@@ -262,9 +221,12 @@ impl Site {
     /// its own.
     pub fn units(&self) -> Vec<String> {
         let of_process = self.processes.iter().find_map(|process| process.unit.clone());
-        match of_process.or_else(|| places::unit(&self.root)) {
+        let defined = self.definition.as_ref().filter(|it| it.pod.is_none());
+        // A unit of the usual name that was not chosen is another etcd's.
+        let is_taken = self.definitions.iter().any(|it| it.name == "etcd.service");
+        match of_process.or_else(|| defined.map(|it| it.name.clone())) {
             Some(unit) => vec![unit],
-            None if self.container().is_some() => Vec::new(),
+            None if self.container().is_some() || is_taken => Vec::new(),
             None => vec!["etcd".to_owned()],
         }
     }
@@ -286,9 +248,15 @@ impl Site {
         self.processes.iter().any(|process| process.has_own_network)
     }
 
-    /// Returns the log files of the containers called `name`, oldest first.
+    /// Returns the log files of the containers called `name`, oldest first. Those of another etcd's
+    /// pod are left out.
     pub fn container_logs(&self, name: &str) -> Vec<String> {
-        logs::container_logs(&self.root, name)
+        let mut found = logs::container_logs(&self.root, name);
+        let own = self.definition.as_ref().and_then(|it| it.pod.as_deref());
+        let others: Vec<&str> =
+            self.other_definitions().filter_map(|it| it.pod.as_deref()).collect();
+        found.retain(|path| !logs::is_of_other_pod(path, own, &others));
+        found
     }
 
     /// Returns the log files that etcd writes or that its output is redirected to. If etcd is not
@@ -299,7 +267,8 @@ impl Site {
             .or_else(|| self.setting("log-output"))
             .map(|found| found.value);
         let printed_to = self.processes.first().map_or(&[][..], |process| &process.output_files);
-        let found = logs::etcd_logs(&self.root, printed_to, outputs.as_deref());
+        let usual = if self.is_secondary() { &[] } else { logs::USUAL_ETCD_LOGS };
+        let found = logs::etcd_logs(&self.root, printed_to, outputs.as_deref(), usual);
         if !found.is_empty() || !self.processes.is_empty() {
             return found;
         }
@@ -393,12 +362,6 @@ impl Site {
             at.file_name().is_some_and(|name| name.to_string_lossy().starts_with("busybox"))
         })
     }
-}
-
-fn first_setting(sources: &[Source], name: &str) -> Option<Found> {
-    sources.iter().find_map(|(from, settings)| {
-        Some(Found { value: settings.get(name)?.clone(), from: from.clone() })
-    })
 }
 
 fn is_program(path: &Path) -> bool {

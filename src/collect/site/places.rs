@@ -1,11 +1,10 @@
-//! Finds etcd's settings in files, for when its process is not visible or does not show them all:
-//! units, environment files, manifests and the files of Kubernetes distributions. Also finds the
-//! client certificates that those distributions create.
+//! Knows the usual places of etcd's settings, for when its process is not visible or does not show
+//! them all, and the client certificates that Kubernetes distributions create.
 
 use std::path::Path;
 
 use super::{
-    files,
+    Found, files,
     settings::{self, Settings},
 };
 use crate::text::is_number;
@@ -75,29 +74,19 @@ pub(in crate::collect) const CLIENT_FILES: &[[&str; 3]] = &[
     ],
 ];
 
-/// Returns etcd's own settings from files, most reliable first: its unit and the files that it
-/// references, the usual files, then manifests.
-pub(super) fn server_sources(root: &Path) -> Vec<Source> {
-    let variables = |path: &str| read_env_file(root, path, "ETCD_");
-    let mut sources = Vec::new();
-    for (path, text) in units(root) {
-        let (settings, named) = settings::parse_unit(&text);
-        sources.push((path, settings));
-        sources.extend(named.iter().map(|path| variables(path)));
-    }
-    sources.extend(ENV_FILES.iter().map(|path| variables(path)));
-    sources.extend(
-        YAML_FILES.iter().map(|path| ((*path).to_owned(), settings::parse_yaml(&text(root, path)))),
-    );
-    sources.extend(
-        manifests(root)
-            .into_iter()
-            .map(|path| (path.clone(), settings::parse_manifest(&text(root, &path)))),
-    );
-    // Keep the first occurrence of each file: a unit may reference one of the usual files.
-    let mut seen = std::collections::BTreeSet::new();
-    sources.retain(|(from, settings)| !settings.is_empty() && seen.insert(from.clone()));
-    sources
+/// Returns etcd's settings from the usual environment files and configuration files.
+pub(super) fn usual_sources(root: &Path) -> Vec<Source> {
+    let variables = ENV_FILES.iter().map(|path| read_env_file(root, path, "ETCD_"));
+    let yaml = |path: &&str| ((*path).to_owned(), settings::parse_yaml(&text(root, path)));
+    let all = variables.chain(YAML_FILES.iter().map(yaml));
+    all.filter(|(_, settings)| !settings.is_empty()).collect()
+}
+
+/// Returns a setting from the first source that has it.
+pub(super) fn first_setting(sources: &[Source], name: &str) -> Option<Found> {
+    sources.iter().find_map(|(from, settings)| {
+        Some(Found { value: settings.get(name)?.clone(), from: from.clone() })
+    })
 }
 
 /// Returns the client settings from files, keyed by etcdctl flag: `endpoints`, `cacert`, `cert`,
@@ -131,52 +120,7 @@ pub(super) fn text(root: &Path, path: &str) -> String {
     files::text(&files::under_root(root, path)).unwrap_or_default()
 }
 
-fn read_env_file(root: &Path, path: &str, prefix: &str) -> Source {
+/// Returns the variables of an environment file that start with `prefix`.
+pub(super) fn read_env_file(root: &Path, path: &str, prefix: &str) -> Source {
     (path.to_owned(), settings::parse_variables(text(root, path).lines(), prefix))
-}
-
-/// Returns etcd's unit from the unit files, for when it has no process: `etcd.service`, or another
-/// whose name starts with `etcd`.
-pub(super) fn unit(root: &Path) -> Option<String> {
-    let mut names: Vec<String> = units(root)
-        .into_iter()
-        .filter_map(|(path, _)| path.rsplit('/').next().map(str::to_owned))
-        .collect();
-    names.retain(|name| name.ends_with(".service"));
-    names.iter().find(|name| *name == "etcd.service").or_else(|| names.first()).cloned()
-}
-
-/// Returns the path and text of etcd's units and their drop-in files.
-fn units(root: &Path) -> Vec<(String, String)> {
-    let mut units = Vec::new();
-    for folder in UNIT_FOLDERS {
-        for name in files::names(&files::under_root(root, folder)) {
-            let is_etcd = name.starts_with("etcd")
-                && !["backup", "defrag", "exporter"].iter().any(|other| name.contains(other));
-            let path = format!("{folder}/{name}");
-            if is_etcd && name.ends_with(".service") {
-                units.push(path);
-            } else if is_etcd && name.ends_with(".service.d") {
-                let more = files::names(&files::under_root(root, &path))
-                    .into_iter()
-                    .filter(|name| name.ends_with(".conf"));
-                // Drop-ins take precedence over their unit.
-                units.splice(0..0, more.map(|name| format!("{path}/{name}")));
-            }
-        }
-    }
-    let texts = units.into_iter().map(|path| (path.clone(), text(root, &path)));
-    texts.filter(|(_, text)| !text.is_empty()).collect()
-}
-
-/// Returns the paths of etcd's static pod manifests.
-fn manifests(root: &Path) -> Vec<String> {
-    let in_folder = |folder: &&str| {
-        let names = files::names(&files::under_root(root, folder)).into_iter();
-        let is_etcd = |name: &String| {
-            name.starts_with("etcd") && (name.ends_with(".yaml") || name.ends_with(".yml"))
-        };
-        names.filter(is_etcd).map(|name| format!("{folder}/{name}")).collect::<Vec<_>>()
-    };
-    MANIFESTS.iter().flat_map(in_folder).collect()
 }

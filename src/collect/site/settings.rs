@@ -24,15 +24,27 @@ pub(super) fn parse_variables<'t>(lines: impl Iterator<Item = &'t str>, prefix: 
     pairs.filter(|(name, value)| !name.is_empty() && !value.is_empty()).collect()
 }
 
-/// Parses a unit. Returns the settings from `ExecStart=` and `Environment=`, and the paths from
-/// `EnvironmentFile=`.
-pub(super) fn parse_unit(text: &str) -> (Settings, Vec<String>) {
+/// The settings in one file of a unit.
+#[derive(Debug, Default)]
+pub(super) struct Unit {
+    /// The flags of `ExecStart=`, if the file has a command.
+    pub flags: Option<Settings>,
+    /// The settings of `Environment=`.
+    pub environment: Settings,
+    /// The paths of `EnvironmentFile=`.
+    pub files: Vec<String>,
+}
+
+/// Parses a unit or a drop-in.
+pub(super) fn parse_unit(text: &str) -> Unit {
     let joined = text.replace("\\\r\n", " ").replace("\\\n", " ");
-    let (mut settings, mut files, mut start) = (Settings::new(), Vec::new(), Settings::new());
+    let mut unit = Unit::default();
     for line in joined.lines().map(str::trim) {
-        if let Some(words) = line.strip_prefix("ExecStart=") {
-            let words: Vec<&str> = words.split_whitespace().map(unquoted).collect();
-            start.extend(flags(words.iter().copied().skip(1)));
+        if let Some(words) = line.strip_prefix("ExecStart=").filter(|words| !words.is_empty()) {
+            let mut start = flags(words.split_whitespace().map(unquoted).skip(1));
+            // Skip values like `${ETCD_NAME}`, which are defined elsewhere.
+            start.retain(|_, value| !value.contains('$'));
+            unit.flags.get_or_insert_default().extend(start);
         } else if let Some(words) = line.strip_prefix("Environment=") {
             let whole = unquoted(words);
             // One quoted assignment, or several words.
@@ -41,15 +53,19 @@ pub(super) fn parse_unit(text: &str) -> (Settings, Vec<String>) {
             } else {
                 vec![whole]
             };
-            settings.extend(parse_variables(words.into_iter(), "ETCD_"));
+            unit.environment.extend(parse_variables(words.into_iter(), "ETCD_"));
         } else if let Some(file) = line.strip_prefix("EnvironmentFile=") {
-            files.push(unquoted(file.trim_start_matches('-')).to_owned());
+            unit.files.push(unquoted(file.trim_start_matches('-')).to_owned());
         }
     }
-    // Skip values like `${ETCD_NAME}`, which are defined elsewhere.
-    start.retain(|_, value| !value.contains('$'));
-    settings.extend(start);
-    (settings, files)
+    unit
+}
+
+/// Returns `metadata.name` of a pod manifest. Labels are indented further.
+pub(super) fn pod_name(text: &str) -> Option<&str> {
+    let metadata = text.lines().skip_while(|line| line.trim_end() != "metadata:").skip(1);
+    let mut fields = metadata.take_while(|line| line.starts_with(' '));
+    fields.find_map(|line| line.strip_prefix("  name:")).map(unquoted)
 }
 
 /// Parses the `- --name=value` items of a pod manifest.
@@ -146,18 +162,13 @@ mod tests {
     fn a_unit_is_read_over_continued_lines() {
         let text = "[Service]\nEnvironmentFile=-/opt/etcd/cfg/etcd.conf\nEnvironment=\"ETCD_NAME=db-1\"\nEnvironment=ETCD_A=1 ETCD_B=2\n\
                     ExecStart=/opt/etcd/bin/etcd \\\n  --data-dir=/data/etcd \\\n  --listen-client-urls=${ETCD_URLS} \\\n  --cert-file=/opt/etcd/ssl/server.pem\n";
-        let (settings, files) = parse_unit(text);
+        let unit = parse_unit(text);
+        assert_eq!(formatted(&unit.environment), ["a 1", "b 2", "name db-1"]);
         assert_eq!(
-            formatted(&settings),
-            [
-                "a 1",
-                "b 2",
-                "cert-file /opt/etcd/ssl/server.pem",
-                "data-dir /data/etcd",
-                "name db-1"
-            ]
+            formatted(&unit.flags.unwrap()),
+            ["cert-file /opt/etcd/ssl/server.pem", "data-dir /data/etcd"]
         );
-        assert_eq!(files, ["/opt/etcd/cfg/etcd.conf"]);
+        assert_eq!(unit.files, ["/opt/etcd/cfg/etcd.conf"]);
     }
 
     #[test]

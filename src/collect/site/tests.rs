@@ -182,15 +182,15 @@ fn a_host_of_patroni_knows_where_its_etcd_is() {
 #[test]
 fn in_a_container_a_path_is_reached_through_its_root() {
     let id = "0123456789abcdef".repeat(4);
-    let (root, site) = inspect(&[
+    let (_root, site) = inspect(&[
         ("/proc/812/comm", "etcd\n"),
         ("/proc/812/cmdline", "etcd\0--data-dir=/etcd-data\0"),
         ("/proc/812/cgroup", &format!("0::/system.slice/docker-{id}.scope\n")),
         ("/proc/812/root/etcd-data/member/wal/0.wal", ""),
     ]);
     let found = site.data_dir(true).unwrap();
-    assert_eq!(found.value, root.path().join("proc/812/root/etcd-data").to_string_lossy());
-    assert_eq!(found.from, "process 812, in its container");
+    assert_eq!(found.value, "/proc/812/root/etcd-data");
+    assert_eq!(found.from, "process 812, as /etcd-data");
     assert_eq!(site.units(), Vec::<String>::new(), "a container has no unit");
     assert_eq!(site.container().unwrap().engine, Engine::Docker);
 }

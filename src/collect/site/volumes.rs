@@ -1,21 +1,39 @@
 //! Finds the folder of the host that a static pod mounts at a path.
 
-/// Returns the host's path for `inside`, a path in the pod of this manifest. After a restore it is
-/// common that the two differ, and that the host still has the former data at the pod's path.
-pub(super) fn host_path(manifest: &str, inside: &str) -> Option<String> {
+use super::mounts::{below, joined};
+
+/// The volume that holds a path in a pod.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Volume {
+    /// A folder of the host, with the path there.
+    OnHost(String),
+    /// No volume: the path lies in the container's own layer.
+    None,
+    /// A volume of another kind, or the manifest is written in a way that is not understood.
+    Unknown,
+}
+
+/// Returns the volume for `inside`, a path in the pod of this manifest. After a restore it is
+/// common that the paths differ, and that the host still has the former data at the pod's path.
+pub(super) fn holding(manifest: &str, inside: &str) -> Volume {
     let items = list_items(manifest);
-    let below = |mount: &str| {
-        let rest = inside.strip_prefix(mount.trim_end_matches('/'))?;
-        (rest.is_empty() || rest.starts_with('/')).then_some(rest)
+    let mounts = || items.iter().filter_map(|item| Some((field(item, "mountPath")?, item)));
+    let named = manifest.lines().filter(|it| it.contains("mountPath") && !is_comment(it));
+    if named.count() != mounts().count() {
+        return Volume::Unknown;
+    }
+    let above = mounts().filter_map(|(point, item)| Some((below(point, inside)?, item)));
+    let Some((rest, mount)) = above.min_by_key(|(rest, _)| rest.len()) else { return Volume::None };
+    let is_volume = |item: &&Item<'_>| {
+        field(item, "hostPath").is_some() && field(item, "name") == field(mount, "name")
     };
-    let mounts = items
-        .iter()
-        .filter_map(|item| Some((below(field(item, "mountPath")?)?, field(item, "name")?)));
-    let (rest, volume) = mounts.min_by_key(|(rest, _)| rest.len())?;
-    let is_volume =
-        |item: &&Item<'_>| field(item, "hostPath").is_some() && field(item, "name") == Some(volume);
-    let folder = field(items.iter().find(is_volume)?, "path")?;
-    Some(format!("{}{rest}", folder.trim_end_matches('/')))
+    let part = field(mount, "subPath").map(|part| format!("/{part}")).unwrap_or_default();
+    let folder = items.iter().find(is_volume).and_then(|volume| field(volume, "path"));
+    folder.map_or(Volume::Unknown, |it| Volume::OnHost(joined(it, &format!("{part}{rest}"))))
+}
+
+fn is_comment(line: &str) -> bool {
+    line.trim_start().starts_with('#')
 }
 
 /// The names and values from the start of an item of a YAML list to the start of the next one.
@@ -27,6 +45,7 @@ fn list_items(manifest: &str) -> Vec<Item<'_>> {
         if line.starts_with("- ") {
             items.push(Vec::new());
         }
+        let line = line.split(" #").next().unwrap_or(line);
         let pair = line.trim_start_matches("- ").split_once(':');
         if let (Some(item), Some((name, value))) = (items.last_mut(), pair) {
             item.push((name.trim(), value.trim().trim_matches(['"', '\''])));
@@ -45,7 +64,10 @@ fn a_path_in_a_pod_lies_below_the_host_path_of_its_volume() {
         - mountPath: /var/lib/etcd\n      name: data\n    - name: certs\n      mountPath: /pki\n  \
         volumes:\n  - hostPath:\n      path: /etc/pki\n    name: certs\n  \
         - name: data\n    hostPath:\n      path: \"/srv/restored\"\n";
-    assert_eq!(host_path(manifest, "/var/lib/etcd").as_deref(), Some("/srv/restored"));
-    assert_eq!(host_path(manifest, "/var/lib/etcd/wal").as_deref(), Some("/srv/restored/wal"));
-    assert_eq!(host_path(manifest, "/var/lib/etcd-events"), None);
+    let on_host = |path: &str| Volume::OnHost(path.to_owned());
+    assert_eq!(holding(manifest, "/var/lib/etcd"), on_host("/srv/restored"));
+    assert_eq!(holding(manifest, "/var/lib/etcd/wal"), on_host("/srv/restored/wal"));
+    assert_eq!(holding(manifest, "/var/lib/etcd-events"), Volume::None);
+    let in_one_line = "    volumeMounts: [{mountPath: /var/lib/etcd, name: data}]\n";
+    assert_eq!(holding(in_one_line, "/var/lib/etcd"), Volume::Unknown);
 }

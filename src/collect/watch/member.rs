@@ -56,8 +56,7 @@ impl Member {
     /// # Errors
     /// Fails if this host has no member, or if its metrics cannot be requested.
     pub fn find(site: &Site, options: &Options, is_expected: bool) -> Result<Self, Unwatchable> {
-        let endpoints = options.endpoints.as_ref().map(|found| found.value.as_str());
-        let (mut site, others) = site.serving(endpoints);
+        let (mut site, others) = site.asked_for(options);
         site.processes.truncate(1);
         // Of the endpoints of a whole cluster, only the one of this host is asked.
         let mut options = options.clone();
@@ -77,7 +76,7 @@ impl Member {
                 None => options.endpoints = None,
             }
         }
-        let wal_dir = || site.setting("wal-dir").map(|found| site.host_path(found).value);
+        let wal_dir = || site.lasting_path("wal-dir");
         let data_dir = || site.data_dir(others.is_empty()).map(|found| found.value);
         let folder = options.wal_dir.clone().or_else(wal_dir).or(options.data_dir.clone());
         let folder = folder.or_else(data_dir).map(PathBuf::from);
@@ -95,9 +94,8 @@ impl Member {
     /// Finds the member's new process. Its address and the paths into its container may have changed.
     pub(super) fn find_again(&self) -> Option<Self> {
         let site = self.site.after_restart();
-        let endpoints = self.options.endpoints.as_ref().map(|found| found.value.as_str());
         // Without a process, the search for a data directory would read the disks.
-        site.serving(endpoints).0.processes.first()?;
+        site.asked_for(&self.options).0.processes.first()?;
         Self::find(&site, &self.options, true).ok()
     }
 

@@ -46,6 +46,7 @@ impl FactsBuilder {
             about,
             flags,
             setups,
+            places,
             api_server_files,
             readings,
             timings,
@@ -151,6 +152,7 @@ impl FactsBuilder {
         quoted::admit(&mut facts, prose);
         facts.not_understood.sort();
         facts.measured = measured;
+        super::places::close(&mut facts, places);
         link_possible_matches(&mut facts.members);
         super::stored_members::assign_data_dirs(&mut facts);
         facts

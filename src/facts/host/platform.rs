@@ -7,6 +7,7 @@ use crate::{
     parse::{
         config::cmdline::{EtcdFlags, Origin},
         extract::Extract,
+        host::listing::Listing,
         logbook::{Mark, Sighting, is_etcd},
     },
     platform::{PLAIN, Platform},
@@ -194,22 +195,14 @@ impl Facts {
         path.split([',', '"', ' ']).next().filter(|path| path.starts_with('/')).map(Untrusted::from)
     }
 
-    /// A member's data directory: by its flags, else by a listing of its folders or by the files
-    /// that its log names.
+    /// A member's data directory as etcd names it: by its flags, else by a listing of its folders
+    /// or by the files that its log names. In a container, [`Self::host_data_dir_of`] can differ.
     pub fn data_dir_of(&self, at: MemberIndex) -> Option<Untrusted> {
         let listed = || {
-            let host = self.member(at)?.host.as_ref()?;
-            let of_host = self.listings.iter().filter(|(of, _)| of.as_ref() == Some(host));
-            let folders = of_host
-                .flat_map(|(_, listing)| listing.wal_folder.iter().chain(&listing.snap_folder));
-            let folder = |quote: &Quote| {
-                let words = quote.excerpt().raw().trim().trim_end_matches(':');
-                words
-                    .strip_suffix("/member/wal")
-                    .or_else(|| words.strip_suffix("/member/snap"))
-                    .map(Untrusted::from)
-            };
-            folders.filter_map(folder).next()
+            self.member(at)?.host.as_ref()?;
+            let listed = self.listings_of(at).find_map(Listing::data_dir)?;
+            let named = self.data_place(at).and_then(|place| place.named.as_ref());
+            Some(named.map_or_else(|| listed.into(), |named| named.value.clone()))
         };
         let logged = || {
             let of_member = self.logs.iter().filter(|log| log.member == Some(at));

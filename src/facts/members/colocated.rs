@@ -45,7 +45,9 @@ impl Facts {
             self.flags.iter().all(|(_, flags)| flags.value.value("config-file").is_none());
         let colocated_members =
             (0..self.members.len()).filter(|other| self.colocated_main_member(*other) == Some(at));
-        colocated_members.filter(|_| is_named).find_map(|other| self.member(other)?.runs.as_ref())
+        let set_aside = self.neighbours.iter().find(|(host, _)| self.member_on(host) == Some(at));
+        let mut running = colocated_members.filter_map(|other| self.member(other)?.runs.as_ref());
+        running.next().filter(|_| is_named).or(set_aside.map(|(_, process)| process))
     }
 
     fn setup_of(&self, at: MemberIndex) -> Option<&MemberSetup> {

@@ -233,15 +233,7 @@ impl Facts {
 
     /// Returns the progress shown by the newest file name in the member's data directory.
     fn progress_from_file_names(&self, at: MemberIndex) -> Option<Progress> {
-        let member = self.member(at)?;
-        let is_member_host = |host: &Option<crate::text::Untrusted>| {
-            host.is_some() && (*host == member.host || *host == member.name)
-        };
-        let files = self
-            .listings
-            .iter()
-            .filter(|(host, _)| is_member_host(host))
-            .flat_map(|(_, listing)| listing.files());
+        let files = self.listings_of(at).flat_map(|listing| listing.files());
         let reach = |(file, quote): &(File, Quote)| {
             let (index, last_term, source) = match file {
                 File::Snap { term, index } => (*index, Some(*term), ProgressSource::SnapName),

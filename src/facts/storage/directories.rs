@@ -33,7 +33,8 @@ impl Facts {
     /// Returns the listing that shows a member's data directory as missing or empty.
     ///
     /// The path in the flags of a container need not exist on its host, so there only a listing
-    /// through `/proc/PID/root` counts. A static pod mounts the host's folder of the same name.
+    /// through `/proc/PID/root`, or of the folder that the collection found behind the container's
+    /// mounts, counts. Otherwise a static pod is taken to mount the host's folder of the same name.
     pub fn lacks_data_dir(&self, at: MemberIndex) -> Option<&Quote> {
         let host = self.member(at)?.host.as_ref().filter(|host| !self.has_wal(host))?;
         // Up to 3.4, etcd logs its data directory but not its flags. A member that runs may have
@@ -43,9 +44,14 @@ impl Facts {
         let data_dir = self.data_dir_of(at).filter(|_| has_flag || is_stopped)?;
         let data_dir = data_dir.raw().trim_end_matches('/');
         let kind = self.platform.as_ref().map(|known| known.value.kind);
+        let behind_mounts = self.data_place(at).and_then(|_| self.host_data_dir_of(at));
+        let behind_mounts = behind_mounts.filter(|path| path.raw() != data_dir);
         let of_host = self.bare_listings.iter().filter(|(of, _)| of.as_ref() == Some(host));
         of_host.filter_map(|(_, listing)| listing.folder_without_data()).find_map(
             |(folder, quote, contents)| {
+                if has_flag && behind_mounts.as_ref() == Some(folder) {
+                    return Some(quote);
+                }
                 let is_own = match folder.raw().trim_end_matches('/').strip_suffix(data_dir)? {
                     "" => matches!(
                         (kind, contents),

@@ -5,12 +5,15 @@ use jiff::Timestamp;
 use crate::{
     bundle::Quote,
     facts::{Facts, Known, MemberIndex},
+    parse::host::listing::Listing,
     text::Untrusted,
 };
 
 /// The place of a member's data. A field is empty if the evidence does not show it.
 #[derive(Clone, Debug, Default)]
 pub struct DataPlace {
+    /// The data directory as etcd names it.
+    pub named: Option<Known<Untrusted>>,
     /// The data directory as a path on the host, which differs from etcd's flag in a container.
     pub on_host: Option<Known<Untrusted>>,
     /// Evidence that the data directory is on no volume, and so ends with its container.
@@ -53,5 +56,36 @@ impl Facts {
     /// Returns the place of a member's data, if the evidence from its host shows anything of it.
     pub fn data_place(&self, at: MemberIndex) -> Option<&DataPlace> {
         self.data_places.get(&at)
+    }
+
+    /// Returns the path of a member's data directory on its host, for commands that run there.
+    /// Without evidence of the place, that is the path which etcd names. Returns `None` if the host
+    /// has no such path, or the settings have changed since etcd last started.
+    pub fn host_data_dir_of(&self, at: MemberIndex) -> Option<Untrusted> {
+        let Some(place) = self.data_place(at) else { return self.data_dir_of(at) };
+        let started_with = self.flag_of(at, "data-dir").filter(|path| path.raw().starts_with('/'));
+        let has_changed = started_with.zip(place.named.as_ref()).is_some_and(|(old, new)| {
+            old.raw().trim_end_matches('/') != new.value.raw().trim_end_matches('/')
+        });
+        place.on_host.as_ref().filter(|_| !has_changed).map(|known| known.value.clone())
+    }
+
+    /// Yields the listings of a member's host, except those of a folder that another etcd there
+    /// names as its own.
+    pub fn listings_of(&self, at: MemberIndex) -> impl Iterator<Item = &Listing> {
+        let is_here = move |host: &Option<Untrusted>| {
+            let member = self.member(at).filter(|_| host.is_some());
+            member.is_some_and(|member| *host == member.host || *host == member.name)
+        };
+        let names = move |of: MemberIndex, listing: &Listing| {
+            let named = self.flag_of(of, "data-dir").map(|dir| dir.raw().trim_end_matches('/'));
+            named.is_some() && named == listing.data_dir()
+        };
+        let is_of_other = move |listing: &Listing| {
+            let mut members = self.members.iter().enumerate();
+            !names(at, listing) && members.any(|(of, it)| is_here(&it.host) && names(of, listing))
+        };
+        let of_host = self.listings.iter().filter(move |(host, _)| is_here(host));
+        of_host.map(|(_, listing)| listing).filter(move |listing| !is_of_other(listing))
     }
 }

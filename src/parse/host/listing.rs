@@ -1,8 +1,11 @@
 //! Parses `ls -l` of etcd's data directory, identifying WAL files and snapshots by the numbers in
 //! their names.
 
+use jiff::Timestamp;
+
 use crate::{
     bundle::{Line, Quote},
+    parse::{etcdctl::Quoted, log::When},
     text::Untrusted,
 };
 
@@ -52,6 +55,27 @@ pub struct Listing {
     top: Option<(Untrusted, Quote)>,
     /// The contents of that folder.
     contents: Contents,
+    /// The part of the listing that is being read.
+    part: Part,
+    /// Whether the first folder itself has a `member`.
+    has_own_member: bool,
+    /// The last write to one of etcd's files, if the times have a zone.
+    written: Option<Quoted<Timestamp>>,
+    database_bytes: Option<u64>,
+    /// The time at which it was made, if a collection made it.
+    pub taken: Option<When>,
+}
+
+/// A part of a recursive listing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Part {
+    /// The first folder.
+    #[default]
+    Top,
+    /// A folder below it.
+    Below,
+    /// A folder of a copy of `member`, which etcd does not read.
+    Copy,
 }
 
 /// The contents of a listed folder, as far as they concern etcd.
@@ -79,8 +103,9 @@ impl Listing {
         if let Some(folder) =
             text.strip_suffix(':').filter(|folder| folder.starts_with('/') && !folder.contains(' '))
         {
+            self.part = self.part_of(folder);
             self.top.get_or_insert_with(|| (folder.into(), line.quote()));
-            let place = match folder.rsplit('/').next() {
+            let place = match folder.rsplit('/').next().filter(|_| self.part != Part::Copy) {
                 Some("wal") => &mut self.wal_folder,
                 Some("snap") => &mut self.snap_folder,
                 _ => return true,
@@ -98,7 +123,11 @@ impl Listing {
         }
         let name = text.rsplit([' ', '/']).next().unwrap_or_default();
         let is_listed = is_row(text) || is_path && name != "db" && File::by_name(name).is_some();
+        if is_listed && self.part == Part::Copy {
+            return true;
+        }
         if is_listed && name == "member" {
+            self.has_own_member |= self.part == Part::Top;
             self.contents = Contents::Member;
         } else if self.contents == Contents::Unknown && (is_listed || text == "total 0") {
             self.contents = Contents::NoMember;
@@ -112,8 +141,64 @@ impl Listing {
             && self.files.len() < MAX_FILES
         {
             self.files.push((file, line.quote()));
+            self.note_size_and_time(file, line);
         }
         true
+    }
+
+    /// Returns the part to which the folder in a heading belongs.
+    fn part_of(&self, folder: &str) -> Part {
+        let Some((top, _)) = &self.top else { return Part::Top };
+        let below = folder.strip_prefix(top.raw().trim_end_matches('/')).unwrap_or_default();
+        let names: Vec<&str> = below.split('/').skip(1).collect();
+        let is_copy = match names[..] {
+            [.., holder, "snap" | "wal"] if holder != "member" && holder.contains("member") => true,
+            // A WAL may have a folder of its own here, but only a copy has another `member`.
+            [first, ..] if self.has_own_member && first != "member" => {
+                names.contains(&"member") || names.contains(&"snap")
+            }
+            _ => false,
+        };
+        // `ls` lists the WAL of a copy right after its snapshots.
+        let is_rest = self.part == Part::Copy
+            && matches!(names[..], [.., holder, "wal"] if holder != "member");
+        if is_copy || is_rest { Part::Copy } else { Part::Below }
+    }
+
+    /// Reads the columns of `ls -l --full-time`.
+    fn note_size_and_time(&mut self, file: File, line: Line<'_>) {
+        let columns: Vec<&str> = line.text().split_whitespace().collect();
+        let [.., bytes, date, time, zone, _] = columns[..] else { return };
+        let Some(written) = full_time(&format!("{date} {time} {zone}")) else { return };
+        if file == File::Db {
+            self.database_bytes = bytes.parse().ok();
+        }
+        if self.written.as_ref().is_none_or(|known| known.value < written) {
+            self.written = Some(Quoted { value: written, quote: line.quote() });
+        }
+    }
+
+    /// Returns the first folder that was listed.
+    pub fn folder(&self) -> Option<&Untrusted> {
+        self.top.as_ref().map(|(folder, _)| folder)
+    }
+
+    /// Returns the folder that holds the listed `member`.
+    pub fn data_dir(&self) -> Option<&str> {
+        self.wal_folder.iter().chain(&self.snap_folder).find_map(|quote| {
+            let words = quote.excerpt().raw().trim().trim_end_matches(':');
+            words.strip_suffix("/member/wal").or_else(|| words.strip_suffix("/member/snap"))
+        })
+    }
+
+    /// Returns the last write to one of etcd's files.
+    pub fn written(&self) -> Option<&Quoted<Timestamp>> {
+        self.written.as_ref()
+    }
+
+    /// Returns the size of the database.
+    pub fn database_bytes(&self) -> Option<u64> {
+        self.database_bytes
     }
 
     /// Whether no etcd folder or file was listed.
@@ -228,6 +313,12 @@ impl File {
             _ => None,
         }
     }
+}
+
+/// Parses a time as `stat` and `ls --full-time` print it: `2026-03-04 10:00:00.250000000 +0800`.
+pub(super) fn full_time(text: &str) -> Option<Timestamp> {
+    let (time, zone) = text.rsplit_once(' ')?;
+    format!("{time}{zone}").parse().ok()
 }
 
 /// Returns the path in `ls: cannot access '/var/lib/etcd': No such file or directory`. Before

@@ -2,6 +2,7 @@
 
 pub mod api_servers;
 pub mod df;
+pub mod instance;
 pub mod kernel;
 pub mod listing;
 pub mod ping;

@@ -77,7 +77,10 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
     ("etcdctl alarm list", &["etcdctl/alarm-list.json"]),
     ("etcdctl cluster-health", &["etcdctl/cluster-health.txt"]),
     ("kubectl describe pod", &["kubernetes/describe-pod.txt"]),
-    ("listing of the data directory", &["host/data-dir.txt"]),
+    (
+        "listing of the data directory",
+        &["host/data-dir.txt", "host/instance.txt", "host/data-files.txt"],
+    ),
     ("df", &["host/df.txt", "host/df-inodes.txt"]),
     ("ps", &["host/ps.txt"]),
     ("ss", &["host/connections.txt", "host/listeners.txt"]),
@@ -134,6 +137,7 @@ const SYSTEMD_HOST: &[(&str, &str)] = &[
         "etcd\0--data-dir=/var/lib/etcd\0--cert-file=/a.crt\0--trusted-ca-file=/ca.crt\0--peer-cert-file=/p.crt\0--peer-trusted-ca-file=/pca.crt\0--config-file=/etcd.yml\0",
     ),
     ("proc/812/cgroup", "0::/system.slice/etcd.service\n"),
+    ("var/lib/etcd/member/snap/db", ""),
 ];
 
 /// The files of a kubeadm host, where etcd and the API server are static pods.

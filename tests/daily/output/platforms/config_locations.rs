@@ -102,7 +102,7 @@ fn addresses_from_another_clusters_log_are_ignored() {
     let json = serde_json::to_string(&other).expect("a diagnosis is JSON");
     assert!(
         !json.contains("10.9.9.2")
-            && json.contains("Logs from another cluster, left out: 1 (nodes/db-2/etcd.log)"),
+            && json.contains("Files from another cluster, left out: 1 (nodes/db-2/etcd.log)"),
         "{json}"
     );
 }

@@ -1,0 +1,218 @@
+
+# A host may run two etcds, and a bundle describes one. Line N of $help/definitions describes a unit or a manifest: its name, whether it is
+# started at boot, and the name of its pod. Its settings are in $help/definition.N. The main etcd comes first.
+find_definitions() {
+  {
+    for path in @VARIABLES@; do [ -f "$root$path" ] && of_variables ETCD_ <"$root$path" | from "$path"; done
+    for path in @YAML@; do [ -f "$root$path" ] && of_yaml <"$root$path" | from "$path"; done
+  } >"$help/usual" 2>/dev/null
+  # A manifest always runs, while a unit may only have come with the package of etcdctl.
+  { manifests && unit_names; } | awk -F / '{ rank = $NF ~ /events/ ? 4 : 3
+      if ($NF ~ /^etcd\.ya?ml$/) rank = 0; else if ($0 == "@STOPPED_MANIFEST@") rank = 1; else if ($0 == "etcd.service") rank = 2
+      print rank "\t" NR "\t" $0 }' | sort -k 1,1n -k 2,2n | cut -f 3 >"$help/names"
+  definitions='' main_definition='' number=0
+  : >"$help/definitions"
+  while read -r name; do
+    case $name in /*) of_pod ;; *) of_unit ;; esac >"$help/part" 2>/dev/null || continue
+    number=$((number + 1))
+    definitions="$definitions $number"
+    {
+      # etcd reads nothing else if it has a configuration file.
+      if said_in "$help/part" config-file && [ -f "$root$value" ]; then of_yaml <"$root$value" | from "$value"; fi
+      cat "$help/part"
+    } >"$help/definition.$number" 2>/dev/null
+  done <"$help/names"
+  if [ -z "$definitions" ] || is_for_events 1; then return; fi
+  # The usual files belong to the main etcd, unless a unit names them.
+  main_definition=1
+  cat "$help"/definition.* | cut -f 3 >"$help/part"
+  awk -F "$tab" -v taken="$help/part" 'BEGIN { while ((getline path <taken) > 0) is_taken[path] = 1 } !($3 in is_taken)' \
+    "$help/usual" >>"$help/definition.1"
+}
+
+field() { sed -n "$1p" "$help/definitions" | cut -f "$2"; }
+definition_named() { name=$1 awk -F "$tab" '$1 == ENVIRON["name"] { print NR; exit }' "$help/definitions"; }
+is_for_events() { case $(field "$1" 1 | sed 's#.*/##') in *events*) ;; *) return 1 ;; esac }
+has_embedded_etcd() { grep -q "$tab@RANCHER@[^$tab]*\$" "$help/usual"; }
+with_ending() { printf '%s\n' "$1" | sed -e '/^$/d' -e 's/\.service$//' -e 's/$/.service/'; }
+
+manifests() {
+  for folder in @MANIFESTS@; do
+    for path in "$root$folder"/etcd*.y*ml; do printf '%s\n' "${path#"$root"}"; done
+  done
+  echo @STOPPED_MANIFEST@
+}
+
+unit_names() {
+  {
+    for folder in @UNIT_FOLDERS@; do
+      for path in "$root$folder"/etcd* "$root$folder"/*.wants/etcd*; do printf '%s\n' "${path##*/}"; done
+    done | sed 's/\.d$//'
+    with_ending "$given_units"
+  } | grep '^etcd.*\.service$' | grep -F -v -e '@.service' @OTHER_JOBS@ | sort -u
+}
+
+# Prints the settings in the manifest $name, and adds it to the definitions.
+of_pod() {
+  if [ ! -f "$root$name" ] || [ ! -r "$root$name" ] || [ ! -s "$root$name" ]; then return 1; fi
+  pod=$(awk "$of_text"'/^[^ ]/ { is_in = bare($0) == "metadata:" } is_in && sub(/^  name:/, "") { print plain($0); exit }' <"$root$name")
+  printf '%s\tyes\t%s\n' "$name" "$pod" >>"$help/definitions"
+  of_manifest <"$root$name" | from "$name"
+}
+
+# Prints the paths of the files of the unit $name, each overriding those after it.
+unit_files() {
+  places=$(for file_of_unit in "$name" ${its_instance:+"$prefix@.service"}; do
+    for folder in @UNIT_FOLDERS@; do printf '%s\n' "$folder/$file_of_unit"; done
+  done)
+  for folder in $places; do
+    for path in "$root$folder".d/*.conf; do if [ -e "$path" ]; then printf '%s\n' "${path#"$root"}"; fi; done
+  done | awk -F / '{ print $NF "\t" NR "\t" $0 }' | sort -t "$tab" -k 1,1r -k 2,2n | cut -f 3
+  for path in $places; do
+    if [ -f "$root$path" ] && [ -r "$root$path" ] && [ -s "$root$path" ]; then printf '%s\n' "$path" && break; fi
+  done
+}
+
+# Prints the settings of the unit $name, and adds it to the definitions. As in systemd, the command line overrides environment files, and
+# those override Environment=. A flag whose value refers to a variable is skipped, since that is defined elsewhere.
+of_unit() {
+  stem=${name%.service} its_instance='' has_command='' is_enabled=no
+  prefix=${stem%%@*}
+  case $stem in *@*) its_instance=${stem#*@} ;; esac
+  unit_files >"$help/units"
+  [ -s "$help/units" ] || return 1
+  : >"$help/variables"
+  : >"$help/environment"
+  while read -r path; do
+    awk '{ sub(/\r$/, ""); if (sub(/\\$/, " ")) { held = held $0; next } print held $0; held = "" }' <"$root$path" |
+      sed -e "s/%p/$prefix/g" -e "s/%i/$its_instance/g" -e "s/%N/$stem/g" -e "s/%H/$host_name/g" >"$help/unit"
+    if [ -z "$has_command" ] && grep -q '^ *ExecStart=[^ ]' "$help/unit"; then
+      has_command=yes
+      sed -n 's/^ *ExecStart=[^ ]* *//p' "$help/unit" | tr -s ' ' '\n' | of_flags | grep -v "$tab"'.*[$]' | from "$path"
+    fi
+    sed -n 's/^ *EnvironmentFile=-*//p' "$help/unit" | tr -d "\"'" | backwards | while read -r listed_file; do
+      if [ -f "$root$listed_file" ]; then of_variables ETCD_ <"$root$listed_file" | backwards | from "$listed_file"; fi
+    done >>"$help/variables"
+    sed -n 's/^ *Environment=//p' "$help/unit" | awk "$of_text"'{ whole = plain($0); if (whole != bare($0)) { print whole; next }
+      n = split($0, words, " "); for (i = 1; i <= n; i++) print plain(words[i]) }' | of_variables ETCD_ | backwards | from "$path" >>"$help/environment"
+  done <"$help/units"
+  cat "$help/variables" "$help/environment"
+  for folder in @UNIT_FOLDERS@; do
+    for path in "$root$folder"/*.wants/"$name"; do if [ -L "$path" ] || [ -e "$path" ]; then is_enabled=yes; fi; done
+  done
+  printf '%s\t%s\t\n' "$name" "$is_enabled" >>"$help/definitions"
+}
+
+backwards() { awk '{ line[NR] = $0 } END { for (i = NR; i > 0; i--) print line[i] }'; }
+
+ports_in() { tr ',' '\n' | sed -n 's#.*:\([0-9][0-9]*\)/* *$#\1#p'; }
+client_ports() { awk -F "$tab" '$1 ~ /^(listen|advertise)-client-urls$/ && $2 != "" && !seen[$1]++ { print $2 }' "$1" | ports_in; }
+
+# Prints the client ports of a definition, or nothing if its files tell nothing about etcd.
+ports_of_definition() { client_ports "$help/definition.$1" | grep . || { said_in "$help/definition.$1" data-dir && echo 2379; }; }
+
+# Prints the client ports of a process. Only root can read another user's environment, so its unit's files may have to tell.
+ports_of_process() {
+  client_ports "$help/process.$1" | grep . && return
+  for its_unit in $(definition_named "$(unit_of "$1")"); do ports_of_definition "$its_unit"; done
+}
+
+share_a_port() { for one in $1; do for other in $2; do if [ "$one" = "$other" ]; then return 0; fi; done; done && return 1; }
+
+# Whether two definitions can run at the same time. Two on one port are versions of the same etcd.
+are_apart() {
+  [ "$1" != "$2" ] || return 1
+  set -- "$(ports_of_definition "$1")" "$(ports_of_definition "$2")"
+  [ -n "$1" ] && [ -n "$2" ] && ! share_a_port "$1" "$2"
+}
+
+# may_run DEFINITION PID: whether the process may be the etcd of the definition, or have taken its place on its port.
+may_run() {
+  in_unit=$(definition_named "$(unit_of "$2")")
+  [ "$in_unit" != "$1" ] || return 0
+  [ -z "$embedded" ] || return 1
+  set -- "$(ports_of_definition "$1")" "$(ports_of_process "$2")"
+  if [ -n "$1" ] && [ -n "$2" ]; then share_a_port "$1" "$2"; else [ -z "$in_unit" ]; fi
+}
+
+definition_of() {
+  definition_named "$(unit_of "$1")" | grep . && return
+  for its_definition in $definitions; do if may_run "$its_definition" "$1"; then echo "$its_definition" && return; fi; done
+}
+
+process_of() {
+  for its_pid in $reachable; do if [ "$(unit_of "$its_pid")" = "$(field "$1" 1)" ]; then echo "$its_pid" && return; fi; done
+  for its_pid in $reachable; do if may_run "$1" "$its_pid"; then echo "$its_pid" && return; fi; done
+}
+
+take_definition() { own_definition=$1 first_pid=$(process_of "$1"); }
+is_given_unit() { [ -n "$1" ] && with_ending "$given_units" | grep -q -x -F -e "$1"; }
+
+# Chooses the etcd that --unit or --data-dir names, if they name one of this host.
+choose_named() {
+  for pid in $reachable; do if is_given_unit "$(unit_of "$pid")"; then first_pid=$pid && return; fi; done
+  for number in $definitions; do if is_given_unit "$(field "$number" 1)"; then take_definition "$number"; return 0; fi; done
+  [ -n "$given_data_dir" ] || return 1
+  for pid in $reachable; do if locate_data "$pid" '' && is_called "$given_data_dir"; then first_pid=$pid && return; fi; done
+  for number in $definitions; do if locate_data '' "$number" && is_called "$given_data_dir"; then take_definition "$number"; return 0; fi; done
+  return 1
+}
+
+# Chooses the etcd of the main unit or manifest, even if it is stopped. A unit that is not enabled may never have been used, so it yields to
+# any process but that for events.
+choose_main() {
+  if [ -n "$main_definition" ] && ! { [ -n "$embedded" ] && has_embedded_etcd; }; then
+    take_definition 1
+    if [ -n "$first_pid" ] || [ "$(field 1 2)" = yes ]; then return; fi
+    has_rival=''
+    for pid in $reachable; do
+      number=$(definition_of "$pid")
+      if [ -z "$number" ] || ! is_for_events "$number"; then has_rival=yes; fi
+    done
+    [ -n "$has_rival" ] || return 0
+  fi
+  for pid in $reachable; do if share_a_port 2379 "$(ports_of_process "$pid")"; then first_pid=$pid && return; fi; done
+  for pid in $reachable; do first_pid=$pid && return; done
+}
+
+# Chooses the etcd that the bundle describes: its processes, its definition, and the processes and definitions that are another etcd's.
+choose_instance() {
+  kept_pids='' first_pid='' own_definition=${definitions:+1} strangers='' other_pids='' other_definitions='' other_pods='' is_secondary=''
+  unit='' container='' engine='' inside='' cpu_file='' defined_by='' own_pod=''
+  if [ -n "$given_endpoints" ]; then
+    for pid in $reachable; do if serves; then kept_pids=${kept_pids:+$kept_pids,}$pid; fi; done
+    first_pid=${kept_pids%%,*}
+    for number in $definitions; do
+      if share_a_port "$(printf '%s\n' "$given_endpoints" | ports_in)" "$(ports_of_definition "$number")"; then own_definition=$number && break; fi
+    done
+  else
+    choose_named || choose_main
+    # Other members of its cluster on this host are kept too.
+    kept_pids=$first_pid
+    if [ -n "$first_pid" ] && said_in "$help/process.$first_pid" initial-cluster; then
+      token=$value
+      for pid in $reachable; do
+        if [ "$pid" != "$first_pid" ] && said_in "$help/process.$pid" initial-cluster && [ "$value" = "$token" ]; then kept_pids=$kept_pids,$pid; fi
+      done
+    fi
+  fi
+  if [ -n "$first_pid" ]; then own_definition=$(definition_of "$first_pid"); fi
+  : >"$help/server"
+  for pid in $(printf '%s\n' "$kept_pids" | tr ',' ' '); do
+    at=$root/proc/$pid
+    from "process $pid" <"$help/process.$pid" >>"$help/server"
+    look_at_group
+  done
+  for pid in $pids; do
+    case ,$kept_pids, in *,"$pid",*) continue ;; esac
+    strangers="$strangers $pid"
+    if [ -n "$kept_pids" ] || { [ -n "$own_definition" ] && ! may_run "$own_definition" "$pid"; }; then other_pids="$other_pids $pid"; fi
+  done
+  [ -n "$own_definition" ] || return 0
+  defined_by=$(field "$own_definition" 1) own_pod=$(field "$own_definition" 3)
+  for number in $definitions; do
+    are_apart "$own_definition" "$number" || continue
+    other_definitions="$other_definitions $number" other_pods="$other_pods $(field "$number" 3)"
+    if [ "$number" = "$main_definition" ]; then is_secondary=yes; fi
+  done
+}

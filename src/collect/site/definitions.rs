@@ -1,0 +1,214 @@
+//! Finds the units and manifests that define an etcd on the host, each with its own settings.
+
+use std::{cmp::Reverse, collections::BTreeSet, fs, path::Path};
+
+use super::{
+    Found, files,
+    places::{self, MANIFESTS, Source, UNIT_FOLDERS, text},
+    settings::{self, Settings},
+};
+
+/// The place to which the printed procedures move the manifest to stop the pod.
+pub(in crate::collect) const STOPPED_MANIFEST: &str = "/root/etcd.yaml.stopped";
+
+/// The words in the names of units that only work on etcd.
+pub(in crate::collect) const OTHER_JOBS: &[&str] = &["backup", "defrag", "exporter"];
+
+/// The word by which kubespray, kOps and Kubernetes's guide name the second etcd of a host.
+const EVENTS: &str = "events";
+
+/// A unit or a static pod that runs etcd.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Definition {
+    /// The name of the unit, or the path of the manifest.
+    pub name: String,
+    /// The name of the pod, if this is a manifest. It is empty if the manifest has none.
+    pub pod: Option<String>,
+    /// Whether it is started at boot.
+    pub is_enabled: bool,
+    /// Whether it is the host's first etcd, to which the usual files and folders belong.
+    pub is_main: bool,
+    /// Its settings; the first source that has a setting decides.
+    pub sources: Vec<Source>,
+}
+
+impl Definition {
+    /// Returns one of its settings.
+    pub(super) fn setting(&self, name: &str) -> Option<Found> {
+        places::first_setting(&self.sources, name)
+    }
+
+    /// Returns its ports for clients, or none if its files tell nothing about etcd.
+    pub(super) fn ports(&self) -> BTreeSet<String> {
+        let mut ports = client_ports(|name| self.setting(name).map(|found| found.value));
+        if ports.is_empty() && self.setting("data-dir").is_some() {
+            ports.insert(DEFAULT_PORT.to_owned());
+        }
+        ports
+    }
+
+    /// Whether both can run at the same time. Two on one port are versions of the same etcd.
+    pub(super) fn is_apart_from(&self, other: &Self) -> bool {
+        let (own, other) = (self.ports(), other.ports());
+        !own.is_empty() && !other.is_empty() && own.is_disjoint(&other)
+    }
+
+    /// Whether its name marks it as the etcd for Kubernetes's events.
+    pub(super) fn is_for_events(&self) -> bool {
+        self.file_name().contains(EVENTS)
+    }
+
+    fn file_name(&self) -> &str {
+        self.name.rsplit('/').next().unwrap_or_default()
+    }
+
+    /// Orders definitions by how likely each is the host's main etcd. A manifest always runs, while
+    /// a unit may only have come with the package of etcdctl.
+    fn rank(&self) -> u8 {
+        match self.file_name() {
+            "etcd.yaml" | "etcd.yml" => 0,
+            _ if self.name == STOPPED_MANIFEST => 1,
+            "etcd.service" => 2,
+            _ if self.is_for_events() => 4,
+            _ => 3,
+        }
+    }
+}
+
+/// etcd's default port for clients.
+pub(super) const DEFAULT_PORT: &str = "2379";
+
+/// Returns the ports in the client URLs of some settings.
+pub(super) fn client_ports(setting: impl Fn(&str) -> Option<String>) -> BTreeSet<String> {
+    let lists = ["listen-client-urls", "advertise-client-urls"].into_iter().filter_map(setting);
+    lists.flat_map(|urls| ports_in(&urls)).collect()
+}
+
+/// Returns the ports in a list of URLs.
+pub(super) fn ports_in(urls: &str) -> BTreeSet<String> {
+    let ports = urls.split(',').filter_map(|url| url.trim().trim_end_matches('/').rsplit_once(':'));
+    ports
+        .map(|(_, port)| port)
+        .filter(|port| crate::text::is_number(port))
+        .map(Into::into)
+        .collect()
+}
+
+/// Returns a unit's name with its ending.
+pub(super) fn with_ending(unit: &str) -> String {
+    format!("{}.service", unit.strip_suffix(".service").unwrap_or(unit))
+}
+
+/// Returns the host's definitions, the main one first. `given` may name instances of a template.
+pub(super) fn all(root: &Path, host: &str, given: &[String]) -> Vec<Definition> {
+    let pods = manifests(root).into_iter().filter_map(|path| of_manifest(root, path));
+    let units = unit_names(root, given).into_iter().filter_map(|name| of_unit(root, host, name));
+    let mut all: Vec<Definition> = pods.chain(units).collect();
+    for definition in &mut all {
+        // etcd reads nothing else if it has a configuration file.
+        if let Some(Found { value: path, .. }) = definition.setting("config-file") {
+            let settings = settings::parse_yaml(&text(root, &path));
+            definition.sources.insert(0, (path, settings));
+        }
+    }
+    all.sort_by_key(Definition::rank);
+    let taken: BTreeSet<String> =
+        all.iter().flat_map(|it| &it.sources).map(|(path, _)| path.clone()).collect();
+    if let Some(main) = all.first_mut().filter(|first| !first.is_for_events()) {
+        main.is_main = true;
+        let usual = places::usual_sources(root).into_iter();
+        main.sources.extend(usual.filter(|(path, _)| !taken.contains(path)));
+    }
+    all
+}
+
+fn manifests(root: &Path) -> Vec<String> {
+    let in_folder = |folder: &&str| {
+        let names = files::names(&files::under_root(root, folder)).into_iter();
+        let is_etcd = |name: &String| {
+            name.starts_with("etcd") && (name.ends_with(".yaml") || name.ends_with(".yml"))
+        };
+        names.filter(is_etcd).map(|name| format!("{folder}/{name}")).collect::<Vec<_>>()
+    };
+    MANIFESTS.iter().flat_map(in_folder).chain([STOPPED_MANIFEST.to_owned()]).collect()
+}
+
+fn of_manifest(root: &Path, path: String) -> Option<Definition> {
+    let text = Some(text(root, &path)).filter(|text| !text.is_empty())?;
+    Some(Definition {
+        pod: Some(settings::pod_name(&text).unwrap_or_default().to_owned()),
+        is_enabled: true,
+        is_main: false,
+        sources: vec![(path.clone(), settings::parse_manifest(&text))],
+        name: path,
+    })
+}
+
+/// Returns the folders whose links start units at boot.
+fn wants_folders(root: &Path) -> Vec<String> {
+    let in_folder = |folder: &&str| {
+        let names = files::names(&files::under_root(root, folder)).into_iter();
+        let wants = names.filter(|name| name.ends_with(".wants"));
+        wants.map(|name| format!("{folder}/{name}")).collect::<Vec<_>>()
+    };
+    UNIT_FOLDERS.iter().flat_map(in_folder).collect()
+}
+
+fn unit_names(root: &Path, given: &[String]) -> BTreeSet<String> {
+    let folders = UNIT_FOLDERS.iter().map(|folder| (*folder).to_owned()).chain(wants_folders(root));
+    let names = folders.flat_map(|folder| files::names(&files::under_root(root, &folder)));
+    let names = names.map(|name| name.strip_suffix(".d").unwrap_or(&name).to_owned());
+    let is_etcd = |name: &String| {
+        name.starts_with("etcd")
+            && name.ends_with(".service")
+            && !name.ends_with("@.service")
+            && !OTHER_JOBS.iter().any(|job| name.contains(job))
+    };
+    names.chain(given.iter().map(|unit| with_ending(unit))).filter(is_etcd).collect()
+}
+
+/// Returns the paths of a unit's files, each overriding those after it.
+fn unit_files(root: &Path, name: &str) -> Vec<String> {
+    let template = name.split_once('@').map(|(prefix, _)| format!("{prefix}@.service"));
+    let places: Vec<String> = std::iter::once(name)
+        .chain(template.as_deref())
+        .flat_map(|name| UNIT_FOLDERS.iter().map(move |folder| format!("{folder}/{name}")))
+        .collect();
+    let mut drop_ins = Vec::new();
+    for place in &places {
+        let names = files::names(&files::under_root(root, &format!("{place}.d"))).into_iter();
+        let names = names.filter(|name| name.ends_with(".conf"));
+        drop_ins.extend(names.map(|name| (Reverse(name.clone()), format!("{place}.d/{name}"))));
+    }
+    drop_ins.sort_by(|a, b| a.0.cmp(&b.0));
+    let own = places.into_iter().find(|path| !text(root, path).is_empty());
+    drop_ins.into_iter().map(|(_, path)| path).chain(own).collect()
+}
+
+/// Reads a unit. As in systemd, the command line overrides environment files, and those override
+/// `Environment=`.
+fn of_unit(root: &Path, host: &str, name: String) -> Option<Definition> {
+    let paths = Some(unit_files(root, &name)).filter(|paths| !paths.is_empty())?;
+    let stem = name.strip_suffix(".service").unwrap_or(&name);
+    let (prefix, instance) = stem.split_once('@').unwrap_or((stem, ""));
+    let specifiers = [("%p", prefix), ("%i", instance), ("%N", stem), ("%H", host)];
+    let (mut start, mut named, mut environment) = (None::<Source>, Vec::new(), Vec::new());
+    for path in paths {
+        let fill = |text: String, (mark, value): &(&str, &str)| text.replace(mark, value);
+        let unit = settings::parse_unit(&specifiers.iter().fold(text(root, &path), fill));
+        start = start.or(unit.flags.map(|flags: Settings| (path.clone(), flags)));
+        named
+            .extend(unit.files.iter().rev().map(|file| places::read_env_file(root, file, "ETCD_")));
+        environment.push((path, unit.environment));
+    }
+    let is_linked = |folder: &String| {
+        fs::symlink_metadata(files::under_root(root, &format!("{folder}/{name}"))).is_ok()
+    };
+    Some(Definition {
+        pod: None,
+        is_enabled: wants_folders(root).iter().any(is_linked),
+        is_main: false,
+        sources: start.into_iter().chain(named).chain(environment).collect(),
+        name,
+    })
+}

@@ -1,0 +1,45 @@
+//! Checks that the age of the data and its other copies get from the disk into the facts.
+
+#![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
+
+use std::fs;
+
+use etcd_triage::{
+    analyze,
+    bundle::{Input, Limits},
+};
+
+use crate::site::Site;
+
+#[test]
+fn the_program_and_the_script_find_a_renamed_copy_with_its_size() {
+    let site = Site::healthy();
+    site.tool(
+        "journalctl",
+        r#"echo "2026-11-26T09:00:00+0000 $(uname -n) etcd[812]: ready to serve client requests""#,
+    );
+    let data = site.home().join("data");
+    for (folder, bytes) in [("member", 10), ("member.old-17", 4711)] {
+        fs::create_dir_all(data.join(folder).join("snap")).unwrap();
+        fs::write(data.join(folder).join("snap/db"), vec![0; bytes]).unwrap();
+    }
+    let born = fs::metadata(data.join("member")).unwrap().created().ok();
+    let flags = ["--interval", "0s"];
+    for shell in [None, Some(&["dash"][..]), Some(&["busybox", "sh"][..])] {
+        let run = match shell {
+            None => site.collect(&flags),
+            Some(shell) => site.run_in(shell, &site.script(&flags)),
+        };
+        let bundle = Input::Path(site.bundle());
+        let facts = analyze::read(&[bundle], &Limits::default()).unwrap().facts;
+        let place = facts.data_places.values().next();
+        assert!(place.is_some(), "{shell:?}: {}", run.describe());
+        let place = place.unwrap();
+        let renamed = data.join("member.old-17").to_string_lossy().into_owned();
+        let copy = place.other_copies.iter().find(|copy| copy.path.raw() == renamed).unwrap();
+        assert!(copy.is_renamed && copy.written.is_some(), "{shell:?}: {copy:?}");
+        assert_eq!(copy.database_bytes, Some(4711), "{shell:?}");
+        assert_eq!(place.created.as_ref().map(|known| known.value.into()), born, "{shell:?}");
+        site.take();
+    }
+}
