@@ -3,6 +3,9 @@
 use super::Evidence;
 use crate::{
     diagnosis::{ClientRow, Code, Confidence, Ranked, Severity, State},
+    facts::Facts,
+    rules::span,
+    state::copies::Founding,
     words::{Values, Words, fill},
 };
 
@@ -26,14 +29,17 @@ pub(super) fn headline(
     };
     // Learners do not answer health checks, and cluster health does not depend on them.
     let members = facts.voters().unwrap_or_default();
-    let healthy = by(if members == 1 { &words.healthy_alone } else { &words.healthy });
     let values = Values::from([("n", members.to_string())]);
+    let healthy = || {
+        let sentence = by(if members == 1 { &words.healthy_alone } else { &words.healthy });
+        fill(sentence, &values) + &new_and_empty(facts, words).unwrap_or_default()
+    };
     match ranked.primary {
         Some(Code::HEALTHY) => {
             let time =
                 facts.restart_of_all().and_then(|last| Some(last.when?.instant()?.to_string()));
             let restarted = time.map(|time| fill(words.restarted, &Values::from([("time", time)])));
-            fill(healthy, &values) + &restarted.unwrap_or_default()
+            healthy() + &restarted.unwrap_or_default()
         }
         Some(Code::TRANSIENT) => {
             let past = ranked
@@ -45,7 +51,7 @@ pub(super) fn headline(
             let client = clients.first().filter(|_| !is_critical).map(|row| row.summary.as_str());
             let says = client.or(past.map(|f| f.says.as_str())).unwrap_or_default();
             let says = says.strip_suffix(&fill(words.healthy_now, &values)).unwrap_or(says);
-            let sentences = [fill(healthy, &values), says.to_owned()];
+            let sentences = [healthy(), says.to_owned()];
             sentences.join(words.answer.list[2]).trim_end().to_owned()
         }
         Some(code) => ranked
@@ -70,6 +76,13 @@ pub(super) fn headline(
                 .to_owned()
         }
     }
+}
+
+/// Returns the sentence on a cluster that was just founded and has no key. Its evidence is that of a
+/// new installation, and also that of hosts that booted without their data.
+fn new_and_empty(facts: &Facts, words: &Words) -> Option<String> {
+    let age = span(Founding::of_empty_cluster(facts)?.age, words);
+    Some(fill(words.new_and_empty, &Values::from([("age", age)])))
 }
 
 /// Returns the headline for an input that yielded nothing. Its unread parts may be about etcd.

@@ -12,7 +12,10 @@ use crate::{
         PageEvidence, Rule, numbered,
         procedures::{Procedure, Subject},
     },
-    state::files::{cluster::StoredCluster, recovery::Recovery},
+    state::{
+        copies::Copies,
+        files::{cluster::StoredCluster, recovery::Recovery},
+    },
     words::{Values, Words, fill, join_list},
 };
 
@@ -173,6 +176,11 @@ fn default_members(
         Subject::Cluster => Vec::from_iter(running().next().or(voters.first().copied())),
         _ if facts.members.len() == 1 && voters.len() == 1 => voters.clone(),
         Subject::Survivor => {
+            // The raft index of a new cluster soon passes that of the old one.
+            let copies = Copies::of(facts);
+            if copies.refounded.is_some() {
+                return Vec::from_iter(copies.holders().first().map(|copy| copy.member));
+            }
             let cluster = (!facts.data_dirs.is_empty()).then(|| StoredCluster::of(facts));
             // The files give no advice while the survivor runs, since its own are not read.
             match cluster.as_ref().and_then(|cluster| Recovery::of(facts, cluster)) {

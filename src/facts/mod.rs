@@ -55,7 +55,7 @@ pub use members::lists::MemberList;
 pub use members::setups::{KeyPair, MemberSetup};
 pub use raft::links::{LostLink, sign_of_link};
 pub use raft::outages::WithoutLeader;
-pub use raft::progress::{Progress, ProgressSource, RevisionAt};
+pub use raft::progress::{Progress, ProgressSource, REVISION_TOLERANCE, RevisionAt};
 pub use raft::terms::{ClockBehind, Term, TermRise};
 pub use raft::timing::{DEFAULT_ELECTION, DEFAULT_HEARTBEAT, Timing};
 pub use recovery::Recovery;

@@ -114,7 +114,7 @@ fn date(when: &When, words: &Words) -> String {
 }
 
 /// Formats a duration with about two digits: `4.7 s`, `40 s`, `2 min`, `24 h`.
-pub(super) fn span(span: SignedDuration, words: &Words) -> String {
+pub fn span(span: SignedDuration, words: &Words) -> String {
     let [seconds, minutes, hours] = words.episodes.units;
     let (unit, number) = match span.as_secs_f64() {
         secs if secs < 9.95 => (seconds, format!("{secs:.1}")),

@@ -4,6 +4,7 @@
 mod checks_only;
 mod commands;
 mod conditions;
+mod copies;
 mod files;
 mod known;
 mod place;
@@ -139,6 +140,7 @@ impl StepContext<'_> {
                 .values
                 .get(name)
                 .map(|value| self.words.value(value))
+                .or_else(|| self.copy_words(name))
                 .or_else(|| self.repair_words(name)),
         }
     }

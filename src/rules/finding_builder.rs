@@ -8,11 +8,13 @@ mod evidence;
 
 use std::collections::BTreeMap;
 
+use jiff::SignedDuration;
+
 pub(super) use evidence::{line_of, member_evidence, moment, recovery_evidence};
 
 use super::{
     Rule, Trait,
-    episode_sentence::sentence,
+    episode_sentence::{sentence, span},
     exact_sentence::{Exact, exact},
     fill::StepContext,
     page::Values,
@@ -133,6 +135,7 @@ pub(super) struct FindingBuilder {
     count: Option<u64>,
     evidence: Vec<Evidence>,
     numbers: BTreeMap<&'static str, i64>,
+    durations: Vec<(&'static str, SignedDuration)>,
     pub(super) members: Vec<MemberIndex>,
     /// Hosts named in logs that match no known member.
     pub(super) other_hosts: Vec<Untrusted>,
@@ -160,6 +163,7 @@ impl FindingBuilder {
             count: None,
             evidence: vec![shown_by],
             numbers: BTreeMap::new(),
+            durations: Vec::new(),
             members: Vec::new(),
             other_hosts: Vec::new(),
             seen_by: Vec::new(),
@@ -341,6 +345,12 @@ impl FindingBuilder {
         self
     }
 
+    /// Sets a value that is written with the units of the report's language.
+    pub(super) fn duration(&mut self, name: &'static str, duration: SignedDuration) -> &mut Self {
+        self.durations.push((name, duration));
+        self
+    }
+
     /// Sets a machine-readable number, in base units.
     pub(super) fn number(&mut self, name: &'static str, number: impl TryInto<i64>) -> &mut Self {
         self.numbers.insert(name, number.try_into().unwrap_or(i64::MAX));
@@ -416,6 +426,7 @@ impl FindingBuilder {
     fn into_finding(mut self, rule: &Rule, facts: &Facts, words: &Words) -> Finding {
         let page = rule.page_in(words);
         self.use_exact_sentence(rule);
+        self.values.extend(self.durations.iter().map(|(name, it)| (*name, span(*it, words))));
         if let Some(&seconds) = self.numbers.get(risks::BASIS_SECONDS) {
             self.value("basis", risks::time_left(seconds, words));
         }

@@ -32,6 +32,7 @@ use crate::{
 };
 
 pub(crate) use checks::version_known_bug::running_releases;
+pub use episode_sentence::span;
 pub use fill::{
     command_for_placeholder, endpoints_to_query, etcdctl, hosts_of, pods_of_etcd, question,
     usual_path,

@@ -116,3 +116,15 @@ pub const MIN_API_SERVER_OUTAGE: SignedDuration = SignedDuration::from_secs(10);
 /// Fewer failed requests can be single large ones. In [`MIN_API_SERVER_OUTAGE`] without etcd, the
 /// leases and health checks of an idle control plane alone fail more often.
 pub const MIN_API_SERVER_FAILURES: u64 = 5;
+
+/// A cluster that was founded longer ago than this is the one that its users expect: they would
+/// have missed their data within a working day.
+pub const MAX_FOUNDING_AGE: SignedDuration = SignedDuration::from_hours(24);
+
+/// Hosts that boot together start etcd within this time of each other. It is systemd's default
+/// limit for the start of a unit (`DefaultTimeoutStartSec`).
+pub const FOUNDING_SPREAD: SignedDuration = SignedDuration::from_secs(90);
+
+/// The time from the creation of the folder `member` to the line about the empty start. In between,
+/// etcd asks each peer for up to a second (`bootstrapTimeout`), and the journal has whole seconds.
+pub const MAX_TIME_TO_FIRST_LINE: SignedDuration = SignedDuration::from_secs(5);

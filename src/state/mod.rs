@@ -4,6 +4,7 @@
 
 pub mod age;
 pub mod clients;
+pub mod copies;
 pub mod episodes;
 pub mod files;
 pub mod good_signs;

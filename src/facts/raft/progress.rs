@@ -61,7 +61,7 @@ pub struct RevisionAt {
 
 /// The allowed revision difference at one index under write load. A member reads its index and
 /// revision separately, and each entry applied in between adds one.
-const REVISION_TOLERANCE: u64 = 10;
+pub const REVISION_TOLERANCE: u64 = 10;
 
 /// Maximum index distance for comparing two members' metrics. Beyond it, the samples are from
 /// different times or one member lags.

@@ -41,6 +41,8 @@ const OUTAGE_ERRORS: &[&str] =
 pub struct ApiServerLog {
     /// The last start.
     pub started: Option<Mark>,
+    /// The first line with which it began to serve.
+    pub first_served: Option<Mark>,
     /// The last line with which it began to serve.
     pub served: Option<Mark>,
     /// The last exit because of etcd.
@@ -75,6 +77,7 @@ impl ApiServerLog {
         if has("] Version: v") {
             self.started = Some(mark(line));
         } else if has("Serving securely") {
+            self.first_served.get_or_insert_with(|| mark(line));
             self.served = Some(mark(line));
         } else if has("createTransport failed to connect") {
             // Every start cancels some attempts.
@@ -156,9 +159,11 @@ impl ApiServerLog {
             (Some(own), Some(theirs)) => own.is_before(theirs),
             (own, _) => own.is_none(),
         };
+        let firsts = [self.first_served.take(), other.first_served.clone()].into_iter().flatten();
         if is_later {
             *self = other;
         }
+        self.first_served = firsts.reduce(|a, b| if b.is_before(&a) { b } else { a });
     }
 
     /// Returns the last line of those that are kept.

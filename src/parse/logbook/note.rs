@@ -75,6 +75,7 @@ const SETTINGS: &[MessageId] = &[
     msg::IDENTITY_INITIAL_CLUSTER,
     msg::IDENTITY_CLUSTER_TOLD,
     msg::IDENTITY_CLUSTER_TOKEN,
+    msg::IDENTITY_CLUSTER_STATE,
     PEER_URLS,
 ];
 

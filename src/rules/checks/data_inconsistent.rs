@@ -31,6 +31,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     };
     let outliers =
         if outliers.is_empty() && entries.is_some() { outnumbered(&revisions) } else { outliers };
+    // Members that agree on a lower revision may have lost the same writes.
+    let ahead = outvoted(&revisions, &outliers);
+    let outliers = if ahead.is_some() { behind(&revisions) } else { outliers };
     let alarms: Vec<_> =
         facts.alarms.iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
     let logged: Vec<_> = named_lines(facts, Code::DATA_INCONSISTENT).collect();
@@ -98,7 +101,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     // A healthy response does not resolve this: each member works, but with different data.
     draft.harms(if variant == "left" { Harm::All } else { Harm::Data });
     draft.values.extend((variant == "left").then(|| ("left", String::new())));
-    draft.values.extend(none_agree.then(|| ("none-agree", String::new())));
+    draft.values.extend((none_agree || ahead.is_some()).then(|| ("none-agree", String::new())));
+    draft.values.extend(ahead.map(|at| ("ahead", list(&[facts.key(at)]))));
+    draft.values.extend((!revisions.is_empty()).then(|| ("fewer", String::new())));
     if !alarms.is_empty() {
         draft.value("alarm", "");
     }
@@ -250,6 +255,18 @@ fn by_revisions(facts: &Facts) -> (Vec<MemberIndex>, Vec<RevisionAt>) {
         .map(|r| r.member)
         .collect();
     (outliers, revisions)
+}
+
+/// Returns the member with the highest revision, if the majority would call it wrong.
+fn outvoted(revisions: &[RevisionAt], outliers: &[MemberIndex]) -> Option<MemberIndex> {
+    let highest = revisions.iter().max_by_key(|it| it.revision)?;
+    outliers.contains(&highest.member).then_some(highest.member)
+}
+
+/// Returns the members that have fewer revisions than another.
+fn behind(revisions: &[RevisionAt]) -> Vec<MemberIndex> {
+    let highest = revisions.iter().map(|it| it.revision).max();
+    revisions.iter().filter(|it| Some(it.revision) < highest).map(|it| it.member).collect()
 }
 
 /// Returns the members whose revision contradicts the most others: the outlier of three, or both of

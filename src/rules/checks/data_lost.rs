@@ -1,12 +1,26 @@
 //! `data.lost`: a member lacks entries that it has acknowledged.
 
+mod founded;
+
 use jiff::SignedDuration;
 
 use super::prelude::*;
+use crate::state::{
+    copies::{Copies, Stake, cluster_state, database_found},
+    limits::MAX_FOUNDING_AGE,
+};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::DATA_LOST.search(facts);
-    lost_entries(facts, &mut drafts);
+    let copies = Copies::of(facts);
+    lost_entries(facts, &copies, &mut drafts);
+    if drafts.is_empty() {
+        let starts = second_starts(facts);
+        let found = without_wal(facts, &starts).or_else(|| founded::finding(facts, &copies));
+        drafts.extend(found.or_else(|| joined_again(facts, &starts)));
+    } else if copies.is_cluster_new() {
+        drafts.splice(0..0, founded::finding(facts, &copies));
+    }
     add_for_remaining_members(facts, &mut drafts, deleted_while_running);
     RuleResult::from_logs(facts, drafts)
 }
@@ -37,17 +51,16 @@ const MAX_VOTERS: usize = 7;
 
 /// Adds the last index of the member's raft log, which distinguishes an empty data directory from
 /// an old one.
-fn lost_entries(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
+fn lost_entries(facts: &Facts, copies: &Copies<'_>, drafts: &mut Vec<FindingBuilder>) {
     // A copy of the member acknowledged the entries under its ID; the member never held them.
     let is_copys = |draft: &FindingBuilder| {
         facts
             .copied_data()
             .any(|copy| [copy.original, copy.member].iter().any(|at| draft.members.contains(at)))
     };
-    drafts.retain(|draft| !is_copys(draft));
-    if drafts.is_empty() {
-        return drafts.extend(bootstrapped_again(facts));
-    }
+    // The leader of a new cluster has another log, and stops the member that has the old one.
+    let is_last_copy = |at: &MemberIndex| matches!(copies.stake(*at), Stake::OnlyCopy(_));
+    drafts.retain(|draft| !is_copys(draft) && !draft.members.iter().any(is_last_copy));
     // A new log starts with one entry per initial member, or none with `existing`. More entries
     // mean that it was in use.
     let fresh = facts.voters().unwrap_or(MAX_VOTERS) as u64;
@@ -103,64 +116,40 @@ fn is_cut_short(facts: &Facts, draft: &FindingBuilder) -> bool {
     })
 }
 
-/// Reports members that bootstrapped their cluster a second time with the same IDs. Their data
-/// directories were emptied, and no member was left to reject them.
-fn bootstrapped_again(facts: &Facts) -> Option<FindingBuilder> {
-    let is_again = |log: &MemberLog, start: &Sighting| {
-        let served = log.log.sightings().filter(|s| s.message.class == Class::Serving);
-        start.count > 1
-            && log.member.is_some()
-            && log.log.ids.len() == 1
-            && log.log.clusters.len() <= 1
-            && served
-                .into_iter()
-                .any(|s| start.first.is_before(&s.first) && s.first.is_before(&start.last))
-            && log
-                .until
-                .zip(start.last.when)
-                .and_then(|(end, last)| end.difference(&last))
-                .is_some_and(|age| age <= MAX_BOOTSTRAP_AGE)
+/// Returns the recent starts without a WAL of members that had served under the same IDs.
+fn second_starts(facts: &Facts) -> Vec<(&MemberLog, &Sighting)> {
+    let is_second = |(log, start): &(&MemberLog, &Sighting)| {
+        let mut served = log.log.sightings().filter(|s| s.message.class == Class::Serving);
+        let age = log.until.zip(start.last.when).and_then(|(end, last)| end.difference(&last));
+        let has_same_ids = log.log.ids.len() == 1 && log.log.clusters.len() <= 1;
+        log.member.is_some()
+            && has_same_ids
+            && served.any(|s| start.first.is_before(&s.first) && s.first.is_before(&start.last))
+            && age.is_some_and(|age| age <= MAX_FOUNDING_AGE)
     };
-    let found: Vec<_> = facts
-        .sightings(msg::MEMBER_STARTING_NEW)
-        .filter(|(log, start)| is_again(log, start))
-        .collect();
-    if found.iter().all(|(log, start)| joins(facts, log) && had_database(log, start).is_none()) {
-        return joined_again(facts, &found);
-    }
-    let (_, first) = found.first()?;
-    let mut draft = FindingBuilder::from_lines(
-        "founded",
-        found.iter().flat_map(|(log, s)| [&s.first, &s.last].map(|mark| line_of(facts, log, mark))),
-    )?;
-    draft
-        .for_members(found.iter().filter_map(|(log, _)| log.member))
-        .harms(Harm::Data)
-        .value("founded", "yes");
-    draft.time_range(moment(&first.last), moment(&first.last));
-    if let Some(headless) = found.iter().find_map(|(log, start)| had_database(log, start)) {
-        draft.reword_active("headless").value("headless", "yes");
-        draft.show([line_of(facts, headless.0, headless.1).note("the database was there")]);
-    }
-    // During setup, users empty the directories before each attempt.
-    if setups::is_being_set_up(facts) {
-        draft.harms(Harm::None).at_most(Severity::Info);
-    }
-    Some(draft)
+    facts.sightings(msg::MEMBER_STARTING_NEW).filter(is_second).collect()
 }
 
-/// Whether a member runs with `--initial-cluster-state=existing`. Without data it then joins its
-/// peers, and never forms a cluster.
-fn joins(facts: &Facts, log: &MemberLog) -> bool {
-    const STATE: &str = "initial-cluster-state";
-    let flag = log.member.and_then(|at| facts.flag_of(at, STATE)).map(Untrusted::raw);
-    flag.or_else(|| log.log.start.setup.value(STATE)) == Some("existing")
+/// Reports members that started without their WAL, beside the database that they had.
+fn without_wal(facts: &Facts, starts: &[(&MemberLog, &Sighting)]) -> Option<FindingBuilder> {
+    let found = |(log, start): &(&MemberLog, &Sighting)| {
+        Some(line_of(facts, log, database_found(log, &start.last)?).note("the database was there"))
+    };
+    let (database, (_, first)) = starts.iter().find_map(found).zip(starts.first())?;
+    let lines = starts.iter().map(|(log, start)| line_of(facts, log, &start.last));
+    let mut draft = FindingBuilder::from_lines("headless", lines.chain([database]))?;
+    draft.for_members(starts.iter().filter_map(|(log, _)| log.member)).harms(Harm::Data);
+    draft.time_range(moment(&first.last), moment(&first.last)).value("founded", "yes");
+    Some(draft)
 }
 
 /// Reports members that joined with an empty data directory under their old IDs, and serve again.
 /// This succeeds only with a newly elected leader, which does not know what they had acknowledged.
 fn joined_again(facts: &Facts, starts: &[(&MemberLog, &Sighting)]) -> Option<FindingBuilder> {
-    let serving = || starts.iter().filter(|(log, s)| facts.recovery_after(log, &s.last).is_some());
+    let serving = || {
+        let joined = starts.iter().filter(|(log, _)| cluster_state(facts, log) == Some("existing"));
+        joined.filter(|(log, start)| facts.recovery_after(log, &start.last).is_some())
+    };
     let (_, first) = serving().next()?;
     let lines = serving().map(|(log, start)| line_of(facts, log, &start.last));
     let mut draft = FindingBuilder::from_lines("rejoined", lines)?;
@@ -168,23 +157,3 @@ fn joined_again(facts: &Facts, starts: &[(&MemberLog, &Sighting)]) -> Option<Fin
     draft.time_range(moment(&first.last), moment(&first.last));
     Some(draft)
 }
-
-/// Returns the line where a bootstrapping member found an old database, which means only the WAL is
-/// gone. etcd then skips every entry up to the database's index.
-fn had_database<'a>(log: &'a MemberLog, start: &Sighting) -> Option<(&'a MemberLog, &'a Mark)> {
-    let restored =
-        log.log.sightings().find(|s| s.message.id == msg::START_DATABASE_INDEX).map(|s| &s.last)?;
-    // Container logs escape the record, and copies may add spaces. Only a parsed number counts.
-    let line = restored.quote.excerpt().raw().replace(['\\', ' '], "");
-    let index = line
-        .rsplit_once("\"index\":")?
-        .1
-        .split(|c: char| !c.is_ascii_digit())
-        .next()?
-        .parse::<u64>()
-        .ok()?;
-    (index > 0 && start.last.is_before(restored)).then_some((log, restored))
-}
-
-/// A cluster that was recreated longer ago than this is the one its users expect.
-const MAX_BOOTSTRAP_AGE: SignedDuration = SignedDuration::from_hours(24);

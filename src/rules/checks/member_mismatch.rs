@@ -15,6 +15,7 @@ use super::prelude::*;
 use crate::{
     facts::{address_of, host_of},
     parse::etcdctl::Status,
+    state::copies::{Copies, SNAPSHOT_RECEIVED},
 };
 
 /// Messages of starts that conflict with the cluster's member list, each with its reason.
@@ -489,19 +490,37 @@ fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted,
     sides
 }
 
-/// The cluster that is to be kept: the only one with a healthy member, else the one that has more
-/// members than any other.
+/// The cluster that is to be kept. A side that began anew is not, and neither is one that would
+/// outvote newer data.
 fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option<&'a Untrusted> {
-    // A member that was restored alone is healthy too, but its log shows the cluster it left.
-    let has_left = |at: &MemberIndex| {
-        let own = facts.logs.iter().filter(|log| log.member == Some(*at));
-        own.flat_map(|log| &log.log.clusters)
-            .filter(|id| sides.contains_key(*id))
-            .collect::<BTreeSet<_>>()
-            .len()
-            > 1
+    let copies = Copies::of(facts);
+    let is_new = |at: MemberIndex| copies.has_begun_anew(at) || copies.split_off() == Some(at);
+    let mut old = sides.iter().filter(|(_, side)| !side.members().into_iter().any(is_new));
+    if let (Some((id, _)), None) = (old.next(), old.next())
+        && sides.len() > 1
+    {
+        return Some(id);
+    }
+    let highest = |side: &Side| {
+        let members = side.members().into_iter().filter(|at| !has_left(facts, sides, *at));
+        members.filter_map(|at| copies.of_member(at)?.revision_number()).max()
     };
-    let is_healthy = |at: &MemberIndex| facts.healthy_answer(*at).is_some() && !has_left(at);
+    let id = working_side(facts, sides)?;
+    let own = sides.get(id).and_then(highest);
+    (own.is_none() || sides.values().all(|side| highest(side) <= own)).then_some(id)
+}
+
+/// Whether a member's log shows a cluster that it has left, as after a restore on its host alone.
+fn has_left(facts: &Facts, sides: &BTreeMap<Untrusted, Side>, at: MemberIndex) -> bool {
+    let own = facts.logs.iter().filter(|log| log.member == Some(at));
+    let clusters = own.flat_map(|log| &log.log.clusters).filter(|id| sides.contains_key(*id));
+    clusters.collect::<BTreeSet<_>>().len() > 1
+}
+
+/// The only cluster with a healthy member, else the one that has more members than any other.
+fn working_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option<&'a Untrusted> {
+    let is_healthy =
+        |at: &MemberIndex| facts.healthy_answer(*at).is_some() && !has_left(facts, sides, *at);
     let mut healthy = sides.iter().filter(|(_, side)| side.writers.iter().any(is_healthy));
     if let (Some((id, _)), None) = (healthy.next(), healthy.next()) {
         return Some(id);
@@ -523,10 +542,6 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
         _ => None,
     }
 }
-
-/// Messages of a member that receives a snapshot from its leader.
-const SNAPSHOT_RECEIVED: &[MessageId] =
-    &[msg::RAFT_RESTORED_SNAPSHOT, msg::SNAP_RECEIVED, msg::SNAP_APPLIED];
 
 /// Whether the mismatch is over: all members are healthy and it is old, or the rejected members
 /// have served since.

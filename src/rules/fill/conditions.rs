@@ -45,7 +45,10 @@ impl StepContext<'_> {
             }
             "no-majority" => preconditions.others_have_quorum() == Answer::No,
             "majority-unknown" => preconditions.others_have_quorum() == Answer::Unknown,
-            "has-majority" => preconditions.is_quorum_shown(),
+            // The quorum of a new cluster is no reason to give up the old one.
+            "has-majority" => {
+                preconditions.is_quorum_shown() && !self.holds("data-of-member-is-last")
+            }
             "only-member" => preconditions.has_other_copy() == Answer::No,
             "others-unknown" => preconditions.has_other_copy() == Answer::Unknown,
             "removed" => preconditions.is_listed() == Answer::No,

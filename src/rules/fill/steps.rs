@@ -8,7 +8,7 @@ use crate::{
     platform::{Kind, flags_in},
     rules::{
         page::{Mark, Place, Planned, Values},
-        procedures::Procedure,
+        procedures::{Procedure, part},
     },
     state::preconditions::is_down,
     words::{ITEM_SEPARATOR, append, fill},
@@ -26,6 +26,11 @@ const STOPS: [&str; 3] = ["{stop}", "{disable}", "{put-data-aside}"];
 /// Whether a command starts or stops etcd, or changes its settings.
 pub(super) fn controls_etcd(command: &str) -> bool {
     STARTS.iter().chain(&EDITS).chain(&STOPS).any(|name| command.contains(name))
+}
+
+/// Whether a step of a page takes a member's data out of use.
+fn gives_up_data(planned: &Planned) -> bool {
+    planned.step.command.as_deref().is_some_and(|command| command.contains("{put-data-aside}"))
 }
 
 /// Removes the sentences that have one of the `marks`. The first one is the action, and stays.
@@ -62,7 +67,7 @@ impl StepContext<'_> {
             if let Some(members) = self.members_of_step(planned) {
                 let marks = planned.marks.iter().filter(|mark| !matches!(mark, Mark::On(_)));
                 let own = Planned { marks: marks.cloned().collect(), ..planned.clone() };
-                let mut own = StepContext { members: &members, ..*self }.steps_if(&[own], holds);
+                let mut own = StepContext { members: &members, ..context }.steps_if(&[own], holds);
                 // A report names no survivor unless the step says which one.
                 if let ([at], Some(step)) = (&members[..], own.last_mut())
                     && step.command == planned.step.command
@@ -80,6 +85,15 @@ impl StepContext<'_> {
                 }
                 Some(procedure) if !planned.marks.contains(&Mark::NoMember) => {
                     context.add_reference(procedure, &planned.step, &mut steps);
+                }
+                _ if gives_up_data(planned) => {
+                    let warnings = context.steps(part("give-up-data", self.words));
+                    steps.extend(warnings);
+                    // The later steps build on this one.
+                    if context.holds("data-of-member-is-last") {
+                        break;
+                    }
+                    steps.push(self.locate(context.next_step(&planned.step), planned, &mut place));
                 }
                 _ => steps.push(self.locate(context.next_step(&planned.step), planned, &mut place)),
             }
@@ -113,14 +127,15 @@ impl StepContext<'_> {
         let checks = procedure.open_checks(self);
         // The report has the first check and its consequence; `explain` has all of them.
         let first_check = checks.chunk_by(|_, next| !next.is_check).next().unwrap_or_default();
-        for check in first_check {
+        let at_stake = procedure.at_stake(self);
+        for check in first_check.iter().chain(&at_stake) {
             let is_new = steps.iter().all(|earlier| {
                 *earlier != check.step
                     && (earlier.command.is_none() || earlier.command != check.step.command)
             });
             steps.extend(is_new.then(|| check.step.clone()));
         }
-        if !checks.is_empty() {
+        if !checks.is_empty() || at_stake.iter().any(|planned| planned.is_check) {
             append(&mut step.step, &format!(" {}", self.words.waits_for_check));
         }
         if let Some((first, others)) = self.members.split_first()

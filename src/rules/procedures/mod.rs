@@ -73,8 +73,8 @@ pub static PROCEDURES: [Procedure; 6] = [
 pub struct Document {
     /// The paragraph that says what the procedure does.
     pub summary: String,
-    /// The sections by their headings: `Requires`, `Instead`, `Check first`, `Do`,
-    /// `Do on k3s, rke2`, `Do elsewhere`, `Part NAME`.
+    /// The sections by their headings: `Requires`, `Instead`, `Check first`, `At stake`,
+    /// `Do`, `Do on k3s, rke2`, `Do elsewhere`, `Part NAME`.
     pub sections: BTreeMap<&'static str, Section>,
 }
 
@@ -170,7 +170,7 @@ impl Procedure {
 }
 
 /// The steps of a part, which any procedure can use.
-fn part(name: &str, words: &Words) -> &'static [Planned] {
+pub(super) fn part(name: &str, words: &Words) -> &'static [Planned] {
     let heading = format!("Part {name}");
     let section = PROCEDURES
         .iter()

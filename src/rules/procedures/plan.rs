@@ -60,14 +60,24 @@ impl Procedure {
         Plan {
             requires: context.steps(requires).into_iter().map(|step| step.step).collect(),
             source: document.variant(context.platform()).and_then(|(_, section)| section.source),
-            steps: [self.open_checks(&context), self.steps(&context)].concat(),
+            steps: [self.open_checks(&context), self.at_stake(&context), self.steps(&context)]
+                .concat(),
             shell_host: shell_host.map(|at| context.host(at)),
         }
     }
 
     /// The checks for the preconditions that the evidence leaves open.
     pub(in crate::rules) fn open_checks(&self, context: &StepContext<'_>) -> Vec<PlannedStep> {
-        let section = self.document(context.words).sections.get("Check first");
+        self.section("Check first", context)
+    }
+
+    /// The steps that say which data is given up, or find out whether any is.
+    pub(in crate::rules) fn at_stake(&self, context: &StepContext<'_>) -> Vec<PlannedStep> {
+        self.section("At stake", context)
+    }
+
+    fn section(&self, heading: &str, context: &StepContext<'_>) -> Vec<PlannedStep> {
+        let section = self.document(context.words).sections.get(heading);
         let checks = section.into_iter().flat_map(|section| &section.steps);
         let fill = |planned: &Planned| PlannedStep {
             step: { *context }.next_step(&planned.step),

@@ -5,6 +5,7 @@ mod api_server;
 mod classifier;
 mod coming_up;
 mod contents;
+mod copies;
 mod crash_loop;
 mod data_places;
 mod defects;
