@@ -35,6 +35,7 @@ mod subject;
 mod timeline;
 mod why;
 
+pub(crate) use changes::{Baseline, baseline};
 pub use changes::{Mismatch, add_earlier, changes};
 pub use checklist::checklist;
 use container_runs::ContainerMembers;

@@ -38,8 +38,13 @@ fn begins_like_text_report(beginning: &str) -> bool {
             first.strip_prefix(state).is_some_and(|rest| rest.starts_with([':', '：']))
         };
         let impact = label(words.answer.impact);
-        words.answer.states.iter().any(is_state)
-            && lines.clone().take(6).any(|line| line.starts_with(impact))
+        // With `--before`, the two questions about a repair come first.
+        let (opens, then) = if first.starts_with(label(words.repair.fault)) {
+            (true, label(words.repair.data))
+        } else {
+            (words.answer.states.iter().any(is_state), impact)
+        };
+        opens && lines.clone().take(6).any(|line| line.starts_with(then))
     })
 }
 
@@ -70,6 +75,7 @@ fn a_report_is_known_by_its_beginning_and_a_ticket_that_speaks_of_one_is_none() 
     for report in [
         "DEGRADED: The disk of db-1 is full.\n\nImpact: Writes succeed.\n",
         "## DEGRADED: The disk of db-1 is full.\n\n- **Impact:** Writes succeed.\n",
+        "Is the fault gone? Yes.\nIs this still the old data? Yes.\n\nHEALTHY: All is well.\n",
         "{\n  \"schema\": \"etcd-triage/diagnosis/1\",\n",
         "<!DOCTYPE html>\n<title>DEGRADED · disk.full · etcd-triage 5ef19cac5c5d</title>",
     ] {

@@ -68,8 +68,9 @@ pub(super) struct Arguments {
     /// lower (a collapsed section in Markdown and HTML, `why` in JSON)
     #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "upgrade_to"])]
     why: bool,
-    /// Report the changes since this earlier bundle of the same cluster. Can be repeated: the
-    /// latest bundle is compared, and all are used for forecasts
+    /// Compare with this earlier bundle of the same cluster: whether its fault is gone, whether its
+    /// data is still there, and what changed. Can be repeated: the latest
+    /// bundle is compared, and all are used for forecasts
     #[arg(long, value_name = "OLD", conflicts_with_all = ["each", "upgrade_to", "why"])]
     before: Vec<PathBuf>,
     /// List every check as passed, failed or not checked, with its value and limit (use --format
@@ -185,7 +186,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let format = arguments.format.unwrap_or(Format::Text);
     // JSON is read by programs, so it is always in English.
     let report_words = if matches!(format, Format::Json) { &EN } else { words };
-    let judge = |(evidence, old): (analyze::Evidence, Option<analyze::Evidence>)| {
+    let judge = |(evidence, baseline): (analyze::Evidence, analyze::Baseline)| {
+        let old = baseline.evidence;
         let mut diagnosis = analyze::judge(&evidence, report_words);
         diagnosis.upgrade = arguments
             .upgrade_to
@@ -204,12 +206,12 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         if let Some(inputs) = inputs {
             explain::add_inputs_to_explain_commands(&mut diagnosis, &inputs);
         }
-        diagnosis
+        (diagnosis, baseline.new_id)
     };
     let read = progress::watch(&limits.meter, &all_inputs, output, &words.shell, || {
         read_with_earlier(&inputs, &arguments.before, &limits, &knowledge).map(judge)
     });
-    let diagnosis = read.map_err(|error| output.usage_error(error))?;
+    let (diagnosis, new_id) = read.map_err(|error| output.usage_error(error))?;
     let upgrade = diagnosis.upgrade.as_ref();
     let width =
         arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);
@@ -237,6 +239,10 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     if let (None, Some(path)) = (arguments.format, &arguments.output) {
         warn_if_extension_differs(path, output);
     }
+    // The report answers for a restored cluster too, but scripts rely on the exit code.
+    if let Some(mismatch) = new_id {
+        return Err(output.usage_error(mismatch));
+    }
     Ok(upgrade.map_or_else(
         || exit(&diagnosis, arguments.fail_on),
         |upgrade| upgrade_exit(upgrade.answer),
@@ -249,7 +255,7 @@ fn read_with_earlier(
     before: &[PathBuf],
     limits: &Limits,
     knowledge: &Arc<Knowledge>,
-) -> Result<(analyze::Evidence, Option<analyze::Evidence>), String> {
+) -> Result<(analyze::Evidence, analyze::Baseline), String> {
     let read = |inputs: &[Input]| {
         analyze::read_with(inputs, limits, knowledge).map_err(|error| error.to_string())
     };
@@ -258,7 +264,7 @@ fn read_with_earlier(
     for path in before {
         earlier.push((escape_path(path), read(&inputs(std::slice::from_ref(path)))?));
     }
-    let old = analyze::add_earlier(&mut evidence, earlier).map_err(|error| error.to_string())?;
+    let old = analyze::baseline(&mut evidence, earlier).map_err(|error| error.to_string())?;
     Ok((evidence, old))
 }
 

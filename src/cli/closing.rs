@@ -14,7 +14,14 @@ use std::{
 };
 
 use super::{
-    Exit, advice, analyze::FailOn, collect::row_name, output::Output, processors::processors,
+    Exit, advice,
+    analyze::FailOn,
+    collect::{
+        before::{self, Before},
+        row_name,
+    },
+    output::Output,
+    processors::processors,
     sharing,
 };
 use crate::{
@@ -28,10 +35,11 @@ use crate::{
 };
 
 /// The flags that shape the summary of a collection.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 pub(super) struct Summary {
     pub(super) fail_on: Option<FailOn>,
     pub(super) has_checklist: bool,
+    pub(super) before: Option<Before>,
 }
 
 /// Analyses the finished bundle and prints the summary. With `to_stdout`, the bundle is copied to
@@ -63,12 +71,23 @@ fn print_summary(
     words: &Words,
     output: &Output,
 ) -> Exit {
+    let (is_check, mut mismatch) = (summary.before.is_some(), None);
     let mut diagnosis = match analyze::read(
         &[Input::Path(collected.path.clone())],
         &Limits { threads: processors(), ..super::limits::with_spool() },
     ) {
-        Ok(evidence) => {
+        Ok(mut evidence) => {
+            let earlier = summary.before.into_iter().map(|it| (it.name, it.evidence)).collect();
+            let old = analyze::baseline(&mut evidence, earlier).map_or_else(
+                |error| {
+                    mismatch = Some(error);
+                    None
+                },
+                |baseline| baseline.evidence,
+            );
             let mut diagnosis = analyze::judge(&evidence, words);
+            diagnosis.changes =
+                old.and_then(|old| analyze::changes(&old, &evidence, &diagnosis, words));
             diagnosis.checklist =
                 summary.has_checklist.then(|| analyze::checklist(&evidence, &diagnosis, words));
             diagnosis
@@ -91,6 +110,9 @@ fn print_summary(
     let written = if kept.is_some() { output.data(write) } else { output.data_to_stderr(write) };
     match (written, summary.fail_on) {
         (Err(exit), _) => exit,
+        (Ok(()), _) if is_check => {
+            mismatch.map_or_else(|| before::exit(&diagnosis), |why| output.usage_error(why))
+        }
         (Ok(()), Some(fail_on)) if fail_on.is_met(&diagnosis) => Exit::Found,
         (Ok(()), _) if collected.is_complete() => Exit::Ok,
         (Ok(()), _) => Exit::Unsure,
@@ -111,6 +133,11 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
     for step in diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps) {
         [&mut step.step].into_iter().chain(&mut step.command).for_each(unmask);
         unmask_hosts(&mut step.hosts);
+    }
+    if let Some(changes) = &mut diagnosis.changes {
+        unmask(&mut changes.data.says);
+        changes.changed.iter_mut().for_each(|change| unmask(&mut change.says));
+        changes.not_compared.iter_mut().for_each(unmask);
     }
     if let Some(checklist) = &mut diagnosis.checklist {
         for check in &mut checklist.checks {

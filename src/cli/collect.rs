@@ -6,6 +6,7 @@
 )]
 
 mod arguments;
+pub(super) mod before;
 mod dry_run;
 mod events;
 mod prometheus;
@@ -59,7 +60,8 @@ fn collect_once(
     words: &Words,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    // Create this first, because a signal may arrive at any time.
+    let before = before::read(arguments).map_err(|why| output.usage_error(why))?;
+    // Create this before the collection, because a signal may arrive at any time.
     let stop = Stop::within(arguments.deadline);
     if arguments.elsewhere.print_script {
         return print_script(arguments, words, output);
@@ -121,8 +123,11 @@ fn collect_once(
                 collected.keep(&stop);
                 watched.iter().for_each(|watched| watched.link_bundle(&collected.path));
             }
-            let summary =
-                closing::Summary { fail_on: arguments.fail_on, has_checklist: arguments.checklist };
+            let summary = closing::Summary {
+                fail_on: arguments.fail_on,
+                has_checklist: arguments.checklist,
+                before,
+            };
             closing::close(&collected, summary, to_stdout, words, output)
         }
         Err(RepackError::InvalidBundle(why)) => output.usage_error(why),

@@ -55,16 +55,17 @@ const EPILOGS: &[Epilog] = &[
     Epilog {
         command: "collect",
         exits: [
-            "the bundle is complete, regardless of the diagnosis",
-            "a problem was found (only with --fail-on)",
+            "the bundle is complete, regardless of the diagnosis; with --before: the repair is verified",
+            "a problem was found (only with --fail-on or --before), or old data is lost",
             "invalid usage",
-            "the bundle is incomplete",
+            "the bundle is incomplete; with --before: the evidence is not enough",
             "no bundle was written",
         ],
         examples: &[
             ("etcd-triage collect", "diagnose the local member"),
             ("etcd-triage collect --ssh db-2,db-3 -o /var/tmp", "include other hosts"),
             ("etcd-triage collect --redact ips,hosts", "hide IPs and host names"),
+            ("etcd-triage collect --before old.tar.gz", "check a repair"),
         ],
     },
 ];

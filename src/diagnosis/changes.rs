@@ -12,10 +12,60 @@ pub struct Changes {
     pub since: String,
     /// The time between the two bundles.
     pub seconds: i64,
+    /// Whether the fault of the earlier bundle is gone.
+    pub fault: FaultAnswer,
+    /// Whether the cluster still has the data of the earlier bundle.
+    pub data: DataAnswer,
     /// The changes; empty if nothing changed in what could be compared.
     pub changed: Vec<Change>,
     /// The topics that the evidence of one bundle or both lacks.
     pub not_compared: Vec<String>,
+}
+
+/// The answer to a question about a repair.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Reply {
+    /// The evidence shows that it is so.
+    Yes,
+    /// The evidence shows that it is not so.
+    No,
+    /// The evidence shows neither.
+    #[default]
+    Unknown,
+}
+
+/// Whether the fault of an earlier bundle is gone.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct FaultAnswer {
+    /// The answer.
+    pub answer: Reply,
+    /// The name of the reason.
+    pub reason: &'static str,
+    /// The question and its answer in words.
+    pub says: String,
+    /// The causes that the earlier bundle showed.
+    pub codes: Vec<Code>,
+}
+
+/// Whether a cluster still has the data of an earlier bundle.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct DataAnswer {
+    /// The answer.
+    pub answer: Reply,
+    /// The name of the reason.
+    pub reason: &'static str,
+    /// The question and its answer in words.
+    pub says: String,
+    /// The highest revision of that data in the earlier bundle.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub old_revision: Option<i64>,
+    /// The highest revision of a running member.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub revision: Option<i64>,
+    /// The revision of the backup that was restored since.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backup_revision: Option<i64>,
 }
 
 /// One change, on one or more members.

@@ -21,7 +21,7 @@ mod tree;
 mod upgrade;
 mod why;
 
-pub use changes::{Change, ChangeKind, Changes};
+pub use changes::{Change, ChangeKind, Changes, DataAnswer, FaultAnswer, Reply};
 pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};
 pub use checklist::{CertificateRow, Check, CheckResult, Checklist};
 pub use client::ClientRow;

@@ -2,9 +2,16 @@
 
 use super::instant::in_sentence;
 use crate::{
-    diagnosis::Changes,
+    diagnosis::{Changes, Diagnosis},
     words::{Values, Words, fill},
 };
+
+/// Returns the answers about the fault and the data, which open a report. There are none without an
+/// earlier bundle.
+pub(super) fn answers(diagnosis: &Diagnosis) -> Vec<String> {
+    let both = diagnosis.changes.iter().flat_map(|it| [&it.fault.says, &it.data.says]);
+    both.map(|says| in_sentence(says)).collect()
+}
 
 /// Returns the title, which names the time of the earlier bundle.
 pub(super) fn title(changes: &Changes, words: &Words) -> String {

@@ -59,8 +59,11 @@ impl Sheet {
             }
         }
         let risks = diagnosis.coming_up.iter().map(|row| in_sentence(&row.says)).collect();
-        let mut lists =
-            vec![(own.findings.to_owned(), found), (words.coming_up.title.to_owned(), risks)];
+        let mut lists = vec![
+            (words.repair.title.to_owned(), changes::answers(diagnosis)),
+            (own.findings.to_owned(), found),
+            (words.coming_up.title.to_owned(), risks),
+        ];
         lists.extend(
             diagnosis
                 .changes

@@ -80,6 +80,9 @@ impl Ticket<'_> {
     }
 
     fn summary(&self, out: &mut dyn Write) -> io::Result<()> {
+        for says in super::changes::answers(self.diagnosis) {
+            writeln!(out, "{}\n", self.prose(&says))?;
+        }
         let words = &self.words.answer;
         let first = Values::from([
             ("state", self.answer.state().to_owned()),

@@ -4,6 +4,7 @@
 
 pub mod age;
 pub mod clients;
+pub mod continuity;
 pub mod copies;
 pub mod episodes;
 pub mod files;

@@ -22,22 +22,24 @@ impl Side<'_> {
 
 /// Whether the other bundle has every kind of evidence of the finding's members that its own has.
 /// A member that did not answer has less evidence, but that is a finding of its own.
-fn is_covered(finding: &Finding, sides: &[(Side<'_>, Side<'_>)]) -> bool {
+pub(super) fn is_covered(finding: &Finding, sides: &[(Side<'_>, Side<'_>)]) -> bool {
     let mut concerned = sides.iter().filter(|(own, _)| finding.members.contains(&own.key()));
     concerned.all(|(own, other)| {
         own.evidence().into_iter().zip(other.evidence()).all(|(own, other)| other || !own)
     })
 }
 
+/// Whether `other` is active, and is the same fault on at least one of the same members.
+pub(super) fn is_same_fault(one: &Finding, other: &Finding) -> bool {
+    let shares_member = other.members.is_empty()
+        || one.members.is_empty()
+        || other.members.iter().any(|member| one.members.contains(member));
+    other.code == one.code && other.state == State::Active && shares_member
+}
+
 /// Returns the active warnings of `own` that `other` does not have at any severity.
 fn only_in<'f>(own: &'f [Finding], other: &[Finding]) -> Vec<&'f Finding> {
-    let is_shared = |one: &Finding| {
-        other.iter().filter(|it| it.code == one.code && it.state == State::Active).any(|it| {
-            it.members.is_empty()
-                || one.members.is_empty()
-                || it.members.iter().any(|member| one.members.contains(member))
-        })
-    };
+    let is_shared = |one: &Finding| other.iter().any(|it| is_same_fault(one, it));
     own.iter().filter(|one| one.is_cause() && !is_shared(one)).collect()
 }
 
@@ -85,7 +87,7 @@ impl Comparison<'_> {
     }
 
     /// Whether these facts suffice for the finding's rule, and do not show the finding.
-    fn is_decided(&self, finding: &Finding, facts: &Facts) -> bool {
+    pub(super) fn is_decided(&self, finding: &Finding, facts: &Facts) -> bool {
         let is_same = |it: &Finding| {
             it.state == State::Active
                 && it.severity > Severity::Info

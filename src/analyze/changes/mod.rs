@@ -1,18 +1,22 @@
-//! Compares a bundle with earlier bundles of the same cluster (`analyze --before`).
+//! Compares a bundle with earlier bundles of the same cluster (`--before`).
 
+mod data;
 mod database;
+mod fault;
 mod findings;
 mod flags;
 mod members;
 mod order;
 
+pub(crate) use order::{Baseline, baseline};
 pub use order::{Mismatch, add_earlier};
 
 use super::Evidence;
 use crate::{
-    diagnosis::{Change, ChangeKind, Changes, Diagnosis},
+    diagnosis::{Change, ChangeKind, Changes, DataAnswer, Diagnosis, FaultAnswer},
     facts::{Facts, MemberIndex},
     parse::{etcdctl::Status, metrics::Metric},
+    state::continuity,
     text::Untrusted,
     words::{ITEM_SEPARATOR, Values, Words, fill},
 };
@@ -43,8 +47,11 @@ pub fn changes(
     comparison.restarts_and_leader(&pairs);
     comparison.databases(&pairs);
     comparison.certificates();
-    comparison.findings(&super::judge(old, words).findings, &diagnosis.findings, &pairs);
-    Some(comparison.finish())
+    let old_findings = super::judge(old, words).findings;
+    comparison.findings(&old_findings, &diagnosis.findings, &pairs);
+    let fault = comparison.fault(&old_findings, diagnosis, &pairs);
+    let data = data::answer(&continuity::decide(&old.facts, &new.facts, since), &new.facts, words);
+    Some(comparison.finish(fault, data))
 }
 
 /// A member in one bundle.
@@ -148,7 +155,7 @@ impl Comparison<'_> {
         }
     }
 
-    fn finish(self) -> Changes {
+    fn finish(self, fault: FaultAnswer, data: DataAnswer) -> Changes {
         let words = self.words;
         let sentence = |text: &str, mut values: Values, members: &[Untrusted]| {
             let names: Vec<String> = members.iter().map(shown).collect();
@@ -167,6 +174,8 @@ impl Comparison<'_> {
         Changes {
             since: jiff::Timestamp::from_second(self.since).unwrap_or_default().to_string(),
             seconds: self.seconds,
+            fault,
+            data,
             changed: self.changed.into_iter().map(change).collect(),
             not_compared: lacking.map(|(text, of)| sentence(text, Values::new(), of)).collect(),
         }

@@ -4,7 +4,12 @@ use std::{collections::BTreeSet, fmt};
 
 use jiff::Timestamp;
 
-use crate::{analyze::Evidence, facts::Facts, parse::etcdctl::hex_id};
+use crate::{
+    analyze::Evidence,
+    facts::{Facts, address_of, is_local},
+    parse::etcdctl::hex_id,
+    text::Untrusted,
+};
 
 /// The reason why two bundles cannot be compared. Each names the earlier input.
 #[derive(Debug, PartialEq, Eq)]
@@ -37,8 +42,7 @@ impl fmt::Display for Mismatch {
             Self::OtherCluster(name, old, new) => write!(
                 f,
                 "--before {name}: it is from cluster {old:x}, but the new input is from cluster \
-                 {new:x}. A cluster that was restored from a snapshot can have a new ID too: \
-                 analyze each bundle separately"
+                 {new:x}. A cluster that was restored from a snapshot can have a new ID too"
             ),
             Self::NotEarlier(name, old, new) => write!(
                 f,
@@ -64,7 +68,8 @@ pub fn add_earlier(
         if !digests.insert(old.digest.as_str().to_owned()) {
             return Err(Mismatch::Twice(name.clone()));
         }
-        check(name, &old.facts, &new.facts)?;
+        check_cluster(name, &old.facts, &new.facts)?;
+        check_order(name, &old.facts, &new.facts)?;
     }
     earlier.sort_by_cached_key(|(_, old)| {
         (old.facts.latest_instant(), old.digest.as_str().to_owned())
@@ -80,13 +85,52 @@ pub fn add_earlier(
     Ok(latest)
 }
 
-fn check(name: &str, old: &Facts, new: &Facts) -> Result<(), Mismatch> {
-    let (old_ids, new_ids) = (cluster_ids(old), cluster_ids(new));
-    if let (Some(old_id), Some(new_id)) = (old_ids.first(), new_ids.first())
-        && old_ids.is_disjoint(&new_ids)
+/// The earlier bundle that a report is compared with.
+#[derive(Debug)]
+pub(crate) struct Baseline {
+    /// The bundle, if one was given.
+    pub evidence: Option<Evidence>,
+    /// The two cluster IDs, if the same hosts now run a cluster with another one.
+    pub new_id: Option<Mismatch>,
+}
+
+/// Like [`add_earlier`], but also accepts a single bundle of the cluster that ran at the same
+/// addresses before a restore or a new founding. Its facts are of no use for forecasts.
+pub(crate) fn baseline(
+    new: &mut Evidence,
+    mut earlier: Vec<(String, Evidence)>,
+) -> Result<Baseline, Mismatch> {
+    if let [(name, old)] = &earlier[..]
+        && let Err(new_id) = check_cluster(name, &old.facts, &new.facts)
+        && shares_a_place(&old.facts, &new.facts)
     {
-        return Err(Mismatch::OtherCluster(name.to_owned(), *old_id, *new_id));
+        check_order(name, &old.facts, &new.facts)?;
+        return Ok(Baseline { evidence: earlier.pop().map(|(_, old)| old), new_id: Some(new_id) });
     }
+    Ok(Baseline { evidence: add_earlier(new, earlier)?, new_id: None })
+}
+
+/// Whether a member in each bundle has the same host, or the same peer URL other than a local one.
+fn shares_a_place(old: &Facts, new: &Facts) -> bool {
+    let places = |facts: &Facts| -> BTreeSet<Untrusted> {
+        let peers = facts.members.iter().flat_map(|member| &member.peers);
+        let hosts = facts.members.iter().flat_map(|member| &member.host);
+        peers.filter(|url| !is_local(address_of(url.raw()))).chain(hosts).cloned().collect()
+    };
+    !places(old).is_disjoint(&places(new))
+}
+
+fn check_cluster(name: &str, old: &Facts, new: &Facts) -> Result<(), Mismatch> {
+    let (old_ids, new_ids) = (cluster_ids(old), cluster_ids(new));
+    match old_ids.first().zip(new_ids.first()) {
+        Some((old_id, new_id)) if old_ids.is_disjoint(&new_ids) => {
+            Err(Mismatch::OtherCluster(name.to_owned(), *old_id, *new_id))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn check_order(name: &str, old: &Facts, new: &Facts) -> Result<(), Mismatch> {
     let since = old.latest_instant().ok_or_else(|| Mismatch::Undated(name.to_owned()))?;
     let until = new.latest_instant().ok_or(Mismatch::NewUndated)?;
     if since < until { Ok(()) } else { Err(Mismatch::NotEarlier(name.to_owned(), since, until)) }

@@ -117,6 +117,10 @@ pub(in crate::cli) struct Arguments {
     /// Print every check as passed, failed or not checked, instead of the short report
     #[arg(long)]
     pub(super) checklist: bool,
+    /// Check a repair against this bundle from before it. Exits with 0 only if no fault is active
+    /// and the cluster is shown to have the old data
+    #[arg(long, value_name = "OLD", conflicts_with_all = ["fail_on", "print_script", "watch", "watch_stop"])]
+    pub(super) before: Option<PathBuf>,
     /// Exit with 1 if there is an active finding of this severity or higher
     #[arg(long, value_enum, value_name = "SEVERITY")]
     pub(super) fail_on: Option<FailOn>,

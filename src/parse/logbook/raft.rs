@@ -45,6 +45,15 @@ pub struct LogEnd {
     pub mark: Mark,
 }
 
+/// The revision of the database that a member loaded.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LoadedRevision {
+    /// The revision.
+    pub revision: i64,
+    /// The line.
+    pub mark: Mark,
+}
+
 /// The facts from the raft lines of one log.
 #[derive(Clone, Debug, Default)]
 pub struct Raft {
@@ -53,12 +62,16 @@ pub struct Raft {
     pub forgotten: u64,
     /// The first and the last start.
     starts: Option<(LogEnd, LogEnd)>,
+    /// The first and the last database that was loaded.
+    loaded: Option<(LoadedRevision, LoadedRevision)>,
 }
 
 impl Raft {
     /// Whether a message is irrelevant to elections and to the end of the raft log.
     pub(in crate::parse) fn ignores(id: MessageId) -> bool {
-        id != RAFT_START && NAMES_LEADER.iter().all(|(names, _)| *names != id)
+        id != RAFT_START
+            && id != msg::START_REVISION
+            && NAMES_LEADER.iter().all(|(names, _)| *names != id)
     }
 
     /// The leaders by term, the oldest first.
@@ -71,9 +84,15 @@ impl Raft {
         self.starts.as_ref().map(|(_, last)| last)
     }
 
+    /// Returns the revision of the database that was loaded last.
+    pub fn newest_revision(&self) -> Option<&LoadedRevision> {
+        self.loaded.as_ref().map(|(_, last)| last)
+    }
+
     /// Corrects the order for a newest-first log.
     pub(in crate::parse) fn reverse(&mut self) {
         self.starts = self.starts.take().map(|(first, last)| (last, first));
+        self.loaded = self.loaded.take().map(|(first, last)| (last, first));
         self.elections
             .values_mut()
             .for_each(|election| swap(&mut election.mark, &mut election.last));
@@ -83,10 +102,13 @@ impl Raft {
     pub(in crate::parse) fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let starts =
             self.starts.iter_mut().flat_map(|(first, last)| [&mut first.mark, &mut last.mark]);
+        let loaded =
+            self.loaded.iter_mut().flat_map(|(first, last)| [&mut first.mark, &mut last.mark]);
         self.elections
             .values_mut()
             .flat_map(|election| [&mut election.mark, &mut election.last])
             .chain(starts)
+            .chain(loaded)
     }
 
     /// Records a line.
@@ -98,6 +120,13 @@ impl Raft {
             let end = LogEnd { index, term: number("lastterm"), mark: moment.mark() };
             let first = self.starts.take().map_or_else(|| end.clone(), |(first, _)| first);
             self.starts = Some((first, end));
+        }
+        if says.message().id == msg::START_REVISION
+            && let Some(revision) = number("revision").and_then(|it| i64::try_from(it).ok())
+        {
+            let loaded = LoadedRevision { revision, mark: moment.mark() };
+            let first = self.loaded.take().map_or_else(|| loaded.clone(), |(first, _)| first);
+            self.loaded = Some((first, loaded));
         }
         let named = NAMES_LEADER
             .iter()

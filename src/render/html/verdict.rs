@@ -16,6 +16,9 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     html.tag("<section id=\"verdict\" aria-labelledby=\"headline\" class=\"verdict ")
         .tag(tone(report))
         .tag("\">\n");
+    for says in crate::render::changes::answers(report.diagnosis) {
+        html.tag("<p class=\"said\"><strong>").prose(&says).tag("</strong></p>\n");
+    }
     html.tag("<h1 id=\"headline\"><span class=\"state-word\">")
         .text(answer.state())
         .tag("</span> ");

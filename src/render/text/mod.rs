@@ -233,6 +233,11 @@ impl<'a> Page<'a> {
 
     /// Writes the headline, the impact and the certainty.
     fn summary(&self, out: &mut dyn Write) -> io::Result<()> {
+        let answers = super::changes::answers(self.diagnosis);
+        answers.iter().try_for_each(|says| self.item(out, "", says))?;
+        if !answers.is_empty() {
+            writeln!(out)?;
+        }
         let words = &self.words.answer;
         let state = self.answer.state();
         let first = fill(

@@ -5,4 +5,5 @@ mod cli;
 mod each;
 mod plan;
 mod released;
+mod repair_check;
 mod watch;
