@@ -1,6 +1,7 @@
 //! Lists the folders of snapshots, and reads the newest. Of the others only the times are kept.
 
 use std::{
+    collections::BTreeSet,
     fs,
     io::Read,
     path::{Path, PathBuf},
@@ -34,6 +35,48 @@ const UNFINISHED: [&str; 5] = ["part", "partial", "tmp", "temp", "filepart"];
 
 /// Words in the names of the archives that backup jobs write beside a snapshot.
 const COMPANIONS: [&str; 6] = ["kuberesources", "cert", "pki", "ssl", "conf", "manifest"];
+
+/// Parts of the names of the texts that backup jobs keep beside a snapshot.
+const NOTES: &[&str] = &[
+    "conf",
+    "cron",
+    "csv",
+    "env",
+    "err",
+    "hash",
+    "info",
+    "json",
+    "list",
+    "lock",
+    "log",
+    "md",
+    "md5",
+    "md5sum",
+    "meta",
+    "metadata",
+    "out",
+    "pid",
+    "prom",
+    "py",
+    "report",
+    "service",
+    "sh",
+    "sha1",
+    "sha256",
+    "sha256sum",
+    "sha512",
+    "shm",
+    "sig",
+    "status",
+    "timer",
+    "txt",
+    "wal",
+    "yaml",
+    "yml",
+];
+
+/// Words in the names of snapshots. `on-demand` is the default of k3s and RKE2 for a manual one.
+const SNAPSHOT_WORDS: [&str; 3] = ["snap", "backup", "on-demand"];
 
 /// The folders in which to look for the last backup.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,7 +123,7 @@ pub(super) fn read(
 fn list(folders: &[String]) -> Result<Vec<(i64, ListedFile)>, NoFigures> {
     use std::os::unix::fs::MetadataExt;
     let mut pending: Vec<(PathBuf, bool)> = folders.iter().map(|it| (it.into(), true)).collect();
-    let (mut found, mut seen) = (Vec::new(), 0);
+    let (mut files, mut seen) = (Vec::new(), 0);
     while let Some((folder, is_top)) = pending.pop() {
         let entries = match fs::read_dir(&folder) {
             Ok(entries) => entries,
@@ -104,14 +147,18 @@ fn list(folders: &[String]) -> Result<Vec<(i64, ListedFile)>, NoFigures> {
             // The files in `snap` and `member` are those of a data directory.
             if metadata.is_dir() && is_top && !matches!(name.as_str(), "snap" | "member") {
                 pending.push((path, false));
-            } else if metadata.is_file() && is_snapshot(&path, &name) {
+            } else if metadata.is_file() {
+                let is_one = is_snapshot(&path, &name);
                 let (kind, bytes) = (FileKind::Database, metadata.len());
                 let file = ListedFile { path, name: String::new(), kind, bytes };
-                found.push((metadata.mtime(), file));
+                files.push((is_one, metadata.mtime(), file));
             }
         }
     }
-    Ok(found)
+    let snapshots = files.iter().filter(|(is_one, ..)| *is_one);
+    let patterns: BTreeSet<String> = snapshots.map(|(.., file)| pattern_of(&file.path)).collect();
+    files.retain(|(is_one, _, file)| *is_one || is_failed_snapshot(&file.path, &patterns));
+    Ok(files.into_iter().map(|(_, time, file)| (time, file)).collect())
 }
 
 /// The folder in which kubespray keeps its backups, among those of the system.
@@ -146,6 +193,72 @@ fn is_snapshot(path: &Path, name: &str) -> bool {
         Err(error) if state_of(&error) == RowState::Denied => is_named && ending.is_empty(),
         Err(_) => false,
     }
+}
+
+/// Returns a file's name without its digits, which the runs of one job have in common.
+fn pattern_of(path: &Path) -> String {
+    lowercase_name(path).replace(|c: char| c.is_ascii_digit(), "")
+}
+
+/// Whether a file is named like a snapshot, and holds what a failed job leaves: nothing, zeros or a
+/// message. `patterns` are those of the snapshots beside it.
+fn is_failed_snapshot(path: &Path, patterns: &BTreeSet<String>) -> bool {
+    let is_named = patterns.contains(&pattern_of(path)) || has_snapshot_name(&lowercase_name(path));
+    let mut head = Vec::new();
+    let is_read = |head: &mut Vec<u8>| {
+        open(path).and_then(|(file, _)| file.take(HEAD_BYTES).read_to_end(head)).is_ok()
+    };
+    is_named && is_read(&mut head) && is_remnant(&head)
+}
+
+/// The number of bytes that tell a message from the data of another program.
+const HEAD_BYTES: u64 = 256;
+
+fn is_remnant(head: &[u8]) -> bool {
+    let is_text = !head.contains(&0) && !head.starts_with(b"#!");
+    is_text || head.len() < MAGIC.1 + MAGIC.0.len() || head.iter().all(|byte| *byte == 0)
+}
+
+fn has_snapshot_name(name: &str) -> bool {
+    let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
+    let is_other = |part: &str| NOTES.contains(&part) || UNFINISHED.contains(&part);
+    let is_dated = name.contains(|c: char| c.is_ascii_digit())
+        && SNAPSHOT_WORDS.iter().any(|word| name.contains(word))
+        && !COMPANIONS.iter().any(|word| name.contains(word));
+    matches!(ending, "db" | "snap" | "snapshot")
+        || is_dated && !name.split(['.', '-', '_']).any(is_other)
+}
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "the test fills a folder of backups")]
+fn the_remnant_of_a_failed_job_counts_as_a_snapshot_under_every_platforms_name() {
+    let database = [&[0; MAGIC.1][..], &MAGIC.0].concat();
+    let count = |name: &str, content: &[u8]| {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("nightly-01"), &database).unwrap();
+        let path = folder.path().join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, content).unwrap();
+        list(&[folder.path().to_string_lossy().into_owned()]).unwrap().len() - 1
+    };
+    for content in [&b""[..], b"Error: context deadline exceeded\n", &[0; 10], &[0; 4096]] {
+        for name in [
+            "b.db",
+            "nightly-02",
+            "etcd-snapshot-db-1.example.org-1767607200",
+            "on-demand-db-1-1767607200",
+            "2026-01-05T10:00:00Z_etcd.zip",
+            "snapshot_2026-01-05_100000.db",
+            "etcd-2026-01-05_10:00:00/snapshot.db",
+        ] {
+            assert_eq!(count(name, content), 1, "{name}");
+        }
+        for name in ["backup.log.1", "snapshot-1.db.part", "snapshot-1.db.sha256", "etcd-backup"] {
+            assert_eq!(count(name, content), 0, "{name}");
+        }
+    }
+    assert_eq!(count("state.db", b"SQLite format 3\0\x10\0\x01\x01\0"), 0);
+    assert_eq!(count("backup-v2", b"#!/bin/sh\netcdctl snapshot save x\n"), 0);
 }
 
 #[test]

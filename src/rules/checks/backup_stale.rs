@@ -1,4 +1,4 @@
-//! `backup.stale`: the last backup in a folder of snapshots is too old, or damaged.
+//! `backup.stale`: the last backup in a folder of snapshots is too old, or of another cluster.
 
 use super::prelude::*;
 use crate::state::inspection::backups::{Soundness, newest};
@@ -6,7 +6,6 @@ use crate::state::inspection::backups::{Soundness, newest};
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let Some(last) = newest(facts) else { return RuleResult::Unknown(None) };
     let variant = match last.soundness {
-        Soundness::Damaged => "damaged",
         Soundness::OtherCluster => "other-cluster",
         _ if !last.is_too_old() => return RuleResult::Pass,
         _ if last.interval_seconds.is_some() => "overdue",
@@ -29,8 +28,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     if let Some(host) = &last.host {
         draft.value("where", host.escaped());
     }
-    if matches!(variant, "damaged" | "other-cluster") {
-        draft.show([Evidence::of(last.soundness_quote.clone())]);
+    if variant == "other-cluster" {
+        draft.show([Evidence::of(last.backup.quote.clone())]);
     }
     // Without a schedule that has stopped, the regular backups may well be kept elsewhere.
     if matches!(variant, "old" | "other-cluster") {

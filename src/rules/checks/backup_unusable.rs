@@ -3,6 +3,7 @@
 use super::prelude::*;
 use crate::{
     state::files::backup::{Backup, Condition, backups as all_backups},
+    state::inspection::backups::{LastBackup, Soundness, newest},
     storage::figures::{DamageKind, FileKind, SnapshotHash, Unread},
 };
 
@@ -11,18 +12,38 @@ const MAX_QUOTED_DAMAGE: usize = 5;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let all = all_backups(facts);
-    if all.is_empty() {
+    let last = newest(facts).filter(|last| last.soundness != Soundness::Unchecked);
+    if all.is_empty() && last.is_none() {
         return RuleResult::NotApplicable;
     }
-    let drafts: Vec<_> =
-        all.iter().filter_map(finding).take(backups::MAX_BACKUP_FINDINGS).collect();
+    let drafts = last.iter().filter_map(finding_of_last).chain(all.iter().filter_map(finding));
+    let drafts: Vec<_> = drafts.take(backups::MAX_BACKUP_FINDINGS).collect();
     match all.iter().find_map(question) {
         Some(open) if drafts.is_empty() => RuleResult::Unknown(Some(open)),
         _ => RuleResult::from_findings(drafts, true),
     }
 }
 
+/// Returns the finding about the newest file in a folder of backups. Older ones do not make up for
+/// it: the job has failed, and a restore would take this file first.
+fn finding_of_last(last: &LastBackup<'_>) -> Option<FindingBuilder> {
+    let sentence = match last.backup.file.figures.header.value.kind {
+        FileKind::Empty => "last-empty",
+        FileKind::Text => "last-text",
+        _ => "last-damaged",
+    };
+    let mut draft = finding_with(&last.backup, Some(sentence))?;
+    draft.value("written", last.time).show([Evidence::of(last.quote.clone())]);
+    draft.values.extend(last.host.as_ref().map(|host| ("where", host.escaped().to_string())));
+    Some(draft)
+}
+
 fn finding(backup: &Backup<'_>) -> Option<FindingBuilder> {
+    finding_with(backup, None)
+}
+
+/// Returns the finding about a backup, with `sentence` in place of the one for its fault.
+fn finding_with(backup: &Backup<'_>, sentence: Option<&'static str>) -> Option<FindingBuilder> {
     let figures = &backup.file.figures;
     let has_right_hash = backup.database().is_some_and(|it| it.sha256 == SnapshotHash::Right);
     let extra_bytes = backup.database().map_or(0, |it| it.bytes_behind_hash);
@@ -44,7 +65,7 @@ fn finding(backup: &Backup<'_>) -> Option<FindingBuilder> {
             _ => "pages",
         },
     };
-    let mut draft = backups::finding(variant, backup);
+    let mut draft = backups::finding(sentence.unwrap_or(variant), backup);
     draft.show(
         figures.damage.iter().take(MAX_QUOTED_DAMAGE).map(|it| Evidence::of(it.quote.clone())),
     );

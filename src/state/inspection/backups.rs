@@ -6,7 +6,7 @@ use crate::{
     bundle::Quote,
     facts::{DataFile, Facts},
     state::files::backup::{Backup, Condition},
-    storage::figures::FileKind,
+    storage::figures::{FileKind, Header},
     text::Untrusted,
 };
 
@@ -21,6 +21,9 @@ const MIN_INTERVALS: usize = 3;
 
 /// A file that looks damaged and is younger than this may belong to a job that is still running.
 const WRITING_SECS: i64 = 60;
+
+/// A smaller file cannot hold a snapshot. That of a cluster with 40 keys has 1.3 kB after gzip.
+const MIN_SNAPSHOT_BYTES: u64 = 256;
 
 /// The result of checking a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,7 +40,9 @@ pub enum Soundness {
 
 /// The newest backup of a host.
 #[derive(Clone, Debug)]
-pub struct LastBackup {
+pub struct LastBackup<'f> {
+    /// The file and its condition.
+    pub backup: Backup<'f>,
     /// The host that has it.
     pub host: Option<Untrusted>,
     /// When it was written.
@@ -52,11 +57,9 @@ pub struct LastBackup {
     pub soundness: Soundness,
     /// The line with its time.
     pub quote: Quote,
-    /// The line that shows its soundness.
-    pub soundness_quote: Quote,
 }
 
-impl LastBackup {
+impl LastBackup<'_> {
     /// Whether it is older than its limit.
     pub fn is_too_old(&self) -> bool {
         self.age_seconds > self.limit_seconds
@@ -64,31 +67,27 @@ impl LastBackup {
 }
 
 /// Returns the newest backup of all hosts, since one host's backup restores the whole cluster.
-pub fn newest(facts: &Facts) -> Option<LastBackup> {
+pub fn newest(facts: &Facts) -> Option<LastBackup<'_>> {
     let all = facts.last_backups.iter().filter_map(|file| last_backup(facts, file));
     all.max_by_key(|one| (one.soundness != Soundness::OtherCluster, one.time))
 }
 
-fn last_backup(facts: &Facts, file: &DataFile) -> Option<LastBackup> {
+fn last_backup<'f>(facts: &Facts, file: &'f DataFile) -> Option<LastBackup<'f>> {
     let listing = file.figures.backup_times.as_ref()?;
     let times = &listing.value.modified_unix;
     let newest = *times.first()?;
     let age_seconds = listing.value.listed_unix.saturating_sub(newest).max(0);
     let schedule = schedule(times);
-    let backup = Backup::of(file);
+    let (backup, header) = (Backup::of(file), &file.figures.header.value);
     let soundness = match backup.condition {
         Condition::Unread(_) => Soundness::Unchecked,
         Condition::Sound | Condition::NoHash if is_of_other_cluster(facts, file) => {
             Soundness::OtherCluster
         }
         Condition::Sound | Condition::NoHash => Soundness::Sound,
-        _ if age_seconds < WRITING_SECS => Soundness::Unchecked,
-        // It may be encrypted, or belong to another program.
-        Condition::NotASnapshot
-            if !matches!(file.figures.header.value.kind, FileKind::Empty | FileKind::Text) =>
-        {
-            Soundness::Unchecked
-        }
+        // A message does not become a snapshot by being written further.
+        _ if age_seconds < WRITING_SECS && header.kind != FileKind::Text => Soundness::Unchecked,
+        Condition::NotASnapshot if may_be_encrypted(header) => Soundness::Unchecked,
         _ => Soundness::Damaged,
     };
     Some(LastBackup {
@@ -99,8 +98,13 @@ fn last_backup(facts: &Facts, file: &DataFile) -> Option<LastBackup> {
         limit_seconds: schedule.map_or(DEFAULT_LIMIT_SECS, |(_, limit)| limit),
         soundness,
         quote: listing.quote.clone(),
-        soundness_quote: backup.quote.clone(),
+        backup,
     })
+}
+
+/// Whether a file that is no snapshot may be an encrypted one, or belong to another program.
+fn may_be_encrypted(header: &Header) -> bool {
+    !matches!(header.kind, FileKind::Empty | FileKind::Text) && header.bytes >= MIN_SNAPSHOT_BYTES
 }
 
 /// Returns the interval of a schedule and its limit, from times with the newest first. The limit
