@@ -4,6 +4,10 @@
 //! injected by anyone who can make etcd log a string. [`Untrusted`] does not implement `Display`,
 //! so such text reaches an output only through [`Untrusted::escaped`].
 
+mod input_names;
+
+pub use input_names::InputNames;
+
 use std::{fmt, io, path::Path};
 
 /// Text from a bundle. Compare it, parse it, escape it; it cannot be printed raw.

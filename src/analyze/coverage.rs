@@ -62,7 +62,7 @@ fn members_seen(facts: &Facts) -> usize {
 fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     let lost = evidence.lost();
     let files = evidence.unread.iter().map(|u| Unreadable {
-        path: u.path.clone(),
+        path: evidence.facts.input_names.path(u.path.raw()),
         why: words.translate(&u.why),
         is_lost: u.is_cut || lost.contains(&u.path),
         is_cut: u.is_cut,
@@ -91,7 +91,12 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
     let metrics = metrics.chain(of_client).take(MAX_LISTED_PATHS).map(|(sentence, quote)| {
         let place = quote.citation();
         let why = fill(sentence, &Values::from([("line", place.line().to_string())]));
-        Unreadable { path: place.path().into(), why, is_lost: false, is_cut: false }
+        Unreadable {
+            path: evidence.facts.input_names.path(place.path()),
+            why,
+            is_lost: false,
+            is_cut: false,
+        }
     });
     files.chain(metrics).collect()
 }
@@ -258,7 +263,7 @@ fn unread_records(facts: &Facts, words: &Words) -> Vec<String> {
     let sentence = |(n, first): &(u64, Quote)| {
         let values = Values::from([
             ("n", n.to_string()),
-            ("path", escape(first.citation().path()).to_string()),
+            ("path", facts.input_names.path(first.citation().path()).escaped().to_string()),
             ("line", first.citation().line().to_string()),
         ]);
         fill(words.coverage.unread_records, &values)
@@ -303,7 +308,7 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
         let place = mark.quote.citation();
         let values = Values::from([
             ("n", unknown.to_string()),
-            ("path", escape(place.path()).to_string()),
+            ("path", facts.input_names.path(place.path()).escaped().to_string()),
             ("line", place.line().to_string()),
         ]);
         out.push(fill(words.coverage.unknown_lines, &values));
@@ -315,8 +320,11 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
         (&facts.not_understood, words.coverage.not_understood),
     ] {
         if !paths.is_empty() {
-            let shown: Vec<String> =
-                paths.iter().take(MAX_LISTED_PATHS).map(|path| escape(path).to_string()).collect();
+            let shown: Vec<String> = paths
+                .iter()
+                .take(MAX_LISTED_PATHS)
+                .map(|path| facts.input_names.path(path).escaped().to_string())
+                .collect();
             let more = if paths.len() > MAX_LISTED_PATHS {
                 format!("{}…", words.marks.item)
             } else {

@@ -67,7 +67,7 @@ use crate::{
     layout::{BundleFormat, Layout, named_in, node_by_pod, node_of},
     parse::series::Store,
     rules::{Rule, risks},
-    text::Untrusted,
+    text::{InputNames, Untrusted},
     verdict::{Case, Decision},
     words::Words,
 };
@@ -103,9 +103,21 @@ pub struct Evidence {
     pub heard: ObservedSigns,
     /// The knowledge tables that define the signs.
     pub knowledge: Arc<Knowledge>,
+    /// The position of each input among those that were given, in the order of their numbers.
+    pub positions: Vec<usize>,
 }
 
 impl Evidence {
+    /// Lets the diagnosis call the inputs that were read by their names. Its conclusion and its id
+    /// stay the same.
+    pub(crate) fn show_names_of(&mut self, inputs: &[Input]) {
+        let name = |at: &usize| match inputs.get(*at) {
+            Some(Input::Path(path)) => path.to_string_lossy().trim_end_matches('/').to_owned(),
+            other => other.map(Input::name).unwrap_or_default(),
+        };
+        self.facts.input_names.show(self.positions.iter().map(name).collect());
+    }
+
     /// Returns the parts of the evidence that the verdict depends on.
     fn case(&self) -> Case<'_> {
         Case {
@@ -210,6 +222,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
     let (layout, form) = parts.form();
     let archives = parts.archives();
     let inputs = parts.all.len();
+    let (positions, digests): (Vec<_>, Vec<_>) = parts.numbered_inputs().into_iter().unzip();
     let placed = parts.entries();
     let entries = || placed.iter().map(|(path, entry)| (path.as_str(), &entry.content));
     let extracts = || entries().map(|(path, text)| (path, &*text.extract));
@@ -275,6 +288,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         platform,
         refused_program,
         data_root,
+        input_names: InputNames::of_digests(digests.iter().map(Digest::as_str)),
         is_quorum_loss_reported: is_headless,
         earlier_facts: earlier.iter().map(|round| round.facts.clone()).collect(),
         etcd_silence: observed.etcd_silence.map(std::time::Duration::from_secs),
@@ -298,6 +312,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         entries,
         unread,
         left_out,
+        positions,
     }
 }
 
@@ -389,6 +404,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
                 .and_then(|(when, _)| when.instant())
                 .map(|at| at.to_string()),
             hosts: quoted_lines::hosts(evidence),
+            names: facts.input_names.clone(),
         },
         members: members::members(facts, &findings),
         cluster: cluster::row(facts),

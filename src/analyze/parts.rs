@@ -354,6 +354,19 @@ impl Parts {
         rows.into_iter().map(|(_, row)| row).collect()
     }
 
+    /// Returns the position and the digest of each input in the order of their numbers, if there
+    /// are several.
+    pub(super) fn numbered_inputs(&self) -> Vec<(usize, Digest)> {
+        let numbered = self.numbers().into_iter().zip(0..).filter(|(number, _)| number.is_some());
+        let positions: BTreeMap<Option<usize>, usize> = numbered.collect();
+        positions.into_values().map(|given| (given, self.digest_of_input(given))).collect()
+    }
+
+    fn digest_of_input(&self, given: usize) -> Digest {
+        let parts = self.all.iter().filter(|part| part.input_index == given);
+        Digest::of_inputs(parts.map(|part| &part.contents.digest))
+    }
+
     /// Returns the number of each input, assigned in digest order; `None` for a single input.
     fn numbers(&self) -> Vec<Option<usize>> {
         if let Some(numbers) = &self.numbered {
@@ -361,8 +374,11 @@ impl Parts {
         }
         let holds = |given: usize| {
             let parts = self.all.iter().filter(move |part| part.input_index == given);
-            let digest = Digest::of_inputs(parts.clone().map(|part| &part.contents.digest));
-            (digest, parts.map(|part| part.archive.as_deref()).collect::<Vec<_>>(), given)
+            (
+                self.digest_of_input(given),
+                parts.map(|part| part.archive.as_deref()).collect::<Vec<_>>(),
+                given,
+            )
         };
         let mut order: Vec<_> = (0..self.inputs).map(holds).collect();
         order.sort();

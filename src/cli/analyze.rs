@@ -186,8 +186,13 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let format = arguments.format.unwrap_or(Format::Text);
     // JSON is read by programs, so it is always in English.
     let report_words = if matches!(format, Format::Json) { &EN } else { words };
-    let judge = |(evidence, baseline): (analyze::Evidence, analyze::Baseline)| {
+    // A report that is passed on must not depend on where the files are, nor disclose it.
+    let shows_names = matches!(format, Format::Text) && arguments.output.is_none();
+    let judge = |(mut evidence, baseline): (analyze::Evidence, analyze::Baseline)| {
         let old = baseline.evidence;
+        if shows_names {
+            evidence.show_names_of(&inputs);
+        }
         let mut diagnosis = analyze::judge(&evidence, report_words);
         diagnosis.upgrade = arguments
             .upgrade_to
@@ -197,10 +202,9 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
         diagnosis.checklist = (arguments.checklist || matches!(format, Format::Prometheus))
             .then(|| analyze::checklist(&evidence, &diagnosis, report_words));
-        // A report that is passed on must not depend on where the files are, nor disclose it.
         let inputs = match format {
             Format::Json => None,
-            Format::Text if arguments.output.is_none() => explain::input_words(&arguments.inputs),
+            _ if shows_names => explain::input_words(&arguments.inputs),
             _ => Some("<INPUT>".to_owned()),
         };
         if let Some(inputs) = inputs {
@@ -218,7 +222,13 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     output.data_to(to, |out| match (format, upgrade) {
         (Format::Prometheus, _) => write_checklist(&diagnosis, format, words, width, out),
         _ if arguments.checklist => write_checklist(&diagnosis, format, words, width, out),
-        (Format::Text, Some(upgrade)) => render::upgrade::text(upgrade, &words.upgrade, width, out),
+        (Format::Text, Some(upgrade)) => render::upgrade::text_with_names(
+            upgrade,
+            &diagnosis.input.names,
+            &words.upgrade,
+            width,
+            out,
+        ),
         (Format::Markdown, Some(upgrade)) => {
             render::upgrade::markdown(upgrade, &words.upgrade, out)
         }

@@ -186,7 +186,9 @@ fn read(arguments: &Arguments, words: &Words, output: &Output) -> Result<Option<
     let read = progress::watch(&limits.meter, &inputs, output, &words.shell, || {
         analyze::read(&inputs, &limits)
     });
-    read.map(Some).map_err(|error| output.usage_error(error))
+    let mut evidence = read.map_err(|error| output.usage_error(error))?;
+    evidence.show_names_of(&inputs);
+    Ok(Some(evidence))
 }
 
 /// Returns the inputs as shell arguments, or `None` if there are none or one cannot be pasted

@@ -18,7 +18,7 @@ use crate::{
     analyze::{self, EntryRow, Evidence, Share},
     bundle::Limits,
     render::wrap::{cut, item},
-    text::{Untrusted, escape},
+    text::{Untrusted, escape, escape_path},
 };
 
 /// What to look into.
@@ -95,6 +95,10 @@ fn print(
         evidence.entries.len(),
         evidence.digest.as_str()
     )?;
+    for (number, at) in (1..).zip(&evidence.positions) {
+        let name = arguments.inputs.get(*at).map(|path| escape_path(path)).unwrap_or_default();
+        writeln!(out, "  {number}/ is {name}")?;
+    }
     if !evidence.archives.is_empty() {
         writeln!(out, "\narchives")?;
     }

@@ -19,7 +19,10 @@ use super::{
     upgrade::Upgrade,
     why::Why,
 };
-use crate::{bundle::Citation, text::Untrusted};
+use crate::{
+    bundle::Citation,
+    text::{InputNames, Untrusted},
+};
 
 /// The name of the schema that a diagnosis follows. The schema only ever gains fields.
 pub const SCHEMA: &str = "etcd-triage/diagnosis/1";
@@ -111,6 +114,9 @@ pub struct InputFacts {
     /// The hosts that the evidence comes from, by member key if known.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hosts: Vec<Untrusted>,
+    /// The names of the inputs, for the citations of a text report.
+    #[serde(skip)]
+    pub names: InputNames,
 }
 
 /// The conclusion.

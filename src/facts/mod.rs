@@ -34,7 +34,7 @@ use crate::{
         patroni::PatroniLog,
     },
     platform::Platform,
-    text::Untrusted,
+    text::{InputNames, Untrusted},
 };
 
 pub use crate::address::{address_of, host_of, is_local};
@@ -377,6 +377,8 @@ pub struct Facts {
     /// Ignored logs and other files from another cluster. Maps the path that identifies their node
     /// to the cited path.
     pub foreign_logs: BTreeMap<String, String>,
+    /// The names of the inputs, if there are several.
+    pub input_names: InputNames,
     /// Entries that were read.
     pub entries: u64,
     /// The number of non-blank lines.

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     diagnosis::{Code, DatabaseRow, Finding, PrefixRow, RewrittenKeyRow, Severity, Step},
-    text::Untrusted,
+    text::{InputNames, Untrusted},
     words::{ContentWords, Values, fill},
 };
 
@@ -58,6 +58,7 @@ pub(super) struct Part {
 #[derive(Clone, Copy)]
 pub(super) struct Contents<'a> {
     pub(super) row: &'a DatabaseRow,
+    inputs: &'a InputNames,
     words: &'a ContentWords,
 }
 
@@ -66,7 +67,7 @@ impl<'a> Answer<'a> {
     pub(super) fn databases(&self) -> Vec<Contents<'a>> {
         let words = &self.language.contents;
         let rows = self.diagnosis.files.iter().flat_map(|files| &files.databases);
-        rows.map(|row| Contents { row, words }).collect()
+        rows.map(|row| Contents { row, inputs: &self.diagnosis.input.names, words }).collect()
     }
 
     /// Returns the contents for a short report: beside a fault of the database's size, and for a
@@ -105,7 +106,7 @@ impl Contents<'_> {
         let (row, equal) = (self.row, self.row.equal_paths.len());
         let path = row.path.raw().trim_end_matches(".figures");
         let mut values = Values::new();
-        values.extend((path != "input").then(|| ("path", name(&path.into()))));
+        values.extend((path != "input").then(|| ("path", name(&self.inputs.path(path)))));
         values.extend(row.bytes.map(|size| ("size", bytes(size))));
         values.extend((equal > 0).then(|| ("equal", (equal + 1).to_string())));
         fill(if row.space.is_some() { self.words.of_file } else { self.words.of_counts }, &values)

@@ -3,7 +3,7 @@
 use super::names::lookup_text;
 use crate::{
     diagnosis::{DataDirRow, Diagnosis, Files},
-    text::Untrusted,
+    text::{InputNames, Untrusted},
     words::{Values, Words, fill, join_list},
 };
 
@@ -20,16 +20,22 @@ impl DataDirTable {
     /// Returns the table, if the evidence has a data directory.
     pub(super) fn of(diagnosis: &Diagnosis, words: &Words) -> Option<Self> {
         let files = diagnosis.files.as_ref().filter(|files| !files.members.is_empty())?;
-        let row = |row: &DataDirRow| (cells(row, files, words), row.is_damaged);
+        let row =
+            |row: &DataDirRow| (cells(row, files, &diagnosis.input.names, words), row.is_damaged);
         let rows = files.members.iter().map(row).collect();
         Some(Self { head: words.recovery.columns.to_vec(), rows, notes: notes(files, words) })
     }
 }
 
-fn cells(row: &DataDirRow, files: &Files, words: &Words) -> Vec<String> {
+fn cells(row: &DataDirRow, files: &Files, inputs: &InputNames, words: &Words) -> Vec<String> {
     let number = |number: Option<u64>| number.map_or("-".to_owned(), |it| it.to_string());
     let is_shared = files.members.iter().filter(|other| other.member == row.member).count() > 1;
-    let mut name = if is_shared { &row.folder } else { &row.member }.raw().to_owned();
+    let folder = inputs.folder(row.folder.raw());
+    let mut name = if is_shared { &folder } else { &row.member }.raw().to_owned();
+    let input = inputs.split(row.folder.raw()).map(|(input, _)| input);
+    if let Some(input) = input.filter(|input| name != folder.raw() && name != *input) {
+        name += &words.marks.aside(input);
+    }
     if let Some(role) = row.role.filter(|role| *role != "voter") {
         name += &words.marks.aside(lookup_text(words.recovery.roles, role));
     }

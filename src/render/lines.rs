@@ -8,6 +8,7 @@ use super::{
     gist::gist,
     instant::{in_sentence, span},
     names::lookup_text,
+    place::place,
     series::{Series, as_sample},
     units::{bucket, bytes, grouped, seconds},
     window, wrap,
@@ -28,9 +29,8 @@ const LINES_BEFORE_CLIENTS: usize = 2;
 const MAX_HOSTS: usize = 3;
 const MAX_HOSTS_COLUMNS: usize = 21;
 
-/// Maximum widths of a member's name and of a path.
+/// Maximum width of a member's name.
 pub(super) const MAX_MEMBER_COLUMNS: usize = 20;
-const MAX_PATH_COLUMNS: usize = 28;
 
 /// The width above which a command line is reduced to its relevant flags.
 const LONG_LINE_COLUMNS: usize = 80;
@@ -280,7 +280,7 @@ pub(super) fn line(
     if let Some(note) = shown.in_words() {
         let (member, text) = (shown.member.as_ref(), escape(&in_sentence(note)).to_string());
         let name = member.map(key).unwrap_or_default();
-        return Line::new(name, with_clock(shown, &text), place(shown, member), text);
+        return Line::new(name, with_clock(shown, &text), place(diagnosis, shown, member), text);
     }
     let measured = measured(diagnosis, finding, shown);
     let member = shown.member.as_ref().or(measured.and_then(|m| m.member.as_ref()));
@@ -309,7 +309,12 @@ pub(super) fn line(
     let kind = measured.is_none().then(|| merge_key(shown, &text));
     Line {
         kind,
-        ..Line::new(member.map(key).unwrap_or_default(), fact, place(shown, member), text)
+        ..Line::new(
+            member.map(key).unwrap_or_default(),
+            fact,
+            place(diagnosis, shown, member),
+            text,
+        )
     }
 }
 
@@ -338,17 +343,11 @@ fn ground_line(
         }
     }
     let sentence = escape(ground.says.trim_end_matches(['.', '。'])).to_string();
-    Some(Line::new(String::new(), sentence.clone(), place(shown, None), sentence))
+    Some(Line::new(String::new(), sentence.clone(), place(diagnosis, shown, None), sentence))
 }
 
 fn key(member: &Untrusted) -> String {
     wrap::cut(&member.escaped().to_string(), MAX_MEMBER_COLUMNS)
-}
-
-/// Formats the path and line number for display next to the member's name.
-pub(super) fn place(shown: &Evidence, member: Option<&Untrusted>) -> String {
-    let place = shown.quote.citation();
-    format!("{}:{}", short_path(place.path(), member), place.line())
 }
 
 /// Finds the histogram that a quoted bucket belongs to, since one bucket alone means nothing to a
@@ -491,25 +490,6 @@ fn clock_of(time: &str) -> Option<&str> {
     time.get(at..at + 8).filter(|clock| clock.bytes().all(|b| b.is_ascii_digit() || b == b':'))
 }
 
-/// Shortens a path for display next to its member's name. Removes the common folders and the
-/// member's folder, and limits it to about a third of the screen.
-fn short_path(path: &str, member: Option<&Untrusted>) -> String {
-    let path = escape(path).to_string();
-    let path = path.rsplit_once("nodes/").map_or(path.as_str(), |(_, rest)| rest);
-    let of_member = member.and_then(|key| path.strip_prefix(key.raw())?.strip_prefix('/'));
-    let mut rest = of_member.unwrap_or(path);
-    if rest.width() <= MAX_PATH_COLUMNS {
-        return rest.to_owned();
-    }
-    while rest.width() > MAX_PATH_COLUMNS {
-        match rest.split_once('/') {
-            Some((_, inner)) => rest = inner,
-            None => return wrap::cut(rest, MAX_PATH_COLUMNS),
-        }
-    }
-    if rest.contains('/') { format!("…/{rest}") } else { rest.to_owned() }
-}
-
 /// Returns the title of the evidence section, with its hosts and time range.
 pub(super) fn evidence_title(diagnosis: &Diagnosis, words: &TextWords) -> String {
     let (input, coverage) = (&diagnosis.input, &diagnosis.coverage);
@@ -553,14 +533,6 @@ fn later<'t>(logged: &'t str, collected: Option<&'t str>) -> &'t str {
 mod tests {
     use super::*;
     use crate::{bundle::Source, diagnosis::Moment};
-
-    #[test]
-    fn a_short_path_omits_the_common_folders_and_the_member() {
-        assert_eq!(short_path("nodes/db-1/metrics-2.txt", None), "db-1/metrics-2.txt");
-        assert_eq!(short_path("3/nodes/db-1/health.txt", Some(&"db-1".into())), "health.txt");
-        let long = "nodes/db-1/host/proc/sys/kernel/something/long.txt";
-        assert_eq!(short_path(long, Some(&"db-1".into())), "…/kernel/something/long.txt");
-    }
 
     #[test]
     fn log_lines_merge_if_they_share_a_reason_or_differ_only_in_ids_and_numbers() {

@@ -13,9 +13,10 @@ use super::{
     data_dirs::DataDirTable,
     history::{episode_times, pattern_sentence, source_lines},
     instant::in_sentence,
-    lines::{Line, MAX_EVIDENCE_LINES as MOST_LINES, evidence_title, line, lines, place},
+    lines::{Line, MAX_EVIDENCE_LINES as MOST_LINES, evidence_title, line, lines},
     member_table::MemberTable,
     names::lookup_text,
+    place::place,
     why::{Item, parts},
     wrap,
 };
@@ -246,7 +247,7 @@ impl Ticket<'_> {
             for shown in pattern.evidence.iter().take(MOST_LINES) {
                 let line = line(self.diagnosis, &words.text, None, shown);
                 let fact = plain(&wrap::cut(&line.fact, MAX_FACT_COLUMNS));
-                let place = plain(&place(shown, None));
+                let place = plain(&place(self.diagnosis, shown, None));
                 writeln!(out, "  - {fact}{}", marks.aside(&place))?;
             }
             let (title, times) = episode_times(pattern, words);

@@ -23,6 +23,7 @@ mod lines;
 pub mod markdown;
 mod member_table;
 mod names;
+mod place;
 pub mod prometheus;
 mod series;
 pub mod table;

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     diagnosis::{Readiness, Requirement, Upgrade},
-    text::escape,
+    text::{InputNames, escape},
     words::UpgradeWords,
 };
 
@@ -59,6 +59,17 @@ pub fn text(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
+    text_with_names(upgrade, &InputNames::default(), words, width, out)
+}
+
+/// Like [`text`], and cites the inputs by their names.
+pub(crate) fn text_with_names(
+    upgrade: &Upgrade,
+    inputs: &InputNames,
+    words: &UpgradeWords,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     wrap::item(
         out,
         width,
@@ -71,7 +82,11 @@ pub fn text(
             let at = requirement
                 .evidence
                 .first()
-                .map(|shown| words.marks.aside(&shown.quote.place()))
+                .map(|shown| {
+                    let place = shown.quote.citation();
+                    let path = inputs.path(place.path());
+                    words.marks.aside(&format!("{}:{}", path.escaped(), place.line()))
+                })
                 .unwrap_or_default();
             wrap::item(out, width, "- ", &format!("{}{at}", requirement.says))?;
             if let Some(command) = &requirement.command {

@@ -3,8 +3,9 @@
 use super::{
     answer::Answer,
     instant::{in_sentence, readable},
-    lines::{line_of, place},
+    lines::line_of,
     names::lookup_text,
+    place::place,
 };
 use crate::{
     diagnosis::{Against, Branch, Code, Confidence, Diagnosis, Lead, Looked, Measure, Other, Why},
@@ -185,7 +186,11 @@ impl ItemBuilder<'_> {
             fits.into_iter().chain(alike).collect::<Vec<_>>().join(self.words.answer.list[2]);
         let gap = self.diagnosis.undecided.iter().find(|gap| gap.code == lead.code);
         let (says, command) = (with_how(says, gap, self.words), gap.map(|gap| gap.ask.clone()));
-        let place = lead.evidence.first().map(|shown| place(shown, None)).unwrap_or_default();
+        let place = lead
+            .evidence
+            .first()
+            .map(|shown| place(self.diagnosis, shown, None))
+            .unwrap_or_default();
         Item { name: lead.code.to_string(), text: says, place, command, below: Vec::new() }
     }
 

@@ -86,4 +86,20 @@ pub(super) fn assign_data_dirs(facts: &mut Facts) {
     for (dir, owner) in facts.data_dirs.iter_mut().zip(owners) {
         dir.member = owner;
     }
+    if let Some(owner) = remaining_owner(facts) {
+        facts.data_dirs.iter_mut().for_each(|dir| dir.member = dir.member.or(Some(owner)));
+    }
+}
+
+/// Returns the member of the only directory without one. Only the WAL has a member's own id, but the
+/// database lists all members, and each of the others has exactly one directory.
+fn remaining_owner(facts: &Facts) -> Option<MemberIndex> {
+    let (owned, rest): (Vec<&DataDir>, Vec<&DataDir>) =
+        facts.data_dirs.iter().partition(|dir| dir.member.is_some());
+    let [dir] = rest[..] else { return None };
+    let listed: Vec<MemberIndex> =
+        dir.membership()?.all().map(|id| facts.member_by_any_id(id.0)).collect::<Option<_>>()?;
+    let mut free = listed.iter().filter(|at| owned.iter().all(|dir| dir.member != Some(**at)));
+    let is_one_each = !owned.is_empty() && listed.len() == facts.data_dirs.len();
+    free.next().copied().filter(|_| is_one_each && free.next().is_none() && dir.node.is_none())
 }

@@ -40,7 +40,8 @@ impl Page<'_> {
             .map_or_else(|| shown(event.time_as_read.as_ref()), instant::readable);
         let code = event.code.map_or_else(String::new, |code| format!(" [{code}]"));
         let sentence = format!("{time}  {}: {}{code}", shown(event.member.as_ref()), event.what);
-        let place = format!("{}:{}", escape(&event.path), event.line);
+        let place =
+            format!("{}:{}", self.diagnosis.input.names.path(&event.path).escaped(), event.line);
         if 2 + sentence.width() + 2 + place.width() <= self.width {
             return writeln!(out, "  {}  {FAINT}{place}{FAINT:#}", escape(&sentence));
         }

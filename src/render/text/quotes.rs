@@ -9,7 +9,7 @@ use super::{FAINT, Page};
 use crate::{
     diagnosis::Evidence,
     render::{figures, instant, wrap},
-    text::escape,
+    text::{InputNames, escape},
 };
 
 /// Maximum number of output lines for one quote.
@@ -30,7 +30,13 @@ impl Page<'_> {
         let (limit, lines) = (self.limit(limit), self.limit(MAX_LINES_PER_QUOTE));
         let mut path = "";
         for shown in evidence.iter().take(limit) {
-            self.quote(out, indent, shown, &place(shown, path), lines)?;
+            self.quote(
+                out,
+                indent,
+                shown,
+                &place(&self.diagnosis.input.names, shown, path),
+                lines,
+            )?;
             path = shown.quote.citation().path();
         }
         self.more(out, indent, evidence.len(), limit)
@@ -46,9 +52,9 @@ impl Page<'_> {
         if self.is_verbose {
             return self.quotes(out, indent, evidence, usize::MAX);
         }
-        evidence
-            .first()
-            .map_or(Ok(()), |shown| self.quote(out, indent, shown, &place(shown, ""), 1))
+        evidence.first().map_or(Ok(()), |shown| {
+            self.quote(out, indent, shown, &place(&self.diagnosis.input.names, shown, ""), 1)
+        })
     }
 
     fn quote(
@@ -116,11 +122,12 @@ fn from_message(words: &str) -> String {
 }
 
 /// Formats `path:line`. A path equal to the previous one is shortened to `…/name:line`.
-fn place(shown: &Evidence, above: &str) -> String {
+fn place(inputs: &InputNames, shown: &Evidence, above: &str) -> String {
     let place = shown.quote.citation();
-    let path = match place.path().rsplit_once('/') {
+    let whole = inputs.path(place.path());
+    let path = match whole.raw().rsplit_once('/') {
         Some((_, name)) if place.path() == above => format!("…/{name}"),
-        _ => place.path().to_owned(),
+        _ => whole.raw().to_owned(),
     };
     format!("{}:{}", escape(&path), place.line())
 }

@@ -28,8 +28,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     stored_members::name(&mut draft, "one", one);
     stored_members::name(&mut draft, "rest", rest);
     // Two clusters can have members of the same name.
-    let folders: Vec<Untrusted> =
-        recovery.conflicting.iter().map(|member| member.dir.folder.clone()).collect();
+    let folders: Vec<Untrusted> = recovery
+        .conflicting
+        .iter()
+        .map(|member| facts.input_names.folder(member.dir.folder.raw()))
+        .collect();
     draft.value("folders", list(&folders));
     draft.values.extend(index.map(|index| ("index", index.to_string())));
     // Directories of two clusters or of two times may have been sent together by mistake.

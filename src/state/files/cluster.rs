@@ -84,7 +84,10 @@ impl<'f> StoredCluster<'f> {
         let membership = best_informed(&facts.data_dirs).map(|(_, membership)| membership);
         let judge = |dir| judge(facts, dir, membership.as_ref());
         let mut members: Vec<MemberFiles<'f>> = facts.data_dirs.iter().map(judge).collect();
-        members.sort_by(|a, b| a.name.cmp(&b.name));
+        // The name of an input must not decide the order.
+        members.sort_by_cached_key(|it| {
+            it.dir.member.map_or(it.dir.folder.clone(), |at| facts.key(at))
+        });
         mark_copies(&mut members);
         let comparison = Comparison::of(&members);
         let odd = comparison.iter().flat_map(|it| &it.odd);
@@ -103,7 +106,8 @@ impl<'f> StoredCluster<'f> {
 /// Returns the name of a data directory's member, or else its folder.
 pub fn name_of(facts: &Facts, dir: &DataDir) -> Untrusted {
     let folder = Some(&dir.folder).filter(|folder| !folder.is_empty());
-    dir.member.map(|at| facts.key(at)).or_else(|| folder.cloned()).unwrap_or_else(|| ".".into())
+    let folder = || Some(facts.input_names.folder(folder?.raw()));
+    dir.member.map(|at| facts.key(at)).or_else(folder).unwrap_or_else(|| ".".into())
 }
 
 fn judge<'f>(

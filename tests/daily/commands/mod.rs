@@ -3,6 +3,7 @@
 mod before;
 mod cli;
 mod each;
+mod input_names;
 mod plan;
 mod released;
 mod repair_check;
