@@ -491,12 +491,23 @@ fn by_back_off(facts: &Facts) -> Option<FindingBuilder> {
         facts.sightings(msg::KUBELET_BACK_OFF).find(|(log, s)| s.count > 1 && is_last(log, s))?;
     let host = log.writer.host.as_ref();
     let member = host.and_then(|host| facts.member_on(host));
-    if member.is_some_and(|at| facts.healthy_answer(at).is_some()) {
+    let is_back =
+        |at| facts.healthy_answer(at).is_some() || runs_and_served_after(facts, at, sighting);
+    if member.is_some_and(is_back) {
         return None;
     }
     let mut draft = by_line(facts, "crashes", log, sighting);
     draft.for_host(member, host).value("of-pod", "");
     Some(draft)
+}
+
+/// Whether a member's host shows it running, and its log shows it serving after a line. It may still
+/// give no answer, for example with a certificate that lacks its address.
+fn runs_and_served_after(facts: &Facts, at: MemberIndex, line: &Sighting) -> bool {
+    let own = facts.logs.iter().filter(|log| log.member == Some(at));
+    let mut serving =
+        own.flat_map(|log| log.log.sightings()).filter(|it| it.message.class == Class::Serving);
+    facts.is_running(at) && serving.any(|served| line.last.is_before(&served.last))
 }
 
 /// Reports a start that is still retrying a discovery service.
