@@ -214,9 +214,19 @@ pub(super) fn prepare_steps(
             is_setup: true,
             is_warning: false,
         };
+        if lacks_etcdctl(facts) {
+            append(&mut setup_step.step, &format!(" {}", words.get_etcdctl));
+        }
         explain_placeholders(&mut setup_step, facts, words);
         steps.insert(at, setup_step);
     }
+}
+
+/// Whether the platform installs no etcdctl, and the evidence does not show that the user has one.
+fn lacks_etcdctl(facts: &Facts) -> bool {
+    let platform = facts.platform.as_ref().map(|known| known.value);
+    !facts.connection.is_answered()
+        && platform.is_some_and(|platform| !platform.commands("lacks-etcdctl", false).is_empty())
 }
 
 /// Prepares a command outside the steps. It gets the etcdctl setup in front, unless a step has

@@ -135,7 +135,8 @@ pub struct Step {
     /// The hosts on which the command runs, if that matters and the evidence names them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hosts: Vec<Untrusted>,
-    /// Whether the step only prepares a shell for the etcdctl commands after it.
+    /// Whether the step only prepares a later one: a shell for etcdctl, or the bundle that the
+    /// last check compares with.
     #[serde(skip)]
     pub is_setup: bool,
     /// Whether the step warns against an action that can destroy data. No report leaves it out.

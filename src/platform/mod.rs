@@ -12,7 +12,7 @@ use aho_corasick::AhoCorasick;
 
 pub use kinds::Kind;
 pub use outputs::{Output, Pipeline, is_host_local, pipelines};
-pub use settings::{Flag, flags_in};
+pub use settings::{Flag, FlagsText, flags_in, variable_of};
 pub use shell::shell_quote;
 
 /// A command name used in the rule pages, and the command itself. Its placeholders are filled like
@@ -50,6 +50,21 @@ pub struct Situation {
     pub is_api_2: bool,
     /// An earlier step has stopped etcd, so a static pod's manifest has been moved away.
     pub is_stopped: bool,
+    /// Whether a member that starts will find a quorum.
+    pub quorum: Quorum,
+}
+
+/// Whether a member that starts will find a quorum. A command may wait for the start only if it can
+/// end.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Quorum {
+    /// The other members have a quorum, or there are none.
+    Spared,
+    /// The evidence does not tell.
+    #[default]
+    Unknown,
+    /// Too few other members are running.
+    Lost,
 }
 
 /// A plain systemd service. Recognized by its journal lines, and the default if the evidence shows
@@ -137,8 +152,14 @@ impl Platform {
                     .map(|(_, command)| *command)
                     .collect()
             };
-            let stopped = if situation.is_stopped { named("stopped ") } else { Vec::new() };
-            if stopped.is_empty() { named("") } else { stopped }
+            let prefixes = [
+                ("stopped ", situation.is_stopped),
+                ("spared ", situation.quorum == Quorum::Spared),
+                ("quorumless ", situation.quorum == Quorum::Lost),
+                ("", true),
+            ];
+            let applying = prefixes.into_iter().filter(|(_, applies)| *applies);
+            applying.map(|(prefix, _)| named(prefix)).find(|it| !it.is_empty()).unwrap_or_default()
         };
         [api_2, offline, self.own, self.kind.commands(), ALL]
             .into_iter()

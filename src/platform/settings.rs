@@ -5,6 +5,15 @@ use super::Platform;
 /// A flag's name and its value, if given.
 pub type Flag<'t> = (&'t str, Option<&'t str>);
 
+/// Flags in the syntax of a platform's configuration.
+#[derive(Debug, PartialEq, Eq)]
+pub enum FlagsText {
+    /// One entry, which fits on one line.
+    Entry(String),
+    /// Several variables. On one line, systemd would read them as the value of the first.
+    Lines(Vec<String>),
+}
+
 /// The syntax in which a platform configures etcd's flags.
 enum FlagSyntax {
     /// `ETCD_NAME=value`, as in an environment file.
@@ -41,7 +50,7 @@ const FLAG_SYNTAXES: &[(&str, FlagSyntax)] = &[
 impl Platform {
     /// Formats flags for this platform's configuration. Returns `None` if it takes ordinary flags,
     /// or sets all of these flags itself.
-    pub fn format_flags(&self, flags: &[Flag<'_>]) -> Option<String> {
+    pub fn format_flags(&self, flags: &[Flag<'_>]) -> Option<FlagsText> {
         let (_, form) = FLAG_SYNTAXES.iter().find(|(id, _)| *id == self.id)?;
         // Platforms with their own configuration also manage the bootstrap flags.
         let is_configurable = |name: &str| {
@@ -52,10 +61,9 @@ impl Platform {
             .iter()
             .filter(|(name, _)| is_configurable(name))
             .map(|(name, value)| (*name, value.unwrap_or("…")));
-        let variable = |name: &str| format!("ETCD_{}", name.to_ascii_uppercase().replace('-', "_"));
         let each: Vec<String> = match form {
             FlagSyntax::Variables => {
-                flags.map(|(name, value)| format!("{}={value}", variable(name))).collect()
+                flags.map(|(name, value)| format!("{}={value}", variable_of(name))).collect()
             }
             FlagSyntax::List(_, dashes) => {
                 flags.map(|(name, value)| format!("\"{dashes}{name}={value}\"")).collect()
@@ -64,17 +72,22 @@ impl Platform {
                 flags.map(|(name, value)| format!("{name}: \"{value}\"")).collect()
             }
             FlagSyntax::Environment(_) => flags
-                .map(|(name, value)| format!("{{name: {}, value: \"{value}\"}}", variable(name)))
+                .map(|(name, value)| format!("{{name: {}, value: \"{value}\"}}", variable_of(name)))
                 .collect(),
         };
-        let all = Some(each.join(if matches!(form, FlagSyntax::Variables) { " " } else { ", " }))
-            .filter(|all| !all.is_empty())?;
-        Some(match form {
+        let all = Some(each.join(", ")).filter(|all| !all.is_empty())?;
+        Some(FlagsText::Entry(match form {
+            FlagSyntax::Variables if each.len() > 1 => return Some(FlagsText::Lines(each)),
             FlagSyntax::Variables => all,
             FlagSyntax::List(key, _) | FlagSyntax::Environment(key) => format!("{key}: [{all}]"),
             FlagSyntax::Map(key) => format!("{key}: {{{all}}}"),
-        })
+        }))
     }
+}
+
+/// Returns the environment variable that sets a flag.
+pub fn variable_of(flag: &str) -> String {
+    format!("ETCD_{}", flag.to_ascii_uppercase().replace('-', "_"))
 }
 
 /// Extracts the flags mentioned in a sentence, such as `set --quota-backend-bytes=8589934592.`
@@ -109,20 +122,19 @@ mod tests {
         let written = |id: &str| {
             Platform::of_id(id).and_then(|platform| platform.format_flags(&flags_in(sentence)))
         };
+        let entry = |text: &str| Some(FlagsText::Entry(text.to_owned()));
         assert_eq!(
-            written("k3s").as_deref(),
-            Some(r#"etcd-arg: ["heartbeat-interval=100", "election-timeout=1000"]"#)
+            written("k3s"),
+            entry(r#"etcd-arg: ["heartbeat-interval=100", "election-timeout=1000"]"#)
         );
         assert_eq!(
-            written("talos").as_deref(),
-            Some(
+            written("talos"),
+            entry(
                 r#"cluster.etcd.extraArgs: {heartbeat-interval: "100", election-timeout: "1000"}"#
             )
         );
-        assert_eq!(
-            written("kubespray").as_deref(),
-            Some("ETCD_HEARTBEAT_INTERVAL=100 ETCD_ELECTION_TIMEOUT=1000")
-        );
+        let lines = ["ETCD_HEARTBEAT_INTERVAL=100", "ETCD_ELECTION_TIMEOUT=1000"];
+        assert_eq!(written("kubespray"), Some(FlagsText::Lines(lines.map(str::to_owned).into())));
         assert_eq!(written("kubeadm"), None);
         assert!(FLAG_SYNTAXES.iter().all(|(id, _)| Platform::of_id(id).is_some()));
     }

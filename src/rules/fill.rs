@@ -6,7 +6,9 @@ mod commands;
 mod conditions;
 mod copies;
 mod files;
+mod flags;
 mod known;
+mod notes;
 mod place;
 mod repair;
 mod shell;
@@ -52,6 +54,8 @@ pub(super) struct StepContext<'f> {
     pub(super) cluster: &'f [MemberIndex],
     /// Whether an earlier step has stopped etcd, and none has started it since.
     pub(super) is_stopped: bool,
+    /// Whether an earlier step has started etcd, and no check has waited for it since.
+    pub(super) is_starting: bool,
 }
 
 impl<'f> StepContext<'f> {
@@ -73,6 +77,7 @@ impl<'f> StepContext<'f> {
             is_outage,
             cluster: &[],
             is_stopped: false,
+            is_starting: false,
         }
     }
 }
@@ -125,6 +130,14 @@ impl StepContext<'_> {
             "older-version" => self.older_version(),
             "enabled" => {
                 let (_, enabled) = self.facts.sightings(msg::AUTH_ENABLED).last()?;
+                let mut disabled = self.facts.sightings(msg::AUTH_DISABLED);
+                if disabled.any(|(_, disabled)| enabled.last.is_before(&disabled.last)) {
+                    return None;
+                }
+                let mut disabled = self.facts.sightings(msg::AUTH_DISABLED);
+                if disabled.any(|(_, disabled)| enabled.last.is_before(&disabled.last)) {
+                    return None;
+                }
                 let enabled = moment(&enabled.last)?;
                 // Use UTC, like the evidence. A time without a zone is kept as read, to the second.
                 let as_read =
@@ -160,24 +173,15 @@ pub fn question(facts: &Facts, at: Option<MemberIndex>, command: &str, words: &W
 pub fn pods_of_etcd(facts: &Facts) -> Option<(String, String)> {
     let values = Values::new();
     let context = StepContext::of_cluster(facts, &values, false, &EN);
-    let value = |name: &str, flag: &str| {
-        let filled = context.in_shell(name, 0).filter(|filled| !filled.contains('<'))?;
-        Some(filled.strip_prefix(flag)?.to_owned())
-    };
-    Some((value("kubectl", "kubectl -n ")?, value("select", "-l ")?))
+    let value = |name: &str| context.in_shell(name, 0).filter(|filled| !filled.contains('<'));
+    Some((value("pods-namespace")?, value("pods-selector")?))
 }
 
 /// Returns the platform's command for running etcdctl on a host that does not have it installed.
 pub fn etcdctl(facts: &Facts, is_outage: bool) -> Option<String> {
     let values = Values::new();
     let of_cluster = StepContext::of_cluster(facts, &values, is_outage, &EN);
-    // etcdctl runs in the container of a healthy member.
-    let healthy_members: Vec<MemberIndex> = of_cluster.healthy().take(1).collect();
-    let command = StepContext { members: &healthy_members, ..of_cluster }.in_shell("etcdctl", 0);
-    // <POD> in other steps is the faulty pod, whose volume they may delete.
-    command
-        .filter(|command| !command.is_empty())
-        .map(|command| command.replace(&placeholder("pod"), &placeholder("healthy-pod")))
+    of_cluster.where_etcdctl_runs("etcdctl").filter(|command| !command.is_empty())
 }
 
 /// Returns the endpoints to query: a healthy one, or else all that are not known to be down.
@@ -202,6 +206,7 @@ pub fn command_for_placeholder(facts: &Facts, name: &str) -> Option<String> {
         "DEVICE" | "MOUNT" => "df -h",
         "LOG_FILE" => "find / -xdev -name '*.log' -mtime -7 -exec grep -ls etcdserver {} +",
         "INTERFACE" => "ip -brief link",
+        "PODS_SELECTOR" => "{kubectl} get pods --show-labels",
         "NAMESPACE" => "kubectl get pods -A | grep etcd",
         "POD" | "HEALTHY_POD" | "NODE" => "{service-status}",
         "IP" | "IPS" => "kubectl get nodes -o wide",

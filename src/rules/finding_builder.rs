@@ -498,6 +498,7 @@ impl FindingBuilder {
             is_outage: impact == Impact::Outage,
             cluster: &[],
             is_stopped: false,
+            is_starting: false,
         };
         let recurrence = crashes.and_then(|history| sentence(facts, &history, words));
         // The sentence of a single silent crash would only repeat the recurrence.

@@ -12,6 +12,7 @@ use super::{
 use crate::{
     diagnosis::{Confidence, Finding, Risk, State, Step},
     facts::{Facts, MemberIndex},
+    platform::COLLECT,
     words::{Words, fill},
 };
 
@@ -168,7 +169,7 @@ impl Manual<'_> {
                 blocks.push(format!("## {heading}\n\n{}", text.trim_matches('\n')));
             }
             is_set_up |= name == "Do"
-                && self.analysis.is_some_and(|it| it.steps.iter().any(|step| step.is_setup));
+                && self.analysis.is_some_and(|it| it.steps.iter().any(sets_up_etcdctl));
         }
         blocks.join("\n\n") + "\n"
     }
@@ -297,6 +298,10 @@ impl Manual<'_> {
         (analysis.prepare)(&mut command, is_set_up);
         command
     }
+}
+
+fn sets_up_etcdctl(step: &Step) -> bool {
+    step.is_setup && step.command.as_ref().is_some_and(|command| !command.contains(COLLECT))
 }
 
 /// Whether a page for reading has the steps with this condition, where no finding decides it.

@@ -59,6 +59,10 @@ pub enum Mark {
     Change,
     /// `[warning]`: the step warns against an action that can destroy data.
     Warning,
+    /// `[restarts]`: the step restarts etcd, although its command does not show that.
+    Restarts,
+    /// `[setup]`: the step only prepares a later one, so a short report does not count it.
+    Setup,
     /// `[each member]`: the step is done for every member.
     EachMember,
     /// `[each other]`: the step is done for every member but the chosen one.
@@ -193,7 +197,8 @@ pub(super) fn items(body: &str) -> Vec<String> {
 pub(super) fn planned(item: &str) -> Planned {
     let (conditions, marks, item) = prefixes(item);
     let is_warning = marks.contains(&Mark::Warning);
-    Planned { conditions, marks, step: Step { is_warning, ..step(item) } }
+    let is_setup = marks.contains(&Mark::Setup);
+    Planned { conditions, marks, step: Step { is_warning, is_setup, ..step(item) } }
 }
 
 /// Splits a step into its conditions, its marks, and the rest, which begins with its risk.
@@ -209,6 +214,8 @@ pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
             ("check", "") => marks.push(Mark::Check),
             ("change", "") => marks.push(Mark::Change),
             ("warning", "") => marks.push(Mark::Warning),
+            ("setup", "") => marks.push(Mark::Setup),
+            ("restarts", "") => marks.push(Mark::Restarts),
             ("inline", "") => marks.push(Mark::Inline),
             ("each", "member") => marks.push(Mark::EachMember),
             ("each", "other") => marks.push(Mark::EachOther),

@@ -2,14 +2,29 @@
 
 use super::{MAX_NESTING_DEPTH, StepContext, placeholder};
 use crate::{
-    platform::{Kind, PLAIN, Platform, Situation},
+    platform::{Kind, PLAIN, Platform, Quorum, Situation},
+    state::preconditions::Answer,
     words::fill_command_with,
 };
+
+/// The commands that have variants by [`Quorum`].
+const WAIT_FOR_QUORUM: [&str; 2] = ["start", "restart"];
+
+/// Whether a platform's command for a backup expects etcdctl to run in a container.
+fn is_of_container(backup: &str) -> bool {
+    backup.starts_with("{fetched-backup") || backup.ends_with("-on-volume}")
+}
 
 impl StepContext<'_> {
     /// Fills in a command, with `<NAME>` for unknown values. Returns `None` if the platform has no
     /// such command.
     pub(in crate::rules) fn command(&self, text: &str) -> Option<String> {
+        let (text, values) = self.take_flags(text);
+        let values = values.as_ref().unwrap_or(self.values);
+        StepContext { values, ..*self }.command_without_flags(&text)
+    }
+
+    fn command_without_flags(&self, text: &str) -> Option<String> {
         let is_missing =
             |name: &str| self.in_shell(name, 0).is_none_or(|command| command.is_empty());
         let is_there = |part: &&str| {
@@ -19,7 +34,9 @@ impl StepContext<'_> {
                 .filter(|name| !name.contains(['{', '|', '?', '#']));
             let is_needless = |name: &str| {
                 name == "start" && self.is_started_again()
-                    || name == "restart" && self.platform().is_unmanaged() && self.are_down()
+                    || matches!(name, "restart" | "restart-at-once")
+                        && self.platform().is_unmanaged()
+                        && self.are_down()
             };
             !self.needs_missing(part, 0)
                 && !name.is_some_and(|name| is_missing(name) || is_needless(name))
@@ -89,6 +106,17 @@ impl StepContext<'_> {
         depth < MAX_NESTING_DEPTH && names.any(|name| self.is_missing(name, depth + 1))
     }
 
+    /// Whether the members to act on will find a quorum when they start.
+    fn quorum(&self) -> Quorum {
+        let preconditions = self.preconditions();
+        match preconditions.others_have_quorum() {
+            _ if preconditions.has_other_copy() == Answer::No => Quorum::Spared,
+            Answer::Yes => Quorum::Spared,
+            Answer::No => Quorum::Lost,
+            Answer::Unknown => Quorum::Unknown,
+        }
+    }
+
     /// The commands of a name, without those that read a journal where hosts are known to keep
     /// none.
     pub(super) fn commands(&self, name: &str) -> Vec<&'static str> {
@@ -96,12 +124,13 @@ impl StepContext<'_> {
             is_offline: self.is_outage,
             is_api_2: self.facts.is_api_2(),
             is_stopped: self.is_stopped,
+            quorum: if WAIT_FOR_QUORUM.contains(&name) { self.quorum() } else { Quorum::Unknown },
         };
         let mut commands = self.platform().commands_by(name, situation);
         // An etcdctl on the host saves a snapshot there, not into the folder of a container.
-        if name == "backup"
+        if matches!(name, "backup" | "backup-each")
             && self.facts.connection.is_answered()
-            && commands.iter().all(|command| command.starts_with("etcdctl "))
+            && commands.iter().all(|command| is_of_container(command))
         {
             commands = PLAIN.commands_by(name, situation);
         }

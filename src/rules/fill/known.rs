@@ -259,8 +259,9 @@ impl StepContext<'_> {
     /// it.
     pub(in crate::rules) fn endpoint(&self, at: MemberIndex) -> Option<String> {
         let member = self.facts.member(at)?;
-        let url = non_local_urls(&member.endpoints)
-            .next()
+        let url = self
+            .advertised_endpoint(at)
+            .or_else(|| non_local_urls(&member.endpoints).next())
             .map(str::to_owned)
             .or_else(|| self.likely_endpoint(member))?;
         let url = url.trim_end_matches('/');
@@ -275,6 +276,15 @@ impl StepContext<'_> {
                 (false, false) => address.to_owned(),
             }
         })
+    }
+
+    /// Returns the client URL that a member was last started with, if no answer proves another one.
+    /// After a change of address, the evidence has the old one too.
+    fn advertised_endpoint(&self, at: MemberIndex) -> Option<&str> {
+        let advertised = &self.facts.flags_of(Some(at))?.value.client_urls;
+        let is_advertised = |url: &&str| advertised.iter().any(|own| own.raw() == *url);
+        let mut known = non_local_urls(&self.facts.member(at)?.endpoints);
+        known.find(is_advertised).filter(|_| self.facts.healthy_answer(at).is_none())
     }
 
     /// Guesses a member's client address from its peer address, assuming that members are

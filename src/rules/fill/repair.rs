@@ -1,8 +1,8 @@
 //! The values of procedures: the hosts, the initial cluster, and the tools and flags of a release.
 
-use super::StepContext;
+use super::{StepContext, placeholder};
 use crate::{
-    catalog::release,
+    catalog::{Release, release},
     facts::MemberIndex,
     platform::Kind,
     rules::finding_builder::list,
@@ -15,6 +15,11 @@ use crate::{
 /// "compacted" instead of missing writes. A billion revisions cover a week at 1,500 writes a
 /// second.
 const BUMP_FLAGS: &str = " --bump-revision=1000000000 --mark-compacted";
+
+/// The releases on which a member must not join as a learner, because its promotion is refused
+/// (etcd's PR 11640) or makes later starts fail (PR 20387).
+const WITHOUT_SAFE_LEARNERS: [std::ops::Range<Release>; 2] =
+    [[0, 0, 0]..[3, 4, 4], [3, 6, 0]..[3, 6, 4]];
 
 impl StepContext<'_> {
     /// A value of a procedure for a sentence.
@@ -38,6 +43,15 @@ impl StepContext<'_> {
             "guide" | "image-setting" | "token-file" | "join-port" | "initial-cluster" => {
                 self.in_shell(name, 0)
             }
+            "joins-as-learner" => self.joins_as_learner().then(String::new),
+            // `member add` prints the list of members, and a learner can wait for its settings.
+            "adds-first" => {
+                (self.joins_as_learner() && self.initial_cluster().is_none()).then(String::new)
+            }
+            "unknown-release" => self.releases().next().is_none().then(String::new),
+            "own-restore-tool" => (!self.has_command("get-restore-tool")).then(String::new),
+            "data-in-container" => hosts(self.members_with_data_in_container()),
+            "login" => self.facts.requires_login().then(String::new),
             "without-list" => (!self.facts.listed).then(String::new),
             "blocked-api-server" => {
                 (self.is_outage && self.holds("kubernetes-data") && !self.holds("control-plane"))
@@ -51,6 +65,10 @@ impl StepContext<'_> {
     /// A value of a procedure for a command. It consists of characters that need no quoting.
     pub(super) fn repair_value(&self, name: &str) -> Option<String> {
         match name {
+            "restore-tool" if self.has_command("get-restore-tool") => {
+                let api = if self.facts.has_older([3, 4, 0]) { "ETCDCTL_API=3 " } else { "" };
+                Some(format!("{api}{}", self.in_shell("copied-tool", 0)?))
+            }
             "restore-tool" if self.facts.has_older([3, 5, 0]) || self.has_only_old_backup() => {
                 Some("ETCDCTL_API=3 env etcdctl".to_owned())
             }
@@ -61,8 +79,53 @@ impl StepContext<'_> {
             }
             "initial-cluster" => self.initial_cluster(),
             "saved-backup" => self.saved_backup(),
-            _ => None,
+            "etcdctl-pod" => {
+                self.where_etcdctl_runs("pod").or_else(|| Some(placeholder("healthy-pod")))
+            }
+            "root-with-data" if self.holds("data-in-container") => {
+                self.in_shell("container-root", 0)
+            }
+            "pods-namespace" => self.argument_of("kubectl", "kubectl -n "),
+            "pods-selector" => self.argument_of("select", "-l "),
+            _ => self.flags_value(name),
         }
+    }
+
+    /// Returns the rest of a platform's command behind `start`.
+    fn argument_of(&self, name: &str, start: &str) -> Option<String> {
+        Some(self.in_shell(name, 0)?.strip_prefix(start)?.to_owned())
+    }
+
+    /// Returns a value for the member in whose container etcdctl runs, which is a healthy one.
+    pub(super) fn where_etcdctl_runs(&self, name: &str) -> Option<String> {
+        let of_cluster = StepContext { members: &[], ..*self };
+        let healthy: Vec<MemberIndex> = of_cluster.healthy().take(1).collect();
+        let value = StepContext { members: &healthy, ..of_cluster }.in_shell(name, 0)?;
+        // <POD> in other steps is the faulty pod, whose volume they may delete.
+        Some(value.replace(&placeholder("pod"), &placeholder("healthy-pod")))
+    }
+
+    /// The members to act on whose data ends with their container.
+    fn members_with_data_in_container(&self) -> Vec<MemberIndex> {
+        let is_meant = |at: &MemberIndex| self.members.is_empty() || self.members.contains(at);
+        let has_no_volume = |at: &MemberIndex| {
+            self.facts.data_place(*at).is_some_and(|place| place.in_container_layer.is_some())
+        };
+        (0..self.facts.members.len()).filter(is_meant).filter(has_no_volume).collect()
+    }
+
+    /// The releases of the members that show theirs.
+    fn releases(&self) -> impl Iterator<Item = Release> {
+        self.facts.members.iter().filter_map(|member| release(member.version.as_ref()?.raw()))
+    }
+
+    /// Whether a member joins as a learner, so that the quorum does not depend on it while it
+    /// starts. An unknown release is taken for a current one: an older etcdctl refuses the flag.
+    fn joins_as_learner(&self) -> bool {
+        let is_unsafe = |release| WITHOUT_SAFE_LEARNERS.iter().any(|all| all.contains(&release));
+        !self.releases().any(is_unsafe)
+            && !self.facts.has_older([3, 4, 0])
+            && !self.facts.is_api_2()
     }
 
     /// Whether no member's version is known, and the newest backup is from before etcdutl existed.
@@ -74,8 +137,8 @@ impl StepContext<'_> {
 
     /// The file that `{backup}` has written, if that is in the current folder.
     fn saved_backup(&self) -> Option<String> {
-        let is_here = self.platform().kind != Kind::Pods
-            && self.commands("backup").last()?.ends_with(" {backup-name}");
+        let backup = *self.commands("backup").last()?;
+        let is_here = backup.ends_with(" {backup-name}") || backup.starts_with("{fetched-backup}");
         is_here.then(|| "$(ls -t before-repair-*.db | head -n1)".to_owned())
     }
 
@@ -116,10 +179,8 @@ impl StepContext<'_> {
     /// Whether the restore has `--bump-revision`: from 3.4.27 and 3.5.10 on. An unknown release is
     /// taken for a current one, since an older program refuses the flag and changes nothing.
     pub(super) fn can_bump_revision(&self) -> bool {
-        let mut releases =
-            self.facts.members.iter().filter_map(|member| release(member.version.as_ref()?.raw()));
         let lacks_it =
             |release: [u8; 3]| release < [3, 4, 27] || ([3, 5, 0]..[3, 5, 10]).contains(&release);
-        !releases.any(lacks_it) && !self.facts.has_older([3, 4, 0])
+        !self.releases().any(lacks_it) && !self.facts.has_older([3, 4, 0])
     }
 }

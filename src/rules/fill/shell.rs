@@ -51,9 +51,10 @@ impl StepContext<'_> {
                         is_whole.set(false);
                         placeholder(name)
                     });
-                // Every alternative needs the namespace, so its placeholder rules out none.
-                (is_whole.get() && !filled.replace(&placeholder("namespace"), "").contains('<'))
-                    .then_some(filled)
+                let rest = LEFT_TO_THE_READER
+                    .iter()
+                    .fold(filled.clone(), |rest, open| rest.replace(open, ""));
+                (is_whole.get() && !rest.contains('<')).then_some(filled)
             };
             let filled = commands.iter().find_map(whole);
             let filled = filled.unwrap_or_else(|| {
@@ -144,6 +145,9 @@ impl StepContext<'_> {
         ))
     }
 }
+
+/// Placeholders that rule out no alternative of a command, because each of them needs the value.
+const LEFT_TO_THE_READER: [&str; 2] = ["<NAMESPACE>", "<PRINTED_CLUSTER>"];
 
 /// The longest fault whose log is read from its beginning.
 const MAX_LOG_WINDOW: SignedDuration = SignedDuration::from_hours(6);

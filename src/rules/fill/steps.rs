@@ -5,23 +5,35 @@ use crate::{
     diagnosis::{Risk, Step},
     facts::{HostToolOutput, MemberIndex},
     parse::tool_output::RunState,
-    platform::{Kind, flags_in},
+    platform::Kind,
     rules::{
-        page::{Mark, Place, Planned, Values},
+        page::{Mark, Place, Planned},
         procedures::{Procedure, part},
     },
     state::preconditions::is_down,
-    words::{ITEM_SEPARATOR, append, fill},
+    words::{ITEM_SEPARATOR, append},
 };
 
 /// Commands that leave etcd running.
-const STARTS: [&str; 4] = ["{start}", "{restart}", "{apply-settings}", "{apply-unit}"];
+pub(super) const STARTS: [&str; 5] =
+    ["{start}", "{restart}", "{restart-at-once}", "{apply-settings}", "{apply-unit}"];
 
 /// Commands that change etcd's settings.
-const EDITS: [&str; 3] = ["{apply-settings}", "{edit-settings}", "{join-settings}"];
+pub(super) const EDITS: [&str; 2] = ["{apply-settings}", "{edit-settings}"];
 
 /// Commands that stop etcd.
-const STOPS: [&str; 3] = ["{stop}", "{disable}", "{put-data-aside}"];
+pub(super) const STOPS: [&str; 3] = ["{stop}", "{disable}", "{put-data-aside}"];
+
+/// Commands that change etcd's limits, which a static pod has in its manifest.
+const LIMITS: [&str; 2] = ["{remove-cpu-limit}", "{raise-memory-limit}"];
+
+/// Commands that ask whether members are healthy.
+pub(super) const HEALTH_CHECKS: [&str; 2] = ["{endpoint-health}", "{others-health}"];
+
+/// Whether a command has one of these names in it.
+pub(super) fn runs(command: &str, names: &[&str]) -> bool {
+    names.iter().any(|name| command.contains(name))
+}
 
 /// Whether a command starts or stops etcd, or changes its settings.
 pub(super) fn controls_etcd(command: &str) -> bool {
@@ -86,19 +98,32 @@ impl StepContext<'_> {
                 Some(procedure) if !planned.marks.contains(&Mark::NoMember) => {
                     context.add_reference(procedure, &planned.step, &mut steps);
                 }
-                _ if gives_up_data(planned) => {
-                    let warnings = context.steps(part("give-up-data", self.words));
-                    steps.extend(warnings);
-                    // The later steps build on this one.
-                    if context.holds("data-of-member-is-last") {
-                        break;
+                _ => {
+                    if gives_up_data(planned) {
+                        steps.extend(context.steps(part("give-up-data", self.words)));
+                        // The later steps build on this one.
+                        if context.holds("data-of-member-is-last") {
+                            break;
+                        }
                     }
+                    let checks = context.checks_before(planned);
+                    steps.extend(checks.map(|check| { context }.next_step(&check.step)));
                     steps.push(self.locate(context.next_step(&planned.step), planned, &mut place));
                 }
-                _ => steps.push(self.locate(context.next_step(&planned.step), planned, &mut place)),
             }
         }
         steps
+    }
+
+    /// Returns the steps that must precede this one, because a restart can lose data here.
+    pub(in crate::rules) fn checks_before(
+        self,
+        planned: &Planned,
+    ) -> impl Iterator<Item = &'static Planned> {
+        let restarts = planned.marks.contains(&Mark::Restarts)
+            || planned.step.command.as_deref().is_some_and(|command| self.ends_etcd(command));
+        let is_needed = restarts && !self.is_stopped;
+        part("before-restart", self.words).iter().filter(move |it| is_needed && self.applies(it))
     }
 
     /// Returns the members of a step that is marked `[on NAME]`.
@@ -113,6 +138,33 @@ impl StepContext<'_> {
         };
         let keys = self.values.get(name).into_iter().flat_map(|list| list.split(ITEM_SEPARATOR));
         Some(keys.filter_map(find).collect())
+    }
+
+    /// Whether a command can end a running etcd. The kubelet and Kubernetes restart a pod whose
+    /// settings have changed.
+    fn ends_etcd(&self, command: &str) -> bool {
+        controls_etcd(&command.replace("{start}", "")) || self.edits_manifest(command)
+    }
+
+    /// Whether a command changes a manifest that the user manages and that the kubelet runs now.
+    pub(super) fn edits_manifest(&self, command: &str) -> bool {
+        (runs(command, &EDITS) || runs(command, &LIMITS)) && self.has_live_manifest()
+    }
+
+    /// Whether the user manages a manifest that is in the kubelet's folder now.
+    pub(super) fn has_live_manifest(&self) -> bool {
+        !self.is_stopped && self.has_command("no-copies")
+    }
+
+    /// Whether a command replaces a container that holds the data. Docker and Podman keep theirs
+    /// until its settings change.
+    fn erases_container_data(&self, command: &str) -> bool {
+        let is_replaced = if self.holds("container-settings") {
+            runs(command, &EDITS)
+        } else {
+            self.ends_etcd(command)
+        };
+        is_replaced && !self.is_stopped && self.holds("data-in-container")
     }
 
     /// Adds a step that refers to a procedure. If the evidence contradicts a precondition of the
@@ -150,17 +202,18 @@ impl StepContext<'_> {
     /// Fills one step, and notes whether it leaves etcd stopped: later commands depend on that.
     pub(in crate::rules) fn next_step(&mut self, step: &Step) -> Step {
         let text = step.command.as_deref().unwrap_or_default();
-        self.is_stopped |= STOPS.iter().any(|stop| text.contains(stop));
+        let before = *self;
+        self.is_stopped |= runs(text, &STOPS);
         let (mut sentence, command) = (self.sentence(&step.step), self.command(text));
         if command.is_none() && !text.is_empty() {
             sentence = without_remarks(&sentence, self.words.about_command);
         }
         let mut filled = Step {
-            step: self.with_platform_notes(sentence, step.command.as_deref()),
+            step: before.with_notes(sentence, text),
             command,
             risk: step.risk,
             hosts: Vec::new(),
-            is_setup: false,
+            is_setup: step.is_setup,
             is_warning: step.is_warning,
         };
         // `hashByRev` holds the store's read lock for its whole scan (mvcc/kvstore.go, 3.4 to 3.7).
@@ -168,36 +221,14 @@ impl StepContext<'_> {
             append(&mut filled.step, &format!(" {}", self.words.hash_blocks_writes));
             filled.risk = if step.risk == Risk::None { Risk::Careful } else { step.risk };
         }
-        self.is_stopped &= !STARTS.iter().any(|start| text.contains(start));
+        let gives_up_writes =
+            Procedure::referred_to_by(text).is_some_and(Procedure::gives_up_writes);
+        if gives_up_writes || before.erases_container_data(text) {
+            filled.risk = Risk::Dangerous;
+        }
+        self.is_stopped &= !runs(text, &STARTS);
+        self.is_starting = (self.is_starting || runs(text, &STARTS)) && !runs(text, &HEALTH_CHECKS);
         filled
-    }
-
-    /// Appends platform notes to a step, such as how to write the flags or that the platform
-    /// restarts etcd itself.
-    fn with_platform_notes(&self, mut sentence: String, command: Option<&str>) -> String {
-        if command.is_some_and(|command| command.contains("{start}")) && self.is_started_again() {
-            append(&mut sentence, &format!(" {}", self.words.started_again));
-        } else if command.is_some_and(|command| command.contains("{start}")) && self.starts_itself()
-        {
-            append(&mut sentence, &format!(" {}", self.words.starts_itself));
-        } else if command.is_some_and(|command| STARTS.iter().any(|start| command.contains(start)))
-            && self.platform().is_unmanaged()
-        {
-            append(&mut sentence, &format!(" {}", self.words.no_systemd));
-        }
-        let is_setting =
-            command.is_some_and(|command| EDITS.iter().any(|edit| command.contains(edit)));
-        if is_setting && self.has_command("reset-settings") {
-            append(&mut sentence, &format!(" {}", self.words.settings_of_operator));
-        }
-        let written = Some(flags_in(&sentence))
-            .filter(|_| is_setting)
-            .and_then(|flags| self.platform().format_flags(&flags));
-        if let Some(setting) = written {
-            let values = Values::from([("setting", setting)]);
-            append(&mut sentence, &format!(" {}", fill(self.words.written_as, &values)));
-        }
-        sentence
     }
 
     /// Whether the kubelet already keeps restarting etcd's pod, so that no manual start is needed.
@@ -218,10 +249,5 @@ impl StepContext<'_> {
     /// start.
     pub(super) fn are_down(&self) -> bool {
         !self.members.is_empty() && self.members.iter().all(|at| is_down(self.facts, *at))
-    }
-
-    /// Whether the command for a start only shows the pod.
-    fn starts_itself(&self) -> bool {
-        self.commands("start").first().is_some_and(|command| command.contains(" describe pod"))
     }
 }

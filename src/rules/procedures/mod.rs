@@ -157,6 +157,12 @@ impl Procedure {
             .unwrap_or(&EMPTY)
     }
 
+    /// Whether it gives up writes that members may still have. Every step that leads to it is marked
+    /// as dangerous.
+    pub(super) fn gives_up_writes(&self) -> bool {
+        self.name == "restore-backup"
+    }
+
     pub(super) fn is_for_faulty_member(&self) -> bool {
         self.subject == Subject::Faulty
     }

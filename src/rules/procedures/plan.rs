@@ -8,6 +8,7 @@ use crate::{
     rules::{
         PageEvidence,
         fill::StepContext,
+        finding_builder::list,
         page::{Mark, Planned, Values},
     },
     state::preconditions::known_voters,
@@ -52,17 +53,21 @@ impl Procedure {
         }
         let document = self.document(words);
         let requires = document.sections.get("Requires").map_or(&[][..], |section| &section.steps);
-        let shell_host = if self.is_for_faulty_member() {
-            context.other_member()
-        } else {
-            read.members.first().copied()
-        };
         Plan {
             requires: context.steps(requires).into_iter().map(|step| step.step).collect(),
             source: document.variant(context.platform()).and_then(|(_, section)| section.source),
             steps: [self.open_checks(&context), self.at_stake(&context), self.steps(&context)]
                 .concat(),
-            shell_host: shell_host.map(|at| context.host(at)),
+            shell_host: self.lasting_member(&context).map(|at| context.host(at)),
+        }
+    }
+
+    /// The member on whose host etcdctl and the collections run, because it keeps its data.
+    fn lasting_member(&self, context: &StepContext<'_>) -> Option<MemberIndex> {
+        if self.is_for_faulty_member() && !context.holds("only-member") {
+            context.other_member()
+        } else {
+            context.members.first().copied()
         }
     }
 
@@ -96,6 +101,8 @@ impl Procedure {
             all.iter().copied().filter(|at| !context.preconditions().is_chosen(*at)).collect();
         let chosen = context.members.get(..1).unwrap_or_default();
         let mut values = context.values.clone();
+        let lasting = self.lasting_member(context);
+        values.extend(lasting.map(|at| ("lasting-host", list(&[context.host(at)]))));
         let cluster = match self.subject {
             Subject::Cluster => all.clone(),
             Subject::Faulty if all.is_empty() || chosen.is_empty() => Vec::new(),
@@ -203,8 +210,12 @@ impl Planner {
 
     fn push(&mut self, planned: &Planned, context: StepContext<'_>) {
         let mut context = StepContext { is_stopped: self.is_stopped, ..context };
-        let step = context.next_step(&planned.step);
+        for planned in
+            context.checks_before(planned).map(|check| -> &Planned { check }).chain([planned])
+        {
+            let step = context.next_step(&planned.step);
+            self.steps.push(PlannedStep { step, is_check: planned.marks.contains(&Mark::Check) });
+        }
         self.is_stopped = context.is_stopped;
-        self.steps.push(PlannedStep { step, is_check: planned.marks.contains(&Mark::Check) });
     }
 }

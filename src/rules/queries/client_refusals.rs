@@ -144,7 +144,8 @@ impl Refusal {
             out.count += count;
             most = most.max(count);
             out.is_leaders |= id == REVOKED;
-            out.is_active |= !is_long_over(log, last) && !is_past(facts, log, last);
+            let is_lifted = self.reason == Reason::AuthRefused && is_auth_off_since(facts, last);
+            out.is_active |= !is_lifted && !is_long_over(log, last) && !is_past(facts, log, last);
             out.seen.push((line_of(facts, log, last), last.clone()));
         }
         // etcd logs two lines per failed login, and querying all members fails once on each. An
@@ -154,6 +155,12 @@ impl Refusal {
         }
         out
     }
+}
+
+/// Whether authentication was disabled after a line, and has stayed off.
+fn is_auth_off_since(facts: &Facts, line: &Mark) -> bool {
+    !facts.requires_login()
+        && facts.sightings(msg::AUTH_DISABLED).any(|(_, off)| line.is_before(&off.last))
 }
 
 /// The log lines that show a refusal.

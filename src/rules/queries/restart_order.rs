@@ -23,7 +23,8 @@ const FILES: &[&str] = &["wal-", "snap-", "db-", "disk-"];
 const LOCKED: &str = "-locked";
 
 /// Puts the members that can start without repair first, because the steps begin with the first
-/// member. Sets `damaged` to those that need repair, and `later` to the remaining intact ones.
+/// member. Sets `damaged` to those that need repair, and `startable` to the others, if some
+/// members cannot simply be started.
 pub(in crate::rules) fn order_by_recovery_time(facts: &Facts, draft: &mut FindingBuilder) {
     // A member that never started needs its settings first, and perhaps a host.
     let is_new = |at: &MemberIndex| {
@@ -49,16 +50,17 @@ pub(in crate::rules) fn order_by_recovery_time(facts: &Facts, draft: &mut Findin
     }
     let (damaged, sound): (Vec<MemberIndex>, Vec<MemberIndex>) =
         draft.members.iter().partition(|at| is_damaged(facts, **at));
-    if damaged.is_empty() || sound.is_empty() {
-        return;
-    }
     let keys = |members: &[MemberIndex]| {
         members.iter().map(|at| facts.key(*at)).collect::<Vec<Untrusted>>()
     };
-    draft.value("damaged", list(&keys(&damaged)));
-    if let Some(later) = sound.get(1..).filter(|later| !later.is_empty()) {
-        draft.value("later", list(&keys(later)));
+    let startable: Vec<MemberIndex> = sound.iter().copied().filter(|at| !is_new(at)).collect();
+    if !startable.is_empty() && startable.len() < draft.members.len() {
+        draft.value("startable", list(&keys(&startable)));
     }
+    if damaged.is_empty() || sound.is_empty() {
+        return;
+    }
+    draft.value("damaged", list(&keys(&damaged)));
     draft.members = sound.into_iter().chain(damaged).collect();
 }
 

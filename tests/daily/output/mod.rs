@@ -4,6 +4,8 @@ mod checklist;
 mod handbook;
 mod hostile_diagnosis;
 mod languages;
+mod pasted_commands;
+mod pitfalls;
 mod platforms;
 mod preconditions;
 mod printed_procedures;

@@ -97,6 +97,8 @@ fn on_every_platform_a_replacement_begins_with_the_open_checks() {
     for platform in platforms().map(Some).chain([None]) {
         let choice = Choice { member: Some("db-1"), platform };
         let page = analyze::procedure(procedure, Some(&evidence), choice, &EN).unwrap();
+        // The check that leads to a restore is marked too, but changes nothing itself.
+        let page = page.replace("(dangerous) If db-1 is the only member", "");
         let before = page.split("(careful)").next().unwrap().split("(dangerous)").next().unwrap();
         for words in ["this is the only member", "restore-backup", "have a quorum without db-1"] {
             assert!(before.contains(words), "{words}:\n{page}");

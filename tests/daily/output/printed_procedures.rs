@@ -68,7 +68,8 @@ fn a_member_is_removed_by_its_listed_id_after_the_others_have_shown_a_quorum() {
         "--initial-cluster=db-1=https://10.0.0.1:2380,db-2=https://10.0.0.2:2380,db-3=https://10.0.0.3:2380",
         "ETCDCTL_ENDPOINTS=https://10.0.0.1:2379 etcdctl member add db-3 --peer-urls=https://10.0.0.3:2380",
         "systemctl start --no-block etcd",
-        "\"Count\"",
+        "member promote",
+        "On db-1, check that the fault is gone",
     ];
     assert_in_order(&page, &parts);
 }
@@ -156,15 +157,15 @@ fn a_restore_on_kubeadm_stops_the_api_servers_and_puts_the_data_where_the_volume
     let page = printed("restore-backup", &cluster(3, 2, "3.5.30"), None, Some("kubeadm"));
     let parts = [
         "name: etcd-data",
-        "etcdutl snapshot restore /root/etcd-restore.db --data-dir=${DATA_DIR:?}/restored --name=db-1",
+        "etcd-restore-tool snapshot restore /root/etcd-restore.db --data-dir=${DATA_DIR:?}/restored --name=db-1",
         "--bump-revision=1000000000 --mark-compacted",
         "--name=db-3 --initial-advertise-peer-urls=https://10.0.0.3:2380",
         "stop the API server",
         "On db-1, db-2 and db-3, stop etcd",
         "chown -R",
         "mv -n /root/etcd.yaml.stopped /etc/kubernetes/manifests/etcd.yaml",
-        "\"Count\"",
         "start the API server",
+        "collect --before",
     ];
     assert_in_order(&page, &parts);
 }
@@ -202,11 +203,7 @@ fn after_a_recovery_the_others_join_one_by_one() {
 fn each_platform_replaces_a_member_in_its_own_way_or_points_to_its_guide() {
     let evidence = cluster(3, 1, "3.5.30");
     for (platform, parts, foreign) in [
-        (
-            "kubeadm",
-            &["member remove a3", "--initial-cluster-state=existing#' /root/etcd.yaml.stopped"][..],
-            "kubeadm reset",
-        ),
+        ("kubeadm", &["member remove a3", ":2380#' /root/etcd.yaml.stopped"][..], "kubeadm reset"),
         (
             "k3s",
             &[
@@ -219,7 +216,7 @@ fn each_platform_replaces_a_member_in_its_own_way_or_points_to_its_guide() {
         ),
         (
             "rke2",
-            &["rke2-killall.sh", "server: https://10.0.0.1:9345", "systemctl start rke2-server"],
+            &["rke2-killall.sh", "server: https://10.0.0.1:9345", "start --no-block rke2-server"],
             "member add",
         ),
         (
@@ -284,7 +281,7 @@ fn a_low_quota_that_all_members_share_is_raised_on_all_before_the_alarm_is_disar
             "collect --snapshot",
             "alarm disarm",
             "alarm list",
-            "\"Count\"",
+            "collect --before",
         ],
     );
 }

@@ -95,7 +95,11 @@ pub(super) const DESTRUCTIVE_COMMANDS: &[&str] = &[
 const UNDONE_BY: &[(&str, &[&str])] = &[
     ("systemctl stop ", &["systemctl start "]),
     ("/root/etcd.yaml.stopped; fi", &["mv -n /root/etcd.yaml.stopped", "forceRedeploymentReason"]),
-    ("/root/kube-apiserver.yaml.stopped; fi", &["mv -n /root/kube-apiserver.yaml.stopped"]),
+    ("/root/etcd.yaml.stopped && systemctl try", &["mv -n /root/etcd.yaml.stopped"]),
+    (
+        "/root/kube-apiserver.yaml.stopped && systemctl try",
+        &["mv -n /root/kube-apiserver.yaml.stopped"],
+    ),
     ("docker stop ", &["docker start ", "create and start the container"]),
     ("podman stop ", &["podman start ", "create and start the container"]),
     ("minikube stop", &["minikube start"]),
@@ -110,6 +114,7 @@ const UNDONE_BY: &[(&str, &[&str])] = &[
 fn without_namespace(text: &str) -> Vec<&str> {
     const CLUSTER_WIDE: &[&str] = &[
         "get node",
+        "get namespace ",
         "delete node",
         "drain ",
         "get --raw",
@@ -139,6 +144,12 @@ fn has_unfilled_name(sentence: &str) -> bool {
         .split('{')
         .skip(1)
         .any(|rest| rest.trim_start_matches(is_of_name).starts_with(['}', '|', '?', '#']))
+}
+
+/// Whether a step has a risk of its own, and does not only lead to another procedure that has one.
+fn changes_something(planned: &PlannedStep) -> bool {
+    let refers = planned.step.command.as_deref().and_then(Procedure::referred_to_by).is_some();
+    planned.step.risk != Risk::None && !refers
 }
 
 /// The rules that the steps of a procedure break.
@@ -176,7 +187,7 @@ fn violations(steps: &[PlannedStep]) -> Vec<String> {
             "its sentence has a hole",
         );
     }
-    let last_change = steps.iter().rposition(|planned| planned.step.risk != Risk::None);
+    let last_change = steps.iter().rposition(changes_something);
     let last_check =
         steps.iter().rposition(|planned| planned.is_check && planned.step.command.is_some());
     found.extend((last_change > last_check).then(|| "no check follows the last change".to_owned()));
@@ -201,7 +212,7 @@ fn all_plans() -> Vec<(String, Vec<PlannedStep>)> {
             let plan =
                 procedure.plan(PageEvidence { facts: &facts, members, is_outage: false }, &EN);
             let label = format!("{} on {} with {evidence}", procedure.name, platform.id);
-            let destroys = plan.steps.iter().any(|planned| planned.step.risk != Risk::None);
+            let destroys = plan.steps.iter().any(changes_something);
             assert!(
                 plan.source.is_some() || !destroys,
                 "{label} changes something and names no source"
@@ -400,7 +411,7 @@ fn a_failed_guard_stops_the_whole_command_that_swaps_the_data() {
     let plans = all_plans().into_iter().filter(|(label, _)| label.ends_with("with evidence"));
     let commands = plans.flat_map(|(_, steps)| steps).filter_map(|planned| planned.step.command);
     let swaps: std::collections::BTreeSet<String> =
-        commands.filter(|command| command.contains("/*.snap && ")).collect();
+        commands.filter(|command| command.contains("/*.wal && ")).collect();
     assert!(swaps.len() > 3);
     for swap in swaps {
         // The guard fails, and an empty PATH lets no program run: any other command would print an

@@ -87,10 +87,12 @@ fn no_sentence_gets_a_command_and_no_template_shows() {
 
 #[test]
 fn the_check_notices_a_command_in_a_sentence_and_a_template() {
+    let start = "systemctl start --no-block etcd";
+    let in_sentence = format!("Valid from {start}.");
     let faults = |page| faults(page, "Valid from {start}.", &Facts::default());
-    assert_eq!(faults("Valid from systemctl start etcd."), ["systemctl start etcd"]);
+    assert_eq!(faults(&in_sentence), [start]);
     assert_eq!(faults("1. [if early] Valid from {start|then}."), ["{start}", "[if "]);
-    assert!(faults("Run `systemctl start etcd; echo ${x}`.").is_empty());
+    assert!(faults("Run `systemctl start --no-block etcd; echo ${x}`.").is_empty());
 }
 
 #[test]

@@ -79,7 +79,8 @@ fn open_connections_outlive_the_certificate() {
     let diagnosis = Bundle::new().expired().diagnose();
     let found = finding(&diagnosis, "tls.expired");
     assert!(found.says.ends_with("its next start will fail."), "{}", found.says);
-    assert_eq!((found.impact, commands(found)), (Impact::None, vec![RENEW]));
+    let renew_others = "etcd-triage explain renew-certificates";
+    assert_eq!((found.impact, commands(found)), (Impact::None, vec![RENEW, renew_others]));
 }
 
 #[test]

@@ -41,6 +41,11 @@ fn commands(diagnosis: &Diagnosis) -> String {
     steps.chain(checks).collect::<Vec<_>>().join("\n")
 }
 
+/// Returns the commands of a repair that follow its first one, the collection.
+fn after_collection(diagnosis: &Diagnosis) -> String {
+    commands(diagnosis).split_once('\n').map(|(_, rest)| rest.to_owned()).unwrap_or_default()
+}
+
 /// A platform's startup flags and expected commands.
 struct PlatformCase {
     name: &'static str,
@@ -84,7 +89,7 @@ const PLATFORMS: &[PlatformCase] = &[
             ],
             &[
                 "journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'",
-                "systemctl start etcd",
+                "systemctl start --no-block etcd",
             ],
             &["systemctl restart etcd"],
         ],
@@ -99,12 +104,12 @@ const PLATFORMS: &[PlatformCase] = &[
             &[
                 "etcdctl() { crictl exec $(crictl ps --name '^etcd$' -q) etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt",
                 "etcd-triage collect --snapshot",
-                "vi /etc/kubernetes/manifests/etcd.yaml",
+                "--quota-backend-bytes=8589934592#' /etc/kubernetes/manifests/etcd.yaml",
             ],
             &[
                 "crictl logs --since 2026-11-22T15:59:11Z $(crictl ps -a --name '^etcd$' --latest -q)",
             ],
-            &["kubeadm certs renew etcd-peer", "crictl stop $(crictl ps --name '^etcd$' -q)"],
+            &["kubeadm certs renew all", "crictl ps --name '^etcd$' -q | xargs -r crictl stop"],
         ],
     },
     PlatformCase {
@@ -119,11 +124,11 @@ const PLATFORMS: &[PlatformCase] = &[
             ],
             &[
                 "export ETCDCTL_CACERT=/var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
-                "vi /etc/rancher/k3s/config.yaml; systemctl restart k3s",
+                "/etc/rancher/k3s/config.yaml.d/*.y*ml 2>/dev/null); systemctl restart k3s",
             ],
             &[
                 "journalctl -u k3s --no-pager --since '2026-11-22 15:59:11 UTC'",
-                "systemctl start k3s",
+                "systemctl start --no-block k3s",
             ],
             &["k3s certificate rotate; systemctl start k3s"],
         ],
@@ -138,7 +143,7 @@ const PLATFORMS: &[PlatformCase] = &[
             &[
                 "etcdctl() { /var/lib/rancher/rke2/bin/crictl --config",
                 "systemctl restart rke2-server",
-                "vi /etc/rancher/rke2/config.yaml; systemctl restart rke2-server",
+                "/etc/rancher/rke2/config.yaml.d/*.y*ml 2>/dev/null); systemctl restart rke2-server",
             ],
             &[
                 "/var/lib/rancher/rke2/bin/crictl --config /var/lib/rancher/rke2/agent/etc/crictl.yaml logs --since",
@@ -189,11 +194,11 @@ const PLATFORMS: &[PlatformCase] = &[
             &["cat /etc/etcd.env", "journalctl -u etcd "],
             &[
                 "etcdctl() { /usr/local/bin/etcdctl.sh \"$@\"; }",
-                "vi /etc/etcd.env; systemctl restart etcd",
+                "=8589934592' >> /etc/etcd.env; systemctl restart etcd",
             ],
             &[
                 "journalctl -u etcd --no-pager --since '2026-11-22 15:59:11 UTC'",
-                "systemctl start etcd",
+                "systemctl start --no-block etcd",
             ],
             &["systemctl restart etcd", "/etc/ssl/etcd/ssl/member-$(hostname).pem"],
         ],
@@ -211,7 +216,7 @@ const PLATFORMS: &[PlatformCase] = &[
             ],
             &[
                 "--until '2026-11-22 16:19:11 UTC' | grep component=etcd",
-                "systemctl start k0scontroller",
+                "systemctl start --no-block k0scontroller",
             ],
             &["systemctl restart k0scontroller", "/var/lib/k0s/pki/etcd/peer.crt"],
         ],
@@ -298,7 +303,7 @@ fn an_etcdctl_outside_path_is_added_to_path_once() {
         let text = format!(
             "[root@db-1 ~]# {program}{flags} alarm list\nmemberID:1901028 alarm:NOSPACE \n"
         );
-        commands(&diagnose_files(&[("terminal.txt", &text)]))
+        after_collection(&diagnose_files(&[("terminal.txt", &text)]))
     };
     let printed = typed("/opt/etcd-v3.5.16/etcdctl", "");
     assert!(printed.starts_with("export PATH=$PATH:/opt/etcd-v3.5.16\netcdctl "), "{printed}");
@@ -369,7 +374,9 @@ fn the_etcdctl_path_is_taken_from_the_manifest() {
                 "memberID:1901028 alarm:NOSPACE \n".to_owned(),
             ),
         ];
-        commands(&diagnose_files(&files.each_ref().map(|(path, text)| (*path, text.as_str()))))
+        after_collection(&diagnose_files(
+            &files.each_ref().map(|(path, text)| (*path, text.as_str())),
+        ))
     };
     let beside_etcd = printed("/usr/local/etcd/etcdctl");
     assert!(
@@ -448,7 +455,7 @@ fn values_from_the_evidence_are_shell_quoted() {
 }
 
 /// Placeholders that the user chooses, so no evidence can fill them.
-const CHOICES: &[&str] = &["OTHER_DISK", "ROLE", "USER"];
+const CHOICES: &[&str] = &["NEW_PEER_URL", "OTHER_DISK", "ROLE", "USER"];
 
 /// Placeholders whose values a fixture does not contain.
 const UNKNOWN_VALUES: &[(&str, &str)] = &[

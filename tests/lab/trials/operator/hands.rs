@@ -159,6 +159,9 @@ impl Operator<'_> {
         let flag = format!("--{}=", name.trim_matches(['<', '>']).to_lowercase().replace('_', "-"));
         let value = match (name, step.command_that_shows(name)) {
             ("<BACKUP_FILE>", _) => self.situation.backup.map(str::to_owned),
+            ("<PRINTED_CLUSTER>", _) => (self.last_output.lines())
+                .find_map(|line| line.strip_prefix("ETCD_INITIAL_CLUSTER="))
+                .map(|list| list.trim().trim_matches('"').to_owned()),
             (name, _) if name.contains("BUNDLE") => Some(self.desk.inputs()),
             (_, Some(shows)) => {
                 let printed = self.desk.run(host, shows).printed;
@@ -214,6 +217,7 @@ impl Operator<'_> {
         if let Some(reason) = refusal.into_inner() {
             return Err(reason);
         }
+        self.last_output = outcomes.iter().map(|outcome| outcome.printed.as_str()).collect();
         let mut outcomes = hosts.iter().zip(&outcomes);
         match outcomes.find(|(host, outcome)| !self.is_accepted(step, command, **host, outcome)) {
             Some((host, outcome)) => {

@@ -47,6 +47,8 @@ pub(super) struct Operator<'a> {
     default_host: usize,
     /// The hosts of the last step that named some.
     last_hosts: Vec<usize>,
+    /// The output of the last command, from which the next step may take a value.
+    last_output: String,
     /// Whether the last step was skipped, as a step that begins with "Then" is too.
     has_skipped: bool,
     /// The commands that printed a page or collected, none of which is followed twice.
@@ -65,7 +67,17 @@ impl<'a> Operator<'a> {
     pub(super) fn new(desk: Desk<'a>, probe: &'a Probe, situation: Situation) -> Self {
         let (default_host, followed, account) = (desk.home, BTreeSet::new(), Account::default());
         let (last_hosts, has_skipped) = (Vec::new(), false);
-        Self { desk, probe, situation, default_host, last_hosts, has_skipped, followed, account }
+        Self {
+            desk,
+            probe,
+            situation,
+            default_host,
+            last_hosts,
+            last_output: String::new(),
+            has_skipped,
+            followed,
+            account,
+        }
     }
 
     /// Follows the report, and each report that it leads to.
