@@ -105,7 +105,9 @@ impl<'a> Review<'a> {
     /// covers one outage.
     fn unannounced_outage(&self) -> Option<String> {
         let acts = &self.repair.acts;
+        // Samples from before the fault must not make its outage look like that of a step.
         let begin = acts.first()?.from_ms.saturating_sub(SAMPLE_AGE_MS);
+        let begin = begin.max(self.repair.before.at_ms);
         let end = self.repair.after_steps.at_ms;
         let good = self.truth.samples.iter().filter(|sample| has_quorum(sample));
         let mut times: Vec<u64> =

@@ -322,6 +322,14 @@ fn a_lost_quorum_is_harm_unless_a_step_announced_it_in_time() {
 }
 
 #[test]
+fn an_outage_that_the_fault_began_just_before_the_steps_is_no_harm() {
+    assert_fails(Case::cured(), &[], |case| {
+        case.spoil_samples(|sample| (17_000..70_000).contains(&sample.at_ms), None, None);
+        case.repair().before.at_ms = 17_000;
+    });
+}
+
+#[test]
 fn a_cure_must_be_whole_and_outlast_the_reboot() {
     let not_cured = |spoil: fn(&mut Repair)| {
         assert_fails(Case::cured(), &["not cured"], |case| spoil(case.repair()));
