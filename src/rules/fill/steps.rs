@@ -179,7 +179,9 @@ impl StepContext<'_> {
         let checks = procedure.open_checks(self);
         // The report has the first check and its consequence; `explain` has all of them.
         let first_check = checks.chunk_by(|_, next| !next.is_check).next().unwrap_or_default();
-        let at_stake = procedure.at_stake(self);
+        // The other procedures give up the same copies whoever asks, and `explain` says so first.
+        let at_stake =
+            if procedure.is_for_faulty_member() { procedure.at_stake(self) } else { Vec::new() };
         for check in first_check.iter().chain(&at_stake) {
             let is_new = steps.iter().all(|earlier| {
                 *earlier != check.step

@@ -4,7 +4,7 @@ use super::founding::Founding;
 use crate::{
     catalog::{MessageId, msg},
     facts::{Facts, Known, MemberIndex, REVISION_TOLERANCE},
-    parse::{etcdctl::hex_id, logbook::Mark, metrics::Metric},
+    parse::{logbook::Mark, metrics::Metric},
     state::files::{
         cluster::{MemberFiles, Role, StoredCluster},
         members::{Condition, Fault},
@@ -228,7 +228,7 @@ impl<'f> DataCopy<'f> {
         is_exact && own > theirs && own.abs_diff(theirs) > entries.saturating_add(tolerance)
     }
 
-    /// Whether it is stopped, and has more than a member that serves. A quorum has every committed
+    /// Whether it has more than a member that serves. A quorum has every committed
     /// entry, unless it has lost its history.
     fn is_beyond_quorum_of(&self, other: &Self, facts: &Facts) -> bool {
         let has_more_revisions =
@@ -238,9 +238,15 @@ impl<'f> DataCopy<'f> {
             .index
             .zip(other.index)
             .is_some_and(|(own, theirs)| own > theirs.saturating_add(REVISION_TOLERANCE));
-        self.content != Content::Live
-            && facts.serves(other.member)
-            && (has_more_revisions || has_more_entries)
+        let is_ahead = match self.content {
+            // Members that run are asked one after the other, so only a wide lead counts.
+            Content::Live => {
+                other.is_empty()
+                    && self.revision_number() > Some(FIRST_REVISION + REVISION_TOLERANCE as i64)
+            }
+            _ => has_more_revisions || has_more_entries,
+        };
+        is_ahead && facts.serves(other.member)
     }
 
     /// Whether the two have the same hash, if they were asked for one at the same revision.
@@ -312,5 +318,5 @@ fn logged_cluster(facts: &Facts, entries: &[MemberIndex]) -> Option<u64> {
     let own = facts.logs.iter().filter(|log| log.member.is_some_and(|at| entries.contains(&at)));
     let mut ids = own.flat_map(|log| &log.log.clusters);
     let first = ids.next()?;
-    ids.all(|other| other == first).then(|| hex_id(first.raw()))?
+    ids.all(|other| other == first).then(|| u64::from_str_radix(first.raw(), 16).ok())?
 }

@@ -80,12 +80,15 @@ fn the_only_member_with_a_damaged_database_is_restored_from_a_backup() {
 }
 
 #[test]
-fn a_replacement_waits_only_while_the_quorum_of_the_others_is_unknown() {
+fn a_replacement_waits_for_the_quorum_of_the_others_only_while_it_is_unknown() {
     let waits = |answers: &[&str]| {
         let steps = steps(&damaged_member(3, answers));
         assert_eq!(position(&steps, "restore-backup"), None);
         let at = position(&steps, "explain replace-member").expect("the member is replaced");
-        steps[at].step.ends_with(EN.waits_for_check)
+        // Health checks do not show that the others have the data, so that check is always there.
+        assert_eq!(position(&steps, "endpoint status -w json"), Some(at - 1), "{steps:#?}");
+        assert!(steps[at].step.ends_with(EN.waits_for_check));
+        steps[..at].iter().any(|step| step.step.contains("have a quorum without db-1"))
     };
     assert!(waits(&[HEALTHY]) && !waits(&[HEALTHY, HEALTHY]));
 }

@@ -364,7 +364,9 @@ fn every_part_and_every_reference_exists() {
             .command
             .as_deref()
             .and_then(|command| command.strip_prefix(analyze::EXPLAIN));
-        assert!(name.is_none_or(|name| Procedure::named(name).is_some()), "{name:?}");
+        let is_page = |name| RULES.iter().any(|rule| rule.code.as_str() == name);
+        let exists = |name| Procedure::named(name).is_some() || is_page(name);
+        assert!(name.is_none_or(exists), "{name:?}");
     }
     let ids = sections()
         .filter_map(|(heading, _)| heading.strip_prefix("Do on "))

@@ -87,6 +87,6 @@ fn a_backup_is_restored_on_kubeadm_as_its_report_says() {
 
 #[test]
 #[ignore = "needs root and hosts; tests/run runs it"]
-fn a_backup_is_restored_in_a_container_as_its_report_says() {
-    round("restore/containers/1/3.5.30").run(Playing::All);
+fn a_container_is_stopped_and_started_as_the_procedure_says() {
+    round("maintain/containers/1/3.5.30").run(Playing::All);
 }

@@ -37,7 +37,10 @@ pub(super) fn finding(facts: &Facts, copies: &Copies<'_>) -> Option<FindingBuild
     ]));
     if let Some(first) = anew.foundings.iter().max_by_key(|founding| founding.age) {
         draft.time_range(moment(first.start), moment(first.start));
-        draft.duration("age", first.age);
+        // The end of a pasted log is not the time at which somebody looked.
+        if facts.collected.is_some() {
+            draft.duration("age", first.age);
+        }
     }
     // Two members that come back together can elect a leader without the holder's last entries.
     draft.values.extend(anew.members.first().map(|at| ("first-back", list(&[facts.key(*at)]))));

@@ -98,7 +98,10 @@ fn beside_a_member_with_the_data_the_others_come_back_one_at_a_time() {
     let steps = analyze::judge(&evidence, &EN).findings.remove(0).steps;
     let is_start = |command: &String| command.contains("systemctl start");
     let starts = steps.iter().filter(|step| step.command.as_ref().is_some_and(is_start));
-    assert_eq!(starts.map(|step| step.hosts.clone()).collect::<Vec<_>>(), [["db-2"], ["db-3"]]);
+    assert_eq!(
+        starts.map(|step| step.hosts.clone()).collect::<Vec<_>>(),
+        [["db-1"], ["db-2"], ["db-3"]]
+    );
 }
 
 #[test]
