@@ -253,6 +253,13 @@ impl<'a> Answer<'a> {
             .collect()
     }
 
+    /// Counts the steps that the first page leaves out because they can destroy data. The repair
+    /// is not complete without them, so the page must say that there are more.
+    pub(super) fn dangerous_steps(&self) -> usize {
+        let steps = self.finding().into_iter().flat_map(|finding| &finding.steps);
+        steps.filter(|step| step.risk == Risk::Dangerous).count()
+    }
+
     /// Returns the steps for the first page, which excludes any that can destroy data.
     pub(super) fn steps(&self) -> Vec<&'a Step> {
         let own = self.finding().map_or(&[][..], |f| f.steps.as_slice());

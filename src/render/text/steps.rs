@@ -17,7 +17,8 @@ impl Page<'_> {
     /// Writes the first steps, normally up to `limit` of them.
     pub(super) fn steps(&self, out: &mut dyn Write, limit: usize) -> io::Result<()> {
         let steps = self.answer.steps();
-        if steps.is_empty() {
+        let dangerous = self.answer.dangerous_steps();
+        if steps.is_empty() && dangerous == 0 {
             return Ok(());
         }
         self.title(out, self.words.text.do_)?;
@@ -45,7 +46,8 @@ impl Page<'_> {
                 command_line(out, "     ", command)?;
             }
         }
-        if let Some(more) = steps.len().checked_sub(limit).filter(|more| *more > 0) {
+        let more = steps.len().saturating_sub(limit) + dangerous;
+        if more > 0 {
             let says = fill(self.words.text.more_steps, &Values::from([("n", more.to_string())]));
             writeln!(out, "\n{FAINT}{}{FAINT:#}", escape(&says))?;
         }

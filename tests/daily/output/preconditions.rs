@@ -80,6 +80,15 @@ fn the_only_member_with_a_damaged_database_is_restored_from_a_backup() {
 }
 
 #[test]
+fn the_first_page_says_that_it_leaves_out_a_restore() {
+    let mut page = Vec::new();
+    let diagnosis = analyze::judge(&damaged_member(1, &[]), &EN);
+    etcd_triage::render::text::write(&diagnosis, &EN, 100, &mut page).unwrap();
+    let page = String::from_utf8(page).unwrap();
+    assert!(!page.contains("restore-backup") && page.contains("more step"), "{page}");
+}
+
+#[test]
 fn a_replacement_waits_for_the_quorum_of_the_others_only_while_it_is_unknown() {
     let waits = |answers: &[&str]| {
         let steps = steps(&damaged_member(3, answers));
