@@ -97,7 +97,10 @@ fn a_replacement_waits_for_the_quorum_of_the_others_only_while_it_is_unknown() {
         // Health checks do not show that the others have the data, so that check is always there.
         assert_eq!(position(&steps, "endpoint status -w json"), Some(at - 1), "{steps:#?}");
         assert!(steps[at].step.ends_with(EN.waits_for_check));
-        steps[..at].iter().any(|step| step.step.contains("have a quorum without db-1"))
+        let procedure = Procedure::named("replace-member").unwrap();
+        let choice = Choice { member: Some("db-1"), platform: None };
+        let page = analyze::procedure(procedure, Some(&damaged_member(3, answers)), choice, &EN);
+        page.unwrap().contains("have a quorum without db-1")
     };
     assert!(waits(&[HEALTHY]) && !waits(&[HEALTHY, HEALTHY]));
 }
