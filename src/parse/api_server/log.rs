@@ -42,7 +42,7 @@ pub struct ApiServerLog {
     /// The last start.
     pub started: Option<Mark>,
     /// The first line with which it began to serve.
-    pub first_served: Option<Mark>,
+    pub first_served: Option<Box<Mark>>,
     /// The last line with which it began to serve.
     pub served: Option<Mark>,
     /// The last exit because of etcd.
@@ -77,7 +77,7 @@ impl ApiServerLog {
         if has("] Version: v") {
             self.started = Some(mark(line));
         } else if has("Serving securely") {
-            self.first_served.get_or_insert_with(|| mark(line));
+            self.first_served.get_or_insert_with(|| Box::new(mark(line)));
             self.served = Some(mark(line));
         } else if has("createTransport failed to connect") {
             // Every start cancels some attempts.

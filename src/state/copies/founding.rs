@@ -167,7 +167,8 @@ impl<'f> Founding<'f> {
                 && urls.all(|url| is_local(address_of(url)))
         };
         let server = facts.api_servers.iter().find(asks_only_here)?;
-        let served = server.log.first_served.as_ref().filter(|line| line.is_before(self.start))?;
+        let served =
+            server.log.first_served.as_deref().filter(|line| line.is_before(self.start))?;
         Some(EarlierLife::ApiServer(served))
     }
 }

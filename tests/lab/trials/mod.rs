@@ -81,8 +81,8 @@ fn a_member_is_replaced_under_systemd_as_its_report_says() {
 
 #[test]
 #[ignore = "needs root, hosts and kubeadm; tests/run runs it"]
-fn a_backup_is_restored_on_kubeadm_as_its_report_says() {
-    round("restore/kubeadm/1/3.5.30").run(Playing::All);
+fn a_member_is_stopped_and_started_on_kubeadm_as_the_procedure_says() {
+    round("maintain/kubeadm/1/3.5.30").run(Playing::All);
 }
 
 #[test]

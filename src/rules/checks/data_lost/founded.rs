@@ -13,6 +13,11 @@ pub(super) fn finding(facts: &Facts, copies: &Copies<'_>) -> Option<FindingBuild
     let anew = copies.refounded.as_ref()?;
     let holders: Vec<&DataCopy<'_>> =
         copies.holders().into_iter().filter(|copy| copy.is_member).collect();
+    // A member without a quorum of its own has formed no cluster, and the old one goes on.
+    let has_old_quorum = facts.voters().is_some_and(|voters| holders.len() >= quorum(voters));
+    if has_old_quorum && !anew.members.iter().any(|at| facts.serves(*at)) {
+        return None;
+    }
     let new_copies: Vec<&DataCopy<'_>> =
         anew.members.iter().filter_map(|at| copies.of_member(*at)).collect();
     let revision = |copy: &&DataCopy<'_>| {
@@ -93,7 +98,7 @@ fn add_old_places(facts: &Facts, anew: &Refounded<'_>, draft: &mut FindingBuilde
         draft.value("old-place", "").value("mount-point", mount.value.mount_point.escaped());
         draft
             .values
-            .extend(mount.value.unit.as_ref().map(|it| ("mount-unit", list(&[it.clone()]))));
+            .extend(mount.value.unit.as_ref().map(|it| ("mount-unit", it.escaped().to_string())));
         return;
     }
     let copies = places.iter().flat_map(|place| &place.other_copies);
