@@ -106,7 +106,7 @@ fn assert_of_steps(
     for printed in all {
         for (at, step) in printed.steps.iter().enumerate().filter(|(_, it)| concerns(printed, it)) {
             seen += 1;
-            if !holds(printed, step, &printed.steps[..at]) {
+            if !holds(printed, step, printed.steps.split_at(at).0) {
                 let (name, id) = (&printed.name, printed.platform.id);
                 faults.push(format!("{name} on {id}: {}\n    {}", step.step, command(step)));
             }

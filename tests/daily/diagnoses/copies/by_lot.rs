@@ -31,7 +31,10 @@ struct Drawn {
     has_list: bool,
 }
 
-fn state() -> impl Strategy<Value = (Run, Log, [bool; 3])> {
+/// A member's process, its log, and whether its health, status and metrics are in the evidence.
+type State = (Run, Log, [bool; 3]);
+
+fn state() -> impl Strategy<Value = State> {
     let run =
         prop_oneof![4 => Just(Run::Serves), 1 => Just(Run::Stopped), 1 => Just(Run::Panicked)];
     let log =
@@ -56,10 +59,7 @@ fn cluster() -> impl Strategy<Value = Drawn> {
             // A member that follows the new leader has its raft index.
             let new_index =
                 if joined { index.max(new_revision + 8) } else { new_revision + new_overhead };
-            let member = |(at, ((run, log, answers), is_outdated)): (
-                usize,
-                ((Run, Log, [bool; 3]), bool),
-            )| {
+            let member = |(at, ((run, log, answers), is_outdated)): (usize, (State, bool))| {
                 let [has_health, has_status, has_metrics] = answers;
                 let member = match (at == holder, is_outdated) {
                     (true, _) => Member {
