@@ -244,6 +244,7 @@ fn places_to_look_at() -> Vec<(&'static str, String)> {
         ("DATA_DIRS", site::DATA_DIRS.join(" ")),
         ("CLIENTS", plan::CLIENTS.join(" ")),
         ("RKE2_CRICTL", connection::RKE2_CRICTL.to_owned()),
+        ("DOCKER_CONTAINERS", site::DOCKER_CONTAINERS.to_owned()),
         ("PODS", site::logs::PODS.to_owned()),
         ("SYSTEM", site::logs::SYSLOG_NAMES.join(" ")),
         ("OWN", site::logs::USUAL_ETCD_LOGS.join(" ")),

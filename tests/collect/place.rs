@@ -1,7 +1,5 @@
 //! Checks that the age of the data and its other copies get from the disk into the facts.
 
-#![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
-
 use std::fs;
 
 use etcd_triage::{

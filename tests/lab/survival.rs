@@ -1,5 +1,7 @@
 //! A recorder that is killed, and one whose disk is full, lose at most the last minute.
 
+#![expect(clippy::disallowed_macros, reason = "the trial prints its figures")]
+
 use std::{env, sync::Arc, thread, time::Duration};
 
 use etcd_triage::{

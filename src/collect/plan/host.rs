@@ -181,7 +181,8 @@ impl PlanValues for Host<'_> {
             "own_log" => own_logs.iter().take(1).cloned().collect(),
             "more_own_logs" => own_logs.iter().skip(1).cloned().collect(),
             "engine_logs" => {
-                let container = site.container().filter(|_| site.container_logs("etcd").is_empty());
+                let container =
+                    site.last_container().filter(|_| site.container_logs("etcd").is_empty());
                 container
                     .and_then(|container| {
                         container.logs_command(|program| site.program(program).is_some())

@@ -243,7 +243,7 @@ impl Plan {
             format!("process {pid} is left out: it serves other URLs, belongs to another cluster, or has its own network namespace")
         }));
         found.extend(
-            site.container()
+            site.last_container()
                 .map(|container| format!("container: {} ({:?})", container.id, container.engine)),
         );
         let reach = Connection::new(site, options, &mut found);

@@ -133,6 +133,15 @@ fn dockers_container_gets_the_api_version_and_the_login_by_name_and_no_secret() 
 }
 
 #[test]
+fn a_stopped_container_of_docker_gives_its_log_and_is_not_entered() {
+    let config = format!("/var/lib/docker/containers/{ID}/config.v2.json");
+    let host = Host::with(&["docker"], &[(&config, r#"{"Path":"/usr/local/bin/etcd"}"#)]);
+    let plan = host.plan(&options());
+    assert_eq!(describe(&plan, "logs/etcd-container.log"), "docker logs --timestamps 0123456789ab");
+    assert_eq!(describe(&plan, "etcdctl/member-list.json"), "no such program");
+}
+
+#[test]
 fn an_etcdctl_beside_etcds_own_program_is_found() {
     let host = Host::with(
         &["../../opt/etcd-v3.5.16/etcdctl"],

@@ -76,6 +76,13 @@ container_in() {
       if (engine != "" && length(id) == 64 && id ~ /^[0-9a-f]+$/) { print engine, substr(id, 1, 12); exit } } }'
 }
 
+# Prints the ID of the Docker container with the program etcd whose state changed last.
+last_of_docker() {
+  grep -ls '"Path":"\([^"]*/\)*etcd"' "$root@DOCKER_CONTAINERS@"/*/config.v2.json | while read -r path; do
+    printf '%s %s\n' "$(stat -c %Y "$path")" "${path%/*}"
+  done | sort -n | sed -n '$s#.*/\(.\{12\}\).*#\1#p' | grep .
+}
+
 # Prints the folder of a process's executable, since etcdctl is often installed next to etcd. Only processes of root and the current user are
 # trusted: another user could plant a program there for root to run.
 folder_of_program() {
@@ -343,7 +350,7 @@ which_file() {
 # Finds the command prefix that runs etcdctl in etcd's container, if the host has no etcdctl.
 find_ctl() {
   enter='' cri='' cri_file=''
-  if [ -n "$container" ] && ! program etcdctl; then
+  if [ -n "$container" ] && [ -n "$kept_pids" ] && ! program etcdctl; then
     case $engine in
       cri)
         if program crictl; then

@@ -439,6 +439,7 @@ END
   find_processes
   find_definitions
   choose_instance
+  if [ -z "$pids$own_definition" ] && container=$(last_of_docker); then engine=docker; fi
   if [ -n "$kept_pids" ]; then note "etcd: ${embedded:+within }process $(printf '%s' "$kept_pids" | sed 's/,/, /g')"; else note 'etcd: no process found'; fi
   if [ -n "$defined_by" ]; then note "defined by: $defined_by"; fi
   for number in $other_definitions; do note "$(field "$number" 1) is left out: it defines another etcd"; done

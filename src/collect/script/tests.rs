@@ -247,6 +247,18 @@ fn a_node_of_kubeadm_is_asked_through_its_container() {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
+fn a_stopped_container_of_docker_is_found() {
+    let config = |id: &str| format!("/var/lib/docker/containers/{}/config.v2.json", id.repeat(32));
+    let (own, other) = (config("ab"), config("cd"));
+    let files = [
+        (own.as_str(), r#"{"Path":"/usr/local/bin/etcd","Args":[]}"#),
+        (other.as_str(), r#"{"Path":"/usr/local/bin/etcdctl","Args":["etcd"]}"#),
+    ];
+    assert_same(&["docker", "journalctl"], &files, &options());
+}
+
+#[test]
+#[ignore = "slow: tests/run runs it"]
 fn manifests_distributions_and_patroni_are_read() {
     let manifest = "spec:\n  containers:\n  - command:\n    - etcd\n    - --advertise-client-urls=https://10.0.0.1:2379\n    - \"--listen-metrics-urls=http://127.0.0.1:2381\"\n    - --trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt\n    image: x\n";
     assert_same(TOOLS, &[("/etc/kubernetes/manifests/etcd.yaml", manifest)], &options());

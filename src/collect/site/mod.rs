@@ -29,6 +29,7 @@ use std::{
 
 pub(in crate::collect) use api_server::{API_SERVER_ENV_FILES, API_SERVER_FLAGS, ApiServer};
 pub(in crate::collect) use by_hand::{ETCD_LOG_MARKERS, LOCAL_FILE_SYSTEMS, SEARCH_ROOTS};
+pub(in crate::collect) use container::DOCKER_CONTAINERS;
 pub use container::{Container, Engine};
 use definitions::Definition;
 pub(in crate::collect) use place::{Data, Place};
@@ -226,7 +227,7 @@ impl Site {
         let is_taken = self.definitions.iter().any(|it| it.name == "etcd.service");
         match of_process.or_else(|| defined.map(|it| it.name.clone())) {
             Some(unit) => vec![unit],
-            None if self.container().is_some() || is_taken => Vec::new(),
+            None if self.last_container().is_some() || is_taken => Vec::new(),
             None => vec!["etcd".to_owned()],
         }
     }
@@ -240,6 +241,13 @@ impl Site {
     /// The container in which etcd runs.
     pub fn container(&self) -> Option<&Container> {
         self.processes.iter().find_map(|process| process.container.as_ref())
+    }
+
+    /// Returns the container in which etcd runs, or else ran. A unit or a manifest has its own log.
+    pub(in crate::collect) fn last_container(&self) -> Option<Container> {
+        let is_unseen =
+            self.processes.is_empty() && self.left_out.is_empty() && self.definition.is_none();
+        if is_unseen { Container::last_of_docker(&self.root) } else { self.container().cloned() }
     }
 
     /// Whether etcd has a network namespace of its own, as in a pod. Its connections then come from

@@ -22,17 +22,8 @@ impl StepContext<'_> {
         let [ca, cert, key] = facts.connection.files();
         let endpoint = |at: MemberIndex| self.endpoint(at).map(Untrusted::from);
         match name {
-            // A container has folders of its own.
-            "data-dir" if matches!(self.platform().kind, Kind::Container(_)) => None,
-            "data-dir" | "inner-data-dir" => {
-                // A directory named after one member does not apply to another.
-                let fits = |at: MemberIndex, path: &Untrusted| {
-                    self.members.first().is_none_or(|own| *own == at)
-                        || facts.member(at).is_none_or(|member| !is_named_after(path, member))
-                };
-                self.common(&|at| facts.data_dir_of(at).filter(|path| fits(at, path)))
-                    .filter(|path| path.raw().starts_with('/'))
-            }
+            "data-dir" => self.host_data_dir(),
+            "inner-data-dir" => self.shared_data_dir(&|at| facts.data_dir_of(at)),
             // A WAL directory outside `member/` stays behind when `member/` is renamed.
             "wal-dir" => {
                 let path = flag("wal-dir").or_else(|| self.stray_wal())?;
@@ -45,10 +36,10 @@ impl StepContext<'_> {
             }
             // k3s and RKE2 keep more than etcd's own directory here.
             "db-dir" => {
-                let path = self.common(&|at| facts.data_dir_of(at))?;
+                let path = self.common(&|at| facts.host_data_dir_of(at))?;
                 path.raw().strip_suffix("/db/etcd").map(|server| format!("{server}/db").into())
             }
-            "other-data-dir" => facts.data_dir_of(self.healthy().next()?),
+            "other-data-dir" => facts.host_data_dir_of(self.healthy().next()?),
             "program" => facts.refused_program.clone(),
             "config-file" => flag("config-file"),
             "log-file" => {
@@ -158,6 +149,30 @@ impl StepContext<'_> {
             },
             _ => None,
         }
+    }
+
+    /// Returns the data directory as a path for commands on the host.
+    fn host_data_dir(&self) -> Option<Untrusted> {
+        let facts = self.facts;
+        // Another member's path would point at a folder that this member is known not to use.
+        if let Some(&own) = self.members.first().filter(|at| facts.data_place(**at).is_some()) {
+            return facts.host_data_dir_of(own).filter(|path| path.raw().starts_with('/'));
+        }
+        // A container has folders of its own, so only its mounts tell the path.
+        let is_container = matches!(self.platform().kind, Kind::Container(_));
+        let is_told = |at: MemberIndex| !is_container || facts.data_place(at).is_some();
+        self.shared_data_dir(&|at| facts.host_data_dir_of(at).filter(|_| is_told(at)))
+    }
+
+    /// Returns the absolute data directory of the member to act on, or else that of the others.
+    fn shared_data_dir(&self, of: &dyn Fn(MemberIndex) -> Option<Untrusted>) -> Option<Untrusted> {
+        // A directory named after one member does not apply to another.
+        let fits = |at: MemberIndex, path: &Untrusted| {
+            self.members.first().is_none_or(|own| *own == at)
+                || self.facts.member(at).is_none_or(|member| !is_named_after(path, member))
+        };
+        self.common(&|at| of(at).filter(|path| fits(at, path)))
+            .filter(|path| path.raw().starts_with('/'))
     }
 
     /// Returns a WAL directory that etcd reports as an invalid entry in its data directory.
@@ -412,7 +427,7 @@ impl StepContext<'_> {
     /// Returns the file system that holds the data directory of the member to act on.
     pub(super) fn file_system(&self) -> Option<&crate::parse::host::df::FileSystem> {
         let at = *self.members.first()?;
-        let (path, host) = (self.facts.data_dir_of(at)?, self.facts.member(at)?.host.clone());
+        let (path, host) = (self.facts.host_data_dir_of(at)?, self.facts.member(at)?.host.clone());
         let holds = |mount: &str| {
             path.raw() == mount
                 || path.raw().starts_with(&format!("{}/", mount.trim_end_matches('/')))

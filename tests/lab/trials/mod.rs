@@ -81,12 +81,12 @@ fn a_member_is_replaced_under_systemd_as_its_report_says() {
 
 #[test]
 #[ignore = "needs root, hosts and kubeadm; tests/run runs it"]
-fn a_member_is_stopped_and_started_on_kubeadm_as_the_procedure_says() {
-    round("maintain/kubeadm/1/3.5.30").run(Playing::All);
+fn a_backup_is_restored_on_kubeadm_as_its_report_says() {
+    round("restore/kubeadm/1/3.5.30").run(Playing::All);
 }
 
 #[test]
 #[ignore = "needs root and hosts; tests/run runs it"]
-fn a_container_is_stopped_and_started_as_the_procedure_says() {
-    round("maintain/containers/1/3.5.30").run(Playing::All);
+fn a_backup_is_restored_in_a_container_as_its_report_says() {
+    round("restore/containers/1/3.5.30").run(Playing::All);
 }

@@ -16,8 +16,17 @@ const ONE_NODE: Sites = &[(Platform::Kubeadm, 1)];
 const THREE_NODES: Sites = &[(Platform::Kubeadm, 3)];
 const DISKS: &[&str] = &["--data-disks"];
 
+/// Requests for a key outside the lab's own. The deletion finds nothing, and adds no revision.
+const DELETE: &str = "deleterange";
+const PUT: &str = "put";
+
 pub(super) const ALL: &[Scenario] = &[
-    Scenario::new(GROUP, "two-disks-late", SYSTEMD, two_disks_late).with(DISKS).asked(Asked::Each),
+    Scenario::new(GROUP, "two-disks-late", SYSTEMD, |scene| two_disks_late(scene, DELETE))
+        .with(DISKS)
+        .asked(Asked::Each),
+    Scenario::new(GROUP, "two-disks-late-refilled", SYSTEMD, |scene| two_disks_late(scene, PUT))
+        .with(DISKS)
+        .asked(Asked::Each),
     Scenario::new(GROUP, "all-disks-late", SYSTEMD, all_disks_late).with(DISKS).asked(Asked::Each),
     Scenario::new(GROUP, "all-disks-late-no-journal", SYSTEMD, all_disks_late_without_journal)
         .with(&["--data-disks", "--volatile-journal"])
@@ -73,13 +82,13 @@ fn boot_before_the_disks(scene: &mut Scene, switch_off: &str, hosts: &[usize]) {
 ///
 /// It follows only if the leader's log has the same term at the index of its own last entry.
 /// Otherwise it wins an election, and the others crash. The lab therefore steers both clusters to
-/// one term, and lets the new log grow past the old one.
-fn two_disks_late(scene: &mut Scene) {
+/// one term, and lets the new log grow past the old one, by requests of this kind.
+fn two_disks_late(scene: &mut Scene, request: &str) {
     let old_term = raise_term(scene, scene.status(1, "raftTerm") + 3);
-    lengthen_log(&scene.site, 100);
+    lengthen_log(&scene.site, DELETE, 100);
     boot_before_the_disks(scene, "power-off", &[1, 2]);
     assert_eq!(raise_term(scene, old_term), old_term, "the empty cluster has too high a term");
-    lengthen_log(&scene.site, 400);
+    lengthen_log(&scene.site, request, 400);
     scene.site.power("power-on", &[0]);
     scene.await_samples("a member with the old data", &[0], |sample| sample.keys > Some(0));
     scene.await_samples("an empty majority", &[1, 2], |sample| sample.keys == Some(0));
@@ -100,9 +109,9 @@ fn raise_term(scene: &Scene, term: u64) -> u64 {
     scene.status(1, "raftTerm")
 }
 
-/// Adds entries to the raft log that change no key: deletions of one that does not exist.
-fn lengthen_log(site: &Site, entries: usize) {
-    let url = format!("{}/v3/kv/deleterange?[1-{entries}]", site.url(1, 2379));
+/// Adds entries to the raft log.
+fn lengthen_log(site: &Site, request: &str, entries: usize) {
+    let url = format!("{}/v3/kv/{request}?[1-{entries}]", site.url(1, 2379));
     site.outside(&format!(r#"curl -s -d '{{"key":"eA=="}}' '{url}'"#));
 }
 
