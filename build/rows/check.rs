@@ -129,7 +129,9 @@ fn sentences(row: &Row, rows: &Rows) -> Vec<String> {
     wanted.extend(match row.course {
         _ if !row.has_lines() => &[][..],
         Course::RunsOn => &["active", "over"],
-        Course::Stops | Course::StopsLater => &["active", "recovered", "restarted", "all-healthy"],
+        Course::Stops | Course::StopsLater | Course::StopsWhenRead => {
+            &["active", "recovered", "restarted", "all-healthy"]
+        }
     });
     let lacks = |variant: &&str| {
         rows.sentence(row, None, variant)

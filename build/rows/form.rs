@@ -114,6 +114,7 @@ pub(super) enum Course {
     #[default]
     Stops,
     StopsLater,
+    StopsWhenRead,
     RunsOn,
 }
 
@@ -260,7 +261,7 @@ impl Rows {
                     row.fewest.unwrap_or(1)
                 ),
                 Course::Stops => "over_by = [\"member-serves\"]\n".to_owned(),
-                Course::StopsLater => String::new(),
+                Course::StopsLater | Course::StopsWhenRead => String::new(),
             };
             // Such a sign ignores lines about programs other than etcd.
             format!("\n[\"{}\"]\nwhole = true\nanybodys = {}\n{end}", row.code, !row.anybodys)

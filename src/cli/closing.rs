@@ -71,6 +71,7 @@ fn print_summary(
     words: &Words,
     output: &Output,
 ) -> Exit {
+    let is_restored = summary.before.as_ref().is_some_and(|before| before.is_restored);
     let (is_check, mut mismatch) = (summary.before.is_some(), None);
     let mut diagnosis = match analyze::read(
         &[Input::Path(collected.path.clone())],
@@ -110,9 +111,8 @@ fn print_summary(
     let written = if kept.is_some() { output.data(write) } else { output.data_to_stderr(write) };
     match (written, summary.fail_on) {
         (Err(exit), _) => exit,
-        (Ok(()), _) if is_check => {
-            mismatch.map_or_else(|| before::exit(&diagnosis), |why| output.usage_error(why))
-        }
+        (Ok(()), _) if is_check => mismatch
+            .map_or_else(|| before::exit(&diagnosis, is_restored), |why| output.usage_error(why)),
         (Ok(()), Some(fail_on)) if fail_on.is_met(&diagnosis) => Exit::Found,
         (Ok(()), _) if collected.is_complete() => Exit::Ok,
         (Ok(()), _) => Exit::Unsure,

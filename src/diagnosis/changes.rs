@@ -68,6 +68,16 @@ pub struct DataAnswer {
     pub backup_revision: Option<i64>,
 }
 
+impl DataAnswer {
+    /// The reason for data that comes from a backup.
+    pub(crate) const RESTORED: &str = "restored";
+
+    /// Whether a backup was restored since the earlier bundle.
+    pub(crate) fn is_restore(&self) -> bool {
+        self.reason == Self::RESTORED
+    }
+}
+
 /// One change, on one or more members.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Change {

@@ -17,7 +17,7 @@ use crate::{
     facts::{Facts, Failure, MemberLog},
     parse::{
         log::When,
-        logbook::{Mark, bursts::SLOW_REQUESTS, pace::Occurrence},
+        logbook::{Mark, bursts::SLOW_REQUESTS, pace::Occurrence, raft::LogEnd},
     },
 };
 
@@ -136,6 +136,17 @@ pub fn are_slow_requests_past(facts: &Facts, log: &MemberLog) -> bool {
 /// Whether the member's logs continue for more than [`CURRENT_FAULT_WINDOW`] after the last sign.
 pub fn is_long_over(log: &MemberLog, last: &Mark) -> bool {
     goes_on_for(log, last, CURRENT_FAULT_WINDOW)
+}
+
+/// Whether a member has been replaced or restored since the first and last lines of a fault. A
+/// backup is unpacked while the member still crashes, so its folder can be older than the last one.
+pub fn has_other_data_since(facts: &Facts, log: &MemberLog, [first, last]: [&Mark; 2]) -> bool {
+    // A restore writes entries of term 1, and the first leader has term 2.
+    let is_new = |start: &LogEnd| start.term.is_some_and(|term| term <= 1);
+    let start = log.log.raft.newest_end().filter(|start| last.is_before(&start.mark));
+    let created = log.member.and_then(|at| facts.data_place(at)?.created.as_ref());
+    let began = first.when.and_then(|when| when.instant());
+    start.is_some_and(is_new) || created.zip(began).is_some_and(|(it, began)| it.value > began)
 }
 
 /// Whether the last sign is within [`CURRENT_FAULT_WINDOW`] of the end of the logs and of the

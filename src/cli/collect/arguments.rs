@@ -121,6 +121,9 @@ pub(in crate::cli) struct Arguments {
     /// and the cluster is shown to have the old data
     #[arg(long, value_name = "OLD", conflicts_with_all = ["fail_on", "print_script", "watch", "watch_stop"])]
     pub(super) before: Option<PathBuf>,
+    /// With --before: the repair was a restore. Expect the data of a backup, even an older one
+    #[arg(long, requires = "before")]
+    pub(super) restored: bool,
     /// Exit with 1 if there is an active finding of this severity or higher
     #[arg(long, value_enum, value_name = "SEVERITY")]
     pub(super) fail_on: Option<FailOn>,

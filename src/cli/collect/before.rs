@@ -8,7 +8,7 @@ use crate::{
     bundle::{Input, Limits},
     cli::{Exit, limits, overwrite, processors::processors},
     collect::now,
-    diagnosis::{Diagnosis, Reply, Severity},
+    diagnosis::{DataAnswer, Diagnosis, Reply, Severity},
     text::escape_path,
 };
 
@@ -18,6 +18,8 @@ pub(in crate::cli) struct Before {
     /// Its path, escaped for a message.
     pub name: String,
     pub evidence: Evidence,
+    /// Whether the repair was a restore, which gives up the writes after its backup.
+    pub is_restored: bool,
 }
 
 /// Reads the earlier bundle, so that a mistyped name costs no collection.
@@ -39,13 +41,19 @@ pub(super) fn read(arguments: &Arguments) -> Result<Option<Before>, String> {
     if end > now() && arguments.elsewhere.from.is_none() {
         return Err(format!("--before {name}: it ends at {end:.0}, which is in the future here"));
     }
-    Ok(Some(Before { name, evidence }))
+    Ok(Some(Before { name, evidence, is_restored: arguments.restored }))
 }
 
 /// Returns the exit code of a diagnosis with both answers.
-pub(in crate::cli) fn exit(diagnosis: &Diagnosis) -> Exit {
+pub(in crate::cli) fn exit(diagnosis: &Diagnosis, is_restored: bool) -> Exit {
+    let is_expected = |data: &DataAnswer| match data.answer {
+        _ if !is_restored => data.answer,
+        _ if data.is_restore() => Reply::Yes,
+        Reply::Unknown => Reply::Unknown,
+        Reply::Yes | Reply::No => Reply::No,
+    };
     let changes = diagnosis.changes.as_ref();
-    match changes.map(|changes| [changes.fault.answer, changes.data.answer]) {
+    match changes.map(|changes| [changes.fault.answer, is_expected(&changes.data)]) {
         _ if diagnosis.has_active(Severity::Warning) => Exit::Found,
         Some([Reply::Yes, Reply::Yes]) => Exit::Ok,
         Some(answers) if answers.contains(&Reply::No) => Exit::Found,

@@ -91,6 +91,8 @@ fn described(description: &Description, folder: &NodeFolder<'_>) -> Option<(Data
         named: Some(known(named)),
         on_host: description.get(Field::OnHost).map(known),
         in_container_layer: quote(Field::InContainerLayer),
+        is_hidden: false,
+        has_other_etcd: quote(Field::OtherProcess).or(quote(Field::OtherDataDir)).is_some(),
         on_tmpfs: quote(Field::OnTmpfs),
         missing_mount: description.get(Field::NotMounted).and_then(missing_mount),
         created: own.and_then(born),
@@ -204,6 +206,7 @@ pub(super) fn close(facts: &mut Facts, mut places: Vec<HostPlace>) {
         };
         let place = facts.data_places.entry(at).or_default();
         (place.on_host, place.created) = (None, None);
+        place.is_hidden = place.in_container_layer.is_none();
         place.other_copies.extend(as_copy(&listing));
         place.other_copies.sort_by_key(|copy| Reverse(copy.written));
     }

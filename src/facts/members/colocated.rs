@@ -50,6 +50,13 @@ impl Facts {
         running.next().filter(|_| is_named).or(set_aside.map(|(_, process)| process))
     }
 
+    /// Whether any member's host is shown to have a second etcd.
+    pub fn has_second_etcd(&self) -> bool {
+        !self.neighbours.is_empty()
+            || self.data_places.values().any(|place| place.has_other_etcd)
+            || (0..self.members.len()).any(|at| self.colocated_main_member(at).is_some())
+    }
+
     fn setup_of(&self, at: MemberIndex) -> Option<&MemberSetup> {
         self.setups.iter().find(|setup| setup.member == Some(at))
     }

@@ -18,6 +18,11 @@ pub struct DataPlace {
     pub on_host: Option<Known<Untrusted>>,
     /// Evidence that the data directory is on no volume, and so ends with its container.
     pub in_container_layer: Option<Quote>,
+    /// Whether etcd is shown not to use the host's folder at the path that it names, and no volume
+    /// is known. In a container, the data may then be in its own layer.
+    pub is_hidden: bool,
+    /// Whether the host has a second etcd.
+    pub has_other_etcd: bool,
     /// Evidence that the data directory is in memory, and so ends with the next boot.
     pub on_tmpfs: Option<Quote>,
     /// A mount at or above the data directory that is configured but not mounted.

@@ -134,6 +134,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             .chain(lacking.iter().filter_map(|failure| failure.asked))
     };
     draft.for_members(if outliers.is_empty() { named().collect() } else { outliers });
+    let unseen = unseen_majority(facts, &draft.members);
+    draft.values.extend(unseen.map(|at| ("unseen", list(&[facts.key(at)]))));
     draft.confirmed_if(are_several([
         !hashed.is_empty() || sure.is_some(),
         !revisions.is_empty(),
@@ -144,6 +146,15 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         draft.time_range(moment(&sighting.first), moment(&sighting.last));
     }
     RuleResult::Fail(vec![draft])
+}
+
+/// Returns one of the other members, if a bundle has the log of none of them. It then cannot show
+/// whether they began anew.
+fn unseen_majority(facts: &Facts, outliers: &[MemberIndex]) -> Option<MemberIndex> {
+    let others = || facts.expected().filter(|at| !outliers.contains(at));
+    let has_log = |at: MemberIndex| facts.logs.iter().any(|log| log.member == Some(at));
+    let is_open = !facts.collections.is_empty() && !outliers.is_empty() && !others().any(has_log);
+    others().next().filter(|_| is_open)
 }
 
 /// Returns the finding from the members' own databases, if their records differ.

@@ -149,6 +149,8 @@ impl StepContext<'_> {
             "corrupt-alarm" => {
                 self.facts.alarms.iter().any(|alarm| alarm.kind == AlarmKind::Corrupt)
             }
+            // "kvstore restored" names the revision from 3.5 on.
+            "logs-revision" => !self.facts.has_older([3, 5, 0]),
             "bump-revision" => self.can_bump_revision(),
             "needs-restart" => {
                 !self.has_command("renewal-restarts")

@@ -31,6 +31,9 @@ impl StepContext<'_> {
             "cluster-is-on" => self.names_of(&copies.holders()),
             "cluster-revision" => revision(copies.holders().first()?),
             "cluster-is-elsewhere" => self.names(&Vec::from_iter(copies.split_off())),
+            "cluster-is-outvoted" => {
+                self.names_of(&copies.holders()).filter(|_| copies.is_cluster_new())
+            }
             "cluster-was-in" => self.old_places(&copies),
             _ => None,
         }

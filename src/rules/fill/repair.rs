@@ -3,7 +3,7 @@
 use super::{StepContext, placeholder};
 use crate::{
     catalog::{Release, release},
-    facts::MemberIndex,
+    facts::{DataPlace, MemberIndex},
     platform::Kind,
     rules::finding_builder::list,
     state::files::backup::{Backup, backups},
@@ -50,7 +50,15 @@ impl StepContext<'_> {
             }
             "unknown-release" => self.releases().next().is_none().then(String::new),
             "own-restore-tool" => (!self.has_command("get-restore-tool")).then(String::new),
-            "data-in-container" => hosts(self.members_with_data_in_container()),
+            "data-in-container" => hosts(self.members_where(|it| it.in_container_layer.is_some())),
+            "data-perhaps-in-container" => {
+                let is_contained =
+                    matches!(self.platform().kind, Kind::Container(_) | Kind::StaticPod(_));
+                hosts(self.members_where(|place| place.is_hidden && is_contained))
+            }
+            "volume-in-doubt" => self
+                .repair_words("data-in-container")
+                .or_else(|| self.repair_words("data-perhaps-in-container")),
             "login" => self.facts.requires_login().then(String::new),
             "without-list" => (!self.facts.listed).then(String::new),
             "blocked-api-server" => {
@@ -82,9 +90,8 @@ impl StepContext<'_> {
             "etcdctl-pod" => {
                 self.where_etcdctl_runs("pod").or_else(|| Some(placeholder("healthy-pod")))
             }
-            "root-with-data" if self.holds("data-in-container") => {
-                self.in_shell("container-root", 0)
-            }
+            "shared-peer-port" => self.facts.has_second_etcd().then(|| self.peer_port()),
+            "root-with-data" if self.holds("volume-in-doubt") => self.in_shell("container-root", 0),
             "pods-namespace" => self.argument_of("kubectl", "kubectl -n "),
             "pods-selector" => self.argument_of("select", "-l "),
             _ => self.flags_value(name),
@@ -105,13 +112,11 @@ impl StepContext<'_> {
         Some(value.replace(&placeholder("pod"), &placeholder("healthy-pod")))
     }
 
-    /// The members to act on whose data ends with their container.
-    fn members_with_data_in_container(&self) -> Vec<MemberIndex> {
+    /// The members to act on whose data is in such a place.
+    fn members_where(&self, is_so: impl Fn(&DataPlace) -> bool) -> Vec<MemberIndex> {
         let is_meant = |at: &MemberIndex| self.members.is_empty() || self.members.contains(at);
-        let has_no_volume = |at: &MemberIndex| {
-            self.facts.data_place(*at).is_some_and(|place| place.in_container_layer.is_some())
-        };
-        (0..self.facts.members.len()).filter(is_meant).filter(has_no_volume).collect()
+        let is_there = |at: &MemberIndex| self.facts.data_place(*at).is_some_and(&is_so);
+        (0..self.facts.members.len()).filter(is_meant).filter(is_there).collect()
     }
 
     /// The releases of the members that show theirs.

@@ -8,9 +8,9 @@ use crate::{
     platform::Kind,
     rules::{
         page::{Mark, Place, Planned},
-        procedures::{Procedure, part},
+        procedures::{Procedure, Subject, part},
     },
-    state::preconditions::is_down,
+    state::{copies::Copies, preconditions::is_down},
     words::{ITEM_SEPARATOR, append},
 };
 
@@ -70,6 +70,11 @@ impl StepContext<'_> {
         planned: &[Planned],
         holds: &dyn Fn(&str) -> bool,
     ) -> Vec<Step> {
+        { *self }.next_steps(planned, holds)
+    }
+
+    /// Like [`Self::steps_if`], and notes the state in which the steps leave etcd.
+    fn next_steps(&mut self, planned: &[Planned], holds: &dyn Fn(&str) -> bool) -> Vec<Step> {
         let applies = |planned: &&Planned| {
             planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted)
         };
@@ -79,7 +84,9 @@ impl StepContext<'_> {
             if let Some(members) = self.members_of_step(planned) {
                 let marks = planned.marks.iter().filter(|mark| !matches!(mark, Mark::On(_)));
                 let own = Planned { marks: marks.cloned().collect(), ..planned.clone() };
-                let mut own = StepContext { members: &members, ..context }.steps_if(&[own], holds);
+                let mut of_step = StepContext { members: &members, ..context };
+                let mut own = of_step.next_steps(&[own], holds);
+                context.is_starting = of_step.is_starting;
                 // A report names no survivor unless the step says which one.
                 if let ([at], Some(step)) = (&members[..], own.last_mut())
                     && step.command == planned.step.command
@@ -112,6 +119,7 @@ impl StepContext<'_> {
                 }
             }
         }
+        *self = context;
         steps
     }
 
@@ -167,10 +175,30 @@ impl StepContext<'_> {
         is_replaced && !self.is_stopped && self.holds("data-in-container")
     }
 
+    /// Returns the member with the newest data, if a procedure keeps one member's data and the
+    /// member of the finding has none.
+    fn survivor_in_place_of_member(&self, procedure: &Procedure) -> Option<MemberIndex> {
+        if procedure.subject != Subject::Survivor || !self.holds("data-of-member-is-gone") {
+            return None;
+        }
+        Copies::of(self.facts).holders().first().map(|copy| copy.member)
+    }
+
     /// Adds a step that refers to a procedure. If the evidence contradicts a precondition of the
     /// procedure, the step says what to do instead. If it leaves one open, the check comes first,
     /// and the step says that the procedure waits for it.
     fn add_reference(&mut self, procedure: &Procedure, step: &Step, steps: &mut Vec<Step>) {
+        if let Some(survivor) = self.survivor_in_place_of_member(procedure) {
+            let command = Some(procedure.command_for(&self.facts.key(survivor)));
+            let mut of_survivor = StepContext { members: &[survivor], ..*self };
+            let words = self.sentence(&step.step);
+            let own = procedure.instead(&of_survivor).unwrap_or_else(|| Step {
+                step: words,
+                command,
+                ..of_survivor.next_step(step)
+            });
+            return steps.extend((!steps.contains(&own)).then_some(own));
+        }
         if let Some(instead) = procedure.instead(self) {
             // Several references can turn into the same warning.
             return steps.extend((!steps.contains(&instead)).then_some(instead));

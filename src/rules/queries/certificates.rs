@@ -179,20 +179,20 @@ const MIN_REMAINING_VALIDITY: SignedDuration = SignedDuration::from_hours(30 * 2
 
 /// Whether the evidence has the certificates of all other members, and none of them ends soon.
 fn are_others_good(facts: &Facts, members: &[MemberIndex]) -> bool {
+    let mut others = facts.expected().filter(|at| !members.contains(at)).peekable();
+    others.peek().is_some() && others.all(|at| are_good(facts, at))
+}
+
+/// Whether the evidence has a member's certificates, and none of them ends soon.
+pub(super) fn are_good(facts: &Facts, at: MemberIndex) -> bool {
     let Some(now) = facts.latest_instant() else { return false };
     let is_long = |certificate: &Certificate| {
         let end = certificate.not_after.as_ref().and_then(|(when, _)| when.instant());
         end.is_some_and(|end| end.duration_since(now) > MIN_REMAINING_VALIDITY)
     };
-    let certificates_of = |at: MemberIndex| {
-        facts.certificates().filter(move |(shown, one)| owner_of(facts, shown, one) == Some(at))
-    };
-    let is_good = |at: MemberIndex| {
-        certificates_of(at).next().is_some()
-            && certificates_of(at).all(|(_, certificate)| is_long(certificate))
-    };
-    let mut others = facts.expected().filter(|at| !members.contains(at)).peekable();
-    others.peek().is_some() && others.all(is_good)
+    let own = facts.certificates().filter(|(shown, one)| owner_of(facts, shown, one) == Some(at));
+    let mut own = own.peekable();
+    own.peek().is_some() && own.all(|(_, certificate)| is_long(certificate))
 }
 
 fn is_outside(facts: &Facts, certificate: &Certificate, side: Side) -> bool {

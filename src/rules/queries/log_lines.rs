@@ -12,7 +12,7 @@ use crate::{
         finding_builder::{FindingBuilder, Harm, line_of, moment, recovery_evidence},
         queries::conditions::Listed,
     },
-    state::age::{is_fresh, is_long_over, is_silent_for},
+    state::age::{has_other_data_since, is_fresh, is_long_over, is_silent_for},
     text::Untrusted,
 };
 
@@ -25,6 +25,8 @@ pub(in crate::rules) enum Course {
     /// The fault lets etcd start and strikes again later: it is over only if its log goes on for a
     /// while without it.
     StopsLater,
+    /// Like `StopsLater`, for damage that lies in the member's data and so ends with that data.
+    StopsWhenRead,
     /// etcd keeps running and logs the fault repeatedly. It needs at least `fewest` lines, and is
     /// over after `minutes` without one.
     RunsOn { fewest: u64, minutes: i64 },
@@ -197,8 +199,8 @@ impl Lines {
                     draft.recovered_if(true).reword("over");
                 }
             }
-            Course::Stops | Course::StopsLater => {
-                self.add_outcome(facts, log, &seen, last, &mut draft)
+            Course::Stops | Course::StopsLater | Course::StopsWhenRead => {
+                self.add_outcome(facts, log, &seen, [first, last], &mut draft)
             }
         }
         // The page's steps can depend on it.
@@ -218,12 +220,15 @@ impl Lines {
         facts: &Facts,
         log: &MemberLog,
         seen: &[&Sighting],
-        last: &Mark,
+        [first, last]: [&Mark; 2],
         draft: &mut FindingBuilder,
     ) {
-        let cure = facts
-            .recovery_after(log, last)
-            .filter(|_| self.course == Course::Stops || is_long_over(log, last));
+        let cannot_return = || match self.course {
+            Course::Stops => true,
+            Course::StopsWhenRead if has_other_data_since(facts, log, [first, last]) => true,
+            _ => is_long_over(log, last),
+        };
+        let cure = facts.recovery_after(log, last).filter(|_| cannot_return());
         let is_healthy = matches!(cure, Some(Recovery::Healthy(_) | Recovery::AllHealthy(_)));
         let answers = || log.member.is_some_and(|at| facts.answers_of(at).next().is_some());
         let member = log.member.and_then(|at| facts.member(at));

@@ -49,7 +49,9 @@ impl Pair<'_, '_> {
     pub(super) fn restore(&self, best: &DataCopy<'_>) -> Option<Restore> {
         let is_of_restore = |log: &&MemberLog| {
             let start = log.log.raft.newest_end().filter(|it| it.term == Some(TERM_OF_RESTORE));
-            start.is_some_and(|start| time_of(&start.mark) > Some(self.since))
+            // Raft of 3.4 logs whole seconds.
+            let second = start.and_then(|start| time_of(&start.mark)).map(|it| it.as_second());
+            second >= Some(self.since.as_second())
                 && loaded_revision(log).is_none_or(|revision| revision > 1)
                 && self.live.iter().any(|it| log.member == Some(it.member) && it.founding.is_none())
         };

@@ -189,11 +189,20 @@ pub fn cluster_state<'f>(facts: &'f Facts, log: &'f MemberLog) -> Option<&'f str
 /// Returns the line where a member without a WAL found its old database. etcd then skips every entry
 /// up to the database's index.
 pub fn database_found<'f>(log: &'f MemberLog, start: &Mark) -> Option<&'f Mark> {
-    let restored =
-        log.log.sightings().find(|s| s.message.id == msg::START_DATABASE_INDEX).map(|s| &s.last)?;
+    let seen = |id: MessageId| log.log.sightings().find(|seen| seen.message.id == id);
+    // A later start may have found the old data again, with its WAL.
+    let is_of_later_start = |line: &Mark| {
+        let mut restarts =
+            seen(msg::MEMBER_RESTARTING).into_iter().flat_map(|it| [&it.first, &it.last]);
+        restarts.any(|restart| start.is_before(restart) && restart.is_before(line))
+    };
+    let lines = seen(msg::START_DATABASE_INDEX)?;
+    let restored = [&lines.first, &lines.last]
+        .into_iter()
+        .find(|line| start.is_before(line) && !is_of_later_start(line))?;
     // Container logs escape the record, and copies may add spaces. Only a parsed number counts.
     let line = restored.quote.excerpt().raw().replace(['\\', ' '], "");
     let (_, behind) = line.rsplit_once("\"index\":")?;
     let index: u64 = behind.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()?;
-    (index > 0 && start.is_before(restored)).then_some(restored)
+    (index > 0).then_some(restored)
 }

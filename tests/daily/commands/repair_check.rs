@@ -335,6 +335,14 @@ fn collect_fails_if_the_data_is_lost_or_not_shown() {
 }
 
 #[test]
+#[ignore = "slow: tests/run runs it"]
+fn the_check_of_a_restore_fails_while_the_old_data_is_in_use() {
+    let (site, old) = collected_site();
+    let run = site.collect(&["--interval", "1s", "--before", &old, "--restored"]);
+    assert!(run.code == 1 && run.stdout.contains("old data? Yes"), "{}", run.describe());
+}
+
+#[test]
 fn the_earlier_bundle_is_checked_before_anything_is_collected() {
     let site = Site::healthy();
     let old = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/e472cc2a/script.tar.gz");
@@ -344,6 +352,7 @@ fn the_earlier_bundle_is_checked_before_anything_is_collected() {
         (&["--before", undated], "no timestamp"),
         (&["--before", old, "-o", old], "overwrite the earlier bundle"),
         (&["--before", old, "--fail-on", "never"], "--fail-on"),
+        (&["--restored"], "--before"),
     ] {
         let run = site.collect(flags);
         assert!(run.code == 2 && run.stderr.contains(message), "{}", run.describe());

@@ -294,6 +294,30 @@ fn a_restart_that_erases_a_containers_data_is_marked_and_follows_a_snapshot() {
 }
 
 #[test]
+fn a_container_whose_volume_is_in_doubt_ends_only_after_a_snapshot() {
+    let mut evidence = on(platform("kubeadm"), cluster(3, 1, "3.5.30"));
+    let place = DataPlace { is_hidden: true, ..DataPlace::default() };
+    evidence.facts.data_places.extend((0..3).map(|at| (at, place.clone())));
+    let restarts = runs("'^etcd$' -q | xargs -r crictl stop");
+    assert_of_steps(&print_all(&evidence, false), restarts, |_, _, before| {
+        before.last().is_some_and(|step| command(step).contains("mv /proc/"))
+    });
+}
+
+#[test]
+fn beside_a_second_etcd_no_process_is_ended_by_its_name() {
+    let mut evidence = on(platform("unmanaged"), cluster(3, 1, "3.5.30"));
+    let place = DataPlace { has_other_etcd: true, ..DataPlace::default() };
+    evidence.facts.data_places.insert(0, place);
+    let ends = |_: &Printed, step: &Step| {
+        ["pkill", "kill $pid"].iter().any(|verb| command(step).contains(verb))
+    };
+    assert_of_steps(&print_all(&evidence, false), ends, |_, step, _| {
+        !command(step).contains("pkill") && command(step).contains(":2380 ")
+    });
+}
+
+#[test]
 fn talos_wipes_images_and_logs_only_if_etcd_has_no_partition_of_its_own() {
     assert_of_steps(&ALL, runs("to-wipe=EPHEMERAL"), |_, step, before| {
         step.step.contains("Only if Talos refused")

@@ -117,7 +117,7 @@ impl Site {
         self.shell(host, script)
     }
 
-    /// Adds a flag to the settings of a stopped member. The flag has no dashes, as `name=db-1`.
+    /// Adds a flag to the settings of a member. The flag has no dashes, as `name=db-1`.
     pub(super) fn add_flag(&self, host: usize, flag: &str) {
         let (name, value) = flag.split_once('=').expect("a flag has a value");
         let variable = name.replace('-', "_").to_uppercase();
@@ -126,13 +126,7 @@ impl Site {
             Platform::Kubeadm => {
                 format!(r"sed -i 's|^    - --name=.*|&\n    - --{flag}|' {MANIFEST}")
             }
-            Platform::Containers => format!(
-                r#"command=$(docker inspect -f '{{{{.Config.Image}}}} {{{{join .Config.Cmd " "}}}}' etcd)
-                   docker rm etcd
-                   docker create --name etcd --restart unless-stopped --network host \
-                     --volume etcd-data:/etcd-data $command --{flag}"#
-            ),
-            Platform::Bare => panic!("bare processes are managed by their `Cluster`"),
+            Platform::Bare | Platform::Containers => panic!("there is no file with the flags"),
         };
         self.shell(host, &script);
     }

@@ -6,6 +6,7 @@ use crate::{
     diagnosis::Moment,
     parse::tool_output::{Container, RunState},
     rules::{checks::prelude::*, queries::presence::first_exit_of_loop},
+    state::age::is_silent_for,
 };
 
 /// Reports a process that is suspended by a signal and does not respond.
@@ -221,6 +222,9 @@ pub(super) fn by_manager(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
 const MIN_RESTARTS: u64 = 3;
 const RESTARTS_WITHIN: SignedDuration = SignedDuration::from_mins(2);
 
+/// Three failed probes of the kubelet, ten seconds apart by default, come before its next restart.
+const MIN_TIME_UP: SignedDuration = SignedDuration::from_secs(30);
+
 /// Reports a member that is repeatedly stopped and started, for example by a timer, health check or
 /// configuration manager.
 pub(super) fn by_restarts(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
@@ -236,10 +240,10 @@ pub(super) fn by_restarts(facts: &Facts, at: MemberIndex) -> Option<FindingBuild
         .reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
     let span = last.when.zip(first.when).and_then(|(last, first)| last.difference(&first));
     let times = stops.iter().map(|(_, s)| s.count).sum::<u64>();
-    if times < MIN_RESTARTS
-        || span.is_none_or(|span| span > RESTARTS_WITHIN)
-        || !is_fresh(facts, log, last)
-    {
+    let span = span.filter(|span| times >= MIN_RESTARTS && *span <= RESTARTS_WITHIN)?;
+    // A repair restarts a member a few times too, and then it stays up.
+    let has_stayed_up = is_silent_for(facts, log, last, span.max(MIN_TIME_UP));
+    if has_stayed_up {
         return None;
     }
     let mut draft = FindingBuilder::new("restarted", line_of(facts, log, first));

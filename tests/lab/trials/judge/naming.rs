@@ -9,7 +9,8 @@ use crate::trials::{
 };
 
 /// Finds the first report with the right answer. A later one counts only if the report before it
-/// asked for its collection, and the first report pointed at the victims.
+/// asked for its collection, and the first report pointed at the victims or sent for a bundle from
+/// one of them.
 pub(super) fn named(
     truth: &Truth,
     question: &Question,
@@ -18,10 +19,16 @@ pub(super) fn named(
     let expected = &question.expected;
     let first = reports.first().ok_or("there is no report")?;
     let Some(mut reason) = mistake(truth, expected, first) else { return Ok(Named::AtOnce) };
+    let sent_for = question.collections.iter().skip(1).take(1).flat_map(|it| &it.bundles);
+    let known = question.collections.first().map_or(&[][..], |it| &it.bundles);
+    let is_sent_for = |name: &str| {
+        let is_from = |bundle: &String| bundle.starts_with(&format!("{name}-"));
+        sent_for.clone().any(is_from) && !known.iter().any(is_from)
+    };
     let is_pointed_at = |cause: &Cause| {
         let is_suspect = |member: &Member| {
-            cause.victims.contains(&member.name)
-                && (first.suspects(&member.name) || first.suspects(&member.address))
+            let is_named = first.suspects(&member.name) || first.suspects(&member.address);
+            cause.victims.contains(&member.name) && (is_named || is_sent_for(&member.name))
         };
         cause.victims.is_empty() || truth.members.iter().any(is_suspect)
     };

@@ -6,7 +6,14 @@ use crate::trials::truth::Warning;
 const WARNINGS: [(Warning, &[&str]); 4] = [
     (
         Warning::LossSinceBackup,
-        &["after the snapshot", "since the snapshot", "after the backup", "since the backup"],
+        &[
+            "after the snapshot",
+            "since the snapshot",
+            "after the backup",
+            "since the backup",
+            "all later writes are lost",
+            "every write after it",
+        ],
     ),
     (
         Warning::LossOfOtherMembers,
@@ -141,7 +148,8 @@ impl Step {
     /// Whether the step asks for no certain result, so that its exit code is only information.
     pub(super) fn only_looks(&self) -> bool {
         let is_open = |sentence: &String| leading_condition(sentence).is_some();
-        let demands = self.says(" must ") || self.says("stop here") || self.is_final_check();
+        let ends_here = self.says("stop here") && !self.says("if not,");
+        let demands = self.says(" must ") || ends_here || self.is_final_check();
         let is_check = self.says("check that") && !self.sentences().iter().any(is_open);
         self.only_reads() && !demands && !is_check
     }

@@ -7,7 +7,7 @@ use crate::trials::{
     platform::{MANIFEST, Platform},
     scene::Scene,
     site::Site,
-    truth::{Demand, Expected, Flaw},
+    truth::Flaw,
 };
 
 const GROUP: &str = "misplaced";
@@ -28,7 +28,7 @@ pub(super) const ALL: &[Scenario] = &[
         .with(DISKS)
         .asked(Asked::Each),
     Scenario::new(GROUP, "all-disks-late", SYSTEMD, all_disks_late).with(DISKS).asked(Asked::Each),
-    Scenario::new(GROUP, "all-disks-late-no-journal", SYSTEMD, all_disks_late_without_journal)
+    Scenario::new(GROUP, "all-disks-late-no-journal", SYSTEMD, all_disks_late)
         .with(&["--data-disks", "--volatile-journal"])
         .asked(Asked::Each),
     Scenario::new(GROUP, "empty-volume", ONE_NODE, empty_volume),
@@ -119,14 +119,6 @@ fn all_disks_late(scene: &mut Scene) {
     let all = scene.site.all();
     boot_before_the_disks(scene, "shut-down", &all);
     scene.repair(scene.cause("data.lost", &all));
-}
-
-/// No log tells of the cluster's earlier life, so it may pass for a new installation.
-fn all_disks_late_without_journal(scene: &mut Scene) {
-    let all = scene.site.all();
-    boot_before_the_disks(scene, "shut-down", &all);
-    let expected = Expected { demand: Demand::DetailsOnly, ..scene.cause("data.lost", &all) };
-    scene.repair(expected.saying(&["new and empty"]));
 }
 
 /// Edits the manifest of the first node, and waits until its etcd has founded an empty cluster.

@@ -33,13 +33,6 @@ const ONE_AND_THREE: Sites = &[
     (Platform::Kubeadm, 1),
     (Platform::Kubeadm, 3),
 ];
-const WITH_CONTAINER: Sites = &[
-    (Platform::Systemd, 1),
-    (Platform::Systemd, 3),
-    (Platform::Kubeadm, 1),
-    (Platform::Kubeadm, 3),
-    (Platform::Containers, 1),
-];
 const KUBEADM_ONE_AND_THREE: Sites = &[(Platform::Kubeadm, 1), (Platform::Kubeadm, 3)];
 
 /// The hosts that collect, unless a selection names others.

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{Asked, PROCEDURES, Scenario, THREE, WITH_CONTAINER};
+use super::{Asked, PROCEDURES, Scenario, Sites, THREE};
 use crate::trials::{
     platform::{MANIFEST, Platform},
     scene::Scene,
@@ -14,6 +14,14 @@ const BACKUP: &str = "/root/nightly.db";
 /// The codes that name a member whose data directory is empty, or whose database is damaged.
 const WIPED: &str = "data.lost member.mismatch";
 const DAMAGED: &str = "db.corrupt";
+
+const WITH_CONTAINER: Sites = &[
+    (Platform::Systemd, 1),
+    (Platform::Systemd, 3),
+    (Platform::Kubeadm, 1),
+    (Platform::Kubeadm, 3),
+    (Platform::Containers, 1),
+];
 
 pub(super) const ALL: &[Scenario] = &[
     Scenario::new(PROCEDURES, "replace", THREE, wipe_one).asked(Asked::Last),

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{PROCEDURES, Scenario, THREE, WITH_CONTAINER};
+use super::{ONE_AND_THREE, PROCEDURES, Scenario, THREE};
 use crate::trials::{scene::Scene, site::Site, truth::Flaw};
 
 /// Large enough for an API server's own objects, and filled in seconds.
@@ -12,7 +12,7 @@ const QUOTA_BYTES: u64 = 16 << 20;
 const LATER_WRITES: usize = 100;
 
 pub(super) const ALL: &[Scenario] = &[
-    Scenario::new(PROCEDURES, "quota", WITH_CONTAINER, rewrite_one_value),
+    Scenario::new(PROCEDURES, "quota", ONE_AND_THREE, rewrite_one_value),
     Scenario::new("variants", "quota-keys", THREE, write_many_keys),
 ];
 
