@@ -100,14 +100,15 @@ fn emptied<'c, 'f>(facts: &Facts, copies: &'c Copies<'f>) -> Vec<&'c DataCopy<'f
 }
 
 /// Returns the copies of the data that must be kept, the furthest first. A raft log counts even if
-/// its database is damaged.
+/// its database is damaged, and so does the data directory of a member that could not be asked.
 fn holders<'c, 'f>(
     facts: &Facts,
     copies: &'c Copies<'f>,
     emptied: &[&DataCopy<'f>],
 ) -> Vec<&'c DataCopy<'f>> {
     let mut all = each_copy(facts, copies);
-    all.retain(|copy| copy.has_writes() || copy.index.is_some() && !copy.holds_nothing(facts));
+    let is_seen = |it: &DataCopy<'_>| it.index.is_some() || facts.data_place(it.member).is_some();
+    all.retain(|copy| copy.has_writes() || is_seen(copy) && !copy.holds_nothing(facts));
     all.retain(|copy| emptied.iter().all(|other| other.member != copy.member));
     all.sort_by_key(|copy| std::cmp::Reverse((copy.revision_number(), copy.index)));
     let Some(best) = all.first().copied() else { return all };

@@ -29,6 +29,10 @@ fn by_lines(facts: &Facts) -> Option<FindingBuilder> {
     {
         return None;
     }
+    let is_renewed =
+        |it: &mut Complaint<'_>| client_certificates::renewal_after(facts, it).is_some();
+    let renewed: Vec<Complaint<'_>> = complaints.extract_if(.., is_renewed).collect();
+    clear.retain_mut(|it| !is_renewed(it));
     let of_clients = client_certificates::extract_client_rejections(facts, &mut complaints);
     let are_clients_dated =
         !client_certificates::extract_client_rejections(facts, &mut clear).is_empty();
@@ -41,6 +45,14 @@ fn by_lines(facts: &Facts) -> Option<FindingBuilder> {
         draft.values.extend(ends.pop_first().filter(|_| ends.is_empty()).map(|end| ("end", end)));
     }
     client_certificates::choose(of_members(facts, &complaints, &clear), of_clients)
+        .or_else(|| of_renewed(facts, &renewed))
+}
+
+/// Builds the finding for refusals that ended when a member got new certificates.
+fn of_renewed(facts: &Facts, refusals: &[Complaint<'_>]) -> Option<FindingBuilder> {
+    let cures = refusals.iter().filter_map(|it| client_certificates::renewal_after(facts, it));
+    let (first, named) = (refusals.first()?, peer_complaints::blamed(refusals));
+    Some(peer_complaints::draft(facts, first, refusals, &named, Some(cures.collect())))
 }
 
 /// Builds a finding from rejections between members. `clear` holds those that name the expiry date.

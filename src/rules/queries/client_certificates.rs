@@ -10,7 +10,7 @@ use super::{
 use crate::{
     catalog::{messages::Reason, msg},
     diagnosis::{Evidence, Severity},
-    facts::{Facts, MemberIndex, MemberLog, address_of, host_of, is_local},
+    facts::{Facts, MemberLog, address_of, host_of, is_local},
     parse::logbook::Mark,
     rules::finding_builder::{FindingBuilder, Harm, line_of, list},
     state::age::{is_fresh, is_long_over},
@@ -74,20 +74,20 @@ fn remotes<'a>(complaint: &Complaint<'a>) -> BTreeSet<&'a str> {
     reasons.flat_map(|reasoned| &reasoned.remotes).map(|remote| host_of(remote.raw())).collect()
 }
 
-/// Whether the refused connections came from the hosts of members that have since started with
-/// valid certificates. A member's gateway, its probes and `collect` all use the member's own.
-fn is_from_renewed_member(facts: &Facts, refusal: &Complaint<'_>) -> bool {
-    let member_at = |remote: &str| match by_address(facts, remote) {
-        Some(Party::Member(at)) => Some(at),
-        _ => refusal.log.member.filter(|_| is_local(remote)),
-    };
-    let is_renewed = |at: MemberIndex| {
+/// Returns the later start of the member from whose host the refused connections came, if it has
+/// valid certificates now. A member's gateway, its probes and `collect` all use the member's own.
+pub(in crate::rules) fn renewal_after(facts: &Facts, refusal: &Complaint<'_>) -> Option<Evidence> {
+    let start_at = |remote: &str| {
+        let at = match by_address(facts, remote) {
+            Some(Party::Member(at)) => at,
+            _ => refusal.log.member.filter(|_| is_local(remote))?,
+        };
         let mut starts = facts.sightings(msg::SERVING_PUBLISHED);
-        starts.any(|(log, seen)| log.member == Some(at) && refusal.last.is_before(&seen.last))
-            && certificates::are_good(facts, at)
+        let (log, start) =
+            starts.find(|(log, it)| log.member == Some(at) && refusal.last.is_before(&it.last))?;
+        certificates::are_good(facts, at).then(|| line_of(facts, log, &start.last))
     };
-    let remotes = remotes(refusal);
-    !remotes.is_empty() && remotes.into_iter().all(|it| member_at(it).is_some_and(is_renewed))
+    remotes(refusal).into_iter().map(start_at).collect::<Option<Vec<_>>>()?.pop()
 }
 
 /// Returns the log lines in which a gRPC client reports that its certificate was rejected, with
@@ -152,7 +152,6 @@ pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Opti
     }
     let is_over = refusals.iter().all(|refusal| {
         is_long_over(refusal.log, refusal.last)
-            || is_from_renewed_member(facts, refusal)
             || remotes(refusal).into_iter().all(is_local)
                 && api_server_certificate::has_served_since(facts, refusal)
     });

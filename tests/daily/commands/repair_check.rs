@@ -174,6 +174,13 @@ fn the_old_data_needs_a_process_a_directory_or_a_log_as_its_witness() {
 }
 
 #[test]
+fn a_member_that_could_not_be_asked_is_known_again_by_its_directory() {
+    let silent = (0..3).fold(old().born(-9000), |all, at| all.member(at, |it| it.is_down = true));
+    assert_data(&silent, &restarted(700, 900).born(-9000), Reply::Yes, "same-files");
+    assert_data(&silent, &restarted(700, 900).born(30), Reply::Unknown, "no-witness");
+}
+
+#[test]
 fn an_emptied_cluster_with_the_old_ids_is_not_the_old_data_however_full_it_is() {
     for (revision, index) in [(1, 9), (499, 700), (90_000, 95_000)] {
         let new = restarted(revision, index).with(&[(30, Start::Empty)]);

@@ -63,6 +63,8 @@ fn two_empty_members_do_not_outvote_the_one_with_the_data() {
         assert!(are_in_order(&commands(&diagnosis), &order), "{:#?}", commands(&diagnosis));
         let page = explain(&evidence, "replace-member", Some("db-1")).unwrap();
         assert!(page.contains("Do not replace db-1") && !page.contains("member remove"), "{page}");
+        let page = explain(&evidence, "replace-member", Some("db-2")).unwrap();
+        assert!(page.contains("old data is on db-1") && !page.contains("member remove"), "{page}");
         let page = explain(&evidence, "recover-from-member", None).unwrap();
         assert!(page.contains("--name=db-1"), "{page}");
         let page = explain(&evidence, "recover-from-member", Some("db-2")).unwrap();

@@ -84,7 +84,8 @@ impl Operator<'_> {
             from_ms,
             to_ms: now_ms(),
             sentence: step.words.clone(),
-            is_dangerous: step.is_dangerous,
+            // A step that prints a page changes nothing, and the page has the warnings.
+            is_dangerous: step.is_dangerous && step.page().is_none(),
             is_final_check: step.is_final_check(),
             warnings,
             ..Act::default()
