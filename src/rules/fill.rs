@@ -197,8 +197,10 @@ pub fn usual_path(facts: &Facts, name: &str) -> Option<String> {
 /// Returns the command that shows the value for a placeholder such as `<DATA_DIR>`.
 pub fn command_for_placeholder(facts: &Facts, name: &str) -> Option<String> {
     let command = match name {
-        "DATA_DIR" | "INITIAL_CLUSTER" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA"
-        | "CERT" | "KEY" => "{settings}",
+        // INITIAL_CLUSTER is not among these: a member's own list may lack those that joined later.
+        "DATA_DIR" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA" | "CERT" | "KEY" => {
+            "{settings}"
+        }
         // Without a quorum there is no member list, and after a recovery it lacks the lost members.
         "NAME" | "PEER_URL" if facts.lists.is_empty() && !facts.is_served() => "{settings}",
         "PEER" | "PEER_IP" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "ID" | "NAME" | "PEER_URL"

@@ -494,7 +494,9 @@ fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted,
 /// outvote newer data.
 fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option<&'a Untrusted> {
     let copies = Copies::of(facts);
-    let is_new = |at: MemberIndex| copies.has_begun_anew(at) || copies.split_off() == Some(at);
+    let is_new = |at: MemberIndex| {
+        copies.has_begun_anew(at) || copies.split_off() == Some(at) || copies.is_left_empty(at)
+    };
     let mut old = sides.iter().filter(|(_, side)| !side.members().into_iter().any(is_new));
     if let (Some((id, _)), None) = (old.next(), old.next())
         && sides.len() > 1

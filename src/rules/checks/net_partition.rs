@@ -426,7 +426,8 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
             .filter_map(|up| when.difference(up))
             .any(|since| !since.is_negative() && since < SETTLING_TIME)
     };
-    let brief = lost.pace.recent().filter(|beat| had_just_come(&beat.when)).count();
+    let is_no_fault = |when: &When| had_just_come(when) || is_of_own_stop(log, when);
+    let brief = lost.pace.recent().filter(|beat| is_no_fault(&beat.when)).count();
     // The first loss ended an older link; a connection in the same second is its recovery.
     let is_after = |first: &When| {
         ups.iter().filter_map(|up| first.difference(up)).any(|since| since.is_positive())
@@ -437,6 +438,14 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
     // Simultaneous lines count as one loss.
     let logged = lost.pace.occurrences.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX));
     logged.min(max_losses(log, lost).unwrap_or(u64::MAX))
+}
+
+/// Whether a member was shutting down at this time. It then closes all its links itself.
+fn is_of_own_stop(log: &MemberLog, when: &When) -> bool {
+    let signals = log.log.sightings().filter(|seen| seen.message.id == msg::STOP_SIGNAL);
+    let mut ages =
+        signals.flat_map(|seen| seen.pace.recent()).filter_map(|it| when.difference(&it.when));
+    ages.any(|age| !age.is_negative() && age < SETTLING_TIME)
 }
 
 /// Returns how often a link can have been lost: once, and once more for each recovery. From 3.4 on,

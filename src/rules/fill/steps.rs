@@ -176,12 +176,15 @@ impl StepContext<'_> {
     }
 
     /// Returns the member with the newest data, if a procedure keeps one member's data and the
-    /// member of the finding has none.
+    /// member of the finding has none that is usable.
     fn survivor_in_place_of_member(&self, procedure: &Procedure) -> Option<MemberIndex> {
-        if procedure.subject != Subject::Survivor || !self.holds("data-of-member-is-gone") {
+        if procedure.subject != Subject::Survivor {
             return None;
         }
-        Copies::of(self.facts).holders().first().map(|copy| copy.member)
+        let copies = Copies::of(self.facts);
+        let own = copies.of_member(*self.members.first()?)?;
+        let is_useless = !own.is_usable() || own.holds_nothing(self.facts);
+        copies.holders().first().map(|copy| copy.member).filter(|_| is_useless)
     }
 
     /// Adds a step that refers to a procedure. If the evidence contradicts a precondition of the

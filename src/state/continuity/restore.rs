@@ -72,6 +72,10 @@ impl Pair<'_, '_> {
 
     fn has_gained_surplus(&self, best: &DataCopy<'_>) -> bool {
         let Some(now) = surplus(best).filter(|surplus| *surplus > 0) else { return false };
+        // Data that is older than an emptied cluster has its surplus from an earlier restore.
+        if self.came_back().is_some() {
+            return false;
+        }
         let before = self.holders.iter().chain(&self.emptied).filter_map(|it| surplus(it)).max();
         // The revision and the index are read one after the other.
         let has_grown =

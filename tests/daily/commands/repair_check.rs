@@ -209,6 +209,8 @@ fn after_an_emptied_cluster_only_older_data_is_a_success() {
     assert_data(&emptied, &cluster(60, 800, 900, -10), Reply::No, "still-emptied");
     assert_data(&emptied, &restarted(800, 900).born(-10), Reply::No, "still-emptied");
     assert_data(&emptied, &restarted(21, 60).born(-9000), Reply::Yes, "came-back");
+    let restored_long_ago = restarted(1_000_000_400, 60).born(-9000);
+    assert_data(&emptied, &restored_long_ago, Reply::Yes, "came-back");
     assert_data(&emptied, &restarted(21, 60), Reply::Unknown, "no-old-revision");
 }
 

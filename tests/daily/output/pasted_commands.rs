@@ -134,21 +134,14 @@ fn a_second_attempt_compares_with_the_state_before_the_first() {
 }
 
 #[test]
-fn a_restore_passes_its_check_only_if_the_fault_is_gone_and_the_data_is_a_backups() {
+fn the_check_of_a_restore_expects_a_backup_and_keeps_the_earlier_state_until_it_passes() {
     let check = printed("restore-backup", "systemd", " --before ");
-    for (fault, data, passes) in [
-        ("gone", "restored", true),
-        ("no-fault", "restored", true),
-        ("gone", "founded", false),
-        ("other-fault", "restored", false),
-        ("remains", "restored", false),
-    ] {
-        let host = Host::new();
-        host.write("root/etcd-before-repair.tar.gz", "");
-        let json = format!(r#"printf '"reason": "%s",\n' {fault} {data}"#);
-        let program = format!("etcd-triage() {{ [ $1 = collect ] || {json}; return 1; }}");
-        assert_eq!(host.paste(&program, &check).is_ok(), passes, "{fault}, {data}");
-    }
+    let host = Host::new();
+    host.write("root/etcd-before-repair.tar.gz", "old");
+    host.paste("etcd-triage() { return 1; }", &check).unwrap_err();
+    assert_eq!(host.read("root/etcd-before-repair.tar.gz"), "old");
+    let arguments = host.paste(r#"etcd-triage() { echo "$@"; }"#, &check).unwrap();
+    assert!(arguments.contains(" --restored"), "{arguments}");
 }
 
 #[test]

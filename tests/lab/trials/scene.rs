@@ -126,7 +126,8 @@ impl<'a> Scene<'a> {
             let name = |number| self.clients[client].name(&format!("{label}-{number}"));
             let names: Vec<String> = (0..KEYS_AT_ONCE).map(name).collect();
             for name in &names {
-                assert!(self.clients[client].write(&self.site, host, name), "{name} was refused");
+                // An API server is ready before it has connected to a restarted etcd again.
+                self.await_that(name, || self.clients[client].write(&self.site, host, name));
             }
             let index = self.status(host, "raftIndex");
             names.into_iter().for_each(|name| self.acknowledge(client, name, index));

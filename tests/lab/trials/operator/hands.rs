@@ -35,6 +35,18 @@ fn placeholder(command: &str) -> Option<&str> {
     })
 }
 
+/// Returns the value of a flag in printed settings. The flag has no dashes, as `name`.
+fn value_of_flag<'a>(settings: &'a str, flag: &str) -> Option<&'a str> {
+    let start = format!("--{flag}=");
+    settings.split_whitespace().find_map(|word| word.strip_prefix(&start))
+}
+
+/// Returns a member's entry in `--initial-cluster` from its printed settings.
+fn member_entry(settings: &str) -> Option<String> {
+    let url = value_of_flag(settings, "initial-advertise-peer-urls")?;
+    Some(format!("{}={url}", value_of_flag(settings, "name")?))
+}
+
 impl Operator<'_> {
     /// Carries out a step. With `is_lenient`, a failure of its command is only information.
     pub(super) fn carry_out(&mut self, step: &Step, is_lenient: bool) -> Result<(), String> {
@@ -157,16 +169,18 @@ impl Operator<'_> {
     /// Fills the placeholders whose value a person knows, or is told how to find.
     fn filled(&mut self, step: &Step, command: &str, host: usize) -> Result<String, String> {
         let Some(name) = placeholder(command) else { return Ok(command.to_owned()) };
-        let flag = format!("--{}=", name.trim_matches(['<', '>']).to_lowercase().replace('_', "-"));
         let value = match (name, step.command_that_shows(name)) {
             ("<BACKUP_FILE>", _) => self.situation.backup.map(str::to_owned),
             ("<PRINTED_CLUSTER>", _) => (self.last_output.lines())
                 .find_map(|line| line.strip_prefix("ETCD_INITIAL_CLUSTER="))
                 .map(|list| list.trim().trim_matches('"').to_owned()),
+            ("<INITIAL_CLUSTER>", _) if !self.written_down.is_empty() => {
+                Some(Vec::from_iter(self.written_down.iter().cloned()).join(","))
+            }
             (name, _) if name.contains("BUNDLE") => Some(self.desk.inputs()),
             (_, Some(shows)) => {
-                let printed = self.desk.run(host, shows).printed;
-                printed.split_whitespace().find_map(|it| it.strip_prefix(&flag)).map(str::to_owned)
+                let flag = name.trim_matches(['<', '>']).to_lowercase().replace('_', "-");
+                value_of_flag(&self.desk.run(host, shows).printed, &flag).map(str::to_owned)
             }
             _ => None,
         };
@@ -219,6 +233,9 @@ impl Operator<'_> {
             return Err(reason);
         }
         self.last_output = outcomes.iter().map(|outcome| outcome.printed.as_str()).collect();
+        if step.says("write down name=peer_url") {
+            self.written_down.extend(outcomes.iter().filter_map(|it| member_entry(&it.printed)));
+        }
         let mut outcomes = hosts.iter().zip(&outcomes);
         match outcomes.find(|(host, outcome)| !self.is_accepted(step, command, **host, outcome)) {
             Some((host, outcome)) => {

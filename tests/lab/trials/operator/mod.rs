@@ -49,6 +49,8 @@ pub(super) struct Operator<'a> {
     last_hosts: Vec<usize>,
     /// The output of the last command, from which the next step may take a value.
     last_output: String,
+    /// The members' entries for `--initial-cluster`, where a step asked to write them down.
+    written_down: BTreeSet<String>,
     /// Whether the last step was skipped, as a step that begins with "Then" is too.
     has_skipped: bool,
     /// The commands that printed a page or collected, none of which is followed twice.
@@ -74,6 +76,7 @@ impl<'a> Operator<'a> {
             default_host,
             last_hosts,
             last_output: String::new(),
+            written_down: BTreeSet::new(),
             has_skipped,
             followed,
             account,

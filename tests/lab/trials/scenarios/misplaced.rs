@@ -33,7 +33,8 @@ pub(super) const ALL: &[Scenario] = &[
         .asked(Asked::Each),
     Scenario::new(GROUP, "empty-volume", ONE_NODE, empty_volume),
     Scenario::new(GROUP, "data-in-container", ONE_NODE, data_in_container),
-    Scenario::new(GROUP, "empty-first-node", THREE_NODES, empty_volume).asked(Asked::Each),
+    Scenario::new(GROUP, "empty-first-node", THREE_NODES, empty_volume_after_restore)
+        .asked(Asked::Each),
     Scenario::new(GROUP, "second-etcd", SYSTEMD, kill_two_beside_another).asked(Asked::Each),
 ];
 
@@ -145,17 +146,43 @@ fn empty_volume(scene: &mut Scene) {
     scene.repair(scene.cause("data.lost member.mismatch", &[0]));
 }
 
+/// Unpacks a snapshot into `/var/lib/etcd-restored` on a host, for a cluster of all hosts.
+fn unpack(site: &Site, host: usize, snapshot: &str, flags: &str) {
+    let entry = |at: usize| format!("{}={}", site.hosts[at].name, site.url(at, 2380));
+    let members = site.all().into_iter().map(entry).collect::<Vec<_>>().join(",");
+    let (name, url) = (&site.hosts[host].name, site.url(host, 2380));
+    let restored = site.outside(&format!(
+        "etcdutl snapshot restore {snapshot} --data-dir {name}/etcd-restored --name {name} {flags} \
+         --initial-cluster {members} --initial-advertise-peer-urls {url} >&2
+         tar -C {name} -cS etcd-restored"
+    ));
+    let unpacked = site.feed(host, "tar -C /var/lib -x", &restored.stdout);
+    assert!(restored.status.success() && unpacked.status.success(), "the backup was not restored");
+}
+
+/// A restore has given the cluster an ID other than the one that the first node makes up alone. With
+/// the same ID, the others' first heartbeat would crash the empty member.
+fn empty_volume_after_restore(scene: &mut Scene) {
+    let (snapshot, all) = (scene.save_snapshot(), scene.site.all());
+    scene.site.stop(&all);
+    scene.site.on_each(&all, |host| {
+        unpack(&scene.site, host, snapshot, "--bump-revision 100000 --mark-compacted");
+        scene.site.shell(
+            host,
+            "cd /var/lib; rm -r etcd/member; mv etcd-restored/member etcd; rmdir etcd-restored",
+        );
+    });
+    scene.site.resume(&all);
+    scene.await_service(&all);
+    scene.note("the cluster was restored from the snapshot");
+    empty_volume(scene);
+}
+
 /// A backup is restored to a new folder, and only `--data-dir` is changed. No volume is there.
 fn data_in_container(scene: &mut Scene) {
     scene.write_keys(0, "old");
     let snapshot = scene.save_snapshot();
-    let (name, url) = (&scene.site.hosts[0].name, scene.site.url(0, 2380));
-    let restored = scene.site.outside(&format!(
-        "etcdutl snapshot restore {snapshot} --data-dir etcd-restored --name {name} \
-         --initial-cluster {name}={url} --initial-advertise-peer-urls {url} >&2; tar -cS etcd-restored"
-    ));
-    let unpacked = scene.site.feed(0, "tar -C /var/lib -x", &restored.stdout);
-    assert!(restored.status.success() && unpacked.status.success(), "the backup was not restored");
+    unpack(&scene.site, 0, snapshot, "");
     let (right, wrong) = ("--data-dir=/var/lib/etcd\n", "--data-dir=/var/lib/etcd-restored\n");
     mislead_the_first_node(scene, right, wrong, &["--data-dir", "hostpath"]);
     scene.situation.corrections.push(Correction {
