@@ -494,9 +494,7 @@ fn sides(facts: &Facts, seen: &[(&MemberLog, &Sighting)]) -> BTreeMap<Untrusted,
 /// outvote newer data.
 fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option<&'a Untrusted> {
     let copies = Copies::of(facts);
-    let is_new = |at: MemberIndex| {
-        copies.has_begun_anew(at) || copies.split_off() == Some(at) || copies.is_left_empty(at)
-    };
+    let is_new = |at: MemberIndex| copies.has_begun_anew(at) || copies.split_off() == Some(at);
     let mut old = sides.iter().filter(|(_, side)| !side.members().into_iter().any(is_new));
     if let (Some((id, _)), None) = (old.next(), old.next())
         && sides.len() > 1
@@ -516,7 +514,14 @@ fn right_side<'a>(facts: &Facts, sides: &'a BTreeMap<Untrusted, Side>) -> Option
 fn has_left(facts: &Facts, sides: &BTreeMap<Untrusted, Side>, at: MemberIndex) -> bool {
     let own = facts.logs.iter().filter(|log| log.member == Some(at));
     let clusters = own.flat_map(|log| &log.log.clusters).filter(|id| sides.contains_key(*id));
-    clusters.collect::<BTreeSet<_>>().len() > 1
+    clusters.collect::<BTreeSet<_>>().len() > 1 && !has_company(facts, at)
+}
+
+/// Whether another member answers with the same cluster ID as this one.
+fn has_company(facts: &Facts, at: MemberIndex) -> bool {
+    let answers = || facts.statuses.iter().filter_map(|(of, it)| Some((*of, it.value.cluster_id?)));
+    let mut own = answers().filter(|(of, _)| *of == at);
+    own.any(|(_, id)| answers().any(|(of, other)| other == id && facts.key(of) != facts.key(at)))
 }
 
 /// The only cluster with a healthy member, else the one that has more members than any other.

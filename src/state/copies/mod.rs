@@ -61,11 +61,6 @@ impl<'f> Copies<'f> {
         members.into_iter().any(|member| self.facts.key(*member) == self.facts.key(at))
     }
 
-    /// Whether a member was never written to, while another one has data.
-    pub fn is_left_empty(&self, at: MemberIndex) -> bool {
-        self.of_member(at).is_some_and(DataCopy::is_empty) && !self.holders().is_empty()
-    }
-
     /// Returns the copies that are shown to have data of the cluster, the highest revision first.
     pub fn holders(&self) -> Vec<&DataCopy<'f>> {
         let is_holder = |copy: &&DataCopy<'f>| {

@@ -251,7 +251,7 @@ impl<'a> Operator<'a> {
             Condition::Unless(clause) => self.holds(clause) != Some(true),
         });
         // All data of a trial is needed.
-        let applies = applies && !step.says("that nobody needs");
+        let applies = applies && !step.says("that nobody needs, through");
         let applies = applies && !(self.has_skipped && step.words.starts_with("Then "));
         self.has_skipped = !applies;
         let mark = if applies { "" } else { "(does not apply) " };
