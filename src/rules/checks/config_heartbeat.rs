@@ -200,7 +200,7 @@ fn trips(facts: &Facts) -> Vec<Trip> {
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
         for peer in sample.label_values(Metric::PeerRoundTrip, "To") {
-            if round_trips::is_of_past_stop(facts, measured.member, peer) {
+            if round_trips::is_of_the_past(facts, measured.member, peer) {
                 continue;
             }
             let probes = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())]);

@@ -15,7 +15,10 @@ use super::prelude::*;
 use crate::{
     facts::{address_of, host_of},
     parse::etcdctl::Status,
-    state::copies::{Copies, SNAPSHOT_RECEIVED},
+    state::{
+        age::is_silent_for,
+        copies::{Copies, SNAPSHOT_RECEIVED},
+    },
 };
 
 /// Messages of starts that conflict with the cluster's member list, each with its reason.
@@ -571,8 +574,16 @@ fn is_over(facts: &Facts, odd: &BTreeSet<MemberIndex>, log: &MemberLog, newest: 
             facts.healthy_answer(*at).is_some() || goes_on && s.last.when.is_some()
         })
     };
-    facts.all_healthy().is_some() && !is_fresh(facts, log, newest)
-        || !odd.is_empty() && odd.iter().all(serves)
+    let has_ended = !is_fresh(facts, log, newest)
+        || answer_as_one_cluster(facts) && is_silent_for(facts, log, newest, MAX_CURRENT_FAULT_AGE);
+    facts.all_healthy().is_some() && has_ended || !odd.is_empty() && odd.iter().all(serves)
+}
+
+/// Whether every member has answered, and all with the same cluster ID.
+fn answer_as_one_cluster(facts: &Facts) -> bool {
+    let clusters: BTreeSet<_> = facts.statuses.iter().map(|(_, it)| it.value.cluster_id).collect();
+    let has_answered = |at: MemberIndex| facts.statuses.iter().any(|(of, _)| *of == at);
+    clusters.len() == 1 && !clusters.contains(&None) && facts.expected().all(has_answered)
 }
 
 #[cfg(test)]

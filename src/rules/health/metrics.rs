@@ -6,7 +6,7 @@ use crate::{
     parse::metrics::{Metric, Sample, histogram::Histogram},
     rules::queries::{
         leader_changes::{MIN_CHANGES, are_logged},
-        round_trips::is_of_past_stop,
+        round_trips::is_of_the_past,
     },
     rules::thresholds::{
         LEADER_CHANGES_WINDOW_SECS, MANY_FAILED_SENDS_BETWEEN_SAMPLES,
@@ -66,7 +66,7 @@ fn slow_round_trip(
         values.insert("p50", format!("{:.0} ms", trip.gt * 1e3));
         values.insert("peer", peer.escaped().to_string());
         let is_slow =
-            trip.gt >= SLOW_ROUND_TRIP_P99_SECS && !is_of_past_stop(facts, measured.member, peer);
+            trip.gt >= SLOW_ROUND_TRIP_P99_SECS && !is_of_the_past(facts, measured.member, peer);
         is_slow.then(|| Trouble {
             member: facts.member_of_id(peer.raw()),
             ..Trouble::new(fill(words.trouble.slow_round_trip, &values), None)

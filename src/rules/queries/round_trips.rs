@@ -58,7 +58,8 @@ pub(in crate::rules) fn probed(facts: &Facts) -> Probed {
     let mut out = Probed::default();
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
-        for peer in sample.label_values(Metric::PeerRoundTrip, "To") {
+        let peers = sample.label_values(Metric::PeerRoundTrip, "To");
+        for peer in peers.into_iter().filter(|peer| !is_former_member(facts, peer)) {
             let Some(trips) = sample.histogram(Metric::PeerRoundTrip, &[("To", peer.raw())]) else {
                 continue;
             };
@@ -120,15 +121,25 @@ pub(in crate::rules) fn prompt_answer(facts: &Facts, at: MemberIndex) -> Option<
     facts.healthy_answer(at).filter(|_| facts.answers_of(at).all(is_prompt))
 }
 
-/// Whether slow trips to a peer are those of a stop that is over: the link is fast, and the peer
-/// answers at once.
-pub(in crate::rules) fn is_of_past_stop(
+/// Whether a peer has left the cluster. etcd keeps its figures until the next restart.
+fn is_former_member(facts: &Facts, peer: &Untrusted) -> bool {
+    let has_id = |at: MemberIndex| facts.member(at).is_some_and(|member| member.id.is_some());
+    let named = facts.member_of_id(peer.raw());
+    let is_listed = facts.expected().any(|at| Some(at) == named);
+    let answers = facts.statuses.iter().any(|(at, _)| Some(*at) == named);
+    facts.listed && facts.expected().all(has_id) && !is_listed && !answers
+}
+
+/// Whether slow trips to a peer are over: it has left the cluster, or it had stopped, the link is
+/// fast, and it answers at once.
+pub(in crate::rules) fn is_of_the_past(
     facts: &Facts,
     by: Option<MemberIndex>,
     peer: &Untrusted,
 ) -> bool {
     let to = facts.member_of_id(peer.raw());
-    to.is_some_and(|at| prompt_answer(facts, at).is_some()) && is_fast_back(facts, to, by)
+    let is_prompt = to.is_some_and(|at| prompt_answer(facts, at).is_some());
+    is_former_member(facts, peer) || is_prompt && is_fast_back(facts, to, by)
 }
 
 /// Pings of members, with the member that is asked.

@@ -23,6 +23,8 @@ pub(super) const PACE: Duration = Duration::from_secs(5);
 
 /// How long the operator repeats a command, or waits for a member, where a step says so.
 const PATIENCE: Duration = Duration::from_secs(180);
+/// The same where the step says "a few minutes". A kubelet tries its API server before it starts etcd.
+const A_FEW_MINUTES: Duration = Duration::from_secs(360);
 const REPEAT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Returns the first `<PLACEHOLDER>` of a command.
@@ -193,7 +195,8 @@ impl Operator<'_> {
         let command = self.filled(step, command, hosts[0])?;
         let (from_ms, begun) = (now_ms(), Instant::now());
         let mut result = self.paste_once(step, &command, hosts);
-        while result.is_err() && step.says("repeat") && begun.elapsed() < PATIENCE {
+        let patience = if step.says("a few minutes") { A_FEW_MINUTES } else { PATIENCE };
+        while result.is_err() && step.says("repeat") && begun.elapsed() < patience {
             thread::sleep(REPEAT_INTERVAL);
             result = self.paste_once(step, &command, hosts);
         }
