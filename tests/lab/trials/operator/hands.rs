@@ -23,7 +23,8 @@ pub(super) const PACE: Duration = Duration::from_secs(5);
 
 /// How long the operator repeats a command, or waits for a member, where a step says so.
 const PATIENCE: Duration = Duration::from_secs(180);
-/// The same where the step says "a few minutes". A kubelet tries its API server before it starts etcd.
+/// How long the operator repeats a command whose step says "a few minutes". A kubelet tries its API
+/// server several times before it starts etcd.
 const A_FEW_MINUTES: Duration = Duration::from_secs(360);
 const REPEAT_INTERVAL: Duration = Duration::from_secs(2);
 
