@@ -3,7 +3,7 @@
 
 use std::{cmp::Ordering, net::IpAddr};
 
-use super::{MAX_CURRENT_FAULT_AGE, MIN_SERVING_TIME};
+use super::cluster_ids::{MAX_CURRENT_FAULT_AGE, MIN_SERVING_TIME};
 use crate::{
     address::is_loopback,
     facts::{MemberSetup, address_of, host_of},
