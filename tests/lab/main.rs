@@ -33,6 +33,7 @@ mod program;
 mod record;
 #[path = "../support/recorded.rs"]
 mod recorded;
+mod request;
 mod scenarios;
 mod script;
 mod ssh;
@@ -320,13 +321,17 @@ fn a_command_that_hangs_in_a_node_is_ended_with_all_that_it_started() {
 }
 
 #[test]
-#[ignore = "writes fixtures, where ETCD_TRIAGE_RECORD names scenarios; else every scenario is only looked at"]
-fn scenarios_are_recorded_where_the_environment_asks_for_it() {
+fn no_two_scenarios_have_one_name() {
     let mut names: Vec<String> = scenarios::all().iter().map(Recording::name).collect();
     names.sort_unstable();
     names.dedup();
     assert_eq!(names.len(), record::named("all").len(), "two scenarios have one name");
-    let Some(wish) = record::requested_recordings() else { return };
+}
+
+#[test]
+#[ignore = "needs ETCD_TRIAGE_RECORD, which names the scenarios; this writes fixtures"]
+fn scenarios_are_recorded() {
+    let wish = record::requested_recordings();
     for recording in wish.recordings {
         record::record(&recording, wish.seed, record::collect, &wish.into);
     }

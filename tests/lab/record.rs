@@ -189,11 +189,11 @@ pub(crate) fn is_recording_or_trial() -> bool {
 
 /// Reads `ETCD_TRIAGE_RECORD` (names or `all`), `ETCD_TRIAGE_SEED` (a number) and
 /// `ETCD_TRIAGE_INTO` (a folder instead of `fixtures`).
-pub(crate) fn requested_recordings() -> Option<RecordRequest> {
-    let names = env::var("ETCD_TRIAGE_RECORD").ok()?;
+pub(crate) fn requested_recordings() -> RecordRequest {
+    let names = crate::request::requested("ETCD_TRIAGE_RECORD");
     let seed = env::var("ETCD_TRIAGE_SEED")
         .map_or(1, |seed| seed.parse().expect("ETCD_TRIAGE_SEED is a number"));
     let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures");
     let into = env::var_os("ETCD_TRIAGE_INTO").map_or(fixtures, PathBuf::from);
-    Some(RecordRequest { recordings: named(&names), seed, into })
+    RecordRequest { recordings: named(&names), seed, into }
 }

@@ -38,10 +38,6 @@ const COLLECTION: Duration = Duration::from_secs(300);
 /// Files of the operator in the ring's folder.
 const FOREIGN: [&str; 2] = ["notes.txt", "ring-20200101T000000Z.recording.bak"];
 
-fn is_asked_for() -> bool {
-    env::var_os("ETCD_TRIAGE_SURVIVAL").is_some()
-}
-
 fn now_ms() -> i64 {
     i64::try_from(now_us() / 1000).expect("the clock is sane")
 }
@@ -128,11 +124,9 @@ fn assert_gap_is_told(history: &Value, why: &str) {
 }
 
 #[test]
-#[ignore = "runs if ETCD_TRIAGE_SURVIVAL is set; this takes five minutes"]
+#[ignore = "needs ETCD_TRIAGE_SURVIVAL; this takes five minutes"]
 fn a_recorder_that_is_killed_at_twenty_moments_loses_less_than_a_minute() {
-    if !is_asked_for() {
-        return;
-    }
+    crate::request::requested("ETCD_TRIAGE_SURVIVAL");
     let cluster = healthy(ONE, 1);
     let node = &cluster.members[0].node;
     bring_program(node);
@@ -161,11 +155,9 @@ fn a_recorder_that_is_killed_at_twenty_moments_loses_less_than_a_minute() {
 }
 
 #[test]
-#[ignore = "runs if ETCD_TRIAGE_SURVIVAL is set; this takes four minutes"]
+#[ignore = "needs ETCD_TRIAGE_SURVIVAL; this takes four minutes"]
 fn a_recorder_goes_on_while_etcds_disk_is_full_and_also_after_a_kill() {
-    if !is_asked_for() {
-        return;
-    }
+    crate::request::requested("ETCD_TRIAGE_SURVIVAL");
     let cluster = healthy(ONE, 2);
     let node = &cluster.members[0].node;
     bring_program(node);
@@ -187,11 +179,9 @@ fn a_recorder_goes_on_while_etcds_disk_is_full_and_also_after_a_kill() {
 }
 
 #[test]
-#[ignore = "runs if ETCD_TRIAGE_SURVIVAL is set; this takes four minutes"]
+#[ignore = "needs ETCD_TRIAGE_SURVIVAL; this takes four minutes"]
 fn rows_that_never_reached_a_full_disk_are_told_as_a_gap() {
-    if !is_asked_for() {
-        return;
-    }
+    crate::request::requested("ETCD_TRIAGE_SURVIVAL");
     let cluster = healthy(ONE, 3);
     let node = &cluster.members[0].node;
     bring_program(node);

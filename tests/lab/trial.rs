@@ -174,9 +174,9 @@ fn collecting_on_every_node_diagnoses_a_partitioned_member() {
 }
 
 #[test]
-#[ignore = "plays the faults that ETCD_TRIAGE_TRY names, or all; this takes an hour"]
-fn faults_are_told_where_the_environment_asks_for_a_trial() {
-    let Ok(names) = env::var("ETCD_TRIAGE_TRY") else { return };
+#[ignore = "needs ETCD_TRIAGE_TRY, which names the faults to play, or all; this takes an hour"]
+fn faults_are_told() {
+    let names = crate::request::requested("ETCD_TRIAGE_TRY");
     let known: Vec<_> = named(&names)
         .into_iter()
         .filter_map(|recording| Some((recording, codes_of(recording.scenario.fault)?)))

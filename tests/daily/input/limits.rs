@@ -151,10 +151,8 @@ fn within_the_limits_nothing_is_cut_off() {
 const RESULT_FILE_VAR: &str = "ETCD_TRIAGE_ANSWER";
 const LIMIT_VAR: &str = "ETCD_TRIAGE_LIMIT";
 
-#[test]
-#[ignore = "it reads standard input, for the test below"]
-fn standard_input_is_read_under_a_limit() {
-    let Some(answer) = env::var_os(RESULT_FILE_VAR) else { return };
+/// Reads standard input as the child of [`unread_from_stdin`], and writes the notes to `answer`.
+fn answer_as_child(answer: &std::ffi::OsStr) {
     let limits = if env::var_os(LIMIT_VAR).is_some_and(|limit| limit == "entry") {
         entry_limit()
     } else {
@@ -172,7 +170,7 @@ fn unread_from_stdin(bytes: &[u8], limit: &str) -> String {
     let at = TempDir::new().expect("a folder");
     let answer = at.path().join("answer");
     let mut reader = Command::new(env::current_exe().expect("this test is a program"))
-        .args(["--exact", "input::limits::standard_input_is_read_under_a_limit", "--ignored"])
+        .args(["--exact", "input::limits::the_limits_apply_to_standard_input", "--ignored"])
         .env(RESULT_FILE_VAR, &answer)
         .env(LIMIT_VAR, limit)
         .stdin(Stdio::piped())
@@ -188,6 +186,9 @@ fn unread_from_stdin(bytes: &[u8], limit: &str) -> String {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn the_limits_apply_to_standard_input() {
+    if let Some(answer) = env::var_os(RESULT_FILE_VAR) {
+        return answer_as_child(&answer);
+    }
     let archive = gzip(&tar(&logs()));
     let unread_report = unread_from_stdin(&archive, "entry");
     for n in 1..=3 {

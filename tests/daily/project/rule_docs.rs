@@ -131,14 +131,16 @@ fn the_readme_and_the_changelog_count_what_there_is() {
     let newest = changes.match_indices("\n## ").nth(1).map_or(changes.len(), |(end, _)| end);
     let (newest, earlier) = changes.split_at(newest);
     let defects = Knowledge::built_in().defects.len();
+    assert!(read("README.md").contains(" diagnoses](docs/rules/README.md)"));
+    assert!(read("README.zh.md").contains(" 种诊断](docs/rules/README.md)"));
     let wanted = [
         (
             "README.md",
-            with_count(&read("README.md"), " causes](docs/rules/README.md)", RULES.len()),
+            with_count(&read("README.md"), " diagnoses](docs/rules/README.md)", RULES.len()),
         ),
         (
             "README.zh.md",
-            with_count(&read("README.zh.md"), " 种原因](docs/rules/README.md)", RULES.len()),
+            with_count(&read("README.zh.md"), " 种诊断](docs/rules/README.md)", RULES.len()),
         ),
         ("CHANGELOG.md", with_count(newest, " published defects of etcd", defects) + earlier),
     ];

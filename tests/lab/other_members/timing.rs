@@ -38,11 +38,9 @@ fn measure(cluster: &Cluster, state: &str, limit: Duration) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "measures if ETCD_TRIAGE_TIMING is set; this takes five minutes"]
-fn collections_are_timed_where_the_environment_asks_for_it() {
-    if env::var_os("ETCD_TRIAGE_TIMING").is_none() {
-        return;
-    }
+#[ignore = "needs ETCD_TRIAGE_TIMING; this takes five minutes"]
+fn collections_are_timed() {
+    crate::request::requested("ETCD_TRIAGE_TIMING");
     let mut late = Vec::new();
     for members in [3, 5] {
         let mut cluster = healthy(Plan { members, ..Plan::of("3.5.30").tls() }, 54);

@@ -50,26 +50,24 @@ fn round(selection: &str) -> Round {
 }
 
 fn run_selected(playing: Playing) {
-    if let Ok(selection) = env::var("ETCD_TRIAGE_TRIALS") {
-        round(&selection).run(playing);
-    }
+    round(&crate::request::requested("ETCD_TRIAGE_TRIALS")).run(playing);
 }
 
 #[test]
-#[ignore = "plays and judges the trials that ETCD_TRIAGE_TRIALS selects"]
-fn trials_are_played_where_the_environment_asks_for_it() {
+#[ignore = "needs ETCD_TRIAGE_TRIALS; plays and judges the trials that it selects"]
+fn trials_are_played() {
     run_selected(Playing::All);
 }
 
 #[test]
-#[ignore = "plays those trials of ETCD_TRIAGE_TRIALS that are not stored yet, and judges all"]
-fn trials_are_completed_where_the_environment_asks_for_it() {
+#[ignore = "needs ETCD_TRIAGE_TRIALS; plays those that are not stored yet, and judges all"]
+fn trials_are_completed() {
     run_selected(Playing::Missing);
 }
 
 #[test]
-#[ignore = "judges the stored trials that ETCD_TRIAGE_TRIALS selects"]
-fn trials_are_judged_where_the_environment_asks_for_it() {
+#[ignore = "needs ETCD_TRIAGE_TRIALS; judges the stored trials that it selects"]
+fn trials_are_judged() {
     run_selected(Playing::None);
 }
 

@@ -254,22 +254,26 @@ fn cross_validate(reports: &[Report], names: &[String], present: &CurrentTable) 
 }
 
 #[test]
-fn the_table_is_learned_where_reports_are_given() {
-    if let Ok(folders) = env::var("ETCD_TRIAGE_REPORTS") {
-        let all: Vec<LabeledReport> =
-            folders.split(':').flat_map(|place| read_reports(Path::new(place))).collect();
-        let present = read_current_table();
-        let (names, knowledge) = vocabulary(&all, &present);
-        let reports: Vec<Report> =
-            all.into_iter().filter_map(|labeled| extract_features(labeled, &knowledge)).collect();
-        let (first, among) = cross_validate(&reports, &names, &present);
-        println!(
-            "{} reports; learned from others, the first cause is right for {first}, one of the first three for {among}",
-            reports.len()
-        );
-        let learned = Model::train(&reports.iter().collect::<Vec<_>>(), &names, &present);
-        fs::write(table_path(), format_table(&learned, &names)).expect("the table can be written");
-    }
+#[ignore = "needs ETCD_TRIAGE_REPORTS, which names the reports; this rewrites the table"]
+fn the_table_is_learned() {
+    let folders = env::var("ETCD_TRIAGE_REPORTS").expect("ETCD_TRIAGE_REPORTS names the reports");
+    let all: Vec<LabeledReport> =
+        folders.split(':').flat_map(|place| read_reports(Path::new(place))).collect();
+    let present = read_current_table();
+    let (names, knowledge) = vocabulary(&all, &present);
+    let reports: Vec<Report> =
+        all.into_iter().filter_map(|labeled| extract_features(labeled, &knowledge)).collect();
+    let (first, among) = cross_validate(&reports, &names, &present);
+    println!(
+        "{} reports; learned from others, the first cause is right for {first}, one of the first three for {among}",
+        reports.len()
+    );
+    let learned = Model::train(&reports.iter().collect::<Vec<_>>(), &names, &present);
+    fs::write(table_path(), format_table(&learned, &names)).expect("the table can be written");
+}
+
+#[test]
+fn the_features_of_the_table_are_sorted() {
     let text = fs::read_to_string(table_path()).expect("the table is there");
     let names: Vec<&str> =
         text.lines().skip(3).filter_map(|line| Some(line.split_once('\t')?.0)).collect();
