@@ -5,7 +5,12 @@ use std::collections::BTreeSet;
 use super::Text;
 use crate::{
     bundle::{Entry, Quote, Source},
-    parse::{kinds::kinds, log::When, logbook::Mark, series::HistoryKind},
+    parse::{
+        kinds::{EntryKind, kinds},
+        log::When,
+        logbook::Mark,
+        series::HistoryKind,
+    },
     text::Untrusted,
 };
 
@@ -13,6 +18,8 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct EntryRow {
     source: Source,
+    /// The kinds of evidence in the entry.
+    pub(super) contents: Vec<EntryKind>,
     /// Its length in bytes.
     pub length: u64,
     /// Its CRC-32.
@@ -27,7 +34,7 @@ pub struct EntryRow {
     pub is_about_other_programs: bool,
     /// The first lines that were not understood.
     pub missed: Vec<Quote>,
-    /// The kinds of evidence in the entry.
+    /// The kinds of evidence in the entry, in words.
     pub kinds: Vec<&'static str>,
     /// The hosts or members that the entry belongs to.
     pub whose: Vec<Untrusted>,
@@ -68,6 +75,7 @@ impl EntryRow {
         let key = When::sort_key_among(&mut marks.iter().filter_map(|mark| mark.when));
         marks.sort_by_key(|mark| mark.when.map(key));
         let read = |mark: Option<&&Mark>| mark.and_then(|mark| mark.as_read.clone());
+        let contents = kinds(extract);
         Self {
             source: entry.source.clone(),
             length: entry.length,
@@ -77,7 +85,8 @@ impl EntryRow {
             understood: extract.understood,
             is_about_other_programs: extract.is_about_other_programs,
             missed: extract.missed.clone(),
-            kinds: kinds(extract),
+            kinds: contents.iter().map(|kind| kind.as_str()).collect(),
+            contents,
             whose: owners.into_iter().collect(),
             window: read(marks.first())
                 .zip(read(marks.last()))

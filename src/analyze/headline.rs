@@ -2,16 +2,15 @@
 
 use super::Evidence;
 use crate::{
-    diagnosis::{ClientRow, Code, Confidence, Ranked, Severity, State},
+    diagnosis::{ClientRow, Code, Confidence, HeadlineKind, Ranked, Severity, State},
     facts::Facts,
     rules::span,
     state::copies::Founding,
     words::{Values, Words, fill},
 };
 
-/// Returns the verdict in one sentence. `trouble` describes a problem with no known cause;
-/// `is_lost` means that a file could not be read. An input that mentions etcd does not count as
-/// empty, even if it yields no facts.
+/// Returns the verdict in one sentence, with its subject. `trouble` describes a problem with no
+/// known cause; `is_lost` means that a file could not be read.
 pub(super) fn headline(
     ranked: &Ranked,
     evidence: &Evidence,
@@ -19,8 +18,12 @@ pub(super) fn headline(
     trouble: Option<&str>,
     is_lost: bool,
     words: &Words,
-) -> String {
-    let (facts, is_about_etcd) = (&evidence.facts, evidence.heard.is_about_etcd);
+) -> (HeadlineKind, String) {
+    if ranked.primary.is_none() && trouble.is_none() && has_no_evidence(evidence) {
+        let (kind, sentence) = without_evidence(evidence, words);
+        return (kind, sentence.to_owned());
+    }
+    let facts = &evidence.facts;
     let by = |sentences: &[&'static str; 4]| match (ranked.confidence, facts.is_all_healthy()) {
         (Confidence::High | Confidence::Medium, true) => sentences[0],
         (Confidence::High | Confidence::Medium, false) => sentences[1],
@@ -34,7 +37,7 @@ pub(super) fn headline(
         let sentence = by(if members == 1 { &words.healthy_alone } else { &words.healthy });
         fill(sentence, &values) + &new_and_empty(facts, words).unwrap_or_default()
     };
-    match ranked.primary {
+    let sentence = match ranked.primary {
         Some(Code::HEALTHY) => {
             let time =
                 facts.restart_of_all().and_then(|last| Some(last.when?.instant()?.to_string()));
@@ -63,19 +66,16 @@ pub(super) fn headline(
                 _ => f.says.clone(),
             })
             .unwrap_or_default(),
-        None => {
-            let is_nothing = facts.understood == 0
-                && !is_about_etcd
-                && !evidence.left_out.has_terminal_about_etcd;
-            trouble
-                .unwrap_or(if is_nothing {
-                    without_evidence(evidence, words)
-                } else {
-                    words.insufficient
-                })
-                .to_owned()
-        }
-    }
+        None => trouble.unwrap_or(words.insufficient).to_owned(),
+    };
+    (HeadlineKind::Cluster, sentence)
+}
+
+/// Whether the input yields no facts, and does not even mention etcd.
+fn has_no_evidence(evidence: &Evidence) -> bool {
+    evidence.facts.understood == 0
+        && !evidence.heard.is_about_etcd
+        && !evidence.left_out.has_terminal_about_etcd
 }
 
 /// Returns the sentence on a cluster that was just founded and has no key. Its evidence is that of a
@@ -86,12 +86,12 @@ fn new_and_empty(facts: &Facts, words: &Words) -> Option<String> {
 }
 
 /// Returns the headline for an input that yielded nothing. Its unread parts may be about etcd.
-fn without_evidence(evidence: &Evidence, words: &Words) -> &'static str {
+fn without_evidence(evidence: &Evidence, words: &Words) -> (HeadlineKind, &'static str) {
     if evidence.lost().is_empty() && evidence.unread.iter().all(|file| !file.is_cut) {
-        words.nothing
+        (HeadlineKind::NoEvidence, words.nothing)
     } else if evidence.entries.iter().all(|entry| entry.lines == 0) {
-        words.not_read
+        (HeadlineKind::NotRead, words.not_read)
     } else {
-        words.partly_read
+        (HeadlineKind::PartlyRead, words.partly_read)
     }
 }

@@ -66,7 +66,7 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
         if let Some(sum) = missing.remove(path)
             && let Some(why) = difference(entry, &sum)
         {
-            unread.push(Unread { path: path.into(), why, is_cut: entry.length < sum.bytes });
+            unread.push(Unread { is_cut: entry.length < sum.bytes, ..Unread::new(path, why) });
         }
     }
     let is_listed = |path: &str, all: &[Unread]| all.iter().any(|unread| unread.path == *path);

@@ -60,7 +60,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use crate::{
     bundle::{Digest, Input, Limits, OpenError, Unread},
     diagnosis::{
-        Coverage, Diagnosis, Impact, InputFacts, Risk, SCHEMA, Step, Tool, Verdict, id, meaning,
+        Coverage, Diagnosis, Impact, InputFacts, SCHEMA, Step, Tool, Verdict, id, meaning,
     },
     facts::{Facts, FactsBuilder, PlatformHints, has_etcd_log, is_log_of_other_program},
     heuristics::{Knowledge, ObservedSigns},
@@ -68,7 +68,7 @@ use crate::{
     parse::series::Store,
     rules::{Rule, risks},
     text::{InputNames, Untrusted},
-    verdict::{Case, Decision},
+    verdict::{Case, Conclusion, Decision, Pass},
     words::Words,
 };
 
@@ -318,9 +318,22 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
 
 /// Applies the rules and heuristics to the evidence and returns the diagnosis.
 pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
+    judge_by(evidence, Pass::ALL, words).0
+}
+
+/// Like [`judge`], with a choice of the verdict's passes. Also returns the verdict after each pass
+/// that changed it. This is for tests and debugging, and not a stable call.
+#[doc(hidden)]
+pub fn judge_by(
+    evidence: &Evidence,
+    passes: &[Pass],
+    words: &Words,
+) -> (Diagnosis, Vec<Conclusion>) {
     let facts = &evidence.facts;
+    let earlier = |present: &[_]| earlier::findings(&evidence.earlier, present, words);
     let Decision {
         ranked,
+        conclusions,
         mut undecided,
         mut grounds,
         mut signs,
@@ -333,10 +346,8 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         mut episodes,
         mut clients,
         mut history,
-    } = evidence
-        .case()
-        .decide(|present| earlier::findings(&evidence.earlier, present, words), words);
-    let headline =
+    } = evidence.case().decide(passes, &earlier, words);
+    let (headline_kind, headline) =
         headline::headline(&ranked, evidence, &clients, trouble.as_deref(), is_unsure, words);
     quoted_lines::complete(signs.iter_mut(), evidence);
     quoted_lines::complete(episodes.iter_mut().flat_map(|row| &mut row.evidence), evidence);
@@ -362,6 +373,7 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         is_slowed,
         is_calm,
         headline,
+        headline_kind,
         compare: ranked.primary.and_then(|code| Rule::of(code)?.compare),
         because: ranked.because,
         grounds,
@@ -377,21 +389,14 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         && let Some(cause) =
             findings.iter_mut().find(|finding| Some(finding.code) == verdict.primary)
     {
-        cause.steps.push(Step {
-            step: words.alert_of_watches.to_owned(),
-            command: None,
-            risk: Risk::None,
-            hosts: Vec::new(),
-            is_setup: false,
-            is_warning: false,
-        });
+        cause.steps.push(Step::new(words.alert_of_watches, None));
     }
     next_step::add_step_of_episodes(&mut findings, &verdict.episodes);
     NextSteps::new(evidence, verdict.impact == Impact::Outage, words)
         .revise(&mut findings, &mut undecided);
-    next_step::ask_for_readable_input(&mut undecided, &verdict.headline, evidence, words);
+    next_step::ask_for_readable_input(&mut undecided, &verdict, evidence, words);
     commands::prepare(&mut findings, &mut undecided, facts, words);
-    Diagnosis {
+    let diagnosis = Diagnosis {
         schema: SCHEMA,
         id: id(&meaning(&verdict, &findings, &undecided)),
         tool: Tool { name: env!("CARGO_PKG_NAME"), version: env!("CARGO_PKG_VERSION") },
@@ -423,7 +428,8 @@ pub fn judge(evidence: &Evidence, words: &Words) -> Diagnosis {
         verdict,
         findings,
         undecided,
-    }
+    };
+    (diagnosis, conclusions)
 }
 
 /// Reads and diagnoses inputs that belong to one cluster.

@@ -8,7 +8,7 @@ use crate::{
     diagnosis::Evidence,
     facts::Facts,
     line::metric::{ends_with_etcd_metric, is_metric_with_value},
-    parse::series::HistoryKind,
+    parse::{kinds::EntryKind, series::HistoryKind},
     text::Untrusted,
 };
 
@@ -76,26 +76,26 @@ fn kind(shown: &Evidence, read: &Read) -> &'static str {
         .entries
         .iter()
         .find(|entry| entry.path() == shown.quote.citation().path())
-        .map_or(&[][..], |entry| &entry.kinds);
-    let has = |kind: &str| kinds.contains(&kind);
-    let has_known_log = has("log of etcd") || has("log of a client");
+        .map_or(&[][..], |entry| &entry.contents);
+    let has = |kind: EntryKind| kinds.contains(&kind);
+    let has_known_log = has(EntryKind::EtcdLog) || has(EntryKind::ClientLog);
     match shown.when {
-        _ if has("file of etcd") => "files",
-        _ if has(HistoryKind::Recording.as_str()) => "metrics",
-        _ if has(HistoryKind::PrometheusRecording.as_str()) => "metrics",
-        _ if has(HistoryKind::Jobs.as_str()) => "system-log",
-        None if has(HistoryKind::Answers.as_str()) => "metrics",
+        _ if has(EntryKind::EtcdFile) => "files",
+        _ if has(EntryKind::History(HistoryKind::Recording)) => "metrics",
+        _ if has(EntryKind::History(HistoryKind::PrometheusRecording)) => "metrics",
+        _ if has(EntryKind::History(HistoryKind::Jobs)) => "system-log",
+        None if has(EntryKind::History(HistoryKind::Answers)) => "metrics",
         Some(_)
             if words.contains("kernel:")
                 || words.contains("systemd[")
-                || !has_known_log && has("log of the system") =>
+                || !has_known_log && has(EntryKind::SystemLog) =>
         {
             "system-log"
         }
         Some(_) => "log",
-        None if has("etcdctl") || has("etcd's HTTP") => "answers",
-        None if has_known_log || kinds == ["log"] => "log",
-        None if kinds == ["log of the system"] => "system-log",
+        None if has(EntryKind::Etcdctl) || has(EntryKind::Http) => "answers",
+        None if has_known_log || kinds == [EntryKind::UnknownLog] => "log",
+        None if kinds == [EntryKind::SystemLog] => "system-log",
         // Not host output: a client's error message in an arbitrary file.
         None if kinds.is_empty() => "text",
         None => "host",

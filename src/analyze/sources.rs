@@ -1,55 +1,63 @@
 //! Compares the kinds of evidence that a rule reads with those that are present.
 
-use crate::{analyze::Evidence, rules::Rule};
+use crate::{analyze::Evidence, parse::kinds::EntryKind, rules::Rule};
 
 /// A kind of evidence.
 struct Source {
     name: &'static str,
     /// The prefixes of the names that rules use for this kind.
     reads: &'static [&'static str],
-    /// The matching entry kinds from `parse::kinds`.
-    kinds: &'static [&'static str],
+    /// The kinds of entries that count as this evidence.
+    kinds: &'static [EntryKind],
 }
 
 const fn source(
     name: &'static str,
     reads: &'static [&'static str],
-    kinds: &'static [&'static str],
+    kinds: &'static [EntryKind],
 ) -> Source {
     Source { name, reads, kinds }
 }
 
 /// All kinds of evidence. The first match wins.
 const SOURCES: &[Source] = &[
-    source("log", &["etcd log", "a client's log"], &["log of etcd", "log of a client", "log"]),
-    source("metrics", &["metrics", "/metrics"], &["metrics"]),
+    source(
+        "log",
+        &["etcd log", "a client's log"],
+        &[EntryKind::EtcdLog, EntryKind::ClientLog, EntryKind::UnknownLog],
+    ),
+    source("metrics", &["metrics", "/metrics"], &[EntryKind::Metrics]),
     source(
         "answers",
         &["etcdctl", "/health", "what a restore printed"],
-        &["etcdctl", "etcd's HTTP"],
+        &[EntryKind::Etcdctl, EntryKind::Http],
     ),
-    source("system-log", &["kernel log", "dmesg", "systemd's log"], &["log of the system"]),
-    source("disk-space", &["df"], &["df"]),
-    source("disk-test", &["fio"], &["disks"]),
+    source("system-log", &["kernel log", "dmesg", "systemd's log"], &[EntryKind::SystemLog]),
+    source("disk-space", &["df"], &[EntryKind::DiskSpace]),
+    source("disk-test", &["fio"], &[EntryKind::Disks]),
     source(
         "data-directory",
         &["listing of the data directory", "the data directories", "a backup"],
-        &["listing of the data directory", "file of etcd"],
+        &[EntryKind::Listing, EntryKind::EtcdFile],
     ),
-    source("processes", &["ps"], &["ps"]),
+    source("processes", &["ps"], &[EntryKind::Processes]),
     source(
         "cpu",
         &["cpu.stat", "/proc/stat", "/proc/pressure", "/proc/loadavg"],
-        &["counters of the kernel", "load and CPU"],
+        &[EntryKind::KernelCounters, EntryKind::Load],
     ),
-    source("network-counters", &["netstat -s", "/proc/net/snmp"], &["counters of the kernel"]),
-    source("ports", &["ss", "netstat"], &["sockets"]),
-    source("ping", &["ping"], &["ping"]),
-    source("clock", &["chronyc", "timedatectl", "ntpq"], &["clock"]),
-    source("certificates", &["openssl", "kubeadm certs"], &["certificates"]),
-    source("open-files", &["lsof", "/proc/PID/limits"], &["open files", "settings"]),
-    source("container", &["kubectl describe", "docker inspect"], &["container"]),
-    source("settings", &["etcd's flags"], &["etcd's flags", "settings"]),
+    source("network-counters", &["netstat -s", "/proc/net/snmp"], &[EntryKind::KernelCounters]),
+    source("ports", &["ss", "netstat"], &[EntryKind::Sockets]),
+    source("ping", &["ping"], &[EntryKind::Ping]),
+    source("clock", &["chronyc", "timedatectl", "ntpq"], &[EntryKind::Clock]),
+    source("certificates", &["openssl", "kubeadm certs"], &[EntryKind::Certificates]),
+    source(
+        "open-files",
+        &["lsof", "/proc/PID/limits"],
+        &[EntryKind::OpenFiles, EntryKind::Settings],
+    ),
+    source("container", &["kubectl describe", "docker inspect"], &[EntryKind::Container]),
+    source("settings", &["etcd's flags"], &[EntryKind::Flags, EntryKind::Settings]),
 ];
 
 fn of_name(read: &str) -> Option<&'static Source> {
@@ -68,7 +76,7 @@ pub(super) fn present_and_missing(
             .any(|rule_source| rule_source.name == source.name)
     };
     let is_there = |source: &Source| {
-        evidence.entries.iter().any(|e| e.kinds.iter().any(|kind| source.kinds.contains(kind)))
+        evidence.entries.iter().any(|e| e.contents.iter().any(|kind| source.kinds.contains(kind)))
     };
     let (there, missing): (Vec<&Source>, Vec<&Source>) =
         SOURCES.iter().filter(|source| read(source)).partition(|s| is_there(s));

@@ -27,6 +27,7 @@ use super::{
     tally::{Counted, Tally},
     walk::{Contents, Entry, EntryParser, Walk},
 };
+use crate::bundle::reason::{Reason, UnreadKind};
 use crate::{
     storage::figures::Unread,
     text::{escape, hex},
@@ -71,14 +72,14 @@ pub(super) enum EntryContent<T> {
 pub(super) struct Outcome<T> {
     pub(super) entry: Option<Entry<EntryContent<T>>>,
     /// The reasons why the entry was not read completely.
-    pub(super) truncations: Vec<String>,
+    pub(super) truncations: Vec<Reason>,
     /// The reason why the entry was not read at all.
-    pub(super) refusal: Option<String>,
+    pub(super) refusal: Option<Reason>,
 }
 
 impl<T> Outcome<T> {
     /// Creates the outcome for an entry that could not be read.
-    pub(super) fn unread(why: String) -> Self {
+    pub(super) fn unread(why: Reason) -> Self {
         Self { entry: None, truncations: Vec::new(), refusal: Some(why) }
     }
 }
@@ -87,7 +88,7 @@ impl<T> Outcome<T> {
 type ParseFn<'m, T> = &'m mut dyn FnMut(&mut Lines<'_>) -> T;
 
 /// An entry's content with an optional note about missing parts, or the reason why it was not read.
-type ReadResult<T> = Result<(EntryContent<T>, Option<String>), String>;
+type ReadResult<T> = Result<(EntryContent<T>, Option<Reason>), Reason>;
 
 /// Reads an entry and checks it against the length and checksum that the archive declares.
 pub(super) fn read_entry<T>(
@@ -103,7 +104,7 @@ pub(super) fn read_entry<T>(
     let reader = Reader { source: &source, name, tally, limits };
     let mut read = reader.read(&mut counted, bytes, each);
     let drained = counted.skip();
-    let (length, beyond) = (counted.length(), counted.exceeded_limit().map(str::to_owned));
+    let (length, beyond) = (counted.length(), counted.exceeded_limit().cloned());
     let (crc32, sha) = counted.checksums();
     let has_note = matches!(read, Ok((_, Some(_))));
     let is_beyond_limit = beyond.is_some();
@@ -112,18 +113,17 @@ pub(super) fn read_entry<T>(
         (Some(_), ..) | (_, Err(_), _) if has_note => None,
         // The refusal already gives the reason.
         (None, Err(_), _) if read.is_err() && length == 0 => None,
-        (Some(why), ..) => Some(format!("read in part: {why}")),
-        (None, Err(error), _) => {
-            Some(format!("cut off after {length} bytes: {}", escape(&error.to_string())))
-        }
-        (None, Ok(_), Some(claim)) if claim.length > length => {
-            Some(format!("cut off after {length} of {} bytes", claim.length))
-        }
-        (None, Ok(_), Some(claim)) if claim.length < length => {
-            Some(format!("it has {length} bytes, and {} by the archive's directory", claim.length))
-        }
+        (Some(why), ..) => Some(why.behind("read in part")),
+        (None, Err(error), _) => Some(cut_after(length, &error)),
+        (None, Ok(_), Some(claim)) if claim.length > length => Some(
+            UnreadKind::CutOff.reason(format!("cut off after {length} of {} bytes", claim.length)),
+        ),
+        (None, Ok(_), Some(claim)) if claim.length < length => Some(
+            format!("it has {length} bytes, and {} by the archive's directory", claim.length)
+                .into(),
+        ),
         (None, Ok(_), Some(claim)) if claim.crc32.is_some_and(|sum| sum != crc32) => {
-            Some(CHECKSUM_MISMATCH.to_owned())
+            Some(CHECKSUM_MISMATCH.into())
         }
         _ => None,
     };
@@ -134,7 +134,7 @@ pub(super) fn read_entry<T>(
             file.mark_cut();
         }
     }
-    let mut cuts: Vec<String> = problem.into_iter().collect();
+    let mut cuts: Vec<Reason> = problem.into_iter().collect();
     match read {
         Ok((content, note)) => {
             cuts.extend(note);
@@ -147,6 +147,12 @@ pub(super) fn read_entry<T>(
         }
         Err(why) => Outcome { entry: None, truncations: cuts, refusal: Some(why) },
     }
+}
+
+/// Returns the reason for an entry that ends with an error after `bytes` bytes.
+pub(super) fn cut_after(bytes: u64, error: &io::Error) -> Reason {
+    let text = format!("cut off after {bytes} bytes: {}", escape(&error.to_string()));
+    Reason::of_error(error, UnreadKind::CutOff, text)
 }
 
 /// Passes the figures of one of etcd's files to the parser, as the text of its entry.
@@ -199,7 +205,9 @@ impl Reader<'_> {
             Some(Identity::OtherProgram) => Content::Other(OTHER_DATABASE),
             Some(Identity::Zlib) => Content::Compressed(Compression::Zlib),
             None => match head.refusal() {
-                Some(error) => return Err(error.to_string()),
+                Some(error) => {
+                    return Err(Reason::of_error(error, UnreadKind::Other, error.to_string()));
+                }
                 None => sniff(&mut head, counted),
             },
         };
@@ -213,8 +221,7 @@ impl Reader<'_> {
             Content::Mail => self.mail(&mut rest, each),
             Content::Compressed(packing) => self.read_compressed(packing, &mut rest, each),
             Content::Archive(archive) => self.archive(archive, None, &mut rest, bytes, each),
-            Content::Other(what) if what.contains(':') => Err(what.into()),
-            Content::Other(what) => Err(format!("{what}, not text")),
+            Content::Other(file_type) => Err(file_type.refusal()),
         };
         counted.set_counted_downstream(false);
         read
@@ -227,7 +234,7 @@ impl Reader<'_> {
         rest: &mut dyn Read,
         in_place: Option<&Bytes>,
         packing: Option<Compression>,
-    ) -> (EntryContent<T>, Option<String>) {
+    ) -> (EntryContent<T>, Option<Reason>) {
         let (mut file, note) =
             EtcdFile::read(identified, head, rest, in_place, self.tally, self.limits);
         if let Some(packing) = packing {
@@ -256,7 +263,7 @@ impl Reader<'_> {
             _ => detect_content(head.first()),
         };
         if let Some(error) = head.refusal() {
-            return Err(error.to_string());
+            return Err(Reason::of_error(error, UnreadKind::Other, error.to_string()));
         }
         let mut rest = head.chain(unpacked);
         let name = packing.name();
@@ -271,14 +278,16 @@ impl Reader<'_> {
                     }
                     _ => Err(format!(
                         "binary data within {name} is not read; pass it as a separate input"
-                    )),
+                    )
+                    .into()),
                 }
             }
             Content::Mail => {
                 self.mail(&mut Counted::new(&mut rest, self.tally, self.limits, false), each)
             }
             Content::Compressed(inner) => {
-                Err(format!("{} within {name} is not read; unpack it once", inner.name()))
+                let text = format!("{} within {name} is not read; unpack it once", inner.name());
+                Err(UnreadKind::NeedsUnpacking.reason(text))
             }
             Content::Archive(Archive::Tar) => {
                 self.archive(Archive::Tar, Some(packing), &mut rest, None, each)
@@ -287,24 +296,19 @@ impl Reader<'_> {
                 let mut inner = Counted::new(&mut rest, self.tally, self.limits, false);
                 self.archive(Archive::Zip, Some(packing), &mut inner, None, each)
             }
-            Content::Other(what) => {
-                let short_description = what.split([':', ',']).next().unwrap_or(what);
-                Err(format!(
-                    "{short_description} within {name} is not read; pass it as a separate input"
-                ))
-            }
+            Content::Other(file_type) => Err(file_type.refusal_within(name)),
         }
     }
 
     /// Fails with an explanation if a nested archive exceeds the depth limit.
-    fn check_depth(&self, what: &str) -> Result<(), String> {
+    fn check_depth(&self, what: &str) -> Result<(), Reason> {
         match self.tally.depth() {
             depth if depth < self.limits.layers => Ok(()),
-            0 => Err(format!("{what}: pass it as a separate input")),
+            0 => Err(format!("{what}: pass it as a separate input").into()),
             depth => Err(format!(
                 "{what} inside {depth} levels of archives is not read: extract it, and pass it as a \
                  separate input"
-            )),
+            ).into()),
         }
     }
 
@@ -313,11 +317,9 @@ impl Reader<'_> {
         let mut buffer = Vec::new();
         let error = from.take(mail::MAX_MAIL_BYTES + 1).read_to_end(&mut buffer).err();
         if buffer.len() as u64 > mail::MAX_MAIL_BYTES {
-            return Err("a very large email: save its attachments and analyze those".to_owned());
+            return Err("a very large email: save its attachments and analyze those".into());
         }
-        let note = error.map(|error| {
-            format!("cut off after {} bytes: {}", buffer.len(), escape(&error.to_string()))
-        });
+        let note = error.map(|error| cut_after(buffer.len() as u64, &error));
         mail::normalize_line_endings(&mut buffer);
         let Some(mails) = Mails::read(&buffer) else {
             let (found, cut) = self.lines(None, &mut buffer.as_slice(), each);
@@ -367,8 +369,8 @@ impl Reader<'_> {
         from: &mut dyn Read,
         bytes: Option<Bytes>,
         walk: &mut Walk<'_, T>,
-    ) -> Result<Option<String>, String> {
-        let refused = |why: String| format!("a zip archive that cannot be read: {why}");
+    ) -> Result<Option<Reason>, Reason> {
+        let refused = |why: Reason| why.behind("a zip archive that cannot be read");
         if let Some(bytes) = bytes {
             // Drain the stream to compute its checksum. The caller detects and reports any problem
             // with it.
@@ -383,9 +385,7 @@ impl Reader<'_> {
                 .map(|()| None)
                 .map_err(refused);
         }
-        let note = error.map(|error| {
-            format!("cut off after {} bytes: {}", buffer.len(), escape(&error.to_string()))
-        });
+        let note = error.map(|error| cut_after(buffer.len() as u64, &error));
         read_zip(&Bytes::of_memory(buffer), walk)
             .map_err(|why| refused(note.clone().unwrap_or(why)))?;
         Ok(note)
@@ -396,7 +396,7 @@ impl Reader<'_> {
         encoding: Option<&'static Encoding>,
         from: &mut dyn Read,
         each: ParseFn<'_, T>,
-    ) -> (EntryContent<T>, Option<String>) {
+    ) -> (EntryContent<T>, Option<Reason>) {
         let mut decoded;
         let from: &mut dyn Read = match encoding {
             Some(encoding) => {
@@ -414,15 +414,21 @@ impl Reader<'_> {
         while lines.next_line().is_some() {}
         let note = match (lines.take_error(), lines.truncated_lines()) {
             (Some(error), _) => {
-                Some(format!("cut off in line {}: {}", lines.number(), escape(&error.to_string())))
+                let text =
+                    format!("cut off in line {}: {}", lines.number(), escape(&error.to_string()));
+                Some(Reason::of_error(&error, UnreadKind::CutOff, text))
             }
-            (None, 0) => lines.cut().map(|(line, why)| format!("cut off in line {line}: {why}")),
+            (None, 0) => lines.cut().map(|(line, why)| {
+                UnreadKind::CutOff.reason(format!("cut off in line {line}: {why}"))
+            }),
             (None, 1) => {
-                Some(format!("a line is longer than {max_line_bytes} bytes and was truncated"))
+                Some(UnreadKind::LongLines.reason(format!(
+                    "a line is longer than {max_line_bytes} bytes and was truncated"
+                )))
             }
-            (None, n) => {
-                Some(format!("{n} lines are longer than {max_line_bytes} bytes and were truncated"))
-            }
+            (None, n) => Some(UnreadKind::LongLines.reason(format!(
+                "{n} lines are longer than {max_line_bytes} bytes and were truncated"
+            ))),
         };
         (EntryContent::Text(content), note)
     }

@@ -12,6 +12,7 @@ mod manifest;
 mod open;
 mod parallel;
 mod path;
+mod reason;
 mod seal;
 mod source;
 mod stream;
@@ -27,6 +28,7 @@ pub use manifest::{
     SidecarFile, Writer,
 };
 pub use open::{Input, OpenError};
+pub use reason::UnreadKind;
 pub use seal::{ArchiveFormat, FileToSeal, seal};
 pub use source::{Citation, Line, OwnedLine, Quote, Source};
 pub use stream::metered::Meter;

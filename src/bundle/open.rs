@@ -33,6 +33,7 @@ use super::{
     },
     walk::{Contents, EntryParser, Walk},
 };
+use crate::bundle::reason::{Reason, UnreadKind};
 use crate::{
     storage,
     text::{escape_path, without_errno},
@@ -260,7 +261,7 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
     if is_zip {
         let file = Bytes::of_file(file).map_err(open_error)?;
         read_zip(&file, &mut walk)
-            .map_err(|why| OpenError::Archive { path: escape_path(path), why })?;
+            .map_err(|why| OpenError::Archive { path: escape_path(path), why: why.text })?;
         return Ok(walk.finish(false));
     }
     // The linker merges `File::try_clone` with the method of a socket, whose name would then be
@@ -271,11 +272,8 @@ fn read_path<T>(path: &Path, mut walk: Walk<'_, T>) -> Result<Contents<T>, OpenE
     read_stream(&escape_path(path), file, Some(bytes), walk)
 }
 
-/// The permission error as [`without_errno`] formats it. It is common because etcd's own files are
-/// usually readable only by root.
-const DENIED: &str = "Permission denied";
-
-/// The permission error with advice, for a file and for a folder.
+/// The permission error with advice, for a file and for a folder. It is common because etcd's own
+/// files are usually readable only by root.
 const DENIED_FILE: &str = "Permission denied: run this as root (sudo), or get a readable copy";
 const DENIED_FOLDER: &str =
     "Permission denied for all of its files: run this as root (sudo), or get a readable copy";
@@ -292,7 +290,7 @@ fn with_advice(error: &io::Error) -> String {
 fn is_denied<T>(contents: &Contents<T>) -> bool {
     contents.entries.is_empty()
         && contents.nested.is_empty()
-        && contents.unread.iter().any(|unread| unread.why == DENIED)
+        && contents.unread.iter().any(|unread| unread.kind == UnreadKind::Denied)
 }
 
 /// Whether a file ends like a zip archive without a comment, regardless of any data prepended to
@@ -317,7 +315,7 @@ fn fixture_input(folder: &Path) -> Option<PathBuf> {
 fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
     let (children, more) = match children(folder, walk.limits.entries) {
         Ok(children) => children,
-        Err(error) => return walk.unread(prefix, without_errno(&error)),
+        Err(error) => return walk.unread(prefix, reason_of(&error)),
     };
     for (name, kind) in children {
         if walk.is_full() {
@@ -339,8 +337,10 @@ fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
                     })
                 });
             }
-            Ok(kind) => walk.unread(&path, describe_special_file(kind)),
-            Err(error) => walk.unread(&path, without_errno(&error)),
+            Ok(kind) => {
+                walk.unread(&path, UnreadKind::NoEvidence.reason(describe_special_file(kind)))
+            }
+            Err(error) => walk.unread(&path, reason_of(&error)),
         }
     }
     if more > 0 {
@@ -375,6 +375,10 @@ fn open_file(path: &Path) -> io::Result<File> {
     } else {
         Err(io::Error::other("it is no longer a file"))
     }
+}
+
+fn reason_of(error: &io::Error) -> Reason {
+    Reason::of_error(error, UnreadKind::Other, without_errno(error))
 }
 
 fn describe_special_file(kind: FileType) -> &'static str {
@@ -442,7 +446,7 @@ fn read_single_file<T>(
     }
     walk.single_file(name, &mut stream, bytes);
     if head.is_empty() && walk.has_nothing_to_report() {
-        walk.unread("input", "it is empty");
+        walk.unread("input", UnreadKind::NoEvidence.reason("it is empty"));
     }
     walk.finish(true)
 }

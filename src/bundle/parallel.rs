@@ -53,7 +53,7 @@ impl ParallelEntry {
                 };
                 read_entry(&self.path, given, tally, limits, each)
             }
-            Err(error) => Outcome::unread(error.to_string()),
+            Err(error) => Outcome::unread(error.into()),
         }
     }
 }

@@ -14,6 +14,7 @@ use super::{
     limits::Limits,
     stream::metered::{Meter, Metered},
 };
+use crate::bundle::reason::{Reason, UnreadKind};
 
 /// The kind of error with which [`Counted`] reports a limit.
 pub(super) const LIMIT_ERROR: io::ErrorKind = io::ErrorKind::QuotaExceeded;
@@ -63,15 +64,18 @@ impl Counts {
         get(&self.out).saturating_sub(get(&self.zeros).min(limits.zero_bytes))
     }
 
-    /// Returns a message if the limit on entries or on path bytes is exceeded.
-    fn exceeded_limit(&self, limits: &Limits) -> Option<String> {
+    /// Returns the reason if the limit on entries or on path bytes is exceeded.
+    fn exceeded_limit(&self, limits: &Limits) -> Option<Reason> {
         if get(&self.entries) > limits.entries as u64 {
-            Some(format!("more than {} entries", limits.entries))
+            Some(format!("more than {} entries", limits.entries).into())
         } else if get(&self.paths) > limits.paths_bytes as u64 {
-            Some(format!(
-                "the paths of its entries are longer than {} bytes in total",
-                limits.paths_bytes
-            ))
+            Some(
+                format!(
+                    "the paths of its entries are longer than {} bytes in total",
+                    limits.paths_bytes
+                )
+                .into(),
+            )
         } else {
             None
         }
@@ -169,8 +173,8 @@ impl Tally {
         }
     }
 
-    /// Returns a message if any limit forbids reading more entries of this input.
-    pub(super) fn exceeded_limit(&self, limits: &Limits) -> Option<String> {
+    /// Returns the reason if any limit forbids reading more entries of this input.
+    pub(super) fn exceeded_limit(&self, limits: &Limits) -> Option<Reason> {
         let Some(all) = &self.shared else {
             return self.counts.exceeded_limit(limits).or_else(|| self.exceeded_byte_limit(limits));
         };
@@ -180,8 +184,8 @@ impl Tally {
         self.exceeded_byte_limit(limits)
     }
 
-    /// Returns a message if the limit on total size or on compression ratio is exceeded.
-    pub(super) fn exceeded_byte_limit(&self, limits: &Limits) -> Option<String> {
+    /// Returns the reason if the limit on total size or on compression ratio is exceeded.
+    pub(super) fn exceeded_byte_limit(&self, limits: &Limits) -> Option<Reason> {
         if let Some(all) = &self.shared {
             return self.exceeded_byte_limit_in_parallel(all, limits);
         }
@@ -189,12 +193,12 @@ impl Tally {
         let within = self.input_len.map_or(read, |whole| whole.min(read));
         let growth = self.counts.growth(limits);
         if out >= limits.total_bytes {
-            Some(format!("more than {} bytes after unpacking", limits.total_bytes))
+            Some(format!("more than {} bytes after unpacking", limits.total_bytes).into())
         } else if within > 0 && growth > limits.free_bytes && growth / limits.ratio > within {
-            Some(format!(
+            Some(UnreadKind::NeedsUnpacking.reason(format!(
                 "the input unpacks to more than {} times its size; if you trust it, unpack it first",
                 limits.ratio
-            ))
+            )))
         } else {
             None
         }
@@ -206,14 +210,14 @@ impl Tally {
         &self,
         all: &SharedCounts,
         limits: &Limits,
-    ) -> Option<String> {
+    ) -> Option<Reason> {
         let (growth, within) = (self.counts.growth(limits), self.consumed.bytes());
         let grows = within > 0 && growth / limits.ratio > within
             || get(&all.counts.zeros) > limits.zero_bytes;
         if grows || get(&all.counts.out) >= limits.total_bytes {
             all.may_exceed_limit.store(true, Ordering::Relaxed);
         }
-        self.may_exceed_limit().then(|| "an input limit is nearly reached".to_owned())
+        self.may_exceed_limit().then(|| "an input limit is nearly reached".into())
     }
 }
 
@@ -225,7 +229,7 @@ pub(super) struct Counted<'r> {
     length: u64,
     tally: &'r Tally,
     limits: &'r Limits,
-    exceeded_limit: Option<String>,
+    exceeded_limit: Option<Reason>,
     /// Whether a downstream reader adds these bytes to the tally.
     is_counted_downstream: bool,
 }
@@ -262,12 +266,12 @@ impl<'r> Counted<'r> {
     }
 
     /// The message of the limit that stopped the reader, if any.
-    pub(super) fn exceeded_limit(&self) -> Option<&str> {
-        self.exceeded_limit.as_deref()
+    pub(super) fn exceeded_limit(&self) -> Option<&Reason> {
+        self.exceeded_limit.as_ref()
     }
 
-    /// Reads to the end, and returns a message if a limit stopped the reader first.
-    pub(super) fn drain(mut self) -> Option<String> {
+    /// Reads to the end, and returns the reason if a limit stopped the reader first.
+    pub(super) fn drain(mut self) -> Option<Reason> {
         // An error in the stream itself is detected at the next header.
         let _ = self.skip();
         self.exceeded_limit
@@ -296,7 +300,7 @@ impl Read for Counted<'_> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         if self.exceeded_limit.is_none() {
             self.exceeded_limit = match self.length > self.limits.entry_bytes {
-                true => Some(format!("it is longer than {} bytes", self.limits.entry_bytes)),
+                true => Some(format!("it is longer than {} bytes", self.limits.entry_bytes).into()),
                 false => self.tally.exceeded_byte_limit(self.limits),
             };
         }

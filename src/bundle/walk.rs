@@ -8,7 +8,7 @@ use std::{
 
 use super::{
     archive::name_conflicts::{EntrySummary, find_name_conflicts},
-    decode::{file_type::is_type_without_evidence, lines::Lines},
+    decode::lines::Lines,
     digest::{Checksum, Digest},
     entry::{Declared, EntryContent, EntryInput, Outcome, parse_figures, read_entry},
     etcd_file::as_backup,
@@ -19,6 +19,7 @@ use super::{
     stream::random_access::Bytes,
     tally::Tally,
 };
+use crate::bundle::reason::{Reason, UnreadKind};
 use crate::text::Untrusted;
 
 /// Maximum number of unread entries that are listed; the rest are only counted.
@@ -51,12 +52,14 @@ pub struct Unread {
     pub why: String,
     /// Whether reading stopped early or skipped a part, because of truncation, damage or a limit.
     pub is_cut: bool,
+    /// The kind of reason.
+    pub kind: UnreadKind,
 }
 
 impl Unread {
     /// Creates a note on an entry that was skipped entirely, or a remark on an entry that was read.
     pub fn new(path: impl Into<Untrusted>, why: impl Into<String>) -> Self {
-        Self { path: path.into(), why: why.into(), is_cut: false }
+        Self { path: path.into(), why: why.into(), is_cut: false, kind: UnreadKind::Other }
     }
 
     /// Creates a note on an entry that was not read to its end. An empty path means the archive
@@ -68,11 +71,7 @@ impl Unread {
     /// Whether the entry might contain evidence. Programs, their databases, special files and
     /// empty files contain none.
     pub fn may_contain_evidence(&self) -> bool {
-        const NO_FILES: [&str; 5] =
-            ["a symbolic link", "a named pipe", "a socket", "a device", "it is empty"];
-        !NO_FILES.iter().any(|what| self.why.starts_with(what))
-            && !is_type_without_evidence(&self.why)
-            && !self.is_housekeeping_file()
+        self.kind != UnreadKind::NoEvidence && !self.is_housekeeping_file()
     }
 
     /// Whether a version control system, a file manager or the host's accounting keeps the entry
@@ -83,7 +82,7 @@ impl Unread {
 
     /// Whether the entry was read to its end, except for the ends of overlong lines.
     pub fn is_about_long_lines(&self) -> bool {
-        self.why.contains("longer than") && self.why.ends_with("truncated")
+        self.kind == UnreadKind::LongLines
     }
 }
 
@@ -211,17 +210,17 @@ impl<'a, T> Walk<'a, T> {
     }
 
     /// Records an unreadable entry. An empty path means a part of the archive with unknown entries.
-    pub(super) fn unread(&mut self, path: &str, why: impl Into<String>) {
+    pub(super) fn unread(&mut self, path: &str, why: impl Into<Reason>) {
         self.note(path, why.into(), path.is_empty());
     }
 
     /// Records an entry that is truncated or damaged.
-    pub(super) fn cut(&mut self, path: &str, why: impl Into<String>) {
+    pub(super) fn cut(&mut self, path: &str, why: impl Into<Reason>) {
         self.note(path, why.into(), true);
     }
 
     /// Records that the archive itself is cut or damaged.
-    pub(super) fn damaged(&mut self, why: String) {
+    pub(super) fn damaged(&mut self, why: Reason) {
         self.mark_damaged();
         self.unread("", why);
     }
@@ -234,23 +233,25 @@ impl<'a, T> Walk<'a, T> {
 
     /// Records that the archive is empty, which does not count as truncation.
     pub(super) fn empty(&mut self) {
-        self.note("", "the archive is empty".to_owned(), false);
+        self.note("", "the archive is empty".into(), false);
     }
 
-    fn note(&mut self, path: &str, why: String, is_cut: bool) {
+    fn note(&mut self, path: &str, why: Reason, is_cut: bool) {
         match normalise(path.as_bytes(), self.limits) {
             Err(_) if !path.is_empty() => self.refuse(path, why),
             path if self.try_reserve_note() => {
-                self.unread.push(Unread { path: path.unwrap_or_default().into(), why, is_cut })
+                let path = path.unwrap_or_default().into();
+                self.unread.push(Unread { path, why: why.text, is_cut, kind: why.kind })
             }
             _ => {}
         }
     }
 
     /// Records an entry with a rejected path. A very long path is truncated.
-    fn refuse(&mut self, path: &str, why: impl Into<String>) {
+    fn refuse(&mut self, path: &str, why: impl Into<Reason>) {
         if self.try_reserve_note() {
-            self.refused.push(Unread::new(truncate_path(path, MAX_REJECTED_PATH_BYTES), why));
+            let (path, why) = (truncate_path(path, MAX_REJECTED_PATH_BYTES), why.into());
+            self.refused.push(Unread { kind: why.kind, ..Unread::new(path, why.text) });
         }
     }
 
@@ -269,10 +270,10 @@ impl<'a, T> Walk<'a, T> {
     }
 
     /// Returns true if there is a reason to stop, and records that reason once.
-    fn stop_if(&mut self, why: Option<String>) -> bool {
+    fn stop_if(&mut self, why: Option<Reason>) -> bool {
         let Some(why) = why else { return false };
         if !std::mem::replace(&mut self.full, true) {
-            self.unread("", format!("the rest was not read: {why}"));
+            self.unread("", why.behind("the rest was not read"));
         }
         true
     }

@@ -13,7 +13,9 @@ use super::{
     record::{Keep, Recorded, Recorder},
     redact_text,
 };
-use crate::bundle::{Input, Limits, Lines, MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile};
+use crate::bundle::{
+    Input, Limits, Lines, MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile, UnreadKind,
+};
 
 /// The maximum number of rows in an imported bundle. The largest plan has about two hundred, and
 /// 14 days of recordings add about 370 for each node.
@@ -94,8 +96,8 @@ pub(super) fn import_bundle(
             Some((spool_path_of(entry.source.path(), rename)?, entry.sha256.clone()?))
         })
         .collect();
-    let broken =
-        contents.unread.iter().map(|unread| unread.why.clone()).find(|why| why.contains("cut off"));
+    let cut = contents.unread.iter().find(|unread| unread.kind == UnreadKind::CutOff);
+    let broken = cut.map(|unread| unread.why.clone());
     for row in &mut manifest.rows {
         update_row(row, &mut intake.written, &sums, broken.is_some());
     }

@@ -142,6 +142,24 @@ pub struct Step {
     /// Whether the step warns against an action that can destroy data. No report leaves it out.
     #[serde(skip)]
     pub is_warning: bool,
+    /// Whether the step saves a snapshot or copies the data.
+    #[serde(skip)]
+    pub is_backup: bool,
+}
+
+impl Step {
+    /// Creates a step that has no risk and names no host.
+    pub fn new(sentence: impl Into<String>, command: Option<String>) -> Self {
+        Self {
+            step: sentence.into(),
+            command,
+            risk: Risk::None,
+            hosts: Vec::new(),
+            is_setup: false,
+            is_warning: false,
+            is_backup: false,
+        }
+    }
 }
 
 /// A conclusion about the cluster. It always has evidence.

@@ -39,8 +39,8 @@ pub use id::{id, meaning};
 pub use outcome::{Gap, Outcome};
 pub use ranking::{Kinship, Measure, Ranked, measure, rank};
 pub use report::{
-    Bucket, Coverage, Diagnosis, Event, Ground, InputFacts, Measurement, MemberRow, Quantile,
-    Remark, RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
+    Bucket, Coverage, Diagnosis, Event, Ground, HeadlineKind, InputFacts, Measurement, MemberRow,
+    Quantile, Remark, RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
 pub use scale::{Confidence, Impact, Risk, Severity, State, Status, Weight};
 pub use tree::{Branch, tree};

@@ -141,6 +141,9 @@ pub struct Verdict {
     pub is_calm: bool,
     /// The verdict in one sentence.
     pub headline: String,
+    /// The subject of the headline.
+    #[serde(skip)]
+    pub headline_kind: HeadlineKind,
     /// The codes of the findings that support the verdict.
     pub because: Vec<Code>,
     /// The value by which to compare the members: `wal_fsync`, `backend_commit`, `db` or `index`.
@@ -161,6 +164,27 @@ pub struct Verdict {
     /// If no cause is named, the alarming lines that the verdict does not rest on.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,
+}
+
+/// The subject of a verdict's headline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum HeadlineKind {
+    /// The state of the cluster, or what is missing to tell it.
+    Cluster,
+    /// The input was read, and has no evidence of etcd.
+    NoEvidence,
+    /// Nothing of the input could be read.
+    NotRead,
+    /// The part of the input that could be read has no evidence of etcd.
+    PartlyRead,
+}
+
+impl HeadlineKind {
+    /// Whether the headline says that the input could not be read, in whole or in part.
+    pub fn is_about_unread_input(self) -> bool {
+        matches!(self, Self::NotRead | Self::PartlyRead)
+    }
 }
 
 /// Alarming lines that were left out or judged harmless.

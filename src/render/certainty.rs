@@ -3,7 +3,7 @@
 
 use super::{answer::Answer, instant::in_sentence, names::lookup_text};
 use crate::{
-    diagnosis::{Confidence, Evidence, Status, Unreadable},
+    diagnosis::{Confidence, Evidence, HeadlineKind, Status, Unreadable},
     words::{Values, fill},
 };
 
@@ -27,7 +27,7 @@ impl Answer<'_> {
         };
         let why = match (verdict.primary, first) {
             // Without any sign of etcd there is no cluster whose health could be in doubt.
-            (None, _) if verdict.headline == self.language.nothing => return None,
+            (None, _) if verdict.headline_kind == HeadlineKind::NoEvidence => return None,
             (None, _) if self.is_about_unread_input() => {
                 let (row, colon) = (self.refused_input()?, self.language.marks.colon);
                 return Some(format!("{}{colon}{}", row.path.escaped(), row.why));
@@ -43,8 +43,7 @@ impl Answer<'_> {
     }
 
     pub(super) fn is_about_unread_input(&self) -> bool {
-        let headline = self.diagnosis.verdict.headline.as_str();
-        [self.language.not_read, self.language.partly_read].contains(&headline)
+        self.diagnosis.verdict.headline_kind.is_about_unread_input()
     }
 
     /// Returns the file whose reason follows a headline about unread input. Files that were read in

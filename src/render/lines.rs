@@ -1,20 +1,16 @@
 //! Builds the short evidence lines of a report: member, message and location.
 
+mod summary;
+
 use unicode_width::UnicodeWidthStr;
 
+use self::summary::{measured, summary};
 use super::{
-    answer::Answer,
-    figures, fsync,
-    gist::gist,
-    instant::{in_sentence, span},
-    names::lookup_text,
-    place::place,
-    series::{Series, as_sample},
-    units::{bucket, bytes, grouped, seconds},
-    window, wrap,
+    answer::Answer, fsync, gist::gist, instant::in_sentence, place::place, series::as_sample,
+    units::grouped, wrap,
 };
 use crate::{
-    diagnosis::{Diagnosis, Evidence, Finding, Ground, Measurement, Quantile, State, Weight},
+    diagnosis::{Diagnosis, Evidence, Finding, Ground, State, Weight},
     text::{Untrusted, escape},
     words::{TextWords, Values, fill},
 };
@@ -25,9 +21,8 @@ pub(super) const MAX_EVIDENCE_LINES: usize = 5;
 /// The number of a cause's lines that precede those of known clients.
 const LINES_BEFORE_CLIENTS: usize = 2;
 
-/// Maximum number of hosts listed by name, and the maximum width of that list.
-const MAX_HOSTS: usize = 3;
-const MAX_HOSTS_COLUMNS: usize = 21;
+/// Maximum number of hosts listed by name.
+pub(super) const MAX_HOSTS: usize = 3;
 
 /// Maximum width of a member's name.
 pub(super) const MAX_MEMBER_COLUMNS: usize = 20;
@@ -285,17 +280,7 @@ pub(super) fn line(
     let measured = measured(diagnosis, finding, shown);
     let member = shown.member.as_ref().or(measured.and_then(|m| m.member.as_ref()));
     let excerpt = escape(&as_sample(shown.quote.excerpt().raw())).to_string();
-    let summary = measured.map(|measured| {
-        describe_earlier_sample(finding, shown, measured, words)
-            .unwrap_or_else(|| describe_measurement(measured, words))
-    });
-    let summary = summary
-        .or_else(|| describe_round_trip(diagnosis, words, shown))
-        .or_else(|| figures::describe(shown, words))
-        .or_else(|| size(words, &excerpt))
-        .or_else(|| describe_range(words, shown))
-        .or_else(|| describe_empty_alarm_list(words, shown))
-        .or_else(|| describe_missing_process(words, &excerpt));
+    let summary = summary(diagnosis, words, finding, shown, &excerpt);
     let mut text = summary.clone().unwrap_or_else(|| gist(&excerpt));
     let note = shown.note.as_ref().map(|note| escape(note).to_string());
     // Reduce a member's full command line to the relevant flag.
@@ -350,131 +335,6 @@ fn key(member: &Untrusted) -> String {
     wrap::cut(&member.escaped().to_string(), MAX_MEMBER_COLUMNS)
 }
 
-/// Finds the histogram that a quoted bucket belongs to, since one bucket alone means nothing to a
-/// reader. A pasted histogram is attributed to the finding's member.
-fn measured<'a>(
-    diagnosis: &'a Diagnosis,
-    finding: Option<&Finding>,
-    shown: &Evidence,
-) -> Option<&'a Measurement> {
-    let metric = match as_sample(shown.quote.excerpt().raw()).split_once("_bucket{")?.0 {
-        name if name.contains("fsync") => "wal_fsync",
-        name if name.contains("backend_commit") => "backend_commit",
-        _ => return None,
-    };
-    let of_finding = || finding.and_then(|f| f.members.first());
-    let member = shown.member.as_ref().or_else(of_finding);
-    let is_match = |m: &&Measurement| m.name == metric && m.member.as_ref() == member;
-    // For a recovered fault, prefer the window since start: the recent one does not show it.
-    let is_past =
-        finding.is_some_and(|f| f.state == State::Recovered && f.evidence.contains(shown));
-    let wanted =
-        if is_past { "since start" } else { window::of_finding(diagnosis, finding, metric) };
-    diagnosis.measurements.iter().filter(is_match).min_by_key(|m| m.window != wanted)
-}
-
-/// Describes the histogram of a fault that was over at the first sample. The later operations in
-/// the diagnosis' own histogram would hide it.
-fn describe_earlier_sample(
-    finding: Option<&Finding>,
-    shown: &Evidence,
-    measured: &Measurement,
-    words: &TextWords,
-) -> Option<String> {
-    let finding = finding.filter(|f| f.state == State::Recovered && f.evidence.contains(shown))?;
-    let p99 = seconds(window::exceeded_p99(finding)?);
-    let values = [("name", lookup_text(words.metrics, measured.name).to_owned()), ("p99", p99)];
-    window::is_of_earlier_sample(shown, measured)
-        .then(|| fill(words.measured_earlier, &Values::from(values)))
-}
-
-fn describe_measurement(measured: &Measurement, words: &TextWords) -> String {
-    // The window between two samples describes the current state.
-    if let Some(p99) = measured.p99.filter(|_| measured.window == "between samples") {
-        let values =
-            [("name", lookup_text(words.metrics, measured.name).to_owned()), ("p99", bucket(p99))];
-        return fill(words.measured_now, &Values::from(values));
-    }
-    figures(
-        words,
-        lookup_text(words.metrics, measured.name),
-        measured.window,
-        measured.count,
-        measured.p99,
-    )
-}
-
-fn figures(
-    words: &TextWords,
-    name: &str,
-    window: &'static str,
-    count: u64,
-    p99: Option<Quantile>,
-) -> String {
-    let mut values = Values::from([
-        ("name", name.to_owned()),
-        ("window", lookup_text(words.windows, window).to_owned()),
-        ("count", grouped(count)),
-    ]);
-    values.extend(p99.map(|p99| ("p99", bucket(p99))));
-    fill(if p99.is_some() { words.measured } else { words.measured_few }, &values)
-}
-
-/// Describes the round-trip histogram that a quoted bucket belongs to.
-fn describe_round_trip(
-    diagnosis: &Diagnosis,
-    words: &TextWords,
-    shown: &Evidence,
-) -> Option<String> {
-    let sample = as_sample(shown.quote.excerpt().raw());
-    let (_, labels) = sample.split_once("peer_round_trip_time_seconds_bucket{")?;
-    let id = labels.split_once("To=\"")?.1.split('"').next()?;
-    let is_to = |to: &Untrusted| {
-        to.raw() == id
-            || diagnosis
-                .members
-                .iter()
-                .any(|row| row.key == *to && row.id.as_deref() == Some(id.trim_start_matches('0')))
-    };
-    let trip =
-        diagnosis.round_trips.iter().find(|trip| trip.from == shown.member && is_to(&trip.to))?;
-    let name = fill(words.trip, &Values::from([("to", key(&trip.to))]));
-    Some(figures(words, &name, trip.window, trip.count, trip.p99))
-}
-
-/// Formats a size metric in a readable unit.
-fn size(words: &TextWords, excerpt: &str) -> Option<String> {
-    let (name, value) = excerpt.split_once(' ')?;
-    let (_, shown) =
-        words.metrics.iter().find(|(known, _)| *known == name && name.ends_with("_bytes"))?;
-    let size = value.trim().parse::<f64>().ok().filter(|size| *size >= 0.0)?;
-    Some(format!("{shown} {}", bytes(size as u64)))
-}
-
-/// Names the metric of a range query. Its quote ends before the values that matter.
-fn describe_range(words: &TextWords, shown: &Evidence) -> Option<String> {
-    let series = Series::of(shown.quote.excerpt().raw()).filter(|it| it.value.is_none())?;
-    let name = escape(lookup_text(words.metrics, &series.name)).to_string();
-    Some(fill(words.series, &Values::from([("name", name)])))
-}
-
-/// Describes the header of a process list, which is quoted when etcd is missing from the list.
-fn describe_missing_process(words: &TextWords, excerpt: &str) -> Option<String> {
-    let columns: Vec<&str> = excerpt.split_whitespace().collect();
-    let is_head = columns.contains(&"PID")
-        && columns.iter().any(|column| ["COMMAND", "CMD"].contains(column));
-    is_head.then(|| words.no_process.to_owned())
-}
-
-/// Describes the JSON of `alarm list` without alarms, which is empty or only a header.
-fn describe_empty_alarm_list(words: &TextWords, shown: &Evidence) -> Option<String> {
-    let line = shown.quote.excerpt().raw().trim();
-    let is_header =
-        line.starts_with("{\"header\":{") && line.ends_with("}}") && !line.contains("alarm");
-    let (_, file) = shown.quote.citation().path().rsplit_once('/')?;
-    (file.starts_with("alarm") && (line == "{}" || is_header)).then(|| words.no_alarm.to_owned())
-}
-
 /// Prefixes a message with its time of day, unless it already contains it.
 fn with_clock(shown: &Evidence, words: &str) -> String {
     let time = shown.when.as_ref().map(|when| {
@@ -488,45 +348,6 @@ fn with_clock(shown: &Evidence, words: &str) -> String {
 fn clock_of(time: &str) -> Option<&str> {
     let at = time.find(':')?.checked_sub(2)?;
     time.get(at..at + 8).filter(|clock| clock.bytes().all(|b| b.is_ascii_digit() || b == b':'))
-}
-
-/// Returns the title of the evidence section, with its hosts and time range.
-pub(super) fn evidence_title(diagnosis: &Diagnosis, words: &TextWords) -> String {
-    let (input, coverage) = (&diagnosis.input, &diagnosis.coverage);
-    let hosts: Vec<String> = input
-        .hosts
-        .iter()
-        .take(MAX_HOSTS)
-        .map(|host| wrap::cut(&host.escaped().to_string(), MAX_MEMBER_COLUMNS))
-        .collect();
-    let names = hosts.join(words.marks.item);
-    let hosts = match input.hosts.len() {
-        0 => None,
-        1 => Some(names),
-        2..=MAX_HOSTS if names.width() <= MAX_HOSTS_COLUMNS => Some(names),
-        n => Some(fill(words.hosts, &Values::from([("n", n.to_string())]))),
-    };
-    let window = coverage.from.as_ref().zip(coverage.to.as_ref()).map(|(from, to)| {
-        let (from, to) = (from.escaped().to_string(), to.escaped().to_string());
-        let [from, to] = span(&from, later(&to, input.collected_at.as_deref()));
-        let sentence = if from == to { words.moment } else { words.window };
-        fill(sentence, &Values::from([("from", from), ("to", to)]))
-    });
-    let parts: Vec<String> = hosts.into_iter().chain(window).collect();
-    if parts.is_empty() {
-        words.evidence.to_owned()
-    } else {
-        [words.evidence, &parts.join(" · ")].join(words.marks.colon)
-    }
-}
-
-/// Returns the end of the evidence: the collection time if it is later than the last log line.
-fn later<'t>(logged: &'t str, collected: Option<&'t str>) -> &'t str {
-    let at = |time: &str| time.parse::<jiff::Timestamp>().ok();
-    let is_later = |collected: &&str| {
-        at(collected).zip(at(logged)).is_some_and(|(collected, logged)| collected > logged)
-    };
-    collected.filter(is_later).unwrap_or(logged)
 }
 
 #[cfg(test)]
@@ -565,16 +386,6 @@ mod tests {
         shown.join(failure("db-2", "10.0.0.3"));
         shown.join(failure("db-3", "10.0.0.1"));
         assert_eq!(shown.others, ["db-2"]);
-    }
-
-    #[test]
-    fn the_evidence_ends_when_the_hosts_were_read() {
-        let logged = "2026-12-21T02:46:57Z";
-        assert_eq!(later(logged, Some("2026-12-21T02:47:52.1Z")), "2026-12-21T02:47:52.1Z");
-        assert_eq!(
-            [later(logged, Some("2026-12-21T02:40:00Z")), later("Aug 28 09:36:01", Some(logged))],
-            [logged, "Aug 28 09:36:01"]
-        );
     }
 
     #[test]

@@ -11,6 +11,7 @@ mod coming_up;
 mod commands;
 mod contents;
 mod data_dirs;
+mod evidence_title;
 mod figures;
 mod fsync;
 mod gist;

@@ -15,7 +15,6 @@ mod shell;
 mod steps;
 
 pub use place::hosts_of;
-pub(super) use place::with_places;
 
 use super::{
     finding_builder::{list, moment},
@@ -56,6 +55,8 @@ pub(super) struct StepContext<'f> {
     pub(super) is_stopped: bool,
     /// Whether an earlier step has started etcd, and no check has waited for it since.
     pub(super) is_starting: bool,
+    /// Whether a command is for a healthy member, and not for those to act on.
+    pub(super) is_at_healthy: bool,
 }
 
 impl<'f> StepContext<'f> {
@@ -78,6 +79,7 @@ impl<'f> StepContext<'f> {
             cluster: &[],
             is_stopped: false,
             is_starting: false,
+            is_at_healthy: false,
         }
     }
 }
@@ -85,7 +87,9 @@ impl<'f> StepContext<'f> {
 impl StepContext<'_> {
     /// One of the page's sentences with its values.
     pub(super) fn page_sentence(&self, page: &Page, variant: &str) -> String {
-        self.sentence(page.says.get(variant).map_or("", String::as_str))
+        let sentence = page.says.get(variant);
+        debug_assert!(sentence.is_some(), "the page {} has no sentence {variant}", page.title);
+        self.sentence(sentence.map_or("", String::as_str))
     }
 
     /// A sentence with its values.
@@ -130,10 +134,6 @@ impl StepContext<'_> {
             "older-version" => self.older_version(),
             "enabled" => {
                 let (_, enabled) = self.facts.sightings(msg::AUTH_ENABLED).last()?;
-                let mut disabled = self.facts.sightings(msg::AUTH_DISABLED);
-                if disabled.any(|(_, disabled)| enabled.last.is_before(&disabled.last)) {
-                    return None;
-                }
                 let mut disabled = self.facts.sightings(msg::AUTH_DISABLED);
                 if disabled.any(|(_, disabled)| enabled.last.is_before(&disabled.last)) {
                     return None;

@@ -7,7 +7,7 @@
 use super::{
     Rule,
     fill::{StepContext, placeholder},
-    page::{Planned, Values, items, paragraph, planned, sections},
+    page::{Planned, Values, items, paragraph, planned, prefixes, sections},
 };
 use crate::{
     diagnosis::{Confidence, Finding, Risk, State, Step},
@@ -257,11 +257,13 @@ impl Manual<'_> {
         }
         let list: Vec<String> =
             items(block).iter().filter_map(|item| self.list_item(item, is_set_up)).collect();
-        list.join(if block.starts_with("- `") { "\n\n" } else { "\n" })
+        let is_of_commands = items(block).first().is_some_and(|it| prefixes(it).1.starts_with('`'));
+        list.join(if is_of_commands { "\n\n" } else { "\n" })
     }
 
     /// Renders a list item. Returns `None` if it is about a command that the platform lacks.
     fn list_item(&self, item: &str, is_set_up: bool) -> Option<String> {
+        let (_, item) = prefixes(item);
         let parts = item.strip_prefix('`').and_then(|rest| rest.split_once("`: "));
         Some(match parts.filter(|(command, _)| !command.contains('`')) {
             Some((command, shows)) => {

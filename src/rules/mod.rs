@@ -85,14 +85,8 @@ pub fn from_earlier_collection(mut finding: Finding, at: Timestamp, words: &Word
         .into_iter()
         .flat_map(|page| &page.steps_afterwards)
         .filter(|planned| planned.conditions.is_empty());
-    let step = |step: &Step| Step {
-        step: fill(&step.step, &Values::new()),
-        command: None,
-        risk: step.risk,
-        hosts: Vec::new(),
-        is_setup: false,
-        is_warning: false,
-    };
+    let step =
+        |step: &Step| Step { risk: step.risk, ..Step::new(fill(&step.step, &Values::new()), None) };
     finding.steps = steps.map(|planned| step(&planned.step)).collect();
     finding
 }

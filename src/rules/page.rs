@@ -27,7 +27,7 @@ pub struct Page {
     /// The explanation of the diagnosis.
     pub means: String,
     /// Commands that confirm the diagnosis, each with the expected output.
-    pub confirm: Vec<String>,
+    pub confirm: Vec<Confirmation>,
     /// The steps while the fault is active, in order.
     pub steps: Vec<Planned>,
     /// The steps after the fault is over, in order.
@@ -45,11 +45,24 @@ pub struct Planned {
     pub conditions: Vec<(bool, String)>,
     /// Marks that say how the step is used: `[check]`, `[each member]`.
     pub marks: Vec<Mark>,
+    /// The hosts on which its command runs: `[at members]`.
+    pub place: Option<Place>,
     /// The step.
     pub step: Step,
 }
 
-/// A mark in front of a step, beside its conditions and its risk.
+/// A command that confirms a diagnosis.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Confirmation {
+    /// The hosts on which the command runs.
+    pub place: Option<Place>,
+    /// The command.
+    pub command: String,
+    /// The output to expect.
+    pub shows: String,
+}
+
+/// A mark in front of a step, beside its conditions, its place and its risk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mark {
     /// `[check]`: the step checks a precondition or the result of a procedure.
@@ -76,22 +89,34 @@ pub enum Mark {
     NoMember,
     /// `[on NAME]`: the step is for the members that this value lists, not for the finding's.
     On(String),
-    /// The place that the step's English sentence names, if any. A finding sets it; it is not
-    /// written on a page.
-    Place(Option<Place>),
 }
 
 /// The hosts on which a step's command runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
-    /// Those of all members of the finding.
+    /// `[at members]`: those of all members of the finding.
     Members,
-    /// That of its first member.
+    /// `[at first]`: that of its first member.
     First,
-    /// Those of its other members.
+    /// `[at others]`: those of its other members.
     Others,
-    /// Other hosts, which the sentence describes.
+    /// `[at healthy]`: that of a healthy member outside the finding.
+    Healthy,
+    /// `[at elsewhere]`: other hosts, which the sentence describes.
     Elsewhere,
+}
+
+impl Place {
+    fn named(name: &str) -> Option<Self> {
+        Some(match name {
+            "members" => Self::Members,
+            "first" => Self::First,
+            "others" => Self::Others,
+            "healthy" => Self::Healthy,
+            "elsewhere" => Self::Elsewhere,
+            _ => return None,
+        })
+    }
 }
 
 /// A case of a page.
@@ -116,10 +141,7 @@ impl Page {
                 "" => page.head(body),
                 "Says" => page.says = body.lines().filter_map(variant).collect(),
                 "Means" => page.means = paragraph(body),
-                "Confirm" => {
-                    page.confirm =
-                        items(body).into_iter().map(|item| item.replace('`', "")).collect()
-                }
+                "Confirm" => page.confirm = items(body).iter().map(|it| confirmation(it)).collect(),
                 "Do" => page.steps = items(body).iter().map(|item| planned(item)).collect(),
                 "Do afterwards" => {
                     page.steps_afterwards = items(body).iter().map(|item| planned(item)).collect()
@@ -130,6 +152,19 @@ impl Page {
             }
         }
         page
+    }
+
+    /// Takes the places from the English page, which is the only one that states them.
+    #[must_use]
+    pub(super) fn with_places_of(mut self, english: &Self) -> Self {
+        let own = self.steps.iter_mut().chain(&mut self.steps_afterwards);
+        for (own, english) in own.zip(english.steps.iter().chain(&english.steps_afterwards)) {
+            own.place = english.place;
+        }
+        for (own, english) in self.confirm.iter_mut().zip(&english.confirm) {
+            own.place = english.place;
+        }
+        self
     }
 
     fn head(&mut self, body: &str) {
@@ -193,17 +228,26 @@ pub(super) fn items(body: &str) -> Vec<String> {
     out
 }
 
-/// Reads `[if name] [if no name] [check] [careful] Words. `command``.
-pub(super) fn planned(item: &str) -> Planned {
-    let (conditions, marks, item) = prefixes(item);
-    let is_warning = marks.contains(&Mark::Warning);
-    let is_setup = marks.contains(&Mark::Setup);
-    Planned { conditions, marks, step: Step { is_warning, is_setup, ..step(item) } }
+/// Reads `[at members] `command`: what to see`.
+fn confirmation(item: &str) -> Confirmation {
+    let (Planned { place, .. }, rest) = prefixes(item);
+    let rest = rest.replace('`', "");
+    let (command, shows) = rest.split_once(": ").unwrap_or((&rest, ""));
+    Confirmation { place, command: command.to_owned(), shows: shows.to_owned() }
 }
 
-/// Splits a step into its conditions, its marks, and the rest, which begins with its risk.
-pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
-    let (mut conditions, mut marks, mut rest) = (Vec::new(), Vec::new(), item);
+/// Reads `[if name] [if no name] [check] [at members] [careful] Words. `command``.
+pub(super) fn planned(item: &str) -> Planned {
+    let (planned, rest) = prefixes(item);
+    let is_warning = planned.marks.contains(&Mark::Warning);
+    let is_setup = planned.marks.contains(&Mark::Setup);
+    Planned { step: Step { is_warning, is_setup, ..step(rest) }, ..planned }
+}
+
+/// Splits a list item into an empty step with the item's conditions, marks and place, and the rest,
+/// which begins with its risk.
+pub(super) fn prefixes(item: &str) -> (Planned, &str) {
+    let (mut conditions, mut marks, mut place, mut rest) = (Vec::new(), Vec::new(), None, item);
     while let Some((inside, behind)) = rest.strip_prefix('[').and_then(|rest| rest.split_once(']'))
     {
         match inside.split_once(' ').unwrap_or((inside, "")) {
@@ -211,6 +255,7 @@ pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
                 let unwanted = condition.strip_prefix("no ");
                 conditions.push((unwanted.is_none(), unwanted.unwrap_or(condition).to_owned()));
             }
+            ("at", name) if Place::named(name).is_some() => place = Place::named(name),
             ("check", "") => marks.push(Mark::Check),
             ("change", "") => marks.push(Mark::Change),
             ("warning", "") => marks.push(Mark::Warning),
@@ -226,7 +271,7 @@ pub(super) fn prefixes(item: &str) -> (Vec<(bool, String)>, Vec<Mark>, &str) {
         }
         rest = behind.trim_start();
     }
-    (conditions, marks, rest)
+    (Planned { conditions, marks, place, step: Step::new("", None) }, rest)
 }
 
 /// `[careful] Words. `command``: risk and command are optional.
@@ -236,24 +281,11 @@ fn step(item: &str) -> Step {
         .find_map(|(mark, risk)| item.strip_prefix(mark).map(|item| (risk, item)))
         .unwrap_or((Risk::None, item));
     let split = item.strip_suffix('`').and_then(|item| item.rsplit_once('`'));
-    match split {
-        Some((words, command)) => Step {
-            step: words.trim().replace('`', ""),
-            command: Some(command.to_owned()),
-            risk,
-            hosts: Vec::new(),
-            is_setup: false,
-            is_warning: false,
-        },
-        None => Step {
-            step: item.replace('`', ""),
-            command: None,
-            risk,
-            hosts: Vec::new(),
-            is_setup: false,
-            is_warning: false,
-        },
-    }
+    let (words, command) = match split {
+        Some((words, command)) => (words.trim(), Some(command.to_owned())),
+        None => (item, None),
+    };
+    Step { risk, ..Step::new(words.replace('`', ""), command) }
 }
 
 /// The beginning of the part that holds the cases, which is the last one.
@@ -304,7 +336,7 @@ mod tests {
     use crate::words::fill;
 
     const PAGE: &str = "# a.b\n\nAlerts: etcdOne, etcdTwo\n\n## Says\n\n- active: {who|a member} is down.\n\n## Means\n\nOne\ntwo.\n\n\
-        ## Confirm\n\n- `df -h`: full.\n\n## Do\n\n1. Look at the\n   unit. `systemctl status etcd`\n2. [if data] [if no quorum] [dangerous] Wipe it.\n\n\
+        ## Confirm\n\n- [at healthy] `df -h`: full.\n\n## Do\n\n1. [at first] Look at the\n   unit. `systemctl status etcd`\n2. [if data] [if no quorum] [dangerous] Wipe it.\n\n\
         ## Ask\n\n`df -h`\n\n## Misleads when\n\nNever.\n\n## Cases\n\n### fires: it is down\n\n`nodes/a/etcd.log`\n```text\nline\n```\n\n- state: active\n";
 
     #[test]
@@ -322,7 +354,10 @@ mod tests {
             page.steps[1].conditions,
             [(true, "data".to_owned()), (false, "quorum".to_owned())]
         );
-        assert_eq!((page.ask.as_str(), page.confirm[0].as_str()), ("df -h", "df -h: full."));
+        assert_eq!([page.steps[0].place, page.steps[1].place], [Some(Place::First), None]);
+        let Confirmation { place, command, shows } = &page.confirm[0];
+        assert_eq!((*place, &**command, &**shows), (Some(Place::Healthy), "df -h", "full."));
+        assert_eq!(page.ask, "df -h");
         let case = &cases(PAGE)[0];
         assert_eq!(case.files, [("nodes/a/etcd.log".to_owned(), "line\n".to_owned())]);
         assert_eq!(case.expect["state"], "active");

@@ -232,9 +232,11 @@ impl Rule {
     /// Returns the parsed page in a language.
     pub fn page_in(&self, words: &Words) -> &'static Page {
         static EMPTY: LazyLock<Page> = LazyLock::new(Page::default);
-        PAGES
-            .get(&(words.name, self.code))
-            .map_or(&EMPTY, |page| page.get_or_init(|| Page::read(self.words_in(words))))
+        let read = || {
+            let page = Page::read(self.words_in(words));
+            if words.name == EN.name { page } else { page.with_places_of(self.page()) }
+        };
+        PAGES.get(&(words.name, self.code)).map_or(&EMPTY, |page| page.get_or_init(read))
     }
 
     /// Applies the rule to the facts, and words the outcome with its page.

@@ -89,10 +89,10 @@ impl<'e> Case<'e> {
 }
 
 impl<'e> VerdictBuilder<'e> {
-    /// Names the most likely cause or leaves it open, and returns the leads, most likely first.
-    pub(super) fn by_classifier(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
-        let Some(similar) = self.applicable_features(&leads) else { return leads };
-        let Some(chances) = self.probabilities(&similar) else { return leads };
+    /// Names the most likely cause or leaves it open, and replaces the leads.
+    pub(super) fn by_classifier(&mut self) {
+        let Some(similar) = self.applicable_features() else { return };
+        let Some(chances) = self.probabilities(&similar) else { return };
         let doubted = match self.opinion(&similar, &chances) {
             Opinion::Agrees => None,
             Opinion::Cause(code) if self.is_primary(code) => None,
@@ -107,19 +107,19 @@ impl<'e> VerdictBuilder<'e> {
                 let doubted = self.withdraw();
                 if self.ranked.primary.is_none() {
                     self.declare_healthy(Code::HEALTHY, Vec::new());
-                    return Vec::new();
+                    return self.leads.clear();
                 }
                 doubted
             }
             Opinion::Open => self.withdraw(),
         };
-        self.leads(&similar, &chances, &leads, doubted)
+        self.leads = self.likely_causes(&similar, &chances, doubted);
     }
 
     /// Withdraws a weak healthy verdict if complaints like the user's were rarely harmless, and
-    /// returns their causes as leads. A harmless line or a clean table does not explain the
+    /// makes their causes the leads. A harmless line or a clean table does not explain the
     /// complaint next to it.
-    pub(super) fn by_complaint(&mut self, leads: Vec<Gap>) -> Vec<Gap> {
+    pub(super) fn by_complaint(&mut self) {
         let is_thin = self.is_healthy()
             && self.ranked.confidence == Confidence::Low
             && self.case.observed.has_prose
@@ -129,7 +129,7 @@ impl<'e> VerdictBuilder<'e> {
             .then(|| self.case.report_features())
             .flatten()
             .filter(|similar| !similar.is_answered && !similar.is_curious);
-        let Some(similar) = similar.filter(ReportFeatures::has_complaint) else { return leads };
+        let Some(similar) = similar.filter(ReportFeatures::has_complaint) else { return };
         let chances = similar.complaint_probabilities();
         // Causes that the evidence rules out count toward health.
         let has_leader =
@@ -146,7 +146,7 @@ impl<'e> VerdictBuilder<'e> {
         if chances.is_empty()
             || health_probability(&chances) + ruled_out >= MIN_PLAUSIBLE_HEALTH_PROBABILITY * others
         {
-            return leads;
+            return;
         }
         self.wellbeing.all_known = false;
         // Reopen the causes that rules ruled out on equally weak evidence.
@@ -154,16 +154,15 @@ impl<'e> VerdictBuilder<'e> {
             self.denied.clear();
         }
         self.withdraw();
-        self.leads(&similar, &chances, &leads, None)
+        self.leads = self.likely_causes(&similar, &chances, None);
     }
 
-    /// Returns the most likely causes as questions, reusing the wording in `known`. `doubted` is
-    /// the withdrawn cause.
-    fn leads(
+    /// Returns the most likely causes as questions, reusing the wording of the present leads.
+    /// `doubted` is the withdrawn cause.
+    fn likely_causes(
         &self,
         similar: &ReportFeatures<'_>,
         chances: &[(Code, f64)],
-        known: &[Gap],
         doubted: Option<Code>,
     ) -> Vec<Gap> {
         let likely = chances
@@ -173,7 +172,7 @@ impl<'e> VerdictBuilder<'e> {
         let lead = |code: Code| {
             let rule = Rule::of(code)
                 .filter(|_| !(similar.is_running && rules::has_trait(code, Trait::OfTheStart)));
-            known
+            self.leads
                 .iter()
                 .find(|lead| lead.code == code)
                 .cloned()
@@ -187,7 +186,7 @@ impl<'e> VerdictBuilder<'e> {
     }
 
     /// Returns the report's features if the classifier may change the verdict.
-    fn applicable_features(&self, leads: &[Gap]) -> Option<ReportFeatures<'e>> {
+    fn applicable_features(&self) -> Option<ReportFeatures<'e>> {
         let (current, has_speech) = (self.ranked.primary, self.case.observed.has_prose);
         // On other releases the same words had other causes, so the classifier cannot judge a known
         // bug.
@@ -212,7 +211,7 @@ impl<'e> VerdictBuilder<'e> {
         let is_quiet = !has_speech
             && !self.wellbeing.is_troubled
             && current.is_none()
-            && leads.is_empty()
+            && self.leads.is_empty()
             && !similar.complains();
         (!is_sound && !is_quiet).then_some(similar)
     }

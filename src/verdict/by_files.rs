@@ -1,8 +1,8 @@
 //! Lets a finding about etcd's own files be the verdict when nothing else is wrong or known.
 
-use super::VerdictBuilder;
+use super::{Change, VerdictBuilder};
 use crate::{
-    diagnosis::{Code, Confidence, Finding, Impact},
+    diagnosis::{Code, Confidence, Impact},
     rules::{Trait, can_wait, has_trait},
 };
 
@@ -13,7 +13,8 @@ pub(crate) fn is_backup_fault(code: Code) -> bool {
 
 impl VerdictBuilder<'_> {
     /// Adds the faults of backups once the cluster is judged, so that they hide no urgent cause.
-    pub(super) fn add_backup_faults(&mut self, faults: Vec<Finding>) {
+    pub(super) fn add_backup_faults(&mut self) {
+        let faults = std::mem::take(&mut self.backup_faults);
         if faults.is_empty() {
             return;
         }
@@ -21,29 +22,22 @@ impl VerdictBuilder<'_> {
         if self.ranked.primary.is_none_or(|code| code.is_healthy() || can_wait(code, facts)) {
             return self.revise(|findings| findings.extend(faults));
         }
-        let ranked = &mut self.ranked;
-        for fault in faults.iter().filter(|fault| fault.is_cause()) {
-            let is_new = !ranked.also.contains(&fault.code);
-            ranked.also.extend(is_new.then_some(fault.code));
-        }
-        let causes = ranked.findings.iter().take_while(|finding| finding.is_cause()).count();
-        ranked.findings.splice(causes..causes, faults);
+        self.conclude(Change::PutBack { findings: faults, notes: Vec::new() });
     }
 
-    /// Makes the first answer about the files the verdict, and returns whether there is one. A
-    /// cause, unexplained trouble and a cluster that is seen to be healthy all come first. So does
-    /// anything that was not read, since exit code 0 tells a backup job that all is well.
-    pub(super) fn answer_by_files(&mut self, is_troubled: bool) -> bool {
+    /// Makes the first answer about the files the verdict. A cause, unexplained trouble and a
+    /// cluster that is seen to be healthy all come first. So does anything that was not read, since
+    /// exit code 0 tells a backup job that all is well.
+    pub(super) fn answer_by_files(&mut self) {
         let (case, ranked) = (self.case, &self.ranked);
         let is_unproved_health = self.is_healthy() && ranked.confidence == Confidence::Low;
-        let is_open = (ranked.primary.is_none() || is_unproved_health) && !is_troubled;
+        let is_open = (ranked.primary.is_none() || is_unproved_health) && !self.is_troubled;
         let is_all_read = !case.is_truncated && case.facts.files.iter().all(|file| file.is_read());
         let answer =
             ranked.findings.iter().find(|finding| has_trait(finding.code, Trait::AnAnswer));
-        let Some(answer) = answer.filter(|_| is_open && is_all_read) else { return false };
-        let (code, confidence) = (answer.code, answer.confidence);
-        (self.ranked.primary, self.ranked.confidence) = (Some(code), confidence);
-        (self.ranked.because, self.ranked.impact) = (vec![code], Impact::Unknown);
-        true
+        let Some(answer) = answer.filter(|_| is_open && is_all_read) else { return };
+        self.conclude(Change::Named(answer.code, answer.confidence));
+        self.conclude(Change::Impact(Impact::Unknown));
+        self.undecided.retain(|gap| !gap.code.is_healthy());
     }
 }

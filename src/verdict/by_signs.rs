@@ -3,7 +3,7 @@
 
 use jiff::SignedDuration;
 
-use super::{VerdictBuilder, by_classifier::MAX_REPORT_TEXTS};
+use super::{Change, VerdictBuilder, by_classifier::MAX_REPORT_TEXTS};
 use crate::{
     catalog::msg,
     diagnosis::{Code, Confidence, Finding, Gap, Impact, Kinship, Severity},
@@ -192,8 +192,9 @@ impl VerdictBuilder<'_> {
         if self.is_primary(Code::HEALTHY)
             && (is_late || leads.iter().any(|lead| !is_slowness(lead.code)))
         {
-            (self.ranked.primary, self.wellbeing.healthy, self.wellbeing.is_troubled) =
-                (None, None, true);
+            self.wellbeing.healthy = None;
+            self.wellbeing.is_troubled = true;
+            self.conclude(Change::Undecided);
             let finding = finding.filter(|f| {
                 self.is_settled(f.code) && self.is_named_by_a_line(f) && self.is_shown(f)
             });

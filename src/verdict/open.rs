@@ -14,9 +14,9 @@ use crate::{
 const MAX_EVIDENCE_LINES: usize = 3;
 
 impl VerdictBuilder<'_> {
-    /// Returns the rules' open questions merged with `leads`, and whether there is any problem at
-    /// all.
-    pub(super) fn undecided(&self, mut leads: Vec<Gap>) -> (Vec<Gap>, bool) {
+    /// Merges the rules' open questions with the leads, and notes whether there is any problem.
+    pub(super) fn order_questions(&mut self) {
+        let mut leads = std::mem::take(&mut self.leads);
         let (facts, primary) = (self.case.facts, self.ranked.primary);
         // A consequence of the named cause is not a separate lead.
         leads.retain(|lead| {
@@ -53,7 +53,8 @@ impl VerdictBuilder<'_> {
             let lead = Rule::of(*code).and_then(|rule| rule.question(&[], facts, self.words));
             open.extend(lead.filter(|lead| open.iter().all(|gap| gap.code != lead.code)));
         }
-        (open, is_troubled)
+        self.undecided = open;
+        self.is_troubled = is_troubled;
     }
 
     /// Returns alternatives to the `asked` questions when logs leave the cause open. A cause is not

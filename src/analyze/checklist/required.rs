@@ -4,6 +4,7 @@ use crate::{
     analyze::Evidence,
     diagnosis::Code,
     facts::Facts,
+    parse::kinds::EntryKind,
     state::witness::{STARTS, Witness},
 };
 
@@ -15,7 +16,7 @@ const KERNEL_LOGS: [&str; 5] = ["kernel.log", "kern.log", "dmesg", "syslog", "me
 pub(super) fn missing(code: Code, evidence: &Evidence) -> Option<&'static str> {
     let facts = &evidence.facts;
     let has_start = || STARTS.iter().any(|id| facts.sightings(*id).next().is_some());
-    let has_kind = |kind: &str| evidence.entries.iter().any(|entry| entry.kinds.contains(&kind));
+    let has_kind = |kind| evidence.entries.iter().any(|entry| entry.contents.contains(&kind));
     let (name, is_present) = match code {
         // A running etcd does not read its WAL and snapshots, and only some pages of its database.
         Code::DB_CORRUPT | Code::WAL_CORRUPT | Code::SNAP_CORRUPT => ("start", has_start()),
@@ -25,7 +26,7 @@ pub(super) fn missing(code: Code, evidence: &Evidence) -> Option<&'static str> {
         // etcd logs only the errors that reach its own files.
         Code::DISK_IO_ERROR => ("kernel-log", has_kernel_log(evidence)),
         Code::NET_PARTITION | Code::NET_CORRUPTION => ("all-logs", has_all_logs(facts)),
-        Code::CLIENT_LOCK_HELD => ("client-log", has_kind("log of a client")),
+        Code::CLIENT_LOCK_HELD => ("client-log", has_kind(EntryKind::ClientLog)),
         _ => return None,
     };
     (!is_present).then_some(name)

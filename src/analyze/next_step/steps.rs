@@ -110,14 +110,7 @@ impl NextSteps<'_> {
         let mut steps = std::mem::take(&mut finding.steps);
         steps.retain(|step| !self.reads_missing_logs(step, finding));
         finding.steps = steps;
-        let step = Step {
-            step: next.sentence,
-            command: Some(next.command),
-            risk: Risk::None,
-            hosts: next.hosts,
-            is_setup: false,
-            is_warning: false,
-        };
+        let step = Step { hosts: next.hosts, ..Step::new(next.sentence, Some(next.command)) };
         finding.steps.insert(at.min(finding.steps.len()), step);
     }
 

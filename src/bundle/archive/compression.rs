@@ -12,6 +12,7 @@ use ruzstd::decoding::{
 };
 
 use super::gzip::Members;
+use crate::bundle::reason::UnreadKind;
 
 /// Maximum memory that an xz stream may request, in KiB: `xz -9` needs 65 MiB to decompress (xz(1),
 /// the table of presets).
@@ -104,7 +105,7 @@ fn over_limit(format: &str, max_bytes: u64) -> io::Error {
     let why = format!(
         "its {format} compression needs more than {max_mib} MiB of memory: unpack it first"
     );
-    io::Error::new(io::ErrorKind::OutOfMemory, why)
+    io::Error::new(io::ErrorKind::OutOfMemory, UnreadKind::NeedsUnpacking.reason(why))
 }
 
 /// Decodes a sequence of zstd frames, ignoring skippable frames.

@@ -8,6 +8,7 @@ use std::{
 
 use tar::{Entry, EntryType};
 
+use crate::bundle::reason::{Reason, UnreadKind};
 use crate::{
     bundle::{entry::Declared, path::display_path, tally::Counted, walk::Walk},
     text::escape,
@@ -95,10 +96,11 @@ fn read_entries<T, R: Read>(
                 return (false, last);
             }
             Err(error) => {
-                let error = escape(&error.to_string()).to_string();
-                walk.damaged(format!(
-                    "the archive is cut off or damaged after {last}, the rest is missing: {error}"
-                ));
+                let text = format!(
+                    "the archive is cut off or damaged after {last}, the rest is missing: {}",
+                    escape(&error.to_string())
+                );
+                walk.damaged(Reason::of_error(&error, UnreadKind::CutOff, text));
                 return (false, last);
             }
         };
@@ -211,18 +213,21 @@ impl PaxRecords {
     }
 }
 
-fn describe_special_entry(kind: EntryType) -> String {
+fn describe_special_entry(kind: EntryType) -> Reason {
     match kind {
-        EntryType::Symlink => "a symbolic link, which is not followed".to_owned(),
-        EntryType::Link => {
-            "a hard link, which is not followed: its target is read under its own name".to_owned()
+        EntryType::Symlink => {
+            UnreadKind::NoEvidence.reason("a symbolic link, which is not followed")
         }
-        EntryType::Char | EntryType::Block => "a device, not a file".to_owned(),
-        EntryType::Fifo => "a named pipe, not a file".to_owned(),
+        EntryType::Link => {
+            "a hard link, which is not followed: its target is read under its own name".into()
+        }
+        EntryType::Char | EntryType::Block => UnreadKind::NoEvidence.reason("a device, not a file"),
+        EntryType::Fifo => UnreadKind::NoEvidence.reason("a named pipe, not a file"),
         other => format!(
             "neither a file nor a folder, but something of type {:?}",
             char::from(other.as_byte())
-        ),
+        )
+        .into(),
     }
 }
 
@@ -230,9 +235,9 @@ fn describe_special_entry(kind: EntryType) -> String {
 /// checksum of a compressed stream.
 fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Walk<'_, T>) {
     if is_ended {
-        return walk.damaged(format!(
+        return walk.damaged(UnreadKind::CutOff.reason(format!(
             "the archive has no end marker after {last}: it may have been cut off there"
-        ));
+        )));
     }
     let mut counted = Counted::new(stream, &walk.tally, walk.limits, false);
     let mut block = [0; 4096];
@@ -251,10 +256,11 @@ fn read_end<T>(stream: &mut dyn Read, is_ended: bool, last: &str, walk: &mut Wal
                 break "other data follows the end of the archive and was not read".to_owned();
             }
             Err(error) => {
-                return walk.damaged(format!(
+                let text = format!(
                     "the archive is damaged after its last entry: {}",
                     escape(&error.to_string())
-                ));
+                );
+                return walk.damaged(Reason::of_error(&error, UnreadKind::Other, text));
             }
         }
     };

@@ -14,6 +14,7 @@ use super::{
     },
     zip_truncated::read_truncated,
 };
+use crate::bundle::reason::{Reason, UnreadKind};
 use crate::{
     bundle::{
         entry::Declared, parallel::Opened, path::display_path, stream::random_access::Bytes,
@@ -30,7 +31,7 @@ const DESCRIPTOR_SIZES: [u64; 5] = [0, 12, 16, 20, 24];
 pub(in crate::bundle) fn read_zip<T>(
     archive: &Bytes,
     walk: &mut Walk<'_, T>,
-) -> Result<(), String> {
+) -> Result<(), Reason> {
     walk.wrapping = Some("zip");
     let mut file = walk.tally.meter_file(walk.limits, archive.reader());
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
@@ -38,7 +39,10 @@ pub(in crate::bundle) fn read_zip<T>(
     let Some(mut directory) = Directory::find(&mut file).map_err(failed)? else {
         return match read_truncated(&mut file, walk).map_err(failed)? {
             true => Ok(()),
-            false => Err("it was cut off before its first entry: send it again".into()),
+            false => {
+                Err(UnreadKind::CutOff
+                    .reason("it was cut off before its first entry: send it again"))
+            }
         };
     };
     if directory.leading_bytes > 0 {
@@ -69,7 +73,7 @@ pub(in crate::bundle) fn read_zip<T>(
                 let rest = format!(
                     "the archive's directory is damaged after entry {number}, the rest is missing"
                 );
-                walk.damaged(format!("{rest}: {}", failed(error)));
+                walk.damaged(format!("{rest}: {}", failed(error)).into());
                 return Ok(());
             }
         }
@@ -114,16 +118,22 @@ fn read_listed<T>(
         Err(error) => return walk.unread(&name, escape(&error.to_string()).to_string()),
     };
     let why = match (local.content_offset.checked_add(listed.packed), listed.kind) {
-        (None, _) => Some("its length is impossible".to_owned()),
-        (Some(to), _) if to > end => Some("it overlaps the archive's directory".to_owned()),
+        (None, _) => Some("its length is impossible".into()),
+        (Some(to), _) if to > end => Some("it overlaps the archive's directory".into()),
         (Some(to), _) if !taken.reserve(listed.at, to) => {
-            Some("it shares its bytes with another entry of the archive".to_owned())
+            Some("it shares its bytes with another entry of the archive".into())
         }
         (_, Some(0o040_000)) => return walk.folder(&path),
         _ if path.ends_with(b"/") => return walk.folder(&path),
-        (_, Some(0o120_000)) => Some("a symbolic link, which is not followed".to_owned()),
-        (_, Some(kind)) if kind != 0o100_000 => Some("a device or a pipe, not a file".to_owned()),
-        _ => header_mismatch(&listed, &local).or_else(|| unreadable(listed.flags, listed.method)),
+        (_, Some(0o120_000)) => {
+            Some(UnreadKind::NoEvidence.reason("a symbolic link, which is not followed"))
+        }
+        (_, Some(kind)) if kind != 0o100_000 => {
+            Some(UnreadKind::NoEvidence.reason("a device or a pipe, not a file"))
+        }
+        _ => header_mismatch(&listed, &local)
+            .map(Reason::from)
+            .or_else(|| unreadable(listed.flags, listed.method)),
     };
     if let Some(why) = why {
         return walk.unread(&name, why);
@@ -196,10 +206,10 @@ fn header_mismatch(listed: &CentralHeader, local: &LocalHeader) -> Option<String
 
 /// Returns the reason why a valid entry cannot be read: encryption or an unsupported compression
 /// method.
-pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<String> {
+pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<Reason> {
     if flags & ENCRYPTED != 0 || method == 99 {
         return Some(
-            "it is encrypted: unpack the archive with its password, and give the folder".to_owned(),
+            "it is encrypted: unpack the archive with its password, and give the folder".into(),
         );
     }
     let name = match method {
@@ -213,9 +223,9 @@ pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<String> {
         98 => "PPMd",
         _ => "an unknown method",
     };
-    Some(format!(
+    Some(UnreadKind::NeedsUnpacking.reason(format!(
         "it is compressed by {name} ({method}), which is not read in a zip archive: unpack it, and give the folder"
-    ))
+    )))
 }
 
 /// The byte ranges of the archive that belong to an entry, as start and end.

@@ -7,6 +7,7 @@ use super::{
     zip_directory::{CentralHeader, Directory, ENCRYPTED, LocalHeader},
     zip_truncated::{ScannedEntries, Stop, TRUNCATED_NOTE, read_in_order},
 };
+use crate::bundle::reason::{Reason, UnreadKind};
 use crate::{
     bundle::{stream::forward_only::Forward, walk::Walk},
     text::escape,
@@ -16,7 +17,7 @@ use crate::{
 pub(in crate::bundle) fn read_stream<T>(
     stream: impl Read,
     walk: &mut Walk<'_, T>,
-) -> Result<(), String> {
+) -> Result<(), Reason> {
     walk.wrapping = Some("zip");
     let mut stream = Forward::new(stream);
     let failed = |error: io::Error| escape(&error.to_string()).to_string();
@@ -25,7 +26,9 @@ pub(in crate::bundle) fn read_stream<T>(
             return Err("it does not begin with an entry: pass it as a separate input".into());
         }
         Stop::LimitReached => {}
-        Stop::Broken(stopped) => walk.damaged(format!("{TRUNCATED_NOTE}; {stopped}")),
+        Stop::Broken(stopped) => {
+            walk.damaged(UnreadKind::CutOff.reason(format!("{TRUNCATED_NOTE}; {stopped}")))
+        }
         Stop::Directory(read) => {
             if !directory_matches(&mut stream, read).unwrap_or(false) {
                 let max_bytes = walk.limits.held_bytes;

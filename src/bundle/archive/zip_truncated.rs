@@ -15,6 +15,7 @@ use super::{
     },
     zip_file::{normalize_separators, unreadable},
 };
+use crate::bundle::reason::UnreadKind;
 use crate::bundle::{
     entry::{CHECKSUM_MISMATCH, Declared},
     path::display_path,
@@ -69,7 +70,7 @@ pub(in crate::bundle) fn read_truncated<T>(
         }
         Stop::Broken(stopped) => stopped,
     };
-    walk.damaged(format!("{TRUNCATED_NOTE}; {stopped}"));
+    walk.damaged(UnreadKind::CutOff.reason(format!("{TRUNCATED_NOTE}; {stopped}")));
     Ok(true)
 }
 

@@ -3,6 +3,10 @@
 
 use super::{encoding::detect_utf16, mail::is_mail};
 use crate::bundle::archive::compression::Compression;
+use crate::bundle::reason::{
+    Reason,
+    UnreadKind::{self, NeedsUnpacking, NoEvidence, Other},
+};
 
 /// The file type detected from an entry's first bytes.
 pub(in crate::bundle) enum Content {
@@ -10,7 +14,7 @@ pub(in crate::bundle) enum Content {
     Mail,
     Compressed(Compression),
     Archive(Archive),
-    Other(&'static str),
+    Other(FileType),
 }
 
 /// The supported archive formats.
@@ -30,45 +34,99 @@ impl Archive {
     }
 }
 
-const IMAGE: &str = "an image, which is not read: ask for the text of the command and its output";
-/// The description of a bbolt file that is not etcd's.
-pub(in crate::bundle) const OTHER_DATABASE: &str = "a container runtime's database";
+/// A type of file that is not read.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::bundle) struct FileType {
+    kind: UnreadKind,
+    name: &'static str,
+    /// The words that follow the name, with their punctuation: what to ask for instead.
+    remark: &'static str,
+}
+
+/// The remark on a type for which there is no advice.
+const NOT_TEXT: &str = ", not text";
+
+impl FileType {
+    const fn new(kind: UnreadKind, name: &'static str, remark: &'static str) -> Self {
+        Self { kind, name, remark }
+    }
+
+    /// Returns the reason for not reading such a file.
+    pub(in crate::bundle) fn refusal(self) -> Reason {
+        self.kind.reason(format!("{}{}", self.name, self.remark))
+    }
+
+    /// Returns the reason for not reading such a file inside a compression.
+    pub(in crate::bundle) fn refusal_within(self, packing: &str) -> Reason {
+        let kind = if self.kind == NeedsUnpacking { Other } else { self.kind };
+        let name = self.name;
+        kind.reason(format!("{name} within {packing} is not read; pass it as a separate input"))
+    }
+}
+
+const IMAGE: FileType = FileType::new(
+    Other,
+    "an image",
+    ", which is not read: ask for the text of the command and its output",
+);
+/// A bbolt file that is not etcd's.
+pub(in crate::bundle) const OTHER_DATABASE: FileType =
+    FileType::new(NoEvidence, "a container runtime's database", NOT_TEXT);
 const SQLITE_MAGIC: &[u8] = b"SQLite format 3\0";
-const SQLITE: &str = "an SQLite database: binary data";
-const PROGRAM: &str = "a program";
-const SPLIT: &str =
-    "the first part of a split zip archive: unpack all parts together, and give the folder";
-const EMPTY_ZIP: &str = "an empty zip archive";
-const ZEROS: &str = "only NUL bytes";
-const OFFICE: &str = "an office document: ask for the text, saved as a plain file";
+const SQLITE: FileType = FileType::new(NoEvidence, "an SQLite database", ": binary data");
+const PROGRAM: FileType = FileType::new(NoEvidence, "a program", NOT_TEXT);
+const CORE_DUMP: FileType = FileType::new(
+    Other,
+    "a core dump",
+    ": ask for the log of the minutes before it, which has the panic and its stack",
+);
+const SPLIT: FileType = FileType::new(
+    Other,
+    "the first part of a split zip archive",
+    ": unpack all parts together, and give the folder",
+);
+const EMPTY_ZIP: FileType = FileType::new(NoEvidence, "an empty zip archive", NOT_TEXT);
+const ZEROS: FileType = FileType::new(Other, "only NUL bytes", NOT_TEXT);
+const BINARY: FileType = FileType::new(Other, "binary data", NOT_TEXT);
+const OFFICE: FileType =
+    FileType::new(Other, "an office document", ": ask for the text, saved as a plain file");
+const PACKETS: FileType = FileType::new(
+    Other,
+    "a packet capture",
+    ": ask for `tcpdump -nr FILE` for the minutes in question",
+);
 
 /// Minimum length of a first line that counts as proof of text, in bytes.
 const MIN_FIRST_LINE_BYTES: usize = 16;
 
 /// Magic numbers of unreadable file types, with their descriptions.
-const MAGIC: &[(&[u8], &str)] = &[
+const MAGIC: &[(&[u8], FileType)] = &[
     (b"PK\x05\x06", EMPTY_ZIP),
     (b"PK\x07\x08PK\x03\x04", SPLIT),
-    (b"7z\xbc\xaf\x27\x1c", "a 7z archive: unpack it"),
-    (b"Rar!", "a rar archive: unpack it"),
+    (b"7z\xbc\xaf\x27\x1c", FileType::new(NeedsUnpacking, "a 7z archive", ": unpack it")),
+    (b"Rar!", FileType::new(NeedsUnpacking, "a rar archive", ": unpack it")),
     (b"\x89PNG", IMAGE),
     (b"\xff\xd8\xff", IMAGE),
     (b"GIF8", IMAGE),
     (b"II*\0", IMAGE),
     (b"MM\0*", IMAGE),
-    (b"%PDF", "a PDF, which is not read: ask for the text, saved as a plain file"),
+    (
+        b"%PDF",
+        FileType::new(
+            Other,
+            "a PDF",
+            ", which is not read: ask for the text, saved as a plain file",
+        ),
+    ),
     (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", OFFICE),
     (b"{\\rtf", OFFICE),
-    (b"\xff\xfe\0\0", "UTF-32 text (save it as UTF-8)"),
-    (b"LPKSHHRH", "a binary journal: ask for `journalctl --file FILE -o short-iso`"),
+    (b"\xff\xfe\0\0", FileType::new(Other, "UTF-32 text (save it as UTF-8)", NOT_TEXT)),
     (
-        b"\xd4\xc3\xb2\xa1",
-        "a packet capture: ask for `tcpdump -nr FILE` for the minutes in question",
+        b"LPKSHHRH",
+        FileType::new(Other, "a binary journal", ": ask for `journalctl --file FILE -o short-iso`"),
     ),
-    (
-        b"\x0a\x0d\x0d\x0a",
-        "a packet capture: ask for `tcpdump -nr FILE` for the minutes in question",
-    ),
+    (b"\xd4\xc3\xb2\xa1", PACKETS),
+    (b"\x0a\x0d\x0d\x0a", PACKETS),
     (SQLITE_MAGIC, SQLITE),
 ];
 
@@ -85,7 +143,7 @@ pub(in crate::bundle) fn detect_content(head: &[u8]) -> Content {
         return Content::Archive(Archive::Zip);
     }
     if let Some((_, what)) = MAGIC.iter().find(|(magic, _)| head.starts_with(magic)) {
-        return Content::Other(what);
+        return Content::Other(*what);
     }
     if head.get(257..262) == Some(b"ustar") {
         return Content::Archive(Archive::Tar);
@@ -103,7 +161,7 @@ pub(in crate::bundle) fn detect_content(head: &[u8]) -> Content {
     }
     let control = head.iter().filter(|b| **b < 9 || (14..32).contains(*b) && **b != 27).count();
     if control * 4 > head.len() || looks_random(head, control) {
-        Content::Other("binary data")
+        Content::Other(BINARY)
     } else {
         Content::Text
     }
@@ -114,13 +172,8 @@ pub(in crate::bundle) fn detect_content_after_hole(head: &[u8]) -> Content {
     match detect_content(head) {
         _ if head.is_empty() => Content::Other(ZEROS),
         Content::Text => Content::Text,
-        _ => Content::Other("binary data"),
+        _ => Content::Other(BINARY),
     }
-}
-
-/// Whether the reason for skipping an entry names a file type that contains no readable evidence.
-pub(in crate::bundle) fn is_type_without_evidence(why: &str) -> bool {
-    [OTHER_DATABASE, SQLITE, PROGRAM, EMPTY_ZIP].iter().any(|what| why.starts_with(what))
 }
 
 /// Whether the bytes are as evenly distributed as compressed or encrypted data, in which a tenth
@@ -174,7 +227,7 @@ pub(in crate::bundle) fn is_empty_tar(name: &str, head: &[u8]) -> bool {
 
 /// Detects Word, Excel, PowerPoint and OpenDocument files: zip archives recognizable by their first
 /// entry.
-pub(in crate::bundle) fn detect_office_document(head: &[u8]) -> Option<&'static str> {
+pub(in crate::bundle) fn detect_office_document(head: &[u8]) -> Option<FileType> {
     let first = head.strip_prefix(b"PK\x03\x04")?.get(26..)?;
     let names: [&[u8]; 7] = [
         b"[Content_Types].xml",
@@ -191,17 +244,15 @@ pub(in crate::bundle) fn detect_office_document(head: &[u8]) -> Option<&'static 
     names.iter().any(is_named).then_some(OFFICE)
 }
 
-fn detect_elf(head: &[u8]) -> Option<&'static str> {
+fn detect_elf(head: &[u8]) -> Option<FileType> {
     let kind = head.strip_prefix(b"\x7fELF")?.get(12).copied();
     Some(match kind {
-        Some(4) => {
-            "a core dump: ask for the log of the minutes before it, which has the panic and its stack"
-        }
+        Some(4) => CORE_DUMP,
         _ => PROGRAM,
     })
 }
 
-fn detect_image(head: &[u8]) -> Option<&'static str> {
+fn detect_image(head: &[u8]) -> Option<FileType> {
     let is_webp = head.starts_with(b"RIFF") && head.get(8..12) == Some(b"WEBP");
     let is_heic = head.get(4..8) == Some(b"ftyp");
     let is_bmp = head.starts_with(b"BM") && head.get(6..10) == Some(&[0; 4]);
@@ -218,7 +269,7 @@ mod tests {
             Content::Mail => "a mail",
             Content::Compressed(packing) => packing.name(),
             Content::Archive(archive) => archive.name(),
-            Content::Other(what) => what,
+            Content::Other(what) => what.name,
         }
     }
 

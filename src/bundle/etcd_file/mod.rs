@@ -19,12 +19,10 @@ use super::{
     stream::{peek::Head, random_access::Bytes},
     tally::{LIMIT_ERROR, Tally},
 };
-use crate::{
-    storage::{
-        self, ReadAt,
-        figures::{Damage, DamageKind, FORMAT, Figure, FileKind, Header, Unread, to_text},
-    },
-    text::escape,
+use crate::bundle::reason::{Reason, UnreadKind};
+use crate::storage::{
+    self, ReadAt,
+    figures::{Damage, DamageKind, FORMAT, Figure, FileKind, Header, Unread, to_text},
 };
 
 /// The zeros that etcd allocates in advance, in bytes: 64 MB for a WAL file, and 16 MiB behind the
@@ -54,7 +52,7 @@ impl EtcdFile {
         in_place: Option<&Bytes>,
         tally: &Tally,
         limits: &Limits,
-    ) -> (Self, Option<String>) {
+    ) -> (Self, Option<Reason>) {
         let Identified { kind, is_of_member, is_wrapped } = identified;
         let beginning = head.bytes.clone();
         let expected_zeros = match kind {
@@ -90,7 +88,7 @@ impl EtcdFile {
             (None, None, Some(unpacked)) => file.add(storage::database::read(unpacked, &|| false)),
             (None, None, None) => {
                 file.mark_unread(Unread::NoRoom);
-                note = note.or(Some(NO_ROOM.to_owned()));
+                note = note.or(Some(UnreadKind::NeedsUnpacking.reason(NO_ROOM)));
             }
         }
         if error.is_some() {
@@ -194,9 +192,9 @@ fn reason_to_leave_unread(error: &io::Error) -> Option<Unread> {
     }
 }
 
-fn describe(error: &io::Error, bytes: u64) -> String {
+fn describe(error: &io::Error, bytes: u64) -> Reason {
     match error.kind() {
-        LIMIT_ERROR => format!("read in part: {error}"),
-        _ => format!("cut off after {bytes} bytes: {}", escape(&error.to_string())),
+        LIMIT_ERROR => Reason::of_error(error, UnreadKind::Other, format!("read in part: {error}")),
+        _ => super::entry::cut_after(bytes, error),
     }
 }

@@ -16,7 +16,7 @@ use crate::{
         Exit,
         analyze::{FailOn, exit},
     },
-    diagnosis::{Diagnosis, Unreadable},
+    diagnosis::{Diagnosis, HeadlineKind, Unreadable},
     facts::Facts,
     render::json,
     rules::running_releases,
@@ -154,7 +154,8 @@ fn unread(diagnosis: &Diagnosis) -> Option<Unread<'_>> {
     if let Some(cut) = first("cut", |note| note.is_cut) {
         return Some(cut);
     }
-    if is_single_file && (coverage.artifacts == 0 || diagnosis.verdict.headline == EN.nothing) {
+    let has_no_evidence = diagnosis.verdict.headline_kind == HeadlineKind::NoEvidence;
+    if is_single_file && (coverage.artifacts == 0 || has_no_evidence) {
         return first("no-archive", |_| true)
             .or_else(|| without_note("no-archive", "text without evidence of etcd"));
     }

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     diagnosis::Code,
-    render::{backticks::Backticks, lines::evidence_title},
+    render::{backticks::Backticks, evidence_title::evidence_title},
     words::{Values, fill},
 };
 

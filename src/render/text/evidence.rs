@@ -6,8 +6,9 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{FAINT, HEAD, Page};
 use crate::render::{
+    evidence_title::evidence_title,
     fsync,
-    lines::{Line, MAX_EVIDENCE_LINES, evidence_title},
+    lines::{Line, MAX_EVIDENCE_LINES},
     table::{self, Cell},
     wrap,
 };

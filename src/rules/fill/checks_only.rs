@@ -4,7 +4,7 @@ use super::{StepContext, steps::controls_etcd};
 use crate::{
     diagnosis::{Code, Risk, Step},
     rules::{
-        page::{Mark, Page, Place, Planned, Values},
+        page::{Mark, Page, Planned, Values},
         procedures::EXPLAIN,
     },
     words::fill,
@@ -22,9 +22,7 @@ impl StepContext<'_> {
         page: &Page,
     ) -> Vec<Step> {
         let applying: Vec<&Planned> = planned.iter().filter(|step| self.applies(step)).collect();
-        let mut place = Place::Members;
-        let checks: Vec<Option<Step>> =
-            applying.iter().map(|step| self.as_check(step, &mut place)).collect();
+        let checks: Vec<Option<Step>> = applying.iter().map(|step| self.as_check(step)).collect();
         let is_complete = checks.iter().all(Option::is_some);
         let begins_with_check = checks.first().is_some_and(Option::is_some);
         let mut steps: Vec<Step> = checks.into_iter().flatten().collect();
@@ -32,45 +30,36 @@ impl StepContext<'_> {
             steps.retain(|step| step.command != confirming.command);
             steps.insert(0, confirming);
         }
-        steps.extend((!is_complete).then(|| Step {
-            step: self.words.if_confirmed.to_owned(),
-            command: Some(format!("{EXPLAIN}{code}")),
-            risk: Risk::None,
-            hosts: Vec::new(),
-            is_setup: false,
-            is_warning: false,
-        }));
+        if !is_complete {
+            steps.push(Step::new(self.words.if_confirmed, Some(format!("{EXPLAIN}{code}"))));
+        }
         steps
     }
 
     /// Fills a step that only reads. A step without a command is advice to change something.
-    fn as_check(&self, planned: &Planned, place: &mut Place) -> Option<Step> {
+    fn as_check(&self, planned: &Planned) -> Option<Step> {
         let command = planned.step.command.as_deref()?;
         let changes = planned.marks.contains(&Mark::Change)
             || controls_etcd(command)
             || command.starts_with(EXPLAIN);
-        Some(self.locate({ *self }.next_step(&planned.step), planned, place))
-            .filter(|step| !changes && step.risk == Risk::None)
+        Some({ *self }.next_placed_step(planned)).filter(|step| !changes && step.risk == Risk::None)
     }
 
     /// Returns the first of the page's confirming commands that the platform has and that is free of
     /// risk.
     fn confirming_check(&self, page: &Page) -> Option<Step> {
-        page.confirm.iter().find_map(|line| {
-            let (command, shows) = line.split_once(": ")?;
-            let values = Values::from([("shows", self.sentence(shows))]);
-            let step = Step {
-                step: String::new(),
-                command: Some(command.to_owned()),
-                risk: Risk::None,
-                hosts: Vec::new(),
-                is_setup: false,
-                is_warning: false,
+        page.confirm.iter().find_map(|confirmation| {
+            let values = Values::from([("shows", self.sentence(&confirmation.shows))]);
+            let command = self.command_at(&confirmation.command, confirmation.place)?;
+            let planned = Planned {
+                conditions: Vec::new(),
+                marks: Vec::new(),
+                place: confirmation.place,
+                step: Step::new(&confirmation.shows, Some(confirmation.command.clone())),
             };
-            let filled = { *self }.next_step(&step);
-            (filled.command.is_some() && filled.risk == Risk::None)
-                .then(|| Step { step: fill(self.words.confirm_first, &values), ..filled })
-                .map(|step| self.locate_on_members(step))
+            let is_safe = { *self }.next_step(&planned.step).risk == Risk::None;
+            let step = Step::new(fill(self.words.confirm_first, &values), Some(command));
+            is_safe.then(|| self.locate(step, &planned))
         })
     }
 }

@@ -73,17 +73,6 @@ impl StepContext<'_> {
         if known.is_empty() { self.command("{endpoint-health}").unwrap_or_default() } else { known }
     }
 
-    /// Fills in a confirmation of the form `command: expected output`.
-    pub(in crate::rules) fn confirm(&self, text: &str) -> Option<String> {
-        let (command, shows) = text.split_once(": ").unwrap_or((text, ""));
-        let command = self.command(command)?;
-        Some(if shows.is_empty() {
-            command
-        } else {
-            format!("{command}: {}", self.sentence(shows))
-        })
-    }
-
     pub(in crate::rules) fn platform(&self) -> &'static Platform {
         self.facts.platform.as_ref().map_or(&PLAIN, |known| known.value)
     }

@@ -68,7 +68,7 @@ impl StepContext<'_> {
                 };
                 // A file named after one member does not apply to another.
                 let is_shared = |at: &MemberIndex, file: &Untrusted| {
-                    self.members.first().is_none_or(|own| own == at)
+                    self.chosen().is_none_or(|own| own == *at)
                         || facts.member(*at).is_none_or(|member| !is_named_after(file, member))
                 };
                 let shared = |of: &dyn Fn(MemberIndex) -> Option<Untrusted>| {
@@ -101,7 +101,7 @@ impl StepContext<'_> {
                 let node = names.find(|name| name.raw().contains("-control-plane"));
                 Some(node.cloned().unwrap_or_else(|| "kind-control-plane".into()))
             }
-            "chosen-node" => self.members.first().and(self.evidence("node")),
+            "chosen-node" => self.chosen().and(self.evidence("node")),
             "pod" => self.member()?.name.clone().or_else(|| self.service_names().next()?.0),
             "namespace" => {
                 let mut all = self.service_names().map(|(_, namespace)| namespace);
@@ -155,7 +155,7 @@ impl StepContext<'_> {
     fn host_data_dir(&self) -> Option<Untrusted> {
         let facts = self.facts;
         // Another member's path would point at a folder that this member is known not to use.
-        if let Some(&own) = self.members.first().filter(|at| facts.data_place(**at).is_some()) {
+        if let Some(own) = self.chosen().filter(|at| facts.data_place(*at).is_some()) {
             return facts.host_data_dir_of(own).filter(|path| path.raw().starts_with('/'));
         }
         // A container has folders of its own, so only its mounts tell the path.
@@ -168,7 +168,7 @@ impl StepContext<'_> {
     fn shared_data_dir(&self, of: &dyn Fn(MemberIndex) -> Option<Untrusted>) -> Option<Untrusted> {
         // A directory named after one member does not apply to another.
         let fits = |at: MemberIndex, path: &Untrusted| {
-            self.members.first().is_none_or(|own| *own == at)
+            self.chosen().is_none_or(|own| own == at)
                 || self.facts.member(at).is_none_or(|member| !is_named_after(path, member))
         };
         self.common(&|at| of(at).filter(|path| fits(at, path)))
@@ -230,7 +230,12 @@ impl StepContext<'_> {
     /// its peers' logs is never the target of a step.
     pub(super) fn subject(&self) -> Option<MemberIndex> {
         let only = || (self.facts.members.len() == 1 && self.has_direct_evidence(0)).then_some(0);
-        self.members.first().copied().or_else(only)
+        self.chosen().or_else(|| only().filter(|_| !self.is_at_healthy))
+    }
+
+    /// Returns the member whose names and paths go into a command, if the step has one.
+    fn chosen(&self) -> Option<MemberIndex> {
+        if self.is_at_healthy { self.healthy().next() } else { self.members.first().copied() }
     }
 
     /// Whether there is evidence of a member beyond mentions by its peers.
@@ -261,7 +266,7 @@ impl StepContext<'_> {
         &self,
         of: &dyn Fn(MemberIndex) -> Option<Untrusted>,
     ) -> Option<Untrusted> {
-        if let Some(own) = self.members.first().and_then(|at| of(*at)) {
+        if let Some(own) = self.chosen().and_then(of) {
             return Some(own);
         }
         // Members of one cluster are mostly set up alike.

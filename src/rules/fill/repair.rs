@@ -105,7 +105,7 @@ impl StepContext<'_> {
 
     /// Returns a value for the member in whose container etcdctl runs, which is a healthy one.
     pub(super) fn where_etcdctl_runs(&self, name: &str) -> Option<String> {
-        let of_cluster = StepContext { members: &[], ..*self };
+        let of_cluster = StepContext { members: &[], is_at_healthy: false, ..*self };
         let healthy: Vec<MemberIndex> = of_cluster.healthy().take(1).collect();
         let value = StepContext { members: &healthy, ..of_cluster }.in_shell(name, 0)?;
         // <POD> in other steps is the faulty pod, whose volume they may delete.

@@ -11,7 +11,7 @@ use crate::{
         procedures::{Procedure, Subject, part},
     },
     state::{copies::Copies, preconditions::is_down},
-    words::{ITEM_SEPARATOR, append},
+    words::{ITEM_SEPARATOR, append, fill_sentence_with},
 };
 
 /// Commands that leave etcd running.
@@ -30,6 +30,13 @@ const LIMITS: [&str; 2] = ["{remove-cpu-limit}", "{raise-memory-limit}"];
 /// Commands that ask whether members are healthy.
 pub(super) const HEALTH_CHECKS: [&str; 2] = ["{endpoint-health}", "{others-health}"];
 
+/// Commands that save a snapshot or copy the data.
+const BACKUPS: [&str; 3] = ["{backup}", "{backup-each}", "{copy-data}"];
+
+/// The value that a step's sentence has if the platform has the step's command. Remarks about the
+/// command depend on it: `{has-command? No output means no limit.}`.
+const HAS_COMMAND: &str = "has-command";
+
 /// Whether a command has one of these names in it.
 pub(super) fn runs(command: &str, names: &[&str]) -> bool {
     names.iter().any(|name| command.contains(name))
@@ -43,14 +50,6 @@ pub(super) fn controls_etcd(command: &str) -> bool {
 /// Whether a step of a page takes a member's data out of use.
 fn gives_up_data(planned: &Planned) -> bool {
     planned.step.command.as_deref().is_some_and(|command| command.contains("{put-data-aside}"))
-}
-
-/// Removes the sentences that have one of the `marks`. The first one is the action, and stays.
-fn without_remarks(step: &str, marks: &str) -> String {
-    let mut sentences = step.split_inclusive(". ").flat_map(|part| part.split_inclusive('。'));
-    let action = sentences.next();
-    let others = sentences.filter(|sentence| !marks.split('|').any(|mark| sentence.contains(mark)));
-    action.into_iter().chain(others).collect::<String>().trim_end().to_owned()
 }
 
 impl StepContext<'_> {
@@ -78,7 +77,7 @@ impl StepContext<'_> {
         let applies = |planned: &&Planned| {
             planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted)
         };
-        let (mut context, mut place) = (*self, Place::Members);
+        let mut context = *self;
         let mut steps: Vec<Step> = Vec::new();
         for planned in planned.iter().filter(applies) {
             if let Some(members) = self.members_of_step(planned) {
@@ -115,7 +114,7 @@ impl StepContext<'_> {
                     }
                     let checks = context.checks_before(planned);
                     steps.extend(checks.map(|check| { context }.next_step(&check.step)));
-                    steps.push(self.locate(context.next_step(&planned.step), planned, &mut place));
+                    steps.push(context.next_placed_step(planned));
                 }
             }
         }
@@ -234,20 +233,30 @@ impl StepContext<'_> {
 
     /// Fills one step, and notes whether it leaves etcd stopped: later commands depend on that.
     pub(in crate::rules) fn next_step(&mut self, step: &Step) -> Step {
+        self.next_step_at(step, None)
+    }
+
+    /// Like [`Self::next_step`], for a step of a page: it also gets its hosts.
+    pub(super) fn next_placed_step(&mut self, planned: &Planned) -> Step {
+        let step = self.next_step_at(&planned.step, planned.place);
+        self.locate(step, planned)
+    }
+
+    fn next_step_at(&mut self, step: &Step, place: Option<Place>) -> Step {
         let text = step.command.as_deref().unwrap_or_default();
         let before = *self;
         self.is_stopped |= runs(text, &STOPS);
-        let (mut sentence, command) = (self.sentence(&step.step), self.command(text));
-        if command.is_none() && !text.is_empty() {
-            sentence = without_remarks(&sentence, self.words.about_command);
-        }
+        let command = self.command_at(text, place);
+        let value = |name: &str| match name {
+            HAS_COMMAND => command.as_ref().map(|_| String::new()),
+            _ => self.in_words(name),
+        };
+        let sentence = fill_sentence_with(&step.step, &value, &|_| String::new());
         let mut filled = Step {
             step: before.with_notes(sentence, text),
+            is_backup: command.is_some() && runs(text, &BACKUPS),
             command,
-            risk: step.risk,
-            hosts: Vec::new(),
-            is_setup: step.is_setup,
-            is_warning: step.is_warning,
+            ..step.clone()
         };
         // `hashByRev` holds the store's read lock for its whole scan (mvcc/kvstore.go, 3.4 to 3.7).
         if text.contains("{hashkv}") && filled.command.is_some() {

@@ -212,7 +212,8 @@ fn no_step_of_a_report_can_destroy_data() {
             .iter()
             .chain(&page.steps_afterwards)
             .filter_map(|planned| planned.step.command.as_ref());
-        for command in commands.chain(&page.confirm).chain([&page.ask]) {
+        for command in commands.chain(page.confirm.iter().map(|it| &it.command)).chain([&page.ask])
+        {
             assert!(
                 !destroys(command),
                 "src/rules/pages/{}.md: `{command}` belongs under \"Last resort\"",

@@ -60,6 +60,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         is_slowed,
         is_calm,
         headline: _,
+        headline_kind,
         because,
         compare,
         grounds,
@@ -90,6 +91,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             is_slowed,
             is_calm,
             headline: hostile_text(),
+            headline_kind,
             because,
             compare,
             grounds: grounds
@@ -286,6 +288,7 @@ fn finding(finding: Finding) -> Finding {
         hosts: vec![untrusted()],
         is_setup: false,
         is_warning: false,
+        is_backup: step.is_backup,
     });
     Finding {
         members: vec![untrusted(), untrusted()],

@@ -52,16 +52,13 @@ fn differences(english: (&str, &Page), other: (&str, &Page)) -> Vec<String> {
     let mut out = Vec::new();
     let mut same = |what: &str, is_same: bool| out.extend((!is_same).then(|| what.to_owned()));
     same("the sections", headings(english) == headings(text));
+    same("the places, which only the English page states,", !text.contains("[at "));
     same("the alerts", page.alerts == translated.alerts);
     same("the names of its sentences", page.says.keys().eq(translated.says.keys()));
     same("the command below `## Ask`", page.ask == translated.ask);
     same("the commands of its steps", commands_of(english) == commands_of(text));
-    let confirmed = |page: &Page| {
-        page.confirm
-            .iter()
-            .filter_map(|line| Some(line.split_once(": ")?.0.to_owned()))
-            .collect::<Vec<_>>()
-    };
+    let confirmed =
+        |page: &Page| page.confirm.iter().map(|it| it.command.clone()).collect::<Vec<_>>();
     same("the commands below `## Confirm`", confirmed(page) == confirmed(translated));
     for (name, sentence) in &page.says {
         let is_same = translated

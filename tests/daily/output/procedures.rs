@@ -296,7 +296,7 @@ fn no_kubectl_of_a_platform_or_a_page_lacks_its_namespace() {
             .iter()
             .chain(&page.steps_afterwards)
             .filter_map(|planned| planned.step.command.clone());
-        steps.chain(page.confirm.iter().cloned()).chain([page.ask.clone()])
+        steps.chain(page.confirm.iter().map(|it| it.command.clone())).chain([page.ask.clone()])
     });
     let found: Vec<String> = of_tables
         .chain(of_pages)

@@ -1,0 +1,182 @@
+//! Rates a finding and puts it into words.
+//!
+//! Severity, state, confidence and impact are derived in one place: [`FindingBuilder::ratings`].
+
+use super::{FindingBuilder, Harm, list};
+use crate::{
+    diagnosis::{Code, Confidence, DefectRow, Evidence, Finding, Impact, Moment, Severity, State},
+    facts::Facts,
+    rules::{
+        Rule, Trait,
+        episode_sentence::{sentence, span},
+        exact_sentence::{Exact, exact},
+        fill::StepContext,
+        queries::clients,
+        risks,
+    },
+    state::{
+        history::{History, recurring_crashes},
+        impact::{has_no_copy_source, impact_without},
+    },
+    text::Untrusted,
+    words::Words,
+};
+
+impl FindingBuilder {
+    /// Derives severity, state, confidence and impact. No rule sets these directly.
+    fn ratings(&self, rule: Severity, facts: &Facts) -> (Severity, State, Confidence, Impact) {
+        let impact = match self.harm {
+            _ if self.is_over => Impact::None,
+            Harm::Missing => impact_without(facts, &self.members),
+            harm => harm.impact().unwrap_or(Impact::Unknown),
+        };
+        // Missing members that cost the quorum get the rule's full severity.
+        let is_grave = self.harm == Harm::Missing && impact == Impact::Outage;
+        let severity = if is_grave { rule } else { rule.min(self.max_severity) };
+        let state = if self.is_over { State::Recovered } else { State::Active };
+        if self.is_quoted(facts) {
+            return (severity, state, Confidence::Low, Impact::Unknown);
+        }
+        let confidence = match (self.is_agreed, self.is_guess) {
+            (true, _) => Confidence::High,
+            (false, false) => Confidence::Medium,
+            (false, true) => Confidence::Low,
+        };
+        (severity, state, confidence, impact)
+    }
+
+    /// Returns the member's crashes, if this finding is about one of them and they recur. A member
+    /// that runs between two crashes has not recovered.
+    fn recurring_exit<'f>(&self, rule: &Rule, facts: &'f Facts) -> Option<History<'f>> {
+        let is_exit = rule.code == Code::MEMBER_DOWN || rule.explains.contains(&Code::MEMBER_DOWN);
+        let is_earlier = |history: &History<'_>| {
+            let began = history.episodes.first().and_then(|first| first.from.instant());
+            let seen = self.last_seen.as_ref().and_then(|last| last.at);
+            seen.zip(began).is_some_and(|(seen, began)| seen < began)
+        };
+        (self.is_over && is_exit)
+            .then(|| recurring_crashes(facts, &self.members))?
+            .filter(|history| !is_earlier(history))
+    }
+
+    /// Whether all evidence is quoted in prose rather than taken from a log.
+    fn is_quoted(&self, facts: &Facts) -> bool {
+        self.evidence.iter().all(|shown| facts.is_quotation(&shown.quote))
+    }
+
+    /// Uses a more specific sentence if a client error matches one. The steps for clients still
+    /// apply.
+    fn use_exact_sentence(&mut self, rule: &Rule) {
+        let exact_match =
+            exact(rule, &self.lines().collect::<Vec<_>>()).filter(|_| self.variant == "clients");
+        if let Some(Exact { variant, mut values, .. }) = exact_match {
+            self.value("clients", "").reword(variant).values.append(&mut values);
+        }
+    }
+
+    pub(super) fn into_finding(mut self, rule: &Rule, facts: &Facts, words: &Words) -> Finding {
+        let page = rule.page_in(words);
+        self.use_exact_sentence(rule);
+        self.values.extend(self.durations.iter().map(|(name, it)| (*name, span(*it, words))));
+        if let Some(&seconds) = self.numbers.get(risks::BASIS_SECONDS) {
+            self.value("basis", risks::time_left(seconds, words));
+        }
+        if let Some(&seconds) = self.numbers.get(risks::SECONDS_LEFT) {
+            self.value("left", risks::time_left(seconds, words));
+            self.values.extend(risks::due(facts, seconds).map(|at| ("due", at.to_string())));
+        }
+        if matches!(self.harm, Harm::Missing | Harm::Untold)
+            && rule.has_trait(Trait::OfFiles)
+            && has_no_copy_source(facts)
+        {
+            self.harm = Harm::All;
+        }
+        // A member that runs between two crashes needs no start, so it keeps the steps afterwards.
+        let planned = if self.is_over { &page.steps_afterwards } else { &page.steps };
+        let crashes = self.recurring_exit(rule, facts);
+        if let Some(first) = crashes.as_ref().and_then(|history| history.episodes.first()) {
+            let began = first
+                .from
+                .instant()
+                .map(|at| Moment { at: Some(at), as_read: at.to_string().into() });
+            self.recovered_if(false).harms(Harm::Slow).first_seen = began;
+        }
+        let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
+        let mut members: Vec<Untrusted> = self
+            .members
+            .iter()
+            .map(|at| facts.key(*at))
+            .chain(self.other_hosts.iter().cloned())
+            .collect();
+        members.sort();
+        members.dedup();
+        if !members.is_empty() {
+            self.values.entry("members").or_insert_with(|| list(&members));
+        }
+        if self.is_quoted(facts) {
+            let note = |shown: Evidence| shown.note("quoted, not in an etcd log");
+            self.evidence = self.evidence.into_iter().map(note).collect();
+        }
+        let concerns_clients = rule.has_trait(Trait::OfClients);
+        let clients = match (concerns_clients, self.variant) {
+            (true, _) => clients::behind_load(facts, rule.code, &self.evidence),
+            (false, "client" | "client-over" | "stray" | "bare") => {
+                clients::named(&self.evidence, &self.clients)
+            }
+            _ => Vec::new(),
+        };
+        if concerns_clients {
+            self.values.extend(clients::keys(&self.evidence).map(|keys| ("keys-of", keys)));
+            self.values.extend(
+                clients::asks_for_all(&self.evidence).then(|| ("all-keys", "yes".to_owned())),
+            );
+            self.values.extend(clients::busiest(facts).map(|request| ("busiest", request)));
+        }
+        self.values.extend((!clients.is_empty()).then(|| ("who", list(&clients))));
+        self.values
+            .extend(clients::refused_address(&self.evidence).map(|address| ("address", address)));
+        let context = StepContext {
+            members: &self.members,
+            variant: self.variant,
+            first: self.first_seen.as_ref(),
+            last: self.last_seen.as_ref(),
+            ..StepContext::of_cluster(facts, &self.values, impact == Impact::Outage, words)
+        };
+        let recurrence = crashes.and_then(|history| sentence(facts, &history, words));
+        // The sentence of a single silent crash would only repeat the recurrence.
+        let is_repetition = recurrence.is_some() && self.variant == "crashed-back";
+        let own = (!is_repetition).then(|| context.page_sentence(page, self.variant));
+        let says = recurrence.into_iter().chain(own);
+        let mut steps = context.steps(planned);
+        let steps_if_confirmed = (confidence == Confidence::Low && !self.is_over)
+            .then(|| std::mem::replace(&mut steps, context.checks_only(rule.code, planned, page)));
+        Finding {
+            code: rule.code,
+            severity,
+            state,
+            confidence,
+            impact,
+            members,
+            seen_by: self.seen_by.iter().map(|at| facts.key(*at)).collect(),
+            links: self.links,
+            clients,
+            says: says.collect::<Vec<_>>().join(words.answer.list[2]),
+            means: context.sentence(&page.means),
+            confirm: page.confirm.iter().filter_map(|it| context.confirm(it)).collect(),
+            steps,
+            steps_if_confirmed,
+            explains: Vec::new(),
+            explained_by: None,
+            first_seen: self.first_seen,
+            last_seen: self.last_seen,
+            count: self.count,
+            numbers: self.numbers,
+            defects: self
+                .defects
+                .into_iter()
+                .map(|row| DefectRow { says: words.value(&row.says), ..row })
+                .collect(),
+            evidence: self.evidence,
+        }
+    }
+}
