@@ -20,6 +20,7 @@ pub use signs::{
     pattern::{Strength, Text},
 };
 pub use subject::{
-    ETCD_NAMES, HANDSHAKE, REJECTS, has_etcd_format, is_about_etcd, may_write_etcd_lines, runs_etcd,
+    ETCD_NAMES, HANDSHAKE, REJECTS, WriterKind, has_etcd_format, is_about_etcd,
+    is_container_daemon, may_write_etcd_lines, runs_etcd,
 };
 pub use table::TableError;

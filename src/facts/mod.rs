@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 
 use crate::{
     bundle::{EndedBy, Quote, RowState},
-    catalog::MessageId,
+    catalog::{MessageId, WriterKind, has_etcd_format, normalize_line},
     parse::{
         config::cmdline::EtcdFlags,
         etcdctl::{Status, hex_id},
@@ -151,6 +151,26 @@ impl MemberLog {
     /// Whether a member or a program that embeds etcd wrote the log.
     pub fn is_of_etcd(&self) -> bool {
         self.member.is_some() || crate::parse::logbook::is_etcd(&self.writer)
+    }
+
+    /// Whether a process of etcd itself wrote the log, directly or through a wrapper.
+    pub fn is_of_plain_etcd(&self) -> bool {
+        let has_etcd_line = || {
+            let mut ends = self.log.first.iter().chain(&self.log.last);
+            ends.any(|mark| has_etcd_format(&normalize_line(mark.quote.excerpt().raw())))
+        };
+        match self.writer.kind() {
+            WriterKind::Etcd => true,
+            // Any script of the host can be called `bash`.
+            WriterKind::Wrapper => self.member.is_some() || has_etcd_line(),
+            WriterKind::Embedder | WriterKind::Other => false,
+        }
+    }
+
+    /// Whether the log shows the starts and ends of one process of etcd. Programs that embed etcd
+    /// log no stop signal, and members that share a log end separately.
+    pub fn shows_runs_of_one_etcd(&self) -> bool {
+        self.is_of_plain_etcd() && self.log.ids.len() <= 1 && self.log.names.len() <= 1
     }
 }
 

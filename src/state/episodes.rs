@@ -189,13 +189,8 @@ impl<'f> Witness<'f> {
     /// Returns the starts after a crash, or else those after an orderly stop. Attempts to start that
     /// never served are one outage, and no episodes of their own.
     fn restarts(&self, is_crash: bool) -> Vec<Episode<'f>> {
-        // Programs that embed etcd log no stop signal, and members that share a log end separately.
-        let is_plain_etcd = |log: &MemberLog| {
-            log.writer.process.as_ref().is_none_or(|name| name.raw().starts_with("etcd"))
-                && log.log.ids.len() <= 1
-                && log.log.names.len() <= 1
-        };
-        let Some(line) = self.latest(STARTS).filter(|_| self.logs().all(is_plain_etcd)) else {
+        let is_one_etcd = self.logs().all(MemberLog::shows_runs_of_one_etcd);
+        let Some(line) = self.latest(STARTS).filter(|_| is_one_etcd) else {
             return Vec::new();
         };
         let runs = self.runs();

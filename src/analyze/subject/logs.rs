@@ -9,7 +9,8 @@ use super::{
 };
 use crate::{
     catalog::{
-        MessageId, has_etcd_format, is_about_etcd, messages::Class, msg, normalize_line, runs_etcd,
+        MessageId, WriterKind, has_etcd_format, is_about_etcd, is_container_daemon,
+        messages::Class, msg, normalize_line, runs_etcd,
     },
     facts::{address_of, host_of, is_local},
     parse::{
@@ -77,9 +78,7 @@ fn is_own(text: &ReadText, writer: &Writer, log: &Log) -> bool {
     if !is_etcd(writer) {
         return false;
     }
-    let is_named = writer.process.as_ref().is_some_and(|process| {
-        matches!(process.raw().split(' ').next(), Some("etcd" | "etcd2" | "etcd3"))
-    });
+    let is_named = writer.process.is_some() && writer.kind() == WriterKind::Etcd;
     let lines = || log.first.iter().chain(&log.last).chain(&log.unknown).map(normalized);
     // A log that ends at the start may have a single line, which no catalogue lists.
     let is_short_start = log.lines <= MAX_EXCERPT_LINES
@@ -120,8 +119,7 @@ pub(super) fn drop_other_programs(
         let is_oom = |seen: &Sighting| OOM_MESSAGES.contains(&seen.message.id);
         let is_oom_of_etcd = log.sightings().any(|seen| is_oom(seen) && names_etcd(seen));
         // A container runtime forwards etcd's lines, and marks its own with `level=`.
-        let is_runtime = |name: &Untrusted| ["containerd", "dockerd"].contains(&name.raw());
-        let is_runtime = writer.process.as_ref().is_some_and(is_runtime);
+        let is_runtime = writer.process.as_ref().is_some_and(|it| is_container_daemon(it.raw()));
         let counts = |seen: &Sighting| {
             if is_worded_as_etcd(seen) {
                 let is_of_runtime = is_runtime && ends(seen).all(|line| line.contains(" level="));

@@ -66,10 +66,7 @@ impl Facts {
 }
 
 fn start_after_crash(log: &MemberLog) -> Option<&Mark> {
-    // Programs that embed etcd exit differently, and members that share a log exit independently.
-    let is_etcd =
-        log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"));
-    if !is_etcd || log.is_prose || log.log.ids.len() > 1 || log.log.names.len() > 1 {
+    if log.is_prose || !log.shows_runs_of_one_etcd() {
         return None;
     }
     let sightings = || log.log.sightings();

@@ -65,7 +65,7 @@ impl Programs {
 
     /// Records that a section of a dump begins at this line, with its program if it names one.
     pub(crate) fn section(&mut self, number: u64, program: Option<&str>) {
-        let is_other = program.is_some_and(|name| !name.starts_with("etcd"));
+        let is_other = program.is_some_and(|name| !may_write_etcd_lines(name));
         let was_other = self.sections.last().is_some_and(|(_, was_other)| *was_other);
         // The limit never leaves the rest of the text to another program.
         if is_other != was_other && (was_other || self.sections.len() < MAX_SECTIONS) {

@@ -30,7 +30,7 @@ use super::{
 };
 use crate::{
     bundle::{Line, Quote},
-    catalog::{MessageId, may_write_etcd_lines, messages::compare::is_equal},
+    catalog::{MessageId, WriterKind, messages::compare::is_equal},
     text::Untrusted,
 };
 
@@ -73,6 +73,13 @@ pub struct Writer {
     pub host: Option<Untrusted>,
     /// The program, from syslog or journald.
     pub process: Option<Untrusted>,
+}
+
+impl Writer {
+    /// Returns the program's relation to etcd. Lines without a program's name count as etcd's own.
+    pub fn kind(&self) -> WriterKind {
+        self.process.as_ref().map_or(WriterKind::Etcd, |process| WriterKind::of(process.raw()))
+    }
 }
 
 /// The settings that a member logs at startup.
@@ -293,5 +300,5 @@ fn insert_bounded(set: &mut BTreeSet<Untrusted>, text: &str) {
 /// Whether a writer's lines can come from etcd. True without a process name; the line's text then
 /// decides.
 pub fn is_etcd(writer: &Writer) -> bool {
-    writer.process.as_ref().is_none_or(|process| may_write_etcd_lines(process.raw()))
+    writer.kind() != WriterKind::Other
 }

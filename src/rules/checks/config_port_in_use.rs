@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::prelude::*;
+use crate::catalog::WriterKind;
 use crate::{facts::host_of, parse::tool_output::Listener};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
@@ -70,7 +71,11 @@ fn add_port_owner(facts: &Facts, drafts: &mut [FindingBuilder]) {
         if let (Some(process), Some(pid), true) =
             (&listener.process, listener.pid, draft.has_variant("active"))
         {
-            let name = if process.raw().starts_with("etcd") { "other-etcd" } else { "owner" };
+            let name = if WriterKind::of(process.raw()) == WriterKind::Etcd {
+                "other-etcd"
+            } else {
+                "owner"
+            };
             draft.reword("owned").value("process", process.escaped()).value("pid", pid);
             draft.value(name, "");
         }

@@ -2,6 +2,7 @@
 
 use super::prelude::*;
 use crate::{
+    catalog::runs_etcd,
     diagnosis::Moment,
     parse::tool_output::{Container, RunState, Termination, Usage},
 };
@@ -14,9 +15,6 @@ const KILLED: MessageId = msg::KERNEL_OOM_KILLED;
 /// The kernel message that names the cgroup at its limit. The killed process is in a later line,
 /// which may be missing.
 const GROUP: MessageId = msg::KERNEL_OOM_GROUP;
-
-/// Names of etcd and of programs that embed it. The kernel truncates names to 15 characters.
-const ETCD: &[&str] = &["etcd", "k3s", "rke2", "k0s"];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts: Vec<FindingBuilder> =
@@ -91,8 +89,7 @@ fn excessive_memory(facts: &Facts) -> Option<OpenQuestion> {
 }
 
 fn is_etcd(sighting: &Sighting) -> bool {
-    let process = sighting.peer.as_ref().map_or("etcd", |process| process.raw());
-    ETCD.iter().any(|name| process.starts_with(name))
+    sighting.peer.as_ref().is_none_or(|process| runs_etcd(process.raw()))
 }
 
 /// Whether the host name or the cgroup line mentions etcd.

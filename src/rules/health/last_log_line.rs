@@ -27,12 +27,11 @@ pub(super) fn unexplained_exit(facts: &Facts, words: &Words) -> Option<Trouble> 
         ends.any(|since| !since.is_negative() && since <= UNIT_FAILURE_DELAY)
             || FATAL_LEVEL_MARKERS.iter().any(|level| last.quote.excerpt().raw().contains(level))
     };
-    let is_etcd = |log: &MemberLog| {
-        log.writer.process.as_ref().is_none_or(|name| name.raw().to_lowercase().starts_with("etcd"))
-    };
     // If the member serves again, the exit is over. It is usually in the log of the previous run.
     let is_unresolved = |log: &MemberLog, last: &Mark| {
-        is_etcd(log) && precedes_exit(log, last) && facts.recovery_after(log, last).is_none()
+        log.is_of_plain_etcd()
+            && precedes_exit(log, last)
+            && facts.recovery_after(log, last).is_none()
     };
     let open_last_line =
         |log: &'_ MemberLog| log.log.last.as_ref().filter(|last| is_unresolved(log, last)).cloned();

@@ -3,14 +3,14 @@
 
 use crate::{
     bundle::Quote,
-    catalog::{messages::Reason, msg},
+    catalog::{WriterKind, is_container_daemon, messages::Reason, msg},
     diagnosis::{Evidence, Severity},
     facts::{Facts, Failure, MemberIndex, MemberLog, address_of},
     parse::logbook::Sighting,
     rules::finding_builder::{FindingBuilder, Harm, line_of, member_evidence},
     state::age::current_failures,
     state::age::is_long_over,
-    text::{Untrusted, escape},
+    text::escape,
 };
 
 /// A failed request as evidence.
@@ -36,18 +36,14 @@ fn is_of_collection(facts: &Facts, failure: &Failure<'_>) -> bool {
 /// Whether the line comes from etcd's JSON gateway. It connects with the server certificate, which
 /// may lack client usage (`embed/serve.go`, 3.0 to 3.7). Other clients are not affected.
 pub(in crate::rules) fn is_of_gateway(facts: &Facts, log: &MemberLog, line: &Quote) -> bool {
-    // If a unit starts etcd through a shell, the first lines carry the shell's name.
-    const STARTERS: &[&str] = &["bash", "sh"];
     // This error would be a real problem if an API server on that host logged it.
-    let is_etcds = |process: &Untrusted| {
-        process.raw().starts_with("etcd") || STARTERS.contains(&process.raw())
-    };
-    if !log.writer.process.as_ref().is_none_or(is_etcds) {
+    let is_shared = log.writer.process.as_ref().is_some_and(|it| is_container_daemon(it.raw()));
+    if is_shared || !matches!(log.writer.kind(), WriterKind::Etcd | WriterKind::Wrapper) {
         return false;
     }
     let line = line.excerpt().raw();
     // 3.0 to 3.2 have no other client within the server.
-    if log.writer.process.as_ref().is_some_and(is_etcds)
+    if log.writer.process.is_some()
         && line.contains("Failed to dial ")
         && line.contains("; please retry")
     {

@@ -2,7 +2,7 @@
 //! that it had.
 
 use crate::{
-    catalog::{Event, MessageId, Need, State, msg},
+    catalog::{Event, MessageId, Need, State, WriterKind, msg},
     diagnosis::Evidence,
     facts::{Facts, MemberLog, SampledMetrics},
     parse::{etcdctl::AlarmKind, logbook::Sighting, metrics::Metric},
@@ -105,7 +105,9 @@ pub(in crate::rules) fn line_of_event(facts: &Facts, event: Event) -> Option<Evi
     match event {
         Event::Crash => first_evidence(facts, CRASH_MESSAGES).or_else(|| {
             let is_etcd = |seen: &Sighting| {
-                seen.peer.as_ref().is_some_and(|process| process.raw().starts_with("etcd"))
+                seen.peer
+                    .as_ref()
+                    .is_some_and(|process| WriterKind::of(process.raw()) == WriterKind::Etcd)
             };
             let killed = facts.sightings(msg::KERNEL_OOM_KILLED).find(|(_, seen)| is_etcd(seen));
             killed.map(|(log, seen): (&MemberLog, _)| line_of(facts, log, &seen.last))

@@ -270,8 +270,7 @@ pub(in crate::rules) fn recovery_variant(cure: &Recovery) -> &'static str {
 const OF_ANY_PROGRAM: &[MessageId] = &[msg::START_PERMISSION, msg::START_CERT_MISSING];
 
 pub(super) fn is_written_by_etcd(log: &MemberLog) -> bool {
-    log.member.is_some()
-        || log.writer.process.as_ref().is_none_or(|process| process.raw().starts_with("etcd"))
+    log.member.is_some() || log.is_of_plain_etcd()
 }
 
 /// Whether a certificate error comes from etcdctl, which uses the same text as etcd. Its lines have

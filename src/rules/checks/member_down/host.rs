@@ -3,6 +3,7 @@
 use jiff::SignedDuration;
 
 use crate::{
+    catalog::WriterKind,
     diagnosis::Moment,
     parse::tool_output::{Container, RunState},
     rules::{checks::prelude::*, queries::presence::first_exit_of_loop},
@@ -293,7 +294,9 @@ fn starts_after(facts: &Facts, at: MemberIndex, log: &MemberLog, last: &Mark) ->
 
 /// Returns systemd's message that the member's process was killed.
 pub(super) fn find_sigkill(facts: &Facts, at: MemberIndex) -> Option<(&MemberLog, &Sighting)> {
-    let is_etcd = |s: &Sighting| s.peer.as_ref().is_some_and(|unit| unit.raw().starts_with("etcd"));
+    let is_etcd = |s: &Sighting| {
+        s.peer.as_ref().is_some_and(|unit| WriterKind::of(unit.raw()) == WriterKind::Etcd)
+    };
     let is_of = |log: &MemberLog| {
         log.writer.host.as_ref().and_then(|host| facts.member_on(host)) == Some(at)
     };
