@@ -144,14 +144,15 @@ impl Explainer<'_> {
         // for that.
         let missing = if looked_at.is_empty() { missing } else { Vec::new() };
         let ask = |gap: &Option<Gap>| {
-            let mut gap =
-                gap.clone().or_else(|| rule.question(&[], &self.evidence.facts, self.words))?;
+            let mut gap = gap
+                .clone()
+                .unwrap_or_else(|| rule.deciding_command(&self.evidence.facts, self.words));
             super::NextSteps::new(self.evidence, false, self.words).revise_question(&mut gap);
-            Some(gap.ask)
+            gap.ask
         };
         let against = match outcome {
             Outcome::Pass => Against::NotShown { looked_at },
-            Outcome::Unknown(gap) => Against::Missing { missing, ask: ask(gap)? },
+            Outcome::Unknown(gap) => Against::Missing { missing, ask: ask(gap) },
             Outcome::Fail(_) | Outcome::NotApplicable => return None,
         };
         Some(Other { code: rule.code, against })

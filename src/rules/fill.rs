@@ -11,6 +11,8 @@ mod known;
 mod notes;
 mod place;
 mod repair;
+#[cfg(test)]
+mod rewording;
 mod shell;
 mod steps;
 
@@ -88,7 +90,10 @@ impl StepContext<'_> {
     /// One of the page's sentences with its values.
     pub(super) fn page_sentence(&self, page: &Page, variant: &str) -> String {
         let sentence = page.says.get(variant);
-        debug_assert!(sentence.is_some(), "the page {} has no sentence {variant}", page.title);
+        // Tests must notice a misspelt name. A user still gets the rest of the report.
+        if cfg!(any(debug_assertions, under_test)) {
+            assert!(sentence.is_some(), "the page {} has no sentence {variant}", page.title);
+        }
         self.sentence(sentence.map_or("", String::as_str))
     }
 

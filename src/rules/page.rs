@@ -100,7 +100,7 @@ pub enum Place {
     First,
     /// `[at others]`: those of its other members.
     Others,
-    /// `[at healthy]`: that of a healthy member outside the finding.
+    /// `[at healthy]`: that of a member that serves, if possible one outside the finding.
     Healthy,
     /// `[at elsewhere]`: other hosts, which the sentence describes.
     Elsewhere,

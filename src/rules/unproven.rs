@@ -5,7 +5,7 @@ use super::{
     Rule, Trait,
     checks::{fd_exhausted, tls_bad_cert::UNKNOWN_CA},
     exact_sentence::{Exact, exact},
-    finding_builder::{FindingBuilder, Harm, RuleResult},
+    finding_builder::{FindingBuilder, Harm, OpenQuestion, RuleResult},
     queries::{clients, lookups, setups},
     row::{Sentence, ShownBy},
 };
@@ -195,6 +195,12 @@ impl Rule {
         let values =
             asked.map(|(host, port)| [("peer", host.to_owned()), ("peer-port", port.to_string())]);
         self.doubt(words.may_be, values.into_iter().flatten().collect(), facts, words)
+    }
+
+    /// Like [`Self::question`], without a sentence. A note has none that states it as a guess.
+    pub fn deciding_command(&self, facts: &Facts, words: &Words) -> Gap {
+        let open = OpenQuestion::new(LIKELY, Values::new(), Vec::new());
+        Gap { is_possible_cause: true, ..open.into_command(self, facts, words) }
     }
 
     /// Returns the question for a diagnosis that only the wording of similar reports suggests.

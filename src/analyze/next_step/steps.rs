@@ -63,14 +63,16 @@ impl NextSteps<'_> {
         self.uncollected(self.facts.expected().filter(is_unasked))
     }
 
-    /// Whether a step only reads logs of hosts that were not collected.
+    /// Whether a step only reads logs of the finding's members, whose hosts were not collected.
     fn reads_missing_logs(&self, step: &Step, finding: &Finding) -> bool {
         let Some(command) = &step.command else { return false };
         // `kubectl logs` runs anywhere, and reads the log of the finding's member.
         let of =
             self.members_named(if is_host_local(command) { &step.hosts } else { &finding.members });
+        let own = self.members_named(&finding.members);
         pipelines(command).iter().all(|part| part.output().is_some_and(Output::is_log))
             && !of.is_empty()
+            && of.iter().all(|at| own.contains(at))
             && self.uncollected(of.iter().copied()) == of
     }
 

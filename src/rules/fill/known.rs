@@ -230,12 +230,13 @@ impl StepContext<'_> {
     /// its peers' logs is never the target of a step.
     pub(super) fn subject(&self) -> Option<MemberIndex> {
         let only = || (self.facts.members.len() == 1 && self.has_direct_evidence(0)).then_some(0);
-        self.chosen().or_else(|| only().filter(|_| !self.is_at_healthy))
+        let fits_place = |at: &MemberIndex| !self.is_at_healthy || !is_down(self.facts, *at);
+        self.chosen().or_else(|| only().filter(fits_place))
     }
 
     /// Returns the member whose names and paths go into a command, if the step has one.
     fn chosen(&self) -> Option<MemberIndex> {
-        if self.is_at_healthy { self.healthy().next() } else { self.members.first().copied() }
+        if self.is_at_healthy { self.at_healthy() } else { self.members.first().copied() }
     }
 
     /// Whether there is evidence of a member beyond mentions by its peers.

@@ -30,9 +30,15 @@ impl StepContext<'_> {
             Place::Members => self.members.to_vec(),
             Place::First => self.members.iter().take(1).copied().collect(),
             Place::Others => self.members.iter().skip(1).copied().collect(),
-            Place::Healthy => self.healthy().take(1).collect(),
+            Place::Healthy => Vec::from_iter(self.at_healthy()),
             Place::Elsewhere => Vec::new(),
         }
+    }
+
+    /// Returns the member of the place `healthy`: one that serves, if possible outside the finding.
+    pub(super) fn at_healthy(&self) -> Option<MemberIndex> {
+        let serving = (0..self.facts.members.len()).filter(|at| self.facts.serves(*at));
+        self.healthy().next().or_else(|| serving.min_by_key(|at| self.members.contains(at)))
     }
 
     /// Fills a command with the names and paths that hold at its place.

@@ -69,6 +69,28 @@ impl OpenQuestion {
         self.values.extend(host.map(|host| ("members", host.escaped().to_string())));
         self.for_members(facts, member)
     }
+
+    fn context<'f>(&'f self, facts: &'f Facts, words: &'f Words) -> StepContext<'f> {
+        let of_cluster = StepContext::of_cluster(facts, &self.values, false, words);
+        StepContext { members: &self.members, ..of_cluster }
+    }
+
+    /// Returns the question with the command that decides it, and without its sentence.
+    pub(in crate::rules) fn into_command(self, rule: &Rule, facts: &Facts, words: &Words) -> Gap {
+        let context = self.context(facts, words);
+        let own = self.values.get("ask").and_then(|ask| context.command(ask));
+        Gap {
+            code: rule.code,
+            why: String::new(),
+            ask: own.unwrap_or_else(|| context.ask(&rule.page_in(words).ask)),
+            of: self.members.iter().map(|at| facts.key(*at)).collect(),
+            missing: self.missing,
+            shown: self.shown,
+            hosts: Vec::new(),
+            how: None,
+            is_possible_cause: false,
+        }
+    }
 }
 
 impl RuleResult {
@@ -114,23 +136,9 @@ impl RuleResult {
             RuleResult::Pass => Outcome::Pass,
             RuleResult::NotApplicable => Outcome::NotApplicable,
             RuleResult::Unknown(open) => Outcome::Unknown(open.map(|open| {
-                let context = StepContext {
-                    members: &open.members,
-                    ..StepContext::of_cluster(facts, &open.values, false, words)
-                };
-                let page = rule.page_in(words);
-                let own = open.values.get("ask").and_then(|ask| context.command(ask));
-                Gap {
-                    code: rule.code,
-                    why: context.page_sentence(page, open.variant),
-                    missing: open.missing,
-                    ask: own.unwrap_or_else(|| context.ask(&page.ask)),
-                    of: open.members.iter().map(|at| facts.key(*at)).collect(),
-                    shown: open.shown,
-                    hosts: Vec::new(),
-                    how: None,
-                    is_possible_cause: false,
-                }
+                let context = open.context(facts, words);
+                let why = context.page_sentence(rule.page_in(words), open.variant);
+                Gap { why, ..open.into_command(rule, facts, words) }
             })),
             RuleResult::Fail(drafts) => Outcome::Fail(
                 drafts.into_iter().map(|draft| draft.into_finding(rule, facts, words)).collect(),
