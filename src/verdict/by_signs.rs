@@ -6,12 +6,11 @@ use jiff::SignedDuration;
 use super::{Change, VerdictBuilder, by_classifier::MAX_REPORT_TEXTS};
 use crate::{
     catalog::msg,
-    diagnosis::{Code, Confidence, Finding, Gap, Impact, Kinship, Severity},
+    diagnosis::{Code, Confidence, Finding, Gap, Impact, Kinship},
     facts::{Facts, MemberLog},
     heuristics::Judgement,
     parse::logbook::Mark,
     rules::{self, RuleRelations, Trait},
-    text::Untrusted,
 };
 
 impl VerdictBuilder<'_> {
@@ -53,76 +52,25 @@ impl VerdictBuilder<'_> {
         })
     }
 
-    /// Accounts for members that the user stopped on purpose: their silence is not a network fault,
-    /// and any other cause takes priority.
+    /// Accounts for members that the user stopped on purpose: their silence is not a network fault.
     fn allow_for_stopped(&mut self) {
         if self.is_primary(Code::PARTITION) && self.ranked.confidence < Confidence::High {
             self.revise(|findings| findings.retain(|finding| finding.code != Code::PARTITION));
-        }
-        let is_asked_about = |f: &Finding| f.is_cause() && !f.code.is_absence();
-        if self.is_primary(Code::MEMBER_DOWN) && self.ranked.findings.iter().any(is_asked_about) {
-            self.revise(|all| {
-                all.iter_mut()
-                    .filter(|f| f.code == Code::MEMBER_DOWN)
-                    .for_each(|f| f.severity = Severity::Info)
-            });
         }
     }
 
     /// Looks for the reason when the rules found that members are down but not why. Members'
     /// answers outweigh signs.
     fn explain_absence(&mut self, absence: Code) {
-        let (facts, observed) = (self.case.facts, self.case.observed);
-        let is_unsure = self.ranked.confidence < Confidence::High;
-        let is_impact_unknown = is_unsure && self.ranked.impact == Impact::Unknown;
-        // A known answer to the user's question replaces a guess based on quoted lines.
-        let is_guess = is_impact_unknown
-            && self.ranked.confidence == Confidence::Low
-            && !self.wellbeing.is_contradicted;
-        if is_guess && self.judgement().health.is_some_and(|health| health.is_answer) {
-            self.withdraw();
-            return self.declare_healthy(Code::HEALTHY, self.judgement().harmless.clone());
-        }
-        // A line about one member does not show how many are down.
-        let are_more = absence == Code::MEMBER_DOWN
-            && is_unsure
-            && observed.lacks_majority_of_known_size()
-            && !facts.is_served();
-        if are_more
-            && self.add_finding(
-                self.judgement()
-                    .finding
-                    .clone()
-                    .filter(|finding| finding.code == Code::QUORUM_LOST),
-            )
-        {
+        if self.ranked.confidence == Confidence::High || self.ranked.impact != Impact::Unknown {
             return;
         }
-        // "Never started" is not a root cause; the member's quoted log may contain one.
-        if is_impact_unknown || absence == Code::MEMBER_DOWN && self.is_unstarted() {
-            let is_new = |code: Code| !self.denied.contains(&code) && !self.is_found(code);
-            let is_reason = |f: &Finding| {
-                RuleRelations.explains(f.code).contains(&absence)
-                    && is_new(f.code)
-                    && self.is_shown(f)
-            };
-            self.add_finding(self.judgement().finding.clone().filter(is_reason));
-        }
-    }
-
-    fn is_unstarted(&self) -> bool {
-        let started = |key: &Untrusted| {
-            self.case
-                .facts
-                .members
-                .iter()
-                .find(|m| m.key == *key)?
-                .started
-                .as_ref()
-                .map(|s| s.value)
+        let is_reason = |finding: &Finding| {
+            RuleRelations.explains(finding.code).contains(&absence)
+                && !self.is_settled(finding.code)
+                && self.is_shown(finding)
         };
-        let down = self.ranked.findings.iter().find(|finding| finding.code == Code::MEMBER_DOWN);
-        down.is_some_and(|finding| finding.members.iter().all(|key| started(key) == Some(false)))
+        self.add_finding(self.judgement().finding.clone().filter(is_reason));
     }
 
     /// Handles the case where no rule names a cause or declares the cluster healthy.
@@ -300,8 +248,6 @@ impl VerdictBuilder<'_> {
         let is_enough = match finding.code {
             // Passwords are mistyped now and then; it only matters if the user writes about it.
             Code::CLIENT_AUTH => self.case.observed.has_prose,
-            // The remote side rejecting a certificate is a symptom, not the cause.
-            Code::TLS_BAD_CERT => is_proved(finding),
             _ => rules::has_trait(finding.code, Trait::NamedByALine),
         };
         is_alone && (is_enough || self.is_recognised(finding))
