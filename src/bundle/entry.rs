@@ -113,7 +113,7 @@ pub(super) fn read_entry<T>(
         (Some(_), ..) | (_, Err(_), _) if has_note => None,
         // The refusal already gives the reason.
         (None, Err(_), _) if read.is_err() && length == 0 => None,
-        (Some(why), ..) => Some(why.behind("read in part")),
+        (Some(why), ..) => Some(why.kind.reason(format!("read in part: {why}"))),
         (None, Err(error), _) => Some(cut_after(length, &error)),
         (None, Ok(_), Some(claim)) if claim.length > length => Some(
             UnreadKind::CutOff.reason(format!("cut off after {length} of {} bytes", claim.length)),
@@ -370,7 +370,8 @@ impl Reader<'_> {
         bytes: Option<Bytes>,
         walk: &mut Walk<'_, T>,
     ) -> Result<Option<Reason>, Reason> {
-        let refused = |why: Reason| why.behind("a zip archive that cannot be read");
+        let refused =
+            |why: Reason| why.kind.reason(format!("a zip archive that cannot be read: {why}"));
         if let Some(bytes) = bytes {
             // Drain the stream to compute its checksum. The caller detects and reports any problem
             // with it.

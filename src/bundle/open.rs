@@ -330,7 +330,7 @@ fn read_folder<T>(folder: &Path, prefix: &str, walk: &mut Walk<'_, T>) {
                 walk.parallel_entry(path.as_bytes(), None, length, move |tally, limits| {
                     let bytes = open_file(&child)
                         .and_then(Bytes::of_file)
-                        .map_err(|error| io::Error::other(without_errno(&error)))?;
+                        .map_err(|error| io::Error::other(reason_of(&error)))?;
                     Ok(Opened {
                         stream: Box::new(tally.meter_file(limits, bytes.reader_to_the_end())),
                         bytes: Some(bytes),

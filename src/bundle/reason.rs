@@ -46,11 +46,6 @@ impl Reason {
         };
         kind.reason(text)
     }
-
-    /// Puts words in front, such as `read in part`.
-    pub(super) fn behind(self, words: &str) -> Self {
-        self.kind.reason(format!("{words}: {}", self.text))
-    }
 }
 
 impl From<String> for Reason {

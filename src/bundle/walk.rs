@@ -273,7 +273,7 @@ impl<'a, T> Walk<'a, T> {
     fn stop_if(&mut self, why: Option<Reason>) -> bool {
         let Some(why) = why else { return false };
         if !std::mem::replace(&mut self.full, true) {
-            self.unread("", why.behind("the rest was not read"));
+            self.unread("", why.kind.reason(format!("the rest was not read: {why}")));
         }
         true
     }

@@ -137,10 +137,7 @@ impl<'a> Answer<'a> {
 
     /// Whether any step backs up the data.
     fn has_backup_step(&self) -> bool {
-        let commands = self.steps().into_iter().filter_map(|step| step.command.as_deref());
-        commands
-            .into_iter()
-            .any(|command| ["snapshot save", "cp -a"].iter().any(|copy| command.contains(copy)))
+        self.steps().iter().any(|step| step.is_backup)
     }
 
     fn client_effect(&self) -> &'static str {

@@ -1,6 +1,8 @@
 //! Formats times for people, such as `2026-11-22 16:22:24 UTC`. In a range, a shared date is
 //! printed once.
 
+use super::backticks::Backticks;
+
 /// Month names as syslog writes them.
 const MONTHS: &[&str] =
     &["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -24,8 +26,18 @@ pub(super) fn readable(time: &str) -> String {
     }
 }
 
-/// Reformats every timestamp in a sentence for readability.
+/// Reformats the timestamps of a sentence for readability. Text in backticks is a quoted line or a
+/// command, and stays as it is.
 pub(super) fn in_sentence(words: &str) -> String {
+    let (mut out, mut rest) = (String::with_capacity(words.len()), words);
+    while let Some((before, quoted, behind)) = Backticks::Code.next_code(rest) {
+        out.extend([&with_readable_times(before), "`", quoted, "`"]);
+        rest = behind;
+    }
+    out + &with_readable_times(rest)
+}
+
+fn with_readable_times(words: &str) -> String {
     let (mut out, mut rest) = (String::with_capacity(words.len()), words);
     while let Some(c) = rest.chars().next() {
         let is_inside = out.ends_with(|before: char| before.is_ascii_alphanumeric());
@@ -161,6 +173,17 @@ mod tests {
             in_sentence("It ended at 2026-11-26T02:23:02. Then…"),
             "It ended at 2026-11-26T02:23:02. Then…"
         );
+    }
+
+    #[test]
+    fn a_quoted_line_keeps_its_times() {
+        let time = "2026-11-26T02:23:02.771Z";
+        let line = format!(r#"{{"level":"fatal","ts":"{time}","msg":"no"}}"#);
+        for words in [&crate::words::EN, &crate::words::ZH] {
+            let values = [("place", time.to_owned()), ("line", line.clone())];
+            let shown = in_sentence(&crate::words::fill(words.trouble.ended, &values.into()));
+            assert!(shown.contains(&line) && shown.contains("2026-11-26 02:23:02 UTC"), "{shown}");
+        }
     }
 
     #[test]

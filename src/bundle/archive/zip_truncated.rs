@@ -231,7 +231,7 @@ mod tests {
             text
         };
         let mut walk = Walk::new(&limits, EntryParser::Sequential(&mut each));
-        read_zip(&Bytes::of_memory(bytes.to_vec()), &mut walk)?;
+        read_zip(&Bytes::of_memory(bytes.to_vec()), &mut walk).map_err(|why| why.text)?;
         Ok(walk.finish(false))
     }
 

@@ -39,21 +39,25 @@ impl Archive {
 pub(in crate::bundle) struct FileType {
     kind: UnreadKind,
     name: &'static str,
-    /// The words that follow the name, with their punctuation: what to ask for instead.
-    remark: &'static str,
+    /// The name with what to ask for instead, if there is any advice.
+    advice: Option<&'static str>,
 }
 
-/// The remark on a type for which there is no advice.
-const NOT_TEXT: &str = ", not text";
-
 impl FileType {
-    const fn new(kind: UnreadKind, name: &'static str, remark: &'static str) -> Self {
-        Self { kind, name, remark }
+    const fn new(kind: UnreadKind, name: &'static str, advice: &'static str) -> Self {
+        Self { kind, name, advice: Some(advice) }
+    }
+
+    const fn bare(kind: UnreadKind, name: &'static str) -> Self {
+        Self { kind, name, advice: None }
     }
 
     /// Returns the reason for not reading such a file.
     pub(in crate::bundle) fn refusal(self) -> Reason {
-        self.kind.reason(format!("{}{}", self.name, self.remark))
+        match self.advice {
+            Some(advice) => self.kind.reason(advice),
+            None => self.kind.reason(format!("{}, not text", self.name)),
+        }
     }
 
     /// Returns the reason for not reading such a file inside a compression.
@@ -67,33 +71,37 @@ impl FileType {
 const IMAGE: FileType = FileType::new(
     Other,
     "an image",
-    ", which is not read: ask for the text of the command and its output",
+    "an image, which is not read: ask for the text of the command and its output",
 );
 /// A bbolt file that is not etcd's.
 pub(in crate::bundle) const OTHER_DATABASE: FileType =
-    FileType::new(NoEvidence, "a container runtime's database", NOT_TEXT);
+    FileType::bare(NoEvidence, "a container runtime's database");
 const SQLITE_MAGIC: &[u8] = b"SQLite format 3\0";
-const SQLITE: FileType = FileType::new(NoEvidence, "an SQLite database", ": binary data");
-const PROGRAM: FileType = FileType::new(NoEvidence, "a program", NOT_TEXT);
+const SQLITE: FileType =
+    FileType::new(NoEvidence, "an SQLite database", "an SQLite database: binary data");
+const PROGRAM: FileType = FileType::bare(NoEvidence, "a program");
 const CORE_DUMP: FileType = FileType::new(
     Other,
     "a core dump",
-    ": ask for the log of the minutes before it, which has the panic and its stack",
+    "a core dump: ask for the log of the minutes before it, which has the panic and its stack",
 );
 const SPLIT: FileType = FileType::new(
     Other,
     "the first part of a split zip archive",
-    ": unpack all parts together, and give the folder",
+    "the first part of a split zip archive: unpack all parts together, and give the folder",
 );
-const EMPTY_ZIP: FileType = FileType::new(NoEvidence, "an empty zip archive", NOT_TEXT);
-const ZEROS: FileType = FileType::new(Other, "only NUL bytes", NOT_TEXT);
-const BINARY: FileType = FileType::new(Other, "binary data", NOT_TEXT);
-const OFFICE: FileType =
-    FileType::new(Other, "an office document", ": ask for the text, saved as a plain file");
+const EMPTY_ZIP: FileType = FileType::bare(NoEvidence, "an empty zip archive");
+const ZEROS: FileType = FileType::bare(Other, "only NUL bytes");
+const BINARY: FileType = FileType::bare(Other, "binary data");
+const OFFICE: FileType = FileType::new(
+    Other,
+    "an office document",
+    "an office document: ask for the text, saved as a plain file",
+);
 const PACKETS: FileType = FileType::new(
     Other,
     "a packet capture",
-    ": ask for `tcpdump -nr FILE` for the minutes in question",
+    "a packet capture: ask for `tcpdump -nr FILE` for the minutes in question",
 );
 
 /// Minimum length of a first line that counts as proof of text, in bytes.
@@ -103,8 +111,11 @@ const MIN_FIRST_LINE_BYTES: usize = 16;
 const MAGIC: &[(&[u8], FileType)] = &[
     (b"PK\x05\x06", EMPTY_ZIP),
     (b"PK\x07\x08PK\x03\x04", SPLIT),
-    (b"7z\xbc\xaf\x27\x1c", FileType::new(NeedsUnpacking, "a 7z archive", ": unpack it")),
-    (b"Rar!", FileType::new(NeedsUnpacking, "a rar archive", ": unpack it")),
+    (
+        b"7z\xbc\xaf\x27\x1c",
+        FileType::new(NeedsUnpacking, "a 7z archive", "a 7z archive: unpack it"),
+    ),
+    (b"Rar!", FileType::new(NeedsUnpacking, "a rar archive", "a rar archive: unpack it")),
     (b"\x89PNG", IMAGE),
     (b"\xff\xd8\xff", IMAGE),
     (b"GIF8", IMAGE),
@@ -115,15 +126,19 @@ const MAGIC: &[(&[u8], FileType)] = &[
         FileType::new(
             Other,
             "a PDF",
-            ", which is not read: ask for the text, saved as a plain file",
+            "a PDF, which is not read: ask for the text, saved as a plain file",
         ),
     ),
     (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", OFFICE),
     (b"{\\rtf", OFFICE),
-    (b"\xff\xfe\0\0", FileType::new(Other, "UTF-32 text (save it as UTF-8)", NOT_TEXT)),
+    (b"\xff\xfe\0\0", FileType::bare(Other, "UTF-32 text (save it as UTF-8)")),
     (
         b"LPKSHHRH",
-        FileType::new(Other, "a binary journal", ": ask for `journalctl --file FILE -o short-iso`"),
+        FileType::new(
+            Other,
+            "a binary journal",
+            "a binary journal: ask for `journalctl --file FILE -o short-iso`",
+        ),
     ),
     (b"\xd4\xc3\xb2\xa1", PACKETS),
     (b"\x0a\x0d\x0d\x0a", PACKETS),
@@ -277,11 +292,11 @@ mod tests {
     fn binary_files_are_identified_with_advice() {
         let zip = |name: &[u8]| [b"PK\x03\x04", [0; 26].as_slice(), name].concat();
         for (head, expected) in [
-            (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR".to_vec(), IMAGE),
-            (b"RIFF\x10\0\0\0WEBPVP8 ".to_vec(), IMAGE),
-            (zip(b"[Content_Types].xml"), OFFICE),
-            (zip(b"mimetypeapplication/vnd.oasis"), OFFICE),
-            (zip(b"docProps/app.xml"), OFFICE),
+            (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR".to_vec(), IMAGE.name),
+            (b"RIFF\x10\0\0\0WEBPVP8 ".to_vec(), IMAGE.name),
+            (zip(b"[Content_Types].xml"), OFFICE.name),
+            (zip(b"mimetypeapplication/vnd.oasis"), OFFICE.name),
+            (zip(b"docProps/app.xml"), OFFICE.name),
             (zip(b"etcd.log"), "a zip archive"),
             ([[b'x'; 257].as_slice(), b"ustar\x0000"].concat(), "a tar archive"),
         ] {
