@@ -2,7 +2,7 @@
 
 #![expect(clippy::disallowed_macros, reason = "the trial prints its figures")]
 
-use std::{env, sync::Arc, thread, time::Duration};
+use std::{sync::Arc, thread, time::Duration};
 
 use etcd_triage::{
     collect::ring::{self, Ring},

@@ -80,6 +80,15 @@ fn run_by_steps(page_case: &PageCase, rule: &Rule, words: &str) -> String {
     }
 }
 
+/// Returns `COMMAND on HOSTS` for the last step whose command contains that of the expectation.
+fn run_on_hosts(page_case: &PageCase, rule: &Rule, expected: &str) -> String {
+    let (words, _) = expected.rsplit_once(" on ").expect("`runs-on` is COMMAND on HOSTS");
+    let mut steps = finding(page_case, rule).into_iter().flat_map(|f| &f.steps);
+    let step = steps.rfind(|step| step.command.as_ref().is_some_and(|it| it.contains(words)));
+    let hosts: Vec<&str> = step.iter().flat_map(|it| &it.hosts).map(|host| host.raw()).collect();
+    format!("{words} on {}", hosts.join(", "))
+}
+
 /// The expected list, if no step and no confirming command has any of its items; else the first
 /// command that has one.
 fn never_run(page_case: &PageCase, rule: &Rule, list: &str) -> String {
@@ -112,6 +121,7 @@ fn failure(page_case: &PageCase) -> Option<String> {
     let differs = case.expect.iter().find_map(|(key, expected)| {
         let got = match key.as_str() {
             "runs" => run_by_steps(page_case, rule, expected),
+            "runs-on" => run_on_hosts(page_case, rule, expected),
             "never-runs" => never_run(page_case, rule, expected),
             _ => actual(key, page_case, rule),
         };

@@ -6,6 +6,7 @@ mod hostile_diagnosis;
 mod languages;
 mod pasted_commands;
 mod pitfalls;
+mod places;
 mod platforms;
 mod preconditions;
 mod printed_procedures;

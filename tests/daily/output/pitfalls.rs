@@ -40,6 +40,7 @@ fn steps_of(page: &str) -> Vec<Step> {
                 hosts: Vec::new(),
                 is_setup: false,
                 is_warning: false,
+                is_backup: false,
             });
         } else if let (Some(text), Some(step)) = (line.strip_prefix("        "), steps.last_mut()) {
             *step.command.get_or_insert_default() += &format!("{text}\n");

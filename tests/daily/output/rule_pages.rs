@@ -32,6 +32,7 @@ fn faults(page: &str, source: &str, facts: &Facts) -> Vec<String> {
     let marks = [
         "[if ",
         "[on ",
+        "[at ",
         "[each ",
         "[part ",
         "[no ",

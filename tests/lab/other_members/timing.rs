@@ -2,10 +2,7 @@
 
 #![expect(clippy::disallowed_macros, reason = "the trial prints its figures")]
 
-use std::{
-    env,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 
 use crate::{
     cluster::Cluster,

@@ -166,6 +166,7 @@ fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where
         hosts: Vec::new(),
         is_setup: false,
         is_warning: false,
+        is_backup: false,
     };
     finding.steps.insert(0, step);
     let first = text(render::text::write, &diagnosis, 80);
