@@ -22,8 +22,9 @@ use crate::{
 };
 
 /// Errors that Go and the kernel produce for any program.
-const GENERIC_ERRORS: [&str; 9] = [
+const GENERIC_ERRORS: [&str; 10] = [
     "address already in use",
+    "assertion failed",
     "cannot assign requested address",
     "flag provided but not defined",
     "permission denied",
@@ -54,6 +55,9 @@ const DISK_ERRORS: &[MessageId] = &[msg::KERNEL_IO_ERROR, msg::KERNEL_FS_ERROR];
 /// Programs that report on the whole host. systemd and the kubelet report on one unit or pod.
 const HOST_REPORTERS: &[&str] = &["kernel", "chrony", "ntpd"];
 
+/// Programs that start etcd, and can keep it from running.
+const SUPERVISORS: &[&str] = &["systemd", "kubelet"];
+
 /// The writer's name for a log that has only errors of etcd's client library.
 const CLIENT: &str = "client";
 
@@ -66,6 +70,19 @@ pub(super) fn shows_serving(extract: &Extract) -> bool {
 /// Returns the logs that etcd itself wrote.
 pub(super) fn own_logs(text: &ReadText) -> impl Iterator<Item = (&Writer, &Log)> {
     text.extract.logbook.logs().filter(|(writer, log)| is_own(text, writer, log))
+}
+
+/// Whether every line of a text names its program, and none of these is etcd, runs it or reports on
+/// the host.
+pub(super) fn is_all_of_other_programs(text: &ReadText) -> bool {
+    let is_other = |writer: &Writer| {
+        let name = writer.process.as_ref().map_or("", Untrusted::raw);
+        let mut reporters = HOST_REPORTERS.iter().chain(SUPERVISORS);
+        !is_etcd(writer) && !reporters.any(|reporter| name.starts_with(reporter))
+    };
+    let logs = || text.extract.logbook.logs();
+    logs().next().is_some()
+        && logs().all(|(writer, log)| is_other(writer) && !is_own(text, writer, log))
 }
 
 /// Whether etcd wrote a log. It may log under any name, such as its container's id, or under none.

@@ -1,7 +1,8 @@
 //! Decides which lines are evidence about etcd, before the rules and the heuristics see any.
 //!
 //! A line of another program or of the kernel counts if it names etcd, or if etcd shows trouble on
-//! that host within a minute. In a short excerpt every line counts, because the user chose it.
+//! that host within a minute. In a short excerpt every line counts, because the user chose it,
+//! unless its headers name only other programs and nothing in it points to etcd.
 
 mod logs;
 mod signs;
@@ -55,6 +56,11 @@ impl ReadText {
 
     fn has_prose(&self) -> bool {
         self.signs.as_ref().is_some_and(|signs| signs.has_prose)
+    }
+
+    /// Whether the headers of all lines name other programs, and nothing else points to etcd.
+    fn is_shown_unrelated(&self) -> bool {
+        !self.mentions_etcd() && !self.has_prose() && logs::is_all_of_other_programs(self)
     }
 
     /// Whether the parsers understand most lines.
@@ -171,7 +177,8 @@ pub(super) fn keep_evidence_of_etcd(
         logs::drop_other_units(&mut text.extract);
         let is_terminal = text.extract.passages.iter().any(|it| it.command.is_some());
         left_out.has_terminal_about_etcd |= is_by_hand && is_terminal && text.mentions_etcd();
-        let is_picked = !text.is_long() && (is_excerpt || text.is_picked(is_by_hand));
+        let is_chosen = is_excerpt || text.is_picked(is_by_hand);
+        let is_picked = is_chosen && !text.is_long() && !text.is_shown_unrelated();
         if is_picked {
             left_out.has_mention |= text.mentions_etcd();
             continue;
@@ -222,6 +229,6 @@ fn is_excerpt(texts: &[ReadText]) -> bool {
     let is_question = |text: &ReadText| {
         text.mentions_etcd() || text.has_prose() || logs::own_logs(text).next().is_some()
     };
-    lines <= MAX_UNEXPLAINED_EXCERPT_LINES
+    lines <= MAX_UNEXPLAINED_EXCERPT_LINES && !texts.iter().all(ReadText::is_shown_unrelated)
         || lines <= MAX_EXCERPT_LINES && texts.iter().any(is_question)
 }

@@ -240,3 +240,21 @@ fn a_first_line_without_a_zone_does_not_shorten_the_time_of_the_evidence() {
     let from = diagnose_file("store.log", log).coverage.from;
     assert_eq!(from.map(|at| at.escaped().to_string()).as_deref(), Some("2026-05-06T08:10:11Z"));
 }
+
+#[test]
+fn a_few_lines_under_another_programs_name_are_no_evidence() {
+    for error in [
+        "assertion failed: queue.c + 17: 0x2",
+        "listen tcp :8080: bind: address already in use",
+        "open /srv/key.pem: permission denied",
+        "accept4: too many open files",
+    ] {
+        let line = |program| format!("May 06 08:10:11 desk-3 {program}[81]: {error}\n");
+        let diagnosis = crate::analysis::diagnose_file("log.txt", line("mailsync"));
+        assert!(diagnosis.findings.is_empty() && diagnosis.members.is_empty(), "{error}");
+        assert!(diagnosis.undecided.iter().all(|gap| !gap.is_possible_cause), "{error}");
+    }
+    let own = "May 06 08:10:11 db-1 etcd[81]: panic: assertion failed: Page expected to be: 4\n";
+    let primary = crate::analysis::diagnose_file("log.txt", own).verdict.primary;
+    assert_eq!(primary.map(|code| code.as_str()), Some("db.corrupt"));
+}
