@@ -3,45 +3,28 @@
 use crate::{
     catalog::messages::Reason,
     diagnosis::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow},
-    facts::{Facts, LostLink, MemberIndex, Progress, ProgressSource},
+    facts::{Facts, LostLink, Progress, ProgressSource},
     parse::logbook::Mark,
-    state::{impact::quorum, members::voters},
+    state::claims::Votes,
     text::{Untrusted, escape},
 };
 
 /// Returns the cluster summary, if the membership is known or the logs report elections, lost links
 /// or clock drift.
 pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
-    let voters: Vec<MemberIndex> = voters(facts).collect();
+    let Votes { voters, quorum, healthy, still_voting } = Votes::of(facts);
     let (elections, links, clocks) = (elections(facts), links(facts), clocks(facts));
     if voters.is_empty() && elections.is_empty() && links.is_empty() && clocks.is_empty() {
         return None;
     }
-    let was_asked = voters.iter().any(|at| facts.answers_of(*at).next().is_some());
-    let is_healthy = |at: MemberIndex| facts.serves(at) && !facts.is_too_slow_for_checks(at);
-    let healthy = voters.iter().filter(|at| is_healthy(**at)).count();
-    let quorum = if voters.is_empty() { 0 } else { quorum(voters.len()) };
-    let margin = i64::try_from(healthy)
-        .ok()
-        .zip(i64::try_from(quorum).ok())
-        .map(|(healthy, quorum)| healthy - quorum);
-    // A member at its open-file limit accepts no new clients but still talks to its peers.
-    let votes = |at: MemberIndex| {
-        facts.member(at).is_some_and(|m| m.runs.is_some())
-            && facts.halted(at).is_none()
-            && facts.takes_part(at)
-            // A member without a leader still sends vote requests, but confirms no write.
-            && facts.leaderless().all(|(of, _)| of != Some(at))
-    };
-    let still_votes = |at: MemberIndex| facts.serves(at) || votes(at);
-    let voting = voters.iter().filter(|at| !is_healthy(**at) && still_votes(**at)).count();
+    let margin = healthy.map(|healthy| healthy as i64 - quorum as i64);
     Some(ClusterRow {
         voters: voters.len() as u64,
         quorum: quorum as u64,
-        healthy: was_asked.then_some(healthy as u64),
+        healthy: healthy.map(|healthy| healthy as u64),
         // A commit proves that there was a quorum, even if the other members were not queried.
-        margin: margin.filter(|margin| was_asked && (*margin >= 0 || !facts.has_committed())),
-        voting: Some(voting as u64).filter(|voting| was_asked && *voting > 0),
+        margin: margin.filter(|margin| *margin >= 0 || !facts.has_committed()),
+        voting: Some(still_voting.len() as u64).filter(|voting| *voting > 0),
         platform: facts.platform.as_ref().map(|known| PlatformRow {
             name: known.value.name,
             path: escape(known.quote.citation().path()).to_string(),

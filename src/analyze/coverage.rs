@@ -35,6 +35,8 @@ pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
         to,
         is_window_of_series,
         has_backtick_in_path: evidence.entries.iter().any(|entry| entry.path().contains('`')),
+        has_log: facts.has_logs(),
+        has_metrics: !facts.measured.is_empty(),
         artifacts: facts.entries,
         gaps: gaps(evidence, words),
         unread: unread(evidence, words),

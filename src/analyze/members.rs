@@ -1,36 +1,29 @@
 //! Builds the report's member table from the facts.
 
 use crate::{
-    diagnosis::{Code, Finding, MemberRow, State},
-    facts::{Facts, Health, HealthAnswer, Member, MemberIndex},
+    diagnosis::{Claims, Finding, MemberRow, PartState, Subject},
+    facts::{Facts, Health, Member, MemberIndex},
     parse::metrics::Metric,
 };
 
 /// Returns a row for each member. Omits a removed member without role, health or version, unless a
 /// finding names it.
-pub(super) fn members(facts: &Facts, findings: &[Finding]) -> Vec<MemberRow> {
+pub(super) fn members(facts: &Facts, findings: &[Finding], claims: &Claims) -> Vec<MemberRow> {
     let is_shown =
         |row: &MemberRow| row.role.is_some() || row.health.is_some() || row.version.is_some();
     let is_named =
         |row: &MemberRow| findings.iter().any(|finding| finding.members.contains(&row.key));
-    let rows = facts.members.iter().enumerate().map(|(at, member)| {
-        let mut row = row(facts, at, member);
-        let is_rejected = |f: &Finding| {
-            f.state == State::Active
-                && f.code == Code::MEMBER_MISMATCH
-                && f.members.contains(&row.key)
-        };
-        if row.state == Some("running") && findings.iter().any(is_rejected) {
-            row.state = Some("rejected");
-        }
-        (row, facts.is_removed(member))
-    });
+    let rows = facts
+        .members
+        .iter()
+        .enumerate()
+        .map(|(at, member)| (row(facts, at, member, claims), facts.is_removed(member)));
     rows.filter(|(row, is_removed)| !is_removed || is_shown(row) || is_named(row))
         .map(|(row, _)| row)
         .collect()
 }
 
-fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
+fn row(facts: &Facts, at: MemberIndex, member: &Member, claims: &Claims) -> MemberRow {
     // A member's raft index never decreases, so the highest is the newest status.
     let statuses =
         facts.statuses.iter().filter(|(of, _)| *of == at).map(|(_, status)| &status.value);
@@ -51,7 +44,8 @@ fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
         Health::Unhealthy => "unhealthy",
         Health::Unreachable => "unreachable",
     });
-    let state = state(facts, at, member);
+    let state = claims.state_of(&Subject::Member(member.key.clone()));
+    let state = state.filter(|state| *state != PartState::Serves).map(PartState::as_str);
     let gauge = |metric| {
         facts
             .measured
@@ -86,23 +80,5 @@ fn row(facts: &Facts, at: MemberIndex, member: &Member) -> MemberRow {
         term: status.and_then(|s| s.term),
         index: status.and_then(|s| s.index),
         applied_index: status.and_then(|s| s.applied),
-    }
-}
-
-/// Returns the state of a member that does not serve clients. Evidence from its own host takes
-/// precedence over health checks.
-fn state(facts: &Facts, at: MemberIndex, member: &Member) -> Option<&'static str> {
-    let answers = || facts.answers_of(at);
-    let is_leaderless = || facts.leaderless().any(|(of, _)| of == Some(at));
-    match () {
-        () if facts.serves(at) => None,
-        () if facts.is_removed(member) => Some("removed"),
-        () if facts.halted(at).is_some() => Some("paused"),
-        () if member.not_running.is_some() => Some("stopped"),
-        () if is_leaderless() => Some("no-leader"),
-        // A member that reports an error did answer.
-        () if answers().next().is_none() || answers().any(HealthAnswer::is_answer) => None,
-        () if member.runs.is_some() => Some("running"),
-        () => answers().all(HealthAnswer::is_refused).then_some("refusing"),
     }
 }

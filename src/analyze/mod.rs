@@ -67,6 +67,7 @@ use crate::{
     layout::{BundleFormat, Layout, named_in, node_by_pod, node_of},
     parse::series::Store,
     rules::{Rule, risks},
+    state::claims::claims,
     text::{InputNames, Untrusted},
     verdict::{Case, Conclusion, Decision, Pass},
     words::Words,
@@ -349,6 +350,7 @@ pub fn judge_by(
     } = evidence.case().decide(passes, &earlier, words);
     let (headline_kind, headline) =
         headline::headline(&ranked, evidence, &clients, trouble.as_deref(), is_unsure, words);
+    let claims = claims(facts, &ranked);
     quoted_lines::complete(signs.iter_mut(), evidence);
     quoted_lines::complete(episodes.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     quoted_lines::complete(clients.iter_mut().flat_map(|row| &mut row.evidence), evidence);
@@ -411,8 +413,9 @@ pub fn judge_by(
             hosts: quoted_lines::hosts(evidence),
             names: facts.input_names.clone(),
         },
-        members: members::members(facts, &findings),
+        members: members::members(facts, &findings, &claims),
         cluster: cluster::row(facts),
+        claims,
         measurements: measurements::measurements(facts),
         round_trips: measurements::round_trips(facts),
         timeline: timeline::timeline(facts, &findings, words),

@@ -24,27 +24,27 @@ pub fn is_report(beginning: &str) -> bool {
         || begins_like_text_report(beginning)
 }
 
-/// Whether a text starts with `DEGRADED: …` or another state, soon followed by `Impact: …`. In
-/// Markdown these are a heading and a list item.
+/// Whether a text starts with `DEGRADED: …` or another state, soon followed by the impact or the
+/// certainty. In Markdown these are a heading and a list item.
 fn begins_like_text_report(beginning: &str) -> bool {
     let bare = |line: &str| line.trim_start_matches(['#', '-', '*', ' ']).to_owned();
     let mut lines = beginning.lines().map(bare).filter(|line| !line.is_empty());
     let Some(first) = lines.next() else { return false };
     let label = |words: &'static str| {
-        words.split("{says}").next().unwrap_or(words).trim_end_matches([' ', ':', '：'])
+        words.split('{').next().unwrap_or(words).trim_end_matches([' ', ':', '：'])
     };
     LANGUAGES.iter().any(|(_, words)| {
         let is_state = |(_, state): &(&str, &str)| {
             first.strip_prefix(state).is_some_and(|rest| rest.starts_with([':', '：']))
         };
-        let impact = label(words.answer.impact);
+        let is_followed_by =
+            |then: &'static str| lines.clone().take(6).any(|line| line.starts_with(label(then)));
         // With `--before`, the two questions about a repair come first.
-        let (opens, then) = if first.starts_with(label(words.repair.fault)) {
-            (true, label(words.repair.data))
-        } else {
-            (words.answer.states.iter().any(is_state), impact)
-        };
-        opens && lines.clone().take(6).any(|line| line.starts_with(then))
+        if first.starts_with(label(words.repair.fault)) {
+            return is_followed_by(words.repair.data);
+        }
+        let mut next = [words.answer.impact].into_iter().chain(words.answer.sure);
+        words.answer.states.iter().any(is_state) && next.any(is_followed_by)
     })
 }
 

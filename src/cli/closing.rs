@@ -28,7 +28,7 @@ use crate::{
     analyze,
     bundle::{EndedBy, Input, Limits, Row, RowState},
     collect::{Collected, Prometheus, was_cut_short},
-    diagnosis::Diagnosis,
+    diagnosis::{Diagnosis, Subject},
     render::{self, units, wrap},
     text::{Untrusted, escape},
     words::{Values, Words, fill},
@@ -134,6 +134,12 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
         [&mut step.step].into_iter().chain(&mut step.command).for_each(unmask);
         unmask_hosts(&mut step.hosts);
     }
+    for claim in &mut diagnosis.claims.effects {
+        if let Subject::Member(key) = &mut claim.about {
+            unmask_hosts(std::slice::from_mut(key));
+        }
+    }
+    diagnosis.claims.margin.iter_mut().for_each(|it| unmask_hosts(&mut it.value.counts_on));
     if let Some(changes) = &mut diagnosis.changes {
         unmask(&mut changes.data.says);
         changes.changed.iter_mut().for_each(|change| unmask(&mut change.says));

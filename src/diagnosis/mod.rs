@@ -4,6 +4,7 @@
 mod changes;
 mod chart;
 mod checklist;
+mod claims;
 mod client;
 mod cluster;
 mod code;
@@ -24,6 +25,7 @@ mod why;
 pub use changes::{Change, ChangeKind, Changes, DataAnswer, FaultAnswer, Reply};
 pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};
 pub use checklist::{CertificateRow, Check, CheckResult, Checklist};
+pub use claims::{CitedLine, Claim, Claims, Effect, Margin, PartState, Start, StateAtEnd, Subject};
 pub use client::ClientRow;
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;

@@ -52,6 +52,8 @@ pub struct Diagnosis {
     /// The state of the whole cluster, if the evidence shows it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterRow>,
+    /// The typed statements about the members and the impact, each with its lines.
+    pub claims: super::Claims,
     /// Summaries of latency histograms.
     pub measurements: Vec<Measurement>,
     /// Round-trip times between members.
@@ -482,6 +484,12 @@ pub struct Coverage {
     /// Whether the path of an entry has a backtick, which a sentence in `gaps` may then quote.
     #[serde(skip)]
     pub has_backtick_in_path: bool,
+    /// Whether the evidence has a log of etcd.
+    #[serde(skip)]
+    pub has_log: bool,
+    /// Whether the evidence has etcd's metrics.
+    #[serde(skip)]
+    pub has_metrics: bool,
     /// Number of entries that were read.
     pub artifacts: u64,
     /// Sentences that describe missing or partly read evidence.

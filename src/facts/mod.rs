@@ -509,16 +509,19 @@ impl Facts {
     /// Whether a log shows that a member was removed, matched by id or peer URL, and it is no
     /// longer in the membership.
     pub fn is_removed(&self, member: &Member) -> bool {
-        let is_it = |log: &MemberLog| {
-            let membership = &log.log.membership;
-            let is_at = |id: &Untrusted| {
-                membership.urls_of(id).iter().any(|url| member.peers.contains(url))
+        self.removal_of(member).is_some()
+    }
+
+    /// Returns the line that reports the removal of a member that is not in the cluster.
+    pub fn removal_of(&self, member: &Member) -> Option<&Quote> {
+        let memberships = self.logs.iter().map(|log| &log.log.membership);
+        memberships.filter(|_| !member.expected).find_map(|membership| {
+            let is_it = |id: &Untrusted| {
+                hex_id(id.raw()).is_some_and(|id| Some(id) == member.id)
+                    || membership.urls_of(id).iter().any(|url| member.peers.contains(url))
             };
-            membership.removed().any(|(id, _)| {
-                hex_id(id.raw()).is_some_and(|id| Some(id) == member.id) || is_at(id)
-            })
-        };
-        !member.expected && self.logs.iter().any(is_it)
+            membership.removed().find(|(id, _)| is_it(id)).map(|(_, mark)| &mark.quote)
+        })
     }
 
     /// Whether the evidence contains an etcd log of any length.

@@ -10,7 +10,7 @@ use crate::{
         Status, Step, Unreadable, Weight,
     },
     text::Untrusted,
-    words::{AnswerWords, Values, Words, fill},
+    words::{AnswerWords, Values, Words, fill, join_list},
 };
 
 /// Maximum width of the next step, a path or a client name. Real ones are shorter, but a hostile
@@ -204,12 +204,8 @@ impl<'a> Answer<'a> {
 
     /// Joins items in the report's language: `a`, `a and b`, `a, b and c`.
     pub(super) fn listed(&self, items: &[&str]) -> String {
-        match items.split_last() {
-            Some((last, first)) if !first.is_empty() => {
-                format!("{}{}{last}", first.join(self.words.list[0]), self.words.list[1])
-            }
-            _ => items.concat(),
-        }
+        let [between, last, _] = self.words.list;
+        join_list(items.iter().copied(), between, last)
     }
 
     /// Returns the active findings with the same code as the named one, but on other members.

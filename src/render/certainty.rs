@@ -1,9 +1,9 @@
-//! Describes the certainty of the answer with its reason: the kinds of evidence that agree, or the
+//! Describes the certainty of the answer with its reason: the kinds of the quoted lines, or the
 //! evidence that is missing.
 
 use super::{answer::Answer, instant::in_sentence, names::lookup_text};
 use crate::{
-    diagnosis::{Confidence, Evidence, HeadlineKind, Status, Unreadable},
+    diagnosis::{Confidence, Diagnosis, Evidence, HeadlineKind, Status, Unreadable},
     words::{Values, fill},
 };
 
@@ -96,64 +96,33 @@ impl Answer<'_> {
         Some(fill(self.words.lost, &Values::from([("files", files)])))
     }
 
-    /// Returns the kinds of evidence that show the named cause, or the kind that could confirm it.
+    /// Returns the kinds of the lines that the report quotes for the named cause, and the evidence
+    /// that the coverage lacks.
     fn reason_for_cause(&self) -> String {
-        let (words, confidence) = (self.words, self.diagnosis.verdict.confidence);
+        let (words, verdict) = (self.words, &self.diagnosis.verdict);
         let Some(cause) = self.finding() else { return words.open.to_owned() };
-        let mut kinds = kinds(&cause.evidence);
-        if confidence == Confidence::Low {
-            let is_alike = cause.evidence.iter().all(|shown| shown.is_alike);
-            let otherwise = if is_alike { words.seen_similar } else { words.seen_alike };
-            return self.missing(&kinds).filter(|_| !is_alike).unwrap_or(otherwise.to_owned());
+        if cause.evidence.iter().all(|shown| shown.is_alike) {
+            return words.seen_similar.to_owned();
         }
-        // The evidence of a consequence also supports the cause. Mention it only if the cause has
-        // fewer than two kinds of its own.
-        let is_alone = kinds.len() < 2;
-        let all = self.diagnosis.findings.iter();
-        let follow = all.filter(|f| is_alone && f.explained_by == Some(cause.code));
-        for kind in follow.flat_map(|f| self::kinds(&f.evidence)).filter(|kind| *kind != "text") {
-            if !kinds.contains(&kind) {
-                kinds.push(kind);
-            }
-        }
-        let [together, alone] = words.seen;
-        let sentence = match (confidence, kinds.len()) {
-            (Confidence::High, 2..) => together,
-            (Confidence::High, _) => alone,
-            (_, 2..) => words.seen_only,
-            _ => words.seen_once,
-        };
-        let names: Vec<&str> = kinds.iter().map(|kind| lookup_text(words.kinds, kind)).collect();
-        let missing =
-            self.missing(&kinds).filter(|_| confidence == Confidence::Medium && kinds.len() < 2);
-        missing.unwrap_or_else(|| fill(sentence, &Values::from([("kinds", self.listed(&names))])))
+        let names: Vec<&str> =
+            kinds(&cause.evidence).iter().map(|kind| lookup_text(words.kinds, kind)).collect();
+        let sentence =
+            if verdict.confidence == Confidence::Low { words.suggested } else { words.seen };
+        let seen = fill(sentence, &Values::from([("kinds", self.listed(&names))]));
+        let missing = self.missing_evidence().filter(|_| verdict.confidence < Confidence::High);
+        [seen].into_iter().chain(missing.map(str::to_owned)).collect::<Vec<_>>().join(words.list[2])
     }
 
-    /// Returns a sentence about evidence that was not provided and could confirm these kinds.
-    fn missing(&self, kinds: &[&'static str]) -> Option<String> {
-        let (words, missing) = (self.words, &self.language.coverage);
-        let lacks = |sentence: &str| self.diagnosis.coverage.gaps.iter().any(|gap| gap == sentence);
-        match kinds {
-            ["log" | "system-log"]
-                if lacks(missing.no_metrics)
-                    && self.diagnosis.members.iter().all(|row| row.health.is_none()) =>
-            {
-                let host = match self.diagnosis.input.hosts.as_slice() {
-                    [host] => Some((
-                        "host",
-                        super::wrap::cut(
-                            &host.escaped().to_string(),
-                            super::lines::MAX_MEMBER_COLUMNS,
-                        ),
-                    )),
-                    _ => None,
-                };
-                Some(fill(words.only_log, &host.into_iter().collect()))
-            }
-            ["log" | "system-log"] => None,
-            _ if lacks(missing.no_log) => Some(words.no_log.to_owned()),
-            ["text"] => Some(words.only_quoted.to_owned()),
-            _ => None,
+    /// Returns a sentence on the main kind of evidence that is absent. It does not matter for etcd's
+    /// own files.
+    fn missing_evidence(&self) -> Option<&'static str> {
+        let Diagnosis { coverage, members, files, .. } = self.diagnosis;
+        let was_asked = members.iter().any(|row| row.health.is_some());
+        match (coverage.has_log, coverage.has_metrics || was_asked) {
+            _ if files.is_some() => None,
+            (false, _) => Some(self.words.no_log),
+            (true, false) => Some(self.words.only_log),
+            (true, true) => None,
         }
     }
 }

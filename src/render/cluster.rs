@@ -6,7 +6,7 @@ use super::{
     names::lookup_text,
 };
 use crate::{
-    diagnosis::{ClusterRow, LinkRow},
+    diagnosis::{Claims, ClusterRow, LinkRow, PartState, Subject},
     text::Untrusted,
     words::{ClusterWords, Values, fill},
 };
@@ -29,6 +29,7 @@ impl ListLimits {
 /// included only with `is_recovery`, when a member to recover from must be chosen.
 pub(super) fn sentences(
     row: &ClusterRow,
+    claims: &Claims,
     is_recovery: bool,
     limits: ListLimits,
     words: &ClusterWords,
@@ -36,7 +37,11 @@ pub(super) fn sentences(
     let mut out = Vec::new();
     out.extend(majority(row, words));
     out.extend(leaders(row, limits.elections, words));
-    let down = row.links.iter().filter(|link| !link.up_again);
+    let is_down = |link: &&LinkRow| {
+        let subject = Subject::Link { from: link.from.clone(), to: link.to.clone() };
+        claims.state_of(&subject) == Some(PartState::Down)
+    };
+    let down = row.links.iter().filter(is_down);
     let mut reported: Vec<&LinkRow> = Vec::new();
     for link in down {
         // One sentence covers a link that is down in both directions.
@@ -170,7 +175,11 @@ fn seconds(us: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::words::EN;
+    use crate::bundle::Source;
+    use crate::{
+        diagnosis::{Claim, StateAtEnd},
+        words::EN,
+    };
 
     fn link(from: &str, to: &str, up_again: bool) -> LinkRow {
         LinkRow {
@@ -197,8 +206,21 @@ mod tests {
             links: vec![link("a", "b", false), link("b", "a", false), link("a", "c", true)],
             ..ClusterRow::default()
         };
+        let quote = Source::new("a.log").line(1, "lost the peer").quote();
+        let claim = |link: &LinkRow| {
+            let state = if link.up_again { PartState::UpAgain } else { PartState::Down };
+            let about = Subject::Link { from: link.from.clone(), to: link.to.clone() };
+            Claim::shown_by(about, StateAtEnd { state }, [&quote])
+        };
+        let states = row.links.iter().filter_map(claim).collect();
         assert_eq!(
-            sentences(&row, false, ListLimits::DEFAULT, &EN.cluster),
+            sentences(
+                &row,
+                &Claims { states, ..Claims::default() },
+                false,
+                ListLimits::DEFAULT,
+                &EN.cluster
+            ),
             [
                 "1 of 3 voting members is healthy, and a quorum needs 2.",
                 "a and b cannot reach each other: no answer (log lines: 12, 09:00 to 09:05)",

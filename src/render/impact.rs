@@ -1,38 +1,51 @@
-//! Words the impact line: what known clients suffered, and what the cluster's state means for all
-//! clients.
+//! Words the impact line from the claims and the known clients. It has no sentence of its own about
+//! what clients notice: without a value, there is no statement.
 
 use super::{
     answer::{Answer, MAX_PHRASE_COLUMNS},
     instant::{in_sentence, readable},
+    lines::{MAX_HOSTS, MAX_MEMBER_COLUMNS},
+    units::rounded_up,
     wrap,
 };
 use crate::{
-    diagnosis::{ClientRow, Code, Confidence, Finding, Impact, Severity, State, Status},
+    diagnosis::{
+        Claim, ClientRow, Code, Confidence, Effect, Finding, Impact, Severity, State, Status,
+        Subject,
+    },
     text::Untrusted,
     words::{Values, fill},
 };
-
-/// Diagnoses in which etcd rejects some requests but serves all others.
-const REFUSED: &[Code] = &[Code::CLIENT_AUTH, Code::LOAD_LARGE_REQUEST];
 
 /// Maximum number of known clients in the impact line.
 const MAX_CLIENT_ROWS: usize = 3;
 
 impl<'a> Answer<'a> {
-    /// Returns the impact line, or `None` if the impact is unknown. Clients that still fail come
+    /// Returns the impact line, or `None` if nothing shows the impact. Clients that still fail come
     /// first, and past events last.
     pub(super) fn impact_sentence(&self) -> Option<String> {
         let (failing, past): (Vec<_>, Vec<_>) = self.client_rows().partition(|row| row.is_active());
         let says = |row: &ClientRow| in_sentence(&row.says);
         let parts: Vec<String> = (failing.into_iter().map(says))
-            .chain(self.cluster_impact())
+            .chain(self.kind_of_impact())
+            .chain(self.health_checks())
+            .chain(self.margin())
             .chain(past.into_iter().map(says))
             .collect();
-        // A client's sentence has its own time.
-        let since = self.since().filter(|_| self.client_rows().next().is_none());
-        let sentence = if since.is_some() { self.words.impact_since } else { self.words.impact };
         let mut values = Values::from([("says", parts.join(self.words.list[2]))]);
-        values.extend(since.map(|time| ("time", time)));
+        // A client's sentence has its own time.
+        let start = self.diagnosis.claims.start.as_ref().map(|claim| claim.value);
+        let sentence = match start.filter(|_| self.client_rows().next().is_none()) {
+            Some(start) => {
+                values.insert("time", self.without_last_day(&start.time.to_string()));
+                if start.is_first_sign {
+                    self.words.impact_since
+                } else {
+                    self.words.impact_noticed
+                }
+            }
+            None => self.words.impact,
+        };
         (!parts.is_empty()).then(|| fill(sentence, &values))
     }
 
@@ -41,52 +54,38 @@ impl<'a> Answer<'a> {
         self.diagnosis.verdict.clients.iter().take(MAX_CLIENT_ROWS)
     }
 
-    /// Describes the effect on clients in general, and how many more members can fail. It never
-    /// denies an effect that a known client had.
-    fn cluster_impact(&self) -> Vec<String> {
+    /// Returns the sentences for the verdict's kind of impact. A cause that is not proved states no
+    /// effect on clients.
+    fn kind_of_impact(&self) -> Vec<String> {
         let (words, verdict) = (self.words, &self.diagnosis.verdict);
-        let is_any_failing = self.client_rows().any(ClientRow::is_active);
-        let is_last_margin = self.has_cause() && self.margin() == Some(0);
-        let mut parts = match verdict.impact {
-            // Rejected clients are affected even though the cluster is healthy.
-            Impact::None
-                if self.has_cause()
-                    && !is_any_failing
-                    && self.finding().is_some_and(|f| !f.clients.is_empty()) =>
-            {
-                vec![self.clients()]
+        let is_proved = verdict.confidence > Confidence::Low;
+        let sentences = match verdict.impact {
+            Impact::None => return Vec::from_iter(self.without_impact_on_cluster()),
+            Impact::Unknown | Impact::Degraded => vec![],
+            Impact::Outage => Vec::from_iter(is_proved.then_some(words.outage)),
+            Impact::DataRisk => {
+                let has_backup = self.steps().iter().any(|step| step.is_backup);
+                let advice = (!has_backup).then_some(words.copy_first);
+                is_proved.then_some(words.data_risk).into_iter().chain(advice).collect()
             }
-            Impact::None if verdict.primary.is_some_and(|own| REFUSED.contains(&own)) => {
-                vec![self.client_effect().to_owned()]
-            }
-            Impact::None if !verdict.clients.is_empty() => {
-                is_last_margin.then(|| words.can_lose_none.to_owned()).into_iter().collect()
-            }
-            Impact::None => vec![self.no_impact(is_last_margin).to_owned()],
-            Impact::Unknown => Vec::new(),
-            Impact::Outage => vec![words.outage.to_owned()],
-            Impact::DataRisk if self.has_backup_step() => vec![words.data_risk.to_owned()],
-            Impact::DataRisk => vec![words.data_risk.to_owned(), words.copy_first.to_owned()],
-            Impact::Degraded => vec![self.client_effect().to_owned()],
         };
-        if verdict.impact == Impact::Degraded {
-            parts.extend(self.tolerance());
-        }
-        parts
+        sentences.into_iter().map(str::to_owned).collect()
     }
 
-    /// Says that clients are not affected. Beside a past fault it speaks only of the present.
-    fn no_impact(&self, is_last_margin: bool) -> &'static str {
-        let words = self.words;
-        let [unaffected_now, unseen_now, spent_now, answered_now] = words.none_now;
-        let (ever, now) = match self.diagnosis.verdict.status {
-            _ if is_last_margin => (words.unaffected_spent, spent_now),
-            _ if self.has_cause() => (words.unaffected_yet, unaffected_now),
-            Status::Unknown => (words.answered, answered_now),
-            Status::NoProblemFound => (words.none_seen, unseen_now),
-            _ => (words.unaffected, unaffected_now),
-        };
-        if self.has_past_fault() { now } else { ever }
+    /// Names the single clients that a fault affects, or says that no effect was seen. Beside a past
+    /// fault it speaks only of the present.
+    fn without_impact_on_cluster(&self) -> Option<String> {
+        let verdict = &self.diagnosis.verdict;
+        if self.client_rows().any(ClientRow::is_active) {
+            return None;
+        }
+        if self.has_cause() && !verdict.is_calm {
+            let clients = self.names(self.finding()?.clients.iter(), MAX_PHRASE_COLUMNS)?;
+            return Some(fill(self.words.affected, &Values::from([("members", clients)])));
+        }
+        let sentence =
+            if self.has_past_fault() { self.words.none_now } else { self.words.none_seen };
+        verdict.clients.is_empty().then(|| sentence.to_owned())
     }
 
     fn has_past_fault(&self) -> bool {
@@ -98,100 +97,72 @@ impl<'a> Answer<'a> {
             || self.diagnosis.findings.iter().any(is_past)
     }
 
-    /// Returns the time at which the impact began, with the date unless it is the last day of the
-    /// evidence. Returns `None` if the evidence begins with the fault, which may then be older.
-    fn since(&self) -> Option<String> {
-        let (verdict, coverage) = (&self.diagnosis.verdict, &self.diagnosis.coverage);
-        let cause = verdict
-            .primary
-            .filter(|_| matches!(verdict.impact, Impact::Outage | Impact::Degraded))?;
-        let causes_impact = |f: &&Finding| {
-            f.state == State::Active
-                && f.impact == verdict.impact
-                && (f.code == cause || f.explained_by == Some(cause))
-        };
-        let first = self
-            .diagnosis
-            .findings
-            .iter()
-            .filter(causes_impact)
-            .filter_map(|f| f.first_seen.as_ref()?.at)
-            .min()?;
-        let edge = |time: &Option<Untrusted>| {
-            time.as_ref().map(|time| readable(&time.escaped().to_string())).unwrap_or_default()
-        };
-        let began = readable(&first.to_string());
-        let (day, clock) = began.split_once(' ').filter(|_| began > edge(&coverage.from))?;
-        Some(if edge(&coverage.to).starts_with(day) { clock.to_owned() } else { began.clone() })
-    }
-
-    /// Returns a sentence that names the only affected clients.
-    fn clients(&self) -> String {
-        let clients = self.finding().into_iter().flat_map(|f| &f.clients);
-        let clients: Vec<String> = clients
-            .map(|client| wrap::cut(&client.escaped().to_string(), MAX_PHRASE_COLUMNS))
-            .collect();
-        let clients: Vec<&str> = clients.iter().map(String::as_str).collect();
-        fill(self.words.only_clients, &Values::from([("members", self.listed(&clients))]))
-    }
-
-    /// Whether any step backs up the data.
-    fn has_backup_step(&self) -> bool {
-        self.steps().iter().any(|step| step.is_backup)
-    }
-
-    fn client_effect(&self) -> &'static str {
-        let words = self.words;
-        let code = self.diagnosis.verdict.primary.map_or("", Code::as_str);
-        // Unusual timeouts alone do not show that the leader ever changed.
-        let is_unshown =
-            code == "config.heartbeat" && self.diagnosis.verdict.confidence <= Confidence::Low;
-        let known = words
-            .noticed
-            .iter()
-            .filter(|(start, _)| !is_unshown && code.starts_with(start))
-            .max_by_key(|(start, _)| start.len());
-        let healthy =
-            self.diagnosis.cluster.as_ref().and_then(|row| Some((row.healthy?, row.voters)));
-        // A certificate fault that names no member and no link is a client's.
-        let is_client_refused = code.starts_with("tls.")
-            && self.finding().is_some_and(|f| f.members.is_empty() && f.links.is_empty());
-        let recurring = || self.patterns().iter().filter(|row| row.state == "recurring");
-        let recurs = |kind: &str| {
-            let mut logged = self.diagnosis.verdict.episodes.iter();
-            logged.any(|row| row.kind == kind && row.state == "recurring")
-                || recurring().any(|row| row.kind == kind)
-        };
-        let does_cause_recur =
-            recurring().any(|row| row.code.is_some_and(|own| own.as_str() == code));
-        let are_all_healthy = healthy.is_none_or(|(healthy, voters)| healthy >= voters);
-        match (known, healthy) {
-            _ if code.starts_with("disk.slow") && recurs("disk-stall") => words.stalled,
-            _ if does_cause_recur && are_all_healthy => words.in_each_episode,
-            (Some((_, says)), _) => says,
-            (None, Some((healthy, voters))) if healthy < voters => words.short,
-            (None, _) if recurs("crash") => words.interrupted,
-            (None, Some(_)) if is_client_refused => words.client_refused,
-            (None, Some(_)) => words.slow,
-            // No member is known to have answered, so writes may fail too.
-            (None, None) => words.felt,
+    /// Returns one sentence on the members that passed a health check, and one on the others. The
+    /// headline of a healthy cluster has said that already.
+    fn health_checks(&self) -> Vec<String> {
+        if self.diagnosis.verdict.status == Status::Healthy {
+            return Vec::new();
         }
+        let effects = self.diagnosis.claims.effects.iter();
+        let (passed, failed): (Vec<_>, Vec<_>) = effects.partition(|claim| claim.value.passed);
+        [(passed, self.words.passed), (failed, self.words.failed)]
+            .into_iter()
+            .filter_map(|(claims, sentence)| Some(fill(sentence, &self.values_of(&claims)?)))
+            .collect()
     }
 
-    fn tolerance(&self) -> Option<String> {
-        let voters = self.diagnosis.cluster.as_ref()?.voters;
-        match self.margin()? {
-            ..0 => None,
-            0 => Some(self.words.can_lose_none.to_owned()),
-            n => Some(fill(
-                self.words.can_lose,
-                &Values::from([("n", n.to_string()), ("voters", voters.to_string())]),
-            )),
-        }
+    /// Returns the members of some effects, with the longest duration if all have one.
+    fn values_of(&self, effects: &[&Claim<Effect>]) -> Option<Values> {
+        let keys = effects.iter().filter_map(|claim| match &claim.about {
+            Subject::Member(key) => Some(key),
+            _ => None,
+        });
+        let members = match effects.len() {
+            ..=MAX_HOSTS => self.names(keys, MAX_MEMBER_COLUMNS)?,
+            n => fill(self.words.members, &Values::from([("n", n.to_string())])),
+        };
+        let durations: Option<Vec<u64>> = effects.iter().map(|claim| claim.value.took_us).collect();
+        let longest = durations.and_then(|all| all.into_iter().max());
+        let name = if effects.len() == 1 { "took" } else { "longest" };
+        let mut values = Values::from([("members", members)]);
+        values.extend(longest.map(|us| (name, rounded_up(us))));
+        Some(values)
     }
 
-    /// Returns how many more members can fail, or `None` for a single-member cluster.
-    fn margin(&self) -> Option<i64> {
-        self.diagnosis.cluster.as_ref().filter(|row| row.voters > 1)?.spare()
+    /// Says how many more members can fail, if clients are affected or none can.
+    fn margin(&self) -> Option<String> {
+        let margin = &self.diagnosis.claims.margin.as_ref()?.value;
+        let is_told = match self.diagnosis.verdict.impact {
+            Impact::Degraded => true,
+            Impact::None => self.has_cause() && margin.spare == 0,
+            _ => false,
+        };
+        let mut values =
+            Values::from([("n", margin.spare.to_string()), ("voters", margin.voters.to_string())]);
+        let voting = self.names(margin.counts_on.iter(), MAX_MEMBER_COLUMNS);
+        values.extend(voting.map(|members| ("members", members)));
+        let sentence =
+            if margin.spare == 0 { self.words.can_lose_none } else { self.words.can_lose };
+        is_told.then(|| fill(sentence, &values))
+    }
+
+    /// Lists names, each cut to a width, or returns `None` if there are none.
+    fn names<'n>(
+        &self,
+        names: impl Iterator<Item = &'n Untrusted>,
+        width: usize,
+    ) -> Option<String> {
+        let names: Vec<String> =
+            names.map(|name| wrap::cut(&name.escaped().to_string(), width)).collect();
+        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        (!names.is_empty()).then(|| self.listed(&names))
+    }
+
+    /// Formats a time, without its date if that is the last day of the evidence.
+    fn without_last_day(&self, time: &str) -> String {
+        let (time, end) = (readable(time), self.diagnosis.coverage.to.as_ref());
+        let end = end.map(|end| readable(&end.escaped().to_string())).unwrap_or_default();
+        let clock = time.split_once(' ').filter(|(day, _)| end.starts_with(day));
+        clock.map_or(time.as_str(), |(_, clock)| clock).to_owned()
     }
 }

@@ -6,8 +6,7 @@ use unicode_width::UnicodeWidthStr;
 
 use self::summary::{measured, summary};
 use super::{
-    answer::Answer, fsync, gist::gist, instant::in_sentence, place::place, series::as_sample,
-    units::grouped, wrap,
+    answer::Answer, fsync, gist::gist, instant::in_sentence, place::place, series::as_sample, wrap,
 };
 use crate::{
     diagnosis::{Diagnosis, Evidence, Finding, Ground, State, Weight},
@@ -38,7 +37,7 @@ pub(super) struct Line {
     pub(super) fact: String,
     /// The path and line number.
     pub(super) place: String,
-    /// A suffix with the number of repetitions and the other members that have the same line.
+    /// A suffix with the other members that have the same line.
     pub(super) tail: String,
     /// The message without its time and note.
     pub(super) message: String,
@@ -46,8 +45,6 @@ pub(super) struct Line {
     kind: Option<String>,
     /// Other members that have a similar line.
     others: Vec<String>,
-    /// Whether a similar line of the same member was merged into this one.
-    is_repeated: bool,
 }
 
 /// Returns the evidence of the named finding, then one line for each occurrence on other members
@@ -135,13 +132,8 @@ fn deduplicated_lines<'d>(
             None => out.push(line),
         }
     }
-    let counted = primary.and_then(|own| Some((own.count?, counted(diagnosis, words, own)?)));
     for line in &mut out {
-        let count = counted
-            .as_ref()
-            .filter(|(_, kind)| line.kind.as_ref() == Some(kind))
-            .map(|(count, _)| *count);
-        line.tail = line.repetition_suffix(count, words);
+        line.tail = line.other_members(words);
     }
     if answer.is_healthy() {
         show_slowest_disk(&mut out, diagnosis, words);
@@ -163,15 +155,6 @@ fn show_slowest_disk(lines: &mut Vec<Line>, diagnosis: &Diagnosis, words: &TextW
     lines.insert(at.unwrap_or(lines.len()).min(MAX_EVIDENCE_LINES - 1), line);
 }
 
-/// Returns the merge key of the log lines that a finding counts, if they all have the same one.
-fn counted(diagnosis: &Diagnosis, words: &TextWords, finding: &Finding) -> Option<String> {
-    let logged = finding.evidence.iter().filter(|shown| shown.when.is_some());
-    let mut kinds: Vec<String> =
-        logged.filter_map(|shown| line(diagnosis, words, Some(finding), shown).kind).collect();
-    kinds.dedup();
-    kinds.pop().filter(|_| kinds.is_empty())
-}
-
 impl Line {
     /// Creates a line that is never merged with others.
     fn new(member: String, fact: String, place: String, text: String) -> Self {
@@ -183,14 +166,12 @@ impl Line {
             tail: String::new(),
             kind: None,
             others: Vec::new(),
-            is_repeated: false,
         }
     }
 
     /// Merges a similar line into this one.
     fn join(&mut self, line: Line) {
         if line.member == self.member || line.member.is_empty() {
-            self.is_repeated = true;
             // Among lines with the same reason, keep the shortest, which leaves the most space for
             // it.
             if wrap::reason(&line.message).is_some() && line.fact.width() < self.fact.width() {
@@ -203,23 +184,14 @@ impl Line {
         }
     }
 
-    /// Formats a suffix like ` (16 times, also on db-2, db-3)`.
-    fn repetition_suffix(&self, count: Option<u64>, words: &TextWords) -> String {
-        let count = count.filter(|count| self.is_repeated && *count > 1);
-        let times = count.map(|n| fill(words.times, &Values::from([("n", grouped(n))])));
+    /// Formats a suffix like ` (also on db-2, db-3)`.
+    fn other_members(&self, words: &TextWords) -> String {
         let members = match self.others.len() {
-            0 => None,
-            1..=MAX_HOSTS => Some(self.others.join(words.marks.item)),
-            n => Some(fill(words.hosts, &Values::from([("n", n.to_string())]))),
+            0 => return String::new(),
+            1..=MAX_HOSTS => self.others.join(words.marks.item),
+            n => fill(words.hosts, &Values::from([("n", n.to_string())])),
         };
-        let members =
-            members.map(|members| fill(words.also_on, &Values::from([("members", members)])));
-        let parts: Vec<String> = times.into_iter().chain(members).collect();
-        if parts.is_empty() {
-            String::new()
-        } else {
-            words.marks.aside(&parts.join(words.marks.comma))
-        }
+        words.marks.aside(&fill(words.also_on, &Values::from([("members", members)])))
     }
 }
 

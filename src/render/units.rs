@@ -10,6 +10,14 @@ pub(super) fn seconds(seconds: f64) -> String {
     format!("{} {unit}", rounded(seconds * factor))
 }
 
+/// Formats a measured time in microseconds as an upper bound that people would say: `15 ms`, `2.2 s`.
+pub(super) fn rounded_up(us: u64) -> String {
+    match us.div_ceil(1000) {
+        ms @ ..1000 => format!("{ms} ms"),
+        _ => seconds(us.div_ceil(100_000) as f64 / 10.0),
+    }
+}
+
 /// Formats a bucket bound as a short axis label: `8 ms`, `0.5 s`, `4 s`.
 pub(super) fn axis_label(bound: f64) -> String {
     match bound {

@@ -52,8 +52,13 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     }
     let Some(row) = &report.diagnosis.cluster else { return };
     let is_recovery = matches!(report.diagnosis.verdict.impact, Impact::Outage | Impact::DataRisk);
-    let sentences =
-        cluster::sentences(row, is_recovery, cluster::ListLimits::DEFAULT, &report.all.cluster);
+    let sentences = cluster::sentences(
+        row,
+        &report.diagnosis.claims,
+        is_recovery,
+        cluster::ListLimits::DEFAULT,
+        &report.all.cluster,
+    );
     if !sentences.is_empty() {
         html.element("<h3>", report.all.cluster.title, "</h3>\n<ul class=\"sentences\">\n");
         sentences.iter().for_each(|sentence| {

@@ -77,7 +77,13 @@ impl Page<'_> {
             elections: self.limit(cluster::ListLimits::DEFAULT.elections),
             links: self.limit(cluster::ListLimits::DEFAULT.links),
         };
-        let sentences = cluster::sentences(row, is_recovery, limits, &self.words.cluster);
+        let sentences = cluster::sentences(
+            row,
+            &self.diagnosis.claims,
+            is_recovery,
+            limits,
+            &self.words.cluster,
+        );
         if !sentences.is_empty() {
             self.title(out, self.words.cluster.title)?;
         }

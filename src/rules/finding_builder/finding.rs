@@ -101,6 +101,11 @@ impl FindingBuilder {
                 .map(|at| Moment { at: Some(at), as_read: at.to_string().into() });
             self.recovered_if(false).harms(Harm::Slow).first_seen = began;
         }
+        // Lines of different logs come in the order of their files, not of their times.
+        let instant = |moment: &Option<Moment>| moment.as_ref().and_then(|moment| moment.at);
+        if instant(&self.first_seen).zip(instant(&self.last_seen)).is_some_and(|(a, b)| a > b) {
+            std::mem::swap(&mut self.first_seen, &mut self.last_seen);
+        }
         let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
         let mut members: Vec<Untrusted> = self
             .members

@@ -216,8 +216,8 @@ fn the_impact_beside_a_past_stall_speaks_only_of_the_present() {
     let stalled = quiet.slow_reads(&[135], "35s");
     assert!(summary(&alone(&stalled), &EN).contains("Impact: none now."));
     let answered = with_answers(&[stalled]);
-    assert!(summary(&answered, &EN).contains("Impact: none now. Clients"));
-    assert!(summary(&answered, &ZH).contains("目前没有，"));
+    assert!(summary(&answered, &EN).contains("Impact: none now."));
+    assert!(summary(&answered, &ZH).contains("目前没有。"));
 }
 
 #[test]

@@ -133,11 +133,7 @@ fn the_first_lines_on_a_narrow_terminal_answer_the_customer() {
         .collect::<Vec<_>>()
         .join(" ");
     let step = &pasted().findings[0].steps[0].step;
-    for sentence in [
-        "HEALTHY: All 3 members are healthy. ",
-        "Impact: none now. Clients are not affected.",
-        step,
-    ] {
+    for sentence in ["HEALTHY: All 3 members are healthy. ", "Impact: none now.", step] {
         assert!(first.contains(sentence), "{sentence:?} is not in the first 16 lines:\n{text}");
     }
 }

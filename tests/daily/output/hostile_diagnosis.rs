@@ -8,7 +8,7 @@ use etcd_triage::{
         Charts, ClockRow, ClusterRow, ComingUp, Coverage, DatabaseRow, Diagnosis, ElectionRow,
         Event, Evidence, Files, Finding, Gap, Ground, History, InputFacts, Link, LinkRow,
         Measurement, MemberRow, Moment, PatternRow, PrefixRow, ReachRow, RewrittenKeyRow,
-        RoundTrip, SeriesRow, SpaceRow, Step, SuspectRow, Unreadable, Verdict,
+        RoundTrip, SeriesRow, SpaceRow, Step, Subject, SuspectRow, Unreadable, Verdict,
     },
     text::Untrusted,
 };
@@ -39,6 +39,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         undecided,
         members,
         cluster,
+        mut claims,
         measurements,
         round_trips,
         timeline,
@@ -70,6 +71,8 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         clients: _,
         remarks: _,
     } = verdict;
+    claims.effects.iter_mut().for_each(|claim| claim.about = Subject::Member(untrusted()));
+    claims.margin.iter_mut().for_each(|claim| claim.value.counts_on = vec![untrusted()]);
     let recorded = super::reports::history::recorded();
     let mut grounds: Vec<Ground> = grounds;
     grounds.push(Ground {
@@ -140,6 +143,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         undecided: undecided.into_iter().chain(some_gap()).map(gap).collect(),
         members: members.into_iter().map(member).collect(),
         cluster: cluster.map(self::cluster),
+        claims,
         measurements: measurements
             .into_iter()
             .map(|m| Measurement { member: Some(untrusted()), ..m })

@@ -146,7 +146,8 @@ fn a_refused_api_server_is_not_described_as_slow() {
         ("health.txt", HEALTHY),
         ("nodes/db-1/etcd.log", log),
     ]));
-    assert!(page.contains("A refused client can neither read nor write."), "{page}");
+    assert!(page.contains("db-1, db-2 and db-3 passed a health check in up to 3 ms."), "{page}");
+    assert!(!page.contains("slow"), "{page}");
 }
 
 #[test]
@@ -156,7 +157,7 @@ fn a_starved_member_is_not_said_to_time_out_without_a_timeout() {
         ("nodes/db-3/cpu.stat.txt", "nr_periods 54\nnr_throttled 52\nthrottled_time 64483450412\n"),
         ("nodes/db-3/journal.txt", log),
     ]));
-    assert!(page.contains("Requests are slow, and some may time out."), "{page}");
+    assert!(page.starts_with("DEGRADED") && !page.contains("time out"), "{page}");
 }
 
 #[test]

@@ -37,9 +37,7 @@ fn the_page_begins_with_the_answer_and_the_steps() {
     let (answer, rest) =
         page.split_once("Contents").or(page.split_once("Recovered")).expect("there are sections");
     let step = diagnosis.findings[0].steps[0].step.replace('`', "");
-    for sentence in
-        ["HEALTHY All 3 members are healthy.", "Impact: none now. Clients are not affected.", &step]
-    {
+    for sentence in ["HEALTHY All 3 members are healthy.", "Impact: none now.", &step] {
         assert!(answer.contains(sentence), "{sentence:?} does not stand in the answer:\n{answer}");
     }
     assert!(

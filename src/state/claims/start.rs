@@ -1,0 +1,98 @@
+//! The beginning of the fault that affects clients. A rule dates a finding by the lines that prove
+//! its cause, and these can come long after the first sign of trouble.
+
+use jiff::{SignedDuration, Timestamp};
+
+use crate::{
+    bundle::Quote,
+    catalog::{MessageId, messages::Class, msg},
+    diagnosis::{Claim, Finding, Impact, Ranked, Start, State, Subject},
+    facts::Facts,
+    parse::logbook::{Mark, Sighting},
+};
+
+/// The longest pause between two lines of one fault: the prober complains about a lost peer every
+/// 30 s (`statusMonitoringInterval` in rafthttp, 2.2 to 3.7).
+const MAX_PAUSE: SignedDuration = SignedDuration::from_secs(31);
+
+/// Symptoms of a member or a link that is gone. Other symptoms, such as slow requests, also occur on
+/// a sound cluster.
+const OF_LOSS: [MessageId; 3] =
+    [msg::RAFT_LEADER_LOST, msg::RAFT_ELECTION_STARTED, msg::RAFT_QUORUM_INACTIVE];
+
+/// A line with a known instant.
+type Dated<'f> = (Timestamp, &'f Quote);
+
+fn dated(mark: &Mark) -> Option<Dated<'_>> {
+    Some((mark.when?.instant()?, &mark.quote))
+}
+
+/// Returns the start of the named cause's effect on clients, if the evidence begins before it.
+pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> {
+    let noticed = first_proof(facts, ranked)?;
+    let sightings = || facts.logs.iter().flat_map(|log| log.log.sightings());
+    let good =
+        sightings().filter(|seen| matches!(seen.message.class, Class::Serving | Class::PeerUp));
+    let good = good.flat_map(|seen| [&seen.first, &seen.last]).filter_map(dated);
+    // Trouble from before a member served or a link came up belongs to an earlier episode.
+    let last_good = good.map(|(time, _)| time).filter(|time| *time < noticed.0).max();
+    let troubles: Vec<&Sighting> = sightings().filter(|seen| is_trouble(seen)).collect();
+    let marks = troubles.iter().flat_map(|seen| [&seen.first, &seen.last]).filter_map(dated);
+    let mut earlier: Vec<Dated<'_>> =
+        marks.filter(|(time, _)| *time < noticed.0 && Some(*time) > last_good).collect();
+    earlier.sort_by_key(|(time, quote)| (std::cmp::Reverse(*time), quote.citation()));
+    let (mut time, mut quote) = noticed;
+    for line in &earlier {
+        if time.duration_since(line.0) <= MAX_PAUSE {
+            (time, quote) = *line;
+        }
+    }
+    let beginnings = facts.logs.iter().filter_map(|log| dated(log.log.first.as_ref()?));
+    beginnings.map(|(begin, _)| begin).min().filter(|begin| *begin < time)?;
+    // Only the first and the last line of a kind are kept, so those between may be earlier.
+    let spans_it = |seen: &&Sighting| {
+        let ends = dated(&seen.first).zip(dated(&seen.last));
+        ends.is_some_and(|((first, _), (last, _))| first < time && time < last)
+    };
+    // A loss is logged when it happens. A fault shows only at the next start or connection.
+    let is_witnessed = troubles.iter().any(|seen| is_loss(seen) && is_one_of(seen, quote));
+    let is_earliest = earlier.iter().all(|(other, _)| *other >= time);
+    let is_first_sign = is_witnessed && is_earliest && !troubles.iter().any(spans_it);
+    let start = Start { time, is_first_sign };
+    Claim::shown_by(Subject::Cluster, start, [quote])
+}
+
+fn is_trouble(seen: &Sighting) -> bool {
+    seen.message.class == Class::Fault || is_loss(seen)
+}
+
+/// Whether a message reports that a peer, the leader or the member's own process is going away.
+fn is_loss(seen: &Sighting) -> bool {
+    matches!(seen.message.class, Class::PeerDown | Class::Stop)
+        || OF_LOSS.contains(&seen.message.id)
+}
+
+fn is_one_of(seen: &Sighting, quote: &Quote) -> bool {
+    [&seen.first, &seen.last].iter().any(|mark| mark.quote.citation() == quote.citation())
+}
+
+/// Returns the first line of the findings that have the verdict's impact.
+fn first_proof<'f>(facts: &'f Facts, ranked: &'f Ranked) -> Option<Dated<'f>> {
+    let cause =
+        ranked.primary.filter(|_| matches!(ranked.impact, Impact::Outage | Impact::Degraded))?;
+    let has_impact = |finding: &&Finding| {
+        finding.state == State::Active
+            && finding.impact == ranked.impact
+            && (finding.code == cause || finding.explained_by == Some(cause))
+    };
+    let findings = || ranked.findings.iter().filter(has_impact);
+    let time = findings().filter_map(|finding| finding.first_seen.as_ref()?.at).min()?;
+    let lines = findings().flat_map(|finding| &finding.evidence);
+    let quoted = lines.filter_map(|line| Some((line.when.as_ref()?.at?, &line.quote)));
+    let sightings = facts.logs.iter().flat_map(|log| log.log.sightings());
+    // Members log one event within a second of each other, and the finding may quote another's line.
+    let is_then =
+        |(at, _): &Dated<'_>| at.duration_since(time).abs() < SignedDuration::from_secs(1);
+    let (_, quote) = quoted.chain(sightings.filter_map(|seen| dated(&seen.first))).find(is_then)?;
+    Some((time, quote))
+}
