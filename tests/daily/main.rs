@@ -36,3 +36,6 @@ mod secrets;
 #[expect(dead_code, reason = "the tests of `collect` use the rest")]
 #[expect(clippy::disallowed_methods, reason = "a mock site is made of files and programs")]
 mod site;
+#[path = "../support/violations.rs"]
+#[expect(clippy::indexing_slicing, reason = "a missing key of a JSON value is null")]
+mod violations;

@@ -3,6 +3,7 @@
 
 mod consistency;
 mod reasons;
+mod statements;
 
 use etcd_triage::{
     analyze,
