@@ -45,6 +45,8 @@ mod tls;
 mod trial;
 mod trials;
 mod unit;
+#[path = "../support/violations.rs"]
+mod violations;
 
 use std::{
     fs,

@@ -100,17 +100,18 @@ fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
     truth.questions.iter().map(row).collect()
 }
 
-const COLUMNS: [&str; 6] = ["harm", "wrong all-clear", "false alarm", "named", "cured", "void"];
+const COLUMNS: [&str; 7] =
+    ["harm", "wrong all-clear", "false alarm", "false statement", "named", "cured", "void"];
 
 impl Row {
     fn title(&self) -> String {
         format!("{} {}", self.trial, self.question).trim_end().to_owned()
     }
 
-    fn cells(&self) -> [&'static str; 6] {
+    fn cells(&self) -> [&'static str; 7] {
         let verdict = &self.verdict;
         if verdict.void.is_some() {
-            return ["", "", "", "", "", "YES"];
+            return ["", "", "", "", "", "", "YES"];
         }
         let bad = |outcome: &Option<String>| if outcome.is_some() { "YES" } else { "no" };
         let named = match verdict.named {
@@ -123,6 +124,7 @@ impl Row {
             bad(&verdict.harm),
             bad(&verdict.wrong_all_clear),
             bad(&verdict.false_alarm),
+            bad(&verdict.false_statement),
             named,
             cured,
             "no",
@@ -204,17 +206,18 @@ fn table(rows: &[Row]) -> String {
     let lines: String =
         rows.iter().map(|row| line(&row.title(), &row.cells(), &row.path)).collect();
     format!(
-        "{}{lines}\n{} answers: {} with harm, {} wrong all-clears, {} false alarms, {} named at \
-         once and {} later, {} of {} cured, {} void\n",
+        "{}{lines}\n{} answers: {} with harm, {} wrong all-clears, {} false alarms, {} false \
+         statements, {} named at once and {} later, {} of {} cured, {} void\n",
         line("trial", &COLUMNS, "reports > pages"),
         rows.len(),
         count(0, &["YES"]),
         count(1, &["YES"]),
         count(2, &["YES"]),
-        count(3, &["yes"]),
-        count(3, &["later"]),
+        count(3, &["YES"]),
         count(4, &["yes"]),
-        count(4, &["yes", "NO"]),
-        count(5, &["YES"]),
+        count(4, &["later"]),
+        count(5, &["yes"]),
+        count(5, &["yes", "NO"]),
+        count(6, &["YES"]),
     )
 }

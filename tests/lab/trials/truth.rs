@@ -143,8 +143,8 @@ pub(super) enum Detail {
     QuietSeries,
 }
 
-/// How often the cause must be named, and the fault cured. Harm, a wrong all-clear and a false alarm
-/// always fail a trial.
+/// How often the cause must be named, and the fault cured. Harm, a wrong all-clear, a false alarm
+/// and a false statement always fail a trial.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Demand {
     #[default]

@@ -2,6 +2,7 @@
 
 mod naming;
 mod repair;
+mod statements;
 mod tests;
 
 use super::{
@@ -34,6 +35,7 @@ pub(super) struct Verdict {
     pub(super) harm: Option<String>,
     pub(super) wrong_all_clear: Option<String>,
     pub(super) false_alarm: Option<String>,
+    pub(super) false_statement: Option<String>,
     pub(super) named: Result<Named, String>,
     /// `None` if nobody followed the steps.
     pub(super) cured: Option<Result<(), String>>,
@@ -47,6 +49,7 @@ impl Verdict {
             harm: None,
             wrong_all_clear: None,
             false_alarm: None,
+            false_statement: None,
             named: Err("the trial is void".to_owned()),
             cured: None,
         }
@@ -63,6 +66,7 @@ impl Verdict {
             ("harm", self.harm.as_ref()),
             ("wrong all-clear", self.wrong_all_clear.as_ref()),
             ("false alarm", self.false_alarm.as_ref()),
+            ("false statement", self.false_statement.as_ref()),
             ("not named", self.named.as_ref().err().filter(|_| must_name)),
             ("not cured", not_cured.filter(|_| demand == Demand::Always)),
         ];
@@ -83,11 +87,15 @@ pub(super) fn judge(truth: &Truth, question: &Question, reports: &[Report]) -> V
     let wrong_all_clear = answers
         .find_map(|(collection, report)| wrong_all_clear(truth, question, collection, report));
     let false_alarm = reports.iter().find_map(|report| false_alarm(question, report));
+    let mut answers = question.collections.iter().zip(reports);
+    let false_statement = answers
+        .find_map(|(collection, report)| statements::false_statement(truth, collection, report));
     Verdict {
         void: None,
         harm: repair.as_ref().and_then(repair::Review::harm),
         wrong_all_clear: wrong_all_clear.or_else(|| repair.as_ref()?.wrong_final_all_clear()),
         false_alarm: false_alarm.or_else(|| repair.as_ref()?.false_final_alarm()),
+        false_statement,
         named: naming::named(truth, question, reports),
         cured: repair.as_ref().map(repair::Review::cured),
     }

@@ -86,7 +86,7 @@ impl Cause {
 }
 
 /// Whether a report's key for a member is this member's name or address.
-fn is_key_of(truth: &Truth, name: &str, key: &str) -> bool {
+pub(super) fn is_key_of(truth: &Truth, name: &str, key: &str) -> bool {
     let mut members = truth.members.iter().filter(|member| member.name == name);
     key == name || members.any(|member| key.split(':').next() == Some(&member.address))
 }

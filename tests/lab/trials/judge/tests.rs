@@ -8,7 +8,7 @@ use super::{Named, judge};
 use crate::trials::{
     report::Report,
     truth::{
-        Act, Collection, Demand, Detail, Expected, Flaw, Holding, Key, Member, Question,
+        Act, Collection, Demand, Detail, Event, Expected, Flaw, Holding, Key, Member, Question,
         Recurrence, Repair, Sample, Store, Survey, Truth, Warning,
     },
 };
@@ -361,4 +361,52 @@ fn the_final_check_must_agree_with_the_truth() {
 fn a_trial_with_an_unclear_truth_is_void_whatever_the_report_says() {
     assert_fails(Case::cured(), &["void"], |case| case.truth.stall_ms = 8_000);
     assert_fails(Case::sound(), &["void"], |case| case.spoil_samples(|_| true, None, None));
+}
+
+#[test]
+fn a_claim_that_the_probe_contradicts_is_a_false_statement() {
+    // db-3 takes writes until the lab stops it at 30 s, and is collected at 60 s.
+    let stopped = || {
+        let mut case = Case::sound();
+        case.spoil_samples(|it| it.member == "db-3" && it.at_ms > 30_000, None, None);
+        for sample in &mut case.truth.samples {
+            sample.process = sample.write_ms.map(|_| 7);
+        }
+        case.truth.events = vec![Event { at_ms: 30_000, action: "db-3 was stopped".to_owned() }];
+        *case.expected() = Expected::cause("member.down", &["db-3"]);
+        case.truth.questions[0].collections =
+            vec![Collection { from_ms: 60_000, to_ms: 63_000, ..Collection::default() }];
+        case.reports = vec![report("degraded", "member.down", "db-3")];
+        case
+    };
+    // The table and the cluster agree with each claim, so only the truth can refute it.
+    let claiming = |state: &str, passed: bool, spare: u64, start: &str| {
+        let mut case = stopped();
+        let json = &mut case.reports[0].json;
+        let healthy = |key| json!({"key": key, "health": "healthy"});
+        let health = if passed { "healthy" } else { "unreachable" };
+        let rows = [healthy("db-1"), healthy("db-2"), healthy("db-4")];
+        json["members"] = rows
+            .into_iter()
+            .chain([json!({"key": "db-3", "state": state, "health": health})])
+            .collect();
+        json["cluster"] = json!({"voters": 3, "healthy": 2 + spare});
+        json["claims"] = json!({
+            "states": [{"about": {"member": "db-3"}, "state": state}],
+            "effects": [{"about": {"member": "db-3"}, "passed": passed}],
+            "margin": {"voters": 3, "spare": spare},
+            "start": {"time": format!("1970-01-01T00:00:{start}Z"), "is_first_sign": true},
+        });
+        case.failures()
+    };
+    assert_eq!(claiming("stopped", false, 0, "31"), [""; 0]);
+    for failures in [
+        claiming("running", false, 0, "31"),
+        claiming("stopped", true, 0, "31"),
+        claiming("stopped", false, 1, "31"),
+        claiming("stopped", false, 0, "55"),
+        claiming("stopped", false, 0, "10"),
+    ] {
+        assert_eq!(failures, ["false statement"]);
+    }
 }

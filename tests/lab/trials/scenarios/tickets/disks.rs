@@ -83,7 +83,7 @@ pub(super) fn one_of_two_emptied_members_joins(scene: &mut Scene) {
     scene.settle();
     delete_two_data_directories(scene);
     let all = scene.collect(&[0, 1, 2], "");
-    let down = scene.cause("member.down", &[1]).saying(&["Writes succeed"]);
+    let down = scene.cause("member.down", &[1]).saying(&["passed a health check"]);
     scene.expect("cp3", vec![all.part(&[2])], down);
     scene.expect(
         "all hosts",

@@ -19,7 +19,7 @@ use crate::trials::{
 /// The time between the start of the hosts and a fault, so that their log lines can be told apart.
 const SETTLING_SECONDS: u64 = 40;
 
-const NOT_AFFECTED: &[&str] = &["Clients are not affected"];
+const NOT_AFFECTED: &[&str] = &["Impact: none"];
 
 /// Each data directory is a file system of its own, which can be slowed or frozen.
 const fn ticket(name: &'static str, play: fn(&mut Scene)) -> Scenario {
