@@ -8,7 +8,10 @@ use jiff::SignedDuration;
 use super::prelude::*;
 use crate::{
     facts::DEFAULT_ELECTION,
-    parse::host::kernel::{Amount, Resource},
+    parse::{
+        host::kernel::{Amount, Resource},
+        metrics::histogram::Histogram,
+    },
     rules::thresholds::{
         MAX_IGNORED_SLOW_FSYNCS, POOR_FSYNC_P99_SECS, SLOW_FSYNC_P99_SECS, SLOW_FSYNC_SECS,
     },
@@ -69,6 +72,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         }
     }
     drafts.extend(merge_if_all_slow(facts, slow));
+    let stalling: Vec<FindingBuilder> = (facts.measured.iter())
+        .filter(|measured| !drafts.iter().any(|draft| is_about(draft, measured)))
+        .filter_map(|measured| by_recent_stall(facts, measured))
+        .collect();
+    drafts.extend(stalling);
     by_log(facts, &mut drafts);
     by_fio(facts, &mut drafts);
     let is_measured =
@@ -79,6 +87,44 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         None if is_measured => RuleResult::Pass,
         None => RuleResult::Unknown(slow_requests(facts)),
     }
+}
+
+fn is_about(draft: &FindingBuilder, measured: &SampledMetrics) -> bool {
+    measured.member.is_none_or(|at| draft.members.contains(&at))
+}
+
+/// Two samples that are further apart do not place a stall in the present. `collect` waits 15 s.
+const MAX_SAMPLE_DISTANCE: SignedDuration = SignedDuration::from_mins(5);
+
+/// Reports a stall between the two samples that the p99 hides, or for which there are too few
+/// fsyncs. The log may lack its line, since it is often collected first.
+fn by_recent_stall(facts: &Facts, measured: &SampledMetrics) -> Option<FindingBuilder> {
+    let stalls_in = |histogram: Option<Histogram>| {
+        let (within, total) = histogram?.within(LOGGED_FSYNC_BUCKET_SECS)?;
+        Some(total.saturating_sub(within)).filter(|stalls| *stalls > 0)
+    };
+    let recent = stalls_in(measured.difference(Metric::WalFsync))?;
+    let all = stalls_in(measured.histogram(Metric::WalFsync, Window::SinceStart))?;
+    let is_hidden = wal_syncs::newest(facts, measured).is_none_or(|syncs| {
+        syncs.kind == Kind::Fine || syncs.kind == Kind::Stalls && syncs.window == Window::SinceStart
+    });
+    let has_other_cause = measured.member.is_some_and(|at| facts.halted(at).is_some())
+        || wal_syncs::waited_for_cpu(facts, measured).is_some();
+    let is_recent = measured.between.is_none_or(|between| between <= MAX_SAMPLE_DISTANCE);
+    if !is_hidden || has_other_cause || !is_recent {
+        return None;
+    }
+    let last = measured.last()?;
+    let lines = [
+        last.bucket_quote(Metric::WalFsync, LOGGED_FSYNC_BUCKET_SECS),
+        last.total_quote(Metric::WalFsync),
+    ];
+    let mut draft =
+        FindingBuilder::from_lines("stalling", lines.into_iter().flatten().map(Evidence::of))?;
+    draft.value("recent", recent).value("stalls", all).for_members(measured.member);
+    // A single stall may as well be a pause of the process.
+    draft.harms(Harm::Slow).at_most(Severity::Warning).uncertain_if(all == 1);
+    Some(draft)
 }
 
 /// Returns a log's sightings of slow requests.
