@@ -77,6 +77,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             open = open.or(Some((log, sighting)));
         }
     }
+    for draft in drafts.iter_mut().filter(|draft| is_only_read_only(draft)) {
+        draft.reword("read-only").value("read-only", "yes");
+    }
     if drafts.is_empty() {
         drafts = OF_KERNEL.search(facts);
         for draft in &mut drafts {
@@ -98,6 +101,12 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         vec!["df", "etcd log"],
     );
     RuleResult::Unknown(Some(open.for_host(facts, member, host)))
+}
+
+/// Whether nothing but `EROFS` shows the fault. A mount option or a unit's sandbox gives the same
+/// error as a disk that has failed.
+fn is_only_read_only(draft: &FindingBuilder) -> bool {
+    draft.has_variant("active") && draft.lines().all(|line| line.contains("read-only file system"))
 }
 
 /// Whether a kernel's line is about etcd: it names the process, or the device on which `df` shows
