@@ -308,6 +308,8 @@ pub struct Facts {
     pub alarms: Vec<AlarmSeen>,
     /// An alarm list that was read and is empty.
     pub no_alarms: Option<Quote>,
+    /// The last answer of `/health` that any alarm would have made unhealthy, with its time.
+    pub healthy_without_alarms: Option<Known<Option<When>>>,
     /// The last NOSPACE alarm that was disarmed by hand.
     pub disarmed: Option<Quote>,
     /// Errors of etcdctl.

@@ -28,6 +28,37 @@ const CLIENT_PORT: &str = ":2379";
 /// or CA file.
 const CURL_LOCAL_ERRORS: &[u8] = &[1, 2, 3, 58, 77];
 
+/// Whether an answer of `/health` depends on the alarms. It does from 3.3 on, which also dropped
+/// the blank after the colon, unless a query excludes them.
+fn heeds_alarms(answer: &Quote, setting: &PassageContext) -> bool {
+    answer.excerpt().raw().contains(r#""health":"true""#)
+        && setting.command_contains("/health")
+        && !setting.command_contains("/health?")
+}
+
+/// Whether a failed request is shown to be one to etcd: by its port, or by the name of its host,
+/// command or file. curl words its errors alike for any server.
+fn is_to_etcd(
+    host: Option<&Untrusted>,
+    port: Option<u16>,
+    error: &Quote,
+    setting: &PassageContext,
+) -> bool {
+    /// The ports for clients, peers and metrics, and those of releases before 2.0.
+    const PORTS: [u16; 5] = [2379, 2380, 2381, 4001, 7001];
+    /// The program's name, and the paths that it serves.
+    const NAMES: [&str; 8] =
+        ["etcd", "health", "version", "metrics", "livez", "readyz", "/v2/", "/v3"];
+    let file = error.citation().path().rsplit('/').next();
+    let request = setting.command.as_ref().map(Untrusted::raw).or(file);
+    let mut texts = request.into_iter().chain(host.map(Untrusted::raw));
+    let has_port = |own: &u16| port == Some(*own) || setting.command_contains(&format!(":{own}"));
+    // The programs of Kubernetes serve `/healthz`, and etcd does not.
+    let names_etcd =
+        |text: &str| !text.contains("healthz") && NAMES.iter().any(|name| text.contains(name));
+    setting.port.is_some() || PORTS.iter().any(has_port) || texts.any(names_etcd)
+}
+
 impl FactsBuilder {
     /// Returns the member that a command queried: the one at its URL, otherwise the one on the host
     /// where it ran.
@@ -87,6 +118,10 @@ impl FactsBuilder {
         }
         match quoted.value {
             Body::Health { healthy, reason } => {
+                if healthy && heeds_alarms(&quote, setting) {
+                    let answer = Known { value: setting.started, quote: quote.clone() };
+                    self.facts.healthy_without_alarms = Some(answer);
+                }
                 let Some(member) = self.queried_member(setting, None) else { return };
                 self.about.push((member, MemberFact::Runs(quote.clone())));
                 if let Some(kind) = reason.as_ref().and_then(|reason| alarm_in(reason.raw())) {
@@ -117,6 +152,8 @@ impl FactsBuilder {
                 }
             }
             Body::Curl { code, .. } if CURL_LOCAL_ERRORS.contains(&code) => {}
+            Body::Curl { ref host, port, .. }
+                if !is_to_etcd(host.as_ref(), port, &quote, setting) => {}
             Body::Curl { ref host, port, .. }
                 if self.is_wrong_endpoint(
                     (host.as_ref().map_or("", Untrusted::raw), port),

@@ -1,6 +1,8 @@
 //! `db.quota-exceeded`: the backend reached its quota, the NOSPACE alarm is raised, and writes are
 //! rejected.
 
+use std::cmp::Ordering;
+
 use super::prelude::*;
 use crate::{
     parse::etcdctl::{AlarmKind, Status},
@@ -40,27 +42,24 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     };
     // The alarm list shows the current state, log lines the past. Of two lists in one file, the
     // later one counts.
-    let is_before = |list: &Quote, quote: &Quote| {
-        let (list, quote) = (list.citation(), quote.citation());
-        list.path() == quote.path() && quote.line() < list.line()
-    };
     let all_before = |list: &Quote| {
-        alarms.iter().all(|alarm| is_before(list, &alarm.quote))
-            && refused.iter().all(|error| is_before(list, &error.quote))
+        alarms.iter().all(|alarm| is_above(&alarm.quote, list))
+            && refused.iter().all(|error| is_above(&error.quote, list))
     };
     let later_status = || status_without_alarms(facts).filter(|_| !alarms.is_empty());
     let emptied =
         facts.no_alarms.clone().filter(all_before).or_else(|| later_status().filter(all_before));
     let is_only_logged = alarms.is_empty() && refused.is_empty();
     let over = emptied.or_else(|| {
-        disarmed(facts, &logged).or_else(|| status_without_alarms(facts)).filter(|_| is_only_logged)
+        let answer = || status_without_alarms(facts).or_else(|| healthy_after(facts, &logged));
+        disarmed(facts, &logged).or_else(answer).filter(|_| is_only_logged)
     });
     draft.harms(Harm::All).recovered_if(over.is_some()).show(over.map(Evidence::of));
     let is_last = |at: &Quote| {
         let mut lines =
             alarms.iter().map(|alarm| &alarm.quote).chain(refused.iter().map(|error| &error.quote));
-        lines.all(|quote| is_before(at, quote))
-            && logged.iter().all(|(_, sighting)| is_before(at, &sighting.last.quote))
+        lines.all(|quote| is_above(quote, at))
+            && logged.iter().all(|(_, sighting)| is_above(&sighting.last.quote, at))
     };
     if facts.disarmed.as_ref().is_some_and(is_last) && !draft.is_over() {
         // Whether the alarm stays off depends on the freed space, which was not checked afterwards.
@@ -107,6 +106,23 @@ fn disarmed(facts: &Facts, logged: &[(&MemberLog, &Sighting)]) -> Option<Quote> 
         .iter()
         .all(|(_, sighting)| sighting.last.is_before(&end.last))
         .then(|| end.last.quote.clone())
+}
+
+/// Returns an answer of `/health` that the alarm would have prevented, if it follows all lines.
+fn healthy_after(facts: &Facts, logged: &[(&MemberLog, &Sighting)]) -> Option<Quote> {
+    let answer = facts.healthy_without_alarms.as_ref()?;
+    let is_earlier = |line: &Mark| {
+        let times = line.when.zip(answer.value);
+        let order = times.and_then(|(logged, asked)| logged.order_within(&asked));
+        order.map_or_else(|| is_above(&line.quote, &answer.quote), Ordering::is_lt)
+    };
+    logged.iter().all(|(_, sighting)| is_earlier(&sighting.last)).then(|| answer.quote.clone())
+}
+
+/// Whether a line precedes another in the same file.
+fn is_above(line: &Quote, other: &Quote) -> bool {
+    let (line, other) = (line.citation(), other.citation());
+    line.path() == other.path() && line.line() < other.line()
 }
 
 /// Returns a status that proves there is no alarm. From 3.4 on, every status lists all raised
