@@ -258,3 +258,30 @@ fn a_few_lines_under_another_programs_name_are_no_evidence() {
     let primary = crate::analysis::diagnose_file("log.txt", own).verdict.primary;
     assert_eq!(primary.map(|code| code.as_str()), Some("db.corrupt"));
 }
+
+#[test]
+fn a_request_that_is_not_shown_to_go_to_etcd_adds_no_member() {
+    let members = |request: &str| {
+        let facts = read_files(&[("etcd.log", SERVES), ("notes.txt", request)]).facts;
+        (facts.members.len(), facts.health.len())
+    };
+    for request in [
+        "curl: (7) Failed to connect to shop.example port 443: Connection refused\n",
+        "curl: (6) Could not resolve host: shop.example\n",
+        "[root@db-1 ~]# curl http://10.9.0.4:10248/healthz\n\
+         curl: (7) Failed to connect to 10.9.0.4 port 10248: Connection refused\n",
+    ] {
+        assert_eq!(members(request), (1, 0), "{request}");
+    }
+    let (_, answers) =
+        members("curl: (7) Failed to connect to 10.9.0.4 port 2379: Connection refused\n");
+    assert_eq!(answers, 1);
+}
+
+#[test]
+fn a_clock_without_a_time_service_is_not_called_wrong() {
+    let clock = "[root@db-1 ~]# timedatectl\nSystem clock synchronized: no\n\
+                 NTP service: inactive\n[root@db-1 ~]# systemctl is-enabled etcd\nenabled\n";
+    let diagnosis = diagnose_file("notes.txt", clock);
+    assert!(diagnosis.findings.iter().all(|finding| finding.code != Code::CLOCK_SKEW));
+}
