@@ -150,7 +150,7 @@ impl Serialize for PartState {
     }
 }
 
-/// What a client got from a member.
+/// The result of one member's health check, as the client that asked saw it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Effect {
     /// Whether the member passed a health check.
