@@ -24,6 +24,9 @@ pub struct Claims {
     /// The beginning of the fault that affects clients.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub start: Option<Claim<Start>>,
+    /// The numbers of events that the findings' sentences state.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub counts: Vec<Claim<Count>>,
 }
 
 impl Claims {
@@ -181,6 +184,53 @@ pub struct Start {
     /// Whether the line reports a loss as it happened, with no trouble before it. Otherwise the
     /// fault was only noticed then.
     pub is_first_sign: bool,
+}
+
+/// A number of events. A log can lack lines, so there may have been more.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Count {
+    /// The kind of event.
+    pub of: Counted,
+    /// The number of events.
+    pub n: u64,
+    /// The beginning of the time in which they were counted, if year and zone are known.
+    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "known_time")]
+    pub first: Option<Timestamp>,
+    /// The end of that time.
+    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "known_time")]
+    pub last: Option<Timestamp>,
+    /// The raft terms, where these are the things counted.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub terms: Vec<u64>,
+}
+
+/// The kinds of events that reports count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Counted {
+    /// Elections that had a winner, who may have led before.
+    LeaderElections,
+    /// Leader changes by a member's own counter, which includes finding the same leader again.
+    LeaderChanges,
+    /// Transfers of the leadership on request.
+    Transfers,
+    /// WAL fsyncs that etcd logged as slow.
+    SlowFsyncs,
+    /// Copies of the whole database that were sent to a member.
+    Snapshots,
+    /// Responses to the leader that were dropped.
+    DroppedResponses,
+    /// Password checks.
+    Logins,
+    /// Slow requests with a large response.
+    LargeLists,
+    /// Requests that etcd refused.
+    Refusals,
+}
+
+fn known_time<S: Serializer>(time: &Option<Timestamp>, serializer: S) -> Result<S::Ok, S::Error> {
+    time.map(|time| time.to_string()).serialize(serializer)
 }
 
 fn rfc_3339<S: Serializer>(time: &Timestamp, serializer: S) -> Result<S::Ok, S::Error> {

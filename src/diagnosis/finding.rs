@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use serde::{Serialize, Serializer, ser::SerializeStruct};
 
 use super::{
+    claims::{Claim, Count},
     code::Code,
     scale::{Confidence, Impact, Risk, Severity, State},
 };
@@ -213,6 +214,9 @@ pub struct Finding {
     /// The number of occurrences.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub count: Option<u64>,
+    /// The number that `says` states. JSON has it among the claims.
+    #[serde(skip)]
+    pub stated_count: Option<Claim<Count>>,
     /// Measured values, as integers in base units: microseconds (`_us`), bytes (`_bytes`) or
     /// counts.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]

@@ -25,7 +25,9 @@ mod why;
 pub use changes::{Change, ChangeKind, Changes, DataAnswer, FaultAnswer, Reply};
 pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};
 pub use checklist::{CertificateRow, Check, CheckResult, Checklist};
-pub use claims::{CitedLine, Claim, Claims, Effect, Margin, PartState, Start, StateAtEnd, Subject};
+pub use claims::{
+    CitedLine, Claim, Claims, Count, Counted, Effect, Margin, PartState, Start, StateAtEnd, Subject,
+};
 pub use client::ClientRow;
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;

@@ -372,6 +372,7 @@ pub(super) mod tests {
             first_seen: None,
             last_seen: None,
             count: None,
+            stated_count: None,
             numbers: BTreeMap::new(),
             defects: vec![],
             evidence: vec![Evidence::of(Source::new("x").line(1, "line").quote())],

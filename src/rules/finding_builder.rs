@@ -14,7 +14,7 @@ pub(super) use result::{OpenQuestion, RuleResult};
 
 use super::{page::Values, risks};
 use crate::{
-    diagnosis::{DefectRow, Evidence, Impact, Link, Moment, Severity},
+    diagnosis::{Claim, Count, DefectRow, Evidence, Impact, Link, Moment, Severity},
     facts::{Facts, MemberIndex},
     text::Untrusted,
     words::ITEM_SEPARATOR,
@@ -62,6 +62,7 @@ pub(super) struct FindingBuilder {
     first_seen: Option<Moment>,
     last_seen: Option<Moment>,
     count: Option<u64>,
+    stated_count: Option<Claim<Count>>,
     evidence: Vec<Evidence>,
     numbers: BTreeMap<&'static str, i64>,
     durations: Vec<(&'static str, SignedDuration)>,
@@ -90,6 +91,7 @@ impl FindingBuilder {
             first_seen: None,
             last_seen: None,
             count: None,
+            stated_count: None,
             evidence: vec![shown_by],
             numbers: BTreeMap::new(),
             durations: Vec::new(),
@@ -127,6 +129,8 @@ impl FindingBuilder {
             .flatten()
             .max_by_key(|seen| seen.at);
         self.count = self.count.zip(other.count).map(|(one, more)| one + more);
+        // One member's count does not hold for several.
+        self.stated_count = None;
         self.seen_by.extend(other.seen_by);
         let members: Vec<MemberIndex> = self.members.iter().copied().chain(other.members).collect();
         self.show(other.evidence).for_members(members);
@@ -225,18 +229,20 @@ impl FindingBuilder {
 
     /// Records the times of the first and last sign.
     pub(super) fn time_range(&mut self, first: Option<Moment>, last: Option<Moment>) -> &mut Self {
-        if let Some(last) = &last {
-            self.values.entry("when").or_insert_with(|| last.as_read.escaped().to_string());
-        }
         self.first_seen = self.first_seen.take().or(first);
         self.last_seen = last;
         self
     }
 
-    /// Adds to the number of occurrences.
+    /// Adds to the number of occurrences in JSON. No sentence can state it.
     pub(super) fn counted(&mut self, count: u64) -> &mut Self {
         self.count = Some(self.count.unwrap_or_default() + count);
-        self.values.entry("count").or_insert_with(|| count.to_string());
+        self
+    }
+
+    /// Sets the claim from which the sentence's `{count}` is filled.
+    pub(super) fn state_count(&mut self, count: Option<Claim<Count>>) -> &mut Self {
+        self.stated_count = count;
         self
     }
 

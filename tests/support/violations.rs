@@ -1,6 +1,9 @@
 //! Holds a report against itself. It reads the JSON and the first page, as any reader could, so it
 //! serves for fixtures, for the cases of the pages and for the lab's trials alike.
 
+#[path = "violations/counts.rs"]
+mod counts;
+
 use jiff::Timestamp;
 use serde_json::Value;
 
@@ -12,6 +15,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_effects();
     report.check_margin();
     report.check_start();
+    report.check_counts();
     report.check_counts_and_times();
     report.check_verdict();
     report.found

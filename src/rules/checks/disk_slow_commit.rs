@@ -86,7 +86,7 @@ fn assess(measured: &SampledMetrics) -> Option<Option<FindingBuilder>> {
     let lines = bounds.filter_map(|(metric, le)| last.bucket_quote(metric, le)).map(Evidence::of);
     let mut draft = FindingBuilder::from_lines("measured", lines)?;
     draft.for_members(measured.member).harms(Harm::Slow).at_most(Severity::Warning);
-    draft.value("window", window.as_str()).value("count", commits.count());
+    draft.value("window", window.as_str());
     draft
         .value("p99", format!("{:.0} ms", commit.gt * 1e3))
         .value("fsync", format!("{:.0} ms", sync.le * 1e3));

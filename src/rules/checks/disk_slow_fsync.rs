@@ -220,7 +220,7 @@ fn question(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> OpenQues
 
 /// Returns the fsync count and p99 as page values.
 fn figures(syncs: &Syncs) -> Values {
-    Values::from([("p99", seconds(syncs.p99.gt)), ("count", syncs.histogram.count().to_string())])
+    Values::from([("p99", seconds(syncs.p99.gt)), ("samples", syncs.histogram.count().to_string())])
 }
 
 /// Reports a disk that was slow until minutes ago: the leader's heartbeats were late, but the
@@ -391,6 +391,7 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             .at_most(severity);
         draft.harms(if is_old || is_moment || has_ended { Harm::None } else { Harm::Slow });
         draft.counted(sighting.count).time_range(moment(&sighting.first), moment(&sighting.last));
+        draft.state_count(counts::of_lines(facts, log.member, Counted::SlowFsyncs, [sighting]));
         let operator_p99 =
             draft.lines().find_map(parse_operator_p99).filter(|_| draft.has_variant("logged"));
         if let Some(p99) = operator_p99 {

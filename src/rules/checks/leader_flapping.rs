@@ -25,9 +25,13 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let rising = measured.filter(|(_, changes)| *changes >= MIN_CHANGES_BETWEEN_SAMPLES);
     let draft = match (&logged, rising) {
         (Some(changes), _) => {
+            let won = counts::of_leaders(changes.log, leader_changes::WINDOW)
+                .filter(|claim| claim.value.n > 1);
+            let variant = if won.is_some() { "logged" } else { "lost" };
             let mut draft =
-                FindingBuilder::new("logged", line_of(facts, changes.log, changes.first));
-            draft.show([line_of(facts, changes.log, changes.last)]).counted(changes.count);
+                FindingBuilder::new(variant, line_of(facts, changes.log, changes.first));
+            draft.show([line_of(facts, changes.log, changes.last)]);
+            draft.counted(won.as_ref().map_or(changes.count, |it| it.value.n)).state_count(won);
             draft
                 .time_range(moment(changes.first), moment(changes.last))
                 .recovered_if(changes.is_over && rising.is_none());
@@ -37,12 +41,15 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         (None, Some((measured, changes))) => {
             let quotes =
                 measured.samples.iter().filter_map(|sample| sample.gauge(Metric::LeaderChanges));
+            let samples = quotes.clone().map(|(_, quote)| quote);
+            let (of, rise) = (Counted::LeaderChanges, changes as u64);
+            let count = counts::of_counter(facts, measured.member, of, rise, samples);
             let draft = FindingBuilder::from_lines(
                 "measured",
                 quotes.map(|(_, quote)| member_evidence(facts, measured.member, quote)),
             );
             draft.map(|mut draft| {
-                draft.value("count", changes);
+                draft.state_count(count);
                 draft.seen_by = Vec::from_iter(measured.member);
                 draft
             })
@@ -96,10 +103,12 @@ fn by_statuses(facts: &Facts) -> Option<FindingBuilder> {
 fn by_transfers(facts: &Facts) -> Option<FindingBuilder> {
     let moves = History::of_moves(facts, &Witness::all(facts))?;
     let last = moves.episodes.last()?;
-    let count =
-        moves.episodes.iter().filter(|one| one.is_near(last, MAX_MILD_PERIOD)).count() as u64;
+    let near = moves.episodes.iter().filter(|one| one.is_near(last, MAX_MILD_PERIOD));
+    let transfers: Vec<&Mark> = near.map(|one| one.mark).collect();
+    let count = transfers.len() as u64;
     let mut draft = FindingBuilder::new("moved", line_of(facts, last.log, last.mark));
     draft.counted(count).value("moved", "").time_range(None, moment(last.mark));
+    draft.state_count(counts::of_events(Counted::Transfers, &transfers));
     draft.recovered_if(moves.course == Course::Over);
     (count >= leader_changes::MIN_CHANGES).then_some(draft)
 }

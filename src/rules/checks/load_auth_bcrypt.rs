@@ -75,7 +75,7 @@ fn by_log(facts: &Facts) -> Option<FindingBuilder> {
         "logged",
         shown.iter().take(8).map(|(log, s)| line_of(facts, log, &s.last)),
     )?;
-    draft.harms(Harm::Slow).recovered_if(!is_active).counted(together).value("all", slow);
+    draft.harms(Harm::Slow).recovered_if(!is_active).counted(together);
     draft.time_range(moment(&first.first), moment(&first.last));
     Some(draft)
 }
@@ -104,6 +104,7 @@ fn by_requests(facts: &Facts) -> Option<FindingBuilder> {
             .recovered_if(is_long_over(log, &late.last));
         draft
             .counted(slow.iter().map(|s| s.count).sum())
+            .state_count(counts::of_lines(facts, log.member, Counted::Logins, slow.iter().copied()))
             .time_range(moment(first), moment(&late.last));
         Some(draft)
     })
@@ -139,12 +140,14 @@ fn by_metrics(facts: &Facts, measured: &SampledMetrics) -> Option<FindingBuilder
         return None;
     }
     let rows = last.labelled(Metric::GrpcHandled).iter().filter(is_login);
+    let samples = rows.clone().map(|row| row.quote());
+    let count = counts::of_counter(facts, measured.member, Counted::Logins, count as u64, samples);
     let mut draft = FindingBuilder::from_lines(
         "measured",
         rows.map(|row| member_evidence(facts, measured.member, row.quote())),
     )?;
     let is_slow = facts.logs.iter().any(|log| sightings_of(log, SLOW).next().is_some());
     draft.show([Evidence::of(quote.clone())]).harms(if is_slow { Harm::Slow } else { Harm::None });
-    draft.value("count", count).value("taken", format!("{taken:.1}"));
+    draft.state_count(count).value("taken", format!("{taken:.1}"));
     Some(draft)
 }

@@ -139,15 +139,17 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
         (0, 0, false, false, Duration::ZERO, None::<FindingBuilder>);
     // etcd logs one request in both messages, and two files can hold the same log. So the report
     // counts only the message with the most large requests on each member.
-    let mut distinct: BTreeMap<Option<MemberIndex>, (u64, u64)> = BTreeMap::new();
+    let mut distinct: BTreeMap<Option<MemberIndex>, &Sighting> = BTreeMap::new();
     for log in &facts.logs {
         for sighting in log.log.sightings().filter(|s| SIZED.contains(&s.message.id)) {
-            let counts = distinct.entry(log.member).or_default();
-            *counts = (*counts).max((sighting.large, sighting.count));
+            let fullest = distinct.entry(log.member).or_insert(sighting);
+            if (fullest.large, fullest.count) < (sighting.large, sighting.count) {
+                *fullest = sighting;
+            }
             large += sighting.large;
             all += sighting.count;
             let most = sighting.max_keys.as_ref().or(sighting.max_bytes.as_ref());
-            let Some((keys, mark)) = most.filter(|_| sighting.large > 0) else { continue };
+            let Some((_, mark)) = most.filter(|_| sighting.large > 0) else { continue };
             let reaches =
                 |most: &Option<(u64, _)>, least| most.as_ref().is_some_and(|(n, _)| *n >= least);
             is_huge |=
@@ -157,7 +159,7 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
                 longest.max(sighting.longest.as_ref().map_or(Duration::ZERO, |(took, _)| *took));
             let line = line_of(facts, log, mark);
             let draft = draft.get_or_insert_with(|| FindingBuilder::new("active", line.clone()));
-            draft.show([line]).value("keys", keys).time_range(None, moment(&sighting.last));
+            draft.show([line]).time_range(None, moment(&sighting.last));
         }
     }
     // One huge request is enough if nothing else is slow.
@@ -165,9 +167,13 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
     let mut draft = draft.filter(|_| {
         (large >= MIN_LARGE_REQUESTS && large * 4 >= all) || (is_huge && large >= 2) || is_lone
     })?;
-    let large: u64 = distinct.values().map(|counts| counts.0).sum();
-    let all: u64 = distinct.values().map(|counts| counts.1).sum();
+    let large: u64 = distinct.values().map(|seen| seen.large).sum();
+    let all: u64 = distinct.values().map(|seen| seen.count).sum();
     draft.harms(Harm::Slow).recovered_if(!is_active).counted(large).value("all", all);
+    draft.state_count(counts::of_lines(facts, None, Counted::LargeLists, distinct.into_values()));
+    let sized = SIZED.iter().flat_map(|id| facts.sightings(*id));
+    let most_keys = sized.filter_map(|(_, seen)| Some(seen.max_keys.as_ref()?.0)).max();
+    draft.values.extend(most_keys.map(|keys| ("keys", keys.to_string())));
     if is_active {
         resources::explain_lists(facts, &mut draft);
     }

@@ -156,7 +156,13 @@ fn with_snapshots(
         .iter()
         .take(4)
         .flat_map(|(log, s)| [line_of(facts, log, &s.first), line_of(facts, log, &s.last)]);
-    draft.show(seen).for_members([at]).harms(Harm::Slow).value("count", snapshots.count);
+    draft.show(seen).for_members([at]).harms(Harm::Slow);
+    // Sender and receiver both log a snapshot, so only the side with more lines is counted.
+    let sides = [msg::SNAP_SENDING, msg::SNAP_RECEIVING].into_iter().filter_map(|id| {
+        let side = snapshots.seen.iter().map(|(_, seen)| *seen).filter(|it| it.message.id == id);
+        counts::of_lines(facts, Some(at), Counted::Snapshots, side)
+    });
+    draft.state_count(sides.max_by_key(|claim| claim.value.n));
     if let Some((_, sighting)) = snapshots.seen.first() {
         draft.counted(snapshots.count).time_range(moment(&sighting.first), moment(&sighting.last));
     }
@@ -285,6 +291,7 @@ fn by_dropped(facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
         .for_host(log.member, log.writer.host.as_ref())
         .harms(Harm::Slow)
         .uncertain_if(true);
+    draft.state_count(counts::of_lines(facts, log.member, Counted::DroppedResponses, [dropped]));
     draft.counted(dropped.count).time_range(moment(&dropped.first), moment(&dropped.last));
     Some(draft)
 }

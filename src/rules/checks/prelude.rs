@@ -7,7 +7,7 @@ pub(in crate::rules) use crate::{
         messages::{Class, Reason},
         msg,
     },
-    diagnosis::{Code, Evidence, Severity},
+    diagnosis::{Code, Counted, Evidence, Severity},
     facts::{
         Facts, Health, HealthAnswer, HostToolOutput, Known, LostLink, MemberIndex, MemberLog,
         SampledMetrics, Window,
@@ -32,6 +32,7 @@ pub(in crate::rules) use crate::{
         row::lines,
     },
     state::age::{current_failures, is_collected_soon, is_fresh, is_long_over},
+    state::claims::counts,
     state::impact::{impact_without, is_quorum_lost, quorum},
     state::witness::STARTS,
     text::{self, Untrusted},

@@ -11,11 +11,6 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 /// Refines the findings, and reports stopped members whose directory listing lacks the first WAL
 /// file although no log line shows it.
 fn missing_wals(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
-    if facts.sightings(msg::WAL_FILE_NOT_FOUND).next().is_none() {
-        for draft in drafts.iter_mut() {
-            draft.value("words", "wal: crc mismatch");
-        }
-    }
     for draft in drafts.iter_mut().filter(|draft| draft.has_variant("active")) {
         let has_hole = |at: &MemberIndex| {
             facts.member(*at)?.host.as_ref().and_then(|host| facts.lacks_wal(host))

@@ -74,6 +74,22 @@ impl FindingBuilder {
         }
     }
 
+    /// Fills `{count}` from the count claim and `{when}` from the last sign, whatever values of these
+    /// names the rule has set. A count that the template does not state is dropped.
+    fn fill_from_claims(&mut self, template: &str) {
+        let is_stated = template.contains("{count}");
+        if cfg!(any(debug_assertions, under_test)) {
+            assert!(!is_stated || self.stated_count.is_some(), "no count claim for: {template}");
+        }
+        self.stated_count = self.stated_count.take().filter(|_| is_stated);
+        let count = self.stated_count.as_ref().map(|claim| claim.value.n.to_string());
+        let when = self.last_seen.as_ref().map(|last| last.as_read.escaped().to_string());
+        for (name, value) in [("count", count), ("when", when)] {
+            self.values.remove(name);
+            self.values.extend(value.map(|value| (name, value)));
+        }
+    }
+
     pub(super) fn into_finding(mut self, rule: &Rule, facts: &Facts, words: &Words) -> Finding {
         let page = rule.page_in(words);
         self.use_exact_sentence(rule);
@@ -106,6 +122,7 @@ impl FindingBuilder {
         if instant(&self.first_seen).zip(instant(&self.last_seen)).is_some_and(|(a, b)| a > b) {
             std::mem::swap(&mut self.first_seen, &mut self.last_seen);
         }
+        self.fill_from_claims(page.says.get(self.variant).map_or("", String::as_str));
         let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
         let mut members: Vec<Untrusted> = self
             .members
@@ -175,6 +192,7 @@ impl FindingBuilder {
             first_seen: self.first_seen,
             last_seen: self.last_seen,
             count: self.count,
+            stated_count: self.stated_count,
             numbers: self.numbers,
             defects: self
                 .defects

@@ -4,7 +4,7 @@ use super::client_failures;
 use crate::{
     bundle::Quote,
     catalog::{MessageId, messages::Reason, msg},
-    diagnosis::{Evidence, Severity},
+    diagnosis::{Counted, Evidence, Severity},
     facts::{Facts, Failure, SampledMetrics},
     parse::{
         logbook::Mark,
@@ -16,6 +16,7 @@ use crate::{
     },
     state::age::is_long_over,
     state::age::{current_failures, is_past},
+    state::claims::counts,
     state::limits::CURRENT_FAULT_WINDOW,
     text::Untrusted,
 };
@@ -61,6 +62,8 @@ impl Refusal {
             })
             .collect();
         let (answers, counted) = answers(facts, self.code, self.methods);
+        let samples = counted.iter().map(|line| &line.quote);
+        let refusals = counts::of_counter(facts, None, Counted::Refusals, answers, samples);
         let is_counted = answers >= MIN_RESPONSES
             && !is_used(facts, self.unless)
             && !are_of_etcdctl(facts, self.code);
@@ -113,6 +116,7 @@ impl Refusal {
             .harms(Harm::None)
             .recovered_if(is_over)
             .confirmed_if(is_logged && is_counted)
+            .state_count(refusals)
             .counted(if is_logged { lines } else { answers });
         if let Some(last) = last {
             draft.time_range(None, moment(&last));

@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// The window of the mixin's alert (`etcdHighNumberOfLeaderChanges`, 3.5 to 3.7: 4 in 15 minutes).
-const WINDOW: SignedDuration = SignedDuration::from_mins(15);
+pub(in crate::rules) const WINDOW: SignedDuration = SignedDuration::from_mins(15);
 
 /// The number of changes in the window at which the mixin alerts.
 pub(in crate::rules) const MIN_CHANGES: u64 = 4;

@@ -61,7 +61,7 @@ fn estimate_contents(facts: &Facts, draft: &mut FindingBuilder) {
         draft.values.extend(resource.map(|resource| ("resource", resource)));
         draft.show([Evidence::of(main.line.clone())]);
     } else if let Some(resource) = most_logged(facts) {
-        draft.value("resource", resource).value("logged", resource);
+        draft.value("resource", resource);
     }
 }
 

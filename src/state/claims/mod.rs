@@ -1,6 +1,7 @@
 //! Makes the claims of a diagnosis from all the evidence, so that the impact line, the member table
 //! and the full report cannot work out one thing differently.
 
+pub mod counts;
 mod start;
 mod states;
 mod votes;
@@ -21,6 +22,7 @@ pub fn claims(facts: &Facts, ranked: &Ranked) -> Claims {
         effects: members().filter_map(|at| effect(facts, at)).collect(),
         margin: Votes::of(facts).margin(facts),
         start: start::of_impact(facts, ranked),
+        counts: ranked.findings.iter().filter_map(|it| it.stated_count.clone()).collect(),
     }
 }
 

@@ -6,6 +6,7 @@ mod classifier;
 mod coming_up;
 mod contents;
 mod copies;
+mod counts;
 mod crash_loop;
 mod data_places;
 mod defects;

@@ -190,8 +190,10 @@ fn refused_by_most(facts: &Facts, vain: &FailedElections<'_>) -> Option<FindingB
 /// Returns the open question for a log with failed elections, when the state of the other members
 /// is unknown.
 pub(super) fn finds_no_leader(facts: &Facts, vain: &FailedElections<'_>) -> OpenQuestion {
-    let mut values = Values::from([("count", vain.count.to_string())]);
     let open = vain.log.log.elections.leaderless().find(|time| time.until.is_none());
+    // Elections from before the last leader are no part of the present time without one.
+    let elections = open.as_ref().map_or(vain.count, |time| time.elections);
+    let mut values = Values::from([("count", elections.to_string())]);
     values.extend(
         open.and_then(|time| Some(("since", time.from.as_read.as_ref()?.escaped().to_string()))),
     );

@@ -89,8 +89,10 @@ fn without_metrics_the_bytes_of_the_logged_writes_name_the_resource() {
         slow_request(bundle, second, &put, "size:16")
     });
     let diagnosis = bundle.diagnose();
-    let says = &finding(&diagnosis, FULL).says;
-    assert!(says.ends_with("The writes in the log are mostly configmaps."), "{says}");
+    let found = finding(&diagnosis, FULL);
+    // Only slow writes are logged, so they suggest where to look and prove nothing.
+    assert!(!found.says.contains("configmaps"), "{}", found.says);
+    assert!(found.steps.iter().any(|it| it.step.contains("configmaps")), "{:?}", found.steps);
 }
 
 #[test]
