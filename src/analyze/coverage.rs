@@ -2,30 +2,24 @@
 
 use std::collections::BTreeMap;
 
-use jiff::{SignedDuration, Timestamp};
-
-use super::{Evidence, remarks::disk_sentence};
+use super::{Evidence, remarks::disk_sentence, time_range};
 use crate::{
     bundle::{Quote, RowState},
-    diagnosis::{Coverage, Unreadable},
+    diagnosis::{Coverage, Finding, Unreadable},
     facts::{Collection, Facts, Health, MemberIndex, MemberLog},
     layout::{BundleFormat, Layout, MissingEvidence, kubespray_host},
-    parse::{
-        log::When,
-        metrics::{Exposition, Unread},
-    },
-    recording::format::Origin,
+    parse::metrics::{Exposition, Unread},
     state::witness::is_of_server,
     text::{Untrusted, escape},
     words::{Values, Words, fill},
 };
 
 /// Builds the coverage section of a diagnosis.
-pub(super) fn coverage(evidence: &Evidence, words: &Words) -> Coverage {
+pub(super) fn coverage(evidence: &Evidence, findings: &[Finding], words: &Words) -> Coverage {
     let facts = &evidence.facts;
     let expected = facts.expected().count() as u64;
-    let of_logs = window(facts);
-    let of_series = window_of_series(facts).filter(|_| of_logs.0.is_none());
+    let of_logs = time_range::of_logs(facts, findings);
+    let of_series = time_range::of_series(facts).filter(|_| of_logs.0.is_none());
     let is_window_of_series = of_series.is_some();
     let (from, to) = of_series.map_or(of_logs, |(from, to)| (Some(from), Some(to)));
     Coverage {
@@ -101,59 +95,6 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
         }
     });
     files.chain(metrics).collect()
-}
-
-/// Returns the logs that set the time range: etcd's own if there are any, and among these the ones
-/// that end with a year.
-fn dating_logs(facts: &Facts) -> Vec<&MemberLog> {
-    let rank = |log: &MemberLog| {
-        let end = log.log.last.as_ref()?.when?;
-        Some((log.is_of_etcd(), end.year().is_some()))
-    };
-    let best = facts.logs.iter().filter_map(rank).max();
-    facts.logs.iter().filter(|log| rank(log) == best).collect()
-}
-
-/// Returns the first and last time of the logs: as instants if any are known, otherwise as written.
-fn window(facts: &Facts) -> (Option<Untrusted>, Option<Untrusted>) {
-    let logs = dating_logs(facts);
-    let marks = || logs.iter().flat_map(|log| [&log.log.first, &log.log.last]).flatten();
-    // Correct for clocks that are known to be off.
-    let offsets = facts.clock_offsets();
-    let by_clock = |log: &MemberLog| {
-        let offset = SignedDuration::from_micros(
-            log.member.and_then(|at| offsets.get(&at).copied()).unwrap_or_default(),
-        );
-        let mut instants: Vec<_> = [&log.log.first, &log.log.last]
-            .into_iter()
-            .flatten()
-            .filter_map(|m| m.when.as_ref().and_then(When::instant))
-            .collect();
-        // A program that embeds etcd may begin or end the log with a time that has no zone. The
-        // known messages then mark that end.
-        if instants.len() == 1 {
-            let known = log.log.sightings().flat_map(|seen| [&seen.first, &seen.last]);
-            instants.extend(known.filter_map(|m| m.when.as_ref().and_then(When::instant)));
-        }
-        instants.into_iter().map(|at| at.checked_sub(offset).unwrap_or(at)).collect::<Vec<_>>()
-    };
-    let instants: Vec<_> = logs.iter().copied().flat_map(by_clock).collect();
-    if let (Some(first), Some(last)) = (instants.iter().min(), instants.iter().max()) {
-        return (Some(first.to_string().into()), Some(last.to_string().into()));
-    }
-    let mut dated: Vec<_> = marks().filter_map(|m| Some((m.when?, m.as_read.clone()?))).collect();
-    let key = When::sort_key_among(&mut dated.iter().map(|(when, _)| *when));
-    dated.sort_by_key(|(when, _)| key(*when));
-    (dated.first().map(|d| d.1.clone()), dated.last().map(|d| d.1.clone()))
-}
-
-/// Returns the first and last time of the series about etcd.
-fn window_of_series(facts: &Facts) -> Option<(Untrusted, Untrusted)> {
-    let all = || facts.series.iter().filter(|series| series.origin != Origin::Sar);
-    let from_ms = all().filter_map(|series| Some(series.steps.first()?.interval.from_ms)).min()?;
-    let to_ms = all().filter_map(|series| Some(series.steps.last()?.interval.to_ms())).max()?;
-    let shown = |ms: i64| Some(Timestamp::from_second(ms / 1000).ok()?.to_string().into());
-    shown(from_ms).zip(shown(to_ms))
 }
 
 /// Describes the planned items that a collection did not obtain.

@@ -32,6 +32,7 @@ mod remarks;
 mod same_cluster;
 mod sources;
 mod subject;
+mod time_range;
 mod timeline;
 mod why;
 
@@ -359,7 +360,8 @@ pub fn judge_by(
     let has_cause = ranked.primary.is_some_and(|code| !code.is_healthy());
     let mut remarks = if has_cause { Vec::new() } else { remarks::remarks(evidence, words) };
     quoted_lines::complete(remarks.iter_mut().flat_map(|row| &mut row.evidence), evidence);
-    let mut coverage = Coverage { rules: counts, ..coverage::coverage(evidence, words) };
+    let mut coverage =
+        Coverage { rules: counts, ..coverage::coverage(evidence, &ranked.findings, words) };
     coverage.gaps.retain(|gap| remarks.iter().all(|remark| remark.says != *gap));
     // A remark says what the explanation says, and how many lines there are.
     grounds.retain(|it| !it.is_excuse || remarks.iter().all(|row| !row.says.contains(&it.says)));

@@ -22,7 +22,7 @@ pub(super) fn evidence_title(diagnosis: &Diagnosis, words: &TextWords) -> String
         .hosts
         .iter()
         .take(MAX_HOSTS)
-        .map(|host| wrap::cut(&host.escaped().to_string(), MAX_MEMBER_COLUMNS))
+        .map(|host| wrap::cut_name(&host.escaped().to_string(), MAX_MEMBER_COLUMNS))
         .collect();
     let names = hosts.join(words.marks.item);
     let hosts = match input.hosts.len() {

@@ -58,6 +58,6 @@ pub(super) fn why_tolerated(
     })?;
     let mut values = Values::from([("p99", bucket(p99))]);
     let member = measured.member.as_ref().map(|key| key.escaped().to_string());
-    values.extend(member.map(|key| ("member", wrap::cut(&key, MAX_MEMBER_COLUMNS))));
+    values.extend(member.map(|key| ("member", wrap::cut_name(&key, MAX_MEMBER_COLUMNS))));
     Some(fill(words.fsync_tolerated, &values))
 }

@@ -38,7 +38,9 @@ impl<'a> Answer<'a> {
         let sentence = match start.filter(|_| self.client_rows().next().is_none()) {
             Some(start) => {
                 values.insert("time", self.without_last_day(&start.time.to_string()));
-                if start.is_first_sign {
+                if !self.tells_of_failure() {
+                    self.words.impact_without_failure
+                } else if start.is_first_sign {
                     self.words.impact_since
                 } else {
                     self.words.impact_noticed
@@ -47,6 +49,12 @@ impl<'a> Answer<'a> {
             None => self.words.impact,
         };
         (!parts.is_empty()).then(|| fill(sentence, &values))
+    }
+
+    /// Whether the impact line has something that can be said to last since the start.
+    fn tells_of_failure(&self) -> bool {
+        let mut effects = self.diagnosis.claims.effects.iter();
+        effects.any(|claim| !claim.value.passed) || !self.kind_of_impact().is_empty()
     }
 
     /// Returns the known clients that the impact line tells of.
@@ -97,7 +105,7 @@ impl<'a> Answer<'a> {
             || self.diagnosis.findings.iter().any(is_past)
     }
 
-    /// Returns one sentence on the members that passed a health check, and one on the others. The
+    /// Returns one sentence on the members that failed a health check, and one on the others. The
     /// headline of a healthy cluster has said that already.
     fn health_checks(&self) -> Vec<String> {
         if self.diagnosis.verdict.status == Status::Healthy {
@@ -105,7 +113,7 @@ impl<'a> Answer<'a> {
         }
         let effects = self.diagnosis.claims.effects.iter();
         let (passed, failed): (Vec<_>, Vec<_>) = effects.partition(|claim| claim.value.passed);
-        [(passed, self.words.passed), (failed, self.words.failed)]
+        [(failed, self.words.failed), (passed, self.words.passed)]
             .into_iter()
             .filter_map(|(claims, sentence)| Some(fill(sentence, &self.values_of(&claims)?)))
             .collect()
@@ -153,7 +161,7 @@ impl<'a> Answer<'a> {
         width: usize,
     ) -> Option<String> {
         let names: Vec<String> =
-            names.map(|name| wrap::cut(&name.escaped().to_string(), width)).collect();
+            names.map(|name| wrap::cut_name(&name.escaped().to_string(), width)).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         (!names.is_empty()).then(|| self.listed(&names))
     }

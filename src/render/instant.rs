@@ -12,7 +12,9 @@ pub(super) fn readable(time: &str) -> String {
     match instant_at(time) {
         Some(end) if end == time.len() => {
             let (day, clock) = time.split_at_checked(10).unwrap_or((time, ""));
-            format!("{day} {} UTC", clock.get(1..9).unwrap_or_default())
+            let zone = clock.find(['+', '-']).and_then(|at| clock.get(at..));
+            let zone = zone.filter(|zone| !["+0000", "+00:00"].contains(zone));
+            format!("{day} {} UTC{}", clock.get(1..9).unwrap_or_default(), zone.unwrap_or_default())
         }
         // A time without a zone, as written in a log.
         _ => match time.rsplit_once('.') {
@@ -74,7 +76,7 @@ fn begins_like(words: &str, form: &str) -> bool {
     words.len() >= form.len() && words.bytes().zip(form.bytes()).all(is_like)
 }
 
-/// Returns the length of an RFC 3339 UTC timestamp at the start of `words`.
+/// Returns the length of an RFC 3339 timestamp at the start of `words`.
 fn instant_at(words: &str) -> Option<usize> {
     const FORM: &str = "0000-00-00T00:00:00";
     if !begins_like(words, FORM) {
@@ -84,8 +86,9 @@ fn instant_at(words: &str) -> Option<usize> {
     let zone = after_seconds.strip_prefix('.').map_or(after_seconds, |fraction| {
         fraction.trim_start_matches(|c: char| c.is_ascii_digit())
     });
-    let utc = ["Z", "+0000", "+00:00"].into_iter().find(|utc| zone.starts_with(utc))?;
-    Some(words.len() - zone.len() + utc.len())
+    let forms = ["Z", "+0000", "+00:00", "-0000", "-00:00"];
+    let form = forms.into_iter().find(|form| begins_like(zone, form))?;
+    Some(words.len() - zone.len() + form.len())
 }
 
 /// Formats both ends of a time range, printing a shared date and zone only once. If the ends are
@@ -108,7 +111,7 @@ pub(super) fn span(from: &str, to: &str) -> [String; 2] {
 }
 
 /// Formats both ends like `2025-06-12 01:10:45` if only one has a year and the other looks like
-/// `0612 01:10:45` or `6月 12 01:10:45`.
+/// `0612 01:10:45` or `6月 12 01:10:45`, or if only one has slashes.
 fn in_one_form(from: String, to: String) -> (String, String) {
     let [begin, end] = [&from, &to]
         .map(|time| time.split_once(':').and_then(|(head, _)| day_of(head.rsplit_once(' ')?.0)));
@@ -118,6 +121,7 @@ fn in_one_form(from: String, to: String) -> (String, String) {
     let years = match (first, last) {
         (Some(first), None) => (first, first.saturating_add(turn)),
         (None, Some(last)) => (last.saturating_sub(turn), last),
+        (Some(first), Some(last)) if from.contains('/') != to.contains('/') => (first, last),
         _ => return (from, to),
     };
     let in_form = |time: &str, year: i16, (month, day): (u8, u8)| {
@@ -158,6 +162,7 @@ mod tests {
     fn instants_are_written_as_people_write_them_and_everything_else_stays() {
         assert_eq!(readable("2026-11-26T02:23:02.771353Z"), "2026-11-26 02:23:02 UTC");
         assert_eq!(readable("2026-11-26T02:23:02+0000"), "2026-11-26 02:23:02 UTC");
+        assert_eq!(readable("2026-11-26T10:23:02.77+08:00"), "2026-11-26 10:23:02 UTC+08:00");
         assert_eq!(readable("Aug 28 09:36:01"), "Aug 28 09:36:01");
         assert_eq!(
             in_sentence(

@@ -304,7 +304,7 @@ fn ground_line(
 }
 
 fn key(member: &Untrusted) -> String {
-    wrap::cut(&member.escaped().to_string(), MAX_MEMBER_COLUMNS)
+    wrap::cut_name(&member.escaped().to_string(), MAX_MEMBER_COLUMNS)
 }
 
 /// Prefixes a message with its time of day, unless it already contains it.

@@ -140,6 +140,28 @@ pub fn cut(words: &str, width: usize) -> String {
     out
 }
 
+/// Shortens a member's name to `width` columns. Members mostly differ at the end of the first label,
+/// so the domain goes first, and then the middle.
+pub(super) fn cut_name(name: &str, width: usize) -> String {
+    let is_host = |label: &&str| label.contains(char::is_alphabetic) && !name.contains(':');
+    let label = name.split('.').next().filter(is_host).filter(|_| name.width() > width);
+    let name = label.unwrap_or(name);
+    if name.width() <= width {
+        return name.to_owned();
+    }
+    let mut ends = name.char_indices().filter_map(|(at, _)| name.get(at..));
+    let end = ends.find(|end| end.width() <= width / 2).unwrap_or_default();
+    cut(name, width - end.width()) + end
+}
+
+#[test]
+fn a_shortened_name_keeps_the_part_that_tells_members_apart() {
+    assert_eq!(cut_name("etcd-2.etcd.default.svc.cluster.local", 20), "etcd-2");
+    assert_eq!(cut_name("billing-production-etcd-2", 20), "billing-p…ion-etcd-2");
+    assert_eq!(cut_name("db-1.example.com", 20), "db-1.example.com");
+    assert_eq!(cut_name("192.168.100.101:22379", 20), "192.168.1….101:22379");
+}
+
 /// Minimum columns left for the beginning of a line when its reason is kept.
 const MIN_PREFIX_COLUMNS: usize = 12;
 

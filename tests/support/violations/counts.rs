@@ -1,4 +1,5 @@
-//! Holds the count claims against the things that they count and the sentences that state them.
+//! Holds the count claims against the things that they count and the sentences that state them, and
+//! the quoted lines against the time of the evidence.
 
 use serde_json::Value;
 
@@ -17,6 +18,21 @@ impl Report<'_> {
             self.expect(is_inside, "a count lies outside the evidence", claim);
             let is_stated = findings.iter().any(|it| concerns(it, claim) && states(it, claim));
             self.expect(is_stated, "no finding states this count", claim);
+        }
+        self.check_quoted_times();
+    }
+
+    /// Quoted log lines lie in the stated time of the evidence, unless a clock is wrong.
+    fn check_quoted_times(&mut self) {
+        let (coverage, findings) = (&self.json["coverage"], items(&self.json["findings"]));
+        if findings.iter().any(|finding| finding["code"] == "clock.skew") {
+            return;
+        }
+        let lines = findings.iter().flat_map(|finding| items(&finding["evidence"]));
+        for time in lines.filter(|line| line["kind"] == "log").map(|line| &line["time"]) {
+            let is_inside =
+                is_in_order(&coverage["from"], time) && is_in_order(time, &coverage["to"]);
+            self.expect(is_inside, "a quoted line lies outside the evidence", time);
         }
     }
 }
