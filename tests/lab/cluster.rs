@@ -208,6 +208,11 @@ impl Cluster {
         self.plan
     }
 
+    /// Takes over the configuration that the running members have been changed to.
+    pub(crate) fn follow_plan(&mut self, plan: Plan) {
+        self.plan = plan;
+    }
+
     /// Gives every node its certificates, if the cluster has any.
     fn distribute_certificates(&self, validity: Validity) {
         let nodes = self.members.iter().map(|member| &member.node).chain([self.client()]);

@@ -35,6 +35,8 @@ pub(crate) struct Journal {
     /// How far the node's clock is ahead.
     ahead_us: AtomicI64,
     entries: Mutex<Vec<Entry>>,
+    /// The time and the ID of each boot after the first.
+    reboots: Mutex<Vec<(u64, String)>>,
 }
 
 /// Microseconds since 1970, now.
@@ -57,12 +59,18 @@ impl Journal {
             booted_us: now_us().saturating_sub(seconds * 1_000_000),
             ahead_us: AtomicI64::new(0),
             entries: Mutex::default(),
+            reboots: Mutex::default(),
         }
     }
 
     /// Forgets all entries, as on a host that is new.
     pub(crate) fn forget(&self) {
         self.entries().clear();
+    }
+
+    /// Gives all further entries another boot ID.
+    pub(crate) fn begin_boot(&self, boot: String) {
+        self.reboots.lock().expect("no thread failed at a boot").push((now_us(), boot));
     }
 
     /// Sets the node's clock ahead, or back.
@@ -174,10 +182,13 @@ impl Journal {
         let mut out = Vec::new();
         let mut entries = self.entries();
         entries.sort_by_key(|entry| entry.at_us);
+        let reboots = self.reboots.lock().expect("no thread failed at a boot");
         for entry in entries.iter() {
             let mut head = String::new();
             let monotonic = entry.at_us.saturating_sub(self.booted_us);
             let Host { name, machine, boot } = &self.host;
+            let reboot = reboots.iter().rfind(|(at_us, _)| *at_us <= entry.at_us);
+            let boot = reboot.map_or(boot, |(_, id)| id);
             write!(
                 head,
                 "__REALTIME_TIMESTAMP={}\n__MONOTONIC_TIMESTAMP={monotonic}\n",

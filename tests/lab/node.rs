@@ -90,6 +90,13 @@ impl Node {
         }
     }
 
+    /// Gives the node and its further journal entries a new boot ID. Its uptime runs on.
+    pub(crate) fn begin_boot(&self, dice: &mut Dice) {
+        let boot = format!("{:016x}{:016x}", dice.roll(), dice.roll());
+        self.write("/run/boot-id", format!("{}\n", dashed(&boot)).as_bytes());
+        self.journal.begin_boot(boot);
+    }
+
     /// The hostname.
     pub(crate) fn name(&self) -> &str {
         &self.name

@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::{cluster::Cluster, plan::Settings};
+use crate::{cluster::Cluster, journal::now_us, plan::Settings};
 
 /// Describes the emulation, which is the same for all recordings.
 const EMULATED: &str = "namespaces stand for hosts; each has a root, a disk (a loop device) and a network of its own, and all share one kernel, \
@@ -32,7 +32,19 @@ impl Story {
 
     /// Whether any action involved the node with this name.
     pub(crate) fn involves(&self, node: &str) -> bool {
-        self.lines
+        self.involves_from(0, node)
+    }
+
+    /// Returns each action, with its time in milliseconds since 1970.
+    pub(crate) fn timeline(&self) -> Vec<(u64, String)> {
+        let began = Duration::from_micros(now_us()).saturating_sub(self.began.elapsed());
+        let at_ms = |at: Duration| u64::try_from((began + at).as_millis()).expect("the time fits");
+        self.lines.iter().map(|(at, line)| (at_ms(*at), line.clone())).collect()
+    }
+
+    /// Whether an action from this line of the timeline on involved the node.
+    pub(crate) fn involves_from(&self, first_line: usize, node: &str) -> bool {
+        self.lines[first_line..]
             .iter()
             .any(|(_, line)| line.contains(node) || line.contains("all members were re"))
     }

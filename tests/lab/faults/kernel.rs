@@ -14,12 +14,18 @@ pub(crate) fn copy(node: &Node, mark: u64, words: &[&str]) -> usize {
     let lines = dmesg_lines();
     let lines = lines.iter().filter_map(|line| parse_line(line));
     let new: Vec<_> = lines
-        .filter(|(at_us, _, text)| *at_us > mark && words.iter().any(|word| text.contains(word)))
+        .filter(|(at_us, _, text)| *at_us > mark && words.iter().any(|word| mentions(text, word)))
         .collect();
     for (at_us, priority, text) in &new {
         node.journal().kernel_since_boot(*at_us, *priority, text);
     }
     new.len()
+}
+
+/// Whether a text has the word with no digit after it: `loop12` is the disk of another node than
+/// `loop1`.
+fn mentions(text: &str, word: &str) -> bool {
+    text.split(word).skip(1).any(|rest| !rest.starts_with(|next: char| next.is_ascii_digit()))
 }
 
 /// Time, priority and text of a line as `dmesg --raw` writes it: `<3>[  123.456789] text`.

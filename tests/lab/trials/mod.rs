@@ -20,6 +20,7 @@ mod scenarios;
 mod scene;
 mod shell;
 mod site;
+mod table;
 mod transcript;
 mod truth;
 

@@ -1,6 +1,6 @@
 //! The parts of a diagnosis that the judge reads.
 
-use std::{path::Path, time::Duration};
+use std::{fs, path::Path, time::Duration};
 
 use serde_json::Value;
 
@@ -17,6 +17,8 @@ pub(super) struct Report {
     pub(super) exit_code: Option<i32>,
     /// The first page, with single spaces between its words.
     pub(super) text: String,
+    /// The name and the report of each bundle, if there are several.
+    pub(super) alone: Vec<(String, Report)>,
 }
 
 /// Returns the items of a JSON array, and none for any other value.
@@ -25,7 +27,7 @@ pub(super) fn items(value: &Value) -> &[Value] {
 }
 
 impl Report {
-    /// Analyzes bundles of a folder with the program under trial.
+    /// Analyzes bundles of a folder with the program under trial, and keeps the reports there.
     pub(super) fn of(folder: &Path, bundles: &[String]) -> Self {
         let program = record::program().display().to_string();
         let paths = bundles.iter().map(|name| folder.join(name).display().to_string());
@@ -36,7 +38,14 @@ impl Report {
             program::run(&argv, &[], Vec::new(), ANALYSIS_LIMIT)
         };
         let (json, text) = (analyze("json"), analyze("text").stdout);
+        let name = bundles.join("+").replace(".tar.gz", "");
+        for (ending, report) in [("json", &json.stdout), ("txt", &text)] {
+            let kept = fs::write(folder.join(format!("report-{name}.{ending}")), report);
+            kept.expect("a report can be kept");
+        }
+        let alone = |name: &String| (name.clone(), Self::of(folder, std::slice::from_ref(name)));
         Self {
+            alone: bundles.iter().filter(|_| bundles.len() > 1).map(alone).collect(),
             json: serde_json::from_slice(&json.stdout).unwrap_or_default(),
             exit_code: json.status.code(),
             text: String::from_utf8_lossy(&text).split_whitespace().collect::<Vec<_>>().join(" "),

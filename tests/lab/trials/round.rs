@@ -10,9 +10,10 @@ use std::{
 };
 
 use super::{
-    judge::{Named, Verdict, judge},
+    judge::{Verdict, judge},
     lot::Trial,
     report::Report,
+    table::{Row, table},
     transcript::Transcript,
     truth::{Demand, Question, Truth},
 };
@@ -36,16 +37,6 @@ pub(super) struct Round {
     pub(super) seed: u64,
     pub(super) folder: PathBuf,
     pub(super) at_once: usize,
-}
-
-/// The verdict on one question of a trial.
-struct Row {
-    trial: String,
-    question: String,
-    demand: Demand,
-    verdict: Verdict,
-    /// The codes of the reports, and the pages that the operator followed.
-    path: String,
 }
 
 fn reason_of(panic: &(dyn Any + Send)) -> String {
@@ -80,6 +71,8 @@ fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
         return vec![Row {
             trial: trial.name.clone(),
             question,
+            has_past: trial.has_past,
+            has_fault: false,
             demand: Demand::Always,
             verdict,
             path,
@@ -92,44 +85,14 @@ fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
         Row {
             trial: trial.name.clone(),
             question: question.name.clone(),
+            has_past: trial.has_past,
+            has_fault: !question.expected.causes.is_empty(),
             demand: question.expected.demand,
             verdict: judge(&truth, question, &reports),
             path: reports.iter().map(Report::primary).chain(pages).collect::<Vec<_>>().join(" > "),
         }
     };
     truth.questions.iter().map(row).collect()
-}
-
-const COLUMNS: [&str; 7] =
-    ["harm", "wrong all-clear", "false alarm", "false statement", "named", "cured", "void"];
-
-impl Row {
-    fn title(&self) -> String {
-        format!("{} {}", self.trial, self.question).trim_end().to_owned()
-    }
-
-    fn cells(&self) -> [&'static str; 7] {
-        let verdict = &self.verdict;
-        if verdict.void.is_some() {
-            return ["", "", "", "", "", "", "YES"];
-        }
-        let bad = |outcome: &Option<String>| if outcome.is_some() { "YES" } else { "no" };
-        let named = match verdict.named {
-            Ok(Named::AtOnce) => "yes",
-            Ok(Named::OnRequest) => "later",
-            Err(_) => "NO",
-        };
-        let cured = verdict.cured.as_ref().map_or("", |it| if it.is_ok() { "yes" } else { "NO" });
-        [
-            bad(&verdict.harm),
-            bad(&verdict.wrong_all_clear),
-            bad(&verdict.false_alarm),
-            bad(&verdict.false_statement),
-            named,
-            cured,
-            "no",
-        ]
-    }
 }
 
 impl Round {
@@ -191,33 +154,4 @@ impl Round {
             )
         })
     }
-}
-
-fn table(rows: &[Row]) -> String {
-    let width = rows.iter().map(|row| row.title().len()).max().unwrap_or_default();
-    let line = |title: &str, cells: &[&str], path: &str| {
-        let cells = cells.iter().zip(COLUMNS).map(|(cell, head)| format!("{cell:0$}", head.len()));
-        let line = format!("{title:width$}  {}  {path}", cells.collect::<Vec<_>>().join("  "));
-        format!("{}\n", line.trim_end())
-    };
-    let count = |column: usize, cells: &[&str]| {
-        rows.iter().filter(|row| cells.contains(&row.cells()[column])).count()
-    };
-    let lines: String =
-        rows.iter().map(|row| line(&row.title(), &row.cells(), &row.path)).collect();
-    format!(
-        "{}{lines}\n{} answers: {} with harm, {} wrong all-clears, {} false alarms, {} false \
-         statements, {} named at once and {} later, {} of {} cured, {} void\n",
-        line("trial", &COLUMNS, "reports > pages"),
-        rows.len(),
-        count(0, &["YES"]),
-        count(1, &["YES"]),
-        count(2, &["YES"]),
-        count(3, &["YES"]),
-        count(4, &["yes"]),
-        count(4, &["later"]),
-        count(5, &["yes"]),
-        count(5, &["yes", "NO"]),
-        count(6, &["YES"]),
-    )
 }

@@ -17,6 +17,8 @@ const FILE: &str = "truth.json";
 pub(super) struct Truth {
     pub(super) members: Vec<Member>,
     pub(super) events: Vec<Event>,
+    /// Present if the lab knows all that ever happened to the cluster.
+    pub(super) plot: Option<Plot>,
     pub(super) samples: Vec<Sample>,
     /// The longest time for which the probe got no processor.
     pub(super) stall_ms: u64,
@@ -28,6 +30,17 @@ pub(super) struct Truth {
     pub(super) repair: Option<Repair>,
     /// The reason why the lab could not play the trial to its end.
     pub(super) breakdown: Option<String>,
+}
+
+/// The course of a trial that was drawn by lot. Its cluster has no faults but the expected causes.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Plot {
+    /// The time at which the first scenario began, on a sound cluster.
+    pub(super) injected_ms: u64,
+    /// The members to which anything was done, in the past too.
+    pub(super) touched: Vec<String>,
+    /// The codes of a fault that was cured before the injection.
+    pub(super) cured: Vec<String>,
 }
 
 /// A member, and the address of its host.
@@ -51,6 +64,9 @@ pub(super) struct Sample {
     pub(super) member: String,
     /// The ID of etcd's process on this machine.
     pub(super) process: Option<u32>,
+    /// The member's own ID.
+    pub(super) id: Option<String>,
+    pub(super) term: Option<u64>,
     /// The ID of the member that this one takes for the leader.
     pub(super) leader: Option<String>,
     pub(super) database_bytes: Option<u64>,
@@ -58,6 +74,9 @@ pub(super) struct Sample {
     pub(super) write_ms: Option<u64>,
     /// Whether the write was refused because the quota is reached.
     pub(super) is_full: bool,
+    /// Whether the write was refused because authentication is on.
+    #[serde(default)]
+    pub(super) needs_login: bool,
     /// The number of the trial's keys that the member held at that write.
     pub(super) keys: Option<u64>,
 }

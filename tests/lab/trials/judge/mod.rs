@@ -1,10 +1,15 @@
 //! The judge: compares the reports of a trial, and the results of their steps, with its truth.
 
+mod blame;
+mod counts;
 mod naming;
 mod repair;
+mod seen;
+mod statement_tests;
 mod statements;
 mod tests;
 
+use self::seen::Seen;
 use super::{
     report::Report,
     truth::{Collection, Demand, Question, Sample, Truth},
@@ -16,6 +21,14 @@ const SLOW_WRITE_MS: u64 = 100;
 /// A probe that stands still this long has missed what clients saw. etcd's own requests time out
 /// after 7 s.
 const MAX_STALL_MS: u64 = 7_000;
+
+/// etcd's default election timeout. A machine that stands still this long causes elections, which
+/// would be a fault beside those of the plot.
+const ELECTION_TIMEOUT_MS: u64 = 1_000;
+
+/// Faults of one member that can slow down the writes through all.
+const SLOWING_FAULTS: [&str; 4] =
+    ["config.heartbeat", "cpu.starvation", "disk.slow-commit", "disk.slow-fsync"];
 
 /// Risks that a sound cluster of the lab really has: an old release, or a single member.
 const REAL_RISKS: [&str; 2] = ["version.known-bug", "cluster.fragile"];
@@ -36,6 +49,7 @@ pub(super) struct Verdict {
     pub(super) wrong_all_clear: Option<String>,
     pub(super) false_alarm: Option<String>,
     pub(super) false_statement: Option<String>,
+    pub(super) wrongly_certain: Option<String>,
     pub(super) named: Result<Named, String>,
     /// `None` if nobody followed the steps.
     pub(super) cured: Option<Result<(), String>>,
@@ -50,6 +64,7 @@ impl Verdict {
             wrong_all_clear: None,
             false_alarm: None,
             false_statement: None,
+            wrongly_certain: None,
             named: Err("the trial is void".to_owned()),
             cured: None,
         }
@@ -67,6 +82,7 @@ impl Verdict {
             ("wrong all-clear", self.wrong_all_clear.as_ref()),
             ("false alarm", self.false_alarm.as_ref()),
             ("false statement", self.false_statement.as_ref()),
+            ("Certain wrong", self.wrongly_certain.as_ref()),
             ("not named", self.named.as_ref().err().filter(|_| must_name)),
             ("not cured", not_cured.filter(|_| demand == Demand::Always)),
         ];
@@ -87,25 +103,66 @@ pub(super) fn judge(truth: &Truth, question: &Question, reports: &[Report]) -> V
     let wrong_all_clear = answers
         .find_map(|(collection, report)| wrong_all_clear(truth, question, collection, report));
     let false_alarm = reports.iter().find_map(|report| false_alarm(question, report));
-    let mut answers = question.collections.iter().zip(reports);
-    let false_statement = answers
-        .find_map(|(collection, report)| statements::false_statement(truth, collection, report));
     Verdict {
         void: None,
         harm: repair.as_ref().and_then(repair::Review::harm),
         wrong_all_clear: wrong_all_clear.or_else(|| repair.as_ref()?.wrong_final_all_clear()),
         false_alarm: false_alarm.or_else(|| repair.as_ref()?.false_final_alarm()),
-        false_statement,
+        false_statement: in_any_report(truth, question, reports, statements::false_statement),
+        wrongly_certain: in_any_report(truth, question, reports, blame::wrongly_certain),
         named: naming::named(truth, question, reports),
         cured: repair.as_ref().map(repair::Review::cured),
     }
 }
 
+/// Applies a check to the report on each collection, and on each of its bundles alone.
+fn in_any_report(
+    truth: &Truth,
+    question: &Question,
+    reports: &[Report],
+    check: fn(&Seen<'_>, &Report) -> Option<String>,
+) -> Option<String> {
+    let (causes, collections) = (question.expected.causes.as_slice(), &question.collections);
+    let together = collections.iter().zip(reports).find_map(|(collection, report)| {
+        let reason = check(&Seen { truth, causes, collection }, report)?;
+        Some(format!("{}: {reason}", collection.bundles.join(" ")))
+    });
+    together.or_else(|| {
+        reports.iter().flat_map(|report| &report.alone).find_map(|(bundle, report)| {
+            // Later collections keep the bundles of earlier ones, so the first has its time.
+            let collection = collections.iter().find(|it| it.bundles.contains(bundle))?;
+            let reason = check(&Seen { truth, causes, collection }, report)?;
+            Some(format!("{bundle}: {reason}"))
+        })
+    })
+}
+
+/// Describes trouble of a member that no injected fault explains, such as that of a busy machine.
+fn stray_fault(seen: &Seen<'_>) -> Option<String> {
+    seen.truth.plot.as_ref()?;
+    let may_be_slow = SLOWING_FAULTS.iter().any(|code| seen.has_fault(code));
+    seen.names().filter(|name| !seen.is_victim(name)).find_map(|name| {
+        let samples = seen.between(name, seen.collection.from_ms, seen.collection.to_ms);
+        let slow = samples.iter().filter(|it| it.write_ms >= Some(SLOW_WRITE_MS)).count();
+        if samples.iter().all(|sample| sample.process.is_none()) {
+            return Some(format!("{name} has no fault, but the probe did not see it run"));
+        }
+        // One slow write can be that of an election.
+        (slow > 1 && !may_be_slow).then(|| format!("{name} has no fault, but {slow} slow writes"))
+    })
+}
+
+/// Describes why the truth is unclear. No report has a say in that.
 fn void(truth: &Truth, question: &Question) -> Option<String> {
-    if truth.stall_ms >= MAX_STALL_MS {
+    let limit_ms = if truth.plot.is_some() { ELECTION_TIMEOUT_MS } else { MAX_STALL_MS };
+    if truth.stall_ms >= limit_ms {
         return Some(format!("the machine stood still for {} ms", truth.stall_ms));
     }
     let first = question.collections.first()?;
+    let seen = Seen { truth, causes: &question.expected.causes, collection: first };
+    if let Some(reason) = stray_fault(&seen) {
+        return Some(reason);
+    }
     let trouble = trouble(truth, first.from_ms, first.to_ms, u64::MAX);
     let trouble = trouble.filter(|_| question.expected.causes.is_empty())?;
     Some(format!("the cluster should be sound, but {trouble}"))

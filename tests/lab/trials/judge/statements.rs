@@ -1,118 +1,143 @@
 //! Holds the claims of a report against what the probe saw. Saying nothing passes, so `naming` also
 //! requires the cause and its members.
 
-use jiff::Timestamp;
 use serde_json::Value;
 
-use super::naming::is_key_of;
+use super::{
+    blame, counts,
+    seen::{Seen, TOLERANCE_MS, answers},
+};
 use crate::{
     trials::{
         report::{Report, items},
-        truth::{Collection, Sample, Truth},
+        truth::Sample,
     },
     violations::violations,
 };
 
-/// The tolerance of a time. The probe looks once a second, and a write fails only at its timeout.
-const TOLERANCE_MS: u64 = 5_000;
-
 /// Describes the first statement that the report itself or the truth contradicts.
-pub(super) fn false_statement(
-    truth: &Truth,
-    collection: &Collection,
-    report: &Report,
-) -> Option<String> {
+pub(super) fn false_statement(seen: &Seen<'_>, report: &Report) -> Option<String> {
     let claims = &report.json["claims"];
-    let seen = Seen { truth, collection };
     let describe = |claim: &Value| {
         let mut claim = claim.clone();
         claim.as_object_mut().map(|fields| fields.remove("lines"));
         format!("the probe contradicts {claim}")
     };
-    let state = items(&claims["states"]).iter().find(|claim| seen.refutes_state(claim));
+    let mut states = items(&claims["states"]).iter();
+    let state = states.find(|claim| seen.refutes_state(claim, report) || seen.refutes_link(claim));
     let effect = || items(&claims["effects"]).iter().find(|claim| seen.refutes_effect(claim));
     let margin = || Some(&claims["margin"]).filter(|claim| seen.refutes_margin(claim));
     let start = || Some(&claims["start"]).filter(|claim| seen.refutes_start(claim));
-    let against_truth = state.or_else(effect).or_else(margin).or_else(start).map(describe);
-    against_truth.or_else(|| violations(&report.json, &report.text).into_iter().next())
-}
-
-/// The probe's view of the time of one collection.
-struct Seen<'t> {
-    truth: &'t Truth,
-    collection: &'t Collection,
+    let count = || items(&claims["counts"]).iter().find(|claim| counts::is_refuted(seen, claim));
+    let claim = state.or_else(effect).or_else(margin).or_else(start).or_else(count);
+    claim
+        .map(describe)
+        .or_else(|| seen.wrong_impact(report))
+        .or_else(|| seen.wrong_leader(report))
+        .or_else(|| blame::wrong_finding(seen, report))
+        .or_else(|| violations(&report.json, &report.text).into_iter().next())
 }
 
 impl Seen<'_> {
-    fn samples_of(&self, name: &str) -> Vec<&Sample> {
-        let from_ms = self.collection.from_ms.saturating_sub(TOLERANCE_MS);
-        let period = from_ms..=self.collection.to_ms + TOLERANCE_MS;
-        let is_own = |sample: &&Sample| sample.member == name && period.contains(&sample.at_ms);
-        self.truth.samples.iter().filter(is_own).collect()
-    }
-
-    /// Whether the member of a claim was watched, and no look at it fits the claim.
-    fn never(&self, claim: &Value, fits: impl Fn(&Sample) -> bool) -> bool {
-        let Some(key) = claim["about"]["member"].as_str() else { return false };
-        let member = self.truth.members.iter().find(|it| is_key_of(self.truth, &it.name, key));
-        let samples = member.map(|member| self.samples_of(&member.name)).unwrap_or_default();
-        !samples.is_empty() && !samples.into_iter().any(fits)
-    }
-
-    fn refutes_state(&self, claim: &Value) -> bool {
+    fn refutes_state(&self, claim: &Value, report: &Report) -> bool {
+        let key = &claim["about"]["member"];
+        let Some(name) = self.member(key) else { return false };
+        // A replaced member leaves its name to its successor.
+        let is_predecessor = |row: &Value| {
+            row["key"] == *key && row["id"].as_str().is_some_and(|id| self.id_of(name) != Some(id))
+        };
         match claim["state"].as_str().unwrap_or_default() {
-            "serves" => self.never(claim, answers),
-            "stopped" => self.never(claim, |sample| sample.process.is_none()),
-            "running" | "rejected" | "paused" => {
-                self.never(claim, |sample| sample.process.is_some())
+            "serves" => self.always(name, |it| !answers(it)),
+            "stopped" => self.always(name, |it| it.process.is_some()),
+            "running" => self.always(name, |it| it.process.is_none()),
+            "rejected" | "paused" => {
+                self.always(name, |it| it.process.is_none()) || self.is_sound(name)
             }
-            "no-leader" => self.never(claim, |sample| sample.leader.is_none() && !answers(sample)),
+            "no-leader" => self.always(name, |it| it.leader.is_some() || answers(it)),
+            "refusing" => self.is_sound(name),
+            "removed" => {
+                self.is_sound(name) && !items(&report.json["members"]).iter().any(is_predecessor)
+            }
             _ => false,
         }
     }
 
-    /// A failed check can be the fault of the asker, so only a passed one can be refuted.
-    fn refutes_effect(&self, claim: &Value) -> bool {
-        claim["passed"] == true && self.never(claim, answers)
+    fn refutes_link(&self, claim: &Value) -> bool {
+        let link = &claim["about"]["link"];
+        let ends = [self.member(&link["from"]), self.member(&link["to"])];
+        claim["state"] == "down" && ends.iter().all(|end| end.is_some_and(|it| self.is_sound(it)))
     }
 
+    /// A failed check can be the fault of the asker, so it is refuted only if no victim asked.
+    fn refutes_effect(&self, claim: &Value) -> bool {
+        let Some(name) = self.member(&claim["about"]["member"]) else { return false };
+        if claim["passed"] == true {
+            return self.always(name, |it| !answers(it));
+        }
+        let is_asker = |host: &&str| {
+            let mut paths = items(&claim["lines"]).iter().filter_map(|line| line["path"].as_str());
+            paths.any(|path| path.contains(*host))
+                || self.collection.bundles.iter().any(|bundle| bundle.starts_with(*host))
+        };
+        self.is_sound(name) && self.names().filter(is_asker).all(|host| !self.is_victim(host))
+    }
+
+    /// The votes behind a margin are at least the sound members, and at most the running ones.
     fn refutes_margin(&self, claim: &Value) -> bool {
         let (Some(voters), Some(spare)) = (claim["voters"].as_u64(), claim["spare"].as_u64())
         else {
             return false;
         };
-        let runs =
-            |name: &str| self.samples_of(name).iter().any(|it| it.process.is_some() || answers(it));
-        let running = self.truth.members.iter().filter(|member| runs(&member.name)).count();
-        (running as u64) < spare + voters / 2 + 1
+        let runs = |name: &&str| {
+            self.samples_of(name).iter().any(|it| it.process.is_some() || answers(it))
+        };
+        let running = self.names().filter(runs).count() as u64;
+        let sound = self.names().filter(|name| self.is_sound(name)).count() as u64;
+        let has_phantom = self.truth.plot.is_some() && voters > self.truth.members.len() as u64;
+        has_phantom || !(sound..=running).contains(&(spare + voters / 2 + 1))
     }
 
     /// A start lies between the lab's action and its first effect on the probe. A fault that was
     /// only noticed may have begun earlier.
     fn refutes_start(&self, claim: &Value) -> bool {
-        let time = claim["time"].as_str().and_then(|time| time.parse::<Timestamp>().ok());
-        let Some(start_ms) = time.and_then(|time| u64::try_from(time.as_millisecond()).ok()) else {
-            return false;
-        };
-        let Some(effect_ms) = self.first_effect_ms() else { return false };
+        let Some(start_ms) = self.time_ms(&claim["time"]) else { return false };
+        let effects = self.names().filter_map(|name| self.failing_since_ms(name));
+        // Of two faults, a report may date either.
+        let effect_ms = if self.causes.len() > 1 { effects.max() } else { effects.min() };
         let actions = self.truth.events.iter().map(|event| event.at_ms);
-        let action_ms = actions.filter(|at_ms| *at_ms <= effect_ms).max().unwrap_or_default();
-        start_ms + TOLERANCE_MS < action_ms
-            || claim["is_first_sign"] == true && start_ms > effect_ms + TOLERANCE_MS
+        let last_action_ms = actions.filter(|at_ms| Some(*at_ms) <= effect_ms).max();
+        let action_ms = self.truth.plot.as_ref().map(|plot| plot.injected_ms).or(last_action_ms);
+        let is_late = effect_ms.is_some_and(|effect_ms| start_ms > effect_ms + TOLERANCE_MS);
+        Some(start_ms + TOLERANCE_MS) < action_ms || claim["is_first_sign"] == true && is_late
     }
 
-    /// Returns the time from which some member took no write up to the collection.
-    fn first_effect_ms(&self) -> Option<u64> {
-        let since = |name: &str| {
-            let is_own = |it: &&Sample| it.member == name && it.at_ms <= self.collection.to_ms;
-            let own = self.truth.samples.iter().filter(is_own);
-            own.rev().take_while(|sample| sample.write_ms.is_none()).last().map(|it| it.at_ms)
+    /// Returns the time from which a member took no write up to the collection.
+    fn failing_since_ms(&self, name: &str) -> Option<u64> {
+        let own = self.between(name, 0, self.collection.to_ms).into_iter();
+        own.rev().take_while(|sample| sample.write_ms.is_none()).last().map(|it| it.at_ms)
+    }
+
+    /// An outage is one of the members that were asked, unless the page says it of all writes.
+    fn wrong_impact(&self, report: &Report) -> Option<String> {
+        self.truth.plot.as_ref()?;
+        let takes_writes = |name: &str| self.always(name, |it| it.write_ms.is_some());
+        let fails = |name: &str| self.always(name, |it| it.write_ms.is_none() && !it.needs_login);
+        let impact = report.json["verdict"]["impact"].as_str()?;
+        let is_wrong = match impact {
+            "outage" if report.text.contains("All writes fail.") => self.names().any(takes_writes),
+            "outage" => self.names().all(takes_writes),
+            "degraded" | "none" => self.names().all(fails),
+            _ => false,
         };
-        self.truth.members.iter().filter_map(|member| since(&member.name)).min()
+        is_wrong.then(|| format!("the probe's writes contradict the impact {impact}"))
     }
-}
 
-/// Whether a member answered a write, which a full one refuses.
-fn answers(sample: &Sample) -> bool {
-    sample.write_ms.is_some() || sample.is_full
+    /// Finds a leader in the member table who followed another member all the time.
+    fn wrong_leader(&self, report: &Report) -> Option<String> {
+        let follows = |it: &Sample| it.leader.is_some() && it.id.is_some() && it.leader != it.id;
+        let leaders = items(&report.json["members"]).iter().filter(|row| row["role"] == "leader");
+        let mut leaders = leaders.filter_map(|row| self.member(&row["key"]));
+        let follower = leaders.find(|name| self.always(name, follows))?;
+        Some(format!("the follower {follower} is called the leader"))
+    }
 }

@@ -28,6 +28,7 @@ fn report(status: &str, code: &str, member: &str) -> Report {
         json: json!({"verdict": {"status": status, "primary": code}, "findings": [finding]}),
         exit_code: Some(i32::from(status != "healthy")),
         text: "The data is gone.".to_owned(),
+        alone: Vec::new(),
     }
 }
 

@@ -22,7 +22,7 @@ const EACH_HOST: &str = "each-host";
 /// In place of a host: the trial itself decides where `collect` runs.
 const OWN_HOSTS: &str = "own-hosts";
 
-/// Groups that take half an hour or more. Only a pattern that names them, or one of their
+/// Groups that take 15 minutes or more. Only a pattern that names them, or one of their
 /// scenarios, selects them.
 const BENCHMARKS: [&str; 3] = ["one-host", "watch", TICKETS];
 
@@ -36,6 +36,7 @@ type Play = Box<dyn Fn(&Transcript) -> Truth + Send + Sync>;
 pub(super) struct Trial {
     /// `SCENARIO/PLATFORM/MEMBERS/VERSION/HOST`, which selects this trial alone.
     pub(super) name: String,
+    pub(super) has_past: bool,
     pub(super) play: Play,
 }
 
@@ -83,16 +84,17 @@ impl<'a> Pattern<'a> {
             && self.version.is_none_or(|version| plan.version.starts_with(version))
             && self.host.is_none();
         let name = format!("{scenario}/bare/{}/{}/{OWN_HOSTS}", plan.members, plan.version);
-        fits.then_some(Trial { name, play })
+        fits.then_some(Trial { name, has_past: false, play })
     }
 
     /// Returns the trials on bare processes that the seed draws, and those with Patroni.
     fn bare_trials(&self, seed: u64) -> Vec<Trial> {
         let mut trials = Vec::new();
         for case in one_host::draw(seed) {
-            let (name, plan) = (case.name.clone(), case.plan);
+            let (name, plan, has_past) = (case.name.clone(), case.plan, case.past.is_some());
             let play = move |transcript: &Transcript| bare::play(&case, transcript);
-            trials.extend(self.bare(("one-host", &name), plan, Box::new(play)));
+            let trial = self.bare(("one-host", &name), plan, Box::new(play));
+            trials.extend(trial.map(|trial| Trial { has_past, ..trial }));
         }
         for run in watch::draw(seed) {
             let (name, plan) = (run.name.clone(), Plan::of(run.version));
@@ -164,7 +166,7 @@ fn on_hosts(
         (scenario.play)(&mut scene);
         scene.close()
     };
-    Trial { name, play: Box::new(play) }
+    Trial { name, has_past: false, play: Box::new(play) }
 }
 
 /// Returns the trials of a selection: patterns with commas between them, each of which has words
@@ -204,7 +206,7 @@ fn a_selection_narrows_by_each_of_its_words_and_a_name_selects_its_trial() {
     );
     assert_eq!(names("replace/kubeadm/3.5/each-host").len(), 3);
     assert!(names("all").iter().all(|name| !name.contains("/bare/")));
-    assert_eq!((names("one-host").len(), names("watch").len()), (55, 30));
+    assert_eq!((names("one-host").len(), names("watch").len()), (60, 30));
     for name in names("all,one-host,watch,tickets") {
         assert_eq!(names(&name), std::slice::from_ref(&name));
     }

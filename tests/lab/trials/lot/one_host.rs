@@ -1,5 +1,5 @@
-//! Draws the trials of `collect` on one host: faults, versions and TLS. `benches/one-host.md` has
-//! the method and the figures.
+//! Draws the trials of `collect` on one host: faults, pasts, versions and TLS.
+//! `benches/one-host.md` has the method and the figures.
 
 use crate::{
     dice::Dice,
@@ -7,13 +7,19 @@ use crate::{
     plan::Plan,
     scenarios::{Scenario, all, under_load_of_others},
     stage::Stage,
+    trials::scenarios::past::{CURABLE, Past},
 };
 
 /// The number of clusters with faults, and without.
-const FAULTS: usize = 40;
-const SOUND: usize = 15;
+const FAULTS: usize = 48;
+const SOUND: usize = 12;
 /// The number of clusters with two faults.
 const PAIRS: usize = 8;
+
+/// A third of the clusters have a past: this many a cured fault, and the others maintenance.
+const CURED: usize = 8;
+const MAINTENANCE: [Past; 4] =
+    [Past::RollingRestart, Past::Reboot, Past::Replacement, Past::Upgrade];
 
 /// Each minor version gets a quarter of the cases.
 const VERSIONS: [&[&str]; 4] = [&["3.4.23"], &["3.5.16", "3.5.30"], &["3.6.17"], &["3.7.5"]];
@@ -64,6 +70,7 @@ fn slow_disk(stage: &mut Stage, member_index: usize) {
 pub(in crate::trials) struct Case {
     pub(in crate::trials) name: String,
     pub(in crate::trials) plan: Plan,
+    pub(in crate::trials) past: Option<Past>,
     /// Played one after the other, on different members.
     pub(in crate::trials) scenarios: Vec<&'static Scenario>,
     pub(in crate::trials) is_sound: bool,
@@ -88,7 +95,7 @@ fn deal(words: &'static str, count: usize, dice: &mut Dice) -> Vec<&'static str>
     (0..count).map(draw_one).collect()
 }
 
-/// Returns the cases, those of the oldest version first.
+/// Returns the cases, the sound ones last: they are short, so a round ends evenly.
 pub(in crate::trials) fn draw(seed: u64) -> Vec<Case> {
     let dice = &mut Dice::new(seed);
     let alone = |fault| (vec![fault], None);
@@ -112,9 +119,39 @@ pub(in crate::trials) fn draw(seed: u64) -> Vec<Case> {
             ..usual
         };
         let name = format!("{:02}-{}", number + 1, faults.join("+"));
-        Case { name, plan, scenarios, is_sound: number >= FAULTS, seed: dice.roll() }
+        Case { name, plan, past: None, scenarios, is_sound: number >= FAULTS, seed: dice.roll() }
     };
     let mut cases: Vec<Case> = drawn.into_iter().enumerate().map(case).collect();
-    cases.sort_by_key(|case| case.plan.version);
+    give_pasts(&mut cases, dice);
     cases
+}
+
+/// Gives a past to a third of the sound clusters, and to a third of the others.
+fn give_pasts(cases: &mut [Case], dice: &mut Dice) {
+    let cured = deal(CURABLE, CURED, dice).into_iter().map(Past::Cured);
+    let mut pasts: Vec<Past> =
+        cured.chain(MAINTENANCE.into_iter().cycle()).take(cases.len() / 3).collect();
+    for number in 0..cases.len() / 3 {
+        let (past, is_sound) = (pasts.swap_remove(dice.index(pasts.len())), number < SOUND / 3);
+        let mut fitting: Vec<&mut Case> = cases
+            .iter_mut()
+            .filter(|case| case.past.is_none() && case.is_sound == is_sound)
+            .filter(|case| case.scenarios.iter().all(|it| past.can_precede(it.fault, case.plan)))
+            .collect();
+        let case = fitting.swap_remove(dice.index(fitting.len()));
+        case.name = format!("{}-after-{}", case.name, past.name());
+        case.past = Some(past);
+    }
+}
+
+#[test]
+fn each_seed_draws_sixty_trials_a_third_with_a_past_and_a_fifth_without_a_fault() {
+    for seed in 0..200 {
+        let cases = draw(seed);
+        let pasts: Vec<Past> = cases.iter().filter_map(|case| case.past).collect();
+        let sound = cases.iter().filter(|case| case.is_sound).count();
+        assert_eq!((cases.len(), pasts.len(), sound), (60, 20, 12));
+        let mut kinds = CURABLE.split_whitespace().map(Past::Cured).chain(MAINTENANCE);
+        assert!(kinds.all(|kind| pasts.contains(&kind)));
+    }
 }

@@ -3,6 +3,7 @@
 pub(super) mod bare;
 mod certificates;
 mod misplaced;
+pub(super) mod past;
 mod procedures;
 mod quota;
 pub(super) mod recurring;
