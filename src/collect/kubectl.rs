@@ -66,6 +66,14 @@ const API_DOWN: &[&str] = &[
 /// The advice when the API server is down.
 const ASK_HOSTS: &str = "kubectl gets no answer from the API server, which cannot run without its etcd: collect from the hosts directly with --ssh HOST,HOST,HOST";
 
+/// The messages of kubectl without a configuration. It then tries its default address.
+const NOT_CONFIGURED: &[&str] =
+    &["localhost:8080", "no configuration has been provided"];
+
+/// The advice when kubectl knows no cluster.
+const SET_KUBECONFIG: &str =
+    "kubectl has no configuration for this user: set KUBECONFIG, which sudo does not pass on";
+
 /// The advice when no pod is found.
 const NO_POD: &str = "no etcd pod was found: select it with --kubectl-namespace and --kubectl-selector, or collect from the hosts with --ssh; k3s and MicroK8s do not run etcd in a pod";
 
@@ -161,6 +169,9 @@ impl Pods {
                             .collect();
                         return (pods, format!("etcd pods in {namespace}: {}", names.join(", ")));
                     }
+                }
+                Err(why) if NOT_CONFIGURED.iter().any(|words| why.contains(words)) => {
+                    return (Vec::new(), format!("{SET_KUBECONFIG} ({why})"));
                 }
                 Err(why)
                     if API_DOWN.iter().any(|words| why.to_ascii_lowercase().contains(words)) =>

@@ -239,3 +239,14 @@ fn metrics_of_a_pod_without_curl_come_through_kubectl() {
     );
     assert_eq!(site::processes_with(&["7651"]), Vec::<String>::new(), "kubectl ends with it");
 }
+
+#[test]
+fn a_missing_kubeconfig_is_no_outage() {
+    let site = Site::healthy();
+    let says = "The connection to the server localhost:8080 was refused - did you specify the right host or port?";
+    site.tool("kubectl", &format!("echo '{says}' >&2; exit 1"));
+    let run = collect(&site, &[]);
+    assert!(run.stdout.contains("KUBECONFIG"), "{}", run.stdout);
+    let why = state_of(&site.take().0, "logs/etcd-pod.log")["why"].to_string();
+    assert!(why.contains("no configuration") && !why.contains("API server"), "{why}");
+}
