@@ -62,10 +62,7 @@ pub fn is_same_conclusion(expected: &Value, got: &Value) -> bool {
     let has_verdict = got.get("primary").is_some_and(|primary| !primary.is_null());
     agree_in(&["primary", "also", "impact"], expected, got)
         && faults(&before) == faults(&now)
-        && before
-            .iter()
-            .filter(|row| is_note(row))
-            .all(|note| now.iter().any(|row| includes_note(row, note)))
+        && before.iter().filter(|row| is_note(row)).all(|note| includes_note(&now, note))
         && if has_verdict {
             is_open.iter().all(|code| was_open.contains(code))
         } else {
@@ -93,11 +90,13 @@ fn faults(findings: &[Value]) -> Vec<String> {
     faults
 }
 
-/// Whether `finding` matches `note`. It may name more members, since a newly published defect can
-/// affect further versions.
-fn includes_note(finding: &Value, note: &Value) -> bool {
-    agree_in(&["code", "severity", "state", "impact"], finding, note)
-        && members(note).all(|member| members(finding).any(|other| other == member))
+/// Whether `findings` still hold `note`. They may name more members, since a newly published defect
+/// can affect further versions, and each version has a note of its own.
+fn includes_note(findings: &[Value], note: &Value) -> bool {
+    let fields = ["code", "severity", "state", "impact"];
+    let alike: Vec<&Value> = findings.iter().filter(|row| agree_in(&fields, row, note)).collect();
+    let named: Vec<&str> = alike.iter().copied().flat_map(members).collect();
+    !alike.is_empty() && members(note).all(|member| named.contains(&member))
 }
 
 fn members(finding: &Value) -> impl Iterator<Item = &str> {

@@ -150,8 +150,10 @@ pub struct Defect {
     pub reported_sign: Option<Box<str>>,
     /// The effect, in a sentence or two.
     pub harm: Box<str>,
-    /// The remedy.
+    /// The remedy. `{fixed}` stands for the release to install.
     pub cure: Box<str>,
+    /// Whether the remedy is an upgrade of the members, rather than a workaround or a newer tool.
+    pub needs_upgrade: bool,
     /// The place where the defect was published.
     pub source: Box<str>,
 }
@@ -281,6 +283,10 @@ fn defect<'t>(row: &Row<'t>) -> Result<DefectRow<'t>, TableError> {
     }
     let (id, harm, cure) =
         (required("id")?.into(), required("harm")?.into(), required("cure")?.into());
+    let needs_upgrade = match row.get("remedy").trim() {
+        "" => false,
+        word => one_of(&[("upgrade", true), ("other", false)], word, "remedy", place)?,
+    };
     let source = row.get("source").into();
     let defect = Defect {
         id,
@@ -292,6 +298,7 @@ fn defect<'t>(row: &Row<'t>) -> Result<DefectRow<'t>, TableError> {
         reported_sign: sign_name,
         harm,
         cure,
+        needs_upgrade,
         source,
     };
     Ok(DefectRow { defect, texts: defect_texts, place })
@@ -312,15 +319,6 @@ fn one_of<T: Clone>(
 pub fn format_release(release: Release) -> String {
     let [major, minor, patch] = release;
     format!("{major}.{minor}.{patch}")
-}
-
-/// Returns the defects of the built-in table.
-#[cfg(test)]
-pub(crate) fn built_in() -> Vec<Defect> {
-    let table = include_str!("defects.tsv");
-    let columns = table::columns(table);
-    let rows = read("defects.tsv", table, &columns).unwrap();
-    rows.into_iter().map(|row| row.defect).collect()
 }
 
 #[cfg(test)]

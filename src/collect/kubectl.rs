@@ -67,8 +67,7 @@ const API_DOWN: &[&str] = &[
 const ASK_HOSTS: &str = "kubectl gets no answer from the API server, which cannot run without its etcd: collect from the hosts directly with --ssh HOST,HOST,HOST";
 
 /// The messages of kubectl without a configuration. It then tries its default address.
-const NOT_CONFIGURED: &[&str] =
-    &["localhost:8080", "no configuration has been provided"];
+const NOT_CONFIGURED: &[&str] = &["localhost:8080", "no configuration has been provided"];
 
 /// The advice when kubectl knows no cluster.
 const SET_KUBECONFIG: &str =

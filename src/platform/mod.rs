@@ -114,6 +114,15 @@ impl Platform {
         signs.owners.get(found).copied()
     }
 
+    /// Returns the platform's name if it comes with its own etcd, which only an upgrade of the
+    /// platform replaces. Charts and operators let their users choose the image.
+    pub fn distribution(&self) -> Option<&'static str> {
+        let has = |name: &str| !self.commands(name, false).is_empty();
+        let is_chosen_by_user =
+            has("self-managed") || has("image-setting") || matches!(self.kind, Kind::Pods);
+        (!is_chosen_by_user).then_some(self.name)
+    }
+
     /// Returns the platform's position in [`platforms`]; a more specific platform has a lower rank.
     pub fn rank(&self) -> usize {
         platforms().position(|other| other.id == self.id).unwrap_or(usize::MAX)

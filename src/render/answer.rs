@@ -387,8 +387,11 @@ impl<'a> Answer<'a> {
         let is_quiet = self.is_healthy() && !is_urgent
             || self.diagnosis.verdict.is_calm
             || self.diagnosis.verdict.status == Status::Restorable && !has_stored_alarm;
+        // Nearly every release has known defects, so its upgrade would displace all other steps.
+        let mut risks = self.diagnosis.coming_up.iter();
+        let nearest_risk = risks.find(|risk| risk.code != Code::VERSION_KNOWN_BUG);
         let next = match (is_quiet, is_sure) {
-            (true, true) => match self.diagnosis.coming_up.first() {
+            (true, true) => match nearest_risk {
                 Some(risk) => risk.step.as_ref().and_then(|step| self.short_step(step)),
                 None => match self.step_of_episodes() {
                     Some(step) => self.short_step(step),

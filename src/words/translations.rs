@@ -105,7 +105,9 @@ impl Words {
             let mut rows = self.section("defects").iter();
             let (held, words) =
                 rows.find_map(|(row, words)| Some((captures(row, english)?, words)))?;
-            Some(fill_numbered(words, held.into_iter().map(releases)))
+            // The release to install may be a phrase that names a distribution.
+            let part = |held: &str| self.sentences(held).unwrap_or_else(|| releases(held));
+            Some(fill_numbered(words, held.into_iter().map(part)))
         };
         english.split_inclusive(". ").map(|english| sentence(english.trim_end())).collect()
     }

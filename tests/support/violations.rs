@@ -18,6 +18,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_counts();
     report.check_counts_and_times();
     report.check_verdict();
+    report.check_upgrade_target();
     report.found
 }
 
@@ -158,6 +159,21 @@ impl<'r> Report<'r> {
             let is_ordered = is_in_order(&row["first"], &row["last"]);
             self.expect(is_ordered, "episodes end before they begin", &row["kind"]);
         }
+    }
+
+    /// All steps that upgrade the members name the same release.
+    fn check_upgrade_target(&mut self) {
+        let steps = self.active_findings().flat_map(|finding| items(&finding["steps"]));
+        let texts = steps.filter_map(|step| step["step"].as_str()).chain([self.page]);
+        let mut targets: Vec<&str> = Vec::new();
+        for text in texts {
+            for before in ["pgrade to ", "with etcd "] {
+                let named = text.split(before).skip(1).filter_map(|it| it.split_once(" or later"));
+                targets.extend(named.map(|(target, _)| target).filter(|it| !it.contains(' ')));
+            }
+        }
+        targets.dedup();
+        self.expect(targets.len() <= 1, "the upgrade has several targets", &targets.into());
     }
 
     /// The verdict agrees with the states, and an unproved cause states no effect on clients.

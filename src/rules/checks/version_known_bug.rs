@@ -1,22 +1,25 @@
 //! `version.known-bug`: this etcd release has a published defect, and the evidence matches its
 //! symptoms.
 
+mod fixes;
+mod notes;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::SignedDuration;
 
+use self::{
+    fixes::{Fixes, series},
+    notes::notes,
+};
 use super::prelude::*;
 use crate::{
-    catalog::{
-        Defect, Event, Harm as Effect, Need, Release, State as Shows, format_release, release,
-    },
+    catalog::{Defect, Harm as Effect, Need, Release, State as Shows, format_release, release},
     diagnosis::DefectRow,
     facts::DefectLine,
     rules::queries::defect_needs::{is_used, line_of_event, line_of_state},
 };
 
-/// Maximum number of defects in a note. One upgrade fixes them all, so a longer list does not help.
-const MAX_NOTED_DEFECTS: usize = 5;
 /// Maximum number of lines in a finding.
 const MAX_LINES: usize = 8;
 
@@ -61,7 +64,8 @@ fn shown(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
         first_lines.push(first);
         is_new
     });
-    all.into_iter().filter_map(|shown| draft(facts, running, shown)).collect()
+    let fixes = Fixes::new(facts, running, all.iter().map(|shown| shown.defect));
+    all.into_iter().filter_map(|shown| draft(facts, running, &fixes, shown)).collect()
 }
 
 /// A release with its member.
@@ -251,7 +255,12 @@ fn leaves_learners(defect: &Defect) -> Option<bool> {
     }
 }
 
-fn draft(facts: &Facts, running: &[Running], shown: DefectMatch<'_>) -> Option<FindingBuilder> {
+fn draft(
+    facts: &Facts,
+    running: &[Running],
+    fixes: &Fixes<'_>,
+    shown: DefectMatch<'_>,
+) -> Option<FindingBuilder> {
     let DefectMatch { defect, lines, release, is_release_confirmed: is_placed, members, .. } =
         shown;
     let first = lines.first()?.quote.clone();
@@ -270,12 +279,13 @@ fn draft(facts: &Facts, running: &[Running], shown: DefectMatch<'_>) -> Option<F
     // Leftover members stay until they are removed.
     let has_ended = is_end && leaves_learners(defect).is_none() && is_over(facts, &first, &members);
     draft.recovered_if(has_ended || is_fixed_since(defect, release, running));
-    let cure = with_safe_releases(&defect.cure, &facts.defects.all);
-    // Other cures upgrade a proxy or etcdctl, or name an upgrade only as an alternative.
-    if cure.contains("Upgrade to ") {
+    let cure = fixes.cure(defect, release);
+    if defect.needs_upgrade {
         draft.value("upgrade", "");
-        let fixed = release.and_then(|release| defect.fixed_in(release));
-        draft.values.extend(fixed.map(|[major, minor, _]| ("series", format!("{major}.{minor}"))));
+        if let Some(own) = release {
+            let name = if defect.fixed_in(own).is_some() { "series" } else { "unfixed" };
+            draft.value(name, series(own));
+        }
     }
     if is_end || defect.harms == Effect::Upgrade {
         draft.value("ends", "");
@@ -335,43 +345,6 @@ fn names_only_older(cure: &str, [major, minor, _]: Release) -> bool {
     named.peek().is_some() && named.all(|named| named < [major, minor, 0])
 }
 
-/// Rewrites the advice so that it names no release in which a crash alone makes members
-/// inconsistent. Such a release is replaced by the next safe one.
-fn with_safe_releases(cure: &str, all: &[Defect]) -> String {
-    let is_harmful = |defect: &&Defect| {
-        defect.harms <= Effect::Inconsistency && defect.needs == [Need::Event(Event::Crash)]
-    };
-    let better = |named: Release| {
-        let worse = all.iter().filter(is_harmful).filter(|defect| defect.affects(named));
-        worse.filter_map(|defect| defect.fixed_in(named)).max()
-    };
-    let word = |word: &str| {
-        let plain = word.trim_end_matches([',', '.']);
-        let mut named = release(plain).filter(|named| format_release(*named) == plain)?;
-        while let Some(next) = better(named) {
-            named = next;
-        }
-        Some(format!("{}{}", format_release(named), word.get(plain.len()..)?))
-    };
-    cure.split(' ')
-        .map(|part| word(part).unwrap_or_else(|| part.to_owned()))
-        .collect::<Vec<_>>()
-        .join(" ")
-}
-
-#[test]
-fn advice_never_names_a_release_that_corrupts_data() {
-    let all = &crate::catalog::defects::built_in();
-    assert_eq!(
-        with_safe_releases("Upgrade to 3.5.1 or later.", all),
-        "Upgrade to 3.5.14 or later."
-    );
-    assert_eq!(
-        with_safe_releases("Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix.", all),
-        "Upgrade to 3.4.42, 3.5.28 or later. 3.3 has no fix."
-    );
-}
-
 /// Whether a member that had stopped at a line serves again.
 fn is_over(facts: &Facts, line: &Quote, members: &[MemberIndex]) -> bool {
     // A process that ends at every start serves for a moment between two ends.
@@ -400,61 +373,6 @@ fn row(defect: &Defect) -> DefectRow {
         fixed: defect.fixed().iter().copied().map(format_release).collect(),
         source: defect.source.to_string(),
     }
-}
-
-/// Returns notes on the running releases: one on the worst defects and one on security advisories.
-fn notes(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
-    let (advisories, defects): (Vec<&Defect>, Vec<&Defect>) =
-        noted(facts, running).into_iter().partition(|defect| defect.harms == Effect::Security);
-    [("note", defects), ("advisories", advisories)]
-        .into_iter()
-        .filter_map(|(variant, all)| note(running, variant, &all))
-        .collect()
-}
-
-/// Defects of the releases that run, where the cluster uses what they need; the worst first.
-fn noted<'f>(facts: &'f Facts, running: &[Running]) -> Vec<&'f Defect> {
-    let concerns = |defect: &&Defect| {
-        running.iter().any(|(release, ..)| defect.affects(*release))
-            && defect.needs.iter().all(|need| is_used(facts, need))
-    };
-    let mut all: Vec<&Defect> = facts.defects.all.iter().filter(concerns).collect();
-    all.sort_by_key(|defect| defect.harms);
-    all
-}
-
-fn note(running: &[Running], variant: &'static str, all: &[&Defect]) -> Option<FindingBuilder> {
-    let worst = all.first()?;
-    let affected: Vec<&Running> = running
-        .iter()
-        .filter(|(release, ..)| all.iter().any(|defect| defect.affects(*release)))
-        .collect();
-    let lines = affected.iter().map(|(.., line)| line.clone());
-    let variant = if variant == "note" && all.len() > 1 { "notes" } else { variant };
-    let mut draft = FindingBuilder::from_lines(variant, lines.take(MAX_LINES + 1))?;
-    draft
-        .harms(Harm::None)
-        .at_most(Severity::Info)
-        .for_members(affected.iter().filter_map(|(_, at, _)| *at));
-    let (oldest, ..) = affected.iter().min_by_key(|(release, ..)| *release)?;
-    // One upgrade covers all defects that are fixed in this series.
-    let fixed = all
-        .iter()
-        .filter(|defect| defect.affects(*oldest))
-        .filter_map(|defect| defect.fixed_in(*oldest))
-        .max();
-    draft.values.extend(fixed.map(|fixed| ("fixed", format_release(fixed))));
-    let ids: Vec<Untrusted> = all
-        .iter()
-        .filter_map(|defect| Some(defect.source.split(',').next()?.trim().into()))
-        .collect();
-    draft
-        .value("version", format_release(*oldest))
-        .value("n", all.len())
-        .value("harm", &worst.harm)
-        .value("ids", list(&ids));
-    draft.defects = all.iter().take(MAX_NOTED_DEFECTS).map(|defect| row(defect)).collect();
-    Some(draft)
 }
 
 /// Returns the releases that the members run, the oldest first.

@@ -30,6 +30,8 @@ impl StepContext<'_> {
         };
         match name {
             "platform" => Some(self.platform().name.to_owned()),
+            "distribution" => self.platform().distribution().map(str::to_owned),
+            "rolling" => (!self.holds("only-member")).then(String::new),
             "other-host" => hosts(Vec::from_iter(self.other_member())),
             "all-hosts" => hosts(known_voters(self.facts)),
             "listed-id" => self.unquoted_value("id"),

@@ -119,7 +119,7 @@ fn the_repair_copies_the_data_and_then_changes_the_image_within_the_minor_versio
     let first = steps[0].command.as_deref().unwrap();
     assert!(first.starts_with("docker stop etcd && cp -a /var/lib/etcd "), "{steps:?}");
     let upgrade = steps.iter().rfind(|step| step.risk == Risk::Careful).unwrap();
-    for words in ["every member", "newest patch release of 3.5", "image", "system_images.etcd"] {
+    for words in ["every member", "Stay on 3.5.", "image", "system_images.etcd"] {
         assert!(upgrade.step.contains(words), "{}", upgrade.step);
     }
     assert!(steps.iter().any(|step| step.step.contains("issue 13119")), "{steps:?}");

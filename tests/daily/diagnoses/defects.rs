@@ -415,3 +415,49 @@ fn a_chinese_headline_refers_to_no_member_that_it_has_not_introduced() {
         assert!(!before.ends_with('该'), "{harm}");
     }
 }
+
+/// Returns the sentence and the step of each note, for members that run these releases with TLS.
+fn notes_for(releases: &[&str], data_dir: &str) -> Vec<(String, String)> {
+    let log = |(at, release): (usize, &&str)| {
+        let text = lines_for_need("tls") + &start(release).replace("/var/lib/etcd", data_dir);
+        text.replace("db-1", &format!("db-{}", at + 1))
+    };
+    let logs = releases.iter().enumerate().map(log);
+    let files: Vec<_> = ["db-1/etcd.log", "db-2/etcd.log"].into_iter().zip(logs).collect();
+    let risks = diagnose(&files, &Knowledge::built_in()).coming_up.into_iter();
+    let notes = risks.filter(|risk| risk.code.as_str() == CODE);
+    notes.map(|note| (note.says, note.step.map(|step| step.step).unwrap_or_default())).collect()
+}
+
+#[test]
+fn each_version_has_one_note_and_all_have_one_target() {
+    let notes = notes_for(&["3.5.9", "3.5.31"], "/srv/etcd");
+    assert_eq!(notes.len(), 2, "{notes:?}");
+    for (says, step) in &notes {
+        assert!(says.contains("CVE-2026-73500") && !says.contains("no fix"), "{says}");
+        assert!(step.starts_with("Upgrade to 3.5.33 or later"), "{step}");
+    }
+    let notes = notes_for(&["3.4.20", "3.5.9"], "/srv/etcd");
+    assert!(notes[0].0.ends_with("have no fix in 3.4.") && notes[0].1.is_empty(), "{notes:?}");
+    assert!(notes[1].1.starts_with("Upgrade to 3.5.33 or later"), "{notes:?}");
+}
+
+#[test]
+fn no_patch_release_is_advised_if_none_has_a_fix() {
+    let (says, step) = notes_for(&["3.4.45"], "/srv/etcd").remove(0);
+    assert!(says.ends_with("There is no fix in 3.4."), "{says}");
+    assert!(step.starts_with("Upgrade to a newer minor version"), "{step}");
+}
+
+#[test]
+fn a_distribution_is_upgraded_rather_than_its_etcd() {
+    let data_dir = "/var/lib/rancher/k3s/server/db/etcd";
+    let (_, step) = notes_for(&["3.5.9"], data_dir).remove(0);
+    assert_eq!(step, "Upgrade k3s to a release with etcd 3.5.33 or later.");
+    let log = start("3.5.0").replace("/var/lib/etcd", data_dir) + &sign_line("mvcc.kvsToEvents");
+    let steps = diagnose(&[("etcd.log", log)], &Knowledge::built_in()).findings.remove(0).steps;
+    // 3.5.2 has the fix, but a crash makes its members differ.
+    let cure = "Upgrade to a release of k3s with etcd 3.5.30 or later.";
+    assert!(steps.iter().any(|step| step.step.starts_with(cure)), "{steps:?}");
+    assert!(!ZH.translate(cure).contains("release"));
+}
