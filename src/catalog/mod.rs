@@ -4,6 +4,7 @@
 pub(crate) mod defects;
 mod flags;
 mod ids;
+mod mention;
 pub mod messages;
 pub(crate) mod signs;
 mod subject;
@@ -12,6 +13,10 @@ pub(crate) mod table;
 pub use defects::{Defect, Event, Harm, Need, Release, State, format_release, release};
 pub use flags::{RemovedFlag, boolean, first_series_with};
 pub use ids::{MessageId, msg, sign};
+pub use mention::{
+    ETCD_PORTS, has_etcd_format, has_raft_wording, is_about_etcd, mentions_etcd, names_etcd,
+    server_ports, words_of_etcd,
+};
 pub use signs::{
     SignId,
     definition::Kind,
@@ -19,8 +24,5 @@ pub use signs::{
     normalize::normalize_line,
     pattern::{Strength, Text},
 };
-pub use subject::{
-    ETCD_NAMES, HANDSHAKE, REJECTS, WriterKind, has_etcd_format, is_about_etcd,
-    is_container_daemon, may_write_etcd_lines, runs_etcd,
-};
+pub use subject::{WriterKind, is_container_daemon, may_write_etcd_lines, runs_etcd};
 pub use table::TableError;

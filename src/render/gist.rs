@@ -45,7 +45,8 @@ fn member(line: &str) -> Option<String> {
 
 /// Extracts the message from a journal record in JSON, which may be truncated.
 fn journal_message(line: &str) -> Option<String> {
-    let (_, behind) = line.split_once("\"MESSAGE\":\"")?;
+    let (_, behind) =
+        line.split_once("\"MESSAGE\":\"").or_else(|| line.split_once("\"MESSAGE\" : \""))?;
     Some(unescaped(behind))
 }
 

@@ -1,16 +1,16 @@
-//! Separates etcd's logs from those of other programs, and removes the other programs' messages
-//! that are not about etcd.
+//! Removes the messages that nothing ties to etcd.
 
 use std::collections::BTreeSet;
 
 use super::{
-    DiskErrors, LeftOut, MAX_EXCERPT_LINES, ReadText,
+    DiskErrors, LeftOut, ReadText,
+    tie::{ends, is_shared, is_tied, is_worded_as_etcd, names_etcd, own_logs},
     trouble::{Troubles, may_be_same_host, time_of},
 };
 use crate::{
     catalog::{
-        MessageId, WriterKind, has_etcd_format, is_about_etcd, is_container_daemon,
-        messages::Class, msg, normalize_line, runs_etcd,
+        MessageId, is_about_etcd, is_container_daemon, messages::Class, msg, normalize_line,
+        runs_etcd,
     },
     facts::{address_of, host_of, is_local},
     parse::{
@@ -20,20 +20,6 @@ use crate::{
     },
     text::Untrusted,
 };
-
-/// Errors that Go and the kernel produce for any program.
-const GENERIC_ERRORS: [&str; 10] = [
-    "address already in use",
-    "assertion failed",
-    "cannot assign requested address",
-    "flag provided but not defined",
-    "permission denied",
-    "no such file or directory",
-    "too many open files",
-    "panic: ",
-    "x509: ",
-    "tls: ",
-];
 
 /// systemd's messages about any unit. The unit is the sighting's peer.
 const UNIT_MESSAGES: &[MessageId] = &[
@@ -55,9 +41,6 @@ const DISK_ERRORS: &[MessageId] = &[msg::KERNEL_IO_ERROR, msg::KERNEL_FS_ERROR];
 /// Programs that report on the whole host. systemd and the kubelet report on one unit or pod.
 const HOST_REPORTERS: &[&str] = &["kernel", "chrony", "ntpd"];
 
-/// Programs that start etcd, and can keep it from running.
-const SUPERVISORS: &[&str] = &["systemd", "kubelet"];
-
 /// The writer's name for a log that has only errors of etcd's client library.
 const CLIENT: &str = "client";
 
@@ -65,46 +48,6 @@ const CLIENT: &str = "client";
 pub(super) fn shows_serving(extract: &Extract) -> bool {
     let serves = |log: &Log| log.sightings().any(|seen| seen.message.class == Class::Serving);
     extract.logbook.logs().any(|(writer, log)| is_etcd(writer) && serves(log))
-}
-
-/// Returns the logs that etcd itself wrote.
-pub(super) fn own_logs(text: &ReadText) -> impl Iterator<Item = (&Writer, &Log)> {
-    text.extract.logbook.logs().filter(|(writer, log)| is_own(text, writer, log))
-}
-
-/// Whether every line of a text names its program, and none of these is etcd, runs it or reports on
-/// the host.
-pub(super) fn is_all_of_other_programs(text: &ReadText) -> bool {
-    let is_other = |writer: &Writer| {
-        let name = writer.process.as_ref().map_or("", Untrusted::raw);
-        let mut reporters = HOST_REPORTERS.iter().chain(SUPERVISORS);
-        !is_etcd(writer) && !reporters.any(|reporter| name.starts_with(reporter))
-    };
-    let logs = || text.extract.logbook.logs();
-    logs().next().is_some()
-        && logs().all(|(writer, log)| is_other(writer) && !is_own(text, writer, log))
-}
-
-/// Whether etcd wrote a log. It may log under any name, such as its container's id, or under none.
-fn is_own(text: &ReadText, writer: &Writer, log: &Log) -> bool {
-    let of_server =
-        || log.sightings().filter(|seen| is_worded_as_etcd(seen) && !seen.is_of_client());
-    if !log.ids.is_empty() || of_server().any(|seen| !is_generic_error(seen)) {
-        return true;
-    }
-    if !is_etcd(writer) {
-        return false;
-    }
-    let is_named = writer.process.is_some() && writer.kind() == WriterKind::Etcd;
-    let lines = || log.first.iter().chain(&log.last).chain(&log.unknown).map(normalized);
-    // A log that ends at the start may have a single line, which no catalogue lists.
-    let is_short_start = log.lines <= MAX_EXCERPT_LINES
-        && log.sightings().next().is_none()
-        && (text.has_etcd_path() || lines().any(|line| line.contains("etcd")));
-    is_named
-        || is_short_start
-        || lines().any(|line| has_etcd_format(&line))
-        || of_server().next().is_some() && text.mentions_etcd()
 }
 
 /// Removes systemd's messages about units that do not run etcd.
@@ -119,16 +62,43 @@ pub(super) fn drop_other_units(extract: &mut Extract) {
     });
 }
 
+/// Removes from an excerpt the messages that any program can print, if another one is shown to have
+/// printed them. Their signs go with them.
+pub(super) fn drop_shared_wordings(text: &mut ReadText) {
+    let own: BTreeSet<Writer> = own_logs(text).map(|(writer, _)| writer.clone()).collect();
+    let is_of_stranger = text.has_stranger() && !text.mentions_etcd() && !text.has_prose();
+    let counts = |seen: &Sighting| {
+        !is_worded_as_etcd(seen) || !is_shared(seen) || seen.is_of_client() || names_etcd(seen)
+    };
+    let mut lines = Vec::new();
+    text.extract.logbook.retain(|writer, log| {
+        let is_other = !own.contains(writer) && (writer.process.is_some() || is_of_stranger);
+        if !is_other || log.sightings().all(counts) {
+            return true;
+        }
+        let marks =
+            log.sightings().filter(|seen| !counts(seen)).flat_map(|it| [&it.first, &it.last]);
+        lines.extend(marks.map(|mark| mark.quote.citation().position()).map(|at| at..=at));
+        log.retain(counts);
+        log.sightings().next().is_some()
+    });
+    lines.sort_by_key(|range| *range.start());
+    if let Some(signs) = &mut text.signs {
+        signs.leave_out(&lines);
+    }
+}
+
 /// Removes the messages of other programs that are not about etcd, and then their logs if nothing
 /// is left. Records the removed errors of disks and connections in `left_out`.
 pub(super) fn drop_other_programs(
     text: &mut ReadText,
     troubles: &Troubles,
     disks: &DataDisks,
+    is_by_hand: bool,
     left_out: &mut LeftOut,
 ) {
     let own: BTreeSet<Writer> = own_logs(text).map(|(writer, _)| writer.clone()).collect();
-    let node = text.node.as_deref();
+    let (node, mentions_etcd) = (text.node.as_deref(), text.mentions_etcd());
     text.extract.logbook.retain(|writer, log| {
         let is_own = own.contains(writer);
         let host = writer.host.clone().or_else(|| node.map(Untrusted::from));
@@ -140,8 +110,7 @@ pub(super) fn drop_other_programs(
         let counts = |seen: &Sighting| {
             if is_worded_as_etcd(seen) {
                 let is_of_runtime = is_runtime && ends(seen).all(|line| line.contains(" level="));
-                let is_of_any_program = is_generic_error(seen) || is_of_other_server(seen);
-                return is_own && !is_of_runtime || !is_of_any_program;
+                return is_own && !is_of_runtime || is_tied(seen, mentions_etcd);
             }
             let is_near = |mark| time_of(mark).is_some_and(|time| troubles.is_near(place, time));
             let is_support = HOST_REPORTERS.contains(&reporter(seen))
@@ -149,7 +118,8 @@ pub(super) fn drop_other_programs(
             names_etcd(seen)
                 || is_oom(seen) && is_oom_of_etcd
                 || !is_oom(seen) && is_support
-                || disks.is_named(place, seen)
+                // Every host has an `sda`, and a collector says which host a file is from.
+|| (is_by_hand || place.is_some() || disks.has_no_hosts()) && disks.is_named(place, seen)
         };
         // WSL2 detaches a disk before it is unmounted, at every shutdown.
         let is_detached = log.sightings().any(|seen| seen.message.id == msg::KERNEL_DISK_DETACHED);
@@ -233,6 +203,10 @@ impl DataDisks {
         Self(disks)
     }
 
+    fn has_no_hosts(&self) -> bool {
+        self.0.iter().all(|(host, _)| host.is_none())
+    }
+
     /// Whether the kernel names one of the devices of `host`, or the disk with that partition.
     fn is_named(&self, host: Option<&str>, seen: &Sighting) -> bool {
         let mut devices = self.0.iter().filter(|(own, _)| may_be_same_host(own.as_deref(), host));
@@ -256,37 +230,9 @@ impl DataDisks {
     }
 }
 
-fn normalized(mark: &Mark) -> String {
-    normalize_line(mark.quote.excerpt().raw())
-}
-
-/// Yields the normalized first and last line of a message.
-fn ends(seen: &Sighting) -> impl Iterator<Item = String> {
-    [&seen.first, &seen.last].into_iter().map(normalized)
-}
-
-fn names_etcd(seen: &Sighting) -> bool {
-    seen.peer.as_ref().is_some_and(|process| runs_etcd(process.raw()))
-        || seen.devices.iter().flat_map(|(_, program)| program).any(|name| name.raw() == "etcd")
-        || ends(seen).any(|line| is_about_etcd(&line))
-}
-
-fn is_generic_error(seen: &Sighting) -> bool {
-    ends(seen).all(|line| {
-        !is_about_etcd(&line) && GENERIC_ERRORS.iter().any(|words| line.contains(words))
-    })
-}
-
 /// Whether gRPC reports on a connection that need not be one to etcd.
 fn is_of_other_server(seen: &Sighting) -> bool {
     seen.message.id.as_str().starts_with("grpc-") && !names_etcd(seen)
-}
-
-/// Whether the catalogue attributes the message to etcd rather than to the kernel, systemd or the
-/// kubelet.
-fn is_worded_as_etcd(seen: &Sighting) -> bool {
-    let mut wordings = seen.message.wordings.iter();
-    wordings.any(|wording| wording.since.starts_with(|c: char| c.is_ascii_digit()))
 }
 
 /// Returns the program that prints a message which is not etcd's.

@@ -1,11 +1,12 @@
 //! Decides which lines are evidence about etcd, before the rules and the heuristics see any.
 //!
-//! A line of another program or of the kernel counts if it names etcd, or if etcd shows trouble on
-//! that host within a minute. In a short excerpt every line counts, because the user chose it,
-//! unless its headers name only other programs and nothing in it points to etcd.
+//! A line needs a tie to etcd (`tie.rs`). One of another program or of the kernel has it if it names
+//! etcd or its disk, or if etcd shows trouble on that host within a minute. In a short excerpt about
+//! etcd, the user's choice is the tie.
 
 mod logs;
 mod signs;
+mod tie;
 mod trouble;
 
 use std::collections::BTreeSet;
@@ -15,6 +16,7 @@ use trouble::Troubles;
 use super::EntryRow;
 use crate::{
     bundle::Unread,
+    catalog::runs_etcd,
     facts::Facts,
     heuristics::{Knowledge, ObservedSigns},
     layout::{is_version_file, node_by_pod},
@@ -51,16 +53,21 @@ impl ReadText {
 
     fn has_etcd_path(&self) -> bool {
         let name = self.path.rsplit('/').next().unwrap_or_default();
-        name.starts_with("etcd") || self.path.contains("etcd") && node_by_pod(&self.path).is_some()
+        name.starts_with("etcd")
+            || runs_etcd(name)
+            || self.path.contains("etcd") && node_by_pod(&self.path).is_some()
     }
 
+    /// Whether a person wrote in the text.
     fn has_prose(&self) -> bool {
-        self.signs.as_ref().is_some_and(|signs| signs.has_prose)
+        self.signs.as_ref().is_some_and(|signs| {
+            signs.has_prose && (signs.is_about_etcd || signs.writers.may_include_person())
+        })
     }
 
-    /// Whether the headers of all lines name other programs, and nothing else points to etcd.
-    fn is_shown_unrelated(&self) -> bool {
-        !self.mentions_etcd() && !self.has_prose() && logs::is_all_of_other_programs(self)
+    /// Whether nothing ties some record or stack frame to etcd.
+    fn has_stranger(&self) -> bool {
+        self.signs.as_ref().is_some_and(|signs| signs.writers.has_stranger)
     }
 
     /// Whether the parsers understand most lines.
@@ -166,6 +173,7 @@ pub(super) fn keep_evidence_of_etcd(
 ) -> LeftOut {
     // A collector's version file gives it away, even if its layout is incomplete.
     let is_by_hand = is_loose && !texts.iter().any(|text| is_version_file(&text.path));
+    let has_text_about_etcd = texts.iter().any(tie::is_about_etcd);
     let is_excerpt = is_by_hand && is_excerpt(texts);
     let troubles = Troubles::of(texts);
     let disks = logs::DataDisks::of(texts);
@@ -177,17 +185,29 @@ pub(super) fn keep_evidence_of_etcd(
         logs::drop_other_units(&mut text.extract);
         let is_terminal = text.extract.passages.iter().any(|it| it.command.is_some());
         left_out.has_terminal_about_etcd |= is_by_hand && is_terminal && text.mentions_etcd();
-        let is_chosen = is_excerpt || text.is_picked(is_by_hand);
-        let is_picked = is_chosen && !text.is_long() && !text.is_shown_unrelated();
-        if is_picked {
+        let has_own_log = tie::own_logs(text).next().is_some();
+        if let Some(signs) = &mut text.signs {
+            let writers = signs.writers;
+            signs.is_about_etcd |= writers.has_raft && !writers.has_stranger;
+        }
+        // A terminal beside evidence of etcd may be the answer to a report's question.
+        let is_tied = tie::may_be_chosen(text) || is_terminal && has_text_about_etcd;
+        let is_chosen = is_excerpt || is_tied && text.is_picked(is_by_hand);
+        if is_chosen && !text.is_long() {
+            logs::drop_shared_wordings(text);
+            if !is_by_hand {
+                signs::drop_hints_of_host(text, knowledge);
+            }
             left_out.has_mention |= text.mentions_etcd();
             continue;
         }
-        let has_own_log = logs::own_logs(text).next().is_some();
         let is_parsed = text.is_parsed();
         // A text that no parser understands may be etcd's log in an unknown format.
         let is_unparsed = is_by_hand && !is_parsed && text.mentions_etcd();
         if !has_own_log && !text.mentions_etcd() {
+            if text.has_stranger() {
+                text.extract.passages.retain(|passage| !tie::has_only_errors(passage));
+            }
             text.extract.prose = Default::default();
             text.extract.logbook.dropped = 0;
             left_out.unrelated_logs.extend(is_parsed.then(|| text.path.clone()));
@@ -196,7 +216,7 @@ pub(super) fn keep_evidence_of_etcd(
                 left_out.unrelated_lines.1 += text.extract.understood;
             }
         }
-        logs::drop_other_programs(text, &troubles, &disks, &mut left_out);
+        logs::drop_other_programs(text, &troubles, &disks, is_by_hand, &mut left_out);
         logs::drop_other_addresses(&mut text.extract, names);
         let origin = signs::Origin { has_own_log, is_by_hand };
         let has_signs = signs::drop_other_programs(text, origin, &troubles, knowledge);
@@ -226,9 +246,6 @@ pub(super) fn ignore_unrelated_damage(
 /// Whether all texts together are so short that the user picked each line to ask about etcd.
 fn is_excerpt(texts: &[ReadText]) -> bool {
     let lines: u64 = texts.iter().map(|text| text.extract.lines).sum();
-    let is_question = |text: &ReadText| {
-        text.mentions_etcd() || text.has_prose() || logs::own_logs(text).next().is_some()
-    };
-    lines <= MAX_UNEXPLAINED_EXCERPT_LINES && !texts.iter().all(ReadText::is_shown_unrelated)
-        || lines <= MAX_EXCERPT_LINES && texts.iter().any(is_question)
+    lines <= MAX_UNEXPLAINED_EXCERPT_LINES && texts.iter().any(tie::may_be_chosen)
+        || lines <= MAX_EXCERPT_LINES && texts.iter().any(tie::is_about_etcd)
 }

@@ -28,19 +28,23 @@ pub(super) fn drop_other_programs(
     knowledge: &Knowledge,
 ) -> bool {
     let (mentions_etcd, is_long) = (text.mentions_etcd(), text.is_long());
+    let has_prose = text.has_prose();
     let Some(observed) = &mut text.signs else { return false };
     let (mut others, only_others) = (take(&mut observed.others), take(&mut observed.only_others));
-    let keeps_prose =
-        has_own_log || is_by_hand && observed.has_prose && (mentions_etcd || !is_long);
+    let keeps_prose = has_own_log || is_by_hand && has_prose && (mentions_etcd || !is_long);
     // Without a log of etcd, the log of its client or installer is the best witness there is. Its
     // good signs show that its own errors are over.
     let is_only_witness = mentions_etcd && !troubles.has_log;
     let is_good = |id| knowledge.kind(id).is_some_and(|kind| kind.is_good);
+    let serves = observed.signs.contains_key(&sign::MEMBER_SERVES);
+    let is_complete = observed.is_long || serves && text.extract.lines > MAX_STARTUP_EXCERPT_LINES;
+    let is_of_sound_run = observed.is_long && serves;
     for (id, sign) in take(&mut observed.signs) {
         let counts = if sign.is_from_prose {
             keeps_prose
         } else if has_own_log {
-            !only_others.contains(&id)
+            let has_tie = |kind: &Kind| is_tied_in_complete_log(kind, &sign, is_of_sound_run);
+            !only_others.contains(&id) && (!is_complete || knowledge.kind(id).is_some_and(has_tie))
         } else {
             mentions_etcd
                 && !sign.is_from_other_program
@@ -48,7 +52,6 @@ pub(super) fn drop_other_programs(
         };
         if counts { &mut observed.signs } else { &mut others }.insert(id, sign);
     }
-    drop_unnamed(observed, text.extract.lines, knowledge);
     if !has_own_log && !keeps_prose && !is_only_witness {
         **observed = ObservedSigns {
             signs: take(&mut observed.signs),
@@ -71,21 +74,20 @@ pub(super) fn drop_other_programs(
     has_signs
 }
 
-/// Removes the signs in lines that neither name their program nor mention etcd. A complete log has
-/// unrelated errors among them. If etcd logs that it serves, only problems of the whole host count.
-fn drop_unnamed(observed: &mut ObservedSigns, lines: u64, knowledge: &Knowledge) {
-    let (is_long, serves) = (observed.is_long, observed.signs.contains_key(&sign::MEMBER_SERVES));
-    if !(is_long || serves && lines > MAX_STARTUP_EXCERPT_LINES) {
-        return;
-    }
-    let is_unrelated = |kind: &Kind, sign: &Sign| {
-        !kind.is_host_wide
-            && !kind.is_good
-            && (kind.is_generic_error || is_long && serves || sign.strength == Strength::Weak)
-    };
+/// Whether a sign in a complete log, where unrelated errors stand between etcd's lines, is etcd's: it
+/// names etcd, concerns the whole host, or has a specific wording while etcd does not serve.
+fn is_tied_in_complete_log(kind: &Kind, sign: &Sign, serves: bool) -> bool {
+    let is_specific = !kind.is_generic_error && sign.strength != Strength::Weak;
+    let needs_no_name = kind.is_host_wide || kind.is_good;
+    !sign.is_from_other_program || needs_no_name || is_specific && !serves
+}
+
+/// Removes mere hints about the host from a tool's output, such as a clock without a time service. A
+/// collector runs the tool on every host, so nobody chose the line.
+pub(super) fn drop_hints_of_host(text: &mut ReadText, knowledge: &Knowledge) {
+    let Some(observed) = &mut text.signs else { return };
     observed.signs.retain(|id, sign| {
-        !sign.is_from_other_program
-            || sign.is_from_prose
-            || !knowledge.kind(*id).is_some_and(|kind| is_unrelated(kind, sign))
+        let is_of_host = knowledge.kind(*id).is_some_and(|kind| kind.is_host_wide);
+        !(is_of_host && sign.is_from_other_program && sign.strength == Strength::Weak)
     });
 }

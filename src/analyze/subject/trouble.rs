@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{ReadText, logs::own_logs};
+use super::{ReadText, tie::own_logs};
 use crate::{catalog::messages::Class, line::time::LineTime, parse::logbook::Mark};
 
 /// Maximum distance between another program's line and etcd's trouble, in seconds.

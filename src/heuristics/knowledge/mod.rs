@@ -16,9 +16,9 @@ use super::{
     prose::grammar,
 };
 use crate::catalog::{
-    Defect, ETCD_NAMES, Kind, SignId, Strength, TableError, Text, TextId,
+    Defect, Kind, SignId, Strength, TableError, Text, TextId,
     signs::{definition, pattern},
-    table,
+    table, words_of_etcd,
 };
 
 use crate::catalog::signs::index::{Index, Texts, choose_words};
@@ -190,11 +190,12 @@ impl Knowledge {
             let is_host_wide =
                 |text: &&Text| self.kind(text.sign).is_some_and(|it| it.is_host_wide);
             let signs = built_in::TEXTS.iter().chain(&self.added).filter(is_host_wide);
-            let names = ETCD_NAMES.into_iter().chain(["clientv3", "mvcc"]);
+            let mut words: Vec<&str> = words_of_etcd().collect();
+            words.extend(signs.map(Text::key).filter(|key| key.is_ascii()));
             AhoCorasick::builder()
                 .ascii_case_insensitive(true)
                 .kind(Some(AhoCorasickKind::DFA))
-                .build(signs.map(Text::key).filter(|key| key.is_ascii()).chain(names))
+                .build(words)
                 .ok()
         });
         // Without the search, every line is read.

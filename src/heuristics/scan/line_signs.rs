@@ -1,8 +1,8 @@
 //! Finds the signs in a single line, whatever stands before or after it.
 
 use super::subject::{
-    is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved, is_own_vote,
-    is_set_to_false, names_other_program,
+    fits_etcd, is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved,
+    is_of_virtual_files, is_own_vote, is_set_to_false,
 };
 use crate::{
     catalog::{SignId, Strength, Text, TextId, is_about_etcd, sign},
@@ -65,13 +65,12 @@ impl SignFinder<'_> {
                 .and_then(|text| self.knowledge.kind(text.sign))
                 .is_some_and(|kind| kind.is_generic_error)
         };
-        let of_etcd =
-            is_about_etcd(line) || is_etcd_fatal_record(line) && !names_other_program(line);
+        let of_etcd = is_about_etcd(line) || is_etcd_fatal_record(line) && fits_etcd(line);
         varies |= !of_etcd && found.iter().any(is_generic_error);
         // An informational line is not a problem, even if it contains the words of one.
         let is_others = !of_etcd
-            && (names_other_program(line)
-                || is_programs && has_info_level(line) && !has_error_level(line));
+            && is_any
+            && (!fits_etcd(line) || is_programs && has_info_level(line) && !has_error_level(line));
         let found = self.resolve_overlaps(
             found.into_iter().filter(|at| !(is_others && is_generic_error(at))).collect(),
         );
@@ -86,6 +85,9 @@ impl SignFinder<'_> {
             self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)))
         };
         let mut signs: Vec<_> = found.into_iter().filter_map(text).collect();
+        signs.retain(|(id, ..)| {
+            ![sign::DISK_ERROR, sign::SPACE_GONE].contains(id) || !is_of_virtual_files(line)
+        });
         if is_localhost_misresolved(line) {
             signs.push((sign::NAME_MISLEADS, Strength::Proves, None));
         }

@@ -9,3 +9,4 @@ pub(super) mod programs;
 mod replay;
 pub(super) mod scanner;
 mod subject;
+mod writers;

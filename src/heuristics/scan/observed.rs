@@ -5,6 +5,7 @@ use std::{
     ops::RangeInclusive,
 };
 
+use super::writers::Writers;
 use crate::{
     bundle::Quote,
     catalog::{Kind, SignId, Strength, TextId, sign},
@@ -61,6 +62,8 @@ pub struct ObservedSigns {
     pub(crate) only_others: BTreeSet<SignId>,
     /// Whether the text has more distinct lines than anybody picks by hand.
     pub(crate) is_long: bool,
+    /// The traces of the programs that wrote a single text.
+    pub(crate) writers: Writers,
     /// The etcd releases mentioned.
     pub(crate) releases: BTreeSet<[u8; 3]>,
     /// The minor releases that follow the word "etcd", each with the first line that mentions it.

@@ -138,6 +138,11 @@ fn name(line: &str) -> &str {
 
 /// Returns the program name in the header of a journal line.
 fn journal_program(line: &str) -> Option<&str> {
+    if line.starts_with('{')
+        && let Some((_, rest)) = line.split_once("\"SYSLOG_IDENTIFIER\"")
+    {
+        return rest.split('"').nth(1);
+    }
     let mut words = line.split_ascii_whitespace();
     // `Aug 28 09:36:01 db-1 etcd[812]:` and `2026-08-28T09:36:01+0000 db-1 etcd[812]:`
     let place = if words.next().and_then(month).is_some() { 3 } else { 1 };

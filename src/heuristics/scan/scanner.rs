@@ -11,11 +11,11 @@ use super::{
     line_signs::{LineSigns, SignFinder},
     observed::{MAX_ADDRESSES, ObservedSigns, Sign, TimeAndLine},
     programs::Programs,
-    subject::{etcd_hosts, has_etcd_marker, leading_release, releases},
+    subject::{etcd_hosts, leading_release, releases},
 };
 use crate::{
-    bundle::{Block, Line, Source},
-    catalog::{SignId, Strength, TextId, is_about_etcd, normalize_line, sign},
+    bundle::{Block, Line, Quote, Source},
+    catalog::{SignId, Strength, TextId, is_about_etcd, mentions_etcd, normalize_line, sign},
     heuristics::{
         Knowledge,
         classifier::features::ReportBuffer,
@@ -35,6 +35,12 @@ const MAX_REPETITIVE_BYTES: usize = 1 << 18;
 const MAX_EXCERPT_DISTINCT_LINES: usize = 100;
 /// Number of lines after a timestamp that inherit its time.
 const MAX_LINES_AFTER_TIMESTAMP: u64 = 200;
+
+/// Quotes a line. An entry of a journal in JSON begins with its cursor, which tells a reader nothing.
+fn quote_message(line: Line<'_>) -> Quote {
+    let message = line.text().find("\"MESSAGE\"").and_then(|at| line.text().get(at..));
+    message.map_or(line, |message| line.with_text(message)).quote()
+}
 
 /// Scans one text for signs.
 pub struct SignScanner<'k> {
@@ -106,7 +112,7 @@ impl<'k> SignScanner<'k> {
     /// appears even if its event never happened.
     pub fn metrics(&mut self, block: &Block<'_>, bytes: usize) {
         let text = block.text.get(block.at..block.at + bytes).unwrap_or_default();
-        self.observed.is_about_etcd = self.observed.is_about_etcd || has_etcd_marker(text);
+        self.observed.is_about_etcd = self.observed.is_about_etcd || mentions_etcd(text);
         self.prose.end_paragraph();
         self.last = (String::new(), self.last.1, true);
     }
@@ -139,9 +145,7 @@ impl<'k> SignScanner<'k> {
             self.prose.end_paragraph();
             return 0;
         }
-        // This program's own name contains "etcd" but is not a mention of etcd.
-        let names_etcd = || has_etcd_marker(raw) && !raw.contains(env!("CARGO_PKG_NAME"));
-        self.observed.is_about_etcd = self.observed.is_about_etcd || names_etcd();
+        self.observed.is_about_etcd = self.observed.is_about_etcd || mentions_etcd(raw);
         let (alike, known) = self.cache.find(raw);
         let line_signs = match known {
             CacheLookup::SameExceptDigits(line_signs) => line_signs,
@@ -155,6 +159,7 @@ impl<'k> SignScanner<'k> {
                 let words = normalize_line(raw);
                 let (line_signs, varies) = SignFinder { knowledge: self.knowledge }.find(&words);
                 if !line_signs.is_metric {
+                    self.observed.writers.line(&words);
                     self.observed.releases.extend(releases(&words));
                 }
                 for [major, minor, _] in words
@@ -252,7 +257,7 @@ impl<'k> SignScanner<'k> {
         let texts = text.into_iter().collect();
         let is_first = observed.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
         let (count, quotes) =
-            (u64::from(is_first), if is_first { vec![line.quote()] } else { Vec::new() });
+            (u64::from(is_first), if is_first { vec![quote_message(line)] } else { Vec::new() });
         let (first, last) = (place, place);
         let sign = Sign {
             strength: degree,

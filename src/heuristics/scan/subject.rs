@@ -3,56 +3,12 @@
 
 use std::{net::SocketAddr, sync::LazyLock};
 
-use aho_corasick::packed;
 use memchr::memmem::Finder;
 
-use crate::catalog::{HANDSHAKE, REJECTS, normalize_line};
-
-/// Strings that show that a text is about etcd: its name, its ports, and products that embed it or
-/// depend on it.
-const ETCD_MARKERS: [&str; 27] = [
-    "etcd",
-    "Etcd",
-    "ETCD",
-    ":2379",
-    ":2380",
-    ":4001",
-    HANDSHAKE,
-    REJECTS,
-    "rafthttp",
-    "k3s",
-    "K3s",
-    "k3d",
-    "k0s",
-    "rke2",
-    "RKE2",
-    "patroni",
-    "Patroni",
-    "openshift",
-    "OpenShift",
-    "kubeadm",
-    // Only etcd has this wording. flannel and confd print it without naming etcd.
-    "100: Key not found",
-    // The client's default send limit, and names that only etcd uses.
-    "vs. 2097152)",
-    "v3lockpb",
-    "v3electionpb",
-    "MsgVote",
-    // Its data directories.
-    "/member/wal",
-    "/member/snap",
-];
-
-/// Whether a line contains one of [`ETCD_MARKERS`]. Searches for all at once, because it runs on
-/// every line of another program's log.
-pub(crate) fn has_etcd_marker(line: &str) -> bool {
-    static FINDER: LazyLock<Option<packed::Searcher>> =
-        LazyLock::new(|| packed::Searcher::new(ETCD_MARKERS));
-    match &*FINDER {
-        Some(finder) => finder.find(line).is_some(),
-        None => ETCD_MARKERS.iter().any(|name| line.contains(name)),
-    }
-}
+use crate::catalog::{
+    ETCD_PORTS, has_etcd_format, is_container_daemon, may_write_etcd_lines, mentions_etcd,
+    normalize_line, server_ports,
+};
 
 /// Whether a line has the format of etcd's fatal records. In a container, such a line need not
 /// contain the name etcd.
@@ -63,21 +19,48 @@ pub(crate) fn is_etcd_fatal_record(line: &str) -> bool {
         && line.contains(r#""caller":"#)
 }
 
-/// Whether a line names another program of a Kubernetes cluster, one of their ports, or a process
-/// by its id.
-pub(crate) fn names_other_program(line: &str) -> bool {
-    const NAMES: [&str; 5] = ["kubelet", "coredns", "dockerd", "containerd", "kube-proxy"];
-    const PORTS: [&str; 7] = ["80", "443", "6443", "8080", "8443", "10250", "10257"];
-    let ports = || {
-        line.split(':')
-            .skip(1)
-            .map(|rest| rest.split(|c: char| !c.is_ascii_alphanumeric()).next().unwrap_or_default())
+/// Whether an error that any program can have may be etcd's, in a line that does not name etcd: the
+/// writer, the endpoints and the process must each fit etcd, or be left open.
+pub(crate) fn fits_etcd(line: &str) -> bool {
+    has_etcd_format(line) || has_fitting_writer(line) && has_fitting_ports(line) && !has_pid(line)
+}
+
+/// Whether the program in a journal's header runs etcd, is its client or reports on the whole host.
+fn has_fitting_writer(line: &str) -> bool {
+    const WITNESSES: [&str; 5] = ["kernel", "systemd", "chrony", "ntp", "kube-apiserver"];
+    let header = line.split(' ').take(6).find_map(|word| word.strip_suffix("]:")?.split_once('['));
+    header.filter(|(name, _)| !name.is_empty()).is_none_or(|(name, _)| {
+        may_write_etcd_lines(name) && !is_container_daemon(name)
+            || mentions_etcd(name)
+            || WITNESSES.iter().any(|witness| name.starts_with(witness))
+    })
+}
+
+/// Whether each endpoint is a name server, or has a port that is modelled on etcd's, as 12379, 2479
+/// and 2382 are.
+fn has_fitting_ports(line: &str) -> bool {
+    let is_address = |before: &str| {
+        let word = before.rsplit([' ', '"', '=']).next().unwrap_or_default();
+        word.matches('.').count() >= 3
+            || word.contains("://")
+            || ["localhost", "]", "tcp "].iter().any(|end| before.ends_with(end))
     };
-    NAMES.iter().any(|name| line.contains(name))
-        || ports().any(|port| PORTS.contains(&port))
-        || line.split("process ").skip(1).any(|rest| {
-            rest.split_once(" (").is_some_and(|(id, _)| id.bytes().all(|b| b.is_ascii_digit()))
-        })
+    let is_modelled =
+        |port: &str| port.starts_with("238") || ["79", "380"].iter().any(|end| port.ends_with(end));
+    server_ports(line)
+        .all(|(before, port)| port == "53" || is_modelled(port) || !is_address(before))
+}
+
+/// Whether a line names a process as the kernel does: `process 7 (java)`.
+fn has_pid(line: &str) -> bool {
+    line.split("process ").skip(1).any(|rest| {
+        rest.split_once(" (").is_some_and(|(id, _)| id.bytes().all(|b| b.is_ascii_digit()))
+    })
+}
+
+/// Whether a line is about one of the kernel's own file systems, which are on no disk.
+pub(crate) fn is_of_virtual_files(line: &str) -> bool {
+    ["cgroup", "control group", " /sys/", " /proc/"].iter().any(|words| line.contains(words))
 }
 
 /// Like `str::split_once`, for words that few lines have. `contains` rules them out much faster.
@@ -127,9 +110,6 @@ pub(crate) fn is_set_to_false(line: &str, name: &str) -> bool {
             .contains(&value.split([',', ' ', '"', '}', ';']).next().unwrap_or_default())
     })
 }
-
-/// The client and peer ports of etcd, and those that releases before 2.0 used.
-const ETCD_PORTS: [&str; 4] = ["2379", "2380", "4001", "7001"];
 
 /// Returns the hosts that an unnormalized line names with one of etcd's ports. Most lines name
 /// none, and are not normalized.

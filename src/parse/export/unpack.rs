@@ -41,7 +41,8 @@ pub(super) fn begins_document(line: &str) -> bool {
 
 /// Whether a line is an entry of `journalctl -o json`, whose keys come in any order.
 pub(super) fn is_journal_entry(line: &str) -> bool {
-    line.starts_with('{') && line.contains("\"__REALTIME_TIMESTAMP\":\"")
+    const TIME_KEYS: [&str; 2] = ["\"__REALTIME_TIMESTAMP\":\"", "\"__REALTIME_TIMESTAMP\" : \""];
+    line.starts_with('{') && TIME_KEYS.iter().any(|key| line.contains(key))
 }
 
 /// Reads a text and returns its lines one by one.

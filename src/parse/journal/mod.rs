@@ -49,7 +49,8 @@ impl Entry {
     pub fn read(text: &str) -> Option<Self> {
         // `-o json-seq` and `-o json-sse` add a short prefix to each object.
         let text = text.strip_prefix("data: ").unwrap_or(text).trim_start_matches('\u{1e}');
-        if !text.starts_with("{\"") || !text.contains("\"__REALTIME_TIMESTAMP\"") {
+        // Before systemd 240, blanks stand inside the braces and around the colons.
+        if !text.starts_with('{') || !text.contains("\"__REALTIME_TIMESTAMP\"") {
             return None;
         }
         Self::from_json(text)

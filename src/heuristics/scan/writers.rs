@@ -1,0 +1,73 @@
+//! Notes what the headers and stack frames of a text show about the programs that wrote it.
+
+use crate::{
+    catalog::{has_etcd_format, has_raft_wording, names_etcd},
+    line::kind::{is_log_record, is_prose},
+};
+
+/// The traces that the writers of a text left in it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Writers {
+    /// Whether a record or a stack frame is that of etcd's server.
+    pub(crate) has_server: bool,
+    /// Whether nothing ties some record or stack frame to etcd.
+    pub(crate) has_stranger: bool,
+    /// Whether a line has a wording of etcd's raft library.
+    pub(crate) has_raft: bool,
+    begins_with_record: Option<bool>,
+    ends_with_sentence: bool,
+}
+
+impl Writers {
+    /// Takes in a normalized line.
+    pub(super) fn line(&mut self, line: &str) {
+        const SERVER_FRAMES: [&str; 5] =
+            ["/etcdmain", "/etcdserver.", "etcd/server/", "etcd/mvcc", "etcd/wal"];
+        let is_record =
+            begins_with_time(line) || is_log_record(line) && !line.starts_with("goroutine");
+        self.begins_with_record.get_or_insert(is_record);
+        self.ends_with_sentence = !is_record && is_prose(line);
+        self.has_raft = self.has_raft || has_raft_wording(line);
+        self.has_server = self.has_server
+            || has_etcd_format(line)
+            || SERVER_FRAMES.iter().any(|frame| line.contains(frame));
+        let shows_writer =
+            || if is_record { !is_record_of_etcd(line) } else { is_program_frame(line) };
+        self.has_stranger = self.has_stranger || shows_writer() && !names_etcd(line);
+    }
+
+    /// Whether a person may have written before or after the records. Sentences between them are a
+    /// program's own: MySQL explains its crashes in the first person.
+    pub(crate) fn may_include_person(self) -> bool {
+        self.begins_with_record != Some(true) || self.ends_with_sentence
+    }
+}
+
+/// Whether a time of day is among the first words, in a header of any format.
+fn begins_with_time(line: &str) -> bool {
+    const HEADER_BYTES: usize = 40;
+    let is_time =
+        |part: &[u8]| matches!(part, [b'0'..=b'9', b':', b'0'..=b'5', _, b':', b'0'..=b'5']);
+    let mut header = line.as_bytes().windows(6).take(HEADER_BYTES);
+    // A sentence has a time too, but begins with a word and no number.
+    let has_number =
+        line.split(' ').take(3).any(|word| word.contains(|c: char| c.is_ascii_digit()));
+    has_number && header.any(is_time)
+}
+
+/// Whether a record has etcd's format, or is raft's under a header that etcd may print. etcd uses
+/// neither klog nor logfmt, and has its own name in a journal.
+fn is_record_of_etcd(line: &str) -> bool {
+    let is_klog = || {
+        line.split(' ')
+            .any(|word| word.contains(".go:") && word.ends_with(']') && !word.starts_with('['))
+    };
+    let has_own_header = || !line.contains("level=") && !line.contains("]: ") && !is_klog();
+    has_etcd_format(line) || has_raft_wording(line) && has_own_header()
+}
+
+/// Whether a line is a frame of a Go stack that shows its program, and not only a library.
+fn is_program_frame(line: &str) -> bool {
+    let is_library = || ["bolt", "raft", "/runtime/", "/log/"].iter().any(|it| line.contains(it));
+    line.contains(".go:") && line.contains(" +0x") && (line.contains("/vendor/") || !is_library())
+}
