@@ -131,7 +131,7 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
     unmask(&mut diagnosis.verdict.headline);
     diagnosis.verdict.remarks.iter_mut().for_each(|remark| unmask(&mut remark.says));
     for step in diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps) {
-        [&mut step.step].into_iter().chain(&mut step.command).for_each(unmask);
+        [&mut step.step, &mut step.title].into_iter().chain(&mut step.command).for_each(unmask);
         unmask_hosts(&mut step.hosts);
     }
     for claim in &mut diagnosis.claims.effects {

@@ -128,6 +128,9 @@ pub struct Link {
 pub struct Step {
     /// The action, as a sentence.
     pub step: String,
+    /// The action in a few words, without its hosts, as the last line of a report names it.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub title: String,
     /// The command for the action, ready to paste.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
@@ -153,6 +156,7 @@ impl Step {
     pub fn new(sentence: impl Into<String>, command: Option<String>) -> Self {
         Self {
             step: sentence.into(),
+            title: String::new(),
             command,
             risk: Risk::None,
             hosts: Vec::new(),
@@ -160,6 +164,12 @@ impl Step {
             is_warning: false,
             is_backup: false,
         }
+    }
+
+    /// Sets the title.
+    #[must_use]
+    pub fn titled(self, title: impl Into<String>) -> Self {
+        Self { title: title.into(), ..self }
     }
 }
 

@@ -8,6 +8,7 @@ mod copies;
 mod files;
 mod flags;
 mod known;
+mod needs;
 mod notes;
 mod place;
 mod repair;

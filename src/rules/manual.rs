@@ -278,7 +278,7 @@ impl Manual<'_> {
     fn steps(&self, list: &str, is_set_up: bool) -> Vec<Step> {
         let applies = |planned: &Planned| {
             let holds = |name: &str| is_assumed(&self.context, name, self.analysis.is_some());
-            planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted)
+            self.context.applies_if(planned, &holds)
         };
         let mut context = self.context;
         let mut steps: Vec<Step> = Vec::new();

@@ -85,8 +85,11 @@ pub fn from_earlier_collection(mut finding: Finding, at: Timestamp, words: &Word
         .into_iter()
         .flat_map(|page| &page.steps_afterwards)
         .filter(|planned| planned.conditions.is_empty());
-    let step =
-        |step: &Step| Step { risk: step.risk, ..Step::new(fill(&step.step, &Values::new()), None) };
+    let step = |step: &Step| Step {
+        risk: step.risk,
+        ..Step::new(fill(&step.step, &Values::new()), None)
+            .titled(fill(&step.title, &Values::new()))
+    };
     finding.steps = steps.map(|planned| step(&planned.step)).collect();
     finding
 }

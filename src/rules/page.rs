@@ -51,6 +51,22 @@ pub struct Planned {
     pub step: Step,
 }
 
+/// The sentences whose steps a page shows if no finding chooses one.
+const USUAL_VARIANTS: [&str; 2] = ["active", "likely"];
+
+impl Planned {
+    /// Whether the step fits a sentence of its page. The name is empty without a finding.
+    pub(super) fn is_for(&self, variant: &str) -> bool {
+        let is_meant = |name: &String| {
+            name == variant || variant.is_empty() && USUAL_VARIANTS.contains(&name.as_str())
+        };
+        self.marks.iter().all(|mark| match mark {
+            Mark::For(names) => names.iter().any(is_meant),
+            _ => true,
+        })
+    }
+}
+
 /// A command that confirms a diagnosis.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Confirmation {
@@ -65,6 +81,10 @@ pub struct Confirmation {
 /// A mark in front of a step, beside its conditions, its place and its risk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mark {
+    /// `[always]`: the step fits every sentence of its page.
+    Always,
+    /// `[for NAME, NAME]`: the step fits only these sentences of its page.
+    For(Vec<String>),
     /// `[check]`: the step checks a precondition or the result of a procedure.
     Check,
     /// `[change]`: the step changes something, although it has no risk and does not start, stop or
@@ -236,18 +256,20 @@ fn confirmation(item: &str) -> Confirmation {
     Confirmation { place, command: command.to_owned(), shows: shows.to_owned() }
 }
 
-/// Reads `[if name] [if no name] [check] [at members] [careful] Words. `command``.
+/// Reads `[if name] [if no name] [check] [at members] [title words] [careful] Words. `command``.
 pub(super) fn planned(item: &str) -> Planned {
     let (planned, rest) = prefixes(item);
     let is_warning = planned.marks.contains(&Mark::Warning);
     let is_setup = planned.marks.contains(&Mark::Setup);
-    Planned { step: Step { is_warning, is_setup, ..step(rest) }, ..planned }
+    let title = planned.step.title.clone();
+    Planned { step: Step { title, is_warning, is_setup, ..step(rest) }, ..planned }
 }
 
-/// Splits a list item into an empty step with the item's conditions, marks and place, and the rest,
-/// which begins with its risk.
+/// Splits a list item into an empty step with the item's conditions, marks, place and title, and
+/// the rest, which begins with its risk.
 pub(super) fn prefixes(item: &str) -> (Planned, &str) {
     let (mut conditions, mut marks, mut place, mut rest) = (Vec::new(), Vec::new(), None, item);
+    let mut title = "";
     while let Some((inside, behind)) = rest.strip_prefix('[').and_then(|rest| rest.split_once(']'))
     {
         match inside.split_once(' ').unwrap_or((inside, "")) {
@@ -256,6 +278,9 @@ pub(super) fn prefixes(item: &str) -> (Planned, &str) {
                 conditions.push((unwanted.is_none(), unwanted.unwrap_or(condition).to_owned()));
             }
             ("at", name) if Place::named(name).is_some() => place = Place::named(name),
+            ("title", words) => title = words,
+            ("always", "") => marks.push(Mark::Always),
+            ("for", names) => marks.push(Mark::For(names.split(", ").map(str::to_owned).collect())),
             ("check", "") => marks.push(Mark::Check),
             ("change", "") => marks.push(Mark::Change),
             ("warning", "") => marks.push(Mark::Warning),
@@ -271,7 +296,7 @@ pub(super) fn prefixes(item: &str) -> (Planned, &str) {
         }
         rest = behind.trim_start();
     }
-    (Planned { conditions, marks, place, step: Step::new("", None) }, rest)
+    (Planned { conditions, marks, place, step: Step::new("", None).titled(title) }, rest)
 }
 
 /// `[careful] Words. `command``: risk and command are optional.

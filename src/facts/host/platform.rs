@@ -138,6 +138,14 @@ impl Facts {
         }
     }
 
+    /// Whether etcd logged that it runs on macOS or Windows.
+    pub fn is_outside_linux(&self) -> bool {
+        self.platform.as_ref().is_some_and(|known| {
+            let line = known.quote.excerpt().raw();
+            known.value.is_unmanaged() && (line.contains("darwin") || line.contains("windows"))
+        })
+    }
+
     /// Whether all members are known to run etcd 2, where API 3 is not enabled.
     pub fn is_api_2(&self) -> bool {
         let mut versions =

@@ -43,12 +43,7 @@ impl StepContext<'_> {
         };
         let fill =
             |text: &str| fill_command_with(text, &|name| self.in_shell(name, 0), &placeholder);
-        // Without a shell only the platform's own program helps.
-        let programs = ["talosctl ", "kubectl ", "etcd-triage "];
-        let can_run = |part: &&str| {
-            self.platform().has_shell()
-                || programs.iter().any(|program| fill(part).starts_with(program))
-        };
+        let can_run = |part: &&str| self.has_purpose(part) && self.can_run(&fill(part));
         let mut parts: Vec<&str> = text.split("; ").filter(is_there).filter(can_run).collect();
         // Talos has one command for both health and status.
         parts.dedup_by_key(|part| fill(part));

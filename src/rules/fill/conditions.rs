@@ -33,6 +33,14 @@ impl StepContext<'_> {
         !has_healthy_answer && (all_stopped || (0..facts.members.len()).any(has_ended))
     }
 
+    /// Whether the evidence has the IDs of several members, although it may have no list of all.
+    fn names_several_members(&self) -> bool {
+        let facts = self.facts;
+        let members = facts.members.iter().filter(|it| it.id.is_some() && !facts.is_removed(it));
+        let mut keys = members.map(|member| &member.key);
+        keys.next().is_some_and(|first| keys.any(|key| key != first))
+    }
+
     /// Whether a step's condition holds.
     pub(in crate::rules) fn holds(&self, name: &str) -> bool {
         let preconditions = self.preconditions();
@@ -50,7 +58,10 @@ impl StepContext<'_> {
                 preconditions.is_quorum_shown() && !self.holds("data-of-member-is-last")
             }
             "only-member" => preconditions.has_other_copy() == Answer::No,
-            "others-unknown" => preconditions.has_other_copy() == Answer::Unknown,
+            // The check of the others' quorum then comes first, and an only member fails it.
+            "others-unknown" => {
+                preconditions.has_other_copy() == Answer::Unknown && !self.names_several_members()
+            }
             "removed" => preconditions.is_listed() == Answer::No,
             "listing-unknown" => preconditions.is_listed() == Answer::Unknown,
             "platform-known" => preconditions.is_platform_known() == Answer::Yes,

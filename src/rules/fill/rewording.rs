@@ -61,6 +61,7 @@ fn outline(rule: &Rule, page: &Page, facts: &Facts) -> Vec<Step> {
     let unconditional = |planned: &Planned| {
         let marks = planned.marks.iter().map(|mark| match mark {
             Mark::On(_) => Mark::On("holders".to_owned()),
+            Mark::For(_) => Mark::Always,
             other => other.clone(),
         });
         Planned { conditions: Vec::new(), marks: marks.collect(), ..planned.clone() }

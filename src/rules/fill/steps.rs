@@ -60,7 +60,18 @@ impl StepContext<'_> {
 
     /// Whether all conditions of a step hold.
     pub(in crate::rules) fn applies(&self, planned: &Planned) -> bool {
-        planned.conditions.iter().all(|(wanted, name)| self.holds(name) == *wanted)
+        self.applies_if(planned, &|name| self.holds(name))
+    }
+
+    /// Whether a step fits the finding and this cluster, if `holds` decides its conditions.
+    pub(in crate::rules) fn applies_if(
+        &self,
+        planned: &Planned,
+        holds: &dyn Fn(&str) -> bool,
+    ) -> bool {
+        planned.is_for(self.variant)
+            && planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted)
+            && !self.is_pointless(planned)
     }
 
     /// The steps whose conditions hold, ready to paste.
@@ -74,9 +85,7 @@ impl StepContext<'_> {
 
     /// Like [`Self::steps_if`], and notes the state in which the steps leave etcd.
     fn next_steps(&mut self, planned: &[Planned], holds: &dyn Fn(&str) -> bool) -> Vec<Step> {
-        let applies = |planned: &&Planned| {
-            planned.conditions.iter().all(|(wanted, name)| holds(name) == *wanted)
-        };
+        let applies = |planned: &&Planned| self.applies_if(planned, holds);
         let mut context = *self;
         let mut steps: Vec<Step> = Vec::new();
         for planned in planned.iter().filter(applies) {
@@ -254,6 +263,7 @@ impl StepContext<'_> {
         let sentence = fill_sentence_with(&step.step, &value, &|_| String::new());
         let mut filled = Step {
             step: before.with_notes(sentence, text),
+            title: self.sentence(&step.title),
             is_backup: command.is_some() && runs(text, &BACKUPS),
             command,
             ..step.clone()

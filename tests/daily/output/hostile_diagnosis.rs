@@ -178,7 +178,12 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
 }
 
 fn risk(row: ComingUp) -> ComingUp {
-    let step = row.step.map(|step| Step { step: hostile_text(), hosts: vec![untrusted()], ..step });
+    let step = row.step.map(|step| Step {
+        step: hostile_text(),
+        title: hostile_text(),
+        hosts: vec![untrusted()],
+        ..step
+    });
     ComingUp { members: vec![untrusted()], says: format!("soon {}", hostile_text()), step, ..row }
 }
 
@@ -287,6 +292,7 @@ fn hostile_evidence() -> &'static Evidence {
 fn finding(finding: Finding) -> Finding {
     let steps = finding.steps.into_iter().map(|step| Step {
         step: hostile_text(),
+        title: hostile_text(),
         command: step.command.map(|_| hostile_text()),
         risk: step.risk,
         hosts: vec![untrusted()],

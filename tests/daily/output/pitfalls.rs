@@ -35,6 +35,7 @@ fn steps_of(page: &str) -> Vec<Step> {
             let mark = risks.into_iter().find(|(mark, _)| sentence.starts_with(mark));
             steps.push(Step {
                 step: sentence.to_owned(),
+                title: String::new(),
                 command: None,
                 risk: mark.map_or(Risk::None, |(_, risk)| risk),
                 hosts: Vec::new(),

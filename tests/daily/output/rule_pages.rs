@@ -31,6 +31,9 @@ fn faults(page: &str, source: &str, facts: &Facts) -> Vec<String> {
     let mut faults: Vec<String> = placeholder_names(page).map(|it| format!("{{{it}}}")).collect();
     let marks = [
         "[if ",
+        "[for ",
+        "[always]",
+        "[title ",
         "[on ",
         "[at ",
         "[each ",

@@ -162,6 +162,7 @@ fn a_step_that_can_destroy_data_is_not_on_the_first_page_and_marked_in_red_where
         .expect("the quorum is lost");
     let step = Step {
         step: "Wipe the disk.".to_owned(),
+        title: "wipe the disk".to_owned(),
         command: None,
         risk: Risk::Dangerous,
         hosts: Vec::new(),
