@@ -41,6 +41,10 @@ pub trait Kinship {
     fn says_why(&self, code: Code) -> bool;
     /// Whether the code concerns the whole cluster rather than single members.
     fn concerns_all(&self, code: Code) -> bool;
+    /// Whether the evidence shows that a symptom has another reason than this cause.
+    fn rules_out(&self, _cause: &Finding, _symptom: &Finding) -> bool {
+        false
+    }
     /// Whether the code stands for planned work, which does not make a verdict `healthy.transient`.
     /// No built-in rule does; users of the library may.
     fn is_planned(&self, _code: Code) -> bool {
@@ -148,7 +152,7 @@ fn unlink_unexplained_members(findings: &mut [Finding], kin: &dyn Kinship) {
             let others = findings.iter().filter(|f| {
                 f.code != finding.code && !f.members.is_empty() && f.severity >= Severity::Warning
             });
-            others.into_iter().any(|f| {
+            others.filter(|f| f.state >= finding.state).any(|f| {
                 (f.code == reason || !kin.concerns_all(f.code)) && share_members(f, finding)
             })
         };
@@ -166,6 +170,7 @@ fn accounts_for(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
         && cause.severity >= Severity::Warning
         && kin.explains(cause.code).contains(&symptom.code)
         && cause.state >= symptom.state
+        && !kin.rules_out(cause, symptom)
         && (share_members(cause, symptom) || kin.concerns_all(symptom.code) || kin.concerns_all(cause.code))
         && !is_unrelated_to_outage(cause, symptom, kin)
         // Quorum loss begins after its members stop, so an active symptom of a cluster-wide cause

@@ -14,6 +14,7 @@ pub(super) use result::{OpenQuestion, RuleResult};
 
 use super::{page::Values, risks};
 use crate::{
+    bundle::Quote,
     diagnosis::{Claim, Count, DefectRow, Evidence, Impact, Link, Moment, Severity},
     facts::{Facts, MemberIndex},
     text::Untrusted,
@@ -204,6 +205,12 @@ impl FindingBuilder {
     pub(super) fn recovered_if(&mut self, is_over: bool) -> &mut Self {
         self.is_over = is_over;
         self
+    }
+
+    /// Ends the fault if there is a later sign of health, and quotes that sign.
+    pub(super) fn ended_by(&mut self, sign: Option<&Quote>) -> &mut Self {
+        self.is_over |= sign.is_some();
+        self.show(sign.map(|quote| Evidence::of(quote.clone()).note("a later sign of health")))
     }
 
     /// Sets the effect on clients while the fault is active.

@@ -33,6 +33,7 @@ pub fn is_past(facts: &Facts, log: &MemberLog, line: &Mark) -> bool {
         published.is_some_and(|sign| line.is_before(sign.mark))
     };
     match line.when {
+        _ if has_connected_since(log, line) => true,
         Some(when) => has_passed(facts, log, &when, quiet),
         // A line without a date is no newer than the end of its log.
         None => {
@@ -40,6 +41,12 @@ pub fn is_past(facts: &Facts, log: &MemberLog, line: &Mark) -> bool {
                 || is_time_past(facts, log, log.log.last.as_ref().and_then(|end| end.when))
         }
     }
+}
+
+/// Whether k3s or RKE2 got an answer from etcd after a line of its own log.
+fn has_connected_since(log: &MemberLog, line: &Mark) -> bool {
+    let mut answers = log.log.sightings().filter(|seen| seen.message.id == msg::DATASTORE_OK);
+    !is_of_server(log) && answers.any(|seen| line.is_before(&seen.last))
 }
 
 /// Like [`is_past`], for a line of which only the date is known.

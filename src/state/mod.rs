@@ -16,6 +16,7 @@ pub mod inspection;
 pub mod limits;
 pub mod members;
 pub mod preconditions;
+pub mod present;
 pub mod recorded;
 pub mod serving;
 pub mod status;

@@ -3,7 +3,8 @@
 use std::cell::OnceCell;
 
 use super::{
-    Case, Change, Decision, Pass, by_recording::Recording, one_advice, standing::Standing,
+    Case, Change, Decision, Pass, by_recording::Recording, one_advice, relations::Relations,
+    standing::Standing,
 };
 use crate::{
     diagnosis::{
@@ -11,7 +12,7 @@ use crate::{
         Wellbeing, rank,
     },
     heuristics::{Judgement, ObservedSigns, judge},
-    rules::{RuleRelations, can_wait, health},
+    rules::{can_wait, health},
     state::status::status,
     words::Words,
 };
@@ -155,7 +156,8 @@ impl<'e> VerdictBuilder<'e> {
     pub(super) fn revise(&mut self, change: impl FnOnce(&mut Vec<Finding>)) {
         let mut findings = self.ranked.findings.clone();
         change(&mut findings);
-        self.conclude(Change::Ranking(rank(findings, &self.wellbeing, &RuleRelations)));
+        let ranked = rank(findings, &self.wellbeing, &Relations(self.case.facts));
+        self.conclude(Change::Ranking(ranked));
     }
 
     /// Adds a finding that no rule produced. Returns whether there was one to add.

@@ -1,7 +1,7 @@
 //! The passes up to the first ranking: they gather the findings of the rules, and weigh the evidence
 //! of health.
 
-use super::{Change, VerdictBuilder, is_backup_fault};
+use super::{Change, VerdictBuilder, is_backup_fault, relations::Relations};
 use crate::{
     diagnosis::{ClientRow, Code, Finding, Impact, Kinship, Outcome, Severity, State, rank},
     rules::{RULES, RuleRelations, Trait, can_wait, has_trait, health},
@@ -72,6 +72,7 @@ impl VerdictBuilder<'_> {
         let mut findings = std::mem::take(&mut self.unranked);
         self.backup_faults = findings.extract_if(.., |f| is_backup_fault(f.code)).collect();
         self.was_serving = self.wellbeing.is_serving;
-        self.conclude(Change::Ranking(rank(findings, &self.wellbeing, &RuleRelations)));
+        let ranked = rank(findings, &self.wellbeing, &Relations(self.case.facts));
+        self.conclude(Change::Ranking(ranked));
     }
 }

@@ -91,6 +91,15 @@ fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bo
         && !others.iter().any(|s| sign.is_before(&s.last))
 }
 
+/// Returns the last return of a link that has been lost since.
+fn return_before_loss(log: &MemberLog, peer: u64) -> Option<&Mark> {
+    let [back, lost] = [msg::PEER_ACTIVE, msg::PEER_INACTIVE].map(|id| {
+        log.log.sightings().find(|seen| seen.message.id == id && seen.peer_id() == Some(peer))
+    });
+    let back = &back?.last;
+    back.is_before(&lost?.last).then_some(back)
+}
+
 impl Facts {
     /// The links that were lost at some time, sorted by the two members.
     pub fn lost_links(&self) -> Vec<LostLink> {
@@ -118,7 +127,11 @@ impl Facts {
         let (first, last) = (sighting.first.clone(), sighting.last.clone());
         let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id));
         let up_again = of_peer.filter_map(|s| sign_of_link(log, s, &last)).next().cloned();
-        let reasons = sighting.reasons.keys().copied().collect();
+        // The reasons of an earlier loss say nothing about a link that is down again.
+        let back = return_before_loss(log, id);
+        let current = (sighting.reasons.iter())
+            .filter(|(_, lines)| back.is_none_or(|back| !lines.last.is_before(back)));
+        let reasons = current.map(|(reason, _)| *reason).collect();
         Some(LostLink { from, to, reasons, count: sighting.count, first, last, up_again })
     }
 }

@@ -101,11 +101,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 
 /// Returns the line that disarmed the alarm, if no write was rejected after it.
 fn disarmed(facts: &Facts, logged: &[(&MemberLog, &Sighting)]) -> Option<Quote> {
-    let (_, end) = facts.sightings(msg::ALARM_DISARMED).next()?;
-    logged
-        .iter()
-        .all(|(_, sighting)| sighting.last.is_before(&end.last))
-        .then(|| end.last.quote.clone())
+    let end = Mark::latest(facts.sightings(msg::ALARM_DISARMED).map(|(_, seen)| &seen.last))?;
+    logged.iter().all(|(_, sighting)| sighting.last.is_before(end)).then(|| end.quote.clone())
 }
 
 /// Returns an answer of `/health` that the alarm would have prevented, if it follows all lines.

@@ -35,6 +35,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             draft
                 .time_range(moment(changes.first), moment(changes.last))
                 .recovered_if(changes.is_over && rising.is_none());
+            let steady = present::steady_leader_after(facts, changes.log, changes.last);
+            draft.ended_by(steady.filter(|_| rising.is_none()));
             draft.seen_by = Vec::from_iter(changes.log.member);
             Some(draft)
         }

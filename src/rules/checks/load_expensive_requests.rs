@@ -90,7 +90,7 @@ fn full_reads(facts: &Facts) -> Option<FindingBuilder> {
             return None;
         }
         count += seen.count;
-        is_active |= !is_long_over(log, &seen.last);
+        is_active |= !have_lists_ended(facts, log, seen);
         most = most.max(*longest);
         lines.push((line_of(facts, log, mark), moment(&seen.last)));
     }
@@ -133,6 +133,17 @@ fn repeated_lists(facts: &Facts) -> Option<FindingBuilder> {
     })
 }
 
+/// Whether slow lists are over. Lists that go on without being logged still show in the traffic.
+fn have_lists_ended(facts: &Facts, log: &MemberLog, seen: &Sighting) -> bool {
+    let size = seen.max_bytes.as_ref().map_or(MANY_BYTES, |(bytes, _)| *bytes);
+    let sent_no_list = |measured: &SampledMetrics| {
+        measured.rise(Metric::ClientSentBytes, &|_| true).is_some_and(|sent| (sent as u64) < size)
+    };
+    is_long_over(log, &seen.last)
+        || facts.measured.iter().all(sent_no_list)
+            && present::speed_after(facts, log, &seen.last).is_some()
+}
+
 /// Large lists among slow requests.
 fn lists(facts: &Facts) -> Option<FindingBuilder> {
     let (mut large, mut all, mut is_active, mut is_huge, mut longest, mut draft) =
@@ -154,7 +165,7 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
                 |most: &Option<(u64, _)>, least| most.as_ref().is_some_and(|(n, _)| *n >= least);
             is_huge |=
                 reaches(&sighting.max_keys, HUGE_KEYS) || reaches(&sighting.max_bytes, HUGE_BYTES);
-            is_active |= !is_long_over(log, &sighting.last);
+            is_active |= !have_lists_ended(facts, log, sighting);
             longest =
                 longest.max(sighting.longest.as_ref().map_or(Duration::ZERO, |(took, _)| *took));
             let line = line_of(facts, log, mark);

@@ -89,7 +89,8 @@ fn rejections(facts: &Facts) -> (Vec<Evidence>, u64, bool) {
     let (mut lines, mut count, mut is_now) = (Vec::new(), 0, false);
     for (log, sighting) in named_lines(facts, CODE) {
         count += sighting.count;
-        is_now |= !is_long_over(log, &sighting.last);
+        is_now |= !is_long_over(log, &sighting.last)
+            && present::speed_after(facts, log, &sighting.last).is_none();
         lines.push(line_of(facts, log, &sighting.last));
     }
     for error in facts.errors.iter().filter(|error| error.text.raw().contains("too many requests"))

@@ -103,7 +103,9 @@ fn by_snapshots(
     let is_asked = facts.health.iter().any(|answer| answer.health == Health::Healthy);
     // Each further snapshot means that it fell behind again, so a healthy response in between is no
     // recovery.
-    let is_again = snapshots.count >= MANY_SNAPSHOTS && is_collected_soon(facts, &newest.last);
+    let is_again = snapshots.count >= MANY_SNAPSHOTS
+        && is_collected_soon(facts, &newest.last)
+        && !snapshots.seen.iter().all(|(log, seen)| present::is_overdue(facts, log, seen));
     let has_caught_up = is_healthy && is_close != Some(false) && !is_again;
     // If it was not queried, its own log can show that it applied the snapshot.
     let is_taken = facts.answers_of(at).next().is_none()

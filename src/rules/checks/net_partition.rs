@@ -21,7 +21,20 @@ const MIN_TIMEOUTS: u64 = 3;
 const REASONS: &[Reason] = &[Reason::DialTimeout, Reason::NoRoute];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    let is_active = |result: &RuleResult| matches!(result, RuleResult::Fail(drafts) if drafts.iter().any(|draft| !draft.is_over()));
+    let of_all = by_complaints(facts, &|_| true);
+    if is_active(&of_all) {
+        return of_all;
+    }
+    // The lines of a healed partition must not hide a new one, which has fewer lines so far.
+    let of_present = by_complaints(facts, &|complaint| !complaint.has_ended(facts));
+    if is_active(&of_present) { of_present } else { of_all }
+}
+
+/// Decides from the complaints that `counts` selects, or without any from the members' answers.
+fn by_complaints(facts: &Facts, counts: &dyn Fn(&Complaint<'_>) -> bool) -> RuleResult {
     let mut unreached = peer_complaints::with_reason(facts, REASONS);
+    unreached.retain(counts);
     unreached.retain(|complaint| {
         !is_from_stopped_member(facts, complaint) && complaint.old_address(facts).is_none()
     });
@@ -46,6 +59,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let is_silent = unreached.is_empty();
     if is_silent {
         unreached = cut_silently(facts);
+        unreached.retain(counts);
     }
     let Some(first) = unreached.first() else {
         let mut drafts = by_client_timeouts(facts);
@@ -437,7 +451,21 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
     let brief = brief.saturating_sub(usize::from(is_first_brief));
     // Simultaneous lines count as one loss.
     let logged = lost.pace.occurrences.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX));
-    logged.min(max_losses(log, lost).unwrap_or(u64::MAX))
+    max_losses(log, lost).into_iter().chain(timeouts(log, lost)).fold(logged, u64::min)
+}
+
+/// Returns how many losses of a link were timeouts, if others were not. A restart
+/// closes the link, which is no fault of the network.
+fn timeouts(log: &MemberLog, lost: &Sighting) -> Option<u64> {
+    const LOSSES: [MessageId; 3] =
+        [msg::PEER_INACTIVE, msg::PEER_DIAL_FAILED, msg::PEER_LINK_FAILED];
+    let of_peer = log.log.sightings().filter(|seen| seen.peer == lost.peer);
+    let with_error: Vec<&Sighting> =
+        of_peer.filter(|seen| LOSSES.contains(&seen.message.id) && seen.error.is_some()).collect();
+    let reasons = with_error.iter().flat_map(|seen| &seen.reasons);
+    let timed_out = reasons.filter(|(it, _)| REASONS.contains(it) || **it == Reason::SilentTimeout);
+    let count: u64 = timed_out.map(|(_, lines)| lines.count).sum();
+    (count < with_error.iter().map(|seen| seen.count).sum::<u64>()).then_some(count)
 }
 
 /// Whether a member was shutting down at this time. It then closes all its links itself.

@@ -34,6 +34,7 @@ pub(in crate::rules) use crate::{
     state::age::{current_failures, is_collected_soon, is_fresh, is_long_over},
     state::claims::counts,
     state::impact::{impact_without, is_quorum_lost, quorum},
+    state::present,
     state::witness::STARTS,
     text::{self, Untrusted},
 };

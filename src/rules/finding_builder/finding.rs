@@ -2,7 +2,7 @@
 //!
 //! Severity, state, confidence and impact are derived in one place: [`FindingBuilder::ratings`].
 
-use super::{FindingBuilder, Harm, list};
+use super::{FindingBuilder, Harm, list, moment};
 use crate::{
     diagnosis::{Code, Confidence, DefectRow, Evidence, Finding, Impact, Moment, Severity, State},
     facts::Facts,
@@ -17,6 +17,7 @@ use crate::{
     state::{
         history::{History, recurring_crashes},
         impact::{has_no_copy_source, impact_without},
+        present::first_line_of_episode,
     },
     text::Untrusted,
     words::Words,
@@ -57,6 +58,18 @@ impl FindingBuilder {
         (self.is_over && is_exit)
             .then(|| recurring_crashes(facts, &self.members))?
             .filter(|history| !is_earlier(history))
+    }
+
+    /// Dates the absence of members from its last episode. An earlier one has the same lines.
+    fn skip_ended_episodes(&mut self, facts: &Facts) {
+        let [first, last] = [&self.first_seen, &self.last_seen].map(|seen| seen.as_ref()?.at);
+        let is_absence = self.harm == Harm::Missing && !self.is_over;
+        if let Some((first, last)) = first.zip(last).filter(|_| is_absence)
+            && let Some(line) = first_line_of_episode(facts, &self.members, [first, last])
+            && recurring_crashes(facts, &self.members).is_none()
+        {
+            self.first_seen = moment(line);
+        }
     }
 
     /// Whether all evidence is quoted in prose rather than taken from a log.
@@ -122,6 +135,7 @@ impl FindingBuilder {
         if instant(&self.first_seen).zip(instant(&self.last_seen)).is_some_and(|(a, b)| a > b) {
             std::mem::swap(&mut self.first_seen, &mut self.last_seen);
         }
+        self.skip_ended_episodes(facts);
         self.fill_from_claims(page.says.get(self.variant).map_or("", String::as_str));
         let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
         let mut members: Vec<Untrusted> = self

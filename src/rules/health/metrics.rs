@@ -5,7 +5,7 @@ use crate::{
     facts::{Facts, SampledMetrics, Window},
     parse::metrics::{Metric, Sample, histogram::Histogram},
     rules::queries::{
-        leader_changes::{MIN_CHANGES, are_logged},
+        leader_changes::{MIN_CHANGES, are_in_any_log, are_logged},
         round_trips::is_of_the_past,
     },
     rules::thresholds::{
@@ -104,7 +104,7 @@ pub(super) fn late_heartbeats(facts: &Facts, words: &Words) -> Option<Trouble> {
 }
 
 /// Reports a young process with enough leader changes, after the first election, to trigger the
-/// mixin's alert. If its log is present, `leader.flapping` decides instead.
+/// mixin's alert. If a log shows them, `leader.flapping` decides instead.
 pub(super) fn frequent_elections(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().filter(|measured| !are_logged(facts, measured.member)).find_map(
         |measured| {
@@ -112,8 +112,9 @@ pub(super) fn frequent_elections(facts: &Facts, words: &Words) -> Option<Trouble
             let (changes, quote) = last.gauge(Metric::LeaderChanges)?;
             let age = last.gauge(Metric::LastGarbageCollection)?.0
                 - last.gauge(Metric::ProcessStartTime)?.0;
-            let is_many =
-                changes > MIN_CHANGES as f64 && (0.0..=LEADER_CHANGES_WINDOW_SECS).contains(&age);
+            let is_many = changes > MIN_CHANGES as f64
+                && (0.0..=LEADER_CHANGES_WINDOW_SECS).contains(&age)
+                && !are_in_any_log(facts, changes as u64);
             let minutes = format!("{:.0}", (age / 60.0).ceil().max(1.0));
             let values = [("count", format!("{changes:.0}")), ("minutes", minutes)];
             is_many

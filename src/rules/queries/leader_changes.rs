@@ -13,6 +13,7 @@ use crate::{
         logbook::{Mark, Sighting, pace::Occurrence},
     },
     state::age::is_long_over,
+    state::present::is_of_absence,
     state::witness::STARTS,
 };
 
@@ -68,9 +69,14 @@ fn changes_in_log<'a>(facts: &'a Facts, log: &'a MemberLog) -> Option<Changes<'a
         occurrences_of(&[msg::RAFT_TRANSFER_STARTED]),
         occurrences_of(&[msg::RAFT_TRANSFER_TAKEN]),
     ];
+    // Without answers, an absence cannot be told from a member that keeps stalling.
+    let is_explained =
+        |beat: &&Occurrence| facts.has_answers() && is_of_absence(facts, log, &beat.when);
+    let others: Vec<&Occurrence> = beats.iter().copied().filter(|it| !is_explained(it)).collect();
+    let no_reasons = [Vec::new(), Vec::new(), Vec::new()];
     let count = beats
         .iter()
-        .map(|end| in_window(&beats, &reasons, end))
+        .map(|end| in_window(&beats, &reasons, end).min(in_window(&others, &no_reasons, end)))
         .max()
         .filter(|count| *count > 0)?;
     let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.position())?;
@@ -108,6 +114,18 @@ pub(in crate::rules) fn are_logged(facts: &Facts, member: Option<MemberIndex>) -
         .iter()
         .filter(is_member_log)
         .any(|log| log.log.sightings().any(|seen| STARTS.contains(&seen.message.id)))
+}
+
+/// Whether the log of any member shows at least this many new leaders in its last 15 minutes.
+pub(in crate::rules) fn are_in_any_log(facts: &Facts, changes: u64) -> bool {
+    facts.logs.iter().any(|log| {
+        let is_won = |s: &&Sighting| {
+            matches!(s.message.id, msg::RAFT_LEADER_ELECTED | msg::RAFT_LEADER_CHANGED)
+        };
+        let beats = log.log.sightings().filter(is_won).flat_map(|s| s.pace.recent());
+        let recent = beats.filter(|beat| log.until.is_some_and(|end| is_within(&beat.when, &end)));
+        recent.count() as u64 >= changes
+    })
 }
 
 /// A term that rose over hours, even if few lines of the elections were provided.

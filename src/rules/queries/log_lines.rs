@@ -13,6 +13,7 @@ use crate::{
         queries::conditions::Listed,
     },
     state::age::{has_other_data_since, is_fresh, is_long_over, is_silent_for},
+    state::present::has_published_after,
     text::Untrusted,
 };
 
@@ -169,7 +170,13 @@ impl Lines {
             .log
             .sightings()
             .filter_map(|seen| Some((seen, self.variant(facts, log, seen, listed.is_some())?)));
-        let (seen, variants): (Vec<&Sighting>, Vec<&'static str>) = proofs.unzip();
+        let mut proofs: Vec<(&Sighting, &'static str)> = proofs.collect();
+        // A mistake that was corrected neither words nor dates a later one.
+        let is_current = |seen: &Sighting| !has_published_after(facts, log, &seen.last);
+        if self.course == Course::Stops && proofs.iter().any(|(seen, _)| is_current(seen)) {
+            proofs.retain(|(seen, _)| is_current(seen));
+        }
+        let (seen, variants): (Vec<&Sighting>, Vec<&'static str>) = proofs.into_iter().unzip();
         let first = seen.iter().map(|s| &s.first).min_by_key(|mark| mark.position())?;
         let last = seen.iter().map(|s| &s.last).max_by_key(|mark| mark.position())?;
         if self.unless.is_some_and(|shows| shows(facts, host.as_ref()).is_some()) {

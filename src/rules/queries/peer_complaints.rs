@@ -1,5 +1,7 @@
 //! Errors that members log about their peers, and which member is the outlier.
 
+mod past;
+
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
@@ -76,7 +78,7 @@ pub(in crate::rules) struct Complaint<'a> {
     until: &'a Mark,
 }
 
-/// Lines that carry one of these reasons.
+/// Lines that carry one of these reasons, without those of maintenance and of earlier episodes.
 pub(in crate::rules) fn with_reason<'a>(
     facts: &'a Facts,
     reasons: &[Reason],
@@ -116,7 +118,8 @@ pub(in crate::rules) fn with_reason<'a>(
             }
         }
     }
-    out
+    out.retain(|complaint| !past::is_of_maintenance(facts, complaint));
+    past::without_earlier_episodes(facts, out)
 }
 
 /// Returns the prober's later line about the same peer, if it gives no reason. In 2.2 to 3.0 the
@@ -154,6 +157,11 @@ pub(in crate::rules) fn is_brief(sighting: &Sighting) -> bool {
 }
 
 impl Complaint<'_> {
+    /// Whether the same log shows the link working again.
+    pub(in crate::rules) fn has_ended(&self, facts: &Facts) -> bool {
+        link_recovery(facts, self).is_some()
+    }
+
     /// Returns the dialed and the actual address of a member whose name still resolves to its old
     /// address.
     pub(in crate::rules) fn old_address(&self, facts: &Facts) -> Option<(String, String)> {
@@ -338,9 +346,11 @@ pub(in crate::rules) fn refused(facts: &Facts, at: MemberIndex) -> Option<Eviden
                 .sightings()
                 .filter(move |s| s.peer_id() == member.id && s.message.class == class)
         };
-        let refused = of_class(Class::PeerDown).find(|s| s.refused > 0)?;
-        let is_back = of_class(Class::PeerUp).any(|up| refused.last_refused().is_before(&up.last));
-        (!is_back).then(|| line_of(facts, log, refused.last_refused()))
+        let is_back =
+            |last: &Mark| of_class(Class::PeerUp).any(|up| sign_of_link(log, up, last).is_some());
+        let refused =
+            of_class(Class::PeerDown).find(|s| s.refused > 0 && !is_back(s.last_refused()))?;
+        Some(line_of(facts, log, refused.last_refused()))
     })
 }
 

@@ -15,6 +15,10 @@ use crate::{
 /// 30 s (`statusMonitoringInterval` in rafthttp, 2.2 to 3.7).
 const MAX_PAUSE: SignedDuration = SignedDuration::from_secs(31);
 
+/// Trouble this soon after a return belongs to it: the member may depose the leader, and the prober
+/// repeats its last result (`statusErrorInterval` in rafthttp, 3.1 to 3.7).
+const SETTLING_TIME: SignedDuration = SignedDuration::from_secs(5);
+
 /// Symptoms of a member or a link that is gone. Other symptoms, such as slow requests, also occur on
 /// a sound cluster.
 const OF_LOSS: [MessageId; 3] =
@@ -38,8 +42,10 @@ pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> 
     let last_good = good.map(|(time, _)| time).filter(|time| *time < noticed.0).max();
     let troubles: Vec<&Sighting> = sightings().filter(|seen| is_trouble(seen)).collect();
     let marks = troubles.iter().flat_map(|seen| [&seen.first, &seen.last]).filter_map(dated);
+    let is_settled =
+        |time: Timestamp| last_good.is_none_or(|good| time.duration_since(good) > SETTLING_TIME);
     let mut earlier: Vec<Dated<'_>> =
-        marks.filter(|(time, _)| *time < noticed.0 && Some(*time) > last_good).collect();
+        marks.filter(|(time, _)| *time < noticed.0 && is_settled(*time)).collect();
     earlier.sort_by_key(|(time, quote)| (std::cmp::Reverse(*time), quote.citation()));
     let (mut time, mut quote) = noticed;
     for line in &earlier {
@@ -56,7 +62,8 @@ pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> 
     };
     // A loss is logged when it happens. A fault shows only at the next start or connection.
     let is_witnessed = troubles.iter().any(|seen| is_loss(seen) && is_one_of(seen, quote));
-    let is_earliest = earlier.iter().all(|(other, _)| *other >= time);
+    let mut all = troubles.iter().flat_map(|seen| [&seen.first, &seen.last]).filter_map(dated);
+    let is_earliest = all.all(|(other, _)| other >= time || Some(other) <= last_good);
     let is_first_sign = is_witnessed && is_earliest && !troubles.iter().any(spans_it);
     let start = Start { time, is_first_sign };
     Claim::shown_by(Subject::Cluster, start, [quote])
@@ -93,6 +100,7 @@ fn first_proof<'f>(facts: &'f Facts, ranked: &'f Ranked) -> Option<Dated<'f>> {
     // Members log one event within a second of each other, and the finding may quote another's line.
     let is_then =
         |(at, _): &Dated<'_>| at.duration_since(time).abs() < SignedDuration::from_secs(1);
-    let (_, quote) = quoted.chain(sightings.filter_map(|seen| dated(&seen.first))).find(is_then)?;
+    let logged = sightings.flat_map(|seen| [&seen.first, &seen.last]).filter_map(dated);
+    let (_, quote) = quoted.chain(logged).find(is_then)?;
     Some((time, quote))
 }

@@ -126,6 +126,12 @@ impl<'c, 'f> Recovery<'c, 'f> {
         if running > 0 || present.is_empty() || cluster.members.iter().any(is_open) {
             return None;
         }
+        // `collect` packs the files of any stopped member, so they do not imply that others are lost.
+        let is_unasked =
+            |at: &&MemberIndex| !facts.collections.is_empty() && is_unseen(facts, **at);
+        if sound_voters.len() + recovery.absent.iter().filter(is_unasked).count() >= needed {
+            return None;
+        }
         let wiped =
             recovery.absent.iter().filter(|at| facts.lacks_data_dir(**at).is_some()).count();
         let unseen = (voters.len() - voting.len()).saturating_sub(wiped);
@@ -160,6 +166,13 @@ impl<'c, 'f> Recovery<'c, 'f> {
 fn is_serving(facts: &Facts, absent: &[MemberIndex]) -> bool {
     let has_log = facts.logs.iter().any(|log| log.member.is_some_and(|at| absent.contains(&at)));
     facts.is_served() || has_log && serving::at_end(facts).is_some()
+}
+
+/// Whether nobody asked a member, or looked at its host.
+fn is_unseen(facts: &Facts, at: MemberIndex) -> bool {
+    facts.answers_of(at).next().is_none()
+        && facts.probes_of(at).next().is_none()
+        && facts.member(at).is_some_and(|member| member.not_running.is_none())
 }
 
 /// Returns the members with the highest key.

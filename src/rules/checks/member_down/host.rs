@@ -244,7 +244,7 @@ pub(super) fn by_restarts(facts: &Facts, at: MemberIndex) -> Option<FindingBuild
     let span = span.filter(|span| times >= MIN_RESTARTS && *span <= RESTARTS_WITHIN)?;
     // A repair restarts a member a few times too, and then it stays up.
     let has_stayed_up = is_silent_for(facts, log, last, span.max(MIN_TIME_UP));
-    if has_stayed_up {
+    if has_stayed_up || present::are_restarts_manual(facts, log) {
         return None;
     }
     let mut draft = FindingBuilder::new("restarted", line_of(facts, log, first));

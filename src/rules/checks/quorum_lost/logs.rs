@@ -76,6 +76,7 @@ fn by_no_leader_errors(facts: &Facts) -> Option<FindingBuilder> {
     let no_leader_errors: Vec<&Failure<'_>> = failures
         .iter()
         .filter(|failure| failure.words.raw().contains("etcdserver: no leader"))
+        .filter(|failure| !present::has_client_been_served(facts, failure.quote))
         .collect();
     let count = no_leader_errors.iter().map(|failure| failure.count).sum::<u64>();
     let shown = no_leader_errors

@@ -1,0 +1,34 @@
+//! Complaints that say nothing about a present fault: those of maintenance and of earlier episodes.
+
+use super::{Complaint, Party};
+use crate::{catalog::msg, facts::Facts, parse::logbook::Mark, state::present::follows_stop};
+
+/// Whether the complaints began when one of the two members was stopped, or are about a member that
+/// has been removed. A container loses its name and its address when it stops.
+pub(super) fn is_of_maintenance(facts: &Facts, complaint: &Complaint<'_>) -> bool {
+    let Some(Party::Member(target)) = complaint.target else { return false };
+    let unlisted = facts.member(target).filter(|member| !member.expected);
+    let id = unlisted.and_then(|member| member.id).filter(|_| complaint.peer.is_some());
+    let mut ends = complaint.log.member.into_iter().chain([target]);
+    id.is_some_and(|id| complaint.log.log.membership.removal_of(id).is_some())
+        || ends.any(|at| follows_stop(facts, at, complaint.first))
+}
+
+/// Drops the complaints about links that were back before another one failed for good.
+pub(super) fn without_earlier_episodes<'a>(
+    facts: &Facts,
+    mut all: Vec<Complaint<'a>>,
+) -> Vec<Complaint<'a>> {
+    let open = all.iter().filter(|it| it.peer.is_some() && !it.has_ended(facts));
+    let began = open.map(last_loss).reduce(|a, b| if b.is_before(a) { b } else { a });
+    if let Some(began) = began {
+        all.retain(|it| !(it.has_ended(facts) && it.until.is_before(began)));
+    }
+    all
+}
+
+/// Returns the line with which a complaint's link was last lost, or else its first line.
+fn last_loss<'a>(complaint: &Complaint<'a>) -> &'a Mark {
+    let mut losses = complaint.log.log.sightings().filter(|s| s.message.id == msg::PEER_INACTIVE);
+    losses.find(|s| s.peer == complaint.peer).map_or(complaint.first, |s| &s.last)
+}

@@ -1,0 +1,15 @@
+//! Separates the present from the past. A later sign of health ends a fault that would have
+//! prevented it, whichever program logged the fault.
+//!
+//! Lost data prevents no sign of health, so nothing here ends it. A fault that comes and goes must
+//! stay away for longer than it did before.
+
+mod calm;
+mod maintenance;
+mod returns;
+
+pub use self::{
+    calm::{is_overdue, speed_after, steady_leader_after},
+    maintenance::{are_restarts_manual, follows_stop, is_of_absence, is_stopped_on_request},
+    returns::{first_line_of_episode, has_client_been_served, has_published_after},
+};

@@ -1,0 +1,88 @@
+//! The returns of members and of the service. Each ends the failures before it, so that a later
+//! failure is another episode.
+
+use jiff::{SignedDuration, Timestamp};
+
+use crate::{
+    bundle::Quote,
+    catalog::{MessageId, messages::Class, msg},
+    facts::{Facts, Health, MemberIndex, MemberLog},
+    parse::logbook::{Mark, Sighting},
+    state::witness::{PUBLISHED, Witness},
+};
+
+/// Messages that show a member answering with a leader.
+const OF_SERVICE: [MessageId; 3] = [msg::SERVING_PUBLISHED, msg::HEALTH_OK, msg::DATASTORE_OK];
+
+/// A shorter return is one turn of a crash loop. A member that cannot use its data ends at the
+/// first message of a leader, which comes within two election timeouts.
+const MIN_RETURN: SignedDuration = SignedDuration::from_secs(2);
+
+/// Returns a line of any program, or a dated answer, which shows that etcd served after a line.
+fn service_after<'f>(facts: &'f Facts, line: &Mark) -> Option<&'f Quote> {
+    let signs = OF_SERVICE.iter().flat_map(|id| facts.sightings(*id));
+    let mut marks = signs.filter(|(log, _)| !log.is_prose).map(|(_, seen)| &seen.last);
+    let answered = || {
+        facts.health.iter().find(|answer| {
+            let times = answer.when.zip(line.when);
+            answer.health == Health::Healthy
+                && times.is_some_and(|(asked, written)| asked.is_surely_after(&written))
+        })
+    };
+    let logged = marks.find(|mark| line.is_before(mark)).map(|mark| &mark.quote);
+    logged.or_else(|| answered().map(|answer| &answer.quote))
+}
+
+/// Whether etcd served after the last failure in the client's log that holds a line.
+pub fn has_client_been_served(facts: &Facts, failure: &Quote) -> bool {
+    let place = failure.citation();
+    let seen = facts.logs.iter().flat_map(|log| log.log.sightings());
+    let errors = seen.filter(|seen| seen.is_of_client() && seen.message.class != Class::Context);
+    let marks = errors.map(|seen| &seen.last);
+    let last = Mark::latest(marks.filter(|mark| mark.quote.citation().path() == place.path()));
+    // An error without a date, further down in a paste, may be of any time.
+    let Some(last) = last.filter(|last| last.quote.citation().line() >= place.line()) else {
+        return false;
+    };
+    let work = Witness::all(facts).into_iter().filter_map(|witness| witness.last_work());
+    let of_api_servers = facts.api_servers.iter().filter_map(|server| server.log.served.as_ref());
+    let mut later = work.map(|sign| sign.mark).chain(of_api_servers);
+    service_after(facts, last).is_some() || later.any(|mark| last.is_before(mark))
+}
+
+/// Whether a log's member completed a start after a line.
+pub fn has_published_after(facts: &Facts, log: &MemberLog, line: &Mark) -> bool {
+    let published = Witness::of(facts, log).and_then(|witness| witness.latest(PUBLISHED));
+    published.is_some_and(|(_, mark)| line.is_before(mark))
+}
+
+/// Returns the first line of a fault's last episode, if its members were back for a while between
+/// its first line and its last.
+pub fn first_line_of_episode<'f>(
+    facts: &'f Facts,
+    members: &[MemberIndex],
+    [first, last]: [Timestamp; 2],
+) -> Option<&'f Mark> {
+    let is_about = |log: &MemberLog, seen: &Sighting| {
+        let peer = seen.peer.as_ref().and_then(|id| facts.member_of_id(id.raw()));
+        log.member.into_iter().chain(peer).any(|at| members.contains(&at))
+    };
+    let all = facts.logs.iter().flat_map(|log| log.log.sightings().map(move |seen| (log, seen)));
+    let own: Vec<&'f Sighting> =
+        all.filter(|(log, seen)| is_about(log, seen)).map(|(_, seen)| seen).collect();
+    let times_of = |ids: &[MessageId]| -> Vec<Timestamp> {
+        let seen = own.iter().filter(|seen| ids.contains(&seen.message.id));
+        seen.flat_map(|seen| seen.pace.recent()).filter_map(|one| one.when.instant()).collect()
+    };
+    // The prober repeats its last result for a while, so it begins no episode.
+    let is_end = |seen: &&Sighting| {
+        seen.message.fatal || matches!(seen.message.id, msg::PEER_INACTIVE | msg::STOP_SIGNAL)
+    };
+    let marks = own.iter().copied().filter(is_end).flat_map(|seen| [&seen.first, &seen.last]);
+    let ends: Vec<(Timestamp, &'f Mark)> =
+        marks.filter_map(|mark| Some((mark.when?.instant()?, mark))).collect();
+    let back = times_of(&[msg::SERVING_PUBLISHED, msg::PEER_ACTIVE]).into_iter().max()?;
+    let later = ends.into_iter().filter(|(time, _)| *time > back);
+    let (time, mark) = later.min_by_key(|(time, _)| *time)?;
+    (first <= back && time <= last && time.duration_since(back) >= MIN_RETURN).then_some(mark)
+}

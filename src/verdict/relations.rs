@@ -1,0 +1,41 @@
+//! The relations between rules, without those that the evidence rules out.
+
+use crate::{
+    diagnosis::{Code, Finding, Kinship, State},
+    facts::Facts,
+    rules::{RuleRelations, Trait, has_trait},
+    state::present::is_stopped_on_request,
+    text::Untrusted,
+};
+
+/// The relations between the findings about one cluster.
+pub(super) struct Relations<'f>(pub(super) &'f Facts);
+
+impl Kinship for Relations<'_> {
+    fn explains(&self, code: Code) -> &'static [Code] {
+        RuleRelations.explains(code)
+    }
+
+    fn says_why(&self, code: Code) -> bool {
+        RuleRelations.says_why(code)
+    }
+
+    fn concerns_all(&self, code: Code) -> bool {
+        RuleRelations.concerns_all(code)
+    }
+
+    /// Slowness does not explain the absence of members that somebody stopped.
+    fn rules_out(&self, cause: &Finding, symptom: &Finding) -> bool {
+        let facts = self.0;
+        let is_stopped = |key: &Untrusted| {
+            (0..facts.members.len())
+                .any(|at| facts.key(at) == *key && is_stopped_on_request(facts, at))
+        };
+        let are_absent = symptom.code.is_absence()
+            && symptom.state == State::Active
+            && !symptom.members.is_empty();
+        are_absent
+            && has_trait(cause.code, Trait::Slowness)
+            && symptom.members.iter().all(is_stopped)
+    }
+}
