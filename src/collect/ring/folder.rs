@@ -164,7 +164,7 @@ impl Folder {
             (opened, _) => opened?,
         };
         if !folder.is_mine() {
-            return Err(RingError::Unsafe { folder: folder.path, why: "another user owns it" });
+            return Err(RingError::Unsafe { folder: folder.path.clone(), why: "another user owns it" });
         }
         Ok(folder)
     }
@@ -247,5 +247,27 @@ impl Folder {
         };
         let has_room = spare_bytes(disk.f_bavail.saturating_mul(disk.f_frsize), size) >= bytes;
         if has_room { Ok(()) } else { Err(io::ErrorKind::StorageFull.into()) }
+    }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        // A child process shares the lock until it runs its program, so closing is not enough.
+        let _ = fs::flock(&self.fd, FlockOperation::Unlock);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_of_the_descriptor_does_not_keep_the_folder_locked() {
+        let top = tempfile::tempdir().unwrap();
+        let [first, second] = [(); 2].map(|()| Folder::create(&top.path().join("ring")).unwrap());
+        assert!(!first.is_held_by_another() && second.is_held_by_another());
+        let _inherited = first.fd.try_clone().unwrap();
+        drop(first);
+        assert!(!second.is_held_by_another());
     }
 }
