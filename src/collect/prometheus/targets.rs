@@ -60,19 +60,29 @@ pub(super) fn find(
             "it is not clear which etcd in Prometheus is this cluster: choose it by its labels with --prometheus-selector ({groups})"
         ))
     })?;
-    let hosts: BTreeSet<_> = own.iter().flat_map(|labels| Columns::hosts_of(labels)).collect();
     // The members' series are of use without those of their hosts.
     let nodes = series(format!(r#"{NODE_CPU}{{cpu="0",mode="idle"}}"#));
     let nodes = nodes.map(|answer| answer.data).unwrap_or_default();
-    let is_on_host = |node: &&Labels| !Columns::hosts_of(node).is_disjoint(&hosts);
-    let nodes: Vec<_> = nodes.iter().filter(is_on_host).collect();
     // Several clusters can have the same addresses, so the other labels must agree too.
     let members = ["instance"].iter().chain(&CLUSTER_LABELS).map(|name| matcher(name, &own));
     Ok(Some(Targets {
         members: members.collect::<Vec<_>>().join(",") + &given,
-        hosts: (!nodes.is_empty()).then(|| matcher("instance", &nodes)),
+        hosts: host_matchers(&own, &nodes),
         warning: found.warning,
     }))
+}
+
+/// Returns the matchers for node_exporter on the members' hosts. Another cluster can have the same
+/// addresses. Hosts without a `cluster` label are the second choice: some sites label only etcd.
+fn host_matchers(members: &[&Labels], nodes: &[Labels]) -> Option<String> {
+    let hosts: BTreeSet<_> = members.iter().flat_map(|labels| Columns::hosts_of(labels)).collect();
+    let on_hosts = || nodes.iter().filter(|node| !Columns::hosts_of(node).is_disjoint(&hosts));
+    let is_own = |node: &&Labels| members.iter().any(|it| it.get("cluster") == node.get("cluster"));
+    let mut own: Vec<&Labels> = on_hosts().filter(is_own).collect();
+    if own.is_empty() {
+        own = on_hosts().filter(|node| !node.contains_key("cluster")).collect();
+    }
+    (!own.is_empty()).then(|| ["instance", "cluster"].map(|name| matcher(name, &own)).join(","))
 }
 
 /// Returns the series of this cluster: those of the listed members, or else all if they are of one
@@ -133,4 +143,26 @@ fn matcher(name: &str, series: &[&Labels]) -> String {
     let values: Vec<_> = values.into_iter().take(MAX_INSTANCES).map(literal).collect();
     // PromQL reads the escapes of a JSON string.
     format!("{name}=~{}", serde_json::Value::from(values.join("|")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn labels(instance: &str, cluster: &str) -> Labels {
+        let pairs = [("instance", instance), ("cluster", cluster)].into_iter();
+        let set = pairs.filter(|(_, value)| !value.is_empty());
+        set.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
+    }
+
+    #[test]
+    fn the_host_of_another_cluster_with_the_same_address_is_left_out() {
+        let chosen = |clusters: &[&str]| {
+            let nodes: Vec<Labels> = clusters.iter().map(|it| labels("oak:9100", it)).collect();
+            host_matchers(&[&labels("oak:2379", "a")], &nodes)
+        };
+        assert_eq!(chosen(&["a", "b", ""]).unwrap(), r#"instance=~"oak:9100",cluster=~"a""#);
+        assert_eq!(chosen(&["b", ""]).unwrap(), r#"instance=~"oak:9100",cluster=~"""#);
+        assert_eq!(chosen(&["b"]), None);
+    }
 }
