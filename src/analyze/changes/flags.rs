@@ -38,7 +38,23 @@ fn is_secret(name: &str, value: &str) -> bool {
     // A discovery URL ends in the cluster's token, and any URL can hold a login or a query.
     const WORDS: [&str; 7] = ["token", "pass", "secret", "credential", "user", "key", "discovery"];
     let is_plain = name.ends_with("-ttl") || name.ends_with("-file");
-    !is_plain && WORDS.iter().any(|word| name.contains(word)) || value.contains(['@', '?'])
+    let is_named_so = !is_plain && WORDS.iter().any(|word| name.contains(word));
+    is_named_so || value.contains(['@', '?']) || is_redacted(value)
+}
+
+/// Returns the flags that redaction may have taken from another copy of this command line. Scripts
+/// of earlier releases took the word after "token" for a secret.
+fn hidden_by_redaction(flags: &EtcdFlags) -> impl Iterator<Item = &str> {
+    let ends_in_token = |value: &Untrusted| value.raw().to_ascii_lowercase().ends_with("token");
+    let pairs = flags.all.iter().zip(flags.all.iter().skip(1));
+    pairs
+        .filter(move |((_, value), _)| value.as_ref().is_some_and(ends_in_token))
+        .map(|(_, (name, _))| name.raw())
+}
+
+/// Whether a value has a mark such as `[value removed]`, of which `ps` leaves the first word.
+fn is_redacted(value: &str) -> bool {
+    ["[value", "[token", "[password", "[key"].iter().any(|mark| value.contains(mark))
 }
 
 /// Removes the differences that a new release forces: renamed flags, and those that it rejects.
@@ -75,6 +91,12 @@ impl Comparison<'_> {
                 self.lacks(words.topic_flags, member());
                 continue;
             };
+            // `/debug/vars` quotes each flag, so none of them passes for a token.
+            let hidden: BTreeSet<&str> = [(old, new), (new, old)]
+                .into_iter()
+                .filter(|(_, other)| other.origin != Origin::Vars)
+                .flat_map(|(own, _)| hidden_by_redaction(own))
+                .collect();
             let (mut old, mut new) = (by_name(old), by_name(new));
             // With a configuration file, etcd ignores all other flags.
             if old.contains_key("config-file") || new.contains_key("config-file") {
@@ -96,6 +118,7 @@ impl Comparison<'_> {
                     text(&format!("--{name}={value}"))
                 };
                 let (sentence, flag, from, to) = match (old.get(name), new.get(name)) {
+                    (None, _) | (_, None) if hidden.contains(name) => continue,
                     (None, Some(to)) => (words.flag_added, flag(to), "", ""),
                     (Some(from), None) => (words.flag_removed, flag(from), "", ""),
                     (Some(from), Some(to)) if from != to => {

@@ -126,3 +126,13 @@ fn bundles_that_cannot_be_compared_are_refused() {
         assert!(code == Some(2) && error.contains(message), "{message}: {error}");
     }
 }
+
+#[test]
+fn a_flag_that_redaction_hid_is_no_change() {
+    let hidden = "--initial-cluster-token=a-token [token removed] --logger=[value removed]";
+    let whole = "--initial-cluster-token=a-token --snapshot-count=5000 --logger=zap --max-wals=9";
+    assert_eq!(
+        changes(Moment { flags: hidden, ..OLD }, Moment { flags: whole, ..NEW }),
+        ["--max-wals=9 was added on oak."]
+    );
+}
