@@ -8,6 +8,13 @@ use crate::{bundle::Quote, parse::log::When, text::Untrusted};
 /// A timer's last run is a logged one if their starts are at most this far apart.
 const TIMER_TOLERANCE_MS: u64 = 5000;
 
+/// The unit that every systemd runs once in each boot.
+const BOOT_UNIT: &str = "systemd-tmpfiles-setup.service";
+
+/// How far from that unit a start belongs to the shutdown or boot: systemd's
+/// `DefaultTimeoutStartSec`.
+const BOOT_MS: i64 = 90_000;
+
 /// The time of a line in milliseconds since 1970, what it says, and the line.
 type TimedChange = (i64, Change, Quote);
 
@@ -20,14 +27,23 @@ pub fn jobs_of(events: Vec<JobEvent>, millis: impl Fn(When) -> Option<i64>) -> V
             by_job.entry((name, is_cron)).or_default().push((at_ms, change, quote));
         }
     }
+    let of_boots = by_job.get(&(Untrusted::from(BOOT_UNIT), false)).into_iter().flatten();
+    let boots: BTreeSet<i64> = of_boots.map(|(at_ms, ..)| *at_ms).collect();
     let jobs = by_job.into_iter().map(|((name, is_cron), mut events)| {
         // Several bundles may hold the same line. Within a second, the order of the lines counts.
         let mut seen = BTreeSet::new();
         events.retain(|(at_ms, change, _)| seen.insert((*at_ms, *change)));
         events.sort_by_key(|(at_ms, ..)| *at_ms);
-        Job { name, is_cron, runs: runs_of(events) }
+        let mut runs = runs_of(events);
+        runs.retain(|run| is_cron || !is_of_boot(run, &boots));
+        Job { name, is_cron, runs }
     });
     jobs.filter(|job| !job.runs.is_empty()).collect()
+}
+
+/// Whether a unit started because the host did. Such units are daemons and setup, not jobs.
+fn is_of_boot(run: &JobRun, boots: &BTreeSet<i64>) -> bool {
+    boots.range(run.from_ms - BOOT_MS..=run.from_ms + BOOT_MS).next().is_some()
 }
 
 fn runs_of(events: Vec<TimedChange>) -> Vec<JobRun> {

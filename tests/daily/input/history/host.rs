@@ -162,3 +162,14 @@ Mar  2 08:18:00 db-2 CROND[8]: (-) CMD (unknown)
     assert!(facts.jobs[0].jobs.iter().all(|job| job.is_cron));
     assert_eq!(runs(&facts_of(&collected("jobs-cron-file.txt", text, false))), [dated]);
 }
+
+#[test]
+fn a_unit_that_starts_with_the_host_is_no_job() {
+    let units = "\
+2026-03-02T00:00:01+0000 db-2 systemd[1]: Starting systemd-tmpfiles-setup.service...
+2026-03-02T00:00:04+0000 db-2 systemd[1]: Started cron.service.
+2026-03-02T00:05:00+0000 db-2 systemd[1]: Started backup.service.
+";
+    let evidence = read_files(&collected("jobs-units.txt", units, false));
+    assert_eq!(runs(&evidence.facts), [("backup.service", 300, None)]);
+}
