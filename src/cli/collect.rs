@@ -149,7 +149,7 @@ fn local_plan(arguments: &Arguments, site: &Site, options: &Options, job: &Job) 
         return Plan::remote_only();
     }
     let mut plan = Plan::new(site, options);
-    plan.add_ring(options.ring.as_deref(), from_env("SUDO_UID").and_then(|uid| uid.parse().ok()));
+    plan.add_ring(options.ring.as_deref(), job.sudo_user);
     let has_etcd = Plan::has_local_etcd(site, options)
         || plan.has_data_dir()
         || options.data_dir.is_some()
@@ -372,6 +372,7 @@ fn prepare(
     let job = Job {
         host,
         target: place.target,
+        sudo_user: from_env("SUDO_UID").and_then(|uid| uid.parse().ok()),
         login,
         room,
         ionice,

@@ -90,6 +90,8 @@ pub struct Job {
     pub host: String,
     /// Where the archive goes.
     pub target: Target,
+    /// The user who ran `sudo`, and who should be able to read the archive.
+    pub sudo_user: Option<u32>,
     /// The login for etcdctl, if etcd has authentication enabled.
     pub login: Option<Login>,
     /// How much may be written.
@@ -236,7 +238,7 @@ pub fn collect(
         watch(Event::Leftovers(&left));
     }
     stop.remove_on_abort([target.spool()]);
-    let spool = Spool::new(target).map_err(|why| unwritable(&target.path(), why))?;
+    let spool = Spool::new(target, job.sudo_user).map_err(|why| unwritable(&target.path(), why))?;
     let node = plan::file_name(&job.host);
     let mut manifest = Manifest {
         format: FORMAT.to_owned(),
@@ -308,7 +310,7 @@ pub fn repack(
     let target = &job.target;
     let unwritable = |why| CollectError { path: target.path(), why };
     stop.remove_on_abort([target.spool()]);
-    let spool = Spool::new(target).map_err(unwritable)?;
+    let spool = Spool::new(target, job.sudo_user).map_err(unwritable)?;
     let at = u64::try_from(now().as_second()).unwrap_or_default();
     let redactor = RefCell::new(Redactor::new(&row::random_bytes(32)));
     let runner = Runner { job, spool: &spool, stop, redactor: &redactor, landmarks: None };

@@ -133,7 +133,9 @@ impl OtherMembers {
         let member = |client: String| {
             let is_its =
                 |url: &&String| host_of(url) == host_of(&client) && self.is_other_peer(url);
-            Member { peer: peers.iter().find(is_its).cloned(), client: Some(client) }
+            let own_peer = self.ports.own_peer.as_deref().unwrap_or_default();
+            let peer = peers.iter().find(is_its).map(|url| as_secure_as(url, own_peer));
+            Member { peer, client: Some(as_secure_as(&client, &self.scheme)) }
         };
         self.client_urls(logged).into_iter().map(member).collect()
     }
@@ -226,6 +228,12 @@ pub(super) fn host_of(url: &str) -> &str {
 /// Whether a host, as written in a URL, is the local machine for everyone who uses it.
 pub(super) fn is_loopback(host: &str) -> bool {
     host == "localhost" || host.starts_with("127.") || host == "[::1]"
+}
+
+/// Returns a URL with TLS if this host's member uses it. Logs and files keep URLs from before TLS
+/// was turned on, and etcd logs plain HTTP at a TLS port as an error.
+fn as_secure_as(url: &str, own: &str) -> String {
+    if own.starts_with("https") { url.replacen("http://", "https://", 1) } else { url.to_owned() }
 }
 
 /// Returns a URL with another host.
@@ -356,6 +364,20 @@ mod tests {
         let open = HttpPort::Like("http://0.0.0.0:2381".to_owned());
         assert_eq!(asked(clients, open, Port::Metrics), ["http://10.0.0.2:2381"]);
         assert!(asked(clients, HttpPort::Closed, Port::Metrics).is_empty());
+    }
+
+    #[test]
+    fn urls_from_before_tls_get_no_plain_http() {
+        let client = ("/etc/default/etcd", "ETCDCTL_ENDPOINTS=http://10.0.0.3:2379\n");
+        let root = made_up::host(&[], &[client]);
+        let own = ["https://10.0.0.1:2379".to_owned()];
+        let own_peer = Some("https://10.0.0.1:2380".to_owned());
+        let others = OtherMembers::new(&Site::inspect_root(root.path(), None), &own, false)
+            .with_ports(Ports { own_peer, ..Ports::default() });
+        let mut logged = Membership::default();
+        logged.observe_line(b"added member 3c [http://10.0.0.3:2380] to cluster 7f53");
+        let [client, peer] = [2379, 2380].map(|port| Some(format!("https://10.0.0.3:{port}")));
+        assert_eq!(others.on_this_host(&logged), [Member { client, peer }]);
     }
 
     #[test]

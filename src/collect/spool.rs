@@ -39,6 +39,8 @@ pub(super) struct Spool {
     /// Held while the collection runs, so that another run does not mistake this folder for a
     /// leftover.
     _lock: Option<File>,
+    /// The user to whom the archive is given.
+    recipient: Option<u32>,
 }
 
 /// Where the archive goes.
@@ -104,15 +106,23 @@ pub(super) fn leftovers(folder: &Path) -> Vec<PathBuf> {
     found
 }
 
+/// Whether a folder is the user's own, or everybody's like `/tmp`. Elsewhere, a file that the user
+/// can rewrite could pass for one of root's.
+fn is_open_to(folder: &Path, user: u32) -> bool {
+    let stat = rustix::fs::stat(folder.join("."));
+    stat.is_ok_and(|stat| stat.st_uid == user || stat.st_mode & 0o7777 == 0o1777)
+}
+
 impl Spool {
     /// Creates the folder, accessible only to its owner.
-    pub(super) fn new(target: &Target) -> io::Result<Self> {
+    pub(super) fn new(target: &Target, sudo_user: Option<u32>) -> io::Result<Self> {
         let folder = target.spool();
         DirBuilder::new().mode(0o700).create(&folder)?;
         let lock = File::open(&folder)
             .ok()
             .filter(|file| flock(file, FlockOperation::NonBlockingLockExclusive).is_ok());
-        Ok(Self { folder, _lock: lock })
+        let recipient = sudo_user.filter(|user| is_open_to(&target.folder, *user));
+        Ok(Self { folder, _lock: lock, recipient })
     }
 
     /// Returns the path on disk of a bundle entry and creates its parent folder.
@@ -239,6 +249,10 @@ impl Spool {
             .collect();
         let out = seal(form, top, at, &entries, BufWriter::new(create(partial)?))?;
         let file = out.into_inner().map_err(io::IntoInnerError::into_error)?;
+        if self.recipient.is_some() {
+            // Only root may give a file away, and not on every file system.
+            let _ = std::os::unix::fs::fchown(&file, self.recipient, None);
+        }
         // Only a successful fsync proves that everything was written.
         file.sync_all()
     }

@@ -41,3 +41,23 @@ fn the_program_and_the_script_find_a_renamed_copy_with_its_size() {
         site.take();
     }
 }
+
+#[test]
+fn the_caller_of_sudo_gets_a_bundle_in_their_own_folder_only() {
+    use std::os::unix::fs::{MetadataExt, chown};
+
+    let (site, flags) = (Site::healthy(), ["--interval", "0s"]);
+    // Only root can give files away.
+    if chown(site.out(), Some(4321), None).is_err() {
+        return;
+    }
+    for (caller, owner) in [("4321", 4321), ("4322", 0)] {
+        let by_script = site.shell(&["dash"], &site.script(&flags), &[]);
+        for mut command in [site.command(crate::site::URL, &flags), by_script] {
+            command.env("SUDO_UID", caller).output().unwrap();
+            let bundle = site.bundle().metadata().unwrap();
+            assert_eq!((bundle.uid(), bundle.mode() & 0o777), (owner, 0o600), "{command:?}");
+            site.take();
+        }
+    }
+}

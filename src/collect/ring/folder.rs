@@ -164,7 +164,10 @@ impl Folder {
             (opened, _) => opened?,
         };
         if !folder.is_mine() {
-            return Err(RingError::Unsafe { folder: folder.path.clone(), why: "another user owns it" });
+            return Err(RingError::Unsafe {
+                folder: folder.path.clone(),
+                why: "another user owns it",
+            });
         }
         Ok(folder)
     }

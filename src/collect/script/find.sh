@@ -128,6 +128,8 @@ settings_of_process() {
   {
     tr '\000' '\n' <"$at/cmdline" | sed 1d | of_flags >"$help/flags"
     tr '\000' '\n' <"$at/environ" | of_variables ETCD_ >>"$help/flags"
+    # Only root can read another user's environment, but the unit's files may be open to all.
+    cat "$at/environ" >/dev/null || cat "$help/of-unit.$(unit_of "$pid")" >>"$help/flags"
   } 2>/dev/null
   # Relative paths are resolved against the working directory of the process.
   below=$(readlink "$at/cwd" 2>/dev/null) && below=${below%/}/

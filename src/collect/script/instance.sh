@@ -14,6 +14,7 @@ find_definitions() {
   : >"$help/definitions"
   while read -r name; do
     case $name in /*) of_pod ;; *) of_unit ;; esac >"$help/part" 2>/dev/null || continue
+    case $name in /*) ;; *) cut -f 1,2 "$help/part" >"$help/of-unit.$name" ;; esac
     number=$((number + 1))
     definitions="$definitions $number"
     {

@@ -324,3 +324,40 @@ fn a_unit_that_only_came_with_a_package_does_not_hide_the_etcd_that_runs() {
     assert_eq!(by_hand(2379, &[DEBIAN_UNIT, ENABLED]), "/srv/a", "it has taken the unit's port");
     assert_eq!(by_hand(4002, &[DEBIAN_UNIT, ENABLED]), "/var/lib/etcd/default");
 }
+
+#[test]
+fn the_files_of_a_unit_replace_an_environment_that_cannot_be_read() {
+    let files = [
+        HOST_MOUNTS,
+        DEBIAN_UNIT,
+        ("/etc/default/etcd", "ETCD_ADVERTISE_CLIENT_URLS=http://10.0.0.1:4001\n"),
+        ("/proc/812/comm", "etcd\n"),
+        ("/proc/812/cmdline", "/usr/bin/etcd\0"),
+        ("/proc/812/cgroup", "0::/system.slice/etcd.service\n"),
+    ];
+    let hidden = plan(&[&files], &options());
+    assert_says(&hidden, "data-dir: /var/lib/etcd/default");
+    assert!(hidden.found.concat().contains("http://10.0.0.1:4001"), "{:?}", hidden.found);
+    let read = plan(&[&files, &[("/proc/812/environ", "ETCD_DATA_DIR=/srv\0")]], &options());
+    assert!(!read.found.concat().contains("4001"), "{:?}", read.found);
+}
+
+#[test]
+fn a_manifest_that_was_moved_away_leads_to_the_other_members() {
+    let flags = "- --advertise-client-urls=https://10.0.0.1:2379\n\
+                 - --initial-cluster=a=https://10.0.0.1:2380,b=https://10.0.0.2:2380\n";
+    let files = [
+        ("/root/etcd.yaml.stopped", flags),
+        ("/etc/kubernetes/pki/etcd/ca.crt", ""),
+        ("/etc/kubernetes/pki/etcd/healthcheck-client.crt", ""),
+        ("/etc/kubernetes/pki/etcd/healthcheck-client.key", ""),
+    ];
+    // A kubeadm host has etcdctl only in the container, which is gone.
+    let plan = same_plan(&["curl"], &files, &options());
+    let members = plan.others.on_this_host(&Default::default());
+    assert!(format!("{members:?}").contains("https://10.0.0.2:2379"), "{members:?}");
+    let commands: Vec<_> = plan.steps.iter().map(|it| words(&plan, &it.path).join(" ")).collect();
+    let parts = ["healthcheck-client.key", "https://MEMBERS-HTTP/health"];
+    let asks = |command: &String| parts.iter().all(|part| command.contains(part));
+    assert!(commands.iter().any(asks), "{commands:#?}");
+}

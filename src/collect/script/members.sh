@@ -70,6 +70,9 @@ find_members() {
     # shellcheck disable=SC2016 # the fields of awk
     printf '%s\n' "$named" | with_urls '/./ { n = split(peers, peer, " "); its = "-"
       for (i = n; i > 0; i--) if (host_of(peer[i]) == host_of($0) && is_other_peer(peer[i])) its = peer[i]
+      # Logs and files keep URLs from before TLS was turned on.
+      if (own_peer ~ /^https/) sub(/^http:/, "https:", its)
+      if (scheme == "https") sub(/^http:/, "https:")
       print $0, its }' -v peers="${peers:-$(initial_peers | tr '\n' ' ')}" >"$help/members"
   fi
 }

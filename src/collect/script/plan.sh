@@ -276,6 +276,12 @@ finish() {
   if [ "$missing" -gt 0 ] || [ -n "$stop" ]; then return 3; fi
 }
 
+# Gives the archive to the user who ran sudo, if the folder is that user's own, or everybody's like /tmp.
+hand_over() {
+  case $sudo_user in '' | *[!0-9]*) return ;; esac
+  case $(stat -c %u:%a "$place/.") in "$sudo_user":* | *:1777) chown -h "$sudo_user" "$place/$bundle$ending" ;; esac
+}
+
 # Writes the archive, manifest first. The final name appears only once the archive is complete.
 seal() {
   archive() { (cd "$place" && tar -cf - "$bundle/manifest.json" "$bundle/nodes" 2>/dev/null && echo fine >"$help/tar") | "$@"; }
@@ -283,7 +289,10 @@ seal() {
     archive "$@" && [ -s "$help/tar" ]
     return
   fi
-  if archive "$@" >"$place/$bundle.partial" && [ -s "$help/tar" ] && mv "$place/$bundle.partial" "$place/$bundle$ending"; then return; fi
+  if archive "$@" >"$place/$bundle.partial" && [ -s "$help/tar" ] && mv "$place/$bundle.partial" "$place/$bundle$ending"; then
+    hand_over 2>/dev/null
+    return 0
+  fi
   rm -f "$place/$bundle.partial"
   unwritable
 }
@@ -436,8 +445,8 @@ main() {
   tr '~' '\n' <<'END' | grep . >"$help/landmarks"
 @LANDMARKS@
 END
-  find_processes
   find_definitions
+  find_processes
   choose_instance
   if [ -z "$pids$own_definition" ] && container=$(last_of_docker); then engine=docker; fi
   if [ -n "$kept_pids" ]; then note "etcd: ${embedded:+within }process $(printf '%s' "$kept_pids" | sed 's/,/, /g')"; else note 'etcd: no process found'; fi

@@ -555,6 +555,7 @@ begins_here=$(printf '\001') its_end=$(printf '\002')
 
 # Redacts standard input, erring on the side of removing too much. Keys are kept up to the resource type: /registry/pods/[key].
 # After an unclosed private key, everything that looks like base64 is removed up to the end of the file; ordinary lines are kept.
+# An @ is put into a word for a moment where no secret follows it, as in a value that ends in "token" before the next flag.
 cut_secrets() {
   awk "$behind_names" | sed \
     -e 's/-----BEGIN [A-Z ]*PRIVATE KEY-----.*-----END [A-Z ]*PRIVATE KEY-----/[private key removed]/g' \
@@ -587,7 +588,9 @@ cut_secrets() {
     -e "s#\\('[A-Z0-9_]*_KEY=\\[password removed\\]\\)[^']*#\\1#g" \
     -e 's#\(ETCDCTL_USER[NAME]*[=: ]*[^: ]*\):[^ "]*#\1:[password removed]#g' \
     -e 's#\([Ss]ec\)@ret#\1ret#g' \
+    -e 's#\([Tt][Oo][Kk]\)\([Ee][Nn][\\"]*  *--[a-z]\)#\1@\2#g' \
     -e 's#\([Tt][Oo][Kk][Ee][Nn][\\":= ][\\":= ]*\)[^\\" ,;]*[^\\" ,;]\{16\}#\1[token removed]#g' \
+    -e 's#\([Tt][Oo][Kk]\)@\([Ee][Nn][\\"]*  *--[a-z]\)#\1\2#g' \
     -e 's#\([Tt]oken is \)[A-Za-z]*\.[0-9]*#\1[token removed]#g' -e 's#\(nvalid auth token: \([Bb]earer \)*\([Bb]asic \)*\)[^][ "\\][^][ "\\]*#\1[token removed]#g' \
     -e 's#\([,{] *token: \)[^]" ,}[][^" ,}]*\([,}]\)#\1[token removed]\2#g' \
     -e 's#\([Bb]earer \)[^" ]\{6,\}#\1[token removed]#g' \

@@ -185,6 +185,13 @@ fn unit_files(root: &Path, name: &str) -> Vec<String> {
     drop_ins.into_iter().map(|(_, path)| path).chain(own).collect()
 }
 
+/// Returns the settings in the files of one of etcd's units.
+pub(super) fn settings_of_unit(root: &Path, name: &str) -> Option<Settings> {
+    let name = unit_names(root, &[]).take(name)?;
+    let sources = of_unit(root, &super::host_name(), name)?.sources;
+    Some(sources.into_iter().rev().flat_map(|(_, settings)| settings).collect())
+}
+
 /// Reads a unit. As in systemd, the command line overrides environment files, and those override
 /// `Environment=`.
 fn of_unit(root: &Path, host: &str, name: String) -> Option<Definition> {

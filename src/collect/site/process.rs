@@ -9,7 +9,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use super::{container::Container, files, settings};
+use super::{container::Container, definitions::settings_of_unit, files, settings};
 
 /// The process name and default unit of programs that embed etcd. `k3s server` renames itself to
 /// `k3s-server`. RKE2 is not listed: its supervisor starts etcd as a static pod.
@@ -245,8 +245,12 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
     // etcd itself then reads only that file.
     let environment = files::text(&folder.join("environ"));
     is_read &= environment.is_some();
-    process.settings =
-        settings::parse_variables(environment.unwrap_or_default().split('\0'), "ETCD_");
+    process.settings = match (environment, &process.unit) {
+        (Some(text), _) => settings::parse_variables(text.split('\0'), "ETCD_"),
+        // Only root can read another user's environment, but the unit's files may be open to all.
+        (None, Some(unit)) => settings_of_unit(root, unit).unwrap_or_default(),
+        (None, None) => BTreeMap::new(),
+    };
     process.settings.extend(flags(command.split('\0').skip(1)));
     let cwd = fs::read_link(folder.join("cwd")).ok();
     let started_in = |path: &str| {
