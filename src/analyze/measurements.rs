@@ -2,56 +2,31 @@
 //! times.
 
 use crate::{
-    diagnosis::{Bucket, Measurement, Quantile, RoundTrip, Within},
+    diagnosis::{Bucket, Measurement, RoundTrip, Within},
     facts::{Facts, Window},
-    parse::metrics::{Metric, histogram::Histogram},
-    text::Untrusted,
+    parse::metrics::Metric,
+    state::claims::measurements::{Operations, disk_operations, quantile},
 };
 
 /// Returns the WAL fsync and backend commit histograms.
 pub(super) fn measurements(facts: &Facts) -> Vec<Measurement> {
-    let mut out = Vec::new();
-    for measured in &facts.measured {
-        for (metric, name) in
-            [(Metric::WalFsync, "wal_fsync"), (Metric::BackendCommit, "backend_commit")]
-        {
-            for window in [Window::SinceStart, Window::BetweenSamples] {
-                let histogram = match (metric, window) {
-                    (Metric::WalFsync, Window::BetweenSamples) => measured.recent_syncs(),
-                    _ => measured.histogram(metric, window),
-                };
-                let Some(histogram) = histogram.filter(|h| h.count() > 0) else { continue };
-                out.push(measurement(
-                    measured.member.map(|at| facts.key(at)),
-                    name,
-                    window,
-                    &histogram,
-                ));
-            }
-        }
-    }
-    out.sort_by(|a, b| (&a.member, a.name, b.window).cmp(&(&b.member, b.name, a.window)));
-    out
+    disk_operations(facts).into_iter().map(measurement).collect()
 }
 
 /// The bucket bounds to report, in seconds. etcd's FAQ recommends 10 ms for WAL fsyncs and 25 ms
 /// for commits, and 8 and 32 ms are the nearest buckets; 128 and 512 ms bracket the mixin's alerts.
 const REPORTED_BOUNDS_SECS: [f64; 5] = [0.001, 0.008, 0.032, 0.128, 0.512];
 
-fn measurement(
-    member: Option<Untrusted>,
-    name: &'static str,
-    window: Window,
-    histogram: &Histogram,
-) -> Measurement {
+fn measurement(operations: Operations) -> Measurement {
+    let histogram = &operations.histogram;
     let within = REPORTED_BOUNDS_SECS
         .iter()
         .filter_map(|le| histogram.within(*le).map(|(n, of)| Within { le: *le, n, of }))
         .collect();
     Measurement {
-        member,
-        name,
-        window: window.as_str(),
+        member: operations.member,
+        name: operations.quantity,
+        window: operations.window.as_str(),
         count: histogram.count(),
         p50: quantile(histogram, 0.5),
         p99: quantile(histogram, 0.99),
@@ -63,11 +38,6 @@ fn measurement(
             .collect(),
         place: None,
     }
-}
-
-fn quantile(histogram: &Histogram, q: f64) -> Option<Quantile> {
-    let bounds = histogram.quantile_bounds(q)?;
-    Some(Quantile { gt: bounds.gt, le: bounds.le.is_finite().then_some(bounds.le) })
 }
 
 /// Maximum number of peers reported per member; large clusters have seven members.

@@ -4,13 +4,14 @@
 use jiff::Timestamp;
 use serde::{Serialize, Serializer};
 
+use super::Timing;
 use crate::{
-    bundle::Quote,
+    bundle::{Citation, Quote},
     text::{Untrusted, escape},
 };
 
 /// The claims of a diagnosis. Only `state::claims` makes them.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Claims {
     /// The state of each member and each failed link at the end of the evidence.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -27,6 +28,9 @@ pub struct Claims {
     /// The numbers of events that the findings' sentences state.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub counts: Vec<Claim<Count>>,
+    /// The durations of each member's WAL fsyncs and backend commits.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub measurements: Vec<Claim<Timing>>,
 }
 
 impl Claims {
@@ -54,11 +58,20 @@ impl<T> Claim<T> {
         value: T,
         quotes: impl IntoIterator<Item = &'q Quote>,
     ) -> Option<Self> {
-        let cited = |quote: &Quote| CitedLine {
-            path: escape(quote.citation().path()).to_string(),
-            line: quote.citation().line(),
+        Self::cited_at(about, value, quotes.into_iter().map(Quote::citation))
+    }
+
+    /// Like [`Self::shown_by`], for lines that are not quoted.
+    pub(crate) fn cited_at<'c>(
+        about: Subject,
+        value: T,
+        places: impl IntoIterator<Item = &'c Citation>,
+    ) -> Option<Self> {
+        let cited = |place: &Citation| CitedLine {
+            path: escape(place.path()).to_string(),
+            line: place.line(),
         };
-        let mut lines: Vec<CitedLine> = quotes.into_iter().map(cited).collect();
+        let mut lines: Vec<CitedLine> = places.into_iter().map(cited).collect();
         lines.sort();
         lines.dedup();
         (!lines.is_empty()).then_some(Self { about, value, lines })
@@ -173,6 +186,9 @@ pub struct Margin {
     /// The voters that count although they passed no health check, because they still vote.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub counts_on: Vec<Untrusted>,
+    /// The voters that count although their disk or CPU holds them up.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub slow: Vec<Untrusted>,
 }
 
 /// The beginning of a fault.

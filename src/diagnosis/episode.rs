@@ -8,7 +8,8 @@ use crate::text::Untrusted;
 /// The episodes of one kind of fault on one or more members.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct EpisodeRow {
-    /// `crash`, `restart`, `disk-stall`, `peer-loss`, `leader-move`, `election` or `request-stall`.
+    /// `crash`, `restart`, `stall`, `disk-stall`, `peer-loss`, `leader-move`, `election` or
+    /// `request-stall`.
     pub kind: &'static str,
     /// `over`, `active` or `recurring`.
     pub state: &'static str,

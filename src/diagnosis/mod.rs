@@ -18,6 +18,7 @@ mod outcome;
 mod ranking;
 mod report;
 mod scale;
+mod timing;
 mod tree;
 mod upgrade;
 mod why;
@@ -47,6 +48,7 @@ pub use report::{
     Quantile, Remark, RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
 pub use scale::{Confidence, Impact, Risk, Severity, State, Status, Weight};
+pub use timing::{Tail, Timing};
 pub use tree::{Branch, tree};
 pub use upgrade::{Readiness, Requirement, Upgrade};
 pub use why::{Against, Lead, Looked, Other, Why};

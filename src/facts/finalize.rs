@@ -285,6 +285,9 @@ fn later(a: When, b: When) -> When {
     if a.order_within(&b) == Some(Ordering::Less) { b } else { a }
 }
 
+/// The time in which a person types the next search of the same metrics page. Our own value.
+const MAX_SECS_BETWEEN_PARTS: i64 = 300;
+
 /// Groups metric samples by member, in time order. Undated samples are ordered by a monotonic
 /// counter.
 pub(super) fn measured(
@@ -305,6 +308,15 @@ pub(super) fn measured(
         let new =
             || (when, SampledMetrics { member, samples: Vec::new(), between: None, until: None });
         let (first, row) = rows.entry(member).or_insert_with(new);
+        let apart = when.zip(row.until).and_then(|(when, last)| when.difference(&last));
+        // Outputs without a common metric are parts of one page, as several calls of grep print them.
+        if let Some(last) = row.samples.last_mut()
+            && !last.shares_metric_with(&sample)
+            && apart.is_none_or(|apart| apart.as_secs() <= MAX_SECS_BETWEEN_PARTS)
+        {
+            last.complete_with(sample);
+            continue;
+        }
         row.samples.push(sample);
         row.until = when;
         row.between = first.zip(when).and_then(|(first, last)| last.difference(&first));

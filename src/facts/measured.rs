@@ -16,8 +16,8 @@ use crate::parse::{
 /// (`docs/contracts.md`).
 const MIN_RECENT_OPERATIONS: u64 = 100;
 
-/// As few as this many fsyncs between two samples count if their median exceeds `SLOW_MEDIAN_SECS`.
-const MIN_SLOW_FSYNCS: u64 = 5;
+/// This many operations between two samples count if their median exceeds `SLOW_MEDIAN_SECS`.
+const MIN_SLOW_OPERATIONS: u64 = 5;
 const SLOW_MEDIAN_SECS: f64 = 0.128;
 
 /// The period that a measurement covers.
@@ -103,15 +103,20 @@ impl SampledMetrics {
         }
     }
 
-    /// Returns the WAL fsyncs between samples. A few are enough if they are slow, since a slow disk
-    /// completes few.
+    /// Returns the WAL fsyncs between samples, as [`Self::recent`] does.
     pub fn recent_syncs(&self) -> Option<Histogram> {
+        self.recent(Metric::WalFsync)
+    }
+
+    /// Returns the disk operations between samples. A few are enough if they are slow, since a slow
+    /// disk completes few.
+    pub fn recent(&self, metric: Metric) -> Option<Histogram> {
         let are_slow = |recent: &Histogram| {
-            recent.count() >= MIN_SLOW_FSYNCS
+            recent.count() >= MIN_SLOW_OPERATIONS
                 && recent.quantile_bounds(0.5).is_some_and(|median| median.gt >= SLOW_MEDIAN_SECS)
         };
-        let recent = self.histogram(Metric::WalFsync, Window::BetweenSamples);
-        recent.or_else(|| self.difference(Metric::WalFsync).filter(are_slow))
+        let recent = self.histogram(metric, Window::BetweenSamples);
+        recent.or_else(|| self.difference(metric).filter(are_slow))
     }
 
     /// Returns the observations between samples, however few. A slow disk, for example, completes

@@ -314,6 +314,11 @@ impl Exposition {
         }
     }
 
+    /// Whether both texts have a metric of the same name.
+    pub fn shares_metric_with(&self, other: &Self) -> bool {
+        self.families.keys().any(|name| other.families.contains_key(name))
+    }
+
     /// Adds the metrics that it lacks from another text about the same scrape.
     pub fn complete_with(&mut self, other: Self) {
         for (name, family) in other.families {

@@ -11,6 +11,8 @@ use crate::{
 const FAST_FSYNC_SECS: f64 = 0.008;
 
 fn fast(measured: &Measurement) -> Option<&Within> {
+    // A histogram that was cut off has no upper bound, and its total lacks the slow fsyncs.
+    measured.p99?.le?;
     measured.within.iter().find(|within| {
         measured.name == "wal_fsync" && (within.le - FAST_FSYNC_SECS).abs() < 1e-9 && within.of > 0
     })
@@ -53,7 +55,9 @@ pub(super) fn why_tolerated(
     words: &TextWords,
 ) -> Option<String> {
     let measured = slowest(diagnosis).filter(|_| answer.is_healthy())?;
-    let p99 = measured.p99.filter(|p99| {
+    let timing =
+        diagnosis.claims.timing(measured.member.as_ref(), measured.name, measured.window)?;
+    let p99 = timing.tail.p99().filter(|p99| {
         p99.gt >= ABOVE_RECOMMENDATION_SECS && p99.le.is_some_and(|le| le <= BELOW_ALERT_SECS)
     })?;
     let mut values = Values::from([("p99", bucket(p99))]);

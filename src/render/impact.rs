@@ -147,7 +147,13 @@ impl<'a> Answer<'a> {
         };
         let mut values =
             Values::from([("n", margin.spare.to_string()), ("voters", margin.voters.to_string())]);
-        let voting = self.names(margin.counts_on.iter(), MAX_MEMBER_COLUMNS);
+        let voting = self.names(
+            margin.counts_on.iter().filter(|key| !margin.slow.contains(key)),
+            MAX_MEMBER_COLUMNS,
+        );
+        let slow = self.names(margin.slow.iter(), MAX_MEMBER_COLUMNS);
+        let but_slow = |members| fill(self.words.but_slow, &Values::from([("members", members)]));
+        values.extend(slow.map(|members| ("slow", but_slow(members))));
         values.extend(voting.map(|members| ("members", members)));
         let sentence =
             if margin.spare == 0 { self.words.can_lose_none } else { self.words.can_lose };

@@ -5,11 +5,11 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     gist::is_far_behind,
     names::lookup_text,
-    units::{bucket, bytes},
+    units::{bytes, tail_cell},
     window, wrap,
 };
 use crate::{
-    diagnosis::{Code, Diagnosis, Finding, MemberRow, Quantile, State},
+    diagnosis::{Code, Diagnosis, Finding, MemberRow, State, Tail},
     text::Untrusted,
     words::{TextWords, Values, fill},
 };
@@ -317,23 +317,15 @@ fn compared(diagnosis: &Diagnosis, words: &TextWords, row: &MemberRow) -> Option
             let applied = row.applied_index.filter(|applied| is_far_behind(*applied, index));
             Some(applied.map_or_else(|| index.to_string(), with_applied))
         }
-        metric => member_p99(diagnosis, &row.key, metric).map(bucket),
+        metric => member_tail(diagnosis, &row.key, metric).map(|tail| tail_cell(tail, words)),
     }
 }
 
-/// Returns the 99th percentile of a member's histogram. Prefers the window that the headline
+/// Returns the slow end of a member's histogram. Prefers the window that the headline
 /// speaks of, if it has enough operations.
-pub(super) fn member_p99(
-    diagnosis: &Diagnosis,
-    member: &Untrusted,
-    metric: &str,
-) -> Option<Quantile> {
-    let histograms = diagnosis
-        .measurements
-        .iter()
-        .filter(|m| m.name == metric && m.member.as_ref() == Some(member));
+pub(super) fn member_tail(diagnosis: &Diagnosis, member: &Untrusted, metric: &str) -> Option<Tail> {
     let is_named =
         |f: &&Finding| Some(f.code) == diagnosis.verdict.primary && f.state == State::Active;
     let wanted = window::of_finding(diagnosis, diagnosis.findings.iter().find(is_named), metric);
-    histograms.filter(|m| m.p99.is_some()).min_by_key(|m| m.window != wanted)?.p99
+    Some(diagnosis.claims.timing(Some(member), metric, wanted)?.tail)
 }

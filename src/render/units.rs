@@ -1,7 +1,10 @@
 //! Formats durations, sizes and percentages for people.
 
-use crate::diagnosis::Quantile;
 pub use crate::text::bytes;
+use crate::{
+    diagnosis::{Quantile, Tail},
+    words::{TextWords, Values, fill},
+};
 
 /// Formats seconds as `100 µs`, `8 ms` or `1.024 s`. The bounds of etcd's buckets are printed
 /// exactly.
@@ -33,6 +36,14 @@ pub(super) fn bucket(quantile: Quantile) -> String {
         None => format!("> {}", seconds(quantile.gt)),
         Some(le) if quantile.gt <= 0.0 => format!("≤ {}", seconds(le)),
         Some(le) => format!("{}–{}", rounded(quantile.gt * unit(le).0), seconds(le)),
+    }
+}
+
+/// Formats the slow end of a histogram for a column of p99 values.
+pub(super) fn tail_cell(tail: Tail, words: &TextWords) -> String {
+    match tail {
+        Tail::P99(p99) => bucket(p99),
+        Tail::Slowest(slowest) => fill(words.slowest, &Values::from([("bucket", bucket(slowest))])),
     }
 }
 

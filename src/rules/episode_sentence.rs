@@ -42,12 +42,20 @@ pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> O
     );
     values.extend(history.period().map(|period| ("period", span(period, words))));
     values.extend(history.is_older_than_logs(facts).then(|| ("cut", String::new())));
-    let longest = history.episodes.iter().filter_map(Episode::stall).max();
+    let is_always_lost =
+        |at: &usize| history.episodes.iter().all(|it| it.lost_member(facts) == Some(*at));
+    let peer = first.lost_member(facts).filter(is_always_lost);
+    values.extend(peer.map(|at| ("peer", facts.key(at).escaped().to_string())));
+    // A stall that only the peers noticed may have been the longest.
+    let are_timed =
+        history.kind != Kind::Stall || history.episodes.iter().all(|it| it.stall().is_some());
+    let longest = history.episodes.iter().filter_map(Episode::stall).max().filter(|_| are_timed);
     let longest = longest.and_then(|took| SignedDuration::try_from(took).ok());
     values.extend(longest.map(|took| ("longest", span(took, words))));
     let what = texts.kinds.iter().find(|(kind, _)| *kind == history.kind.as_str())?.1;
     values.insert("what", fill(what, &values));
     let template = match history.episodes.len() {
+        1 if history.kind == Kind::RequestStall && is_one_operation(first) => texts.one_request,
         1 if first.length() <= longest.unwrap_or_default().saturating_mul(2) => texts.once,
         1 => texts.lasting,
         _ if values.contains_key("period") => texts.regular,
@@ -63,6 +71,13 @@ pub(super) fn sentence(facts: &Facts, history: &History<'_>, words: &Words) -> O
     let parts: Vec<String> =
         [fill(template, &values)].into_iter().chain(timeouts).chain(company.or(daily)).collect();
     Some(parts.join(words.answer.list[2]))
+}
+
+/// Whether an episode is no longer than its slowest operation, so that it may have had no other.
+/// etcd writes a second line about the same request within about a millisecond.
+fn is_one_operation(episode: &Episode<'_>) -> bool {
+    let beyond = episode.longest.map(|took| episode.length().unsigned_abs().saturating_sub(took));
+    !episode.has_failures && beyond.is_some_and(|beyond| beyond.as_millis() <= 1)
 }
 
 /// Returns the step for episodes that come at the same time of day, unless the job is known.

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     catalog::{MessageId, msg},
-    facts::MemberLog,
+    facts::{Facts, MemberIndex, MemberLog},
     parse::{
         log::When,
         logbook::{
@@ -19,6 +19,7 @@ use crate::{
             bursts::{MAX_GAP, SLOW_REQUESTS},
         },
     },
+    text::Untrusted,
 };
 
 /// etcd's `ReqTimeout` with the default election timeout.
@@ -31,6 +32,8 @@ pub enum Kind {
     Crash,
     /// A member that served was stopped by a signal, and started again.
     Restart,
+    /// A member stalled, as shown by lines of any kind.
+    Stall,
     /// WAL fsyncs took a second or more.
     DiskStall,
     /// A member lost its connection to one peer, but not because a log shows a start or a stop.
@@ -44,11 +47,17 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// Whether the member ran, but was held up.
+    pub fn is_stall(self) -> bool {
+        matches!(self, Self::Stall | Self::DiskStall | Self::RequestStall)
+    }
+
     /// Returns the name in JSON.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Crash => "crash",
             Self::Restart => "restart",
+            Self::Stall => "stall",
             Self::DiskStall => "disk-stall",
             Self::PeerLoss => "peer-loss",
             Self::LeaderMove => "leader-move",
@@ -71,6 +80,8 @@ pub struct Episode<'f> {
     pub has_failures: bool,
     /// The longest time in which one request after the other timed out.
     timeouts_for: SignedDuration,
+    /// The id of the peer whose connection was lost.
+    peer: Option<&'f Untrusted>,
     /// The log that shows the episode.
     pub log: &'f MemberLog,
     /// The line of the slowest operation, or else the latest line of this kind.
@@ -78,16 +89,22 @@ pub struct Episode<'f> {
 }
 
 impl<'f> Episode<'f> {
-    fn at(when: When, (log, mark): (&'f MemberLog, &'f Mark)) -> Self {
+    pub(super) fn at(when: When, (log, mark): (&'f MemberLog, &'f Mark)) -> Self {
         Self {
             from: when,
             until: when,
             longest: None,
             has_failures: false,
             timeouts_for: SignedDuration::ZERO,
+            peer: None,
             log,
             mark,
         }
+    }
+
+    /// Returns the member whose connection was lost.
+    pub fn lost_member(&self, facts: &Facts) -> Option<MemberIndex> {
+        facts.member_of_id(self.peer?.raw())
     }
 
     /// Returns how long the episode lasted.
@@ -129,6 +146,7 @@ pub fn joined(mut episodes: Vec<Episode<'_>>, gap: SignedDuration) -> Vec<Episod
         if is_at_least(&episode.until, &last.until, SignedDuration::ZERO) {
             last.until = episode.until;
         }
+        last.peer = last.peer.filter(|peer| Some(*peer) == episode.peer);
         last.has_failures |= episode.has_failures;
         last.timeouts_for = last.timeouts_for.max(episode.timeouts_for);
         if episode.longest > last.longest {
@@ -145,6 +163,7 @@ impl<'f> Witness<'f> {
         match kind {
             Kind::Crash => self.restarts(true),
             Kind::Restart => self.restarts(false),
+            Kind::Stall => self.stalls(),
             Kind::PeerLoss => self.peer_losses(all),
             Kind::DiskStall => joined(self.bursts(&[msg::WAL_SLOW_FSYNC]), MAX_GAP),
             Kind::LeaderMove => self.moves(all),
@@ -167,6 +186,7 @@ impl<'f> Witness<'f> {
                     .filter(|_| has_failures)
                     .unwrap_or_default(),
                 log,
+                peer: None,
                 mark: &burst.mark,
             })
         });
@@ -207,7 +227,9 @@ impl<'f> Witness<'f> {
         let by_peer = self.sightings(&[msg::PEER_INACTIVE]).map(|(log, seen)| {
             let times = seen.pace.recent().map(|loss| loss.when);
             let losses = times.filter(|when| !is_near_any(when, &restarts));
-            joined(losses.map(|when| Episode::at(when, (log, &seen.last))).collect(), MAX_GAP)
+            let loss =
+                |when| Episode { peer: seen.peer.as_ref(), ..Episode::at(when, (log, &seen.last)) };
+            joined(losses.map(loss).collect(), MAX_GAP)
         });
         by_peer.max_by_key(Vec::len).unwrap_or_default()
     }

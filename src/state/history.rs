@@ -58,7 +58,7 @@ impl<'f> History<'f> {
     pub fn all(facts: &'f Facts) -> Vec<Self> {
         let witnesses = Witness::all(facts);
         let mut all = Vec::new();
-        for kind in [Kind::Crash, Kind::Restart, Kind::DiskStall, Kind::PeerLoss] {
+        for kind in [Kind::Crash, Kind::Restart, Kind::Stall, Kind::DiskStall, Kind::PeerLoss] {
             all.extend(Self::of_members(facts, kind, &witnesses));
         }
         all.extend(Self::of_moves(facts, &witnesses));
@@ -93,16 +93,48 @@ impl<'f> History<'f> {
     fn of_members(facts: &'f Facts, kind: Kind, witnesses: &[Witness<'f>]) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for witness in witnesses {
-            let Some(history) = Self::new(facts, witness, kind, witness.episodes(kind, witnesses))
-            else {
-                continue;
+            let history = match kind {
+                Kind::Stall => Self::of_mixed_stalls(facts, witness, witnesses),
+                _ => Self::new(facts, witness, kind, witness.episodes(kind, witnesses)),
             };
+            let Some(history) = history else { continue };
             match all.iter_mut().find(|other| other.coincides_with(&history)) {
                 Some(other) => other.absorb(history),
                 None => all.push(history),
             }
         }
         all
+    }
+
+    /// Returns all stalls of a member if they recur, although neither its slow fsyncs nor its slow
+    /// requests do by themselves.
+    fn of_mixed_stalls(
+        facts: &'f Facts,
+        witness: &Witness<'f>,
+        all: &[Witness<'f>],
+    ) -> Option<Self> {
+        let recurring = |kind: Kind, episodes: Vec<Episode<'f>>| {
+            Self::new(facts, witness, kind, episodes).filter(|it| it.course == Course::Recurring)
+        };
+        let together = recurring(Kind::Stall, witness.stalls_seen_by(all, facts))?;
+        let recurs_alone = |kind: Kind| recurring(kind, witness.episodes(kind, all)).is_some();
+        (!recurs_alone(Kind::DiskStall) && !recurs_alone(Kind::RequestStall)).then_some(together)
+    }
+
+    /// Returns how the disk stalls in a log stand. They also recur if they are at least half of the
+    /// member's recurring stalls.
+    pub fn course_of_disk(facts: &'f Facts, log: &'f MemberLog) -> Option<Course> {
+        let disk = Self::of_log(facts, log, Kind::DiskStall)?;
+        let all = Self::of_log(facts, log, Kind::Stall)?;
+        let is_of_disk =
+            |stall: &&Episode<'_>| disk.episodes.iter().any(|own| own.is_near(stall, MAX_GAP));
+        let is_mostly_disk =
+            all.episodes.iter().filter(is_of_disk).count() * 2 >= all.episodes.len();
+        Some(if is_mostly_disk && all.course == Course::Recurring {
+            all.course
+        } else {
+            disk.course
+        })
     }
 
     fn new(
@@ -119,9 +151,13 @@ impl<'f> History<'f> {
         let recurring = scales.into_iter().find(|grouped| recurs(kind, grouped, quiet));
         let is_answered = witness.prompt_answer(facts, &last.until).is_some()
             && (last.length() < LONG_EPISODE || quiet >= QUIET_AFTER_LONG_EPISODE);
+        let is_of_collection =
+            kind.is_stall() && quiet < QUIET_TIME && witness.was_being_sampled(facts, &last.until);
         let course = if let Some(grouped) = recurring {
             episodes = grouped;
             Course::Recurring
+        } else if is_of_collection {
+            Course::Active
         } else if is_answered
             || (quiet >= QUIET_TIME || matches!(kind, Kind::Crash | Kind::Restart))
                 && witness.has_served_since(facts, &last.until)
@@ -171,8 +207,9 @@ impl<'f> History<'f> {
 
     /// Whether the logs begin during the first stall, so that the fault may be older.
     pub fn is_older_than_logs(&self, facts: &Facts) -> bool {
-        let is_stall = matches!(self.kind, Kind::DiskStall | Kind::RequestStall);
-        let Some(first) = self.episodes.first().filter(|_| is_stall) else { return false };
+        let Some(first) = self.episodes.first().filter(|_| self.kind.is_stall()) else {
+            return false;
+        };
         let is_own = |log: &&MemberLog| {
             std::ptr::eq(*log, first.log) || log.member.is_some_and(|at| self.members.contains(&at))
         };

@@ -34,6 +34,9 @@ pub const STOP_GRACE: SignedDuration = SignedDuration::from_secs(2);
 /// waits up to one request timeout (7 s) for its successor. Our own value.
 pub const PLANNED_ELECTION_TIME: SignedDuration = SignedDuration::from_secs(15);
 
+/// Two samples that are further apart do not place a stall in the present. `collect` waits 15 s.
+pub const MAX_SAMPLE_DISTANCE: SignedDuration = SignedDuration::from_mins(5);
+
 /// The number of episodes from which a fault recurs. Two can be a coincidence.
 pub const MIN_RECURRENCES: usize = 3;
 

@@ -19,5 +19,6 @@ pub mod preconditions;
 pub mod present;
 pub mod recorded;
 pub mod serving;
+mod stalls;
 pub mod status;
 pub mod witness;

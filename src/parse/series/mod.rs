@@ -52,6 +52,14 @@ pub struct Step {
     pub users: Vec<User>,
 }
 
+impl Step {
+    /// Whether the quote is a row of a recording, which has all signals. A series in an answer of
+    /// Prometheus has only that of the first trigger.
+    pub fn quotes_all_signals(&self) -> bool {
+        self.quote.excerpt().raw().starts_with(['+', '='])
+    }
+}
+
 /// The disk and CPU use of one program in one unit or pod during a step.
 #[derive(Clone, Debug)]
 pub struct User {

@@ -10,8 +10,8 @@ use super::{
     shapes::{self, Anchor},
 };
 use crate::{
-    diagnosis::{Measurement, Quantile},
-    render::units::{axis_label, bucket, grouped, seconds, share},
+    diagnosis::{Measurement, Quantile, Tail},
+    render::units::{axis_label, bucket, grouped, seconds, share, tail_cell},
     words::{Values, fill},
 };
 
@@ -113,13 +113,9 @@ fn compare_to_threshold(quantile: Quantile, threshold: f64) -> Comparison {
     }
 }
 
-/// Minimum number of operations for a meaningful 99th percentile (`docs/contracts.md`,
-/// "Histograms").
-const MIN_OPERATIONS: u64 = 100;
-
 /// Compares a window's p99 with a threshold. Returns `None` if there are too few operations.
 fn compare_p99(m: &Measurement, threshold: f64) -> Option<Comparison> {
-    m.p99.filter(|_| m.count >= MIN_OPERATIONS).map(|p99| compare_to_threshold(p99, threshold))
+    Tail::of(m.count, m.p99?).p99().map(|p99| compare_to_threshold(p99, threshold))
 }
 
 /// Returns the CSS class: `bad` above the mixin's alert threshold, `warn` above the recommended
@@ -157,11 +153,11 @@ fn caption(html: &mut Html, report: &Report<'_>, kind: &Kind, m: &Measurement) {
     };
     html.tag("<span class=\"told ").tag(tone(m, kind)).tag("\">");
     if let Some(p99) = m.p99 {
-        html.element(
-            "<b>",
-            &fill(words.p99, &Values::from([("p99", bucket(p99))])),
-            "</b> <span class=\"against\">",
-        );
+        let figure = match Tail::of(m.count, p99) {
+            Tail::P99(p99) => fill(words.p99, &Values::from([("p99", bucket(p99))])),
+            slowest @ Tail::Slowest(_) => tail_cell(slowest, report.text),
+        };
+        html.element("<b>", &figure, "</b> <span class=\"against\">");
         html.element(
             "",
             &fill(sentence, &Values::from([("wish", seconds(threshold))])),

@@ -2,9 +2,9 @@
 //! columns.
 
 use super::{Html, Report};
-use crate::render::units::bucket;
+use crate::render::units::{bucket, tail_cell};
 use crate::{
-    diagnosis::RoundTrip,
+    diagnosis::{RoundTrip, Tail},
     text::Untrusted,
     words::{Values, fill},
 };
@@ -102,7 +102,11 @@ fn cell(html: &mut Html, report: &Report<'_>, trips: &[&RoundTrip]) {
     });
     for trip in trips {
         if let Some(p99) = trip.p99 {
-            html.element("<span class=\"p99\">", &bucket(p99), "</span>");
+            html.element(
+                "<span class=\"p99\">",
+                &tail_cell(Tail::of(trip.count, p99), report.text),
+                "</span>",
+            );
         }
         if let Some(p50) = trip.p50 {
             html.element(" <span class=\"p50\">p50 ", &bucket(p50), "</span>");

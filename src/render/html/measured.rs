@@ -4,8 +4,8 @@ use super::{Html, KeyChart, Report, histogram, matrix, sizes};
 use crate::{
     diagnosis::Measurement,
     render::{
-        member_table::member_p99,
-        units::{bucket, seconds},
+        member_table::member_tail,
+        units::{seconds, tail_cell},
     },
     text::Untrusted,
     words::{Values, fill},
@@ -136,8 +136,10 @@ fn p99_table(html: &mut Html, report: &Report<'_>, kinds: &[Kind]) {
     for key in members {
         html.tag("<tr><th scope=\"row\">").short(key.raw(), MAX_NAME_CHARS).tag("</th>");
         for kind in kinds {
-            match member_p99(report.diagnosis, key, kind.metric) {
-                Some(p99) => html.tag(histogram::cell(p99, kind)).text(&bucket(p99)),
+            match member_tail(report.diagnosis, key, kind.metric) {
+                Some(tail) => html
+                    .tag(histogram::cell(tail.bucket(), kind))
+                    .text(&tail_cell(tail, report.text)),
                 None => html.tag("<td>").text(report.words.unknown),
             };
             html.tag("</td>");

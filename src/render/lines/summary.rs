@@ -3,7 +3,7 @@
 
 use super::key;
 use crate::{
-    diagnosis::{Diagnosis, Evidence, Finding, Measurement, Quantile, State},
+    diagnosis::{Diagnosis, Evidence, Finding, Measurement, State, Tail, Timing},
     render::{
         figures,
         names::lookup_text,
@@ -23,9 +23,11 @@ pub(super) fn summary(
     shown: &Evidence,
     excerpt: &str,
 ) -> Option<String> {
-    let of_histogram = measured(diagnosis, finding, shown).map(|measured| {
+    let of_histogram = measured(diagnosis, finding, shown).and_then(|measured| {
+        let timing =
+            diagnosis.claims.timing(measured.member.as_ref(), measured.name, measured.window);
         describe_earlier_sample(finding, shown, measured, words)
-            .unwrap_or_else(|| describe_measurement(measured, words))
+            .or_else(|| timing.map(|timing| describe_timing(timing, words)))
     });
     of_histogram
         .or_else(|| describe_round_trip(diagnosis, words, shown))
@@ -74,36 +76,28 @@ fn describe_earlier_sample(
         .then(|| fill(words.measured_earlier, &Values::from(values)))
 }
 
-fn describe_measurement(measured: &Measurement, words: &TextWords) -> String {
+fn describe_timing(timing: &Timing, words: &TextWords) -> String {
+    let name = lookup_text(words.metrics, timing.quantity);
     // The window between two samples describes the current state.
-    if let Some(p99) = measured.p99.filter(|_| measured.window == "between samples") {
-        let values =
-            [("name", lookup_text(words.metrics, measured.name).to_owned()), ("p99", bucket(p99))];
+    if let Some(p99) = timing.tail.p99().filter(|_| timing.window == "between samples") {
+        let values = [("name", name.to_owned()), ("p99", bucket(p99))];
         return fill(words.measured_now, &Values::from(values));
     }
-    figures(
-        words,
-        lookup_text(words.metrics, measured.name),
-        measured.window,
-        measured.count,
-        measured.p99,
-    )
+    figures(words, name, timing.window, timing.samples, timing.tail)
 }
 
-fn figures(
-    words: &TextWords,
-    name: &str,
-    window: &'static str,
-    count: u64,
-    p99: Option<Quantile>,
-) -> String {
+fn figures(words: &TextWords, name: &str, window: &'static str, count: u64, tail: Tail) -> String {
     let mut values = Values::from([
         ("name", name.to_owned()),
         ("window", lookup_text(words.windows, window).to_owned()),
         ("count", grouped(count)),
     ]);
-    values.extend(p99.map(|p99| ("p99", bucket(p99))));
-    fill(if p99.is_some() { words.measured } else { words.measured_few }, &values)
+    let (sentence, figure) = match tail {
+        Tail::P99(_) => (words.measured, "p99"),
+        Tail::Slowest(_) => (words.measured_few, "slowest"),
+    };
+    values.insert(figure, bucket(tail.bucket()));
+    fill(sentence, &values)
 }
 
 /// Describes the round-trip histogram that a quoted bucket belongs to.
@@ -125,7 +119,7 @@ fn describe_round_trip(
     let trip =
         diagnosis.round_trips.iter().find(|trip| trip.from == shown.member && is_to(&trip.to))?;
     let name = fill(words.trip, &Values::from([("to", key(&trip.to))]));
-    Some(figures(words, &name, trip.window, trip.count, trip.p99))
+    Some(figures(words, &name, trip.window, trip.count, Tail::of(trip.count, trip.p99?)))
 }
 
 /// Formats a size metric in a readable unit.

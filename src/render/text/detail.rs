@@ -6,11 +6,11 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{FAINT, Page, scale};
 use crate::{
-    diagnosis::{Event, Measurement, Within},
+    diagnosis::{Event, Measurement, Tail, Within},
     render::{
         instant,
         table::{self, Cell},
-        units::{bucket, seconds},
+        units::{bucket, seconds, tail_cell},
     },
     text::{Untrusted, escape},
 };
@@ -69,7 +69,10 @@ impl Page<'_> {
                 scale::lookup_text(words.windows, measured.window).to_owned(),
                 measured.count.to_string(),
                 measured.p50.map_or_else(|| "-".to_owned(), bucket),
-                measured.p99.map_or_else(|| "-".to_owned(), bucket),
+                measured.p99.map_or_else(
+                    || "-".to_owned(),
+                    |p99| tail_cell(Tail::of(measured.count, p99), words),
+                ),
                 within.join(" "),
             ]
             .iter()

@@ -384,8 +384,10 @@ impl Suspect<'_> {
         let is_close =
             |when: &When| resumed.difference(when).is_some_and(|gap| gap.unsigned_abs() <= away);
         History::all(self.facts).iter().any(|history| {
-            matches!(history.kind, episodes::Kind::Election | episodes::Kind::RequestStall)
-                && history.course == history::Course::Recurring
+            matches!(
+                history.kind,
+                episodes::Kind::Election | episodes::Kind::RequestStall | episodes::Kind::Stall
+            ) && history.course == history::Course::Recurring
                 && history.episodes.iter().any(|one| is_close(&one.from) || is_close(&one.until))
         })
     }

@@ -26,6 +26,7 @@ use crate::{
         age::{are_slow_requests_past, is_past},
         episodes,
         history::{Course, History},
+        limits::MAX_SAMPLE_DISTANCE,
     },
 };
 
@@ -61,9 +62,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         match syncs.kind {
             Kind::Fine => drafts
                 .extend(past(facts, measured).or_else(|| by_poor_tail(facts, measured, &syncs))),
-            Kind::Slow => {
-                slow.extend(present(facts, measured, &syncs).map(|draft| (syncs.p99.gt, draft)))
-            }
+            Kind::Slow => slow.extend(present(facts, measured, &syncs).map(|draft| (syncs, draft))),
             // A process suspended by a signal resumes in the middle of an fsync and measures the
             // pause.
             Kind::Stalls if measured.member.is_some_and(|at| facts.halted(at).is_some()) => {}
@@ -92,9 +91,6 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 fn is_about(draft: &FindingBuilder, measured: &SampledMetrics) -> bool {
     measured.member.is_none_or(|at| draft.members.contains(&at))
 }
-
-/// Two samples that are further apart do not place a stall in the present. `collect` waits 15 s.
-const MAX_SAMPLE_DISTANCE: SignedDuration = SignedDuration::from_mins(5);
 
 /// Reports a stall between the two samples that the p99 hides, or for which there are too few
 /// fsyncs. The log may lack its line, since it is often collected first.
@@ -176,19 +172,21 @@ fn slow_requests(facts: &Facts) -> Option<OpenQuestion> {
 
 /// Merges the findings if all members' disks are slow in the same way. Shared storage is then the
 /// first thing to check.
-fn merge_if_all_slow(facts: &Facts, mut slow: Vec<(f64, FindingBuilder)>) -> Vec<FindingBuilder> {
+fn merge_if_all_slow(facts: &Facts, mut slow: Vec<(Syncs, FindingBuilder)>) -> Vec<FindingBuilder> {
     let are_all = slow.len() > 1
         && slow.len() >= facts.voters().unwrap_or_default()
         && slow.len() >= facts.measured.iter().filter(|measured| measured.member.is_some()).count();
+    let stated = |syncs: &Syncs| syncs.stated_median().unwrap_or(syncs.p99).gt;
+    let is_alike = |one: &Syncs, next: &Syncs| {
+        one.stated_median() == next.stated_median()
+            || one.p99.gt.min(next.p99.gt) >= SLOW_FSYNC_P99_SECS
+    };
     let are_alike = ["measured", "measured-recent", "steady", "steady-recent"]
         .iter()
         .any(|variant| slow.iter().all(|(_, draft)| draft.has_variant(variant)))
-        && slow
-            .iter()
-            .zip(slow.iter().skip(1))
-            .all(|((_, one), (_, next))| one.values.get("p50") == next.values.get("p50"));
+        && slow.iter().zip(slow.iter().skip(1)).all(|((one, _), (next, _))| is_alike(one, next));
     // The figures of the fastest member are a lower bound for all.
-    slow.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+    slow.sort_by(|(a, _), (b, _)| stated(a).total_cmp(&stated(b)));
     let mut drafts: Vec<FindingBuilder> = slow.into_iter().map(|(_, draft)| draft).collect();
     if !are_all || !are_alike {
         drafts.sort_by(|a, b| a.members.cmp(&b.members));
@@ -276,14 +274,13 @@ fn present(facts: &Facts, measured: &SampledMetrics, syncs: &Syncs) -> Option<Fi
         histogram,
         window,
         p99: tail,
-        slow_median,
         slow_p90: slow_tenth,
         highest_peer_median: peers,
         slow_mean,
         ..
     } = syncs;
     let p99 = tail.gt;
-    let steady = slow_median.filter(|_| p99 < SLOW_FSYNC_P99_SECS);
+    let steady = syncs.stated_median();
     let variant = match (steady, window) {
         _ if slow_mean.is_some() => "average",
         _ if slow_tenth.is_some() => "tenth",
@@ -319,7 +316,7 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     for (log, sighting) in facts.sightings(SLOW_FSYNC_MESSAGE) {
         // One or two lines alongside rare measured stalls belong to the open question.
         let kind = wal_syncs::of_member(facts, log.member).map(|(_, syncs)| syncs.kind);
-        let course = History::of_log(facts, log, episodes::Kind::DiskStall).map(|seen| seen.course);
+        let course = History::course_of_disk(facts, log);
         let is_recurring = course == Some(Course::Recurring);
         if kind == Some(Kind::Starved)
             || sighting.count <= MAX_IGNORED_SLOW_FSYNCS && kind == Some(Kind::Stalls)
@@ -349,7 +346,8 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             && is_past(facts, log, &sighting.last)
             && (requests(log).next().is_none() || are_slow_requests_past(facts, log));
         // One or two slow fsyncs are a spike on a busy host; a slow disk causes more.
-        let is_spike = sighting.count <= MAX_IGNORED_SLOW_FSYNCS
+        let is_spike = !is_recurring
+            && sighting.count <= MAX_IGNORED_SLOW_FSYNCS
             && sighting.longest.as_ref().is_none_or(|(took, _)| *took < REQUEST_TIMEOUT);
         let is_old = is_spike
             && (is_past

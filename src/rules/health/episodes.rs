@@ -39,7 +39,9 @@ pub(super) fn current_episode(facts: &Facts, words: &Words) -> Option<Trouble> {
     };
     let history = notable(facts).into_iter().find(is_current)?;
     let suspects: &[Code] = match history.kind {
-        Kind::RequestStall | Kind::Election => &[Code::DISK_SLOW_FSYNC, Code::CPU_STARVATION],
+        Kind::Stall | Kind::RequestStall | Kind::Election => {
+            &[Code::DISK_SLOW_FSYNC, Code::CPU_STARVATION]
+        }
         Kind::PeerLoss => &[Code::MEMBER_DOWN, Code::NET_PARTITION],
         Kind::Crash | Kind::Restart | Kind::DiskStall | Kind::LeaderMove => &[],
     };
@@ -60,6 +62,8 @@ fn notable(facts: &Facts) -> Vec<History<'_>> {
         let is_explained = kept.iter().any(|cause| cause.accounts_for(&history));
         let is_notable = match history.kind {
             Kind::Crash => count > 1,
+            Kind::Stall => !is_explained,
+            Kind::DiskStall if kept.iter().any(|all| includes(all, &history)) => false,
             Kind::DiskStall => count > 1 || !company(facts, &history).is_empty(),
             Kind::Restart => history.course == Course::Recurring,
             Kind::LeaderMove => count >= MIN_RECURRENCES,
@@ -72,6 +76,11 @@ fn notable(facts: &Facts) -> Vec<History<'_>> {
     }
     kept.sort_by_key(|history| (std::cmp::Reverse(history.course), !history.is_severe()));
     kept
+}
+
+/// Whether `all` counts the stalls of `part` among others.
+fn includes(all: &History<'_>, part: &History<'_>) -> bool {
+    all.kind == Kind::Stall && all.members == part.members && all.accounts_for(part)
 }
 
 fn row(facts: &Facts, history: &History<'_>, words: &Words) -> Option<EpisodeRow> {

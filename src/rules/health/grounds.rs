@@ -4,7 +4,7 @@ use std::{cmp::Reverse, collections::BTreeMap};
 
 use crate::{
     catalog::{MessageId, messages::Class, msg},
-    diagnosis::{Evidence, Ground, Weight, Within},
+    diagnosis::{Evidence, Ground, Tail, Weight, Within},
     facts::{Facts, ReportedState, Window},
     parse::metrics::Metric,
     rules::{
@@ -179,8 +179,9 @@ fn fsync_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
                         Within { le: RECOMMENDED_FSYNC_SECS, n, of }.percent()
                     )),
                 ),
-                ("p99", format!("≤ {} ms", p99.le * 1e3)),
             ]);
+            let has_p99 = of >= Tail::MIN_SAMPLES_FOR_P99;
+            values.extend(has_p99.then(|| ("p99", format!("≤ {} ms", p99.le * 1e3))));
             values.extend(member.as_ref().map(|key| ("member", key.escaped().to_string())));
             let evidence = vec![Evidence::of(quote).member(member)];
             out.push(Ground {

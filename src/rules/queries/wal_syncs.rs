@@ -2,6 +2,7 @@
 
 use crate::{
     catalog::{MessageId, msg},
+    diagnosis::Tail,
     facts::{Facts, MemberIndex, MemberLog, SampledMetrics, StallTime, Window},
     parse::{
         host::kernel::Resource,
@@ -36,6 +37,14 @@ pub(in crate::rules) struct Syncs {
     /// The mean, if it is slow and there are no buckets.
     pub(in crate::rules) slow_mean: Option<f64>,
     pub(in crate::rules) kind: Kind,
+}
+
+impl Syncs {
+    /// Returns the slow median, unless the p99 is beyond its limit and rests on enough fsyncs.
+    pub(in crate::rules) fn stated_median(&self) -> Option<Bounds> {
+        let are_few = self.histogram.count() < Tail::MIN_SAMPLES_FOR_P99;
+        self.slow_median.filter(|_| are_few || self.p99.gt < SLOW_FSYNC_P99_SECS)
+    }
 }
 
 /// The classification of a member's fsyncs.

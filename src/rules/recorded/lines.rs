@@ -33,9 +33,8 @@ pub(super) fn of_worst_episode(
         let timed = steps.max_by_key(|timed| weight(timed, pattern.cause))?;
         let line = Evidence::of(timed.step.quote.clone())
             .at(Some(moment(timed.span.to_ms)))
-            .member(Some(track.name.clone()))
-            .note(meaning(timed, pattern.cause, words));
-        Some(Evidence { kind: Some("series"), ..line })
+            .member(Some(track.name.clone()));
+        Some(Evidence { kind: Some("series"), note: meaning(timed, pattern.cause, words), ..line })
     });
     lines.collect()
 }
@@ -63,8 +62,12 @@ fn weight(timed: &TimedStep<'_>, cause: Cause) -> (bool, i64, usize) {
     (is_pause, largest.unwrap_or_default(), timed.step.interval.triggers.iter().count())
 }
 
-fn meaning(timed: &TimedStep<'_>, cause: Cause, words: &Words) -> String {
+fn meaning(timed: &TimedStep<'_>, cause: Cause, words: &Words) -> Option<String> {
     let texts = &words.recorded;
+    if !timed.step.quotes_all_signals() {
+        let first = timed.step.interval.triggers.iter().next();
+        return first.map(|trigger| text(texts.signs, trigger.name()).to_owned());
+    }
     // The first of equal signals is the more specific one.
     let measured = signals(cause).iter().rev().max_by_key(|signal| timed.amount(**signal));
     let measured = measured.filter(|signal| timed.amount(**signal) > 0);
@@ -78,9 +81,9 @@ fn meaning(timed: &TimedStep<'_>, cause: Cause, words: &Words) -> String {
             Values::from([("amount", amount), ("length", duration(timed.span.length_ms(), words))]);
         fill(text(texts.amounts, signal.name()), &values)
     });
-    measured.unwrap_or_else(|| {
+    measured.or_else(|| {
         let triggers = timed.step.interval.triggers.iter();
         let names: Vec<&str> = triggers.map(|one| text(texts.signs, one.name())).collect();
-        names.join(words.marks.item)
+        Some(names.join(words.marks.item))
     })
 }

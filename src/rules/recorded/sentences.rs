@@ -12,6 +12,7 @@ use crate::{
         recorded::{
             Pattern,
             cause::Cause,
+            episodes::Bounds,
             median,
             period::Period,
             suspect::{Activity, HostLoad, Resource, Search, Suspect},
@@ -68,15 +69,36 @@ pub(super) fn what_happened(
         None if pattern.episodes.len() == 1 => (words.episodes.once, stalls().max()),
         None => (words.episodes.irregular, stalls().max()),
     };
-    values.extend(stall_ms.filter(|ms| *ms >= 100).map(|ms| ("longest", duration(ms, words))));
+    values.extend(match pattern.bounds() {
+        Some(bounds) => range(bounds, words).map(|range| ("range", range)),
+        None => stall_ms.filter(|ms| *ms >= 100).map(|ms| ("longest", duration(ms, words))),
+    });
     values.insert("what", fill(what, &values));
-    let sentence = fill(template, &values);
-    if pattern.cause != Cause::LargeLists {
-        return Some(sentence);
+    let mut sentences = vec![fill(template, &values)];
+    let by_rhythm = pattern.episodes.iter().filter(|episode| episode.is_by_rhythm).count();
+    if by_rhythm > 0 {
+        sentences.push(fill(texts.by_rhythm, &Values::from([("n", by_rhythm.to_string())])));
     }
-    let amount = size(median(pattern.episodes.iter().map(|episode| episode.sent_kib))?);
-    values.insert("amount", amount);
-    Some([sentence, fill(texts.sent, &values)].join(words.answer.list[2]))
+    if pattern.cause == Cause::LargeLists {
+        let amount = size(median(pattern.episodes.iter().map(|episode| episode.sent_kib))?);
+        values.insert("amount", amount);
+        sentences.push(fill(texts.sent, &values));
+    }
+    Some(sentences.join(words.answer.list[2]))
+}
+
+/// Words the bounds of a duration. Less than a tenth of a second would be printed as zero.
+fn range(bounds: Bounds, words: &Words) -> Option<String> {
+    let least = (bounds.least_ms >= 100).then(|| duration(bounds.least_ms, words));
+    let most = bounds.most_ms.map(|ms| duration(ms, words));
+    let key = match (&least, &most) {
+        _ if least == most => return least,
+        (None, _) => "at-most",
+        (_, None) => "at-least",
+        _ => "between",
+    };
+    let values = [("least", least.unwrap_or_default()), ("most", most.unwrap_or_default())];
+    Some(fill(text(words.recorded.ranges, key), &Values::from(values)))
 }
 
 /// Returns the words for a period, and for how many of the expected episodes came.
@@ -128,9 +150,14 @@ impl<'f> Company<'f> {
         self.suspect.is_none() && self.load.is_none()
     }
 
+    /// Returns the suspect, unless others fit equally well.
+    fn only_suspect(&self) -> Option<&Suspect<'f>> {
+        self.suspect.as_ref().filter(|suspect| suspect.rivals.is_empty())
+    }
+
     /// Returns the suspect for JSON.
     pub(super) fn row(&self) -> Option<SuspectRow> {
-        self.suspect.as_ref().map(|suspect| SuspectRow {
+        self.only_suspect().map(|suspect| SuspectRow {
             name: suspect.name.clone(),
             episodes: suspect.hits as u64,
             may_be_coincidence: suspect.may_be_coincidence(),
@@ -139,7 +166,7 @@ impl<'f> Company<'f> {
 
     /// Returns the suspect, unless it is etcd itself or may be a coincidence.
     pub(super) fn other_program(&self) -> Option<&Untrusted> {
-        let suspect = self.suspect.as_ref().filter(|one| one.activity != Activity::Compacted)?;
+        let suspect = self.only_suspect().filter(|one| one.activity != Activity::Compacted)?;
         (!suspect.may_be_coincidence()).then_some(&suspect.name)
     }
 
@@ -195,9 +222,17 @@ fn activity(suspect: &Suspect<'_>, words: &Words) -> String {
         Activity::Wrote { kib, .. } => ("wrote", size(kib)),
         Activity::Read(kib) => ("read", size(kib)),
         Activity::Computed(ms) => ("computed", duration(ms, words)),
-        Activity::Ran => ("ran", String::new()),
+        Activity::Ran if suspect.rivals.is_empty() => ("ran", String::new()),
+        Activity::Ran => ("ran-together", String::new()),
         Activity::Compacted => ("compacted", String::new()),
     };
-    let values = Values::from([("name", suspect.name.escaped().to_string()), ("amount", amount)]);
+    let name = if suspect.rivals.is_empty() {
+        suspect.name.escaped().to_string()
+    } else {
+        let names: Vec<Untrusted> =
+            std::iter::once(&suspect.name).chain(&suspect.rivals).cloned().collect();
+        words.value(&list(&names))
+    };
+    let values = Values::from([("name", name), ("amount", amount)]);
     fill(text(words.recorded.activities, key), &values)
 }

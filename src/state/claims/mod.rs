@@ -2,6 +2,7 @@
 //! and the full report cannot work out one thing differently.
 
 pub mod counts;
+pub mod measurements;
 mod start;
 mod states;
 mod votes;
@@ -20,7 +21,8 @@ pub fn claims(facts: &Facts, ranked: &Ranked) -> Claims {
     Claims {
         states: of_members.chain(states::of_links(facts, &ranked.findings)).collect(),
         effects: members().filter_map(|at| effect(facts, at)).collect(),
-        margin: Votes::of(facts).margin(facts),
+        margin: Votes::of(facts).margin(facts, &ranked.findings),
+        measurements: measurements::of_disks(facts),
         start: start::of_impact(facts, ranked),
         counts: ranked.findings.iter().filter_map(|it| it.stated_count.clone()).collect(),
     }

@@ -2,7 +2,7 @@
 
 use super::passes_checks;
 use crate::{
-    diagnosis::{Claim, Margin, Subject},
+    diagnosis::{Claim, Code, Confidence, Finding, Impact, Margin, State, Subject},
     facts::{Facts, MemberIndex},
     state::{impact::quorum, members::voters},
 };
@@ -38,14 +38,20 @@ impl Votes {
 
     /// Returns the margin, if every voter's state is known and writes have a quorum. A voter that
     /// nobody asked may serve as well.
-    pub(super) fn margin(&self, facts: &Facts) -> Option<Claim<Margin>> {
+    pub(super) fn margin(&self, facts: &Facts, findings: &[Finding]) -> Option<Claim<Margin>> {
         let answer = |at: &MemberIndex| facts.answers_of(*at).next().map(|answer| &answer.quote);
         let shown = |at: &MemberIndex| answer(at).or(facts.member(*at)?.not_running.as_ref());
         let quotes: Vec<_> = self.voters.iter().map(shown).collect::<Option<_>>()?;
         let spare = (self.healthy? + self.still_voting.len()).checked_sub(self.quorum)?;
+        let votes =
+            |at: &&MemberIndex| passes_checks(facts, **at) || self.still_voting.contains(*at);
+        let keys = self.voters.iter().filter(votes).map(|at| facts.key(*at));
+        let slow = keys
+            .filter(|key| findings.iter().any(|it| slows_members(it) && it.members.contains(key)));
         let margin = Margin {
             voters: self.voters.len() as u64,
             spare: spare as u64,
+            slow: slow.collect(),
             counts_on: self.still_voting.iter().map(|at| facts.key(*at)).collect(),
         };
         Claim::shown_by(Subject::Cluster, margin, quotes).filter(|_| self.voters.len() > 1)
@@ -57,4 +63,12 @@ fn takes_part(facts: &Facts, at: MemberIndex) -> bool {
     let runs = facts.member(at).is_some_and(|it| it.runs.is_some()) && facts.halted(at).is_none();
     // A member without a leader still sends vote requests, but confirms no write.
     runs && facts.takes_part(at) && facts.leaderless().all(|(of, _)| of != Some(at))
+}
+
+/// Whether a finding shows that its members are held up at present.
+fn slows_members(finding: &Finding) -> bool {
+    const SLOWING: [Code; 3] =
+        [Code::DISK_SLOW_FSYNC, Code::DISK_SLOW_COMMIT, Code::CPU_STARVATION];
+    let is_felt = finding.state == State::Active && finding.impact == Impact::Degraded;
+    SLOWING.contains(&finding.code) && is_felt && finding.confidence > Confidence::Low
 }

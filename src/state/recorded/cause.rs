@@ -4,7 +4,7 @@
 //! others are tried first.
 
 use super::{
-    episodes::{Episode, MAX_ANSWER_MS, bad_time, is_bad},
+    episodes::{Bounds, Episode, MAX_ANSWER_MS, bad_time, is_bad},
     track::{Span, TimedStep, Track, usual_rate},
 };
 use crate::recording::{Signal, Trigger, format::Origin};
@@ -300,6 +300,32 @@ impl<'a> Observation<'a> {
         }
     }
 
+    /// Returns the bounds of [`Self::stall_ms`], unless etcd or the recorder timed the stall. It may
+    /// have just touched the first and the last bad step.
+    fn bounds(&self, cause: Cause) -> Option<Bounds> {
+        let (ms, step_ms) = (self.stall_ms(cause)?, self.resolution_ms());
+        let inner_ms = (ms - 2 * step_ms).max(0);
+        let (least_ms, most_ms) = match cause {
+            Cause::DiskStall => {
+                let waited_ms = self.disk_wait_ms().min(ms);
+                let has_sums = self.total(Signal::FsyncMs) + self.total(Signal::CommitMs) > 0;
+                // The sums leave out the moments between two operations.
+                if has_sums && waited_ms * 4 >= ms * 3 {
+                    return None;
+                }
+                (waited_ms.max(inner_ms), has_sums.then_some(ms))
+            }
+            Cause::Defragmentation => return None,
+            // The recorder looks for a pause several times in each step.
+            Cause::Pause if self.has(Trigger::Paused) => (inner_ms, Some(ms)),
+            // The recorder's delay lacks the time that it meant to sleep.
+            Cause::Pause => (ms, Some(ms + step_ms)),
+            // A state is read at the end of a step, so it may have lasted for most of the next.
+            _ => (inner_ms, Some(ms + step_ms)),
+        };
+        (ms > 0).then_some(Bounds { least_ms, most_ms })
+    }
+
     fn is_harmful(&self, cause: Cause) -> bool {
         const FAILURES: [Trigger; 3] =
             [Trigger::NoLeader, Trigger::FailedProposals, Trigger::Paused];
@@ -348,6 +374,8 @@ pub(super) fn decide(all: &[Observation<'_>]) -> Option<Episode> {
         cause,
         tracks: own.iter().map(|seen| seen.track).collect(),
         stall_ms: own.iter().filter_map(|seen| seen.stall_ms(cause)).max(),
+        bounds: own.iter().max_by_key(|seen| seen.stall_ms(cause))?.bounds(cause),
+        is_by_rhythm: false,
         resolution_ms: own.iter().map(|seen| seen.resolution_ms()).max()?,
         is_harmful: own.iter().any(|seen| seen.is_harmful(cause)),
         sent_kib: own.iter().map(|seen| seen.excess(Signal::ClientKibSent)).sum(),

@@ -7,7 +7,7 @@ use super::{
 use crate::recording::{Signal, Trigger};
 
 /// Bad steps that are at most this far apart are one episode.
-const MAX_PAUSE_MS: i64 = 10_000;
+pub(super) const MAX_PAUSE_MS: i64 = 10_000;
 
 /// A member that is bad for longer than this is judged alone. Otherwise a member that is down for a
 /// day would join all episodes of the others into one.
@@ -28,6 +28,8 @@ pub struct Episode {
     pub tracks: Vec<usize>,
     /// How long the fault lasted, if the samples are close enough to show it.
     pub stall_ms: Option<i64>,
+    /// The bounds of that duration, if it is counted in samples and was not timed.
+    pub bounds: Option<Bounds>,
     /// The time between two samples, which limits how well the beginning is known.
     pub resolution_ms: i64,
     /// Whether clients can have noticed it.
@@ -42,6 +44,27 @@ pub struct Episode {
     pub is_stolen: bool,
     /// Whether the measurements leave room for another cause.
     pub is_uncertain: bool,
+    /// Whether only its time links it to the cause.
+    pub is_by_rhythm: bool,
+}
+
+/// The shortest and the longest duration that fit the samples.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bounds {
+    /// The shortest duration.
+    pub least_ms: i64,
+    /// The longest duration, if the samples limit it.
+    pub most_ms: Option<i64>,
+}
+
+impl Bounds {
+    /// Returns the bounds that hold for both durations.
+    pub(super) fn enclosing(self, other: Self) -> Self {
+        Self {
+            least_ms: self.least_ms.min(other.least_ms),
+            most_ms: self.most_ms.zip(other.most_ms).map(|(own, theirs)| own.max(theirs)),
+        }
+    }
 }
 
 /// Whether etcd itself was affected in a step. A late recorder and growing memory only trigger a

@@ -7,6 +7,7 @@ pub mod episodes;
 pub mod gaps;
 pub mod order;
 pub mod period;
+mod rhythm;
 pub mod suspect;
 pub mod track;
 
@@ -16,7 +17,7 @@ use jiff::SignedDuration;
 
 use self::{
     cause::Cause,
-    episodes::Episode,
+    episodes::{Bounds, Episode},
     period::Period,
     track::{Span, Track},
 };
@@ -78,6 +79,7 @@ impl<'f> Recorded<'f> {
             groups.entry((episode.cause, members)).or_default().push(episode);
         }
         settle_disk_or_cpu(&mut groups);
+        rhythm::join_stalls(&mut groups, &tracks, facts);
         let mut patterns: Vec<Pattern> = join_subsets(groups)
             .into_iter()
             .map(|((cause, members), episodes)| Pattern::new(cause, members, episodes, &tracks))
@@ -202,9 +204,16 @@ impl Pattern {
         self.episodes.last().map(|episode| episode.span)
     }
 
-    /// Returns the longest of the harmful episodes, or of all.
+    /// Returns the longest of the harmful episodes that show the cause, or of all that do.
     pub fn worst(&self) -> Option<&Episode> {
-        self.episodes.iter().max_by_key(|episode| (episode.is_harmful, episode.stall_ms))
+        self.episodes.iter().max_by_key(|it| (!it.is_by_rhythm, it.is_harmful, it.stall_ms))
+    }
+
+    /// Returns the bounds of all durations, unless each of them was timed.
+    pub fn bounds(&self) -> Option<Bounds> {
+        let timed = |ms: i64| Bounds { least_ms: ms, most_ms: Some(ms) };
+        let all = self.episodes.iter().filter_map(|it| it.bounds.or(it.stall_ms.map(timed)));
+        all.reduce(Bounds::enclosing).filter(|_| self.episodes.iter().any(|it| it.bounds.is_some()))
     }
 
     /// Whether clients can have noticed the pattern. A recurring one must be harmful repeatedly.

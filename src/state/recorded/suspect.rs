@@ -1,6 +1,6 @@
 //! Finds the program or job that was active during episodes and hardly between them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     median,
@@ -24,6 +24,12 @@ const WRITEBACK_MS: i64 = 30_000;
 
 /// A job whose end is not logged counts as running for this long.
 const JOB_MS: i64 = 120_000;
+
+/// Starts that are this close have no order: cron logs whole seconds.
+const SAME_START_MS: i64 = 1000;
+
+/// A longer list of jobs that fit equally points to none of them.
+const MAX_JOBS: usize = 6;
 
 /// With less quiet time, nothing shows that a program rests between the episodes.
 const MIN_QUIET_MS: i64 = 20_000;
@@ -62,6 +68,8 @@ pub enum Activity {
 pub struct Suspect<'f> {
     /// The unit, pod or program.
     pub name: Untrusted,
+    /// The other jobs that fit the episodes equally well.
+    pub rivals: Vec<Untrusted>,
     /// Its activity.
     pub activity: Activity,
     /// The number of episodes in which it was active.
@@ -249,6 +257,7 @@ impl<'f> Search<'_, 'f> {
                 && total(tally) * 10 >= of_all;
             let suspect = Suspect {
                 name: (*name).clone(),
+                rivals: Vec::new(),
                 activity: Activity::Ran,
                 hits,
                 quote: tally.quote?,
@@ -259,12 +268,21 @@ impl<'f> Search<'_, 'f> {
     }
 
     /// Returns the job that ran in most episodes. Of several, it is the one that started closest to
-    /// them.
+    /// them, with those that started at the same time.
     fn job(&self) -> Option<Suspect<'f>> {
         let hosts = self.facts.jobs.iter().filter(|host| self.is_own(host.member));
         let fits = hosts.flat_map(|host| &host.jobs).filter_map(|job| self.fit(job));
-        let best = fits.min_by_key(|(suspect, delay)| (std::cmp::Reverse(suspect.hits), *delay));
-        best.map(|(suspect, _)| suspect)
+        let mut fits: Vec<(Suspect<'f>, i64)> = fits.collect();
+        fits.sort_by_key(|(suspect, delay)| (std::cmp::Reverse(suspect.hits), *delay));
+        let (best, least_delay) = fits.first()?;
+        let equal = fits.iter().filter(|(other, delay)| {
+            other.hits == best.hits
+                && delay - least_delay <= SAME_START_MS
+                && other.name != best.name
+        });
+        let rivals: BTreeSet<Untrusted> = equal.map(|(other, _)| other.name.clone()).collect();
+        (rivals.len() < MAX_JOBS)
+            .then(|| Suspect { rivals: Vec::from_iter(rivals), ..best.clone() })
     }
 
     /// Returns the job as a suspect, with the usual time from its start to an episode.
@@ -295,8 +313,13 @@ impl<'f> Search<'_, 'f> {
             && matches.len() * 2 >= compared
             && running_ms * 3 <= observed.length_ms();
         let quote = &matches.last().filter(|_| is_suspect)?.0.quote;
-        let suspect =
-            Suspect { name: job.name.clone(), activity: Activity::Ran, hits: matches.len(), quote };
+        let suspect = Suspect {
+            name: job.name.clone(),
+            rivals: Vec::new(),
+            activity: Activity::Ran,
+            hits: matches.len(),
+            quote,
+        };
         Some((suspect, median(matches.iter().map(|(_, delay)| delay.abs()))?))
     }
 }
