@@ -20,8 +20,8 @@ pub(super) fn is_refuted(seen: &Seen<'_>, claim: &Value) -> bool {
                 || !(fewest_elections(seen, claim).unwrap_or(0)..=most).contains(&count)
         }
         "transfers" => count > most,
-        // A member with a fault can lose and find the same leader within one term.
-        "leader-changes" => {
+        // A member with a fault, or with a slow leader, can lose and find it within one term.
+        "leader-changes" if !seen.has_slowing_fault() => {
             let member = seen.member(&claim["about"]["member"]);
             count > most && member.is_some_and(|name| seen.is_sound(name))
         }

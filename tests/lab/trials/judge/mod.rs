@@ -26,10 +26,6 @@ const MAX_STALL_MS: u64 = 7_000;
 /// would be a fault beside those of the plot.
 const ELECTION_TIMEOUT_MS: u64 = 1_000;
 
-/// Faults of one member that can slow down the writes through all.
-const SLOWING_FAULTS: [&str; 4] =
-    ["config.heartbeat", "cpu.starvation", "disk.slow-commit", "disk.slow-fsync"];
-
 /// Risks that a sound cluster of the lab really has: an old release, or a single member.
 const REAL_RISKS: [&str; 2] = ["version.known-bug", "cluster.fragile"];
 
@@ -140,7 +136,7 @@ fn in_any_report(
 /// Describes trouble of a member that no injected fault explains, such as that of a busy machine.
 fn stray_fault(seen: &Seen<'_>) -> Option<String> {
     seen.truth.plot.as_ref()?;
-    let may_be_slow = SLOWING_FAULTS.iter().any(|code| seen.has_fault(code));
+    let may_be_slow = seen.has_slowing_fault();
     seen.names().filter(|name| !seen.is_victim(name)).find_map(|name| {
         let samples = seen.between(name, seen.collection.from_ms, seen.collection.to_ms);
         let slow = samples.iter().filter(|it| it.write_ms >= Some(SLOW_WRITE_MS)).count();

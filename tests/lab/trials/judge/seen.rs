@@ -9,6 +9,10 @@ use crate::trials::truth::{Cause, Collection, Sample, Truth};
 /// The tolerance of a time. The probe looks once a second, and a write fails only at its timeout.
 pub(super) const TOLERANCE_MS: u64 = 5_000;
 
+/// Faults of one member that can slow down the writes through all.
+const SLOWING_FAULTS: [&str; 4] =
+    ["config.heartbeat", "cpu.starvation", "disk.slow-commit", "disk.slow-fsync"];
+
 /// The truth, as far as it concerns the report on one collection.
 pub(super) struct Seen<'t> {
     pub(super) truth: &'t Truth,
@@ -71,6 +75,10 @@ impl<'t> Seen<'t> {
     /// Whether a code names a present fault.
     pub(super) fn has_fault(&self, code: &str) -> bool {
         self.causes.iter().flat_map(|cause| &cause.codes).any(|right| right == code)
+    }
+
+    pub(super) fn has_slowing_fault(&self) -> bool {
+        SLOWING_FAULTS.iter().any(|code| self.has_fault(code))
     }
 
     /// Reads a report's time, unless the lab has shifted a clock that it may come from.

@@ -61,8 +61,14 @@ fn true_report() -> Report {
         "margin": {"voters": 5, "spare": 1},
         "start": {"time": time(45), "is_first_sign": true},
         "counts": [
-            {"of": "leader-elections", "n": 3, "terms": [3, 4, 5], "first": time(10), "last": time(30)},
-            {"about": {"member": "db-1"}, "of": "leader-changes", "n": 1, "first": time(28), "last": time(38)},
+            {
+                "about": "cluster", "of": "leader-elections", "n": 3, "terms": [3, 4, 5],
+                "first": time(10), "last": time(30),
+            },
+            {
+                "about": {"member": "db-1"}, "of": "leader-changes", "n": 1,
+                "first": time(28), "last": time(38),
+            },
         ],
     });
     let json = json!({
@@ -71,6 +77,10 @@ fn true_report() -> Report {
             {"code": "disk.full", "state": "active", "members": ["db-3"]},
             {"code": "net.partition", "state": "recovered", "members": ["db-2"]},
             {"code": "member.down", "state": "active", "members": ["db-3"]},
+            {
+                "code": "leader.flapping", "state": "recovered", "evidence": [{"member": "db-1"}],
+                "says": "There were 3 elections, and db-1 counted 1 change.",
+            },
         ],
         "members": [
             healthy("db-1", "leader"),

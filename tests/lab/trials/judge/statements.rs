@@ -5,6 +5,7 @@ use serde_json::Value;
 
 use super::{
     blame, counts,
+    naming::is_key_of,
     seen::{Seen, TOLERANCE_MS, answers},
 };
 use crate::{
@@ -76,7 +77,7 @@ impl Seen<'_> {
         }
         let is_asker = |host: &&str| {
             let mut paths = items(&claim["lines"]).iter().filter_map(|line| line["path"].as_str());
-            paths.any(|path| path.contains(*host))
+            paths.any(|path| path.split('/').any(|folder| is_key_of(self.truth, host, folder)))
                 || self.collection.bundles.iter().any(|bundle| bundle.starts_with(*host))
         };
         self.is_sound(name) && self.names().filter(is_asker).all(|host| !self.is_victim(host))
