@@ -142,6 +142,21 @@ impl Platform {
         !text.contains("not found") && MARKERS.iter().any(|marker| text.contains(marker))
     }
 
+    /// Whether a line has a Docker command that reads or controls a container of etcd. `run` does
+    /// not count: it also serves to get an etcdctl.
+    pub fn runs_docker_for_etcd(text: &str) -> bool {
+        let Some((_, command)) = text.split_once("docker ") else { return false };
+        let is_word = |word: &&str| !word.starts_with('-') && !is_number(word);
+        let mut words = command.split_whitespace().filter(is_word);
+        matches!(words.next(), Some("exec" | "logs" | "start" | "stop" | "restart" | "inspect"))
+            && words.next().is_some_and(|name| name.contains("etcd"))
+    }
+
+    /// Whether a line has a word that occurs only around Kubernetes.
+    pub fn mentions_kubernetes(text: &str) -> bool {
+        ["kube", "k8s", ".svc", "helm "].iter().any(|word| text.contains(word))
+    }
+
     /// Returns the platform with this id.
     pub fn of_id(id: &str) -> Option<&'static Platform> {
         platforms().find(|platform| platform.id == id)

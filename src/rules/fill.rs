@@ -16,6 +16,7 @@ mod repair;
 mod rewording;
 mod shell;
 mod steps;
+mod typed;
 
 pub use place::hosts_of;
 

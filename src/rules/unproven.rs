@@ -58,11 +58,10 @@ fn adapt_to_circumstances(
         Code::FD_EXHAUSTED if fd_exhausted::is_of_client(draft) => {
             draft.reword("of-client").harms(Harm::Untold)
         }
-        Code::MEMBER_MISMATCH if draft.has_variant("no-id") => draft.value("other-way", ""),
         Code::MEMBER_MISMATCH
             if sign == Some(sign::ADDED_AGAIN) && says(draft, &["luster ID mismatch"]) =>
         {
-            draft.reword("returned").value("other-way", "")
+            draft.reword("returned")
         }
         // Talos names a member after its host.
         Code::MEMBER_MISMATCH
@@ -70,7 +69,7 @@ fn adapt_to_circumstances(
                 && is_on("talos")
                 && says_any(draft, HOST_NAMES) =>
         {
-            draft.reword("renamed").value("other-way", "")
+            draft.reword("renamed")
         }
         // A joining node queries all listed members, including those on hosts that were reset.
         Code::MEMBER_DOWN if says(draft, &["phase check-etcd"]) && draft.has_variant("refused") => {

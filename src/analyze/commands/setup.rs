@@ -17,6 +17,10 @@ const REMOTE: &[&str] = &["kubectl", "oc"];
 /// The number of leading words to search for the program: `sudo k3s kubectl`.
 const MAX_PROGRAM_WORDS: usize = 3;
 
+/// Words that only `etcdctl cluster-health` of API 2 prints.
+const OF_CLUSTER_HEALTH: [&str; 3] =
+    ["got healthy result from", " is unreachable: [", "failed to check the health of member"];
+
 /// The configuration of etcdctl for the commands of a report.
 pub(super) enum EtcdctlSetup {
     /// A shell function runs etcdctl through this command, such as `kubectl exec …`.
@@ -198,9 +202,20 @@ fn wrapper(facts: &Facts, is_outage: bool) -> Option<String> {
     let is_complete = of_platform.as_ref().is_some_and(|command| !command.contains('<'));
     let already_used = facts.connection.container_command().filter(|_| !is_complete);
     let command = already_used.map(str::to_owned).or(of_platform)?;
+    let command = with_api_3(command, facts);
     // Without a terminal etcdctl cannot ask for the password.
     let needs_password = asks_for_login(facts) && !command.contains("ETCDCTL_USER");
     Some(if needs_password { format!("{command} --user='root:<PASSWORD>'") } else { command })
+}
+
+/// Selects API 3 inside a container, which the variables of the user's shell do not reach.
+fn with_api_3(wrapper: String, facts: &Facts) -> String {
+    // Current images have no `env`.
+    let may_be_old =
+        facts.has_older([3, 4, 0]) || facts.members.iter().all(|it| it.version.is_none());
+    let is_needed = may_be_old && has_old_default_api(facts) && !wrapper.contains("ETCDCTL_API");
+    let exec = wrapper.strip_suffix(" etcdctl").filter(|exec| is_needed && exec.contains(" exec "));
+    exec.map(|exec| format!("{exec} env ETCDCTL_API=3 etcdctl")).unwrap_or(wrapper)
 }
 
 /// Returns the program by which a wrapper reaches etcd from any machine.
@@ -216,8 +231,12 @@ fn has_old_default_api(facts: &Facts) -> bool {
         command.contains("etcdctl")
             && (command.contains(" cluster-health") || command.contains("etcdctl ls "))
     };
+    let mut answers = facts.health.iter().map(|answer| answer.quote.excerpt().raw());
+    let has_old_answer = answers.any(|line| OF_CLUSTER_HEALTH.iter().any(|it| line.contains(it)));
     !facts.is_api_2()
-        && (facts.has_older([3, 4, 0]) || facts.typed_commands.iter().any(is_of_api_2))
+        && (facts.has_older([3, 4, 0])
+            || has_old_answer
+            || facts.typed_commands.iter().any(is_of_api_2))
 }
 
 /// Whether commands need a login. The etcd 2 commands that we print need none.

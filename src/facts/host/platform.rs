@@ -158,8 +158,21 @@ impl Facts {
             Some(_) => {
                 versions.all(is_old) && self.sightings(msg::QUOTA_ALARM_RAISED).next().is_none()
             }
-            None => self.platform.as_ref().is_some_and(|known| known.value.id == "coreos-etcd2"),
+            None => {
+                self.platform.as_ref().is_some_and(|known| known.value.id == "coreos-etcd2")
+                    || self.are_logs_before_etcd_3()
+            }
         }
+    }
+
+    /// Whether all dated logs end between etcd's first release (2013) and the year of 3.0 (2016).
+    fn are_logs_before_etcd_3(&self) -> bool {
+        let mut years =
+            self.logs.iter().filter_map(|it| it.log.last.as_ref()?.when?.year()).peekable();
+        // A clock can be years behind, and only etcd 3 logs JSON.
+        let mut ends = self.logs.iter().filter_map(|it| it.log.last.as_ref());
+        let has_json = ends.any(|last| last.quote.excerpt().raw().contains("\"level\":"));
+        !has_json && years.peek().is_some() && years.all(|year| (2013..2016).contains(&year))
     }
 
     /// Whether a member's release has API 3 (since 2.3) and is older than `than`.

@@ -31,6 +31,10 @@ pub struct PlatformHints {
     unit: Option<Quote>,
     /// The first command that reads a log with `crictl`, which only knows the kubelet's containers.
     crictl_logs: Option<Quote>,
+    /// The first Docker command for a container of etcd.
+    docker: Option<Quote>,
+    /// Whether a line has a word of Kubernetes, whose pods can be containers of Docker too.
+    has_kubernetes: bool,
     /// The first control plane node in a list of nodes.
     control_plane: Option<Quote>,
     /// Whether a gRPC client, as the API server is, dials etcd on its own host.
@@ -73,6 +77,10 @@ impl PlatformHints {
         if self.crictl_logs.is_none() && text.contains("crictl logs ") {
             self.crictl_logs = Some(line.quote());
         }
+        if self.docker.is_none() && Platform::runs_docker_for_etcd(text) {
+            self.docker = Some(line.quote());
+        }
+        self.has_kubernetes = self.has_kubernetes || Platform::mentions_kubernetes(text);
         if self.control_plane.is_none() && Platform::lists_control_plane(text) {
             self.control_plane = Some(line.quote());
         }
@@ -121,6 +129,8 @@ impl PlatformHints {
         self.collector = self.collector.take().into_iter().chain(other.collector).min();
         self.crictl_logs = self.crictl_logs.take().into_iter().chain(other.crictl_logs).min();
         self.control_plane = self.control_plane.take().into_iter().chain(other.control_plane).min();
+        self.docker = self.docker.take().into_iter().chain(other.docker).min();
+        self.has_kubernetes |= other.has_kubernetes;
         self.has_local_client |= other.has_local_client;
         self.unit = self.unit.take().into_iter().chain(other.unit).min();
         self.program = self.program.take().into_iter().chain(other.program).min();
@@ -148,7 +158,12 @@ impl PlatformHints {
             return Platform::of_id(id).map(|value| Known { value, quote });
         }
         let is_service = self.has_journal() && !self.has_manifest && self.pod.is_none();
+        let by_docker = self.by_docker();
         let settled = self.resolve_preferring_pod(known);
+        // Bitnami's image also runs without its chart.
+        if by_docker.is_some() && settled.as_ref().is_none_or(|it| it.value.id == "bitnami") {
+            return by_docker;
+        }
         settled.map(|known| {
             if is_service && known.value.id == "kubeadm" {
                 Known { value: &PLAIN, ..known }
@@ -156,6 +171,14 @@ impl PlatformHints {
                 known
             }
         })
+    }
+
+    /// Returns Docker or Compose, if the user handles etcd with it and nothing shows Kubernetes.
+    fn by_docker(&self) -> Option<Known<&'static Platform>> {
+        let compose = self.marks.values().find(|(platform, _)| platform.id == "docker-compose");
+        let typed = || Platform::of_id("docker").zip(self.docker.clone());
+        let (value, quote) = compose.cloned().or_else(typed)?;
+        (!self.has_kubernetes).then_some(Known { value, quote })
     }
 
     /// Whether a journal line belongs to a unit called etcd. A `systemctl` command does not count,

@@ -17,9 +17,6 @@ use crate::{
     words::ITEM_SEPARATOR,
 };
 
-/// Sentences for failed starts in which etcd rejects no flag, so that there is none to correct.
-const WITH_OWN_STEPS: &[&str] = &["both-dirs", "architecture", "wal-mounted"];
-
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_INVALID.search(facts);
     complete(facts, &mut drafts);
@@ -46,9 +43,6 @@ fn complete(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     drafts.extend(proxied(facts));
     drafts.extend(force_new_cluster_left_on(facts).into_iter().chain(advertises_localhost(facts)));
     for draft in drafts.iter_mut() {
-        if WITH_OWN_STEPS.iter().any(|variant| draft.has_variant(variant)) {
-            draft.value("other-way", "");
-        }
         name_key_pair(facts, draft);
         add_corrected_url(facts, draft);
         setups::add_address_fix(facts, draft);
@@ -62,7 +56,7 @@ fn advertises_localhost(facts: &Facts) -> Option<FindingBuilder> {
     let (url, quote) = facts.shared_address()?;
     let mut draft = FindingBuilder::new("shared", Evidence::of(quote.clone()));
     draft.show(facts.unattributed_answers.iter().take(3).cloned().map(Evidence::of));
-    draft.value("shared-url", url.escaped()).value("other-way", "").harms(Harm::None);
+    draft.value("shared-url", url.escaped()).harms(Harm::None);
     // Not urgent if each member was queried at its own address.
     if facts.unattributed_answers.is_empty() || !facts.health.is_empty() {
         draft.at_most(Severity::Info);
@@ -76,11 +70,7 @@ fn proxied(facts: &Facts) -> Option<FindingBuilder> {
     lines::MEMBER_REMOVED.search(facts).into_iter().find_map(|mut draft| {
         let at = draft.members.first().copied()?;
         let row = removals::entry_if_still_listed(facts, at).filter(|_| !draft.is_over())?;
-        draft
-            .reword("proxied")
-            .show([member_evidence(facts, at, row)])
-            .value("proxied", "yes")
-            .value("other-way", "");
+        draft.reword("proxied").show([member_evidence(facts, at, row)]).value("proxied", "yes");
         Some(draft)
     })
 }
@@ -107,7 +97,7 @@ fn local_client_listener(facts: &Facts) -> Option<FindingBuilder> {
             .show([member_evidence(facts, at, &refused.quote)])
             .for_members([at])
             .harms(if facts.is_served() { Harm::Slow } else { Harm::Untold });
-        draft.value("heard", listen_urls.escaped()).value("other-way", "");
+        draft.value("heard", listen_urls.escaped());
         Some(draft)
     })
 }
@@ -167,7 +157,7 @@ fn loopback_peer_listener(facts: &Facts) -> Option<FindingBuilder> {
             .harms(Harm::Untold)
             .at_most(Severity::Warning);
         draft.for_host(at, told.0.get("name").map(|setting| &setting.value));
-        draft.value("deaf-url", Untrusted::from(url.as_str()).escaped()).value("other-way", "");
+        draft.value("deaf-url", Untrusted::from(url.as_str()).escaped());
         Some(draft)
     })
 }
@@ -194,7 +184,6 @@ fn link_local_without_zone(facts: &Facts) -> Option<FindingBuilder> {
             FindingBuilder::new("link-local", Evidence::of(initial_cluster.quote.clone()));
         draft
             .value("zoneless", Untrusted::from(host_of(address_of(first))).escaped())
-            .value("other-way", "")
             .harms(Harm::All);
         Some(draft)
     })
@@ -227,7 +216,7 @@ fn loopback_peer_socket(facts: &Facts) -> Option<FindingBuilder> {
         .find_map(|log| Some((log, log.log.sightings().find(|seen| is_refused(seen))?)))?;
     let mut draft = FindingBuilder::new("deaf", Evidence::of(shown.quote.clone()));
     draft.show([line_of(facts, log, &refused.last)]).harms(Harm::Untold).at_most(Severity::Warning);
-    draft.value("deaf-url", listener.address.escaped()).value("other-way", "");
+    draft.value("deaf-url", listener.address.escaped());
     Some(draft)
 }
 
@@ -260,7 +249,7 @@ fn wrong_default_endpoint(facts: &Facts) -> Option<FindingBuilder> {
         .show(setup.quote("listen-client-urls").cloned().map(Evidence::of))
         .harms(Harm::Untold)
         .at_most(Severity::Warning);
-    draft.value("asked-url", Untrusted::from(url).escaped()).value("other-way", "");
+    draft.value("asked-url", Untrusted::from(url).escaped());
     Some(draft)
 }
 
@@ -286,11 +275,7 @@ fn all_joining(facts: &Facts) -> Option<FindingBuilder> {
         "founding",
         seen.iter().map(|(log, sighting)| line_of(facts, log, &sighting.last)),
     )?;
-    draft
-        .for_members(facts.expected())
-        .harms(Harm::All)
-        .value("founding", "yes")
-        .value("other-way", "");
+    draft.for_members(facts.expected()).harms(Harm::All).value("founding", "yes");
     Some(draft)
 }
 
@@ -304,8 +289,7 @@ fn force_new_cluster_left_on(facts: &Facts) -> Option<FindingBuilder> {
     draft
         .show(removed.iter().map(|(log, _, mark)| line_of(facts, log, mark)))
         .for_members([member])
-        .value("forced", "yes")
-        .value("other-way", "");
+        .value("forced", "yes");
     let gone: Vec<Untrusted> = removed
         .iter()
         .map(|(_, id, _)| {

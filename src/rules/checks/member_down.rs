@@ -224,7 +224,12 @@ fn by_answers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
         .chain(warned.map(|failure| failure.quote));
     let mut draft =
         FindingBuilder::from_lines(variant, shown.map(|quote| member_evidence(facts, at, quote)))?;
-    let port = member.endpoints.first().and_then(|url| address_of(url.raw()).rsplit_once(':'));
+    // Behind a proxy or a forwarded port, the address that refused is not the member's own.
+    let dialed = answer.and_then(|answer| {
+        let (_, rest) = answer.error.as_ref()?.raw().split_once("dial tcp ")?;
+        rest.split_once(": ")?.0.rsplit_once(':')
+    });
+    let port = dialed.or_else(|| address_of(member.endpoints.first()?.raw()).rsplit_once(':'));
     draft.values.extend(
         port.filter(|(_, port)| port.parse::<u16>().is_ok())
             .map(|(_, port)| ("port", port.to_owned())),

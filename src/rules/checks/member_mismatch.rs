@@ -98,8 +98,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
                 draft
                     .reword_active("two-ids")
                     .value("own-id", own.escaped())
-                    .value("other-id", other.escaped())
-                    .value("other-way", "");
+                    .value("other-id", other.escaped());
             }
         }
     }
@@ -246,10 +245,7 @@ fn by_copy(facts: &Facts) -> Option<FindingBuilder> {
         .for_members([copy.member])
         .harms(harm)
         .time_range(moment(&seen.first), moment(&seen.last));
-    draft
-        .value("other", facts.key(copy.original).escaped())
-        .value("copied", "yes")
-        .value("other-way", "");
+    draft.value("other", facts.key(copy.original).escaped()).value("copied", "yes");
     Some(draft)
 }
 
@@ -285,11 +281,7 @@ fn by_split(facts: &Facts) -> Option<FindingBuilder> {
         "split",
         parted.iter().map(|(at, quote)| member_evidence(facts, *at, quote)),
     )?;
-    draft
-        .for_members(parted.iter().map(|(at, _)| *at))
-        .harms(Harm::Data)
-        .value("split", "yes")
-        .value("other-way", "");
+    draft.for_members(parted.iter().map(|(at, _)| *at)).harms(Harm::Data).value("split", "yes");
     Some(draft)
 }
 
@@ -326,7 +318,7 @@ fn by_leaders(facts: &Facts) -> Option<FindingBuilder> {
     draft
         .show([member_evidence(facts, *other, &second.quote)])
         .value("term", first.value.term.unwrap_or_default());
-    draft.value("leaders", list(&[facts.key(*one), facts.key(*other)])).value("other-way", "");
+    draft.value("leaders", list(&[facts.key(*one), facts.key(*other)]));
     draft.seen_by = vec![*one, *other];
     Some(draft)
 }

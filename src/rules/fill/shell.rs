@@ -30,6 +30,9 @@ impl StepContext<'_> {
     /// Like `in_shell`, but assumes the platform's default data root.
     fn in_usual_shell(&self, name: &str, depth: u8) -> Option<String> {
         let word = |text: &str| shell_quote(text).filter(|_| !is_masked(text));
+        if let Some(typed) = self.typed_name(name) {
+            return Some(typed);
+        }
         if let Some(own) = self.platform().kind.placeholder_value(name) {
             return Some(own.to_owned());
         }
@@ -90,11 +93,11 @@ impl StepContext<'_> {
             "minutes" => ten_minutes(self.last.filter(|last| last.at.is_none())?.as_read.raw()),
             "endpoints" => self.all_endpoints(&[]).map(|all| all.join(",")),
             "other-endpoints" => self.others().map(|all| all.join(",")),
-            "healthy-endpoints" => self
-                .values
-                .get(name)
-                .cloned()
-                .or_else(|| self.endpoints_to_query().map(|all| all.join(","))),
+            "healthy-endpoints" => self.values.get(name).cloned().or_else(|| {
+                self.endpoints_to_query()
+                    .filter(|_| !self.may_be_faulty_member())
+                    .map(|all| all.join(","))
+            }),
             "each" => self.all_endpoints(&[]).map(|all| all.join(" ")),
             "ips" => self.all_endpoints(&[]).map(|all| {
                 all.iter().map(|url| host_of(address_of(url))).collect::<Vec<_>>().join(",")
@@ -124,6 +127,13 @@ impl StepContext<'_> {
             }
             _ => self.repair_value(name),
         }
+    }
+
+    /// Whether a finding names no member, and the only one in the evidence may be the faulty one.
+    /// Its address is then no way to ask the others.
+    fn may_be_faulty_member(&self) -> bool {
+        let is_unnamed = !self.variant.is_empty() && self.members.is_empty();
+        is_unnamed && self.facts.members.len() == 1 && !self.facts.is_running(0)
     }
 
     /// Returns a shell expression for the host path of a container's data directory. The flag gives

@@ -15,4 +15,5 @@ mod report;
 mod reports;
 mod rule_pages;
 mod schema;
+mod steps;
 mod wording;

@@ -29,13 +29,18 @@ pub(super) fn refused_setting(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             &["failed creating backup snapshot dir"],
         );
         drafts.extend(older.map(|mut draft| {
-            draft.value("backup-taken", "").value("other-way", "").harms(Harm::None);
+            draft.value("backup-taken", "").harms(Harm::None);
             draft
         }));
     }
     for draft in drafts {
         if draft.lines().any(|line| line.contains("unexpected TLS cipher suite")) {
             draft.value("setting", "--cipher-suites");
+            continue;
+        }
+        let file = draft.lines().find_map(missing_file);
+        if let Some(file) = file.filter(|_| draft.has_variant("active")) {
+            draft.reword("no-file").value("missing-file", file);
             continue;
         }
         // `'Restart=on-failure' is not a valid flag. See 'etcd --help'.`
@@ -82,6 +87,13 @@ pub(super) fn refused_setting(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             gone.map_or_else(|| format!("--{flag}"), |gone| gone.format_flag(&flag)),
         );
     }
+}
+
+/// Returns the path in `open /etc/etcd/server.crt: no such file or directory`.
+fn missing_file(line: &str) -> Option<String> {
+    let (_, path) = line.split_once(": no such file or directory")?.0.rsplit_once("open ")?;
+    let is_plain = path.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c));
+    (is_plain && !path.is_empty()).then(|| path.to_owned())
 }
 
 /// The value of a boolean flag at a member's last start. etcd's refusal names the flag without it.

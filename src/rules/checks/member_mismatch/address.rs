@@ -62,11 +62,7 @@ pub(super) fn by_row(facts: &Facts) -> Option<FindingBuilder> {
             .uncertain_if(in_vain.is_empty())
             .show(in_vain);
         draft.for_members([at]).harms(Harm::Slow).at_most(Severity::Warning);
-        draft
-            .value("row", "yes")
-            .value("other-way", "")
-            .value("new-url", new.escaped())
-            .value("old-url", url.escaped());
+        draft.value("row", "yes").value("new-url", new.escaped()).value("old-url", url.escaped());
         Some(draft)
     })
 }
@@ -98,7 +94,7 @@ pub(super) fn by_first_start(facts: &Facts) -> Option<FindingBuilder> {
         .show(setup.quote("initial-cluster").map(|quote| member_evidence(facts, at, quote)))
         .for_members([at])
         .harms(Harm::Untold);
-    draft.at_most(Severity::Warning).value("alone", "yes").value("other-way", "");
+    draft.at_most(Severity::Warning).value("alone", "yes");
     Some(draft)
 }
 
@@ -129,8 +125,7 @@ pub(super) fn by_swap(facts: &Facts) -> Option<FindingBuilder> {
         .show([Evidence::of(second.clone())])
         .for_members([of_id(one)?, of_id(other)?])
         .harms(Harm::None)
-        .value(variant, "yes")
-        .value("other-way", "");
+        .value(variant, "yes");
     Some(draft)
 }
 
@@ -164,7 +159,7 @@ pub(super) fn by_old_name(facts: &Facts) -> Option<FindingBuilder> {
         .harms(Harm::None)
         .at_most(Severity::Warning)
         .counted(found.iter().map(|(complaint, _)| complaint.count).sum());
-    draft.value("old", old).value("new", new).value("old-name", "yes").value("other-way", "");
+    draft.value("old", old).value("new", new).value("old-name", "yes");
     draft.seen_by = found.iter().filter_map(|(complaint, _)| complaint.log.member).collect();
     let name = facts
         .member(at)?

@@ -102,18 +102,12 @@ pub(super) fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
     };
     let mut draft = FindingBuilder::new(variant, line(first_log, first));
     draft.show(seen.iter().map(|(log, sighting)| line(log, &sighting.last))).recovered_if(is_over);
-    draft.values.extend((variant == "founding").then(|| ("other-way", String::new())));
     let is_asked =
         |log: &MemberLog| log.member.is_some_and(|at| facts.answers_of(at).next().is_some());
     draft.confirmed_if(right.is_some() && seen.iter().any(|(log, _)| is_asked(log)));
-    draft.values.extend(
-        (variant == OWN)
-            .then(|| [("serves", String::new()), ("other-way", String::new())])
-            .into_iter()
-            .flatten(),
-    );
+    draft.values.extend((variant == OWN).then(|| ("serves", String::new())));
     if variant == "stranger" {
-        draft.value("callee", list(&callees)).value("other-way", "");
+        draft.value("callee", list(&callees));
     }
     draft.harms(match right {
         None => Harm::Untold,

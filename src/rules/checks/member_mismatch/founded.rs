@@ -47,10 +47,7 @@ pub(super) fn by_versions(facts: &Facts) -> Option<FindingBuilder> {
         .show([line_of(facts, other, second)])
         .for_members([one.member?, other.member?])
         .harms(Harm::Data);
-    draft
-        .value("versions", list(&[(*own).into(), (*theirs).into()]))
-        .value("split", "yes")
-        .value("other-way", "");
+    draft.value("versions", list(&[(*own).into(), (*theirs).into()])).value("split", "yes");
     draft.time_range(moment(first), moment(second));
     Some(draft)
 }
