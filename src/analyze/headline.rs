@@ -62,7 +62,10 @@ pub(super) fn headline(
             .iter()
             .find(|f| f.code == code)
             .map(|f| match f.confidence {
-                Confidence::Low => fill(words.may_be, &Values::from([("says", f.says.clone())])),
+                // A finding with possibilities states only its symptom, which is no guess.
+                Confidence::Low if f.possibilities.is_empty() => {
+                    fill(words.may_be, &Values::from([("says", f.says.clone())]))
+                }
                 _ => f.says.clone(),
             })
             .unwrap_or_default(),

@@ -1,6 +1,7 @@
 //! The pipeline: inputs → texts → records → facts → rules → diagnosis. A pure function of the
 //! evidence.
 
+mod certainty;
 mod changes;
 mod charts;
 mod checklist;
@@ -61,7 +62,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use crate::{
     bundle::{Digest, Input, Limits, OpenError, Unread},
     diagnosis::{
-        Coverage, Diagnosis, Impact, InputFacts, SCHEMA, Step, Tool, Verdict, id, meaning,
+        Basis, Coverage, Diagnosis, Impact, InputFacts, SCHEMA, Step, Tool, Verdict, id, meaning,
     },
     facts::{Facts, FactsBuilder, PlatformHints, has_etcd_log, is_log_of_other_program},
     heuristics::{Knowledge, ObservedSigns},
@@ -374,6 +375,8 @@ pub fn judge_by(
         also: ranked.also,
         impact: ranked.impact,
         confidence: ranked.confidence,
+        basis: Basis::TooLittle,
+        covers: certainty::covers(status, facts),
         is_slowed,
         is_calm,
         headline,
@@ -400,7 +403,7 @@ pub fn judge_by(
         .revise(&mut findings, &mut undecided);
     next_step::ask_for_readable_input(&mut undecided, &verdict, evidence, words);
     commands::prepare(&mut findings, &mut undecided, facts, words);
-    let diagnosis = Diagnosis {
+    let mut diagnosis = Diagnosis {
         schema: SCHEMA,
         id: id(&meaning(&verdict, &findings, &undecided)),
         tool: Tool { name: env!("CARGO_PKG_NAME"), version: env!("CARGO_PKG_VERSION") },
@@ -434,6 +437,7 @@ pub fn judge_by(
         findings,
         undecided,
     };
+    diagnosis.verdict.basis = certainty::basis(&diagnosis);
     (diagnosis, conclusions)
 }
 

@@ -129,6 +129,13 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
         hosts.iter_mut().for_each(|host| *host = collected.unmask(host.raw()).into());
     };
     unmask(&mut diagnosis.verdict.headline);
+    diagnosis.verdict.covers.iter_mut().for_each(|covered| unmask_hosts(&mut covered.members));
+    for finding in &mut diagnosis.findings {
+        unmask(&mut finding.says);
+        for cause in &mut finding.possibilities {
+            [&mut cause.says].into_iter().chain(&mut cause.command).for_each(unmask);
+        }
+    }
     diagnosis.verdict.remarks.iter_mut().for_each(|remark| unmask(&mut remark.says));
     for step in diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps) {
         [&mut step.step, &mut step.title].into_iter().chain(&mut step.command).for_each(unmask);

@@ -199,6 +199,9 @@ pub struct Finding {
     pub clients: Vec<Untrusted>,
     /// A one-sentence summary with the relevant numbers.
     pub says: String,
+    /// The causes that fit the evidence, if there are several. `says` then states only the symptom.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub possibilities: Vec<super::Possibility>,
     /// An explanation of the finding's meaning.
     pub means: String,
     /// Commands that confirm the finding.

@@ -1,6 +1,7 @@
 //! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the
 //! ranking of causes.
 
+mod certainty;
 mod changes;
 mod chart;
 mod checklist;
@@ -23,6 +24,7 @@ mod tree;
 mod upgrade;
 mod why;
 
+pub use certainty::{Basis, Covered, Lack, Possibility};
 pub use changes::{Change, ChangeKind, Changes, DataAnswer, FaultAnswer, Reply};
 pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};
 pub use checklist::{CertificateRow, Check, CheckResult, Checklist};

@@ -368,6 +368,7 @@ pub(super) mod tests {
             links: vec![],
             clients: vec![],
             says: String::new(),
+            possibilities: vec![],
             means: String::new(),
             confirm: vec![],
             steps: vec![],

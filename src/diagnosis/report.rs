@@ -134,6 +134,12 @@ pub struct Verdict {
     pub impact: Impact,
     /// The certainty of the verdict.
     pub confidence: Confidence,
+    /// The reason for that certainty.
+    #[serde(skip)]
+    pub basis: super::Basis,
+    /// The evidence that an all-clear covers.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub covers: Vec<super::Covered>,
     /// Whether a healthy verdict is uncertain only because of a few slow WAL fsyncs, with no
     /// evidence missing.
     #[serde(skip)]

@@ -105,10 +105,8 @@ impl<'a> Answer<'a> {
     pub(super) fn headline(&self) -> String {
         let verdict = &self.diagnosis.verdict;
         // The first word already says that the cause is only possible.
-        let hedge = fill(self.language.may_be, &Values::new());
-        let bare =
-            verdict.headline.strip_prefix(&hedge).filter(|_| verdict.status == Status::Possible);
-        in_sentence(bare.unwrap_or(&verdict.headline))
+        let guess = self.finding().filter(|_| verdict.status == Status::Possible);
+        in_sentence(guess.map_or(verdict.headline.as_str(), |finding| finding.says.as_str()))
     }
 
     /// Returns the finding that the verdict names. For a healthy verdict, returns the past fault,
@@ -132,6 +130,7 @@ impl<'a> Answer<'a> {
             .chain(self.remarks())
             .chain(self.impact_sentence())
             .chain(self.certainty_sentence())
+            .chain(self.covers_sentence())
             .chain(also)
             .chain(self.history_sentence())
             .chain(self.truncated_inputs())
@@ -244,7 +243,7 @@ impl<'a> Answer<'a> {
         };
         alike
             .chain(self.diagnosis.verdict.also.iter().filter_map(finding_for))
-            .filter(|finding| !self.is_coming_up(&finding.says))
+            .filter(|finding| !self.is_risk(finding))
             .map(describe)
             .collect()
     }

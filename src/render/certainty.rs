@@ -1,14 +1,23 @@
-//! Describes the certainty of the answer with its reason: the kinds of the quoted lines, or the
-//! evidence that is missing.
+//! Words the certainty of the answer: its reason, the possible causes, and the extent of an
+//! all-clear.
 
-use super::{answer::Answer, instant::in_sentence, names::lookup_text};
+use super::{
+    answer::{Answer, MAX_PHRASE_COLUMNS},
+    instant::{in_sentence, span},
+    names::lookup_text,
+    wrap,
+};
 use crate::{
-    diagnosis::{Confidence, Diagnosis, Evidence, HeadlineKind, Status, Unreadable},
+    diagnosis::{Basis, Confidence, Covered, Lack, Possibility, Status, Unreadable},
+    text::Untrusted,
     words::{Values, fill},
 };
 
 /// Maximum number of unreadable files named in a sentence.
 const MAX_UNREAD_FILES: usize = 3;
+
+/// Maximum number of members named for one kind of evidence. More are counted.
+const MAX_COVERED_MEMBERS: usize = 3;
 
 impl Answer<'_> {
     /// Returns the sentence on certainty with its reason, or `None` if the headline already states
@@ -25,19 +34,25 @@ impl Answer<'_> {
             Confidence::Medium => likely,
             Confidence::Low => unproved,
         };
-        let why = match (verdict.primary, first) {
-            // Without any sign of etcd there is no cluster whose health could be in doubt.
-            (None, _) if verdict.headline_kind == HeadlineKind::NoEvidence => return None,
-            (None, _) if self.is_about_unread_input() => {
+        let [complete, partial] = self.words.healthy;
+        let why = match &verdict.basis {
+            Basis::Headline => return None,
+            Basis::UnreadInput => {
                 let (row, colon) = (self.refused_input()?, self.language.marks.colon);
                 return Some(format!("{}{colon}{}", row.path.escaped(), row.why));
             }
-            (None, Some(gap)) if gap.why == verdict.headline => return None,
-            (None, Some(gap)) if gap.is_possible_cause => return Some(in_sentence(&gap.why)),
-            (None, Some(gap)) => in_sentence(&gap.why),
-            (None, None) => self.words.open.to_owned(),
-            (Some(_), _) if self.is_healthy() => self.reason_for_health(),
-            (Some(_), _) => self.reason_for_cause(),
+            // The sentence of a possible cause begins with its own word of certainty.
+            Basis::Question if verdict.primary.is_none() && first?.is_possible_cause => {
+                return Some(in_sentence(&first?.why));
+            }
+            Basis::Question => in_sentence(&first?.why),
+            Basis::UnreadFiles => self.unread_files()?,
+            Basis::TooLittle => self.words.open.to_owned(),
+            Basis::SimilarReports => self.words.seen_similar.to_owned(),
+            Basis::Lines { kinds, lacks } => self.seen_in(kinds, *lacks),
+            Basis::CompleteHealth => complete.to_owned(),
+            Basis::SlowedHealth => self.words.healthy_slowed.to_owned(),
+            Basis::PartialHealth => partial.to_owned(),
         };
         Some(fill(sentence, &Values::from([("why", why)])))
     }
@@ -51,19 +66,6 @@ impl Answer<'_> {
     pub(super) fn refused_input(&self) -> Option<&Unreadable> {
         let mut rows = self.diagnosis.coverage.unread.iter();
         rows.find(|row| row.is_lost && !row.is_cut).filter(|_| self.is_about_unread_input())
-    }
-
-    /// Returns the evidence that a healthy verdict rests on, or the evidence that it lacks.
-    fn reason_for_health(&self) -> String {
-        let (verdict, words) = (&self.diagnosis.verdict, self.words);
-        let gap = self.diagnosis.undecided.first().map(|gap| in_sentence(&gap.why));
-        let [complete, partial, thin] = words.healthy;
-        match (verdict.status, verdict.confidence) {
-            (Status::Healthy, Confidence::High) => complete.to_owned(),
-            (Status::Healthy, _) if verdict.is_slowed => words.healthy_slowed.to_owned(),
-            (Status::Healthy, _) => partial.to_owned(),
-            _ => self.unread_files().or(gap).unwrap_or_else(|| thin.to_owned()),
-        }
     }
 
     /// Returns a sentence that names the files that could not be read completely, if there are any.
@@ -96,44 +98,50 @@ impl Answer<'_> {
         Some(fill(self.words.lost, &Values::from([("files", files)])))
     }
 
-    /// Returns the kinds of the lines that the report quotes for the named cause, and the evidence
-    /// that the coverage lacks.
-    fn reason_for_cause(&self) -> String {
-        let (words, verdict) = (self.words, &self.diagnosis.verdict);
-        let Some(cause) = self.finding() else { return words.open.to_owned() };
-        if cause.evidence.iter().all(|shown| shown.is_alike) {
-            return words.seen_similar.to_owned();
-        }
-        let names: Vec<&str> =
-            kinds(&cause.evidence).iter().map(|kind| lookup_text(words.kinds, kind)).collect();
-        let sentence =
-            if verdict.confidence == Confidence::Low { words.suggested } else { words.seen };
+    /// Words the kinds of the quoted lines, and the evidence that is absent.
+    fn seen_in(&self, kinds: &[&'static str], lacks: Option<Lack>) -> String {
+        let words = self.words;
+        let names: Vec<&str> = kinds.iter().map(|kind| lookup_text(words.kinds, kind)).collect();
+        let is_proved = self.diagnosis.verdict.confidence > Confidence::Low;
+        let sentence = if is_proved { words.seen } else { words.suggested };
         let seen = fill(sentence, &Values::from([("kinds", self.listed(&names))]));
-        let missing = self.missing_evidence().filter(|_| verdict.confidence < Confidence::High);
-        [seen].into_iter().chain(missing.map(str::to_owned)).collect::<Vec<_>>().join(words.list[2])
-    }
-
-    /// Returns a sentence on the main kind of evidence that is absent. It does not matter for etcd's
-    /// own files.
-    fn missing_evidence(&self) -> Option<&'static str> {
-        let Diagnosis { coverage, members, files, .. } = self.diagnosis;
-        let was_asked = members.iter().any(|row| row.health.is_some());
-        match (coverage.has_log, coverage.has_metrics || was_asked) {
-            _ if files.is_some() => None,
-            (false, _) => Some(self.words.no_log),
-            (true, false) => Some(self.words.only_log),
-            (true, true) => None,
+        match lacks {
+            None => seen,
+            Some(Lack::Log) => [seen.as_str(), words.no_log].join(words.list[2]),
+            Some(Lack::Answers) => [seen.as_str(), words.only_log].join(words.list[2]),
         }
     }
-}
 
-/// Returns the distinct kinds of evidence among the lines.
-fn kinds(evidence: &[Evidence]) -> Vec<&'static str> {
-    let mut kinds = Vec::new();
-    for kind in evidence.iter().filter_map(|shown| shown.kind) {
-        if !kinds.contains(&kind) {
-            kinds.push(kind);
-        }
+    /// Returns the causes that fit the symptom in the headline.
+    pub(super) fn possibilities(&self) -> &[Possibility] {
+        self.finding().map(|finding| finding.possibilities.as_slice()).unwrap_or_default()
     }
-    kinds
+
+    /// Returns the sentence on the members, times and kinds of evidence that an all-clear covers.
+    pub(super) fn covers_sentence(&self) -> Option<String> {
+        let parts: Vec<String> =
+            self.diagnosis.verdict.covers.iter().map(|it| self.covered(it)).collect();
+        let values = Values::from([("what", parts.join(self.language.marks.clause))]);
+        (!parts.is_empty()).then(|| fill(self.words.covers, &values))
+    }
+
+    fn covered(&self, covered: &Covered) -> String {
+        let shown = |text: &Untrusted| wrap::cut(&text.escaped().to_string(), MAX_PHRASE_COLUMNS);
+        let names: Vec<String> = covered.members.iter().map(shown).collect();
+        let mut values = Values::from([("n", names.len().max(1).to_string())]);
+        let members = match names.len() {
+            0 => None,
+            1..=MAX_COVERED_MEMBERS => {
+                Some(self.listed(&names.iter().map(String::as_str).collect::<Vec<_>>()))
+            }
+            _ => Some(fill(self.words.members, &values)),
+        };
+        values.extend(members.map(|members| ("members", members)));
+        if let Some((from, to)) = covered.from.as_ref().zip(covered.to.as_ref()) {
+            let ([from, to], text) = (span(&shown(from), &shown(to)), &self.language.text);
+            let window = if from == to { text.moment } else { text.window };
+            values.insert("time", fill(window, &Values::from([("from", from), ("to", to)])));
+        }
+        fill(lookup_text(self.words.covered, covered.kind), &values)
+    }
 }

@@ -1,22 +1,20 @@
 //! Selects the risks that a report lists under "Coming up".
 
 use super::{answer::Answer, instant::in_sentence, names::lookup_text};
-use crate::diagnosis::{ComingUp, Impact, Risk, Severity};
+use crate::diagnosis::{ComingUp, Finding, Impact, Risk, Severity};
 
 impl<'a> Answer<'a> {
     /// Returns the risks, nearest first, except the one that is the headline.
     pub(super) fn coming_up(&self) -> Vec<&'a ComingUp> {
         let named = self.finding().filter(|_| self.has_cause());
-        let is_headline = |row: &ComingUp| named.is_some_and(|finding| finding.says == row.says);
+        let is_headline = |row: &ComingUp| named.is_some_and(|finding| is_row_of(row, finding));
         self.diagnosis.coming_up.iter().filter(|row| !is_headline(row)).collect()
     }
 
     /// Whether something is wrong now, so that notes about the future have to wait.
     pub(super) fn has_present_fault(&self) -> bool {
         let is_fault = self.finding().is_some_and(|finding| {
-            self.has_cause()
-                && finding.severity > Severity::Info
-                && !self.is_coming_up(&finding.says)
+            self.has_cause() && finding.severity > Severity::Info && !self.is_risk(finding)
         });
         let verdict = &self.diagnosis.verdict;
         is_fault && !verdict.is_calm || verdict.impact >= Impact::Degraded
@@ -29,7 +27,12 @@ impl<'a> Answer<'a> {
         if self.has_present_fault() && are_notes { words.title_after_repair } else { words.title }
     }
 
-    /// Whether a finding's sentence stands under "Coming up".
+    /// Whether a finding stands under "Coming up".
+    pub(super) fn is_risk(&self, finding: &Finding) -> bool {
+        self.diagnosis.coming_up.iter().any(|row| is_row_of(row, finding))
+    }
+
+    /// Whether the sentence of a check stands under "Coming up".
     pub(super) fn is_coming_up(&self, says: &str) -> bool {
         self.diagnosis.coming_up.iter().any(|row| row.says == says)
     }
@@ -46,6 +49,12 @@ impl<'a> Answer<'a> {
         };
         [in_sentence(&row.says), mark + &in_sentence(&step.step)].join(self.words.list[2])
     }
+}
+
+/// Whether a row was made from a finding. Two certificates of a member differ only in their dates.
+fn is_row_of(row: &ComingUp, finding: &Finding) -> bool {
+    (row.code, row.severity, &row.members) == (finding.code, finding.severity, &finding.members)
+        && row.seconds_left == finding.numbers.get("seconds_left").copied()
 }
 
 /// Returns the command of a risk's step, unless it needs the setup of etcdctl, which only the

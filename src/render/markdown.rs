@@ -46,6 +46,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     let (answer, backticks) = (Answer::of(diagnosis, words), Backticks::of(diagnosis));
     let ticket = Ticket { diagnosis, words, answer, backticks };
     ticket.summary(out)?;
+    ticket.possibilities(out)?;
     ticket.steps(out)?;
     ticket.means(out)?;
     ticket.coming_up(out)?;
@@ -92,6 +93,20 @@ impl Ticket<'_> {
         ]);
         writeln!(out, "## {}\n", self.prose(&fill(words.first, &first)))?;
         self.answer.sentences().iter().try_for_each(|says| writeln!(out, "- {}", self.strong(says)))
+    }
+
+    fn possibilities(&self, out: &mut dyn Write) -> io::Result<()> {
+        let causes = self.answer.possibilities();
+        if !causes.is_empty() {
+            writeln!(out, "\n### {}\n", plain(self.words.answer.possibilities))?;
+        }
+        for cause in causes {
+            writeln!(out, "- {}", self.prose(&cause.says))?;
+            if let Some(command) = &cause.command {
+                fenced(out, "  ", "sh", &command_lines(command))?;
+            }
+        }
+        Ok(())
     }
 
     fn steps(&self, out: &mut dyn Write) -> io::Result<()> {

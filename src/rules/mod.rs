@@ -10,6 +10,7 @@ mod exact_sentence;
 mod fill;
 mod finding_builder;
 pub mod health;
+mod look_alikes;
 mod manual;
 pub mod page;
 pub mod procedures;
@@ -77,6 +78,7 @@ pub fn from_earlier_collection(mut finding: Finding, at: Timestamp, words: &Word
     finding.state = State::Recovered;
     finding.impact = Impact::None;
     finding.steps_if_confirmed = None;
+    finding.possibilities.clear();
     let values = Values::from([("time", format!("{at:.0}")), ("says", finding.says.clone())]);
     finding.says = fill(words.told_before, &values);
     let page = Rule::of(finding.code).map(|rule| rule.page_in(words));

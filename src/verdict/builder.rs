@@ -117,6 +117,7 @@ impl<'e> VerdictBuilder<'e> {
             Pass::Signs => self.leads = self.by_signs(),
             Pass::Classifier => self.by_classifier(),
             Pass::Complaint => self.by_complaint(),
+            Pass::RefutedGuess => self.withdraw_refuted_guess(),
             Pass::SlowRequests => self.drop_leads_of_slowness(),
             Pass::RecoveredClient => self.drop_lead_of_lost_quorum(),
             Pass::ServiceWithoutLeads => self.confirm_service_without_leads(),
@@ -202,20 +203,23 @@ impl<'e> VerdictBuilder<'e> {
         is_unhurt && may_wait && !self.case.is_truncated && !self.has_failing_client()
     }
 
-    /// Describes the problem by the first open question, if that states a fact.
-    fn trouble(&self) -> String {
+    /// Describes the problem by the first open question, if that states a fact. Otherwise a problem
+    /// is stated only if the report quotes a line for it.
+    fn trouble(&self, has_signs: bool) -> String {
         let is_fact = |gap: &&Gap| {
             (gap.code != Code::HEALTHY || self.wellbeing.is_told) && !gap.is_possible_cause
         };
         let first = self.undecided.first().filter(is_fact);
-        first.map_or(self.words.unexplained, |gap| &gap.why).to_owned()
+        let is_shown = has_signs || !self.clients.is_empty() || !self.episodes.is_empty();
+        let general = if is_shown { self.words.unexplained } else { self.words.insufficient };
+        first.map_or(general, |gap| &gap.why).to_owned()
     }
 
     pub(super) fn finish(self) -> Decision {
         let is_open = self.ranked.primary.is_none();
         let first_question = self.undecided.first().filter(|_| is_open);
         let signs = first_question.map(|gap| self.evidence_for(gap)).unwrap_or_default();
-        let trouble = self.is_troubled.then(|| self.trouble());
+        let trouble = self.is_troubled.then(|| self.trouble(!signs.is_empty()));
         let is_calm = self.is_calm();
         // The evidence of health is shown only if it determines the verdict, not next to a fault.
         let shows_grounds = self.is_healthy() || is_open && !self.wellbeing.is_troubled;

@@ -15,6 +15,7 @@ mod by_signs;
 mod one_advice;
 mod open;
 mod pass;
+mod refuted;
 mod relations;
 mod standing;
 

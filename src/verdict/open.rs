@@ -53,6 +53,7 @@ impl VerdictBuilder<'_> {
             let lead = Rule::of(*code).and_then(|rule| rule.question(&[], facts, self.words));
             open.extend(lead.filter(|lead| open.iter().all(|gap| gap.code != lead.code)));
         }
+        open.retain(|gap| !self.is_refuted(gap));
         self.undecided = open;
         self.is_troubled = is_troubled;
     }
@@ -115,11 +116,13 @@ impl VerdictBuilder<'_> {
             all.extend(complaints(facts));
         } else {
             all.extend(lines_of(gap.code, facts));
-            let weighed = weigh(self.case.observed, facts, self.case.knowledge)
-                .into_iter()
-                .find(|weighed| weighed.code == gap.code);
-            all.extend(weighed.into_iter().flat_map(|weighed| weighed.evidence));
         }
+        let mut weighed = weigh(self.case.observed, facts, self.case.knowledge);
+        // A question without lines of its own gets those of the likeliest cause.
+        let needs_lines = all.is_empty() && self.is_troubled;
+        weighed.retain(|it| !it.evidence.is_empty() && (it.code == gap.code || needs_lines));
+        let support = weighed.into_iter().min_by_key(|it| it.code != gap.code);
+        all.extend(support.into_iter().flat_map(|it| it.evidence));
         let mut distinct: Vec<Evidence> = Vec::new();
         for shown in all {
             if distinct.len() < MAX_EVIDENCE_LINES

@@ -46,6 +46,8 @@ passes! {
     Classifier,
     /// A complaint that was rarely harmless withdraws a weak all-clear.
     Complaint,
+    /// An unproved cause that a line refutes is withdrawn.
+    RefutedGuess,
     /// Slow requests are no lead once their times have been judged.
     SlowRequests,
     /// A client that went on after its failures rules out a lost quorum.

@@ -1,6 +1,8 @@
 //! Holds a report against itself. It reads the JSON and the first page, as any reader could, so it
 //! serves for fixtures, for the cases of the pages and for the lab's trials alike.
 
+#[path = "violations/certainty.rs"]
+mod certainty;
 #[path = "violations/counts.rs"]
 mod counts;
 
@@ -18,6 +20,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_counts();
     report.check_counts_and_times();
     report.check_verdict();
+    report.check_certainty();
     report.check_upgrade_target();
     report.found
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::{
+    bundle::Quote,
     catalog::msg,
     facts::{Facts, address_of, host_of, is_local},
     parse::{
@@ -50,6 +51,24 @@ impl WrongUrl {
 }
 
 impl Facts {
+    /// Whether a line tells of a dial to a loopback port, while etcd listens only elsewhere.
+    pub fn misses_listening_etcd(&self, line: &Quote) -> bool {
+        let dialed_port = || {
+            let (address, _) = line.excerpt().raw().split_once("dial tcp ")?.1.split_once(": ")?;
+            address.rsplit_once(':')?.1.parse::<u16>().ok().filter(|_| is_local(address))
+        };
+        let Some(port) = dialed_port() else { return false };
+        let sockets = self.tool_outputs.iter().filter_map(|output| match &output.screen {
+            ToolOutput::Listener(listener) if is_etcd(listener) => Some(listener),
+            _ => None,
+        });
+        let accepts = |it: &Listener| {
+            it.port == port && (is_local(it.address.raw()) || it.address.raw().starts_with('*'))
+        };
+        let mut sockets = sockets.peekable();
+        sockets.peek().is_some() && !sockets.any(accepts)
+    }
+
     /// Whether all requests went to addresses on which etcd does not listen.
     pub fn only_asked_wrong_endpoints(&self) -> bool {
         let has_wrong_places = !self.wrong_ports.is_empty() || !self.wrong_urls.is_empty();

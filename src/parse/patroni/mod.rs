@@ -122,6 +122,8 @@ pub struct PatroniLogs {
     logs: BTreeMap<Option<Untrusted>, PatroniLog>,
     /// Whether Patroni keeps its state in another store than etcd.
     has_other_store: bool,
+    /// The node that writes the present lines, once a text without hosts has named a second one.
+    later_writer: Option<Untrusted>,
 }
 
 impl PatroniLogs {
@@ -153,11 +155,35 @@ impl PatroniLogs {
         self.observe(read.words());
         let Some(report) = report(read) else { return self.is_writer_of(read) };
         let host = read.host.map(Untrusted::from).or_else(|| host.cloned());
+        let host = host.or_else(|| self.follow_writer(report, read.words()));
         if self.logs.len() < MAX_HOSTS || self.logs.contains_key(&host) {
             let mark = Mark::new(line, read.stamp.as_ref());
             self.logs.entry(host).or_default().line(report, read.words(), mark);
         }
         true
+    }
+
+    /// Returns the key for a line without a host. A paste can hold the logs of several nodes, which
+    /// differ only in the name after `I am`.
+    fn follow_writer(&mut self, report: Report, message: &str) -> Option<Untrusted> {
+        let named = wording::owner_and_writer(message).map(|(_, writer)| writer);
+        let has_room = self.logs.len() < MAX_HOSTS;
+        if let Some(name) = named.or_else(|| wording::writer(message))
+            && let Some(previous) = self.logs.get_mut(&self.later_writer)
+            && previous.name.as_ref().is_some_and(|known| known.raw() != name)
+        {
+            // The line of a promotion has no name, and precedes the new primary's first named line.
+            let promotion = previous.periods.pop_if(|last| {
+                report == Report::Primary
+                    && last.first_of(Report::Promoted) == Some(&last.first)
+                    && last.first_of(Report::Primary).is_none()
+            });
+            self.later_writer = Some(name.into());
+            if let Some(period) = promotion.filter(|_| has_room) {
+                self.logs.entry(self.later_writer.clone()).or_default().push(period);
+            }
+        }
+        self.later_writer.clone()
     }
 
     /// Converts a record of Patroni's JSON format (3.3 and later) to its plain format. Text before

@@ -29,6 +29,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         quotes::write(html, report, &remark.evidence);
     }
     fsync_share(html, report);
+    possibilities(html, report);
     let steps = answer.steps();
     if !steps.is_empty() {
         html.element("<h2>", report.text.do_, "</h2>\n<ol class=\"steps\">\n");
@@ -43,6 +44,23 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     coming_up(html, report);
     changes(html, report);
     html.tag("</section>\n");
+}
+
+/// Writes the causes that fit the symptom, each with the command that decides.
+fn possibilities(html: &mut Html, report: &Report<'_>) {
+    let causes = report.answer.possibilities();
+    if causes.is_empty() {
+        return;
+    }
+    html.element("<h2>", report.answer.words.possibilities, "</h2>\n<ul class=\"steps\">\n");
+    for cause in causes {
+        html.tag("<li>").prose(&cause.says);
+        if let Some(command) = &cause.command {
+            findings::command(html, command);
+        }
+        html.tag("</li>\n");
+    }
+    html.tag("</ul>\n");
 }
 
 /// Writes the risks that have not struck yet, each with its step.

@@ -11,6 +11,7 @@ mod finding;
 mod history;
 mod manual;
 mod members;
+mod possibilities;
 mod quotes;
 mod scale;
 mod steps;
@@ -103,6 +104,7 @@ pub fn write_verdict(
 ) -> io::Result<()> {
     let page = Page::new(diagnosis, words, width, false);
     page.summary(out)?;
+    page.possibilities(out, 0)?;
     page.nearest_warning(out)?;
     page.changes(out)?;
     if diagnosis.changes.is_some() {
@@ -157,6 +159,7 @@ impl<'a> Page<'a> {
             (self.answer.steps().len(), lines(self.diagnosis, &self.answer, &self.words.text));
         let (mut head, mut questions, mut foot) = (Vec::new(), Vec::new(), Vec::new());
         self.summary(&mut head)?;
+        self.possibilities(&mut head, MIN_STEPS)?;
         self.missing(&mut head)?;
         self.questions(&mut questions)?;
         self.coming_up(&mut questions, MAX_RISKS)?;
@@ -203,6 +206,7 @@ impl<'a> Page<'a> {
     /// Writes the full report.
     fn whole_report(&self, out: &mut dyn Write) -> io::Result<()> {
         self.summary(out)?;
+        self.possibilities(out, 0)?;
         self.clients(out)?;
         self.findings(out)?;
         self.coming_up(out, usize::MAX)?;

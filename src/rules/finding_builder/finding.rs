@@ -11,6 +11,7 @@ use crate::{
         episode_sentence::{sentence, span},
         exact_sentence::{Exact, exact},
         fill::StepContext,
+        look_alikes::{Ambiguity, Seen},
         queries::clients,
         risks,
     },
@@ -70,6 +71,17 @@ impl FindingBuilder {
         {
             self.first_seen = moment(line);
         }
+    }
+
+    /// Returns the causes that share the finding's symptom. Any such cause withholds certainty.
+    fn weigh_look_alikes(&mut self, code: Code, facts: &Facts) -> Option<Ambiguity> {
+        let seen = Seen::of(self, facts);
+        let ambiguity = Ambiguity::of(code, self.variant, &seen).filter(|_| !self.is_over)?;
+        self.values.extend(seen.values());
+        if self.is_agreed {
+            self.lower_confidence();
+        }
+        Some(ambiguity)
     }
 
     /// Whether all evidence is quoted in prose rather than taken from a log.
@@ -137,6 +149,7 @@ impl FindingBuilder {
         }
         self.skip_ended_episodes(facts);
         self.fill_from_claims(page.says.get(self.variant).map_or("", String::as_str));
+        let ambiguity = self.weigh_look_alikes(rule.code, facts);
         let (severity, state, confidence, impact) = self.ratings(rule.severity, facts);
         let mut members: Vec<Untrusted> = self
             .members
@@ -182,7 +195,8 @@ impl FindingBuilder {
         // The sentence of a single silent crash would only repeat the recurrence.
         let is_repetition = recurrence.is_some() && self.variant == "crashed-back";
         let own = (!is_repetition).then(|| context.page_sentence(page, self.variant));
-        let says = recurrence.into_iter().chain(own);
+        let symptom = ambiguity.as_ref().map(|it| it.sentence(&context));
+        let says = recurrence.into_iter().chain(symptom.or(own));
         let mut steps = context.steps(planned);
         let steps_if_confirmed = (confidence == Confidence::Low && !self.is_over)
             .then(|| std::mem::replace(&mut steps, context.checks_only(rule.code, planned, page)));
@@ -197,6 +211,7 @@ impl FindingBuilder {
             links: self.links,
             clients,
             says: says.collect::<Vec<_>>().join(words.answer.list[2]),
+            possibilities: ambiguity.map(|it| it.possibilities(&context)).unwrap_or_default(),
             means: context.sentence(&page.means),
             confirm: page.confirm.iter().filter_map(|it| context.confirm(it)).collect(),
             steps,

@@ -70,6 +70,8 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         episodes: _,
         clients: _,
         remarks: _,
+        basis,
+        covers: _,
     } = verdict;
     claims.effects.iter_mut().for_each(|claim| claim.about = Subject::Member(untrusted()));
     claims.margin.iter_mut().for_each(|claim| claim.value.counts_on = vec![untrusted()]);
@@ -93,6 +95,13 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
             confidence,
             is_slowed,
             is_calm,
+            basis,
+            covers: vec![etcd_triage::diagnosis::Covered {
+                kind: "log",
+                members: vec![untrusted()],
+                from: Some(untrusted()),
+                to: Some(untrusted()),
+            }],
             headline: hostile_text(),
             headline_kind,
             because,
@@ -306,6 +315,11 @@ fn finding(finding: Finding) -> Finding {
         links: vec![Link { from: untrusted(), to: untrusted() }],
         clients: vec![untrusted()],
         says: format!("{} ", hostile_text()),
+        possibilities: vec![etcd_triage::diagnosis::Possibility {
+            code: finding.code,
+            says: hostile_text(),
+            command: Some(hostile_text()),
+        }],
         means: hostile_text(),
         confirm: vec![hostile_text()],
         steps: steps.collect(),

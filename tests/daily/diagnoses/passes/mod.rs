@@ -55,6 +55,7 @@ fn case_of(pass: Pass) -> Evidence {
             page_case("client.auth", "good tokens are refused, since logins are applied late")
         }
         Pass::Complaint => made_up("clean-table-and-complaint"),
+        Pass::RefutedGuess => made_up("refused-beside-listener"),
         Pass::SlowRequests => made_up("serving-with-one-slow-read"),
         Pass::RecoveredClient => made_up("client-that-recovered"),
         Pass::ServiceWithoutLeads => {

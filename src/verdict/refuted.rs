@@ -1,0 +1,96 @@
+//! Drops the guesses that a line of the evidence refutes. A proved cause is never dropped.
+
+use super::{Case, VerdictBuilder};
+use crate::{
+    catalog::sign,
+    diagnosis::{Code, Confidence, Gap},
+    facts::{MemberLog, PatroniNode},
+    rules::Rule,
+    state::witness::is_of_server,
+};
+
+/// An observation that excludes some causes.
+struct Refutation {
+    holds: fn(Case<'_>) -> bool,
+    refutes: &'static [Code],
+    /// The causes to which the observation points instead.
+    suggests: &'static [Code],
+}
+
+const REFUTATIONS: &[Refutation] = &[
+    Refutation {
+        holds: is_own_majority,
+        refutes: &[Code::QUORUM_LOST],
+        suggests: &[Code::CONFIG_INVALID, Code::MEMBER_MISMATCH],
+    },
+    Refutation {
+        holds: listens_elsewhere,
+        refutes: &[Code::MEMBER_DOWN, Code::QUORUM_LOST, Code::TLS_BAD_CERT, Code::DNS_FAILURE],
+        suggests: &[Code::CONFIG_INVALID],
+    },
+    Refutation {
+        holds: serves_another_client,
+        refutes: &[Code::QUORUM_LOST, Code::MEMBER_DOWN, Code::CLIENT_LEASE],
+        suggests: &[Code::NET_PARTITION],
+    },
+    Refutation { holds: requests_time_out, refutes: &[Code::CLIENT_COMPACTED], suggests: &[] },
+];
+
+impl VerdictBuilder<'_> {
+    /// Withdraws an unproved cause that is refuted, and asks for the causes that fit instead.
+    pub(super) fn withdraw_refuted_guess(&mut self) {
+        let guess = self.ranked.primary.filter(|_| self.ranked.confidence == Confidence::Low);
+        let Some(refutation) = guess.and_then(|code| self.refutation_of(code)) else { return };
+        self.withdraw();
+        if self.leads.is_empty() {
+            self.leads = self.judgement().leads.clone();
+        }
+        let question = |code: &Code| Rule::of(*code)?.question(&[], self.case.facts, self.words);
+        let suggested: Vec<Gap> = refutation.suggests.iter().filter_map(question).collect();
+        self.leads.retain(|lead| !refutation.suggests.contains(&lead.code));
+        self.leads.splice(0..0, suggested);
+    }
+
+    /// Whether a question offers a cause that the evidence refutes.
+    pub(super) fn is_refuted(&self, gap: &Gap) -> bool {
+        gap.is_possible_cause && self.refutation_of(gap.code).is_some()
+    }
+
+    fn refutation_of(&self, code: Code) -> Option<&'static Refutation> {
+        REFUTATIONS.iter().find(|it| it.refutes.contains(&code) && (it.holds)(self.case))
+    }
+}
+
+/// Whether each log lists its own member as the only voter and knows no peer. Such a member has a
+/// quorum as long as it runs.
+fn is_own_majority(case: Case<'_>) -> bool {
+    let is_alone = |log: &MemberLog| {
+        let mut voters = log.log.membership.voters();
+        voters.next().is_some_and(|(id, _)| log.log.ids.contains(id))
+            && voters.next().is_none()
+            && log.log.sightings().all(|seen| seen.peer.iter().all(|id| log.log.ids.contains(id)))
+    };
+    let mut logs = case.facts.logs.iter().filter(|log| is_of_server(log)).peekable();
+    case.facts.members.len() <= 1 && logs.peek().is_some() && logs.all(is_alone)
+}
+
+/// Whether all refused connections went to a loopback port, while etcd listens at other addresses.
+/// Such a connection involves no name, no certificate and no other member.
+fn listens_elsewhere(case: Case<'_>) -> bool {
+    let refused = case.observed.signs.get(&sign::REFUSED).map(|it| it.quotes.as_slice());
+    let refused = refused.unwrap_or_default();
+    !refused.is_empty() && refused.iter().all(|line| case.facts.misses_listening_etcd(line))
+}
+
+/// Whether etcd served one Patroni after another one began to fail for good.
+fn serves_another_client(case: Case<'_>) -> bool {
+    let ends = || case.facts.patroni.iter().filter_map(|it: &PatroniNode| it.log.periods().last());
+    let mut failing = ends().filter(|period| !period.is_served).peekable();
+    failing.peek().is_some()
+        && failing.all(|failed| ends().any(|it| it.is_served && failed.last.is_before(&it.last)))
+}
+
+/// Whether a program logged timeouts. etcd refuses a compacted revision at once.
+fn requests_time_out(case: Case<'_>) -> bool {
+    case.observed.signs.get(&sign::REQUESTS_TIME_OUT).is_some_and(|it| !it.is_from_prose)
+}
