@@ -6,7 +6,7 @@ use super::{Case, Change, VerdictBuilder};
 use crate::{
     diagnosis::{Code, Confidence, Finding, Impact, State},
     rules::{Rule, Trait, has_trait},
-    state::witness::is_of_server,
+    state::{present::shutdown, witness::is_of_server},
 };
 
 /// The most lines between a fatal error and the next start that count as part of that error.
@@ -30,10 +30,14 @@ impl VerdictBuilder<'_> {
         // Signs identify lines by number, so this only works for a single text.
         let findings = self.ranked.findings.iter().filter(|_| self.case.texts == 1);
         let spans: Vec<_> = findings.filter_map(lines_of_recovered_stop).collect();
-        if spans.is_empty() && !self.wellbeing.is_serving {
+        let shutdown = shutdown(self.case.facts);
+        if spans.is_empty() && shutdown.is_none() && !self.wellbeing.is_serving {
             return;
         }
         let mut remaining = self.case.observed.clone();
+        if let Some(began) = shutdown {
+            remaining.forget_shutdown(began);
+        }
         for span in spans {
             remaining.leave_out(&[span]);
         }

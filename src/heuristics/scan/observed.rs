@@ -12,6 +12,7 @@ use crate::{
     diagnosis::{Code, Impact},
     heuristics::{Knowledge, classifier::features::TextFeatures, signs::stopped_repeating},
     line::time::LineTime,
+    parse::log::When,
     rules::{RULES, Rule, Trait},
     state::limits::QUIET_TIME,
 };
@@ -204,6 +205,14 @@ impl ObservedSigns {
             let is_good = knowledge.kind(*at).is_some_and(|kind| kind.is_good);
             is_good || sign.is_from_prose || sign.silence < quiet || is_lasting(at)
         });
+    }
+
+    /// Removes the signs of lost names and addresses that began after the members were stopped.
+    pub fn forget_shutdown(&mut self, began: When) {
+        const OF_ABSENCE: [SignId; 3] = [sign::NAME_UNKNOWN, sign::NO_ROUTE, sign::DIAL_TIMEOUT];
+        let is_later =
+            |sign: &Sign| sign.first.0 != LineTime::NOW && sign.first.0 >= LineTime::of(began);
+        self.signs.retain(|at, sign| !(OF_ABSENCE.contains(at) && is_later(sign)));
     }
 
     /// Removes the signs that occur only in these line ranges.

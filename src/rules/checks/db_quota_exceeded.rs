@@ -52,7 +52,11 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let is_only_logged = alarms.is_empty() && refused.is_empty();
     let over = emptied.or_else(|| {
         let answer = || status_without_alarms(facts).or_else(|| healthy_after(facts, &logged));
-        disarmed(facts, &logged).or_else(answer).filter(|_| is_only_logged)
+        let stored = || {
+            let each = logged.iter().map(|(log, _)| present::database_without_alarm(facts, log));
+            each.reduce(Option::and)?.cloned()
+        };
+        disarmed(facts, &logged).or_else(answer).or_else(stored).filter(|_| is_only_logged)
     });
     draft.harms(Harm::All).recovered_if(over.is_some()).show(over.map(Evidence::of));
     let is_last = |at: &Quote| {

@@ -187,6 +187,8 @@ fn lists(facts: &Facts) -> Option<FindingBuilder> {
     draft.values.extend(most_keys.map(|keys| ("keys", keys.to_string())));
     if is_active {
         resources::explain_lists(facts, &mut draft);
+    } else {
+        draft.reword("over");
     }
     Some(draft)
 }

@@ -400,8 +400,28 @@ fn timed_out_for_client(facts: &Facts, complaint: &Complaint<'_>) -> bool {
         && facts.answers_of(*at).any(|answer| !answer.is_refused() && !answer.is_answer())
 }
 
+/// Whether a member's links to all of its several peers have timed out, and none is back.
+fn hears_no_peer(facts: &Facts, at: MemberIndex) -> bool {
+    let is_timeout = |reason: &Reason| REASONS.contains(reason) || *reason == Reason::SilentTimeout;
+    let mut lost = facts.lost_links();
+    lost.retain(|link| {
+        link.from == at && link.up_again.is_none() && link.reasons.iter().any(is_timeout)
+    });
+    let mut peers = facts.expected().filter(|peer| *peer != at);
+    facts.expected().count() > 2
+        && !facts.serves(at)
+        && peers.all(|peer| lost.iter().any(|link| link.to == peer))
+}
+
 /// Returns the isolated members or, if they are unknown, the unreachable ones.
 fn cut_off(facts: &Facts, unreached: &[Complaint<'_>]) -> BTreeSet<Party> {
+    // The prober dials each peer at its own times, so a young fault has errors about only some.
+    let reporters: BTreeSet<MemberIndex> = unreached.iter().filter_map(|a| a.log.member).collect();
+    if let Some(at) =
+        reporters.first().filter(|at| reporters.len() == 1 && hears_no_peer(facts, **at))
+    {
+        return BTreeSet::from([Party::Member(*at)]);
+    }
     let outlier_parties = peer_complaints::outliers(unreached);
     // A member that reaches no peer is isolated or the last survivor. If others are healthy, it is
     // isolated.
@@ -440,7 +460,11 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
             .filter_map(|up| when.difference(up))
             .any(|since| !since.is_negative() && since < SETTLING_TIME)
     };
-    let is_no_fault = |when: &When| had_just_come(when) || is_of_own_stop(log, when);
+    let is_no_fault = |when: &When| {
+        had_just_come(when)
+            || is_of_own_stop(log, when)
+            || present::is_exit_of_peer(log, lost, when)
+    };
     let brief = lost.pace.recent().filter(|beat| is_no_fault(&beat.when)).count();
     // The first loss ended an older link; a connection in the same second is its recovery.
     let is_after = |first: &When| {
@@ -451,21 +475,7 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
     let brief = brief.saturating_sub(usize::from(is_first_brief));
     // Simultaneous lines count as one loss.
     let logged = lost.pace.occurrences.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX));
-    max_losses(log, lost).into_iter().chain(timeouts(log, lost)).fold(logged, u64::min)
-}
-
-/// Returns how many losses of a link were timeouts, if others were not. A restart
-/// closes the link, which is no fault of the network.
-fn timeouts(log: &MemberLog, lost: &Sighting) -> Option<u64> {
-    const LOSSES: [MessageId; 3] =
-        [msg::PEER_INACTIVE, msg::PEER_DIAL_FAILED, msg::PEER_LINK_FAILED];
-    let of_peer = log.log.sightings().filter(|seen| seen.peer == lost.peer);
-    let with_error: Vec<&Sighting> =
-        of_peer.filter(|seen| LOSSES.contains(&seen.message.id) && seen.error.is_some()).collect();
-    let reasons = with_error.iter().flat_map(|seen| &seen.reasons);
-    let timed_out = reasons.filter(|(it, _)| REASONS.contains(it) || **it == Reason::SilentTimeout);
-    let count: u64 = timed_out.map(|(_, lines)| lines.count).sum();
-    (count < with_error.iter().map(|seen| seen.count).sum::<u64>()).then_some(count)
+    logged.min(max_losses(log, lost).unwrap_or(u64::MAX))
 }
 
 /// Whether a member was shutting down at this time. It then closes all its links itself.

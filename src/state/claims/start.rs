@@ -41,11 +41,14 @@ pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> 
     // Trouble from before a member served or a link came up belongs to an earlier episode.
     let last_good = good.map(|(time, _)| time).filter(|time| *time < noticed.0).max();
     let troubles: Vec<&Sighting> = sightings().filter(|seen| is_trouble(seen)).collect();
-    let marks = troubles.iter().flat_map(|seen| [&seen.first, &seen.last]).filter_map(dated);
-    let is_settled =
-        |time: Timestamp| last_good.is_none_or(|good| time.duration_since(good) > SETTLING_TIME);
-    let mut earlier: Vec<Dated<'_>> =
-        marks.filter(|(time, _)| *time < noticed.0 && is_settled(*time)).collect();
+    let marks = troubles.iter().flat_map(|seen| {
+        let may_linger =
+            seen.message.id == msg::PEER_UNREACHABLE || OF_LOSS.contains(&seen.message.id);
+        let grace = if may_linger { SETTLING_TIME } else { SignedDuration::ZERO };
+        let ends = [&seen.first, &seen.last].into_iter().filter_map(dated);
+        ends.filter(move |(time, _)| last_good.is_none_or(|good| time.duration_since(good) > grace))
+    });
+    let mut earlier: Vec<Dated<'_>> = marks.filter(|(time, _)| *time < noticed.0).collect();
     earlier.sort_by_key(|(time, quote)| (std::cmp::Reverse(*time), quote.citation()));
     let (mut time, mut quote) = noticed;
     for line in &earlier {

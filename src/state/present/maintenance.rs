@@ -5,10 +5,13 @@ use jiff::SignedDuration;
 use crate::{
     catalog::{MessageId, messages::Class, msg},
     facts::{Facts, MemberIndex, MemberLog},
-    parse::{log::When, logbook::Mark},
+    parse::{
+        log::When,
+        logbook::{Mark, Sighting},
+    },
     state::{
         limits::{MANY_EPISODES, MIN_RECURRENCES, REGULAR_WITHIN_ONE_IN, STOP_GRACE},
-        witness::{Witness, is_at_least},
+        witness::{Witness, in_order, is_at_least},
     },
 };
 
@@ -32,6 +35,32 @@ fn final_stop(facts: &Facts, at: MemberIndex) -> Option<When> {
 pub fn follows_stop(facts: &Facts, at: MemberIndex, line: &Mark) -> bool {
     let times = line.when.zip(final_stop(facts, at));
     times.is_some_and(|(written, stopped)| is_at_least(&written, &stopped, -STOP_GRACE))
+}
+
+/// Returns the time of the first stop, if the logs of all members end with an orderly one.
+pub fn shutdown(facts: &Facts) -> Option<When> {
+    let stops: Option<Vec<When>> =
+        Witness::all(facts).iter().map(|witness| final_stop(facts, witness.member?)).collect();
+    in_order(stops?).first().copied()
+}
+
+/// Whether a link was lost because the peer's process ended. A failing network also makes a peer
+/// close its link, but then between timeouts.
+pub fn is_exit_of_peer(log: &MemberLog, lost: &Sighting, when: &When) -> bool {
+    const OF_EXITS: &[&str] = &["EOF", "connection refused", "failed to find local node"];
+    const AT_ONCE: SignedDuration = SignedDuration::from_secs(1);
+    let offsets_of = |errors: &[&str]| -> Vec<SignedDuration> {
+        let marks = log.log.sightings().filter(|seen| seen.peer == lost.peer).flat_map(|seen| {
+            let by_reason = seen.reasons.values().flat_map(|lines| [&lines.first, &lines.last]);
+            by_reason.chain([&seen.first, &seen.last])
+        });
+        let fits = |mark: &&Mark| errors.iter().any(|it| mark.quote.excerpt().raw().contains(it));
+        marks.filter(fits).filter_map(|mark| mark.when?.difference(when)).collect()
+    };
+    let timeouts = offsets_of(&["i/o timeout"]);
+    let is_between_timeouts =
+        timeouts.iter().any(|it| *it <= AT_ONCE) && timeouts.iter().any(|it| *it >= -AT_ONCE);
+    !is_between_timeouts && offsets_of(OF_EXITS).iter().any(|it| it.abs() <= AT_ONCE)
 }
 
 /// Whether a member was stopped in order and left so. A supervisor would have started it again.

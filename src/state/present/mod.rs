@@ -10,6 +10,11 @@ mod returns;
 
 pub use self::{
     calm::{is_overdue, speed_after, steady_leader_after},
-    maintenance::{are_restarts_manual, follows_stop, is_of_absence, is_stopped_on_request},
-    returns::{first_line_of_episode, has_client_been_served, has_published_after},
+    maintenance::{
+        are_restarts_manual, follows_stop, is_exit_of_peer, is_of_absence, is_stopped_on_request,
+        shutdown,
+    },
+    returns::{
+        database_without_alarm, first_line_of_episode, has_client_been_served, has_published_after,
+    },
 };

@@ -6,7 +6,7 @@ use jiff::{SignedDuration, Timestamp};
 use crate::{
     bundle::Quote,
     catalog::{MessageId, messages::Class, msg},
-    facts::{Facts, Health, MemberIndex, MemberLog},
+    facts::{Facts, FileRole, Health, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
     state::witness::{PUBLISHED, Witness},
 };
@@ -48,6 +48,17 @@ pub fn has_client_been_served(facts: &Facts, failure: &Quote) -> bool {
     let of_api_servers = facts.api_servers.iter().filter_map(|server| server.log.served.as_ref());
     let mut later = work.map(|sign| sign.mark).chain(of_api_servers);
     service_after(facts, last).is_some() || later.any(|mark| last.is_before(mark))
+}
+
+/// Returns the collected database of a log's member, if it stores no alarm. From 3.6 on, no line
+/// says that an alarm was disarmed.
+pub fn database_without_alarm<'f>(facts: &'f Facts, log: &MemberLog) -> Option<&'f Quote> {
+    let at = log.member.filter(|_| !facts.collections.is_empty())?;
+    let mut databases = facts.files.iter().filter(|file| file.role == FileRole::Database);
+    let own =
+        databases.find(|file| file.node.as_ref().and_then(|it| facts.member_on(it)) == Some(at))?;
+    let is_clear = own.is_read() && own.figures.damage.is_empty() && own.figures.alarms.is_empty();
+    own.figures.database.as_ref().filter(|_| is_clear).map(|database| &database.quote)
 }
 
 /// Whether a log's member completed a start after a line.

@@ -14,7 +14,7 @@ const REFUSED: &str =
 const ON_TIME: &str = "10:30:00.150";
 
 /// The bundle of m1, with the command and the output of each file.
-struct Bundle(BTreeMap<String, (String, String)>);
+pub(super) struct Bundle(BTreeMap<String, (String, String)>);
 
 fn flags(n: u8) -> String {
     format!(
@@ -25,7 +25,7 @@ fn flags(n: u8) -> String {
 
 impl Bundle {
     /// Returns a cluster of three whose members `healthy` pass etcdctl's check.
-    fn new(healthy: &[u8]) -> Self {
+    pub(super) fn new(healthy: &[u8]) -> Self {
         let health = |n| {
             let result = if healthy.contains(&n) {
                 "healthy: successfully committed proposal: took = 2ms"
@@ -47,7 +47,7 @@ impl Bundle {
             .with("host/ps.txt", "ps -C etcd", &ps)
     }
 
-    fn with(mut self, path: &str, command: &str, text: &str) -> Self {
+    pub(super) fn with(mut self, path: &str, command: &str, text: &str) -> Self {
         self.0.insert(path.to_owned(), (command.to_owned(), text.to_owned()));
         self
     }
@@ -78,14 +78,14 @@ impl Bundle {
         self.with(&format!("http/vars-10.0.0.{n}_2379.json"), &command, &text)
     }
 
-    fn metrics(self, n: u8, samples: [&str; 2]) -> Self {
+    pub(super) fn metrics(self, n: u8, samples: [&str; 2]) -> Self {
         let command = format!("curl https://10.0.0.{n}:2379/metrics");
         (1..).zip(samples).fold(self, |bundle, (round, text)| {
             bundle.with(&format!("metrics/10.0.0.{n}_2379-{round}.prom"), &command, text)
         })
     }
 
-    fn diagnose(&self) -> Diagnosis {
+    pub(super) fn diagnose(&self) -> Diagnosis {
         let path = |name: &str, text: &str| {
             format!("nodes/m1/{name}{}", if text.starts_with("curl: ") { ".stderr" } else { "" })
         };
@@ -116,7 +116,7 @@ impl Bundle {
 }
 
 /// Returns the code and the members of each active finding.
-fn active(diagnosis: &Diagnosis) -> Vec<String> {
+pub(super) fn active(diagnosis: &Diagnosis) -> Vec<String> {
     let describe = |finding: &Finding| {
         let members: Vec<&str> = finding.members.iter().map(|key| key.raw()).collect();
         format!("{} {}", finding.code.as_str(), members.join(","))

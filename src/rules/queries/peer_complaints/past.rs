@@ -1,6 +1,6 @@
 //! Complaints that say nothing about a present fault: those of maintenance and of earlier episodes.
 
-use super::{Complaint, Party};
+use super::{Complaint, Party, link_recovery};
 use crate::{catalog::msg, facts::Facts, parse::logbook::Mark, state::present::follows_stop};
 
 /// Whether the complaints began when one of the two members was stopped, or are about a member that
@@ -22,7 +22,7 @@ pub(super) fn without_earlier_episodes<'a>(
     let open = all.iter().filter(|it| it.peer.is_some() && !it.has_ended(facts));
     let began = open.map(last_loss).reduce(|a, b| if b.is_before(a) { b } else { a });
     if let Some(began) = began {
-        all.retain(|it| !(it.has_ended(facts) && it.until.is_before(began)));
+        all.retain(|it| !link_recovery(facts, it).is_some_and(|back| back.is_before(began)));
     }
     all
 }
