@@ -495,3 +495,18 @@ fn http_has_urls_of_its_own() {
         }
     }
 }
+
+#[test]
+fn the_script_sends_no_plain_http_to_urls_from_before_tls() {
+    let help = tempfile::tempdir().unwrap();
+    let on_host = "url=https://10.0.0.1:2379 own_peer=https://10.0.0.1:2380
+        own_hosts() { echo 10.0.0.1; }
+        beside_own() { cat; }
+        named_by() { echo http://10.0.0.3:2379; }
+        members_in_logs() { echo http://10.0.0.3:2380; }
+        find_members";
+    let text = include_str!("members.sh").replace("@MOST_MEMBERS@", "8") + on_host;
+    Command::new("sh").arg("-c").arg(text).env("help", help.path()).status().unwrap();
+    let members = fs::read_to_string(help.path().join("members")).unwrap();
+    assert_eq!(members, "https://10.0.0.3:2379 https://10.0.0.3:2380\n");
+}
