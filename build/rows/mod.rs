@@ -4,6 +4,7 @@
 mod check;
 mod constants;
 mod form;
+mod steps;
 
 use std::collections::BTreeSet;
 
@@ -29,6 +30,9 @@ pub(super) fn load() -> Rows {
 pub(super) fn compile(rows: &Rows, messages: &BTreeSet<String>, signs: &[String]) {
     let known = check::Known { messages, signs, measures: &names("src/rules/checks") };
     check::errors(rows, &known).iter().for_each(|error| fail_build(error));
+    for (name, text) in &rows.pages {
+        steps::errors(text).iter().for_each(|error| fail_build(&format!("{PAGES}/{name}:{error}")));
+    }
     write("rows.rs", &constants::rules(rows, signs, &source_path(PAGES)));
     write("lines.rs", &constants::lines(rows));
 }

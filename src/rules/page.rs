@@ -90,6 +90,8 @@ pub enum Mark {
     /// `[change]`: the step changes something, although it has no risk and does not start, stop or
     /// configure etcd. A cause that is not proved does not get it.
     Change,
+    /// `[after]`: the step checks the result of a repair, which a cause that is not proved lacks.
+    After,
     /// `[warning]`: the step warns against an action that can destroy data.
     Warning,
     /// `[restarts]`: the step restarts etcd, although its command does not show that.
@@ -107,6 +109,9 @@ pub enum Mark {
     Inline,
     /// `[no member]`: the procedure that the step refers to is not for the finding's member.
     NoMember,
+    /// `[has peers]`: the fault occurs only among several members, so the report does not ask
+    /// whether this is the only one. The procedure still does.
+    HasPeers,
     /// `[on NAME]`: the step is for the members that this value lists, not for the finding's.
     On(String),
 }
@@ -282,6 +287,7 @@ pub(super) fn prefixes(item: &str) -> (Planned, &str) {
             ("always", "") => marks.push(Mark::Always),
             ("for", names) => marks.push(Mark::For(names.split(", ").map(str::to_owned).collect())),
             ("check", "") => marks.push(Mark::Check),
+            ("after", "") => marks.push(Mark::After),
             ("change", "") => marks.push(Mark::Change),
             ("warning", "") => marks.push(Mark::Warning),
             ("setup", "") => marks.push(Mark::Setup),
@@ -290,6 +296,7 @@ pub(super) fn prefixes(item: &str) -> (Planned, &str) {
             ("each", "member") => marks.push(Mark::EachMember),
             ("each", "other") => marks.push(Mark::EachOther),
             ("no", "member") => marks.push(Mark::NoMember),
+            ("has", "peers") => marks.push(Mark::HasPeers),
             ("on", name) => marks.push(Mark::On(name.to_owned())),
             ("part", name) => marks.push(Mark::Part(name.to_owned())),
             _ => break,

@@ -38,7 +38,8 @@ impl StepContext<'_> {
 
     /// Fills a step that only reads. A step without a command is advice to change something.
     fn as_check(&self, planned: &Planned) -> Option<Step> {
-        let command = planned.step.command.as_deref()?;
+        let follows_repair = planned.marks.contains(&Mark::After);
+        let command = planned.step.command.as_deref().filter(|_| !follows_repair)?;
         let changes = planned.marks.contains(&Mark::Change)
             || controls_etcd(command)
             || command.starts_with(EXPLAIN);

@@ -60,7 +60,9 @@ impl StepContext<'_> {
             "only-member" => preconditions.has_other_copy() == Answer::No,
             // The check of the others' quorum then comes first, and an only member fails it.
             "others-unknown" => {
-                preconditions.has_other_copy() == Answer::Unknown && !self.names_several_members()
+                preconditions.has_other_copy() == Answer::Unknown
+                    && !self.names_several_members()
+                    && !self.values.contains_key("has-peers")
             }
             "removed" => preconditions.is_listed() == Answer::No,
             "listing-unknown" => preconditions.is_listed() == Answer::Unknown,
@@ -88,6 +90,9 @@ impl StepContext<'_> {
             "needless" => self.facts.holds_kubernetes() && self.in_words("enabled").is_some(),
             // `_etcd-server._tcp.example.org` has no address.
             "srv" => self.values.get("host-name").is_some_and(|name| name.starts_with('_')),
+            "localhost" if self.values.get("host-name").is_some_and(|it| it == "localhost") => true,
+            // The addresses of pods change, so they do not belong in /etc/hosts.
+            "service-name" => self.values.get("host-name").is_some_and(|it| it.contains(".svc")),
             // The API server compacts every five minutes. Without compaction, old revisions fill
             // the database.
             "history" => {

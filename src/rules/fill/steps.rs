@@ -111,7 +111,11 @@ impl StepContext<'_> {
                     steps.extend(procedure.steps(self).into_iter().map(|planned| planned.step));
                 }
                 Some(procedure) if !planned.marks.contains(&Mark::NoMember) => {
-                    context.add_reference(procedure, &planned.step, &mut steps);
+                    let mut values = context.values.clone();
+                    let has_peers = planned.marks.contains(&Mark::HasPeers);
+                    values.extend(has_peers.then(|| ("has-peers", String::new())));
+                    let mut of_step = StepContext { values: &values, ..context };
+                    of_step.add_reference(procedure, &planned.step, &mut steps);
                 }
                 _ => {
                     if gives_up_data(planned) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::StepContext;
+use super::{StepContext, placeholder};
 
 /// Parts of the names of units and containers that only work beside etcd.
 const COMPANIONS: [&str; 7] = ["backup", "snapshot", "defrag", "triage", "proxy", "keeper", "ctl"];
@@ -32,8 +32,8 @@ impl StepContext<'_> {
     fn container_of_member(&self) -> Option<String> {
         let typed = self.names_behind(&["docker "]);
         let is_so = self.facts.members.iter().any(|member| typed.contains(member.key.raw()));
-        let own = self.member()?.key.raw();
-        (is_so && is_name_of_etcd(own)).then(|| own.to_owned())
+        let own = self.member().map(|member| member.key.raw()).filter(|it| is_name_of_etcd(it));
+        is_so.then(|| own.map_or_else(|| placeholder("container"), str::to_owned))
     }
 
     /// Returns the one name that these commands have. A numbered name may be that of another

@@ -59,6 +59,11 @@ fn only_a_member_without_known_peers_may_be_the_only_one() {
 }
 
 #[test]
+fn a_removed_member_had_peers() {
+    check(&page("member.removed", "nothing\n"), "have a quorum", "the only member");
+}
+
+#[test]
 fn an_only_member_pings_no_other() {
     let list = "$ etcdctl member list\n\
         a1a1a1a1a1a1a1a1, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n";
