@@ -2,7 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::{Evidence, remarks::disk_sentence, time_range};
+use super::{
+    Evidence,
+    remarks::{disk_sentence, of_neighbours},
+    time_range,
+};
 use crate::{
     bundle::{Quote, RowState},
     diagnosis::{Coverage, Finding, Unreadable},
@@ -231,6 +235,7 @@ fn gaps(evidence: &Evidence, words: &Words) -> Vec<String> {
         out.extend(gap_if(facts.membership.is_none(), words.coverage.no_membership));
         let disk_errors = evidence.left_out.disk_errors.iter().take(MAX_LISTED_PATHS);
         out.extend(disk_errors.map(|errors| disk_sentence(errors, facts, words)));
+        out.extend(of_neighbours(evidence, words).into_iter().map(|remark| remark.says));
     }
     out.extend(evidence.form.and_then(|form| format_gaps(form, evidence, words)));
     out.extend(empty_kubespray_outputs(evidence, words));

@@ -263,7 +263,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         });
         texts.push(ReadText { path, node, extract: entry.content.extract, signs });
     }
-    let left_out =
+    let mut left_out =
         subject::keep_evidence_of_etcd(&mut texts, layout.is_hand_picked(), &names, knowledge);
     subject::ignore_unrelated_damage(&mut unread, &left_out, &texts, &entries);
     let mut signs_by_path: Vec<_> = texts

@@ -5,6 +5,7 @@ use std::{cmp::Reverse, collections::BTreeMap};
 
 use super::{DiskErrors, Evidence};
 use crate::{
+    bundle::Quote,
     diagnosis::{self, Remark},
     facts::Facts,
     rules,
@@ -41,7 +42,36 @@ pub(super) fn remarks(evidence: &Evidence, words: &Words) -> Vec<Remark> {
         says: fill(words.coverage.other_server, &Values::from([("n", count.to_string())])),
         evidence: vec![diagnosis::Evidence::of(last.quote.clone())],
     });
-    harmless_errors(evidence, words).into_iter().chain(of_disks).chain(of_clients).collect()
+    harmless_errors(evidence, words)
+        .into_iter()
+        .chain(of_disks)
+        .chain(of_clients)
+        .chain(of_neighbours(evidence, words))
+        .collect()
+}
+
+/// Names what was left out because it is of another etcd or of a host without one.
+pub(super) fn of_neighbours(evidence: &Evidence, words: &Words) -> Vec<Remark> {
+    let remark = |sentence: &'static str, host: &Untrusted, id: Option<u64>, quote: &Quote| {
+        let mut values = Values::from([("host", host.escaped().to_string())]);
+        values.extend(id.map(|id| ("id", format!("{id:x}"))));
+        Remark {
+            says: fill(sentence, &values),
+            evidence: vec![diagnosis::Evidence::of(quote.clone())],
+        }
+    };
+    let mut all = Vec::new();
+    for (host, quote) in evidence.left_out.other_kills.iter().take(MAX_REMARKS) {
+        all.push(remark(words.coverage.other_kill, host, None, quote));
+    }
+    for (host, quote) in evidence.left_out.other_hosts.iter().take(MAX_REMARKS) {
+        all.push(remark(words.coverage.other_host, host, None, quote));
+    }
+    for (host, id) in evidence.facts.foreign_recordings.iter().take(MAX_REMARKS) {
+        all.push(remark(words.coverage.other_recording, host, Some(id.value), &id.quote));
+    }
+    all.dedup_by(|a, b| a.says == b.says);
+    all
 }
 
 /// Explains the most frequent errors that are harmless whatever else the evidence shows: those

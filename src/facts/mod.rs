@@ -396,6 +396,10 @@ pub struct Facts {
     pub unread_records: Vec<(u64, Quote)>,
     /// The hosts on which the only running etcd is another cluster's, each with its process.
     pub neighbours: Vec<(Untrusted, Quote)>,
+    /// The hosts that run no etcd while all members are healthy, each with its list of processes.
+    pub hosts_without_etcd: Vec<(Untrusted, Quote)>,
+    /// The recordings that nothing ties to this cluster: the host, and the member's id with a line.
+    pub foreign_recordings: Vec<(Untrusted, Known<u64>)>,
     /// Ignored logs and other files from another cluster. Maps the path that identifies their node
     /// to the cited path.
     pub foreign_logs: BTreeMap<String, String>,

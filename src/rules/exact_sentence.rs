@@ -4,10 +4,7 @@
 use jiff::Timestamp;
 
 use super::{Rule, row::ShownBy};
-use crate::{facts::is_local, text::escape, words::Values};
-
-/// etcd's usual ports, the legacy ones last. Any other port may belong to a different service.
-const PORTS: &[&str] = &["2379", "2380", "4001", "7001"];
+use crate::{catalog::ETCD_PORTS, facts::is_local, text::escape, words::Values};
 
 /// A page sentence that matches a line.
 pub(super) struct Exact {
@@ -53,7 +50,7 @@ fn values_behind(mut words: &'static str, mut line: &str) -> Option<Values> {
         let is_number = value.bytes().all(|byte| byte.is_ascii_digit());
         let is_cut = end == line.len() && time.is_none() && !is_number;
         let is_unspecific =
-            name == "members" && is_local(value) || name == "port" && !PORTS.contains(&value);
+            name == "members" && is_local(value) || name == "port" && !ETCD_PORTS.contains(&value);
         if value.is_empty() || is_cut || is_unspecific {
             return None;
         }

@@ -32,7 +32,7 @@ const UNIT_MESSAGES: &[MessageId] = &[
 
 /// The kernel's messages about one kill for lack of memory. They are kept or removed together,
 /// because the process that asks for memory is not always the one that is killed.
-const OOM_MESSAGES: &[MessageId] =
+pub(super) const OOM_MESSAGES: &[MessageId] =
     &[msg::KERNEL_OOM_INVOKED, msg::KERNEL_OOM_GROUP, msg::KERNEL_OOM_KILLED];
 
 /// The kernel's messages about a failing disk.

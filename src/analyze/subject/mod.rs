@@ -5,6 +5,7 @@
 //! etcd, the user's choice is the tie.
 
 mod logs;
+mod neighbours;
 mod signs;
 mod tie;
 mod trouble;
@@ -15,7 +16,7 @@ use trouble::Troubles;
 
 use super::EntryRow;
 use crate::{
-    bundle::Unread,
+    bundle::{Quote, Unread},
     catalog::runs_etcd,
     facts::Facts,
     heuristics::{Knowledge, ObservedSigns},
@@ -110,6 +111,12 @@ pub struct LeftOut {
     pub disk_errors: Vec<DiskErrors>,
     /// For each log, the number of failed gRPC connections that nothing links to etcd, and the last.
     pub(super) connection_errors: Vec<(u64, Mark)>,
+    /// For each host, the kernel's last kill of an etcd that is not the member.
+    pub(super) other_kills: Vec<(Untrusted, Quote)>,
+    /// The hosts that are no members, each with its list of processes.
+    pub(super) other_hosts: Vec<(Untrusted, Quote)>,
+    /// The etcd processes, which tell whose a kill is.
+    processes: Vec<neighbours::Process>,
     /// The paths of other programs' logs that never mention etcd.
     pub(super) unrelated_logs: BTreeSet<String>,
     /// The number of lines in texts that never mention etcd, and how many of them were understood.
@@ -134,8 +141,14 @@ pub struct DiskErrors {
 }
 
 impl LeftOut {
-    /// Counts only the lines that may be about etcd. If nothing is, no sign counts either.
-    pub(super) fn discount(&self, facts: &mut Facts, signs: &mut ObservedSigns) {
+    /// Removes the facts about neighbours, and counts only the lines that may be about etcd. If
+    /// nothing is, no sign counts either.
+    pub(super) fn discount(&mut self, facts: &mut Facts, signs: &mut ObservedSigns) {
+        self.other_kills = neighbours::drop_other_kills(&self.processes, facts, signs);
+        self.other_hosts = neighbours::drop_other_hosts(facts, signs);
+        for (host, _) in &self.other_hosts {
+            self.disk_errors.retain(|errors| errors.host.as_ref() != Some(host));
+        }
         facts.lines = facts.lines.saturating_sub(self.unrelated_lines.0);
         facts.understood = facts.understood.saturating_sub(self.unrelated_lines.1);
         if !self.leaves_evidence(facts) {
@@ -177,7 +190,8 @@ pub(super) fn keep_evidence_of_etcd(
     let is_excerpt = is_by_hand && is_excerpt(texts);
     let troubles = Troubles::of(texts);
     let disks = logs::DataDisks::of(texts);
-    let mut left_out = LeftOut { has_mention: is_excerpt, ..LeftOut::default() };
+    let processes = neighbours::processes(texts);
+    let mut left_out = LeftOut { has_mention: is_excerpt, processes, ..LeftOut::default() };
     for text in texts {
         if text.extract.history.is_some() && text.signs.is_none() {
             continue;
@@ -188,7 +202,7 @@ pub(super) fn keep_evidence_of_etcd(
         let has_own_log = tie::own_logs(text).next().is_some();
         if let Some(signs) = &mut text.signs {
             let writers = signs.writers;
-            signs.is_about_etcd |= writers.has_raft && !writers.has_stranger;
+            signs.is_about_etcd |= writers.has_vote && !writers.has_stranger;
         }
         // A terminal beside evidence of etcd may be the answer to a report's question.
         let is_tied = tie::may_be_chosen(text) || is_terminal && has_text_about_etcd;

@@ -117,10 +117,10 @@ impl FactsBuilder {
             if self.facts.lists.is_empty() && self.facts.collections.iter().any(is_bare) {
                 continue;
             }
+            let are_all_running = !self.listed[1].is_empty()
+                && self.health.iter().all(|(_, answer, _)| answer.health == Health::Healthy);
             // The package of etcdctl may leave an empty data directory on a client's host.
             let is_client = || {
-                let are_all_running = !self.listed[1].is_empty()
-                    && self.health.iter().all(|(_, answer, _)| answer.health == Health::Healthy);
                 let has_patroni =
                     self.facts.patroni.iter().any(|of| of.host.as_ref() == Some(&host));
                 let has_files =
@@ -129,6 +129,10 @@ impl FactsBuilder {
             };
             let is_unrelated = || !has_data() || is_client();
             if !has_no_members && self.registry.find_host(&host).is_none() && is_unrelated() {
+                // Otherwise it may be the host of a stopped member that has another name.
+                if are_all_running && self.health.len() >= self.registry.distinct(&self.listed[1]) {
+                    self.facts.hosts_without_etcd.push((host, quote));
+                }
                 continue;
             }
             if let Some(member) =

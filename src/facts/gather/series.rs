@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     facts::{
-        Facts, HostJobs, MemberIndex, Series, address_of, host_of,
+        Facts, HostJobs, Known, MemberIndex, Series, address_of, host_of,
         members::identity::{Claim, MemberRef},
     },
     parse::{
@@ -19,7 +19,7 @@ use crate::{
         metrics::Unread,
         series::{History, JobEvent, Piece, Points, Recorded, jobs_of, merge, recorded_of_points},
     },
-    recording::format::Origin,
+    recording::{Signal, format::Origin},
     text::Untrusted,
 };
 
@@ -56,6 +56,22 @@ struct Source {
     /// The first and the last time, in milliseconds since 1970.
     span: Option<(i64, i64)>,
     member: Option<MemberRef>,
+}
+
+impl Source {
+    /// Yields the time and the revision of each step that has one.
+    fn revisions(&self) -> impl Iterator<Item = (i64, i64)> {
+        let steps = self.pieces.iter().flat_map(|piece| &piece.steps);
+        steps.filter_map(|step| Some((step.interval.from_ms, step.interval.get(Signal::Revision)?)))
+    }
+
+    /// Whether this source goes on with the data at which `old` ends. Every empty cluster has the
+    /// revision 1.
+    fn continues(&self, old: &Self) -> bool {
+        let Some((end_ms, last)) = old.revisions().max() else { return false };
+        let next = self.revisions().filter(|(at_ms, _)| *at_ms > end_ms).min();
+        last > 1 && next.is_some_and(|(_, revision)| revision >= last)
+    }
 }
 
 impl Histories {
@@ -177,6 +193,9 @@ impl FactsBuilder {
         self.facts.dropped += u64::from(is_incomplete);
         recorded.into_iter().for_each(|recorded| all.add_recorded(None, recorded));
         let is_listed = self.listed.iter().take(2).any(|list| !list.is_empty());
+        if is_listed {
+            self.leave_out_foreign_recordings(&mut all);
+        }
         let is_alone = self.registry.is_empty();
         // The recorder knows the host's name, and its newest file knows the present id.
         let mut order: Vec<_> =
@@ -194,6 +213,37 @@ impl FactsBuilder {
             *member = host.as_ref().and_then(|host| self.registry.find_host(host));
         }
         all
+    }
+
+    /// Removes the recordings that nothing ties to the listed cluster. The recorder's folder outlives
+    /// a new installation of etcd.
+    fn leave_out_foreign_recordings(&mut self, all: &mut Histories) {
+        let untied = all.sources.iter().filter(|(key, source)| !self.is_tied(key, source, all));
+        let untied: Vec<SourceKey> = untied.map(|(key, _)| key.clone()).collect();
+        for key in untied {
+            let Some((source, value)) = all.sources.remove(&key).zip(key.id) else { continue };
+            let steps = source.pieces.iter().flat_map(|piece| &piece.steps);
+            let last = steps.max_by_key(|step| step.interval.from_ms);
+            let known = last.map(|step| (key.host, Known { value, quote: step.quote.clone() }));
+            self.facts.foreign_recordings.extend(known);
+        }
+    }
+
+    /// Whether a source is of a member, or of one that was replaced: a log names its removal, or a
+    /// member goes on with its data. Without logs and revisions, its host decides.
+    fn is_tied(&self, key: &SourceKey, source: &Source, all: &Histories) -> bool {
+        let Some(id) = key.id.filter(|_| key.origin == Origin::Watch) else { return true };
+        let is_known = |id: u64| self.registry.of_id(id).is_some();
+        let was_removed =
+            || self.logs.iter().any(|(.., log)| log.membership.removal_of(id).is_some());
+        let has_successor = || {
+            let mut sources = all.sources.iter();
+            sources.any(|(other, next)| other.id.is_some_and(is_known) && next.continues(source))
+        };
+        let is_comparable = !self.logs.is_empty() || source.revisions().next().is_some();
+        let was_on_host =
+            || self.known_member(key, false).is_some() && (!is_comparable || has_successor());
+        is_known(id) || was_removed() || was_on_host()
     }
 
     fn known_member(&self, key: &SourceKey, is_shared: bool) -> Option<MemberRef> {

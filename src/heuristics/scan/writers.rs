@@ -12,10 +12,10 @@ pub(crate) struct Writers {
     pub(crate) has_server: bool,
     /// Whether nothing ties some record or stack frame to etcd.
     pub(crate) has_stranger: bool,
-    /// Whether a line has a wording of etcd's raft library.
-    pub(crate) has_raft: bool,
-    begins_with_record: Option<bool>,
-    ends_with_sentence: bool,
+    /// Whether a line has the request for a vote of etcd's raft library.
+    pub(crate) has_vote: bool,
+    begins_with_words: Option<bool>,
+    ends_with_person: bool,
 }
 
 impl Writers {
@@ -25,9 +25,11 @@ impl Writers {
             ["/etcdmain", "/etcdserver.", "etcd/server/", "etcd/mvcc", "etcd/wal"];
         let is_record =
             begins_with_time(line) || is_log_record(line) && !line.starts_with("goroutine");
-        self.begins_with_record.get_or_insert(is_record);
-        self.ends_with_sentence = !is_record && is_prose(line);
-        self.has_raft = self.has_raft || has_raft_wording(line);
+        // journalctl marks its own remarks, and the explanations of `-x`.
+        let is_words = !is_record && !line.starts_with("--") && !line.starts_with('░');
+        self.begins_with_words.get_or_insert(is_words);
+        self.ends_with_person = is_words && is_prose(line) && is_personal(line);
+        self.has_vote = self.has_vote || line.contains("msgvote");
         self.has_server = self.has_server
             || has_etcd_format(line)
             || SERVER_FRAMES.iter().any(|frame| line.contains(frame));
@@ -39,8 +41,14 @@ impl Writers {
     /// Whether a person may have written before or after the records. Sentences between them are a
     /// program's own: MySQL explains its crashes in the first person.
     pub(crate) fn may_include_person(self) -> bool {
-        self.begins_with_record != Some(true) || self.ends_with_sentence
+        !self.has_stranger || self.begins_with_words == Some(true) || self.ends_with_person
     }
+}
+
+/// Whether a sentence asks, is in the first person, or is in a language in which programs rarely log.
+fn is_personal(line: &str) -> bool {
+    let is_first_person = |word: &str| ["i", "we", "my", "our"].contains(&word);
+    line.contains('?') || !line.is_ascii() || line.split([' ', '\'']).any(is_first_person)
 }
 
 /// Whether a time of day is among the first words, in a header of any format.

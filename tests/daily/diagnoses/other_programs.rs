@@ -285,3 +285,94 @@ fn a_clock_without_a_time_service_is_not_called_wrong() {
     let diagnosis = diagnose_file("notes.txt", clock);
     assert!(diagnosis.findings.iter().all(|finding| finding.code != Code::CLOCK_SKEW));
 }
+
+/// Logs of programs that share a library, a logger, a port or an error with etcd.
+const RELATIVES: &[&str] = &[
+    "panic: invalid page type: 26: 10\ngo.etcd.io/bbolt.(*Cursor).search(0xc0004)\n\
+     \t/src/shop/cart.go:120 +0x1\n",
+    "May 06 08:10:11 web-1 containerd[41]: panic: page 12 already freed\n",
+    "fatal error: runtime: out of memory\n\t/src/shop/cart.go:12 +0x1\n",
+    "I0506 08:10:11.000000      18 log.go:34] raft.node: 1 lost leader 2 at term 8\n\
+     I0506 08:10:12.000000      18 log.go:34] 1 [logterm: 3, index: 4] sent MsgVote request to 2 at term 9\n",
+    "2026-05-06T08:10:11.000Z [ERROR] storage.raft: write raft.db: no space left on device\n",
+    "2026-05-06 08:10:11.000000 E | shop: x509: certificate signed by unknown authority\n",
+    "2026/05/06 08:10:11 dial tcp 10.9.0.2:4001: connect: connection refused\n",
+    "2026-05-06 08:10:11.000 UTC [77] PANIC:  could not write: No space left on device\n\
+     \tThe server has told this process to roll back the current transaction and exit.\n",
+];
+
+#[test]
+fn programs_that_resemble_etcd_are_no_evidence_alone_or_beside_it() {
+    let sound = logs_of("lab-idle-3.5.1");
+    let summary = |it: Diagnosis| (answer(&it), it.members.len(), it.findings.len());
+    let expected = summary(diagnose_files(&sound));
+    for log in RELATIVES.iter().flat_map(|log| [1, 110].map(|times| log.repeat(times))) {
+        assert_eq!(diagnose_file("some.log", log.clone()).verdict.headline, EN.nothing, "{log}");
+        let mut files = sound.clone();
+        files.push(("nodes/etcd-a/some.log".to_owned(), log.clone().into()));
+        assert_eq!(summary(diagnose_files(&files)), expected, "{log}");
+    }
+}
+
+#[test]
+fn a_pasted_line_of_etcd_or_its_libraries_counts_by_itself() {
+    for line in [
+        "5f0d [logterm: 3, index: 4] sent MsgVote request to 8e9e at term 9\n",
+        "panic: page 12 already freed\n",
+        "[  812.000001] Out of memory: Killed process 4711 (etcd) total-vm:9000000kB\n",
+    ] {
+        assert_eq!(read_files(&[("paste.txt", line)]).facts.logs.len(), 1, "{line}");
+    }
+}
+
+#[test]
+fn a_cgroup_in_the_json_of_an_old_journal_is_no_disk() {
+    let entry = r#"{ "__CURSOR" : "s=1", "__REALTIME_TIMESTAMP" : "1795362412403309", "_HOSTNAME" : "db-1", "SYSLOG_IDENTIFIER" : "systemd", "MESSAGE" : "Failed to create cgroup /etcd.service: Read-only file system" }"#;
+    let evidence = read_files(&[("journal.json", format!("{entry}\n"))]);
+    assert_eq!(evidence.facts.understood, 1);
+    let diagnosis = analyze::judge(&evidence, &EN);
+    assert!(diagnosis.findings.is_empty());
+    assert!(diagnosis.undecided.iter().all(|gap| gap.code != Code::DISK_IO_ERROR));
+}
+
+#[test]
+fn an_event_that_the_kubelet_cannot_send_is_no_error_of_its_pod() {
+    let kubelet = r#"Nov 22 10:21:00 db-1 kubelet[16]: E1122 10:21:00.000000 16 event.go:359] "Server rejected event" err="events is forbidden: User cannot create resource" event="&Event{ObjectMeta:{etcd-db-1.18f4},Reason:Created,}""#;
+    let diagnosis = diagnose_files(&[("etcd.log", SERVES), ("kubelet.log", kubelet)]);
+    assert_eq!(answer(&diagnosis), answer(&diagnose_files(&[("etcd.log", SERVES)])));
+}
+
+fn has_remark(diagnosis: &Diagnosis, words: &str) -> bool {
+    diagnosis.verdict.remarks.iter().any(|remark| remark.says.contains(words))
+}
+
+#[test]
+fn a_kill_that_the_member_outlived_is_that_of_another_etcd() {
+    let judged = |pid: u32, started: &str| {
+        let text = format!(
+            "[root@db-1 ~]# journalctl -k\n\
+             Nov 22 10:30:00 db-1 kernel: Out of memory: Killed process 900 (etcd) total-vm:9kB\n\
+             [root@db-1 ~]# ps -C etcd -o pid,lstart,args\n  PID  STARTED COMMAND\n\
+             {pid} Sun Nov 22 {started} 2026 etcd --name db-1\n"
+        );
+        let diagnosis = diagnose_file("paste.txt", text);
+        let is_found = diagnosis.findings.iter().any(|it| it.code.as_str() == "mem.oom");
+        (is_found, has_remark(&diagnosis, "another etcd process"))
+    };
+    assert_eq!(judged(45, "10:00:00"), (false, true));
+    assert_eq!(judged(950, "10:30:05"), (true, false), "it was started again");
+    assert_eq!(judged(900, "10:00:00"), (true, false), "the list is older than the kill");
+}
+
+#[test]
+fn the_full_disk_of_a_host_without_etcd_is_left_out() {
+    let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/lab-idle-3.5.1");
+    let mut files: Vec<(String, Vec<u8>)> = files_of(fixture).into_iter().collect();
+    let top = files.iter().find_map(|(path, _)| path.split_once("nodes/")).unwrap().0.to_owned();
+    let df = "Filesystem Size Used Avail Use% Mounted on\n/dev/sda1 20G 20G 0 100% /\n";
+    files.push((format!("{top}nodes/web-1/host/df.txt"), df.into()));
+    files.push((format!("{top}nodes/web-1/host/ps.txt"), "USER PID STAT COMMAND\n".into()));
+    let diagnosis = diagnose_files(&files);
+    assert_eq!((diagnosis.verdict.primary, diagnosis.members.len()), (Some(Code::HEALTHY), 3));
+    assert!(has_remark(&diagnosis, "web-1 runs no etcd"));
+}

@@ -155,6 +155,26 @@ fn a_series_finds_its_member_by_id_host_address_or_pod_and_adds_none_to_a_list()
 }
 
 #[test]
+fn the_recording_of_an_unlisted_member_counts_only_if_its_data_lives_on() {
+    let recording = |id: &str, step: i64, revision: i64| {
+        format!(
+            "etcd-triage recording {{\"host\":\"db-2\",\"member_id\":\"{id}\",\"step_ms\":2000,\
+             \"max_distance_ms\":30000}}\nsignals revision ;\n= {} {revision} ;\n+ 10000 1 ;\n",
+            at_step(step)
+        )
+    };
+    let periods_and_left_out = |revision: i64| {
+        let mut files = members();
+        files.push(file("old.recording", recording("99", 0, 5000)));
+        files.push(file("new.recording", recording("1a2b3c4d5e6f7002", 100, revision)));
+        let facts = facts_of(&files);
+        (covered(&facts.series[0]).len(), facts.foreign_recordings.len())
+    };
+    assert_eq!(periods_and_left_out(5200), (2, 0), "a replaced member");
+    assert_eq!(periods_and_left_out(7), (1, 1), "a new cluster");
+}
+
+#[test]
 fn two_ids_on_a_host_are_two_members_only_at_the_same_time() {
     let series = |from| {
         let first = file("a", quiet(r#""host":"db-1","member_id":"a1""#, 0, 10));
