@@ -6,7 +6,10 @@ use super::units::bytes;
 
 /// Fields of a zap record that are not listed after the message.
 const OMITTED_FIELDS: &[&str] =
-    &["level", "ts", "logger", "caller", "msg", "stacktrace", "errorVerbose"];
+    &["level", "ts", "logger", "caller", "msg", "stacktrace", "errorVerbose", "expected-duration"];
+
+/// Fields that hold a measured duration. They come first, since a long line is cut.
+const DURATIONS: &[&str] = &["took", "time spent", "exceeded-duration", "duration"];
 
 /// Fields that hold the error.
 const REASONS: &[&str] = &["error", "err", "reason", "errors"];
@@ -209,11 +212,10 @@ fn structured(line: &str) -> Option<String> {
     let mut out = message;
     reasons().for_each(|reason| out.push_str(&format!(": {}", shown(reason))));
     let is_other = |name: &str| !OMITTED_FIELDS.contains(&name) && !REASONS.contains(&name);
-    let others = fields
-        .iter()
-        .filter(|(name, _)| is_other(name))
-        .map(|(name, value)| format!("{name}={}", shown(value)));
-    let others: Vec<String> = others.collect();
+    let mut others: Vec<_> = fields.iter().filter(|(name, _)| is_other(name)).collect();
+    others.sort_by_key(|(name, _)| !DURATIONS.contains(&name.as_str()));
+    let others: Vec<String> =
+        others.into_iter().map(|(name, value)| format!("{name}={}", shown(value))).collect();
     if !others.is_empty() {
         out.push_str(&format!(" ({})", others.join(", ")));
     }

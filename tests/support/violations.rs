@@ -5,6 +5,8 @@
 mod certainty;
 #[path = "violations/counts.rs"]
 mod counts;
+#[path = "violations/measurements.rs"]
+mod measurements;
 
 use jiff::Timestamp;
 use serde_json::Value;
@@ -18,6 +20,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_margin();
     report.check_start();
     report.check_counts();
+    report.check_measurements();
     report.check_counts_and_times();
     report.check_verdict();
     report.check_certainty();

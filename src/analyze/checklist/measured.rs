@@ -4,8 +4,10 @@ use std::collections::BTreeSet;
 
 use super::{Inspection, fail, state_named, text_of, unchecked};
 use crate::{
-    diagnosis::{Check, CheckResult, Code, Quantile, Severity, State},
+    catalog::msg,
+    diagnosis::{Check, CheckResult, Code, Severity, State, Tail},
     parse::etcdctl::AlarmKind,
+    recording::Trigger,
     rules::{risks, thresholds},
     state::inspection::{
         backups::{self, Soundness},
@@ -73,6 +75,7 @@ impl Inspection<'_> {
         let row = self.words.checklist.measured.iter().find(|(name, ..)| *name == id);
         let (_, title, limit, needs) = row.copied().unwrap_or((id, id, "", ""));
         let mut check = unchecked(id, Check::MEASURED, title, codes);
+        self.assign_recorded_stalls(&mut check);
         let (reading, number) = self.read(id);
         check.limit = Some(fill(limit, &Values::from([("limit", number)])));
         match reading.as_ref().and_then(|reading| reading.is_within_limit) {
@@ -92,8 +95,37 @@ impl Inspection<'_> {
             }
         }
         check.value = reading.map(|reading| reading.value);
+        let is_good_percentile =
+            matches!(id, "fsync" | "commit" | "round-trip") && check.result == CheckResult::Passed;
         self.apply_findings(&mut check);
+        // A percentile hides single stalls, so a good one is not the reason for the failure.
+        if is_good_percentile && check.result == CheckResult::Failed {
+            (check.value, check.limit) = (None, None);
+        }
         check
+    }
+
+    /// Gives the recorded stalls of a disk, which all have one code, to the operations that were slow.
+    fn assign_recorded_stalls(&self, check: &mut Check) {
+        let facts = &self.evidence.facts;
+        let was_recorded = |trigger: Trigger| {
+            let mut steps = facts.series.iter().flat_map(|series| &series.steps);
+            steps.any(|step| step.interval.triggers.has(trigger))
+        };
+        let were_fsyncs_slow = || {
+            was_recorded(Trigger::SlowFsyncs)
+                || facts.sightings(msg::WAL_SLOW_FSYNC).next().is_some()
+                || self.diagnosis.findings.iter().any(|it| it.numbers.contains_key("fsyncs"))
+        };
+        match check.id {
+            "commit" if was_recorded(Trigger::SlowCommits) => {
+                check.codes.push(Code::DISK_SLOW_FSYNC)
+            }
+            "fsync" if was_recorded(Trigger::SlowCommits) && !were_fsyncs_slow() => {
+                check.codes.clear()
+            }
+            _ => {}
+        }
     }
 
     /// Returns the value of a check, and the number in its limit.
@@ -112,7 +144,8 @@ impl Inspection<'_> {
             "commit" => self.disk_latency("backend_commit", thresholds::SLOW_COMMIT_P99_SECS),
             "round-trip" => {
                 let trips = self.diagnosis.round_trips.iter();
-                let all = trips.filter_map(|it| Some((it.from.as_ref(), it.p99?)));
+                let all =
+                    trips.filter_map(|it| Some((it.from.as_ref(), Tail::of(it.count, it.p99?))));
                 self.latency(all.collect(), thresholds::SLOW_ROUND_TRIP_P99_SECS)
             }
             "quota" => (self.quota(), percent(capacity::QUOTA_WARNING_SHARE)),
@@ -222,27 +255,37 @@ impl Inspection<'_> {
     }
 
     fn disk_latency(&self, name: &str, limit: f64) -> (Option<Reading>, String) {
-        let all = self.diagnosis.measurements.iter().filter(|it| it.name == name);
-        self.latency(all.filter_map(|it| Some((it.member.as_ref(), it.p99?))).collect(), limit)
+        let all = self.diagnosis.claims.measurements.iter().filter(|it| it.value.quantity == name);
+        self.latency(all.map(|it| (it.member(), it.value.tail)).collect(), limit)
     }
 
     fn latency(
         &self,
-        all: Vec<(Option<&Untrusted>, Quantile)>,
+        all: Vec<(Option<&Untrusted>, Tail)>,
         limit: f64,
     ) -> (Option<Reading>, String) {
-        let worst = all.iter().map(|(_, p99)| p99).max_by(|a, b| a.gt.total_cmp(&b.gt));
-        let read = |p99: &Quantile| {
+        let is_beyond = |tail: &Tail| tail.p99().is_some_and(|p99| p99.gt >= limit);
+        let worst = all.iter().map(|(_, tail)| *tail).max_by(|a, b| {
+            is_beyond(a).cmp(&is_beyond(b)).then(a.bucket().gt.total_cmp(&b.bucket().gt))
+        });
+        let read = |tail: Tail| {
+            let p99 = tail.bucket();
             let value = match p99.le {
                 Some(le) if le <= limit => format!("≤ {}", milliseconds(le)),
                 Some(le) => format!("{} – {}", milliseconds(p99.gt), milliseconds(le)),
                 None => format!("> {}", milliseconds(p99.gt)),
             };
+            let value = match tail {
+                Tail::P99(_) => value,
+                Tail::Slowest(_) => {
+                    fill(self.words.text.slowest, &Values::from([("bucket", value)]))
+                }
+            };
             // A bucket that contains the limit does not show on which side the value is.
             let is_within = p99.le.is_some_and(|le| le <= limit);
             Reading {
                 value: self.with_scope(value, all.iter().map(|(member, _)| member)),
-                is_within_limit: (is_within || p99.gt >= limit).then_some(is_within),
+                is_within_limit: (is_within || is_beyond(&tail)).then_some(is_within),
             }
         };
         (worst.map(read), milliseconds(limit))

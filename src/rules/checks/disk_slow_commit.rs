@@ -87,9 +87,11 @@ fn assess(measured: &SampledMetrics) -> Option<Option<FindingBuilder>> {
     let mut draft = FindingBuilder::from_lines("measured", lines)?;
     draft.for_members(measured.member).harms(Harm::Slow).at_most(Severity::Warning);
     draft.value("window", window.as_str());
+    // The sentence has the figures that decided.
+    let (figure, (slow, fast)) = if by_tail { ("p99", (commit, sync)) } else { ("p50", halves?) };
     draft
-        .value("p99", format!("{:.0} ms", commit.gt * 1e3))
-        .value("fsync", format!("{:.0} ms", sync.le * 1e3));
+        .value(figure, format!("{:.0} ms", slow.gt * 1e3))
+        .value("fsync", format!("{:.0} ms", fast.le * 1e3));
     draft
         .number("commits", commits.count())
         .number("p99_over_us", (commit.gt * 1e6).round() as i64);

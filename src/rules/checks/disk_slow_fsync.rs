@@ -110,13 +110,8 @@ fn by_recent_stall(facts: &Facts, measured: &SampledMetrics) -> Option<FindingBu
     if !is_hidden || has_other_cause || !is_recent {
         return None;
     }
-    let last = measured.last()?;
-    let lines = [
-        last.bucket_quote(Metric::WalFsync, LOGGED_FSYNC_BUCKET_SECS),
-        last.total_quote(Metric::WalFsync),
-    ];
-    let mut draft =
-        FindingBuilder::from_lines("stalling", lines.into_iter().flatten().map(Evidence::of))?;
+    let bucket = measured.last()?.bucket_quote(Metric::WalFsync, LOGGED_FSYNC_BUCKET_SECS)?;
+    let mut draft = FindingBuilder::new("stalling", Evidence::of(bucket));
     draft.value("recent", recent).value("stalls", all).for_members(measured.member);
     // A single stall may as well be a pause of the process.
     draft.harms(Harm::Slow).at_most(Severity::Warning).uncertain_if(all == 1);

@@ -81,7 +81,7 @@ fn slow_fsyncs_of_yesterday_are_told_as_the_past() {
     let diagnosis = alone(&log.compactions(DAY / 4));
     let verdict = &diagnosis.verdict;
     assert_eq!((verdict.status, verdict.primary), (Status::NoProblemFound, Some(Code::TRANSIENT)));
-    assert!(verdict.headline.contains("was too slow for etcd until"), "{}", verdict.headline);
+    assert!(verdict.headline.contains("stalled, last at"), "{}", verdict.headline);
 }
 
 #[test]
@@ -253,4 +253,56 @@ fn stalls_on_two_nights_make_the_daily_job_the_next_step() {
         assert_eq!(text.matches("Look for a daily job around 02:06 UTC").count(), 1, "{text}");
         assert!(text.contains("next: look for a daily job around 02:06 UTC"), "{text}");
     }
+}
+
+#[test]
+fn the_stalls_of_a_member_are_counted_together_whatever_line_tells_them() {
+    let log = MadeUpLog::of(1).slow_fsyncs(&[100, 160], "4s");
+    assert_eq!(with_answers(std::slice::from_ref(&log)).verdict.status, Status::Healthy);
+    let verdict = with_answers(&[log.slow_reads(&[220], "3s")]).verdict;
+    let rows: Vec<_> = verdict.episodes.iter().map(|it| (it.kind, it.state, it.count)).collect();
+    assert_eq!((verdict.primary, rows), (Some(SLOW_DISK), vec![("stall", "recurring", 3)]));
+}
+
+#[test]
+fn lost_connections_count_as_stalls_of_a_member_only_if_they_keep_the_rhythm() {
+    const LATE: &str = r#""leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk","to":"a2","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"3.9s""#;
+    const LOST: &str = r#""peer became inactive (message send to peer failed)","peer-id":"a1","error":"failed to read a1 on stream Message (i/o timeout)""#;
+    let told = |paused_at: i64| {
+        let peer = [540, 580, 620].into_iter().fold(MadeUpLog::of(2), |log, at| {
+            log.line(at, "warn", LOST).line(
+                at + 1,
+                "info",
+                r#""peer became active","peer-id":"a1""#,
+            )
+        });
+        let paused = MadeUpLog::of(1).line(paused_at, "warn", LATE);
+        with_answers(&[paused, peer]).verdict.episodes[0].says.clone()
+    };
+    assert!(
+        told(500).starts_with("etcd on db-1 stalled 4 times, about every 40 s"),
+        "{}",
+        told(500)
+    );
+    assert!(told(100).starts_with("db-2 lost the connection to db-1 3 times"), "{}", told(100));
+}
+
+#[test]
+fn a_stall_between_the_samples_of_a_collection_is_not_over() {
+    const COMMANDS: &str = "file\tcommand\trc\tstart
+metrics-1.txt\tcurl http://10.0.0.1:2379/metrics\t0\t2026-03-10T01:05:00.000Z
+metrics-2.txt\tcurl http://10.0.0.1:2379/metrics\t0\t2026-03-10T01:05:15.000Z
+";
+    let state = |second: i64| {
+        let log = MadeUpLog::of(1).slow_reads(&[second], "3s").text();
+        let diagnosis = diagnose_files(&[
+            ("terminal.txt", ALL_HEALTHY),
+            ("nodes/db-1/commands.tsv", COMMANDS),
+            ("nodes/db-1/metrics-1.txt", "etcd_server_has_leader 1\netcd_mvcc_put_total 5\n"),
+            ("nodes/db-1/metrics-2.txt", "etcd_server_has_leader 1\netcd_mvcc_put_total 9\n"),
+            ("nodes/db-1/etcd.log", log.as_str()),
+        ]);
+        diagnosis.verdict.episodes[0].state
+    };
+    assert_eq!([state(250), state(308)], ["over", "active"]);
 }

@@ -1,17 +1,18 @@
 //! Measurements over time give episodes, their cause and period, and the program behind them.
 
 use etcd_triage::{
-    diagnosis::{Code, Confidence, Diagnosis, PatternRow, State},
+    analyze::checklist,
+    diagnosis::{CheckResult, Code, Confidence, Diagnosis, PatternRow, State},
     recording::{
         Sample, Signal,
         format::{Header, Note, Record, Usage, Writer},
     },
-    words::ZH,
+    words::{EN, ZH},
 };
 
 use crate::{
     analysis::{diagnose_files, read_files},
-    made_up_log::ALL_HEALTHY,
+    made_up_log::{ALL_HEALTHY, MadeUpLog},
 };
 
 /// 2026-01-05T00:00:00Z.
@@ -296,4 +297,54 @@ fn a_long_recording_gets_a_close_view_of_its_worst_episode() {
     let worst_ms = (START_SECS + 3600 + 1050) * 1000;
     assert!((close.range.from..close.range.to).contains(&worst_ms), "{:?}", close.range);
     assert!(close.range.length() < 300_000, "{:?}", close.range);
+}
+
+#[test]
+fn a_stall_that_only_the_log_shows_counts_if_it_keeps_the_rhythm() {
+    let pattern = |read_at: i64| {
+        let log = MadeUpLog::of(2).slow_reads(&[read_at], "3s");
+        let log = log.text_from(jiff::Timestamp::from_second(START_SECS).unwrap());
+        let diagnosis = diagnose_files(&[
+            recording("db-2", 320, 2, |at| during(at < 200 && is_fault(at), disk_stall(2))),
+            ("nodes/db-2/journal/etcd.log".to_owned(), log),
+            ("terminal.txt".to_owned(), ALL_HEALTHY.to_owned()),
+        ]);
+        let pattern = only_pattern(&diagnosis);
+        (pattern.count, pattern.state, pattern.says.contains("1 of these is counted by its timing"))
+    };
+    assert_eq!([pattern(303), pattern(240)], [(3, "recurring", true), (2, "over", false)]);
+}
+
+#[test]
+fn a_duration_that_is_counted_in_samples_is_a_range() {
+    for (secs, told) in [(6, "paused for 2 s to 6 s"), (2, "paused for at most 2 s")] {
+        let paused = || Events { values: vec![(Signal::EtcdPaused, 1)], ..Events::default() };
+        let diagnosis = cluster(200, |second| during((60..60 + secs).contains(&second), paused()));
+        let says = &only_pattern(&diagnosis).says;
+        assert!(says.contains(told), "{says}");
+    }
+}
+
+#[test]
+fn jobs_that_start_together_are_all_named_and_none_is_blamed() {
+    let lines = |minute: i64| {
+        let line =
+            |job| format!("2026-01-05T00:{minute:02}:00+0000 db-2 CRON[47]: (-) CMD ({job})\n");
+        ["audit.sh", "dump.sh"].map(line).concat()
+    };
+    let jobs = ("nodes/db-2/history/jobs-cron.txt".to_owned(), [1, 11, 21].map(lines).concat());
+    let stalls = |second| during((62..72).contains(&(second % 600)), disk_stall(2));
+    let diagnosis = diagnose_files(&[recording("db-2", 1800, 2, stalls), jobs]);
+    let pattern = only_pattern(&diagnosis);
+    assert!(pattern.says.ends_with("the jobs audit.sh and dump.sh ran."), "{}", pattern.says);
+    assert_eq!(pattern.suspect, None);
+}
+
+#[test]
+fn stalled_commits_fail_their_own_check_and_not_that_of_fsyncs() {
+    let slow = || Events { increases: vec![(Signal::CommitsOver1024Ms, 1)], ..Events::default() };
+    let files = [recording("db-2", 400, 2, |second| during(is_fault(second), slow()))];
+    let checks = checklist(&read_files(&files), &diagnose_files(&files), &EN).checks;
+    let fails = |id: &str| checks.iter().any(|it| it.id == id && it.result == CheckResult::Failed);
+    assert_eq!((fails("commit"), fails("fsync")), (true, false));
 }

@@ -158,3 +158,18 @@ fn the_last_values_of_all_files_are_the_present_unless_the_member_was_scraped() 
     files.extend(["1", "2"].map(|n| file(&format!("nodes/db-1/metrics/{n}.prom"), scrape)));
     assert_eq!(facts_of(&files).measured[0].rise(Metric::LeaderChanges, &|_| true), Some(0.0));
 }
+
+#[test]
+fn a_quoted_series_is_not_described_by_the_values_of_another() {
+    let sum = |n: i64| json!([START_MS / 1000 + n * 15, if n < 5 { "1" } else { "6" }]);
+    let name = "etcd_disk_backend_commit_duration_seconds_sum";
+    let commits = json!({
+        "metric": { "__name__": name, "instance": "192.0.2.12:2379" },
+        "values": (0..20).map(sum).collect::<Vec<_>>(),
+    });
+    let all = answer([bucket("+Inf", 0..20), bucket("0.128", 0..20), vec![commits]].concat());
+    let history = diagnose_file("answer.json", all.to_string()).history.unwrap();
+    let line = &history.patterns[0].evidence[0];
+    assert!(line.quote.excerpt().raw().contains(BUCKETS));
+    assert_eq!(line.note.as_deref(), Some("slow WAL fsyncs"));
+}

@@ -26,7 +26,7 @@ http://10.0.0.3:2379 is healthy: successfully committed proposal: took = 2.2ms
 ";
 
 /// Returns a histogram with `fast` fsyncs of 1 ms, and `slow` ones of nearly `slow_ms`.
-fn fsyncs(fast: u32, slow: u32, slow_ms: u32) -> String {
+pub(super) fn fsyncs(fast: u32, slow: u32, slow_ms: u32) -> String {
     const NAME: &str = "etcd_disk_wal_fsync_duration_seconds";
     let bucket = |ms: u32| {
         let n = if ms < slow_ms { fast } else { fast + slow };
@@ -40,7 +40,7 @@ fn fsyncs(fast: u32, slow: u32, slow_ms: u32) -> String {
     )
 }
 
-fn first_page(diagnosis: &Diagnosis) -> String {
+pub(super) fn first_page(diagnosis: &Diagnosis) -> String {
     text(render::text::write, diagnosis, 140).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 

@@ -54,7 +54,7 @@ fn a_bold_label_includes_its_whole_time_in_every_language() {
 #[test]
 fn evidence_has_the_deciding_words_and_folds_the_whole_lines() {
     for (name, words, raw) in [
-        ("lab-slow-disk-3.5.16", "WAL fsync p99 ", "_bucket{le="),
+        ("lab-slow-disk-3.5.16", "WAL fsync 256–512 ms (slowest of 41 ", "_bucket{le="),
         ("lab-quota-3.5.16", "alarm NOSPACE", "memberID"),
     ] {
         let page = html(&fixture(name));
