@@ -374,7 +374,10 @@ fn by_log(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         };
         let mut draft = FindingBuilder::new(variant, line_of(facts, log, &sighting.first));
         if let Some((took, mark)) = &sighting.longest {
-            draft.show([line_of(facts, log, mark)]).value("worst", seconds(took.as_secs_f64()));
+            // The first page quotes one line of a kind, and the sentence has the figure of this one.
+            draft
+                .show_first([line_of(facts, log, mark)])
+                .value("worst", seconds(took.as_secs_f64()));
             draft.number("longest_us", micros(took.as_secs_f64()));
         }
         draft

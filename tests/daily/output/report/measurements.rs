@@ -110,3 +110,10 @@ fn a_log_without_a_zone_is_not_said_to_lack_the_year() {
     let html = String::from_utf8(html).unwrap();
     assert!(html.contains("are not converted to UTC") && !html.contains("show the year"));
 }
+
+#[test]
+fn the_quoted_fsync_is_the_one_whose_duration_the_headline_states() {
+    let log = MadeUpLog::of(1).slow_fsyncs(&[100, 190], "1.1s").slow_fsyncs(&[130], "9s");
+    let page = first_page(&diagnose_file("etcd.log", log.text()));
+    assert!(page.contains("the longest 9.00 s") && page.contains("(took=9s)"), "{page}");
+}
