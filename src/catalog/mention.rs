@@ -151,7 +151,10 @@ fn has_name(line: &str) -> bool {
             rest.is_some_and(|rest| rest.starts_with(word))
         })
     };
-    line.match_indices("etcd").any(|(at, _)| !is_lookalike(at))
+    // Up to 3.4 raft had no module of its own: `go.etcd.io/etcd@v3.3.13/raft/log.go`.
+    let is_frame_of_raft =
+        || line.contains("/etcd@") && line.contains("/raft/") && !line.contains("etcdserver");
+    line.match_indices("etcd").any(|(at, _)| !is_lookalike(at)) && !is_frame_of_raft()
         || NAMES.iter().any(|name| has_word(line, name))
 }
 
@@ -214,6 +217,7 @@ fn libraries_line_numbers_and_random_names_do_not_mention_etcd() {
     for (line, is_it) in [
         ("go.etcd.io/bbolt.(*DB).freepages()", false),
         ("go.etcd.io/etcd/raft/v3.(*raftLog).commitTo()", false),
+        ("/go/pkg/mod/go.etcd.io/etcd@v3.3.13/raft/log.go:203 +0x1", false),
         ("go.etcd.io/etcd/server/v3/mvcc.New()", true),
         ("shop.go:2379] sold {\"items\":2380} to cart-7k3sq", false),
         ("dial tcp 10.0.0.1:4001: refused", false),

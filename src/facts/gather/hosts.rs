@@ -93,11 +93,21 @@ impl FactsBuilder {
         );
     }
 
+    /// Whether each listed member passed a health check, and none failed one.
+    fn are_all_healthy(&self) -> bool {
+        let listed = || self.listed.iter().take(2).flatten().map(|(member, _)| *member);
+        let has_answer =
+            |member| self.health.iter().any(|(of, ..)| self.registry.is_same(*of, member));
+        listed().next().is_some()
+            && listed().all(has_answer)
+            && self.health.iter().all(|(_, answer, _)| answer.health == Health::Healthy)
+    }
+
     /// Records the hosts without a running etcd, once everything else is known. A host with no
     /// other link to etcd is not a stopped member, unless no member is known at all: then the user
     /// expected etcd there.
     pub(super) fn enter_hosts_without_etcd(&mut self) {
-        let has_no_members = self.registry.is_empty();
+        let (has_no_members, are_all_running) = (self.registry.is_empty(), self.are_all_healthy());
         self.note_times(None);
         for (host, quote, asked) in std::mem::take(&mut self.without_etcd) {
             let has_data = || {
@@ -117,8 +127,6 @@ impl FactsBuilder {
             if self.facts.lists.is_empty() && self.facts.collections.iter().any(is_bare) {
                 continue;
             }
-            let are_all_running = !self.listed[1].is_empty()
-                && self.health.iter().all(|(_, answer, _)| answer.health == Health::Healthy);
             // The package of etcdctl may leave an empty data directory on a client's host.
             let is_client = || {
                 let has_patroni =
@@ -130,7 +138,7 @@ impl FactsBuilder {
             let is_unrelated = || !has_data() || is_client();
             if !has_no_members && self.registry.find_host(&host).is_none() && is_unrelated() {
                 // Otherwise it may be the host of a stopped member that has another name.
-                if are_all_running && self.health.len() >= self.registry.distinct(&self.listed[1]) {
+                if are_all_running {
                     self.facts.hosts_without_etcd.push((host, quote));
                 }
                 continue;

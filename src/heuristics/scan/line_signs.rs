@@ -29,6 +29,15 @@ pub(crate) struct LineSigns {
     pub(super) is_metric: bool,
     /// Whether the line does not mention etcd.
     pub(super) is_from_other_program: bool,
+    /// Whether the line has a disk's error for a file that is on no disk.
+    pub(super) is_of_no_disk: bool,
+}
+
+impl LineSigns {
+    /// Whether the classifier may take the line's words for what they usually mean.
+    pub(super) fn is_for_classifier(&self) -> bool {
+        !self.is_metric && !self.is_of_no_disk
+    }
 }
 
 /// Finds the signs of the knowledge tables in normalized lines.
@@ -85,9 +94,9 @@ impl SignFinder<'_> {
             self.knowledge.text(at).map(|text| (text.sign, degree(&at, text.degree), Some(at)))
         };
         let mut signs: Vec<_> = found.into_iter().filter_map(text).collect();
-        signs.retain(|(id, ..)| {
-            ![sign::DISK_ERROR, sign::SPACE_GONE].contains(id) || !is_of_virtual_files(line)
-        });
+        let is_of_disk = |id: SignId| [sign::DISK_ERROR, sign::SPACE_GONE].contains(&id);
+        let is_of_no_disk = signs.iter().any(|it| is_of_disk(it.0)) && is_of_virtual_files(line);
+        signs.retain(|it| !(is_of_no_disk && is_of_disk(it.0)));
         if is_localhost_misresolved(line) {
             signs.push((sign::NAME_MISLEADS, Strength::Proves, None));
         }
@@ -136,6 +145,7 @@ impl SignFinder<'_> {
                 all_matches: within,
                 is_program_output: is_programs,
                 is_metric: false,
+                is_of_no_disk,
                 is_from_other_program: !of_etcd,
             },
             varies,

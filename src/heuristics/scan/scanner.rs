@@ -150,7 +150,7 @@ impl<'k> SignScanner<'k> {
         let line_signs = match known {
             CacheLookup::SameExceptDigits(line_signs) => line_signs,
             CacheLookup::SameExceptTime(line_signs) => {
-                if !line_signs.is_metric {
+                if line_signs.is_for_classifier() {
                     self.report.keep(line, || normalize_line(raw), line_signs.is_program_output);
                 }
                 line_signs
@@ -168,7 +168,7 @@ impl<'k> SignScanner<'k> {
                 {
                     self.observed.minors.entry([major, minor]).or_insert_with(|| line.quote());
                 }
-                if !line_signs.is_metric {
+                if line_signs.is_for_classifier() {
                     self.report.keep(line, || words, line_signs.is_program_output);
                 }
                 self.cache.keep(raw, line_signs, varies)

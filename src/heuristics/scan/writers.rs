@@ -1,7 +1,7 @@
 //! Notes what the headers and stack frames of a text show about the programs that wrote it.
 
 use crate::{
-    catalog::{has_etcd_format, has_raft_wording, names_etcd},
+    catalog::{has_etcd_format, has_raft_wording, mentions_etcd, names_etcd},
     line::kind::{is_log_record, is_prose},
 };
 
@@ -35,7 +35,9 @@ impl Writers {
             || SERVER_FRAMES.iter().any(|frame| line.contains(frame));
         let shows_writer =
             || if is_record { !is_record_of_etcd(line) } else { is_program_frame(line) };
-        self.has_stranger = self.has_stranger || shows_writer() && !names_etcd(line);
+        // Neither a host's name nor one of the old ports is enough.
+        let is_tied = || names_etcd(line) && mentions_etcd(line);
+        self.has_stranger = self.has_stranger || shows_writer() && !is_tied();
     }
 
     /// Whether a person may have written before or after the records. Sentences between them are a
@@ -74,8 +76,11 @@ fn is_record_of_etcd(line: &str) -> bool {
     has_etcd_format(line) || has_raft_wording(line) && has_own_header()
 }
 
-/// Whether a line is a frame of a Go stack that shows its program, and not only a library.
+/// Whether a line is a frame of a stack that shows its program, and not only a library of etcd.
 fn is_program_frame(line: &str) -> bool {
     let is_library = || ["bolt", "raft", "/runtime/", "/log/"].iter().any(|it| line.contains(it));
-    line.contains(".go:") && line.contains(" +0x") && (line.contains("/vendor/") || !is_library())
+    let is_of_go = line.contains(".go:") && line.contains(" +0x");
+    let is_of_other_language =
+        [".java:", ".scala:", ".py\", line "].iter().any(|it| line.contains(it));
+    is_of_other_language || is_of_go && (line.contains("/vendor/") || !is_library())
 }

@@ -291,6 +291,7 @@ const RELATIVES: &[&str] = &[
     "panic: invalid page type: 26: 10\ngo.etcd.io/bbolt.(*Cursor).search(0xc0004)\n\
      \t/src/shop/cart.go:120 +0x1\n",
     "May 06 08:10:11 web-1 containerd[41]: panic: page 12 already freed\n",
+    "java.io.IOException: No space left on device\n\tat shop.Cart.save(Cart.java:12)\n",
     "fatal error: runtime: out of memory\n\t/src/shop/cart.go:12 +0x1\n",
     "I0506 08:10:11.000000      18 log.go:34] raft.node: 1 lost leader 2 at term 8\n\
      I0506 08:10:12.000000      18 log.go:34] 1 [logterm: 3, index: 4] sent MsgVote request to 2 at term 9\n",
