@@ -53,7 +53,6 @@ pub(super) fn headline(
             let is_critical = past.is_some_and(|f| f.severity == Severity::Critical);
             let client = clients.first().filter(|_| !is_critical).map(|row| row.summary.as_str());
             let says = client.or(past.map(|f| f.says.as_str())).unwrap_or_default();
-            let says = says.strip_suffix(&fill(words.healthy_now, &values)).unwrap_or(says);
             let sentences = [healthy(), says.to_owned()];
             sentences.join(words.answer.list[2]).trim_end().to_owned()
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     bundle::{Row, RowState},
-    collect::{FILES, Prometheus, SCRIPT_REASON, WITHOUT_SUDO},
+    collect::{FILES, LOGIN_WHY, NO_USER_WHY, Prometheus, SCRIPT_REASON, WITHOUT_SUDO},
     words::{CollectWords, Values, fill},
 };
 
@@ -18,16 +18,17 @@ pub(super) struct Advice {
     pub commands: Vec<String>,
 }
 
-/// Error texts for a missing or wrong etcd user name.
+/// Error texts for a missing or wrong etcd user name, and the manifest's reasons for the requests
+/// that were then skipped.
 const LOGIN_ERRORS: &[&str] = &[
     "user name is empty",
     "user name not found",
     "auth: user not found",
-    "requires a login",
+    NO_USER_WHY,
     "authentication failed",
     "etcdserver: permission denied",
     "invalid auth token",
-    "refused this user",
+    LOGIN_WHY,
 ];
 
 /// etcd's error for a wrong password (`ErrAuthFailed` in 3.0 to 3.7).

@@ -50,6 +50,7 @@ pub use record::Keep;
 pub use script::{script, with_login};
 pub use share::{Choice, PreviewFile, Sharing};
 pub use site::{Container, Engine, Found, Process, Site, is_alive};
+pub(crate) use skip_unanswered::{LOGIN_WHY, NO_USER_WHY};
 pub use spool::Target;
 pub use ssh::{Nodes, Secret, WITHOUT_SUDO, is_host, name_of_host};
 pub use stop::{Stop, StopNotice};

@@ -135,11 +135,11 @@ pub(super) const CERTIFICATE_WHY: &str = "not asked again, because etcd does not
 pub(super) const HANDSHAKE_WHY: &str = "not asked again, because the TLS handshake failed";
 
 /// The reason recorded for rows skipped after the login was rejected.
-pub(super) const LOGIN_WHY: &str =
+pub(crate) const LOGIN_WHY: &str =
     "not asked again, because etcd refused this user name and password";
 
 /// The reason recorded for health checks skipped for lack of a login.
-pub(super) const NO_USER_WHY: &str =
+pub(crate) const NO_USER_WHY: &str =
     "not asked, because etcd requires a login and would log the refusal as an error";
 
 /// Whether `name`, as the option `needs` gives it, stands for the row at `path`.

@@ -3,7 +3,7 @@
 use super::{Case, VerdictBuilder};
 use crate::{
     catalog::sign,
-    diagnosis::{Code, Confidence, Gap},
+    diagnosis::{Code, Confidence, Gap, Impact, Severity},
     facts::{MemberLog, PatroniNode},
     rules::Rule,
     state::witness::is_of_server,
@@ -39,9 +39,16 @@ const REFUTATIONS: &[Refutation] = &[
 impl VerdictBuilder<'_> {
     /// Withdraws an unproved cause that is refuted, and asks for the causes that fit instead.
     pub(super) fn withdraw_refuted_guess(&mut self) {
-        let guess = self.ranked.primary.filter(|_| self.ranked.confidence == Confidence::Low);
+        let guess = self.ranked.primary.filter(|code| self.is_guess(*code));
         let Some(refutation) = guess.and_then(|code| self.refutation_of(code)) else { return };
         self.withdraw();
+        // A client's own error did occur, so it stays as a note.
+        self.revise(|findings| {
+            let own = findings
+                .iter_mut()
+                .filter(|it| Some(it.code) == guess && it.impact == Impact::None);
+            own.for_each(|finding| finding.severity = Severity::Info);
+        });
         if self.leads.is_empty() {
             self.leads = self.judgement().leads.clone();
         }
@@ -49,6 +56,13 @@ impl VerdictBuilder<'_> {
         let suggested: Vec<Gap> = refutation.suggests.iter().filter_map(question).collect();
         self.leads.retain(|lead| !refutation.suggests.contains(&lead.code));
         self.leads.splice(0..0, suggested);
+    }
+
+    /// Whether the named cause is unproved, or only one client's error in a text without answers.
+    fn is_guess(&self, code: Code) -> bool {
+        let is_of_one_client = Rule::of(code).is_some_and(|it| it.impact() == Some(Impact::None));
+        self.ranked.confidence == Confidence::Low
+            || is_of_one_client && !self.case.facts.has_answers()
     }
 
     /// Whether a question offers a cause that the evidence refutes.
@@ -65,13 +79,16 @@ impl VerdictBuilder<'_> {
 /// quorum as long as it runs.
 fn is_own_majority(case: Case<'_>) -> bool {
     let is_alone = |log: &MemberLog| {
-        let mut voters = log.log.membership.voters();
-        voters.next().is_some_and(|(id, _)| log.log.ids.contains(id))
-            && voters.next().is_none()
-            && log.log.sightings().all(|seen| seen.peer.iter().all(|id| log.log.ids.contains(id)))
+        let membership = &log.log.membership;
+        let members: Vec<_> = membership.members().map(|(id, ..)| id).collect();
+        let knows_no_peer = membership.voters().next().is_none()
+            && log.log.sightings().flat_map(|seen| &seen.peer).all(|id| log.log.ids.contains(id));
+        knows_no_peer && matches!(members.as_slice(), [only] if log.log.ids.contains(*only))
     };
     let mut logs = case.facts.logs.iter().filter(|log| is_of_server(log)).peekable();
-    case.facts.members.len() <= 1 && logs.peek().is_some() && logs.all(is_alone)
+    case.facts.voters().is_none_or(|voters| voters == 1)
+        && logs.peek().is_some()
+        && logs.all(is_alone)
 }
 
 /// Whether all refused connections went to a loopback port, while etcd listens at other addresses.

@@ -57,6 +57,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     draft.confirmed_if(is_pinged && !probed.slow.is_empty());
     if let Some((lines, sent, again)) = loss {
         draft.confirm(lines).number("segments_sent", sent).number("segments_sent_again", again);
+        draft.value("again", again);
     }
     RuleResult::Fail(vec![draft])
 }

@@ -20,6 +20,8 @@ pub(in crate::rules) struct Seen<'f> {
     named: BTreeSet<Untrusted>,
     /// The failing links from or to these members.
     links: BTreeSet<Link>,
+    /// Whether the rule saw a kernel send many TCP segments again.
+    has_packet_loss: bool,
 }
 
 impl<'f> Seen<'f> {
@@ -35,7 +37,7 @@ impl<'f> Seen<'f> {
             links.extend(probed);
         }
         links.retain(|link| named.contains(&link.from) || named.contains(&link.to));
-        Self { facts, named, links }
+        Self { facts, named, links, has_packet_loss: draft.values.contains_key("again") }
     }
 
     /// Returns the ends of the links for a sentence: `{callers}`, `{called}`, and the
@@ -105,12 +107,14 @@ pub(super) fn several_links_fail(seen: &Seen<'_>) -> bool {
         || seen.named.iter().all(|key| seen.far_ends(key).len() > 1)
 }
 
-/// Whether pings are slow, which the kernel answers even for a paused process, or a link is slow
-/// from both ends.
+/// Whether packets are lost, pings are slow, or a link is slow from both ends. The kernel answers
+/// segments and pings even for a paused process.
 pub(super) fn network_is_slow(seen: &Seen<'_>) -> bool {
     let is_mutual =
         |link: &Link| seen.links.contains(&Link { from: link.to.clone(), to: link.from.clone() });
-    !round_trips::pinged(seen.facts).is_empty() || seen.links.iter().any(is_mutual)
+    seen.has_packet_loss
+        || !round_trips::pinged(seen.facts).is_empty()
+        || seen.links.iter().any(is_mutual)
 }
 
 /// Whether the host shows no process, or the client port refuses too. A wrong listen address

@@ -318,7 +318,7 @@ fn finding(finding: Finding) -> Finding {
         possibilities: vec![etcd_triage::diagnosis::Possibility {
             code: finding.code,
             says: hostile_text(),
-            command: Some(hostile_text()),
+            command: finding.possibilities.first().map(|_| hostile_text()),
         }],
         means: hostile_text(),
         confirm: vec![hostile_text()],

@@ -27,7 +27,8 @@ impl Report<'_> {
 
     fn is_seen_to_run(&self, key: &Value, finding: &Value) -> bool {
         let answers = |row: &&Value| {
-            matches!(row["health"].as_str(), Some("healthy" | "unhealthy"))
+            row["health"] == "healthy"
+                || !row["term"].is_null()
                 || matches!(row["state"].as_str(), Some("running" | "no-leader"))
         };
         items(&finding["links"]).iter().any(|link| link["from"] == *key)
