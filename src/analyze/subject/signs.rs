@@ -44,7 +44,8 @@ pub(super) fn drop_other_programs(
             keeps_prose
         } else if has_own_log {
             let has_tie = |kind: &Kind| is_tied_in_complete_log(kind, &sign, is_of_sound_run);
-            !only_others.contains(&id) && (!is_complete || knowledge.kind(id).is_some_and(has_tie))
+            // The signs of published defects have no kind, and their wordings are etcd's.
+            !only_others.contains(&id) && (!is_complete || knowledge.kind(id).is_none_or(has_tie))
         } else {
             mentions_etcd
                 && !sign.is_from_other_program

@@ -25,8 +25,10 @@ impl Writers {
             ["/etcdmain", "/etcdserver.", "etcd/server/", "etcd/mvcc", "etcd/wal"];
         let is_record =
             begins_with_time(line) || is_log_record(line) && !line.starts_with("goroutine");
-        // journalctl marks its own remarks, and the explanations of `-x`.
-        let is_words = !is_record && !line.starts_with("--") && !line.starts_with('░');
+        // journalctl's remarks and explanations, and the heads of stack traces, read like sentences.
+        const PRINTED: [&str; 6] =
+            ["--", "░", "exception in ", "traceback ", "panic: ", "fatal error: "];
+        let is_words = !is_record && !PRINTED.iter().any(|start| line.starts_with(start));
         self.begins_with_words.get_or_insert(is_words);
         self.ends_with_person = is_words && is_prose(line) && is_personal(line);
         self.has_vote = self.has_vote || line.contains("msgvote");

@@ -377,3 +377,10 @@ fn the_full_disk_of_a_host_without_etcd_is_left_out() {
     assert_eq!((diagnosis.verdict.primary, diagnosis.members.len()), (Some(Code::HEALTHY), 3));
     assert!(has_remark(&diagnosis, "web-1 runs no etcd"));
 }
+
+#[test]
+fn the_line_of_a_published_defect_counts_in_a_complete_log() {
+    let panic = r#"{"level":"panic","ts":"2026-11-22T10:30:00.000Z","caller":"rafthttp/transport.go:346","msg":"unexpected removal of unknown remote peer","remote-peer-id":"8e9e"}"#;
+    let facts = read_files(&[("etcd.log", format!("{}{panic}\n", SERVES.repeat(30)))]).facts;
+    assert!(!facts.defects.lines.is_empty());
+}
