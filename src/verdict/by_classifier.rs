@@ -13,6 +13,7 @@ use crate::{
     diagnosis::{Code, Confidence, Gap, Severity},
     heuristics::{MAX_LEADS, ReportFeatures, weigh},
     rules::{self, Nature, Rule, Trait, has_read, is_gateway_only_rejected_client},
+    state::{present::shutdown, witness::Witness},
 };
 
 /// The probability above which a cause is named.
@@ -188,6 +189,11 @@ impl<'e> VerdictBuilder<'e> {
     /// Returns the report's features if the classifier may change the verdict.
     fn applicable_features(&self) -> Option<ReportFeatures<'e>> {
         let (current, has_speech) = (self.ranked.primary, self.case.observed.has_prose);
+        // The logs of members that were all stopped in order resemble those of many faults.
+        let facts = self.case.facts;
+        if !has_speech && Witness::all(facts).len() > 1 && shutdown(facts).is_some() {
+            return None;
+        }
         // On other releases the same words had other causes, so the classifier cannot judge a known
         // bug.
         let is_defect = self

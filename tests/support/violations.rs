@@ -199,6 +199,10 @@ impl<'r> Report<'r> {
                 items(&verdict["episodes"]).iter().any(|it| it["state"] == "recurring");
             self.expect(is_interrupted, "a member that serves is called down", key);
         }
+        let has_no_quorum = self.active_findings().any(|it| it["code"] == "quorum.lost");
+        let margin = &self.json["claims"]["margin"];
+        let has_quorum = margin.is_object() && items(&margin["counts_on"]).is_empty();
+        self.expect(!(has_no_quorum && has_quorum), "a quorum that serves is called lost", margin);
         if verdict["status"] == "healthy" {
             for claim in self.claims("states").iter().filter(|claim| claim["state"] == "down") {
                 self.expect(false, "a healthy cluster has a link that is down", &claim["about"]);

@@ -91,13 +91,13 @@ fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bo
         && !others.iter().any(|s| sign.is_before(&s.last))
 }
 
-/// Returns the last return of a link that has been lost since.
+/// Returns the last return of a link that held for longer than a probe, and was lost since.
 fn return_before_loss(log: &MemberLog, peer: u64) -> Option<&Mark> {
     let [back, lost] = [msg::PEER_ACTIVE, msg::PEER_INACTIVE].map(|id| {
         log.log.sightings().find(|seen| seen.message.id == id && seen.peer_id() == Some(peer))
     });
     let back = &back?.last;
-    back.is_before(&lost?.last).then_some(back)
+    lost?.last.since(back).is_some_and(|lasted| lasted > MAX_PROBE_AGE).then_some(back)
 }
 
 impl Facts {

@@ -227,6 +227,10 @@ impl Suspect<'_> {
         if is_single && self.has_recovered(late) && !self.is_recurring(late) {
             draft.recovered_if(true);
         }
+        let calm = present::speed_after(self.facts, late.log, late.last);
+        if !is_single && draft.ended_by(calm).is_over() {
+            draft.reword("over");
+        }
         draft
     }
 

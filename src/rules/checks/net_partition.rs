@@ -21,7 +21,10 @@ const MIN_TIMEOUTS: u64 = 3;
 const REASONS: &[Reason] = &[Reason::DialTimeout, Reason::NoRoute];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
-    let is_active = |result: &RuleResult| matches!(result, RuleResult::Fail(drafts) if drafts.iter().any(|draft| !draft.is_over()));
+    let is_active = |result: &RuleResult| match result {
+        RuleResult::Fail(drafts) => drafts.iter().any(|draft| !draft.is_over()),
+        _ => false,
+    };
     let of_all = by_complaints(facts, &|_| true);
     if is_active(&of_all) {
         return of_all;

@@ -25,6 +25,7 @@ mod other_programs;
 mod pages;
 mod passes;
 mod patroni;
+mod present;
 mod questions;
 mod recordings;
 mod recovery;

@@ -219,6 +219,27 @@ fn a_member_that_alone_loses_its_leader_is_cut_off() {
 }
 
 #[test]
+fn stalls_do_not_explain_a_stop_on_request() {
+    let begin = jiff::Timestamp::from_second(START_SECS).unwrap();
+    let ps = "root@db-2:~# ps -C etcd\n    PID TTY          TIME CMD\n";
+    let answers = ALL_HEALTHY.replace(
+        "healthy: successfully committed proposal: took = 2.4ms",
+        "unhealthy: failed to connect: dial tcp 10.0.0.2:2379: connect: connection refused",
+    );
+    let log = crate::made_up_log::MadeUpLog::of(2);
+    for (log, is_explained) in [(log.clone(), true), (log.stop(610), false)] {
+        let diagnosis = diagnose_files(&[
+            recording("db-2", 600, 2, |second| during(is_fault(second), disk_stall(2))),
+            ("nodes/db-2/journal/etcd.log".into(), log.text_from(begin)),
+            ("nodes/db-2/host/ps.txt".into(), ps.into()),
+            ("terminal.txt".into(), answers.clone()),
+        ]);
+        let down = diagnosis.findings.iter().find(|it| it.code == Code::MEMBER_DOWN).unwrap();
+        assert_eq!(down.explained_by.is_some(), is_explained);
+    }
+}
+
+#[test]
 fn an_old_recording_is_not_the_present() {
     let old = recording("db-2", 600, 2, |second| during(is_fault(second), disk_stall(2)));
     let today = r#"{"level":"info","ts":"2026-03-05T00:00:00.000Z","msg":"ready to serve client requests"}"#;

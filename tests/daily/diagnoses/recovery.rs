@@ -14,7 +14,7 @@ use etcd_triage::{
     text::Untrusted,
 };
 
-use crate::analysis::diagnose_files;
+use crate::{analysis::diagnose_files, made_up_log::MadeUpLog};
 
 /// The files of the member `db-ID`, with a raft snapshot at index 10.
 #[derive(Clone)]
@@ -242,6 +242,31 @@ fn the_comparison_names_the_odd_member_and_the_first_revision() {
     assert_eq!(diagnosis.verdict.primary.unwrap().as_str(), "data.inconsistent");
     let comparison = diagnosis.files.unwrap().comparison.unwrap();
     assert_eq!((comparison.odd, comparison.revision), (vec![Untrusted::from("db-2")], Some(7)));
+}
+
+/// Diagnoses a collection on the host of a stopped member, which asked nobody else.
+fn collected_alone(log: &MadeUpLog) -> Diagnosis {
+    let manifest = r#"{"format":"etcd-triage/bundle/1.0","collection":"00000000000000a1","tool":{"name":"etcd-triage"},"host":"db-1","started":"2026-03-10T01:05:00Z","finished":"2026-03-10T01:05:16Z","rows":[]}"#;
+    let mut files = dir(1).files();
+    files.push(("db-1/journal/etcd.log".into(), log.text().replace("\"a1\"", "\"1\"")));
+    files.iter_mut().for_each(|(path, _)| path.insert_str(0, "nodes/"));
+    files.push(("manifest.json".into(), manifest.into()));
+    diagnose_files(&files)
+}
+
+#[test]
+fn members_that_a_collection_did_not_ask_are_not_lost() {
+    let rebuilds =
+        |it: Diagnosis| it.findings.iter().any(|f| f.code.as_str() == "recovery.rebuild");
+    assert!(rebuilds(diagnose(&[dir(1)], &[])));
+    assert!(!rebuilds(collected_alone(&MadeUpLog::of(1).stop(200))));
+}
+
+#[test]
+fn a_logged_alarm_is_over_if_the_collected_database_has_none() {
+    let raised = r#""alarm raised","alarm":"NOSPACE","from":"1""#;
+    let found = collected_alone(&MadeUpLog::of(1).line(100, "warn", raised).stop(200)).findings;
+    assert!(!found.iter().find(|it| it.code.as_str() == "db.quota-exceeded").unwrap().is_cause());
 }
 
 #[test]

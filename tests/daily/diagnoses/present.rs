@@ -1,0 +1,199 @@
+//! Tests that a cluster's past neither hides, outranks nor dates its present.
+
+use etcd_triage::diagnosis::{Diagnosis, State};
+
+use super::other_members::{Bundle, active};
+use crate::analysis::{diagnose_file, diagnose_files};
+
+const TIMED_OUT: &str = "dial tcp 10.0.0.9:2380: i/o timeout";
+const CLOSED: &str = "failed to read on stream Message (unexpected EOF)";
+
+/// Returns a line at a second after 10:20. The bundles are collected at second 600.
+fn line(second: u32, rest: &str) -> String {
+    let time = format!("2026-03-09T10:{}:{:02}.5Z", 20 + second / 60, second % 60);
+    format!("{{\"level\":\"info\",\"ts\":\"{time}\",\"caller\":\"a/b.go:1\",\"msg\":{rest}}}\n")
+}
+
+fn start(second: u32) -> String {
+    let published = r#""published local member to cluster through raft","local-member-id":"1d01e4","local-member-attributes":"{Name:m1 ClientURLs:[https://10.0.0.1:2379]}","cluster-id":"c1""#;
+    line(second, r#""starting an etcd server","etcd-version":"3.5.30","name":"m1""#)
+        + &up(second, 2)
+        + &up(second, 3)
+        + &line(second + 1, published)
+}
+
+fn stop(second: u32) -> String {
+    line(second, r#""received signal; shutting down","signal":"terminated""#)
+}
+
+fn up(second: u32, peer: u8) -> String {
+    line(second, &format!(r#""peer became active","peer-id":"{peer}d01e4""#))
+}
+
+fn lost(second: u32, peer: u8, error: &str) -> String {
+    let message = "peer became inactive (message send to peer failed)";
+    line(second, &format!(r#""{message}","peer-id":"{peer}d01e4","error":"{error}""#))
+}
+
+/// Returns the loss of a link, and the prober's complaints of the next ten seconds.
+fn cut(second: u32, peer: u8, error: &str) -> String {
+    let probe = format!(
+        r#""prober detected unhealthy status","remote-peer-id":"{peer}d01e4","rtt":"0s","error":"{error}""#
+    );
+    lost(second, peer, error) + &line(second + 5, &probe) + &line(second + 10, &probe)
+}
+
+fn election(second: u32, term: u32) -> String {
+    let said =
+        |verb| line(second, &format!(r#""raft.node: 1d01e4 {verb} leader 2d01e4 at term {term}""#));
+    said("lost") + &said("elected")
+}
+
+fn collected(healthy: &[u8], lines: &[String]) -> Bundle {
+    Bundle::new(healthy).with(
+        "journal/etcd.log",
+        "journalctl -u etcd",
+        &(start(0) + &lines.concat()),
+    )
+}
+
+/// Diagnoses healthy members, with samples that show no election and only fast fsyncs.
+fn calm(lines: &[String]) -> Diagnosis {
+    let sample = |fsyncs: u32| {
+        let name = "etcd_disk_wal_fsync_duration_seconds";
+        let buckets = ["0.008", "0.128", "0.256", "0.512", "1.024", "+Inf"]
+            .map(|le| format!("{name}_bucket{{le=\"{le}\"}} {fsyncs}\n"));
+        format!(
+            "{}{name}_sum {}\n{name}_count {fsyncs}\netcd_server_leader_changes_seen_total 9\n\
+             etcd_network_client_grpc_sent_bytes_total {fsyncs}\nprocess_start_time_seconds 5\n",
+            buckets.concat(),
+            fsyncs / 1000
+        )
+    };
+    collected(&[1, 2, 3], lines).metrics(1, [&sample(1000), &sample(2000)]).diagnose()
+}
+
+fn state(diagnosis: &Diagnosis, code: &str) -> Option<State> {
+    diagnosis.findings.iter().find(|it| it.code.as_str() == code).map(|it| it.state)
+}
+
+#[test]
+fn a_healed_partition_neither_names_nor_dates_a_new_one() {
+    let log = [cut(100, 2, TIMED_OUT), up(120, 2), cut(585, 3, TIMED_OUT)];
+    let diagnosis = collected(&[1, 2], &log).diagnose();
+    assert_eq!(active(&diagnosis)[0], "net.partition m3");
+    let began = diagnosis.findings[0].first_seen.as_ref().unwrap();
+    assert!(began.as_read.raw().contains("10:29:45"), "{began:?}");
+}
+
+#[test]
+fn a_fault_that_was_cured_before_is_dated_from_its_return() {
+    let expired = "x509: certificate has expired or is not yet valid";
+    let log = [cut(100, 3, expired), up(120, 3), cut(585, 3, expired)];
+    let diagnosis = collected(&[1, 2], &log).diagnose();
+    let began = diagnosis.findings[0].first_seen.as_ref().unwrap();
+    assert!(began.as_read.raw().contains("10:29:45"), "{began:?}");
+}
+
+#[test]
+fn a_restart_after_a_healed_partition_is_no_unstable_network() {
+    for (error, expected) in [(CLOSED, State::Recovered), (TIMED_OUT, State::Active)] {
+        let log = [cut(500, 2, TIMED_OUT), up(520, 2), lost(560, 2, error), up(565, 2)];
+        assert_eq!(state(&calm(&log), "net.partition"), Some(expected), "{error}");
+    }
+}
+
+#[test]
+fn a_member_that_loses_all_its_peers_is_named_whichever_it_dials_first() {
+    let silent = "read tcp 10.0.0.1:4000->10.0.0.2:2380: i/o timeout";
+    let diagnosis = collected(&[], &[lost(585, 2, silent), cut(585, 3, TIMED_OUT)]).diagnose();
+    assert_eq!(active(&diagnosis)[0], "net.partition m1");
+}
+
+#[test]
+fn a_replaced_member_is_not_missed() {
+    let removal = r#""removed member","cluster-id":"c1","local-member-id":"1d01e4","removed-remote-peer-id":"9d01e4","removed-remote-peer-urls":["https://10.0.0.9:2380"]"#;
+    let diagnosis = calm(&[cut(500, 9, TIMED_OUT), line(520, removal)]);
+    assert!(diagnosis.verdict.primary.unwrap().is_healthy(), "{:?}", active(&diagnosis));
+}
+
+#[test]
+fn elections_at_the_restarts_of_peers_are_no_flapping() {
+    let restart = |(second, peer): (u32, u8)| {
+        let back = second + 8;
+        lost(second, peer, CLOSED)
+            + &election(second, second)
+            + &up(back, peer)
+            + &election(back, back)
+    };
+    let log = [(480, 2), (500, 3), (570, 2), (585, 3)].map(restart);
+    assert_eq!(state(&calm(&log), "leader.flapping"), None);
+}
+
+#[test]
+fn a_calm_collection_ends_a_fault_unless_it_is_due_again() {
+    let late = r#""leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk","to":"2d01e4","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"700ms""#;
+    let list = r#""apply request took too long","took":"400ms","expected-duration":"100ms","prefix":"read-only range ","request":"key:\"/a\" range_end:\"/b\" ","response":"range_response_count:9000 size:9000000""#;
+    let faults = [
+        ("leader.flapping", None),
+        ("cpu.starvation", Some(late)),
+        ("load.expensive-requests", Some(list)),
+    ];
+    for (code, rest) in faults {
+        for (period, expected) in [(3, State::Recovered), (45, State::Active)] {
+            let seconds = (0..12).rev().map(|n| 540 - n * period);
+            let log: Vec<String> = seconds
+                .map(|at| rest.map_or_else(|| election(at, at), |it| line(at, it)))
+                .collect();
+            assert_eq!(state(&calm(&log), code), Some(expected), "{code} every {period} s");
+        }
+    }
+}
+
+#[test]
+fn restarts_are_a_fault_only_by_the_clock() {
+    for (seconds, expected) in [([500, 570, 590], None), ([510, 550, 590], Some(State::Active))] {
+        let log = seconds.map(|second| stop(second) + &start(second + 1));
+        assert_eq!(state(&calm(&log), "member.down"), expected, "{seconds:?}");
+    }
+}
+
+#[test]
+fn names_that_vanish_in_a_shutdown_are_no_cause() {
+    let errors = cut(100, 2, "dial tcp: lookup m2 on 127.0.0.11:53: no such host");
+    for (stop, expected) in [(stop(99), None), (String::new(), Some(State::Active))] {
+        let diagnosis = diagnose_file("etcd.log", start(0) + &stop + &errors);
+        assert_eq!(state(&diagnosis, "dns.failure"), expected);
+    }
+}
+
+fn retry(second: u32, error: &str) -> String {
+    let rest = format!(
+        r#""retrying of unary invoker failed","target":"etcd-endpoints://0xc000/127.0.0.1:2379","attempt":0,"error":"rpc error: code = Unavailable desc = {error}""#
+    );
+    line(second, &rest).replace("info", "warn")
+}
+
+#[test]
+fn errors_of_api_servers_before_etcd_served_are_no_lost_quorum() {
+    for (started, is_lost) in [(200, false), (0, true)] {
+        let errors = [100, 105, 110].map(|at| retry(at, "etcdserver: no leader")).concat();
+        let diagnosis = diagnose_files(&[
+            ("kube-apiserver-1.log", errors.clone()),
+            ("kube-apiserver-2.log", errors.replace(".5Z", ".7Z")),
+            ("etcd.log", start(started)),
+        ]);
+        assert_eq!(state(&diagnosis, "quorum.lost") == Some(State::Active), is_lost, "{started}");
+    }
+}
+
+#[test]
+fn refusals_end_when_rke2_reaches_etcd() {
+    let of_rke2 = |time: &str, text: &str| format!("Mar 09 10:{time} m1 rke2[7]: {text}");
+    let refused = "dial tcp 127.0.0.1:2379: connect: connection refused";
+    let errors = [10, 25, 40].map(|at| of_rke2(&format!("20:{at}"), &retry(at, refused))).concat();
+    let reached =
+        "time=\"2026-03-09T10:22:00Z\" level=info msg=\"etcd data store connection OK\"\n";
+    assert!(!active(&diagnose_file("rke2.log", &errors)).is_empty());
+    assert!(active(&diagnose_file("rke2.log", errors + &of_rke2("22:00", reached))).is_empty());
+}
