@@ -81,7 +81,10 @@ pub(super) fn prepare_steps(
     }
     if let Some(at) = first {
         let sentence = setup.sentence(shell_host, words);
-        let mut setup_step = Step { is_setup: true, ..Step::new(sentence, Some(lines.join("\n"))) };
+        let mut setup_step = Step {
+            is_setup: true,
+            ..Step::new(sentence, Some(lines.join("\n"))).titled(words.titles.setup)
+        };
         if lacks_etcdctl(facts) {
             append(&mut setup_step.step, &format!(" {}", words.get_etcdctl));
         }

@@ -396,7 +396,9 @@ pub fn judge_by(
         && let Some(cause) =
             findings.iter_mut().find(|finding| Some(finding.code) == verdict.primary)
     {
-        cause.steps.push(Step::new(words.alert_of_watches, None));
+        cause
+            .steps
+            .push(Step::new(words.alert_of_watches, None).titled(words.titles.alert_of_watches));
     }
     next_step::add_step_of_episodes(&mut findings, &verdict.episodes);
     NextSteps::new(evidence, verdict.impact == Impact::Outage, words)

@@ -277,47 +277,28 @@ impl<'a> Answer<'a> {
         self.diagnosis.undecided.first().filter(|_| verdict.primary.is_none() || is_unproved)
     }
 
-    /// Returns the first sentence of the next step, shortened for the last line.
-    pub(super) fn next_step(&self) -> Option<String> {
-        let steps = self.steps();
-        // Setting up etcdctl does not count as a step.
-        self.short_step(steps.iter().find(|step| !step.is_setup)?)
-    }
-
-    fn short_step(&self, first: &Step) -> Option<String> {
-        if let Some(command) = first.command.as_deref().filter(|it| it.starts_with(COLLECT)) {
-            return Some(self.run(command, &first.hosts));
+    /// Names a step by its title, and by its hosts if they fit into `room` columns too.
+    fn short_step(&self, step: &Step, room: usize) -> Option<String> {
+        if let Some(command) = step.command.as_deref().filter(|it| it.starts_with(COLLECT)) {
+            return Some(self.run(command, &step.hosts));
         }
-        Self::first_sentence(&first.step)
+        let title = Some(step.title.clone()).filter(|title| !title.is_empty())?;
+        let values =
+            Values::from([("hosts", self.host_list(&step.hosts)), ("title", title.clone())]);
+        let with_hosts = fill(self.words.on_hosts, &values);
+        Some(if step.hosts.is_empty() || with_hosts.width() > room { title } else { with_hosts })
     }
 
-    /// Returns the first sentence of a step, in the form that follows `next:`.
-    fn first_sentence(step: &str) -> Option<String> {
-        let ends = |(at, c): (usize, char)| {
-            let after_char = step.get(at + c.len_utf8()..).unwrap_or_default();
-            // `10.77.0.13:2379` is one word.
-            let is_end = "。：；".contains(c)
-                || ".:;".contains(c) && after_char.chars().next().is_none_or(char::is_whitespace);
-            is_end.then_some(at)
-        };
-        let sentence = step.get(..step.char_indices().find_map(ends).unwrap_or(step.len()))?;
-        let is_whole = |c: char| !".:;。：；".contains(c);
-        let sentence = sentence.trim_end_matches(|c| !is_whole(c));
-        let mut letters = sentence.chars();
-        let begins = letters.next()?;
-        let is_word = letters.next().is_some_and(char::is_lowercase) || begins == 'A';
-        Some(if is_word {
-            begins.to_lowercase().chain(sentence.chars().skip(1)).collect()
-        } else {
-            sentence.to_owned()
-        })
+    fn host_list(&self, hosts: &[Untrusted]) -> String {
+        let hosts: Vec<String> = hosts.iter().map(|host| host.escaped().to_string()).collect();
+        self.listed(&hosts.iter().map(String::as_str).collect::<Vec<_>>())
     }
 
     /// Returns an instruction to run the command that settles the first open question.
     fn question(&self) -> Option<String> {
         let gap = self.diagnosis.undecided.first()?;
-        if let Some(how) = gap.how.as_deref().filter(|_| self.is_about_unread_input()) {
-            return Self::first_sentence(how);
+        if gap.how.is_some() && self.is_about_unread_input() {
+            return Some(self.language.titles.readable.to_owned());
         }
         let command = *commands::lines(&gap.ask).last()?;
         // Keep only the first command, without variable assignments and redirections.
@@ -337,8 +318,7 @@ impl<'a> Answer<'a> {
     /// Returns an instruction to run a command on some hosts. `collect` for other hosts runs where
     /// the reader collected before.
     fn run(&self, command: &str, hosts: &[Untrusted]) -> String {
-        let hosts: Vec<String> = hosts.iter().map(|host| host.escaped().to_string()).collect();
-        let hosts = self.listed(&hosts.iter().map(String::as_str).collect::<Vec<_>>());
+        let hosts = self.host_list(hosts);
         let mut values = Values::from([("command", command.to_owned())]);
         values.extend(
             (!hosts.is_empty() && !command.contains(" --ssh ")).then_some(("hosts", hosts)),
@@ -346,15 +326,8 @@ impl<'a> Answer<'a> {
         fill(self.words.run, &values)
     }
 
-    /// Returns the first clause of a sentence: `find the client` for
-    /// `find the client, and stop it`.
-    fn first_clause(step: &str) -> &str {
-        step.find(", ").or_else(|| step.find('，')).and_then(|end| step.get(..end)).unwrap_or(step)
-    }
-
     /// Returns the report's last line, which repeats the answer for the bottom of a screen or for a
-    /// chat. A next step that does not fit in `width` is reduced to its first clause, so the line
-    /// may still be wider.
+    /// chat. The title of a step is never cut, so the line may be wider than `width`.
     pub(super) fn last_line(&self, width: usize) -> String {
         let words = self.words;
         // A healthy code that is not proved must not be quoted as the result.
@@ -389,62 +362,25 @@ impl<'a> Answer<'a> {
         // Nearly every release has known defects, so its upgrade would displace all other steps.
         let mut risks = self.diagnosis.coming_up.iter();
         let nearest_risk = risks.find(|risk| risk.code != Code::VERSION_KNOWN_BUG);
+        let room = width.saturating_sub(fill(words.last, &values(String::new())).width());
         let next = match (is_quiet, is_sure) {
             (true, true) => match nearest_risk {
-                Some(risk) => risk.step.as_ref().and_then(|step| self.short_step(step)),
+                Some(risk) => risk.step.as_ref().and_then(|step| self.short_step(step, room)),
                 None => match self.step_of_episodes() {
-                    Some(step) => self.short_step(step),
+                    Some(step) => self.short_step(step, room),
                     None => Some(words.not_urgent.to_owned()),
                 },
             },
             (true, false) => self.question(),
             (false, _) => {
-                self.next_step().or_else(|| self.question().filter(|_| !self.has_cause()))
+                // Setting up etcdctl does not count as a step.
+                let first = self.steps().into_iter().find(|step| !step.is_setup);
+                first
+                    .and_then(|step| self.short_step(step, room))
+                    .or_else(|| self.question().filter(|_| !self.has_cause()))
             }
         };
         let Some(next) = next else { return fill(words.last_without_step, &values(String::new())) };
-        let taken = fill(words.last, &values(String::new())).width();
-        let fits = |next: &str| taken + next.width() <= width;
-        let next = if fits(&next) { next } else { without_place(next, self.words.place) };
-        let next = if fits(&next) { &next } else { Self::first_clause(&next) };
-        fill(words.last, &values(wrap::cut_at_word(next, MAX_PHRASE_COLUMNS)))
+        fill(words.last, &values(wrap::cut_at_word(&next, MAX_PHRASE_COLUMNS)))
     }
-}
-
-/// Removes the leading clause that says where to perform a step, since the headline names the host.
-fn without_place(step: String, [begins, end]: [&str; 2]) -> String {
-    let is_place = |clause: &str| begins.split('|').any(|begin| clause.starts_with(begin));
-    let rest = step
-        .split_once(end)
-        .filter(|(clause, _)| is_place(clause))
-        .map(|(_, rest)| behind_further_hosts(rest).to_owned());
-    rest.unwrap_or(step)
-}
-
-/// Skips the rest of a list of hosts, whose commas do not end the clause: `db-2 and db-3, `.
-fn behind_further_hosts(text: &str) -> &str {
-    let mut rest = text;
-    while let Some((item, behind)) = rest.split_once(", ") {
-        match item.split(' ').collect::<Vec<_>>().as_slice() {
-            [_] => rest = behind,
-            [_, "and", _] => return behind,
-            _ => break,
-        }
-    }
-    text
-}
-
-#[test]
-fn a_shortened_step_loses_its_location_but_keeps_its_action() {
-    use crate::words::{EN, ZH};
-    let [en, zh] = [&EN, &ZH]
-        .map(|words| move |step: &str| without_place(step.to_owned(), words.answer.place));
-    assert_eq!(en("in the client's log, look at the time before"), "look at the time before");
-    assert_eq!(en("on db-1, db-2, db-3 and db-4, raise the quota"), "raise the quota");
-    assert_eq!(en("on db-1, wait, then start etcd"), "wait, then start etcd");
-    assert_eq!(en("find the client, and stop it"), "find the client, and stop it");
-    assert_eq!(
-        [zh("在另一个成员上，做一份备份"), zh("在 db-1 上，启动 etcd")],
-        ["做一份备份", "启动 etcd"]
-    );
 }

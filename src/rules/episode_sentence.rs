@@ -84,7 +84,11 @@ fn is_one_operation(episode: &Episode<'_>) -> bool {
 pub(super) fn daily_step(facts: &Facts, history: &History<'_>, words: &Words) -> Option<Step> {
     let time = time_of_day(history)?;
     let company = company(facts, history).sentence(history.episodes.len(), words);
-    company.is_none().then(|| planned(&fill(words.episodes.daily_step, &time)).step)
+    company.is_none().then(|| {
+        planned(&fill(words.episodes.daily_step, &time))
+            .step
+            .titled(fill(words.titles.daily, &time))
+    })
 }
 
 /// Returns the `{time}` at which episodes came on several days.

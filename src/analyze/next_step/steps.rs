@@ -112,7 +112,10 @@ impl NextSteps<'_> {
         let mut steps = std::mem::take(&mut finding.steps);
         steps.retain(|step| !self.reads_missing_logs(step, finding));
         finding.steps = steps;
-        let step = Step { hosts: next.hosts, ..Step::new(next.sentence, Some(next.command)) };
+        let step = Step {
+            hosts: next.hosts,
+            ..Step::new(next.sentence, Some(next.command)).titled(self.words.titles.collect)
+        };
         finding.steps.insert(at.min(finding.steps.len()), step);
     }
 

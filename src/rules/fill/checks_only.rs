@@ -31,7 +31,10 @@ impl StepContext<'_> {
             steps.insert(0, confirming);
         }
         if !is_complete {
-            steps.push(Step::new(self.words.if_confirmed, Some(format!("{EXPLAIN}{code}"))));
+            steps.push(
+                Step::new(self.words.if_confirmed, Some(format!("{EXPLAIN}{code}")))
+                    .titled(self.words.titles.if_confirmed),
+            );
         }
         steps
     }
@@ -59,7 +62,8 @@ impl StepContext<'_> {
                 step: Step::new(&confirmation.shows, Some(confirmation.command.clone())),
             };
             let is_safe = { *self }.next_step(&planned.step).risk == Risk::None;
-            let step = Step::new(fill(self.words.confirm_first, &values), Some(command));
+            let step = Step::new(fill(self.words.confirm_first, &values), Some(command))
+                .titled(self.words.titles.confirm);
             is_safe.then(|| self.locate(step, &planned))
         })
     }
