@@ -48,7 +48,7 @@ const TOPICS: [&str; 22] = [
     "required revision has been compacted",
     "requested lease not found",
     "database space exceeded",
-    "/v2/keys",
+    "v2/keys",
     // Its settings and data directories.
     "local-member-id",
     "initial-cluster",
@@ -222,6 +222,7 @@ fn libraries_line_numbers_and_random_names_do_not_mention_etcd() {
         ("shop.go:2379] sold {\"items\":2380} to cart-7k3sq", false),
         ("dial tcp 10.0.0.1:4001: refused", false),
         ("dial tcp 10.0.0.1:23791: refused", true),
+        ("Put http://10.0.0.1:4001/v2/keys/a: refused", true),
         ("Our K3s is down", true),
     ] {
         assert_eq!(mentions_etcd(line), is_it, "{line}");
