@@ -1,7 +1,7 @@
 //! Combines the extracts of all texts into facts about the cluster. The result does not depend on
 //! the input order.
 
-mod answers;
+pub(super) mod answers;
 mod close;
 mod host_owner;
 mod hosts;

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Maximum number of client library warnings kept. A failing client repeats the same one for hours.
-const MAX_WARNINGS: usize = 1_000;
+pub(in crate::facts) const MAX_WARNINGS: usize = 1_000;
 
 /// etcd's port for clients.
 const CLIENT_PORT: &str = ":2379";

@@ -97,7 +97,8 @@ fn return_before_loss(log: &MemberLog, peer: u64) -> Option<&Mark> {
         log.log.sightings().find(|seen| seen.message.id == id && seen.peer_id() == Some(peer))
     });
     let back = &back?.last;
-    lost?.last.since(back).is_some_and(|lasted| lasted > MAX_PROBE_AGE).then_some(back)
+    let mut gaps = lost?.pace.recent().filter_map(|loss| loss.when.difference(&back.when?));
+    (gaps.find(|gap| gap.is_positive())? > MAX_PROBE_AGE).then_some(back)
 }
 
 impl Facts {

@@ -8,7 +8,9 @@ use crate::{
         messages::{Reason, reason_of},
         msg,
     },
+    facts::gather::answers::MAX_WARNINGS,
     facts::{Facts, Health, HealthAnswer, MemberIndex, MemberLog},
+    parse::log::When,
     parse::logbook::{Mark, Sighting},
     text::Untrusted,
 };
@@ -74,6 +76,12 @@ impl HealthAnswer {
 const USER_EMPTY_ERROR: &str = "user name is empty";
 
 impl Facts {
+    /// Returns the time in a client library's warning, unless later warnings were dropped.
+    pub fn time_of_warning(&self, warning: &Quote) -> Option<When> {
+        let (_, rest) = warning.excerpt().raw().split_once("\"ts\":\"")?;
+        When::read(rest.split('"').next()?).filter(|_| self.warnings.len() < MAX_WARNINGS)
+    }
+
     /// Whether etcdctl needs a user: a request without one was rejected, or a log shows that
     /// authentication is enabled.
     pub fn requires_login(&self) -> bool {

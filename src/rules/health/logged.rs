@@ -30,6 +30,7 @@ use crate::{
         },
     },
     state::age::{are_slow_requests_past, do_unknown_lines_recur, is_past, is_time_past},
+    state::present::follows_stop,
     words::Words,
 };
 
@@ -104,9 +105,11 @@ fn is_trouble(facts: &Facts, log: &MemberLog, sighting: &Sighting) -> bool {
         return false;
     }
     let is_resolved = answered_since(facts, log, last.when) || is_past(facts, log, last);
+    let is_of_stop = || log.member.is_some_and(|at| follows_stop(facts, at, &sighting.first));
     match sighting.message.class {
         Class::Fault if sighting.message.fatal => !is_resolved,
         Class::Fault => true,
+        Class::PeerDown | Class::Symptom if is_of_stop() => false,
         Class::PeerDown => !is_resolved,
         Class::Symptom => {
             facts.all_healthy().is_none() && !is_resolved && !is_noise(facts, log, sighting)

@@ -5,7 +5,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::{
     bundle::Quote,
-    catalog::{MessageId, messages::Class, msg},
+    catalog::{MessageId, msg},
     facts::{Facts, FileRole, Health, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
     state::witness::{PUBLISHED, Witness},
@@ -18,36 +18,17 @@ const OF_SERVICE: [MessageId; 3] = [msg::SERVING_PUBLISHED, msg::HEALTH_OK, msg:
 /// first message of a leader, which comes within two election timeouts.
 const MIN_RETURN: SignedDuration = SignedDuration::from_secs(2);
 
-/// Returns a line of any program, or a dated answer, which shows that etcd served after a line.
-fn service_after<'f>(facts: &'f Facts, line: &Mark) -> Option<&'f Quote> {
-    let signs = OF_SERVICE.iter().flat_map(|id| facts.sightings(*id));
-    let mut marks = signs.filter(|(log, _)| !log.is_prose).map(|(_, seen)| &seen.last);
-    let answered = || {
-        facts.health.iter().find(|answer| {
-            let times = answer.when.zip(line.when);
-            answer.health == Health::Healthy
-                && times.is_some_and(|(asked, written)| asked.is_surely_after(&written))
-        })
-    };
-    let logged = marks.find(|mark| line.is_before(mark)).map(|mark| &mark.quote);
-    logged.or_else(|| answered().map(|answer| &answer.quote))
-}
-
-/// Whether etcd served after the last failure in the client's log that holds a line.
+/// Whether a line of any program, or a dated answer, shows that etcd served after a client's failure.
 pub fn has_client_been_served(facts: &Facts, failure: &Quote) -> bool {
-    let place = failure.citation();
-    let seen = facts.logs.iter().flat_map(|log| log.log.sightings());
-    let errors = seen.filter(|seen| seen.is_of_client() && seen.message.class != Class::Context);
-    let marks = errors.map(|seen| &seen.last);
-    let last = Mark::latest(marks.filter(|mark| mark.quote.citation().path() == place.path()));
-    // An error without a date, further down in a paste, may be of any time.
-    let Some(last) = last.filter(|last| last.quote.citation().line() >= place.line()) else {
-        return false;
-    };
+    let Some(failed) = facts.time_of_warning(failure) else { return false };
+    let signs = OF_SERVICE.iter().flat_map(|id| facts.sightings(*id));
+    let logged = signs.filter(|(log, _)| !log.is_prose).map(|(_, seen)| &seen.last);
     let work = Witness::all(facts).into_iter().filter_map(|witness| witness.last_work());
     let of_api_servers = facts.api_servers.iter().filter_map(|server| server.log.served.as_ref());
-    let mut later = work.map(|sign| sign.mark).chain(of_api_servers);
-    service_after(facts, last).is_some() || later.any(|mark| last.is_before(mark))
+    let lines = logged.chain(work.map(|sign| sign.mark)).chain(of_api_servers);
+    let healthy = facts.health.iter().filter(|answer| answer.health == Health::Healthy);
+    let times = lines.map(|mark| mark.when).chain(healthy.map(|answer| answer.when));
+    times.flatten().any(|served| served.is_surely_after(&failed))
 }
 
 /// Returns the collected database of a log's member, if it stores no alarm. From 3.6 on, no line
