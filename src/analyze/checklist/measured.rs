@@ -246,10 +246,8 @@ impl Inspection<'_> {
     }
 
     fn defects(&self) -> Option<Reading> {
-        let found = self.diagnosis.findings.iter().flat_map(|finding| &finding.defects);
-        let count = found.map(|defect| &defect.id).collect::<BTreeSet<_>>().len();
-        if count > 0 {
-            return Some(reading(count.to_string(), false));
+        if self.diagnosis.findings.iter().any(|finding| !finding.defects.is_empty()) {
+            return Some(reading(self.phrase("has-defect", "", ""), false));
         }
         self.versions()?.is_within_limit.map(|_| reading(self.phrase("no-defect", "", ""), true))
     }
