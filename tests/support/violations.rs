@@ -7,6 +7,8 @@ mod certainty;
 mod counts;
 #[path = "violations/measurements.rs"]
 mod measurements;
+#[path = "violations/steps.rs"]
+mod steps;
 
 use jiff::Timestamp;
 use serde_json::Value;
@@ -23,6 +25,8 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_measurements();
     report.check_counts_and_times();
     report.check_verdict();
+    report.check_steps();
+    report.check_last_line();
     report.check_certainty();
     report.check_upgrade_target();
     report.found
@@ -169,7 +173,7 @@ impl<'r> Report<'r> {
 
     /// All steps that upgrade the members name the same release.
     fn check_upgrade_target(&mut self) {
-        let steps = self.active_findings().flat_map(|finding| items(&finding["steps"]));
+        let steps = self.active_findings().flat_map(|finding| items(&finding["do"]));
         let texts = steps.filter_map(|step| step["step"].as_str()).chain([self.page]);
         let mut targets: Vec<&str> = Vec::new();
         for text in texts {

@@ -80,6 +80,8 @@ fn a_spoiled_member_time_count_or_state_is_found_in_each_kind_of_claim() {
         ("/claims/margin/voters", json!(5)),
         ("/claims/start/time", json!("2020-01-01T00:00:00Z")),
         ("/claims/start/time", sound["coverage"]["to"].clone()),
+        ("/findings/0/do/0/title", json!("wait")),
+        ("/findings/0/do", json!([])),
         ("/cluster/healthy", json!(3)),
         ("/findings/0/last_seen", json!("2020-01-01T00:00:00Z")),
         ("/verdict/status", json!("healthy")),

@@ -1,0 +1,40 @@
+//! Holds the last line against the steps, and the steps against their findings.
+
+use super::{Report, items};
+
+/// The beginnings of a last line's advice that is no step: a command, and two fixed phrases.
+const WITHOUT_STEP: [&str; 3] = ["run ", "nothing urgent", "analyze an unpacked, readable copy"];
+
+impl Report<'_> {
+    /// Each step has a title, and no sentence about a present fault was left without steps.
+    pub(super) fn check_steps(&mut self) {
+        let json = self.json;
+        for finding in items(&json["findings"]) {
+            let steps = items(&finding["do"]);
+            let is_fault = finding["state"] == "active" && finding["severity"] != "info";
+            self.expect(!is_fault || !steps.is_empty(), "a fault has no step", &finding["says"]);
+            for step in steps {
+                self.expect(step["title"].is_string(), "a step has no title", &step["step"]);
+            }
+        }
+    }
+
+    /// The last line has the whole title of a step that cannot destroy data.
+    pub(super) fn check_last_line(&mut self) {
+        let (json, page) = (self.json, self.page);
+        let Some((_, next)) = page.rsplit_once(" · next: ") else { return };
+        let next = next.rsplit_once(" id ").map_or(next, |(next, _)| next).trim_end_matches(" ·");
+        let rows = items(&json["coming_up"]).iter();
+        let of_findings = items(&json["findings"]).iter().flat_map(|it| items(&it["do"]));
+        let steps = of_findings.chain(rows.map(|row| &row["step"]));
+        let mut titles =
+            steps.filter(|it| it["risk"] != "dangerous").filter_map(|it| it["title"].as_str());
+        // The JSON has episodes without their step.
+        let is_of_episodes = next.starts_with("look for a daily job")
+            && !items(&json["verdict"]["episodes"]).is_empty();
+        let names_step = titles.any(|title| next.ends_with(title))
+            || is_of_episodes
+            || WITHOUT_STEP.iter().any(|words| next.starts_with(words));
+        self.expect(names_step, "the last line names no step", &next.into());
+    }
+}
