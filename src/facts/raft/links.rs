@@ -97,7 +97,10 @@ fn return_before_loss(log: &MemberLog, peer: u64) -> Option<&Mark> {
         log.log.sightings().find(|seen| seen.message.id == id && seen.peer_id() == Some(peer))
     });
     let back = &back?.last;
-    let mut gaps = lost?.pace.recent().filter_map(|loss| loss.when.difference(&back.when?));
+    // Dropped messages count as losses, and can push the first one out of the recent times.
+    let is_whole = |seen: &&Sighting| seen.pace.recent().count() as u64 == seen.pace.occurrences;
+    let lost = lost.filter(is_whole)?;
+    let mut gaps = lost.pace.recent().filter_map(|loss| loss.when.difference(&back.when?));
     (gaps.find(|gap| gap.is_positive())? > MAX_PROBE_AGE).then_some(back)
 }
 
