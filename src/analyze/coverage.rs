@@ -10,7 +10,7 @@ use super::{
 use crate::{
     bundle::{Quote, RowState},
     diagnosis::{Coverage, Finding, Unreadable},
-    facts::{Collection, Facts, Health, MemberIndex, MemberLog},
+    facts::{Collection, Facts, Health, MemberIndex},
     layout::{BundleFormat, Layout, MissingEvidence, kubespray_host},
     parse::metrics::{Exposition, Unread},
     state::witness::is_of_server,
