@@ -359,9 +359,10 @@ impl<'a> Answer<'a> {
         let is_quiet = self.is_healthy() && !is_urgent
             || self.diagnosis.verdict.is_calm
             || self.diagnosis.verdict.status == Status::Restorable && !has_stored_alarm;
-        // Nearly every release has known defects, so its upgrade would displace all other steps.
+        // A note without a date, such as on known defects or a single member, is nothing urgent.
         let mut risks = self.diagnosis.coming_up.iter();
-        let nearest_risk = risks.find(|risk| risk.code != Code::VERSION_KNOWN_BUG);
+        let nearest_risk =
+            risks.find(|risk| risk.severity > Severity::Info || risk.seconds_left.is_some());
         let room = width.saturating_sub(fill(words.last, &values(String::new())).width());
         let next = match (is_quiet, is_sure) {
             (true, true) => match nearest_risk {

@@ -10,6 +10,15 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_PORT_IN_USE.search(facts);
     add_port_owner(facts, &mut drafts);
     join_hosts(&mut drafts);
+    // The member's own earlier process may hold the port and still serve. A log cannot tell.
+    if facts.health.is_empty() && facts.collections.is_empty() {
+        let has_unknown_owner = |draft: &&mut FindingBuilder| {
+            draft.has_variant("active") && draft.values.contains_key("taken-port")
+        };
+        for draft in drafts.iter_mut().filter(has_unknown_owner) {
+            draft.harms(Harm::Untold);
+        }
+    }
     RuleResult::from_logs(facts, drafts)
 }
 
