@@ -46,7 +46,7 @@ fn of_cause(diagnosis: &Diagnosis, code: Code) -> Basis {
     match diagnosis.findings.iter().find(|finding| finding.code == code) {
         None => Basis::TooLittle,
         Some(cause) if cause.evidence.iter().all(|shown| shown.is_alike) => Basis::SimilarReports,
-        Some(cause) => Basis::Lines { kinds: kinds(cause), lacks: lack(diagnosis) },
+        Some(cause) => Basis::Lines { kinds: kinds(cause), lacks: lack(diagnosis, cause) },
     }
 }
 
@@ -58,11 +58,13 @@ fn kinds(finding: &Finding) -> Vec<&'static str> {
 
 /// Returns the main kind of evidence that is absent. It matters neither for a certain cause, nor
 /// for etcd's own files.
-fn lack(diagnosis: &Diagnosis) -> Option<Lack> {
+fn lack(diagnosis: &Diagnosis, cause: &Finding) -> Option<Lack> {
     let Diagnosis { verdict, coverage, members, files, .. } = diagnosis;
     let was_asked = members.iter().any(|row| row.health.is_some());
     match (coverage.has_log, coverage.has_metrics || was_asked) {
         _ if files.is_some() || verdict.confidence == Confidence::High => None,
+        // Lines that were shortened or retyped do not count as a log, but may well be etcd's.
+        (false, _) if kinds(cause).iter().any(|kind| matches!(*kind, "log" | "text")) => None,
         (false, _) => Some(Lack::Log),
         (true, false) => Some(Lack::Answers),
         (true, true) => None,

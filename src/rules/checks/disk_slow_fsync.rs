@@ -156,8 +156,10 @@ fn slow_requests(facts: &Facts) -> Option<OpenQuestion> {
     {
         return None;
     }
+    // One request can leave a line of each message in each log, so the sum is too high.
+    let fewest = slow().map(|s| s.count).max()?;
     let values =
-        Values::from([("count", count.to_string()), ("longest", seconds(longest.as_secs_f64()))]);
+        Values::from([("count", fewest.to_string()), ("longest", seconds(longest.as_secs_f64()))]);
     Some(OpenQuestion::new(
         "requests",
         values,

@@ -34,7 +34,7 @@ use crate::{
     words::Words,
 };
 
-/// Reports the first such line, with the number of all of them.
+/// Reports one such line, with the number of all of them.
 pub(super) fn logged_problem(facts: &Facts, words: &Words) -> Option<Trouble> {
     let with_unknown = facts.logs.iter().filter(|log| unknown_line(facts, log).is_some());
     let unknown: u64 = with_unknown.map(|log| log.log.unknown_count).sum();

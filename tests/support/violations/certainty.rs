@@ -23,6 +23,14 @@ impl Report<'_> {
         }
         self.check_open_verdict();
         self.check_all_clear();
+        self.check_missing_log();
+    }
+
+    /// A cause that was seen in the log does not lack one.
+    fn check_missing_log(&mut self) {
+        let verdict = &self.json["verdict"];
+        let is_denied = self.page.contains(" the log. The evidence has no etcd log.");
+        self.expect(!is_denied, "the quoted log is called missing", &verdict["primary"]);
     }
 
     fn is_seen_to_run(&self, key: &Value, finding: &Value) -> bool {

@@ -193,8 +193,7 @@ fn refused_by_most(facts: &Facts, vain: &FailedElections<'_>) -> Option<FindingB
 pub(super) fn finds_no_leader(facts: &Facts, vain: &FailedElections<'_>) -> OpenQuestion {
     let open = vain.log.log.elections.leaderless().find(|time| time.until.is_none());
     // Elections from before the last leader are no part of the present time without one.
-    let elections = open.as_ref().map_or(vain.count, |time| time.elections);
-    let mut values = Values::from([("count", elections.to_string())]);
+    let mut values = Values::from_iter(open.map(|time| ("count", time.elections.to_string())));
     values.extend(
         open.and_then(|time| Some(("since", time.from.as_read.as_ref()?.escaped().to_string()))),
     );
