@@ -6,12 +6,17 @@ mod setup;
 
 use self::{endpoints::runs_etcdctl, setup::EtcdctlSetup};
 use crate::{
-    diagnosis::{Finding, Gap, Impact, Step},
+    diagnosis::{Finding, Gap, Impact, Risk, Step},
     facts::Facts,
     rules,
     text::Untrusted,
     words::{Values, Words, append, fill},
 };
+
+/// Placeholders whose lookup prints the same on every host, so that one hint serves all steps.
+const LOOKED_UP_ONCE: [&str; 11] = [
+    "NAMESPACE", "PODS_SELECTOR", "POD", "HEALTHY_POD", "NODE", "IP", "IPS", "PEER", "PEER_IP", "ENDPOINT", "HEALTHY_ENDPOINTS",
+];
 
 /// Inserts the etcdctl setup before the commands that need it.
 pub(super) fn prepare(findings: &mut [Finding], gaps: &mut [Gap], facts: &Facts, words: &Words) {
@@ -50,7 +55,9 @@ pub(super) fn prepare_steps(
     let setup = EtcdctlSetup::new(facts, is_outage);
     let commands = steps.iter_mut().filter_map(|step| step.command.as_mut()).chain(&mut *confirm);
     commands.for_each(|command| setup.apply_to(command));
-    steps.iter_mut().for_each(|step| explain_placeholders(step, facts, words));
+    insert_setup(steps, confirm, &setup, facts, shell_host, words);
+    let mut explained = Vec::new();
+    steps.iter_mut().for_each(|step| explain_placeholders(step, &mut explained, facts, words));
     let is_of_systemd = |step: &&mut Step| {
         let commands = step
             .command
@@ -67,6 +74,17 @@ pub(super) fn prepare_steps(
     if let Some(step) = steps.iter_mut().find(is_of_systemd).filter(|_| facts.platform.is_none()) {
         append(&mut step.step, &format!(" {}", words.for_systemd));
     }
+}
+
+/// Puts the etcdctl setup before the first step or confirming command that needs it.
+fn insert_setup(
+    steps: &mut Vec<Step>,
+    confirm: &mut [String],
+    setup: &EtcdctlSetup,
+    facts: &Facts,
+    shell_host: Option<&Untrusted>,
+    words: &Words,
+) {
     let first = steps.iter().position(|step| step.command.as_deref().is_some_and(runs_etcdctl));
     let lines = setup.lines();
     if lines.is_empty() {
@@ -88,7 +106,6 @@ pub(super) fn prepare_steps(
         if lacks_etcdctl(facts) {
             append(&mut setup_step.step, &format!(" {}", words.get_etcdctl));
         }
-        explain_placeholders(&mut setup_step, facts, words);
         steps.insert(at, setup_step);
     }
 }
@@ -116,8 +133,9 @@ pub(super) fn prepare_command(
     }
 }
 
-/// Appends to a step how to find the value of each placeholder in its command.
-fn explain_placeholders(step: &mut Step, facts: &Facts, words: &Words) {
+/// Appends to a step how to find the value of each placeholder in its command, except for those
+/// that an earlier step has `explained`.
+fn explain_placeholders(step: &mut Step, explained: &mut Vec<String>, facts: &Facts, words: &Words) {
     let Some(command) = &step.command else { return };
     // Each lookup command, with the placeholders it resolves.
     let mut open: Vec<(String, Vec<String>)> = Vec::new();
@@ -125,6 +143,13 @@ fn explain_placeholders(step: &mut Step, facts: &Facts, words: &Words) {
         command.split('<').skip(1).filter_map(|part| part.split_once('>')).map(|(name, _)| name)
     {
         let Some(shown_by) = rules::command_for_placeholder(facts, name) else { continue };
+        if explained.iter().any(|known| known == name) {
+            continue;
+        }
+        // The first page of a report leaves out dangerous steps, and their hints with them.
+        if LOOKED_UP_ONCE.contains(&name) && step.risk != Risk::Dangerous {
+            explained.push(name.to_owned());
+        }
         let name = format!("<{name}>");
         match open.iter_mut().find(|(known, _)| *known == shown_by) {
             Some((_, names)) if names.contains(&name) => {}

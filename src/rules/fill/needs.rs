@@ -71,13 +71,21 @@ impl StepContext<'_> {
         matches!(self.platform().kind, Kind::Service(_)) && !self.platform().is_unmanaged()
     }
 
+    /// Whether etcd is a program on the host, and not in an image or built into another program.
+    pub(super) fn is_etcd_installed(&self) -> bool {
+        matches!(self.platform().kind, Kind::Service(_)) && self.has_command("self-managed")
+    }
+
     /// Whether a filled command works here. If not, its step keeps only its sentence.
     pub(super) fn can_run(&self, command: &str) -> bool {
-        let lacks_shell = !self.platform().has_shell()
-            && !WITHOUT_SHELL.iter().any(|program| command.starts_with(program));
+        // A loop over nodes runs in the user's own shell, so its body decides.
+        let body = command.split_once("; do ").map_or(command, |(_, body)| body);
+        let starts = |program: &&str| command.starts_with(*program) || body.starts_with(*program);
+        let lacks_shell = !self.platform().has_shell() && !WITHOUT_SHELL.iter().any(starts);
+        let lacks_etcd = command == "etcd --version" && !self.is_etcd_installed();
         let needs_api_3 = command.starts_with("etcdctl ") && runs(command, &OF_API_3);
         let lacks_api = needs_api_3 && self.facts.is_api_2();
         let lacks_linux = self.facts.is_outside_linux() && runs(command, &OF_LINUX);
-        !(lacks_shell || lacks_api || lacks_linux)
+        !(lacks_shell || lacks_etcd || lacks_api || lacks_linux)
     }
 }

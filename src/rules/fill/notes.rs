@@ -6,7 +6,7 @@ use super::{
     steps::{EDITS, HEALTH_CHECKS, STARTS, STOPS, runs},
 };
 use crate::{
-    platform::{FlagsText, Kind, flags_in},
+    platform::{FlagsText, flags_in},
     words::{Values, append, fill, join_list},
 };
 
@@ -72,9 +72,7 @@ impl StepContext<'_> {
 
     /// Only hosts on which etcd itself is installed can be expected to have its tools.
     fn note_on_etcdutl(&self, command: &str) -> Option<&'static str> {
-        let is_installed =
-            || matches!(self.platform().kind, Kind::Service(_)) && self.has_command("self-managed");
-        (command.contains("etcdutl ") && !is_installed()).then_some(self.words.get_etcdutl)
+        (command.contains("etcdutl ") && !self.is_etcd_installed()).then_some(self.words.get_etcdutl)
     }
 
     /// Says how the platform spells the flags of a sentence, unless the command writes them.

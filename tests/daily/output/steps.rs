@@ -1,8 +1,10 @@
 //! Checks that steps fit the finding's sentence, the cluster, its API and its platform.
 
 use etcd_triage::{
+    analyze::{self, Choice},
     diagnosis::Step,
-    rules::{PageEvidence, find},
+    platform::Platform,
+    rules::{PageEvidence, find, procedures::Procedure},
     words::EN,
 };
 
@@ -117,4 +119,38 @@ fn a_missing_file_and_a_wrong_token_are_named() {
     let token = "$ journalctl -u k3s\n\
         bootstrap data already found and encrypted with different token\n";
     check(&advice(token), "the cluster's token", "Compare the settings");
+}
+
+#[test]
+fn etcd_2_is_asked_for_its_keys_before_a_member_is_replaced() {
+    let steps = advice(&format!("2015-06-01 10:00:01.000000 {LOST_DATA}"));
+    check(&steps, "ls --recursive", "\"revision\"");
+    check(&steps, "You may have to replace", "Replacing ");
+}
+
+#[test]
+fn the_lookup_of_the_namespace_is_printed_once() {
+    let choice = Choice { member: None, platform: Platform::of_id("bitnami") };
+    let procedure = Procedure::named("replace-member").unwrap();
+    let steps = analyze::procedure(procedure, None, choice, &EN).unwrap();
+    assert!(steps.matches("-n <NAMESPACE>").count() > 1, "{steps}");
+    assert_eq!(steps.matches("shows <NAMESPACE>").count(), 1, "{steps}");
+}
+
+#[test]
+fn an_etcd_that_comes_with_its_platform_is_upgraded_with_it() {
+    let steps = page("version.skew", "$ systemctl status k3s.service\n");
+    check(&steps, "etcd comes with k3s", "Install the version");
+    check(&steps, "Compare the version", "etcd --version");
+    check(&page("version.skew", "nothing\n"), "etcd --version", "comes with");
+}
+
+#[test]
+fn talos_defragments_each_known_node() {
+    let member = |n: u8| {
+        format!("a{n}a1a1a1a1a1a1a1, started, cp-{n}, https://10.0.0.{n}:2380, https://10.0.0.{n}:2379, false\n")
+    };
+    let list = [1, 2, 3].map(member).concat();
+    let text = format!("$ talosctl version\n$ etcdctl member list\n{list}");
+    check(&page("db.fragmented", &text), "talosctl -n $n etcd defrag", "etcdctl");
 }
