@@ -15,7 +15,17 @@ use crate::{
 
 /// Placeholders whose lookup prints the same on every host, so that one hint serves all steps.
 const LOOKED_UP_ONCE: [&str; 11] = [
-    "NAMESPACE", "PODS_SELECTOR", "POD", "HEALTHY_POD", "NODE", "IP", "IPS", "PEER", "PEER_IP", "ENDPOINT", "HEALTHY_ENDPOINTS",
+    "NAMESPACE",
+    "PODS_SELECTOR",
+    "POD",
+    "HEALTHY_POD",
+    "NODE",
+    "IP",
+    "IPS",
+    "PEER",
+    "PEER_IP",
+    "ENDPOINT",
+    "HEALTHY_ENDPOINTS",
 ];
 
 /// Inserts the etcdctl setup before the commands that need it.
@@ -135,7 +145,12 @@ pub(super) fn prepare_command(
 
 /// Appends to a step how to find the value of each placeholder in its command, except for those
 /// that an earlier step has `explained`.
-fn explain_placeholders(step: &mut Step, explained: &mut Vec<String>, facts: &Facts, words: &Words) {
+fn explain_placeholders(
+    step: &mut Step,
+    explained: &mut Vec<String>,
+    facts: &Facts,
+    words: &Words,
+) {
     let Some(command) = &step.command else { return };
     // Each lookup command, with the placeholders it resolves.
     let mut open: Vec<(String, Vec<String>)> = Vec::new();

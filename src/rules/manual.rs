@@ -24,7 +24,8 @@ const USUAL: &[&str] = &["new-leader", "io-limit", "throttled", "others", "older
 const WITH_VALUE: &[&str] = &["new-leader", "others", "older-version"];
 
 /// Conditions that are always decided by the evidence.
-const OF_EVIDENCE: &[&str] = &["kubernetes", "history", "uncompacted", "only-member", "distribution"];
+const OF_EVIDENCE: &[&str] =
+    &["kubernetes", "history", "uncompacted", "only-member", "distribution"];
 
 /// The sections in the order of reading.
 const ORDER: [&str; 7] =

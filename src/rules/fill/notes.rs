@@ -72,7 +72,8 @@ impl StepContext<'_> {
 
     /// Only hosts on which etcd itself is installed can be expected to have its tools.
     fn note_on_etcdutl(&self, command: &str) -> Option<&'static str> {
-        (command.contains("etcdutl ") && !self.is_etcd_installed()).then_some(self.words.get_etcdutl)
+        (command.contains("etcdutl ") && !self.is_etcd_installed())
+            .then_some(self.words.get_etcdutl)
     }
 
     /// Says how the platform spells the flags of a sentence, unless the command writes them.
@@ -81,7 +82,11 @@ impl StepContext<'_> {
             return None;
         }
         let [between, last, _] = self.words.answer.list;
-        let (note, setting) = match self.platform().format_flags(&flags_in(sentence))? {
+        // The faulty flag may be misspelt or obsolete, so it is spelt out only with a new value.
+        let faulty = self.values.get("setting").map(|it| flags_in(it)).unwrap_or_default();
+        let mut flags = flags_in(sentence);
+        flags.retain(|flag| flag.1.is_some() || !faulty.contains(flag));
+        let (note, setting) = match self.platform().format_flags(&flags)? {
             FlagsText::Entry(entry) => (self.words.written_as, entry),
             FlagsText::Lines(lines) => (
                 self.words.written_as_lines,

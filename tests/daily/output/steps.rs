@@ -148,9 +148,25 @@ fn an_etcd_that_comes_with_its_platform_is_upgraded_with_it() {
 #[test]
 fn talos_defragments_each_known_node() {
     let member = |n: u8| {
-        format!("a{n}a1a1a1a1a1a1a1, started, cp-{n}, https://10.0.0.{n}:2380, https://10.0.0.{n}:2379, false\n")
+        format!(
+            "a{n}a1a1a1a1a1a1a1, started, cp-{n}, https://10.0.0.{n}:2380, https://10.0.0.{n}:2379, false\n"
+        )
     };
     let list = [1, 2, 3].map(member).concat();
     let text = format!("$ talosctl version\n$ etcdctl member list\n{list}");
     check(&page("db.fragmented", &text), "talosctl -n $n etcd defrag", "etcdctl");
+}
+
+#[test]
+fn a_misspelt_flag_is_not_offered_as_a_variable() {
+    let text = "$ cat /etc/default/etcd\n$ journalctl -u etcd\n\
+        Mar 01 10:00:00 db-1 etcd[9]: flag provided but not defined: -snapshot-cuont\n";
+    check(&advice(text), "correct --snapshot-cuont", "ETCD_SNAPSHOT_CUONT");
+}
+
+#[test]
+fn no_member_is_picked_for_replacement_while_the_cluster_to_keep_is_unknown() {
+    let log = "Mar 01 10:00:00 db-1 etcd[9]: request sent was ignored (cluster ID mismatch: \
+        peer[a1a1a1a1a1a1a1a1]=1111aaaa2222bbbb, local=3333cccc4444dddd)\n";
+    check(&advice(log), "decide which cluster", "You may have to replace");
 }

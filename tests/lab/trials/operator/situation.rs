@@ -58,7 +58,10 @@ const DOUBTS: [(Doubt, &[&str]); 9] = [
     ),
     (Doubt::AllDataLost, &["of every member is", "no member has"]),
     (Doubt::MajorityLost, &["too many", "too few", "they are lost"]),
-    (Doubt::DataLost, &["is lost", "are lost", "is gone", "are gone", "not find", "no old data", "still refused"]),
+    (
+        Doubt::DataLost,
+        &["is lost", "are lost", "is gone", "are gone", "not find", "no old data", "still refused"],
+    ),
     (
         Doubt::DataElsewhere,
         &["you find", "is there", "come back", "ran before", "was not", "is not mounted"],
