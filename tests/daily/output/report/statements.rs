@@ -91,3 +91,29 @@ fn a_spoiled_member_time_count_or_state_is_found_in_each_kind_of_claim() {
         assert!(!violations(&report, &page).is_empty(), "{pointer} was spoiled unnoticed");
     }
 }
+
+fn has_violation(report: &Value, page: &str, kind: &str) -> bool {
+    violations(report, page).iter().any(|violation| violation.starts_with(kind))
+}
+
+#[test]
+fn a_second_upgrade_target_is_found() {
+    let kind = "the upgrade has several targets";
+    let mut report = json_of(&fixture("lab-partition-3.5.30"));
+    report["findings"][0]["do"][0]["step"] = json!("Upgrade to 3.5.33 or later.");
+    assert!(!has_violation(&report, "Upgrade to 3.5.33 or later.", kind));
+    assert!(has_violation(&report, "Upgrade to 3.5.31 or later.", kind));
+    report["findings"][0]["do"][1]["step"] = json!("Install k3s with etcd 3.5.31 or later.");
+    assert!(has_violation(&report, "", kind));
+}
+
+#[test]
+fn a_serving_quorum_that_is_called_lost_is_found() {
+    let kind = "a quorum that serves is called lost";
+    let mut report = json_of(&fixture("lab-partition-3.5.30"));
+    assert!(!has_violation(&report, "", kind));
+    report["findings"][0]["code"] = json!("quorum.lost");
+    assert!(has_violation(&report, "", kind));
+    report["findings"][0]["state"] = json!("recovered");
+    assert!(!has_violation(&report, "", kind));
+}
