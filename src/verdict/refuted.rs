@@ -67,7 +67,16 @@ impl VerdictBuilder<'_> {
 
     /// Whether a question offers a cause that the evidence refutes.
     pub(super) fn is_refuted(&self, gap: &Gap) -> bool {
-        gap.is_possible_cause && self.refutation_of(gap.code).is_some()
+        gap.is_possible_cause
+            && (self.refutation_of(gap.code).is_some() || self.doubts_shown_quorum(gap))
+    }
+
+    /// Whether a lost quorum is offered beside the named cause, although a proposal was committed.
+    /// Without a cause the question stays, since the health check may be older than the fault.
+    fn doubts_shown_quorum(&self, gap: &Gap) -> bool {
+        gap.code == Code::QUORUM_LOST
+            && self.ranked.primary.is_some_and(|cause| cause != Code::QUORUM_LOST)
+            && self.case.facts.has_committed()
     }
 
     fn refutation_of(&self, code: Code) -> Option<&'static Refutation> {

@@ -160,3 +160,15 @@ fn a_promotion_of_another_patroni_shows_that_etcd_serves() {
     assert!(!offers(&diagnosis, Code::QUORUM_LOST) && !offers(&diagnosis, Code::CLIENT_LEASE));
     assert!(!page(&diagnosis).contains("primary again"));
 }
+
+#[test]
+fn a_lost_quorum_is_no_second_guess_if_a_proposal_was_committed() {
+    let text = r#"W0304 10:00:01.100000       1 clientconn.go:1120] grpc: addrConn.createTransport failed to connect to {https://10.0.0.3:2379 0  <nil>}. Err :connection error: desc = "transport: Error while dialing dial tcp 10.0.0.3:2379: connect: connection refused". Reconnecting...
+The check fails to connect to one node and reports the cluster as unhealthy:
+$ etcdctl endpoint health
+{"level":"warn","ts":"2026-03-04T10:00:05.100Z","caller":"clientv3/retry_interceptor.go:61","msg":"retrying of unary invoker failed","target":"endpoint://client-1/10.0.0.3:2379","attempt":0,"error":"rpc error: code = DeadlineExceeded desc = context deadline exceeded"}
+https://10.0.0.1:2379 is healthy: successfully committed proposal: took = 4.1ms
+"#;
+    let diagnosis = diagnose_file("notes.txt", text);
+    assert!(offers(&diagnosis, Code::MEMBER_DOWN) && !offers(&diagnosis, Code::QUORUM_LOST));
+}
