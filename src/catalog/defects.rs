@@ -62,6 +62,8 @@ pub enum Need {
     Tls,
     /// The cluster has a single member.
     Single,
+    /// The cluster has, or had, more than one member.
+    Several,
     /// A flag on the command line.
     Flag(Box<str>),
     /// A condition that evidence never shows, so only the defect's own sign reveals it.
@@ -95,6 +97,7 @@ const NEEDS: &[(&str, Need)] = &[
     ("watch", Need::Watch),
     ("tls", Need::Tls),
     ("single", Need::Single),
+    ("several", Need::Several),
     ("rare", Need::Rare),
     ("crash", Need::Event(Event::Crash)),
     ("stop", Need::Event(Event::Stop)),

@@ -61,7 +61,8 @@ pub(in crate::rules) fn is_used(facts: &Facts, need: &Need) -> bool {
     let flags = || facts.flags.iter().map(|(_, known)| &known.value);
     let members = || facts.expected().filter_map(|at| facts.member(at));
     match need {
-        Need::Event(_) => true,
+        // A single member may be all that a defect has left of a cluster.
+        Need::Event(_) | Need::Several => true,
         Need::Rare => false,
         Need::Auth => first_evidence(facts, AUTH).is_some(),
         Need::Learner => {
@@ -98,6 +99,25 @@ pub(in crate::rules) fn is_used(facts: &Facts, need: &Need) -> bool {
                 || facts.setups.iter().any(|setup| setup.value(name).is_some())
         }
     }
+}
+
+/// Whether a defect needs other members, and the cluster is shown to have none.
+pub(in crate::rules) fn lacks_members_for(facts: &Facts, need: &Need) -> bool {
+    let needs_others = matches!(
+        need,
+        Need::Several | Need::Event(Event::Snapshot | Event::Addition | Event::Removal)
+    );
+    needs_others && (is_used(facts, &Need::Single) || knows_no_peer(facts))
+}
+
+/// Whether the only member in the evidence lists just itself in its metrics.
+fn knows_no_peer(facts: &Facts) -> bool {
+    let mut samples = facts.measured.iter().filter_map(|measured| measured.last());
+    facts.expected().count() <= 1
+        && samples.any(|metrics| match metrics.labelled(Metric::KnownPeers) {
+            [only] => only.label("Local") == only.label("Remote"),
+            _ => false,
+        })
 }
 
 /// The line of an event that a defect needs.

@@ -97,7 +97,7 @@ fn lines_for_need(need: &str) -> String {
         "member-added" => line(5, "info", "\"msg\":\"added member\",\"added-peer-id\":\"8e9e05c52164694d\""),
         "removal" => line(5, "info", "\"msg\":\"removed member\",\"removed-remote-peer-id\":\"8e9e05c52164694d\""),
         "tls" => flag("cert-file"),
-        "single" | "rare" | "" => String::new(),
+        "single" | "several" | "rare" | "" => String::new(),
         flag_of => flag(flag_of.strip_prefix("flag:").expect("the test knows how each need looks")),
     }
 }
@@ -331,7 +331,8 @@ fn a_defect_without_a_sign_is_noted_only_if_its_preconditions_are_met() {
         let needs: String = row.needs.iter().map(|need| lines_for_need(need)).collect();
         let list = if row.needs.contains(&"single") { one.clone() } else { two.to_owned() };
         let using = [("member-list.txt", list), ("etcd.log", needs + &start(release))];
-        let affects_any_cluster = defect.needs.iter().all(|need| matches!(need, Need::Event(_)));
+        let affects_any_cluster =
+            defect.needs.iter().all(|need| matches!(need, Need::Event(_) | Need::Several));
         let is_hidden = defect.needs.contains(&Need::Rare);
         assert_eq!(
             !noted_defects(defect, &plain).is_empty(),
@@ -460,4 +461,24 @@ fn a_distribution_is_upgraded_rather_than_its_etcd() {
     let cure = "Upgrade to a release of k3s with etcd 3.5.30 or later.";
     assert!(steps.iter().any(|step| step.step.starts_with(cure)), "{steps:?}");
     assert!(!ZH.translate(cure).contains("release"));
+}
+
+#[test]
+fn a_cluster_of_one_gets_no_note_on_a_defect_that_needs_several_members() {
+    let known = Knowledge::built_in();
+    let two = format!("$ etcdctl member list\n{UNFINISHED_MEMBER_LIST}false\n");
+    let one: String = two.split_inclusive('\n').take(2).collect();
+    let peer = |id: &str| format!("etcd_network_known_peers{{Local=\"a1\",Remote=\"{id}\"}} 1\n");
+    let version = "etcd_server_has_leader 1\netcd_server_version{server_version=\"3.6.4\"} 1\n";
+    for id in ["stale-read-at-leader-change", "snapshot-during-defrag-corruption"] {
+        let defect = known.defects.iter().find(|defect| &*defect.id == id).unwrap();
+        let by_list = |list: &str| {
+            let files = [("member-list.txt", list.to_owned()), ("etcd.log", start("3.6.4"))];
+            noted_defects(defect, &files).len()
+        };
+        assert_eq!((by_list(&one), by_list(&two)), (0, 1), "{id}");
+        let by_metrics =
+            |peers: String| noted_defects(defect, &[("metrics.txt", peers + version)]).len();
+        assert_eq!((by_metrics(peer("a1")), by_metrics(peer("a1") + &peer("b2"))), (0, 1), "{id}");
+    }
 }

@@ -11,7 +11,10 @@ use crate::{
     catalog::{Defect, Harm as Effect, Release, format_release},
     diagnosis::Severity,
     facts::Facts,
-    rules::finding_builder::{FindingBuilder, Harm, list},
+    rules::{
+        finding_builder::{FindingBuilder, Harm, list},
+        queries::defect_needs::lacks_members_for,
+    },
     text::Untrusted,
 };
 
@@ -21,11 +24,18 @@ const MAX_NOTED_DEFECTS: usize = 5;
 pub(super) fn notes(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
     let fixes = Fixes::new(facts, running, std::iter::empty());
     let releases: BTreeSet<Release> = running.iter().map(|(release, ..)| *release).collect();
-    releases.into_iter().filter_map(|release| note(running, &fixes, release)).collect()
+    releases.into_iter().filter_map(|release| note(facts, running, &fixes, release)).collect()
 }
 
-fn note(running: &[Running], fixes: &Fixes<'_>, release: Release) -> Option<FindingBuilder> {
-    let all = fixes.defects_of(release);
+fn note(
+    facts: &Facts,
+    running: &[Running],
+    fixes: &Fixes<'_>,
+    release: Release,
+) -> Option<FindingBuilder> {
+    // The target still has the fixes for several members, since the cluster may grow.
+    let mut all = fixes.defects_of(release);
+    all.retain(|defect| !defect.needs.iter().any(|need| lacks_members_for(facts, need)));
     let worst = all.first()?;
     let (advisories, defects): (Vec<&Defect>, Vec<&Defect>) =
         all.iter().copied().partition(|defect| defect.harms == Effect::Security);
