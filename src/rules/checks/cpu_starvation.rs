@@ -331,7 +331,8 @@ impl Suspect<'_> {
         if let Some(late) = self.late.filter(|late| !late.is_over) {
             self.show_late(late, &mut draft);
         }
-        draft.confirmed_if(true);
+        // Pressure cannot confirm the cause: it is that of the whole host, and not every wait for
+        // storage counts as I/O.
         Some(draft)
     }
 

@@ -175,15 +175,24 @@ pub(in crate::rules) fn waited_for_cpu(
     facts: &Facts,
     measured: &SampledMetrics,
 ) -> Option<[StallTime; 2]> {
-    let took = measured.difference(Metric::WalFsync)?.sum()?;
+    let recent = measured.difference(Metric::WalFsync)?;
+    let took = recent.sum()?;
     let machine = facts.machine_of(measured.member?)?;
-    if are_all_others_slow(facts, measured) {
+    if are_all_slow(&recent) || are_all_others_slow(facts, measured) {
         return None;
     }
     let [cpu, disk] = [machine.stall_time(Resource::Cpu)?, machine.stall_time(Resource::Io)?];
     // Readings that cover less than the time between the samples would understate the waits.
     (cpu.time.as_secs_f64() >= took && disk.time.as_secs_f64() < took * MIN_DISK_WAIT_SHARE)
         .then_some([cpu, disk])
+}
+
+/// Whether not one of many fsyncs was fast. The wait for a CPU varies and spares some of them,
+/// while slow storage delays each.
+fn are_all_slow(histogram: &Histogram) -> bool {
+    histogram
+        .within(SLOW_FSYNC_MEDIAN_SECS)
+        .is_some_and(|(fast, all)| fast == 0 && all >= MIN_FSYNCS_FOR_MEDIAN)
 }
 
 /// Whether the fsyncs of all other members are slow too, and nothing is known of their hosts. One
