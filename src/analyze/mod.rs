@@ -402,7 +402,7 @@ pub fn judge_by(
     }
     next_step::add_step_of_episodes(&mut findings, &verdict.episodes);
     NextSteps::new(evidence, verdict.impact == Impact::Outage, words)
-        .revise(&mut findings, &mut undecided);
+        .revise(verdict.primary, &mut findings, &mut undecided);
     next_step::ask_for_readable_input(&mut undecided, &verdict, evidence, words);
     commands::prepare(&mut findings, &mut undecided, facts, words);
     let mut diagnosis = Diagnosis {

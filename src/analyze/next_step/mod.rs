@@ -13,7 +13,7 @@ pub(super) use unread::ask_for_readable_input;
 
 use super::Evidence;
 use crate::{
-    diagnosis::{EpisodeRow, Finding, Gap, State},
+    diagnosis::{Code, EpisodeRow, Finding, Gap, State},
     facts::{Facts, MemberIndex},
     rules::{Trait, has_trait},
     text::Untrusted,
@@ -53,8 +53,9 @@ impl<'e> NextSteps<'e> {
     }
 
     /// Revises the steps of all findings, and all questions.
-    pub(super) fn revise(&self, findings: &mut [Finding], gaps: &mut [Gap]) {
+    pub(super) fn revise(&self, primary: Option<Code>, findings: &mut [Finding], gaps: &mut [Gap]) {
         findings.iter_mut().for_each(|finding| self.use_bundle(finding));
+        self.add_collection_for_other_faults(primary, findings);
         self.add_collections(findings);
         gaps.iter_mut().for_each(|gap| self.revise_question(gap));
     }

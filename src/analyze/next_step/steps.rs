@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use super::{NextSteps, held::Held};
+use super::{NextSteps, collection::NextCollection, held::Held};
 use crate::{
     diagnosis::{Code, Confidence, Finding, Impact, Risk, Severity, State, Step},
     facts::MemberIndex,
-    platform::{Output, is_host_local, pipelines, shell_quote},
+    platform::{COLLECT, Output, is_host_local, pipelines, shell_quote},
     rules::{Nature, Rule},
     text::escape,
     words::{Values, append, fill},
@@ -112,11 +112,36 @@ impl NextSteps<'_> {
         let mut steps = std::mem::take(&mut finding.steps);
         steps.retain(|step| !self.reads_missing_logs(step, finding));
         finding.steps = steps;
-        let step = Step {
+        finding.steps.insert(at.min(finding.steps.len()), self.step_of(next));
+    }
+
+    /// Ends the steps of the main cause with the collection for what it leaves open: why another
+    /// member is down, or whether the others serve. The first page shows no other finding's steps.
+    pub(super) fn add_collection_for_other_faults(
+        &self,
+        primary: Option<Code>,
+        findings: &mut [Finding],
+    ) {
+        let open = findings.iter().filter(|finding| is_open_absence(finding));
+        let members: BTreeSet<MemberIndex> = open.flat_map(|it| self.missing_of(it)).collect();
+        let members = Vec::from_iter(members);
+        let site = self.site.as_ref().filter(|_| !members.is_empty());
+        let is_cause = |it: &&mut Finding| Some(it.code) == primary && it.state == State::Active;
+        if let Some(cause) = findings.iter_mut().find(is_cause)
+            && self.place_of_collection(cause).is_none()
+            && let Some(next) = site.and_then(|site| site.collection_of(&members, self.is_outage))
+        {
+            // The collection that checks a repair stays the last step.
+            let checks = usize::from(cause.steps.last().is_some_and(is_collection));
+            cause.steps.insert(cause.steps.len().saturating_sub(checks), self.step_of(next));
+        }
+    }
+
+    fn step_of(&self, next: NextCollection) -> Step {
+        Step {
             hosts: next.hosts,
             ..Step::new(next.sentence, Some(next.command)).titled(self.words.titles.collect)
-        };
-        finding.steps.insert(at.min(finding.steps.len()), step);
+        }
     }
 
     /// Replaces a step's command by the files of the bundle that hold its output. Filters are kept.
@@ -148,4 +173,15 @@ impl NextSteps<'_> {
         append(&mut step.step, &format!(" {note}"));
         (step.command, step.hosts) = (command, Vec::new());
     }
+}
+
+/// Whether a member is down, and either the reason or the effect is unknown.
+fn is_open_absence(finding: &Finding) -> bool {
+    finding.code == Code::MEMBER_DOWN
+        && finding.state == State::Active
+        && (finding.explained_by.is_none() || finding.impact == Impact::Unknown)
+}
+
+fn is_collection(step: &Step) -> bool {
+    step.command.as_deref().is_some_and(|command| command.starts_with(COLLECT))
 }

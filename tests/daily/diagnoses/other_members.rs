@@ -264,3 +264,14 @@ fn the_trace_of_a_peer_url_gives_the_members_and_the_certificate() {
     assert_eq!(diagnosis.members.len(), 3);
     assert_eq!(active(&diagnosis), ["tls.expired m2"]);
 }
+
+#[test]
+fn the_steps_of_a_known_cause_lead_to_the_log_of_another_member_that_is_down() {
+    let alarm = "memberID:1901028 alarm:NOSPACE\n";
+    let bundle = Bundle::new(&[]).answers(2, ON_TIME).fails(3, REFUSED);
+    let mut diagnosis = bundle.with("etcdctl/alarms.txt", "etcdctl alarm list", alarm).diagnose();
+    let primary = diagnosis.verdict.primary;
+    diagnosis.findings.retain(|finding| Some(finding.code) == primary);
+    assert_eq!(diagnosis.findings[0].code.as_str(), "db.quota-exceeded");
+    assert!(collects(&diagnosis, "10.0.0.3"));
+}
