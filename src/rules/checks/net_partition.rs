@@ -501,7 +501,18 @@ fn max_losses(log: &MemberLog, lost: &Sighting) -> Option<u64> {
         .sum();
     let is_drop = |mark: &Mark| mark.quote.excerpt().raw().contains("dropped internal Raft");
     let is_known = ups().next().is_some() || is_drop(&lost.first) || is_drop(&lost.last);
-    is_known.then_some(recoveries.saturating_add(1))
+    let times: Vec<When> = ups().flat_map(|up| up.pace.recent().map(|beat| beat.when)).collect();
+    let harmless = times.iter().filter(|up| is_recovery_without_new_loss(up, &times, lost)).count();
+    is_known.then_some(recoveries.saturating_sub(harmless as u64).saturating_add(1))
+}
+
+/// Whether a link came back for good at this time, or came back once more before it had settled.
+fn is_recovery_without_new_loss(up: &When, ups: &[When], lost: &Sighting) -> bool {
+    let time_until = |mark: &Mark| mark.when.and_then(|when| when.difference(up));
+    let mut waits = ups.iter().filter_map(|next| next.difference(up));
+    let is_repeated = waits.any(|wait| wait.is_positive() && wait < SETTLING_TIME);
+    let is_final = time_until(&lost.last).is_some_and(|wait| wait < SETTLING_TIME);
+    time_until(&lost.first).is_some_and(|wait| wait.is_negative()) && (is_repeated || is_final)
 }
 
 /// etcd logs a loss only for an active link, so two losses imply a recovery in between.
