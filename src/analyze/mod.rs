@@ -401,8 +401,11 @@ pub fn judge_by(
             .push(Step::new(words.alert_of_watches, None).titled(words.titles.alert_of_watches));
     }
     next_step::add_step_of_episodes(&mut findings, &verdict.episodes);
-    NextSteps::new(evidence, verdict.impact == Impact::Outage, words)
-        .revise(verdict.primary, &mut findings, &mut undecided);
+    NextSteps::new(evidence, verdict.impact == Impact::Outage, words).revise(
+        verdict.primary,
+        &mut findings,
+        &mut undecided,
+    );
     next_step::ask_for_readable_input(&mut undecided, &verdict, evidence, words);
     commands::prepare(&mut findings, &mut undecided, facts, words);
     let mut diagnosis = Diagnosis {

@@ -275,3 +275,13 @@ fn the_steps_of_a_known_cause_lead_to_the_log_of_another_member_that_is_down() {
     assert_eq!(diagnosis.findings[0].code.as_str(), "db.quota-exceeded");
     assert!(collects(&diagnosis, "10.0.0.3"));
 }
+
+#[test]
+fn a_member_of_another_cluster_is_not_named_again_by_its_new_id() {
+    let log = r#"{"level":"warn","ts":"2026-03-09T10:29:58.613Z","caller":"rafthttp/http.go:502","msg":"request cluster ID mismatch","local-member-id":"1d01e4","local-member-cluster-id":"7d9d33","remote-peer-server-name":"9c44d1","remote-peer-cluster-id":"51aa02"}
+{"level":"warn","ts":"2026-03-09T10:29:58.713Z","caller":"rafthttp/stream.go:653","msg":"request sent was ignored by remote peer due to cluster ID mismatch","remote-peer-id":"3d01e4","remote-peer-cluster-id":"51aa02","local-member-id":"1d01e4","local-member-cluster-id":"7d9d33","error":"cluster ID mismatch"}
+"#;
+    let bundle = Bundle::new(&[1, 2]).with("journal/etcd.log", "journalctl -u etcd", log);
+    let found = active(&bundle.diagnose());
+    assert!(found.contains(&"member.mismatch m3".to_owned()), "{found:?}");
+}

@@ -40,6 +40,20 @@ impl Side {
     fn members(&self) -> BTreeSet<MemberIndex> {
         if self.writers.is_empty() { self.peers.clone() } else { self.writers.clone() }
     }
+
+    /// Its members, without the bare IDs beside a listed one. A member that began anew is called
+    /// by its old ID and calls with a new one, so it would be named twice.
+    fn blamed(&self, facts: &Facts) -> BTreeSet<MemberIndex> {
+        let is_bare_id = |at: MemberIndex| {
+            !self.writers.contains(&at)
+                && facts.member(at).is_some_and(|it| !it.expected && it.peers.is_empty())
+        };
+        let mut members = self.members();
+        if facts.listed && facts.expected().any(|at| members.contains(&at)) {
+            members.retain(|at| !is_bare_id(*at));
+        }
+        members
+    }
 }
 
 pub(super) fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
@@ -50,7 +64,7 @@ pub(super) fn by_ids(facts: &Facts) -> Option<FindingBuilder> {
     // If the log's member is unknown, the only peer it names may just as well be the correct one.
     let is_side_known = right.is_some() || sides.values().any(|side| !side.writers.is_empty());
     let others = sides.iter().filter(|(id, _)| is_side_known && Some(*id) != right);
-    let outliers: BTreeSet<MemberIndex> = others.flat_map(|(_, side)| side.members()).collect();
+    let outliers: BTreeSet<MemberIndex> = others.flat_map(|(_, side)| side.blamed(facts)).collect();
     let (log, newest) = seen
         .iter()
         .map(|(log, s)| (*log, &s.last))
