@@ -188,8 +188,8 @@ fn a_member_that_answers_only_its_peers_has_a_blocked_client_port() {
 #[test]
 fn the_clock_that_differs_from_the_majority_is_named() {
     for (second, third, words) in [
-        (ON_TIME, "10:30:30.500", "m3 is 30 s ahead"),
-        ("10:30:30.500", "10:30:30.500", "m1 is 30 s behind"),
+        (ON_TIME, "10:30:30.500", "m3 is up to 30 s ahead"),
+        ("10:30:30.500", "10:30:30.500", "m1 is up to 30 s behind"),
     ] {
         assert_says(
             &Bundle::new(&[1, 2, 3]).answers(2, second).answers(3, third).diagnose(),
