@@ -78,12 +78,15 @@ pub(super) fn of_links(facts: &Facts, findings: &[Finding]) -> Vec<Claim<StateAt
         })
     };
     let sound_answer = |at| facts.healthy_answer(at).filter(|_| !is_concerned(at));
+    let is_removed = |at: MemberIndex| facts.member(at).is_some_and(|it| facts.is_removed(it));
     let claim = |link: &LostLink| {
         let (state, quotes) = match (&link.up_again, sound_answer(link.from), sound_answer(link.to))
         {
             (Some(mark), ..) => (PartState::UpAgain, vec![&mark.quote]),
             (None, Some(_), Some(_)) if !is_over(facts, link) => return None,
             (None, Some(from), Some(to)) => (PartState::UpAgain, vec![&from.quote, &to.quote]),
+            // etcd itself closes the link to a member that was removed.
+            (None, Some(_), None) if is_removed(link.to) => return None,
             _ => (PartState::Down, vec![&link.last.quote]),
         };
         let about = Subject::Link { from: facts.key(link.from), to: facts.key(link.to) };

@@ -31,6 +31,7 @@ mod recordings;
 mod recovery;
 mod reformatted_pastes;
 mod remarks;
+mod removed_links;
 mod replay;
 mod samples;
 mod second_etcd;
