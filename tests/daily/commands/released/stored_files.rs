@@ -39,7 +39,11 @@ fn a_ring_is_read_whole() {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn collect_packs_a_ring_with_its_capture() {
+    // The site must be the member that was recorded: reports leave out another cluster's ring.
+    const RECORDED_MEMBER: u64 = 0x3ebc_01ae_c68d_6d70;
     let site = Site::healthy();
+    let etcdctl = fs::read_to_string(site.home().join("bin/etcdctl")).unwrap();
+    site.tool("etcdctl", &etcdctl.replace(":17,", &format!(":{RECORDED_MEMBER},")));
     let ring = site.home().join("ring");
     fs::create_dir(&ring).unwrap();
     for file in fs::read_dir(stored("e472cc2a/ring")).unwrap().map(Result::unwrap) {
