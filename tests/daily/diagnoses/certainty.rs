@@ -16,12 +16,13 @@ use crate::{
 
 fn page(diagnosis: &Diagnosis) -> String {
     let mut out = Vec::new();
-    render::text::write(diagnosis, &EN, 100, &mut out).unwrap();
+    render::text::write(diagnosis, &EN, 100, &mut out).expect("memory can be written");
     String::from_utf8_lossy(&out).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 fn possible(diagnosis: &Diagnosis) -> Vec<&str> {
-    diagnosis.findings[0].possibilities.iter().map(|it| it.code.as_str()).collect()
+    let finding = diagnosis.findings.first().expect("there is a finding");
+    finding.possibilities.iter().map(|it| it.code.as_str()).collect()
 }
 
 fn offers(diagnosis: &Diagnosis, code: Code) -> bool {
