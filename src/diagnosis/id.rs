@@ -4,7 +4,7 @@
 use serde_json::{Map, Value, json};
 use sha2::{Digest as _, Sha256};
 
-use super::{finding::Finding, outcome::Gap, report::Verdict};
+use super::{Status, finding::Finding, outcome::Gap, report::Verdict};
 
 /// Returns the data that the id is computed from, which a fixture's `expected.json` also holds.
 ///
@@ -17,7 +17,13 @@ pub fn meaning(verdict: &Verdict, findings: &[Finding], undecided: &[Gap]) -> Va
     let mut codes: Vec<_> = undecided.iter().map(|gap| gap.code.as_str()).collect();
     codes.sort_unstable();
     codes.dedup();
-    json!([verdict.primary, verdict.also, verdict.impact, rows, codes])
+    let mut parts = json!([verdict.primary, verdict.also, verdict.impact, rows, codes]);
+    // Health that is not proved has the same code as an all-clear, but is another conclusion.
+    let is_unproved_health = verdict.status == Status::Unknown && verdict.primary.is_some();
+    if let Some(parts) = parts.as_array_mut().filter(|_| is_unproved_health) {
+        parts.push(json!("unknown"));
+    }
+    parts
 }
 
 fn finding(f: &Finding) -> Value {

@@ -712,3 +712,13 @@ fn managed_kubernetes_explains_only_false_alerts() {
         assert_ne!(diagnose(words).verdict.primary, Some(Code::HEALTHY), "{words}");
     }
 }
+
+#[test]
+fn unproved_health_and_an_all_clear_have_different_ids() {
+    let answers = ("a.txt", format!("{MEMBERS}{HEALTHY}"));
+    let log = "May 01 10:00:00 db-1 etcd[812]: ready to serve client requests\n";
+    let unproved = diagnose(&answers.1);
+    let proved = diagnose_files(&[answers, ("journal.txt", log.to_owned())]);
+    assert_eq!(unproved.verdict.primary, proved.verdict.primary);
+    assert_ne!(unproved.id, proved.id);
+}
