@@ -1,4 +1,4 @@
-//! What a command needs, whichever page has it: a platform that can run it, other members, and an
+//! The needs of a command, whichever page has it: a platform that can run it, other members, and an
 //! API that has it. `analyze::next_step` adds that the evidence must not hold its output already.
 
 use super::{StepContext, steps::runs};

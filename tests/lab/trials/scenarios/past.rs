@@ -1,4 +1,4 @@
-//! What happened to a cluster before its trial. Each past leaves it sound, with old log lines.
+//! The past of a cluster before its trial. Each past leaves it sound, with old log lines.
 
 use crate::{
     faults::{
