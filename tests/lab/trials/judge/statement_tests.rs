@@ -74,9 +74,9 @@ fn true_report() -> Report {
     let json = json!({
         "verdict": {"primary": "disk.full", "impact": "degraded", "confidence": "high"},
         "findings": [
-            {"code": "disk.full", "state": "active", "members": ["db-3"]},
+            {"code": "disk.full", "state": "active", "members": ["db-3"], "do": [{"title": "free space"}]},
             {"code": "net.partition", "state": "recovered", "members": ["db-2"]},
-            {"code": "member.down", "state": "active", "members": ["db-3"]},
+            {"code": "member.down", "state": "active", "members": ["db-3"], "do": [{"title": "start etcd"}]},
             {
                 "code": "leader.flapping", "state": "recovered", "evidence": [{"member": "db-1"}],
                 "says": "There were 3 elections, and db-1 counted 1 change.",

@@ -23,7 +23,8 @@ struct Case {
 }
 
 fn report(status: &str, code: &str, member: &str) -> Report {
-    let finding = json!({"code": code, "members": [member], "do": [{"command": REQUEST}]});
+    let step = json!({"title": "collect the logs", "command": REQUEST});
+    let finding = json!({"code": code, "members": [member], "do": [step]});
     Report {
         json: json!({"verdict": {"status": status, "primary": code}, "findings": [finding]}),
         exit_code: Some(i32::from(status != "healthy")),
