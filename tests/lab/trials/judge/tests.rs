@@ -25,8 +25,9 @@ struct Case {
 fn report(status: &str, code: &str, member: &str) -> Report {
     let step = json!({"title": "collect the logs", "command": REQUEST});
     let finding = json!({"code": code, "members": [member], "do": [step]});
+    let verdict = json!({"status": status, "primary": code, "covers": [{"kind": "health"}]});
     Report {
-        json: json!({"verdict": {"status": status, "primary": code}, "findings": [finding]}),
+        json: json!({"verdict": verdict, "findings": [finding]}),
         exit_code: Some(i32::from(status != "healthy")),
         text: "The data is gone.".to_owned(),
         alone: Vec::new(),
