@@ -1,6 +1,7 @@
 //! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the
 //! ranking of causes.
 
+pub mod axis;
 mod certainty;
 mod changes;
 mod chart;
