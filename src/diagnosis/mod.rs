@@ -22,6 +22,7 @@ mod outcome;
 mod ranking;
 mod report;
 mod scale;
+mod story;
 mod timing;
 mod tree;
 mod upgrade;
@@ -55,6 +56,7 @@ pub use report::{
     Quantile, Remark, RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
 pub use scale::{Confidence, Impact, Risk, Severity, State, Status, Weight};
+pub use story::{GapPlace, Importance, LogGap, StoryKind, StoryRow};
 pub use timing::{Tail, Timing};
 pub use tree::{Branch, tree};
 pub use upgrade::{Readiness, Requirement, Upgrade};
