@@ -19,8 +19,12 @@ use memchr::memmem::Finder;
 use sha2::{Digest, Sha256};
 
 use super::{
-    Step, allowlist::AnswerFilter, job_runs::job_run, newest_first::NewestFirst,
-    plan::filters::QUOTED_COMMANDS, process::Sink,
+    Step,
+    allowlist::AnswerFilter,
+    job_runs::job_run,
+    newest_first::NewestFirst,
+    plan::filters::{QUOTED_COMMANDS, remove_quoted_settings},
+    process::Sink,
 };
 use crate::{
     catalog::messages::Landmarks,
@@ -184,6 +188,9 @@ impl<'a> Recorder<'a> {
         if !self.only.is_empty() && quotes_command(&line) {
             self.dropped_bytes = 0;
             return Ok(());
+        }
+        if !self.only.is_empty() {
+            remove_quoted_settings(&mut line);
         }
         if self.dropped_bytes > 0 {
             self.cut_lines += 1;

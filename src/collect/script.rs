@@ -11,7 +11,7 @@ use super::{
     other_members, pace,
     plan::{
         self, connection, etcdctl, fetch,
-        filters::{LINE_FILTERS, QUOTED_COMMANDS},
+        filters::{LINE_FILTERS, QUOTED_COMMANDS, QUOTED_SETTINGS},
         table,
     },
     ring::{self, pack},
@@ -79,6 +79,7 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
         ("FORMAT", FORMAT.to_owned()),
         ("FILTERS", filter_cases()),
         ("QUOTED_COMMANDS", patterns_in_lines(QUOTED_COMMANDS)),
+        ("QUOTED_SETTINGS", quoted_settings_edits()),
         ("FAILED_CHECKS", failed_check_cases()),
         ("DENIED", format!("-F {}", patterns(row::DENIED))),
         ("NO_JOURNAL", format!("-F {}", patterns(row::NO_JOURNAL))),
@@ -314,6 +315,18 @@ fn failed_check_cases() -> String {
 /// Returns patterns for grep, broken into lines.
 fn patterns_in_lines(words: &[&str]) -> String {
     words.chunks(6).map(patterns).collect::<Vec<_>>().join(" \\\n      ")
+}
+
+/// Returns the arguments with which sed does the work of `remove_quoted_settings`.
+fn quoted_settings_edits() -> String {
+    const PATH: &str = r#"" path="[^"]*""#;
+    let edits = |mark: &&str| {
+        patterns(&[
+            &format!(r"/{mark}/s/{mark}.*\({PATH}\)$/{mark} [value removed]\1/"),
+            &format!("/{PATH}$/!s/{mark}.*/{mark} [value removed]/"),
+        ])
+    };
+    QUOTED_SETTINGS.iter().map(edits).collect::<Vec<_>>().join(" \\\n    ")
 }
 
 /// Returns a branch of a `case` statement for each line filter that the script's rows use.

@@ -112,3 +112,28 @@ fn a_filtered_log_keeps_no_line_that_quotes_a_command() {
     site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
     check("the script");
 }
+
+#[test]
+fn a_filtered_log_keeps_no_settings_that_an_error_repeats() {
+    let site = Site::healthy();
+    let errors = [
+        ("labels: (from flag", ": [a], from file: [pin=s3cret])", ""),
+        ("Object 'Kind' is missing in", r#" '{\"pin\":\"s3cret\"}'"#, r#"" path="/a.yaml""#),
+        ("found 5, error found in", r#" #9 byte of ...|s3cret" path="s3cret"|..."#, ""),
+        ("strict decoder error for", " pin: s3cret, error found in s3cret", ""),
+    ];
+    let line = |error, settings, end| {
+        format!("Dec  6 03:17:05 db-2 kube-apiserver[9]: Error: {error}{settings}{end}\n")
+    };
+    let kept = errors.map(|(error, _, end)| line(error, " [value removed]", end)).concat();
+    site.answer("lines", &errors.map(|(error, quoted, end)| line(error, quoted, end)).concat());
+    site.tool(
+        "journalctl",
+        r#"case "$*" in *kube-apiserver*) tac "$ANSWERS/lines";; *) echo '-- No entries --';; esac"#,
+    );
+    site.collect(&["--interval", "0s"]);
+    assert_eq!(site.text("journal/kube-apiserver.log"), kept, "the program");
+    site.take();
+    site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
+    assert_eq!(site.text("journal/kube-apiserver.log"), kept, "the script");
+}

@@ -1,6 +1,8 @@
 //! The filters for the output of programs other than etcd. A line is kept if it contains one of the
 //! filter's strings.
 
+use memchr::memmem;
+
 /// The filters by the name that the option `about` gives.
 pub(in crate::collect) const LINE_FILTERS: &[(&str, &[&str])] = &[
     ("etcd", ABOUT_ETCD),
@@ -38,6 +40,17 @@ pub(in crate::collect) const QUOTED_COMMANDS: &[&str] = &[
     ": Failed to start /",
     ".service - /",
     ".scope - /",
+];
+
+/// The words behind which an error repeats a part of a settings file, with whatever secrets it has.
+/// The script puts them into basic regular expressions as they are.
+pub(in crate::collect) const QUOTED_SETTINGS: &[&str] = &[
+    // Docker, for an option that is both a flag and in daemon.json.
+    ": (from flag",
+    // The decoders of Kubernetes.
+    "' is missing in",
+    ", error found in",
+    "strict decoder error for",
 ];
 
 /// Lines about etcd, including the kubelet's lines about its container.
@@ -133,3 +146,20 @@ const API_SERVER_SERIES: &[&str] = &[
     "apiserver_storage_list_fetched_objects_total{",
     "process_start_time_seconds ",
 ];
+
+/// Removes the text behind any of [`QUOTED_SETTINGS`]. The kubelet's closing `path` stays, because
+/// it names the file to mend.
+pub(in crate::collect) fn remove_quoted_settings(line: &mut Vec<u8>) {
+    const PATH: &[u8] = b"\" path=\"";
+    for mark in QUOTED_SETTINGS {
+        let Some(at) = memmem::find(line, mark.as_bytes()) else { continue };
+        let rest = line.split_off(at + mark.len());
+        let is_last_field = |field: &&[u8]| {
+            let value = field.strip_prefix(PATH).and_then(|value| value.strip_suffix(b"\""));
+            value.is_some_and(|value| !value.contains(&b'"'))
+        };
+        let path = memmem::rfind(&rest, PATH).and_then(|at| rest.get(at..)).filter(is_last_field);
+        line.extend_from_slice(b" [value removed]");
+        line.extend_from_slice(path.unwrap_or_default());
+    }
+}

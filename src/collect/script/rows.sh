@@ -343,9 +343,11 @@ wanted() {
 }
 
 # Keeps the lines with one of the given strings, and journalctl's own lines, which show the time range of its entries.
-# Drops lines that quote a command, whose arguments can be passwords.
+# Drops lines that quote a command, whose arguments can be passwords, and the settings that an error repeats.
 with_words() {
-  tr -d '\000' | sed 's/^-- /-- ~~/' | grep -F -e '-- ~~' "$@" | sed 's/^-- ~~/-- /' |
+  tr -d '\000' | sed -e 's/^-- /-- ~~/' \
+    @QUOTED_SETTINGS@ |
+    grep -F -e '-- ~~' "$@" | sed 's/^-- ~~/-- /' |
     grep -F -v @QUOTED_COMMANDS@
 }
 
