@@ -298,6 +298,7 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         etcd_silence: observed.etcd_silence.map(std::time::Duration::from_secs),
         ..gathered
     };
+    facts.note_lost_files(&unread);
     facts.take_platform_of_supervisor();
     facts.detect_missing_systemd();
     container_runs::extend_previous_logs(&mut facts.logs);

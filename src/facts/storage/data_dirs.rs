@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use super::files::{DataFile, FileRole};
 use crate::{
-    bundle::Quote,
+    bundle::{Quote, Unread},
     catalog::{Release, release},
-    facts::{Facts, MemberIndex},
+    facts::{Facts, MemberIndex, times::is_below},
     parse::etcdctl::Quoted,
     storage::figures::{DamageKind, Database, Id, RaftSnapshot},
     text::Untrusted,
@@ -32,6 +32,8 @@ pub struct DataDir {
     pub wal: Vec<DataFile>,
     /// The `.snap` files, in order.
     pub snaps: Vec<DataFile>,
+    /// Whether files of it may have been lost on the way, as in an archive that is cut off.
+    pub may_lack_files: bool,
 }
 
 impl DataDir {
@@ -84,12 +86,33 @@ impl DataDir {
         of_wal.map(|it| &it.quote).or_else(of_database).or_else(header)
     }
 
+    /// Whether a note concerns an archive around it, or a file of it that was not read at all.
+    fn may_have_lost(&self, note: &Unread) -> bool {
+        let (path, folder) = (note.path.raw().trim_end_matches('/'), self.folder.raw());
+        if path.is_empty() || path == folder || is_below(folder, path) {
+            return note.is_cut;
+        }
+        let is_own = ["wal", "snap"].iter().any(|name| {
+            let own = format!("{folder}/{name}");
+            let own = own.trim_start_matches('/');
+            path == own || is_below(path, own)
+        });
+        is_own && note.may_contain_evidence() && self.files().all(|file| file.path() != path)
+    }
+
     fn has_only_wal(&self) -> bool {
         self.files().count() == self.wal.len()
     }
 }
 
 impl Facts {
+    /// Marks the data directories that may have had more files than were read.
+    pub(crate) fn note_lost_files(&mut self, unread: &[Unread]) {
+        for dir in &mut self.data_dirs {
+            dir.may_lack_files = unread.iter().any(|note| dir.may_have_lost(note));
+        }
+    }
+
     /// Returns the lowest cluster version that a data directory stores.
     pub fn stored_release(&self) -> Option<Release> {
         self.data_dirs.iter().filter_map(DataDir::release).min()

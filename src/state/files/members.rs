@@ -37,6 +37,13 @@ pub enum Fault {
     DataDiffers,
 }
 
+impl Fault {
+    /// Whether a file shows the fault by itself, whichever others exist.
+    fn is_within_one_file(self) -> bool {
+        matches!(self, Self::WalDamaged | Self::WalHole | Self::DbDamaged)
+    }
+}
+
 /// The state of a member's files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Condition<'f> {
@@ -84,7 +91,12 @@ impl Condition<'_> {
 pub fn condition<'f>(facts: &'f Facts, dir: &'f DataDir) -> Condition<'f> {
     let files = Files { facts, dir };
     match files.check() {
+        // A lost file may be the newest, so that the member has more than the rest shows.
+        Ok(()) if dir.may_lack_files => Condition::Incomplete,
         Ok(()) => Condition::Sound,
+        Err(Condition::Damaged(fault, _)) if dir.may_lack_files && !fault.is_within_one_file() => {
+            Condition::Incomplete
+        }
         Err(Condition::Damaged(..)) if dir.member.is_some_and(|at| facts.serves(at)) => {
             Condition::InUse
         }

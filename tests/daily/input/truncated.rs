@@ -216,3 +216,29 @@ fn an_input_beyond_a_limit_of_unpacking_is_called_unread_with_advice() {
         }
     }
 }
+
+/// Returns the findings that would have the user give up data.
+fn findings_of_lost_data(diagnosis: &Diagnosis) -> Vec<Code> {
+    let families = ["wal.", "snap.", "data.", "db.corrupt", "recovery.re"];
+    let codes = diagnosis.findings.iter().map(|finding| finding.code);
+    codes.filter(|code| families.iter().any(|family| code.as_str().starts_with(family))).collect()
+}
+
+#[test]
+#[ignore = "slow: tests/run runs it"]
+fn no_cut_of_a_bundle_makes_the_sound_files_of_a_stopped_member_look_damaged() {
+    let packed = fs::read("fixtures/host-flag-in-drop-in-3.5.30/input.tar.gz").expect("a fixture");
+    let mut whole = Vec::new();
+    std::io::copy(&mut flate2::read::MultiGzDecoder::new(&packed[..]), &mut whole).expect("gzip");
+    let mut cuts = Vec::new();
+    for entry in tar::Archive::new(&whole[..]).entries().expect("tar") {
+        let entry = entry.expect("an entry");
+        let (start, size) = (entry.raw_file_position(), entry.size());
+        cuts.extend([start + size / 2, (start + size).next_multiple_of(512)]);
+    }
+    assert!(cuts.len() > 100, "{} cuts", cuts.len());
+    for cut in cuts {
+        let diagnosis = diagnose(&whole[..cut as usize], &Limits::default(), &EN);
+        assert_eq!(findings_of_lost_data(&diagnosis), [], "cut at byte {cut}");
+    }
+}
