@@ -30,7 +30,7 @@ use crate::{
         manifest,
         responses::{read_peer, read_vars},
         series::{Sar, Store},
-        text::{Reader, Taken},
+        text::{Reader, RecordFilter, Taken},
         tool_output::{Pods, Visibility},
     },
     text::Untrusted,
@@ -65,14 +65,23 @@ pub(crate) struct Observations {
 
 /// Reads a text to its end.
 pub(super) fn read_text(lines: &mut Lines<'_>, knowledge: &Knowledge, store: &Store) -> Text {
-    read_with(lines, true, knowledge, store)
+    read_with(lines, None, knowledge, store)
 }
 
-/// Reads a text. `use_fast_path` lets lines that resemble earlier ones skip the full parse; it
-/// affects only speed.
+/// Reads a text, and keeps only some records of its logs. No other line is searched for signs.
+pub(super) fn read_filtered(
+    lines: &mut Lines<'_>,
+    filter: Box<dyn RecordFilter>,
+    knowledge: &Knowledge,
+    store: &Store,
+) -> Text {
+    read_with(lines, Some(Reader::with_filter(filter)), knowledge, store)
+}
+
+/// Reads a text. Without a `reader`, it takes the fastest one that suits the text.
 fn read_with(
     lines: &mut Lines<'_>,
-    use_fast_path: bool,
+    reader: Option<Reader>,
     knowledge: &Knowledge,
     store: &Store,
 ) -> Text {
@@ -100,10 +109,10 @@ fn read_with(
     }
     match relevance {
         Relevance::NeighbourLog if selected::has_times(lines) => {
-            return selected::read_log(lines, knowledge);
+            return selected::read_log(lines, reader, knowledge);
         }
-        Relevance::Objects => return selected::read_objects(lines, false, knowledge),
-        Relevance::EtcdEvents => return selected::read_objects(lines, true, knowledge),
+        Relevance::Objects => return selected::read_objects(lines, false, reader, knowledge),
+        Relevance::EtcdEvents => return selected::read_objects(lines, true, reader, knowledge),
         _ => {}
     }
     let api_server_log = match api_server::parser_for(lines.source().path()) {
@@ -114,12 +123,12 @@ fn read_with(
     let kubelet_log = kubelet::summary_for(lines.source().path());
     // The fast path would hide repeated lines from these parsers.
     let needs_all_lines = api_server_log.is_some() || sar.is_some() || kubelet_log.is_some();
-    let use_fast_path = use_fast_path && !needs_all_lines;
+    let reader = reader.or_else(|| needs_all_lines.then(Reader::without_fast_paths));
     let is_report = lines.number() == 0 && is_report(&lines.peek_text(BEGINNING));
-    let reader = if use_fast_path { start_reader(lines) } else { Reader::without_fast_paths() };
+    let reader = reader.unwrap_or_else(|| start_reader(lines));
     let (mut transcript, mut reader, mut identity_lines) =
         (Transcript::default(), reader, Vec::new());
-    let (mut observers, mut pods) = (LineObservers::new(knowledge), Pods::default());
+    let (mut observers, mut pods) = (LineObservers::new(knowledge, &reader), Pods::default());
     (observers.api_server_log, observers.sar) = (api_server_log, sar);
     observers.kubelet_log = kubelet_log;
     observers.writes = is_collected(lines.source().path()).then(LoggedWrites::default);
@@ -195,13 +204,15 @@ struct LineObservers<'k> {
     sar: Option<Box<Sar>>,
     /// Counts the writes by resource. Only collected files, whose size is limited, pay for this.
     writes: Option<LoggedWrites>,
+    /// Whether only the lines count that the reader's filter admits.
+    is_filtered: bool,
 }
 
 /// Maximum number of remembered line keys.
 const MAX_SEEN_LINES: usize = 4096;
 
 impl<'k> LineObservers<'k> {
-    fn new(knowledge: &'k Knowledge) -> Self {
+    fn new(knowledge: &'k Knowledge, reader: &Reader) -> Self {
         Self {
             scanner: SignScanner::new(knowledge),
             mentions: PlatformHints::default(),
@@ -210,10 +221,22 @@ impl<'k> LineObservers<'k> {
             kubelet_log: None,
             sar: None,
             writes: None,
+            is_filtered: reader.has_filter(),
         }
     }
 
     fn line(&mut self, line: Line<'_>) {
+        if !self.is_filtered {
+            self.scan(line);
+        }
+    }
+
+    /// Scans the lines that the reader's filter has admitted.
+    fn follow(&mut self, reader: &mut Reader) {
+        reader.take_admitted().iter().for_each(|held| self.scan(held.line()));
+    }
+
+    fn scan(&mut self, line: Line<'_>) {
         if let Some(log) = &mut self.api_server_log {
             log.line(line);
         }
@@ -274,6 +297,7 @@ fn flush_pods(reader: &mut Reader, observers: &mut LineObservers<'_>, pods: &mut
     while let Some(pod) = pods.take() {
         pod.lines.iter().for_each(|held| observers.line(held.line()));
         reader.pod(pod);
+        observers.follow(reader);
     }
 }
 
@@ -306,7 +330,8 @@ fn take_ahead(
                 continue;
             }
             let Some(line) = block.next_line() else { break };
-            if observe(line, reader, observers, pods) {
+            let is_skipped = !pods.is_open() && reader.skips(line);
+            if !is_skipped && observe(line, reader, observers, pods) {
                 take(line, transcript, reader, observers);
             }
         }
@@ -403,6 +428,7 @@ fn take_as(
         LineRole::Container(name) => reader.container(name),
         LineRole::Text => reader.line(line),
     }
+    observers.follow(reader);
 }
 
 /// Leaves out a text that is unrelated to etcd.

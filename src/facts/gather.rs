@@ -39,7 +39,7 @@ use requests::Requests;
 
 use super::{
     AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Known,
-    MemberList, MemberSetup, OptionSource, Port, TypedCommand,
+    Member, MemberList, MemberSetup, OptionSource, Port, TypedCommand,
     host::{
         machine::Readings,
         platform::{BestHint, HintSource, has_etcd_log, is_client_message},
@@ -189,7 +189,15 @@ impl PassageContext {
 impl FactsBuilder {
     /// Builds the facts from each text's path, node and extract. If texts disagree the first one
     /// wins, so they are sorted by content rather than by folder: see [`put_in_order`].
-    pub fn gather(mut texts: Vec<(String, Option<String>, Box<Extract>)>) -> Facts {
+    pub fn gather(texts: Vec<(String, Option<String>, Box<Extract>)>) -> Facts {
+        Self::gather_knowing(texts, &[])
+    }
+
+    /// Like [`Self::gather`], with the names and addresses of members from other evidence.
+    pub fn gather_knowing(
+        mut texts: Vec<(String, Option<String>, Box<Extract>)>,
+        known: &[Member],
+    ) -> Facts {
         for (_, node, extract) in texts.iter_mut().filter(|(_, node, _)| node.is_none()) {
             *node = hosts::minikube_node(extract).map(|node| node.raw().to_owned());
         }
@@ -236,6 +244,10 @@ impl FactsBuilder {
                 peers: dialled.into_iter().collect(),
                 ..Claim::default()
             });
+        }
+        // These come last, so that a member keeps the id of these texts if it got another one.
+        for Member { name, id, host, endpoints, peers, .. } in known.iter().cloned() {
+            all.registry.claim(Claim { name, id, host, endpoints, peers, listed: false });
         }
         all.join_ended_pod();
         all.join_hosts();

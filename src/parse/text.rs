@@ -1,12 +1,14 @@
 //! Reads one text line by line. Each line goes to the parser that accepts it, and output stays
 //! linked to the command that printed it.
 
+mod filter;
 mod flags;
 mod run;
 mod take;
 
 use std::ops::{Range, RangeInclusive};
 
+pub use filter::{Admission, RecordFilter};
 pub use run::Taken;
 
 use super::{
@@ -30,7 +32,10 @@ use super::{
     series::AnswerSeries,
     tool_output::{Pod, ToolOutput, ToolOutputParser},
 };
-use crate::{bundle::Line, text::Untrusted};
+use crate::{
+    bundle::{Line, OwnedLine},
+    text::Untrusted,
+};
 
 /// Whether a line is one of journalctl's own notes: `-- No entries --`, `-- Logs begin at … --`,
 /// `-- Reboot --`.
@@ -78,6 +83,10 @@ pub struct Reader {
     span: Option<Span>,
     /// The host and program that an export's labels name for the current line.
     labelled: Writer,
+    /// The choice of log records, unless all are kept.
+    filter: Option<Box<dyn RecordFilter>>,
+    /// The lines that the filter has admitted, until the caller takes them.
+    admitted: Vec<OwnedLine>,
 }
 
 /// The kind of the lines directly before the current one.
@@ -115,6 +124,8 @@ impl Default for Reader {
             is_full: false,
             span: None,
             labelled: Writer::default(),
+            filter: None,
+            admitted: Vec::new(),
         }
     }
 }

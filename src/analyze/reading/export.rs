@@ -129,6 +129,7 @@ impl Stages<'_, '_> {
             self.observers.line(line.line());
             self.reader.set_writer(writer);
             self.reader.line(line.line());
+            self.observers.follow(self.reader);
         }
         self.reader.set_writer(Writer::default());
     }

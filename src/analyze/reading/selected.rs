@@ -32,8 +32,12 @@ pub(super) fn has_times(lines: &mut Lines<'_>) -> bool {
 
 /// Reads the lines of another program's log that may concern etcd. Its first and last line are read
 /// too, because they show whether an error is over.
-pub(super) fn read_log(lines: &mut Lines<'_>, knowledge: &Knowledge) -> Text {
-    let mut selected = Selected::new(knowledge);
+pub(super) fn read_log(
+    lines: &mut Lines<'_>,
+    reader: Option<Reader>,
+    knowledge: &Knowledge,
+) -> Text {
+    let mut selected = Selected::new(reader.unwrap_or_default(), knowledge);
     while let Some(line) = lines.next_line() {
         selected.read(without_kubelet_time(line));
         selected.skipped += lines.skip_to(|text| knowledge.find_mention(text));
@@ -55,9 +59,11 @@ fn without_kubelet_time(line: Line<'_>) -> Line<'_> {
 pub(super) fn read_objects(
     lines: &mut Lines<'_>,
     are_of_etcd: bool,
+    reader: Option<Reader>,
     knowledge: &Knowledge,
 ) -> Text {
-    let (mut selected, mut pods) = (Selected::new(knowledge), Pods::default());
+    let (mut selected, mut pods) =
+        (Selected::new(reader.unwrap_or_default(), knowledge), Pods::default());
     let mut messages = Messages { are_of_etcd, ..Messages::default() };
     while let Some(line) = lines.next_line() {
         let is_visible = pods.line(line) == Visibility::All;
@@ -81,8 +87,8 @@ struct Selected<'k> {
 }
 
 impl<'k> Selected<'k> {
-    fn new(knowledge: &'k Knowledge) -> Self {
-        let (reader, mut observers) = (Reader::default(), LineObservers::new(knowledge));
+    fn new(reader: Reader, knowledge: &'k Knowledge) -> Self {
+        let mut observers = LineObservers::new(knowledge, &reader);
         observers.mentions.limit_to(MAX_PLATFORM_LINES);
         Self { knowledge, reader, observers, skipped: 0 }
     }
@@ -90,6 +96,7 @@ impl<'k> Selected<'k> {
     fn read(&mut self, line: Line<'_>) {
         self.observers.line(line);
         self.reader.line(line);
+        self.observers.follow(&mut self.reader);
     }
 
     fn finish(self, lines: &Lines<'_>) -> Text {

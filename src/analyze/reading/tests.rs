@@ -16,7 +16,8 @@ use crate::{
 
 fn read(input: &Input, use_fast_path: bool) -> Vec<(String, String)> {
     let mut each = |lines: &mut Lines<'_>| -> Text {
-        read_with(lines, use_fast_path, &Knowledge::built_in(), &Store::default())
+        let reader = (!use_fast_path).then(super::Reader::without_fast_paths);
+        read_with(lines, reader, &Knowledge::built_in(), &Store::default())
     };
     let contents = input.read(&Limits::default(), &mut each).unwrap();
     contents

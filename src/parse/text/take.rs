@@ -1,7 +1,7 @@
 //! Dispatches a line to the parser that accepts it.
 
 use super::{
-    LineContext, Reader,
+    Admission, LineContext, Reader,
     flags::{keep_flags, keep_flags_again},
 };
 use crate::{
@@ -15,6 +15,7 @@ use crate::{
         host::rows::{Row, row},
         http::bodies,
         log::{Body, LogLine, find_record, find_syslog, stack_trace::is_stack},
+        logbook::Writer,
         metrics::Reading,
         patroni,
         repeated::Wrap,
@@ -162,7 +163,7 @@ impl Reader {
     /// Trains the fast path on a log line. It would skip Patroni's routine lines, which show when
     /// etcd served.
     fn learn(&mut self, line: Line<'_>, read: &LogLine<'_>) {
-        if self.extract.patroni.is_writer_of(read) {
+        if self.has_filter() || self.extract.patroni.is_writer_of(read) {
             return;
         }
         self.context = LineContext {
@@ -175,7 +176,7 @@ impl Reader {
 
     /// Like [`Self::learn`], for a line wrapped by a container runtime.
     pub(super) fn learn_wrapped(&mut self, line: Line<'_>, inner: &str, read: &LogLine<'_>) {
-        if self.extract.patroni.is_writer_of(read) {
+        if self.has_filter() || self.extract.patroni.is_writer_of(read) {
             return;
         }
         self.context.log = true;
@@ -195,6 +196,14 @@ impl Reader {
         let labelled = process.map(|name| LogLine { process: Some(name.raw()), ..read.clone() });
         let read = labelled.as_ref().unwrap_or(read);
         let host = self.labelled.host.as_ref().or(self.passage.host.as_ref());
+        if let Some(filter) = &mut self.filter {
+            match filter.admit(line.text(), read, &Writer::from_line(read, host)) {
+                // A line without a date may be for another parser.
+                Admission::Refused => return read.stamp.is_some(),
+                Admission::Background => {}
+                Admission::Admitted => self.admitted.push(line.to_owned_line()),
+            }
+        }
         let had_patroni = !self.extract.patroni.is_empty();
         if self.extract.patroni.line(line, read, host) {
             if !had_patroni && !self.extract.patroni.is_empty() {
