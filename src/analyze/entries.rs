@@ -48,6 +48,11 @@ impl EntryRow {
         self.source.path()
     }
 
+    /// Returns the key by which a second reading finds the entry in its input.
+    pub(super) fn route(&self) -> String {
+        self.source.route()
+    }
+
     /// Summarizes an entry. `node` is the node that the layout assigns to it.
     pub(super) fn from_entry(entry: &Entry<Text>, node: Option<&str>) -> Self {
         let extract = &entry.content.extract;

@@ -1,6 +1,7 @@
 //! The pipeline: inputs → texts → records → facts → rules → diagnosis. A pure function of the
 //! evidence.
 
+mod again;
 mod certainty;
 mod changes;
 mod charts;
@@ -38,6 +39,7 @@ mod time_range;
 mod timeline;
 mod why;
 
+pub use again::SecondReading;
 pub(crate) use changes::{Baseline, baseline};
 pub use changes::{Mismatch, add_earlier, changes};
 pub use checklist::checklist;

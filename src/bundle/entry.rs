@@ -99,7 +99,7 @@ pub(super) fn read_entry<T>(
     each: ParseFn<'_, T>,
 ) -> Outcome<T> {
     let EntryInput { name, declared: claim, from, bytes } = input;
-    let source = Source::new(path);
+    let source = Source::within(tally.archive(), path);
     let mut counted = Counted::new(from, tally, limits, limits.sha256);
     let reader = Reader { source: &source, name, tally, limits };
     let mut read = reader.read(&mut counted, bytes, each);
@@ -328,7 +328,7 @@ impl Reader<'_> {
         self.check_depth("an email with attachments")?;
         let mut walk = Walk::with_tally(
             self.limits,
-            self.tally.for_nested_archive(),
+            self.tally.for_nested_archive(self.source),
             EntryParser::Sequential(each),
         );
         mails.for_each_part(&mut |name, mut bytes| walk.entry(name.as_bytes(), None, &mut bytes));
@@ -349,7 +349,7 @@ impl Reader<'_> {
         self.check_depth(&format!("{}{packed}", archive.name()))?;
         let mut walk = Walk::with_tally(
             self.limits,
-            self.tally.for_nested_archive(),
+            self.tally.for_nested_archive(self.source),
             EntryParser::Sequential(each),
         );
         let note = match archive {

@@ -1,7 +1,7 @@
 //! Limits on how much of an input is read. Sizes are counted while reading; the sizes in archive
 //! headers are not trusted.
 
-use super::{etcd_file::Spool, stream::metered::Meter};
+use super::{etcd_file::Spool, stdin_copy::StdinCopy, stream::metered::Meter};
 
 /// Limits for reading inputs. Anything beyond a limit is skipped and listed in the report.
 #[derive(Clone, Debug)]
@@ -46,6 +46,13 @@ pub struct Limits {
     pub database_bytes: u64,
     /// The file into which larger databases are unpacked.
     pub spool: Spool,
+    /// The copy of standard input, for a second reading.
+    pub stdin: StdinCopy,
+    /// Maximum size of the log lines that are sorted in memory, in bytes. More of them need
+    /// [`Limits::sort_spool`].
+    pub sort_bytes: usize,
+    /// The file through which more lines are sorted. It must not be a clone of another spool.
+    pub sort_spool: Spool,
     /// Whether to compute the SHA-256 of each entry. This takes as long as reading a log, so it is
     /// only used to verify a bundle.
     pub sha256: bool,
@@ -73,6 +80,9 @@ impl Default for Limits {
             held_bytes: 16 << 20,
             database_bytes: 8 << 20,
             spool: Spool::default(),
+            stdin: StdinCopy::default(),
+            sort_bytes: 16 << 20,
+            sort_spool: Spool::default(),
             sha256: false,
             threads: 1,
             meter: Meter::default(),

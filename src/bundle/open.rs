@@ -150,7 +150,7 @@ impl Input {
             Input::Memory(entries) => Ok(read_memory(entries, walk)),
             Input::Stdin => read_stream(
                 "standard input",
-                walk.limits.meter.wrap(FusedReader::new(io::stdin())),
+                walk.limits.meter.wrap(walk.limits.stdin.reader(FusedReader::new(io::stdin()))),
                 None,
                 walk,
             ),

@@ -16,6 +16,8 @@ const EXCERPT_CHARS: usize = 480;
 #[derive(Debug)]
 struct Path {
     original: Box<str>,
+    /// The nested archive that holds the entry.
+    archive: Option<Source>,
     /// The byte offset in `original` of the part below the top folder.
     below_top: OnceLock<usize>,
     full_path: OnceLock<Box<str>>,
@@ -38,9 +40,15 @@ pub struct Source {
 impl Source {
     /// Creates a source from the entry's path as it was read.
     pub(crate) fn new(path: &str) -> Self {
+        Self::within(None, path)
+    }
+
+    /// Like [`Source::new`], for an entry that may be in a nested archive.
+    pub(super) fn within(archive: Option<Source>, path: &str) -> Self {
         Self {
             path: Arc::new(Path {
                 original: path.into(),
+                archive,
                 below_top: OnceLock::new(),
                 full_path: OnceLock::new(),
             }),
@@ -50,6 +58,14 @@ impl Source {
     /// The path, relative to the top of the input.
     pub fn path(&self) -> &str {
         self.path.get()
+    }
+
+    /// Returns the paths of the enclosing archives and of the entry as they were read. They identify
+    /// it within its input before the final path is known.
+    pub(crate) fn route(&self) -> String {
+        let archive = self.path.archive.as_ref().map(Source::route).unwrap_or_default();
+        // No path has two slashes in a row.
+        format!("{archive}//{}", self.path.original)
     }
 
     /// Strips the top folder, `top` bytes long, from the path of this entry and of all its

@@ -12,6 +12,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::{
     limits::Limits,
+    source::Source,
     stream::metered::{Meter, Metered},
 };
 use crate::bundle::reason::{Reason, UnreadKind};
@@ -32,6 +33,8 @@ pub(super) struct Tally {
     shared: Option<Arc<SharedCounts>>,
     /// The nesting depth of the archive being counted; 0 for the input itself.
     depth: usize,
+    /// The nested archive being counted.
+    archive: Option<Source>,
 }
 
 #[derive(Debug, Default)]
@@ -100,14 +103,20 @@ impl Tally {
 
     /// Creates the tally for a nested archive. It shares the input's counters, which already
     /// include the archive's own bytes.
-    pub(super) fn for_nested_archive(&self) -> Self {
+    pub(super) fn for_nested_archive(&self, archive: &Source) -> Self {
         Self {
             counts: Arc::clone(&self.counts),
             consumed: self.consumed.clone(),
             input_len: self.input_len,
             shared: self.shared.clone(),
             depth: self.depth + 1,
+            archive: Some(archive.clone()),
         }
+    }
+
+    /// Returns the nested archive being counted.
+    pub(super) fn archive(&self) -> Option<Source> {
+        self.archive.clone()
     }
 
     /// The nesting depth of the archive being counted; 0 for the input itself.

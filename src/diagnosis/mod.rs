@@ -12,6 +12,7 @@ mod cluster;
 mod code;
 mod coming_up;
 mod episode;
+pub mod excerpts;
 mod files;
 mod finding;
 mod hazard;

@@ -21,6 +21,7 @@ pub mod manifest;
 pub mod metrics;
 pub mod patroni;
 pub mod prose;
+pub mod records;
 mod repeated;
 pub mod responses;
 pub mod series;

@@ -21,8 +21,8 @@ use crate::{bundle::limits::Limits, storage::ReadAt};
 /// half. etcd may share the disk, and needs 64 MB for each new WAL file.
 const SPARED_BYTES: (u64, u64) = (128 << 20, 1 << 30);
 
-/// A file without a name that holds one unpacked database at a time. Clones share it. The default
-/// has no file, so only small databases can be unpacked.
+/// A file without a name that holds one thing at a time, such as an unpacked database. Clones share
+/// it. The default has no file, so only small databases can be unpacked.
 #[derive(Clone, Debug, Default)]
 pub struct Spool(Option<Arc<Mutex<File>>>);
 
@@ -34,9 +34,27 @@ impl Spool {
         Self(file.map(|file| Arc::new(Mutex::new(file))))
     }
 
+    /// Empties the file, and returns the length that it may reach.
+    pub(in crate::bundle) fn clear(&self) -> Option<u64> {
+        self.lock().map(|spool| spool.room.min(spool.max_length))
+    }
+
+    pub(in crate::bundle) fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
+        self.file()?.write_all_at(bytes, offset)
+    }
+
+    pub(in crate::bundle) fn read_at(&self, into: &mut [u8], offset: u64) -> io::Result<()> {
+        FileExt::read_exact_at(&*self.file()?, into, offset)
+    }
+
+    fn file(&self) -> io::Result<MutexGuard<'_, File>> {
+        let file = self.0.as_ref().ok_or(io::ErrorKind::NotFound)?;
+        Ok(file.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
     /// Waits until no other thread uses the file.
     fn lock(&self) -> Option<LockedSpool<'_>> {
-        let file = self.0.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner);
+        let file = self.file().ok()?;
         // Holes must read as zeros, even if emptying the file failed after its last use.
         file.set_len(0).ok()?;
         let disk = fstatvfs(&*file).ok()?;

@@ -76,6 +76,11 @@ impl Entry {
         })
     }
 
+    /// The text that the program logged.
+    pub fn message(&self) -> &str {
+        &self.message
+    }
+
     /// Parses the message as a log line and fills in missing fields from the journal's metadata.
     pub fn line(&self) -> Option<LogLine<'_>> {
         let mut line = LogLine::read(&self.message)?;

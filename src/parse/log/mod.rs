@@ -102,6 +102,12 @@ impl<'a> LogLine<'a> {
         header::read(text)
     }
 
+    /// Parses a record exactly as etcd's zap writes it, without the search for wrappers.
+    pub(super) fn read_plain_zap(text: &'a str) -> Option<Self> {
+        let zap = text.starts_with("{\"level\":\"").then(|| Zap::json(text))??;
+        (zap.ts.is_some() && zap.caller.is_some() && !zap.msg.is_empty()).then(|| zap.into())
+    }
+
     /// Adds the date that the container runtime gave the line.
     #[must_use]
     pub fn dated_by(self, runtime: Option<Stamp<'a>>) -> Self {

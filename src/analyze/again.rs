@@ -1,0 +1,52 @@
+//! Reads the inputs a second time. The first reading learns an entry's cited path only at its end;
+//! this one knows it from the first line on.
+
+use std::collections::BTreeMap;
+
+use super::{EntryRow, Evidence};
+use crate::bundle::{Contents, Input, Limits, Lines, OpenError};
+
+/// Inputs that have been read once.
+#[derive(Clone, Copy, Debug)]
+pub struct SecondReading<'a> {
+    /// The inputs, in the order of the first reading.
+    pub inputs: &'a [Input],
+    /// The limits of the first reading. Standard input needs their [`Limits::stdin`].
+    pub limits: &'a Limits,
+    /// The result of the first reading.
+    pub evidence: &'a Evidence,
+}
+
+impl<'a> SecondReading<'a> {
+    /// Calls `each` with the lines of every text, and with its row unless the first reading left it
+    /// out. Returns the contents of each input.
+    pub(super) fn read<T: Send>(
+        &self,
+        each: impl Fn(&mut Lines<'_>, Option<&'a EntryRow>) -> T + Sync,
+    ) -> Result<Vec<Contents<T>>, OpenError> {
+        let rows = self.evidence.entries.iter();
+        let rows: BTreeMap<(usize, String), &'a EntryRow> =
+            rows.map(|row| ((self.input_of(row), row.route()), row)).collect();
+        let read = |(at, input): (usize, &Input)| {
+            if let (Input::Stdin, Some(failure)) = (input, self.limits.stdin.failure()) {
+                let why = format!(
+                    "it must be read twice, but {failure}: save it as a file, or set TMPDIR to a \
+                     folder with room"
+                );
+                return Err(OpenError::Path { path: input.name(), why });
+            }
+            input.read_at_once(self.limits, &|lines| {
+                let row = rows.get(&(at, lines.source().route())).copied();
+                each(lines, row)
+            })
+        };
+        self.inputs.iter().enumerate().map(read).collect()
+    }
+
+    /// Returns the position of an entry's input. With several inputs, a path begins with its number.
+    pub(super) fn input_of(&self, row: &EntryRow) -> usize {
+        let number = row.path().split('/').next().and_then(|word| word.parse::<usize>().ok());
+        let position = number.and_then(|n| self.evidence.positions.get(n.checked_sub(1)?));
+        position.copied().unwrap_or_default()
+    }
+}
