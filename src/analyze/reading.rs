@@ -54,6 +54,14 @@ pub(crate) struct Text {
     pub observations: Option<Box<Observations>>,
 }
 
+impl Text {
+    /// Puts the times of the text's lines under the memory limit that all texts share.
+    fn deposited_in(mut self, store: &Store) -> Self {
+        store.activities.deposit(&mut self.extract.logbook);
+        self
+    }
+}
+
 /// The results of scanning the lines, separate from parsing them.
 #[derive(Default)]
 pub(crate) struct Observations {
@@ -65,7 +73,7 @@ pub(crate) struct Observations {
 
 /// Reads a text to its end.
 pub(super) fn read_text(lines: &mut Lines<'_>, knowledge: &Knowledge, store: &Store) -> Text {
-    read_with(lines, None, knowledge, store)
+    read_with(lines, None, knowledge, store).deposited_in(store)
 }
 
 /// Reads a text, and keeps only some records of its logs. No other line is searched for signs.
@@ -75,7 +83,7 @@ pub(super) fn read_filtered(
     knowledge: &Knowledge,
     store: &Store,
 ) -> Text {
-    read_with(lines, Some(Reader::with_filter(filter)), knowledge, store)
+    read_with(lines, Some(Reader::with_filter(filter)), knowledge, store).deposited_in(store)
 }
 
 /// Reads a text. Without a `reader`, it takes the fastest one that suits the text.

@@ -148,6 +148,16 @@ impl<'a> Line<'a> {
         let path = self.source.path.clone();
         Citation { path, position: self.position, line: self.start, end_line: self.end }
     }
+
+    /// Points `citation` at this line. Within one entry, that is much cheaper than [`Line::cite`].
+    #[inline]
+    pub(crate) fn cite_into(&self, citation: &mut Citation) {
+        if !Arc::ptr_eq(&citation.path, &self.source.path) {
+            citation.path = self.source.path.clone();
+        }
+        (citation.position, citation.line, citation.end_line) =
+            (self.position, self.start, self.end);
+    }
 }
 
 /// An owned line. Its text may differ from the file's: cleaned up, or joined with its continuation

@@ -259,7 +259,8 @@ impl FactsBuilder {
         all.close()
     }
 
-    fn enter(&mut self, path: &str, node: Option<&str>, extract: Extract) {
+    fn enter(&mut self, path: &str, node: Option<&str>, mut extract: Extract) {
+        extract.logbook.reclaim_activities();
         self.facts.entries += 1;
         self.facts.lines += extract.lines;
         self.facts.dropped += extract.dropped + extract.logbook.dropped;
@@ -288,6 +289,13 @@ impl FactsBuilder {
             port: row.as_ref().and_then(|row| self.requests.port_of(folder, name, &row.command)),
             local_member: None,
         };
+        // The collector's own requests are not those of a client.
+        if !path.ends_with(STDERR) && !row_setting.command_contains("etcdctl") {
+            for mut event in extract.logbook.take_events() {
+                event.writer.host = event.writer.host.or_else(|| node.map(Untrusted::from));
+                self.facts.events.push(event);
+            }
+        }
         let first_line = extract.logbook.logs().find_map(|(_, log)| log.first.as_ref());
         let cited = first_line.map(|mark| mark.quote.citation().path().to_owned());
         self.facts.log_read_at.extend(cited.zip(row_setting.started));

@@ -30,7 +30,7 @@ use crate::{
         host::{df::FileSystem, listing::Listing, ping::Ping},
         kubelet::KubeletLog,
         log::When,
-        logbook::{Log, Sighting, Writer},
+        logbook::{Log, Sighting, Writer, events::Event},
         logged_writes::LoggedWrites,
         metrics::Unread,
         patroni::PatroniLog,
@@ -321,6 +321,8 @@ pub struct Facts {
     pub warnings: Vec<ClientWarning>,
     /// Logs, sorted by path and writer.
     pub logs: Vec<MemberLog>,
+    /// The events around etcd in any log, which only the timeline uses.
+    pub events: Vec<Event>,
     /// The logs of Patroni, sorted by host.
     pub patroni: Vec<PatroniNode>,
     /// The newest snapshot that `collect` found on each host. Nobody asked about these, so they

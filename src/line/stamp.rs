@@ -269,6 +269,19 @@ impl When {
         (2 - self.completeness().min(2), civil)
     }
 
+    /// Returns seconds and nanoseconds that order dates of one kind without calendar arithmetic.
+    /// Dates of different kinds are further apart than any two of one kind.
+    #[inline]
+    pub(crate) fn ordinal(&self) -> (i64, i32) {
+        const BETWEEN_KINDS: i64 = 1 << 44;
+        let shift = match (self.has_year, self.offset) {
+            (true, Some(offset)) => -i64::from(offset.seconds()),
+            (true, None) => BETWEEN_KINDS,
+            (false, _) => 2 * BETWEEN_KINDS,
+        };
+        (self.clock.seconds + shift, self.clock.nanos)
+    }
+
     /// Returns [`When::sort_key`] adapted to one list. If its dates without a year cross New Year,
     /// December sorts before January.
     pub fn sort_key_among(

@@ -33,7 +33,8 @@ const STORAGE_ERRORS: &[&str] =
 
 /// Errors of requests that mean that etcd does not serve. Others, such as a compacted revision or
 /// a request that its caller has canceled, are routine.
-const OUTAGE_ERRORS: &[&str] = &["code = Unavailable", "code = DeadlineExceeded", QUOTA_ERROR];
+pub(in crate::parse) const OUTAGE_ERRORS: &[&str] =
+    &["code = Unavailable", "code = DeadlineExceeded", QUOTA_ERROR];
 const QUOTA_ERROR: &str = "database space exceeded";
 
 /// The summary of an API server's log.

@@ -6,6 +6,7 @@ mod metrics;
 
 use std::collections::BTreeMap;
 
+pub(super) use log::OUTAGE_ERRORS;
 pub use log::{ApiServerLog, Failures};
 pub(super) use metrics::is_resource;
 pub use metrics::{Figure, ResourceMetrics};

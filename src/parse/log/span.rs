@@ -49,6 +49,16 @@ impl Span {
         let dated = found.next().filter(|_| found.next().is_none())?;
         Some(Stamp::new(stamp.as_read(), dated))
     }
+
+    /// Returns the start of a minute with the year and zone that all its stamps get. Returns `None`
+    /// if the journal may begin or end within it, so that they could differ.
+    pub(in crate::parse) fn date_minute(&self, minute: When) -> Option<When> {
+        let is_within = |end: &When| {
+            end.round_down(60).time() == minute.time() && end.month_day() == minute.month_day()
+        };
+        (!is_within(&self.begin) && !is_within(&self.end))
+            .then(|| self.date(Stamp::new("", minute)).map_or(minute, |stamp| stamp.when()))
+    }
 }
 
 #[cfg(test)]

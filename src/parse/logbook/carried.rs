@@ -4,7 +4,10 @@ use std::{sync::LazyLock, time::Duration};
 
 use memchr::memmem::Finder;
 
-use crate::{catalog::messages::Measures, parse::duration::go_duration};
+use crate::{
+    catalog::{MessageId, messages::Measures, msg},
+    parse::duration::go_duration,
+};
 
 /// The catalogue's capture names that affect a sighting: measurements, the fields of
 /// [`NamedValues`], and those that distinguish sightings.
@@ -30,6 +33,33 @@ pub(in crate::parse) const SIGHTING_CAPTURES: &[&str] = &[
     "user",
     "want",
 ];
+
+/// Messages whose slices record a value, with the capture that holds it.
+const VALUE_CAPTURES: &[(MessageId, &str)] = &[
+    (msg::ALARM_DISARMED, "alarm"),
+    (msg::ALARM_RAISED, "alarm"),
+    (msg::CLUSTER_VERSION_UPDATED, "version"),
+    (msg::CORRUPT_ALARM_RAISED, "member"),
+    (msg::MEMBER_ADDED, "member"),
+    (msg::MEMBER_REMOVED, "member"),
+    (msg::QUOTA_ALARM_RAISED, "member"),
+    (msg::RAFT_BECAME_LEADER, "member"),
+    (msg::RAFT_LEADER_CHANGED, "leader"),
+    (msg::RAFT_LEADER_ELECTED, "leader"),
+    (msg::RAFT_LEADER_LOST, "leader"),
+    (msg::RAFT_TRANSFER_FINISHED, "transferee"),
+    (msg::RAFT_TRANSFER_STARTED, "transferee"),
+    (msg::START_SERVER, "version"),
+    (msg::START_VERSION, "version"),
+    (msg::STOP_SIGNAL, "signal"),
+    (msg::SYSTEMD_MAIN_EXITED, "status"),
+    (msg::SYSTEMD_MAIN_KILLED, "status"),
+];
+
+/// Returns the capture whose value the slices of a message record.
+pub(super) fn value_capture(id: MessageId) -> Option<&'static str> {
+    VALUE_CAPTURES.iter().find(|(known, _)| *known == id).map(|(_, capture)| *capture)
+}
 
 /// The numeric values of a line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -3,11 +3,12 @@
 
 use std::mem::{swap, take};
 
-use super::{Log, Logbook, Mark, Sighting, When};
+use super::{Log, Logbook, Mark, Sighting, When, activity::Activity};
 
 impl Logbook {
     /// Puts all logs in chronological order, and returns whether the text was newest first.
     pub fn finish(&mut self) -> bool {
+        self.fit_activities();
         let steps: Vec<i64> = self.logs.iter_mut().map(Log::net_forward_steps).collect();
         let is_backwards = steps.iter().sum::<i64>() < 0;
         for (log, steps) in self.logs.iter_mut().zip(steps) {
@@ -16,6 +17,9 @@ impl Logbook {
                 log.reverse();
             }
             log.order_ends();
+        }
+        if is_backwards {
+            self.events.reverse();
         }
         is_backwards
     }
@@ -44,6 +48,7 @@ impl Log {
         self.unknown.reverse();
         self.start = take(&mut self.first_start).or(take(&mut self.start));
         self.sightings.iter_mut().for_each(Sighting::reverse);
+        self.activities().for_each(Activity::reverse);
         self.raft.reverse();
         self.elections.reverse();
         self.membership.reverse();

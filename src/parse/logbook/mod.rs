@@ -1,8 +1,11 @@
 //! Summarizes logs of any length in bounded memory: counts, first and last sightings, maxima, and a
 //! few quoted lines.
 
+pub mod activity;
+pub mod budget;
 pub mod bursts;
 mod carried;
+pub mod events;
 mod finish;
 pub mod leaderless;
 mod mark;
@@ -11,6 +14,7 @@ mod note;
 pub mod pace;
 pub mod raft;
 mod sighting;
+mod source_ports;
 mod zone;
 
 pub(super) use carried::{Amounts, NamedValues, SIGHTING_CAPTURES};
@@ -26,10 +30,13 @@ use std::{
 use super::{
     config::setup::Setup,
     log::{Form, LogLine, Stamp, When},
-    logbook::{leaderless::Elections, membership::Membership, raft::Raft},
+    logbook::{
+        activity::Activity, budget::Budget, events::Events, leaderless::Elections,
+        membership::Membership, raft::Raft,
+    },
 };
 use crate::{
-    bundle::{Line, Quote},
+    bundle::{Citation, Line, Quote},
     catalog::{MessageId, WriterKind, messages::compare::is_equal},
     text::Untrusted,
 };
@@ -48,6 +55,12 @@ pub(super) trait CurrentLine {
     fn when(&self) -> Option<When>;
     /// Copies the line for storage.
     fn mark(&self) -> Mark;
+    /// Returns the line's location.
+    fn cite(&self) -> Citation;
+    /// Replaces `citation` with the line's location.
+    fn cite_into(&self, citation: &mut Citation) {
+        *citation = self.cite();
+    }
 }
 
 /// A line that was parsed in full, not as part of a run.
@@ -63,6 +76,10 @@ impl CurrentLine for ParsedLine<'_> {
 
     fn mark(&self) -> Mark {
         Mark::new(self.line, self.stamp)
+    }
+
+    fn cite(&self) -> Citation {
+        self.line.cite()
     }
 }
 
@@ -134,6 +151,8 @@ pub struct Log {
     pub first: Option<Mark>,
     /// Last line with a date.
     pub last: Option<Mark>,
+    /// The times of all lines, which show the gaps of the log.
+    pub activity: Activity,
     sightings: Vec<Sighting>,
     /// Indices into `sightings`, by message and peer.
     index: BTreeMap<(MessageId, Option<Untrusted>), usize>,
@@ -159,6 +178,7 @@ pub struct Log {
     pub unknown: Vec<Mark>,
     /// The total number of such warnings and errors.
     pub unknown_count: u64,
+    unknown_activity: Activity,
     /// The date of the last of them in the text.
     last_unknown: Option<When>,
     /// The last parsed etcd arguments. Most starts have the same ones, so they are not parsed
@@ -182,6 +202,16 @@ impl Log {
         [first.and_then(|mark| mark.when), self.last_unknown]
     }
 
+    /// Returns the times of the unknown warnings and errors, if any count as etcd's.
+    pub fn unknown_activity(&self) -> Option<&Activity> {
+        (self.unknown_count > 0).then_some(&self.unknown_activity)
+    }
+
+    fn activities(&mut self) -> impl Iterator<Item = &mut Activity> {
+        let of_sightings = self.sightings.iter_mut().map(|sighting| &mut sighting.activity);
+        [&mut self.activity, &mut self.unknown_activity].into_iter().chain(of_sightings)
+    }
+
     /// Returns all stored lines.
     fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let own = self.first.iter_mut().chain(&mut self.last).chain(&mut self.unknown);
@@ -199,6 +229,8 @@ pub struct Logbook {
     index: BTreeMap<Writer, usize>,
     /// The number of etcd lines and known messages dropped because of the writer limit.
     pub dropped: u64,
+    events: Events,
+    budget: Budget,
 }
 
 impl Logbook {
@@ -229,6 +261,9 @@ impl Logbook {
     pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, host: Option<&Untrusted>) -> bool {
         let hit = read.message();
         let writer = Writer::from_line(read, host);
+        let parsed = ParsedLine { line, stamp: read.stamp.as_ref() };
+        self.count_towards_check(1);
+        self.events.line(&writer, read, hit.is_some(), &parsed);
         let is_bare = read.form == Form::Bare && read.host.is_none() && read.process.is_none();
         // A Go panic has no header and follows the log of the crashed process.
         let is_end = || read.words().starts_with("panic: ") && self.index.contains_key(&writer);
@@ -245,7 +280,7 @@ impl Logbook {
             return true;
         };
         let Some(log) = self.logs.get_mut(at) else { return true };
-        log.line(hit.as_ref(), read, is_etcd, &ParsedLine { line, stamp: read.stamp.as_ref() });
+        log.line(hit.as_ref(), read, is_etcd, &parsed);
         true
     }
 

@@ -4,10 +4,10 @@ use std::{cell::LazyCell, mem::take, sync::LazyLock};
 
 use super::{
     Amounts, CurrentLine, Log, MAX_PEERS, MAX_UNKNOWN_LINES, Mark, NamedValues, ParsedLine,
-    Sighting, Start, insert_bounded,
+    Sighting, Start, carried::value_capture, insert_bounded,
 };
 use crate::{
-    bundle::Quote,
+    bundle::{Citation, Quote},
     catalog::{
         MessageId,
         messages::{Automaton, Class, Hit, Message, MessageMatch, Reason},
@@ -105,7 +105,8 @@ impl Log {
     ) {
         let mark = moment.mark();
         self.lines += 1;
-        if mark.when.is_some() {
+        if let Some(when) = mark.when {
+            self.activity.note(when, 1, moment);
             self.first.get_or_insert_with(|| mark.clone());
             self.last = Some(mark.clone());
         }
@@ -136,14 +137,22 @@ impl Log {
                 self.understood += u64::from(read.level.is_some());
                 self.previous_message = self.previous_message.filter(|_| read.form == Form::Bare);
                 if is_trouble(read) {
-                    self.unknown_count += 1;
-                    self.last_unknown = mark.when.or(self.last_unknown);
-                    if self.unknown.len() < MAX_UNKNOWN_LINES {
-                        self.unknown.push(mark);
-                    }
+                    self.note_unknown(mark.when, read.repeats, moment);
                 }
             }
             None => {}
+        }
+    }
+
+    /// Records a warning or an error that matches no known message.
+    fn note_unknown(&mut self, when: Option<When>, repeats: u64, moment: &impl CurrentLine) {
+        self.unknown_count += 1;
+        if let Some(when) = when {
+            self.last_unknown = Some(when);
+            self.unknown_activity.note(when, repeats, moment);
+        }
+        if self.unknown.len() < MAX_UNKNOWN_LINES {
+            self.unknown.push(moment.mark());
         }
     }
 
@@ -249,7 +258,7 @@ impl Log {
         self.membership.note(hit, moment);
         let at = self.sighting(hit, moment);
         if let Some(sighting) = self.sightings.get_mut(at) {
-            if let Some(reason) = sighting.add_line(hit, moment, repeats) {
+            if let Some(reason) = sighting.add_line(hit, (moment, mark.when), repeats) {
                 sighting.set_last(Some(reason), mark.clone());
             }
             sighting.set_last(None, mark);
@@ -333,6 +342,7 @@ impl Log {
         };
         is_known
             && message.class != Class::Start
+            && value_capture(message.id).is_none()
             && Raft::ignores(message.id)
             && Elections::ignores(message.id)
             && Membership::ignores(message.id)
@@ -356,15 +366,11 @@ impl Log {
         again: RepeatedLine,
         moment: &impl CurrentLine,
     ) {
-        self.count_repeated(again, moment);
+        let when = self.count_repeated(again, moment);
         self.understood += u64::from(again.level.is_some());
         self.previous_message = self.previous_message.filter(|_| again.form == Form::Bare);
         if again.level.is_some_and(|level| level >= Level::Warn) || again.is_bad {
-            self.unknown_count += 1;
-            self.last_unknown = moment.when().or(self.last_unknown);
-            if self.unknown.len() < MAX_UNKNOWN_LINES {
-                self.unknown.push(moment.mark());
-            }
+            self.note_unknown(when, 1, moment);
         }
     }
 
@@ -378,7 +384,7 @@ impl Log {
         moment: &dyn CurrentLine,
     ) -> (usize, Option<Reason>) {
         let message = says.message();
-        self.count_repeated(again, moment);
+        let when = self.count_repeated(again, moment);
         self.understood += 1;
         self.previous_message = Some((message.id, false));
         let seen = at.and_then(|at| self.sightings.get(at));
@@ -395,7 +401,12 @@ impl Log {
             self.membership.note(says, moment);
         }
         let at = at.unwrap_or_else(|| self.sighting(&says.hit(), moment));
-        (at, self.sightings.get_mut(at).and_then(|sighting| sighting.add_line(says, moment, 1)))
+        (
+            at,
+            self.sightings
+                .get_mut(at)
+                .and_then(|sighting| sighting.add_line(says, (moment, when), 1)),
+        )
     }
 
     /// Records a line that differs from an earlier one only in its captured values. Returns the
@@ -409,17 +420,26 @@ impl Log {
         again: RepeatedLine,
         moment: &(impl CurrentLine + ?Sized),
     ) -> Option<Reason> {
-        self.count_repeated(again, moment);
+        let when = self.count_repeated(again, moment);
         self.understood += 1;
         self.previous_message = Some((message.id, false));
-        self.sightings.get_mut(at)?.add_values(amounts, named, moment, 1)
+        self.sightings.get_mut(at)?.add_values(amounts, named, None, (moment, when), 1)
     }
 
-    fn count_repeated(&mut self, again: RepeatedLine, moment: &(impl CurrentLine + ?Sized)) {
+    /// Counts a line of any kind, and returns its date.
+    #[inline]
+    fn count_repeated(
+        &mut self,
+        again: RepeatedLine,
+        moment: &(impl CurrentLine + ?Sized),
+    ) -> Option<When> {
         self.lines += 1;
         if again.is_dated && self.first.is_none() {
             self.first = Some(moment.mark());
         }
+        let when = moment.when()?;
+        self.activity.note(when, 1, moment);
+        Some(when)
     }
 
     /// Records the last line of a run for the log, for one sighting, or for one reason of a
@@ -451,10 +471,13 @@ pub(in crate::parse) struct ProvidedFacts {
     setup: bool,
     /// Elections, the end of the raft log, or membership.
     raft: bool,
+    /// The capture whose value the slices record.
+    pub(super) value: Option<&'static str>,
 }
 
 impl ProvidedFacts {
-    pub(in crate::parse) const NOTHING: Self = Self { ids: false, setup: false, raft: false };
+    pub(in crate::parse) const NOTHING: Self =
+        Self { ids: false, setup: false, raft: false, value: None };
 
     pub(in crate::parse) fn of(message: &Message) -> Self {
         let id = message.id;
@@ -466,6 +489,7 @@ impl ProvidedFacts {
                 || has_settings
                 || message.class == Class::Start,
             raft: !(Raft::ignores(id) && Elections::ignores(id) && Membership::ignores(id)),
+            value: value_capture(id),
         }
     }
 }
@@ -477,6 +501,10 @@ impl CurrentLine for Mark {
 
     fn mark(&self) -> Mark {
         self.clone()
+    }
+
+    fn cite(&self) -> Citation {
+        self.quote.citation().clone()
     }
 }
 

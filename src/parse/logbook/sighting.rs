@@ -7,18 +7,21 @@ use std::{
 
 use super::{
     CurrentLine, MAX_PEERS, Mark,
+    activity::{Activity, Details},
     bursts::Bursts,
     carried::{Amounts, NamedValues},
     insert_bounded,
     note::ProvidedFacts,
+    source_ports::{differ_in_ports, is_port_independent},
 };
 use crate::{
     catalog::{
-        messages::{Hit, Message, MessageMatch, Reason, reason_of},
+        messages::{Class, Hit, Message, MessageMatch, Reason, reason_of},
         msg,
     },
     parse::{
         etcdctl::hex_id,
+        log::When,
         logbook::pace::{self, Pace},
     },
     text::Untrusted,
@@ -37,6 +40,8 @@ pub struct Sighting {
     pub first: Mark,
     /// Last line.
     pub last: Mark,
+    /// The times of all lines; empty for a harmless message.
+    pub activity: Activity,
     /// The recent occurrences, for messages whose timing matters.
     pub pace: Pace,
     /// The recent stalls, for messages that report one.
@@ -123,59 +128,6 @@ impl Sighting {
     }
 }
 
-/// Whether a reason is independent of the source port, which differs for each attempt.
-fn is_port_independent(reason: Reason) -> bool {
-    matches!(
-        reason,
-        Reason::Refused
-            | Reason::DialTimeout
-            | Reason::SilentTimeout
-            | Reason::NoRoute
-            | Reason::NameUnresolved
-    )
-}
-
-/// Returns the length of the common prefix. Compares eight bytes at a time, because errors are
-/// long.
-fn common_prefix_len(a: &[u8], b: &[u8]) -> usize {
-    let words = a.as_chunks().0.iter().zip(b.as_chunks().0);
-    let same =
-        8 * words.take_while(|(a, b)| u64::from_le_bytes(**a) == u64::from_le_bytes(**b)).count();
-    let (a, b) = (a.get(same..).unwrap_or_default(), b.get(same..).unwrap_or_default());
-    same + a.iter().zip(b).take_while(|(a, b)| a == b).count()
-}
-
-/// Whether two texts differ only in numbers of more than four digits. Service ports, such as that
-/// of DNS, are shorter.
-fn differ_in_ports(a: &str, b: &str) -> bool {
-    const SHORT: usize = 4;
-    let (a, b) = (a.as_bytes(), b.as_bytes());
-    let (mut at, mut to) = (0, 0);
-    loop {
-        let same =
-            common_prefix_len(a.get(at..).unwrap_or_default(), b.get(to..).unwrap_or_default());
-        (at, to) = (at + same, to + same);
-        if at == a.len() && to == b.len() {
-            return true;
-        }
-        let begin = a
-            .get(..at)
-            .unwrap_or_default()
-            .iter()
-            .rev()
-            .take_while(|byte| byte.is_ascii_digit())
-            .count();
-        let end = |text: &[u8], at: usize| {
-            text.get(at..).into_iter().flatten().take_while(|byte| byte.is_ascii_digit()).count()
-        };
-        let (rest_of_a, rest_of_b) = (end(a, at), end(b, to));
-        if rest_of_a + rest_of_b == 0 || begin + rest_of_a.min(rest_of_b) <= SHORT {
-            return false;
-        }
-        (at, to) = (at + rest_of_a, to + rest_of_b);
-    }
-}
-
 impl Sighting {
     /// Creates an empty sighting for the first line with a message.
     pub(super) fn new(hit: &Hit<'_>, peer: Option<Untrusted>, mark: &Mark) -> Self {
@@ -185,6 +137,7 @@ impl Sighting {
             count: 0,
             first: mark.clone(),
             last: mark.clone(),
+            activity: Activity::default(),
             pace: Pace::default(),
             bursts: Bursts::of(hit.message.id),
             longest: None,
@@ -213,12 +166,13 @@ impl Sighting {
     pub(super) fn add_line(
         &mut self,
         says: &impl MessageMatch,
-        moment: &dyn CurrentLine,
+        (moment, when): (&dyn CurrentLine, Option<When>),
         repeats: u64,
     ) -> Option<Reason> {
         let measures = says.measures();
         let named = measures.has_names.then(|| NamedValues::from_captures(says.captures()));
-        self.add_values(&Amounts::parse(&measures), named.as_ref(), moment, repeats)
+        let value = self.provides.value.and_then(|capture| says.capture(capture));
+        self.add_values(&Amounts::parse(&measures), named.as_ref(), value, (moment, when), repeats)
     }
 
     /// Like [`Self::add_line`], with the line's values already extracted.
@@ -227,12 +181,18 @@ impl Sighting {
         &mut self,
         amounts: &Amounts,
         named: Option<&NamedValues<'_>>,
-        moment: &(impl CurrentLine + ?Sized),
+        value: Option<&str>,
+        (moment, when): (&(impl CurrentLine + ?Sized), Option<When>),
         repeats: u64,
     ) -> Option<Reason> {
         self.count += repeats;
         if self.is_paced {
-            self.pace.note(moment.when(), amounts.took, amounts.term);
+            self.pace.note(when, amounts.took, amounts.term);
+        }
+        if let Some(when) = when.filter(|_| self.message.class != Class::Harmless) {
+            let details = Details { took: amounts.took, term: amounts.term, value };
+            self.activity.note(when, repeats, moment);
+            self.activity.note_details(when, details, moment);
         }
         self.bursts.note(amounts.took, moment);
         if let Some(took) = amounts
@@ -368,20 +328,3 @@ impl Sighting {
     }
 }
 
-#[test]
-fn errors_that_differ_only_in_the_source_port_are_equal() {
-    let error = |from: &str, dns: &str| {
-        format!(
-            "dial tcp: lookup db-2 on 10.0.0.2:{dns}: read udp 10.0.0.1:{from}->10.0.0.2:{dns}: i/o timeout"
-        )
-    };
-    assert!(
-        differ_in_ports(&error("45210", "53"), &error("45999", "53"))
-            && differ_in_ports("a 12345", "a 12345")
-    );
-    assert!(
-        !differ_in_ports(&error("45210", "53"), &error("45210", "54"))
-            && !differ_in_ports("12345a", "12345b")
-    );
-    assert!(!differ_in_ports("port 2379", "port 2380") && !differ_in_ports("a", "ab"));
-}

@@ -9,6 +9,7 @@ impl Log {
     pub fn assume_zone(&mut self, zone: Offset) {
         self.marks().filter_map(|mark| mark.when.as_mut()).for_each(|when| when.place_in(zone));
         self.last_unknown.iter_mut().for_each(|when| when.place_in(zone));
+        self.activities().for_each(|activity| activity.assume_zone(zone));
         for sighting in &mut self.sightings {
             sighting.pace.assume_zone(zone);
             sighting.bursts.assume_zone(zone);

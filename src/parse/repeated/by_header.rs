@@ -19,10 +19,10 @@ use crate::{
     catalog::messages::{MessageMatch, PrefixCache, Scope, find_fit, stable_zap_fit},
     parse::{
         log::{
-            Form, Level, capnslog_level, embedded, find_partial_message, package_of,
+            Body, Form, Level, LogLine, capnslog_level, embedded, find_partial_message, package_of,
             parse_klog_or_logrus, stack_trace::is_frame,
         },
-        logbook::{Logbook, RepeatedLine, suggests_failure},
+        logbook::{CurrentLine, Logbook, RepeatedLine, suggests_failure},
     },
 };
 
@@ -189,14 +189,16 @@ impl RepeatedLines {
                     .map(|()| Beginning::of(words))
             }
             RecordFormat::Dated(_) => None,
-            // Another program's line matters only if it has a known message.
+            // Another program's line matters only if it has a known message or an event.
             RecordFormat::Others => {
                 let rest = line.get(own..).filter(|rest| {
                     is_plain(line, rest, header) && embedded::extract_etcd_line(rest).is_none()
                 })?;
-                parse_klog_or_logrus(rest)
-                    .filter(|read| read.message().is_none())
-                    .map(|read| Beginning::of(read.words()))
+                let read = parse_klog_or_logrus(rest).filter(|read| read.message().is_none())?;
+                let own_date = read.stamp.filter(|_| header.is_inner_date);
+                let when = || own_date.map(|it| here.run.dated(it).when()).or_else(|| here.when());
+                book.note_repeated_event(&header.writer, &read, when, &*here);
+                Some(Beginning::of(read.words()))
             }
         }
     }
@@ -340,7 +342,11 @@ fn take_text(
     // A crash leaves hundreds of frames, and none of them is a message.
     match if is_frame { None } else { find_partial_message(words, has_header) } {
         Some(hit) => places.known(book, header, &hit, again, here),
-        None if !header.is_etcd => Some(()),
+        None if !header.is_etcd => {
+            let read = LogLine { form: again.form, ..LogLine::from_body(Body::Text(words)) };
+            book.note_repeated_event(&header.writer, &read, || here.when(), here);
+            Some(())
+        }
         None => {
             let is_bad = !is_frame
                 && again.level.is_none_or(|level| level < Level::Warn)

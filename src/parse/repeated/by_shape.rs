@@ -9,7 +9,10 @@ use super::{
     shape::{Found, Shape, ShapeId, ShapeMessage},
     sighting_cache::SightingCache,
 };
-use crate::parse::logbook::Logbook;
+use crate::parse::{
+    log::LogLine,
+    logbook::{CurrentLine, Logbook},
+};
 
 /// Maximum number of headers tried when matching a shape. etcd's and raft's lines alternate in a
 /// journal, with other programs in between.
@@ -134,6 +137,9 @@ fn count(
     let again = shape.meaning.line;
     match shape.meaning.message {
         ShapeMessage::Nothing => places.unknown(book, header, again, here),
+        ShapeMessage::PossibleEvent => {
+            places.unknown(book, header, again, here).map(|()| note_event(book, header, here))
+        }
         ShapeMessage::Words(wording, from, behind) => {
             let text = here.run.text.get(begin + from..here.position.to - behind)?;
             let known = shape.fit.as_deref().filter(|_| found.is_alike);
@@ -151,5 +157,13 @@ fn count(
             places.note_in_slot(book, seat, (&found.amounts, named.as_ref()), again, here)?;
             places.last_of_log(book, header, again, here)
         }
+    }
+}
+
+/// Parses a line in full for its event, whose name or port a shape leaves open.
+#[cold]
+fn note_event(book: &mut Logbook, header: &Header, here: &RunLine<'_>) {
+    if let Some(read) = here.line().and_then(LogLine::read) {
+        book.note_repeated_event(&header.writer, &read, || here.when(), here);
     }
 }

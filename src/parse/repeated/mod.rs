@@ -45,7 +45,7 @@ use sighting_cache::SightingCache;
 
 use super::{
     log::{Body, Level, LogLine, Span},
-    logbook::{Logbook, RepeatedLine, is_trouble},
+    logbook::{Logbook, RepeatedLine, events::may_report_event, is_trouble},
 };
 use crate::{
     bundle::Block,
@@ -162,9 +162,10 @@ impl RepeatedLines {
             is_dated: read.stamp.is_some(),
             is_bad,
         };
+        let may_be_event = may_report_event(&header.writer, read);
         let shape_meaning = ShapeMeaning {
             line: again,
-            message: ShapeMessage::Nothing,
+            message: if may_be_event { ShapeMessage::PossibleEvent } else { ShapeMessage::Nothing },
             names: None,
             is_always_scanned: true,
         };
@@ -192,7 +193,13 @@ impl RepeatedLines {
             self.finish_block(block, book);
             self.span = span;
         }
-        let run = Run { source: block.source, text: block.text, span, args };
+        let run = Run {
+            source: block.source,
+            text: block.text,
+            span,
+            args,
+            dated_minute: Cell::default(),
+        };
         let (mut at, mut number) = (block.at, block.number);
         while !self.headers.is_empty() {
             let place = LinePosition { number: number + 1, from: at, to: at, date: (0, 0) };
@@ -208,12 +215,19 @@ impl RepeatedLines {
             }
             (at, number) = (here.position.to + 1, number + 1);
         }
+        book.count_towards_check(number - block.number);
         (at - block.at, number - block.number)
     }
 
     /// Copies the last lines out of a block before it is discarded.
     pub(super) fn finish_block(&mut self, block: &Block<'_>, book: &mut Logbook) {
-        let run = Run { source: block.source, text: block.text, span: self.span, args: None };
+        let run = Run {
+            source: block.source,
+            text: block.text,
+            span: self.span,
+            args: None,
+            dated_minute: Cell::default(),
+        };
         self.sightings.flush_last_lines(&run, book);
         self.samples.hold(&run);
     }

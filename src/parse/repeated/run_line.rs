@@ -1,8 +1,10 @@
 //! The position and date of the current line of a run.
 
+use std::cell::Cell;
+
 use super::{date::Dates, docker};
 use crate::{
-    bundle::Source,
+    bundle::{Citation, Source},
     parse::{
         log::{Span, Stamp, When, read_date, within_minute},
         logbook::{CurrentLine, Mark},
@@ -26,6 +28,27 @@ pub(super) struct Run<'a> {
     pub span: Option<Span>,
     /// The end of the line with the arguments of etcd's last start.
     pub args: Option<&'a str>,
+    /// The last minute that `span` was asked to date, and its answer.
+    pub dated_minute: Cell<Option<(When, Option<When>)>>,
+}
+
+impl Run<'_> {
+    /// Adds the year and zone of the journal to a stamp that lacks them.
+    pub(super) fn dated<'s>(&self, stamp: Stamp<'s>) -> Stamp<'s> {
+        self.span.and_then(|span| span.date(stamp)).unwrap_or(stamp)
+    }
+
+    /// Like [`Self::dated`], for all stamps of a minute. Returns `None` if they may differ.
+    #[inline]
+    fn date_minute(&self, minute: When) -> Option<When> {
+        let Some(span) = self.span.as_ref().filter(|_| minute.completeness() == 0) else {
+            return Some(minute);
+        };
+        if self.dated_minute.get().is_none_or(|(known, _)| known != minute) {
+            self.dated_minute.set(Some((minute, span.date_minute(minute))));
+        }
+        self.dated_minute.get()?.1
+    }
 }
 
 /// The current line of a run.
@@ -59,14 +82,13 @@ impl<'a> RunLine<'a> {
         Some(())
     }
 
-    /// Returns the time from the cached minute, unless the journal's time range must supply the
-    /// year.
+    /// Returns the time from the cached minute.
     #[inline]
     fn within_minute(&self) -> Option<When> {
-        let (seconds, minute) = self.minute.filter(|_| self.run.span.is_none())?;
+        let (seconds, minute) = self.minute?;
         // The character after the date is never a digit.
         within_minute(
-            &minute,
+            &self.run.date_minute(minute)?,
             self.run.text.as_bytes().get(self.position.from + self.position.date.0 + seconds..)?,
         )
     }
@@ -77,12 +99,12 @@ impl<'a> RunLine<'a> {
         if let Some(when) = self.within_minute() {
             return Some(Stamp::new(date, when));
         }
-        let stamp = read_date(date)?;
-        Some(self.run.span.and_then(|span| span.date(stamp)).unwrap_or(stamp))
+        read_date(date).map(|stamp| self.run.dated(stamp))
     }
 }
 
 impl CurrentLine for RunLine<'_> {
+    #[inline]
     fn when(&self) -> Option<When> {
         self.within_minute().or_else(|| self.stamp().map(|stamp| stamp.when()))
     }
@@ -90,5 +112,14 @@ impl CurrentLine for RunLine<'_> {
     fn mark(&self) -> Mark {
         let text = self.line().unwrap_or_default();
         Mark::new(self.run.source.line(self.position.number, text), self.stamp().as_ref())
+    }
+
+    fn cite(&self) -> Citation {
+        self.run.source.line(self.position.number, "").cite()
+    }
+
+    #[inline]
+    fn cite_into(&self, citation: &mut Citation) {
+        self.run.source.line(self.position.number, "").cite_into(citation);
     }
 }

@@ -119,6 +119,8 @@ impl ShapeMeaning {
 pub(super) enum ShapeMessage {
     /// No known message.
     Nothing,
+    /// No known message, but each line may report an event around etcd.
+    PossibleEvent,
     /// A message that only updates this sighting.
     Counts(SightingSlot),
     /// A wording that is matched again in each line. Holds its distance in bytes from the date and

@@ -93,7 +93,7 @@ type Event<'a> = (&'a str, bool, Change, When);
 
 fn logged_event<'a>(log: &'a LogLine<'_>) -> Option<Event<'a>> {
     let (program, when) = (log.process?.rsplit('/').next()?, log.stamp?.when());
-    if CRON_PROGRAMS.iter().any(|name| name.eq_ignore_ascii_case(program)) {
+    if is_cron(program) {
         let (name, change) = cron_change(log.words())?;
         return Some((name, true, change, when));
     }
@@ -101,6 +101,16 @@ fn logged_event<'a>(log: &'a LogLine<'_>) -> Option<Event<'a>> {
     (program == "systemd" && log.pid.is_none_or(|pid| pid == 1)).then_some(())?;
     let (name, change) = unit_change(log.words())?;
     is_job(name).then_some((name, false, change, when))
+}
+
+/// Whether a program logs the runs of cron jobs.
+pub(in crate::parse) fn is_cron(program: &str) -> bool {
+    CRON_PROGRAMS.iter().any(|name| name.eq_ignore_ascii_case(program))
+}
+
+/// Returns the program that cron starts with this message.
+pub(in crate::parse) fn started_by_cron(message: &str) -> Option<&str> {
+    cron_change(message).and_then(|(name, change)| (change == Change::Starts).then_some(name))
 }
 
 /// Parses `(root) CMD (/usr/bin/backup --all)` into the program.
@@ -133,7 +143,8 @@ fn unit_change(message: &str) -> Option<(&str, Change)> {
     Some((rest.split(' ').next()?.trim_end_matches('.'), change))
 }
 
-fn is_job(unit: &str) -> bool {
+/// Whether a unit can be a job.
+pub(in crate::parse) fn is_job(unit: &str) -> bool {
     let template = unit.strip_suffix(".service").and_then(|name| name.split('@').next());
     template.is_some_and(|name| !OTHER_UNITS.contains(&name))
 }

@@ -15,6 +15,7 @@ mod store;
 
 pub use answers::{AnswerSeries, Answers};
 pub use jobs::{JobEvent, read_jobs};
+pub(super) use jobs::{is_cron, is_job, started_by_cron};
 pub use merge::merge;
 pub use piece::{Piece, Points, Recorded};
 pub use prometheus::recorded_of_points;

@@ -13,6 +13,7 @@ use jiff::Timestamp;
 
 use super::{Piece, VALID_TIMES_MS, coarsen::MAX_LEVEL};
 use crate::{
+    parse::logbook::budget::ActivityStore,
     recording::format::{Header, Origin},
     text::Untrusted,
 };
@@ -122,7 +123,11 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 /// The pieces of all files that are being read.
 #[derive(Debug, Default)]
-pub struct Store(Mutex<Groups>);
+pub struct Store {
+    groups: Mutex<Groups>,
+    /// The times of the logs' lines, which have a limit of their own.
+    pub activities: ActivityStore,
+}
 
 #[derive(Debug, Default)]
 struct Groups {
@@ -160,7 +165,7 @@ impl Key {
 impl Store {
     /// Returns the level to which the quiet steps of a series are joined by now.
     pub(super) fn level_of(&self, header: &Header) -> u8 {
-        lock(&self.0).by_key.get(&Key::of(header)).map_or(0, |group| group.level)
+        lock(&self.groups).by_key.get(&Key::of(header)).map_or(0, |group| group.level)
     }
 
     /// Adds a piece of a file.
@@ -180,7 +185,7 @@ impl Store {
             Piece::Recorded(recorded) => Key::of(&recorded.header),
             Piece::Jobs(host, _) => Key::Jobs(host.clone()),
         };
-        let mut groups = lock(&self.0);
+        let mut groups = lock(&self.groups);
         let group = groups.by_key.entry(key).or_default();
         group.offered_bytes = group.offered_bytes.saturating_add(whole_bytes);
         group.push(Arc::downgrade(&file.kept), piece);
@@ -201,7 +206,7 @@ impl Store {
 
     /// Gives each file the pieces that are left of it.
     pub fn finish(self) {
-        let groups = std::mem::take(&mut *lock(&self.0));
+        let groups = std::mem::take(&mut *lock(&self.groups));
         let share = groups.share();
         for mut group in groups.by_key.into_values() {
             group.shrink(share);

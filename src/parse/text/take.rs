@@ -16,6 +16,7 @@ use crate::{
         http::bodies,
         log::{Body, LogLine, find_record, find_syslog, stack_trace::is_stack},
         logbook::Writer,
+        logbook::events::CLIENT_RETRY,
         metrics::Reading,
         patroni,
         repeated::Wrap,
@@ -74,6 +75,9 @@ impl Reader {
 
     fn take_answer(&mut self, line: Line<'_>) -> bool {
         let is_taken = self.etcdctl.line(line);
+        if is_taken && line.text().contains(CLIENT_RETRY) {
+            self.extract.logbook.note_client_line(line, self.passage.host.as_ref());
+        }
         if let Some(held) = self.etcdctl.take_unknown() {
             self.passage.metrics.json(&held.text, &Place::Lines(&held));
         }
