@@ -5,7 +5,7 @@ use std::{thread, time::Duration};
 use crate::cluster::Cluster;
 
 /// The time that etcd may take to exit.
-const EXIT_TIMEOUT: Duration = Duration::from_secs(20);
+pub(crate) const EXIT_TIMEOUT: Duration = Duration::from_secs(20);
 
 fn name(cluster: &Cluster, member_index: usize) -> String {
     cluster.members[member_index].node.name().to_owned()

@@ -9,6 +9,7 @@
 mod clients;
 mod collector;
 mod desk;
+mod injections;
 mod judge;
 mod lot;
 mod operator;
@@ -89,4 +90,10 @@ fn a_backup_is_restored_on_kubeadm_as_its_report_says() {
 #[ignore = "needs root and hosts; tests/run runs it"]
 fn a_backup_is_restored_in_a_container_as_its_report_says() {
     round("restore/containers/1/3.5.30").run(Playing::All);
+}
+
+#[test]
+#[ignore = "needs root; tests/run runs it"]
+fn the_timeline_has_a_moved_leader_and_a_killed_member() {
+    round("two-events").run(Playing::All);
 }

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::{program, record};
 
 /// A debug build on a busy machine needs a minute for the log of an API server that has lost etcd.
-const ANALYSIS_LIMIT: Duration = Duration::from_secs(240);
+pub(super) const ANALYSIS_LIMIT: Duration = Duration::from_secs(240);
 
 /// The program's answer for some bundles.
 #[derive(Clone, Default)]

@@ -10,7 +10,7 @@ use std::{
 };
 
 use super::{
-    judge::{Verdict, judge},
+    judge::{Verdict, judge, timeline},
     lot::Trial,
     report::Report,
     table::{Row, table},
@@ -66,17 +66,21 @@ fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
     let not_played =
         || Truth { breakdown: Some("it was not played".to_owned()), ..Truth::default() };
     let truth = Truth::read(folder).unwrap_or_else(not_played);
-    if let Some(reason) = truth.breakdown {
-        let (question, path, verdict) = (String::new(), String::new(), Verdict::void(reason));
-        return vec![Row {
-            trial: trial.name.clone(),
-            question,
-            has_past: trial.has_past,
-            has_fault: false,
-            demand: Demand::Always,
-            verdict,
-            path,
-        }];
+    let only_row = |verdict: Verdict, path: String| Row {
+        trial: trial.name.clone(),
+        question: String::new(),
+        has_past: trial.has_past,
+        has_fault: truth.injections.is_some(),
+        demand: Demand::Always,
+        verdict,
+        path,
+    };
+    if let Some(reason) = &truth.breakdown {
+        return vec![only_row(Verdict::void(reason.clone()), String::new())];
+    }
+    if let Some(injections) = &truth.injections {
+        let (verdict, figures) = timeline::judge(folder, &truth, injections);
+        return vec![only_row(verdict, figures)];
     }
     let row = |question: &Question| {
         let collections = question.collections.iter();

@@ -10,6 +10,8 @@ use std::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::injections::Injections;
+
 const FILE: &str = "truth.json";
 
 /// The known facts of one trial. Times are milliseconds since 1970.
@@ -19,6 +21,8 @@ pub(super) struct Truth {
     pub(super) events: Vec<Event>,
     /// Present if the lab knows all that ever happened to the cluster.
     pub(super) plot: Option<Plot>,
+    /// Present in a trial of the timeline, which has no questions.
+    pub(super) injections: Option<Injections>,
     pub(super) samples: Vec<Sample>,
     /// The longest time for which the probe got no processor.
     pub(super) stall_ms: u64,

@@ -9,6 +9,7 @@ mod seen;
 mod statement_tests;
 mod statements;
 mod tests;
+pub(super) mod timeline;
 
 use self::seen::Seen;
 use super::{

@@ -1,6 +1,7 @@
 //! The lot: all trials that the lab can play, and the selection of some of them by name.
 
 pub(super) mod one_host;
+pub(super) mod timeline;
 pub(super) mod watch;
 
 use super::{
@@ -22,9 +23,12 @@ const EACH_HOST: &str = "each-host";
 /// In place of a host: the trial itself decides where `collect` runs.
 const OWN_HOSTS: &str = "own-hosts";
 
-/// Groups that take 15 minutes or more. Only a pattern that names them, or one of their
-/// scenarios, selects them.
-const BENCHMARKS: [&str; 3] = ["one-host", "watch", TICKETS];
+/// Groups that measure the program. Only a pattern that names them, or one of their scenarios,
+/// selects them.
+const BENCHMARKS: [&str; 5] = ["one-host", "watch", TICKETS, "timeline", SHORT_TIMELINE];
+
+/// The trial of the timeline that `tests/run` plays, in a group of its own.
+const SHORT_TIMELINE: &str = "two-events";
 
 const PLATFORMS: [Platform; 4] =
     [Platform::Bare, Platform::Systemd, Platform::Kubeadm, Platform::Containers];
@@ -76,14 +80,25 @@ impl<'a> Pattern<'a> {
             && !(self.names.is_empty() && BENCHMARKS.contains(&group))
     }
 
-    /// Returns a trial on bare processes if it fits. Its cluster and its hosts are not for choice.
-    fn bare(&self, (group, scenario): (&str, &str), plan: Plan, play: Play) -> Option<Trial> {
+    fn bare(&self, names: (&str, &str), plan: Plan, play: Play) -> Option<Trial> {
+        self.fixed(names, Platform::Bare, plan, play)
+    }
+
+    /// Returns a trial if it fits. Its cluster and its hosts are not for choice.
+    fn fixed(
+        &self,
+        (group, scenario): (&str, &str),
+        platform: Platform,
+        plan: Plan,
+        play: Play,
+    ) -> Option<Trial> {
         let fits = self.names_it(scenario, group)
-            && self.platform.is_none_or(|platform| platform == Platform::Bare)
+            && self.platform.is_none_or(|wanted| wanted == platform)
             && self.members.is_none_or(|members| members == plan.members)
             && self.version.is_none_or(|version| plan.version.starts_with(version))
             && self.host.is_none();
-        let name = format!("{scenario}/bare/{}/{}/{OWN_HOSTS}", plan.members, plan.version);
+        let name =
+            format!("{scenario}/{}/{}/{}/{OWN_HOSTS}", platform.name(), plan.members, plan.version);
         fits.then_some(Trial { name, has_past: false, play })
     }
 
@@ -105,6 +120,18 @@ impl<'a> Pattern<'a> {
         trials.extend(self.bare((TICKETS, "patroni-pause"), patroni::PLAN, Box::new(pause)));
         trials.extend(self.bare((TICKETS, "patroni-restart"), patroni::PLAN, Box::new(restart)));
         trials
+    }
+
+    fn timeline_trials(&self, seed: u64) -> Vec<Trial> {
+        let trial = |group: &str, name: &str, run: timeline::Run| {
+            let (platform, plan) = (run.platform, Plan::of(run.version));
+            let play = move |transcript: &Transcript| scenarios::timeline::play(&run, transcript);
+            self.fixed((group, name), platform, plan, Box::new(play))
+        };
+        let runs = timeline::draw(seed).into_iter().enumerate();
+        let drawn =
+            runs.filter_map(|(at, run)| trial("timeline", &format!("events-{}", at + 1), run));
+        drawn.chain(trial(SHORT_TIMELINE, SHORT_TIMELINE, timeline::short())).collect()
     }
 
     /// Returns the usual versions that fit. A full version is played even if it is not usual.
@@ -177,6 +204,7 @@ pub(super) fn select(selection: &str, seed: u64) -> Vec<Trial> {
         let pattern = Pattern::of(text);
         let mut found: Vec<Trial> = scenarios::all().flat_map(|it| pattern.trials_of(it)).collect();
         found.extend(pattern.bare_trials(seed));
+        found.extend(pattern.timeline_trials(seed));
         let known: Vec<&str> = scenarios::all().map(|scenario| scenario.name).collect();
         assert!(
             !found.is_empty(),
@@ -207,7 +235,8 @@ fn a_selection_narrows_by_each_of_its_words_and_a_name_selects_its_trial() {
     assert_eq!(names("replace/kubeadm/3.5/each-host").len(), 3);
     assert!(names("all").iter().all(|name| !name.contains("/bare/")));
     assert_eq!((names("one-host").len(), names("watch").len()), (60, 30));
-    for name in names("all,one-host,watch,tickets") {
+    assert_eq!((names("timeline").len(), names("timeline/systemd").len()), (30, 4));
+    for name in names("all,one-host,watch,tickets,timeline") {
         assert_eq!(names(&name), std::slice::from_ref(&name));
     }
 }

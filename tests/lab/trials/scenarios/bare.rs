@@ -22,7 +22,7 @@ use crate::{
 };
 
 /// Making a cluster keeps a processor busy. One at a time leaves the other to the running trials.
-static SETUP: Mutex<()> = Mutex::new(());
+pub(super) static SETUP: Mutex<()> = Mutex::new(());
 
 /// Plays a case. Nothing manages the processes, so the operator follows only requests for evidence.
 pub(in crate::trials) fn play(case: &Case, transcript: &Transcript) -> Truth {

@@ -15,6 +15,7 @@ mod settings;
 mod sound;
 mod stopped;
 pub(super) mod tickets;
+pub(super) mod timeline;
 mod units;
 
 use super::{platform::Platform, scene::Scene};

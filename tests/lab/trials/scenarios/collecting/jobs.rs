@@ -8,7 +8,7 @@ use crate::trials::{
 };
 
 /// Each run holds the disk for five seconds, and notes its beginning and end in `/run/stalls`.
-const INSTALL: &str = r#"cat >/usr/local/bin/dumpdb <<'END'
+pub(in crate::trials::scenarios) const INSTALL: &str = r#"cat >/usr/local/bin/dumpdb <<'END'
 #!/bin/sh
 group=/sys/fs/cgroup/blkio/data-disk
 mkdir -p $group

@@ -1,6 +1,6 @@
 //! The ways to collect on real hosts: by ssh, beside a second etcd, in a container, and from units.
 
-mod jobs;
+pub(super) mod jobs;
 
 use serde_json::json;
 
