@@ -5,6 +5,8 @@
     reason = "a program of its own, which has arguments and writes to standard output"
 )]
 
+mod member;
+
 use std::io::{self, Write};
 
 /// A seeded random number generator (`SplitMix64`).
@@ -301,7 +303,7 @@ fn write(out: &mut dyn Write, style: Style, bytes: u64, seed: u64) -> io::Result
         clock += dice.below(2_000_000);
         let said = random_event(&mut dice, &mut revision);
         line.clear();
-        record(&mut line, style, clock, &said);
+        record(&mut line, style, "etcd-a", clock, &said);
         line.push('\n');
         out.write_all(line.as_bytes())?;
         written += line.len() as u64;
@@ -309,7 +311,7 @@ fn write(out: &mut dyn Write, style: Style, bytes: u64, seed: u64) -> io::Result
     Ok(())
 }
 
-fn record(line: &mut String, style: Style, clock: u64, said: &LogEvent) {
+fn record(line: &mut String, style: Style, host: &str, clock: u64, said: &LogEvent) {
     let (seconds, micros) = (clock / 1_000_000, clock % 1_000_000);
     let (day, hour, minute, second) =
         (1 + seconds / 86_400 % 28, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60);
@@ -330,12 +332,12 @@ fn record(line: &mut String, style: Style, clock: u64, said: &LogEvent) {
         }
         Style::Journal => {
             *line += &format!(
-                "Nov {day:2} {hour:02}:{minute:02}:{second:02} etcd-a etcd[812]: {}",
+                "Nov {day:2} {hour:02}:{minute:02}:{second:02} {host} etcd[812]: {}",
                 said.text
             )
         }
         Style::Zap => *line += &zap(),
-        Style::ZapJournal => *line += &format!("{iso}+0000 etcd-a etcd[812]: {}", zap()),
+        Style::ZapJournal => *line += &format!("{iso}+0000 {host} etcd[812]: {}", zap()),
         Style::Cri => {
             *line += &format!("{iso}.{micros:06}{:03}Z stderr F {}", micros % 1000, zap())
         }
@@ -349,12 +351,12 @@ fn record(line: &mut String, style: Style, clock: u64, said: &LogEvent) {
     }
 }
 
-/// `cargo bench --bench logs -- STYLE BYTES SEED`: the log goes to standard output.
+/// `cargo bench --bench logs -- STYLE BYTES SEED [MEMBER]`: the log goes to standard output.
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let words: Vec<String> = std::env::args().skip(1).filter(|word| word != "--bench").collect();
-    let [style, bytes, seed] = words.as_slice() else {
+    let [style, bytes, seed, name @ ..] = words.as_slice() else {
         return Err(format!(
-            "give STYLE BYTES SEED; a style is one of {}",
+            "give STYLE BYTES SEED [MEMBER]; a style is one of {}",
             STYLES.map(Style::name).join(", ")
         )
         .into());
@@ -364,7 +366,12 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .find(|known| known.name() == *style)
         .ok_or_else(|| format!("{style} is no style"))?;
     let mut out = io::BufWriter::with_capacity(1 << 20, io::stdout().lock());
-    write(&mut out, style, bytes.parse()?, seed.parse()?)?;
+    let (bytes, seed) = (bytes.parse()?, seed.parse()?);
+    match member::MEMBERS.into_iter().find(|(known, _)| name.join(" ") == *known) {
+        Some(own) => member::write(&mut out, style, bytes, seed, own)?,
+        None if name.is_empty() => write(&mut out, style, bytes, seed)?,
+        None => return Err("a member is one of etcd-a, etcd-b, etcd-c".into()),
+    }
     out.flush()?;
     Ok(())
 }
