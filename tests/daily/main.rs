@@ -9,6 +9,7 @@ mod input;
 mod output;
 mod privacy;
 mod project;
+mod timeline;
 
 #[path = "../support/analysis.rs"]
 mod analysis;

@@ -65,8 +65,8 @@ pub(super) struct Events {
     activities: BTreeMap<(Writer, EventKind, Option<Untrusted>), Activity>,
     /// The number of activities that are about jobs.
     jobs: usize,
-    /// Whether journalctl's mark of a boot precedes the next line.
-    is_at_boot: bool,
+    /// The position of the line behind journalctl's last mark of a boot.
+    after_boot: Option<u64>,
     is_newest_first: bool,
 }
 
@@ -89,9 +89,8 @@ impl Events {
         is_known: bool,
         line: &ParsedLine<'_>,
     ) {
-        let is_at_boot = std::mem::take(&mut self.is_at_boot);
         let Some(when) = line.when() else { return };
-        if is_at_boot {
+        if self.after_boot == Some(line.line.number()) {
             self.add(writer, (EventKind::FirstLineAfterBoot, None), (when, 1), line);
         }
         if wording::is_unserved_request(read) {
@@ -141,9 +140,10 @@ impl Logbook {
     }
 
     /// Records one of journalctl's own notes. Those that mark a boot have no date.
-    pub(in crate::parse) fn note_remark(&mut self, text: &str) {
-        let begins = |mark: &&str| text.trim_start().starts_with(*mark);
-        self.events.is_at_boot = ["-- Reboot ", "-- Boot "].iter().any(begins);
+    pub(in crate::parse) fn note_remark(&mut self, line: Line<'_>) {
+        let begins = |mark: &&str| line.text().trim_start().starts_with(*mark);
+        let is_boot = ["-- Reboot ", "-- Boot "].iter().any(begins);
+        self.events.after_boot = is_boot.then(|| line.number().saturating_add(1));
     }
 
     /// Records a line of etcd's client library that belongs to no log.
