@@ -57,7 +57,7 @@ pub use report::{
     Quantile, Remark, RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
 pub use scale::{Confidence, Impact, Risk, Severity, State, Status, Weight};
-pub use story::{GapPlace, Importance, LogGap, StoryKind, StoryRow};
+pub use story::{GapPlace, Importance, LogGap, Story, StoryKind, StoryRow};
 pub use timing::{Tail, Timing};
 pub use tree::{Branch, tree};
 pub use upgrade::{Readiness, Requirement, Upgrade};

@@ -2,8 +2,27 @@
 
 use jiff::Timestamp;
 
-use super::{CitedLine, TimeSpan};
+use super::{CitedLine, TimeSpan, axis::TimeAxis};
 use crate::text::Untrusted;
+
+/// The events of all members in one order of time.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Story {
+    /// The meaning of the times.
+    pub axis: TimeAxis,
+    /// The part of the window that the evidence covers.
+    pub span: Option<TimeSpan>,
+    /// The rows, by their beginning.
+    pub rows: Vec<StoryRow>,
+    /// The gaps in the members' logs.
+    pub gaps: Vec<LogGap>,
+    /// The number of rows for which there was no room.
+    pub left_out: usize,
+    /// The highest importance among them.
+    pub left_out_importance: Option<Importance>,
+    /// Whether a reading of the window alone would give more exact times and counts.
+    pub is_coarse: bool,
+}
 
 /// One event, or several of one kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -134,6 +153,8 @@ kinds! {
     Election = "election",
     /// The leadership was handed to the member.
     LeaderMove = "leader-move",
+    /// The member learned of a leader whose election no log shows.
+    LeaderFound = "leader-found",
     /// The member got the whole database from the leader.
     Snapshot = "snapshot",
     /// An alarm was raised for the member.
