@@ -248,7 +248,8 @@ fn print_script(arguments: &Arguments, words: &Words, output: &Output) -> Result
 
 fn window(arguments: &Arguments) -> Result<Window, String> {
     match &arguments.around {
-        Some(moment) => Window::around(moment),
+        Some(moment) => Window::around(moment)
+            .or_else(|error| Window::around(&super::window::complete_time(moment).ok_or(error)?)),
         None => Ok(Window::between(arguments.since.clone(), arguments.until.clone(), now())),
     }
 }

@@ -28,6 +28,7 @@ mod unmask;
 mod usage;
 mod verify;
 mod version;
+mod window;
 
 use std::process::ExitCode;
 

@@ -43,6 +43,8 @@ pub struct ClockNote {
 /// The kinds of [`ClockNote`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ClockNoteKind {
+    /// A typed time is taken as this one, because it fits the evidence in only one zone or clock.
+    TypedAs(Timestamp),
     /// etcd measured that the clock is ahead by so many microseconds, or behind if negative. The
     /// times are corrected.
     Corrected(i64),
@@ -50,7 +52,7 @@ pub enum ClockNoteKind {
     Differ(u64),
     /// No log has a zone, so all are taken to have the same.
     SameZoneAssumed,
-    /// No log has a zone, but the same elections are logged so many seconds later here. The times
+    /// No log has a zone, but the same events are logged so many seconds later here. The times
     /// are moved.
     Shifted(i32),
     /// Lines without a zone are taken to be in this one.

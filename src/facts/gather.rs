@@ -26,7 +26,7 @@ mod second_etcd;
 mod series;
 mod stored_members;
 mod stored_metrics;
-mod zones;
+pub(super) mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,7 @@
 //! Facts about the cluster and its members, each with its source. This module makes no diagnoses.
 
 mod api_server;
+pub mod clocks;
 mod defects;
 mod excerpts;
 mod finalize;

@@ -105,6 +105,13 @@ impl When {
         Offset::UTC.to_timestamp(self.in_utc()?.civil()).ok()
     }
 
+    /// Returns the instant, if the year is known. A date without a zone is taken to be in `zone`.
+    #[inline]
+    pub fn instant_in(&self, zone: Offset) -> Option<Timestamp> {
+        let seconds = self.clock.seconds - i64::from(self.offset.unwrap_or(zone).seconds());
+        self.has_year.then(|| Timestamp::new(seconds, self.clock.nanos).ok())?
+    }
+
     /// Compares two dates of the same kind: two instants, two with a year but no zone, or two
     /// without a year.
     ///

@@ -4,7 +4,7 @@
 use super::backticks::Backticks;
 
 /// Month names as syslog writes them.
-const MONTHS: &[&str] =
+pub(super) const MONTHS: &[&str] =
     &["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /// Formats a time without fractional seconds. Other text is returned unchanged.

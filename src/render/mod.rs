@@ -2,6 +2,7 @@
 //! contents of the diagnosis and look nothing up.
 
 mod answer;
+pub mod axis;
 mod backticks;
 mod certainty;
 mod changes;

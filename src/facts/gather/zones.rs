@@ -19,22 +19,29 @@ use crate::{
 const QUARTER_HOUR_SECS: i64 = 15 * 60;
 
 /// The allowance for clock error and command delay.
-const CLOCK_TOLERANCE: SignedDuration = SignedDuration::from_mins(2);
+pub(in crate::facts) const CLOCK_TOLERANCE: SignedDuration = SignedDuration::from_mins(2);
 
 /// The zone of each host, with the time at which its clock was read.
-pub(super) type Zones = BTreeMap<Untrusted, (Offset, When)>;
+pub(in crate::facts) type Zones = BTreeMap<Untrusted, (Offset, When)>;
+
+/// Returns the zone of a clock that is so far ahead of UTC, if one is within the tolerance.
+pub(in crate::facts) fn nearest_zone(
+    ahead: SignedDuration,
+    tolerance: SignedDuration,
+) -> Option<Offset> {
+    let ahead = ahead.as_secs();
+    let zone = (ahead + QUARTER_HOUR_SECS / 2).div_euclid(QUARTER_HOUR_SECS) * QUARTER_HOUR_SECS;
+    let is_close = SignedDuration::from_secs(ahead - zone).abs() <= tolerance;
+    Offset::from_seconds(i32::try_from(zone).ok()?).ok().filter(|_| is_close)
+}
 
 /// The zone of each host whose clock was read.
-pub(super) fn of_hosts(screens: &[HostToolOutput]) -> Zones {
+pub(in crate::facts) fn of_hosts(screens: &[HostToolOutput]) -> Zones {
     let zone_of = |shown: &HostToolOutput| {
         let ToolOutput::Date(showed) = &shown.screen else { return None };
         let asked = shown.asked?;
         let utc: DateTime = Offset::UTC.to_datetime(asked.instant()?);
-        let ahead = showed.civil()?.duration_since(utc).as_secs();
-        let zone =
-            (ahead + QUARTER_HOUR_SECS / 2).div_euclid(QUARTER_HOUR_SECS) * QUARTER_HOUR_SECS;
-        let is_close = SignedDuration::from_secs(ahead - zone).abs() <= CLOCK_TOLERANCE;
-        let offset = Offset::from_seconds(i32::try_from(zone).ok()?).ok().filter(|_| is_close)?;
+        let offset = nearest_zone(showed.civil()?.duration_since(utc), CLOCK_TOLERANCE)?;
         Some((shown.host.clone()?, (offset, asked)))
     };
     screens.iter().filter_map(zone_of).collect()
@@ -69,7 +76,7 @@ pub(super) fn zone_of_log(
 }
 
 /// The zone of each host according to `timedatectl`. A collection runs `date -u`, which shows none.
-pub(super) fn configured(screens: &[HostToolOutput]) -> Zones {
+pub(in crate::facts) fn configured(screens: &[HostToolOutput]) -> Zones {
     let zone_of = |shown: &HostToolOutput| {
         let ToolOutput::Clock(clock) = &shown.screen else { return None };
         Some((shown.host.clone()?, (clock.zone?, shown.asked?)))

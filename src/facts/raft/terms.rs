@@ -55,7 +55,7 @@ pub struct ClockBehind {
 }
 
 /// How often etcd reports what its probes of a peer found (`rafthttp/probing_status.go`).
-const PROBE_REPORT_INTERVAL: SignedDuration = SignedDuration::from_secs(30);
+pub(in crate::facts) const PROBE_REPORT_INTERVAL: SignedDuration = SignedDuration::from_secs(30);
 
 impl MemberLog {
     /// Whether a peer failed every probe between the first and last clock warning. A failed probe

@@ -37,6 +37,11 @@ impl Mark {
         Self { quote: line.quote(), when, as_read, is_newest_first: false }
     }
 
+    /// Returns the date that syslog put in front of the line, which may have its own date too.
+    pub fn syslog_date(&self) -> Option<When> {
+        crate::line::date::syslog(self.quote.excerpt().raw()).map(|(stamp, _)| stamp.when())
+    }
+
     /// Returns the line's chronological position within its log.
     pub fn position(&self) -> i64 {
         let line = i64::try_from(self.quote.citation().position()).unwrap_or(i64::MAX);
