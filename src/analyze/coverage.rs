@@ -72,6 +72,7 @@ fn unread(evidence: &Evidence, words: &Words) -> Vec<Unreadable> {
         Unread::Formatted => words.coverage.formatted_metrics,
         Unread::Unknown => words.coverage.unknown_metrics,
         Unread::Partial => words.coverage.partial_metrics,
+        Unread::OnlyEnds => words.coverage.only_ends,
     };
     let facts = &evidence.facts;
     let is_measured = || {

@@ -365,6 +365,7 @@ pub fn judge_by(
     quoted_lines::complete(patterns.flat_map(|row| &mut row.evidence), evidence);
     let has_cause = ranked.primary.is_some_and(|code| !code.is_healthy());
     let mut remarks = if has_cause { Vec::new() } else { remarks::remarks(evidence, words) };
+    remarks.extend(remarks::of_series(&evidence.facts, words));
     quoted_lines::complete(remarks.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     let mut coverage =
         Coverage { rules: counts, ..coverage::coverage(evidence, &ranked.findings, words) };

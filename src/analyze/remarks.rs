@@ -7,7 +7,7 @@ use super::{DiskErrors, Evidence};
 use crate::{
     bundle::Quote,
     diagnosis::{self, Remark},
-    facts::Facts,
+    facts::{Facts, SeriesLimit},
     rules,
     text::Untrusted,
     words::{Values, Words, fill},
@@ -48,6 +48,25 @@ pub(super) fn remarks(evidence: &Evidence, words: &Words) -> Vec<Remark> {
         .chain(of_clients)
         .chain(of_neighbours(evidence, words))
         .collect()
+}
+
+/// Says what the series cannot show, and what was assumed of them. Logs alone are never compared
+/// with the history of a host, so they do not miss it.
+pub(super) fn of_series(facts: &Facts, words: &Words) -> Vec<Remark> {
+    let remarks = facts.series_limits.iter().filter_map(|(limit, quote)| {
+        let sentence = match limit {
+            SeriesLimit::TakenAsUtc => words.coverage.taken_as_utc,
+            SeriesLimit::TableWithoutZone => words.coverage.table_without_zone,
+            SeriesLimit::SarWithoutZone if facts.has_logs() && facts.series.is_empty() => {
+                return None;
+            }
+            SeriesLimit::SarWithoutZone => words.coverage.sar_without_zone,
+            SeriesLimit::OnlySums => words.coverage.only_sums,
+        };
+        let path = facts.input_names.path(quote.citation().path()).escaped().to_string();
+        Some(Remark { says: fill(sentence, &Values::from([("path", path)])), evidence: Vec::new() })
+    });
+    remarks.collect()
 }
 
 /// Names what was left out because it is of another etcd or of a host without one.

@@ -70,7 +70,7 @@ pub use requests::health::{Health, HealthAnswer};
 pub use requests::misdirected::Misdirected;
 pub use requests::probes::{Port, Probe, Reach};
 pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
-pub use series::{HostJobs, Series};
+pub use series::{HostJobs, Series, SeriesLimit};
 pub use storage::alarms::AlarmSeen;
 pub use storage::data_dirs::DataDir;
 pub use storage::files::{DataFile, FileRole};
@@ -347,6 +347,8 @@ pub struct Facts {
     pub measured: Vec<SampledMetrics>,
     /// Measurements over time, sorted by host and source.
     pub series: Vec<Series>,
+    /// The limits of the series, each with the first line that has it.
+    pub series_limits: BTreeMap<SeriesLimit, Quote>,
     /// The facts of earlier bundles of the same cluster, oldest first.
     pub earlier_facts: Vec<Facts>,
     /// The scheduled jobs, sorted by host.

@@ -48,3 +48,16 @@ pub struct HostJobs {
     /// The jobs, sorted by name.
     pub jobs: Vec<Job>,
 }
+
+/// The reason why series show less than they seem to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum SeriesLimit {
+    /// A table has no zone. Nothing else is dated, so its times are taken as UTC.
+    TakenAsUtc,
+    /// A table has no zone, so it cannot be placed beside the other evidence.
+    TableWithoutZone,
+    /// A report of sar has no zone, and that of its host is unknown.
+    SarWithoutZone,
+    /// The durations of fsyncs or commits have sums, but no buckets.
+    OnlySums,
+}

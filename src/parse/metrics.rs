@@ -6,7 +6,7 @@
 
 mod agents;
 mod cache;
-mod columns;
+pub(super) mod columns;
 pub(super) mod diagnosis_report;
 mod embedded;
 pub(super) mod exposition;

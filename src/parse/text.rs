@@ -374,6 +374,11 @@ impl Reader {
         self.passage.metrics.add_series(series);
     }
 
+    /// Records the values of a series that could not be used.
+    pub fn add_unread_metrics(&mut self, unread: (super::metrics::Unread, crate::bundle::Quote)) {
+        self.passage.metrics.add_unread(unread);
+    }
+
     /// Adds a pod as a separate passage of its node, with the last lines that its containers
     /// logged.
     pub fn pod(&mut self, pod: Pod) {

@@ -73,6 +73,13 @@ impl Interval {
         self.get(signal).unwrap_or_default()
     }
 
+    /// Whether fsyncs or commits have their total duration, but no buckets.
+    pub fn has_only_sums(&self) -> bool {
+        [(Signal::FsyncMs, Signal::FsyncsOver128Ms), (Signal::CommitMs, Signal::CommitsOver128Ms)]
+            .into_iter()
+            .any(|(sum, bucket)| self.get(sum).is_some() && self.get(bucket).is_none())
+    }
+
     /// Extends the interval by the one that follows it. Triggers are kept and not evaluated again,
     /// because values that were harmless in each part stay harmless.
     pub fn extend(&mut self, next: &Self) {

@@ -85,10 +85,14 @@ impl Trigger {
         let several = several_in(interval.length_ms());
         match self {
             Self::SlowFsyncs => {
-                amount(Signal::FsyncsOver128Ms) >= several || amount(Signal::FsyncsOver1024Ms) > 0
+                amount(Signal::FsyncsOver128Ms) >= several
+                    || amount(Signal::FsyncsOver1024Ms) > 0
+                    || FSYNC_SUMS.show_stall(interval)
             }
             Self::SlowCommits => {
-                amount(Signal::CommitsOver128Ms) >= several || amount(Signal::CommitsOver1024Ms) > 0
+                amount(Signal::CommitsOver128Ms) >= several
+                    || amount(Signal::CommitsOver1024Ms) > 0
+                    || COMMIT_SUMS.show_stall(interval)
             }
             Self::NoLeader => interval.get(Signal::HasLeader) == Some(0),
             Self::LeaderChange => amount(Signal::LeaderChanges) > 0,
@@ -111,6 +115,40 @@ impl Trigger {
             Self::LateWakeUp => amount(Signal::WakeDelayMs) > 1000,
             Self::Restart | Self::MemoryGrowth => false,
         }
+    }
+}
+
+/// The signals by which a histogram without buckets is judged.
+struct Sums {
+    count: Signal,
+    total_ms: Signal,
+    bucket: Signal,
+    /// The p99 that etcd's FAQ recommends.
+    limit_ms: i64,
+}
+
+const FSYNC_SUMS: Sums = Sums {
+    count: Signal::Fsyncs,
+    total_ms: Signal::FsyncMs,
+    bucket: Signal::FsyncsOver128Ms,
+    limit_ms: 10,
+};
+const COMMIT_SUMS: Sums = Sums {
+    count: Signal::Commits,
+    total_ms: Signal::CommitMs,
+    bucket: Signal::CommitsOver128Ms,
+    limit_ms: 25,
+};
+
+impl Sums {
+    /// Whether the time of a stall is left over, even if every operation took three times its limit.
+    fn show_stall(&self, interval: &Interval) -> bool {
+        let stall_ms = several_in(interval.length_ms()).saturating_mul(128).max(1024);
+        interval.get(self.bucket).is_none()
+            && interval.get(self.count).is_some_and(|count| {
+                let allowed_ms = count.saturating_mul(3 * self.limit_ms);
+                interval.amount(self.total_ms) > allowed_ms.saturating_add(stall_ms)
+            })
     }
 }
 

@@ -7,7 +7,7 @@ use crate::{
     layout::{Transcript, history_name, is_capture},
     parse::{
         extract::Extract,
-        series::{Answers, History, HistoryKind, Sar, Store, read_jobs, read_recording},
+        series::{Answers, History, HistoryKind, Sar, Store, Table, read_jobs, read_recording},
         text::Reader,
     },
     recording::format::BEGINNING,
@@ -63,7 +63,8 @@ fn read_sar(lines: &mut Lines<'_>, store: &Store) -> Extract {
     Extract { history: Some(Box::new(history)), ..extract }
 }
 
-/// Reads the answers of Prometheus with which a text begins, and the few lines between them.
+/// Reads Grafana's table or the answers of Prometheus with which a text begins, and the few lines
+/// between them.
 pub(super) fn read_answers(
     lines: &mut Lines<'_>,
     store: &Store,
@@ -71,6 +72,9 @@ pub(super) fn read_answers(
     reader: &mut Reader,
     observers: &mut LineObservers<'_>,
 ) -> Option<History> {
+    if let Some(table) = Table::at_start_of(lines, store) {
+        return Some(read_table(table, lines, transcript, reader, observers));
+    }
     let mut answers = None;
     while let Some(before) = Answers::lines_before_next(lines, MAX_LINES_TO_ANSWER) {
         for _ in 0..before {
@@ -84,4 +88,25 @@ pub(super) fn read_answers(
         reader.count_answer_lines(first..=lines.number());
     }
     answers.map(Answers::finish)
+}
+
+fn read_table(
+    mut table: Table<'_>,
+    lines: &mut Lines<'_>,
+    transcript: &mut Transcript,
+    reader: &mut Reader,
+    observers: &mut LineObservers<'_>,
+) -> History {
+    while let Some(line) = lines.next_line() {
+        if table.line(line) {
+            reader.count_answer_lines(line.number()..=line.number());
+        } else {
+            observers.line(line);
+            take(line, transcript, reader, observers);
+        }
+    }
+    let (history, all, unread) = table.finish();
+    unread.into_iter().for_each(|unread| reader.add_unread_metrics(unread));
+    all.iter().for_each(|series| reader.add_series(series));
+    history
 }

@@ -98,6 +98,12 @@ const OFFICE: FileType = FileType::new(
     "an office document",
     "an office document: ask for the text, saved as a plain file",
 );
+/// Only the release of sysstat that wrote such a file is sure to read it.
+const SAR: FileType = FileType::new(
+    Other,
+    "a binary file of sar",
+    "a binary file of sar: ask for `sadf -d FILE -- -u -W -b -d -p`, run on its host",
+);
 const PACKETS: FileType = FileType::new(
     Other,
     "a packet capture",
@@ -143,6 +149,11 @@ const MAGIC: &[(&[u8], FileType)] = &[
     (b"\xd4\xc3\xb2\xa1", PACKETS),
     (b"\x0a\x0d\x0d\x0a", PACKETS),
     (SQLITE_MAGIC, SQLITE),
+    // The number of sysstat, and those of its formats.
+    (b"\x96\xd5\x70\x21", SAR),
+    (b"\x96\xd5\x71\x21", SAR),
+    (b"\x96\xd5\x73\x21", SAR),
+    (b"\x96\xd5\x75\x21", SAR),
 ];
 
 pub(in crate::bundle) fn detect_content(head: &[u8]) -> Content {

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     facts::{
-        Facts, HostJobs, Known, MemberIndex, Series, address_of, host_of,
+        Facts, HostJobs, Known, MemberIndex, Series, SeriesLimit, address_of, host_of,
         members::identity::{Claim, MemberRef},
     },
     parse::{
@@ -130,6 +130,13 @@ impl Histories {
         let mut joined: BTreeMap<Owner, Vec<Recorded>> = BTreeMap::new();
         for (key, Source { mut pieces, member, .. }) in self.sources {
             let zone = zones.get(key.node.as_ref().unwrap_or(&key.host));
+            let unplaced = pieces.iter().find(|piece| piece.is_local_time && zone.is_none());
+            if let Some(step) = unplaced.and_then(|piece| piece.steps.first()) {
+                facts
+                    .series_limits
+                    .entry(SeriesLimit::SarWithoutZone)
+                    .or_insert(step.quote.clone());
+            }
             pieces.retain(|piece| !piece.is_local_time || zone.is_some());
             for piece in pieces.iter_mut().filter(|piece| piece.is_local_time) {
                 piece.assume_zone(zone.map_or(0, |(offset, _)| i64::from(offset.seconds()) * 1000));
@@ -157,6 +164,9 @@ impl Histories {
         if facts.series.iter().any(|series| series.origin == Origin::Prometheus) {
             facts.unread_metrics.retain(|(why, _)| *why != Unread::Nameless);
         }
+        let first_steps = facts.series.iter().filter_map(|series| series.steps.first());
+        let of_sums = first_steps.filter(|step| step.interval.has_only_sums()).take(1);
+        facts.series_limits.extend(of_sums.map(|step| (SeriesLimit::OnlySums, step.quote.clone())));
         for (host, (member, events)) in self.jobs {
             let jobs = jobs_of(events, |when| millis_of(when, host.as_ref(), zones));
             if !jobs.is_empty() {
@@ -189,6 +199,7 @@ impl FactsBuilder {
     /// nothing lists the members.
     pub(super) fn find_members_of_histories(&mut self) -> Histories {
         let mut all = std::mem::take(&mut self.histories);
+        self.note_unused_points(&mut all);
         let (recorded, is_incomplete) = recorded_of_points(std::mem::take(&mut all.points));
         self.facts.dropped += u64::from(is_incomplete);
         recorded.into_iter().for_each(|recorded| all.add_recorded(None, recorded));
@@ -213,6 +224,29 @@ impl FactsBuilder {
             *member = host.as_ref().and_then(|host| self.registry.find_host(host));
         }
         all
+    }
+
+    /// Leaves out series in local time if other evidence is dated: an error of hours would make a
+    /// past fault seem present, or a present one over.
+    fn note_unused_points(&mut self, all: &mut Histories) {
+        // Several answers in one file give a series more than two ends, but all values are read.
+        let read: std::collections::BTreeSet<&str> = all.points.iter().map(Points::path).collect();
+        self.facts.unread_metrics.retain(|(why, quote)| {
+            *why != Unread::OnlyEnds || !read.contains(quote.citation().path())
+        });
+        let Some(quote) = all.points.iter().find_map(Points::in_local_time).cloned() else {
+            return;
+        };
+        let has_other_series =
+            !all.sources.is_empty() || all.points.iter().any(|it| !it.is_local_time);
+        let has_logs = self.logs.iter().any(|(.., log)| log.first.is_some());
+        let limit = if has_other_series || has_logs || self.facts.collected.is_some() {
+            all.points.retain(|points| !points.is_local_time);
+            SeriesLimit::TableWithoutZone
+        } else {
+            SeriesLimit::TakenAsUtc
+        };
+        self.facts.series_limits.insert(limit, quote);
     }
 
     /// Removes the recordings that nothing ties to the listed cluster. The recorder's folder outlives

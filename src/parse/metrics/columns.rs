@@ -12,7 +12,7 @@ use super::{
 use crate::bundle::Line;
 
 /// The maximum number of columns, enough for the buckets of several histograms of seven members.
-const MAX_COLUMNS: usize = 10_000;
+pub(in crate::parse) const MAX_COLUMNS: usize = 10_000;
 
 /// A table whose header has been read.
 #[derive(Clone, Debug)]
@@ -261,7 +261,7 @@ fn are_values(cells: &[String]) -> bool {
 }
 
 /// Parses a column header as a series.
-fn series(head: &str) -> Option<(String, Labels)> {
+pub(in crate::parse) fn series(head: &str) -> Option<(String, Labels)> {
     match exposition::read(&format!("{head} 0"), false) {
         Parsed::Sample { name, labels, repaired: false, .. } => Some((name.to_owned(), labels)),
         _ => None,
@@ -269,7 +269,7 @@ fn series(head: &str) -> Option<(String, Labels)> {
 }
 
 /// Splits a row into cells and removes their quotation marks.
-fn cells(text: &str, delimiter: char) -> Vec<String> {
+pub(in crate::parse) fn cells(text: &str, delimiter: char) -> Vec<String> {
     let (mut cells, mut cell, mut is_quoted) = (Vec::new(), String::new(), false);
     let mut chars = text.chars().peekable();
     while let Some(c) = chars.next() {

@@ -32,6 +32,8 @@ pub enum Unread {
     Unknown,
     /// A monitoring agent omitted most of the metrics.
     Partial,
+    /// Of series in this format, only the first and the last value are read.
+    OnlyEnds,
 }
 
 /// Any JSON with metrics contains at least one of these strings.
@@ -136,6 +138,11 @@ impl Exposition {
         for (at, value) in series.ends.into_iter().flatten() {
             self.keep(name, labels_of(&series.labels), value, Some(at), || series.quote.clone());
         }
+    }
+
+    /// Records values that another parser could not use.
+    pub(in crate::parse) fn add_unread(&mut self, unread: (Unread, crate::bundle::Quote)) {
+        self.unread.get_or_insert(unread);
     }
 
     /// Extracts metrics from a JSON text, or from the complete parts of a truncated one. Returns

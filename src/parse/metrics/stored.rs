@@ -80,6 +80,8 @@ pub(super) struct Stored {
     members: BTreeMap<Option<Untrusted>, Series>,
     series: usize,
     dropped: u64,
+    /// The beginning of the first series of etcd with values between its ends.
+    longer: Option<Quote>,
 }
 
 /// Returns the label value that identifies a sample's source.
@@ -107,6 +109,11 @@ impl Stored {
         labels.retain(|(label, _)| ETCD_LABELS.contains(&&**label));
         let key = (name.into(), labels);
         if let Some(ends) = series.get_mut(&key) {
+            let is_third =
+                ends.first.at != ends.last.at && ![ends.first.at, ends.last.at].contains(&at);
+            if is_third && name.starts_with("etcd_") {
+                self.longer.get_or_insert_with(|| ends.first.quote.clone());
+            }
             if at >= ends.last.at {
                 ends.last = Point { at, value, quote: quote() };
             } else if at < ends.first.at {
@@ -143,6 +150,7 @@ impl Stored {
         }
         if let Some(last) = all.last_mut() {
             last.metrics.dropped += self.dropped;
+            last.metrics.unread = self.longer.map(|quote| (super::Unread::OnlyEnds, quote));
         }
         all
     }

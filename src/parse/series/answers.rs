@@ -258,7 +258,12 @@ impl<'s> Answers<'s> {
         if !series.points.is_empty() {
             let mut points = std::mem::take(&mut series.points);
             points.shrink_to_fit();
-            let points = Points { labels: series.labels.clone(), points, quote: quote.clone() };
+            let points = Points {
+                labels: series.labels.clone(),
+                points,
+                quote: quote.clone(),
+                is_local_time: false,
+            };
             self.store.add(&self.history, Piece::Points(points));
         }
         Some(quote)
@@ -278,15 +283,16 @@ impl OpenSeries {
             return None;
         }
         let point = (at_ms, number);
-        let [first, last] = self.ends.get_or_insert([point, point]);
-        if at_ms >= last.0 {
-            *last = point;
-        } else if at_ms < first.0 {
-            *first = point;
-        }
+        self.ends = Some(with_point(self.ends, point));
         self.points.extend(self.is_wanted.then_some(point));
         Some(at_ms)
     }
+}
+
+/// Returns the first and the last point of a series that has one more.
+pub(super) fn with_point(ends: Option<[(i64, f64); 2]>, point: (i64, f64)) -> [(i64, f64); 2] {
+    let [first, last] = ends.unwrap_or([point, point]);
+    [if point.0 < first.0 { point } else { first }, if point.0 >= last.0 { point } else { last }]
 }
 
 fn push_bounded(bytes: &mut Vec<u8>, byte: u8) {
@@ -296,7 +302,7 @@ fn push_bounded(bytes: &mut Vec<u8>, byte: u8) {
 }
 
 /// Whether a series gives a signal or the id of a member.
-fn gives_signal(labels: &BTreeMap<String, String>) -> bool {
+pub(super) fn gives_signal(labels: &BTreeMap<String, String>) -> bool {
     labels.get("__name__").is_some_and(|name| name == SERVER_ID)
         || Columns::default().add(labels, std::iter::empty()).is_some()
 }

@@ -12,6 +12,7 @@ mod rows;
 mod runs;
 mod sar;
 mod store;
+mod table;
 
 pub use answers::{AnswerSeries, Answers};
 pub use jobs::{JobEvent, read_jobs};
@@ -23,6 +24,7 @@ pub use recording::read_recording;
 pub use runs::jobs_of;
 pub use sar::Sar;
 pub use store::{History, HistoryKind, Store};
+pub use table::Table;
 
 use crate::{bundle::Quote, recording::Interval, text::Untrusted};
 

@@ -51,6 +51,20 @@ pub struct Points {
     pub(super) points: Vec<(i64, f64)>,
     /// The beginning of the series.
     pub(super) quote: Quote,
+    /// Whether the times are in an unknown zone, and not UTC.
+    pub is_local_time: bool,
+}
+
+impl Points {
+    /// Returns the cited path of the file.
+    pub fn path(&self) -> &str {
+        self.quote.citation().path()
+    }
+
+    /// Returns the beginning of the series, if it has several times and their zone is unknown.
+    pub fn in_local_time(&self) -> Option<&Quote> {
+        (self.is_local_time && self.points.len() > 1).then_some(&self.quote)
+    }
 }
 
 impl Recorded {
@@ -102,7 +116,7 @@ impl Piece {
                 let notes = notes.map(|(_, quote)| bytes_of_note(quote));
                 (steps.map(bytes_of_step).chain(notes).sum(), header.host.len())
             }
-            Self::Points(Points { labels, points, quote }) => {
+            Self::Points(Points { labels, points, quote, .. }) => {
                 let count = points.iter().filter(|(at_ms, _)| *at_ms >= since_ms).count();
                 let per_label = 2 * (size_of::<String>() + ALLOCATION_BYTES);
                 let labels =

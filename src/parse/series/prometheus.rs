@@ -15,7 +15,7 @@ type Places = BTreeMap<String, BTreeMap<Signal, Vec<(i64, Quote)>>>;
 /// memory.
 pub fn recorded_of_points(all: Vec<Points>) -> (Vec<Recorded>, bool) {
     let (mut columns, mut places) = (Columns::default(), Places::new());
-    for Points { labels, points, quote } in all {
+    for Points { labels, points, quote, .. } in all {
         let last_ms = points.iter().map(|(at_ms, _)| *at_ms).max().unwrap_or_default();
         let Some((owner, signals)) = columns.add(&labels, points.into_iter()) else { continue };
         let own = places.entry(owner).or_default();
@@ -69,8 +69,12 @@ fn quote_of<'p>(
 /// Returns the signals that can meet a trigger, the strongest first.
 fn signals_of(trigger: Trigger) -> &'static [Signal] {
     match trigger {
-        Trigger::SlowFsyncs => &[Signal::FsyncsOver1024Ms, Signal::FsyncsOver128Ms],
-        Trigger::SlowCommits => &[Signal::CommitsOver1024Ms, Signal::CommitsOver128Ms],
+        Trigger::SlowFsyncs => {
+            &[Signal::FsyncsOver1024Ms, Signal::FsyncsOver128Ms, Signal::FsyncMs]
+        }
+        Trigger::SlowCommits => {
+            &[Signal::CommitsOver1024Ms, Signal::CommitsOver128Ms, Signal::CommitMs]
+        }
         Trigger::NoLeader => &[Signal::HasLeader],
         Trigger::LeaderChange => &[Signal::LeaderChanges],
         Trigger::FailedProposals => &[Signal::ProposalsFailed],
