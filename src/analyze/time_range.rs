@@ -1,10 +1,10 @@
 //! The time that the evidence spans.
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 
 use crate::{
     diagnosis::Finding,
-    facts::{Facts, MemberLog},
+    facts::{Facts, MemberLog, clocks::Clocks},
     parse::{log::When, logbook::Mark},
     recording::format::Origin,
     text::Untrusted,
@@ -44,19 +44,17 @@ pub(super) fn of_logs(
         logs.iter().flat_map(|log| outer_lines(log).filter(move |mark| is_like_an_end(log, mark)))
     };
     // Correct for clocks that are known to be off.
-    let offsets = facts.clock_offsets();
+    let clocks = (!facts.clock_offsets().is_empty()).then(|| Clocks::of(facts));
     let by_clock = |log: &MemberLog| {
-        let offset = SignedDuration::from_micros(
-            log.member.and_then(|at| offsets.get(&at).copied()).unwrap_or_default(),
-        );
-        let instant = |mark: &Mark| mark.when?.instant();
+        let placement = clocks.as_ref().map(|clocks| clocks.of_log(log)).unwrap_or_default();
+        let instant =
+            |mark: &Mark| Some(placement.place(mark.when.filter(|when| when.instant().is_some())?));
         let has_zone =
             [&log.log.first, &log.log.last].into_iter().flatten().any(|end| instant(end).is_some());
-        let instants = outer_lines(log).filter(|_| has_zone).filter_map(instant);
-        instants.map(|at| at.checked_sub(offset).unwrap_or(at)).collect::<Vec<_>>()
+        outer_lines(log).filter(|_| has_zone).filter_map(instant).collect::<Vec<_>>()
     };
     let mut instants: Vec<Timestamp> = logs.iter().copied().flat_map(by_clock).collect();
-    if !instants.is_empty() && offsets.values().all(|offset| *offset == 0) {
+    if !instants.is_empty() && clocks.is_none() {
         let quoted = findings.iter().flat_map(|finding| &finding.evidence);
         instants.extend(quoted.filter_map(|line| line.when.as_ref()?.at));
     }

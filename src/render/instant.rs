@@ -1,20 +1,19 @@
 //! Formats times for people, such as `2026-11-22 16:22:24 UTC`. In a range, a shared date is
 //! printed once.
 
+use jiff::Timestamp;
+
 use super::backticks::Backticks;
 
 /// Month names as syslog writes them.
 pub(super) const MONTHS: &[&str] =
     &["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/// Formats a time without fractional seconds. Other text is returned unchanged.
+/// Formats a time in whole seconds, and in UTC if it has a zone. Other text is returned unchanged.
 pub(super) fn readable(time: &str) -> String {
-    match instant_at(time) {
-        Some(end) if end == time.len() => {
-            let (day, clock) = time.split_at_checked(10).unwrap_or((time, ""));
-            let zone = clock.find(['+', '-']).and_then(|at| clock.get(at..));
-            let zone = zone.filter(|zone| !["+0000", "+00:00"].contains(zone));
-            format!("{day} {} UTC{}", clock.get(1..9).unwrap_or_default(), zone.unwrap_or_default())
+    match time.parse::<Timestamp>() {
+        Ok(at) if instant_at(time) == Some(time.len()) => {
+            at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()
         }
         // A time without a zone, as written in a log.
         _ => match time.rsplit_once('.') {
@@ -162,7 +161,7 @@ mod tests {
     fn instants_are_written_as_people_write_them_and_everything_else_stays() {
         assert_eq!(readable("2026-11-26T02:23:02.771353Z"), "2026-11-26 02:23:02 UTC");
         assert_eq!(readable("2026-11-26T02:23:02+0000"), "2026-11-26 02:23:02 UTC");
-        assert_eq!(readable("2026-11-26T10:23:02.77+08:00"), "2026-11-26 10:23:02 UTC+08:00");
+        assert_eq!(readable("2026-11-26T10:23:02.77+08:00"), "2026-11-26 02:23:02 UTC");
         assert_eq!(readable("Aug 28 09:36:01"), "Aug 28 09:36:01");
         assert_eq!(
             in_sentence(

@@ -68,9 +68,8 @@ impl Search<'_> {
     /// Returns the meaning of a `--since` before the evidence or an `--until` after it, if no other
     /// meaning is nearer.
     pub(super) fn enclosing(&self, span: Window, zones: &[TimeZone]) -> Option<Meaning> {
-        let distance = |it: &Meaning| {
-            span.since.duration_since(it.at).max(it.at.duration_since(span.until))
-        };
+        let distance =
+            |it: &Meaning| span.since.duration_since(it.at).max(it.at.duration_since(span.until));
         self.near(span, zones).into_iter().min_by_key(distance).filter(|it| match self.question {
             Question::Since(_) => it.at <= span.since,
             Question::Until(_) => it.at >= span.until,
@@ -83,7 +82,8 @@ impl Search<'_> {
         let [first, last] = self.question.times();
         // One zone serves both ends: `02:10 to 02:20 UTC`.
         let zones = self.zones_of(first).or(self.zones_of(last)).unwrap_or(zones);
-        let mut all: Vec<Meaning> = zones.iter().flat_map(|zone| self.in_zone(span, zone)).collect();
+        let mut all: Vec<Meaning> =
+            zones.iter().flat_map(|zone| self.in_zone(span, zone)).collect();
         all.sort_unstable();
         all.dedup();
         all
@@ -155,12 +155,18 @@ impl Search<'_> {
         };
         if completeness(since) >= completeness(until) {
             let with_end = |start: Window| {
-                self.periods(until, start, end_zone).into_iter().filter_map(|end| pair(start, end)).min()
+                self.periods(until, start, end_zone)
+                    .into_iter()
+                    .filter_map(|end| pair(start, end))
+                    .min()
             };
             self.periods(since, span, zone).into_iter().filter_map(with_end).collect()
         } else {
             let with_start = |end: Window| {
-                self.periods(since, end, zone).into_iter().filter_map(|start| pair(start, end)).max()
+                self.periods(since, end, zone)
+                    .into_iter()
+                    .filter_map(|start| pair(start, end))
+                    .max()
             };
             self.periods(until, span, end_zone).into_iter().filter_map(with_start).collect()
         }
@@ -176,9 +182,11 @@ impl Search<'_> {
                 let years = (first.year() - 1..=last.year() + 1).rev().take(MAX_TRIED);
                 years.filter_map(|year| Date::new(year, month, day).ok()).collect()
             }
-            (None, _) => {
-                last.series((-1_i64).days()).take_while(|day| *day >= first).take(MAX_TRIED).collect()
-            }
+            (None, _) => last
+                .series((-1_i64).days())
+                .take_while(|day| *day >= first)
+                .take(MAX_TRIED)
+                .collect(),
         };
         let mut periods = Vec::new();
         for day in days {

@@ -183,9 +183,8 @@ fn hour_in(part_of_day: &str, hour: i8) -> Option<i8> {
 fn day(parts: &[&str], has_clock: bool) -> Option<(Option<i16>, i8, i8)> {
     let year = |text: &str| text.parse::<i16>().ok().filter(|_| text.len() == 4);
     let named = |text: &str| month(text).or_else(|| position_in(MONTHS, text));
-    let with_name = |a: &str, b: &str| {
-        named(a).zip(small_number(b)).or_else(|| named(b).zip(small_number(a)))
-    };
+    let with_name =
+        |a: &str, b: &str| named(a).zip(small_number(b)).or_else(|| named(b).zip(small_number(a)));
     let month_first =
         |a: &str, b: &str| with_name(a, b).or_else(|| small_number(a).zip(small_number(b)));
     let (year, (month, day)) = match *parts {

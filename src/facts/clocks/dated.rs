@@ -1,6 +1,6 @@
 //! The dates of each log, in one form for the logs of members, hosts and clients.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 
@@ -10,7 +10,7 @@ use crate::{
     facts::{ApiServer, Facts, MemberIndex, MemberLog, PatroniNode},
     parse::{
         log::When,
-        logbook::{Mark, Writer},
+        logbook::{Mark, Writer, activity::Activity, events::Event},
         patroni,
     },
     text::Untrusted,
@@ -20,6 +20,7 @@ use crate::{
 pub(super) type ElectionKey<'f> = (u64, &'f Untrusted);
 
 /// A log with at least one date.
+#[derive(Default)]
 pub(super) struct DatedLog<'f> {
     /// The cited paths of its lines.
     pub(super) paths: BTreeSet<&'f str>,
@@ -48,6 +49,7 @@ impl<'f> DatedLog<'f> {
         let patroni = facts.patroni.iter().filter_map(|node| Self::of_patroni(facts, node));
         let servers = facts.api_servers.iter().filter_map(|one| Self::of_api_server(facts, one));
         let mut all: Vec<Self> = logs.chain(patroni).chain(servers).collect();
+        Self::add_events(facts, &mut all);
         all.sort_by(|a, b| a.program().cmp(&b.program()));
         all
     }
@@ -72,6 +74,18 @@ impl<'f> DatedLog<'f> {
         self.dates.iter().copied().filter(|when| when.year().is_none())
     }
 
+    fn undated(facts: &Facts, writer: Writer, member: Option<MemberIndex>, path: &'f str) -> Self {
+        let member = member.or_else(|| facts.member_on(writer.host.as_ref()?));
+        let name = member.map(|at| facts.key(at)).or_else(|| writer.host.clone());
+        Self {
+            paths: BTreeSet::from([path]),
+            writer,
+            member,
+            name: name.unwrap_or_else(|| facts.input_names.path(path)),
+            ..Self::default()
+        }
+    }
+
     fn new(
         facts: &Facts,
         writer: Writer,
@@ -79,24 +93,48 @@ impl<'f> DatedLog<'f> {
         mut marks: Vec<&'f Mark>,
     ) -> Option<Self> {
         marks.retain(|mark| mark.when.is_some());
-        let path = marks.first()?.quote.citation().path();
-        let member = member.or_else(|| facts.member_on(writer.host.as_ref()?));
-        let name = member.map(|at| facts.key(at)).or_else(|| writer.host.clone());
+        let path = marks.first().copied()?.quote.citation().path();
         Some(Self {
             paths: marks.iter().copied().map(|mark| mark.quote.citation().path()).collect(),
-            writer,
-            member,
-            name: name.unwrap_or_else(|| path.into()),
-            is_of_etcd: false,
             dates: marks.iter().filter_map(|mark| mark.when).collect(),
-            elections: Vec::new(),
             double_date: marks.iter().rev().find_map(|mark| {
                 mark.syslog_date().zip(mark.when.filter(|own| own.year().is_some()))
             }),
             is_dated_by_syslog: marks.iter().all(|mark| mark.syslog_date() == mark.when),
-            clock_warnings: Vec::new(),
-            placement: Placement::default(),
+            ..Self::undated(facts, writer, member, path)
         })
+    }
+
+    /// Adds the writers of which only events are known, such as cron or a client.
+    fn add_events(facts: &'f Facts, all: &mut Vec<Self>) {
+        let mut by_writer: BTreeMap<(&'f str, Writer), Vec<When>> = BTreeMap::new();
+        for Event { writer, activity, .. } in &facts.events {
+            let Some(slice) = activity.slices().first() else { continue };
+            let key = (slice.first.citation.path(), writer.clone());
+            by_writer.entry(key).or_default().extend(ends_of_days(activity));
+        }
+        for log in all.iter_mut() {
+            let own =
+                log.paths.iter().filter_map(|path| by_writer.remove(&(*path, log.writer.clone())));
+            let own = own.flatten().collect();
+            log.add_inner_dates(own);
+        }
+        for ((path, writer), mut dates) in by_writer {
+            let key = When::sort_key_among(&mut dates.iter().copied());
+            dates.sort_by_key(|when| key(*when));
+            let is_dated_by_syslog =
+                writer.process.is_some() && dates.iter().all(|when| when.year().is_none());
+            all.push(Self {
+                dates,
+                is_dated_by_syslog,
+                ..Self::undated(facts, writer, None, path)
+            });
+        }
+    }
+
+    fn add_inner_dates(&mut self, dates: Vec<When>) {
+        let last = self.dates.last().copied();
+        self.dates.extend(dates.into_iter().chain(last));
     }
 
     fn of_log(facts: &Facts, of: &'f MemberLog) -> Option<Self> {
@@ -104,6 +142,7 @@ impl<'f> DatedLog<'f> {
         let known = log.sightings().flat_map(|seen| [&seen.first, &seen.last]);
         let marks = log.first.iter().chain(known).chain(&log.unknown).chain(&log.last).collect();
         let mut dated = Self::new(facts, of.writer.clone(), of.member, marks)?;
+        dated.add_inner_dates(ends_of_days(&log.activity));
         dated.is_of_etcd = of.is_of_etcd();
         let elections = log.raft.elections();
         dated.elections = elections
@@ -129,4 +168,13 @@ impl<'f> DatedLog<'f> {
         let writer = Writer { host: server.host.clone(), process: Some("kube-apiserver".into()) };
         Self::new(facts, writer, None, marks)
     }
+}
+
+/// Returns the first and last date of each day and form, which is all that the choices depend on.
+fn ends_of_days(activity: &Activity) -> Vec<When> {
+    let day = |when: When| when.round_down(86_400);
+    let all: Vec<When> =
+        activity.slices().iter().flat_map(|slice| [slice.first.when, slice.last.when]).collect();
+    let days = all.chunk_by(|a, b| day(*a) == day(*b));
+    days.flat_map(|dates| [dates.first(), dates.last()]).flatten().copied().collect()
 }

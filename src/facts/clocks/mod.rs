@@ -11,9 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::{Timestamp, tz::Offset};
 
-use super::{Facts, MemberIndex, MemberLog, Series};
+use super::{Facts, MemberIndex, MemberLog, Series, SeriesLimit};
 use crate::{
-    diagnosis::axis::{ClockNote, ClockNoteKind, TimeAxis, Window},
+    diagnosis::axis::{ClockNote, ClockNoteKind, TimeAxis, Window, ZoneBasis},
     parse::logbook::Writer,
     recording::format::Origin,
     text::Untrusted,
@@ -41,12 +41,17 @@ impl Clocks {
     pub fn of(facts: &Facts) -> Self {
         let (mut logs, mut notes) = (DatedLog::all(facts), Notes::default());
         let series = span_of(facts.series.iter().flat_map(|one| ends(one, Placement::default())));
-        let read_at = facts.collected.iter().map(|(when, _)| when).chain(facts.log_read_at.values());
+        let read_at =
+            facts.collected.iter().map(|(when, _)| when).chain(facts.log_read_at.values());
         let collected = read_at.filter_map(|when| when.instant_in(Offset::UTC)).max();
         let day = |at: Timestamp| Offset::UTC.to_datetime(at).date();
         let end_of_series = series.map(|(_, end)| day(end));
         let has_year = years::choose(&mut logs, end_of_series, collected.map(day), &mut notes);
         let zone = zones::choose(&mut logs, facts, series, &mut notes);
+        if let Some(table) = facts.series_limits.get(&SeriesLimit::TakenAsUtc) {
+            let assumed = ClockNoteKind::ZoneAssumed(Offset::UTC, ZoneBasis::OtherEvidence);
+            notes.add(assumed, &facts.input_names.path(table.citation().path()));
+        }
         let usual = logs.first().map(|log| log.placement).unwrap_or_default();
         let skewed = skew::correct(&mut logs, facts, &mut notes);
 

@@ -41,7 +41,8 @@ pub(super) fn correct(
         .iter()
         .filter(|log| log.is_of_etcd && log.member.is_some())
         .partition(|log| log.member == Some(member));
-    let right_during = before_leap(&others, ahead).or_else(|| before_warnings(&own, &others, ahead));
+    let right_during =
+        before_leap(&others, ahead).or_else(|| before_warnings(&own, &others, ahead));
     let skew = Skew { ahead_us, right_during };
     for log in logs.iter_mut().filter(|log| log.member == Some(member)) {
         log.placement.skew = Some(skew);
@@ -64,9 +65,9 @@ fn before_warnings(
     ahead: SignedDuration,
 ) -> Option<Span> {
     let first_warning = |logs: &[&DatedLog<'_>]| {
-        let all = logs.iter().flat_map(|log| {
-            log.clock_warnings.iter().map(move |when| log.placement.place(*when))
-        });
+        let all = logs
+            .iter()
+            .flat_map(|log| log.clock_warnings.iter().map(move |when| log.placement.place(*when)));
         all.min()
     };
     let warned = first_warning(own).or_else(|| first_warning(others)?.checked_add(ahead).ok())?;
