@@ -463,7 +463,7 @@ impl Facts {
     }
 
     /// Returns the member on a host, unless the host has several.
-    fn only_member_on(&self, host: &Untrusted) -> Option<MemberIndex> {
+    pub fn only_member_on(&self, host: &Untrusted) -> Option<MemberIndex> {
         let is_here = |member: &&Member| member.host.as_ref() == Some(host);
         self.member_on(host).filter(|_| self.members.iter().filter(is_here).count() < 2)
     }

@@ -47,6 +47,8 @@ pub struct HostJobs {
     pub host: Option<Untrusted>,
     /// The jobs, sorted by name.
     pub jobs: Vec<Job>,
+    /// The boots of the host, in milliseconds since 1970.
+    pub boots: Vec<(i64, Quote)>,
 }
 
 /// The reason why series show less than they seem to.

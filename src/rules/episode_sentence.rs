@@ -117,7 +117,8 @@ pub(super) fn company<'f>(facts: &'f Facts, history: &History<'_>) -> Company<'f
         let search = Search { facts, members: &history.members, episodes: &episodes, observed };
         Some(Company::find(&search, (history.kind == Kind::DiskStall).then_some(Resource::Disk)))
     };
-    let has_sources = !facts.jobs.is_empty() || !facts.series.is_empty();
+    let has_sources =
+        facts.jobs.iter().any(|host| !host.jobs.is_empty()) || !facts.series.is_empty();
     has_sources.then(found).flatten().unwrap_or_default()
 }
 

@@ -21,4 +21,5 @@ pub mod recorded;
 pub mod serving;
 mod stalls;
 pub mod status;
+pub mod story;
 pub mod witness;

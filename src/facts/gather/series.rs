@@ -17,7 +17,10 @@ use crate::{
         etcdctl::hex_id,
         log::When,
         metrics::Unread,
-        series::{History, JobEvent, Piece, Points, Recorded, jobs_of, merge, recorded_of_points},
+        series::{
+            History, JobEvent, Piece, Points, Recorded, boots_of, jobs_of, merge,
+            recorded_of_points,
+        },
     },
     recording::{Signal, format::Origin},
     text::Untrusted,
@@ -168,9 +171,10 @@ impl Histories {
         let of_sums = first_steps.filter(|step| step.interval.has_only_sums()).take(1);
         facts.series_limits.extend(of_sums.map(|step| (SeriesLimit::OnlySums, step.quote.clone())));
         for (host, (member, events)) in self.jobs {
+            let boots = boots_of(&events, |when| millis_of(when, host.as_ref(), zones));
             let jobs = jobs_of(events, |when| millis_of(when, host.as_ref(), zones));
-            if !jobs.is_empty() {
-                facts.jobs.push(HostJobs { member: member.map(place), host, jobs });
+            if !jobs.is_empty() || !boots.is_empty() {
+                facts.jobs.push(HostJobs { member: member.map(place), host, jobs, boots });
             }
         }
     }

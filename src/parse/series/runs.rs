@@ -41,6 +41,13 @@ pub fn jobs_of(events: Vec<JobEvent>, millis: impl Fn(When) -> Option<i64>) -> V
     jobs.filter(|job| !job.runs.is_empty()).collect()
 }
 
+/// Returns the time of each boot with its line. The parameters are those of [`jobs_of`].
+pub fn boots_of(events: &[JobEvent], millis: impl Fn(When) -> Option<i64>) -> Vec<(i64, Quote)> {
+    let boots =
+        events.iter().filter(|it| it.change == Change::Starts && it.name.raw() == BOOT_UNIT);
+    boots.filter_map(|it| Some((millis(it.when)?, it.quote.clone()))).collect()
+}
+
 /// Whether a unit started because the host did. Such units are daemons and setup, not jobs.
 fn is_of_boot(run: &JobRun, boots: &BTreeSet<i64>) -> bool {
     boots.range(run.from_ms - BOOT_MS..=run.from_ms + BOOT_MS).next().is_some()

@@ -27,7 +27,7 @@ pub struct Outage<'f> {
     /// The effect on the database.
     pub effect: Effect,
     /// The line that shows the effect.
-    line: &'f Mark,
+    pub line: &'f Mark,
 }
 
 impl<'f> Outage<'f> {
@@ -122,7 +122,7 @@ impl<'f> Outage<'f> {
 }
 
 /// Returns the outages of one Patroni, oldest first.
-fn outages(node: &PatroniNode) -> Vec<Outage<'_>> {
+pub fn outages(node: &PatroniNode) -> Vec<Outage<'_>> {
     let periods = node.log.periods();
     let failing = periods.iter().enumerate().filter(|(_, period)| !period.is_served);
     failing.filter_map(|(at, period)| Outage::of(node, period, periods.get(at + 1))).collect()

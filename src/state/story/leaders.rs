@@ -1,0 +1,161 @@
+//! Finds the elections, and the times in which a member had no leader.
+//!
+//! A member logs `elected leader` whenever it learns of one, also after its own start or a lost
+//! connection. So that line alone does not date an election.
+
+use std::collections::BTreeMap;
+
+use jiff::{SignedDuration, Timestamp};
+
+use super::{
+    Detail, Happening, Who,
+    account::Account,
+    runs::Runs,
+    spans::{Spans, moved},
+    trace::Trace,
+};
+use crate::{
+    catalog::{MessageId, msg},
+    diagnosis::{Importance, StoryKind},
+    facts::Facts,
+    state::limits::{SEVERE_STALL, START_GRACE},
+};
+
+const NAMES_LEADER: &[MessageId] =
+    &[msg::RAFT_BECAME_LEADER, msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED];
+
+const WITHOUT_LEADER: &[MessageId] = &[
+    msg::RAFT_LEADER_LOST,
+    msg::RAFT_QUORUM_INACTIVE,
+    msg::RAFT_ELECTION_STARTED,
+    msg::RAFT_NO_LEADER_PROPOSAL,
+    msg::RAFT_NO_LEADER_READ,
+    msg::HEALTH_NO_LEADER,
+];
+
+/// An election with one split vote takes up to twice the default election timeout.
+const ONE_ELECTION: SignedDuration = SignedDuration::from_secs(2);
+
+/// A member without a leader campaigns at least this often: twice the longest election timeout
+/// that etcd accepts (`maxElectionMs`).
+const MAX_SILENCE: SignedDuration = SignedDuration::from_secs(100);
+
+/// Whether the lines are told as an election, or as a time without a leader.
+pub(super) fn tells(trace: &Trace<'_>) -> bool {
+    NAMES_LEADER.contains(&trace.message.id) || WITHOUT_LEADER.contains(&trace.message.id)
+}
+
+/// A member's line that names the leader of a term.
+struct Notice<'a> {
+    account: &'a Account<'a>,
+    trace: &'a Trace<'a>,
+    /// Whether the member was in touch with the cluster just before, so that the leader is new.
+    is_prompt: bool,
+}
+
+pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<Happening> {
+    let mut all = Vec::new();
+    let mut terms: BTreeMap<(u64, u64), Vec<Notice<'_>>> = BTreeMap::new();
+    for (account, runs) in members {
+        let leaderless = without_leader(account, runs);
+        let absent = Spans::of(&leaderless, |it| it.length() > ONE_ELECTION);
+        let returns = account.times(&[msg::PEER_ACTIVE]);
+        for trace in account.traces.iter().filter(|it| NAMES_LEADER.contains(&it.message.id)) {
+            let is_prompt = !runs.starting.contain(trace.first)
+                && !absent.contain(trace.first)
+                && !returns.are_near(trace.first, ONE_ELECTION);
+            match trace.term.zip(trace.named()) {
+                Some(term) => {
+                    terms.entry(term).or_default().push(Notice { account, trace, is_prompt });
+                }
+                None if trace.message.id == msg::RAFT_BECAME_LEADER => {
+                    all.push(account.happening(StoryKind::Election, trace));
+                }
+                None => {}
+            }
+        }
+        all.extend(leaderless.into_iter().filter(|it| !is_ordinary(it, runs)));
+    }
+    let transfers = transfers(members);
+    for ((term, id), mut notices) in terms {
+        notices.sort_by_key(|notice| notice.trace.first);
+        all.extend(of_term(term, &Who::of_id(id, facts), &notices, &transfers));
+    }
+    all
+}
+
+fn transfers(members: &[(Account<'_>, Runs)]) -> Spans {
+    let traces = members.iter().flat_map(|(account, _)| &account.traces);
+    let done = traces.filter(|trace| {
+        matches!(trace.message.id, msg::RAFT_TRANSFER_TAKEN | msg::RAFT_TRANSFER_FINISHED)
+    });
+    done.map(|trace| (trace.first, trace.last)).collect()
+}
+
+/// Returns the election of a term. A restored cluster counts its terms anew, so there may be more.
+fn of_term(term: u64, leader: &Who, notices: &[Notice<'_>], transfers: &Spans) -> Vec<Happening> {
+    // Raft of 3.4 logs whole seconds.
+    const ONE_TRANSFER: SignedDuration = SignedDuration::from_secs(1);
+    let Some(first) = notices.first() else { return Vec::new() };
+    let mut dating: Vec<&Notice<'_>> =
+        notices.iter().filter(|it| it.trace.message.id == msg::RAFT_BECAME_LEADER).collect();
+    dating.dedup_by(|next, kept| next.trace.first.duration_since(kept.trace.first) <= ONE_ELECTION);
+    if dating.is_empty() {
+        let mut earliest = around(notices, first.trace.first);
+        if !earliest.any(|it| it.is_prompt || it.account.who == *leader) {
+            let (who, trace) = (first.account.who.clone(), first.trace);
+            let found = Happening::at(StoryKind::LeaderFound, who, trace.first, trace.first_line);
+            return vec![found.with(Detail::Leader(leader.clone()))];
+        }
+        dating.push(first);
+    }
+    let election = |notice: &Notice<'_>| {
+        let at = notice.trace.first;
+        let is_moved = transfers.are_near(at, ONE_TRANSFER);
+        let kind = if is_moved { StoryKind::LeaderMove } else { StoryKind::Election };
+        let mut election = Happening::at(kind, leader.clone(), at, notice.trace.first_line);
+        around(notices, at).for_each(|other| election.add_witness(&other.account.who));
+        election.with(Detail::Term(term))
+    };
+    dating.into_iter().map(election).collect()
+}
+
+/// Yields the sorted notices that are within [`ONE_ELECTION`] of a time.
+fn around<'n, 'a>(
+    notices: &'n [Notice<'a>],
+    at: Timestamp,
+) -> impl Iterator<Item = &'n Notice<'a>> {
+    let first = notices.partition_point(|it| it.trace.first < moved(at, -ONE_ELECTION));
+    notices.iter().skip(first).take_while(move |it| it.trace.first <= moved(at, ONE_ELECTION))
+}
+
+/// Returns the times from the first sign that a member has no leader to the line that names one, or
+/// else to the last sign.
+fn without_leader(account: &Account<'_>, runs: &Runs) -> Vec<Happening> {
+    let (mut all, mut open) = (Vec::new(), None::<Happening>);
+    for trace in account.traces.iter().filter(|trace| tells(trace)) {
+        all.extend(open.take_if(|it| {
+            trace.first.duration_since(it.until) > MAX_SILENCE
+                || runs.changes.touch(it.until, trace.first)
+        }));
+        let sign = Happening { count: 1, ..account.happening(StoryKind::NoLeader, trace) };
+        if NAMES_LEADER.contains(&trace.message.id) {
+            all.extend(open.take().map(|time| trace.end(time)));
+        } else if let Some(time) = &mut open {
+            time.extend(&sign);
+        } else if !runs.stopping.contain(trace.first) {
+            open = Some(sign);
+        }
+    }
+    all.extend(open);
+    for brief in all.iter_mut().filter(|it| it.length().unsigned_abs() < SEVERE_STALL) {
+        brief.importance = Importance::Minor;
+    }
+    all
+}
+
+/// Whether a time without a leader is as short as that of every election or start.
+fn is_ordinary(time: &Happening, runs: &Runs) -> bool {
+    let usual = if runs.starting.contain(time.from) { START_GRACE } else { ONE_ELECTION / 2 };
+    time.longest.is_some() && time.length() <= usual
+}

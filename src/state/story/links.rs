@@ -1,0 +1,123 @@
+//! Finds the times in which members could not reach a peer, and puts each on the lost member.
+
+use std::collections::BTreeMap;
+
+use jiff::{SignedDuration, Timestamp};
+
+use super::{
+    Happening, Who, account::Account, happening::joined, runs::Runs, spans::moved, trace::Trace,
+};
+use crate::{
+    catalog::{messages::Class, msg},
+    diagnosis::StoryKind,
+    facts::Facts,
+    parse::logbook::bursts::MAX_GAP,
+    state::limits::{START_GRACE, STOP_GRACE},
+};
+
+/// Complaints about an unreachable peer are at most this far apart: twice the interval of etcd's
+/// prober (`statusMonitoringInterval`).
+const MAX_SILENCE: SignedDuration = SignedDuration::from_secs(60);
+
+/// Whether the lines are told as the loss or the return of a peer.
+pub(super) fn tells(trace: &Trace<'_>) -> bool {
+    matches!(trace.message.class, Class::PeerDown | Class::PeerUp)
+}
+
+pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<Happening> {
+    let mut losses = Vec::new();
+    for (account, runs) in members {
+        let mut by_peer: BTreeMap<u64, Vec<&Trace<'_>>> = BTreeMap::new();
+        for trace in account.traces.iter().filter(|trace| tells(trace)) {
+            trace.peer_id().into_iter().for_each(|id| by_peer.entry(id).or_default().push(trace));
+        }
+        for (id, traces) in by_peer {
+            losses.extend(of_link(account, runs, &Who::of_id(id, facts), &traces));
+        }
+    }
+    let mut losses = joined(losses, SignedDuration::ZERO, u64::max);
+    let are_mirrored: Vec<bool> = losses.iter().map(|it| is_mirrored(it, &losses)).collect();
+    let mut are_mirrored = are_mirrored.into_iter();
+    losses.retain(|_| are_mirrored.next() == Some(false));
+    let ends = members.iter().flat_map(|(account, _)| &account.traces);
+    let ends: BTreeMap<_, _> = ends
+        .filter(|trace| trace.message.class == Class::PeerUp)
+        .map(|trace| (trace.first_line, trace.first))
+        .collect();
+    let mut returns = Vec::new();
+    for loss in &mut losses {
+        // One peer may have it back while another still complains.
+        match loss.lines.last().and_then(|line| ends.get_key_value(line)) {
+            Some((line, at)) => returns.push(Happening {
+                seen_by: loss.seen_by.clone(),
+                ..Happening::at(StoryKind::PeerBack, loss.who.clone(), *at, line)
+            }),
+            None => loss.longest = None,
+        }
+    }
+    losses.extend(returns);
+    losses
+}
+
+/// Returns the times in which one member had lost one peer.
+fn of_link(
+    account: &Account<'_>,
+    runs: &Runs,
+    peer: &Who,
+    traces: &[&Trace<'_>],
+) -> Vec<Happening> {
+    let (mut all, mut open) = (Vec::new(), None::<Happening>);
+    // etcd logs each change between active and inactive, so silence does not end an inactive time.
+    let mut is_inactive = false;
+    let mut up_at = Timestamp::MIN;
+    for trace in traces {
+        all.extend(open.take_if(|it| {
+            !is_inactive && trace.first.duration_since(it.until) > MAX_SILENCE
+                || runs.changes.touch(it.until, trace.first)
+        }));
+        is_inactive &= open.is_some();
+        let id = trace.message.id;
+        if trace.message.class == Class::PeerUp {
+            all.extend(open.take().map(|loss| trace.end(loss)));
+            up_at = trace.first;
+            continue;
+        }
+        let mut sign = account.happening(StoryKind::PeerLoss, trace);
+        (sign.who, sign.count) = (peer.clone(), 1);
+        sign.add_witness(&account.who);
+        is_inactive |= id == msg::PEER_INACTIVE;
+        if let Some(loss) = &mut open {
+            loss.extend(&sign);
+        } else if !is_stale(trace, up_at) && !runs.stopping.contain(trace.first) {
+            open = Some(sign);
+        }
+    }
+    all.extend(open);
+    // A starting member has not reached its peers yet.
+    all.retain(|loss| !runs.starting.contain(loss.from) || loss.length() > START_GRACE);
+    all
+}
+
+/// Whether a complaint is about the time before the peer came back at `up_at`: an old stream that
+/// is closed, or a probe that was under way.
+fn is_stale(trace: &Trace<'_>, up_at: Timestamp) -> bool {
+    let age = trace.last.duration_since(up_at);
+    match trace.message.id {
+        msg::PEER_INACTIVE => false,
+        msg::PEER_STREAM_LOST => age <= STOP_GRACE,
+        _ => age <= MAX_GAP,
+    }
+}
+
+/// Whether only members that were cut off themselves saw a loss: more peers had lost each of them.
+/// `losses` are sorted by member and time.
+fn is_mirrored(loss: &Happening, losses: &[Happening]) -> bool {
+    let (from, until) = (moved(loss.from, MAX_GAP), moved(loss.until, -MAX_GAP));
+    let was_cut_off = |witness: &Who| {
+        let begun = losses.partition_point(|it| (&it.who, it.from) <= (witness, from));
+        let earlier = losses.iter().take(begun).rev();
+        let mut own = earlier.take_while(|it| it.who == *witness && it.until >= until);
+        own.any(|it| it.seen_by.len() > loss.seen_by.len() && it.seen_by.contains(&loss.who))
+    };
+    !loss.seen_by.is_empty() && loss.seen_by.iter().all(was_cut_off)
+}

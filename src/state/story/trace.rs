@@ -1,0 +1,185 @@
+//! Puts the slices of a log's messages on the axis of time.
+
+use std::time::Duration;
+
+use jiff::{SignedDuration, Timestamp};
+
+use super::{
+    Happening, Who,
+    spans::{Spans, moved},
+};
+use crate::{
+    bundle::Citation,
+    catalog::{WriterKind, messages::Message, msg},
+    diagnosis::StoryKind,
+    facts::{MemberLog, clocks::Placement},
+    parse::logbook::{
+        Sighting,
+        activity::{DatedLine, Slice},
+    },
+    state::limits::MAX_STALL,
+    text::Untrusted,
+};
+
+/// The lines of one message in one slice of time.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Trace<'f> {
+    pub(super) message: &'static Message,
+    /// The peer, unit or process that the lines name.
+    pub(super) peer: Option<&'f Untrusted>,
+    /// The leader, changed member, alarm or exit status that the lines name.
+    pub(super) value: Option<&'f Untrusted>,
+    pub(super) term: Option<u64>,
+    pub(super) first: Timestamp,
+    pub(super) last: Timestamp,
+    /// The time of the slow operations that the lines report.
+    pub(super) slow: Option<(Timestamp, Timestamp)>,
+    pub(super) count: u64,
+    pub(super) longest: Option<Duration>,
+    pub(super) first_line: &'f Citation,
+    pub(super) worst_line: &'f Citation,
+    pub(super) last_line: &'f Citation,
+    /// The program that wrote the lines, if it does not run etcd.
+    pub(super) other_program: Option<&'f Untrusted>,
+    /// Whether the line has no date, and the times are those of an earlier line.
+    pub(super) is_undated: bool,
+}
+
+impl<'f> Trace<'f> {
+    /// Returns the traces of the dated lines of a sighting.
+    pub(super) fn all_of(log: &'f MemberLog, seen: &'f Sighting, clock: Placement) -> Vec<Self> {
+        let stalls = seen.bursts.iter().map(|it| (clock.place(it.from), clock.place(it.until)));
+        let stalls: Spans = stalls.collect();
+        let at_line =
+            |line: &'f DatedLine| Self::at(log, seen, clock.place(line.when), &line.citation);
+        let mut all = Vec::new();
+        for slice in seen.activity.slices() {
+            if slice.values.len() > 1 && names_member(seen.message) {
+                all.extend(slice.values.iter().map(|(value, line)| Self {
+                    value: Some(value),
+                    term: slice.term.filter(|_| slice.value() == Some(value)),
+                    ..at_line(line)
+                }));
+                continue;
+            }
+            let first = at_line(&slice.first);
+            let worst = slice.longest.as_ref();
+            all.push(Self {
+                value: slice.value(),
+                term: slice.term,
+                last: clock.place(slice.last.when).max(first.first),
+                slow: slow_time(slice, clock, &stalls),
+                count: slice.count,
+                longest: worst.map(|(took, _)| *took),
+                worst_line: worst.map_or(first.first_line, |(_, line)| &line.citation),
+                last_line: &slice.last.citation,
+                ..first
+            });
+        }
+        all
+    }
+
+    /// Returns the trace of one line.
+    pub(super) fn at(
+        log: &'f MemberLog,
+        seen: &'f Sighting,
+        at: Timestamp,
+        line: &'f Citation,
+    ) -> Self {
+        let is_other = log.writer.kind() == WriterKind::Other && log.log.ids.is_empty();
+        Self {
+            message: seen.message,
+            peer: seen.peer.as_ref(),
+            value: None,
+            term: None,
+            first: at,
+            last: at,
+            slow: None,
+            count: 1,
+            longest: None,
+            first_line: line,
+            worst_line: line,
+            last_line: line,
+            other_program: log.writer.process.as_ref().filter(|_| is_other),
+            is_undated: false,
+        }
+    }
+
+    /// Returns the id of the peer.
+    pub(super) fn peer_id(&self) -> Option<u64> {
+        member_id(self.peer?)
+    }
+
+    /// Returns the id of the leader or the changed member.
+    pub(super) fn named(&self) -> Option<u64> {
+        member_id(self.value?)
+    }
+
+    pub(super) fn happening(&self, kind: StoryKind, who: &Who) -> Happening {
+        let (from, until) = self.slow.unwrap_or((self.first, self.last));
+        Happening {
+            until,
+            count: self.count,
+            longest: self.longest,
+            lines: [self.first_line, self.worst_line, self.last_line].map(Citation::clone).to_vec(),
+            blur: self.last.duration_since(self.first),
+            ..Happening::at(kind, who.clone(), from, self.first_line)
+        }
+    }
+
+    /// Returns a happening that ends with the first of these lines, and so has a known length. One
+    /// that went on in the same wide slice stays open.
+    pub(super) fn end(&self, mut open: Happening) -> Happening {
+        if open.until.duration_since(self.first) < SignedDuration::from_secs(1) {
+            open.until = self.first.max(open.from);
+            open.longest = Some(open.length().unsigned_abs());
+            open.lines.truncate(2);
+            open.lines.push(self.first_line.clone());
+        }
+        open
+    }
+}
+
+/// Whether lines with different values are different events.
+fn names_member(message: &Message) -> bool {
+    matches!(message.id, msg::MEMBER_ADDED | msg::MEMBER_REMOVED)
+        || message.id.as_str().starts_with("raft-")
+}
+
+/// Parses an id. etcd prints it in hex, but in decimal for some alarms.
+fn member_id(text: &Untrusted) -> Option<u64> {
+    let id = u64::from_str_radix(text.raw(), 16).or_else(|_| text.raw().parse());
+    id.ok().filter(|id| *id != 0)
+}
+
+/// Returns the time of a slice's slow operations. A line is logged when its operation ends. A wide
+/// slice may also hold harmless lines, so the report's `stalls` narrow it.
+fn slow_time(slice: &Slice, clock: Placement, stalls: &Spans) -> Option<(Timestamp, Timestamp)> {
+    let (took, worst) = slice.longest.as_ref().filter(|(took, _)| *took <= MAX_STALL)?;
+    let ended = clock.place(worst.when);
+    let began = moved(ended, -SignedDuration::try_from(*took).ok()?);
+    let (first, last) = (clock.place(slice.first.when), clock.place(slice.last.when));
+    let stalls = stalls.within(first, last);
+    let (from, until) = match stalls.first().zip(stalls.last()) {
+        Some((earliest, latest)) => {
+            let earliest_possible = moved(first, began.duration_since(ended));
+            (earliest.0.max(earliest_possible), latest.1.min(last))
+        }
+        None => (first, last),
+    };
+    Some((from.min(began), until.max(ended)))
+}
+
+/// Returns a happening for the lines of a slice.
+pub(super) fn of_slice(kind: StoryKind, who: &Who, slice: &Slice, clock: Placement) -> Happening {
+    let (first, last) = (&slice.first, &slice.last);
+    let from = clock.place(first.when);
+    let until = clock.place(last.when).max(from);
+    Happening {
+        until,
+        count: slice.count,
+        lines: [first, first, last].map(|line| line.citation.clone()).to_vec(),
+        blur: until.duration_since(from),
+        ..Happening::at(kind, who.clone(), from, &first.citation)
+    }
+}
