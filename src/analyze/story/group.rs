@@ -1,0 +1,151 @@
+//! The happenings that share a row, and their figures.
+
+use std::{cmp::Reverse, collections::BTreeSet, time::Duration};
+
+use jiff::{SignedDuration, Timestamp};
+
+use super::sentence;
+use crate::{
+    diagnosis::{CitedLine, Importance, StoryKind, StoryRow},
+    facts::Facts,
+    parse::logbook::bursts::MAX_GAP,
+    state::{
+        limits::{MANY_EPISODES, MIN_RECURRENCES, QUIET_TIME, REGULAR_WITHIN_ONE_IN},
+        story::{Detail, Happening, Who},
+    },
+    text::{Untrusted, escape},
+    words::Words,
+};
+
+/// Maximum number of members whose first line a row cites. A cluster has at most seven.
+const MAX_CITED_MEMBERS: usize = 7;
+
+/// The properties in which happenings must agree to share a row.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Sort {
+    pub(super) kind: StoryKind,
+    detail: Detail,
+}
+
+impl Sort {
+    pub(super) fn of(it: &Happening) -> Self {
+        let is_listed = matches!(it.detail, Detail::Term(_))
+            || it.kind == StoryKind::Job && it.importance < Importance::Change;
+        Self { kind: it.kind, detail: if is_listed { Detail::None } else { it.detail.clone() } }
+    }
+}
+
+/// Splits sorted happenings wherever more than `pause` passes without one.
+pub(super) fn runs<'a, 'h>(
+    all: &'a [&'h Happening],
+    pause: SignedDuration,
+) -> impl Iterator<Item = &'a [&'h Happening]> {
+    let mut until = Timestamp::MIN;
+    all.chunk_by(move |one, next| {
+        until = until.max(one.until);
+        next.from.duration_since(until) <= pause
+    })
+}
+
+/// Happenings of one sort, by their beginning.
+pub(super) struct Group<'h> {
+    pub(super) first: &'h Happening,
+    pub(super) all: Vec<&'h Happening>,
+}
+
+impl<'h> Group<'h> {
+    pub(super) fn new(all: &[&'h Happening]) -> Option<Self> {
+        Some(Self { first: all.first().copied()?, all: all.to_vec() })
+    }
+
+    pub(super) fn count(&self) -> u64 {
+        self.all.iter().map(|it| it.count).fold(0, u64::saturating_add)
+    }
+
+    /// Returns the worst duration, unless a loss without a known end may have been longer.
+    pub(super) fn longest(&self) -> Option<Duration> {
+        let longest = self.all.iter().filter_map(|it| it.longest).max()?;
+        let is_loss = matches!(self.first.kind, StoryKind::PeerLoss | StoryKind::NoLeader);
+        (!is_loss || self.all.iter().all(|it| it.longest.is_some())).then_some(longest)
+    }
+
+    pub(super) fn importance(&self) -> Importance {
+        self.all.iter().map(|it| it.importance).fold(self.first.importance, Importance::max)
+    }
+
+    /// Returns the time between repeats, if they are regular: single ones, or else whole bursts.
+    fn period(&self) -> Option<SignedDuration> {
+        let blur = self.all.iter().map(|it| it.blur).max()?;
+        let is_minor = self.importance() == Importance::Minor;
+        let min_repeats = if is_minor { MANY_EPISODES } else { MIN_RECURRENCES };
+        let pauses =
+            [SignedDuration::from_secs(1), MAX_GAP, QUIET_TIME, SignedDuration::from_hours(3)];
+        // Wide slices have a rhythm of their own.
+        pauses.into_iter().filter(|pause| *pause >= blur).find_map(|pause| {
+            let onsets = runs(&self.all, pause).filter_map(|run| Some(run.first()?.from));
+            let onsets: Vec<Timestamp> = onsets.collect();
+            regular_distance(&onsets).filter(|_| onsets.len() >= min_repeats)
+        })
+    }
+
+    fn lines(&self) -> Vec<CitedLine> {
+        let worst = self.all.iter().min_by_key(|it| Reverse(it.longest));
+        let mut members = BTreeSet::new();
+        let firsts = self.all.iter().filter(|it| members.insert(&it.who)).take(MAX_CITED_MEMBERS);
+        let last = self.all.iter().max_by_key(|it| it.until);
+        let lines = [self.first.lines.first(), worst.and_then(|it| it.worst_line())].into_iter();
+        let lines = lines.chain(firsts.map(|it| it.lines.first()));
+        let lines = lines.chain([last.and_then(|it| it.lines.last())]).flatten();
+        distinct(lines.map(|it| CitedLine { path: escape(it.path()).to_string(), line: it.line() }))
+    }
+
+    pub(super) fn row(&self, facts: &Facts, words: &Words) -> StoryRow {
+        let keys = |all: Vec<&Who>| -> Vec<Untrusted> {
+            distinct(all.into_iter().filter_map(|who| who.key(facts)))
+        };
+        let micros = |span: Duration| u64::try_from(span.as_micros()).ok();
+        // Nanoseconds only keep the order of lines.
+        let rounded =
+            |at: Timestamp| Timestamp::from_microsecond(at.as_microsecond()).unwrap_or(at);
+        let members = keys(distinct(self.all.iter().map(|it| &it.who)));
+        // One event on each member in turn is no rhythm.
+        let period = (self.all.len() > members.len()).then(|| self.period()).flatten();
+        let mut row = StoryRow {
+            kind: self.first.kind,
+            members,
+            peers: keys(distinct(self.all.iter().flat_map(|it| &it.seen_by))),
+            from: rounded(self.first.from),
+            until: rounded(
+                self.all.iter().map(|it| it.until).fold(self.first.from, Timestamp::max),
+            ),
+            count: self.count(),
+            longest_us: self.longest().and_then(micros),
+            period_us: period.and_then(|period| micros(period.unsigned_abs())),
+            says: String::new(),
+            lines: self.lines(),
+            importance: self.importance(),
+        };
+        row.says = sentence::of(self, &row, facts, words);
+        row
+    }
+}
+
+/// Returns the first of each item, in their order.
+pub(super) fn distinct<T: Ord + Clone>(items: impl Iterator<Item = T>) -> Vec<T> {
+    let mut seen = BTreeSet::new();
+    items.filter(|item| seen.insert(item.clone())).collect()
+}
+
+/// Returns the median distance of sorted times, if it is regular by the measure of the report's
+/// episodes: two thirds of the distances are close to it, and none is over three times as long.
+fn regular_distance(times: &[Timestamp]) -> Option<SignedDuration> {
+    let pairs = times.iter().zip(times.iter().skip(1));
+    let mut distances: Vec<_> = pairs.map(|(one, next)| next.duration_since(*one)).collect();
+    distances.sort_unstable();
+    let median = *distances.get(distances.len().checked_sub(1)? / 2)?;
+    let is_close = |distance: &&SignedDuration| {
+        distance.saturating_sub(median).abs().saturating_mul(REGULAR_WITHIN_ONE_IN) <= median
+    };
+    let is_regular = distances.iter().filter(is_close).count() * 3 >= distances.len() * 2;
+    (is_regular && *distances.last()? <= median.saturating_mul(3)).then_some(median)
+}

@@ -1,0 +1,158 @@
+//! Tells the happenings as a story that fits a given number of rows.
+
+mod fold;
+mod group;
+mod restarts;
+mod sentence;
+
+use std::collections::BTreeSet;
+
+use jiff::SignedDuration;
+
+use self::{fold::fold, group::Sort};
+use super::Evidence;
+use crate::{
+    bundle::Citation,
+    diagnosis::{Diagnosis, Importance, Story, StoryKind, StoryRow, TimeSpan, axis::Window},
+    facts::{Facts, clocks::Clocks},
+    state::story::{Happening, Who, happenings, happenings_in, log_gaps},
+    text::Untrusted,
+    words::Words,
+};
+
+/// The number of rows that fit a terminal of 24 lines, beside the heading and the notes.
+pub const SCREEN_ROWS: usize = 18;
+
+/// The number of rows in which a report tells what happened.
+const REPORT_ROWS: usize = 3;
+
+/// The part of a story that is wanted.
+#[derive(Clone, Debug)]
+pub struct StoryOptions {
+    /// The time.
+    pub window: Window,
+    /// The keys of the members to which an event happened, or that saw it; empty for all.
+    pub members: Vec<Untrusted>,
+    /// The number of rows to which the story is folded, or `None` for a row for each event.
+    pub max_rows: Option<usize>,
+}
+
+impl Default for StoryOptions {
+    fn default() -> Self {
+        Self { window: Window::ALL, members: Vec::new(), max_rows: Some(SCREEN_ROWS) }
+    }
+}
+
+/// Returns the story of the evidence. `diagnosis` is that of the same evidence.
+pub fn story(
+    evidence: &Evidence,
+    diagnosis: &Diagnosis,
+    options: &StoryOptions,
+    words: &Words,
+) -> Story {
+    Teller::new(&evidence.facts, diagnosis, options).story(words)
+}
+
+/// Returns the whole story on one screen, and the few rows that tell most of it.
+pub(super) fn of_report(
+    evidence: &Evidence,
+    diagnosis: &Diagnosis,
+    words: &Words,
+) -> (Story, Vec<StoryRow>) {
+    let options = StoryOptions::default();
+    let mut teller = Teller::new(&evidence.facts, diagnosis, &options);
+    let story = teller.story(words);
+    // Lesser rows would only fill the space beside trouble.
+    let least = match teller.happenings.iter().map(|it| it.importance).max() {
+        Some(Importance::Routine) | None => Importance::Routine,
+        Some(Importance::Minor | Importance::Change) => Importance::Minor,
+        Some(Importance::Trouble | Importance::Failure) => Importance::Change,
+    };
+    teller.happenings.retain(|it| it.importance >= least);
+    (story, teller.rows(Some(REPORT_ROWS), words).0)
+}
+
+struct Teller<'a> {
+    facts: &'a Facts,
+    options: &'a StoryOptions,
+    /// The story without its rows.
+    frame: Story,
+    happenings: Vec<Happening>,
+    /// The lines that the report quotes for its verdict.
+    quoted: BTreeSet<&'a Citation>,
+}
+
+impl<'a> Teller<'a> {
+    fn new(facts: &'a Facts, diagnosis: &'a Diagnosis, options: &'a StoryOptions) -> Self {
+        let (clocks, history, window) =
+            (Clocks::of(facts), diagnosis.history.as_ref(), options.window);
+        let mut all = happenings(facts, &clocks, history);
+        let mut gaps = log_gaps(facts, &clocks, &all);
+        let of_logs = clocks.span().into_iter().flat_map(|it| [it.since, it.until]);
+        let whole = Window::enclosing(of_logs.chain(all.iter().flat_map(|it| [it.from, it.until])));
+        gaps.retain(|gap| window.overlaps(gap.span.from, gap.span.to));
+        if window != Window::ALL {
+            all = happenings_in(window, facts, &clocks, history);
+        }
+        if !options.members.is_empty() {
+            let is_wanted =
+                |who: &Who| who.key(facts).is_some_and(|it| options.members.contains(&it));
+            all.retain(|it| is_wanted(&it.who) || it.seen_by.iter().any(is_wanted));
+            gaps.retain(|gap| options.members.contains(&gap.member));
+        }
+        let span = whole.filter(|it| window.overlaps(it.since, it.until)).map(|it| TimeSpan {
+            from: it.since.max(window.since),
+            to: it.until.min(window.until),
+        });
+        let is_coarse = all.iter().any(|it| it.blur > SignedDuration::from_secs(1));
+        let frame =
+            Story { axis: clocks.axis().clone(), span, gaps, is_coarse, ..Story::default() };
+        let quoted = quoted_lines(diagnosis);
+        raise_quoted(&mut all, &quoted);
+        Self { facts, options, frame, happenings: all, quoted }
+    }
+
+    fn story(&self, words: &Words) -> Story {
+        let (rows, left_out) = self.rows(self.options.max_rows, words);
+        let left_out_importance = left_out.iter().max().copied();
+        Story { rows, left_out: left_out.len(), left_out_importance, ..self.frame.clone() }
+    }
+
+    /// Returns the rows, and the importance of each row for which there was no room.
+    fn rows(&self, max_rows: Option<usize>, words: &Words) -> (Vec<StoryRow>, Vec<Importance>) {
+        let notable = self.happenings.iter().filter(|it| it.importance >= Importance::Change);
+        let is_crowded = max_rows.is_some_and(|max| notable.count() > max);
+        let paired = is_crowded.then(|| restarts::paired(&self.happenings));
+        let all = paired.as_ref().unwrap_or(&self.happenings).iter();
+        // The row of a loss tells its end too.
+        let all = all.filter(|it| max_rows.is_none() || it.kind != StoryKind::PeerBack);
+        let (groups, left_out) = fold(all, max_rows, &self.quoted);
+        (groups.iter().map(|group| group.row(self.facts, words)).collect(), left_out)
+    }
+}
+
+/// Returns the lines of the fault that the verdict names, and of its episodes.
+fn quoted_lines(diagnosis: &Diagnosis) -> BTreeSet<&Citation> {
+    let verdict = &diagnosis.verdict;
+    let cause = verdict.primary.filter(|code| !code.is_healthy());
+    let findings = diagnosis.findings.iter().filter(|finding| Some(finding.code) == cause);
+    let lines = findings.flat_map(|finding| &finding.evidence);
+    let lines = lines.chain(verdict.episodes.iter().flat_map(|row| &row.evidence));
+    lines.map(|line| line.quote.citation()).collect()
+}
+
+/// Counts a warning as trouble if the verdict rests on it, and with it those of its sort.
+fn raise_quoted(all: &mut [Happening], quoted: &BTreeSet<&Citation>) {
+    let is_minor =
+        |it: &Happening| it.importance == Importance::Minor && it.kind != StoryKind::PeerLoss;
+    let is_quoted = |it: &Happening| it.lines.iter().any(|line| quoted.contains(line));
+    let mut sorts: BTreeSet<Sort> =
+        all.iter().filter(|it| is_minor(it) && is_quoted(it)).map(Sort::of).collect();
+    // Mild stalls stay apart from severe ones.
+    let told: BTreeSet<StoryKind> =
+        all.iter().filter(|it| it.importance >= Importance::Trouble).map(|it| it.kind).collect();
+    sorts.retain(|sort| !told.contains(&sort.kind));
+    for it in all.iter_mut().filter(|it| is_minor(it) && sorts.contains(&Sort::of(it))) {
+        it.importance = Importance::Trouble;
+    }
+}

@@ -1,0 +1,117 @@
+//! Words one row of the story.
+
+use jiff::SignedDuration;
+
+use super::group::{Group, distinct};
+use crate::{
+    analyze::event_topics::topic,
+    catalog::{MessageId, messages::by_id},
+    diagnosis::{StoryKind, StoryRow},
+    facts::Facts,
+    rules,
+    state::story::{Detail, Happening},
+    text::Untrusted,
+    words::{Values, Words, append, fill},
+};
+
+/// Maximum number of peers or jobs that a sentence names.
+const MAX_NAMES: usize = 2;
+
+/// Returns the words for a row whose other fields are set.
+pub(super) fn of(group: &Group<'_>, row: &StoryRow, facts: &Facts, words: &Words) -> String {
+    let (own, first) = (&words.story, group.first);
+    let mut values = values_of(group, facts, words);
+    if !row.peers.is_empty() && row.peers.iter().all(|peer| !row.members.contains(peer)) {
+        values.insert("peers", names(&Vec::from_iter(&row.peers), words));
+    }
+    if let Some(longest) = row.longest_us {
+        values.insert(if row.count > 1 { "longest" } else { "took" }, duration(longest, words));
+    }
+    let template = variant(first).and_then(|key| lookup(own.variants, key));
+    let template = template.or_else(|| lookup(own.kinds, first.kind.as_str()));
+    let mut says = fill(template.unwrap_or_default(), &values);
+    let is_repeated = row.count > row.members.len().max(1) as u64;
+    let mut repeats = Values::from([("n", row.count.to_string())]);
+    repeats.extend(row.period_us.map(|period| ("period", duration(period, words))));
+    if is_repeated {
+        append(&mut says, &words.marks.aside(&fill(own.repeats, &repeats)));
+    }
+    says
+}
+
+/// Returns the key of a sentence that replaces the one of the kind.
+fn variant(it: &Happening) -> Option<&'static str> {
+    Some(match (&it.detail, it.kind) {
+        (Detail::Series(_), _) => "series",
+        (Detail::Client(effect), _) => effect.as_str(),
+        (Detail::Shutdown, _) => "shutdown",
+        (Detail::AfterBoot, _) => "after-boot",
+        (Detail::BeforeBoot, _) => "before-boot",
+        (Detail::NoData, _) => "no-data",
+        (Detail::Forced, _) => "forced",
+        (Detail::Signal(_), _) => "killed",
+        (Detail::Undated(_), _) => "undated-crash",
+        (Detail::EndNotLogged, StoryKind::Start) => "start-without-stop",
+        (Detail::EndNotLogged, _) => "silent-crash",
+        (Detail::None, StoryKind::Warning) => "unknown-warning",
+        _ => return None,
+    })
+}
+
+fn values_of(group: &Group<'_>, facts: &Facts, words: &Words) -> Values {
+    let details = || group.all.iter().map(|it| &it.detail);
+    let value = match &group.first.detail {
+        Detail::Message(id) | Detail::Undated(id) => {
+            label(*id, group.first.kind, words).map(|it| ("what", it.to_owned()))
+        }
+        Detail::Series(kind) => {
+            lookup(words.recorded.labels, kind).map(|it| ("what", it.to_owned()))
+        }
+        Detail::Signal(status) | Detail::Status(status) => {
+            Some(("status", status.escaped().to_string()))
+        }
+        Detail::Leader(who) => who.key(facts).map(|key| ("name", key.escaped().to_string())),
+        Detail::Term(first) => match details().next_back() {
+            Some(Detail::Term(last)) if last == first => Some(("term", first.to_string())),
+            Some(Detail::Term(last)) if last > first => Some(("terms", format!("{first}–{last}"))),
+            _ => None,
+        },
+        Detail::Name(_) => {
+            let all = details()
+                .filter_map(|it| if let Detail::Name(name) = it { Some(name) } else { None });
+            Some(("name", names(&distinct(all), words)))
+        }
+        _ => None,
+    };
+    Values::from_iter(value)
+}
+
+/// Returns a few words for a message: its own, those of its topic, or else its explanation.
+fn label(id: MessageId, kind: StoryKind, words: &Words) -> Option<&'static str> {
+    let (own, message) = (&words.story, by_id(id)?);
+    // A topic is too vague to be all that a row says of a warning.
+    let of_topic = || lookup(own.topics, topic(message)).filter(|_| kind != StoryKind::Warning);
+    let meaning = || words.message(id.as_str()).unwrap_or(message.means);
+    Some(lookup(own.messages, id.as_str()).or_else(of_topic).unwrap_or_else(meaning))
+}
+
+fn lookup(table: &[(&str, &'static str)], key: &str) -> Option<&'static str> {
+    table.iter().find(|(known, _)| *known == key).map(|(_, text)| *text)
+}
+
+fn names(all: &[&Untrusted], words: &Words) -> String {
+    let shown = if all.len() > MAX_NAMES { 1 } else { MAX_NAMES };
+    let first: Vec<String> = all.iter().take(shown).map(|it| it.escaped().to_string()).collect();
+    let mut values = Values::from([("names", first.join(words.marks.item))]);
+    values.extend((all.len() > shown).then(|| ("n", (all.len() - shown).to_string())));
+    fill(words.story.names, &values)
+}
+
+fn duration(micros: u64, words: &Words) -> String {
+    match micros.saturating_add(500) / 1000 {
+        millis @ ..1000 => {
+            fill(words.story.millis, &Values::from([("n", millis.max(1).to_string())]))
+        }
+        _ => rules::span(SignedDuration::from_micros(micros.try_into().unwrap_or(i64::MAX)), words),
+    }
+}
