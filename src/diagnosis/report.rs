@@ -172,7 +172,7 @@ pub struct Verdict {
     /// The effects on known clients, lasting ones first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub clients: Vec<ClientRow>,
-    /// If no cause is named, the alarming lines that the verdict does not rest on.
+    /// The limits of series and, if no cause is named, the alarming lines that were left aside.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,
 }

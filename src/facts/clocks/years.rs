@@ -26,7 +26,8 @@ pub(super) fn choose(
     notes: &mut Notes,
 ) -> bool {
     let latest = logs.iter().filter_map(last_full_date).chain(end_of_series).chain(collected).max();
-    let Some(reference) = latest.or_else(|| placeholder(logs)) else { return false };
+    let of_etcd = logs.iter().filter(|log| log.is_of_etcd).filter_map(last_full_date).max();
+    let Some(reference) = of_etcd.or(latest).or_else(|| placeholder(logs)) else { return false };
     let limit = collected.and(latest);
     for log in logs {
         let near = last_full_date(log).unwrap_or(reference);
