@@ -5,14 +5,16 @@
 
 use std::{
     cmp::Reverse,
-    collections::{BTreeMap, BTreeSet, BinaryHeap},
+    collections::{BTreeMap, BinaryHeap},
 };
 
 use jiff::SignedDuration;
 
-use super::group::{Group, Sort, runs};
+use super::{
+    group::{Group, Sort, runs},
+    quoted::Quoted,
+};
 use crate::{
-    bundle::Citation,
     diagnosis::Importance,
     parse::logbook::bursts::MAX_GAP,
     state::{limits::QUIET_TIME, story::Happening},
@@ -61,7 +63,7 @@ struct Round {
 pub(super) fn fold<'h>(
     all: impl Iterator<Item = &'h Happening>,
     max_rows: Option<usize>,
-    quoted: &BTreeSet<&Citation>,
+    quoted: &Quoted<'_>,
 ) -> (Vec<Group<'h>>, Vec<Importance>) {
     let Some(max_rows) = max_rows else {
         return (all.filter_map(|it| Group::new(&[it])).collect(), Vec::new());
@@ -117,12 +119,11 @@ fn fold_longest(threads: &mut [Thread<'_>], round: Round) {
 }
 
 /// Returns the rows, the most telling first: those of the verdict, then causes before their effects.
-fn ranked<'h>(threads: &[Thread<'h>], quoted: &BTreeSet<&Citation>) -> Vec<Group<'h>> {
+fn ranked<'h>(threads: &[Thread<'h>], quoted: &Quoted<'_>) -> Vec<Group<'h>> {
     let mut groups: Vec<_> =
         threads.iter().flat_map(Thread::groups).filter_map(Group::new).collect();
     groups.sort_by_cached_key(|group| {
-        let mut lines = group.all.iter().flat_map(|it| &it.lines);
-        let is_quoted = lines.any(|line| quoted.contains(line));
+        let is_quoted = group.all.iter().any(|it| quoted.has(it));
         let size = (group.longest(), group.count(), group.first.from);
         (!is_quoted, Reverse(group.importance()), group.first.kind, Reverse(size))
     });

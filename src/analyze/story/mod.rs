@@ -2,17 +2,15 @@
 
 mod fold;
 mod group;
+mod quoted;
 mod restarts;
 mod sentence;
 
-use std::collections::BTreeSet;
-
 use jiff::SignedDuration;
 
-use self::{fold::fold, group::Sort};
+use self::{fold::fold, quoted::Quoted};
 use super::Evidence;
 use crate::{
-    bundle::Citation,
     diagnosis::{Diagnosis, Importance, Story, StoryKind, StoryRow, TimeSpan, axis::Window},
     facts::{Facts, clocks::Clocks},
     state::story::{Happening, Who, happenings, happenings_in, log_gaps},
@@ -78,8 +76,7 @@ struct Teller<'a> {
     /// The story without its rows.
     frame: Story,
     happenings: Vec<Happening>,
-    /// The lines that the report quotes for its verdict.
-    quoted: BTreeSet<&'a Citation>,
+    quoted: Quoted<'a>,
 }
 
 impl<'a> Teller<'a> {
@@ -107,8 +104,8 @@ impl<'a> Teller<'a> {
         let is_coarse = all.iter().any(|it| it.blur > SignedDuration::from_secs(1));
         let frame =
             Story { axis: clocks.axis().clone(), span, gaps, is_coarse, ..Story::default() };
-        let quoted = quoted_lines(diagnosis);
-        raise_quoted(&mut all, &quoted);
+        let quoted = Quoted::of(diagnosis);
+        quoted.raise(&mut all);
         Self { facts, options, frame, happenings: all, quoted }
     }
 
@@ -128,31 +125,5 @@ impl<'a> Teller<'a> {
         let all = all.filter(|it| max_rows.is_none() || it.kind != StoryKind::PeerBack);
         let (groups, left_out) = fold(all, max_rows, &self.quoted);
         (groups.iter().map(|group| group.row(self.facts, words)).collect(), left_out)
-    }
-}
-
-/// Returns the lines of the fault that the verdict names, and of its episodes.
-fn quoted_lines(diagnosis: &Diagnosis) -> BTreeSet<&Citation> {
-    let verdict = &diagnosis.verdict;
-    let cause = verdict.primary.filter(|code| !code.is_healthy());
-    let findings = diagnosis.findings.iter().filter(|finding| Some(finding.code) == cause);
-    let lines = findings.flat_map(|finding| &finding.evidence);
-    let lines = lines.chain(verdict.episodes.iter().flat_map(|row| &row.evidence));
-    lines.map(|line| line.quote.citation()).collect()
-}
-
-/// Counts a warning as trouble if the verdict rests on it, and with it those of its sort.
-fn raise_quoted(all: &mut [Happening], quoted: &BTreeSet<&Citation>) {
-    let is_minor =
-        |it: &Happening| it.importance == Importance::Minor && it.kind != StoryKind::PeerLoss;
-    let is_quoted = |it: &Happening| it.lines.iter().any(|line| quoted.contains(line));
-    let mut sorts: BTreeSet<Sort> =
-        all.iter().filter(|it| is_minor(it) && is_quoted(it)).map(Sort::of).collect();
-    // Mild stalls stay apart from severe ones.
-    let told: BTreeSet<StoryKind> =
-        all.iter().filter(|it| it.importance >= Importance::Trouble).map(|it| it.kind).collect();
-    sorts.retain(|sort| !told.contains(&sort.kind));
-    for it in all.iter_mut().filter(|it| is_minor(it) && sorts.contains(&Sort::of(it))) {
-        it.importance = Importance::Trouble;
     }
 }

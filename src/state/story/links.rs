@@ -42,15 +42,15 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
     let ends = members.iter().flat_map(|(account, _)| &account.traces);
     let ends: BTreeMap<_, _> = ends
         .filter(|trace| trace.message.class == Class::PeerUp)
-        .map(|trace| (trace.first_line, trace.first))
+        .map(|trace| ((trace.first_line.line(), trace.first_line.path()), trace))
         .collect();
     let mut returns = Vec::new();
     for loss in &mut losses {
         // One peer may have it back while another still complains.
-        match loss.lines.last().and_then(|line| ends.get_key_value(line)) {
-            Some((line, at)) => returns.push(Happening {
+        match loss.lines.last().and_then(|line| ends.get(&(line.line(), line.path()))) {
+            Some(end) => returns.push(Happening {
                 seen_by: loss.seen_by.clone(),
-                ..Happening::at(StoryKind::PeerBack, loss.who.clone(), *at, line)
+                ..Happening::at(StoryKind::PeerBack, loss.who.clone(), end.first, end.first_line)
             }),
             None => loss.longest = None,
         }
