@@ -26,7 +26,7 @@ impl<'a> SecondReading<'a> {
     ) -> Result<Vec<Contents<T>>, OpenError> {
         let rows = self.evidence.entries.iter();
         let rows: BTreeMap<(usize, String), &'a EntryRow> =
-            rows.map(|row| ((self.input_of(row), row.route()), row)).collect();
+            rows.map(|row| ((self.position_in(row.path()).0, row.route()), row)).collect();
         let read = |(at, input): (usize, &Input)| {
             if let (Input::Stdin, Some(failure)) = (input, self.limits.stdin.failure()) {
                 let why = format!(
@@ -43,10 +43,18 @@ impl<'a> SecondReading<'a> {
         self.inputs.iter().enumerate().map(read).collect()
     }
 
-    /// Returns the position of an entry's input. With several inputs, a path begins with its number.
-    pub(super) fn input_of(&self, row: &EntryRow) -> usize {
-        let number = row.path().split('/').next().and_then(|word| word.parse::<usize>().ok());
-        let position = number.and_then(|n| self.evidence.positions.get(n.checked_sub(1)?));
-        position.copied().unwrap_or_default()
+    /// Splits a cited path into its input and the path below that.
+    pub(super) fn split<'p>(&self, path: &'p str) -> (Option<&'a Input>, &'p str) {
+        let (position, below) = self.position_in(path);
+        (self.inputs.get(position), below)
+    }
+
+    /// With several inputs, a path begins with the number of its input.
+    fn position_in<'p>(&self, path: &'p str) -> (usize, &'p str) {
+        let numbered = path.split_once('/').and_then(|(number, below)| {
+            let at = number.parse::<usize>().ok()?.checked_sub(1)?;
+            Some((*self.evidence.positions.get(at)?, below))
+        });
+        numbered.unwrap_or((0, path))
     }
 }

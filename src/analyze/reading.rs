@@ -10,6 +10,7 @@ mod selected;
 use std::{collections::BTreeSet, sync::Arc};
 
 use self::export::read_export;
+pub(super) use self::export::{ExportReader, unpack_export};
 use super::own_reports::{BEGINNING, is_report};
 use crate::{
     bundle::{Line, Lines, ManifestError, STDERR},
@@ -374,7 +375,7 @@ fn start_reader(lines: &mut Lines<'_>) -> Reader {
 const MAX_IDENTITY_LINES: usize = 32;
 
 /// Maximum number of bytes of a paste that are repaired together.
-const MAX_PASTE_BYTES: usize = 1024 * 1024;
+pub(super) const MAX_PASTE_BYTES: usize = 1024 * 1024;
 
 fn read_paste(
     lines: &mut Lines<'_>,

@@ -112,6 +112,11 @@ impl<'a> Line<'a> {
         self.position
     }
 
+    /// The number by which the line is cited.
+    pub fn number_in_file(&self) -> u64 {
+        self.start
+    }
+
     /// The path of the entry.
     pub fn path(&self) -> &'a str {
         self.source.path()

@@ -116,9 +116,29 @@ impl Output {
             Some(file) => to_file(file, write),
             None => self.to_stdout(write),
         };
+        self.check_written(&to.name, result)
+    }
+
+    /// Like [`Self::data_to`], for output of any length, which is neither held nor searched for
+    /// colours. `write` is told whether to use colours, and must write many whole lines at once.
+    pub(super) fn stream_to(
+        &self,
+        to: Destination,
+        write: impl FnOnce(&mut dyn Write, bool) -> io::Result<()>,
+    ) -> Result<(), Exit> {
+        let is_coloured = self.colours() != anstream::ColorChoice::Never;
+        let result = match (to.file, self.charset.filter(|_| self.is_terminal())) {
+            (Some(mut file), _) => empty(&file).and_then(|()| write(&mut file, false)),
+            (None, Some(charset)) => write(&mut EncodedStdout(charset), is_coloured),
+            (None, None) => write(&mut io::stdout().lock(), is_coloured),
+        };
+        self.check_written(&to.name, result)
+    }
+
+    fn check_written(&self, name: &str, result: io::Result<()>) -> Result<(), Exit> {
         match result {
             Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
-                Err(self.report_write_error(&to.name, &error))
+                Err(self.report_write_error(name, &error))
             }
             _ => Ok(()),
         }
@@ -129,17 +149,20 @@ impl Output {
         Exit::Output
     }
 
-    fn to_stdout(&self, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
-        let choice = match self.color {
+    fn colours(&self) -> anstream::ColorChoice {
+        match self.color {
             ColorChoice::Always => anstream::ColorChoice::Always,
             ColorChoice::Never => anstream::ColorChoice::Never,
             ColorChoice::Auto => AutoStream::choice(&io::stdout()),
-        };
+        }
+    }
+
+    fn to_stdout(&self, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+        let choice = self.colours();
         if let Some(charset) = self.charset.filter(|_| io::stdout().is_terminal()) {
             let mut text = AutoStream::new(Vec::new(), choice);
             write(&mut text)?;
-            let text = String::from_utf8_lossy(&text.into_inner()).into_owned();
-            return io::stdout().lock().write_all(&language::encoded(&text, charset));
+            return EncodedStdout(charset).write_all(&text.into_inner());
         }
         let mut out = AutoStream::new(
             Box::new(io::BufWriter::new(io::stdout().lock())) as Box<dyn Write>,
@@ -211,12 +234,31 @@ impl Output {
     }
 }
 
-/// Replaces the content of a file, stripping colours.
-fn to_file(file: File, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+/// Writes whole characters to a terminal that has another charset than UTF-8.
+struct EncodedStdout(&'static Encoding);
+
+impl Write for EncodedStdout {
+    fn write(&mut self, text: &[u8]) -> io::Result<usize> {
+        io::stdout().write_all(&language::encoded(&String::from_utf8_lossy(text), self.0))?;
+        Ok(text.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        io::stdout().flush()
+    }
+}
+
+fn empty(file: &File) -> io::Result<()> {
     // Devices and pipes cannot be truncated.
     if file.metadata()?.is_file() {
         file.set_len(0)?;
     }
+    Ok(())
+}
+
+/// Replaces the content of a file, stripping colours.
+fn to_file(file: File, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    empty(&file)?;
     let mut out = anstream::StripStream::new(Box::new(io::BufWriter::new(file)) as Box<dyn Write>);
     write(&mut out)?;
     out.flush()

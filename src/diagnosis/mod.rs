@@ -19,6 +19,7 @@ mod hazard;
 mod history;
 mod id;
 mod instance;
+pub mod log_record;
 mod outcome;
 mod ranking;
 mod report;

@@ -122,6 +122,11 @@ impl When {
         Some(a.cmp(&b))
     }
 
+    /// Whether the time lies between two whole seconds.
+    pub(crate) fn has_fraction(&self) -> bool {
+        self.clock.nanos != 0
+    }
+
     /// Whether this is later than `other`, even if `other` was truncated to whole seconds, as some
     /// lines of a log are.
     pub fn is_surely_after(&self, other: &Self) -> bool {

@@ -23,6 +23,7 @@ mod instances;
 mod instant;
 pub mod json;
 mod lines;
+pub mod log_lines;
 pub mod markdown;
 mod member_table;
 mod names;

@@ -3,7 +3,7 @@
 
 use super::{LineObservers, MAX_PASTE_BYTES, offer_to_pods, take_as};
 use crate::{
-    bundle::{Lines, OwnedLine},
+    bundle::{Line, Lines, OwnedLine},
     layout::{LineRole, PASTE_PROBE_BYTES, Piece, Transcript, looks_pasted, repair_paste},
     parse::{
         export::{Entry, ExportForm, Prefixes, Sequence, Unpacked, Unpacker},
@@ -17,17 +17,75 @@ use crate::{
 /// about 40,000 records; Loki returns at most 5,000 and Elasticsearch 10,000, unless told otherwise.
 const HELD_LINES: usize = 128;
 
-/// The stages between an export and the parsers.
-struct Stages<'a, 'k> {
+/// Takes the restored lines of an export.
+pub(in crate::analyze) trait ExportReader {
+    /// Sees a line outside JSON and tables as it stands, and returns whether it may be part of a log.
+    fn offer(&mut self, _line: Line<'_>) -> bool {
+        true
+    }
+
+    /// Sees a line whose labels name etcd's static pod.
+    fn static_pod(&mut self, _line: Line<'_>) {}
+
+    fn classify<'t>(&mut self, text: &'t str) -> LineRole<'t>;
+
+    /// Takes a prompt or a heading.
+    fn begin_passage(&mut self, role: LineRole<'_>, line: Line<'_>);
+
+    fn end_passage(&mut self);
+
+    /// Takes the next line in order of time, with the writer that its labels name.
+    fn line(&mut self, line: Line<'_>, writer: Writer);
+}
+
+/// The parsers and observers of the analysis.
+struct Parsers<'a, 'k> {
+    transcript: &'a mut Transcript,
+    reader: &'a mut Reader,
+    observers: &'a mut LineObservers<'k>,
+    pods: &'a mut Pods,
+}
+
+impl ExportReader for Parsers<'_, '_> {
+    fn offer(&mut self, line: Line<'_>) -> bool {
+        offer_to_pods(line, self.reader, self.observers, self.pods)
+    }
+
+    fn static_pod(&mut self, line: Line<'_>) {
+        self.observers.mentions.static_pod(line);
+    }
+
+    fn classify<'t>(&mut self, text: &'t str) -> LineRole<'t> {
+        self.transcript.classify(text)
+    }
+
+    fn begin_passage(&mut self, role: LineRole<'_>, line: Line<'_>) {
+        self.observers.line(line);
+        take_as(role, line, self.reader, self.observers);
+    }
+
+    fn end_passage(&mut self) {
+        self.reader.end_passage();
+    }
+
+    fn line(&mut self, line: Line<'_>, writer: Writer) {
+        self.observers.line(line);
+        self.reader.set_writer(writer);
+        self.reader.line(line);
+        self.observers.follow(self.reader);
+        self.reader.set_writer(Writer::default());
+    }
+}
+
+/// The stages between an export and its reader.
+struct Stages<'a> {
     /// Lines outside JSON and tables, which may have prefixes, and their size.
     others: (Vec<OwnedLine>, usize),
     prefixes: Prefixes,
     sequence: Sequence,
     /// Whether the log did not fit into memory.
     is_long: bool,
-    transcript: &'a mut Transcript,
-    reader: &'a mut Reader,
-    observers: &'a mut LineObservers<'k>,
+    reader: &'a mut dyn ExportReader,
 }
 
 /// Reads an export. Of a plain log that is too long to be reversed, leaves the rest to the fast
@@ -40,6 +98,15 @@ pub(super) fn read_export(
     observers: &mut LineObservers<'_>,
     pods: &mut Pods,
 ) {
+    unpack_export(form, lines, &mut Parsers { transcript, reader, observers, pods });
+}
+
+/// Like [`read_export`], for any reader.
+pub(in crate::analyze) fn unpack_export(
+    form: ExportForm,
+    lines: &mut Lines<'_>,
+    reader: &mut dyn ExportReader,
+) {
     let source = lines.source().clone();
     let mut unpacker = Unpacker::new(source, &lines.peek_text(PASTE_PROBE_BYTES));
     let mut stages = Stages {
@@ -47,9 +114,7 @@ pub(super) fn read_export(
         prefixes: Prefixes::default(),
         sequence: Sequence::new(lines.max_line_bytes().saturating_mul(HELD_LINES)),
         is_long: false,
-        transcript,
         reader,
-        observers,
     };
     while let Some(unpacked) = unpacker.next_line(lines) {
         match unpacked {
@@ -58,7 +123,7 @@ pub(super) fn read_export(
                 stages.push(entry);
             }
             Unpacked::Other(line) => {
-                if offer_to_pods(line.line(), stages.reader, stages.observers, pods) {
+                if stages.reader.offer(line.line()) {
                     stages.others.1 += line.text().len() + size_of::<OwnedLine>();
                     stages.others.0.push(line);
                 }
@@ -75,7 +140,7 @@ pub(super) fn read_export(
     stages.parse_held();
 }
 
-impl Stages<'_, '_> {
+impl Stages<'_> {
     /// Removes the prefixes of the collected lines, and repairs the rest if it was pasted.
     fn strip_others(&mut self) {
         let (others, _) = std::mem::take(&mut self.others);
@@ -108,14 +173,13 @@ impl Stages<'_, '_> {
     fn push(&mut self, entry: Entry) {
         let line = entry.line().line();
         let role =
-            if entry.is_stored() { LineRole::Text } else { self.transcript.classify(line.text()) };
+            if entry.is_stored() { LineRole::Text } else { self.reader.classify(line.text()) };
         if role != LineRole::Text {
             self.parse_held();
-            self.observers.line(line);
-            return take_as(role, line, self.reader, self.observers);
+            return self.reader.begin_passage(role, line);
         }
         if entry.is_from_static_pod() {
-            self.observers.mentions.static_pod(line);
+            self.reader.static_pod(line);
         }
         self.sequence.push(entry);
         if self.sequence.is_full() {
@@ -126,11 +190,7 @@ impl Stages<'_, '_> {
 
     fn parse_held(&mut self) {
         for (line, writer) in self.sequence.take() {
-            self.observers.line(line.line());
-            self.reader.set_writer(writer);
-            self.reader.line(line.line());
-            self.observers.follow(self.reader);
+            self.reader.line(line.line(), writer);
         }
-        self.reader.set_writer(Writer::default());
     }
 }

@@ -22,7 +22,8 @@ pub(super) use header::{package as package_of, parse_klog_or_logrus};
 pub(super) use logrus::logrus_short_message;
 pub(super) use named::is_node_name;
 pub(super) use printed::parse_printed_date;
-pub(super) use record_start::{has_header, is_record, record_start};
+pub use record_start::has_header;
+pub(super) use record_start::{is_record, record_start};
 pub use span::Span;
 pub use spread::{GrpcErrorJoiner, Part};
 pub(super) use wrapper::is_host;
@@ -160,6 +161,11 @@ impl<'a> LogLine<'a> {
             form,
         }
     }
+}
+
+/// Returns a line as its program wrote it, without the header of syslog and the like.
+pub fn without_wrappers(text: &str) -> &str {
+    wrapper::peel(text).1
 }
 
 /// Looks up a text in the catalogue. Unlike `find_exit`, it does not treat a bare error as a

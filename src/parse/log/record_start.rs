@@ -11,7 +11,7 @@ const MAX_PREFIX_BYTES: usize = 4096;
 const BEFORE_DATE: [&str; 5] = ["raft", "INFO: ", "WARNING: ", "ERROR: ", "FATAL: "];
 
 /// Whether a line has a logger's or a journal's header. A date alone is none: any viewer prints one.
-pub(in crate::parse) fn has_header(read: &LogLine<'_>) -> bool {
+pub fn has_header(read: &LogLine<'_>) -> bool {
     match read.form {
         _ if read.process.is_some() => true,
         Form::Zap | Form::ZapConsole | Form::Capnslog | Form::Grpc | Form::Klog | Form::Logfmt => {

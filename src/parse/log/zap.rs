@@ -147,6 +147,18 @@ impl<'a> Zap<'a> {
         (!is_whole && !error.is_empty()).then_some(error)
     }
 
+    /// Calls `each` with all fields, and returns the text after them, such as a truncated field.
+    pub fn visit_fields(&self, mut each: impl FnMut(&'a str, Value<'a>)) -> &'a str {
+        let mut fields = Fields::new(self.object);
+        loop {
+            let rest = fields.rest;
+            match fields.next() {
+                Some((key, value)) => each(key, value),
+                None => return rest.trim_start_matches([',', '}', ' ']).trim_end(),
+            }
+        }
+    }
+
     /// All fields in their order. Keys may repeat: 3.4 logs `from` twice in
     /// `updated cluster version`.
     pub fn fields(&self) -> impl Iterator<Item = (&'a str, Value<'a>)> + use<'a> {
@@ -178,6 +190,23 @@ impl<'a> Value<'a> {
             return Cow::Owned(text);
         }
         Cow::Borrowed(self.bare())
+    }
+
+    /// Passes on [`Value::text`] in pieces. Escaped quotes, which most requests have, need no copy.
+    pub fn write_text(&self, mut each: impl FnMut(&str)) {
+        let (text, mut from) = (self.bare(), 0);
+        let mut search = if self.0.starts_with('"') { 0 } else { text.len() };
+        while let Some(at) = text.get(search..).and_then(|it| memchr::memchr(b'\\', it.as_bytes()))
+        {
+            let at = search + at;
+            each(text.get(from..at).unwrap_or_default());
+            if !matches!(text.as_bytes().get(at + 1), Some(b'"' | b'\\')) {
+                let rest = format!("\"{}\"", text.get(at..).unwrap_or_default());
+                return each(&Value(&rest).text());
+            }
+            (from, search) = (at + 1, at + 2);
+        }
+        each(text.get(from..).unwrap_or_default());
     }
 
     fn bare(&self) -> &'a str {
