@@ -103,7 +103,10 @@ fn print_summary(
     let write = |out: &mut dyn Write| {
         match &diagnosis.checklist {
             Some(checklist) => render::checklist::text(&diagnosis, checklist, words, width, out)?,
-            None => render::text::write_verdict(&diagnosis, words, width, out)?,
+            None => {
+                render::text::write_verdict(&diagnosis, words, width, out)?;
+                render::story::happened::write(&diagnosis, words, width, out)?;
+            }
         }
         write_bundle_summary(collected, kept, &diagnosis.input.digest, words, width, out)?;
         sharing::write_summary(collected, words, width, out)
@@ -136,6 +139,11 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
             [&mut cause.says].into_iter().chain(&mut cause.command).for_each(unmask);
         }
     }
+    for row in &mut diagnosis.happened.rows {
+        unmask(&mut row.says);
+        unmask_hosts(&mut row.members);
+    }
+    diagnosis.verdict.episodes.iter_mut().for_each(|row| unmask_hosts(&mut row.members));
     diagnosis.coming_up.iter_mut().for_each(|row| unmask(&mut row.says));
     diagnosis.verdict.remarks.iter_mut().for_each(|remark| unmask(&mut remark.says));
     for step in diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps) {

@@ -15,6 +15,7 @@ mod episode;
 pub mod excerpts;
 mod files;
 mod finding;
+mod happened;
 mod hazard;
 mod history;
 mod id;
@@ -24,6 +25,7 @@ mod outcome;
 mod ranking;
 mod report;
 mod scale;
+mod short_paths;
 mod story;
 mod timing;
 mod tree;
@@ -47,6 +49,8 @@ pub use files::{
     RewrittenKeyRow, SpaceRow,
 };
 pub use finding::{DefectRow, EditedLine, Evidence, Finding, Link, Moment, Step};
+pub use happened::Happened;
+pub(crate) use happened::StoryRecord;
 pub use hazard::Hazard;
 pub use history::{History, PatternRow, SeriesGap, SeriesRow, SuspectRow, TimeSpan};
 pub use id::{id, meaning};
@@ -58,6 +62,7 @@ pub use report::{
     Quantile, Remark, RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
 pub use scale::{Confidence, Impact, Risk, Severity, State, Status, Weight};
+pub use short_paths::{ShortPath, ShortPaths};
 pub use story::{GapPlace, Importance, LogGap, Story, StoryKind, StoryRow};
 pub use timing::{Tail, Timing};
 pub use tree::{Branch, tree};

@@ -64,6 +64,12 @@ pub struct Diagnosis {
     pub round_trips: Vec<RoundTrip>,
     /// The events, in chronological order.
     pub timeline: Vec<Event>,
+    /// The most telling events.
+    #[serde(skip_serializing_if = "super::Happened::is_empty")]
+    pub happened: super::Happened,
+    /// The events of all members, folded to fit a screen.
+    #[serde(skip)]
+    pub story: super::Story,
     /// The extent of the evidence and its gaps.
     pub coverage: Coverage,
     /// The answers from etcd's own files, if the evidence has any.
@@ -122,6 +128,9 @@ pub struct InputFacts {
     /// The names of the inputs, for the citations of a text report.
     #[serde(skip)]
     pub names: InputNames,
+    /// The short forms of the paths that the story cites.
+    #[serde(skip)]
+    pub short_paths: super::ShortPaths,
 }
 
 /// The conclusion.

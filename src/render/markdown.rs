@@ -49,6 +49,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     let ticket = Ticket { diagnosis, words, answer, backticks };
     ticket.summary(out)?;
     ticket.possibilities(out)?;
+    super::story::markdown::write_happened(diagnosis, words, out)?;
     ticket.steps(out)?;
     ticket.means(out)?;
     ticket.coming_up(out)?;
@@ -58,6 +59,7 @@ pub fn write(diagnosis: &Diagnosis, words: &Words, out: &mut dyn Write) -> io::R
     ticket.members(out)?;
     ticket.data_dirs(out)?;
     ticket.instances(out)?;
+    super::story::markdown::write_folded(&diagnosis.story, words, out)?;
     ticket.history(out)?;
     ticket.folded(out)?;
     ticket.why(out)?;
@@ -377,7 +379,7 @@ impl Ticket<'_> {
 }
 
 /// Writes a table. Cells are escaped, so their text cannot end a cell or a row.
-fn table<R: AsRef<[String]>>(
+pub(super) fn table<R: AsRef<[String]>>(
     out: &mut dyn Write,
     head: &[impl AsRef<str>],
     rows: impl Iterator<Item = R>,
@@ -392,7 +394,12 @@ fn table<R: AsRef<[String]>>(
 
 /// Writes a fenced code block. The fence is longer than any run of backticks, so the content cannot
 /// close it.
-fn fenced(out: &mut dyn Write, indent: &str, language: &str, lines: &[String]) -> io::Result<()> {
+pub(super) fn fenced(
+    out: &mut dyn Write,
+    indent: &str,
+    language: &str,
+    lines: &[String],
+) -> io::Result<()> {
     let lines: Vec<String> = lines.iter().map(|line| escape(line).to_string()).collect();
     let longest =
         lines.iter().flat_map(|line| line.split(|c| c != '`')).map(str::len).max().unwrap_or(0);

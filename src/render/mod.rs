@@ -30,6 +30,7 @@ mod names;
 mod place;
 pub mod prometheus;
 mod series;
+pub mod story;
 pub mod table;
 pub mod text;
 pub mod units;

@@ -2,17 +2,14 @@
 
 use std::io::{self, Write};
 
-use unicode_width::UnicodeWidthStr;
-
 use super::{FAINT, Page, scale};
 use crate::{
-    diagnosis::{Event, Measurement, Tail, Within},
+    diagnosis::{Measurement, Tail, Within},
     render::{
-        instant,
+        story::{self, NextCommand},
         table::{self, Cell},
         units::{bucket, seconds, tail_cell},
     },
-    text::{Untrusted, escape},
 };
 
 /// Minimum terminal width for the column with a histogram's shares.
@@ -20,33 +17,16 @@ const MIN_COLUMNS_FOR_SHARES: usize = 120;
 
 impl Page<'_> {
     pub(super) fn timeline(&self, out: &mut dyn Write) -> io::Result<()> {
-        let words = &self.words.text;
-        if self.diagnosis.timeline.is_empty() {
+        let (story, paths) = (&self.diagnosis.story, &self.diagnosis.input.short_paths);
+        if story.rows.is_empty() {
             return Ok(());
         }
-        self.title(out, words.timeline)?;
-        self.diagnosis.timeline.iter().try_for_each(|event| self.event(out, event))
-    }
-
-    /// Writes an event's time, member and description. Its location follows on the same line if it
-    /// fits, otherwise below.
-    fn event(&self, out: &mut dyn Write, event: &Event) -> io::Result<()> {
-        let shown = |text: Option<&Untrusted>| {
-            text.map_or_else(|| "-".to_owned(), |text| text.escaped().to_string())
+        let next = NextCommand {
+            purpose: self.words.story_page.next_timeline,
+            command: story::happened::COMMAND.to_owned(),
         };
-        let time = event
-            .time
-            .as_deref()
-            .map_or_else(|| shown(event.time_as_read.as_ref()), instant::readable);
-        let code = event.code.map_or_else(String::new, |code| format!(" [{code}]"));
-        let sentence = format!("{time}  {}: {}{code}", shown(event.member.as_ref()), event.what);
-        let place =
-            format!("{}:{}", self.diagnosis.input.names.path(&event.path).escaped(), event.line);
-        if 2 + sentence.width() + 2 + place.width() <= self.width {
-            return writeln!(out, "  {}  {FAINT}{place}{FAINT:#}", escape(&sentence));
-        }
-        self.item(out, "  ", &sentence)?;
-        writeln!(out, "    {FAINT}{place}{FAINT:#}")
+        writeln!(out)?;
+        story::text::write(story, paths, &[next], self.words, self.width, out)
     }
 
     pub(super) fn measurements(&self, out: &mut dyn Write) -> io::Result<()> {

@@ -28,6 +28,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     answer::{Answer, Tone},
     lines::lines,
+    story::happened,
     wrap,
 };
 use crate::{
@@ -40,15 +41,15 @@ use crate::{
 /// width.
 const MAX_PROSE_COLUMNS: usize = 100;
 
-const BAD: Style = AnsiColor::Red.on_default().bold();
+pub(super) const BAD: Style = AnsiColor::Red.on_default().bold();
 const GOOD: Style = AnsiColor::Green.on_default().bold();
 /// Bold without colour, because yellow is unreadable on white.
 const WARN: Style = Style::new().bold();
-const HEAD: Style = Style::new().bold();
-const FAINT: Style = Style::new().dimmed();
+pub(super) const HEAD: Style = Style::new().bold();
+pub(super) const FAINT: Style = Style::new().dimmed();
 
 /// The height of a screen. The first page exceeds it only if its shortest form does.
-const SCREEN_LINES: usize = 45;
+pub(crate) const SCREEN_LINES: usize = 45;
 
 /// Minimum number of steps on the first page, and maximum output lines for one evidence line there.
 const MIN_STEPS: usize = 3;
@@ -130,6 +131,16 @@ pub fn write_why(
     }
 }
 
+/// Counts the lines of a part of the page.
+fn length(part: &[u8]) -> usize {
+    part.iter().filter(|byte| **byte == b'\n').count()
+}
+
+/// Counts the lines that these parts leave of a screen.
+fn spare_lines(parts: &[&[u8]]) -> usize {
+    SCREEN_LINES.saturating_sub(parts.iter().map(|part| length(part)).sum())
+}
+
 struct Page<'a> {
     words: &'a Words,
     /// The width for quotes and tables.
@@ -159,7 +170,8 @@ impl<'a> Page<'a> {
         let (all, facts) =
             (self.answer.steps().len(), lines(self.diagnosis, &self.answer, &self.words.text));
         let (mut head, mut questions, mut foot) = (Vec::new(), Vec::new(), Vec::new());
-        self.summary(&mut head)?;
+        let (mut summary, mut end) = (Vec::new(), Vec::new());
+        self.summary(&mut summary)?;
         self.possibilities(&mut head, MIN_STEPS)?;
         self.missing(&mut head)?;
         self.questions(&mut questions)?;
@@ -173,10 +185,9 @@ impl<'a> Page<'a> {
             self.members(&mut foot)?;
         }
         self.data_dirs(&mut foot)?;
-        self.more_to_see(&mut foot)?;
-        self.last_line(&mut foot)?;
-        let length = |part: &[u8]| part.iter().filter(|byte| **byte == b'\n').count();
-        let room = SCREEN_LINES.saturating_sub(length(&head) + length(&questions) + length(&foot));
+        writeln!(end)?;
+        self.closing_lines(&mut end, false)?;
+        let room = spare_lines(&[&summary, &head, &questions, &foot, &end]);
         let (mut steps, mut evidence) = (Vec::new(), Vec::new());
         self.steps(&mut steps, all)?;
         for max_lines in (1..=MAX_FACT_LINES).rev() {
@@ -199,9 +210,25 @@ impl<'a> Page<'a> {
         if length(&steps) + length(&evidence) + length(&later) <= room {
             questions.append(&mut later);
         }
+        // The events take only the room that is left, or else that of the last blank line.
+        let spare = spare_lines(&[&summary, &head, &steps, &questions, &evidence, &foot, &end]);
+        let mut events = Vec::new();
+        happened::write(self.diagnosis, self.words, self.width, &mut events)?;
+        let has_section = !events.is_empty() && length(&events) <= spare;
+        if spare > 0 || events.is_empty() {
+            writeln!(foot)?;
+        }
+        if has_section {
+            head.append(&mut events);
+        } else {
+            happened::write_briefly(self.diagnosis, self.words, self.width, spare, &mut summary)?;
+        }
+        self.closing_lines(&mut foot, !has_section && !self.diagnosis.story.rows.is_empty())?;
         // The changes were asked for, so they are complete and take no room from the steps.
         self.changes(&mut questions)?;
-        [head, steps, questions, evidence, foot].iter().try_for_each(|part| out.write_all(part))
+        [summary, head, steps, questions, evidence, foot]
+            .iter()
+            .try_for_each(|part| out.write_all(part))
     }
 
     /// Writes the full report.

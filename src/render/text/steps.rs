@@ -111,18 +111,22 @@ impl Page<'_> {
         Ok(())
     }
 
-    /// Writes the pointer to `explain` and `-v`.
-    pub(super) fn more_to_see(&self, out: &mut dyn Write) -> io::Result<()> {
+    /// Writes the pointers to further commands, and the last line.
+    pub(super) fn closing_lines(
+        &self,
+        out: &mut dyn Write,
+        names_timeline: bool,
+    ) -> io::Result<()> {
         let words = &self.words.text;
-        writeln!(out)?;
-        match self.answer.finding() {
-            Some(finding) => self.item(
-                out,
-                "",
-                &fill(words.more_of_code, &Values::from([("code", finding.code.to_string())])),
-            ),
-            None => self.item(out, "", words.more_in_report),
-        }
+        let code = self.answer.finding().map(|finding| ("code", finding.code.to_string()));
+        let sentence = match (code.is_some(), names_timeline) {
+            (true, true) => words.more_of_code_and_events,
+            (true, false) => words.more_of_code,
+            (false, true) => words.more_of_events,
+            (false, false) => words.more_in_report,
+        };
+        self.item(out, "", &fill(sentence, &Values::from_iter(code)))?;
+        self.last_line(out)
     }
 }
 

@@ -82,7 +82,15 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         checklist: _,
         charts: _,
         instances: _,
+        mut happened,
+        mut story,
     } = diagnosis;
+    story.rows.truncate(3);
+    for row in happened.rows.iter_mut().chain(&mut story.rows) {
+        (row.members, row.peers, row.says) = (vec![untrusted()], vec![untrusted()], hostile_text());
+        row.lines.iter_mut().for_each(|cited| cited.path = PAYLOAD.to_owned());
+    }
+    story.gaps.iter_mut().for_each(|gap| gap.member = untrusted());
     let Verdict {
         primary,
         also,
@@ -117,6 +125,8 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         schema,
         id,
         tool,
+        happened,
+        story,
         instances: vec![instance()],
         input: InputFacts { hosts: vec![untrusted()], ..input },
         verdict: Verdict {

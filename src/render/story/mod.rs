@@ -1,0 +1,125 @@
+//! Renders the story of a cluster. This file has the phrases that all formats share.
+
+pub mod happened;
+pub mod json;
+pub mod markdown;
+pub mod text;
+
+use jiff::Timestamp;
+
+use super::{axis, wrap};
+use crate::{
+    diagnosis::{
+        GapPlace, Importance, LogGap, Story, StoryRow, TimeSpan,
+        axis::{TimeAxis, Window},
+    },
+    text::{Untrusted, escape},
+    words::{Values, Words, fill},
+};
+
+/// Maximum width of a name: a quarter of a terminal.
+const MAX_NAME_COLUMNS: usize = 20;
+
+/// Maximum number of names in a row: the members of the usual cluster.
+const MAX_NAMES: usize = 3;
+
+/// Maximum width of a row's words. Real ones are shorter, but they can quote a hostile line.
+const MAX_SAYS_COLUMNS: usize = 240;
+
+/// Maximum number of gaps that are listed: one for each member of a large cluster.
+const MAX_GAPS: usize = 5;
+
+/// The shortest time for which a row names its end. Times are shown in whole seconds, so a
+/// difference of one may be rounding.
+const MIN_SPAN_SECONDS: i64 = 2;
+
+/// A command that answers the reader's next question.
+#[derive(Clone, Debug)]
+pub struct NextCommand {
+    /// The purpose, in a few words.
+    pub purpose: &'static str,
+    /// The command, quoted for a shell.
+    pub command: String,
+}
+
+fn name(member: &Untrusted) -> String {
+    wrap::cut_name(&wrap::cut(&member.escaped().to_string(), MAX_SAYS_COLUMNS), MAX_NAME_COLUMNS)
+}
+
+/// Lists the members of a row, the earliest first.
+pub(super) fn members(row: &StoryRow, words: &Words) -> String {
+    some_members(row, MAX_NAMES, words)
+}
+
+fn some_members(row: &StoryRow, limit: usize, words: &Words) -> String {
+    let names: Vec<String> = row.members.iter().take(limit).map(name).collect();
+    let listed = names.join(words.marks.item);
+    match row.members.len() - names.len() {
+        0 => listed,
+        more => format!("{listed} +{more}"),
+    }
+}
+
+/// Returns the words of a row, with its end if it lasted.
+pub(super) fn sentence(axis: &TimeAxis, row: &StoryRow, words: &Words) -> String {
+    let says = wrap::cut(&escape(&row.says).to_string(), MAX_SAYS_COLUMNS);
+    if row.until.as_second() - row.from.as_second() < MIN_SPAN_SECONDS {
+        return says;
+    }
+    let time = time_after(axis, Some(row.from), row.until);
+    fill(words.story_page.until, &Values::from([("says", says), ("time", time)]))
+}
+
+/// Formats a time, with its day unless the reader knows it from the time `before`.
+fn time_after(axis: &TimeAxis, before: Option<Timestamp>, at: Timestamp) -> String {
+    if before.is_some_and(|before| is_same_day(axis, before, at)) {
+        axis::clock(axis, at)
+    } else {
+        format!("{} {}", axis::day(axis, at), axis::clock(axis, at))
+    }
+}
+
+fn is_same_day(axis: &TimeAxis, a: Timestamp, b: Timestamp) -> bool {
+    axis.civil(a).date() == axis.civil(b).date()
+}
+
+fn span(axis: &TimeAxis, span: TimeSpan, words: &Words) -> String {
+    axis::span(axis, Window { since: span.from, until: span.to }, words)
+}
+
+/// Returns the title, with the time that the story covers.
+pub(super) fn title(story: &Story, words: &Words) -> String {
+    let title = words.story_page.title;
+    let with_span = |it| format!("{title} · {}", span(&story.axis, it, words));
+    story.span.map_or_else(|| title.to_owned(), with_span)
+}
+
+/// Returns the sentences on the limits of a story: its clocks, its gaps and the rows left out.
+pub(crate) fn notes(story: &Story, words: &Words) -> Vec<String> {
+    let says = &words.story_page;
+    let counted = |sentence: &str, n: usize| {
+        (n > 0).then(|| fill(sentence, &Values::from([("n", n.to_string())])))
+    };
+    let mut notes = Vec::new();
+    // The title names a known zone.
+    if story.span.is_some() && !story.axis.is_absolute() {
+        notes.push(axis::heading(&story.axis, words));
+    }
+    notes.extend(axis::notes(&story.axis, words));
+    notes.extend(story.gaps.iter().take(MAX_GAPS).map(|it| gap(&story.axis, it, words)));
+    notes.extend(counted(says.more_gaps, story.gaps.len().saturating_sub(MAX_GAPS)));
+    let is_minor = story.left_out_importance <= Some(Importance::Minor);
+    let left_out = if is_minor { says.minor_left_out } else { says.left_out };
+    notes.extend(counted(left_out, story.left_out));
+    notes
+}
+
+fn gap(axis: &TimeAxis, gap: &LogGap, words: &Words) -> String {
+    let says = &words.story_page;
+    let (sentence, time) = match gap.place {
+        GapPlace::Before => (says.log_begins, axis::time(axis, gap.span.to)),
+        GapPlace::Within => (says.log_gap, span(axis, gap.span, words)),
+        GapPlace::After => (says.log_ends, axis::time(axis, gap.span.from)),
+    };
+    fill(sentence, &Values::from([("member", name(&gap.member)), ("time", time)]))
+}
