@@ -1,6 +1,8 @@
 //! The timeline: its story, its windows, and the lines behind it.
 
 mod activity;
+pub(crate) mod agreement;
 mod clocks;
 mod exported_series;
+mod story;
 mod typed_times;

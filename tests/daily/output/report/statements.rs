@@ -12,6 +12,7 @@ use crate::{
     fixtures::{self, fixture},
     page_cases,
     recorded::files_of,
+    timeline::agreement::disagreements,
     violations::violations,
 };
 
@@ -24,7 +25,8 @@ fn page_of(diagnosis: &Diagnosis) -> String {
 }
 
 fn violations_of(name: &str, diagnosis: &Diagnosis) -> Vec<String> {
-    let found = violations(&json_of(diagnosis), &page_of(diagnosis));
+    let mut found = violations(&json_of(diagnosis), &page_of(diagnosis));
+    found.extend(disagreements(diagnosis));
     found.into_iter().map(|violation| format!("{name}: {violation}")).collect()
 }
 
