@@ -23,6 +23,7 @@ mod lines;
 mod manifest_check;
 mod manual;
 mod measurements;
+mod member_choice;
 mod members;
 mod names;
 mod names_in_paths;
@@ -34,6 +35,7 @@ mod quoted_lines;
 mod reading;
 mod remarks;
 mod same_cluster;
+mod short_paths;
 mod sources;
 mod story;
 mod subject;
@@ -51,12 +53,15 @@ pub use entries::EntryRow;
 use host_reports::Reports;
 pub use lines::{CitedPlace, ExcerptLimits, LinesError, MergedLines, excerpts, find_cited, lines};
 pub use manual::manual;
+pub use member_choice::UnknownMember;
+pub(crate) use member_choice::member_keys;
 use next_step::NextSteps;
 pub use own_reports::{BEGINNING, is_report};
 pub use parts::ArchiveRow;
 use parts::{ClusterParts, Parts};
-pub use procedure::{Choice, UnknownMember, procedure};
+pub use procedure::{Choice, procedure};
 use reading::{Text, read_text};
+pub use short_paths::short_paths;
 pub use story::{SCREEN_ROWS, StoryOptions, story};
 use subject::ReadText;
 pub use subject::{DiskErrors, LeftOut};
@@ -69,7 +74,8 @@ use std::{collections::BTreeSet, sync::Arc};
 use crate::{
     bundle::{Digest, Input, Limits, OpenError, Unread},
     diagnosis::{
-        Basis, Coverage, Diagnosis, Impact, InputFacts, SCHEMA, Step, Tool, Verdict, id, meaning,
+        Basis, Coverage, Diagnosis, Happened, Impact, InputFacts, SCHEMA, Step, Tool, Verdict, id,
+        meaning,
     },
     facts::{Facts, FactsBuilder, PlatformHints, has_etcd_log, is_log_of_other_program},
     heuristics::{Knowledge, ObservedSigns},
@@ -457,6 +463,10 @@ pub fn judge_by(
         undecided,
     };
     diagnosis.verdict.basis = certainty::basis(&diagnosis);
+    let (story, rows) = story::of_report(evidence, &diagnosis, words);
+    diagnosis.happened = Happened { axis: story.axis.clone(), rows };
+    diagnosis.input.short_paths = short_paths(evidence, &story);
+    diagnosis.story = story;
     (diagnosis, conclusions)
 }
 

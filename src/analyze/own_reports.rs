@@ -25,7 +25,7 @@ pub fn is_report(beginning: &str) -> bool {
 }
 
 /// Whether a text starts with `DEGRADED: …` or another state, soon followed by the impact or the
-/// certainty. In Markdown these are a heading and a list item.
+/// certainty. In Markdown these are a heading and a list item. A timeline starts with its title.
 fn begins_like_text_report(beginning: &str) -> bool {
     let bare = |line: &str| line.trim_start_matches(['#', '-', '*', ' ']).to_owned();
     let mut lines = beginning.lines().map(bare).filter(|line| !line.is_empty());
@@ -39,6 +39,9 @@ fn begins_like_text_report(beginning: &str) -> bool {
         };
         let is_followed_by =
             |then: &'static str| lines.clone().take(6).any(|line| line.starts_with(label(then)));
+        if first.strip_prefix(words.story_page.title).is_some_and(|rest| rest.starts_with(" · ")) {
+            return true;
+        }
         // With `--before`, the two questions about a repair come first.
         if first.starts_with(label(words.repair.fault)) {
             return is_followed_by(words.repair.data);

@@ -1,12 +1,14 @@
 //! A procedure as `explain` prints it: for the platform and the member that the evidence or the
 //! command line names.
 
-use super::{Evidence, commands, judge};
+use super::{
+    Evidence, commands, judge,
+    member_choice::{UnknownMember, members_called},
+};
 use crate::{
     bundle::Source,
     diagnosis::{Diagnosis, Finding, Impact, State, Step},
     facts::{Facts, Known, Member, MemberIndex},
-    parse::etcdctl::hex_id,
     platform::Platform,
     rules::{
         PageEvidence, Rule, numbered,
@@ -26,14 +28,6 @@ pub struct Choice<'c> {
     pub member: Option<&'c str>,
     /// The platform on which etcd runs.
     pub platform: Option<&'static Platform>,
-}
-
-/// The chosen member is not in the evidence.
-#[derive(Debug, thiserror::Error)]
-#[error("the evidence has no member {given}; its members: {known}")]
-pub struct UnknownMember {
-    given: String,
-    known: String,
 }
 
 /// The procedure as Markdown. Without evidence, its commands have placeholders.
@@ -128,16 +122,7 @@ fn findings_with_steps_of<'d>(procedure: &Procedure, diagnosis: &'d Diagnosis) -
 
 /// Finds a member by name, host or ID. If two share a name, prefers the one in the member list.
 fn find_member(facts: &Facts, given: &str) -> Result<MemberIndex, UnknownMember> {
-    let is_meant = |at: &MemberIndex| {
-        facts.member(*at).is_some_and(|member| {
-            let mut names = [Some(&member.key), member.name.as_ref(), member.host.as_ref()]
-                .into_iter()
-                .flatten();
-            names.any(|name| name.raw() == given)
-                || member.id.is_some() && member.id == hex_id(given)
-        })
-    };
-    facts.expected().chain(0..facts.members.len()).find(is_meant).ok_or_else(|| {
+    members_called(facts, given).next().ok_or_else(|| {
         let known = if facts.members.is_empty() {
             "none".to_owned()
         } else {

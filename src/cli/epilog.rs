@@ -30,6 +30,7 @@ const EPILOGS: &[Epilog] = &[
         examples: &[
             ("etcd-triage collect", "diagnose the local member"),
             ("etcd-triage analyze bundle.tar.gz", "diagnose a bundle or logs"),
+            ("etcd-triage timeline bundle.tar.gz", "see what happened"),
             ("etcd-triage analyze snapshot.db", "check a backup"),
             ("etcd-triage collect --checklist", "run a routine inspection"),
             ("etcd-triage collect --watch 1d", "catch an intermittent fault"),
@@ -68,6 +69,20 @@ const EPILOGS: &[Epilog] = &[
             ("etcd-triage collect --before old.tar.gz", "check a repair"),
         ],
     },
+    Epilog {
+        command: "timeline",
+        exits: [
+            "the timeline was printed, whatever it shows",
+            "not used",
+            "invalid usage, or an input, time, member or line is not found",
+            "the evidence has no times",
+            "the output cannot be written",
+        ],
+        examples: &[
+            ("etcd-triage timeline bundle.tar.gz", "see what happened"),
+            ("etcd-triage timeline logs/ --around 02:14 --lines", "read the lines"),
+        ],
+    },
 ];
 
 /// Adds the exit codes and examples to the help of each command that has them, translated if
@@ -77,6 +92,10 @@ pub(super) fn add_to(program: Command, words: Option<&HelpWords>) -> Command {
         |command: Command, name: &str| match EPILOGS.iter().find(|epilog| epilog.command == name) {
             // The examples introduce the program, so `-h` and a bare call show them too.
             Some(epilog) if name == PROGRAM => command.after_help(epilog.text(words)),
+            // Reports send new users here, so `-h` shows how the flags combine.
+            Some(epilog) if name == "timeline" => {
+                command.after_help(epilog.examples_text(words)).after_long_help(epilog.text(words))
+            }
             Some(epilog) => command.after_long_help(epilog.text(words)),
             None => command,
         };
@@ -106,16 +125,24 @@ fn escaped(text: &str) -> String {
     text.replace('-', "\\-")
 }
 
+fn titles(words: Option<&HelpWords>) -> [&'static str; 2] {
+    words.map_or(["Exit codes:", "Examples:"], |words| words.epilog)
+}
+
 impl Epilog {
     fn text(&self, words: Option<&HelpWords>) -> String {
-        let [exit_codes, examples] =
-            words.map_or(["Exit codes:", "Examples:"], |words| words.epilog);
+        let [exit_codes, _] = titles(words);
         let known = words
             .and_then(|words| words.exits.iter().find(|(command, ..)| *command == self.command));
         let exits = known.map_or(self.exits, |&(_, a, b, c, d, e)| [a, b, c, d, e]);
         let exits: String =
             (0..).zip(exits).map(|(code, means)| format!("\n  {code}  {means}")).collect();
-        format!("{exit_codes}{exits}\n\n{examples}\n  {}", self.example_lines(words).join("\n  "))
+        format!("{exit_codes}{exits}\n\n{}", self.examples_text(words))
+    }
+
+    fn examples_text(&self, words: Option<&HelpWords>) -> String {
+        let [_, examples] = titles(words);
+        format!("{examples}\n  {}", self.example_lines(words).join("\n  "))
     }
 
     /// Returns the examples, each with its purpose as an aligned shell comment.

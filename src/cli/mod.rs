@@ -24,6 +24,7 @@ mod progress;
 mod remote;
 mod rules;
 mod sharing;
+mod timeline;
 mod unmask;
 mod usage;
 mod verify;
@@ -102,6 +103,8 @@ enum Command {
     Analyze(analyze::Arguments),
     /// Collect evidence from this host into a bundle, and diagnose it
     Collect(Box<collect::Arguments>),
+    /// Show what happened on all members, in order, and the log lines behind it
+    Timeline(timeline::Arguments),
     /// Explain a diagnosis or an alert, or print a repair procedure
     Explain(explain::Arguments),
     /// List all diagnoses and the evidence that each one needs
@@ -169,6 +172,7 @@ pub fn main() -> ExitCode {
     let exit = match arguments.command {
         Command::Analyze(a) => analyze::run(&a, words, &output),
         Command::Collect(a) => collect::run(&a, words, &output),
+        Command::Timeline(a) => timeline::run(&a, words, &output),
         Command::Explain(a) => explain::run(&a, words, &output),
         Command::Rules(a) => rules::run(&a, &output),
         Command::Inspect(a) => inspect::run(&a, &output),

@@ -61,6 +61,17 @@ impl WindowFlags {
         Self { around: Some(time.to_owned()), ..Self::default() }
     }
 
+    /// Returns the name and the value of each flag, for a command that repeats them.
+    pub(super) fn as_typed(&self) -> [(&'static str, Option<&String>); 4] {
+        [
+            ("around", &self.around),
+            ("since", &self.since),
+            ("until", &self.until),
+            ("zone", &self.zone),
+        ]
+        .map(|(name, value)| (name, value.as_ref()))
+    }
+
     /// Whether a window is asked for.
     pub(super) fn is_set(&self) -> bool {
         self.around.is_some() || self.since.is_some() || self.until.is_some()

@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use super::{axis, wrap};
 use crate::{
     diagnosis::{
-        GapPlace, Importance, LogGap, Story, StoryRow, TimeSpan,
+        Diagnosis, GapPlace, Importance, LogGap, Story, StoryRow, TimeSpan,
         axis::{TimeAxis, Window},
     },
     text::{Untrusted, escape},
@@ -112,6 +112,12 @@ pub(crate) fn notes(story: &Story, words: &Words) -> Vec<String> {
     let left_out = if is_minor { says.minor_left_out } else { says.left_out };
     notes.extend(counted(left_out, story.left_out));
     notes
+}
+
+/// Returns a warning if files that may hold events were not read, in whole or in part.
+pub(crate) fn unread(diagnosis: &Diagnosis, words: &Words) -> Option<String> {
+    let n = diagnosis.coverage.unread.iter().filter(|row| row.is_cut || row.is_lost).count();
+    (n > 0).then(|| fill(words.story_page.unread, &Values::from([("n", n.to_string())])))
 }
 
 fn gap(axis: &TimeAxis, gap: &LogGap, words: &Words) -> String {

@@ -49,7 +49,7 @@ pub(super) const HEAD: Style = Style::new().bold();
 pub(super) const FAINT: Style = Style::new().dimmed();
 
 /// The height of a screen. The first page exceeds it only if its shortest form does.
-pub(crate) const SCREEN_LINES: usize = 45;
+const SCREEN_LINES: usize = 45;
 
 /// Minimum number of steps on the first page, and maximum output lines for one evidence line there.
 const MIN_STEPS: usize = 3;

@@ -1,0 +1,50 @@
+//! Prints the story.
+
+use super::{Format, Request, next};
+use crate::{
+    analyze::{self, SCREEN_ROWS, StoryOptions},
+    cli::{
+        Exit,
+        output::{Destination, Output},
+    },
+    diagnosis::{Story, axis::Window},
+    render::story::{self, json, markdown, text},
+    words::Words,
+};
+
+/// Prints the story. `messages` is the language of standard error.
+pub(super) fn print(
+    request: &Request<'_>,
+    to: Destination,
+    messages: &Words,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    let (arguments, evidence, words) = (request.arguments, request.reading.evidence, request.words);
+    let unread = story::unread(&request.diagnosis, messages);
+    unread.iter().for_each(|warning| output.print_error(warning));
+    if request.diagnosis.story.span.is_none() {
+        output.print_error(messages.story_page.no_dates);
+        // An earlier timeline in the output file must not pass for this one.
+        return output.data_to(to, |_| Ok(())).map(|()| Exit::Unsure);
+    }
+    let options = StoryOptions {
+        window: request.chosen.window.unwrap_or(Window::ALL),
+        members: request.members.clone(),
+        max_rows: (!arguments.all).then_some(SCREEN_ROWS),
+    };
+    let story = analyze::story(evidence, &request.diagnosis, &options, words);
+    let story = Story { axis: request.chosen.axis.clone(), ..story };
+    let paths = analyze::short_paths(evidence, &story);
+    let next = next::commands(request, &story, &paths);
+    let width =
+        arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);
+    output.data_to(to, |out| match arguments.format {
+        Format::Text => text::write(&story, &paths, &next, words, width, out),
+        Format::Markdown => markdown::write(&story, &next, words, out),
+        Format::Json => json::write(&story, out),
+    })?;
+    if arguments.format == Format::Json {
+        story::notes(&story, messages).iter().for_each(|note| output.progress(note));
+    }
+    Ok(Exit::Ok)
+}
