@@ -53,16 +53,22 @@ pub(super) fn join(files: &[SortedFile]) -> Vec<Joined> {
             all.push((joined, file));
         }
     }
-    all.sort_by(|(a, x), (b, y)| (&a.stream.owner, &x.rotation).cmp(&(&b.stream.owner, &y.rotation)));
+    all.sort_by(|(a, x), (b, y)| {
+        (&a.stream.owner, &x.rotation).cmp(&(&b.stream.owner, &y.rotation))
+    });
     // A copy may lack the lines that name its member.
-    let has_unnamed = all.len() > 1 && all.iter().any(|(it, _)| it.is_unnamed() && it.stream.is_shown);
+    let has_unnamed =
+        all.len() > 1 && all.iter().any(|(it, _)| it.is_unnamed() && it.stream.is_shown);
     let owners = all.chunk_by_mut(|(a, _), (b, _)| a.stream.owner == b.stream.owner);
     for (owner, streams) in owners.enumerate() {
-        streams.chunk_by_mut(|(_, a), (_, b)| a.rotation.log == b.rotation.log).for_each(date_by_name);
+        streams
+            .chunk_by_mut(|(_, a), (_, b)| a.rotation.log == b.rotation.log)
+            .for_each(date_by_name);
         streams.sort_by_key(|(it, _)| (it.stream.latest_first, it.stream.last));
         for at in 0..streams.len() {
-            if let (earlier, [next, ..]) = streams.split_at_mut(at) {
-                attach(next, earlier.get(at.saturating_sub(MAX_SEARCHED)..).unwrap_or_default());
+            if let (earlier, [next, later @ ..]) = streams.split_at_mut(at) {
+                let earlier = earlier.get(at.saturating_sub(MAX_SEARCHED)..).unwrap_or_default();
+                attach(next, earlier, later.get(..MAX_SEARCHED).unwrap_or(later));
             }
         }
         let chain = streams.first().map(|(it, _)| it.chain);
@@ -88,7 +94,7 @@ fn date_by_name(rotated: &mut [InFile<'_>]) {
 }
 
 /// Joins a stream to the one of the earlier streams that it continues, if there is one.
-fn attach((next, file): &mut InFile<'_>, earlier: &[InFile<'_>]) {
+fn attach((next, file): &mut InFile<'_>, earlier: &[InFile<'_>], later: &[InFile<'_>]) {
     let Stream { first, latest_first, last, has_etcd, opens_with_crash, .. } = next.stream;
     if first == NO_TIME {
         return;
@@ -102,20 +108,26 @@ fn attach((next, file): &mut InFile<'_>, earlier: &[InFile<'_>]) {
     });
     // Two long logs that share only one second of a journal were cut there. An excerpt of one second
     // is more likely a copy.
-    let is_cut_in_second = |it: &Stream| first < latest_first && it.first < first && last > latest_first;
+    let is_cut_in_second =
+        |it: &Stream| first < latest_first && it.first < first && last > latest_first;
     let is_continued = |(it, other): &&InFile<'_>| {
         let touches = it.stream.last <= latest_first;
         it.stream.last < first || touches && (is_rotated(other) || is_cut_in_second(&it.stream))
     };
     let is_covered = alike.clone().any(|it| !is_continued(&it));
-    let is_covered_in_rotation = alike.clone().any(|it| !is_continued(&it) && is_rotated(it.1));
+    let is_covered_in_rotation =
+        alike.clone().any(|it| !is_continued(&it) && it.1.rotation.log == file.rotation.log);
     let before = alike.filter(is_continued).max_by_key(|(it, of)| (is_rotated(of), it.stream.last));
     match before.filter(|(_, other)| !is_covered || is_rotated(other) && !is_covered_in_rotation) {
         Some((before, other)) => {
             // Other undated lines, such as those of a start script, belong to the line after them.
             let follows = is_rotated(other) || opens_with_crash;
             next.opening = if follows { before.stream.last } else { before.stream.last.max(first) };
-            next.chain = before.chain;
+            // The streams of a chain must not overlap, and a rotated file has the better claim.
+            let has_successor = later.iter().any(|(_, of)| of.rotation.log == other.rotation.log);
+            if is_rotated(other) || !has_successor {
+                next.chain = before.chain;
+            }
         }
         None => {
             // The other file has the fractions that order this second, so its lines go first.
