@@ -4,5 +4,7 @@ mod activity;
 pub(crate) mod agreement;
 mod clocks;
 mod exported_series;
+mod lines;
+mod merged_lines;
 mod story;
 mod typed_times;
