@@ -56,6 +56,24 @@ pub(super) fn watch<T>(
     show(&|elapsed| line(meter.bytes(), total, elapsed, words), output, work)
 }
 
+/// Like [`watch`], for a second reading of the bytes that the meter has counted.
+pub(super) fn watch_again<T>(
+    meter: &Meter,
+    output: &Output,
+    words: &ShellWords,
+    work: impl FnOnce() -> T,
+) -> T {
+    if !io::stderr().is_terminal() {
+        return work();
+    }
+    let total = meter.bytes();
+    show(
+        &|elapsed| line(meter.bytes().saturating_sub(total), Some(total), elapsed, words),
+        output,
+        work,
+    )
+}
+
 /// Like [`watch`], but shows the number of finished inputs.
 pub(super) fn count<T>(
     done: &(dyn Fn() -> usize + Sync),

@@ -1,5 +1,6 @@
 //! `timeline`: tells what happened on all members, or prints the lines behind it.
 
+mod lines;
 mod next;
 mod story;
 
@@ -44,8 +45,8 @@ pub(super) struct Arguments {
     #[arg(long)]
     lines: bool,
     /// Print a cited line and the lines around it
-    #[arg(long, value_name = "PATH:LINE", conflicts_with_all = ["around", "since", "until", "member"])]
-    at: Option<String>,
+    #[arg(long, value_name = "PATH:LINE", value_parser = lines::citation, conflicts_with_all = ["around", "since", "until"])]
+    at: Option<analyze::CitedPlace>,
     /// Lines before and after that of --at
     #[arg(short = 'C', long, value_name = "N", requires = "at", default_value_t = 10)]
     context: u64,
@@ -124,6 +125,12 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let reading = SecondReading { inputs: &inputs, limits: &limits, evidence: &evidence };
     let request = Request::resolve(arguments, reading, &clocks, words)
         .map_err(|error| output.usage_error(error))?;
+    if let Some(typed) = &arguments.at {
+        return lines::print_cited(&request, typed, &clocks, to, words, output);
+    }
+    if arguments.lines {
+        return lines::print(&request, &clocks, to, words, output);
+    }
     story::print(&request, to, words, output)
 }
 

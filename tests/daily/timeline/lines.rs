@@ -81,7 +81,13 @@ fn every_json_record_has_the_same_keys() {
         "peers": ["db-2"], "path": "nodes/db-1/logs/etcd.log", "line": 2});
     assert_eq!(records[3], expected);
     assert_eq!((&records[4]["time"], &records[4]["dated"]), (&expected["time"], &json!(false)));
+    let schema = serde_json::from_str(include_str!("../../../docs/lines.schema.json")).unwrap();
+    let schema = jsonschema::validator_for(&schema).unwrap();
+    let (_, cited, _) =
+        run(&BOTH, &[".", "--at", "db-1/etcd.log:2", "-C", "0", "--format", "json"]);
+    assert!(schema.is_valid(&serde_json::from_str(&cited).unwrap()), "{cited}");
     for record in &records {
+        assert!(schema.is_valid(record), "{record}");
         assert!(record.as_object().unwrap().keys().eq(expected.as_object().unwrap().keys()));
     }
 }
