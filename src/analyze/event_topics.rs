@@ -1,11 +1,11 @@
-//! Sorts the messages of the timeline into topics, each of which a chart can name in two words.
+//! Sorts the messages of the timeline into topics, for users of the library.
 
 use crate::catalog::{
     messages::{Class, Message},
     msg,
 };
 
-/// Returns the topic of a message, which is a key of `labels` in the timeline's words.
+/// Returns the topic of a message.
 pub(super) fn topic(message: &Message) -> &'static str {
     match message.id {
         msg::GO_OUT_OF_MEMORY | msg::KERNEL_OOM_KILLED | msg::SYSTEMD_OOM_KILLED => "out-of-memory",

@@ -46,6 +46,7 @@ mod why;
 pub use again::SecondReading;
 pub(crate) use changes::{Baseline, baseline};
 pub use changes::{Mismatch, add_earlier, changes};
+pub use charts::close_ups;
 pub use checklist::checklist;
 use container_runs::ContainerMembers;
 pub use earlier::Earlier;
@@ -449,7 +450,7 @@ pub fn judge_by(
         timeline: timeline::timeline(facts, &findings, words),
         coverage,
         files: files::files(facts),
-        charts: charts::charts(facts, history.as_ref()),
+        charts: None,
         history,
         coming_up: risks::coming_up(&findings, facts),
         happened: Default::default(),
@@ -467,6 +468,7 @@ pub fn judge_by(
     diagnosis.happened = Happened { axis: story.axis.clone(), rows };
     diagnosis.input.short_paths = short_paths(evidence, &story);
     diagnosis.story = story;
+    diagnosis.charts = charts::charts(facts, &diagnosis);
     (diagnosis, conclusions)
 }
 

@@ -180,7 +180,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let will_write_report = paths.iter().all(|path| path.as_os_str() == "-" || path.exists());
     let read: Vec<&Path> = paths.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
     let to = output.open(arguments.output.as_deref().filter(|_| will_write_report), &read)?;
-    let limits = limits::with_spool();
+    let has_close_ups = matches!(arguments.format, Some(Format::Html)) && !arguments.checklist;
+    let limits = if has_close_ups { limits::for_second_reading() } else { limits::with_spool() };
     arguments.confined.enter(&paths, arguments.verbose, output)?;
     let limits = Limits { threads: processors(), ..limits };
     let format = arguments.format.unwrap_or(Format::Text);
@@ -202,20 +203,24 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
         diagnosis.checklist = (arguments.checklist || matches!(format, Format::Prometheus))
             .then(|| analyze::checklist(&evidence, &diagnosis, report_words));
-        let inputs = match format {
+        let named = match format {
             Format::Json => None,
             _ if shows_names => explain::input_words(&arguments.inputs),
             _ => Some("<INPUT>".to_owned()),
         };
-        if let Some(inputs) = inputs {
+        if let Some(inputs) = named {
             explain::add_inputs_to_explain_commands(&mut diagnosis, &inputs);
         }
-        (diagnosis, baseline.new_id)
+        let reading =
+            analyze::SecondReading { inputs: &inputs, limits: &limits, evidence: &evidence };
+        let close_ups =
+            has_close_ups.then(|| analyze::close_ups(reading, &evidence, &diagnosis, words));
+        (diagnosis, close_ups.unwrap_or_default(), baseline.new_id)
     };
     let read = progress::watch(&limits.meter, &all_inputs, output, &words.shell, || {
         read_with_earlier(&inputs, &arguments.before, &limits, &knowledge).map(judge)
     });
-    let (diagnosis, new_id) = read.map_err(|error| output.usage_error(error))?;
+    let (diagnosis, close_ups, new_id) = read.map_err(|error| output.usage_error(error))?;
     let upgrade = diagnosis.upgrade.as_ref();
     let width =
         arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);
@@ -234,7 +239,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         }
         (Format::Json, _) => render::json::write(&diagnosis, out),
         (Format::Markdown, None) => render::markdown::write(&diagnosis, words, out),
-        (Format::Html, _) => render::html::write(&diagnosis, words, out),
+        (Format::Html, _) => render::html::write_with(&diagnosis, &close_ups, words, out),
         (Format::Text, None) if arguments.quiet => {
             render::text::write_verdict(&diagnosis, words, width, out)
         }

@@ -1,15 +1,23 @@
-//! Measurements over time, reduced to the points that a chart can show.
+//! Measurements and logs over time, reduced to the points that a chart can show.
 
 use std::collections::BTreeMap;
 
-use super::history::TimeSpan;
+use jiff::Timestamp;
+
+use super::{
+    axis::Window,
+    history::TimeSpan,
+    log_chart::{LineCounts, LogChart},
+};
 use crate::text::Untrusted;
 
 /// The data of the charts over time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Charts {
-    /// The whole recorded time.
+    /// The whole recorded time, or without etcd's series that of the logs.
     pub whole: ChartView,
+    /// The time of the other evidence too, if that is much longer.
+    pub wider: Option<ChartView>,
     /// The minutes around the worst episode, if it is too short to be seen in the whole time, with
     /// the index of its pattern in the history.
     pub close: Option<(usize, ChartView)>,
@@ -32,6 +40,10 @@ pub struct ChartView {
     pub etcd_gaps: Vec<MsRange>,
     /// The times in which nothing at all was recorded.
     pub gaps: Vec<MsRange>,
+    /// The time that one bar of log lines stands for.
+    pub bar_ms: i64,
+    /// The lines in which clients report that they failed at etcd.
+    pub client_errors: LineCounts,
 }
 
 /// A range of time, in milliseconds since 1970.
@@ -45,11 +57,74 @@ pub struct MsRange {
 
 impl From<TimeSpan> for MsRange {
     fn from(span: TimeSpan) -> Self {
-        Self { from: span.from.as_millisecond(), to: span.to.as_millisecond() }
+        Self::between(span.from, span.to)
+    }
+}
+
+impl From<MsRange> for Window {
+    fn from(range: MsRange) -> Self {
+        let last_us = range.to.saturating_mul(1000).saturating_add(999);
+        Self {
+            since: Timestamp::from_millisecond(range.from).unwrap_or(Timestamp::MIN),
+            until: Timestamp::from_microsecond(last_us).unwrap_or(Timestamp::MAX),
+        }
     }
 }
 
 impl MsRange {
+    pub(crate) fn between(from: Timestamp, to: Timestamp) -> Self {
+        Self { from: from.as_millisecond(), to: to.as_millisecond() }
+    }
+
+    /// Returns the shortest round time, such as 15 s or 6 h, that is at least `min_ms` long.
+    pub(crate) fn round_length(min_ms: i64) -> i64 {
+        const DAY_MS: i64 = 86_400_000;
+        let seconds = [1, 2, 5, 10, 15, 30].map(|n| n * 1000);
+        let hours = [1, 2, 3, 6, 12, 24].map(|n| n * 3_600_000);
+        let mut all = seconds.into_iter().chain(seconds.map(|ms| ms * 60)).chain(hours);
+        all.find(|ms| *ms >= min_ms).unwrap_or((min_ms / DAY_MS + 1).saturating_mul(DAY_MS))
+    }
+
+    pub(crate) fn enclosing(self, other: Self) -> Self {
+        Self { from: self.from.min(other.from), to: self.to.max(other.to) }
+    }
+
+    pub(crate) fn widened(self, margin_ms: i64) -> Self {
+        Self { from: self.from.saturating_sub(margin_ms), to: self.to.saturating_add(margin_ms) }
+    }
+
+    /// Sorts ranges, and joins those that overlap.
+    pub(crate) fn joined(mut ranges: Vec<Self>) -> Vec<Self> {
+        ranges.sort_unstable();
+        ranges.dedup_by(|next, kept| {
+            let overlaps = next.from <= kept.to;
+            if overlaps {
+                *kept = kept.enclosing(*next);
+            }
+            overlaps
+        });
+        ranges
+    }
+
+    /// Returns the parts of the ranges that are in none of the holes.
+    pub(crate) fn without(ranges: &[Self], holes: &[Self]) -> Vec<Self> {
+        let holes = Self::joined(holes.to_vec());
+        Self::joined(ranges.to_vec()).into_iter().flat_map(|it| it.between_holes(&holes)).collect()
+    }
+
+    /// Like [`Self::without`], for one range and holes that are [`Self::joined`].
+    pub(crate) fn between_holes(self, holes: &[Self]) -> Vec<Self> {
+        let (Self { mut from, to }, mut parts) = (self, Vec::new());
+        let first = holes.partition_point(|hole| hole.to <= from);
+        for hole in holes.iter().skip(first).take_while(|hole| hole.from < to) {
+            parts.push(Self { from, to: hole.from });
+            from = hole.to;
+        }
+        parts.push(Self { from, to });
+        parts.retain(|part| part.from < part.to);
+        parts
+    }
+
     /// Returns the length in milliseconds, at least one.
     pub fn length(self) -> i64 {
         self.to.saturating_sub(self.from).max(1)
@@ -65,12 +140,14 @@ impl MsRange {
 /// The measurements of one member, or of a host without a known member.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MemberChart {
-    /// The key of the member, or else the host.
+    /// The key of the member, or else the host. Empty for a log that names neither.
     pub key: Untrusted,
     /// The points of each measured quantity.
     pub lines: BTreeMap<Quantity, Vec<ChartPoint>>,
     /// The times in each condition. Empty if only the host was measured.
     pub conditions: BTreeMap<Condition, Vec<MsRange>>,
+    /// The states and complaints that logs show.
+    pub log: LogChart,
 }
 
 /// The highest value within a short time.
@@ -128,7 +205,7 @@ pub enum Condition {
     Follower,
     /// It was the leader.
     Leader,
-    /// There are no samples.
+    /// There are no samples and no log.
     NotRecorded,
     /// It did not answer the request for its metrics.
     NoAnswer,

@@ -8,6 +8,7 @@ mod chart;
 mod checklist;
 mod claims;
 mod client;
+mod close_up;
 mod cluster;
 mod code;
 mod coming_up;
@@ -20,6 +21,7 @@ mod hazard;
 mod history;
 mod id;
 mod instance;
+mod log_chart;
 pub mod log_record;
 mod outcome;
 mod ranking;
@@ -40,6 +42,7 @@ pub use claims::{
     CitedLine, Claim, Claims, Count, Counted, Effect, Margin, PartState, Start, StateAtEnd, Subject,
 };
 pub use client::ClientRow;
+pub use close_up::{CloseUp, CloseUps};
 pub use cluster::{ClockRow, ClusterRow, ElectionRow, LinkRow, PlatformRow, ReachRow};
 pub use code::Code;
 pub use coming_up::ComingUp;
@@ -55,6 +58,7 @@ pub use hazard::Hazard;
 pub use history::{History, PatternRow, SeriesGap, SeriesRow, SuspectRow, TimeSpan};
 pub use id::{id, meaning};
 pub use instance::{InstanceRow, SettingRow};
+pub use log_chart::{Complaint, LineCounts, LogChart, LogState};
 pub use outcome::{Gap, Outcome};
 pub use ranking::{Kinship, Measure, Ranked, measure, rank};
 pub use report::{

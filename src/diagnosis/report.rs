@@ -78,7 +78,7 @@ pub struct Diagnosis {
     /// The results of measurements over time, if the evidence has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<History>,
-    /// The measurements over time, reduced for drawing.
+    /// The measurements and logs over time, reduced for drawing.
     #[serde(skip)]
     pub charts: Option<Charts>,
     /// The changes since an earlier bundle, if one was given.
@@ -434,7 +434,7 @@ pub struct Event {
     pub clock_offset_us: Option<i64>,
     /// The kind of event: `start`, `stop`, `fault`, `symptom` or `peer-down`.
     pub kind: &'static str,
-    /// The subject of the event, such as `leader-lost`. It selects the label in a chart.
+    /// The subject of the event, such as `leader-lost`.
     #[serde(skip)]
     pub topic: &'static str,
     /// The key of the peer that the event is about.

@@ -1,7 +1,9 @@
 // Opens reports in a browser as readers do: on a phone, a laptop and paper, by day and by night. Prints a line for each thing that is
 // wrong and ends with 1 if there was any.
 //
-//   node look.js --browser PATH --profile EMPTY-FOLDER [--pictures FOLDER] [--only phone|laptop|print] REPORT.html...
+//   node look.js --browser PATH --profile EMPTY-FOLDER [--pictures FOLDER] [--only phone|laptop|print] [--open NAME --shows TEXT] REPORT.html...
+//
+// With --open, an episode and a quote of the report NAME are opened too. Both must show TEXT.
 
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -14,7 +16,7 @@ const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 
 const { values: options, positionals: reports } = parseArgs({
   allowPositionals: true,
-  options: { browser: { type: "string" }, profile: { type: "string" }, pictures: { type: "string" }, only: { type: "string" } },
+  options: Object.fromEntries(["browser", "profile", "pictures", "only", "open", "shows"].map((name) => [name, { type: "string" }])),
 });
 
 // A4 at 96 dots per inch, less the margins that the style asks for.
@@ -24,6 +26,7 @@ const SIZES = [
   { name: "print", width: 695, height: 1017, media: "print" },
 ].filter((size) => !options.only || size.name === options.only);
 const SCHEMES = ["light", "dark"];
+const OPENED_WIDTHS = [390, 820, 1366];
 
 const FLAGS = [
   "--headless",
@@ -45,9 +48,10 @@ const complain = (where, what) => {
 /// What reaches beyond the right edge of the page, the widest first.
 const overflowing = () => {
   const edge = document.documentElement.clientWidth;
-  if (document.documentElement.scrollWidth <= edge) return [];
-  const scrolls = (e) => e && (["auto", "scroll", "hidden"].includes(getComputedStyle(e).overflowX) || scrolls(e.parentElement));
-  return [...document.body.querySelectorAll("*")]
+  const shown = document.querySelector(".sheet:target") ?? document.documentElement;
+  if (shown.scrollWidth <= edge) return [];
+  const scrolls = (e) => e && e !== shown && (["auto", "scroll", "hidden"].includes(getComputedStyle(e).overflowX) || scrolls(e.parentElement));
+  return [...shown.querySelectorAll("*")]
     .filter((e) => e.getBoundingClientRect().right > edge + 0.5 && !scrolls(e.parentElement))
     .map((e) => `${e.tagName.toLowerCase()}.${e.getAttribute("class") ?? ""} "${e.textContent.slice(0, 40)}"`)
     .slice(0, 5);
@@ -62,10 +66,57 @@ const fits = async (page, where) => {
 const isOpenToAll = async (page, where, scheme) => {
   await page.evaluate(axe);
   const rules = scheme === "dark" ? { runOnly: ["color-contrast"] } : {};
-  const found = await page.evaluate((options) => globalThis.axe.run(document, options), { resultTypes: ["violations"], ...rules });
+  const found = await page.evaluate((options) => globalThis.axe.run(document.querySelector(".sheet:target") ?? document, options), { resultTypes: ["violations"], ...rules });
   for (const { id, help, nodes } of found.violations) {
     complain(where, `axe ${id}: ${help}: ${nodes.slice(0, 3).map((n) => n.html.slice(0, 160)).join(" | ")}`);
   }
+};
+
+const expectThat = async (page, where, what, holds) => {
+  await page.waitForFunction(holds, { timeout: 5000, polling: 20 }, options.shows).catch(() => complain(where, `not true: ${what}`));
+};
+
+/// Returns the id of the episode whose lines have the wanted text.
+const wantedEpisode = (page) => page.$$eval(".sheet", (all, text) => all.find((e) => e.textContent.includes(text)).id, options.shows);
+
+/// Opens a quote and an episode at each width, by keyboard and by mouse.
+const openAndClose = async (page, name) => {
+  const id = await wantedEpisode(page);
+  const isOpen = (text) => document.elementFromPoint(50, 300).closest(".sheet")?.innerText.includes(text);
+  const isClosed = () => !document.elementFromPoint(50, 300).closest(".sheet");
+  for (const width of OPENED_WIDTHS) {
+    const where = `${name}, opened at ${width}`;
+    await page.setViewport({ width, height: 800 });
+    await page.$$eval("details", (all) => all.forEach((e) => (e.open = false)));
+    await page.focus(".whole:has(.context) > summary");
+    await page.keyboard.press("Enter");
+    await expectThat(page, where, "a quote shows its context", (text) => document.querySelector("[open] .context")?.innerText.includes(text));
+    await fits(page, where);
+    await page.focus(`#to-${id}`);
+    await page.keyboard.press("Enter");
+    await expectThat(page, where, "Enter opens an episode", isOpen);
+    await expectThat(page, where, "its chart is wide", () => document.querySelector(":target .chart").clientWidth > 0.7 * innerWidth);
+    await fits(page, where);
+    await isOpenToAll(page, where, "light");
+    if (options.pictures) await page.screenshot({ path: path.join(options.pictures, `${name}-episode-${width}.png`) });
+    await page.keyboard.press("Tab");
+    await page.keyboard.press("Enter");
+    await expectThat(page, where, "its first link closes it", isClosed);
+    await expectThat(page, where, "the focus returns to the list", () => document.activeElement.matches(".episodes a"));
+    await page.click(`.numbers [href="#${id}"] circle`);
+    await expectThat(page, where, "its number in the chart opens it", isOpen);
+    await page.evaluate(() => history.back());
+    await expectThat(page, where, "Back closes it", isClosed);
+  }
+  console.log(`${name}: opened at ${OPENED_WIDTHS.join(", ")} pixels`);
+};
+
+/// Checks an open episode on paper or by night.
+const lookAtEpisode = async (page, where, size, scheme) => {
+  await page.evaluate((id) => (location.hash = id), await wantedEpisode(page));
+  await expectThat(page, where, "the episode replaces the report", (text) => document.body.innerText.includes(text) && !document.querySelector("h1").checkVisibility({ visibilityProperty: true }));
+  await fits(page, where);
+  if (size.media === "screen") await isOpenToAll(page, where, scheme);
 };
 
 const look = async (browser, report, size, scheme) => {
@@ -98,6 +149,8 @@ const look = async (browser, report, size, scheme) => {
     await page.screenshot({ path: path.join(options.pictures, `${name}-${size.name}-${scheme}-unfolded.png`), fullPage: true });
   }
   if (options.pictures && size.media === "print") await page.pdf({ path: path.join(options.pictures, `${name}.pdf`), preferCSSPageSize: true });
+  if (name === options.open && scheme === "dark") await lookAtEpisode(page, `${where}, episode`, size, scheme);
+  if (name === options.open && scheme === "light" && size.name === "laptop") await openAndClose(page, name);
   await page.close();
 };
 

@@ -1,6 +1,6 @@
 //! Opens reports in Debian's Chromium at phone, laptop and print sizes, in light and dark mode.
 //! Checks that nothing overflows, no request is made, the console stays empty, and axe finds no
-//! accessibility problem.
+//! accessibility problem, also with an episode or the context of a quote open.
 
 #![expect(
     clippy::disallowed_methods,
@@ -159,8 +159,10 @@ fn reports_are_right_in_a_browser_at_every_size_and_in_both_schemes() {
         .map(|name| looker.report(name, &root().join("fixtures").join(name)))
         .collect();
     reports.push(looker.report("made-up", &synthetic_evidence(looker.at.path())));
-    let (is_right, printed) = looker.check(&reports, &[]);
+    let (is_right, printed) = looker
+        .check(&reports, &["--open", "made-up", "--shows", "<script>console.log(1)</script>"]);
     assert!(is_right, "what is wrong in the browser:\n{printed}");
+    assert!(printed.contains("made-up: opened at 390, 820, 1366 pixels"), "{printed}");
 }
 
 #[test]

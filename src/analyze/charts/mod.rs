@@ -1,18 +1,24 @@
-//! Builds the data of the charts over time from the series: the whole recorded time, and a close
-//! view of the worst episode.
+//! Builds the data of the charts over time from series and logs: the whole time, and close views of
+//! episodes.
 
+mod close_ups;
+mod episodes;
+mod logs;
 mod thinning;
 mod values;
+
+pub use close_ups::close_ups;
 
 use std::collections::BTreeMap;
 
 use self::thinning::{Buckets, Line};
 use crate::{
     diagnosis::{
-        ChartView, Charts, Condition, History, MemberChart, MsRange, PatternRow, Quantity,
+        ChartView, Charts, Condition, Diagnosis, MemberChart, MsRange, PatternRow, Quantity,
     },
-    facts::{Facts, Series},
+    facts::{Facts, Series, clocks::Clocks},
     recording::{Interval, Signal, format::Origin},
+    state::story::{Batch, Happening, Track, Tracks, Who, happenings},
     text::Untrusted,
 };
 
@@ -30,47 +36,128 @@ const MIN_MARGIN_SAMPLES: i64 = 6;
 /// The close view is left out unless it magnifies at least this much.
 const MIN_MAGNIFICATION: i64 = 5;
 
-/// A member or host with its series, the most detailed source first.
+/// Logs of a shorter time get no chart, because its axis would lack labels.
+const MIN_LOGGED_MS: i64 = 2000;
+
+/// A member or host with its series, the most detailed source first, and its logs.
+#[derive(Default)]
 struct Subject<'f> {
     key: Untrusted,
     series: Vec<&'f Series>,
+    track: Track,
 }
 
-/// Returns the charts, or `None` if nothing was measured over time.
-pub(super) fn charts(facts: &Facts, history: Option<&History>) -> Option<Charts> {
-    let mut subjects = subjects(facts);
-    let omitted = subjects.len().saturating_sub(MAX_MEMBERS);
-    subjects.truncate(MAX_MEMBERS);
-    let all = || subjects.iter().flat_map(|subject| subject.series.iter().copied());
-    // A month of sar's files would shrink an hour of etcd's metrics to a single point.
-    let range = extent(all().filter(|series| is_of_etcd(series))).or_else(|| extent(all()))?;
+/// The data from which a view of any time is made.
+struct Sources<'f> {
+    subjects: Vec<Subject<'f>>,
+    omitted: usize,
+    client_errors: Vec<Batch>,
+}
+
+impl<'f> Sources<'f> {
+    fn of(
+        facts: &'f Facts,
+        clocks: &Clocks,
+        happenings: &[Happening],
+        diagnosis: &Diagnosis,
+    ) -> Self {
+        let Tracks { members, client_errors } =
+            Tracks::of(facts, clocks, happenings, &diagnosis.claims);
+        let mut subjects = subjects(facts, members);
+        let omitted = subjects.len().saturating_sub(MAX_MEMBERS);
+        subjects.truncate(MAX_MEMBERS);
+        Self { subjects, omitted, client_errors }
+    }
+
+    fn series(&self) -> impl Iterator<Item = &'f Series> {
+        self.subjects.iter().flat_map(|subject| subject.series.iter().copied())
+    }
+
+    fn batches(&self) -> impl Iterator<Item = &Batch> {
+        let complaints = self.subjects.iter().flat_map(|it| it.track.complaints.values());
+        complaints.flatten().chain(&self.client_errors)
+    }
+
+    /// Returns the time of the logs, if they have anything to draw.
+    fn logged(&self) -> Option<MsRange> {
+        let tracks = || self.subjects.iter().map(|subject| &subject.track);
+        let states = tracks().flat_map(|it| it.roles.values().chain(it.states.values()));
+        let drawn = states.flatten().copied().chain(self.batches().map(|batch| batch.range));
+        let drawn = drawn.reduce(MsRange::enclosing)?;
+        let range = tracks().filter_map(|it| it.logged).fold(drawn, MsRange::enclosing);
+        (range.length() >= MIN_LOGGED_MS).then_some(range)
+    }
+
+    /// Returns the shortest time between two of etcd's samples in a range, or 0 without any.
+    fn step_ms(&self, range: MsRange) -> i64 {
+        let of_etcd = self.series().filter(|series| is_of_etcd(series));
+        let steps = of_etcd.flat_map(|it| it.between(range.from, range.to.saturating_add(1)));
+        steps.map(|step| step.interval.length_ms()).min().unwrap_or_default()
+    }
+
+    fn view(&self, range: MsRange) -> ChartView {
+        let (buckets, bar_ms) = (Buckets::of(range), logs::bar_ms(self.batches(), range));
+        ChartView {
+            range,
+            bucket_ms: buckets.length_ms,
+            members: self.subjects.iter().map(|it| member_chart(it, buckets, bar_ms)).collect(),
+            etcd_gaps: gaps(self.series().filter(|series| is_of_etcd(series)), buckets),
+            gaps: gaps(self.series(), buckets),
+            bar_ms,
+            client_errors: logs::counts(&self.client_errors, buckets, bar_ms),
+        }
+    }
+}
+
+/// Returns the charts, or `None` if nothing was measured or logged over time.
+pub(super) fn charts(facts: &Facts, diagnosis: &Diagnosis) -> Option<Charts> {
+    let (clocks, history) = (Clocks::of(facts), diagnosis.history.as_ref());
+    let sources = Sources::of(facts, &clocks, &happenings(facts, &clocks, history), diagnosis);
+    let (of_etcd, logged) =
+        (extent(sources.series().filter(|it| is_of_etcd(it))), sources.logged());
+    let measured = of_etcd.or_else(|| extent(sources.series()));
+    let all = measured.into_iter().chain(logged).reduce(MsRange::enclosing)?;
+    // A month of sar's files or of logs would shrink an hour of etcd's metrics to a single point.
+    let range = of_etcd.or(logged).filter(|it| it.length() < all.length() / 2).unwrap_or(all);
     let patterns = history.map(|history| history.patterns.as_slice()).unwrap_or_default();
     let close = (patterns.iter().enumerate())
-        .find_map(|(at, pattern)| Some((at, around_worst(pattern, &subjects)?.within(range)?)))
-        .filter(|(_, close)| close.length() <= range.length() / MIN_MAGNIFICATION)
-        .map(|(at, close)| (at, view(&subjects, close)));
+        .find_map(|(at, it)| Some((at, around_worst(it, &sources.subjects)?.within(range)?)))
+        .filter(|(_, close)| is_magnified(*close, range))
+        .map(|(at, close)| (at, sources.view(close)));
     let quota_kib = |series: &Series| {
         let last = series.steps.iter().rev().find_map(|step| step.interval.get(Signal::QuotaKib));
         u64::try_from(last?).ok().filter(|kib| *kib > 0)
     };
-    let quota_bytes = all().filter_map(quota_kib).min().map(|kib| kib.saturating_mul(1024));
-    Some(Charts { whole: view(&subjects, range), close, quota_bytes, omitted })
+    let quota_bytes =
+        sources.series().filter_map(quota_kib).min().map(|kib| kib.saturating_mul(1024));
+    let wider = (range != all).then(|| sources.view(all));
+    Some(Charts { whole: sources.view(range), wider, close, quota_bytes, omitted: sources.omitted })
 }
 
-/// Groups the series by member. Hosts without a known member come last.
-fn subjects(facts: &Facts) -> Vec<Subject<'_>> {
-    let mut grouped: BTreeMap<(bool, Untrusted), Vec<&Series>> = BTreeMap::new();
+fn is_magnified(part: MsRange, whole: MsRange) -> bool {
+    part.length() <= whole.length() / MIN_MAGNIFICATION
+}
+
+/// Groups series and tracks by member. Those with etcd's own series or log come first.
+fn subjects(facts: &Facts, tracks: BTreeMap<Who, Track>) -> Vec<Subject<'_>> {
+    let mut grouped: BTreeMap<(bool, Untrusted), Subject<'_>> = BTreeMap::new();
     for series in facts.series.iter().filter(|series| !series.steps.is_empty()) {
         let key = series.member.map_or_else(|| series.host.clone(), |at| facts.key(at));
-        grouped.entry((series.member.is_none(), key)).or_default().push(series);
+        grouped.entry((series.member.is_none(), key)).or_default().series.push(series);
+    }
+    for (who, track) in tracks {
+        let key = who.key(facts).unwrap_or_default();
+        grouped.entry((!matches!(who, Who::Member(_)), key)).or_default().track = track;
     }
     let mut subjects = Vec::new();
-    for ((_, key), mut series) in grouped {
-        series.sort_by_key(|series| (series.origin, series.step_ms));
-        series.truncate(MAX_SERIES);
-        subjects.push(Subject { key, series });
+    for ((_, key), mut subject) in grouped {
+        subject.series.sort_by_key(|series| (series.origin, series.step_ms));
+        subject.series.truncate(MAX_SERIES);
+        subjects.push(Subject { key, ..subject });
     }
-    subjects.sort_by_cached_key(|subject| !subject.series.iter().any(|series| is_of_etcd(series)));
+    subjects.sort_by_cached_key(|it| {
+        (!it.series.iter().any(|series| is_of_etcd(series)), it.track.logged.is_none())
+    });
     subjects
 }
 
@@ -95,8 +182,7 @@ fn range_of(interval: &Interval) -> MsRange {
 /// Returns the time from the first sample to the last.
 fn extent<'f>(all: impl Iterator<Item = &'f Series>) -> Option<MsRange> {
     let ends = all.flat_map(|series| [series.steps.first(), series.steps.last()]).flatten();
-    ends.map(|step| range_of(&step.interval))
-        .reduce(|a, b| MsRange { from: a.from.min(b.from), to: a.to.max(b.to) })
+    ends.map(|step| range_of(&step.interval)).reduce(MsRange::enclosing)
 }
 
 /// Returns the time around a pattern's worst recorded episode. That is the one with the slowest
@@ -120,19 +206,7 @@ fn around_worst(pattern: &PatternRow, subjects: &[Subject<'_>]) -> Option<MsRang
     });
     let (_, range, step_ms) = rated.max_by_key(|(rating, ..)| *rating)?;
     let margin = range.length().max(MIN_MARGIN_MS).max(step_ms.saturating_mul(MIN_MARGIN_SAMPLES));
-    Some(MsRange { from: range.from.saturating_sub(margin), to: range.to.saturating_add(margin) })
-}
-
-fn view(subjects: &[Subject<'_>], range: MsRange) -> ChartView {
-    let buckets = Buckets::of(range);
-    let all = || subjects.iter().flat_map(|subject| subject.series.iter().copied());
-    ChartView {
-        range,
-        bucket_ms: buckets.length_ms,
-        members: subjects.iter().map(|subject| member_chart(subject, buckets)).collect(),
-        etcd_gaps: gaps(all().filter(|series| is_of_etcd(series)), buckets),
-        gaps: gaps(all(), buckets),
-    }
+    Some(range.widened(margin))
 }
 
 /// Returns the times that none of the series covers.
@@ -163,7 +237,7 @@ fn gaps<'f>(all: impl Iterator<Item = &'f Series>, buckets: Buckets) -> Vec<MsRa
     gaps
 }
 
-fn member_chart(subject: &Subject<'_>, buckets: Buckets) -> MemberChart {
+fn member_chart(subject: &Subject<'_>, buckets: Buckets, bar_ms: i64) -> MemberChart {
     let mut chart = MemberChart { key: subject.key.clone(), ..MemberChart::default() };
     for (at, series) in subject.series.iter().enumerate() {
         let better = subject.series.get(..at).unwrap_or_default();
@@ -173,6 +247,7 @@ fn member_chart(subject: &Subject<'_>, buckets: Buckets) -> MemberChart {
     if of_etcd().next().is_some() {
         chart.conditions.insert(Condition::NotRecorded, gaps(of_etcd(), buckets));
     }
+    logs::add_track(&mut chart, &subject.track, buckets, bar_ms);
     chart.lines.retain(|_, points| !points.is_empty());
     chart.conditions.retain(|_, ranges| !ranges.is_empty());
     chart

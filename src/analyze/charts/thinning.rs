@@ -25,6 +25,16 @@ impl Buckets {
         at_ms.saturating_sub(self.range.from) / self.length_ms
     }
 
+    /// Returns the parts of any ranges that are in view, at most one for each bucket.
+    pub(super) fn thin(self, mut ranges: Vec<MsRange>) -> Vec<MsRange> {
+        ranges.sort_unstable();
+        let mut thinned = Vec::new();
+        for range in ranges.into_iter().filter_map(|range| range.within(self.range)) {
+            self.add_range(&mut thinned, range);
+        }
+        thinned
+    }
+
     /// Appends a range to earlier ones. Ranges that touch or begin in the same bucket become one.
     pub(super) fn add_range(self, ranges: &mut Vec<MsRange>, range: MsRange) {
         match ranges.last_mut() {

@@ -11,8 +11,6 @@ pub(super) enum KeyChart {
     RoundTrips,
     Sizes,
     Terms,
-    /// The whole section of the timeline.
-    Timeline,
 }
 
 impl KeyChart {
@@ -27,26 +25,14 @@ impl KeyChart {
             all.any(|it| it.member.as_ref().is_none_or(|key| cause.members.contains(key)))
                 .then_some(Self::Histograms(metric))
         };
-        let timeline = || {
-            let mut placed = diagnosis.timeline.iter().filter(|event| event.elapsed_us.is_some());
-            let is_of_cause = |code: Code| {
-                let mut findings = diagnosis.findings.iter().filter(|it| it.code == code);
-                code == cause.code || findings.any(|it| it.explained_by == Some(cause.code))
-            };
-            placed.any(|event| event.code.is_some_and(is_of_cause)).then_some(Self::Timeline)
-        };
         match cause.code {
-            Code::DISK_SLOW_FSYNC => histograms("wal_fsync").or_else(timeline),
+            Code::DISK_SLOW_FSYNC => histograms("wal_fsync"),
             Code::DISK_SLOW_COMMIT => histograms("backend_commit"),
             Code::NET_LATENCY => (!diagnosis.round_trips.is_empty()).then_some(Self::RoundTrips),
             Code::DB_QUOTA_EXCEEDED | Code::DB_QUOTA_NEAR | Code::DB_FRAGMENTED => {
                 sizes::has_any(diagnosis).then_some(Self::Sizes)
             }
             Code::LEADER_FLAPPING if terms::has_curve(diagnosis) => Some(Self::Terms),
-            // These show in the order of events on several members, and in no single line.
-            Code::LEADER_FLAPPING | Code::QUORUM_LOST | Code::MEMBER_DOWN | Code::NET_PARTITION => {
-                timeline()
-            }
             _ => None,
         }
     }
@@ -58,6 +44,6 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         Some(KeyChart::RoundTrips) => matrix::draw(html, report),
         Some(KeyChart::Sizes) => sizes::draw(html, report),
         Some(KeyChart::Terms) => terms::draw(html, report),
-        Some(KeyChart::Timeline) | None => {}
+        None => {}
     }
 }

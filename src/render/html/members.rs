@@ -1,6 +1,6 @@
 //! Renders the member table, the cluster summary, the open questions and the coverage.
 
-use super::{Html, Report, findings, lookup_text, to_the_second, verdict};
+use super::{Html, Report, findings, lookup_text, readable, verdict};
 use crate::{
     diagnosis::{Gap, Impact},
     render::{cluster, instant::in_sentence, member_table::MemberTable},
@@ -93,7 +93,7 @@ pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
     ]);
     values.extend(coverage.members_expected.map(|n| ("expected", n.to_string())));
     if let Some((from, to)) = coverage.window_of_logs() {
-        let time = |time: &Untrusted| to_the_second(&time.escaped().to_string());
+        let time = |time: &Untrusted| readable(&time.escaped().to_string());
         values.insert(
             "window",
             fill(report.text.window, &Values::from([("from", time(from)), ("to", time(to))])),

@@ -2,13 +2,8 @@
 //! in order.
 
 use super::{
-    Report,
-    escape::Html,
-    findings,
-    findings::Group,
-    history,
-    key_chart::{self, KeyChart},
-    measured, members, style, timeline, verdict, why,
+    Report, escape::Html, excerpts, findings, findings::Group, history, key_chart, measured,
+    members, story, style, verdict, why,
 };
 use crate::{
     diagnosis::Code,
@@ -27,6 +22,7 @@ pub(super) fn render(report: &Report<'_>) -> String {
     let is_wide = report.diagnosis.charts.is_some();
     html.tag("<body>\n").tag(if is_wide { "<div class=\"charted\">\n" } else { "" });
     html.tag("<a class=\"skip\" href=\"#verdict\">").text(report.words.skip).tag("</a>\n");
+    html.tag(if is_wide { history::HATCHING } else { "" });
     header(&mut html, report);
     html.tag("<main>\n");
     verdict::section(&mut html, report);
@@ -37,6 +33,7 @@ pub(super) fn render(report: &Report<'_>) -> String {
     first.iter().for_each(|section| section.render(&mut html, report));
     history::section(&mut html, report);
     rest.iter().for_each(|section| section.render(&mut html, report));
+    history::episodes::sheets(&mut html, report);
     html.tag("</main>\n");
     footer(&mut html, report);
     html.tag(if is_wide { "</div>\n" } else { "" }).tag("</body>\n</html>\n");
@@ -86,8 +83,9 @@ fn footer(html: &mut Html, report: &Report<'_>) {
     ]);
     html.tag("<footer>\n<p class=\"last\">")
         .text(&report.answer.last_line(LAST_LINE_COLUMNS))
-        .tag("</p>\n<p>");
-    html.text(&fill(report.words.footer, &values)).tag("</p>\n</footer>\n");
+        .tag("</p>\n");
+    excerpts::omissions(html, report);
+    html.tag("<p>").text(&fill(report.words.footer, &values)).tag("</p>\n</footer>\n");
 }
 
 struct Section {
@@ -114,9 +112,8 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
     let mut add = |is_there: bool, body, link, title, write| {
         out.extend(is_there.then_some(Section { body, link, title, write }));
     };
-    let is_timeline_first = report.key_chart == Some(KeyChart::Timeline);
     add(
-        report.key_chart.is_some() && !is_timeline_first,
+        report.key_chart.is_some(),
         "<section id=\"key-chart\" class=\"key-chart",
         "#key-chart",
         report.words.key_chart,
@@ -144,6 +141,14 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         report.all.contents.title,
         super::contents::section,
     );
+    let events = !diagnosis.story.rows.is_empty();
+    add(
+        events,
+        "<section id=\"timeline\" class=\"timeline",
+        "#timeline",
+        report.all.story_page.title,
+        story::section,
+    );
     let members = !diagnosis.members.is_empty();
     add(
         members,
@@ -165,14 +170,6 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         "#instances",
         report.all.instances.title,
         super::instances::section,
-    );
-    let events = !diagnosis.timeline.is_empty();
-    add(
-        events,
-        "<section id=\"timeline\" class=\"timeline",
-        "#timeline",
-        report.all.timeline.title,
-        timeline::section,
     );
     let measured = measured::has_any(report);
     add(
@@ -206,9 +203,6 @@ fn sections(report: &Report<'_>) -> Vec<Section> {
         text.coverage,
         members::coverage,
     );
-    if is_timeline_first {
-        out.sort_by_key(|section| section.link != "#timeline");
-    }
     out
 }
 

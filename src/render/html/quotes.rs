@@ -1,6 +1,6 @@
 //! Renders evidence in the words of the text report's first page, with the whole lines folded.
 
-use super::{Html, Report, time_of_moment};
+use super::{Html, Report, excerpts, time_of_moment};
 use crate::{
     diagnosis::{Evidence, Finding, State},
     render::{lines, wrap},
@@ -103,12 +103,16 @@ fn message(html: &mut Html, report: &Report<'_>, quote: &Quote<'_>) {
     html.tag("</p>");
 }
 
-/// Writes where a quote is from. That unfolds to the whole lines, if they add anything.
+/// Writes where a quote is from. That unfolds to its context, or else to the whole lines if they
+/// add anything.
 fn source(html: &mut Html, report: &Report<'_>, quote: &Quote<'_>) {
     let excerpt = quote.first.quote.excerpt().raw();
     let is_whole = excerpt.trim() == quote.message && excerpt.len() <= MAX_MESSAGE_COLUMNS;
+    let cited = quote.first.quote.citation();
+    let context = excerpts::context_of(report, cited.path(), cited.line());
     // A row of a series holds differences, which mean nothing without the rows before it.
-    if quote.others.is_empty() && (is_whole || quote.first.in_words().is_some()) {
+    let says_all = quote.others.is_empty() && (is_whole || quote.first.in_words().is_some());
+    if says_all && context.is_none() {
         html.tag("<p class=\"place\">");
         place(html, quote.first);
         html.tag("</p>");
@@ -116,10 +120,15 @@ fn source(html: &mut Html, report: &Report<'_>, quote: &Quote<'_>) {
     }
     let [one, many] = report.words.whole_lines;
     let title = if quote.others.is_empty() { one } else { many };
+    let title = if context.is_some() { report.all.timeline.context } else { title };
     html.tag("<details class=\"whole\"><summary class=\"place\">");
     place(html, quote.first);
     html.element(" · <span class=\"unfold\">", title, "</span></summary>");
-    html.element("<pre class=\"quote\">", excerpt, "</pre>");
+    if let Some(context) = context {
+        excerpts::context(html, context, excerpt);
+    } else {
+        html.element("<pre class=\"quote\">", excerpt, "</pre>");
+    }
     for shown in &quote.others {
         html.tag("<p class=\"place\">");
         place(html, shown);

@@ -1,4 +1,4 @@
-//! The time axis of the timeline, with long quiet periods cut out.
+//! The time axis of the curve of leader changes, with long quiet periods cut out.
 
 /// Maximum number of cuts in the axis. More would leave no space for the events between them.
 const MAX_CUTS: usize = 3;

@@ -57,7 +57,7 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>) {
     html.element("<h3>", words.terms, "</h3>\n<p class=\"note\">").text(&summary);
     html.text(report.all.answer.list[2]).text(words.terms_note).tag("</p>\n");
     let leaders = leaders(report.diagnosis, &elections);
-    legend(html, &leaders);
+    legend(html, &leaders, &elections);
     html.tag("<figure class=\"terms\"><svg role=\"img\" width=\"100%\" height=\"");
     html.number(TOP_PX + PLOT_PX + AXIS_PX).element("\"><title>", &summary, "</title>\n");
     let rise = last.term.saturating_sub(first.term).max(1);
@@ -91,18 +91,26 @@ fn time(election: &ElectionRow) -> String {
     election.time.as_ref().map(|time| time.escaped().to_string()).unwrap_or_default()
 }
 
-/// Returns the members that won an election, in the order of the member table.
-fn leaders<'d>(diagnosis: &Diagnosis, elections: &[(u64, &'d ElectionRow)]) -> Vec<&'d Untrusted> {
-    let mut leaders: Vec<&Untrusted> = elections.iter().map(|(_, row)| &row.leader).collect();
-    let row_of = |key: &Untrusted| diagnosis.members.iter().position(|row| row.key == *key);
-    leaders.sort_by_key(|key| (row_of(key).unwrap_or(usize::MAX), *key));
-    leaders.dedup();
+/// Returns the members in the order of their symbols: those of the charts over time, and then any
+/// other that won an election.
+fn leaders<'d>(
+    diagnosis: &'d Diagnosis,
+    elections: &[(u64, &'d ElectionRow)],
+) -> Vec<&'d Untrusted> {
+    let charted = diagnosis.charts.iter().flat_map(|charts| &charts.whole.members);
+    let mut leaders: Vec<&Untrusted> = charted.map(|member| &member.key).collect();
+    for (_, row) in elections {
+        if !leaders.contains(&&row.leader) {
+            leaders.push(&row.leader);
+        }
+    }
     leaders
 }
 
-fn legend(html: &mut Html, leaders: &[&Untrusted]) {
+fn legend(html: &mut Html, leaders: &[&Untrusted], elections: &[(u64, &ElectionRow)]) {
+    let has_won = |key: &Untrusted| elections.iter().any(|(_, row)| row.leader == *key);
     html.tag("<ul class=\"legend\">");
-    for (at, key) in leaders.iter().enumerate() {
+    for (at, key) in leaders.iter().enumerate().filter(|(_, key)| has_won(key)) {
         html.tag("<li>");
         symbols::key(html, at);
         html.short(key.raw(), MAX_NAME_CHARS).tag("</li>\n");

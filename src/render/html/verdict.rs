@@ -1,7 +1,7 @@
 //! Renders the answer (problem, impact, certainty and next steps) and the reasons for a healthy
 //! verdict.
 
-use super::{Html, Report, findings, quotes};
+use super::{Html, Report, findings, quotes, story};
 use crate::{
     diagnosis::Weight,
     render::{answer::Tone, coming_up::command_of, fsync},
@@ -29,6 +29,7 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
         quotes::write(html, report, &remark.evidence);
     }
     fsync_share(html, report);
+    story::happened(html, report);
     possibilities(html, report);
     let steps = answer.steps();
     if !steps.is_empty() {

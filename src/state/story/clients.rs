@@ -21,13 +21,34 @@ use crate::{
 /// Errors of one outage are at most this far apart, since clients back off. Our own value.
 const MAX_BACKOFF: SignedDuration = SignedDuration::from_secs(60);
 
-/// Returns the clients' happenings. `errors` are their bursts of known messages.
+/// Returns the clients' happenings. `known` are their bursts of known messages.
 pub(super) fn happenings(
-    mut errors: Vec<Happening>,
+    known: Vec<Happening>,
     facts: &Facts,
     clocks: &Clocks,
     window: Window,
 ) -> Vec<Happening> {
+    let change = |host, line, effect| {
+        Some(
+            at_line(StoryKind::ClientChange, host, line, facts, clocks)?
+                .with(Detail::Client(effect)),
+        )
+    };
+    let mut changes = Vec::new();
+    for server in &facts.api_servers {
+        let exit = server.log.exited.as_ref();
+        changes.extend(exit.and_then(|it| change(&server.host, it, Effect::ApiServerCannotStart)));
+    }
+    let of_patroni = facts.patroni.iter().flat_map(outages);
+    changes.extend(of_patroni.filter_map(|it| change(&it.node.host, it.line, it.effect)));
+    let mut errors = errors(known, facts, clocks);
+    errors.retain(|it| window.overlaps(it.from, it.until));
+    changes.extend(joined(errors, MAX_BACKOFF, u64::saturating_add));
+    changes
+}
+
+/// Adds the clients' other errors to those of known messages, without joining them.
+pub(super) fn errors(mut errors: Vec<Happening>, facts: &Facts, clocks: &Clocks) -> Vec<Happening> {
     let mut told: BTreeMap<_, Told> = BTreeMap::new();
     for event in facts.events.iter().filter(|event| event.kind == EventKind::ClientError) {
         let slices = event.activity.slices();
@@ -41,31 +62,28 @@ pub(super) fn happenings(
         let told = told.entry(&event.writer).or_default();
         errors.extend(told.new_among(own.collect(), |it| (it.from, it.until)));
     }
-    let at_line = |kind, host: &Option<Untrusted>, line: &Mark| {
-        let at = clocks.of_path(line.quote.citation().path()).place(line.when?);
-        Some(Happening::at(kind, Who::of(None, host.as_ref(), facts), at, line.quote.citation()))
-    };
-    let change = |host, line, effect| {
-        Some(at_line(StoryKind::ClientChange, host, line)?.with(Detail::Client(effect)))
-    };
     let counted = Spans::by_member(&errors, |_| true);
-    let mut changes = Vec::new();
     for server in &facts.api_servers {
-        let exit = server.log.exited.as_ref();
-        changes.extend(exit.and_then(|it| change(&server.host, it, Effect::ApiServerCannotStart)));
         errors.extend(server.log.failures.iter().filter_map(|run| {
-            let mut it = at_line(StoryKind::ClientErrors, &server.host, &run.first)?;
-            it.extend(&at_line(StoryKind::ClientErrors, &server.host, &run.last)?);
+            let mut it = at_line(StoryKind::ClientErrors, &server.host, &run.first, facts, clocks)?;
+            it.extend(&at_line(StoryKind::ClientErrors, &server.host, &run.last, facts, clocks)?);
             it.count = run.requests.max(1);
             let is_new = counted.get(&it.who).is_none_or(|times| !times.touch(it.from, it.until));
             is_new.then(|| it.with(Detail::Name(Effect::ApiServerFails.program().into())))
         }));
     }
-    let of_patroni = facts.patroni.iter().flat_map(outages);
-    changes.extend(of_patroni.filter_map(|it| change(&it.node.host, it.line, it.effect)));
-    errors.retain(|it| window.overlaps(it.from, it.until));
-    changes.extend(joined(errors, MAX_BACKOFF, u64::saturating_add));
-    changes
+    errors
+}
+
+fn at_line(
+    kind: StoryKind,
+    host: &Option<Untrusted>,
+    line: &Mark,
+    facts: &Facts,
+    clocks: &Clocks,
+) -> Option<Happening> {
+    let at = clocks.of_path(line.quote.citation().path()).place(line.when?);
+    Some(Happening::at(kind, Who::of(None, host.as_ref(), facts), at, line.quote.citation()))
 }
 
 /// Returns the detail that names a client. `client` stands in for a missing name.

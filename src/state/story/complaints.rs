@@ -63,13 +63,11 @@ const REPLAYED: &[MessageId] =
 
 /// Returns the bursts of the lines in a window.
 pub(super) fn happenings(account: &Account<'_>, runs: &Runs, window: Window) -> Vec<Happening> {
-    let is_replayed = |trace: &Trace<'_>| {
-        REPLAYED.contains(&trace.message.id) && runs.starting.contain(trace.last)
-    };
-    let known = account.traces.iter().filter(|trace| !is_replayed(trace)).filter_map(|trace| {
-        let (kind, detail) = kind_of(account, trace)?;
-        Some(account.happening(kind, trace).with(detail))
-    });
+    let known =
+        account.traces.iter().filter(|trace| !is_replayed(trace, runs)).filter_map(|trace| {
+            let (kind, detail) = kind_of(account, trace)?;
+            Some(account.happening(kind, trace).with(detail))
+        });
     let all = known.chain(account.unknown.iter().cloned());
     let all = all.filter(|it| window.overlaps(it.from, it.until)).collect();
     let mut all = joined(all, MAX_GAP, u64::saturating_add);
@@ -91,7 +89,11 @@ fn is_error_of_client(account: &Account<'_>, trace: &Trace<'_>) -> bool {
         && (trace.other_program.is_some() || !account.has_server)
 }
 
-fn kind_of(account: &Account<'_>, trace: &Trace<'_>) -> Option<(StoryKind, Detail)> {
+pub(super) fn is_replayed(trace: &Trace<'_>, runs: &Runs) -> bool {
+    REPLAYED.contains(&trace.message.id) && runs.starting.contain(trace.last)
+}
+
+pub(super) fn kind_of(account: &Account<'_>, trace: &Trace<'_>) -> Option<(StoryKind, Detail)> {
     let id = trace.message.id;
     let is_told = [runs::is_end, leaders::tells, links::tells, changes::tells];
     if trace.is_undated || ECHOES.contains(&id) || is_told.iter().any(|tells| tells(trace)) {

@@ -62,7 +62,7 @@ pub fn log_gaps(facts: &Facts, clocks: &Clocks, all: &[Happening]) -> Vec<LogGap
     gaps
 }
 
-fn times_of_lines(witness: &Witness<'_>, clocks: &Clocks) -> Spans {
+pub(super) fn times_of_lines(witness: &Witness<'_>, clocks: &Clocks) -> Spans {
     let times = witness.logs().flat_map(|log| {
         let (clock, slices) = (clocks.of_log(log), log.log.activity.slices().iter());
         slices.map(move |it| (clock.place(it.first.when), clock.place(it.last.when)))

@@ -21,7 +21,7 @@ use crate::{
     state::limits::{SEVERE_STALL, START_GRACE},
 };
 
-const NAMES_LEADER: &[MessageId] =
+pub(super) const NAMES_LEADER: &[MessageId] =
     &[msg::RAFT_BECAME_LEADER, msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED];
 
 const WITHOUT_LEADER: &[MessageId] = &[

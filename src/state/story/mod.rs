@@ -12,12 +12,15 @@ mod importance;
 mod leaders;
 mod links;
 mod measured;
+mod roles;
 mod runs;
 mod spans;
 mod trace;
+mod tracks;
 
 pub use gaps::log_gaps;
 pub use happening::{Detail, Happening, Who};
+pub use tracks::{Batch, Track, Tracks};
 
 use self::{account::Account, runs::Runs};
 use crate::{

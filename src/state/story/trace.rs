@@ -32,6 +32,8 @@ pub(super) struct Trace<'f> {
     pub(super) term: Option<u64>,
     pub(super) first: Timestamp,
     pub(super) last: Timestamp,
+    /// The time of the line with the longest duration.
+    pub(super) worst: Timestamp,
     /// The time of the slow operations that the lines report.
     pub(super) slow: Option<(Timestamp, Timestamp)>,
     pub(super) count: u64,
@@ -68,6 +70,7 @@ impl<'f> Trace<'f> {
                 value: slice.value(),
                 term: slice.term,
                 last: clock.place(slice.last.when).max(first.first),
+                worst: worst.map_or(first.first, |(_, line)| clock.place(line.when)),
                 slow: slow_time(slice, clock, &stalls),
                 count: slice.count,
                 longest: worst.map(|(took, _)| *took),
@@ -94,6 +97,7 @@ impl<'f> Trace<'f> {
             term: None,
             first: at,
             last: at,
+            worst: at,
             slow: None,
             count: 1,
             longest: None,

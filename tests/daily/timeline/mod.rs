@@ -2,6 +2,7 @@
 
 mod activity;
 pub(crate) mod agreement;
+mod charts;
 mod clocks;
 mod exported_series;
 mod lines;

@@ -3,56 +3,44 @@
 use jiff::Timestamp;
 
 use crate::{
-    diagnosis::{MsRange, Quantity},
-    render::units,
+    diagnosis::{MsRange, Quantity, axis::TimeAxis},
+    render::{
+        html::{
+            Html,
+            shapes::{self, Anchor},
+        },
+        units,
+    },
 };
 
 /// Maximum number of ticks on the time axis. A narrow screen labels every second one.
 const MAX_TIME_TICKS: i64 = 8;
 
-const MINUTE: i64 = 60;
-const HOUR: i64 = 3600;
-const DAY: i64 = 86_400;
-
-/// Steps between round times, in seconds.
-const TIME_STEPS: [i64; 18] = [
-    1,
-    2,
-    5,
-    10,
-    15,
-    30,
-    MINUTE,
-    2 * MINUTE,
-    5 * MINUTE,
-    10 * MINUTE,
-    15 * MINUTE,
-    30 * MINUTE,
-    HOUR,
-    2 * HOUR,
-    3 * HOUR,
-    6 * HOUR,
-    12 * HOUR,
-    DAY,
-];
+const MINUTE_MS: i64 = 60_000;
+const DAY_MS: i64 = 86_400_000;
 
 /// Returns the round times in a range, with their labels. Midnight is labelled with its date.
-pub(super) fn time_ticks(range: MsRange) -> Vec<(i64, String)> {
-    let min_step = range.length() / 1000 / MAX_TIME_TICKS + 1;
-    let step = TIME_STEPS.into_iter().find(|step| *step >= min_step);
-    let step = step.unwrap_or((min_step / DAY + 1) * DAY);
-    let first = range.from.div_euclid(1000).div_euclid(step) + 1;
+pub(super) fn time_ticks(axis: &TimeAxis, range: MsRange) -> Vec<(i64, String)> {
+    let step = MsRange::round_length(range.length() / MAX_TIME_TICKS + 1);
+    let zone_ms = axis.zone.map_or(0, |zone| i64::from(zone.seconds()) * 1000);
+    let first = range.from.saturating_add(zone_ms).div_euclid(step) + 1;
     let tick = |n: i64| {
-        let second = (first + n).checked_mul(step)?;
+        let local = (first + n).checked_mul(step)?;
         let format = match step {
-            ..MINUTE => "%H:%M:%S",
-            _ if second % DAY == 0 => "%m-%d",
+            ..MINUTE_MS => "%H:%M:%S",
+            _ if axis.has_year && step > 45 * DAY_MS => "%Y-%m",
+            _ if local % DAY_MS == 0 => "%m-%d",
             _ => "%H:%M",
         };
-        let at = Timestamp::from_second(second).ok()?;
-        Some((at.as_millisecond(), at.strftime(format).to_string()))
+        let label = Timestamp::from_millisecond(local).ok()?.strftime(format).to_string();
+        Some((local - zone_ms, label))
     };
     (0..MAX_TIME_TICKS).filter_map(tick).filter(|(at, _)| *at <= range.to).collect()
+}
+
+/// Returns the exponent of the first power of ten that reaches a value.
+fn exponent(value: f64) -> i32 {
+    (-3..12).find(|it| 10_f64.powi(*it) >= value).unwrap_or(12)
 }
 
 /// The vertical scale of a chart.
@@ -68,16 +56,43 @@ pub(super) enum ValueAxis {
 impl ValueAxis {
     /// Returns a scale that reaches up to `highest`.
     pub(super) fn of(quantity: Quantity, highest: f64) -> Self {
-        let exponent = |value: f64| (-3..12).find(|it| 10_f64.powi(*it) >= value).unwrap_or(12);
         match quantity {
             Quantity::Fsync | Quantity::Commit => Self::Logarithmic(-3, exponent(highest).max(-1)),
             Quantity::RoundTrip => Self::Logarithmic(-4, exponent(highest).max(0)),
             Quantity::Cpu | Quantity::DiskBusy => Self::Linear(100.0),
-            Quantity::DbSize | Quantity::DiskWrites => {
-                let power = 10_f64.powi(exponent(highest).max(4));
-                let mut round = [0.2, 0.3, 0.4, 0.6, 0.8].into_iter().map(|it| it * power);
-                Self::Linear(round.find(|it| *it >= highest).unwrap_or(power))
-            }
+            Quantity::DbSize | Quantity::DiskWrites => Self::of_count(highest.max(2000.0)),
+        }
+    }
+
+    /// Returns a linear scale whose middle is a whole number.
+    pub(super) fn of_count(highest: f64) -> Self {
+        let tenth = 10_f64.powi(exponent(highest).max(1) - 1);
+        let mut round = [2.0, 3.0, 4.0, 6.0, 8.0].into_iter().map(|it| it * tenth);
+        Self::Linear(round.find(|it| *it >= highest && it % 2.0 == 0.0).unwrap_or(10.0 * tenth))
+    }
+
+    /// Returns a scale from 100 ms, the duration from which etcd logs a request.
+    pub(super) fn of_logged_duration(highest: f64) -> Self {
+        Self::Logarithmic(-1, exponent(highest).max(0))
+    }
+
+    /// Formats seconds that a log states.
+    pub(super) fn logged_duration(seconds: f64) -> String {
+        Self::text(Quantity::RoundTrip, seconds)
+    }
+
+    /// Draws at most `most` round values as labelled lines.
+    pub(super) fn draw(
+        self,
+        html: &mut Html,
+        height: f64,
+        most: usize,
+        label: impl Fn(f64) -> String,
+    ) {
+        for tick in self.ticks(most) {
+            let y = height * (1.0 - self.place(tick));
+            shapes::line(html, "grid", (0.0, y), (100.0, y));
+            shapes::label(html, "value", Anchor::End, (0.0, y + 3.5), &label(tick));
         }
     }
 
@@ -93,7 +108,7 @@ impl ValueAxis {
     }
 
     /// Returns the values that get a line and a label, at most `most` of them.
-    pub(super) fn ticks(self, most: usize) -> Vec<f64> {
+    fn ticks(self, most: usize) -> Vec<f64> {
         match self {
             Self::Logarithmic(low, high) => {
                 let step = (low..=high).count().div_ceil(most);

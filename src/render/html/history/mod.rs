@@ -1,20 +1,22 @@
-//! Renders the recorded history: charts over time, a close view of the worst episode, and the same
-//! as text.
+//! Renders the history: charts of series and logs over time, their episodes, and the same as text.
 
 mod axes;
+mod bars;
+pub(super) mod episodes;
+mod frame;
 mod plot;
+mod roles;
 mod strips;
 pub(super) mod symbols;
 
-use jiff::Timestamp;
-
-use self::{axes::ValueAxis, plot::Frame};
+use self::{axes::ValueAxis, bars::Panel, frame::Frame};
 use super::{Html, Report, quotes};
 use crate::{
-    diagnosis::{ChartView, Charts, History, MsRange, Quantity, TimeSpan},
+    diagnosis::{ChartView, Charts, History, MemberChart, Quantity, axis::ClockNoteKind},
     render::{
-        history::{episode_times, pattern_sentence, period, source_lines},
-        units,
+        axis,
+        history::{episode_times, pattern_sentence, source_lines},
+        units, wrap,
     },
     words::{Values, fill},
 };
@@ -23,7 +25,7 @@ use crate::{
 const MAX_NAME_CHARS: usize = 40;
 
 /// The hatching of gaps, which every chart refers to.
-const HATCHING: &str = "<svg class=\"defs\" aria-hidden=\"true\"><pattern id=\"hatching\" \
+pub(super) const HATCHING: &str = "<svg class=\"defs\" aria-hidden=\"true\"><pattern id=\"hatching\" \
     width=\"5\" height=\"5\" patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">\
     <line x1=\"1\" x2=\"1\" y1=\"0\" y2=\"5\"/></pattern></svg>\n";
 
@@ -34,16 +36,17 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     let words = &report.all.history;
     html.element("<section id=\"history\" class=\"history\">\n<h2>", words.title, "</h2>\n");
     if let Some(charts) = &report.diagnosis.charts {
-        html.tag(HATCHING);
-        view(html, report, charts, &charts.whole);
-        html.element("<p class=\"note\">", words.how_to_read, "</p>\n");
+        view(html, report, &Frame::new(report, &charts.whole));
+        how_to_read(html, report, &charts.whole);
         peaks(html, report, &charts.whole);
-        if let Some((at, close)) = &charts.close
-            && let Some(pattern) = report.answer.patterns().get(*at)
-        {
-            let title = fill(words.close, &Values::from([("what", strips::name(report, pattern))]));
-            html.element("<h3>", &title, "</h3>\n");
-            view(html, report, charts, close);
+        episodes::list(html, report);
+        if let Some((what, close)) = worst(report, charts) {
+            html.element("<h3>", &fill(words.close, &Values::from([("what", what)])), "</h3>\n");
+            view(html, report, &Frame::new(report, close));
+        }
+        if let Some(wider) = &charts.wider {
+            html.element("<h3>", report.all.timeline.wider, "</h3>\n");
+            view(html, report, &Frame::new(report, wider));
         }
     }
     if let Some(history) = &report.diagnosis.history {
@@ -53,15 +56,52 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     html.tag("</section>\n");
 }
 
+/// Returns the name and the view of the worst episode. A recorded one comes first.
+fn worst<'r>(report: &Report<'r>, charts: &'r Charts) -> Option<(String, &'r ChartView)> {
+    if let Some((at, close)) = &charts.close {
+        return Some((strips::name(report, report.answer.patterns().get(*at)?), close));
+    }
+    let episode = report.close_ups.episodes.get(report.close_ups.worst?)?;
+    Some((episodes::time(report, episode), &episode.view))
+}
+
+fn member_name(report: &Report<'_>, member: &MemberChart) -> String {
+    if member.key.is_empty() {
+        return report.all.timeline.nobody.to_owned();
+    }
+    wrap::cut_name(&member.key.escaped().to_string(), MAX_NAME_CHARS)
+}
+
+fn has_series(view: &ChartView) -> bool {
+    view.members.iter().any(|member| !member.lines.is_empty())
+}
+
+fn how_to_read(html: &mut Html, report: &Report<'_>, view: &ChartView) {
+    let words = &report.all.timeline;
+    let has_lines = view.members.iter().any(|member| !member.log.complaints.is_empty());
+    let is_corrected =
+        report.axis().notes.iter().any(|it| matches!(it.kind, ClockNoteKind::Corrected(_)));
+    for (applies, note) in [
+        (has_series(view), report.all.history.how_to_read),
+        (has_lines, words.how_to_read),
+        (has_series(view) && is_corrected, words.uncorrected),
+    ] {
+        if applies {
+            html.element("<p class=\"note\">", note, "</p>\n");
+        }
+    }
+}
+
 /// Draws the charts of one range of time above each other.
-fn view(html: &mut Html, report: &Report<'_>, charts: &Charts, view: &ChartView) {
-    let words = &report.all.history;
-    let mut notes: Vec<String> = Vec::new();
-    notes.extend(time_span(view.range).map(|span| period(span, report.all)));
+fn view(html: &mut Html, report: &Report<'_>, frame: &Frame<'_>) {
+    let Some(charts) = &report.diagnosis.charts else { return };
+    let (view, words) = (frame.view, &report.all.history);
+    let mut notes = vec![axis::span(report.axis(), view.range.into(), report.all)];
     // Buckets that are shorter than the time between two samples hide nothing.
     let sources = report.diagnosis.history.iter().flat_map(|history| &history.sources);
     let bucket_us = view.bucket_ms.unsigned_abs().saturating_mul(1000);
-    if sources.map(|source| source.step_us).min().is_none_or(|step_us| bucket_us > step_us) {
+    let step_us = sources.map(|source| source.step_us).min();
+    if has_series(view) && step_us.is_none_or(|step_us| bucket_us > step_us) {
         notes.push(fill(words.bucket, &Values::from([("length", units::span(bucket_us))])));
     }
     if charts.omitted > 0 {
@@ -71,43 +111,48 @@ fn view(html: &mut Html, report: &Report<'_>, charts: &Charts, view: &ChartView)
     for (at, member) in view.members.iter().enumerate() {
         html.tag("<li>");
         symbols::key(html, at);
-        html.short(member.key.raw(), MAX_NAME_CHARS).tag("</li>\n");
+        html.text(&member_name(report, member)).tag("</li>\n");
     }
     html.tag("</ul>\n<div class=\"panels\">\n");
-    let frame = Frame::new(view, report.answer.patterns());
-    frame.time_axis(html);
-    strips::episodes(html, report, &frame);
-    strips::leaders(html, report, &frame);
-    for quantity in Quantity::ALL {
-        plot::draw(html, report, &frame, quantity, charts.quota_bytes);
+    if !frame.is_enlarged {
+        episodes::numbers(html, report, frame);
     }
+    frame.time_axis(html);
+    strips::episodes(html, report, frame);
+    roles::draw(html, report, frame);
+    for quantity in Quantity::ALL {
+        plot::draw(html, report, frame, quantity, charts.quota_bytes);
+    }
+    bars::draw(html, report, frame);
     frame.time_axis(html);
     html.tag("</div>\n");
 }
 
-fn time_span(range: MsRange) -> Option<TimeSpan> {
-    let at = |ms| Timestamp::from_millisecond(ms).ok();
-    Some(TimeSpan { from: at(range.from)?, to: at(range.to)? })
-}
-
-/// Writes the highest value of each line as a table.
+/// Writes each member's highest values and numbers of lines as a table.
 fn peaks(html: &mut Html, report: &Report<'_>, view: &ChartView) {
     let words = &report.all.history;
+    let mut rows: Vec<(&str, Vec<Option<String>>)> = Vec::new();
+    for quantity in Quantity::ALL {
+        let peak = |member| ValueAxis::peak_text(quantity, plot::peak(member, quantity)?.value);
+        rows.push((plot::title(report, quantity), view.members.iter().map(peak).collect()));
+    }
+    for (panel, title) in Panel::all(report) {
+        rows.push((title, view.members.iter().map(|it| panel.figure(report, it)).collect()));
+    }
+    rows.retain(|(_, cells)| cells.iter().any(Option::is_some));
+    if rows.is_empty() {
+        return;
+    }
     html.element("<details><summary>", words.peaks, "</summary>\n");
     html.tag("<div class=\"wide\" tabindex=\"0\" role=\"group\" aria-label=\"").text(words.peaks);
     html.tag("\"><table class=\"who\">\n<thead><tr><td></td>");
     for member in &view.members {
-        html.tag("<th scope=\"col\">").short(member.key.raw(), MAX_NAME_CHARS).tag("</th>");
+        html.tag("<th scope=\"col\">").text(&member_name(report, member)).tag("</th>");
     }
     html.tag("</tr></thead>\n<tbody>\n");
-    for quantity in Quantity::ALL {
-        let peaks = || view.members.iter().map(|member| plot::peak(member, quantity));
-        if peaks().all(|peak| peak.is_none()) {
-            continue;
-        }
-        html.element("<tr><th scope=\"row\">", plot::title(report, quantity), "</th>");
-        for peak in peaks() {
-            let text = peak.and_then(|peak| ValueAxis::peak_text(quantity, peak.value));
+    for (title, cells) in rows {
+        html.element("<tr><th scope=\"row\">", title, "</th>");
+        for text in cells {
             html.element("<td>", text.as_deref().unwrap_or(report.words.unknown), "</td>");
         }
         html.tag("</tr>\n");

@@ -17,7 +17,7 @@ fn symbol(member: usize) -> (&'static str, &'static str) {
     SYMBOLS.get(member % SYMBOLS.len()).copied().unwrap_or_default()
 }
 
-pub(super) fn class(member: usize) -> &'static str {
+pub(in crate::render::html) fn class(member: usize) -> &'static str {
     symbol(member).0
 }
 

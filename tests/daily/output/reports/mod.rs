@@ -117,15 +117,15 @@ fn an_exit_follows_its_reason_in_the_timeline_and_names_the_member() {
 }
 
 #[test]
-fn the_timeline_says_what_happened() {
-    for (name, wanted) in [
-        ("lab-quorum-lost-3.5.1", ["etcd-a killed", "leader lost", "link to etcd-a lost"]),
-        ("lab-rolling-restart-3.5.16", ["etcd-a stopped", "etcd-b stopped", "link to etcd-b lost"]),
-    ] {
-        let page = html_text(&fixture(name));
-        for caption in wanted {
-            assert!(page.lines().any(|line| line == caption), "{name} lacks {caption:?}:\n{page}");
-        }
+fn the_page_has_every_row_of_the_story_and_names_the_marks_of_its_chart() {
+    for (name, mark) in
+        [("lab-quorum-lost-3.5.1", "no leader"), ("lab-rolling-restart-3.5.16", "stopped")]
+    {
+        let diagnosis = fixture(name);
+        let (page, rows) = (html_text(&diagnosis), &diagnosis.story.rows);
+        assert!(rows.len() > 3 && rows.iter().all(|row| page.contains(&row.says)), "{page}");
+        assert!(page.lines().any(|it| it.starts_with("Role ") && it.contains(mark)), "{page}");
+        assert!(page.contains("\nWhat happened on "), "{page}");
     }
 }
 
@@ -141,7 +141,7 @@ fn the_value_by_which_members_are_compared_has_one_column() {
 fn each_picture_has_its_numbers_as_text() {
     let page = html_text(&fixture("lab-slow-disk-3.5.16"));
     for words in [
-        "Timeline of etcd-a, etcd-b, etcd-c",
+        "Figures for each member",
         "WAL fsync duration of etcd-a",
         "p99 256–512 ms",
         "over 10 ms",

@@ -1,7 +1,11 @@
 //! Tests how the HTML and Markdown reports show their proof: the words of the evidence, the chart
 //! of the cause, and the member that it names.
 
-use etcd_triage::{diagnosis::Diagnosis, render, words::LANGUAGES};
+use etcd_triage::{
+    diagnosis::{Diagnosis, LogState},
+    render,
+    words::LANGUAGES,
+};
 
 use super::{html, html_text, markdown, markup::parsed};
 use crate::{
@@ -83,24 +87,26 @@ fn the_chart_of_the_cause_follows_the_answer_and_is_drawn_once() {
         ("lab-quota-3.5.16", "<h3>Database size</h3>"),
     ] {
         let page = html(&fixture(name));
-        assert_eq!(sections(&page)[..3], ["verdict", "key-chart", "causes"], "{name}");
+        assert_eq!(sections(&page)[..4], ["verdict", "key-chart", "history", "causes"], "{name}");
         assert!(between(&page, "id=\"key-chart\"", "</section>")[0].contains(title), "{name}");
         assert_eq!(page.matches(title).count(), 1, "{name}");
     }
     for (name, second) in [
-        ("lab-quorum-lost-3.5.1", "timeline"),
+        ("lab-quorum-lost-3.5.1", "history"),
         ("watch-disk-3.6.17", "history"),
-        ("lab-snap-corrupt-3.5.1", "causes"),
+        ("cloudos-wal-not-found", "past"),
     ] {
         assert_eq!(sections(&html(&fixture(name)))[1], second, "{name}");
     }
 }
 
 #[test]
-fn the_timeline_gives_the_last_condition_of_members_that_do_not_serve() {
-    let page = html_text(&fixture("lab-quorum-lost-3.5.1"));
-    assert!(page.contains("\netcd-a\nat the end: stopped\n"), "{page}");
-    assert!(!html(&fixture("lab-rolling-restart-3.5.16")).contains("at the end: "));
+fn only_members_that_do_not_run_are_drawn_as_stopped_at_the_end() {
+    for (name, count) in [("lab-quorum-lost-3.5.1", 2), ("lab-rolling-restart-3.5.16", 0)] {
+        let view = fixture(name).charts.unwrap().whole;
+        let stops = view.members.iter().filter_map(|it| it.log.states.get(&LogState::Stopped));
+        assert_eq!(stops.flatten().filter(|it| it.to == view.range.to).count(), count, "{name}");
+    }
 }
 
 #[test]
