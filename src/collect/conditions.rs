@@ -117,7 +117,9 @@ impl Conditions {
             }
             When::AnyDatabase => None,
             When::Users => (!self.has_users).then(|| "etcd has no users".to_owned()),
-            When::NoHealthyMember => self.has_healthy.then(|| HEALTHY_MEMBER_REASON.to_owned()),
+            When::NoHealthyMember => {
+                self.is_health_known().then(|| HEALTHY_MEMBER_REASON.to_owned())
+            }
             When::NoMemberList => self.listed.is_some().then(|| LISTED_REASON.to_owned()),
             When::InDoubt => {
                 let has_answered =
@@ -138,6 +140,13 @@ impl Conditions {
                 format!("the v2 API is queried only before etcd 3.4, and this is {}", name())
             }),
         }
+    }
+
+    /// Whether the other members need no health check of their own. Without etcdctl, nothing has
+    /// asked those that are listed.
+    fn is_health_known(&self) -> bool {
+        let [_, etcdctl] = self.versions;
+        self.has_healthy && (etcdctl.is_some() || self.listed.is_none())
     }
 
     /// Whether the queried member works well enough that its own member list is to be trusted over

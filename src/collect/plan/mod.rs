@@ -137,7 +137,7 @@ pub enum When {
     NoJournal,
     /// If the journal contained no runs of cron.
     NoCron,
-    /// If none of the queried members is a healthy voter.
+    /// If none of the queried members is a healthy voter, or there is no etcdctl to ask the others.
     NoHealthyMember,
     /// If etcdctl did not list the members.
     NoMemberList,

@@ -65,7 +65,7 @@ this_row() {
 name_members() {
   asked_members=$members it='' member=''
   take_finished
-  if [ -n "$dry$stop" ] || [ "$its_when$has_healthy" = unservedyes ]; then return; fi
+  if [ -n "$dry$stop" ] || { [ "$its_when" = unserved ] && is_health_known; }; then return; fi
   set +f
   find_members
   set -f

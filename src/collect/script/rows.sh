@@ -174,7 +174,7 @@ against() {
     api2)
       if ! older 3004; then why="the v2 API is queried only before etcd 3.4, and this is ${version_name:-of unknown version}"; fi
       ;;
-    unserved) if [ -n "$has_healthy" ]; then why=@SERVED@; fi ;;
+    unserved) if is_health_known; then why=@SERVED@; fi ;;
     unlisted) if [ -n "$listed" ]; then why=@LISTED@; fi ;;
     doubt) case $stalled$answering in " "*" $member "* | " $member "*) why=@ANSWERED@ ;; esac ;;
     nojournal) if [ -n "$has_journal" ]; then why="the journal has etcd's lines"; fi ;;
@@ -321,6 +321,9 @@ of_logs() {
 }
 
 ended() { [ -z "$(tail -c 1 "$1")" ] || echo; }
+
+# Whether the other members need no health check of their own. Without etcdctl, nothing has asked those that are listed.
+is_health_known() { [ -n "$has_healthy" ] && { [ -n "$client_version" ] || [ -z "$listed" ]; }; }
 
 # Filters, truncates and redacts an output.
 kept() {
