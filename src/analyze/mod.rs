@@ -25,6 +25,7 @@ mod manual;
 mod measurements;
 mod member_choice;
 mod members;
+mod moment;
 mod names;
 mod names_in_paths;
 mod next_step;
@@ -56,6 +57,8 @@ pub use lines::{CitedPlace, ExcerptLimits, LinesError, MergedLines, excerpts, fi
 pub use manual::manual;
 pub use member_choice::UnknownMember;
 pub(crate) use member_choice::member_keys;
+use moment::Narrowing;
+pub(crate) use moment::{PastMoment, past_moment, story_in_detail};
 use next_step::NextSteps;
 pub use own_reports::{BEGINNING, is_report};
 pub use parts::ArchiveRow;
@@ -235,6 +238,16 @@ fn read_parts(
 }
 
 fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -> Evidence {
+    evidence_in(None, parts, is_one_cluster, knowledge)
+}
+
+/// Returns the evidence of a window, or all of it.
+fn evidence_in(
+    window: Option<Narrowing<'_>>,
+    parts: Parts,
+    is_one_cluster: bool,
+    knowledge: &Arc<Knowledge>,
+) -> Evidence {
     let digest = parts.digest();
     let (layout, form) = parts.form();
     let archives = parts.archives();
@@ -286,8 +299,11 @@ fn evidence_of(parts: Parts, is_one_cluster: bool, knowledge: &Arc<Knowledge>) -
         .collect();
     let texts: Vec<_> =
         texts.into_iter().map(|text| (text.path, text.node, text.extract)).collect();
-    let (knowledge, earlier) = (knowledge.clone(), earlier::gather(&texts));
-    let gathered = FactsBuilder::gather(texts);
+    let knowledge = knowledge.clone();
+    let (earlier, gathered) = match window {
+        Some(window) => (Vec::new(), window.gather(texts)),
+        None => (earlier::gather(&texts), FactsBuilder::gather(texts)),
+    };
     signs_by_path.retain(|(path, _)| !gathered.foreign_logs.contains_key(path));
     let mut observed = container_runs::merge_signs(signs_by_path);
     observed.leave_out_replayed(&gathered);
@@ -459,6 +475,7 @@ pub fn judge_by(
         checklist: None,
         upgrade: None,
         why: None,
+        around: None,
         verdict,
         findings,
         undecided,

@@ -1,5 +1,7 @@
 //! `analyze`: diagnoses one cluster.
 
+mod around;
+
 use std::{
     path::{Path, PathBuf},
     sync::Arc,
@@ -10,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Exit, confined, each, explain, limits, output::Output, processors::processors, progress,
+    window::WindowFlags,
 };
 use crate::{
     analyze,
@@ -24,7 +27,8 @@ use crate::{
 
 /// The arguments that exclude `--from`. Those that exclude `--each` are repeated, because clap drops
 /// the need for `--each` when one of them is given.
-const NOT_WITH_FROM: [&str; 10] = [
+const NOT_WITH_FROM: [&str; 11] = [
+    "around",
     "inputs",
     "format",
     "verbose",
@@ -73,6 +77,10 @@ pub(super) struct Arguments {
     /// bundle is compared, and all are used for forecasts
     #[arg(long, value_name = "OLD", conflicts_with_all = ["each", "upgrade_to", "why"])]
     before: Vec<PathBuf>,
+    /// Diagnose a past moment, such as 02:14 or "2026-03-10 02:14": its cause, members and impact,
+    /// without steps for a repair
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with_all = ["each", "why", "before", "checklist", "upgrade_to"])]
+    around: Option<String>,
     /// List every check as passed, failed or not checked, with its value and limit (use --format
     /// html for a printable page)
     #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "why", "upgrade_to"])]
@@ -174,6 +182,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         };
         return each::run(&arguments, words, output);
     }
+    let moment = past_time(arguments, words).map_err(|error| output.usage_error(error))?;
     let knowledge =
         knowledge(arguments.knowledge.as_deref()).map_err(|error| output.usage_error(error))?;
     // Create no output file if an input is missing.
@@ -181,18 +190,38 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
     let read: Vec<&Path> = paths.iter().chain(&arguments.knowledge).map(PathBuf::as_path).collect();
     let to = output.open(arguments.output.as_deref().filter(|_| will_write_report), &read)?;
     let has_close_ups = matches!(arguments.format, Some(Format::Html)) && !arguments.checklist;
-    let limits = if has_close_ups { limits::for_second_reading() } else { limits::with_spool() };
+    let reads_twice = has_close_ups || moment.is_some();
+    let limits = if reads_twice { limits::for_second_reading() } else { limits::with_spool() };
     arguments.confined.enter(&paths, arguments.verbose, output)?;
     let limits = Limits { threads: processors(), ..limits };
     let format = arguments.format.unwrap_or(Format::Text);
     // JSON is read by programs, so it is always in English.
     let report_words = if matches!(format, Format::Json) { &EN } else { words };
+    let past = moment.as_ref().map(|_| [words, report_words].map(Words::in_past));
+    let [words, report_words] = past.as_ref().map_or([words, report_words], |both| both.each_ref());
     // A report that is passed on must not depend on where the files are, nor disclose it.
     let shows_names = matches!(format, Format::Text) && arguments.output.is_none();
     let judge = |(mut evidence, baseline): (analyze::Evidence, analyze::Baseline)| {
         let old = baseline.evidence;
         if shows_names {
             evidence.show_names_of(&inputs);
+        }
+        let named = match format {
+            Format::Json => None,
+            _ if shows_names => explain::input_words(&arguments.inputs),
+            _ => Some("<INPUT>".to_owned()),
+        };
+        let reading =
+            analyze::SecondReading { inputs: &inputs, limits: &limits, evidence: &evidence };
+        let finish = |shown: &analyze::Evidence, diagnosis: Diagnosis| {
+            let close_ups =
+                has_close_ups.then(|| analyze::close_ups(reading, shown, &diagnosis, words));
+            (diagnosis, close_ups.unwrap_or_default(), baseline.new_id)
+        };
+        if let Some(time) = &moment {
+            let inputs = named.as_deref().unwrap_or("<INPUT>");
+            let past = around::diagnose(time, reading, inputs, report_words, words);
+            return past.map(|past| finish(&past.evidence, past.diagnosis));
         }
         let mut diagnosis = analyze::judge(&evidence, report_words);
         diagnosis.upgrade = arguments
@@ -203,22 +232,13 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         diagnosis.why = arguments.why.then(|| analyze::why(&evidence, &diagnosis, report_words));
         diagnosis.checklist = (arguments.checklist || matches!(format, Format::Prometheus))
             .then(|| analyze::checklist(&evidence, &diagnosis, report_words));
-        let named = match format {
-            Format::Json => None,
-            _ if shows_names => explain::input_words(&arguments.inputs),
-            _ => Some("<INPUT>".to_owned()),
-        };
         if let Some(inputs) = named {
             explain::add_inputs_to_explain_commands(&mut diagnosis, &inputs);
         }
-        let reading =
-            analyze::SecondReading { inputs: &inputs, limits: &limits, evidence: &evidence };
-        let close_ups =
-            has_close_ups.then(|| analyze::close_ups(reading, &evidence, &diagnosis, words));
-        (diagnosis, close_ups.unwrap_or_default(), baseline.new_id)
+        Ok(finish(&evidence, diagnosis))
     };
     let read = progress::watch(&limits.meter, &all_inputs, output, &words.shell, || {
-        read_with_earlier(&inputs, &arguments.before, &limits, &knowledge).map(judge)
+        read_with_earlier(&inputs, &arguments.before, &limits, &knowledge).and_then(judge)
     });
     let (diagnosis, close_ups, new_id) = read.map_err(|error| output.usage_error(error))?;
     let upgrade = diagnosis.upgrade.as_ref();
@@ -262,6 +282,15 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         || exit(&diagnosis, arguments.fail_on),
         |upgrade| upgrade_exit(upgrade.answer),
     ))
+}
+
+/// Returns the time of `--around`, checked as far as that is possible without the evidence.
+fn past_time(arguments: &Arguments, words: &Words) -> Result<Option<WindowFlags>, String> {
+    let Some(time) = arguments.around.as_deref().map(WindowFlags::around) else { return Ok(None) };
+    if matches!(arguments.format, Some(Format::Prometheus)) {
+        return Err("--around cannot be used with --format prometheus, whose metrics would pass for current ones".to_owned());
+    }
+    time.check(words).map(|()| Some(time))
 }
 
 /// Reads the inputs and each earlier bundle. Returns the evidence, and the latest earlier bundle.

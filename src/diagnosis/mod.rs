@@ -1,6 +1,7 @@
 //! The result of an analysis: rule outcomes, findings with their evidence, the verdict, and the
 //! ranking of causes.
 
+mod around;
 pub mod axis;
 mod certainty;
 mod changes;
@@ -34,6 +35,7 @@ mod tree;
 mod upgrade;
 mod why;
 
+pub use around::Around;
 pub use certainty::{Basis, Covered, Lack, Possibility};
 pub use changes::{Change, ChangeKind, Changes, DataAnswer, FaultAnswer, Reply};
 pub use chart::{ChartPoint, ChartView, Charts, Condition, MemberChart, MsRange, Quantity};

@@ -38,6 +38,9 @@ pub struct Diagnosis {
     pub tool: Tool,
     /// The input that was analysed.
     pub input: InputFacts,
+    /// The moment that is diagnosed, unless it is the end of the evidence.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub around: Option<super::Around>,
     /// The conclusion.
     pub verdict: Verdict,
     /// The findings, causes first.

@@ -415,6 +415,8 @@ pub struct Facts {
     /// Ignored logs and other files from another cluster. Maps the path that identifies their node
     /// to the cited path.
     pub foreign_logs: BTreeMap<String, String>,
+    /// The clocks of the whole evidence, if these facts are only those of a window.
+    pub clocks_of_window: Option<clocks::Clocks>,
     /// The names of the inputs, if there are several.
     pub input_names: InputNames,
     /// Entries that were read.
@@ -446,6 +448,13 @@ impl Facts {
             .filter(|at| self.member(*at).is_some_and(|m| m.expected))
             .or_else(by_log)
             .or_else(of_id)
+    }
+
+    /// Finds a member of other facts about the same cluster.
+    pub fn same_member(&self, other: &Member) -> Option<MemberIndex> {
+        let has_id = |member: &Member| other.id.is_some() && member.id == other.id;
+        let by_key = || self.members.iter().position(|member| member.key == other.key);
+        self.members.iter().position(has_id).or_else(by_key)
     }
 
     /// A member's key.

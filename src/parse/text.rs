@@ -298,7 +298,10 @@ impl Reader {
         self.extract.lines += 1;
         if is_progress_meter(line.text()) || is_remark(line.text()) {
             self.span = Span::read(line.text()).or(self.span);
-            self.extract.logbook.note_remark(line);
+            // A boot is dated by the next line, which a filter may leave out.
+            if !self.has_filter() {
+                self.extract.logbook.note_remark(line);
+            }
             self.extract.understood += 1;
             return;
         }

@@ -145,9 +145,11 @@ impl<'a> Answer<'a> {
     /// Returns the episodes for the first page. Beside a cause, these are the faults that recur and
     /// the past ones that made requests fail.
     pub(super) fn episode_rows(&self) -> impl Iterator<Item = &'a EpisodeRow> + use<'a> {
-        let (verdict, has_cause) = (&self.diagnosis.verdict, self.has_cause());
+        let verdict = &self.diagnosis.verdict;
+        // The sentence of a past cause has no numbers, so its episodes give them.
+        let tells_all = !self.has_cause() || self.diagnosis.around.is_some();
         let is_told = move |row: &&EpisodeRow| {
-            !has_cause || row.state == "recurring" || row.state == "over" && row.is_severe
+            tells_all || row.state == "recurring" || row.state == "over" && row.is_severe
         };
         verdict.episodes.iter().filter(is_told).take(MAX_EPISODE_ROWS)
     }
@@ -257,6 +259,9 @@ impl<'a> Answer<'a> {
 
     /// Returns the steps for the first page, which excludes any that can destroy data.
     pub(super) fn steps(&self) -> Vec<&'a Step> {
+        if let Some(around) = &self.diagnosis.around {
+            return around.steps.iter().collect();
+        }
         let own = self.finding().map_or(&[][..], |f| f.steps.as_slice());
         let of_episodes = self.step_of_episodes().filter(|step| !own.contains(step));
         of_episodes.into_iter().chain(own).filter(|step| step.risk != Risk::Dangerous).collect()
@@ -344,6 +349,7 @@ impl<'a> Answer<'a> {
                 ("code", code.to_owned()),
                 ("id", self.diagnosis.id.clone()),
                 ("next", next),
+                ("time", self.diagnosis.around.iter().map(|it| it.label.as_str()).collect()),
             ])
         };
         let is_urgent = self

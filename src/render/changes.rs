@@ -6,11 +6,12 @@ use crate::{
     words::{Values, Words, fill},
 };
 
-/// Returns the answers about the fault and the data, which open a report. There are none without an
-/// earlier bundle.
+/// Returns the sentences that open a report: the answers about the fault and the data of an earlier
+/// bundle, or the past moment that it describes.
 pub(super) fn answers(diagnosis: &Diagnosis) -> Vec<String> {
     let both = diagnosis.changes.iter().flat_map(|it| [&it.fault.says, &it.data.says]);
-    both.map(|says| in_sentence(says)).collect()
+    let moment = diagnosis.around.iter().map(|it| it.says.clone());
+    both.map(|says| in_sentence(says)).chain(moment).collect()
 }
 
 /// Returns the title, which names the time of the earlier bundle.

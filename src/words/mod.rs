@@ -2,6 +2,7 @@
 //! the rule pages (`rules/NAME.md`).
 
 mod joined;
+mod past;
 mod translations;
 
 use std::collections::BTreeMap;

@@ -6,14 +6,14 @@ mod quoted;
 mod restarts;
 mod sentence;
 
-use jiff::SignedDuration;
+use std::collections::BTreeSet;
 
 use self::{fold::fold, quoted::Quoted};
 use super::Evidence;
 use crate::{
     diagnosis::{Diagnosis, Importance, Story, StoryKind, StoryRow, TimeSpan, axis::Window},
     facts::{Facts, clocks::Clocks},
-    state::story::{Happening, Who, happenings, happenings_in, log_gaps},
+    state::story::{Detail, Happening, Who, happenings, happenings_in, log_gaps},
     text::Untrusted,
     words::Words,
 };
@@ -48,7 +48,32 @@ pub fn story(
     options: &StoryOptions,
     words: &Words,
 ) -> Story {
-    Teller::new(&evidence.facts, diagnosis, options).story(words)
+    Teller::new(&evidence.facts, None, diagnosis, options).story(words)
+}
+
+/// Like [`story`], with the `finer` happenings of a second reading of the window.
+pub(super) fn story_with(
+    facts: &Facts,
+    finer: Vec<Happening>,
+    diagnosis: &Diagnosis,
+    options: &StoryOptions,
+    words: &Words,
+) -> Story {
+    Teller::new(facts, Some(finer), diagnosis, options).story(words)
+}
+
+/// Replaces the kinds that are coarse. The others stay, because only the whole evidence shows their
+/// ends after the window.
+fn refine(all: &mut Vec<Happening>, finer: Vec<Happening>) {
+    // One message gives either of these kinds, depending on the lines that share a slice.
+    let source = |it: &Happening| match it.kind {
+        StoryKind::RequestStall => StoryKind::SlowRequests,
+        kind => kind,
+    };
+    let coarse: BTreeSet<StoryKind> = all.iter().filter(|it| it.is_coarse()).map(source).collect();
+    all.retain(|it| !coarse.contains(&source(it)) || matches!(it.detail, Detail::Series(_)));
+    all.extend(finer.into_iter().filter(|it| coarse.contains(&source(it))));
+    all.sort_by(|a, b| (a.from, a.kind, &a.who).cmp(&(b.from, b.kind, &b.who)));
 }
 
 /// Returns the whole story on one screen, and the few rows that tell most of it.
@@ -57,8 +82,9 @@ pub(super) fn of_report(
     diagnosis: &Diagnosis,
     words: &Words,
 ) -> (Story, Vec<StoryRow>) {
-    let options = StoryOptions::default();
-    let mut teller = Teller::new(&evidence.facts, diagnosis, &options);
+    let window = evidence.facts.clocks_of_window.as_ref().and_then(Clocks::span);
+    let options = StoryOptions { window: window.unwrap_or(Window::ALL), ..StoryOptions::default() };
+    let mut teller = Teller::new(&evidence.facts, None, diagnosis, &options);
     let story = teller.story(words);
     // Lesser rows would only fill the space beside trouble.
     let least = match teller.happenings.iter().map(|it| it.importance).max() {
@@ -80,7 +106,12 @@ struct Teller<'a> {
 }
 
 impl<'a> Teller<'a> {
-    fn new(facts: &'a Facts, diagnosis: &'a Diagnosis, options: &'a StoryOptions) -> Self {
+    fn new(
+        facts: &'a Facts,
+        finer: Option<Vec<Happening>>,
+        diagnosis: &'a Diagnosis,
+        options: &'a StoryOptions,
+    ) -> Self {
         let (clocks, history, window) =
             (Clocks::of(facts), diagnosis.history.as_ref(), options.window);
         let mut all = happenings(facts, &clocks, history);
@@ -90,6 +121,9 @@ impl<'a> Teller<'a> {
         gaps.retain(|gap| window.overlaps(gap.span.from, gap.span.to));
         if window != Window::ALL {
             all = happenings_in(window, facts, &clocks, history);
+        }
+        if let Some(finer) = finer {
+            refine(&mut all, finer);
         }
         if !options.members.is_empty() {
             let is_wanted =
@@ -101,7 +135,7 @@ impl<'a> Teller<'a> {
             from: it.since.max(window.since),
             to: it.until.min(window.until),
         });
-        let is_coarse = all.iter().any(|it| it.blur > SignedDuration::from_secs(1));
+        let is_coarse = all.iter().any(Happening::is_coarse);
         let frame =
             Story { axis: clocks.axis().clone(), span, gaps, is_coarse, ..Story::default() };
         let quoted = Quoted::of(diagnosis);

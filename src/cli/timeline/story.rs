@@ -32,7 +32,8 @@ pub(super) fn print(
         members: request.members.clone(),
         max_rows: (!arguments.all).then_some(SCREEN_ROWS),
     };
-    let story = analyze::story(evidence, &request.diagnosis, &options, words);
+    let story = analyze::story_in_detail(request.reading, &request.diagnosis, &options, words)
+        .map_err(|error| output.usage_error(error))?;
     let story = Story { axis: request.chosen.axis.clone(), ..story };
     let paths = analyze::short_paths(evidence, &story);
     let next = next::commands(request, &story, &paths);

@@ -39,6 +39,9 @@ pub struct Clocks {
 impl Clocks {
     /// Places all logs and series.
     pub fn of(facts: &Facts) -> Self {
+        if let Some(known) = &facts.clocks_of_window {
+            return known.clone();
+        }
         let (mut logs, mut notes) = (DatedLog::all(facts), Notes::default());
         let series = span_of(facts.series.iter().flat_map(|one| ends(one, Placement::default())));
         let read_at =
@@ -69,6 +72,23 @@ impl Clocks {
         };
         let (span, span_of_etcd) = (span(true), span(false));
         Self { span, span_of_etcd, ..clocks }
+    }
+
+    /// Returns the same axis for the facts of a window, in which members have another `index`.
+    #[must_use]
+    pub fn narrowed(
+        &self,
+        window: Window,
+        index: impl Fn(MemberIndex) -> Option<MemberIndex>,
+    ) -> Self {
+        let by_member = self.by_member.iter().filter_map(|(at, it)| Some((index(*at)?, *it)));
+        Self {
+            span: Some(window),
+            span_of_etcd: Some(window),
+            collected: self.collected.filter(|at| window.contains(*at)),
+            by_member: by_member.collect(),
+            ..self.clone()
+        }
     }
 
     fn add(&mut self, log: &DatedLog<'_>) {

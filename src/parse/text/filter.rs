@@ -43,6 +43,15 @@ impl Reader {
         std::mem::take(&mut self.admitted)
     }
 
+    /// Whether the filter, if any, admits a log line that another parser took.
+    pub(super) fn admits(&mut self, line: Line<'_>) -> bool {
+        let Some(filter) = &mut self.filter else { return true };
+        LogLine::read(line.text()).is_some_and(|read| {
+            let writer = Writer::from_line(&read, self.passage.host.as_ref());
+            filter.admit(line.text(), &read, &writer) == Admission::Admitted
+        })
+    }
+
     /// Whether the filter refuses a line unparsed. The rest of a record of several lines is needed.
     pub fn skips(&mut self, line: Line<'_>) -> bool {
         self.has_filter()

@@ -75,7 +75,7 @@ impl Reader {
 
     fn take_answer(&mut self, line: Line<'_>) -> bool {
         let is_taken = self.etcdctl.line(line);
-        if is_taken && line.text().contains(CLIENT_RETRY) {
+        if is_taken && line.text().contains(CLIENT_RETRY) && self.admits(line) {
             self.extract.logbook.note_client_line(line, self.passage.host.as_ref());
         }
         if let Some(held) = self.etcdctl.take_unknown() {

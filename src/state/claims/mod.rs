@@ -2,12 +2,13 @@
 //! and the full report cannot work out one thing differently.
 
 pub mod counts;
+mod logged;
 pub mod measurements;
 mod start;
 mod states;
 mod votes;
 
-pub use self::votes::Votes;
+pub use self::{logged::LoggedStates, votes::Votes};
 use super::members::is_learner;
 use crate::{
     diagnosis::{Claim, Claims, Effect, Ranked, Subject},

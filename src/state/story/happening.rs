@@ -131,6 +131,22 @@ impl Happening {
         Self { detail, ..self }
     }
 
+    /// Makes a happening of the facts `from` refer to the members of the facts `to`.
+    pub fn move_to(&mut self, to: &Facts, from: &Facts) {
+        let leader = if let Detail::Leader(who) = &mut self.detail { Some(who) } else { None };
+        for who in self.seen_by.iter_mut().chain([&mut self.who]).chain(leader) {
+            if let Who::Member(at) = *who {
+                let same = from.member(at).and_then(|member| to.same_member(member));
+                *who = same.map_or_else(|| Who::Named(from.key(at)), Who::Member);
+            }
+        }
+    }
+
+    /// Whether the times of its lines are less exact than the story prints them.
+    pub fn is_coarse(&self) -> bool {
+        self.blur > SignedDuration::from_secs(1)
+    }
+
     /// Returns the time from the beginning to the end.
     pub fn length(&self) -> SignedDuration {
         self.until.duration_since(self.from)

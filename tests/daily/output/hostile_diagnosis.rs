@@ -211,6 +211,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         checklist: None,
         upgrade: None,
         why: None,
+        around: None,
         coverage: Coverage {
             is_window_of_series: false,
             from: Some(untrusted()),

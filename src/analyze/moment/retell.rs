@@ -1,0 +1,208 @@
+//! Turns the diagnosis of evidence that was cut into that of a past moment. Its sentences are chosen
+//! anew from codes and members. No step of a page stays: even a check would show only the present.
+
+use serde_json::json;
+
+use super::{cover::Cover, members};
+use crate::{
+    analyze::certainty,
+    diagnosis::{
+        Basis, Claims, Code, Confidence, Diagnosis, Evidence, Finding, HeadlineKind, Impact,
+        Importance, Moment, Severity, State, Status, StoryKind, Verdict, axis::Window, id, meaning,
+    },
+    facts::{Facts, clocks::Clocks},
+    line::{date, stamp::When},
+    state::story::Happening,
+    words::{ITEM_SEPARATOR, Values, Words, fill},
+};
+
+/// A moment, with the evidence up to it.
+pub(super) struct Retelling<'a> {
+    pub(super) facts: &'a Facts,
+    pub(super) clocks: &'a Clocks,
+    /// The time whose trouble belongs to the moment.
+    pub(super) near: Window,
+    pub(super) cover: &'a Cover,
+    /// The happenings in that time.
+    pub(super) happenings: &'a [Happening],
+    pub(super) words: &'a Words,
+}
+
+impl Retelling<'_> {
+    /// Retells a diagnosis.
+    pub(super) fn apply(&self, diagnosis: &mut Diagnosis) {
+        diagnosis.findings = self.findings(std::mem::take(&mut diagnosis.findings));
+        let is_near = |shown: &Evidence| self.is_near(shown.when.as_ref(), shown);
+        diagnosis.verdict.episodes.retain(|row| row.evidence.iter().any(is_near));
+        diagnosis.verdict.signs.retain(is_near);
+        diagnosis.story.gaps.clone_from(&self.cover.gaps);
+        leave_out_advice(diagnosis);
+        if self.cover.is_covered {
+            members::complete(diagnosis, self.facts, self.cover);
+        } else {
+            (diagnosis.claims, diagnosis.cluster) = (Claims::default(), None);
+            diagnosis.members.clear();
+        }
+        self.conclude(diagnosis);
+        // The same fault at the end of the evidence is another conclusion.
+        let meaning = meaning(&diagnosis.verdict, &diagnosis.findings, &[]);
+        diagnosis.id = id(&json!([meaning, self.near.since.as_second()]));
+    }
+
+    /// Whether a time from the file of a quoted line is near the moment.
+    fn is_near(&self, time: Option<&Moment>, shown: &Evidence) -> bool {
+        let clock = self.clocks.of_path(shown.quote.citation().path());
+        time.and_then(parsed).is_some_and(|when| clock.place(when) >= self.near.since)
+    }
+
+    /// Whether a fault lasted at the moment, or showed near it. Elections leave nothing that lasts.
+    fn belongs(&self, finding: &Finding) -> bool {
+        let lasts = finding.state == State::Active && finding.code != Code::LEADER_FLAPPING;
+        let showed = finding.evidence.first().is_some_and(|shown| {
+            self.is_near(finding.last_seen.as_ref().or(shown.when.as_ref()), shown)
+        });
+        showed || lasts && self.cover.is_covered
+    }
+
+    fn findings(&self, all: Vec<Finding>) -> Vec<Finding> {
+        let faults = all.into_iter().filter(|it| it.severity > Severity::Info && self.belongs(it));
+        let mut kept: Vec<Finding> = faults.filter_map(|it| self.in_past(it)).collect();
+        let codes: Vec<Code> = kept.iter().map(|it| it.code).collect();
+        let has_active = kept.iter().any(|it| it.state == State::Active);
+        for finding in &mut kept {
+            finding.explains.retain(|code| codes.contains(code));
+            finding.explained_by = finding.explained_by.filter(|code| codes.contains(code));
+            // A fault that was over at once is still the trouble of this moment.
+            if !has_active {
+                (finding.state, finding.impact) = (State::Active, Impact::Unknown);
+            }
+        }
+        kept
+    }
+
+    fn in_past(&self, finding: Finding) -> Option<Finding> {
+        let mut causes = self.words.past.causes.iter();
+        let (_, sentence) = causes.find(|(code, _)| *code == finding.code.as_str())?;
+        let keys: Vec<String> = finding.members.iter().map(|it| it.escaped().to_string()).collect();
+        let members = self.words.value(&keys.join(&ITEM_SEPARATOR.to_string()));
+        let values = Values::from_iter((!keys.is_empty()).then_some(("members", members)));
+        let is_one_of_several = !finding.possibilities.is_empty();
+        Some(Finding {
+            says: fill(sentence, &values),
+            confidence: if is_one_of_several { Confidence::Low } else { finding.confidence },
+            means: self.words.past.means.to_owned(),
+            possibilities: Vec::new(),
+            confirm: Vec::new(),
+            steps: Vec::new(),
+            steps_if_confirmed: None,
+            stated_count: None,
+            ..finding
+        })
+    }
+
+    fn conclude(&self, diagnosis: &mut Diagnosis) {
+        let impact = self.impact(diagnosis);
+        let Diagnosis { verdict, findings, claims, .. } = &mut *diagnosis;
+        let grounds = std::mem::take(&mut verdict.grounds);
+        (verdict.impact, verdict.headline_kind) = (impact, HeadlineKind::Cluster);
+        (verdict.is_calm, verdict.is_slowed, verdict.basis) = (false, false, Basis::Headline);
+        claims.counts.clear();
+        if self.name_cause(verdict, findings).is_some() {
+            diagnosis.verdict.basis = certainty::basis(diagnosis);
+            return;
+        }
+        (verdict.also, verdict.because, claims.start) = (Vec::new(), Vec::new(), None);
+        let past = &self.words.past;
+        let is_troubled = impact >= Impact::Degraded
+            || self.happenings.iter().any(|it| it.importance >= Importance::Trouble);
+        if !is_troubled && self.has_served(verdict) {
+            verdict.signs = grounds.into_iter().flat_map(|ground| ground.evidence).collect();
+            (verdict.primary, verdict.confidence) = (Some(Code::HEALTHY), Confidence::Medium);
+            (verdict.status, verdict.impact) = (Status::NoProblemFound, Impact::None);
+            return past.served.clone_into(&mut verdict.headline);
+        }
+        (verdict.primary, verdict.confidence) = (None, Confidence::Low);
+        verdict.status = status(impact, Status::Unknown);
+        let headline = match self.cover.is_covered {
+            false => past.uncovered,
+            true if is_troubled || !verdict.signs.is_empty() => past.unexplained,
+            true => past.quiet,
+        };
+        headline.clone_into(&mut verdict.headline);
+    }
+
+    /// Makes the first cause the verdict, if there is one.
+    fn name_cause(&self, verdict: &mut Verdict, findings: &[Finding]) -> Option<()> {
+        let cause = findings.iter().find(|it| it.is_cause())?;
+        let codes = |wanted: &dyn Fn(&Finding) -> bool| {
+            let mut seen = std::collections::BTreeSet::new();
+            let all = findings.iter().filter(|it| wanted(it)).map(|it| it.code);
+            all.filter(|code| seen.insert(*code)).collect::<Vec<Code>>()
+        };
+        let is_proved = cause.confidence > Confidence::Low;
+        let guess = || fill(self.words.may_be, &Values::from([("says", cause.says.clone())]));
+        verdict.headline = if is_proved { cause.says.clone() } else { guess() };
+        verdict.status =
+            status(verdict.impact, if is_proved { Status::Problem } else { Status::Possible });
+        (verdict.primary, verdict.confidence) = (Some(cause.code), cause.confidence);
+        verdict.also =
+            codes(&|it| it.is_cause() && it.code != cause.code && it.confidence > Confidence::Low);
+        verdict.because = codes(&|it| it.code == cause.code || it.explained_by == Some(cause.code));
+        Some(())
+    }
+
+    /// Returns the worst impact of the faults, or that which the logs show without them.
+    fn impact(&self, diagnosis: &Diagnosis) -> Impact {
+        let hits_clients = |it: &Happening| {
+            it.importance >= Importance::Trouble
+                && matches!(it.kind, StoryKind::RequestStall | StoryKind::FailedRequests)
+        };
+        let lacks_voter = diagnosis.claims.margin.is_some() && !self.facts.has_answers();
+        let is_degraded = lacks_voter || self.happenings.iter().any(hits_clients);
+        let of_faults = diagnosis.findings.iter().filter(|it| it.state == State::Active);
+        let all = of_faults.map(|it| it.impact).chain(is_degraded.then_some(Impact::Degraded));
+        all.max().unwrap_or(Impact::Unknown)
+    }
+
+    /// Whether the rules found the cluster serving, by evidence that reaches the moment.
+    fn has_served(&self, verdict: &Verdict) -> bool {
+        match verdict.status {
+            Status::Healthy if self.facts.collected.is_some() => self.cover.is_covered,
+            Status::Healthy | Status::NoProblemFound => self.cover.goes_on_calmly,
+            _ => false,
+        }
+    }
+}
+
+/// Returns the status for an impact, or `otherwise` if none is known.
+fn status(impact: Impact, otherwise: Status) -> Status {
+    match impact {
+        Impact::DataRisk => Status::DataRisk,
+        Impact::Outage => Status::Outage,
+        Impact::Degraded => Status::Degraded,
+        Impact::None | Impact::Unknown => otherwise,
+    }
+}
+
+fn parsed(time: &Moment) -> Option<When> {
+    let text = time.as_read.raw();
+    let written = || date::iso(text).or_else(|| date::syslog(text)).or_else(|| date::klog(text));
+    time.at.map(When::from_instant).or_else(|| Some(written()?.0.when()))
+}
+
+/// Removes the parts that advise, forecast, or ask for evidence of the present.
+fn leave_out_advice(diagnosis: &mut Diagnosis) {
+    diagnosis.undecided.clear();
+    diagnosis.coming_up.clear();
+    diagnosis.instances.clear();
+    diagnosis.files = None;
+    diagnosis.coverage.gaps.clear();
+    diagnosis.verdict.remarks.clear();
+    diagnosis.verdict.covers.clear();
+    diagnosis.verdict.episodes.iter_mut().for_each(|row| row.step = None);
+    if let Some(cluster) = &mut diagnosis.cluster {
+        // The ends of the raft logs guide a restore, and must not be those of an earlier time.
+        (cluster.reach, cluster.reach_unknown, cluster.furthest) = (Vec::new(), Vec::new(), None);
+        cluster.platform = None;
+    }
+}
