@@ -2,6 +2,7 @@
 
 mod activity;
 pub(crate) mod agreement;
+mod around;
 mod charts;
 mod clocks;
 mod exported_series;
