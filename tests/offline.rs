@@ -74,6 +74,7 @@ fn no_command_makes_a_call_that_concerns_the_network() {
         &["analyze", "--format", "html", evidence],
         &["analyze", evidence],
         &["inspect", "--hashes", evidence],
+        &["timeline", evidence],
         &["verify", evidence],
         &["explain", "wal.missing"],
         &["rules"],
@@ -109,7 +110,7 @@ fn confined_and_read(trace: &str, evidence: &str) -> (Option<usize>, Option<usiz
 fn the_process_is_confined_before_it_reads_any_evidence() {
     let evidence = evidence();
     let evidence = &*evidence.to_string_lossy();
-    for command in ["analyze", "inspect", "verify"] {
+    for command in ["analyze", "inspect", "timeline", "verify"] {
         let trace =
             traced_for("openat,open,landlock_restrict_self,seccomp", &[PROGRAM, command, evidence]);
         let (confined, read) = confined_and_read(&trace, evidence);

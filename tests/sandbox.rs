@@ -172,7 +172,7 @@ fn the_program_reports_its_confinement_and_a_required_sandbox_changes_no_output(
             && !told.contains("not confined"),
         "{told}"
     );
-    for command in ["inspect", "verify"] {
+    for command in ["inspect", "timeline", "verify"] {
         assert_eq!(run(&[command, "--require-sandbox"]).status.code(), Some(0), "{command}");
     }
 }

@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use super::Evidence;
+use super::{Evidence, lines::can_mean};
 use crate::{
     diagnosis::{ShortPath, ShortPaths, Story},
     text::escape,
@@ -65,10 +65,7 @@ fn is_short_word(path: &str) -> bool {
 }
 
 fn files_called(evidence: &Evidence, form: &str) -> usize {
-    let fits = |path: &str| {
-        let (mut parts, mut wanted) = (path.rsplit('/'), form.rsplit('/'));
-        parts.next() == wanted.next() && wanted.all(|it| parts.any(|part| part == it))
-    };
+    let fits = |path: &str| can_mean(form, path);
     let paths = evidence.entries.iter().map(|entry| entry.path());
     paths.filter(|path| fits(path) || fits(evidence.facts.input_names.path(path).raw())).count()
 }

@@ -85,6 +85,11 @@ fn spellings(reading: SecondReading<'_>, row: &EntryRow) -> Vec<String> {
     vec![cited, format!("{input}/{}", escape(below)), format!("{input}/{}", escape(&row.route()))]
 }
 
+/// Whether a typed path fits a file's in any way.
+pub(in crate::analyze) fn can_mean(typed: &str, path: &str) -> bool {
+    fit(&parts(typed), &parts(path)).is_some()
+}
+
 fn parts(path: &str) -> Vec<&str> {
     path.split('/').filter(|part| !matches!(*part, "" | "." | "…" | "...")).collect()
 }
@@ -109,9 +114,10 @@ fn is_same(typed: &str, name: &str) -> bool {
 }
 
 fn belongs_to(row: &EntryRow, members: &[Untrusted], facts: &Facts) -> bool {
-    let logs = facts.logs.iter().filter(|log| {
-        any_mark(log).is_some_and(|mark| mark.quote.citation().path() == row.path())
-    });
+    let logs = facts
+        .logs
+        .iter()
+        .filter(|log| any_mark(log).is_some_and(|mark| mark.quote.citation().path() == row.path()));
     let named = row.whose.iter().filter_map(|name| only_member_called(facts, name));
     row.whose.iter().any(|name| members.contains(name))
         || named.chain(logs.filter_map(|log| log.member)).any(|at| members.contains(&facts.key(at)))

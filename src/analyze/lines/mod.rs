@@ -20,6 +20,7 @@ mod runs;
 mod selection;
 mod text;
 
+pub(super) use cited::can_mean;
 pub use cited::{CitedPlace, find_cited};
 pub use excerpts::{ExcerptLimits, excerpts};
 pub use merge::MergedLines;

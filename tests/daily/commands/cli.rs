@@ -308,6 +308,7 @@ fn no_command_fails_on_a_closed_pipe() {
         &["analyze", "--format", "json", "--fail-on", "never", input],
         &["rules"],
         &["inspect", input],
+        &["timeline", input],
         &["verify", input],
         &["completions", "bash"],
         &["man"],

@@ -5,6 +5,7 @@ pub(crate) mod agreement;
 mod around;
 mod charts;
 mod clocks;
+mod command;
 mod exported_series;
 mod lines;
 mod merged_lines;

@@ -136,8 +136,9 @@ fn the_whole_report_has_every_quote_the_timeline_and_the_measurements() {
         let name = place.path().rsplit('/').next().unwrap_or_default();
         assert!(cited(&whole, &format!("{name}:{}", place.line())) > 0, "{name}:{}", place.line());
     }
-    for event in &diagnosis.timeline {
-        assert!(whole.contains(&format!("{}:{}", event.path, event.line)), "{event:?}");
+    assert!(!diagnosis.story.rows.is_empty());
+    for row in &diagnosis.story.rows {
+        assert!(whole.contains(&diagnosis.input.short_paths.cite(&row.lines[0])), "{row:?}");
     }
     assert!(whole.contains("WAL fsync       since start"), "{whole}");
     let verdict = text(render::text::write_verdict, &diagnosis, 100);
