@@ -1,6 +1,9 @@
 //! A cache of assembled histograms, since several rules request the same one.
 
-use std::{cell::RefCell, fmt};
+use std::{
+    fmt,
+    sync::{Mutex, PoisonError},
+};
 
 use super::{Histogram, Metric};
 
@@ -11,9 +14,9 @@ struct Entry {
     histogram: Option<Histogram>,
 }
 
-/// The results of all lookups so far.
+/// The results of all lookups so far. The threads of a second reading share the facts.
 #[derive(Default)]
-pub(super) struct HistogramCache(RefCell<Vec<Entry>>);
+pub(super) struct HistogramCache(Mutex<Vec<Entry>>);
 
 /// A clone starts with an empty cache.
 impl Clone for HistogramCache {
@@ -42,17 +45,18 @@ impl HistogramCache {
             let asked = answer.labels.iter().map(|(name, value)| (&**name, &**value));
             answer.metric == metric && asked.eq(labels.iter().copied())
         };
-        if let Some(answer) = self.0.borrow().iter().find(is_same) {
+        let entries = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(answer) = entries().iter().find(is_same) {
             return answer.histogram.clone();
         }
         let histogram = make();
         let labels = labels.iter().map(|(name, value)| ((*name).into(), (*value).into())).collect();
-        self.0.borrow_mut().push(Entry { metric, labels, histogram: histogram.clone() });
+        entries().push(Entry { metric, labels, histogram: histogram.clone() });
         histogram
     }
 
     /// Clears the cache, which a new sample invalidates.
     pub(super) fn clear(&mut self) {
-        self.0.get_mut().clear();
+        self.0.get_mut().unwrap_or_else(PoisonError::into_inner).clear();
     }
 }
