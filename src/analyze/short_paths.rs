@@ -31,7 +31,7 @@ pub fn short_paths(evidence: &Evidence, story: &Story) -> ShortPaths {
 }
 
 /// Returns the path that a label such as `f12` stands for, unless a file has that name.
-pub(crate) fn labelled_path<'e>(evidence: &'e Evidence, label: &str) -> Option<&'e str> {
+pub(super) fn labelled_path<'e>(evidence: &'e Evidence, label: &str) -> Option<&'e str> {
     let number: usize = label.strip_prefix(LABEL)?.parse().ok()?;
     let entry = evidence.entries.get(number.checked_sub(1)?)?;
     (files_called(evidence, label) == 0).then(|| entry.path())

@@ -2,7 +2,7 @@
 
 use super::owners::{any_mark, only_member_called};
 use crate::{
-    analyze::{EntryRow, SecondReading},
+    analyze::{EntryRow, SecondReading, short_paths::labelled_path},
     bundle::{Citation, Input},
     facts::Facts,
     text::{Untrusted, escape},
@@ -59,6 +59,9 @@ pub fn find_cited(
     typed: &CitedPlace,
     members: &[Untrusted],
 ) -> Vec<CitedPlace> {
+    if let Some(path) = labelled_path(reading.evidence, &typed.path) {
+        return vec![CitedPlace { path: path.to_owned(), ..*typed }];
+    }
     let (wanted, facts) = (parts(&typed.path), &reading.evidence.facts);
     let best_fit = |row: &EntryRow| {
         let spellings = spellings(reading, row);
