@@ -84,6 +84,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         instances: _,
         mut happened,
         mut story,
+        around: _,
     } = diagnosis;
     story.rows.truncate(3);
     for row in happened.rows.iter_mut().chain(&mut story.rows) {
