@@ -8,8 +8,8 @@ use crate::{
     text::escape,
 };
 
-/// Maximum width of a short path. With its line number, it takes a third of a terminal.
-const MAX_PATH_COLUMNS: usize = 20;
+/// Maximum width of a short path: that of `master-1/etcd.log`, a quarter of a terminal.
+const MAX_PATH_COLUMNS: usize = 17;
 
 /// Maximum number of paths that are shortened, since each is compared with all entries. A screen
 /// has fewer rows. Further paths get labels.

@@ -48,7 +48,14 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "PATH:LINE", value_parser = lines::citation, conflicts_with_all = ["around", "since", "until"])]
     at: Option<analyze::CitedPlace>,
     /// Lines before and after that of --at
-    #[arg(short = 'C', long, value_name = "N", requires = "at", default_value_t = 10)]
+    #[arg(
+        short = 'C',
+        long,
+        value_name = "N",
+        requires = "at",
+        default_value_t = 10,
+        hide_short_help = true
+    )]
     context: u64,
     /// Output format
     #[arg(long, value_enum, default_value = "text")]
@@ -57,7 +64,7 @@ pub(super) struct Arguments {
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
     /// Wrap events at this width [default: the terminal's, or 100]
-    #[arg(long, value_name = "COLUMNS", value_parser = clap::value_parser!(u16).range(40..=1000))]
+    #[arg(long, value_name = "COLUMNS", hide_short_help = true, value_parser = clap::value_parser!(u16).range(40..=1000))]
     width: Option<u16>,
     #[command(flatten)]
     confined: Confined,

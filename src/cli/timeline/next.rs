@@ -13,7 +13,7 @@ use crate::{
 /// The length of the window of `--around`. It shows nothing new of a story that is no longer.
 const AROUND_SECONDS: i64 = 11 * 60;
 
-/// Returns the command that opens the line of the first row among the worst, and one that shows
+/// Returns the command that opens the line of the worst row, and one that shows
 /// more: the time around that row, or the log lines of a short story.
 pub(super) fn commands(
     request: &Request<'_>,
@@ -27,7 +27,7 @@ pub(super) fn commands(
         purpose,
         command: format!("etcd-triage timeline {inputs}{flags}"),
     };
-    let worst = story.rows.iter().min_by_key(|row| Reverse(row.importance));
+    let worst = story.rows.iter().min_by_key(|row| Reverse((row.importance, row.longest_us)));
     let place = worst.and_then(|row| shell_quote(&paths.cite(row.lines.first()?)));
     let open = place.map(|place| command(words.next_at, format!(" --at {place}")));
 

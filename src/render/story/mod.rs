@@ -6,6 +6,7 @@ pub mod markdown;
 pub mod text;
 
 use jiff::Timestamp;
+use unicode_width::UnicodeWidthStr;
 
 use super::{axis, wrap};
 use crate::{
@@ -20,8 +21,8 @@ use crate::{
 /// Maximum width of a name: a quarter of a terminal.
 const MAX_NAME_COLUMNS: usize = 20;
 
-/// Maximum number of names in a row: the members of the usual cluster.
-const MAX_NAMES: usize = 3;
+/// Maximum width of a list of members: three names such as `master-1`.
+const MAX_LIST_COLUMNS: usize = 28;
 
 /// Maximum width of a row's words. Real ones are shorter, but they can quote a hostile line.
 const MAX_SAYS_COLUMNS: usize = 240;
@@ -48,7 +49,9 @@ fn name(member: &Untrusted) -> String {
 
 /// Lists the members of a row, the earliest first.
 pub(super) fn members(row: &StoryRow, words: &Words) -> String {
-    some_members(row, MAX_NAMES, words)
+    let lists = (2..=row.members.len()).map(|limit| some_members(row, limit, words));
+    let longest = lists.take_while(|list| list.width() <= MAX_LIST_COLUMNS).last();
+    longest.unwrap_or_else(|| some_members(row, 1, words))
 }
 
 fn some_members(row: &StoryRow, limit: usize, words: &Words) -> String {
@@ -60,10 +63,11 @@ fn some_members(row: &StoryRow, limit: usize, words: &Words) -> String {
     }
 }
 
-/// Returns the words of a row, with its end if it lasted.
+/// Returns the words of a row, with its end unless the duration in them implies it.
 pub(super) fn sentence(axis: &TimeAxis, row: &StoryRow, words: &Words) -> String {
     let says = wrap::cut(&escape(&row.says).to_string(), MAX_SAYS_COLUMNS);
-    if row.until.as_second() - row.from.as_second() < MIN_SPAN_SECONDS {
+    let stated = i64::try_from(row.longest_us.unwrap_or(0) / 1_000_000).unwrap_or(0);
+    if row.until.as_second() - row.from.as_second() - stated < MIN_SPAN_SECONDS {
         return says;
     }
     let time = time_after(axis, Some(row.from), row.until);

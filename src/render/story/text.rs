@@ -23,6 +23,12 @@ const GAP: usize = 2;
 /// The width of `02:14:07` and the gap behind it.
 const TIME_COLUMNS: usize = 8 + GAP;
 
+/// The width of ` +2` behind a name.
+const COUNT_COLUMNS: usize = 3;
+
+/// A private character that stands for a space at which no line may end, while text is wrapped.
+const GLUE: char = '\u{e000}';
+
 /// Minimum width of the events, some five words. Below it, the other columns give way.
 const MIN_EVENT_COLUMNS: usize = 32;
 
@@ -134,8 +140,11 @@ impl Columns {
         let places = all.iter().map(|it| it.place.width() + GAP).max().unwrap_or(0);
         let has_places = places + MIN_EVENT_COLUMNS <= room;
         let room = if has_places { room - places } else { room };
+        let longest = all.iter().map(|it| it.members.width()).max().unwrap_or(0);
         let names = story.rows.iter().filter_map(|row| row.members.first());
-        let starts = names.map(|member| name(member).width() + GAP);
+        let widths = names.map(|member| name(member).width());
+        let starts =
+            widths.map(|it| if longest <= it + COUNT_COLUMNS { longest } else { it } + GAP);
         let event_start = starts.filter(|it| it + MIN_EVENT_COLUMNS <= room).max().unwrap_or(0);
         let end = |it: &Cells| event_start.max(it.members.width() + GAP) + it.event.width();
         let event_end = all.iter().map(end).max().unwrap_or(0).min(room);
@@ -162,7 +171,7 @@ impl Columns {
     /// Wraps the members, and the event behind them.
     fn lines(&self, cells: &Cells) -> Vec<String> {
         let mut lines = wrap::lines(&cells.members, self.event_end);
-        let mut rest = cells.event.split_whitespace().collect::<Vec<_>>().join(" ");
+        let mut rest = glued(&cells.event);
         if let Some(last) = lines.last_mut() {
             let start = self.event_start.max(last.width() + GAP);
             let room = self.event_end.saturating_sub(start);
@@ -175,6 +184,22 @@ impl Columns {
         let (indent, room) = (self.event_start, self.event_end.saturating_sub(self.event_start));
         let below = wrap::lines(&rest, room).into_iter().flat_map(|it| wrap::quoted(&it, room));
         lines.extend(below.map(|line| format!("{:indent$}{line}", "")));
-        lines
+        lines.iter().map(|line| line.replace(GLUE, " ")).collect()
     }
+}
+
+/// Ties a number to its unit, and a time to the word before it.
+fn glued(event: &str) -> String {
+    let is_digit = |c: char| c.is_ascii_digit();
+    let mut out = String::new();
+    for word in event.split_whitespace() {
+        let letters = word.split(|c: char| !c.is_ascii_alphabetic()).next();
+        let is_unit = out.ends_with(is_digit) && matches!(letters, Some("ms" | "s" | "min" | "h"));
+        let is_time = word.starts_with(is_digit) && word.contains(':');
+        if !out.is_empty() {
+            out.push(if is_unit || is_time { GLUE } else { ' ' });
+        }
+        out.push_str(word);
+    }
+    out
 }
