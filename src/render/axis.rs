@@ -30,12 +30,7 @@ pub fn time(axis: &TimeAxis, at: Timestamp) -> String {
     with_zone(axis, day_and_clock(axis, at))
 }
 
-/// Formats a time in a fixed width, without its zone: `2026-11-26 02:14:07.000250`.
-pub fn precise(axis: &TimeAxis, at: Timestamp) -> String {
-    written(|out| push_precise(out, axis, at))
-}
-
-/// Appends [`precise`] without allocating.
+/// Appends a time in a fixed width, without its zone: `2026-11-26 02:14:07.000250`.
 pub fn push_precise(out: &mut String, axis: &TimeAxis, at: Timestamp) {
     let civil = axis.civil(at);
     push_day(out, axis, civil);

@@ -71,7 +71,9 @@ impl<'f> Trace<'f> {
                 term: slice.term,
                 last: clock.place(slice.last.when).max(first.first),
                 worst: worst.map_or(first.first, |(_, line)| clock.place(line.when)),
-                slow: slow_time(slice, clock, &stalls),
+                // A difference of clocks is not the length of an operation.
+                slow: slow_time(slice, clock, &stalls)
+                    .filter(|_| first.message.id != msg::PEER_CLOCK_DIFFERENCE),
                 count: slice.count,
                 longest: worst.map(|(took, _)| *took),
                 worst_line: worst.map_or(first.first_line, |(_, line)| &line.citation),

@@ -133,3 +133,12 @@ fn a_wrong_clock_is_corrected_unless_it_agreed_or_either_may_be_right() {
         "not corrected",
     );
 }
+
+#[test]
+fn a_clock_difference_does_not_begin_before_its_line() {
+    let says = format!("the clock difference against peer {} is too high [7m0s > 1s]", id(2));
+    let log = line(1, "2026-11-26T02:14:00+0000", &says);
+    let story = crate::analysis::diagnose_file("etcd.log", log).story;
+    let times: Vec<_> = story.rows.iter().map(|row| axis::clock(&story.axis, row.from)).collect();
+    assert_eq!(times, ["02:14:00"]);
+}

@@ -5,6 +5,7 @@
 use std::process::Command;
 
 use etcd_triage::{
+    diagnosis::axis::TimeAxis,
     facts::clocks::Clocks,
     render::axis,
     words::{EN, ZH},
@@ -60,12 +61,18 @@ fn a_window_includes_its_last_unit_and_may_pass_midnight_or_the_evidence() {
     }
 }
 
+fn precise(on: &TimeAxis, at: jiff::Timestamp) -> String {
+    let mut time = String::new();
+    axis::push_precise(&mut time, on, at);
+    time
+}
+
 #[test]
 fn every_printed_form_is_taken_back() {
     for dates in [NIGHT, &["Dec 31 23:00:00", "Jan  1 00:30:00", "Jan  1 02:00:00"]] {
         let clocks = Clocks::of(&read_files(&[("etcd.log", log(dates))]).facts);
         let (on, span) = (clocks.axis(), clocks.span().unwrap());
-        for print in [axis::time, axis::precise, axis::machine, axis::argument] {
+        for print in [axis::time, precise, axis::machine, axis::argument] {
             let time = print(on, span.since);
             assert_eq!(selected(dates, &["--around", &time]), Ok(vec![1]), "{time}");
         }

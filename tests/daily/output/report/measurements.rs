@@ -108,7 +108,7 @@ fn a_log_without_a_zone_is_not_said_to_lack_the_year() {
     let mut html = Vec::new();
     render::html::write(&diagnose_file("etcd.log", log), &EN, &mut html).unwrap();
     let html = String::from_utf8(html).unwrap();
-    assert!(html.contains("are not converted to UTC") && !html.contains("show the year"));
+    assert!(html.contains("name no time zone") && !html.contains("no year"));
 }
 
 #[test]
