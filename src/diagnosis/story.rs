@@ -175,6 +175,8 @@ kinds! {
     Setting = "setting",
     /// Any other warning, known or not.
     Warning = "warning",
+    /// A client fetched a snapshot.
+    Backup = "backup",
     /// Old revisions were removed.
     Compaction = "compaction",
 }

@@ -57,7 +57,7 @@ pub(super) fn errors(mut errors: Vec<Happening>, facts: &Facts, clocks: &Clocks)
         let clock = clocks.of_writer(path, &event.writer);
         let own = slices.iter().map(|slice| {
             of_slice(StoryKind::ClientErrors, &who, slice, clock)
-                .with(program(event.writer.process.as_ref()))
+                .with(program(event.writer.process.as_ref(), path))
         });
         let told = told.entry(&event.writer).or_default();
         errors.extend(told.new_among(own.collect(), |it| (it.from, it.until)));
@@ -86,7 +86,20 @@ fn at_line(
     Some(Happening::at(kind, Who::of(None, host.as_ref(), facts), at, line.quote.citation()))
 }
 
-/// Returns the detail that names a client. `client` stands in for a missing name.
-pub(super) fn program(name: Option<&Untrusted>) -> Detail {
-    name.filter(|name| name.raw() != "client").cloned().map_or(Detail::None, Detail::Name)
+/// Returns the detail that names a client, by its lines or else by the path of its log. `client`
+/// stands in for a missing name.
+pub(super) fn program(name: Option<&Untrusted>, path: &str) -> Detail {
+    let known = [Effect::ApiServerFails, Effect::PatroniDisconnected].map(Effect::program);
+    // A container's log is `NAME/0.log` or `NAME/logs/current.log`.
+    let is_in_path = |program: &&str| {
+        path.rsplit('/')
+            .take(3)
+            .enumerate()
+            .any(|(up, part)| part == *program || up == 0 && part.starts_with(*program))
+    };
+    let by_path = || known.into_iter().find(is_in_path).map(Untrusted::from);
+    name.filter(|name| name.raw() != "client")
+        .cloned()
+        .or_else(by_path)
+        .map_or(Detail::None, Detail::Name)
 }

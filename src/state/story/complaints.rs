@@ -31,6 +31,7 @@ const ECHOES: &[MessageId] = &[
     msg::AVOID_LARGE_RANGE,
     msg::CLIENT_RETRY_FAILED,
     msg::DATA_DIR_MUST_GO,
+    msg::DB_WAITING_FOR_EXIT,
     msg::KERNEL_OOM_GROUP,
     msg::KERNEL_OOM_INVOKED,
     msg::PEER_REMOVED_UNKNOWN,
@@ -103,6 +104,7 @@ pub(super) fn kind_of(account: &Account<'_>, trace: &Trace<'_>) -> Option<(Story
         msg::WAL_SLOW_FSYNC => StoryKind::DiskStall,
         msg::HEARTBEAT_LATE => StoryKind::LateHeartbeat,
         msg::DB_COMPACTION_FINISHED => StoryKind::Compaction,
+        msg::CLIENT_SNAPSHOT_FETCHED => StoryKind::Backup,
         msg::SNAP_APPLIED => StoryKind::Snapshot,
         // At debug level etcd logs these for every request.
         msg::REQUEST_STATS if trace.longest < Some(MIN_SLOW) => return None,
@@ -111,7 +113,10 @@ pub(super) fn kind_of(account: &Account<'_>, trace: &Trace<'_>) -> Option<(Story
         }
         _ if SLOW_REQUESTS.contains(&id) => StoryKind::SlowRequests,
         _ if is_error_of_client(account, trace) => {
-            return Some((StoryKind::ClientErrors, clients::program(trace.other_program)));
+            return Some((
+                StoryKind::ClientErrors,
+                clients::program(trace.other_program, trace.first_line.path()),
+            ));
         }
         _ if FAILED_REQUESTS.contains(&id) => StoryKind::FailedRequests,
         // The victim is another process.

@@ -10,8 +10,8 @@ use crate::{
     diagnosis::{Importance, StoryKind},
     parse::logbook::bursts::{MAX_GAP, MIN_STALL},
     state::limits::{
-        FOUNDING_SPREAD, MIN_API_SERVER_FAILURES, PLANNED_ELECTION_TIME, QUIET_TIME, SEVERE_STALL,
-        STOP_GRACE,
+        CURRENT_FAULT_WINDOW, FOUNDING_SPREAD, MANY_SLOW_REQUESTS, MIN_API_SERVER_FAILURES,
+        PLANNED_ELECTION_TIME, QUIET_TIME, SEVERE_STALL, SLOW_ANSWER, STOP_GRACE,
     },
 };
 
@@ -27,7 +27,7 @@ pub(super) fn of_kind(kind: StoryKind) -> Importance {
         K::Election | K::LeaderMove | K::Snapshot | K::AlarmCleared => Importance::Change,
         K::Defragmentation => Importance::Change,
         K::LateHeartbeat | K::SlowRequests | K::Warning | K::LeaderFound => Importance::Minor,
-        K::Job | K::PeerBack | K::Setting | K::Compaction => Importance::Routine,
+        K::Job | K::Backup | K::PeerBack | K::Setting | K::Compaction => Importance::Routine,
     }
 }
 
@@ -39,6 +39,7 @@ pub(super) fn weigh(all: &mut [Happening]) {
             || it.kind == K::FailedStart
     });
     let foundings = Spans::by_member(all, |it| it.detail == Detail::NoData);
+    let outages = Spans::of(all, |it| it.kind == K::NoLeader && it.importance > Importance::Minor);
     let severe = Spans::of(all, |it| {
         it.kind == K::DiskStall || it.kind == K::RequestStall && it.longest >= Some(SEVERE_STALL)
     });
@@ -46,6 +47,7 @@ pub(super) fn weigh(all: &mut [Happening]) {
         let is_near_severe = severe.touch(moved(it.from, -QUIET_TIME), moved(it.until, QUIET_TIME));
         it.importance = match it.kind {
             K::PeerLoss if is_expected(it, &absences, &foundings) => Importance::Minor,
+            K::NoLeader if outages.are_near(it.from, QUIET_TIME) => Importance::Failure,
             K::RequestStall if !is_near_severe => Importance::Minor,
             K::FailedRequests | K::ClientErrors if is_scattered(it) && !is_near_severe => {
                 Importance::Minor
@@ -61,6 +63,20 @@ pub(super) fn weigh(all: &mut [Happening]) {
     for job in all.iter_mut().filter(|it| it.kind == K::Job && onsets.are_near(it.from, MAX_GAP)) {
         job.importance = job.importance.max(Importance::Minor);
     }
+    let troubles = Spans::of(all, |it| it.importance >= Importance::Trouble);
+    for it in all
+        .iter_mut()
+        .filter(|it| is_slight(it) && !troubles.are_near(it.from, CURRENT_FAULT_WINDOW))
+    {
+        it.importance = Importance::Routine;
+    }
+}
+
+/// Whether delays are as short and as few as those of sound clusters.
+fn is_slight(it: &Happening) -> bool {
+    matches!(it.kind, StoryKind::SlowRequests | StoryKind::LateHeartbeat)
+        && it.longest < Some(SLOW_ANSWER)
+        && it.count < MANY_SLOW_REQUESTS as u64
 }
 
 fn is_scattered(failures: &Happening) -> bool {

@@ -60,10 +60,17 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
         let leaderless = without_leader(account, runs);
         let absent = Spans::of(&leaderless, |it| it.length() > ONE_ELECTION);
         let returns = account.times(&[msg::PEER_ACTIVE]);
+        let mut led_term = None;
         for trace in account.traces.iter().filter(|it| NAMES_LEADER.contains(&it.message.id)) {
-            let is_prompt = !runs.starting.contain(trace.first)
+            // A leader that was cut off hears of its successor only when it is back.
+            let is_deposed = trace.message.id == msg::RAFT_LEADER_CHANGED && led_term.is_some();
+            if trace.message.id == msg::RAFT_BECAME_LEADER || trace.term != led_term {
+                led_term = trace.term.filter(|_| trace.message.id == msg::RAFT_BECAME_LEADER);
+            }
+            let is_prompt = !is_deposed
+                && !runs.starting.contain(trace.first)
                 && !absent.contain(trace.first)
-                && !returns.are_near(trace.first, ONE_ELECTION);
+                && !returns.touch(moved(trace.first, -ONE_ELECTION), trace.first);
             match trace.term.zip(trace.named()) {
                 Some(term) => {
                     terms.entry(term).or_default().push(Notice { account, trace, is_prompt });
@@ -77,11 +84,28 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
         all.extend(leaderless.into_iter().filter(|it| !is_ordinary(it, runs)));
     }
     let transfers = transfers(members);
+    let raft_lines: BTreeMap<&Who, Spans> = members
+        .iter()
+        .map(|(it, _)| (&it.who, it.times(&[NAMES_LEADER, WITHOUT_LEADER].concat())))
+        .collect();
     for ((term, id), mut notices) in terms {
         notices.sort_by_key(|notice| notice.trace.first);
-        all.extend(of_term(term, &Who::of_id(id, facts), &notices, &transfers));
+        let leader = Who::of_id(id, facts);
+        if !raft_lines.get(&leader).is_some_and(|own| is_refuted(&notices, &leader, own)) {
+            all.extend(of_term(term, &leader, &notices, &transfers));
+        }
     }
     all
+}
+
+/// Whether a supposed leader logged elections at that time, but not this victory. Raft of 3.1 takes
+/// any member that answers with a higher term for the leader.
+fn is_refuted(notices: &[Notice<'_>], leader: &Who, own_lines: &Spans) -> bool {
+    let is_own = |it: &Notice<'_>| {
+        it.account.who == *leader || it.trace.message.id == msg::RAFT_BECAME_LEADER
+    };
+    !notices.iter().any(is_own)
+        && notices.first().is_some_and(|it| own_lines.are_near(it.trace.first, START_GRACE))
 }
 
 fn transfers(members: &[(Account<'_>, Runs)]) -> Spans {

@@ -19,6 +19,9 @@ use crate::{
 /// prober (`statusMonitoringInterval`).
 const MAX_SILENCE: SignedDuration = SignedDuration::from_secs(60);
 
+/// Members notice a closed connection within this time of each other: the default heartbeat interval.
+const SAME_MOMENT: SignedDuration = SignedDuration::from_millis(100);
+
 /// Whether the lines are told as the loss or the return of a peer.
 pub(super) fn tells(trace: &Trace<'_>) -> bool {
     matches!(trace.message.class, Class::PeerDown | Class::PeerUp)
@@ -35,7 +38,7 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
             losses.extend(of_link(account, runs, &Who::of_id(id, facts), &traces));
         }
     }
-    let mut losses = joined(losses, SignedDuration::ZERO, u64::max);
+    let mut losses = joined(losses, SAME_MOMENT, u64::max);
     let are_mirrored: Vec<bool> = losses.iter().map(|it| is_mirrored(it, &losses)).collect();
     let mut are_mirrored = are_mirrored.into_iter();
     losses.retain(|_| are_mirrored.next() == Some(false));
@@ -117,7 +120,14 @@ fn is_mirrored(loss: &Happening, losses: &[Happening]) -> bool {
         let begun = losses.partition_point(|it| (&it.who, it.from) <= (witness, from));
         let earlier = losses.iter().take(begun).rev();
         let mut own = earlier.take_while(|it| it.who == *witness && it.until >= until);
-        own.any(|it| it.seen_by.len() > loss.seen_by.len() && it.seen_by.contains(&loss.who))
+        // A member that comes back first closes its dead connections.
+        let is_return = |own: &Happening| {
+            loss.length() <= SAME_MOMENT && own.length() > STOP_GRACE && loss.longest.is_some()
+        };
+        own.any(|it| {
+            (it.seen_by.len() > loss.seen_by.len() || is_return(it))
+                && it.seen_by.contains(&loss.who)
+        })
     };
     !loss.seen_by.is_empty() && loss.seen_by.iter().all(was_cut_off)
 }

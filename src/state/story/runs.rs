@@ -15,12 +15,14 @@ use crate::{
 };
 
 /// The messages of a start, in the order in which they are logged. An excerpt may lack any of them.
-const STAGES: [&[MessageId]; 4] = [
-    &[msg::START_ARGS],
-    &[msg::START_VERSION],
+const STAGES: [&[MessageId]; 3] = [
+    &[msg::START_ARGS, msg::START_VERSION],
     &[msg::START_SERVER],
     &[msg::MEMBER_RESTARTING, msg::MEMBER_STARTING_NEW, msg::MEMBER_FORCED_RESTART],
 ];
+
+const LOCKED_OUT: &[MessageId] =
+    &[msg::DB_LOCKED, msg::DB_WAITING_FOR_EXIT, msg::WAL_LOCKED, msg::START_PORT_IN_USE];
 
 /// The longest start: the limit of kubeadm's startup probe.
 const MAX_START: SignedDuration = SignedDuration::from_mins(4);
@@ -65,6 +67,8 @@ struct Run {
     served: Option<Timestamp>,
     /// Whether it did a running member's work. The log may begin after its start.
     has_worked: bool,
+    /// Whether another process held its files or ports, which may be the run before it.
+    is_locked_out: bool,
     ends: Vec<(EndSign, Happening)>,
 }
 
@@ -77,6 +81,7 @@ impl Runs {
             let next = runs.get(at + 1).and_then(|next| next.start.as_ref());
             let next = next.map_or(Timestamp::MAX, |start| start.from);
             let unended = previous.filter(|it| it.ends.is_empty() && account.is_one_etcd);
+            let unended = unended.filter(|_| run.served.is_some() || !run.is_locked_out);
             happenings.extend(run.happenings(unended));
             starting.extend(run.time_of_start(next));
             let ends = run.ends.iter().filter(|(sign, _)| *sign != EndSign::Undated);
@@ -99,8 +104,10 @@ fn split(account: &Account<'_>) -> Vec<Run> {
     let (mut runs, mut run) = (Vec::new(), Run::default());
     for trace in &account.traces {
         let id = trace.message.id;
+        run.is_locked_out |= LOCKED_OUT.contains(&id);
         if let Some(stage) = STAGES.iter().position(|ids| ids.contains(&id)) {
-            let since = moved(trace.first, -MAX_START);
+            let is_past_start = run.is_single() && run.served.is_some();
+            let since = if is_past_start { trace.first } else { moved(trace.first, -MAX_START) };
             if !stages.iter().take(stage).any(|earlier| earlier.touch(since, trace.last)) {
                 let start = Some(account.happening(StoryKind::Start, trace));
                 runs.push(std::mem::replace(&mut run, Run { start, ..Run::default() }));
