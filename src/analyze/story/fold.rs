@@ -15,9 +15,12 @@ use super::{
     quoted::Quoted,
 };
 use crate::{
-    diagnosis::Importance,
+    diagnosis::{Importance, StoryKind},
     parse::logbook::bursts::MAX_GAP,
-    state::{limits::QUIET_TIME, story::Happening},
+    state::{
+        limits::{MIN_RECURRENCES, QUIET_TIME},
+        story::Happening,
+    },
 };
 
 /// The pauses across which happenings share a row, one for each step of folding. The longest but one
@@ -32,6 +35,9 @@ const PAUSES: [SignedDuration; 7] = [
     SignedDuration::MAX,
 ];
 
+/// The step whose pause is a minute.
+const MINUTE_STEP: usize = 2;
+
 /// The number of steps that keep separate incidents apart.
 const INCIDENT_STEPS: usize = PAUSES.len() - 1;
 
@@ -42,6 +48,21 @@ struct Thread<'h> {
 }
 
 impl<'h> Thread<'h> {
+    /// Creates a thread. Complaints that keep coming within a minute are folded from the start,
+    /// whereas the order of starts, stops and elections is worth its rows.
+    fn new(kind: StoryKind, happenings: Vec<&'h Happening>) -> Self {
+        use StoryKind as K;
+        let is_step = matches!(
+            kind,
+            K::Reboot | K::Stop | K::Start | K::Restart | K::Election | K::LeaderMove
+        );
+        let mut thread = Self { happenings, step: 0 };
+        while !is_step && thread.step < MINUTE_STEP && thread.groups().count() >= MIN_RECURRENCES {
+            thread.step += 1;
+        }
+        thread
+    }
+
     fn groups(&self) -> impl Iterator<Item = &[&'h Happening]> {
         runs(&self.happenings, PAUSES.get(self.step).copied().unwrap_or(SignedDuration::MAX))
     }
@@ -76,10 +97,16 @@ pub(super) fn fold<'h>(
     let (mut kept, mut left_out) = (Vec::new(), Vec::new());
     for (tier, sorts) in tiers.into_iter().rev() {
         let mut threads: Vec<_> =
-            sorts.into_values().map(|happenings| Thread { happenings, step: 0 }).collect();
+            sorts.into_iter().map(|(sort, all)| Thread::new(sort.kind, all)).collect();
         let room = max_rows.saturating_sub(kept.len());
         rounds(tier, room).into_iter().for_each(|round| fold_longest(&mut threads, round));
-        let mut groups = ranked(&threads, quoted).into_iter();
+        let mut groups = ranked(&threads, quoted);
+        if tier == Importance::Routine && !kept.is_empty() {
+            // Every start and stop has such warnings.
+            let noise = groups.extract_if(.., |group| group.first.kind == StoryKind::Warning);
+            left_out.extend(noise.map(|group| group.importance()));
+        }
+        let mut groups = groups.into_iter();
         kept.extend(groups.by_ref().take(room));
         left_out.extend(groups.map(|group| group.importance()));
     }
@@ -91,7 +118,7 @@ pub(super) fn fold<'h>(
 fn rounds(tier: Importance, room: usize) -> [Round; 3] {
     let (repeats, incidents) = match tier {
         Importance::Routine => (Round { room: 0, spared: 2, steps: PAUSES.len() }, 1),
-        Importance::Minor => (Round { room: 0, spared: 3, steps: PAUSES.len() }, 1),
+        Importance::Minor => (Round { room: 0, spared: 3, steps: INCIDENT_STEPS }, 4),
         _ => (Round { room: 0, spared: 6, steps: INCIDENT_STEPS }, 2),
     };
     [

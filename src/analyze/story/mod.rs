@@ -93,7 +93,20 @@ pub(super) fn of_report(
         Some(Importance::Trouble | Importance::Failure) => Importance::Change,
     };
     teller.happenings.retain(|it| it.importance >= least);
-    (story, teller.rows(Some(REPORT_ROWS), words).0)
+    let mut rows = teller.rows(Some(REPORT_ROWS), words).0;
+    // The report tells its episodes anyway, so one row is kept for something else.
+    let is_episode =
+        |kind: StoryKind| diagnosis.verdict.episodes.iter().any(|it| it.kind == kind.as_str());
+    if rows.iter().all(|row| is_episode(row.kind)) {
+        let mut fewer = teller.rows(Some(REPORT_ROWS - 1), words).0;
+        teller.happenings.retain(|it| !is_episode(it.kind));
+        if let Some(other) = teller.rows(Some(1), words).0.pop() {
+            fewer.push(other);
+            fewer.sort_by_key(|row| row.from);
+            rows = fewer;
+        }
+    }
+    (story, rows)
 }
 
 struct Teller<'a> {

@@ -27,8 +27,13 @@ impl<'d> Quoted<'d> {
 
     /// Counts a quoted warning as trouble, and with it those of its sort.
     pub(super) fn raise(&self, all: &mut [Happening]) {
-        let is_minor =
-            |it: &Happening| it.importance == Importance::Minor && it.kind != StoryKind::PeerLoss;
+        let is_minor = |it: &Happening| match it.kind {
+            StoryKind::PeerLoss => false,
+            StoryKind::SlowRequests | StoryKind::LateHeartbeat => {
+                it.importance <= Importance::Minor
+            }
+            _ => it.importance == Importance::Minor,
+        };
         let mut sorts: BTreeSet<Sort> =
             all.iter().filter(|it| is_minor(it) && self.has(it)).map(Sort::of).collect();
         // Mild stalls stay apart from severe ones.

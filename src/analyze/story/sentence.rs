@@ -10,19 +10,22 @@ use crate::{
     facts::Facts,
     rules,
     state::story::{Detail, Happening},
-    text::Untrusted,
+    text::{Untrusted, escape},
     words::{Values, Words, append, fill},
 };
 
 /// Maximum number of peers or jobs that a sentence names.
 const MAX_NAMES: usize = 2;
 
+/// Maximum length of the names of members in a sentence, so that a row fits 80 columns.
+const MAX_NAME_BYTES: usize = 20;
+
 /// Returns the words for a row whose other fields are set.
 pub(super) fn of(group: &Group<'_>, row: &StoryRow, facts: &Facts, words: &Words) -> String {
     let (own, first) = (&words.story, group.first);
     let mut values = values_of(group, facts, words);
     if !row.peers.is_empty() && row.peers.iter().all(|peer| !row.members.contains(peer)) {
-        values.insert("peers", names(&Vec::from_iter(&row.peers), words));
+        values.insert("peers", peers(&row.peers, words));
     }
     if let Some(longest) = row.longest_us {
         values.insert(if row.count > 1 { "longest" } else { "took" }, duration(longest, words));
@@ -67,10 +70,12 @@ fn values_of(group: &Group<'_>, facts: &Facts, words: &Words) -> Values {
         Detail::Series(kind) => {
             lookup(words.recorded.labels, kind).map(|it| ("what", it.to_owned()))
         }
-        Detail::Signal(status) | Detail::Status(status) => {
-            Some(("status", status.escaped().to_string()))
+        Detail::Signal(status) => {
+            let name = status.raw().split_once('/').map(|(_, name)| format!("SIG{}", escape(name)));
+            Some(("status", name.unwrap_or_else(|| status.escaped().to_string())))
         }
-        Detail::Leader(who) => who.key(facts).map(|key| ("name", key.escaped().to_string())),
+        Detail::Status(status) => Some(("status", status.escaped().to_string())),
+        Detail::Leader(who) => who.key(facts).map(|key| ("name", short_name(&key))),
         Detail::Term(first) => match details().next_back() {
             Some(Detail::Term(last)) if last == first => Some(("term", first.to_string())),
             Some(Detail::Term(last)) if last > first => Some(("terms", format!("{first}–{last}"))),
@@ -97,6 +102,23 @@ fn label(id: MessageId, kind: StoryKind, words: &Words) -> Option<&'static str> 
 
 fn lookup(table: &[(&str, &'static str)], key: &str) -> Option<&'static str> {
     table.iter().find(|(known, _)| *known == key).map(|(_, text)| *text)
+}
+
+/// Names the peers, or counts them if their names are too long.
+fn peers(all: &[Untrusted], words: &Words) -> String {
+    let names: Vec<String> = all.iter().map(short_name).collect();
+    if names.len() > 1 && names.concat().len() > MAX_NAME_BYTES || names.len() > MAX_NAMES {
+        return fill(words.story.peers, &Values::from([("n", names.len().to_string())]));
+    }
+    names.join(words.marks.item)
+}
+
+/// Drops the domain of a long host name.
+fn short_name(key: &Untrusted) -> String {
+    let name = key.raw();
+    let is_host = |label: &&str| label.contains(char::is_alphabetic) && !name.contains(':');
+    let label = name.split('.').next().filter(is_host).filter(|_| name.len() > MAX_NAME_BYTES);
+    escape(label.unwrap_or(name)).to_string()
 }
 
 fn names(all: &[&Untrusted], words: &Words) -> String {

@@ -81,7 +81,7 @@ fn is_told(episode: &EpisodeRow, report: &Diagnosis) -> bool {
 
 #[test]
 fn a_story_that_differs_from_its_report_is_found() {
-    let log = MadeUpLog::of(1).compactions(3600).slow_fsyncs(&[100], "8s");
+    let log = MadeUpLog::of(1).compactions(3600).slow_fsyncs(&[3300, 3400, 3500], "8s");
     let sound = diagnose_file("etcd.log", log.text());
     assert_eq!(disagreements(&sound), [""; 0]);
     let changes: [fn(&mut StoryRow); 5] = [

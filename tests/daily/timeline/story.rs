@@ -76,6 +76,26 @@ fn a_leader_that_a_starting_member_finds_was_not_elected_then() {
 }
 
 #[test]
+fn a_member_that_was_campaigning_did_not_lead() {
+    let mistaken = r#""raft.node: a1 changed leader from a3 to a2 at term 5""#;
+    let candidate =
+        MadeUpLog::of(2).line(99, "info", r#""a2 is starting a new election at term 4""#);
+    let logs = [MadeUpLog::of(1).line(100, "info", mistaken), candidate];
+    assert_eq!(unfolded(&files(&logs)), ["99 db-2: no leader"]);
+}
+
+#[test]
+fn a_second_process_on_the_same_data_is_no_crash_of_the_first() {
+    let log = MadeUpLog::of(1)
+        .line(100, "info", r#""starting an etcd server","name":"db-1""#)
+        .line(110, "info", r#""db file is flocked by another process, or taking too long""#);
+    assert_eq!(
+        unfolded(&files(&[log])),
+        ["100 db-1: started", "110 db-1: database locked or slow to load"]
+    );
+}
+
+#[test]
 fn changes_that_a_start_replays_are_not_told_again() {
     let added = r#""added member","cluster-id":"c1","added-peer-id":"a2","added-peer-peer-urls":["http://10.0.0.2:2380"]"#;
     let alarm = r#""alarm raised","alarm":"NOSPACE","from":"a1""#;
