@@ -11,7 +11,7 @@ use crate::{
     facts::{Facts, MemberLog, Series, clocks::Clocks},
     state::{
         limits::{MAX_GOOD_SIGN_AGE, START_GRACE},
-        story::{Happening, happenings, log_gaps},
+        story::{Happening, log_gaps},
         witness::is_of_server,
     },
     text::Untrusted,
@@ -32,9 +32,14 @@ pub(super) struct Cover {
 
 impl Cover {
     /// Examines the time that was `asked` for, and the time `near` it.
-    pub(super) fn of(facts: &Facts, clocks: &Clocks, asked: Window, near: Window) -> Self {
-        let all = happenings(facts, clocks, None);
-        let mut gaps = log_gaps(facts, clocks, &all);
+    pub(super) fn of(
+        facts: &Facts,
+        clocks: &Clocks,
+        all: &[Happening],
+        asked: Window,
+        near: Window,
+    ) -> Self {
+        let mut gaps = log_gaps(facts, clocks, all);
         gaps.retain(|gap| near.overlaps(gap.span.from, gap.span.to));
         let key = |log: &MemberLog| log.member.map(|at| facts.key(at));
         let is_in_gap = |log: &MemberLog| {
@@ -62,7 +67,7 @@ impl Cover {
         Self {
             is_covered: !covering.is_empty() || has_other_evidence,
             lacking: keys(&others).difference(&keys(&covering)).cloned().collect(),
-            goes_on_calmly: next_line.is_some_and(|next| is_calm(&all, asked, next)),
+            goes_on_calmly: next_line.is_some_and(|next| is_calm(all, asked, next)),
             gaps,
         }
     }
@@ -74,7 +79,9 @@ fn span(facts: &Facts, clocks: &Clocks, log: &MemberLog) -> Option<Window> {
         (log.log.first.as_ref()?, log.log.last.as_ref()?, clocks.of_log(log));
     // A rotated file ends with its last line, however late it was read.
     let is_newest = log.until == last.when && clocks.collected().is_some();
-    let read_at = facts.log_read_at.get(first.quote.citation().path()).filter(|_| is_newest);
+    let read_at = facts.log_read_at.get(first.quote.citation().path());
+    let collected = facts.collected.as_ref().filter(|_| facts.log_read_at.is_empty());
+    let read_at = read_at.or(collected.map(|(when, _)| when)).filter(|_| is_newest);
     let ends = [first.when, last.when, read_at.copied()];
     Window::enclosing(ends.into_iter().flatten().map(|when| clock.place(when)))
 }

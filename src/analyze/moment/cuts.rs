@@ -8,6 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 use super::moved;
 use crate::{
     diagnosis::{Importance, StoryKind, axis::Window},
+    parse::logbook::bursts::MAX_GAP,
     state::story::Happening,
 };
 
@@ -16,6 +17,25 @@ const MAX_RECOVERIES: usize = 2;
 
 /// The lines of one recovery are spread over a few of rafthttp's retries, of 100 ms each.
 const BEFORE_RECOVERY: SignedDuration = SignedDuration::from_millis(300);
+
+/// Returns the time from which all lines count, at the `earliest`. If the asked time has trouble of
+/// its own, a separate one before it is left out.
+pub(super) fn beginning(all: &[Happening], asked: Window, earliest: Timestamp) -> Timestamp {
+    let mut troubles: Vec<&Happening> = all.iter().filter(|it| is_trouble(it)).collect();
+    let own = troubles.iter().filter(|it| asked.overlaps(it.from, it.until));
+    let Some(began) = own.map(|it| it.from).min() else { return earliest };
+    troubles.sort_by_key(|it| Reverse(it.until));
+    let mut since = moved(began, -MAX_GAP);
+    for trouble in troubles {
+        if trouble.until < since {
+            // The lines of one second may share a slice.
+            let after = moved(trouble.until, SignedDuration::from_secs(1));
+            return after.min(asked.since).max(earliest);
+        }
+        since = since.min(moved(trouble.from, -MAX_GAP));
+    }
+    earliest
+}
 
 /// Returns the cuts to try besides the end of `near`, the latest first. `all` are the happenings in
 /// `near`, by their beginning.

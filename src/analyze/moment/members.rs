@@ -1,6 +1,5 @@
 //! Completes the members of a past moment from their logs, since usually nobody asked them then.
 
-use super::cover::Cover;
 use crate::{
     diagnosis::{Diagnosis, MemberRow},
     facts::Facts,
@@ -9,8 +8,7 @@ use crate::{
 
 /// Adds the states, roles and margin that no answer gives, and removes the members that only later
 /// evidence knows.
-pub(super) fn complete(diagnosis: &mut Diagnosis, facts: &Facts, cover: &Cover) {
-    let logged = LoggedStates::of(facts, |at| !cover.lacking.contains(&facts.key(at)));
+pub(super) fn complete(diagnosis: &mut Diagnosis, facts: &Facts, logged: &LoggedStates<'_>) {
     let index = |row: &MemberRow| {
         let mut members = facts.members.iter();
         members.position(|it| it.key == row.key && it.id.map(|id| format!("{id:x}")) == row.id)

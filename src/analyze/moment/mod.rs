@@ -1,6 +1,7 @@
 //! Reads the inputs again with a filter of time: to diagnose a past moment, and to tell a window in
 //! more detail than the first reading kept.
 
+mod absences;
 mod cover;
 mod cuts;
 mod filter;
@@ -15,15 +16,16 @@ use jiff::{SignedDuration, Timestamp};
 pub(super) use self::narrowing::Narrowing;
 use self::{cover::Cover, filter::TimeFilter, retell::Retelling};
 use super::{
-    EntryRow, Evidence, Parts, SecondReading, StoryOptions, evidence_in, judge,
+    EntryRow, Evidence, Parts, SecondReading, StoryOptions, Text, evidence_in, judge,
     reading::read_filtered, story::story_with,
 };
 use crate::{
     bundle::OpenError,
-    diagnosis::{Confidence, Diagnosis, Impact, Story, axis::Window},
+    diagnosis::{Confidence, Diagnosis, Impact, Kinship, Story, axis::Window},
     facts::clocks::Clocks,
-    parse::series::Store,
-    state::story::{Happening, happenings_in},
+    parse::{kinds::EntryKind, series::Store},
+    rules::RuleRelations,
+    state::story::{Happening, happenings, happenings_in},
     text::Untrusted,
     words::Words,
 };
@@ -50,20 +52,29 @@ pub(crate) struct PastMoment {
     pub(crate) is_covered: bool,
     /// The members whose logs do not.
     pub(crate) lacking: Vec<Untrusted>,
+    /// Whether a fault lasted up to `as_of`.
+    is_lasting: bool,
     /// The happenings near the moment.
     happenings: Vec<Happening>,
 }
 
 impl PastMoment {
     /// Orders moments by how much they tell of a fault.
-    fn weight(&self) -> Option<(bool, Impact, Confidence)> {
+    fn weight(&self) -> Option<(bool, Impact, bool, bool)> {
         let verdict = &self.diagnosis.verdict;
-        let has_cause = verdict.primary.is_some_and(|code| !code.is_healthy());
-        has_cause.then_some((
-            verdict.confidence > Confidence::Low,
-            verdict.impact,
-            verdict.confidence,
-        ))
+        let cause = verdict.primary.filter(|code| !code.is_healthy())?;
+        let is_proved = verdict.confidence > Confidence::Low;
+        Some((is_proved, verdict.impact, RuleRelations.says_why(cause), self.is_lasting))
+    }
+
+    /// Whether this moment answers for the time `asked` better than a `later` one, which has more
+    /// lines about the same fault.
+    fn is_better_than(&self, later: &Self, asked: Window) -> bool {
+        let is_nearer = asked.contains(self.as_of) && !asked.contains(later.as_of);
+        let is_other_fault = self.weight().is_some()
+            && self.diagnosis.verdict.primary != later.diagnosis.verdict.primary;
+        self.weight() > later.weight()
+            || self.weight() == later.weight() && is_other_fault && is_nearer
     }
 }
 
@@ -77,24 +88,32 @@ pub(crate) fn past_moment(
     let is_second = asked.until.duration_since(asked.since) <= SignedDuration::from_secs(1);
     let margin = if is_second { NEAR_SECOND } else { NEAR_MINUTE };
     let near = Window { since: moved(asked.since, -margin), until: moved(asked.until, margin) };
-    let cover = Cover::of(&reading.evidence.facts, &clocks, asked, near);
+    let all = happenings(&reading.evidence.facts, &clocks, None);
+    let since = cuts::beginning(&all, asked, moved(near.since, -LEAD_TIME));
+    let near = Window { since: near.since.max(since), ..near };
+    let cover = Cover::of(&reading.evidence.facts, &clocks, &all, asked, near);
     let diagnose = |as_of: Timestamp| -> Result<PastMoment, OpenError> {
-        let window = Window { since: moved(near.since, -LEAD_TIME), until: as_of };
+        let window = Window { since, until: as_of };
         let evidence = read_window(reading, &clocks, window)?;
         let (facts, mut diagnosis) = (&evidence.facts, judge(&evidence, words));
         let clocks = Clocks::of(facts);
         let happenings = happenings_in(near, facts, &clocks, diagnosis.history.as_ref());
-        Retelling { facts, clocks: &clocks, near, cover: &cover, happenings: &happenings, words }
-            .apply(&mut diagnosis);
+        let is_lasting = Retelling {
+            facts,
+            clocks: &clocks,
+            near,
+            cover: &cover,
+            happenings: &happenings,
+            words,
+        }
+        .apply(&mut diagnosis);
         let (is_covered, lacking) = (cover.is_covered, cover.lacking.clone());
-        Ok(PastMoment { evidence, diagnosis, as_of, is_covered, lacking, happenings })
+        Ok(PastMoment { evidence, diagnosis, as_of, is_covered, lacking, is_lasting, happenings })
     };
     let mut worst = diagnose(near.until)?;
     for as_of in cuts::candidates(&worst.happenings, asked, near) {
         let other = diagnose(as_of)?;
-        let is_nearer = asked.contains(as_of) && !asked.contains(worst.as_of);
-        let is_as_bad = other.weight().is_some() && other.weight() == worst.weight();
-        if other.weight() > worst.weight() || is_as_bad && is_nearer {
+        if other.is_better_than(&worst, asked) {
             worst = other;
         }
     }
@@ -127,7 +146,16 @@ fn read_window(
     window: Window,
 ) -> Result<Evidence, OpenError> {
     let (whole, store) = (reading.evidence, Store::default());
+    let collections = whole.facts.earlier_facts.iter().chain([&whole.facts]);
+    let ends = collections.filter_map(|facts| Some(facts.collected.as_ref()?.0));
+    let mut times = ends.chain(whole.facts.log_read_at.values().copied());
+    let has_collection = times.any(|when| window.contains(clocks.of_member(None).place(when)));
     let contents = reading.read(|lines, row| {
+        // Metrics are most of a bundle. They are still unpacked, so that the digest stays.
+        if !has_collection && row.is_some_and(|row| row.contents == [EntryKind::Metrics]) {
+            while lines.next_part().is_some() {}
+            return Text::default();
+        }
         let filter = TimeFilter::new(clocks.clone(), row.map_or("", EntryRow::path), window);
         read_filtered(lines, Box::new(filter), &whole.knowledge, &store)
     })?;

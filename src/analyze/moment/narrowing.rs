@@ -59,7 +59,8 @@ impl Narrowing<'_> {
         facts.foreign_logs.clone_from(&self.whole.foreign_logs);
         facts.series = self.whole.series.iter().filter_map(|it| self.series(it, &facts)).collect();
         facts.jobs = self.whole.jobs.iter().map(|jobs| self.jobs(jobs, &facts)).collect();
-        if facts.voters().is_none() && !self.has_later_change_of_members() {
+        let are_matched = self.whole.members.iter().all(|it| it.possible_matches.is_empty());
+        if facts.voters().is_none() && are_matched && !self.has_later_change_of_members() {
             self.take_membership(&mut facts);
         }
         let clocks = self.clocks.narrowed(self.window, |at| self.member_in(&facts, Some(at)));

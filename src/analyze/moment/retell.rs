@@ -3,7 +3,7 @@
 
 use serde_json::json;
 
-use super::{cover::Cover, members};
+use super::{absences, cover::Cover, members};
 use crate::{
     analyze::certainty,
     diagnosis::{
@@ -12,7 +12,7 @@ use crate::{
     },
     facts::{Facts, clocks::Clocks},
     line::{date, stamp::When},
-    state::story::Happening,
+    state::{claims::LoggedStates, story::Happening},
     words::{ITEM_SEPARATOR, Values, Words, fill},
 };
 
@@ -29,16 +29,24 @@ pub(super) struct Retelling<'a> {
 }
 
 impl Retelling<'_> {
-    /// Retells a diagnosis.
-    pub(super) fn apply(&self, diagnosis: &mut Diagnosis) {
-        diagnosis.findings = self.findings(std::mem::take(&mut diagnosis.findings));
+    /// Retells a diagnosis, and returns whether a fault lasted up to the cut.
+    pub(super) fn apply(&self, diagnosis: &mut Diagnosis) -> bool {
+        let (facts, mut faults) = (self.facts, std::mem::take(&mut diagnosis.findings));
+        let logged = LoggedStates::of(facts, |at| !self.cover.lacking.contains(&facts.key(at)));
+        faults.retain(|it| it.severity > Severity::Info && self.belongs(it));
+        if self.cover.is_covered && !facts.has_answers() {
+            absences::correct(&mut faults, facts, &logged);
+        }
+        diagnosis.findings = joined(faults).into_iter().filter_map(|it| self.in_past(it)).collect();
+        let is_lasting = diagnosis.findings.iter().any(|it| it.state == State::Active);
+        relink(&mut diagnosis.findings, is_lasting);
         let is_near = |shown: &Evidence| self.is_near(shown.when.as_ref(), shown);
         diagnosis.verdict.episodes.retain(|row| row.evidence.iter().any(is_near));
         diagnosis.verdict.signs.retain(is_near);
         diagnosis.story.gaps.clone_from(&self.cover.gaps);
         leave_out_advice(diagnosis);
         if self.cover.is_covered {
-            members::complete(diagnosis, self.facts, self.cover);
+            members::complete(diagnosis, facts, &logged);
         } else {
             (diagnosis.claims, diagnosis.cluster) = (Claims::default(), None);
             diagnosis.members.clear();
@@ -47,6 +55,7 @@ impl Retelling<'_> {
         // The same fault at the end of the evidence is another conclusion.
         let meaning = meaning(&diagnosis.verdict, &diagnosis.findings, &[]);
         diagnosis.id = id(&json!([meaning, self.near.since.as_second()]));
+        is_lasting
     }
 
     /// Whether a time from the file of a quoted line is near the moment.
@@ -62,22 +71,6 @@ impl Retelling<'_> {
             self.is_near(finding.last_seen.as_ref().or(shown.when.as_ref()), shown)
         });
         showed || lasts && self.cover.is_covered
-    }
-
-    fn findings(&self, all: Vec<Finding>) -> Vec<Finding> {
-        let faults = all.into_iter().filter(|it| it.severity > Severity::Info && self.belongs(it));
-        let mut kept: Vec<Finding> = faults.filter_map(|it| self.in_past(it)).collect();
-        let codes: Vec<Code> = kept.iter().map(|it| it.code).collect();
-        let has_active = kept.iter().any(|it| it.state == State::Active);
-        for finding in &mut kept {
-            finding.explains.retain(|code| codes.contains(code));
-            finding.explained_by = finding.explained_by.filter(|code| codes.contains(code));
-            // A fault that was over at once is still the trouble of this moment.
-            if !has_active {
-                (finding.state, finding.impact) = (State::Active, Impact::Unknown);
-            }
-        }
-        kept
     }
 
     fn in_past(&self, finding: Finding) -> Option<Finding> {
@@ -115,7 +108,8 @@ impl Retelling<'_> {
         let past = &self.words.past;
         let is_troubled = impact >= Impact::Degraded
             || self.happenings.iter().any(|it| it.importance >= Importance::Trouble);
-        if !is_troubled && self.has_served(verdict) {
+        let has = |kind: StoryKind| self.happenings.iter().any(|it| it.kind == kind);
+        if !is_troubled && !has(StoryKind::RequestStall) && self.has_served(verdict) {
             verdict.signs = grounds.into_iter().flat_map(|ground| ground.evidence).collect();
             (verdict.primary, verdict.confidence) = (Some(Code::HEALTHY), Confidence::Medium);
             (verdict.status, verdict.impact) = (Status::NoProblemFound, Impact::None);
@@ -125,6 +119,7 @@ impl Retelling<'_> {
         verdict.status = status(impact, Status::Unknown);
         let headline = match self.cover.is_covered {
             false => past.uncovered,
+            true if has(StoryKind::RequestStall) || has(StoryKind::SlowRequests) => past.slow,
             true if is_troubled || !verdict.signs.is_empty() => past.unexplained,
             true => past.quiet,
         };
@@ -170,6 +165,41 @@ impl Retelling<'_> {
             Status::Healthy if self.facts.collected.is_some() => self.cover.is_covered,
             Status::Healthy | Status::NoProblemFound => self.cover.goes_on_calmly,
             _ => false,
+        }
+    }
+}
+
+/// Joins the findings of one fault on several members, since they get the same sentence.
+fn joined(all: Vec<Finding>) -> Vec<Finding> {
+    let kind = |it: &Finding| (it.code, it.state, it.explained_by, it.confidence > Confidence::Low);
+    let mut kept: Vec<Finding> = Vec::new();
+    for finding in all {
+        let Some(same) = kept.iter_mut().find(|it| kind(it) == kind(&finding)) else {
+            kept.push(finding);
+            continue;
+        };
+        same.members.extend(finding.members);
+        same.members.sort();
+        same.members.dedup();
+        same.evidence.extend(finding.evidence);
+        same.links.extend(finding.links);
+        same.impact = same.impact.max(finding.impact);
+        // One member's figures do not hold for several.
+        (same.count, same.first_seen, same.last_seen) = (None, None, None);
+        same.numbers.clear();
+    }
+    kept
+}
+
+/// Removes the links to findings that were left out. If no fault lasts, those that were soon over
+/// are still the trouble of this moment.
+fn relink(findings: &mut [Finding], is_lasting: bool) {
+    let codes: Vec<Code> = findings.iter().map(|it| it.code).collect();
+    for finding in findings {
+        finding.explains.retain(|code| codes.contains(code));
+        finding.explained_by = finding.explained_by.filter(|code| codes.contains(code));
+        if !is_lasting {
+            (finding.state, finding.impact) = (State::Active, Impact::Unknown);
         }
     }
 }

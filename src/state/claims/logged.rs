@@ -5,8 +5,10 @@ use crate::{
     catalog::{MessageId, messages::Reason, msg},
     diagnosis::{Claim, Margin, PartState, StateAtEnd, Subject},
     facts::{Facts, LostLink, MemberIndex},
+    parse::logbook::Mark,
     state::{
-        impact::quorum,
+        impact::{is_quorum_lost, quorum},
+        limits::STOP_GRACE,
         members::voters,
         witness::{STARTS, Witness},
     },
@@ -27,7 +29,7 @@ pub struct LoggedStates<'f> {
 }
 
 impl<'f> LoggedStates<'f> {
-    /// Reads the states. The log of a member that `is_covered` denies shows only whether it stopped.
+    /// Reads the states. The log of a member that `is_covered` denies says nothing of its state.
     pub fn of(facts: &'f Facts, is_covered: impl Fn(MemberIndex) -> bool) -> Self {
         let mut witnesses = Witness::all(facts);
         witnesses.retain(|witness| witness.member.is_some_and(&is_covered));
@@ -38,8 +40,8 @@ impl<'f> LoggedStates<'f> {
 
     /// Returns the state of a member that does not serve.
     pub fn state(&self, at: MemberIndex) -> Option<Claim<StateAtEnd>> {
-        let (state, quote) = self.fault(at)?;
-        Claim::shown_by(Subject::Member(self.facts.key(at)), StateAtEnd { state }, [quote])
+        let (state, mark) = self.fault(at)?;
+        Claim::shown_by(Subject::Member(self.facts.key(at)), StateAtEnd { state }, [&mark.quote])
     }
 
     /// Returns the leader that a member follows or is, with the line of the election. A killed
@@ -72,6 +74,50 @@ impl<'f> LoggedStates<'f> {
         Claim::shown_by(Subject::Cluster, margin, leaders.iter().map(|(_, quote)| *quote))
     }
 
+    /// Whether a member belongs to the cluster, as far as that is known.
+    pub fn is_member(&self, at: MemberIndex) -> bool {
+        self.facts.member(at).is_some_and(|member| {
+            member.expected || self.facts.voters().is_none() && !self.facts.is_removed(member)
+        })
+    }
+
+    /// Returns the line that shows a member's process gone: its stop, or a closed port while its
+    /// own log is silent.
+    pub fn end_of(&self, at: MemberIndex) -> Option<&Mark> {
+        self.stop(at).or_else(|| self.witness(at).and_then(|_| self.refusal(at)))
+    }
+
+    /// Returns the last election of a member that finds no leader, although a quorum has one.
+    pub fn isolation_of(&self, at: MemberIndex) -> Option<&Mark> {
+        self.vain_election(at).filter(|_| self.is_led())
+    }
+
+    /// Returns the voters that keep the cluster from a quorum for longer than an election takes:
+    /// those that are gone, if they are enough, and otherwise also those without a leader.
+    pub fn without_quorum(&self) -> Option<Vec<(MemberIndex, &Mark)>> {
+        let size = self.facts.voters().filter(|_| !self.facts.is_membership_inferred)?;
+        let are_elections_vain = voters(self.facts).any(|at| self.vain_election(at).is_some());
+        let gone = |at| self.end_of(at).or_else(|| self.silence(at).filter(|_| are_elections_vain));
+        [false, true].into_iter().find_map(|counts_leaderless| {
+            let leaderless = |at| self.vain_election(at).filter(|_| counts_leaderless);
+            let missing =
+                voters(self.facts).filter_map(|at| Some((at, gone(at).or(leaderless(at))?)));
+            Some(missing.collect::<Vec<_>>()).filter(|all| is_quorum_lost(size, all.len()))
+        })
+    }
+
+    /// Whether a quorum has a leader, or the logs of all voters show no lasting lack of one.
+    pub fn refutes_outage(&self) -> bool {
+        let are_all_seen = self.facts.voters().is_some()
+            && voters(self.facts).all(|at| self.witness(at).is_some());
+        self.is_led() || are_all_seen && self.without_quorum().is_none()
+    }
+
+    fn is_led(&self) -> bool {
+        let led = voters(self.facts).filter(|at| self.leader_of(*at).is_some());
+        self.facts.voters().is_some_and(|size| led.count() >= quorum(size))
+    }
+
     fn witness(&self, at: MemberIndex) -> Option<&Witness<'f>> {
         self.witnesses.iter().find(|witness| witness.member == Some(at))
     }
@@ -79,30 +125,58 @@ impl<'f> LoggedStates<'f> {
     /// A member that is cut off loses all its peers, so only the view of a sound one counts.
     fn is_missing(&self, at: MemberIndex) -> bool {
         let is_lost = |link: &LostLink| link.to == at && self.fault(link.from).is_none();
-        self.fault(at).is_some() || self.down_links.iter().any(is_lost)
+        self.fault(at).is_some()
+            || self.silence(at).is_some()
+            || self.down_links.iter().any(is_lost)
     }
 
-    fn fault(&self, at: MemberIndex) -> Option<(PartState, &Quote)> {
-        let stop = self.facts.last_stop(at).map(|(_, stop)| (PartState::Stopped, &stop.last.quote));
+    fn fault(&self, at: MemberIndex) -> Option<(PartState, &Mark)> {
+        let stop = self.stop(at).map(|mark| (PartState::Stopped, mark));
         stop.or_else(|| Some((PartState::Refusing, self.refusal(at)?)))
             .or_else(|| Some((PartState::NoLeader, self.loss_of_leader(at)?)))
     }
 
+    /// A log that does not reach the moment may lack a later start, so a peer must agree.
+    fn stop(&self, at: MemberIndex) -> Option<&Mark> {
+        let (_, stop) = self.facts.last_stop(at)?;
+        let is_current = self.witness(at).is_some() || self.down_links.iter().any(|it| it.to == at);
+        is_current.then_some(&stop.last)
+    }
+
     /// Returns a peer's line about a closed port, unless the member has logged anything since.
-    fn refusal(&self, at: MemberIndex) -> Option<&Quote> {
+    fn refusal(&self, at: MemberIndex) -> Option<&Mark> {
         let last = self.witness(at).and_then(Witness::last_line);
         let mut links = self.down_links.iter().filter(|link| link.to == at);
         let link = links.find(|link| {
             link.reasons.contains(&Reason::Refused)
                 && last.is_none_or(|last| last.is_before(&link.last))
         })?;
-        Some(&link.last.quote)
+        Some(&link.last)
     }
 
-    fn loss_of_leader(&self, at: MemberIndex) -> Option<&'f Quote> {
+    /// Returns the line with which a peer lost a member that has logged nothing since. One that
+    /// runs logs the lost link too.
+    fn silence(&self, at: MemberIndex) -> Option<&Mark> {
+        let (last, id) = (self.witness(at)?.last_line()?, self.facts.member(at)?.id);
+        let link = self.down_links.iter().find(|link| {
+            let has_noticed = self.down_links.iter().any(|it| it.from == at && it.to == link.from);
+            link.to == at && !has_noticed
+        })?;
+        let mut losses = self.witness(link.from)?.sightings(&[msg::PEER_INACTIVE]);
+        let (_, loss) = losses.find(|(_, seen)| seen.peer_id() == id)?;
+        (last.since(&loss.last)? < STOP_GRACE).then_some(&loss.last)
+    }
+
+    fn loss_of_leader(&self, at: MemberIndex) -> Option<&'f Mark> {
         let witness = self.witness(at)?;
         let (_, lost) = witness.latest(WITHOUT_LEADER)?;
         let found = witness.latest(WITH_LEADER);
-        found.is_none_or(|(_, found)| found.is_before(lost)).then_some(&lost.quote)
+        found.is_none_or(|(_, found)| found.is_before(lost)).then_some(lost)
+    }
+
+    /// Returns the last of several elections in a row that found no leader.
+    fn vain_election(&self, at: MemberIndex) -> Option<&Mark> {
+        let mut times = self.witness(at)?.logs().flat_map(|log| log.log.elections.leaderless());
+        self.loss_of_leader(at).filter(|_| times.any(|time| time.until.is_none()))
     }
 }
