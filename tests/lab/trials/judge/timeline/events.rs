@@ -32,7 +32,7 @@ fn kinds(action: Action) -> &'static [&'static str] {
         Action::Kill => &["crash"],
         Action::Freeze => &["peer-loss", "no-leader", "late-heartbeat", "request-stall"],
         Action::Partition => &["peer-loss", "no-leader"],
-        Action::Release => &["peer-back"],
+        Action::Release => &["peer-back", "leader-found"],
         Action::MoveLeader => &["leader-move"],
         Action::Add => &["member-added"],
         Action::Remove => &["member-removed"],
@@ -59,8 +59,20 @@ fn dates(row: &Row) -> Vec<u64> {
     if is_folded { vec![row.from_ms, row.to_ms] } else { vec![row.from_ms] }
 }
 
-fn find(rows: &[Row], due: Span, fits: impl Fn(&Row) -> bool) -> Outcome {
-    let times = rows.iter().filter(|row| fits(row)).flat_map(dates);
+/// Returns the times that a row gives for an event on one of its members.
+fn dates_of(event: &Injection, row: &Row) -> Vec<u64> {
+    let tells = |action: Action| kinds(action).contains(&row.kind.as_str());
+    match event.action {
+        // A symptom that was over before the fault has another cause.
+        Action::Freeze | Action::Partition if row.to_ms < event.from_ms => Vec::new(),
+        Action::Release if tells(Action::Freeze) => vec![row.to_ms],
+        Action::Job if !row.says.contains("backup") => Vec::new(),
+        action if tells(action) => dates(row),
+        _ => Vec::new(),
+    }
+}
+
+fn nearest(times: impl Iterator<Item = u64>, due: Span) -> Outcome {
     let errors = times.filter(|at| meet((*at, *at), due)).map(|at| at.abs_diff(due.0));
     errors.min().map_or(Outcome::Missed, Outcome::Told)
 }
@@ -77,12 +89,12 @@ impl Known<'_> {
             )
         });
         let leaders = self.traces.iter().filter(|trace| trace.kind == "election").map(|it| {
-            let fits = |row: &Row| {
+            let fits = |row: &&Row| {
                 matches!(row.kind.as_str(), "election" | "leader-move")
                     && row.members.contains(&it.member)
             };
             let title = format!("NewLeader\t{}\t{}", it.member, clock(it.at_ms));
-            (title, find(rows, (it.at_ms, it.at_ms), fits))
+            (title, nearest(rows.iter().filter(fits).flat_map(dates), (it.at_ms, it.at_ms)))
         });
         injected.chain(leaders).collect()
     }
@@ -90,17 +102,19 @@ impl Known<'_> {
     fn outcome(&self, event: &Injection, rows: &[Row]) -> Outcome {
         let Some(shown_ms) = self.first_trace(event) else { return Outcome::InNoLog };
         let latest_ms = if shows_late(event.action) { shown_ms } else { event.from_ms };
-        find(rows, (event.from_ms, latest_ms), |row| {
-            kinds(event.action).contains(&row.kind.as_str())
-                && row.members.contains(&event.member)
-                && (event.action != Action::Job || row.says.contains("backup"))
-        })
+        let own = rows.iter().filter(|row| row.members.contains(&event.member));
+        nearest(own.flat_map(|row| dates_of(event, row)), (event.from_ms, latest_ms))
     }
 
     fn first_trace(&self, event: &Injection) -> Option<u64> {
-        // systemd logs a start before the process runs. An effect cannot precede its cause.
-        let lead_ms = if shows_late(event.action) { 0 } else { TOLERANCE_MS };
-        let period = event.from_ms - lead_ms..=event.to_ms + TOLERANCE_MS;
+        let later = self.injections.events.iter().filter(|it| it.from_ms > event.to_ms);
+        let next = later.filter(|it| it.action != Action::Release).map(|it| it.from_ms).min();
+        let period = if shows_late(event.action) {
+            event.from_ms..next.unwrap_or(u64::MAX)
+        } else {
+            // systemd logs a start before the process runs.
+            event.from_ms - TOLERANCE_MS..event.to_ms + TOLERANCE_MS
+        };
         let times = self.traced(kinds(event.action), &event.member);
         times.into_iter().filter(|at| period.contains(at)).min()
     }

@@ -83,7 +83,12 @@ fn shift(by_ms: i64) -> impl Fn(&mut Row) {
 fn a_row_may_be_two_seconds_off_and_no_more() {
     for Row { kind, .. } in true_rows() {
         for sign in [-1, 1] {
-            assert_eq!(faults_after(&kind, shift(sign * 2000)), (0, 0), "{kind}");
+            let precedes_cause = sign < 0 && matches!(kind.as_str(), "no-leader" | "peer-loss");
+            assert_eq!(
+                faults_after(&kind, shift(sign * 2000)),
+                (usize::from(precedes_cause), 0),
+                "{kind}"
+            );
             assert_eq!(faults_after(&kind, shift(sign * 2001)).0, 1, "{kind}");
         }
     }
@@ -129,4 +134,12 @@ fn only_a_freeze_a_partition_and_their_end_may_have_the_time_of_a_late_line() {
     let mut rows = true_rows();
     rows.iter_mut().take(EVENTS.len()).for_each(shift(5000));
     assert_eq!(faults_with(&rows, 5000), (EVENTS.len() - 3, 0));
+}
+
+#[test]
+fn the_end_of_a_loss_tells_the_release() {
+    let mut rows = true_rows();
+    let back = rows.remove(5);
+    rows[4].to_ms = back.from_ms;
+    assert_eq!(faults_with(&rows, 0), (0, 0));
 }
