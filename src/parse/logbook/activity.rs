@@ -62,6 +62,7 @@ impl Slice {
         self.values.last().map(|(value, _)| value)
     }
 
+    #[inline]
     fn bucket(&self, doublings: u8) -> i64 {
         self.last.when.ordinal().0 >> doublings
     }
@@ -208,6 +209,9 @@ impl Activity {
     fn find(&self, when: When) -> Result<usize, usize> {
         let bucket = when.ordinal().0 >> self.doublings;
         let bucket_of = |slice: &Slice| slice.bucket(self.doublings);
+        if self.slices.last().is_none_or(|last| bucket_of(last) < bucket) {
+            return Err(self.slices.len());
+        }
         let is_at = |at: &usize| self.slices.get(*at).map(bucket_of) == Some(bucket);
         let nearby = [self.current, self.current + 1].into_iter().find(is_at);
         nearby.map_or_else(|| self.slices.binary_search_by_key(&bucket, bucket_of), Ok)

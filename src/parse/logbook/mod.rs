@@ -263,7 +263,7 @@ impl Logbook {
         let writer = Writer::from_line(read, host);
         let parsed = ParsedLine { line, stamp: read.stamp.as_ref() };
         self.count_towards_check(1);
-        self.events.line(&writer, read, hit.is_some(), &parsed);
+        self.events.line(&writer, read, hit.as_ref().map(|hit| hit.message.id), &parsed);
         let is_bare = read.form == Form::Bare && read.host.is_none() && read.process.is_none();
         // A Go panic has no header and follows the log of the crashed process.
         let is_end = || read.words().starts_with("panic: ") && self.index.contains_key(&writer);

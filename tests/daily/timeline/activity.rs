@@ -192,6 +192,10 @@ fn a_long_log_of_a_client_has_all_its_failures_at_etcd() {
     for (line, [other, of_etcd]) in [
         ("2026/11/22 CLOCK [error] 7#7: no healthy PART endpoint", ["redis", "etcd"]),
         ("2026-11-22 CLOCK,123 ERROR cart at 10.0.0.1:PART is unreachable", ["6379", "2379"]),
+        (
+            "2026/11/22 CLOCK [warn] 7#7: *9 [lua] v3.lua:64: request_chunk(): http://db:2379: PART. Retrying, x",
+            ["invalid token", "connection refused"],
+        ),
         (retry, ["Canceled", "Unavailable"]),
     ] {
         let line_at = |second: u64| {

@@ -10,6 +10,7 @@ pub(in crate::parse) use wording::{CLIENT_RETRY, may_report_event};
 use super::{CurrentLine, Logbook, ParsedLine, Writer, activity::Activity};
 use crate::{
     bundle::Line,
+    catalog::{MessageId, msg},
     parse::log::{LogLine, When},
     text::Untrusted,
 };
@@ -81,21 +82,23 @@ impl Events {
         self.activities().for_each(Activity::reverse);
     }
 
-    /// Records the events of a fully parsed line. `is_known` is whether it has a sighting.
+    /// Records the events of a fully parsed line. `message` is its match in the catalogue.
     pub(super) fn line(
         &mut self,
         writer: &Writer,
         read: &LogLine<'_>,
-        is_known: bool,
+        message: Option<MessageId>,
         line: &ParsedLine<'_>,
     ) {
         let Some(when) = line.when() else { return };
         if self.after_boot == Some(line.line.number()) {
             self.add(writer, (EventKind::FirstLineAfterBoot, None), (when, 1), line);
         }
+        // A sighting times its own lines, but that of retries mixes outages with routine errors.
+        let is_timed = message.is_some_and(|id| id != msg::CLIENT_RETRY_FAILED);
         if wording::is_unserved_request(read) {
             self.add(writer, (EventKind::ClientError, None), (when, read.repeats), line);
-        } else if !is_known && let Some(event) = wording::event_of(writer, read) {
+        } else if !is_timed && let Some(event) = wording::event_of(writer, read) {
             self.add(writer, event, (when, read.repeats), line);
         }
     }
@@ -150,7 +153,7 @@ impl Logbook {
     pub(in crate::parse) fn note_client_line(&mut self, line: Line<'_>, host: Option<&Untrusted>) {
         let Some(read) = LogLine::read(line.text()) else { return };
         let parsed = ParsedLine { line, stamp: read.stamp.as_ref() };
-        self.events.line(&Writer::from_line(&read, host), &read, true, &parsed);
+        self.events.line(&Writer::from_line(&read, host), &read, None, &parsed);
     }
 
     /// Records the event of a line on the fast path that matches no known message.
