@@ -3,7 +3,7 @@
 use super::MemberIndex;
 use crate::{
     bundle::Quote,
-    parse::series::{Job, Step},
+    parse::series::{Job, JobRun, Step},
     recording::format::{Note, Origin},
     text::Untrusted,
 };
@@ -49,6 +49,8 @@ pub struct HostJobs {
     pub jobs: Vec<Job>,
     /// The boots of the host, in milliseconds since 1970.
     pub boots: Vec<(i64, Quote)>,
+    /// The last run of each timer with its unit, also if it was too close to a boot for `jobs`.
+    pub timer_runs: Vec<(Untrusted, JobRun)>,
 }
 
 /// The reason why series show less than they seem to.

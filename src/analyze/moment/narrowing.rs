@@ -116,6 +116,12 @@ impl Narrowing<'_> {
             member: self.member_in(facts, whole.member),
             host: whole.host.clone(),
             jobs: jobs.filter(|job| !job.runs.is_empty()).collect(),
+            timer_runs: whole
+                .timer_runs
+                .iter()
+                .filter(|(_, run)| has_begun(&run))
+                .cloned()
+                .collect(),
             boots: whole
                 .boots
                 .iter()

@@ -102,8 +102,10 @@ pub(super) fn fold<'h>(
         rounds(tier, room).into_iter().for_each(|round| fold_longest(&mut threads, round));
         let mut groups = ranked(&threads, quoted);
         if tier == Importance::Routine && !kept.is_empty() {
-            // Every start and stop has such warnings.
-            let noise = groups.extract_if(.., |group| group.first.kind == StoryKind::Warning);
+            // Every start, stop and change of members has such warnings.
+            let noise = groups.extract_if(.., |group| {
+                matches!(group.first.kind, StoryKind::Warning | StoryKind::Fault)
+            });
             left_out.extend(noise.map(|group| group.importance()));
         }
         let mut groups = groups.into_iter();

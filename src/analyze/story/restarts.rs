@@ -36,6 +36,7 @@ pub(super) fn paired(all: &[Happening]) -> Vec<Happening> {
 fn is_restart(end: &Happening, start: &Happening) -> bool {
     let path = |it: &Happening| it.lines.first().map(|line| line.path().to_owned());
     end.kind == StoryKind::Stop
+        && end.detail == Detail::None
         && start.detail == Detail::None
         && end.count == start.count
         && start.from.duration_since(end.until) <= QUIET_TIME

@@ -27,7 +27,9 @@ pub(super) fn of(group: &Group<'_>, row: &StoryRow, facts: &Facts, words: &Words
     if !row.peers.is_empty() && row.peers.iter().all(|peer| !row.members.contains(peer)) {
         values.insert("peers", peers(&row.peers, words));
     }
-    if let Some(longest) = row.longest_us {
+    // A peer may have been silent for seconds before a stream is replaced within milliseconds.
+    let is_telling = |micros: &u64| row.kind != StoryKind::PeerLoss || *micros >= 1_000_000;
+    if let Some(longest) = row.longest_us.filter(is_telling) {
         values.insert(if row.count > 1 { "longest" } else { "took" }, duration(longest, words));
     }
     let template = variant(first).and_then(|key| lookup(own.variants, key));

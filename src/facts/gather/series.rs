@@ -19,7 +19,7 @@ use crate::{
         metrics::Unread,
         series::{
             History, JobEvent, Piece, Points, Recorded, boots_of, jobs_of, merge,
-            recorded_of_points,
+            recorded_of_points, timer_runs_of,
         },
     },
     recording::{Signal, format::Origin},
@@ -172,9 +172,16 @@ impl Histories {
         facts.series_limits.extend(of_sums.map(|step| (SeriesLimit::OnlySums, step.quote.clone())));
         for (host, (member, events)) in self.jobs {
             let boots = boots_of(&events, |when| millis_of(when, host.as_ref(), zones));
+            let timer_runs = timer_runs_of(&events, |when| millis_of(when, host.as_ref(), zones));
             let jobs = jobs_of(events, |when| millis_of(when, host.as_ref(), zones));
             if !jobs.is_empty() || !boots.is_empty() {
-                facts.jobs.push(HostJobs { member: member.map(place), host, jobs, boots });
+                facts.jobs.push(HostJobs {
+                    member: member.map(place),
+                    host,
+                    jobs,
+                    boots,
+                    timer_runs,
+                });
             }
         }
     }

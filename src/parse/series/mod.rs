@@ -21,7 +21,7 @@ pub use merge::merge;
 pub use piece::{Piece, Points, Recorded};
 pub use prometheus::recorded_of_points;
 pub use recording::read_recording;
-pub use runs::{boots_of, jobs_of};
+pub use runs::{boots_of, jobs_of, timer_runs_of};
 pub use sar::Sar;
 pub use store::{History, HistoryKind, Store};
 pub use table::Table;

@@ -48,6 +48,20 @@ pub fn boots_of(events: &[JobEvent], millis: impl Fn(When) -> Option<i64>) -> Ve
     boots.filter_map(|it| Some((millis(it.when)?, it.quote.clone()))).collect()
 }
 
+/// Returns the last run of each timer, with its unit. Unlike [`jobs_of`], it keeps those near a boot.
+pub fn timer_runs_of(
+    events: &[JobEvent],
+    millis: impl Fn(When) -> Option<i64>,
+) -> Vec<(Untrusted, JobRun)> {
+    let run = |it: &JobEvent| {
+        Some((
+            it.name.clone(),
+            JobRun { from_ms: millis(it.when)?, to_ms: None, quote: it.quote.clone() },
+        ))
+    };
+    events.iter().filter(|it| it.change == Change::LastRan).filter_map(run).collect()
+}
+
 /// Whether a unit started because the host did. Such units are daemons and setup, not jobs.
 fn is_of_boot(run: &JobRun, boots: &BTreeSet<i64>) -> bool {
     boots.range(run.from_ms - BOOT_MS..=run.from_ms + BOOT_MS).next().is_some()

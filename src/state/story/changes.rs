@@ -1,5 +1,7 @@
 //! Finds the changes that every member applies and logs: those of members, alarms and settings.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use jiff::SignedDuration;
 
 use super::{
@@ -53,6 +55,7 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
         }
     }
     let mut all = joined(others, MAX_GAP, u64::max);
+    name_disarmed(&mut all);
     // An id joins and leaves only once. A member that was cut off logs that when it catches up.
     of_members.sort_by_key(|(id, _)| *id);
     for same_id in of_members.chunk_by(|a, b| a.0 == b.0) {
@@ -65,4 +68,21 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
         change.seen_by.retain(|witness| *witness != change.who);
     }
     all
+}
+
+/// Puts each disarming on the member for which that alarm was raised, or on each of several.
+fn name_disarmed(all: &mut Vec<Happening>) {
+    all.sort_by_key(|it| it.from);
+    let mut raised: BTreeMap<Detail, BTreeSet<Who>> = BTreeMap::new();
+    for it in std::mem::take(all) {
+        if it.kind == StoryKind::Alarm {
+            raised.entry(it.detail.clone()).or_default().insert(it.who.clone());
+        } else if it.kind == StoryKind::AlarmCleared
+            && let Some(members) = raised.remove(&it.detail)
+        {
+            all.extend(members.into_iter().map(|who| Happening { who, ..it.clone() }));
+            continue;
+        }
+        all.push(it);
+    }
 }

@@ -34,7 +34,6 @@ const ECHOES: &[MessageId] = &[
     msg::DB_WAITING_FOR_EXIT,
     msg::KERNEL_OOM_GROUP,
     msg::KERNEL_OOM_INVOKED,
-    msg::PEER_REMOVED_UNKNOWN,
     msg::RAFT_VOTE_ASKED,
     msg::RAFT_VOTE_IGNORED,
     msg::READINDEX_OUTDATED,

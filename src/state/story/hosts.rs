@@ -101,16 +101,21 @@ fn collected_jobs(facts: &Facts, clocks: &Clocks) -> Vec<Happening> {
     for host in &facts.jobs {
         let who = Who::of(host.member, host.host.as_ref(), facts);
         let clock = clocks.of_member(host.member);
-        for job in &host.jobs {
-            all.extend(job.runs.iter().map(|run| {
-                let from = clock.place_ms(run.from_ms);
-                Happening {
-                    until: run.to_ms.map_or(from, |to_ms| clock.place_ms(to_ms).max(from)),
-                    detail: Detail::Name(job.name.clone()),
-                    ..Happening::at(StoryKind::Job, who.clone(), from, run.quote.citation())
-                }
-            }));
-        }
+        let boots: Spans =
+            host.boots.iter().map(|(ms, _)| clock.place_ms(*ms)).map(|at| (at, at)).collect();
+        let of_timers = host.timer_runs.iter().map(|(name, run)| (name, run));
+        let of_timers =
+            of_timers.filter(|(_, run)| boots.are_near(clock.place_ms(run.from_ms), ONE_BOOT));
+        let logged =
+            host.jobs.iter().flat_map(|job| job.runs.iter().map(move |run| (&job.name, run)));
+        all.extend(logged.chain(of_timers).map(|(name, run)| {
+            let from = clock.place_ms(run.from_ms);
+            Happening {
+                until: run.to_ms.map_or(from, |to_ms| clock.place_ms(to_ms).max(from)),
+                detail: Detail::Name(name.clone()),
+                ..Happening::at(StoryKind::Job, who.clone(), from, run.quote.citation())
+            }
+        }));
     }
     all
 }

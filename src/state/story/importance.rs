@@ -7,6 +7,7 @@ use super::{
     spans::{Spans, moved},
 };
 use crate::{
+    catalog::msg,
     diagnosis::{Importance, StoryKind},
     parse::logbook::bursts::{MAX_GAP, MIN_STALL},
     state::limits::{
@@ -40,6 +41,7 @@ pub(super) fn weigh(all: &mut [Happening]) {
     });
     let foundings = Spans::by_member(all, |it| it.detail == Detail::NoData);
     let outages = Spans::of(all, |it| it.kind == K::NoLeader && it.importance > Importance::Minor);
+    let changes = Spans::of(all, |it| matches!(it.kind, K::MemberAdded | K::MemberRemoved));
     let severe = Spans::of(all, |it| {
         it.kind == K::DiskStall || it.kind == K::RequestStall && it.longest >= Some(SEVERE_STALL)
     });
@@ -48,6 +50,7 @@ pub(super) fn weigh(all: &mut [Happening]) {
         it.importance = match it.kind {
             K::PeerLoss if is_expected(it, &absences, &foundings) => Importance::Minor,
             K::NoLeader if outages.are_near(it.from, QUIET_TIME) => Importance::Failure,
+            K::Fault if is_of_member_change(it, &changes) => Importance::Routine,
             K::RequestStall if !is_near_severe => Importance::Minor,
             K::FailedRequests | K::ClientErrors if is_scattered(it) && !is_near_severe => {
                 Importance::Minor
@@ -77,6 +80,13 @@ fn is_slight(it: &Happening) -> bool {
     matches!(it.kind, StoryKind::SlowRequests | StoryKind::LateHeartbeat)
         && it.longest < Some(SLOW_ANSWER)
         && it.count < MANY_SLOW_REQUESTS as u64
+}
+
+/// Whether members briefly disagree on their peers, because one was just added or removed.
+fn is_of_member_change(it: &Happening, changes: &Spans) -> bool {
+    matches!(it.detail, Detail::Message(msg::PEER_ID_MISMATCH | msg::PEER_REMOVED_REJECTED))
+        && it.length() <= STOP_GRACE
+        && changes.are_near(it.from, QUIET_TIME)
 }
 
 fn is_scattered(failures: &Happening) -> bool {

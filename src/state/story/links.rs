@@ -5,14 +5,20 @@ use std::collections::BTreeMap;
 use jiff::{SignedDuration, Timestamp};
 
 use super::{
-    Happening, Who, account::Account, happening::joined, runs::Runs, spans::moved, trace::Trace,
+    Detail, Happening, Who,
+    account::Account,
+    happening::joined,
+    leaders,
+    runs::Runs,
+    spans::{Spans, moved},
+    trace::Trace,
 };
 use crate::{
     catalog::{messages::Class, msg},
     diagnosis::StoryKind,
     facts::Facts,
     parse::logbook::bursts::MAX_GAP,
-    state::limits::{START_GRACE, STOP_GRACE},
+    state::limits::{QUIET_TIME, START_GRACE, STOP_GRACE},
 };
 
 /// Complaints about an unreachable peer are at most this far apart: twice the interval of etcd's
@@ -27,7 +33,12 @@ pub(super) fn tells(trace: &Trace<'_>) -> bool {
     matches!(trace.message.class, Class::PeerDown | Class::PeerUp)
 }
 
-pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<Happening> {
+/// Returns the losses and returns. `known` are the elections and the changes of members.
+pub(super) fn happenings(
+    members: &[(Account<'_>, Runs)],
+    known: &[Happening],
+    facts: &Facts,
+) -> Vec<Happening> {
     let mut losses = Vec::new();
     for (account, runs) in members {
         let mut by_peer: BTreeMap<u64, Vec<&Trace<'_>>> = BTreeMap::new();
@@ -38,6 +49,12 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
             losses.extend(of_link(account, runs, &Who::of_id(id, facts), &traces));
         }
     }
+    // A removed member loses all its peers.
+    let removals = Spans::by_member(known, |it| it.kind == StoryKind::MemberRemoved);
+    losses.retain(|loss: &Happening| {
+        let own = loss.seen_by.first().and_then(|witness| removals.get(witness));
+        own.is_none_or(|own| !own.are_near(loss.from, STOP_GRACE))
+    });
     let mut losses = joined(losses, SAME_MOMENT, u64::max);
     let are_mirrored: Vec<bool> = losses.iter().map(|it| is_mirrored(it, &losses)).collect();
     let mut are_mirrored = are_mirrored.into_iter();
@@ -58,8 +75,57 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
             None => loss.longest = None,
         }
     }
+    let told = Spans::by_member(&losses, |it| it.length() > STOP_GRACE);
+    let mut elections: Vec<&Happening> =
+        known.iter().filter(|it| it.kind == StoryKind::Election).collect();
+    elections.sort_by_key(|it| it.from);
+    let unaware =
+        members.iter().flat_map(|(account, runs)| deposed_unaware(account, runs, &elections));
+    losses.extend(
+        unaware.filter(|it| told.get(&it.who).is_none_or(|own| !own.touch(it.from, it.until))),
+    );
     losses.extend(returns);
     losses
+}
+
+/// Returns the times from the election of a leader's successor until the leader noticed. A frozen
+/// process keeps its connections, so this may be all that shows it.
+fn deposed_unaware(account: &Account<'_>, runs: &Runs, elections: &[&Happening]) -> Vec<Happening> {
+    let (mut all, mut victory) = (Vec::new(), None::<&Trace<'_>>);
+    for trace in account.traces.iter().filter(|it| leaders::tells(it)) {
+        let is_next = |won: &mut &Trace<'_>| {
+            trace.term != won.term || !leaders::NAMES_LEADER.contains(&trace.message.id)
+        };
+        if let Some(won) = victory.take_if(is_next)
+            && let Some(next) = elections.get(elections.partition_point(|it| it.from <= won.last))
+            && is_missed(next, won, trace)
+            && next.who != account.who
+            && !runs.changes.touch(won.last, trace.first)
+        {
+            let mut loss = Happening::at(
+                StoryKind::PeerLoss,
+                account.who.clone(),
+                next.from,
+                next.lines.first().unwrap_or(trace.first_line),
+            );
+            std::iter::once(&next.who).chain(&next.seen_by).for_each(|who| loss.add_witness(who));
+            all.push(trace.end(loss));
+        }
+        if trace.message.id == msg::RAFT_BECAME_LEADER {
+            victory = Some(trace);
+        }
+    }
+    all
+}
+
+/// Whether an election ended the term that was `won`, well before the old leader `noticed`. Clocks
+/// differ by up to a second before etcd reports it, and dates may be in whole seconds.
+fn is_missed(election: &Happening, won: &Trace<'_>, noticed: &Trace<'_>) -> bool {
+    let delay = noticed.first.duration_since(election.from);
+
+    matches!(election.detail, Detail::Term(term) if Some(term) > won.term && Some(term) <= noticed.term)
+        && delay >= STOP_GRACE
+        && delay <= QUIET_TIME
 }
 
 /// Returns the times in which one member had lost one peer.

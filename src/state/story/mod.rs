@@ -45,8 +45,8 @@ pub fn happenings_in(
     let runs: Vec<Runs> = accounts.iter().map(Runs::of).collect();
     let members: Vec<(Account<'_>, Runs)> = accounts.into_iter().zip(runs).collect();
     let mut all = leaders::happenings(&members, facts);
-    all.extend(links::happenings(&members, facts));
     all.extend(changes::happenings(&members, facts));
+    all.extend(links::happenings(&members, &all, facts));
     for (account, runs) in members {
         all.extend(complaints::happenings(&account, &runs, window));
         all.extend(runs.happenings);

@@ -64,6 +64,8 @@ enum EndSign {
 #[derive(Default)]
 struct Run {
     start: Option<Happening>,
+    /// The first of the late lines of a start, which may be all that an excerpt has of it.
+    loaded: Option<Timestamp>,
     served: Option<Timestamp>,
     /// Whether it did a running member's work. The log may begin after its start.
     has_worked: bool,
@@ -119,6 +121,8 @@ fn split(account: &Account<'_>) -> Vec<Run> {
             }
         } else if PUBLISHED.contains(&id) {
             run.served = run.served.or(Some(trace.first));
+        } else if trace.message.class == Class::Serving || id == msg::RAFT_NEW {
+            run.loaded = run.loaded.or(Some(trace.first));
         } else if let Some((sign, kind, detail)) = end_of(trace) {
             run.add_end(sign, account.happening(kind, trace).with(detail));
         } else {
@@ -155,8 +159,10 @@ fn end_of(trace: &Trace<'_>) -> Option<(EndSign, StoryKind, Detail)> {
             let is_etcd = trace.peer.is_some_and(|victim| runs_etcd(victim.raw()));
             is_etcd.then_some((EndSign::OutOfMemory, StoryKind::OutOfMemory, Detail::None))
         }
-        // Newer releases log this at a replay, and go on.
-        msg::PEER_REMOVED_UNKNOWN => None,
+        // A removed member shuts down in order.
+        msg::PEER_SAYS_REMOVED if trace.other_program.is_none() => {
+            Some((EndSign::Fatal, StoryKind::Stop, Detail::Message(id)))
+        }
         msg::SYSTEMD_SPAWN_FAILED => {
             Some((EndSign::Fatal, StoryKind::FailedStart, Detail::Message(id)))
         }
@@ -242,7 +248,8 @@ impl Run {
     /// Returns the time in which the member was starting. `next` is the time of the next start.
     fn time_of_start(&self, next: Timestamp) -> Option<(Timestamp, Timestamp)> {
         let Some(start) = &self.start else {
-            return self.served.map(|served| (moved(served, -MAX_START), served));
+            let until = self.served.or(self.loaded.map(|at| moved(at, MAX_START).min(next)))?;
+            return Some((moved(self.loaded.unwrap_or(until).min(until), -MAX_START), until));
         };
         let served = self.served.filter(|served| *served >= start.until);
         Some((start.from, served.unwrap_or(moved(start.until, MAX_START).min(next))))

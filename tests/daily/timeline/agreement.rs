@@ -32,6 +32,9 @@ fn fault_of(row: &StoryRow, report: &Diagnosis) -> Option<&'static str> {
         return Some("a row is incomplete");
     }
     let elections = report.cluster.iter().flat_map(|cluster| &cluster.elections);
+    // The table of elections has only the id of a member that was restored since.
+    let elections =
+        elections.filter(|it| report.members.iter().any(|member| member.key == it.leader));
     let mut cited = elections
         .filter(|it| row.lines.iter().any(|line| line.line == it.line && line.path == it.path));
     if matches!(row.kind, K::Election | K::LeaderMove)

@@ -96,19 +96,35 @@ fn a_second_process_on_the_same_data_is_no_crash_of_the_first() {
 }
 
 #[test]
+fn a_frozen_leader_is_lost_until_it_learns_of_its_successor() {
+    let frozen = MadeUpLog::of(1).line(1, "info", r#""a1 became leader at term 2""#).line(
+        108,
+        "info",
+        r#""raft.node: a1 changed leader from a1 to a2 at term 3""#,
+    );
+    let logs = [frozen, MadeUpLog::of(2).line(100, "info", r#""a2 became leader at term 3""#)];
+    assert_eq!(
+        unfolded(&files(&logs))[1..],
+        ["100 db-1: lost by db-2 for 8 s", "100 db-2: elected leader, term 3"]
+    );
+}
+
+#[test]
 fn changes_that_a_start_replays_are_not_told_again() {
     let added = r#""added member","cluster-id":"c1","added-peer-id":"a2","added-peer-peer-urls":["http://10.0.0.2:2380"]"#;
     let alarm = r#""alarm raised","alarm":"NOSPACE","from":"a1""#;
     let log =
         MadeUpLog::of(1).line(1, "info", added).line(50, "info", added).line(60, "warn", alarm);
     let log = log.stop(200).start(210).line(211, "info", added).line(211, "warn", alarm);
+    let log = log.line(300, "warn", &alarm.replace("raised", "disarmed"));
     assert_eq!(
         unfolded(&files(&[log, MadeUpLog::of(2).line(60, "warn", alarm)])),
         [
             "50 db-2: added to the cluster",
             "60 db-1: alarm NOSPACE raised",
             "200 db-1: stopped",
-            "210 db-1: started"
+            "210 db-1: started",
+            "300 db-1: alarm NOSPACE disarmed"
         ]
     );
 }
