@@ -3,9 +3,8 @@
 //! Millions of these pass through a spool file, so they borrow their text. All of it is escaped
 //! already, as [`Untrusted::escaped`] does it, which frees the tab to separate the parts.
 
-use std::fmt::Write;
+use std::{collections::BTreeMap, fmt::Write};
 
-use aho_corasick::{AhoCorasick, MatchKind};
 use jiff::Timestamp;
 
 use super::excerpts::LineLevel;
@@ -138,8 +137,9 @@ impl BodyWriter {
 /// The names of members by their ids.
 #[derive(Clone, Debug, Default)]
 pub struct IdNames {
-    ids: Option<AhoCorasick>,
-    names: Vec<String>,
+    names: BTreeMap<String, String>,
+    /// The domain that all names end with, including its first dot.
+    domain: String,
 }
 
 impl IdNames {
@@ -147,28 +147,45 @@ impl IdNames {
     const MIN_DIGITS: usize = 10;
 
     pub(crate) fn new(members: impl Iterator<Item = (u64, Untrusted)>) -> Self {
-        let (mut ids, mut names) = (Vec::new(), Vec::new());
+        let mut names = BTreeMap::new();
         for (id, name) in members {
             let hex = format!("{id:x}");
-            if hex.len() >= Self::MIN_DIGITS && name.raw() != hex {
+            if name.raw() != hex {
                 // raft lists the voters in decimal.
-                ids.extend([hex, id.to_string()]);
-                names.resize(ids.len(), name.escaped().to_string());
+                names.extend([hex, id.to_string()].map(|id| (id, name.escaped().to_string())));
             }
         }
-        let search = AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(&ids);
-        Self { ids: search.ok().filter(|_| !ids.is_empty()), names }
+        let is_shared = |domain: &&str| {
+            domain.ends_with(char::is_alphabetic) && names.values().all(|it| it.ends_with(*domain))
+        };
+        let domain = names.values().find_map(|name| name.get(name.find('.')?..)).filter(is_shared);
+        Self { domain: domain.unwrap_or_default().to_owned(), names }
+    }
+
+    /// Returns a name without the domain that all members have.
+    pub fn short<'n>(&self, name: &'n str) -> &'n str {
+        name.strip_suffix(self.domain.as_str()).unwrap_or(name)
     }
 
     /// Calls `each` with the end of every id in a text, and with its member's escaped name.
     pub fn find<'s>(&'s self, text: &str, mut each: impl FnMut(usize, &'s str)) {
-        let Some(ids) = self.ids.as_ref().filter(|_| text.len() >= Self::MIN_DIGITS) else { return };
-        let is_in_word = |at: usize| text.as_bytes().get(at).is_some_and(u8::is_ascii_alphanumeric);
-        for id in ids.find_iter(text) {
-            let is_word = !is_in_word(id.start().wrapping_sub(1)) && !is_in_word(id.end());
-            if let Some(name) = self.names.get(id.pattern().as_usize()).filter(|_| is_word) {
-                each(id.end(), name);
+        let byte = |at: usize| text.as_bytes().get(at).copied().unwrap_or_default();
+        // No id fits between two of the places that are looked at.
+        let mut end = Self::MIN_DIGITS - 1;
+        while end < text.len() {
+            let mut start = end;
+            while byte(end).is_ascii_hexdigit() {
+                end += 1;
             }
+            while start < end && byte(start.wrapping_sub(1)).is_ascii_hexdigit() {
+                start -= 1;
+            }
+            if end - start >= Self::MIN_DIGITS
+                && let Some(name) = text.get(start..end).and_then(|id| self.names.get(id))
+            {
+                each(end, name);
+            }
+            end += Self::MIN_DIGITS;
         }
     }
 
@@ -176,7 +193,7 @@ impl IdNames {
     pub fn push_named(&self, text: &str, out: &mut String) {
         let mut from = 0;
         self.find(text, |end, name| {
-            out.extend([text.get(from..end).unwrap_or_default(), "(", name, ")"]);
+            out.extend([text.get(from..end).unwrap_or_default(), "(", self.short(name), ")"]);
             from = end;
         });
         out.push_str(text.get(from..).unwrap_or_default());

@@ -3,7 +3,7 @@
 use super::{
     journal::{self, LineOutcome},
     log::{
-        LogLine, Span,
+        LogLine, Span, bracketed,
         container_runtime::{Unwrapped, Unwrapper},
     },
 };
@@ -37,8 +37,8 @@ impl Records {
 
     /// Reads the next line, and calls `each` with the records that end with or before it.
     pub fn line(&mut self, line: Line<'_>, each: &mut impl FnMut(Record<'_>)) {
-        if let Some(read) = LogLine::read_plain_zap(line.text()).filter(|_| self.is_idle()) {
-            return each(Record { line, text: line.text(), read });
+        if let Some(read) = LogLine::read_usual(line.text()).filter(|_| self.is_idle()) {
+            return self.pass_on(line, line.text(), Some(read), each);
         }
         let outcome = self.blocks.line(line);
         let is_part = outcome.is_part;
@@ -71,10 +71,14 @@ impl Records {
             return self.pass_on(line, entry.message(), entry.line(), each);
         }
         match self.unwrapper.line(text) {
-            Unwrapped::Bare => self.pass_on(line, text, LogLine::read(text), each),
+            Unwrapped::Bare => {
+                let converted = bracketed::any_to_zap_json(text);
+                let text = converted.as_deref().unwrap_or(text);
+                self.pass_on(line, text, LogLine::read(text), each);
+            }
             Unwrapped::Piece => {}
             Unwrapped::Line(inner, at) => {
-                let read = LogLine::read_plain_zap(&inner).or_else(|| LogLine::read(&inner));
+                let read = LogLine::read_usual(&inner).or_else(|| LogLine::read(&inner));
                 self.pass_on(line, &inner, read.map(|read| read.dated_by(at)), each);
             }
         }

@@ -24,7 +24,7 @@ use crate::{
 const CHUNK_BYTES: usize = 64 << 10;
 
 /// The width up to which names are padded. One long name should not move all lines to the right.
-const MAX_LABEL_COLUMNS: usize = 24;
+const MAX_LABEL_COLUMNS: usize = 32;
 
 /// The number of a line's fields whose names are kept apart. etcd's longest line has about 50.
 const MAX_COMPARED_FIELDS: usize = 128;
@@ -67,7 +67,8 @@ impl<'a> LineWriter<'a> {
         is_coloured: bool,
         words: &Words,
     ) -> Self {
-        let widths = labels.map(str::width).filter(|width| *width <= MAX_LABEL_COLUMNS);
+        let widths =
+            labels.map(|it| names.short(it).width()).filter(|width| *width <= MAX_LABEL_COLUMNS);
         let chunk = match format {
             LineFormat::Markdown => format!("{}\n\n{FENCE}text\n", axis::heading(axis, words)),
             LineFormat::Text | LineFormat::Json => String::new(),
@@ -113,8 +114,9 @@ impl<'a> LineWriter<'a> {
 
     fn push_text(&mut self, record: &LogRecord<'_>) {
         let out = &mut self.chunk;
-        out.push_str(record.label);
-        push_spaces(out, self.label_columns.saturating_sub(record.label.width()) + 2);
+        let label = self.names.short(record.label);
+        out.push_str(label);
+        push_spaces(out, self.label_columns.saturating_sub(label.width()) + 2);
         let start = out.len();
         axis::push_precise(out, self.axis, record.time.unwrap_or_default());
         // The part of the time that the line does not state stays blank.

@@ -129,7 +129,13 @@ impl<'a> FileSorter<'a> {
         self.store.sorted.other_lines += 1;
     }
 
-    pub(super) fn add(&mut self, record: &Record<'_>, names: Names<'_>, passage: u32, is_cited: bool) {
+    pub(super) fn add(
+        &mut self,
+        record: &Record<'_>,
+        names: Names<'_>,
+        passage: u32,
+        is_cited: bool,
+    ) {
         let (writer, job, stamp) = (self.writer(names), self.store.job, record.read.stamp);
         let written = stamp.map(|stamp| writer.placement.place(stamp.when()).as_microsecond());
         self.last_written = written.unwrap_or(self.last_written);
@@ -145,10 +151,12 @@ impl<'a> FileSorter<'a> {
             ..Head::default()
         };
         if !head.is_hidden {
-            let program = names.1.filter(|name| *name != "etcd").unwrap_or_default();
+            let program =
+                names.1.or(self.file.program).filter(|name| *name != "etcd").unwrap_or_default();
             body::write(record, program, &mut self.body);
             let (shares, body) = (&mut self.store.sorted.shares, self.body.as_str());
-            head.is_hidden = !is_cited && !shares.take(&job.selection, self.last_written, &head, body);
+            head.is_hidden =
+                !is_cited && !shares.take(&job.selection, self.last_written, &head, body);
         }
         let body = if head.is_hidden { "" } else { self.body.as_str() };
         head.bytes = body.len() as u32;

@@ -171,7 +171,7 @@ impl MergedLines {
 
     fn cursors<'r>(&self, ranks: &'r [Vec<usize>]) -> Vec<Cursor<'r>> {
         let runs: usize = self.files.iter().map(|file| file.runs.len()).sum();
-        let buffer_bytes = (self.sort_bytes / runs.max(1)).min(MAX_BUFFER_BYTES);
+        let buffer_bytes = (self.sort_bytes / 2 / runs.max(1)).min(MAX_BUFFER_BYTES);
         let mut cursors = Vec::with_capacity(runs);
         for (file, ranks) in self.files.iter().zip(ranks) {
             let stream = |at: u8| self.streams.get(*ranks.get(usize::from(at))?);

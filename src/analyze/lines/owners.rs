@@ -14,7 +14,7 @@ use crate::{
     layout::{Relevance, is_package_log, relevance},
     parse::{
         kinds::EntryKind,
-        logbook::{Mark, Writer},
+        logbook::{Log, Mark, Writer},
         series::HistoryKind,
     },
     text::Untrusted,
@@ -47,6 +47,8 @@ pub(super) struct KnownFile<'a> {
     pub(super) row: &'a EntryRow,
     pub(super) rotation: Rotation,
     pub(super) scope: Scope,
+    /// The program of the lines that name none, unless it may be etcd.
+    pub(super) program: Option<&'static str>,
     /// The logs of all files of the rotation, with their cited paths.
     logs: &'a [(&'a str, &'a MemberLog)],
 }
@@ -99,9 +101,11 @@ impl<'a> Owners<'a> {
             Relevance::Whole if logs.is_empty() || row.contents.iter().any(is_other_output) => {
                 Scope::Records
             }
+            Relevance::Whole if is_output_of_version(logs) => Scope::Records,
             Relevance::Whole => Scope::Whole,
         };
-        Some(KnownFile { row, rotation, scope, logs })
+        let program = program_of(path).filter(|_| !row.contents.contains(&EntryKind::EtcdLog));
+        Some(KnownFile { row, rotation, scope, program, logs })
     }
 
     /// Returns the owner and the clock of a writer's lines.
@@ -125,6 +129,20 @@ impl<'a> Owners<'a> {
         };
         (owner, placement)
     }
+}
+
+/// `etcd --version` prints the four lines with which an old etcd begins its log.
+fn is_output_of_version(logs: &[(&str, &MemberLog)]) -> bool {
+    let is_of_version =
+        |log: &Log| log.first.is_none() && log.start.version.is_some() && log.lines <= 4;
+    logs.iter().all(|(_, it)| is_of_version(&it.log))
+}
+
+/// Returns the neighbour of etcd after which a file or its container's folder is named.
+fn program_of(path: &str) -> Option<&'static str> {
+    const PROGRAMS: [&str; 5] =
+        ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "containerd"];
+    path.rsplit('/').take(3).find_map(|name| PROGRAMS.into_iter().find(|it| name.starts_with(it)))
 }
 
 fn is_never_log(kind: &EntryKind) -> bool {

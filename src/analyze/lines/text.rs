@@ -1,8 +1,9 @@
 //! Finds the log lines in a text: a plain log, a paste or the export of a log store.
 
+use serde::de::IgnoredAny;
+
 use super::{
-    body::is_of_crash, context::Capture, file::FileSorter, owners::Scope,
-    reversed::is_newest_first,
+    body::is_of_crash, context::Capture, file::FileSorter, owners::Scope, reversed::is_newest_first,
 };
 use crate::{
     analyze::reading::{ExportReader, MAX_PASTE_BYTES, unpack_export},
@@ -43,11 +44,14 @@ pub(super) fn read(lines: &mut Lines<'_>, sorter: &mut FileSorter<'_>, capture: 
     text.end_passage();
 }
 
-/// Whether the next lines need repair. A stack trace looks like a broken line, but needs none.
+/// Whether the next lines need repair. A stack trace looks like a broken line, and records of
+/// equal length like wrapped ones, but they need none.
 fn goes_on_pasted(lines: &mut Lines<'_>) -> bool {
     let ahead = lines.peek_text(PASTE_PROBE_BYTES);
     let others: Vec<&str> = ahead.lines().filter(|line| !is_of_crash(line)).collect();
-    looks_pasted(&others.join("\n"))
+    let is_whole =
+        |line: &&str| line.is_empty() || serde_json::from_str::<IgnoredAny>(line).is_ok();
+    !others.iter().all(is_whole) && looks_pasted(&others.join("\n"))
 }
 
 struct Text<'t, 'a> {

@@ -109,6 +109,7 @@ fn is_quoted(diagnosis: &Diagnosis, place: &CitedPlace) -> bool {
     let of_findings = diagnosis.findings.iter().flat_map(|finding| &finding.evidence);
     of_findings
         .chain(&verdict.signs)
+        .chain(verdict.grounds.iter().flat_map(|row| &row.evidence))
         .chain(verdict.episodes.iter().flat_map(|row| &row.evidence))
         .chain(verdict.clients.iter().flat_map(|row| &row.evidence))
         .chain(verdict.remarks.iter().flat_map(|row| &row.evidence))

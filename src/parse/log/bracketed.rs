@@ -10,6 +10,12 @@ const LEVELS: &[&str] = &["DEBUG", "INFO", "WARN", "ERROR", "PANIC", "FATAL"];
 /// Converts the record to zap's JSON if it is a known etcd message. The driver's own lines have the
 /// same format.
 pub(in crate::parse) fn to_zap_json(text: &str) -> Option<String> {
+    let record = any_to_zap_json(text)?;
+    LogLine::read(&record).is_some_and(|line| line.message().is_some()).then_some(record)
+}
+
+/// Converts a record to zap's JSON, whatever its message.
+pub(in crate::parse) fn any_to_zap_json(text: &str) -> Option<String> {
     let mut rest = text.trim_start().strip_prefix("[20").map(|_| text.trim_start())?;
     let mut next = || {
         let (part, behind) = bracket(rest)?;
@@ -36,7 +42,7 @@ pub(in crate::parse) fn to_zap_json(text: &str) -> Option<String> {
         record.push_str(&format!("{comma}{}:{}", Value::from(key), quoted(value)));
     }
     record.push('}');
-    LogLine::read(&record).is_some_and(|line| line.message().is_some()).then_some(record)
+    Some(record)
 }
 
 /// Converts a value to a JSON string. The driver quotes values only when necessary.

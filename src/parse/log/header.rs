@@ -13,10 +13,30 @@ pub(super) fn read(text: &str) -> Option<LogLine<'_>> {
     if rest.trim().is_empty() && outer.process.is_none() {
         return None;
     }
-    let inner = parse_unwrapped(rest);
+    Some(wrapped(parse_unwrapped(rest), outer))
+}
+
+/// Parses a line of zap, or of capnslog, which has no header of its own in the journal.
+pub(super) fn read_usual(text: &str) -> Option<LogLine<'_>> {
+    let mut outer = wrapper::Outer::default();
+    let rest = wrapper::syslog(&mut outer, text).unwrap_or(text);
+    let inner = match rest.as_bytes().first()? {
+        b'{' if rest.starts_with("{\"level\":") => {
+            Zap::json(rest).filter(|zap| zap.ts.is_some() && zap.caller.is_some())?.into()
+        }
+        b'0'..=b'9' => dated(rest).filter(|line| line.form == Form::Capnslog)?,
+        b'a'..=b'z' if outer.process == Some("etcd") && !rest.starts_with("message repeated") => {
+            parse_unwrapped(rest)
+        }
+        _ => return None,
+    };
+    Some(wrapped(inner, outer))
+}
+
+fn wrapped<'a>(inner: LogLine<'a>, outer: wrapper::Outer<'a>) -> LogLine<'a> {
     let (stamp, other) = wrapper::better_of(inner.stamp, outer.stamp);
     let repeats = inner.repeats.saturating_mul(outer.repeats.unwrap_or(1));
-    Some(LogLine {
+    LogLine {
         stamp,
         other,
         host: outer.host,
@@ -24,7 +44,7 @@ pub(super) fn read(text: &str) -> Option<LogLine<'_>> {
         pid: outer.pid.or(inner.pid),
         repeats,
         ..inner
-    })
+    }
 }
 
 /// Parses a line as the process wrote it, without wrappers.

@@ -103,10 +103,10 @@ impl<'a> LogLine<'a> {
         header::read(text)
     }
 
-    /// Parses a record exactly as etcd's zap writes it, without the search for wrappers.
-    pub(super) fn read_plain_zap(text: &'a str) -> Option<Self> {
-        let zap = text.starts_with("{\"level\":\"").then(|| Zap::json(text))??;
-        (zap.ts.is_some() && zap.caller.is_some() && !zap.msg.is_empty()).then(|| zap.into())
+    /// Like [`Self::read`], but only for etcd's usual lines, alone or behind syslog's header. It saves
+    /// the search for other wrappers.
+    pub(super) fn read_usual(text: &'a str) -> Option<Self> {
+        header::read_usual(text.trim_end())
     }
 
     /// Adds the date that the container runtime gave the line.

@@ -163,7 +163,7 @@ pub(in crate::parse) fn is_host(word: &str) -> bool {
 
 /// Strips `Mmm dd hh:mm:ss host process[pid]: `, also with an ISO date or without a host. rsyslog
 /// can write the header twice when it reads the journal; the inner one then wins.
-fn syslog<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
+pub(super) fn syslog<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     if let Some((stamp, rest)) = date::syslog(text) {
         let rest = rest.strip_prefix(' ')?;
         let Some(origin) = parse_origin(rest) else {

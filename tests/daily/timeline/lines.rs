@@ -119,6 +119,19 @@ fn pastes_and_exports_on_standard_input_give_their_log_lines() {
 }
 
 #[test]
+fn lines_of_other_programs_are_merged_but_not_the_output_of_version() {
+    let files = [
+        ("kubelet.log", "I1122 02:14:01.100000 9 a.go:1] one\n"),
+        ("pd.log", "[2026/11/22 02:14:02.100 +00:00] [INFO] [a.go:1] [two] [n=2]\n"),
+        ("etcd.log", "2026-11-22 02:14:03.100000 W | wal: three\n"),
+        ("which.txt", "etcd Version: 3.5.9\nGit SHA: bdbbde998\n"),
+    ];
+    let records = records(&files, ".");
+    assert_eq!(column(&records, "message"), json!(["one", "two", "wal: three"]));
+    assert_eq!(column(&records, "program"), json!(["kubelet", null, null]));
+}
+
+#[test]
 fn a_copy_may_begin_within_a_trace() {
     let whole = format!("{FIRST}2026-11-22 02:14:09.500000 W | wal: back\n");
     let tail = whole.split_once("\n\n").unwrap().1;
