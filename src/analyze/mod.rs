@@ -364,6 +364,17 @@ pub fn judge_by(
     passes: &[Pass],
     words: &Words,
 ) -> (Diagnosis, Vec<Conclusion>) {
+    let (mut diagnosis, conclusions) = diagnose(evidence, passes, words);
+    diagnosis.charts = charts::charts(&evidence.facts, &diagnosis);
+    (diagnosis, conclusions)
+}
+
+/// Like [`judge`], but faster, for every format other than HTML.
+pub(crate) fn judge_without_charts(evidence: &Evidence, words: &Words) -> Diagnosis {
+    diagnose(evidence, Pass::ALL, words).0
+}
+
+fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, Vec<Conclusion>) {
     let facts = &evidence.facts;
     let earlier = |present: &[_]| earlier::findings(&evidence.earlier, present, words);
     let Decision {
@@ -485,7 +496,6 @@ pub fn judge_by(
     diagnosis.happened = Happened { axis: story.axis.clone(), rows };
     diagnosis.input.short_paths = short_paths(evidence, &story);
     diagnosis.story = story;
-    diagnosis.charts = charts::charts(facts, &diagnosis);
     (diagnosis, conclusions)
 }
 

@@ -223,7 +223,8 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
             let past = around::diagnose(time, reading, inputs, report_words, words);
             return past.map(|past| finish(&past.evidence, past.diagnosis));
         }
-        let mut diagnosis = analyze::judge(&evidence, report_words);
+        let judge = if has_close_ups { analyze::judge } else { analyze::judge_without_charts };
+        let mut diagnosis = judge(&evidence, report_words);
         diagnosis.upgrade = arguments
             .upgrade_to
             .and_then(|to| upgrade::check(&evidence.facts, &diagnosis, to, report_words));

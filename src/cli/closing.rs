@@ -86,7 +86,7 @@ fn print_summary(
                 },
                 |baseline| baseline.evidence,
             );
-            let mut diagnosis = analyze::judge(&evidence, words);
+            let mut diagnosis = analyze::judge_without_charts(&evidence, words);
             diagnosis.changes =
                 old.and_then(|old| analyze::changes(&old, &evidence, &diagnosis, words));
             diagnosis.checklist =

@@ -40,6 +40,8 @@ pub struct ChartView {
     pub etcd_gaps: Vec<MsRange>,
     /// The times in which nothing at all was recorded.
     pub gaps: Vec<MsRange>,
+    /// The time before the first line of any member's etcd.
+    pub before_logs: Option<MsRange>,
     /// The time that one bar of log lines stands for.
     pub bar_ms: i64,
     /// The lines in which clients report that they failed at etcd.

@@ -1,5 +1,7 @@
 //! The details that open from an HTML report: its episodes, and the context of its quotes.
 
+use std::cmp::Reverse;
+
 use super::{
     ChartView, Importance, MsRange, Story, StoryRow,
     excerpts::{Context, WindowLines},
@@ -40,11 +42,20 @@ pub struct CloseUp {
 }
 
 impl CloseUp {
-    /// Returns the row that stands for the episode: the most important one that begins in it.
-    pub fn main_row(&self) -> Option<&StoryRow> {
-        self.story.rows.iter().rev().max_by_key(|row| {
+    /// Returns the two rows of different kinds that stand for the episode, in order of time: the
+    /// most important ones that begin in it, and causes before their effects.
+    pub fn main_rows(&self) -> Vec<&StoryRow> {
+        let weight = |row: &StoryRow| {
             let is_own = (self.range.from..=self.range.to).contains(&row.from.as_millisecond());
-            (is_own, row.importance, row.longest_us.unwrap_or(u64::MAX))
-        })
+            (is_own, row.importance)
+        };
+        let mut rows: Vec<&StoryRow> = self.story.rows.iter().collect();
+        rows.sort_by_key(|row| (Reverse(weight(row)), row.kind, Reverse(row.longest_us)));
+        rows.dedup_by(|next, kept| {
+            next.kind == kept.kind || weight(next) < (true, Importance::Change)
+        });
+        rows.truncate(2);
+        rows.sort_by_key(|row| row.from);
+        rows
     }
 }

@@ -47,7 +47,7 @@ pub fn changes(
     comparison.restarts_and_leader(&pairs);
     comparison.databases(&pairs);
     comparison.certificates();
-    let old_findings = super::judge(old, words).findings;
+    let old_findings = super::judge_without_charts(old, words).findings;
     comparison.findings(&old_findings, &diagnosis.findings, &pairs);
     let fault = comparison.fault(&old_findings, diagnosis, &pairs);
     let data = data::answer(&continuity::decide(&old.facts, &new.facts, since), &new.facts, words);

@@ -97,12 +97,15 @@ impl<'f> Sources<'f> {
 
     fn view(&self, range: MsRange) -> ChartView {
         let (buckets, bar_ms) = (Buckets::of(range), logs::bar_ms(self.batches(), range));
+        let first_line = self.subjects.iter().filter_map(|it| it.track.logged).min();
+        let before_logs = first_line.and_then(|it| MsRange { to: it.from, ..range }.within(range));
         ChartView {
             range,
             bucket_ms: buckets.length_ms,
             members: self.subjects.iter().map(|it| member_chart(it, buckets, bar_ms)).collect(),
             etcd_gaps: gaps(self.series().filter(|series| is_of_etcd(series)), buckets),
             gaps: gaps(self.series(), buckets),
+            before_logs: before_logs.filter(|it| it.length() > bar_ms),
             bar_ms,
             client_errors: logs::counts(&self.client_errors, buckets, bar_ms),
         }

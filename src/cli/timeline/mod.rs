@@ -150,7 +150,7 @@ impl<'r> Request<'r> {
     ) -> Result<Self, String> {
         let chosen = arguments.window.resolve(clocks, words)?;
         let words = if arguments.format == Format::Json { &EN } else { words };
-        let diagnosis = analyze::judge(reading.evidence, words);
+        let diagnosis = analyze::judge_without_charts(reading.evidence, words);
         let mut members = Vec::new();
         for given in &arguments.member {
             let keys = analyze::member_keys(reading.evidence, &diagnosis.story, given);

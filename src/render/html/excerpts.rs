@@ -81,14 +81,14 @@ fn merged_line(html: &mut Html, report: &Report<'_>, episode: &CloseUp, line: &M
     });
     html.text(line.level.map(LineLevel::as_str).unwrap_or_default());
     html.element("</td><td>", &with_spaces(line.text.raw()), "</td><td>");
-    short_place(html, line.path.raw(), line.line);
+    short_place(html, line.path.raw(), None, line.line);
     html.tag("</td></tr>\n");
 }
 
-/// Writes a file's name and a line number, with the whole path as a tooltip.
-pub(super) fn short_place(html: &mut Html, path: &str, line: u64) {
+/// Writes a short path or else the file's name, and a line number, with the whole path as a tooltip.
+pub(super) fn short_place(html: &mut Html, path: &str, short: Option<&str>, line: u64) {
     html.tag("<span class=\"path\" title=\"").short(path, MAX_PATH_CHARS).tag("\">");
-    html.short(path.rsplit('/').next().unwrap_or(path), MAX_NAME_COLUMNS);
+    html.short(short.or(path.rsplit('/').next()).unwrap_or(path), MAX_NAME_COLUMNS);
     html.element(":", &line.to_string(), "</span>");
 }
 

@@ -18,7 +18,7 @@ const LAST_LINE_COLUMNS: usize = 160;
 pub(super) fn render(report: &Report<'_>) -> String {
     let mut html = Html::new(Backticks::of(report.diagnosis));
     head(&mut html, report);
-    // The charts stand beside the other sections, so the page is wider.
+    // The charts and the timeline stand beside the other sections, so the page is wider.
     let is_wide = report.diagnosis.charts.is_some();
     html.tag("<body>\n").tag(if is_wide { "<div class=\"charted\">\n" } else { "" });
     html.tag("<a class=\"skip\" href=\"#verdict\">").text(report.words.skip).tag("</a>\n");
@@ -31,7 +31,12 @@ pub(super) fn render(report: &Report<'_>) -> String {
     contents(&mut html, report, &sections);
     let (first, rest) = sections.split_at(usize::from(report.key_chart.is_some()));
     first.iter().for_each(|section| section.render(&mut html, report));
+    let (beside, rest): (Vec<&Section>, Vec<&Section>) =
+        rest.iter().partition(|section| is_wide && section.link == "#timeline");
+    html.tag(if is_wide { "<div class=\"side\">\n" } else { "" });
     history::section(&mut html, report);
+    beside.iter().for_each(|section| section.render(&mut html, report));
+    html.tag(if is_wide { "</div>\n" } else { "" });
     rest.iter().for_each(|section| section.render(&mut html, report));
     history::episodes::sheets(&mut html, report);
     html.tag("</main>\n");

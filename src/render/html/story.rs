@@ -76,7 +76,9 @@ fn row(html: &mut Html, report: &Report<'_>, row: &StoryRow, can_open: bool) {
     html.text(&story::sentence(report.axis(), row, report.all));
     html.tag("</span> <span class=\"place\">");
     if let Some(cited) = row.lines.first() {
-        excerpts::short_place(html, &cited.path, cited.line);
+        let short = report.diagnosis.input.short_paths.0.get(&cited.path);
+        let short = short.filter(|it| it.stands_for.is_none()).map(|it| it.text.as_str());
+        excerpts::short_place(html, &cited.path, short, cited.line);
     }
     if let Some(context) = context {
         html.tag("</span></summary><p class=\"place\"><span class=\"path\">");

@@ -22,6 +22,9 @@ use crate::{
 /// The finest slices of a log. Within a wider one the order of the lines is lost.
 const ONE_SLICE: SignedDuration = SignedDuration::from_secs(1);
 
+/// Raft of 3.1 may take the wrong member for the leader, until its election timeout: 2 s by default.
+const MAX_MISTAKE: SignedDuration = SignedDuration::from_secs(3);
+
 /// The state of a member from some line on.
 enum Turn {
     /// It knows this leader, in this term.
@@ -70,7 +73,9 @@ impl Log<'_> {
                     let mut meanwhile = later.take_while(|it| it.0 < until);
                     until = meanwhile.find(|it| Some(it.1) > *term).map_or(until, |it| it.0);
                     let ranges = MsRange::between(*from, until).between_holes(&unsure);
-                    if tracks.track(leader).logged.is_none() {
+                    if until.duration_since(*from) > MAX_MISTAKE
+                        && tracks.track(leader).logged.is_none()
+                    {
                         tracks
                             .track(leader)
                             .roles

@@ -76,9 +76,13 @@ impl ValueAxis {
         Self::Logarithmic(-1, exponent(highest).max(0))
     }
 
-    /// Formats seconds that a log states.
+    /// Formats seconds that a log states, rounded as in the sentences.
     pub(super) fn logged_duration(seconds: f64) -> String {
-        Self::text(Quantity::RoundTrip, seconds)
+        match seconds {
+            ..0.9995 => format!("{:.0} ms", seconds * 1000.0),
+            _ if seconds < 9.95 => format!("{seconds:.1} s").replace(".0 ", " "),
+            _ => format!("{seconds:.0} s"),
+        }
     }
 
     /// Draws at most `most` round values as labelled lines.

@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The height of a chart, and of the lowest bar, in pixels. One line must show beside thousands.
-const HEIGHT: f64 = 52.0;
+const HEIGHT: f64 = 60.0;
 const MIN_BAR_HEIGHT: f64 = 1.5;
 
 /// The share of its time that a bar fills, so that neighbours stay apart.
@@ -61,13 +61,13 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>, frame: &Frame<'_>) {
         match panel {
             Panel::Count(_) => {
                 let layers: Vec<_> = all.map(|(at, it)| (symbols::class(at), it)).collect();
-                bars(html, report, frame, title, &layers);
+                bars(html, report, frame, title, &layers, frame.view.before_logs);
             }
             Panel::Longest(_) => stems(html, report, frame, title, &all.collect::<Vec<_>>()),
         }
     }
     let clients = [("client", &frame.view.client_errors)];
-    bars(html, report, frame, report.all.timeline.client_errors, &clients);
+    bars(html, report, frame, report.all.timeline.client_errors, &clients, None);
 }
 
 fn total<'c>(report: &Report<'_>, mut all: impl Iterator<Item = &'c LineCounts> + Clone) -> String {
@@ -88,6 +88,7 @@ fn bars(
     frame: &Frame<'_>,
     title: &str,
     layers: &[(&'static str, &LineCounts)],
+    gap: Option<MsRange>,
 ) {
     let mut sums: BTreeMap<i64, f64> = BTreeMap::new();
     for (from, count) in layers.iter().flat_map(|(_, counts)| &counts.bars) {
@@ -102,6 +103,7 @@ fn bars(
     ]);
     open(html, report, frame, [title, &fill(report.all.timeline.bars, &values)]);
     axis.draw(html, height, 3, |count| units::grouped(count as u64));
+    gap.into_iter().for_each(|gap| frame.labelled_gap(html, report, gap, height));
     let mut tops: BTreeMap<i64, f64> = BTreeMap::new();
     for (class, counts) in layers {
         for (from, count) in &counts.bars {
@@ -142,6 +144,11 @@ fn stems(
     open(html, report, frame, [title, &fill(report.all.history.peak, &values)]);
     let (axis, height) = (ValueAxis::of_logged_duration(highest.value), frame.height(HEIGHT));
     axis.draw(html, height, 4, ValueAxis::logged_duration);
+    frame
+        .view
+        .before_logs
+        .into_iter()
+        .for_each(|gap| frame.labelled_gap(html, report, gap, height));
     let top = |point: &ChartPoint| {
         let own = (height * axis.place(point.value)).max(MIN_BAR_HEIGHT);
         (frame.middle(point.range), height - own)

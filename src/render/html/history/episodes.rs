@@ -65,7 +65,7 @@ pub(super) fn numbers(html: &mut Html, report: &Report<'_>, frame: &Frame<'_>) {
     html.tag("</svg>\n");
 }
 
-/// Lists the episodes, each with its main event.
+/// Lists the episodes, each with its main events.
 pub(super) fn list(html: &mut Html, report: &Report<'_>) {
     let (words, close_ups) = (&report.all.timeline, report.close_ups);
     if close_ups.episodes.is_empty() {
@@ -77,7 +77,7 @@ pub(super) fn list(html: &mut Html, report: &Report<'_>) {
         html.tag("<li class=\"").tag(tone(episode)).tag("\"><a id=\"to-episode-").count(n);
         html.tag("\" href=\"#episode-").count(n).tag("\"><b>").count(n).tag("</b> ");
         html.element("<span class=\"when\">", &time(report, episode), "</span>");
-        if let Some(row) = episode.main_row() {
+        for row in episode.main_rows() {
             html.tag(" <span>");
             story::members(html, report, row);
             html.text(&row.says).tag("</span>");

@@ -12,6 +12,12 @@ use crate::{
 /// The narrowest band, in percent of the width, so that a moment is visible.
 const MIN_BAND_WIDTH: f64 = 0.4;
 
+/// A gap is labelled if it is at least this wide, in percent, which fits the label on a phone.
+const MIN_LABELLED_GAP: f64 = 26.0;
+
+/// The room on both sides in percent, so that an event at the very edge is not taken for the axis.
+const INSET: f64 = 2.0;
+
 /// More episodes than this would shade the whole chart, so only their own strip shows them.
 const MAX_SHADED_EPISODES: usize = 60;
 
@@ -39,11 +45,12 @@ impl<'v> Frame<'v> {
         if frame.shaded.is_empty() {
             let troubles =
                 report.close_ups.episodes.iter().filter(|it| it.importance >= Importance::Trouble);
-            // Shade leads the eye to a short episode. A long one is seen without it.
-            let is_short = |it: &MsRange| it.length() <= view.range.length() / 10;
-            frame
-                .shaded
-                .extend(troubles.filter_map(|it| it.range.within(view.range)).filter(is_short));
+            let ranges = troubles.filter_map(|it| it.range.within(view.range));
+            // Shade leads the eye to short episodes. Beside a long one it would mislead.
+            let whole = view.range.length();
+            if ranges.clone().all(|it| it.length() <= whole / 10) {
+                frame.shaded.extend(ranges.map(|it| it.widened(whole / 70)));
+            }
         }
         frame
     }
@@ -71,7 +78,8 @@ impl<'v> Frame<'v> {
     /// Returns the position of a time, in percent of the width.
     pub(super) fn x(&self, at_ms: i64) -> f64 {
         let range = self.view.range;
-        (100.0 * at_ms.saturating_sub(range.from) as f64 / range.length() as f64).clamp(0.0, 100.0)
+        let share = at_ms.saturating_sub(range.from) as f64 / range.length() as f64;
+        (INSET + (100.0 - 2.0 * INSET) * share).clamp(0.0, 100.0)
     }
 
     /// Returns the left edge and the width of a range, in percent.
@@ -100,6 +108,22 @@ impl<'v> Frame<'v> {
         shapes::bar(html, ["gap", "ground"], (left, top), width, height);
         html.tag("<rect fill=\"url(#hatching)\" x=\"").number(left).tag("%\" y=\"").number(top);
         html.tag("\" width=\"").number(width).tag("%\" height=\"").number(height).tag("\"/>");
+    }
+
+    /// Hatches such a time over the whole height of a chart, and labels it if there is room.
+    pub(super) fn labelled_gap(
+        &self,
+        html: &mut Html,
+        report: &Report<'_>,
+        gap: MsRange,
+        height: f64,
+    ) {
+        self.gap(html, gap, 0.0, height);
+        let (left, width) = self.extent(gap);
+        if width >= MIN_LABELLED_GAP {
+            let middle = (left + width / 2.0, height / 2.0 + 4.0);
+            shapes::label(html, "halo", Anchor::Middle, middle, report.all.history.not_recorded);
+        }
     }
 
     pub(super) fn time_axis(&self, html: &mut Html) {

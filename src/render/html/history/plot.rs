@@ -7,7 +7,7 @@ use crate::{
         Html, Report,
         matrix::SLOW_ROUND_TRIP_SECS,
         measured::{RECOMMENDED_COMMIT_SECS, RECOMMENDED_FSYNC_SECS},
-        shapes::{self, Anchor},
+        shapes,
     },
     words::{Values, fill},
 };
@@ -15,9 +15,6 @@ use crate::{
 /// Heights in pixels: of the charts of the disk's latency, and of the others.
 const TALL: f64 = 68.0;
 const SHORT: f64 = 42.0;
-
-/// A gap is labelled if it is at least this wide, in percent, which fits the label on a phone.
-const MIN_LABELLED_GAP: f64 = 26.0;
 
 /// The number of shapes along a line, besides the one at its peak.
 const SYMBOLS_PER_LINE: usize = 3;
@@ -80,12 +77,7 @@ pub(super) fn draw(
     frame.open(html, &[title(report, quantity), &peak_text].join(words.marks.colon), height);
     axis.draw(html, height, ticks, |value| ValueAxis::text(quantity, value));
     for gap in if quantity.is_of_host() { &view.gaps } else { &view.etcd_gaps } {
-        frame.gap(html, *gap, 0.0, height);
-        let (left, width) = frame.extent(*gap);
-        if width >= MIN_LABELLED_GAP {
-            let middle = (left + width / 2.0, height / 2.0 + 4.0);
-            shapes::label(html, "halo", Anchor::Middle, middle, words.not_recorded);
-        }
+        frame.labelled_gap(html, report, *gap, height);
     }
     if let Some(limit) = drawn_limit {
         shapes::line(html, "limit", (0.0, y(limit)), (100.0, y(limit)));

@@ -14,7 +14,7 @@ use crate::{
 
 /// Heights in pixels: of a member's row, and of a name above it.
 const ROW: f64 = 20.0;
-const NAME: f64 = 11.0;
+const NAME: f64 = 14.0;
 
 /// The widest name that fits to the left of a chart.
 const MAX_MARGIN_COLUMNS: usize = 7;
@@ -88,7 +88,12 @@ pub(super) fn draw(html: &mut Html, report: &Report<'_>, frame: &Frame<'_>) {
     let rows: Vec<(usize, &MemberChart)> = (frame.view.members.iter().enumerate())
         .filter(|(_, it)| !it.conditions.is_empty() || !it.log.states.is_empty())
         .collect();
-    if rows.is_empty() {
+    let is_known = |member: &MemberChart| {
+        !member.conditions.is_empty()
+            || member.log.states.keys().any(|it| *it != LogState::RoleUnknown)
+    };
+    // Several rows show at least which time each log covers.
+    if rows.len() < 2 && !rows.iter().any(|(_, member)| is_known(member)) {
         return;
     }
     let mut described = Vec::new();

@@ -87,7 +87,7 @@ fn the_chart_of_the_cause_follows_the_answer_and_is_drawn_once() {
         ("lab-quota-3.5.16", "<h3>Database size</h3>"),
     ] {
         let page = html(&fixture(name));
-        assert_eq!(sections(&page)[..4], ["verdict", "key-chart", "history", "causes"], "{name}");
+        assert_eq!(sections(&page)[..3], ["verdict", "key-chart", "history"], "{name}");
         assert!(between(&page, "id=\"key-chart\"", "</section>")[0].contains(title), "{name}");
         assert_eq!(page.matches(title).count(), 1, "{name}");
     }
