@@ -149,19 +149,16 @@ impl<'a> LineWriter<'a> {
         }
         let is_dated = record.dating != Dating::Undated;
         out.push_str(if is_dated { ",\"dated\":true" } else { ",\"dated\":false" });
-        let stated = |text| Some(text).filter(|text: &&str| !text.is_empty());
+        // DuckDB takes a column's type from the first lines, so an unknown text is empty, not null.
         for (key, value) in [
-            (",\"member\":", record.is_named.then_some(record.label)),
-            (",\"program\":", stated(body.program)),
-            (",\"level\":", record.level.map(LineLevel::as_str)),
-            (",\"caller\":", stated(body.caller)),
-            (",\"message\":", Some(body.message)),
+            (",\"member\":", if record.is_named { record.label } else { "" }),
+            (",\"program\":", body.program),
+            (",\"level\":", record.level.map_or("", LineLevel::as_str)),
+            (",\"caller\":", body.caller),
+            (",\"message\":", body.message),
         ] {
             out.push_str(key);
-            match value {
-                Some(value) => push_string(out, value),
-                None => out.push_str("null"),
-            }
+            push_string(out, value);
         }
         self.push_fields(record);
         self.push_peers(record);

@@ -76,7 +76,7 @@ db-2  2026-11-22 02:14:04        error kube-apiserver: failed: etcdserver: no le
 fn every_json_record_has_the_same_keys() {
     let records = records(&BOTH, ".");
     let expected = json!({"time": "2026-11-22T02:14:03.500000Z", "dated": true, "member": "db-1",
-        "program": null, "level": "warn", "caller": "rafthttp/a.go:2", "message": "odd \\u{1b}[2J",
+        "program": "", "level": "warn", "caller": "rafthttp/a.go:2", "message": "odd \\u{1b}[2J",
         "fields": {"to": "bbbb2222bbbb2222", "to#2": "7", "error": "no \"key\""},
         "peers": ["db-2"], "path": "nodes/db-1/logs/etcd.log", "line": 2});
     assert_eq!(records[3], expected);
@@ -128,7 +128,7 @@ fn lines_of_other_programs_are_merged_but_not_the_output_of_version() {
     ];
     let records = records(&files, ".");
     assert_eq!(column(&records, "message"), json!(["one", "two", "wal: three"]));
-    assert_eq!(column(&records, "program"), json!(["kubelet", null, null]));
+    assert_eq!(column(&records, "program"), json!(["kubelet", "", ""]));
 }
 
 #[test]
