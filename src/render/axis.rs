@@ -3,7 +3,7 @@
 
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
 
-use super::{instant::MONTHS, units};
+use super::{instant::MONTHS, units, wrap};
 use crate::{
     diagnosis::axis::{ClockNote, ClockNoteKind, TimeAxis, Window, ZoneBasis},
     words::{Values, Words, fill, join_list},
@@ -11,6 +11,9 @@ use crate::{
 
 /// Maximum number of names in a note: the members of a large cluster.
 const MAX_NAMES: usize = 5;
+
+/// Maximum width of a name in a note, so that two fit a line. A longer one loses its domain.
+const MAX_NAME_COLUMNS: usize = 36;
 
 /// Maximum number of notes, a third of a screen.
 const MAX_NOTES: usize = 8;
@@ -140,8 +143,12 @@ fn difference(us: u64) -> String {
 }
 
 fn names(note: &ClockNote, words: &Words) -> String {
+    let short = |source: &crate::text::Untrusted| match source.escaped().to_string() {
+        path if path.contains('/') => path,
+        name => wrap::cut_name(&name, MAX_NAME_COLUMNS),
+    };
     let shown = note.sources.iter().take(MAX_NAMES);
-    let mut names: Vec<String> = shown.map(|name| name.escaped().to_string()).collect();
+    let mut names: Vec<String> = shown.map(short).collect();
     if note.sources.len() > MAX_NAMES {
         let more = (note.sources.len() - MAX_NAMES).to_string();
         names.push(fill(words.axis.more_names, &Values::from([("n", more)])));

@@ -8,7 +8,7 @@ use crate::{
         output::{Destination, Output},
     },
     diagnosis::{Story, axis::Window},
-    render::story::{self, json, markdown, text},
+    render::story::{self, Footer, json, markdown, text},
     words::Words,
 };
 
@@ -36,12 +36,15 @@ pub(super) fn print(
         .map_err(|error| output.usage_error(error))?;
     let story = Story { axis: request.chosen.axis.clone(), ..story };
     let paths = analyze::short_paths(evidence, &story);
-    let next = next::commands(request, &story, &paths);
+    // The remarks count the lines of all members and times.
+    let is_whole = request.chosen.window.is_none() && request.members.is_empty();
+    let remarks = if is_whole { story::remarks(&request.diagnosis) } else { Vec::new() };
+    let footer = Footer { remarks, next: next::commands(request, &story, &paths) };
     let width =
         arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);
     output.data_to(to, |out| match arguments.format {
-        Format::Text => text::write(&story, &paths, &next, words, width, out),
-        Format::Markdown => markdown::write(&story, &next, words, out),
+        Format::Text => text::write(&story, &paths, &footer, words, width, out),
+        Format::Markdown => markdown::write(&story, &footer, words, out),
         Format::Json => json::write(&story, out),
     })?;
     if arguments.format == Format::Json {

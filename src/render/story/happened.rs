@@ -11,7 +11,6 @@ use super::{is_same_day, members, sentence, time_after};
 use crate::{
     diagnosis::{CitedLine, Diagnosis, EpisodeRow, StoryRow},
     render::{answer::Answer, axis, text::HEAD, wrap},
-    text::escape,
     words::{Values, Words, fill},
 };
 
@@ -22,19 +21,26 @@ pub(crate) const COMMAND: &str = "etcd-triage timeline <INPUT>";
 /// Maximum number of lines with events.
 const MAX_LINES: usize = 3;
 
-/// Returns the rows that the rest of the first page does not tell.
+/// Returns the rows that no sentence of the summary tells. A row whose line the report quotes stays
+/// only beside others, to show their order.
 fn untold<'d>(diagnosis: &'d Diagnosis, words: &Words) -> Vec<&'d StoryRow> {
     let answer = Answer::of(diagnosis, words);
-    let is_quoted = |cited: &CitedLine| {
+    let is_told = |row: &StoryRow| answer.episode_rows().any(|episodes| tells(episodes, row));
+    let mut rows: Vec<_> = diagnosis.happened.rows.iter().filter(|row| !is_told(row)).collect();
+    if rows.iter().all(|row| is_quoted(&answer, row)) {
+        rows.clear();
+    }
+    rows
+}
+
+/// Whether a row is a single event whose lines are evidence of the verdict.
+fn is_quoted(answer: &Answer<'_>, row: &StoryRow) -> bool {
+    let is_evidence = |cited: &CitedLine| {
         let quotes = answer.finding().into_iter().flat_map(|finding| &finding.evidence);
         let mut places = quotes.map(|it| it.quote.citation());
         places.any(|it| it.line() == cited.line && it.path() == cited.path)
     };
-    let is_told = |row: &StoryRow| {
-        answer.episode_rows().any(|episodes| tells(episodes, row))
-            || row.count == 1 && row.lines.iter().all(is_quoted)
-    };
-    diagnosis.happened.rows.iter().filter(|row| !is_told(row)).collect()
+    row.count == 1 && row.lines.iter().all(is_evidence)
 }
 
 /// Whether the sentence on some episodes covers a row.
@@ -79,7 +85,7 @@ fn line(
         values.extend((!members.is_empty()).then(|| ("members", members.to_owned())));
         fill(words.story_page.event, &values)
     };
-    let (all, says) = (members(row, words), escape(&row.says).to_string());
+    let (all, says) = (members(row, words), super::says(row));
     let first = super::some_members(row, 1, words);
     let forms = [form(&all, &sentence(axis, row, words)), form(&all, &says)];
     let fitting = forms.into_iter().find(|line| line.width() <= width);
@@ -118,7 +124,9 @@ pub(in crate::render) fn write_briefly(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let mut rows = untold(diagnosis, words);
-    rows.sort_by_key(|row| Reverse(row.importance));
+    // Without the event of the verdict, another one would be taken for the cause.
+    let answer = Answer::of(diagnosis, words);
+    rows.sort_by_key(|row| Reverse((is_quoted(&answer, row), row.importance)));
     rows.truncate(room.clamp(1, MAX_LINES));
     rows.sort_by_key(|row| row.from);
     // The title of the evidence has the day, if there is only one.

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::{NextCommand, happened, members, notes, sentence, time_after, title};
+use super::{Footer, happened, members, notes, sentence, time_after, title};
 use crate::{
     diagnosis::{Diagnosis, Story, StoryRow},
     render::markdown::{fenced, plain, table},
@@ -13,15 +13,11 @@ use crate::{
 ///
 /// # Errors
 /// When the output cannot be written.
-pub fn write(
-    story: &Story,
-    next: &[NextCommand],
-    words: &Words,
-    out: &mut dyn Write,
-) -> io::Result<()> {
+pub fn write(story: &Story, footer: &Footer, words: &Words, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "## {}\n", plain(&title(story, words)))?;
     body(story, words, out)?;
-    next.iter().try_for_each(|next| {
+    footer.remarks.iter().try_for_each(|remark| writeln!(out, "\n{}", plain(remark)))?;
+    footer.next.iter().try_for_each(|next| {
         writeln!(out, "\n{}\n", plain(next.purpose))?;
         fenced(out, "", "sh", std::slice::from_ref(&next.command))
     })

@@ -32,7 +32,16 @@ const MAX_GAPS: usize = 5;
 
 /// The shortest time for which a row names its end. Times are shown in whole seconds, so a
 /// difference of one may be rounding.
-const MIN_SPAN_SECONDS: i64 = 2;
+const MIN_SPAN_US: u64 = 2_000_000;
+
+/// The end of a page, below the story's own notes.
+#[derive(Clone, Debug, Default)]
+pub struct Footer {
+    /// Sentences on lines that are no events.
+    pub remarks: Vec<String>,
+    /// The commands to type next.
+    pub next: Vec<NextCommand>,
+}
 
 /// A command that answers the reader's next question.
 #[derive(Clone, Debug)]
@@ -43,6 +52,7 @@ pub struct NextCommand {
     pub command: String,
 }
 
+/// Escapes a name, and shortens a long one.
 fn name(member: &Untrusted) -> String {
     wrap::cut_name(&wrap::cut(&member.escaped().to_string(), MAX_SAYS_COLUMNS), MAX_NAME_COLUMNS)
 }
@@ -63,11 +73,20 @@ fn some_members(row: &StoryRow, limit: usize, words: &Words) -> String {
     }
 }
 
-/// Returns the words of a row, with its end unless the duration in them implies it.
+fn says(row: &StoryRow) -> String {
+    wrap::cut(&escape(&row.says).to_string(), MAX_SAYS_COLUMNS)
+}
+
+/// Returns the microseconds that a row spans, unless the duration in its words implies them.
+fn unstated_span_us(row: &StoryRow) -> Option<u64> {
+    let span = u64::try_from(row.until.duration_since(row.from).as_micros()).ok()?;
+    (span.saturating_sub(row.longest_us.unwrap_or(0)) >= MIN_SPAN_US).then_some(span)
+}
+
+/// Returns the words of a row, with its end if it lasted.
 pub(super) fn sentence(axis: &TimeAxis, row: &StoryRow, words: &Words) -> String {
-    let says = wrap::cut(&escape(&row.says).to_string(), MAX_SAYS_COLUMNS);
-    let stated = i64::try_from(row.longest_us.unwrap_or(0) / 1_000_000).unwrap_or(0);
-    if row.until.as_second() - row.from.as_second() - stated < MIN_SPAN_SECONDS {
+    let says = says(row);
+    if unstated_span_us(row).is_none() {
         return says;
     }
     let time = time_after(axis, Some(row.from), row.until);
@@ -116,6 +135,14 @@ pub(crate) fn notes(story: &Story, words: &Words) -> Vec<String> {
     let left_out = if is_minor { says.minor_left_out } else { says.left_out };
     notes.extend(counted(left_out, story.left_out));
     notes
+}
+
+/// Returns the report's remarks on alarming lines if nothing notable happened. They say what the
+/// logs hold instead, and why that is no event.
+pub(crate) fn remarks(diagnosis: &Diagnosis) -> Vec<String> {
+    let is_quiet = diagnosis.story.rows.iter().all(|row| row.importance < Importance::Trouble);
+    let remarks = diagnosis.verdict.remarks.iter().filter(|_| is_quiet);
+    remarks.map(|remark| remark.says.clone()).collect()
 }
 
 /// Returns a warning if files that may hold events were not read, in whole or in part.

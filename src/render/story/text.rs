@@ -5,13 +5,13 @@ use std::io::{self, Write};
 use anstyle::Style;
 use unicode_width::UnicodeWidthStr;
 
-use super::{NextCommand, is_same_day, members, name, notes, sentence, title};
+use super::{Footer, is_same_day, members, name, notes, says, title, unstated_span_us};
 use crate::{
     diagnosis::{Importance, ShortPaths, Story, StoryRow},
     render::{
         axis,
         text::{BAD, FAINT, HEAD},
-        wrap,
+        units, wrap,
     },
     text::escape,
     words::Words,
@@ -20,9 +20,6 @@ use crate::{
 /// The spaces between two columns.
 const GAP: usize = 2;
 
-/// The width of `02:14:07` and the gap behind it.
-const TIME_COLUMNS: usize = 8 + GAP;
-
 /// The width of ` +2` behind a name.
 const COUNT_COLUMNS: usize = 3;
 
@@ -30,7 +27,7 @@ const COUNT_COLUMNS: usize = 3;
 const GLUE: char = '\u{e000}';
 
 /// Minimum width of the events, some five words. Below it, the other columns give way.
-const MIN_EVENT_COLUMNS: usize = 32;
+const MIN_EVENT_COLUMNS: usize = 28;
 
 /// Writes the story for `width` columns, and ends with the next commands.
 ///
@@ -39,7 +36,7 @@ const MIN_EVENT_COLUMNS: usize = 32;
 pub fn write(
     story: &Story,
     paths: &ShortPaths,
-    next: &[NextCommand],
+    footer: &Footer,
     words: &Words,
     width: usize,
     out: &mut dyn Write,
@@ -53,10 +50,14 @@ pub fn write(
     }
     write_rows(story, paths, words, width, out)?;
     write_notes(story, paths, words, width, out)?;
-    if !next.is_empty() {
+    for remark in &footer.remarks {
+        writeln!(out)?;
+        wrap::item(out, width, "", remark)?;
+    }
+    if !footer.next.is_empty() {
         writeln!(out)?;
     }
-    next.iter().try_for_each(|next| {
+    footer.next.iter().try_for_each(|next| {
         wrap::item(out, width, "", next.purpose)?;
         writeln!(out, "     {HEAD}{}{HEAD:#}", escape(&next.command))
     })
@@ -70,9 +71,10 @@ fn write_rows(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let cells = |row: &StoryRow| Cells {
-        time: axis::clock(&story.axis, row.from),
+        time: axis::clock(&story.axis, row.from)
+            + &unstated_span_us(row).map(lasted).unwrap_or_default(),
         members: members(row, words),
-        event: sentence(&story.axis, row, words),
+        event: says(row),
         place: row.lines.first().map(|it| escape(&paths.cite(it)).to_string()).unwrap_or_default(),
         style: match row.importance {
             Importance::Failure => BAD,
@@ -92,6 +94,11 @@ fn write_rows(
         columns.write(cells, out)?;
     }
     Ok(())
+}
+
+/// Formats the span that follows a time: ` +40s`.
+fn lasted(us: u64) -> String {
+    format!(" +{}", units::span(us).replace(' ', ""))
 }
 
 /// Writes the paths that labels stand for, and the notes.
@@ -128,6 +135,8 @@ struct Cells {
 /// The layout of the rows, counted from the end of the time column. A list of members reaches into
 /// the column of events, because a column for the longest list would be empty in most rows.
 struct Columns {
+    /// The width of the times and the gap behind them.
+    times: usize,
     event_start: usize,
     event_end: usize,
     /// Whether there is room for the cited lines beside the events.
@@ -136,7 +145,8 @@ struct Columns {
 
 impl Columns {
     fn fit(story: &Story, all: &[Cells], width: usize) -> Self {
-        let room = width.saturating_sub(TIME_COLUMNS);
+        let times = all.iter().map(|it| it.time.width() + GAP).max().unwrap_or(0);
+        let room = width.saturating_sub(times);
         let places = all.iter().map(|it| it.place.width() + GAP).max().unwrap_or(0);
         let has_places = places + MIN_EVENT_COLUMNS <= room;
         let room = if has_places { room - places } else { room };
@@ -148,22 +158,23 @@ impl Columns {
         let event_start = starts.filter(|it| it + MIN_EVENT_COLUMNS <= room).max().unwrap_or(0);
         let end = |it: &Cells| event_start.max(it.members.width() + GAP) + it.event.width();
         let event_end = all.iter().map(end).max().unwrap_or(0).min(room);
-        Self { event_start, event_end, has_places }
+        Self { times, event_start, event_end, has_places }
     }
 
     fn write(&self, cells: &Cells, out: &mut dyn Write) -> io::Result<()> {
         let Cells { time, place, style, .. } = cells;
+        let times = self.times;
         let mut lines = self.lines(cells).into_iter();
         let first = lines.next().unwrap_or_default();
-        write!(out, "{time:TIME_COLUMNS$}{style}{first}{style:#}")?;
+        write!(out, "{time:times$}{style}{first}{style:#}")?;
         if self.has_places && !place.is_empty() {
             let blanks = self.event_end.saturating_sub(first.width()) + GAP;
             write!(out, "{:blanks$}{FAINT}{place}{FAINT:#}", "")?;
         }
         writeln!(out)?;
-        lines.try_for_each(|line| writeln!(out, "{:TIME_COLUMNS$}{style}{line}{style:#}", ""))?;
+        lines.try_for_each(|line| writeln!(out, "{:times$}{style}{line}{style:#}", ""))?;
         if !self.has_places && !place.is_empty() {
-            writeln!(out, "{:TIME_COLUMNS$}{FAINT}{place}{FAINT:#}", "")?;
+            writeln!(out, "{:times$}{FAINT}{place}{FAINT:#}", "")?;
         }
         Ok(())
     }
@@ -188,16 +199,15 @@ impl Columns {
     }
 }
 
-/// Ties a number to its unit, and a time to the word before it.
+/// Ties a number to its unit.
 fn glued(event: &str) -> String {
     let is_digit = |c: char| c.is_ascii_digit();
     let mut out = String::new();
     for word in event.split_whitespace() {
         let letters = word.split(|c: char| !c.is_ascii_alphabetic()).next();
         let is_unit = out.ends_with(is_digit) && matches!(letters, Some("ms" | "s" | "min" | "h"));
-        let is_time = word.starts_with(is_digit) && word.contains(':');
         if !out.is_empty() {
-            out.push(if is_unit || is_time { GLUE } else { ' ' });
+            out.push(if is_unit { GLUE } else { ' ' });
         }
         out.push_str(word);
     }

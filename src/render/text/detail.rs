@@ -6,7 +6,7 @@ use super::{FAINT, Page, scale};
 use crate::{
     diagnosis::{Measurement, Tail, Within},
     render::{
-        story::{self, NextCommand},
+        story::{self, Footer, NextCommand},
         table::{self, Cell},
         units::{bucket, seconds, tail_cell},
     },
@@ -26,7 +26,14 @@ impl Page<'_> {
             command: story::happened::COMMAND.to_owned(),
         };
         writeln!(out)?;
-        story::text::write(story, paths, &[next], self.words, self.width, out)
+        story::text::write(
+            story,
+            paths,
+            &Footer { next: vec![next], ..Footer::default() },
+            self.words,
+            self.width,
+            out,
+        )
     }
 
     pub(super) fn measurements(&self, out: &mut dyn Write) -> io::Result<()> {

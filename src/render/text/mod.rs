@@ -136,11 +136,6 @@ fn length(part: &[u8]) -> usize {
     part.iter().filter(|byte| **byte == b'\n').count()
 }
 
-/// Counts the lines that these parts leave of a screen.
-fn spare_lines(parts: &[&[u8]]) -> usize {
-    SCREEN_LINES.saturating_sub(parts.iter().map(|part| length(part)).sum())
-}
-
 struct Page<'a> {
     words: &'a Words,
     /// The width for quotes and tables.
@@ -187,7 +182,8 @@ impl<'a> Page<'a> {
         self.data_dirs(&mut foot)?;
         writeln!(end)?;
         self.closing_lines(&mut end, false)?;
-        let room = spare_lines(&[&summary, &head, &questions, &foot, &end]);
+        let fixed = [&summary, &head, &questions, &foot, &end];
+        let room = SCREEN_LINES.saturating_sub(fixed.iter().map(|part| length(part)).sum());
         let (mut steps, mut evidence) = (Vec::new(), Vec::new());
         self.steps(&mut steps, all)?;
         for max_lines in (1..=MAX_FACT_LINES).rev() {
@@ -210,12 +206,14 @@ impl<'a> Page<'a> {
         if length(&steps) + length(&evidence) + length(&later) <= room {
             questions.append(&mut later);
         }
-        // The events take only the room that is left, or else that of the last blank line.
-        let spare = spare_lines(&[&summary, &head, &steps, &questions, &evidence, &foot, &end]);
+        // The events take only the room that is left: on a full screen, that of the last blank line.
+        let parts = [&summary, &head, &steps, &questions, &evidence, &foot, &end];
+        let taken: usize = parts.iter().map(|part| length(part)).sum();
+        let spare = SCREEN_LINES.saturating_sub(taken);
         let mut events = Vec::new();
         happened::write(self.diagnosis, self.words, self.width, &mut events)?;
         let has_section = !events.is_empty() && length(&events) <= spare;
-        if spare > 0 || events.is_empty() {
+        if taken != SCREEN_LINES || events.is_empty() {
             writeln!(foot)?;
         }
         if has_section {

@@ -63,7 +63,7 @@ fn the_printed_commands_lead_to_the_lines_of_the_worst_event() {
         let marked: Vec<&str> = opened.lines().filter(|line| line.starts_with('>')).collect();
         assert!(marked.len() == 1 && marked[0].contains("slow fdatasync"), "{open}\n{opened}");
         let closer = run(&folder, closer).out;
-        assert!(closer.contains("20:16:37  db-2") && !closer.contains("stopped"), "{closer}");
+        assert!(closer.contains("20:16:37 +7s") && !closer.contains("stopped"), "{closer}");
         let lines = run(&folder, next_commands(&closer)[1]).out;
         assert_eq!(lines.matches("slow fdatasync").count(), 2, "{lines}");
     }
@@ -74,7 +74,7 @@ fn a_story_keeps_its_width_and_is_harmless_in_each_language() {
     let folder = cluster("\u{202e}|<b>.log");
     for (language, width) in [("en", 40), ("en", 80), ("zh", 40), ("zh", 80)] {
         let story = run(&folder, &format!("timeline in --lang {language} --width {width}")).out;
-        assert!(story.contains("01:16:37  db-2"), "{story}");
+        assert!(story.contains("01:16:37 +7s"), "{story}");
         for line in story.lines() {
             assert!(line.width() <= width || !next_commands(line).is_empty(), "{story}");
             assert!(!line.ends_with(' ') && !line.contains(is_hostile), "{line:?}");
