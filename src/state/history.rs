@@ -207,7 +207,9 @@ impl<'f> History<'f> {
 
     /// Whether the logs begin during the first stall, so that the fault may be older.
     pub fn is_older_than_logs(&self, facts: &Facts) -> bool {
-        let Some(first) = self.episodes.first().filter(|_| self.kind.is_stall()) else {
+        // The facts of a window lack the first lines of their logs.
+        let can_tell = self.kind.is_stall() && facts.clocks_of_window.is_none();
+        let Some(first) = self.episodes.first().filter(|_| can_tell) else {
             return false;
         };
         let is_own = |log: &&MemberLog| {

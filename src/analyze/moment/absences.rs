@@ -17,6 +17,11 @@ pub(super) fn correct(findings: &mut Vec<Finding>, facts: &Facts, logged: &Logge
     if without_quorum.is_some() || logged.refutes_outage() {
         findings.retain(|it| !is_outage(it));
     }
+    if without_quorum.is_none() && logged.refutes_outage() {
+        // Only a full database stops all writes of a cluster that has a leader.
+        let others = findings.iter_mut().filter(|it| it.code != Code::DB_QUOTA_EXCEEDED);
+        others.filter(|it| it.impact == Impact::Outage).for_each(|it| it.impact = Impact::Degraded);
+    }
     let members = || (0..facts.members.len()).filter(|at| logged.is_member(*at));
     let is_unexplained = |(at, _): &(MemberIndex, &Mark)| {
         !findings.iter().any(|it| is_proved(it) && it.members.contains(&facts.key(*at)))
@@ -25,6 +30,8 @@ pub(super) fn correct(findings: &mut Vec<Finding>, facts: &Facts, logged: &Logge
     let down: Vec<_> = down.filter(is_unexplained).collect();
     let alone = members().filter_map(|at| Some((at, logged.isolation_of(at)?)));
     let alone: Vec<_> = alone.filter(is_unexplained).collect();
+    let silent = members().filter_map(|at| Some((at, logged.silence(at)?)));
+    let silent: Vec<_> = silent.filter(is_unexplained).collect();
     let absence = if let Some(missing) = without_quorum {
         let lost = finding(Code::QUORUM_LOST, &missing, facts);
         Finding { severity: Severity::Critical, impact: Impact::Outage, ..lost }
@@ -32,10 +39,13 @@ pub(super) fn correct(findings: &mut Vec<Finding>, facts: &Facts, logged: &Logge
         finding(Code::MEMBER_DOWN, &down, facts)
     } else if !alone.is_empty() {
         Finding { confidence: Confidence::Low, ..finding(Code::NET_PARTITION, &alone, facts) }
+    } else if !silent.is_empty() && findings.iter().all(|it| it.members.is_empty()) {
+        Finding { confidence: Confidence::Low, ..finding(Code::MEMBER_DOWN, &silent, facts) }
     } else {
         return;
     };
-    findings.retain(|it| it.code != absence.code || is_proved(it));
+    let is_vague = |it: &Finding| it.confidence == Confidence::Low && it.members.is_empty();
+    findings.retain(|it| is_proved(it) || it.code != absence.code && !is_vague(it));
     // A cause on one of these members says more than their absence.
     let comes_first = |it: &&Finding| {
         let names_one = it.members.iter().any(|key| absence.members.contains(key));

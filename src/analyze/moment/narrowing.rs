@@ -21,6 +21,7 @@ use crate::{
         logbook::{Log, Writer},
         series::{Job, JobRun, Step},
     },
+    state::members::voters,
     text::Untrusted,
 };
 
@@ -59,8 +60,7 @@ impl Narrowing<'_> {
         facts.foreign_logs.clone_from(&self.whole.foreign_logs);
         facts.series = self.whole.series.iter().filter_map(|it| self.series(it, &facts)).collect();
         facts.jobs = self.whole.jobs.iter().map(|jobs| self.jobs(jobs, &facts)).collect();
-        let are_matched = self.whole.members.iter().all(|it| it.possible_matches.is_empty());
-        if facts.voters().is_none() && are_matched && !self.has_later_change_of_members() {
+        if !self.has_later_change_of_members() {
             self.take_membership(&mut facts);
         }
         let clocks = self.clocks.narrowed(self.window, |at| self.member_in(&facts, Some(at)));
@@ -139,9 +139,20 @@ impl Narrowing<'_> {
         })
     }
 
-    /// Takes the voters from the whole evidence, for logs that begin after the members' starts.
+    /// Takes from the whole evidence the ids by which peers know the members, and the voters if the
+    /// logs begin after the members' starts.
     fn take_membership(&self, facts: &mut Facts) {
-        for voter in crate::state::members::voters(self.whole) {
+        for known in self.whole.members.iter().filter(|it| it.expected) {
+            if let Some(member) = facts.same_member(known).and_then(|at| facts.members.get_mut(at))
+            {
+                member.id = known.id.or(member.id);
+            }
+        }
+        let has_unmatched = self.whole.members.iter().any(|it| !it.possible_matches.is_empty());
+        if facts.voters().is_some() || has_unmatched {
+            return;
+        }
+        for voter in voters(self.whole) {
             let at = self.member_in(facts, Some(voter));
             if let Some(member) = at.and_then(|at| facts.members.get_mut(at)) {
                 member.expected = true;

@@ -34,6 +34,10 @@ impl Retelling<'_> {
         let (facts, mut faults) = (self.facts, std::mem::take(&mut diagnosis.findings));
         let logged = LoggedStates::of(facts, |at| !self.cover.lacking.contains(&facts.key(at)));
         faults.retain(|it| it.severity > Severity::Info && self.belongs(it));
+        // Such a finding is sure only of its symptom, but its sentence will name the cause.
+        for finding in faults.iter_mut().filter(|it| !it.possibilities.is_empty()) {
+            finding.confidence = Confidence::Low;
+        }
         if self.cover.is_covered && !facts.has_answers() {
             absences::correct(&mut faults, facts, &logged);
         }
@@ -79,10 +83,8 @@ impl Retelling<'_> {
         let keys: Vec<String> = finding.members.iter().map(|it| it.escaped().to_string()).collect();
         let members = self.words.value(&keys.join(&ITEM_SEPARATOR.to_string()));
         let values = Values::from_iter((!keys.is_empty()).then_some(("members", members)));
-        let is_one_of_several = !finding.possibilities.is_empty();
         Some(Finding {
             says: fill(sentence, &values),
-            confidence: if is_one_of_several { Confidence::Low } else { finding.confidence },
             means: self.words.past.means.to_owned(),
             possibilities: Vec::new(),
             confirm: Vec::new(),
@@ -100,6 +102,8 @@ impl Retelling<'_> {
         (verdict.impact, verdict.headline_kind) = (impact, HeadlineKind::Cluster);
         (verdict.is_calm, verdict.is_slowed, verdict.basis) = (false, false, Basis::Headline);
         claims.counts.clear();
+        // The lines of a fault that began earlier were not all read.
+        claims.start.take_if(|start| start.value.time < self.near.since);
         if self.name_cause(verdict, findings).is_some() {
             diagnosis.verdict.basis = certainty::basis(diagnosis);
             return;

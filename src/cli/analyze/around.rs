@@ -5,7 +5,7 @@ use crate::{
     cli::window::WindowFlags,
     diagnosis::{
         Around, Step,
-        axis::{TimeAxis, Window},
+        axis::{ClockNoteKind, TimeAxis, Window},
     },
     facts::clocks::Clocks,
     render::axis,
@@ -54,6 +54,11 @@ fn opening(past: &PastMoment, on: &TimeAxis, asked: Window, words: &Words) -> St
         let members = words.value(&keys.join(&ITEM_SEPARATOR.to_string()));
         sentences.push(fill(words.past.lacking, &Values::from([("members", members)])));
     }
-    sentences.extend(axis::notes(on, words));
+    // Only the notes that move a time matter for the choice of the moment.
+    let mut moved = on.clone();
+    moved
+        .notes
+        .retain(|it| !matches!(it.kind, ClockNoteKind::Differ(_) | ClockNoteKind::SameZoneAssumed));
+    sentences.extend(axis::notes(&moved, words));
     sentences.join(words.answer.list[2])
 }

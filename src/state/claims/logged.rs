@@ -50,10 +50,9 @@ impl<'f> LoggedStates<'f> {
         let witness = self.witness(at).filter(|_| !self.is_missing(at))?;
         let elections = witness.logs().flat_map(|log| log.log.raft.elections());
         let (_, election) = elections.max_by_key(|(term, _)| *term)?;
-        let (_, found) = witness.latest(WITH_LEADER)?;
-        let is_of_this_run = witness.latest(STARTS).is_none_or(|(_, start)| start.is_before(found));
         let leader = self.facts.member_of_id(election.leader.raw())?;
-        (is_of_this_run && !self.is_missing(leader)).then_some((leader, &election.mark.quote))
+        (has_found_leader(witness) && !self.is_missing(leader))
+            .then_some((leader, &election.mark.quote))
     }
 
     /// Returns the margin of a cluster in which some voters are missing, and all others are a
@@ -106,11 +105,14 @@ impl<'f> LoggedStates<'f> {
         })
     }
 
-    /// Whether a quorum has a leader, or the logs of all voters show no lasting lack of one.
+    /// Whether a quorum has a leader, or has lacked one only for as long as an election takes.
     pub fn refutes_outage(&self) -> bool {
-        let are_all_seen = self.facts.voters().is_some()
-            && voters(self.facts).all(|at| self.witness(at).is_some());
-        self.is_led() || are_all_seen && self.without_quorum().is_none()
+        let takes_part = |at: &MemberIndex| {
+            let absence = self.end_of(*at).or(self.silence(*at)).or(self.vain_election(*at));
+            absence.is_none() && self.witness(*at).is_some_and(has_found_leader)
+        };
+        let votes = voters(self.facts).filter(takes_part).count();
+        self.facts.voters().is_some_and(|size| votes >= quorum(size))
     }
 
     fn is_led(&self) -> bool {
@@ -156,7 +158,7 @@ impl<'f> LoggedStates<'f> {
 
     /// Returns the line with which a peer lost a member that has logged nothing since. One that
     /// runs logs the lost link too.
-    fn silence(&self, at: MemberIndex) -> Option<&Mark> {
+    pub fn silence(&self, at: MemberIndex) -> Option<&Mark> {
         let (last, id) = (self.witness(at)?.last_line()?, self.facts.member(at)?.id);
         let link = self.down_links.iter().find(|link| {
             let has_noticed = self.down_links.iter().any(|it| it.from == at && it.to == link.from);
@@ -179,4 +181,11 @@ impl<'f> LoggedStates<'f> {
         let mut times = self.witness(at)?.logs().flat_map(|log| log.log.elections.leaderless());
         self.loss_of_leader(at).filter(|_| times.any(|time| time.until.is_none()))
     }
+}
+
+/// Whether a member has known a leader since its last start.
+fn has_found_leader(witness: &Witness<'_>) -> bool {
+    witness.latest(WITH_LEADER).is_some_and(|(_, found)| {
+        witness.latest(STARTS).is_none_or(|(_, start)| start.is_before(found))
+    })
 }
