@@ -15,6 +15,9 @@ const MAX_NAMES: usize = 5;
 /// Maximum width of a name in a note, so that two fit a line. A longer one loses its domain.
 const MAX_NAME_COLUMNS: usize = 36;
 
+/// Maximum width of a path in a note, so that it fits 80 columns with its punctuation.
+const MAX_PATH_COLUMNS: usize = 78;
+
 /// Maximum number of notes, a third of a screen.
 const MAX_NOTES: usize = 8;
 
@@ -144,7 +147,7 @@ fn difference(us: u64) -> String {
 
 fn names(note: &ClockNote, words: &Words) -> String {
     let short = |source: &crate::text::Untrusted| match source.escaped().to_string() {
-        path if path.contains('/') => path,
+        path if path.contains('/') => wrap::cut_path(&path, MAX_PATH_COLUMNS),
         name => wrap::cut_name(&name, MAX_NAME_COLUMNS),
     };
     let shown = note.sources.iter().take(MAX_NAMES);

@@ -162,6 +162,16 @@ fn a_shortened_name_keeps_the_part_that_tells_members_apart() {
     assert_eq!(cut_name("192.168.100.101:22379", 20), "192.168.1….101:22379");
 }
 
+/// Shortens a path to `width` columns by its first folders, which the files of a bundle share. The
+/// path stays whole if even its file name is too long.
+pub(super) fn cut_path(path: &str, width: usize) -> String {
+    let mut ends = path.match_indices('/').filter_map(|(at, _)| path.get(at..));
+    match ends.find(|end| end.width() < width) {
+        Some(end) if path.width() > width => format!("…{end}"),
+        _ => path.to_owned(),
+    }
+}
+
 /// Minimum columns left for the beginning of a line when its reason is kept.
 const MIN_PREFIX_COLUMNS: usize = 12;
 
