@@ -1,5 +1,7 @@
 //! The times that one reading keeps of messages and of the events around etcd.
 
+#![expect(clippy::unwrap_used, reason = "a failure here fails the test, with its place")]
+
 use std::time::Duration;
 
 use etcd_triage::{

@@ -1,5 +1,7 @@
 //! Logs with and without a year or zone get one order, and each assumption is told.
 
+#![expect(clippy::unwrap_used, reason = "a failure here fails the test, with its place")]
+
 use etcd_triage::{facts::clocks::Clocks, render::axis, words::EN};
 
 use crate::analysis::read_files;

@@ -1,5 +1,7 @@
 //! Exported series keep their history, or the report says what was not used.
 
+#![expect(clippy::unwrap_used, reason = "a failure here fails the test, with its place")]
+
 use etcd_triage::diagnosis::Diagnosis;
 use jiff::Timestamp;
 

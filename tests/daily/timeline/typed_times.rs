@@ -1,5 +1,6 @@
 //! Times are taken as people type them, and as the program prints them.
 
+#![expect(clippy::unwrap_used, reason = "a failure here fails the test, with its place")]
 #![expect(clippy::disallowed_methods, reason = "the tests run the program on a file")]
 
 use std::process::Command;
