@@ -6,7 +6,10 @@ use super::{
     run_line::{LinePosition, Run, RunLine},
 };
 use crate::{
-    catalog::messages::{Message, MessageMatch, Reason},
+    catalog::{
+        messages::{Message, MessageMatch, Reason},
+        msg,
+    },
     parse::logbook::{Amounts, CurrentLine, Logbook, NamedValues, RepeatedLine},
 };
 
@@ -106,6 +109,10 @@ impl SightingCache {
         again: RepeatedLine,
         here: &RunLine<'_>,
     ) -> Option<()> {
+        // A client's retry may be an event as well.
+        if !header.is_etcd && says.message().id == msg::CLIENT_RETRY_FAILED {
+            return None;
+        }
         let place = header.log(book)?;
         let log = book
             .log_at(place)

@@ -164,6 +164,7 @@ fn events_around_etcd_are_recognized() {
         ("systemd[1]: Stopped k3s.service - Lightweight Kubernetes.", UnitStopped, "k3s.service"),
         ("CROND[9]: (root) CMD (/usr/local/bin/dump2 --all)", CronJob, "dump2"),
         ("systemd[1]: Finished etcd-backup.service - Backup.", JobFinished, "etcd-backup.service"),
+        ("shop[9]: Request to server http://db:2379 failed: timed out", ClientError, ""),
         ("shop[9]: cart: http://10.0.0.1:2379 is unreachable", ClientError, ""),
         ("shop[9]: E1122 00:00:01.000001       9 cart.go:7] etcd is unavailable", ClientError, ""),
     ] {
