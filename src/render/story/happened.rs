@@ -57,9 +57,9 @@ pub(in crate::render) fn title(diagnosis: &Diagnosis, words: &Words) -> String {
     fill(words.story_page.happened, &day.into_iter().chain(zone).collect())
 }
 
-/// Returns a time of the day on which all rows begin, if there is such a day.
+/// Returns a time of the day on which all rows begin and end, if there is such a day.
 fn shared_day(diagnosis: &Diagnosis, rows: &[&StoryRow]) -> Option<jiff::Timestamp> {
-    let (first, last) = (rows.first()?.from, rows.last()?.from);
+    let (first, last) = (rows.first()?.from, rows.iter().map(|row| row.until).max()?);
     is_same_day(&diagnosis.happened.axis, first, last).then_some(first)
 }
 

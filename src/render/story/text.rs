@@ -133,7 +133,7 @@ struct Cells {
 }
 
 /// The layout of the rows, counted from the end of the time column. A list of members reaches into
-/// the column of events, because a column for the longest list would be empty in most rows.
+/// the column of events if a column for the longest list would wrap any event.
 struct Columns {
     /// The width of the times and the gap behind them.
     times: usize,
@@ -156,7 +156,13 @@ impl Columns {
         let starts =
             widths.map(|it| if longest <= it + COUNT_COLUMNS { longest } else { it } + GAP);
         let event_start = starts.filter(|it| it + MIN_EVENT_COLUMNS <= room).max().unwrap_or(0);
-        let end = |it: &Cells| event_start.max(it.members.width() + GAP) + it.event.width();
+        let can_align =
+            longest > 0 && all.iter().all(|it| longest + GAP + it.event.width() <= room);
+        let event_start = if can_align { longest + GAP } else { event_start };
+        let end = |it: &Cells| {
+            let gap = if it.members.is_empty() { 0 } else { GAP };
+            event_start.max(it.members.width() + gap) + it.event.width()
+        };
         let event_end = all.iter().map(end).max().unwrap_or(0).min(room);
         Self { times, event_start, event_end, has_places }
     }
