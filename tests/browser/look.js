@@ -145,8 +145,10 @@ const look = async (browser, report, size, scheme) => {
   await page.evaluate(() => document.querySelectorAll("details").forEach((e) => (e.open = true)));
   await fits(page, `${where}, unfolded`);
   // axe is slow for each element. Contexts are all alike, and episodes are checked where they are opened.
-  await page.$$eval(".context", (all) => all.slice(2).forEach((e) => e.remove()));
-  if (name !== options.open) await page.$$eval(".sheet", (all) => all.forEach((e) => e.replaceChildren()));
+  if (name !== options.open) {
+    await page.$$eval(".context", (all) => all.slice(2).forEach((e) => e.remove()));
+    await page.$$eval(".sheet", (all) => all.forEach((e) => e.replaceChildren()));
+  }
   if (size.media === "screen") await isOpenToAll(page, `${where}, unfolded`, scheme);
   if (options.pictures) {
     await page.screenshot({ path: path.join(options.pictures, `${name}-${size.name}-${scheme}-unfolded.png`), fullPage: true });
