@@ -1,7 +1,5 @@
 //! The details that open from an HTML report: its episodes, and the context of its quotes.
 
-use std::cmp::Reverse;
-
 use super::{
     ChartView, Importance, MsRange, Story, StoryRow,
     excerpts::{Context, WindowLines},
@@ -33,29 +31,12 @@ pub struct CloseUp {
     pub goes_on: bool,
     /// The highest importance of the events.
     pub importance: Importance,
+    /// The few rows that stand for the episode in a list.
+    pub summary: Vec<StoryRow>,
     /// The charts.
     pub view: ChartView,
     /// The events in the time of the charts.
     pub story: Story,
     /// The merged lines of that time.
     pub lines: WindowLines,
-}
-
-impl CloseUp {
-    /// Returns the two rows of different kinds that stand for the episode, in order of time: the
-    /// most important ones that begin in it, and causes before their effects.
-    pub fn main_rows(&self) -> Vec<&StoryRow> {
-        let weight = |row: &StoryRow| {
-            let is_own = (self.range.from..=self.range.to).contains(&row.from.as_millisecond());
-            (is_own, row.importance)
-        };
-        let mut rows: Vec<&StoryRow> = self.story.rows.iter().collect();
-        rows.sort_by_key(|row| (Reverse(weight(row)), row.kind, Reverse(row.longest_us)));
-        rows.dedup_by(|next, kept| {
-            next.kind == kept.kind || weight(next) < (true, Importance::Change)
-        });
-        rows.truncate(2);
-        rows.sort_by_key(|row| row.from);
-        rows
-    }
 }

@@ -19,8 +19,9 @@ const LIMITS: ExcerptLimits =
     ExcerptLimits { context_lines: 4, window_lines: 120, line_chars: 400 };
 const MAX_CONTEXTS: usize = 80;
 
-/// Maximum number of rows in the story of an episode.
+/// Maximum number of rows in the story of an episode, and in its summary.
 const MAX_ROWS: usize = 12;
+const SUMMARY_ROWS: usize = 3;
 
 /// Returns the episodes of a diagnosis with their charts and lines, and the context of its quotes.
 /// `evidence` is the evidence of the diagnosis, which may be a part of the reading's.
@@ -63,17 +64,22 @@ fn without_lines(
     let happenings = happenings(&evidence.facts, clocks, diagnosis.history.as_ref());
     let sources = Sources::of(&evidence.facts, clocks, &happenings, diagnosis);
     let (chosen, omitted_episodes) = episodes::choose(&happenings, whole);
+    let tell = |window: Window, rows: usize| {
+        let options = StoryOptions { window, max_rows: Some(rows), ..StoryOptions::default() };
+        story(evidence, diagnosis, &options, words)
+    };
     let close_up = |episode: &episodes::Episode| {
         let shown = episode.with_margins(sources.step_ms(episode.range));
         let shown = shown.within(whole).unwrap_or(whole);
-        let options =
-            StoryOptions { window: shown.into(), members: Vec::new(), max_rows: Some(MAX_ROWS) };
+        let mut summary = tell(episode.range.into(), SUMMARY_ROWS).rows;
+        summary.retain(|row| row.importance >= episode.importance.min(Importance::Change));
         CloseUp {
             range: episode.range,
             goes_on: episode.goes_on,
             importance: episode.importance,
             view: sources.view(shown),
-            story: story(evidence, diagnosis, &options, words),
+            summary,
+            story: tell(shown.into(), MAX_ROWS),
             lines: WindowLines::default(),
         }
     };

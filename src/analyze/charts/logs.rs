@@ -53,7 +53,8 @@ pub(super) fn add_track(chart: &mut MemberChart, track: &Track, buckets: Buckets
         chart.log.states.insert(*state, buckets.thin(ranges.clone()));
     }
     known.extend(chart.log.states.get(&LogState::Stopped).into_iter().flatten());
-    let logged = MsRange::without(track.logged.as_slice(), &track.gaps);
+    let logged = track.logged.and_then(|it| it.within(buckets.range));
+    let logged = MsRange::without(logged.as_slice(), &track.gaps);
     chart.log.states.insert(LogState::RoleUnknown, buckets.thin(MsRange::without(&logged, &known)));
     known.extend(logged);
     unrecorded.extend(&track.gaps);

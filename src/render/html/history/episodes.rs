@@ -77,7 +77,7 @@ pub(super) fn list(html: &mut Html, report: &Report<'_>) {
         html.tag("<li class=\"").tag(tone(episode)).tag("\"><a id=\"to-episode-").count(n);
         html.tag("\" href=\"#episode-").count(n).tag("\"><b>").count(n).tag("</b> ");
         html.element("<span class=\"when\">", &time(report, episode), "</span>");
-        for row in episode.main_rows() {
+        for row in &episode.summary {
             html.tag(" <span>");
             story::members(html, report, row);
             html.text(&row.says).tag("</span>");
