@@ -13,7 +13,7 @@ use crate::{
         repair_paste,
     },
     parse::{
-        export::{ExportForm, detect_export},
+        export::{ExportForm, detect_export, is_docker_log},
         log::{Form, has_header},
         logbook::Writer,
         records::{Record, Records},
@@ -23,7 +23,9 @@ use crate::{
 
 /// Gives the log lines of a text to `sorter`, and all its lines to `capture`.
 pub(super) fn read(lines: &mut Lines<'_>, sorter: &mut FileSorter<'_>, capture: &mut Capture) {
-    let may_be_edited = !is_command_output(lines.source().path());
+    // Docker's wrapper would pass for a prefix, and its traces would be repaired as broken lines.
+    let may_be_edited = !is_command_output(lines.source().path())
+        && !is_docker_log(&lines.peek_text(PASTE_PROBE_BYTES));
     let is_export = may_be_edited
         && detect_export(&lines.peek_text(PASTE_PROBE_BYTES)) == Some(ExportForm::Wrapped);
     let is_reversed =

@@ -16,7 +16,7 @@ mod unpack;
 pub use order::Sequence;
 pub use prefix::Prefixes;
 pub use probe::{ExportForm, detect_export};
-pub use unpack::{Unpacked, Unpacker};
+pub use unpack::{Unpacked, Unpacker, is_docker_log};
 
 use self::labels::Labels;
 use crate::bundle::OwnedLine;

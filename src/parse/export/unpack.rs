@@ -39,6 +39,11 @@ pub(super) fn begins_document(line: &str) -> bool {
     Documents::begins(line) && (!(is_zap() || is_docker() || is_journal_entry(line)) || has_pod())
 }
 
+/// Whether a text begins as Docker's own log file does, without the labels of a shipper.
+pub fn is_docker_log(text: &str) -> bool {
+    text.starts_with("{\"log\":") && text.lines().next().is_some_and(|line| !begins_document(line))
+}
+
 /// Whether a line is an entry of `journalctl -o json`, whose keys come in any order.
 pub(super) fn is_journal_entry(line: &str) -> bool {
     const TIME_KEYS: [&str; 2] = ["\"__REALTIME_TIMESTAMP\":\"", "\"__REALTIME_TIMESTAMP\" : \""];
