@@ -37,7 +37,7 @@ pub struct StoryRow {
     pub from: Timestamp,
     /// The end of the last event; `from` for a single moment.
     pub until: Timestamp,
-    /// The number of events or log lines that the sentence counts.
+    /// The number of events or log lines. With a period, the sentence counts their bursts instead.
     pub count: u64,
     /// The duration of the slowest operation, in microseconds.
     pub longest_us: Option<u64>,

@@ -25,13 +25,21 @@ const MAX_CITED_MEMBERS: usize = 7;
 pub(super) struct Sort {
     pub(super) kind: StoryKind,
     detail: Detail,
+    /// The topic of a message that is told only by it.
+    topic: Option<&'static str>,
 }
 
 impl Sort {
     pub(super) fn of(it: &Happening) -> Self {
-        let is_listed = matches!(it.detail, Detail::Term(_))
+        let topic = sentence::told_topic(it);
+        let is_listed = topic.is_some()
+            || matches!(it.detail, Detail::Term(_))
             || it.kind == StoryKind::Job && it.importance < Importance::Change;
-        Self { kind: it.kind, detail: if is_listed { Detail::None } else { it.detail.clone() } }
+        Self {
+            kind: it.kind,
+            topic,
+            detail: if is_listed { Detail::None } else { it.detail.clone() },
+        }
     }
 }
 
@@ -73,8 +81,8 @@ impl<'h> Group<'h> {
         self.all.iter().map(|it| it.importance).fold(self.first.importance, Importance::max)
     }
 
-    /// Returns the time between repeats, if they are regular: single ones, or else whole bursts.
-    fn period(&self) -> Option<SignedDuration> {
+    /// Returns the distance and the number of regular repeats: single ones, or else whole bursts.
+    fn rhythm(&self) -> Option<(SignedDuration, usize)> {
         let blur = self.all.iter().map(|it| it.blur).max()?;
         let is_minor = self.importance() == Importance::Minor;
         let min_repeats = if is_minor { MANY_EPISODES } else { MIN_RECURRENCES };
@@ -84,7 +92,7 @@ impl<'h> Group<'h> {
         pauses.into_iter().filter(|pause| *pause >= blur).find_map(|pause| {
             let onsets = runs(&self.all, pause).filter_map(|run| Some(run.first()?.from));
             let onsets: Vec<Timestamp> = onsets.collect();
-            regular_distance(&onsets).filter(|_| onsets.len() >= min_repeats)
+            regular_distance(&onsets).zip(Some(onsets.len()).filter(|n| *n >= min_repeats))
         })
     }
 
@@ -109,7 +117,8 @@ impl<'h> Group<'h> {
             |at: Timestamp| Timestamp::from_microsecond(at.as_microsecond()).unwrap_or(at);
         let members = keys(distinct(self.all.iter().map(|it| &it.who)));
         // One event on each member in turn is no rhythm.
-        let period = (self.all.len() > members.len()).then(|| self.period()).flatten();
+        let (period, bursts) =
+            (self.all.len() > members.len()).then(|| self.rhythm()).flatten().unzip();
         let mut row = StoryRow {
             kind: self.first.kind,
             members,
@@ -125,7 +134,7 @@ impl<'h> Group<'h> {
             lines: self.lines(),
             importance: self.importance(),
         };
-        row.says = sentence::of(self, &row, facts, words);
+        row.says = sentence::of(self, &row, bursts, facts, words);
         row
     }
 }

@@ -2,16 +2,17 @@
 
 use jiff::SignedDuration;
 
-use super::group::{Group, distinct};
+use super::group::{Group, distinct, runs};
 use crate::{
     analyze::event_topics::topic,
     catalog::{MessageId, messages::by_id},
     diagnosis::{StoryKind, StoryRow},
     facts::Facts,
+    parse::logbook::bursts::MAX_GAP,
     rules,
     state::story::{Detail, Happening},
     text::{Untrusted, escape},
-    words::{Values, Words, append, fill},
+    words::{EN, Values, Words, append, fill},
 };
 
 /// Maximum number of peers or jobs that a sentence names.
@@ -20,8 +21,14 @@ const MAX_NAMES: usize = 2;
 /// Maximum length of the names of members in a sentence, so that a row fits 80 columns.
 const MAX_NAME_BYTES: usize = 20;
 
-/// Returns the words for a row whose other fields are set.
-pub(super) fn of(group: &Group<'_>, row: &StoryRow, facts: &Facts, words: &Words) -> String {
+/// Returns the words for a row whose other fields are set. With a rhythm, its `bursts` are counted.
+pub(super) fn of(
+    group: &Group<'_>,
+    row: &StoryRow,
+    bursts: Option<usize>,
+    facts: &Facts,
+    words: &Words,
+) -> String {
     let (own, first) = (&words.story, group.first);
     let mut values = values_of(group, facts, words);
     if !row.peers.is_empty() && row.peers.iter().all(|peer| !row.members.contains(peer)) {
@@ -35,8 +42,9 @@ pub(super) fn of(group: &Group<'_>, row: &StoryRow, facts: &Facts, words: &Words
     let template = variant(first).and_then(|key| lookup(own.variants, key));
     let template = template.or_else(|| lookup(own.kinds, first.kind.as_str()));
     let mut says = fill(template.unwrap_or_default(), &values);
-    let is_repeated = row.count > row.members.len().max(1) as u64;
-    let mut repeats = Values::from([("n", row.count.to_string())]);
+    let is_repeated =
+        row.count > row.members.len().max(1) as u64 || runs(&group.all, MAX_GAP).count() > 1;
+    let mut repeats = Values::from([("n", bursts.map_or(row.count, |n| n as u64).to_string())]);
     repeats.extend(row.period_us.map(|period| ("period", duration(period, words))));
     if is_repeated {
         append(&mut says, &words.marks.aside(&fill(own.repeats, &repeats)));
@@ -100,6 +108,15 @@ fn label(id: MessageId, kind: StoryKind, words: &Words) -> Option<&'static str> 
     let of_topic = || lookup(own.topics, topic(message)).filter(|_| kind != StoryKind::Warning);
     let meaning = || words.message(id.as_str()).unwrap_or(message.means);
     Some(lookup(own.messages, id.as_str()).or_else(of_topic).unwrap_or_else(meaning))
+}
+
+/// Returns the topic that stands for a happening's message. All languages have the same keys.
+pub(super) fn told_topic(it: &Happening) -> Option<&'static str> {
+    let Detail::Message(id) = it.detail else { return None };
+    if it.kind == StoryKind::Warning || lookup(EN.story.messages, id.as_str()).is_some() {
+        return None;
+    }
+    Some(topic(by_id(id)?)).filter(|topic| lookup(EN.story.topics, topic).is_some())
 }
 
 fn lookup(table: &[(&str, &'static str)], key: &str) -> Option<&'static str> {

@@ -1,5 +1,7 @@
 //! Finds the boots of the hosts, and the runs of their jobs.
 
+use std::collections::BTreeSet;
+
 use jiff::SignedDuration;
 
 use super::{Detail, Happening, Who, happening::joined, spans::Spans, trace::of_slice};
@@ -38,6 +40,18 @@ pub(super) fn happenings(
     }
     all.extend(joined(jobs, ONE_LINE, u64::max));
     all
+}
+
+/// Removes the runs of services that no timer is known to start, unless trouble began with them.
+pub(super) fn drop_daemons(all: &mut Vec<Happening>, facts: &Facts) {
+    let timers = facts.jobs.iter().flat_map(|host| &host.timer_runs);
+    let scheduled: BTreeSet<&str> = timers.map(|(name, _)| name.raw()).collect();
+    all.retain(|it| match (it.kind, it.importance, &it.detail) {
+        (StoryKind::Job, Importance::Routine, Detail::Name(name)) => {
+            !name.raw().ends_with(".service") || scheduled.contains(name.raw())
+        }
+        _ => true,
+    });
 }
 
 /// Returns the events of one kind in the journals of the hosts that run etcd or its clients.

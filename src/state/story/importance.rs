@@ -42,6 +42,7 @@ pub(super) fn weigh(all: &mut [Happening]) {
     let foundings = Spans::by_member(all, |it| it.detail == Detail::NoData);
     let outages = Spans::of(all, |it| it.kind == K::NoLeader && it.importance > Importance::Minor);
     let changes = Spans::of(all, |it| matches!(it.kind, K::MemberAdded | K::MemberRemoved));
+    let failures = Spans::of(all, |it| it.kind == K::FailedRequests && !is_scattered(it));
     let severe = Spans::of(all, |it| {
         it.kind == K::DiskStall || it.kind == K::RequestStall && it.longest >= Some(SEVERE_STALL)
     });
@@ -51,6 +52,7 @@ pub(super) fn weigh(all: &mut [Happening]) {
             K::PeerLoss if is_expected(it, &absences, &foundings) => Importance::Minor,
             K::NoLeader if outages.are_near(it.from, QUIET_TIME) => Importance::Failure,
             K::Fault if is_of_member_change(it, &changes) => Importance::Routine,
+            K::FailedRequests if failures.are_near(it.from, QUIET_TIME) => Importance::Trouble,
             K::RequestStall if !is_near_severe => Importance::Minor,
             K::FailedRequests | K::ClientErrors if is_scattered(it) && !is_near_severe => {
                 Importance::Minor

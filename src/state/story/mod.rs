@@ -58,6 +58,7 @@ pub fn happenings_in(
         all.extend(measured::happenings(facts, clocks, history, &all));
     }
     importance::weigh(&mut all);
+    hosts::drop_daemons(&mut all, facts);
     all.retain(|it| window.overlaps(it.from, it.until));
     all.sort_by(|a, b| (a.from, a.kind, &a.who).cmp(&(b.from, b.kind, &b.who)));
     all

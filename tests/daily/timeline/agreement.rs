@@ -3,7 +3,10 @@
 
 use etcd_triage::{
     analyze::SCREEN_ROWS,
-    diagnosis::{Diagnosis, EpisodeRow, Importance, PartState, StoryKind as K, StoryRow, Subject},
+    diagnosis::{
+        Diagnosis, EpisodeRow, Importance, PartState, StoryKind as K, StoryRow, Subject,
+        axis::ClockNoteKind,
+    },
 };
 use jiff::{SignedDuration, Timestamp};
 
@@ -75,7 +78,8 @@ fn is_told(episode: &EpisodeRow, report: &Diagnosis) -> bool {
     let has_member = |key| rows().any(|row| row.members.contains(key) || row.peers.contains(key));
     // The episodes have whole seconds, and no corrected clocks.
     let first = episode.first.as_ref().and_then(|first| first.parse::<Timestamp>().ok());
-    let first = first.filter(|_| report.story.axis.notes.is_empty());
+    let mut notes = report.story.axis.notes.iter();
+    let first = first.filter(|_| !notes.any(|it| matches!(it.kind, ClockNoteKind::Corrected(_))));
     let latest = first.map_or(Timestamp::MAX, |first| first + SignedDuration::from_secs(2));
     episode.members.iter().all(has_member)
         && rows().any(|row| row.from <= latest)

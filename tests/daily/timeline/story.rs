@@ -209,8 +209,8 @@ fn two_nights_stay_apart_with_the_first_member_in_front_and_a_window_shows_more(
     assert_eq!(
         rows(&folded(&logs))[1..],
         [
-            "3596 db-2,db-1: slow fsync, up to 4 s (20×, every 40 s)",
-            "89996 db-1,db-2: slow fsync, up to 4 s (20×, every 40 s)",
+            "3596 db-2,db-1: slow fsync, up to 4 s (10×, every 40 s)",
+            "89996 db-1,db-2: slow fsync, up to 4 s (10×, every 40 s)",
         ]
     );
     let narrow = StoryOptions {
