@@ -32,8 +32,6 @@ const ECHOES: &[MessageId] = &[
     msg::CLIENT_RETRY_FAILED,
     msg::DATA_DIR_MUST_GO,
     msg::DB_WAITING_FOR_EXIT,
-    msg::KERNEL_OOM_GROUP,
-    msg::KERNEL_OOM_INVOKED,
     msg::RAFT_VOTE_ASKED,
     msg::RAFT_VOTE_IGNORED,
     msg::READINDEX_OUTDATED,
@@ -71,6 +69,12 @@ pub(super) fn happenings(account: &Account<'_>, runs: &Runs, window: Window) -> 
     let all = known.chain(account.unknown.iter().cloned());
     let all = all.filter(|it| window.overlaps(it.from, it.until)).collect();
     let mut all = joined(all, MAX_GAP, u64::saturating_add);
+    // The kernel's lines before a kill are told only if the victim's line is missing.
+    let kills = account.times(&[msg::KERNEL_OOM_KILLED, msg::SYSTEMD_OOM_KILLED]);
+    all.retain(|it| {
+        !matches!(it.detail, Detail::Message(msg::KERNEL_OOM_GROUP | msg::KERNEL_OOM_INVOKED))
+            || !kills.are_near(it.from, MAX_GAP)
+    });
     let is_restarting = |at| runs.starting.are_near(at, START_GRACE) || runs.stopping.contain(at);
     for warning in all.iter_mut().filter(|it| it.kind == StoryKind::Warning) {
         if is_restarting(warning.from) && warning.length() <= START_GRACE {
