@@ -199,7 +199,7 @@ fn by_terms(facts: &Facts) -> Option<TermRise<'_>> {
     let (mut known, mut rises) = (*start, 0);
     for beat in &beats {
         let is_later = beat.when.difference(&known.when).is_some_and(|since| since >= APART);
-        if is_later && beat.term >= known.term.map(|term| term + MIN_TERM_RISE) {
+        if is_later && beat.term >= known.term.map(|term| term.saturating_add(MIN_TERM_RISE)) {
             (known, rises) = (*beat, rises + 1);
         }
     }
