@@ -178,6 +178,23 @@ fn the_program_reports_its_confinement_and_a_required_sandbox_changes_no_output(
 }
 
 #[test]
+fn standard_input_is_kept_and_sorted_on_disk_inside_the_sandbox() {
+    // 20 MB are more than either the copy or the sorting keeps in memory.
+    let (count, padding) = (5000, "x".repeat(4000));
+    let line = format!("2026-03-01 02:14:00.000001 I | etcdserver: {padding}\n");
+    let log = tempfile::NamedTempFile::new().expect("a file can be made");
+    fs::write(&log, line.repeat(count)).expect("a file can be written");
+    let output = Command::new(env!("CARGO_BIN_EXE_etcd-triage"))
+        .args(["timeline", "--lines", "--require-sandbox", "-"])
+        .stdin(log.reopen().expect("it is there"))
+        .output()
+        .expect("the program can be started");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let printed = String::from_utf8_lossy(&output.stdout);
+    assert_eq!(printed.lines().filter(|line| line.ends_with(&padding)).count(), count);
+}
+
+#[test]
 fn a_missing_input_neither_overwrites_nor_creates_the_output() {
     let home = TempDir::new().expect("a folder can be made");
     let (old, new) = (home.path().join("old.txt"), home.path().join("new.txt"));
