@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Sources, episodes, is_magnified};
+use super::{Sources, episodes, is_magnified, secrets};
 use crate::{
     analyze::{CitedPlace, Evidence, ExcerptLimits, SecondReading, StoryOptions, excerpts, story},
     diagnosis::{
@@ -43,9 +43,10 @@ pub fn close_ups(
     if cited.is_empty() {
         return close_ups;
     }
-    let Ok(found) = excerpts(reading, &clocks, &cited, &windows, LIMITS) else {
+    let Ok(mut found) = excerpts(reading, &clocks, &cited, &windows, LIMITS) else {
         return CloseUps { lacks_lines: true, ..close_ups };
     };
+    secrets::remove(&mut found);
     for (episode, lines) in close_ups.episodes.iter_mut().zip(found.windows) {
         episode.lines = lines;
     }

@@ -4,6 +4,7 @@
 mod close_ups;
 mod episodes;
 mod logs;
+mod secrets;
 mod thinning;
 mod values;
 

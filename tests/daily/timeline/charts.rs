@@ -150,3 +150,21 @@ fn a_page_says_so_if_its_input_is_gone() {
     assert_eq!(close_ups.episodes.len(), 2);
     assert!(page.contains("could not be read a second time"));
 }
+
+#[test]
+fn the_lines_beside_an_event_lose_their_secrets_and_keep_key_names() {
+    let login = line(19, "info", "login", r#","password":"Tr0ub4dor""#);
+    let read = line(19, "info", "read /registry/pods/shop/cart-1", "");
+    let (close_ups, page) = opened(idle(0) + &login + &read + &slow(20, "6.5s") + &idle(60), &EN);
+    for lines in [format!("{:?}", close_ups.contexts), format!("{:?}", close_ups.episodes)] {
+        assert!(lines.contains("login") && lines.contains("shop/cart-1"), "{lines}");
+    }
+    assert!(!page.contains("Tr0ub4dor"));
+}
+
+#[test]
+fn the_highest_term_is_drawn_like_any_other() {
+    let log = elected(10, ONE, ONE, 2) + &elected(HOUR, ONE, ONE, 3);
+    let log = log.replace("term 2", &format!("term {}", u64::MAX));
+    assert!(members(diagnose_file(LOG, log))[0].conditions.contains_key(&Condition::Leader));
+}
