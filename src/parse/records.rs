@@ -5,6 +5,7 @@ use super::{
     log::{
         LogLine, Span, bracketed,
         container_runtime::{Unwrapped, Unwrapper},
+        find_record, find_syslog, has_header,
     },
 };
 use crate::bundle::Line;
@@ -18,6 +19,23 @@ pub struct Record<'a> {
     pub text: &'a str,
     /// Its date, writer, level and message.
     pub read: LogLine<'a>,
+}
+
+impl Record<'_> {
+    /// Returns the log line that this line of prose quotes: `error: Aug 28 09:36:01 host etcd: …`.
+    pub fn quoted(&self) -> Option<Self> {
+        if self.read.stamp.is_some() || self.read.host.is_some() || has_header(&self.read) {
+            return None;
+        }
+        let part = |(from, to): (usize, usize)| {
+            let text = self.text.get(from..to)?;
+            Some(Self { line: self.line, text, read: LogLine::read(text)? })
+        };
+        match find_syslog(self.text) {
+            Some(from) => part((from, self.text.len())),
+            None => part(find_record(self.text)?).filter(|it| it.read.message().is_some()),
+        }
+    }
 }
 
 /// Assembles the records of one text.

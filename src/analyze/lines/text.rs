@@ -171,8 +171,11 @@ impl Filter<'_, '_> {
                 return self.begin_passage(role);
             }
         }
-        self.passage.follows_log = self.is_log_line(record);
-        if !self.passage.follows_log {
+        let quoted = record.quoted();
+        let record = quoted.as_ref().unwrap_or(record);
+        let (read, is_log_line) = (&record.read, self.is_log_line(record));
+        self.passage.follows_log = is_log_line && quoted.is_none();
+        if !is_log_line {
             return self.sorter.count_other_line();
         }
         let Passage { labelled, writer, number, .. } = &self.passage;

@@ -195,3 +195,11 @@ fn a_shortened_window_keeps_cited_and_rare_lines() {
     assert_eq!(window.left_out, 46);
     assert_eq!(context.lines.iter().map(|it| it.number).collect::<Vec<_>>(), [29, 30, 31]);
 }
+
+#[test]
+fn a_log_line_behind_prose_is_printed_with_its_date() {
+    let ticket = "我们看到: Mar 10 02:14:01 db-1 etcd: open wal error: wal: file not found\n";
+    let all = records(&[("ticket.txt", ticket)], "ticket.txt");
+    assert_eq!(column(&all, "message"), json!(["open wal error: wal: file not found"]));
+    assert_eq!(column(&all, "dated"), json!([true]));
+}
