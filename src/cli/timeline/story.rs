@@ -38,7 +38,7 @@ pub(super) fn print(
     let paths = analyze::short_paths(evidence, &story);
     // The remarks count the lines of all members and times.
     let is_whole = request.chosen.window.is_none() && request.members.is_empty();
-    let remarks = if is_whole { story::remarks(&request.diagnosis) } else { Vec::new() };
+    let remarks = if is_whole { story::remarks(&request.diagnosis, words) } else { Vec::new() };
     let footer = Footer { remarks, next: next::commands(request, &story, &paths) };
     let width =
         arguments.width.map_or_else(|| output.width_for(arguments.output.as_deref()), usize::from);

@@ -8,7 +8,7 @@ pub mod text;
 use jiff::Timestamp;
 use unicode_width::UnicodeWidthStr;
 
-use super::{axis, wrap};
+use super::{answer::Answer, axis, wrap};
 use crate::{
     diagnosis::{
         Diagnosis, GapPlace, Importance, LogGap, Story, StoryRow, TimeSpan,
@@ -137,12 +137,16 @@ pub(crate) fn notes(story: &Story, words: &Words) -> Vec<String> {
     notes
 }
 
-/// Returns the report's remarks on alarming lines if nothing notable happened. They say what the
-/// logs hold instead, and why that is no event.
-pub(crate) fn remarks(diagnosis: &Diagnosis) -> Vec<String> {
-    let is_quiet = diagnosis.story.rows.iter().all(|row| row.importance < Importance::Trouble);
-    let remarks = diagnosis.verdict.remarks.iter().filter(|_| is_quiet);
-    remarks.map(|remark| remark.says.clone()).collect()
+/// Returns the sentences that keep a story without trouble from passing for an all-clear: the cause
+/// that the report names, or its remarks on alarming lines that are no events.
+pub(crate) fn remarks(diagnosis: &Diagnosis, words: &Words) -> Vec<String> {
+    if diagnosis.story.rows.iter().any(|row| row.importance >= Importance::Trouble) {
+        return Vec::new();
+    }
+    let answer = Answer::of(diagnosis, words);
+    let values = Values::from([("state", answer.state().to_owned()), ("says", answer.headline())]);
+    let cause = answer.has_cause().then(|| fill(words.story_page.verdict, &values));
+    cause.into_iter().chain(answer.remarks()).collect()
 }
 
 /// Returns a warning if files that may hold events were not read, in whole or in part.

@@ -115,12 +115,19 @@ fn write_notes(
         writeln!(out)?;
     }
     for (label, path) in labelled {
-        let line = escape(&format!("{label} = {path}")).to_string();
-        for part in wrap::quoted(&line, width) {
-            writeln!(out, "{FAINT}{part}{FAINT:#}")?;
-        }
+        let path = path_end(&escape(path).to_string(), width.saturating_sub(label.len() + 3));
+        writeln!(out, "{FAINT}{label} = {path}{FAINT:#}")?;
     }
     notes.iter().try_for_each(|note| wrap::item(out, width, "", note))
+}
+
+/// Shortens a path to its end, which tells files apart. `--at` prints the whole path.
+fn path_end(path: &str, width: usize) -> String {
+    if path.width() <= width {
+        return path.to_owned();
+    }
+    let mut ends = path.char_indices().filter_map(|(at, _)| path.get(at..));
+    format!("…{}", ends.find(|end| end.width() < width).unwrap_or_default())
 }
 
 /// The escaped texts of a row.
