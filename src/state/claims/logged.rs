@@ -1,5 +1,7 @@
 //! The states of members by the logs alone, for a past moment at which nobody asked them.
 
+use jiff::SignedDuration;
+
 use crate::{
     bundle::Quote,
     catalog::{MessageId, messages::Reason, msg},
@@ -20,6 +22,10 @@ const WITHOUT_LEADER: &[MessageId] = &[msg::RAFT_LEADER_LOST, msg::RAFT_ELECTION
 /// The messages of a member that has found a leader.
 const WITH_LEADER: &[MessageId] =
     &[msg::RAFT_LEADER_ELECTED, msg::RAFT_LEADER_CHANGED, msg::RAFT_BECAME_LEADER];
+
+/// Both ends of a cut link notice it within this time: rafthttp's read timeout of 5 s, and a
+/// difference between their clocks.
+const TIME_TO_NOTICE: SignedDuration = SignedDuration::from_secs(7);
 
 /// The members at the end of their logs.
 pub struct LoggedStates<'f> {
@@ -166,7 +172,11 @@ impl<'f> LoggedStates<'f> {
         })?;
         let mut losses = self.witness(link.from)?.sightings(&[msg::PEER_INACTIVE]);
         let (_, loss) = losses.find(|(_, seen)| seen.peer_id() == id)?;
-        (last.since(&loss.last)? < STOP_GRACE).then_some(&loss.last)
+        // A peer without a leader may be the one that is cut off.
+        let mut ends = self.witnesses.iter().filter_map(Witness::last_line);
+        let is_sure = self.loss_of_leader(link.from).is_none()
+            || ends.any(|end| end.since(&loss.last) >= Some(TIME_TO_NOTICE));
+        (is_sure && last.since(&loss.last)? < STOP_GRACE).then_some(&loss.last)
     }
 
     fn loss_of_leader(&self, at: MemberIndex) -> Option<&'f Mark> {
