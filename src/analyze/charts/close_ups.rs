@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Sources, episodes, is_magnified, secrets};
+use super::{Sources, episodes, is_magnified};
 use crate::{
     analyze::{CitedPlace, Evidence, ExcerptLimits, SecondReading, StoryOptions, excerpts, story},
     diagnosis::{
@@ -15,8 +15,9 @@ use crate::{
 };
 
 /// These limits keep the lines of a page near one megabyte, which any ticket system accepts.
+/// A page is passed on, and only the logs that `collect` wrote have been redacted before.
 const LIMITS: ExcerptLimits =
-    ExcerptLimits { context_lines: 4, window_lines: 120, line_chars: 400 };
+    ExcerptLimits { context_lines: 4, window_lines: 120, line_chars: 400, is_redacted: true };
 const MAX_CONTEXTS: usize = 80;
 
 /// Maximum number of rows in the story of an episode, and in its summary.
@@ -43,10 +44,9 @@ pub fn close_ups(
     if cited.is_empty() {
         return close_ups;
     }
-    let Ok(mut found) = excerpts(reading, &clocks, &cited, &windows, LIMITS) else {
+    let Ok(found) = excerpts(reading, &clocks, &cited, &windows, LIMITS) else {
         return CloseUps { lacks_lines: true, ..close_ups };
     };
-    secrets::remove(&mut found);
     for (episode, lines) in close_ups.episodes.iter_mut().zip(found.windows) {
         episode.lines = lines;
     }

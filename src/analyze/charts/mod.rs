@@ -4,7 +4,6 @@
 mod close_ups;
 mod episodes;
 mod logs;
-mod secrets;
 mod thinning;
 mod values;
 

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, fmt::Write, ops::RangeInclusive};
 
 use jiff::Timestamp;
 
-use super::{CitedPlace, ExcerptLimits};
+use super::{CitedPlace, ExcerptLimits, trimmer::Trimmer};
 use crate::{
     analyze::EntryRow,
     bundle::{Line, Lines},
@@ -35,7 +35,7 @@ enum Table {
 pub(super) struct Capture {
     cited: Vec<RangeInclusive<u64>>,
     context_lines: u64,
-    line_chars: usize,
+    trimmer: Trimmer,
     table: Table,
     /// The last line with the names of columns.
     header: Option<NumberedLine>,
@@ -61,7 +61,7 @@ impl Capture {
         Self {
             cited: cited.map(|place| place.line..=place.end_line).collect(),
             context_lines: limits.context_lines,
-            line_chars: limits.line_chars,
+            trimmer: Trimmer::new(limits),
             table,
             ..Self::default()
         }
@@ -109,13 +109,17 @@ impl Capture {
         if !is_wanted || self.bytes > MAX_BYTES && !is_cited || self.lines.contains_key(&number) {
             return;
         }
+        if !self.lines.contains_key(&number.saturating_sub(1)) {
+            self.trimmer.restart();
+        }
         let header = self.header.as_ref().filter(|_| is_cited);
-        let named = header.zip(record).and_then(|(names, row)| name_values(names.text.raw(), &row, text));
+        let named =
+            header.zip(record).and_then(|(names, row)| name_values(names.text.raw(), &row, text));
         if let Some(header) = header {
-            let text = cut(header.text.raw(), self.line_chars).into();
+            let text = self.trimmer.line(header.text.raw()).into();
             self.headers.insert(number, NumberedLine { number: header.number, text });
         }
-        let text = cut(named.as_deref().unwrap_or(text), self.line_chars);
+        let text = self.trimmer.line(named.as_deref().unwrap_or(text));
         self.bytes += text.len() + size_of::<NumberedLine>();
         self.lines.insert(number, text);
     }
@@ -131,7 +135,8 @@ impl Capture {
         let header = self.headers.get(&place.line).filter(|it| !around.contains(&it.number));
         let exists = self.lines.range(place.line..).next().is_some();
         let lines = self.lines.range(around).filter(|_| exists);
-        let lines = lines.map(|(at, text)| NumberedLine { number: *at, text: text.as_str().into() });
+        let lines =
+            lines.map(|(at, text)| NumberedLine { number: *at, text: text.as_str().into() });
         Context {
             path: place.path.as_str().into(),
             line: place.line,
@@ -146,18 +151,15 @@ fn name_values(header: &str, record: &Record, row: &str) -> Option<String> {
     let Record::Sample(sample) = record else { return None };
     let mut text = Timestamp::from_millisecond(sample.at_ms).ok()?.to_string();
     for (name, field) in header.split(' ').skip(1).zip(row.split(' ').skip(2)) {
-        let Some(value) = Signal::named(name).and_then(|signal| sample.get(signal)) else { continue };
+        let Some(value) = Signal::named(name).and_then(|signal| sample.get(signal)) else {
+            continue;
+        };
         write!(text, " {name}={value}").ok()?;
-        if let Some(change) = field.parse::<i64>().ok().filter(|it| *it != 0 && row.starts_with('+')) {
+        if let Some(change) =
+            field.parse::<i64>().ok().filter(|it| *it != 0 && row.starts_with('+'))
+        {
             write!(text, "({change:+})").ok()?;
         }
     }
     Some(text)
-}
-
-pub(super) fn cut(text: &str, max_chars: usize) -> String {
-    match text.char_indices().nth(max_chars).and_then(|(at, _)| text.get(..at)) {
-        Some(beginning) => format!("{beginning}…"),
-        None => text.to_owned(),
-    }
 }

@@ -3,12 +3,8 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use super::{
-    CitedPlace, MergedLines, body,
-    context::{Capture, cut},
-    file::Job,
-    owners::Owners,
-    results,
-    selection::Selection,
+    CitedPlace, MergedLines, body, context::Capture, file::Job, owners::Owners, results,
+    selection::Selection, trimmer::Trimmer,
 };
 use crate::{
     analyze::SecondReading,
@@ -24,7 +20,7 @@ use crate::{
 /// The memory for the lines from which those of the windows are chosen: about 150,000 of etcd's.
 const MEMORY_BYTES: usize = 48 << 20;
 
-/// The sizes of excerpts.
+/// The limits on the size and the content of excerpts.
 #[derive(Clone, Copy, Debug)]
 pub struct ExcerptLimits {
     /// The number of lines before and after a citation.
@@ -33,6 +29,8 @@ pub struct ExcerptLimits {
     pub window_lines: usize,
     /// Maximum number of characters of a line.
     pub line_chars: usize,
+    /// Whether secrets and stored values are removed.
+    pub is_redacted: bool,
 }
 
 /// Returns the lines around each citation, and the merged lines of each window.
@@ -113,19 +111,27 @@ impl Choice {
     }
 }
 
-fn choose(merged: &MergedLines, choices: &mut [Choice], cited: &[CitedPlace], limits: ExcerptLimits) {
+fn choose(
+    merged: &MergedLines,
+    choices: &mut [Choice],
+    cited: &[CitedPlace],
+    limits: ExcerptLimits,
+) {
     let mut text = String::new();
+    let mut trimmers: BTreeMap<String, Trimmer> = BTreeMap::new();
     // The lines are in memory, so reading them cannot fail.
     let _ = merged.for_each(|record| {
         let Some(time) = record.time else { return Ok(()) };
         text.clear();
         record.body.push_readable(&merged.names, &mut text);
+        let trimmer =
+            trimmers.entry(record.path.to_owned()).or_insert_with(|| Trimmer::new(limits));
         let line = MergedLine {
             time,
             is_dated: record.dating != Dating::Undated,
             member: record.label.into(),
             level: record.level,
-            text: cut(&text, limits.line_chars).into(),
+            text: trimmer.line(&text).into(),
             path: record.path.into(),
             line: record.line,
         };

@@ -19,6 +19,7 @@ mod rotation;
 mod runs;
 mod selection;
 mod text;
+mod trimmer;
 
 pub(super) use cited::can_mean;
 pub use cited::{CitedPlace, find_cited};

@@ -83,7 +83,12 @@ pub(super) fn print_cited(
     let shown = if quoted > 0 { quoted } else { places.len() };
     let others = places.split_off(shown.min(MAX_SHOWN_FILES));
     let context_lines = request.arguments.context;
-    let limits = ExcerptLimits { context_lines, window_lines: 0, line_chars: usize::MAX };
+    let limits = ExcerptLimits {
+        context_lines,
+        window_lines: 0,
+        line_chars: usize::MAX,
+        is_redacted: false,
+    };
     let mut contexts = analyze::excerpts(reading, clocks, &places, &[], limits)
         .map_err(|error| output.usage_error(error))?
         .contexts;

@@ -168,3 +168,14 @@ fn the_highest_term_is_drawn_like_any_other() {
     let log = log.replace("term 2", &format!("term {}", u64::MAX));
     assert!(members(diagnose_file(LOG, log))[0].conditions.contains_key(&Condition::Leader));
 }
+
+#[test]
+fn a_secret_is_removed_wherever_its_line_is_cut() {
+    // Only the `@` behind it shows that this is a password.
+    let url = format!("https://shop:{}@db.example.org/", "Tr0ub4dor".repeat(5));
+    for words in (50..80).step_by(5) {
+        let login = line(19, "info", &format!("{}{url}", "word ".repeat(words)), "");
+        let (_, page) = opened(idle(0) + &login + &slow(20, "6.5s") + &idle(60), &EN);
+        assert!(page.contains("word word") && !page.contains("Tr0u"), "after {words} words");
+    }
+}

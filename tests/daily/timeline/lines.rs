@@ -187,7 +187,7 @@ fn a_shortened_window_keeps_cited_and_rare_lines() {
         &Clocks::of(&evidence.facts),
         &[CitedPlace::read("a.log:30").unwrap()],
         &[Window::ALL],
-        ExcerptLimits { context_lines: 1, window_lines: 4, line_chars: 100 },
+        ExcerptLimits { context_lines: 1, window_lines: 4, line_chars: 100, is_redacted: false },
     )
     .unwrap();
     let (window, context) = (&excerpts.windows[0], &excerpts.contexts[0]);
