@@ -44,6 +44,8 @@ pub struct WindowLines {
     pub lines: Vec<MergedLine>,
     /// The number of the files' other lines in this time, including copies.
     pub left_out: u64,
+    /// Whether the memory ran out, so that more lines may be missing than are counted.
+    pub is_incomplete: bool,
 }
 
 /// A log line in its readable form.

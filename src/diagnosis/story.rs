@@ -22,6 +22,8 @@ pub struct Story {
     pub left_out_importance: Option<Importance>,
     /// Whether a reading of the window alone would give more exact times and counts.
     pub is_coarse: bool,
+    /// Whether a log has more distinct jobs, hosts or clients than are kept.
+    pub has_dropped_events: bool,
 }
 
 /// One event, or several of one kind.

@@ -75,11 +75,12 @@ pub fn excerpts(
         kept: BTreeMap::new(),
         seen: files.iter().filter_map(|file| file.shares.refused.get(&at)).sum(),
     };
+    let is_incomplete = files.iter().any(|file| file.failure.is_some());
     let mut choices: Vec<Choice> = windows.iter().enumerate().map(choice).collect();
     choose(&MergedLines::new(job, files, reading.evidence), &mut choices, cited, limits);
     Ok(Excerpts {
         contexts: cited.iter().map(context).collect(),
-        windows: choices.into_iter().map(Choice::finish).collect(),
+        windows: choices.into_iter().map(|choice| choice.finish(is_incomplete)).collect(),
     })
 }
 
@@ -103,11 +104,15 @@ struct Choice {
 }
 
 impl Choice {
-    fn finish(self) -> WindowLines {
+    fn finish(self, is_incomplete: bool) -> WindowLines {
         let mut kept: Vec<_> = self.kept.into_iter().collect();
         kept.sort_by_key(|(rank, _)| rank.position);
         let left_out = self.seen.saturating_sub(kept.len() as u64);
-        WindowLines { lines: kept.into_iter().map(|(_, line)| line).collect(), left_out }
+        WindowLines {
+            lines: kept.into_iter().map(|(_, line)| line).collect(),
+            left_out,
+            is_incomplete,
+        }
     }
 }
 

@@ -13,6 +13,7 @@ use super::Evidence;
 use crate::{
     diagnosis::{Diagnosis, Importance, Story, StoryKind, StoryRow, TimeSpan, axis::Window},
     facts::{Facts, clocks::Clocks},
+    parse::logbook::events::EventKind,
     state::story::{Detail, Happening, Who, happenings, happenings_in, log_gaps},
     text::Untrusted,
     words::Words,
@@ -149,8 +150,15 @@ impl<'a> Teller<'a> {
             to: it.until.min(window.until),
         });
         let is_coarse = all.iter().any(Happening::is_coarse);
-        let frame =
-            Story { axis: clocks.axis().clone(), span, gaps, is_coarse, ..Story::default() };
+        let has_dropped_events = facts.events.iter().any(|it| it.kind == EventKind::FirstDropped);
+        let frame = Story {
+            axis: clocks.axis().clone(),
+            span,
+            gaps,
+            is_coarse,
+            has_dropped_events,
+            ..Story::default()
+        };
         let quoted = Quoted::of(diagnosis);
         quoted.raise(&mut all);
         Self { facts, options, frame, happenings: all, quoted }

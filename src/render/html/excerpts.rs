@@ -47,6 +47,7 @@ pub(super) fn merged(html: &mut Html, report: &Report<'_>, episode: &CloseUp) {
     let shown = lines.lines.len() as u64;
     let note = match (shown, lines.left_out) {
         _ if report.close_ups.lacks_lines => words.lacks_lines,
+        _ if lines.is_incomplete => words.incomplete_lines,
         (0, 0) => words.no_lines,
         (_, 0) => words.every_line,
         _ => words.some_lines,

@@ -131,6 +131,7 @@ pub(crate) fn notes(story: &Story, words: &Words) -> Vec<String> {
     notes.extend(axis::notes(&story.axis, words));
     notes.extend(story.gaps.iter().take(MAX_GAPS).map(|it| gap(&story.axis, it, words)));
     notes.extend(counted(says.more_gaps, story.gaps.len().saturating_sub(MAX_GAPS)));
+    notes.extend(story.has_dropped_events.then(|| says.dropped_events.to_owned()));
     let is_minor = story.left_out_importance <= Some(Importance::Minor);
     let left_out = if is_minor { says.minor_left_out } else { says.left_out };
     notes.extend(counted(left_out, story.left_out));

@@ -179,3 +179,13 @@ fn a_secret_is_removed_wherever_its_line_is_cut() {
         assert!(page.contains("word word") && !page.contains("Tr0u"), "after {words} words");
     }
 }
+
+#[test]
+fn an_episode_whose_lines_did_not_fit_the_memory_says_so() {
+    let (mut close_ups, whole) = opened(nights(1, 40), &EN);
+    close_ups.episodes[0].lines.is_incomplete = true;
+    let (diagnosis, mut page) = (diagnose_file(LOG, nights(1, 40)), Vec::new());
+    render::html::write_with(&diagnosis, &close_ups, &EN, &mut page).expect("memory takes all");
+    let note = "whole files may be missing";
+    assert!(String::from_utf8_lossy(&page).contains(note) && !whole.contains(note));
+}

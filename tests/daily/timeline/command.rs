@@ -181,3 +181,23 @@ fn the_sample_in_the_manual_is_what_the_program_prints() {
         }
     }
 }
+
+fn story_of(log: &str) -> String {
+    let folder = TempDir::new().expect("a folder");
+    fs::write(folder.path().join("messages"), log).expect("a file");
+    run(&folder, "timeline messages --width 120").out
+}
+
+fn client_error(second: u32, host: &str) -> String {
+    let time = format!("2026-11-22T02:{:02}:{:02}+0000", second / 60, second % 60);
+    format!("{time} {host} shop[9]: cart: http://10.0.0.1:2379 is unreachable\n")
+}
+
+#[test]
+fn a_story_says_so_if_a_log_has_too_many_distinct_events() {
+    let job = |n| format!("2026-11-22T02:00:01+0000 web CROND[9]: (root) CMD (/bin/dump{n})\n");
+    for (jobs, is_told) in [(512, false), (513, true)] {
+        let story = story_of(&(client_error(0, "web") + &(0..jobs).map(job).collect::<String>()));
+        assert_eq!(story.contains("too many jobs"), is_told, "{story}");
+    }
+}

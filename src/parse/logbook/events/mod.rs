@@ -45,6 +45,8 @@ pub enum EventKind {
     JobFinished,
     /// A client reports that it failed at etcd.
     ClientError,
+    /// The first event of a text that was dropped, because the text has too many distinct ones.
+    FirstDropped,
 }
 
 /// All lines of one writer that report one event.
@@ -69,6 +71,7 @@ pub(super) struct Events {
     /// The position of the line behind journalctl's last mark of a boot.
     after_boot: Option<u64>,
     is_newest_first: bool,
+    has_dropped: bool,
 }
 
 impl Events {
@@ -119,6 +122,10 @@ impl Events {
         let kept = if is_job { self.jobs } else { self.activities.len() - self.jobs };
         if kept < MAX_EVENTS {
             self.jobs += usize::from(is_job);
+            self.activities.entry(key).or_default().note(when, count, line);
+        } else if !self.has_dropped {
+            self.has_dropped = true;
+            let key = (key.0, EventKind::FirstDropped, None);
             self.activities.entry(key).or_default().note(when, count, line);
         }
     }

@@ -108,7 +108,8 @@ pub(in crate::render::html) fn sheets(html: &mut Html, report: &Report<'_>) {
         excerpts::merged(html, report, episode);
         let Window { since, until } = episode.view.range.into();
         let [since, until] = [since, until].map(|at| axis::argument(report.axis(), at));
-        if !episode.lines.lines.is_empty() || report.close_ups.lacks_lines {
+        let may_lack_lines = episode.lines.is_incomplete || report.close_ups.lacks_lines;
+        if !episode.lines.lines.is_empty() || may_lack_lines {
             html.element("<p class=\"ask\">", words.all_lines, "</p>");
             let command = format!("{} --lines --since {since} --until {until}", story::COMMAND);
             findings::command(html, &command);
