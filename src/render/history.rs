@@ -103,13 +103,6 @@ pub(super) fn period(span: TimeSpan, words: &Words) -> String {
     }
     // Whole seconds, so that the length agrees with the printed times.
     let seconds = span.to.as_second().abs_diff(span.from.as_second());
-    // `span` truncates, and would give 5 h for a recording that is a few seconds short of six.
-    let half_unit = match seconds {
-        ..120 => 0,
-        120..7200 => 30,
-        7200..172_800 => 1800,
-        _ => 43_200,
-    };
-    let length = units::span((seconds + half_unit).saturating_mul(1_000_000));
+    let length = units::rounded_span(seconds);
     fill(words.history.period, &Values::from([("from", from), ("to", to), ("length", length)]))
 }

@@ -71,6 +71,17 @@ pub(super) fn span(us: u64) -> String {
     }
 }
 
+/// Formats seconds to the nearest unit. [`span`] gives 5 h for a few seconds short of six.
+pub(super) fn rounded_span(seconds: u64) -> String {
+    let half_unit = match seconds {
+        ..120 => 0,
+        120..7200 => 30,
+        7200..172_800 => 1800,
+        _ => 43_200,
+    };
+    span(seconds.saturating_add(half_unit).saturating_mul(1_000_000))
+}
+
 /// Formats `n` out of `of` as `99.95 %` or `< 0.01 %`. Never rounds up to 100 %.
 pub(super) fn share(n: u64, of: u64) -> String {
     if n == 0 || of == 0 {

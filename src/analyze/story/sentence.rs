@@ -10,7 +10,7 @@ use crate::{
     facts::Facts,
     parse::logbook::bursts::MAX_GAP,
     rules,
-    state::story::{Detail, Happening},
+    state::story::{Detail, Happening, Who},
     text::{Untrusted, escape},
     words::{EN, Values, Words, append, fill},
 };
@@ -67,6 +67,7 @@ fn variant(it: &Happening) -> Option<&'static str> {
         (Detail::EndNotLogged, StoryKind::Start) => "start-without-stop",
         (Detail::EndNotLogged, _) => "silent-crash",
         (Detail::None, StoryKind::Warning) => "unknown-warning",
+        (_, StoryKind::ClientErrors) if it.who != Who::Unknown => "client-on-host",
         _ => return None,
     })
 }

@@ -48,7 +48,7 @@ pub(super) fn print(
         Format::Json => json::write(&story, out),
     })?;
     if arguments.format == Format::Json {
-        story::notes(&story, messages).iter().for_each(|note| output.progress(note));
+        story::limits(&story, messages).iter().for_each(|note| output.progress(note));
     }
     Ok(Exit::Ok)
 }

@@ -59,9 +59,12 @@ fn name(member: &Untrusted) -> String {
 
 /// Lists the members of a row, the earliest first.
 pub(super) fn members(row: &StoryRow, words: &Words) -> String {
-    let lists = (2..=row.members.len()).map(|limit| some_members(row, limit, words));
-    let longest = lists.take_while(|list| list.width() <= MAX_LIST_COLUMNS).last();
-    longest.unwrap_or_else(|| some_members(row, 1, words))
+    some_members(row, names_that_fit(row, words), words)
+}
+
+fn names_that_fit(row: &StoryRow, words: &Words) -> usize {
+    let fits = |limit: &usize| some_members(row, *limit, words).width() <= MAX_LIST_COLUMNS;
+    (2..=row.members.len()).take_while(fits).last().unwrap_or(1)
 }
 
 fn some_members(row: &StoryRow, limit: usize, words: &Words) -> String {
@@ -117,8 +120,17 @@ pub(super) fn title(story: &Story, words: &Words) -> String {
     story.span.map_or_else(|| title.to_owned(), with_span)
 }
 
+/// Returns the sentences below the rows: the legend of a shortened list of members, and the limits.
+pub(super) fn notes(story: &Story, words: &Words) -> Vec<String> {
+    let unnamed = |row: &StoryRow| row.members.len().saturating_sub(names_that_fit(row, words));
+    let legend =
+        |n: usize| fill(words.story_page.more_members, &Values::from([("n", n.to_string())]));
+    let legend = story.rows.iter().map(unnamed).find(|n| *n > 0).map(legend);
+    legend.into_iter().chain(limits(story, words)).collect()
+}
+
 /// Returns the sentences on the limits of a story: its clocks, its gaps and the rows left out.
-pub(crate) fn notes(story: &Story, words: &Words) -> Vec<String> {
+pub(crate) fn limits(story: &Story, words: &Words) -> Vec<String> {
     let says = &words.story_page;
     let counted = |sentence: &str, n: usize| {
         (n > 0).then(|| fill(sentence, &Values::from([("n", n.to_string())])))

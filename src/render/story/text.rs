@@ -98,7 +98,7 @@ fn write_rows(
 
 /// Formats the span that follows a time: ` +40s`.
 fn lasted(us: u64) -> String {
-    format!(" +{}", units::span(us).replace(' ', ""))
+    format!(" +{}", units::rounded_span(us / 1_000_000).replace(' ', ""))
 }
 
 /// Writes the paths that labels stand for, and the notes.

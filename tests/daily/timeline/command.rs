@@ -201,3 +201,13 @@ fn a_story_says_so_if_a_log_has_too_many_distinct_events() {
         assert_eq!(story.contains("too many jobs"), is_told, "{story}");
     }
 }
+
+#[test]
+fn the_errors_of_clients_have_their_first_host_and_a_rounded_span() {
+    let errors =
+        (0..=223).map(|second| client_error(second, &format!("frontend-{}", 5 - second % 5)));
+    let story = story_of(&errors.collect::<String>());
+    assert!(story.contains("02:00:00 +4min  frontend-5, frontend-4 +3"), "{story}");
+    assert!(story.contains("shop there got etcd errors"), "{story}");
+    assert!(story.contains("earliest member first; +3 stands for 3 more"), "{story}");
+}
