@@ -75,7 +75,11 @@ impl Spans {
 
 /// The times at which earlier texts had one kind of line, to recognize copies of these lines.
 #[derive(Debug, Default)]
-pub(super) struct Told(BTreeMap<Timestamp, Timestamp>);
+pub(super) struct Told {
+    earlier: BTreeMap<Timestamp, Timestamp>,
+    /// The times of the latest text. They are indexed only if another text follows.
+    latest: Vec<(Timestamp, Timestamp)>,
+}
 
 impl Told {
     /// Returns those items of one text that no earlier text had, and records them.
@@ -84,13 +88,16 @@ impl Told {
         mut items: Vec<T>,
         times: impl Fn(&T) -> (Timestamp, Timestamp),
     ) -> Vec<T> {
-        items.retain(|item| !(self.has(times(item).0) && self.has(times(item).1)));
-        self.0.extend(items.iter().map(times).map(|(first, last)| (first, latest_meant(last))));
+        self.earlier.extend(self.latest.iter().map(|&(first, last)| (first, latest_meant(last))));
+        if !self.earlier.is_empty() {
+            items.retain(|item| !(self.has(times(item).0) && self.has(times(item).1)));
+        }
+        self.latest = items.iter().map(times).collect();
         items
     }
 
     fn has(&self, at: Timestamp) -> bool {
-        self.0.range(..=latest_meant(at)).next_back().is_some_and(|(_, last)| at <= *last)
+        self.earlier.range(..=latest_meant(at)).next_back().is_some_and(|(_, last)| at <= *last)
     }
 }
 
