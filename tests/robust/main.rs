@@ -25,9 +25,14 @@ use std::{
 
 use damage::{KINDS, SplitMix, damage};
 use etcd_triage::{
-    analyze,
+    analyze::{self, SecondReading},
     bundle::{Input, Limits},
-    render,
+    diagnosis::axis::Window,
+    facts::clocks::Clocks,
+    render::{
+        self,
+        log_lines::{LineFormat, LineWriter},
+    },
     rules::{RULES, Rule},
     words::EN,
 };
@@ -40,6 +45,19 @@ static SAMPLES: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
     cases.map(|(_, text)| text.into_bytes()).chain([paste]).collect()
 });
 
+/// Does the work of `timeline --lines`.
+fn print_lines(reading: SecondReading<'_>) {
+    let clocks = Clocks::of(&reading.evidence.facts);
+    let merged = analyze::lines(reading, &clocks, Window::ALL, &[]).expect("the lines are few");
+    for format in [LineFormat::Text, LineFormat::Json] {
+        let mut out: Vec<u8> = Vec::new();
+        let mut writer =
+            LineWriter::new(format, clocks.axis(), &merged.names, merged.labels(), false, &EN);
+        merged.for_each(|record| writer.write(record, &mut out)).expect("memory takes all");
+        writer.finish(&mut out).expect("memory takes all");
+    }
+}
+
 fn survives(files: Vec<(String, Vec<u8>)>) {
     let as_text = |(_, bytes): &(String, Vec<u8>)| {
         let text = String::from_utf8_lossy(bytes).into_owned();
@@ -47,13 +65,18 @@ fn survives(files: Vec<(String, Vec<u8>)>) {
         if text.contains('\n') { text } else { text.replace('\r', "\n") }
     };
     let texts: Vec<String> = files.iter().map(as_text).collect();
-    let diagnosis = analyze::analyze(&[Input::Memory(files)], &Limits::default(), &EN)
-        .expect("memory can always be read");
+    let (inputs, limits) = (&[Input::Memory(files)], &Limits::default());
+    let read = analyze::read(inputs, limits).expect("memory can always be read");
+    let diagnosis = analyze::judge(&read, &EN);
+    let reading = SecondReading { inputs, limits, evidence: &read };
+    print_lines(reading);
     let mut text = Vec::new();
     render::text::write(&diagnosis, &EN, 80, &mut text).expect("memory takes all");
     let mut json = Vec::new();
     render::json::write(&diagnosis, &mut json).expect("memory takes all");
-    render::html::write(&diagnosis, &EN, &mut Vec::new()).expect("memory takes all");
+    let close_ups = analyze::close_ups(reading, &read, &diagnosis, &EN);
+    render::html::write_with(&diagnosis, &close_ups, &EN, &mut Vec::new())
+        .expect("memory takes all");
     render::markdown::write(&diagnosis, &EN, &mut Vec::new()).expect("memory takes all");
     for evidence in diagnosis.findings.iter().flat_map(|f| &f.evidence) {
         let place = evidence.quote.citation();
