@@ -56,7 +56,7 @@ pub(super) fn correct(findings: &mut Vec<Finding>, facts: &Facts, logged: &Logge
 }
 
 /// Creates an active finding without words.
-fn finding(code: Code, members: &[(MemberIndex, &Mark)], facts: &Facts) -> Finding {
+pub(super) fn finding(code: Code, members: &[(MemberIndex, &Mark)], facts: &Facts) -> Finding {
     let line = |(at, mark): &(MemberIndex, &Mark)| {
         let instant = mark.when.and_then(|when| when.instant());
         let when = mark.as_read.clone().map(|as_read| Moment { at: instant, as_read });

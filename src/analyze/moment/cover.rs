@@ -21,6 +21,8 @@ use crate::{
 pub(super) struct Cover {
     /// Whether any log, series or collection comes near the moment.
     pub(super) is_covered: bool,
+    /// Whether a log of etcd or a series does.
+    pub(super) is_recorded: bool,
     /// The members that have logs, but none that does.
     pub(super) lacking: Vec<Untrusted>,
     /// The gaps in the logs near the moment.
@@ -59,13 +61,14 @@ impl Cover {
             let clock = clocks.of_series(series);
             series.steps.iter().any(|step| near.contains(clock.place_ms(step.interval.to_ms())))
         };
-        let has_other_evidence = facts.series.iter().any(has_samples)
-            || clocks.collected().is_some_and(|at| near.contains(at))
+        let is_recorded = !covering.is_empty() || facts.series.iter().any(has_samples);
+        let has_other_evidence = clocks.collected().is_some_and(|at| near.contains(at))
             || all.iter().any(|it| near.contains(it.from) || near.contains(it.until));
         let servers = covering.iter().filter(|log| is_of_server(log));
         let next_line = servers.filter_map(|log| next_line(clocks, log, asked)).min();
         Self {
-            is_covered: !covering.is_empty() || has_other_evidence,
+            is_covered: is_recorded || has_other_evidence,
+            is_recorded,
             lacking: keys(&others).difference(&keys(&covering)).cloned().collect(),
             goes_on_calmly: next_line.is_some_and(|next| is_calm(all, asked, next)),
             gaps,

@@ -52,7 +52,8 @@ pub(super) fn candidates(all: &[Happening], asked: Window, near: Window) -> Vec<
     cuts
 }
 
-fn is_trouble(it: &Happening) -> bool {
+/// Whether a happening can be the sign of a fault.
+pub(super) fn is_trouble(it: &Happening) -> bool {
     it.importance >= Importance::Trouble
         || matches!(it.kind, StoryKind::Stop | StoryKind::PeerLoss | StoryKind::RequestStall)
 }

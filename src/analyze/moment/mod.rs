@@ -2,6 +2,7 @@
 //! more detail than the first reading kept.
 
 mod absences;
+mod blame;
 mod cover;
 mod cuts;
 mod filter;
@@ -59,6 +60,11 @@ pub(crate) struct PastMoment {
 }
 
 impl PastMoment {
+    /// Returns the beginning of the first trouble near the moment.
+    pub(crate) fn first_trouble(&self) -> Option<Timestamp> {
+        self.happenings.iter().filter(|it| cuts::is_trouble(it)).map(|it| it.from).min()
+    }
+
     /// Orders moments by how much they tell of a fault.
     fn weight(&self) -> Option<(bool, Impact, bool, bool)> {
         let verdict = &self.diagnosis.verdict;

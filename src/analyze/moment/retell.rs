@@ -3,16 +3,23 @@
 
 use serde_json::json;
 
-use super::{absences, cover::Cover, members};
+use super::{absences, blame, cover::Cover, members};
 use crate::{
     analyze::certainty,
     diagnosis::{
         Basis, Claims, Code, Confidence, Diagnosis, Evidence, Finding, HeadlineKind, Impact,
-        Importance, Moment, Severity, State, Status, StoryKind, Verdict, axis::Window, id, meaning,
+        Importance, Moment, PartState, Severity, State, Status, StoryKind, Verdict, axis::Window,
+        id, meaning,
     },
-    facts::{Facts, clocks::Clocks},
+    facts::{Facts, MemberIndex, clocks::Clocks},
     line::{date, stamp::When},
-    state::{claims::LoggedStates, story::Happening},
+    state::{
+        claims::LoggedStates,
+        limits::START_GRACE,
+        story::{Happening, Who},
+        witness::is_of_server,
+    },
+    text::Untrusted,
     words::{ITEM_SEPARATOR, Values, Words, fill},
 };
 
@@ -38,10 +45,13 @@ impl Retelling<'_> {
         for finding in faults.iter_mut().filter(|it| !it.possibilities.is_empty()) {
             finding.confidence = Confidence::Low;
         }
+        faults.retain(|it| !blame::is_echo_of_leaving(it, facts));
+        blame::add_shared_stalls(&mut faults, facts);
         if self.cover.is_covered && !facts.has_answers() {
             absences::correct(&mut faults, facts, &logged);
         }
-        diagnosis.findings = joined(faults).into_iter().filter_map(|it| self.in_past(it)).collect();
+        diagnosis.findings =
+            joined(faults).into_iter().filter_map(|it| self.in_past(it, &logged)).collect();
         let is_lasting = diagnosis.findings.iter().any(|it| it.state == State::Active);
         relink(&mut diagnosis.findings, is_lasting);
         let is_near = |shown: &Evidence| self.is_near(shown.when.as_ref(), shown);
@@ -51,6 +61,9 @@ impl Retelling<'_> {
         leave_out_advice(diagnosis);
         if self.cover.is_covered {
             members::complete(diagnosis, facts, &logged);
+            if self.only_refusing(&logged).into_iter().any(|at| self.started_unreached(at)) {
+                diagnosis.claims.margin = None;
+            }
         } else {
             (diagnosis.claims, diagnosis.cluster) = (Claims::default(), None);
             diagnosis.members.clear();
@@ -77,14 +90,74 @@ impl Retelling<'_> {
         showed || lasts && self.cover.is_covered
     }
 
-    fn in_past(&self, finding: Finding) -> Option<Finding> {
-        let mut causes = self.words.past.causes.iter();
-        let (_, sentence) = causes.find(|(code, _)| *code == finding.code.as_str())?;
-        let keys: Vec<String> = finding.members.iter().map(|it| it.escaped().to_string()).collect();
+    /// Returns the members whose absence only a closed peer port shows.
+    fn only_refusing(&self, logged: &LoggedStates<'_>) -> Vec<MemberIndex> {
+        let refuses = |at: &MemberIndex| {
+            logged.state(*at).is_some_and(|it| matches!(it.value.state, PartState::Refusing))
+        };
+        (0..self.facts.members.len())
+            .filter(|at| !self.facts.has_answers() && refuses(at))
+            .collect()
+    }
+
+    /// Whether a member stayed lost to its peers after a start. It may still vote, over the
+    /// connections that it opens itself.
+    fn started_unreached(&self, at: MemberIndex) -> bool {
+        let own: Vec<&Happening> =
+            self.happenings.iter().filter(|it| it.who == Who::Member(at)).collect();
+        let mut starts =
+            own.iter().filter(|it| matches!(it.kind, StoryKind::Start | StoryKind::Restart));
+        starts.any(|start| {
+            let mut losses = own.iter().filter(|it| it.kind == StoryKind::PeerLoss);
+            losses.any(|it| {
+                it.from < start.until && it.until.duration_since(start.until) > START_GRACE
+            })
+        })
+    }
+
+    /// Returns the sentence of a fault's code, or a narrower one where that would say too much.
+    fn sentence(&self, finding: &Finding, logged: &LoggedStates<'_>) -> Option<&'static str> {
+        let (facts, past, code) = (self.facts, &self.words.past, finding.code);
+        let is_seen_from_inside = facts.logs.iter().any(is_of_server)
+            || !facts.series.is_empty()
+            || !facts.measured.is_empty();
+        let has_one_voter = facts.voters() == Some(1) && !facts.is_membership_inferred;
+        let is_named = |at: MemberIndex| finding.members.contains(&facts.key(at));
+        if code == Code::NET_PARTITION && !is_seen_from_inside {
+            Some(past.unreached)
+        } else if code == Code::QUORUM_LOST && has_one_voter {
+            Some(past.only_voter)
+        } else if code == Code::MEMBER_DOWN && self.only_refusing(logged).into_iter().any(is_named)
+        {
+            Some(past.port_closed)
+        } else {
+            past.causes.iter().find(|(it, _)| *it == code.as_str()).map(|(_, says)| *says)
+        }
+    }
+
+    fn with_members(&self, sentence: &'static str, members: &[Untrusted]) -> String {
+        let keys: Vec<String> = members.iter().map(|it| it.escaped().to_string()).collect();
         let members = self.words.value(&keys.join(&ITEM_SEPARATOR.to_string()));
-        let values = Values::from_iter((!keys.is_empty()).then_some(("members", members)));
+        fill(sentence, &Values::from_iter((!keys.is_empty()).then_some(("members", members))))
+    }
+
+    /// Returns the members whose logs lack the moment, and break off with a stop before it.
+    fn stopped_earlier(&self) -> Vec<Untrusted> {
+        let facts = self.facts;
+        let stopped = facts
+            .members
+            .iter()
+            .enumerate()
+            .filter(|(at, it)| !facts.is_removed(it) && facts.last_stop(*at).is_some());
+        stopped
+            .map(|(at, _)| facts.key(at))
+            .filter(|key| self.cover.lacking.contains(key))
+            .collect()
+    }
+
+    fn in_past(&self, finding: Finding, logged: &LoggedStates<'_>) -> Option<Finding> {
         Some(Finding {
-            says: fill(sentence, &values),
+            says: self.with_members(self.sentence(&finding, logged)?, &finding.members),
             means: self.words.past.means.to_owned(),
             possibilities: Vec::new(),
             confirm: Vec::new(),
@@ -121,13 +194,16 @@ impl Retelling<'_> {
         }
         (verdict.primary, verdict.confidence) = (None, Confidence::Low);
         verdict.status = status(impact, Status::Unknown);
+        let stopped = self.stopped_earlier();
         let headline = match self.cover.is_covered {
+            _ if !is_troubled && !stopped.is_empty() => past.stopped_earlier,
             false => past.uncovered,
             true if has(StoryKind::RequestStall) || has(StoryKind::SlowRequests) => past.slow,
             true if is_troubled || !verdict.signs.is_empty() => past.unexplained,
+            true if !self.cover.is_recorded && !self.facts.has_answers() => past.uncovered,
             true => past.quiet,
         };
-        headline.clone_into(&mut verdict.headline);
+        verdict.headline = self.with_members(headline, &stopped);
     }
 
     /// Makes the first cause the verdict, if there is one.

@@ -49,6 +49,9 @@ fn opening(past: &PastMoment, on: &TimeAxis, asked: Window, words: &Words) -> St
     let as_of = if is_same_day { axis::clock(on, past.as_of) } else { axis::time(on, past.as_of) };
     let times = Values::from([("time", axis::span(on, asked, words)), ("as_of", as_of)]);
     let mut sentences = vec![fill(words.past.opening, &times)];
+    if let Some(began) = past.first_trouble().filter(|began| *began > asked.until) {
+        sentences.push(fill(words.past.later, &Values::from([("time", axis::clock(on, began))])));
+    }
     if past.is_covered && !past.lacking.is_empty() {
         let keys: Vec<String> = past.lacking.iter().map(|key| key.escaped().to_string()).collect();
         let members = words.value(&keys.join(&ITEM_SEPARATOR.to_string()));

@@ -118,6 +118,74 @@ fn a_moment_without_lines_is_not_healthy() {
     assert_eq!(run("analyze", without_power.path(), &["--around", "01:17"]).0, Some(3));
 }
 
+fn headline(texts: impl IntoIterator<Item = String>, time: &str) -> Value {
+    around(folder(texts).path(), time)["verdict"]["headline"].clone()
+}
+
+#[test]
+fn trouble_after_the_typed_time_is_told_as_later() {
+    let input = cluster();
+    let opening = |time: &str| around(input.path(), time)["around"]["says"].to_string();
+    let early = opening("01:20:58");
+    assert!(early.contains("judges the state at 01:21:13"), "{early}");
+    assert!(early.contains("from 01:21:05 came after"), "{early}");
+    assert!(!opening("01:21:10").contains("came after"));
+}
+
+#[test]
+fn a_client_alone_shows_no_cut_between_members() {
+    let line = |second: u8| {
+        format!(
+            "2026/03/10 01:05:{second} [warn] 7#7: *1 [lua] v3.lua:1: request_chunk(): http://store:2379: host is unreachable. Retrying, context: ngx.timer\n"
+        )
+    };
+    let says = headline([[10, 20, 30, 40].map(line).concat()], "01:05");
+    assert_eq!(says, "A member could not be reached over the network.");
+}
+
+#[test]
+fn a_stopping_member_that_forgets_its_peers_is_no_mismatch() {
+    let stranger = r#""failed to find remote peer in cluster","local-member-id":"a1","remote-peer-id-stream-handler":"a1","remote-peer-id-from":"a2","cluster-id":"c1""#;
+    let removal = r#""removed member","cluster-id":"c1","local-member-id":"a2","removed-remote-peer-id":"a1","removed-remote-peer-urls":["http://10.0.0.1:2380"]"#;
+    let one = (0..4).fold(MadeUpLog::of(1).stop(400), |log, _| log.line(400, "warn", stranger));
+    let two = MadeUpLog::of(2).compactions(900).line(401, "info", removal);
+    assert_eq!(around(folder([one.text(), two.text()]).path(), "01:06:45")["findings"], json!([]));
+}
+
+#[test]
+fn a_leader_that_stalls_with_the_others_is_named_too() {
+    let late = r#""leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk","to":"a2","heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"3.9s""#;
+    let [one, two] = [1, 2].map(|n| MadeUpLog::of(n).compactions(900).slow_fsyncs(&[400], "4s"));
+    let says = headline([one.line(400, "warn", late).text(), two.text()], "01:06:38");
+    assert_eq!(says, "The disks of db-1 and db-2 were too slow for etcd.");
+}
+
+#[test]
+fn a_log_that_ends_with_a_stop_is_not_told_as_faultless() {
+    let logs = [MadeUpLog::of(1).stop(100), MadeUpLog::of(2).slow_reads(&[3000], "200ms")];
+    let says = headline(logs.map(|log| log.text()), "01:40");
+    assert_eq!(says, "db-1 had stopped earlier, and no log shows a new start by that time.");
+}
+
+#[test]
+fn a_single_member_has_no_quorum_to_lose() {
+    let list = ALL_HEALTHY.split_inclusive('\n').take(2).collect::<String>();
+    let says = headline([MadeUpLog::of(1).stop(400).start(500).text(), list], "01:07");
+    assert_eq!(says, "The only voting member (db-1) did not serve.");
+}
+
+#[test]
+fn a_closed_peer_port_does_not_prove_that_a_member_is_down() {
+    let probe = r#""prober detected unhealthy status","remote-peer-id":"a3","error":"dial tcp 10.0.0.3:2380: connect: connection refused""#;
+    let logs = [1, 2, 3].map(|n| {
+        let log = MadeUpLog::of(n).compactions(900);
+        let seconds = (400..460).step_by(5).filter(|_| n != 3);
+        seconds.fold(log, |log, second| log.line(second, "warn", probe)).text()
+    });
+    let says = headline(logs.into_iter().chain([ALL_HEALTHY.to_owned()]), "01:07:10");
+    assert_eq!(says, "db-3 was down, or refused connections from the other members.");
+}
+
 #[test]
 fn recordings_are_cut_too() {
     let input = folder((0..3).flat_map(|member| recordings(member, 1)).map(|(_, text)| text));
