@@ -2,7 +2,7 @@
 
 use jiff::SignedDuration;
 
-use super::absences;
+use super::{absences, narrowing::path_of};
 use crate::{
     catalog::msg,
     diagnosis::{Code, Confidence, Evidence, Finding},
@@ -17,14 +17,24 @@ const SAME_STALL: SignedDuration = SignedDuration::from_secs(1);
 /// forgets its peers before it closes its port, and logs them as strangers.
 pub(super) fn is_echo_of_leaving(finding: &Finding, facts: &Facts) -> bool {
     let has_left = |shown: &Evidence| {
+        let key = shown.member.clone().or_else(|| Some(facts.key(only_writer(shown, facts)?)));
         facts.members.iter().enumerate().any(|(at, member)| {
-            shown.member.as_ref() == Some(&member.key)
+            key.as_ref() == Some(&member.key)
                 && (facts.is_removed(member) || facts.last_stop(at).is_some())
         })
     };
     finding.code == Code::MEMBER_MISMATCH
         && finding.confidence == Confidence::Low
         && finding.evidence.iter().all(has_left)
+}
+
+/// Returns the member whose log has a quoted line, unless several members share its file.
+fn only_writer(shown: &Evidence, facts: &Facts) -> Option<MemberIndex> {
+    let path = shown.quote.citation().path();
+    let logs = facts.logs.iter().filter(|it| path_of(&it.log) == Some(path));
+    let mut writers = logs.filter_map(|it| it.member);
+    let first = writers.next()?;
+    writers.all(|at| at == first).then_some(first)
 }
 
 /// Adds the members whose fsync stalled together with that of a slow disk. The rules take a single

@@ -162,7 +162,8 @@ impl Narrowing<'_> {
     }
 }
 
-fn path_of(log: &Log) -> Option<&str> {
+/// Returns the path by which a log is cited.
+pub(super) fn path_of(log: &Log) -> Option<&str> {
     Some(log.first.as_ref()?.quote.citation().path())
 }
 
