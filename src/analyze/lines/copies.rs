@@ -50,7 +50,8 @@ impl Copies {
         let time = if is_undated { head.time } else { head.written };
         let own = Holder { owner: joined.owner, chain: joined.chain, passage: head.passage };
         // Two members may write the same line in one millisecond, but not in one microsecond.
-        let may_be_anyone = joined.is_unnamed() && head.dating != Dating::Second && is_precise(time);
+        let may_be_anyone =
+            joined.is_unnamed() && head.dating != Dating::Second && is_precise(time);
         let most = self
             .holders(time, hash, if may_be_anyone { 0 } else { own.owner })
             .filter(|(holder, _)| holder.owner == own.owner || may_be_anyone)
@@ -66,10 +67,16 @@ impl Copies {
 
     /// Whether an undated line at the top of a file belongs to another file's earlier line. It has
     /// then been printed there, or lies before the window.
-    pub(super) fn is_copied_opening(&self, content: &str, joined: &Joined, has_window: bool) -> bool {
+    pub(super) fn is_copied_opening(
+        &self,
+        content: &str,
+        joined: &Joined,
+        has_window: bool,
+    ) -> bool {
         let (first, owner) = (joined.stream.first, joined.owner);
         let mut holders = self.holders(first, joined.stream.first_hash, owner);
-        let opens_window = has_window && self.first_times.get(&owner).is_some_and(|at| *at >= first);
+        let opens_window =
+            has_window && self.first_times.get(&owner).is_some_and(|at| *at >= first);
         joined.begins_within
             && holders.any(|(holder, _)| holder.owner == owner)
             && (opens_window || self.undated.contains(&body::hash(content)))

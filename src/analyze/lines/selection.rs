@@ -34,7 +34,8 @@ impl Selection {
     }
 
     pub(super) fn has_owner(&self, owner: &Owner) -> bool {
-        self.members.is_empty() || matches!(owner, Owner::Named(name) if self.members.contains(name))
+        self.members.is_empty()
+            || matches!(owner, Owner::Named(name) if self.members.contains(name))
     }
 
     pub(super) fn has_time(&self, time: i64) -> bool {
@@ -60,7 +61,13 @@ pub(super) struct Shares {
 
 impl Shares {
     /// Counts a line of about this time, and returns whether it is taken.
-    pub(super) fn take(&mut self, selection: &Selection, time: i64, head: &Head, body: &str) -> bool {
+    pub(super) fn take(
+        &mut self,
+        selection: &Selection,
+        time: i64,
+        head: &Head,
+        body: &str,
+    ) -> bool {
         let Some(share) = selection.window_lines else { return true };
         let kind = body::kind(RecordBody::stored(body).message);
         // The first lines of new messages get a second share, and those of warnings a third.

@@ -118,6 +118,7 @@ fn markdown_has_no_empty_table_and_does_not_fold_its_only_command() {
     diagnosis.undecided.retain(|gap| gap.code == Code::HEALTHY);
     diagnosis.verdict.grounds.clear();
     diagnosis.verdict.remarks.clear();
+    diagnosis.story.rows.clear();
     let [_, markdown, _] = reports(&diagnosis, &EN);
     let (unfolded, _) = markdown.split_once("<details>").unwrap();
     assert!(unfolded.contains("endpoint health"), "{markdown}");
