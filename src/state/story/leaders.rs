@@ -83,7 +83,7 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
         }
         all.extend(leaderless.into_iter().filter(|it| !is_ordinary(it, runs)));
     }
-    let transfers = transfers(members);
+    let transfers = transfers(members, facts);
     let raft_lines: BTreeMap<&Who, Spans> = members
         .iter()
         .map(|(it, _)| (&it.who, it.times(&[NAMES_LEADER, WITHOUT_LEADER].concat())))
@@ -92,7 +92,7 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
         notices.sort_by_key(|notice| notice.trace.first);
         let leader = Who::of_id(id, facts);
         if !raft_lines.get(&leader).is_some_and(|own| is_refuted(&notices, &leader, own)) {
-            all.extend(of_term(term, &leader, &notices, &transfers));
+            all.extend(of_term(term, &leader, &notices, transfers.get(&leader)));
         }
     }
     all
@@ -108,16 +108,29 @@ fn is_refuted(notices: &[Notice<'_>], leader: &Who, own_lines: &Spans) -> bool {
         && notices.first().is_some_and(|it| own_lines.are_near(it.trace.first, START_GRACE))
 }
 
-fn transfers(members: &[(Account<'_>, Runs)]) -> Spans {
-    let traces = members.iter().flat_map(|(account, _)| &account.traces);
-    let done = traces.filter(|trace| {
-        matches!(trace.message.id, msg::RAFT_TRANSFER_TAKEN | msg::RAFT_TRANSFER_FINISHED)
-    });
-    done.map(|trace| (trace.first, trace.last)).collect()
+/// Returns the times at which each member was handed the leadership.
+fn transfers(members: &[(Account<'_>, Runs)], facts: &Facts) -> BTreeMap<Who, Spans> {
+    let mut times: BTreeMap<Who, Vec<_>> = BTreeMap::new();
+    for (account, _) in members {
+        for trace in &account.traces {
+            let successor = match (trace.message.id, trace.named()) {
+                (msg::RAFT_TRANSFER_TAKEN, _) => account.who.clone(),
+                (msg::RAFT_TRANSFER_FINISHED, Some(id)) => Who::of_id(id, facts),
+                _ => continue,
+            };
+            times.entry(successor).or_default().push((trace.first, trace.last));
+        }
+    }
+    times.into_iter().map(|(who, times)| (who, times.into_iter().collect())).collect()
 }
 
 /// Returns the election of a term. A restored cluster counts its terms anew, so there may be more.
-fn of_term(term: u64, leader: &Who, notices: &[Notice<'_>], transfers: &Spans) -> Vec<Happening> {
+fn of_term(
+    term: u64,
+    leader: &Who,
+    notices: &[Notice<'_>],
+    transfers: Option<&Spans>,
+) -> Vec<Happening> {
     // Raft of 3.4 logs whole seconds.
     const ONE_TRANSFER: SignedDuration = SignedDuration::from_secs(1);
     let Some(first) = notices.first() else { return Vec::new() };
@@ -135,7 +148,7 @@ fn of_term(term: u64, leader: &Who, notices: &[Notice<'_>], transfers: &Spans) -
     }
     let election = |notice: &Notice<'_>| {
         let at = notice.trace.first;
-        let is_moved = transfers.are_near(at, ONE_TRANSFER);
+        let is_moved = transfers.is_some_and(|it| it.are_near(at, ONE_TRANSFER));
         let kind = if is_moved { StoryKind::LeaderMove } else { StoryKind::Election };
         let mut election = Happening::at(kind, leader.clone(), at, notice.trace.first_line);
         around(notices, at).for_each(|other| election.add_witness(&other.account.who));

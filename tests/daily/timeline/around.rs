@@ -1,6 +1,7 @@
 //! `analyze --around` tells a past moment from the evidence up to it, and never advises a change.
 
 #![expect(clippy::disallowed_methods, reason = "the test writes logs, and runs the program")]
+#![expect(clippy::indexing_slicing, reason = "a missing key of a JSON value is null")]
 
 use std::{collections::BTreeSet, fs, path::Path, process::Command};
 

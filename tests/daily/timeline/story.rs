@@ -57,6 +57,22 @@ fn loses(log: MadeUpLog, peer: u8, from: i64, until: i64) -> MadeUpLog {
 }
 
 #[test]
+fn a_transfer_counts_only_for_the_member_that_takes_over() {
+    let taken =
+        r#""a3 [term 3] received MsgTimeoutNow from a2 and starts an election to get leadership.""#;
+    let two = MadeUpLog::of(2).line(100, "info", r#""a2 became leader at term 3""#);
+    let three = MadeUpLog::of(3).line(101, "info", taken).line(
+        101,
+        "info",
+        r#""a3 became leader at term 4""#,
+    );
+    assert_eq!(
+        unfolded(&files(&[two, three])),
+        ["100 db-2: elected leader, term 3", "101 db-3: leader by transfer, term 4"]
+    );
+}
+
+#[test]
 fn an_election_is_one_row_however_often_it_is_learned() {
     let [one, two, three] = [1, 2, 3].map(|n| MadeUpLog::of(n).line(100, "info", &learns(n, 2, 3)));
     let two = two.line(100, "info", r#""a2 became leader at term 3""#);
