@@ -34,7 +34,8 @@ fn member_row(member: &MemberFiles<'_>) -> DataDirRow {
         role: match member.role {
             Role::Voter => Some("voter"),
             Role::Learner => Some("learner"),
-            Role::Removed => Some("removed"),
+            // A directory without an id may be that of a member that never managed to join.
+            Role::Removed => member.id.and(Some("removed")),
             Role::Copy => Some("copy"),
             Role::Unknown => None,
         },

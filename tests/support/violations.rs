@@ -20,6 +20,7 @@ use serde_json::Value;
 pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     let mut report = Report { json, page, found: Vec::new() };
     report.check_states();
+    report.check_data_dirs();
     report.check_effects();
     report.check_margin();
     report.check_start();
@@ -57,6 +58,13 @@ struct Report<'r> {
 impl<'r> Report<'r> {
     fn expect(&mut self, holds: bool, violation: &str, value: &Value) {
         self.found.extend((!holds).then(|| format!("{violation}: {value}")));
+    }
+
+    fn check_data_dirs(&mut self) {
+        let json = self.json;
+        for dir in items(&json["files"]["members"]).iter().filter(|dir| dir["role"] == "removed") {
+            self.expect(dir["id"].is_string(), "a removed member never had an id", dir);
+        }
     }
 
     fn claims(&self, kind: &str) -> &'r [Value] {

@@ -53,7 +53,7 @@ impl Selection {
 pub(super) struct Shares {
     /// The number of lines taken, by window and stream.
     taken: BTreeMap<(usize, u8), usize>,
-    /// The same by kind of message.
+    /// The number of lines taken, by window, stream and kind of message.
     kinds: BTreeMap<(usize, u8, u64), usize>,
     /// The number of lines refused, by window.
     pub(super) refused: BTreeMap<usize, u64>,

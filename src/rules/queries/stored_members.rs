@@ -59,7 +59,7 @@ pub(in crate::rules) fn finding(
     name(&mut draft, "sound", &recovery.sound);
     name(&mut draft, "to-start", &stopped);
     name(&mut draft, "damaged", &recovery.damaged);
-    name(&mut draft, "former", &those(|it| it.role == Role::Removed));
+    name(&mut draft, "former", &those(|it| it.role == Role::Removed && it.id.is_some()));
     let unjudged = those(|it| it.is_member() && !it.is_sound() && !it.condition.is_damaged());
     name(&mut draft, "unjudged", &unjudged);
     let absent: Vec<Untrusted> = recovery.absent.iter().map(|at| facts.key(*at)).collect();
