@@ -5,12 +5,14 @@ use crate::{
     facts::Facts,
     state::files::backup::{Backup, backups},
     text::Untrusted,
+    words::Words,
 };
 
 /// Returns the answers, if the evidence has any of etcd's files.
-pub(super) fn files(facts: &Facts) -> Option<Files> {
+pub(super) fn files(facts: &Facts, words: &Words) -> Option<Files> {
     let files = Files {
         backups: backups(facts).iter().map(backup_row).collect(),
+        backup_answers: super::backup_answers::answers(facts, words),
         databases: super::databases::rows(facts),
         ..super::data_dirs::answers(facts)
     };

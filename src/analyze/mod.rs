@@ -2,6 +2,7 @@
 //! evidence.
 
 mod again;
+mod backup_answers;
 mod certainty;
 mod changes;
 mod charts;
@@ -476,7 +477,7 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
         round_trips: measurements::round_trips(facts),
         timeline: timeline::timeline(facts, &findings, words),
         coverage,
-        files: files::files(facts),
+        files: files::files(facts, words),
         charts: None,
         history,
         coming_up: risks::coming_up(&findings, facts),

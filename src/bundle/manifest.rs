@@ -118,6 +118,9 @@ pub struct Row {
     /// The files that were read, if no command was run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub reads: Vec<String>,
+    /// Whether `reads` is the folder that the operator named with `--backup-dir`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_backup_dir: bool,
     /// The result; absent until the collector reaches this row.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<RowState>,

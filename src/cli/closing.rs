@@ -144,6 +144,9 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
         unmask_hosts(&mut row.members);
     }
     diagnosis.verdict.episodes.iter_mut().for_each(|row| unmask_hosts(&mut row.members));
+    for answer in diagnosis.files.iter_mut().flat_map(|files| &mut files.backup_answers) {
+        unmask(&mut answer.says);
+    }
     diagnosis.coming_up.iter_mut().for_each(|row| unmask(&mut row.says));
     diagnosis.verdict.remarks.iter_mut().for_each(|remark| unmask(&mut remark.says));
     for step in diagnosis.findings.iter_mut().flat_map(|finding| &mut finding.steps) {

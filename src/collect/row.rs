@@ -77,7 +77,9 @@ pub(super) fn planned(step: &Step, node: &str) -> Row {
         StepAction::Run { argv, env, .. } => (row.argv, row.env) = (argv.clone(), env.clone()),
         StepAction::Read(files) | StepAction::Logs(files) => row.reads.clone_from(files),
         StepAction::Excerpt { from, .. } => row.reads.clone_from(from),
-        StepAction::Figures(source) => row.reads = source.paths(),
+        StepAction::Figures(source) => {
+            (row.reads, row.is_backup_dir) = (source.paths(), source.is_backup_dir());
+        }
         StepAction::Ring(folder) => row.reads = vec![folder.to_string_lossy().into_owned()],
         StepAction::Prometheus(prometheus) => row.argv = prometheus.argv(),
         StepAction::Nothing { .. } => {}

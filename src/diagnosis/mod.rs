@@ -50,7 +50,7 @@ pub use code::Code;
 pub use coming_up::ComingUp;
 pub use episode::EpisodeRow;
 pub use files::{
-    BackupRow, ComparisonRow, DataDirRow, DatabaseRow, Files, PrefixRow, RecoveryRow,
+    BackupAnswer, BackupRow, ComparisonRow, DataDirRow, DatabaseRow, Files, PrefixRow, RecoveryRow,
     RewrittenKeyRow, SpaceRow,
 };
 pub use finding::{DefectRow, EditedLine, Evidence, Finding, Link, Moment, Step};

@@ -44,7 +44,7 @@ pub use crate::address::{address_of, host_of, is_local};
 pub use api_server::ApiServer;
 pub use defects::{DefectLine, Defects};
 pub use gather::FactsBuilder;
-pub use host::collected::{CollectedFile, Scope, SshAttempt};
+pub use host::collected::{CollectedFile, NamedBackup, Scope, SshAttempt};
 pub use host::crashes::Crash;
 pub use host::machine::{Machine, Retransmission, StallTime, Steal, Throttling};
 pub use host::platform::{has_etcd_log, is_log_of_other_program};
@@ -329,6 +329,8 @@ pub struct Facts {
     /// The newest snapshot that `collect` found on each host. Nobody asked about these, so they
     /// are kept apart from the files that a verdict may be about.
     pub last_backups: Vec<DataFile>,
+    /// The backups that `collect` was asked to check.
+    pub named_backups: Vec<NamedBackup>,
     /// etcd's own files, in the order of their paths.
     pub files: Vec<DataFile>,
     /// Those of them that belong to members, by data directory.

@@ -132,6 +132,7 @@ impl<'a> Answer<'a> {
             .chain(self.certainty_sentence())
             .chain(self.covers_sentence())
             .chain(also)
+            .chain(super::backups::labelled(self.diagnosis, self.language))
             .chain(self.history_sentence())
             .chain(self.truncated_inputs())
             .collect()

@@ -4,6 +4,7 @@
 mod answer;
 pub mod axis;
 mod backticks;
+mod backups;
 mod certainty;
 mod changes;
 pub mod checklist;

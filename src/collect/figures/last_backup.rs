@@ -85,6 +85,8 @@ pub struct BackupFolders {
     pub folders: Vec<String>,
     /// The size of the largest file that is read.
     pub max_bytes: u64,
+    /// Whether the operator named the folder, and so expects an answer about it.
+    pub is_given: bool,
 }
 
 /// Returns the figures of the newest snapshot, with the times of all.
@@ -98,7 +100,9 @@ pub(super) fn read(
     found.sort_by(|a, b| (b.0, &b.1.path).cmp(&(a.0, &a.1.path)));
     let is_settled = |time: i64| time.abs_diff(listed_unix) >= SETTLE_SECS.unsigned_abs();
     let Some((newest, file)) = found.iter().find(|it| is_settled(it.0)) else {
-        return Err((RowState::Skipped, "no finished snapshot was found".to_owned()));
+        let is_empty = source.is_given && found.is_empty();
+        let state = if is_empty { RowState::Empty } else { RowState::Skipped };
+        return Err((state, "no finished snapshot was found".to_owned()));
     };
     let times = found.iter().map(|it| it.0).filter(|time| time <= newest).take(MAX_TIMES);
     let times = BackupTimes { listed_unix, modified_unix: times.collect() };

@@ -66,6 +66,11 @@ pub enum FileSource {
 }
 
 impl FileSource {
+    /// Whether this is the folder of `--backup-dir`.
+    pub(super) fn is_backup_dir(&self) -> bool {
+        matches!(self, Self::LastBackup(source) if source.is_given)
+    }
+
     /// Returns the folders or the file that are read.
     pub fn paths(&self) -> Vec<String> {
         match self {
@@ -166,13 +171,14 @@ pub(super) fn gather(
     room: &mut ByteBudget,
 ) -> io::Result<Vec<Row>> {
     let (started, begun) = (timestamp(), clock());
-    // Nobody asked for the last backup, so a collection is complete without it.
+    // Backups may be kept elsewhere, so a collection is complete without the last one.
     let is_optional = matches!(source, FileSource::LastBackup(_));
     let readings = match read_in_background(runner, step, source, is_answering) {
         Ok(readings) => readings,
         Err((state, why)) => {
             let mut row = planned.clone();
-            set_state(&mut row, if is_optional { RowState::Skipped } else { state }, why);
+            let is_skipped = is_optional && state != RowState::Empty;
+            set_state(&mut row, if is_skipped { RowState::Skipped } else { state }, why);
             return Ok(vec![row]);
         }
     };

@@ -81,9 +81,10 @@ impl Plan {
             None if is_local => platform_folders(site),
             None => return,
         };
-        let is_asked = options.backup_dir.is_some() || options.deep;
+        let is_given = options.backup_dir.is_some();
+        let is_asked = is_given || options.deep;
         let max_bytes = if is_asked { u64::MAX } else { MAX_UNASKED_BYTES };
-        for mut step in table::steps(options, &BackupFolders { folders, max_bytes }) {
+        for mut step in table::steps(options, &BackupFolders { folders, max_bytes, is_given }) {
             step.timeout = if is_asked { ASKED_TIMEOUT } else { step.timeout };
             self.steps.push(step);
         }

@@ -48,3 +48,21 @@ pub struct BackupRow {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub damaged_pages: Vec<u64>,
 }
+
+/// The answer to one `--snapshot` or `--backup-dir` of a collection.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct BackupAnswer {
+    /// `intact`, `no-hash`, `other-cluster`, `damaged`, `not-a-snapshot`, `none` or `not-checked`.
+    pub result: &'static str,
+    /// The file or folder on the host. The answer about hosts that were reached by ssh has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub path: Option<Untrusted>,
+    /// The host that has the file or folder.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<Untrusted>,
+    /// The age of a folder's newest backup when it was collected.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub age_seconds: Option<i64>,
+    /// The answer as a sentence.
+    pub says: String,
+}

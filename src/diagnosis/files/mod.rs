@@ -6,7 +6,7 @@ mod members;
 
 use serde::Serialize;
 
-pub use backup::BackupRow;
+pub use backup::{BackupAnswer, BackupRow};
 pub use database::{DatabaseRow, PrefixRow, RewrittenKeyRow, SpaceRow};
 pub use members::{ComparisonRow, DataDirRow, RecoveryRow};
 
@@ -16,6 +16,9 @@ pub struct Files {
     /// The backups, the one with the highest revision first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub backups: Vec<BackupRow>,
+    /// The answers to `--snapshot` and `--backup-dir`, those about intact backups last.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub backup_answers: Vec<BackupAnswer>,
     /// The contents of each sound database. The finding `db.contents` is about the first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub databases: Vec<DatabaseRow>,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::FactsBuilder;
 use crate::{
     bundle::{Row, RowState},
-    facts::{Collection, OptionSource, Scope, host::platform::HintSource},
+    facts::{Collection, NamedBackup, OptionSource, Scope, host::platform::HintSource},
     parse::{commands, manifest::ParsedManifest},
     text::Untrusted,
 };
@@ -18,6 +18,10 @@ impl FactsBuilder {
         let top = path.rsplit_once('/').map_or(String::new(), |(folder, _)| format!("{folder}/"));
         let of_host = manifest.rows.iter().filter(|row| row.kind == "host");
         self.known.extend(of_host.map(|row| format!("{top}{}", row.path)));
+        let cited = planned.commands.first().map_or(path, |row| row.quote.citation().path());
+        let cited_top = cited.trim_end_matches(|c: char| c != '/');
+        let backups = manifest.rows.iter().filter_map(|row| NamedBackup::of(row, cited_top));
+        self.facts.named_backups.extend(backups);
         let missing = manifest.rows.iter().filter(|row| row.is_missing()).filter_map(|row| {
             let path = row.path.splitn(3, '/').nth(2).unwrap_or(&row.path);
             Some((path.into(), row.state?, row.why.as_deref().map(Untrusted::from)))

@@ -50,6 +50,36 @@ pub struct Scope {
     pub dropped: BTreeSet<Untrusted>,
 }
 
+/// A backup that the operator named with `--snapshot`, or the folder of `--backup-dir`.
+#[derive(Clone, Debug)]
+pub struct NamedBackup {
+    /// Its path on the host.
+    pub path: Untrusted,
+    /// The name of the node's folder.
+    pub node: Untrusted,
+    /// Whether the folder was listed and had no snapshot.
+    pub is_empty: bool,
+    /// The path by which its figures are cited, if the bundle has them.
+    pub figures: String,
+    /// The reason why it was not read.
+    pub why: Option<Untrusted>,
+}
+
+impl NamedBackup {
+    /// Reads a row of the manifest whose cited path begins with `top`.
+    pub(in crate::facts) fn of(row: &Row, top: &str) -> Option<Self> {
+        let (node, _) = node_and_path(row)
+            .filter(|(_, path)| row.is_backup_dir || path.starts_with("files/backup/"))?;
+        Some(Self {
+            path: row.reads.first()?.as_str().into(),
+            node: node.into(),
+            is_empty: row.is_backup_dir && row.state == Some(RowState::Empty),
+            figures: format!("{top}{}", row.path),
+            why: row.why.as_deref().map(Untrusted::from),
+        })
+    }
+}
+
 /// A file of a bundle.
 #[derive(Clone, Debug)]
 pub struct CollectedFile {

@@ -72,7 +72,8 @@ pub fn newest(facts: &Facts) -> Option<LastBackup<'_>> {
     all.max_by_key(|one| (one.soundness != Soundness::OtherCluster, one.time))
 }
 
-fn last_backup<'f>(facts: &Facts, file: &'f DataFile) -> Option<LastBackup<'f>> {
+/// Judges the newest backup of one folder.
+pub fn last_backup<'f>(facts: &Facts, file: &'f DataFile) -> Option<LastBackup<'f>> {
     let listing = file.figures.backup_times.as_ref()?;
     let times = &listing.value.modified_unix;
     let newest = *times.first()?;
