@@ -21,6 +21,9 @@ pub struct Checklist {
     /// The age of the newest backup.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backup_age_seconds: Option<i64>,
+    /// The age of the newest backup that was found intact.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub intact_backup_age_seconds: Option<i64>,
 }
 
 impl Checklist {

@@ -95,7 +95,9 @@ pub fn write(diagnosis: &Diagnosis, checklist: &Checklist, out: &mut dyn Write) 
     risks.write("risk_remaining_seconds", "The time until a dated risk strikes.", out)?;
 
     let age = Gauge::without_labels(checklist.backup_age_seconds);
-    age.write("backup_age_seconds", "The age of the newest backup, intact or not.", out)?;
+    age.write("backup_file_age_seconds", "The age of the newest backup, intact or not.", out)?;
+    let age = Gauge::without_labels(checklist.intact_backup_age_seconds);
+    age.write("backup_age_seconds", "The age of the newest backup that was found intact.", out)?;
     let help = "The end of the evidence, from which the other times count.";
     Gauge::without_labels(checklist.unix_time).write("evidence_timestamp_seconds", help, out)
 }

@@ -58,6 +58,7 @@ pub fn checklist(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> C
         checks,
         certificates: certificates.collect(),
         backup_age_seconds: backups::newest(&evidence.facts).map(|last| last.age_seconds),
+        intact_backup_age_seconds: backups::newest_intact(&evidence.facts).map(|it| it.age_seconds),
     }
 }
 

@@ -72,6 +72,12 @@ pub fn newest(facts: &Facts) -> Option<LastBackup<'_>> {
     all.max_by_key(|one| (one.soundness != Soundness::OtherCluster, one.time))
 }
 
+/// Returns the newest backup that was checked and found sound.
+pub fn newest_intact(facts: &Facts) -> Option<LastBackup<'_>> {
+    let all = facts.last_backups.iter().filter_map(|file| last_backup(facts, file));
+    all.filter(|one| one.soundness == Soundness::Sound).max_by_key(|one| one.time)
+}
+
 /// Judges the newest backup of one folder.
 pub fn last_backup<'f>(facts: &Facts, file: &'f DataFile) -> Option<LastBackup<'f>> {
     let listing = file.figures.backup_times.as_ref()?;
