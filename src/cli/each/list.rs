@@ -3,10 +3,10 @@
 #![expect(clippy::disallowed_methods, reason = "a list of names is no evidence")]
 
 use std::{
-    ffi::OsString,
+    ffi::OsStr,
     fs::File,
     io::{self, BufRead, BufReader, Chain, Cursor, Read},
-    os::unix::ffi::OsStringExt,
+    os::unix::ffi::OsStrExt,
     path::{Path, PathBuf},
 };
 
@@ -110,9 +110,17 @@ impl List {
                 name.pop_if(|last| *last == b'\r');
             }
             if !name.trim_ascii().is_empty() {
-                return Ok(Some(OsString::from_vec(name).into()));
+                return Ok(Some(self.path_of(&name)));
             }
         }
+    }
+
+    /// Drops the blanks that editors and spreadsheets leave at the end of a line, unless a file has
+    /// them in its name.
+    fn path_of(&self, name: &[u8]) -> PathBuf {
+        let (exact, trimmed) = (Path::new(OsStr::from_bytes(name)), name.trim_ascii_end());
+        let is_padded = self.separator == b'\n' && trimmed.len() < name.len() && !exact.exists();
+        if is_padded { OsStr::from_bytes(trimmed).into() } else { exact.to_owned() }
     }
 }
 

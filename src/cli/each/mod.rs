@@ -83,7 +83,13 @@ pub(super) fn run(arguments: &Arguments<'_>, words: &Words, output: &Output) -> 
         }?;
         Ok(())
     })?;
-    queue.list_error().map_or(Ok(exit), |error| Err(output.usage_error(error)))
+    if let Some(error) = queue.list_error() {
+        return Err(output.usage_error(error));
+    }
+    if queue.written() == 0 {
+        output.print_error(words.shell.empty_list);
+    }
+    Ok(exit)
 }
 
 /// Moves the names of the list into the queue. The thread is never joined, because it may still

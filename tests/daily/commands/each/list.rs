@@ -16,12 +16,13 @@ fn analyze_list(folder: &Path, list: &[u8]) -> (Option<i32>, Vec<Value>, String)
 #[test]
 fn names_are_separated_by_newlines_or_nul() {
     let folder = tempfile::tempdir().unwrap();
-    for name in [&b"a b"[..], b"two\nlines", b"\xb9\xa4", b"-", b"--help"] {
+    for name in [&b"a b"[..], b"two\nlines", b"\xb9\xa4", b"-", b"--help", b"c "] {
         fs::write(folder.path().join(OsStr::from_bytes(name)), NO_WAL).unwrap();
     }
     for (list, expected) in [
         (&b"a b\n\n-\n--help"[..], &["a b", "-", "--help"][..]),
         (b"\xef\xbb\xbfa b\r\n \r\n\xb9\xa4\r\n", &["a b", "\\xb9\\xa4"]),
+        (b"a b \t\r\nc \n", &["a b", "c "]),
         (b"two\nlines\0\0a b\0", &["two\\nlines", "a b"]),
     ] {
         let (code, lines, stderr) = analyze_list(folder.path(), list);
@@ -30,7 +31,9 @@ fn names_are_separated_by_newlines_or_nul() {
         let causes = column(&lines, "/diagnosis/verdict/primary");
         assert_eq!(causes, vec!["wal.missing"; expected.len()]);
     }
-    assert_eq!(analyze_list(folder.path(), b""), (Some(0), Vec::new(), String::new()));
+    let (code, lines, stderr) = analyze_list(folder.path(), b"");
+    assert_eq!((code, lines.len()), (Some(0), 0));
+    assert!(stderr.contains("the list of --from is empty"), "{stderr}");
 }
 
 #[test]
