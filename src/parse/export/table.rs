@@ -236,6 +236,10 @@ impl Table {
                 *name = name.strip_prefix(parent).unwrap_or(name).to_owned();
             }
         }
+        // Exports and spreadsheets capitalize headers. Keys like `errorVerbose` are zap's own.
+        for name in names.iter_mut().filter(|name| name.starts_with(char::is_uppercase)) {
+            name.make_ascii_lowercase();
+        }
         let (header_lines, marks) = (1 + usize::from(title > 0), QuoteState::FIELD_START);
         Some(Self { layout, names, header_lines, row: (Vec::new(), 0), marks })
     }
