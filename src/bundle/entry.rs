@@ -305,10 +305,10 @@ impl Reader<'_> {
         match self.tally.depth() {
             depth if depth < self.limits.layers => Ok(()),
             0 => Err(format!("{what}: pass it as a separate input").into()),
-            depth => Err(format!(
+            depth => Err(UnreadKind::NeedsUnpacking.reason(format!(
                 "{what} inside {depth} levels of archives is not read: extract it, and pass it as a \
                  separate input"
-            ).into()),
+            ))),
         }
     }
 
@@ -317,7 +317,8 @@ impl Reader<'_> {
         let mut buffer = Vec::new();
         let error = from.take(mail::MAX_MAIL_BYTES + 1).read_to_end(&mut buffer).err();
         if buffer.len() as u64 > mail::MAX_MAIL_BYTES {
-            return Err("a very large email: save its attachments and analyze those".into());
+            let text = "a very large email: save its attachments and analyze those";
+            return Err(UnreadKind::NeedsUnpacking.reason(text));
         }
         let note = error.map(|error| cut_after(buffer.len() as u64, &error));
         mail::normalize_line_endings(&mut buffer);

@@ -209,7 +209,9 @@ fn header_mismatch(listed: &CentralHeader, local: &LocalHeader) -> Option<String
 pub(in crate::bundle) fn unreadable(flags: u16, method: u16) -> Option<Reason> {
     if flags & ENCRYPTED != 0 || method == 99 {
         return Some(
-            "it is encrypted: unpack the archive with its password, and give the folder".into(),
+            UnreadKind::NeedsUnpacking.reason(
+                "it is encrypted: unpack the archive with its password, and give the folder",
+            ),
         );
     }
     let name = match method {

@@ -86,7 +86,7 @@ const CORE_DUMP: FileType = FileType::new(
     "a core dump: ask for the log of the minutes before it, which has the panic and its stack",
 );
 const SPLIT: FileType = FileType::new(
-    Other,
+    NeedsUnpacking,
     "the first part of a split zip archive",
     "the first part of a split zip archive: unpack all parts together, and give the folder",
 );
