@@ -232,7 +232,7 @@ fn remote_options(
 }
 
 fn print_script(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
-    if !arguments.snapshot.is_empty() {
+    if !arguments.snapshot.is_empty() || arguments.backup_dir.is_some() {
         return Err(output.usage_error(words.collect.script_no_backup.to_owned()));
     }
     if arguments.user.is_some() || arguments.password_file.is_some() {

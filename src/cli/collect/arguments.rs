@@ -85,7 +85,7 @@ pub(in crate::cli) struct Arguments {
     pub(super) snapshot: Vec<String>,
     /// Check the age and integrity of the newest snapshot in this folder [default: the platform's
     /// backup folder]
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["from", "print_script"], help_heading = "This host")]
+    #[arg(long, value_name = "DIR", conflicts_with = "from", help_heading = "This host")]
     pub(super) backup_dir: Option<String>,
     /// Compare the members' data hashes even if a database has more than 256 MiB in use. Each
     /// member reads its whole database, and its writes wait meanwhile
