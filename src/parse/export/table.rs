@@ -390,6 +390,14 @@ mod tests {
     }
 
     #[test]
+    fn the_letter_case_of_the_header_does_not_matter() {
+        let read = |header: &str| records(&format!("{header}\nwarn,wal/wal.go:7,a b c,EOF\n"));
+        for header in ["Level,Caller,Msg,Error", "LEVEL,CALLER,MSG,ERROR"] {
+            assert_eq!(read(header), read("level,caller,msg,error"));
+        }
+    }
+
+    #[test]
     fn other_texts_stay_as_they_are() {
         for text in [
             "Hi,team\nsince today, etcd is slow\n",

@@ -489,3 +489,13 @@ fn gaps_in_a_ticket_are_reported_once_with_full_paths() {
     once.dedup();
     assert_eq!(once.len(), gaps.len(), "{gaps:?}");
 }
+
+#[test]
+fn an_archive_that_is_nested_too_deeply_is_to_be_unpacked() {
+    let mut files: Files = vec![("etcd.log".to_owned(), b"etcd: started\n".to_vec())];
+    for _ in 0..4 {
+        files = vec![("inner.tar".to_owned(), crate::archives::tar(&files))];
+    }
+    let diagnosis = crate::analysis::diagnose_files(&files);
+    assert_eq!(diagnosis.undecided[0].ask, "etcd-triage analyze <UNPACKED>");
+}

@@ -89,3 +89,17 @@ fn a_wrong_command_is_found() {
     assert_eq!(found.len(), 4);
     assert!(found.into_iter().all(|command| parse(command).is_err()));
 }
+
+#[test]
+fn the_first_commands_work_in_a_row() {
+    let (readme, site) = (read("README.md"), crate::site::Site::healthy());
+    let calls: Vec<Vec<&str>> =
+        commands(&readme).iter().map(|it| it.split(' ').collect()).collect();
+    assert_eq!(calls[0][1], "collect");
+    site.collect(&[&calls[0][2..], &["--interval=0s"][..]].concat());
+    for call in &calls[1..3] {
+        let mut command = std::process::Command::new(crate::program::program());
+        let output = command.args(&call[1..]).current_dir(site.home()).output().unwrap();
+        assert!(matches!(output.status.code(), Some(0 | 1 | 3)), "{call:?}: {output:?}");
+    }
+}
