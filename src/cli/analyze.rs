@@ -49,51 +49,51 @@ pub(super) struct Arguments {
     #[arg(required_unless_present = "from", value_name = "INPUT")]
     inputs: Vec<PathBuf>,
     /// Analyze each input separately, and print one line of JSON for each
-    #[arg(long, conflicts_with_all = ["format", "verbose", "quiet", "width", "knowledge"])]
+    #[arg(long, conflicts_with_all = ["format", "verbose", "quiet", "width", "knowledge"], help_heading = "Many clusters")]
     each: bool,
     /// With --each, read the names of the inputs from this file, separated by newlines or NUL; -
     /// for standard input
-    #[arg(long, value_name = "FILE", requires = "each", conflicts_with_all = NOT_WITH_FROM)]
+    #[arg(long, value_name = "FILE", requires = "each", conflicts_with_all = NOT_WITH_FROM, help_heading = "Many clusters")]
     from: Option<PathBuf>,
     /// Output format [default: text]
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, help_heading = "Output")]
     format: Option<Format>,
     /// Write the report to this file
-    #[arg(short, long, value_name = "FILE")]
+    #[arg(short, long, value_name = "FILE", help_heading = "Output")]
     output: Option<PathBuf>,
     /// Print the full report: all findings and evidence, the timeline, measurements and missing
     /// files (text only)
-    #[arg(short, long)]
+    #[arg(short, long, help_heading = "Output")]
     verbose: bool,
     /// Print only the verdict (text only)
-    #[arg(short, long, conflicts_with = "verbose")]
+    #[arg(short, long, conflicts_with = "verbose", help_heading = "Output")]
     quiet: bool,
     /// Explain the verdict: the evidence for the cause, its consequences, and why other causes rank
     /// lower (a collapsed section in Markdown and HTML, `why` in JSON)
-    #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "upgrade_to"])]
+    #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "upgrade_to"], help_heading = "Other questions")]
     why: bool,
     /// Compare with this earlier bundle of the same cluster: whether its fault is gone, whether its
     /// data is still there, and what changed. Can be repeated: the latest
     /// bundle is compared, and all are used for forecasts
-    #[arg(long, value_name = "OLD", conflicts_with_all = ["each", "upgrade_to", "why"])]
+    #[arg(long, value_name = "OLD", conflicts_with_all = ["each", "upgrade_to", "why"], help_heading = "Other questions")]
     before: Vec<PathBuf>,
     /// Diagnose a past moment, such as 02:14 or "2026-03-10 02:14": its cause, members and impact,
     /// without steps for a repair
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with_all = ["each", "why", "before", "checklist", "upgrade_to"])]
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with_all = ["each", "why", "before", "checklist", "upgrade_to"], help_heading = "Other questions")]
     around: Option<String>,
     /// List every check as passed, failed or not checked, with its value and limit (use --format
     /// html for a printable page)
-    #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "why", "upgrade_to"])]
+    #[arg(long, conflicts_with_all = ["each", "verbose", "quiet", "why", "upgrade_to"], help_heading = "Other questions")]
     checklist: bool,
     /// Wrap text at this width [default: the terminal's width, or 100]
-    #[arg(long, value_name = "COLUMNS", value_parser = clap::value_parser!(u16).range(40..=1000))]
+    #[arg(long, value_name = "COLUMNS", value_parser = clap::value_parser!(u16).range(40..=1000), help_heading = "Output")]
     width: Option<u16>,
     /// Load a table of your own programs' log messages, or of etcd defects (see docs/knowledge.md)
     #[arg(long, value_name = "FILE")]
     knowledge: Option<PathBuf>,
     /// Check whether the cluster is ready for an upgrade to this minor release, such as 3.6. Exits
     /// with 0 if it is, 1 if something must be done first, and 3 if the evidence is not enough
-    #[arg(long, value_name = "RELEASE", value_parser = release, conflicts_with_all = ["each", "verbose", "quiet", "fail_on"])]
+    #[arg(long, value_name = "RELEASE", value_parser = release, conflicts_with_all = ["each", "verbose", "quiet", "fail_on"], help_heading = "Other questions")]
     upgrade_to: Option<Release>,
     /// Exit with 1 if there is an active finding of this severity or higher
     #[arg(long, value_enum, default_value = "warning", value_name = "SEVERITY")]

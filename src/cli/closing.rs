@@ -30,7 +30,7 @@ use crate::{
     collect::{Collected, Prometheus, was_cut_short},
     diagnosis::{Diagnosis, Subject},
     render::{self, units, wrap},
-    text::{Untrusted, escape},
+    text::{Untrusted, escape, escape_path},
     words::{Values, Words, fill},
 };
 
@@ -108,7 +108,7 @@ fn print_summary(
                 render::story::happened::write(&diagnosis, words, width, out)?;
             }
         }
-        write_bundle_summary(collected, kept, &diagnosis.input.digest, words, width, out)?;
+        write_bundle_summary(collected, kept, &diagnosis.input.digest, words, output, out)?;
         sharing::write_summary(collected, words, width, out)
     };
     let written = if kept.is_some() { output.data(write) } else { output.data_to_stderr(write) };
@@ -182,15 +182,20 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
 /// The number of digest digits shown: enough to distinguish two bundles at a glance.
 const DIGEST_DIGITS: usize = 12;
 
+/// More reasons for missing evidence than these make a sentence too long to read.
+const REASONS_IN_A_SENTENCE: usize = 2;
+
 /// Writes the missing evidence with advice, the bundle's path and digest, and the next steps.
+/// A terminal gets less, so that the answer stays on the screen.
 fn write_bundle_summary(
     collected: &Collected,
     kept: Option<&Path>,
     digest: &str,
     words: &Words,
-    width: usize,
+    output: &Output,
     out: &mut dyn Write,
 ) -> io::Result<()> {
+    let (width, is_brief) = (output.width(), output.is_terminal());
     let manifest = &collected.manifest;
     // If the whole collection ended early, report that once rather than per row. Otherwise a remote
     // node may still have been cut short.
@@ -205,13 +210,22 @@ fn write_bundle_summary(
     }
     let count =
         |n: usize| Values::from([("n", n.to_string()), ("of", manifest.rows.len().to_string())]);
-    if !missing.is_empty() {
+    let reasons = by_reason(&missing, is_brief, words);
+    if missing.is_empty() {
+        if manifest.ended_by.is_none() {
+            wrap::item(out, width, "", &fill(words.collect.complete, &count(0)))?;
+        }
+    } else if is_brief {
+        let (named, others) = reasons.split_at(reasons.len().min(REASONS_IN_A_SENTENCE));
+        let mut values = count(missing.len());
+        values.insert("reasons", collected.unmask(&named.join(words.marks.clause)));
+        values.extend((!others.is_empty()).then(|| ("others", others.len().to_string())));
+        wrap::item(out, width, "", &fill(words.collect.missing_briefly, &values))?;
+    } else {
         wrap::item(out, width, "", &fill(words.collect.missing, &count(missing.len())))?;
-    } else if manifest.ended_by.is_none() {
-        wrap::item(out, width, "", &fill(words.collect.complete, &count(0)))?;
-    }
-    for line in by_reason(&missing, words) {
-        wrap::item(out, width, "  - ", &collected.unmask(&line))?;
+        for line in &reasons {
+            wrap::item(out, width, "  - ", &collected.unmask(line))?;
+        }
     }
     // A Prometheus that was not found, or that warned, leaves the collection complete.
     let of_prometheus = manifest.rows.iter().filter(|row| Prometheus::has_row(row));
@@ -235,6 +249,12 @@ fn write_bundle_summary(
         ("time", manifest.started.get(..19).unwrap_or_default().replace('T', " ")),
         ("digest", digest.chars().take(DIGEST_DIGITS).collect()),
     ]);
+    if is_brief && collected.has_evidence() {
+        // The command and the path are not wrapped, so that they can be pasted.
+        writeln!(out, "{}", escape(&fill(words.collect.report, &values)))?;
+        wrap::item(out, width, "", &fill(words.collect.send_briefly, &values))?;
+        return writeln!(out, "  {}", escape_path(path));
+    }
     wrap::item(out, width, "", &fill(words.collect.bundle, &values))?;
     if !collected.has_evidence() {
         return wrap::item(out, width, "", words.collect.empty);
@@ -246,7 +266,7 @@ fn write_bundle_summary(
 
 /// Lists the missing files with one line per reason, so that seven rows that lack etcdctl are
 /// reported once.
-fn by_reason(missing: &[&Row], words: &Words) -> Vec<String> {
+fn by_reason(missing: &[&Row], is_brief: bool, words: &Words) -> Vec<String> {
     // Include the node's name if files of several nodes are missing.
     let node = |row: &&Row| row.path.split('/').nth(1).map(str::to_owned);
     let are_several = missing.iter().map(node).collect::<BTreeSet<_>>().len() > 1;
@@ -268,6 +288,11 @@ fn by_reason(missing: &[&Row], words: &Words) -> Vec<String> {
         } else {
             String::new()
         };
+        if is_brief {
+            let why = row.why.as_deref().unwrap_or(row.state.map_or("", RowState::as_str));
+            let [open, close] = words.marks.aside;
+            return format!("{}{more}{open}{}{close}", name(row), words.translate(why));
+        }
         let why = row
             .why
             .as_deref()

@@ -44,11 +44,12 @@ use dry_run::dry_run;
 use events::print_event;
 pub(super) use events::row_name;
 use watch::Watched;
+pub(super) use watch_flags::{check_watch_flags, for_watch};
 
 pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
     match arguments.recording.watch {
+        _ if arguments.recording.watch_stop => watch::stop(arguments, words, output),
         Some(end) => watch::run(arguments, end, words, output),
-        None if arguments.recording.watch_stop => watch::stop(arguments, words, output),
         None => collect_once(arguments, None, words, output),
     }
 }
@@ -103,6 +104,7 @@ fn collect_once(
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
     let mut watch = |event: Event<'_>| match event {
         Event::Preview(shown, choice) => {
+            output.erase_status();
             is_asking.store(true, Ordering::Relaxed);
             *choice = sharing::ask(shown, &stop, words, output);
             is_asking.store(false, Ordering::Relaxed);
@@ -114,6 +116,7 @@ fn collect_once(
         Some(bundle) => repack(&Input::Path(bundle.clone()), &job, &stop, &mut watch),
         None => collect(&plan, &job, &stop, &mut watch).map_err(RepackError::from),
     };
+    output.erase_status();
     if stop.is_immediate() {
         return Ok(abort_collection(collected.ok().filter(|_| !to_stdout), &stop, words, output));
     }

@@ -42,6 +42,8 @@ fn argument_description(
     command: &str,
     words: &'static HelpWords,
 ) -> Option<&'static str> {
+    // These two commands share their arguments.
+    let command = if command == "watch" { "collect" } else { command };
     let is_match = |(known, _): &&(&str, &str)| {
         *known == argument || known.strip_prefix(command) == Some(&format!(" {argument}"))
     };

@@ -24,6 +24,7 @@ mod progress;
 mod remote;
 mod rules;
 mod sharing;
+mod short_help;
 mod timeline;
 mod unmask;
 mod usage;
@@ -83,10 +84,10 @@ struct Arguments {
     #[command(subcommand)]
     command: Command,
     /// When to use color
-    #[arg(long, global = true, value_enum, default_value = "auto")]
+    #[arg(long, global = true, display_order = 100, value_enum, default_value = "auto")]
     color: ColorChoice,
     /// Output language [default: from a UTF-8 locale, otherwise en]
-    #[arg(long, global = true, value_parser = PossibleValuesParser::new(LANGUAGES.iter().map(|(name, _)| *name)))]
+    #[arg(long, global = true, display_order = 100, value_parser = PossibleValuesParser::new(LANGUAGES.iter().map(|(name, _)| *name)))]
     lang: Option<String>,
 }
 
@@ -103,6 +104,12 @@ enum Command {
     Analyze(analyze::Arguments),
     /// Collect evidence from this host into a bundle, and diagnose it
     Collect(Box<collect::Arguments>),
+    /// Record this host's member to catch a fault that comes and goes
+    ///
+    /// It samples the member and its host every 2 s. At the end it collects a bundle and diagnoses
+    /// it, as collect does. Run it as root on every member's host.
+    #[command(mut_args(collect::for_watch))]
+    Watch(Box<collect::Arguments>),
     /// Show what happened on all members, in order, and the log lines behind it
     Timeline(timeline::Arguments),
     /// Explain a diagnosis or an alert, or print a repair procedure
@@ -132,13 +139,20 @@ fn parse_arguments() -> Result<Arguments, clap::Error> {
     let is_plugin = version::is_plugin();
     let command =
         if is_plugin { definition().bin_name("kubectl etcd-triage") } else { definition() };
-    let help = language::words_for_help().help;
+    let words = language::words_for_help();
+    let help = words.help;
     let command = epilog::add_to(command, help);
     let command = match help {
         Some(words) => help::translated(command, words),
         None => command,
     };
-    let mut arguments = Arguments::from_arg_matches(&command.try_get_matches()?)?;
+    let command =
+        if short_help::is_requested() { short_help::add_to(command, words) } else { command };
+    let matches = command.try_get_matches()?;
+    if let Some(("watch", given)) = matches.subcommand() {
+        collect::check_watch_flags(given)?;
+    }
+    let mut arguments = Arguments::from_arg_matches(&matches)?;
     if let Command::Collect(collect) = &mut arguments.command
         && is_plugin
     {
@@ -171,7 +185,7 @@ pub fn main() -> ExitCode {
     let output = output::Output::new(arguments.color, words);
     let exit = match arguments.command {
         Command::Analyze(a) => analyze::run(&a, words, &output),
-        Command::Collect(a) => collect::run(&a, words, &output),
+        Command::Collect(a) | Command::Watch(a) => collect::run(&a, words, &output),
         Command::Timeline(a) => timeline::run(&a, words, &output),
         Command::Explain(a) => explain::run(&a, words, &output),
         Command::Rules(a) => rules::run(&a, &output),

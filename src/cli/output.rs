@@ -10,6 +10,7 @@ use std::{
     fs::File,
     io::{self, IsTerminal, Write},
     path::Path,
+    sync::atomic::{AtomicBool, Ordering},
 };
 
 use anstream::AutoStream;
@@ -17,11 +18,17 @@ use clap::ColorChoice;
 use encoding_rs::Encoding;
 
 use super::{Exit, help::with_wide_colons, language, overwrite};
-use crate::{text::escape_path, words::Words};
+use crate::{render::wrap, text::escape_path, words::Words};
 
 /// Minimum width of a report, in columns. The renderer applies the maximum.
 const MIN_COLUMNS: usize = 40;
 const PIPE_COLUMNS: usize = 100;
+
+/// Moves the cursor to the start of the line and erases the line.
+pub(super) const ERASE: &str = "\r\u{1b}[K";
+
+/// Whether the terminal's last line is a status, which the next message must replace.
+static HAS_STATUS: AtomicBool = AtomicBool::new(false);
 
 /// An opened output file, or stdout.
 pub(super) struct Destination {
@@ -72,7 +79,7 @@ impl Output {
         if !io::stdout().is_terminal() {
             return PIPE_COLUMNS;
         }
-        terminal_columns().or_else(columns).unwrap_or(80).max(MIN_COLUMNS)
+        terminal_columns(io::stdout()).or_else(columns).unwrap_or(80).max(MIN_COLUMNS)
     }
 
     /// Returns the width for output to `file`, or to stdout if there is no file.
@@ -195,6 +202,21 @@ impl Output {
         self.write_stderr(&format!("{words}\n"));
     }
 
+    /// Shows a line on the terminal until the next status or message.
+    pub(super) fn status(&self, words: &str) {
+        // The lock keeps a signal's message from coming between the line and its mark.
+        let stderr = io::stderr().lock();
+        // A line that wraps cannot be erased, and Chinese terminals draw the ellipsis in two columns.
+        let room = terminal_columns(&stderr).unwrap_or(80).saturating_sub(2);
+        self.write_stderr(&wrap::cut(words, room));
+        HAS_STATUS.store(true, Ordering::Relaxed);
+    }
+
+    /// Erases the status line, if there is one.
+    pub(super) fn erase_status(&self) {
+        self.write_stderr("");
+    }
+
     /// Translates an English message and prints it as a line on stderr.
     pub(super) fn note(&self, words: &str) {
         self.progress(&self.words.translate(words));
@@ -227,6 +249,9 @@ impl Output {
     pub(super) fn write_stderr(&self, text: &str) {
         let mut stderr = io::stderr().lock();
         // Nothing can be done about a closed stderr.
+        if HAS_STATUS.swap(false, Ordering::Relaxed) {
+            let _ = stderr.write_all(ERASE.as_bytes());
+        }
         let _ = match self.charset.filter(|_| stderr.is_terminal()) {
             Some(charset) => stderr.write_all(&language::encoded(text, charset)),
             None => stderr.write_all(text.as_bytes()),
@@ -265,7 +290,7 @@ fn to_file(file: File, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> 
 }
 
 /// Asks the terminal for its width. `COLUMNS` is a shell variable and is usually not exported.
-fn terminal_columns() -> Option<usize> {
-    let size = rustix::termios::tcgetwinsize(io::stdout()).ok()?;
+fn terminal_columns(terminal: impl std::os::fd::AsFd) -> Option<usize> {
+    let size = rustix::termios::tcgetwinsize(terminal).ok()?;
     Some(usize::from(size.ws_col)).filter(|columns| *columns > 0)
 }

@@ -13,7 +13,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use super::output::Output;
+use super::output::{ERASE, Output};
 use crate::{
     bundle::{Input, Meter},
     render::units::bytes,
@@ -25,9 +25,6 @@ const INITIAL_DELAY: Duration = Duration::from_secs(1);
 
 /// Interval between updates of the progress line.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
-
-/// Moves the cursor to the start of the line and erases the line.
-const ERASE: &str = "\r\u{1b}[K";
 
 /// If an input is the keyboard, prints how to end the input and returns true.
 pub(super) fn prompt_for_paste(inputs: &[Input], output: &Output, words: &ShellWords) -> bool {

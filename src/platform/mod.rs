@@ -22,6 +22,9 @@ pub type Command = (&'static str, &'static str);
 /// The command that collects evidence on any platform.
 pub const COLLECT: &str = "etcd-triage collect";
 
+/// The command that records a member's host, and then collects.
+pub const WATCH: &str = "etcd-triage watch";
+
 /// A way to run etcd.
 #[derive(Debug)]
 pub struct Platform {

@@ -27,7 +27,7 @@ pub const BEGINNING: &str = "etcd-triage recording ";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Origin {
-    /// `collect --watch`.
+    /// `watch`.
     #[default]
     Watch,
     /// A Prometheus.

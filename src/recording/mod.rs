@@ -1,6 +1,6 @@
 //! Measurements over time: what is measured, how it is written down, and which values are bad.
 //!
-//! `collect --watch` and `collect --prometheus` both write recordings, and `analyze` reads them, so
+//! `watch` and `collect --prometheus` both write recordings, and `analyze` reads them, so
 //! the site and the support desk use the same signals and the same triggers.
 
 mod columns;

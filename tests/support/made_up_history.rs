@@ -1,4 +1,4 @@
-//! Makes up the bundles that `collect --watch` leaves on three members.
+//! Makes up the bundles that `watch` leaves on three members.
 //!
 //! The disk of `db-2` stalls for 40 s every hour at :17, while `backup.service` writes 2 GB to it.
 //! `fluent-bit.service` writes a little on all hosts all the time, and cron runs a job at :42.

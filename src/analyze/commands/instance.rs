@@ -2,10 +2,10 @@
 
 use crate::{
     facts::Facts,
-    platform::{COLLECT, shell_quote},
+    platform::{COLLECT, WATCH, shell_quote},
 };
 
-/// Adds the operator's `--instance` to each `collect` in a command.
+/// Adds the operator's `--instance` to each `collect` and `watch` in a command.
 pub(super) fn keep_choice(command: &mut String, facts: &Facts) {
     let is_open = ["--instance", "--kubectl", "--snapshot"].iter().all(|it| !command.contains(it));
     let mut given = facts.collections.iter().filter_map(|it| it.scope.instance.as_ref());
@@ -13,7 +13,9 @@ pub(super) fn keep_choice(command: &mut String, facts: &Facts) {
     // The hosts may call their members differently, and one command serves them all.
     let name = shell_quote(first.raw()).filter(|_| given.all(|other| other == first));
     let name = name.as_deref().unwrap_or("<INSTANCE>");
-    *command = command.replace(COLLECT, &format!("{COLLECT} --instance {name}"));
+    for verb in [COLLECT, WATCH] {
+        *command = command.replace(verb, &format!("{verb} --instance {name}"));
+    }
 }
 
 /// Gives the etcdctl in a container the endpoint that the collection asked, where its default would

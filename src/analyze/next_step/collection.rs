@@ -3,7 +3,7 @@
 use super::held::{hosts_in_urls, is_known_as};
 use crate::{
     facts::{Collection, Facts, Member, MemberIndex, SshAttempt},
-    platform::{COLLECT, Kind, PLAIN, Platform, shell_quote},
+    platform::{COLLECT, Kind, PLAIN, Platform, WATCH, shell_quote},
     recording::format::Origin,
     rules,
     text::{Untrusted, is_masked},
@@ -102,12 +102,12 @@ impl<'f> Site<'f> {
         if self.first.scope.has_pods || is_recorded {
             return None;
         }
-        let mut flags = vec!["--watch".to_owned()];
-        flags.extend(self.certificate_flags().unwrap_or_default());
-        flags.extend(self.sharing_flags());
+        let mut command = vec![WATCH.to_owned()];
+        command.extend(self.certificate_flags().unwrap_or_default());
+        command.extend(self.sharing_flags());
         Some(NextCollection {
             sentence: self.words.recorded.watch_all.to_owned(),
-            command: format!("{COLLECT} {}", flags.join(" ")),
+            command: command.join(" "),
             hosts: Vec::new(),
         })
     }

@@ -81,11 +81,11 @@ pub(in crate::cli) struct Arguments {
     pub(super) wal_dir: Option<String>,
     /// Also check this backup (plain or compressed) and report its space usage. The bundle gets
     /// only statistics and key prefixes, no values. Can be repeated
-    #[arg(long, value_name = "FILE", conflicts_with = "from", help_heading = "This host")]
+    #[arg(long, value_name = "FILE", conflicts_with = "from", help_heading = "Checks")]
     pub(super) snapshot: Vec<String>,
     /// Check the age and integrity of the newest snapshot in this folder [default: the platform's
     /// backup folder]
-    #[arg(long, value_name = "DIR", conflicts_with = "from", help_heading = "This host")]
+    #[arg(long, value_name = "DIR", conflicts_with = "from", help_heading = "Checks")]
     pub(super) backup_dir: Option<String>,
     /// Compare the members' data hashes even if a database has more than 256 MiB in use. Each
     /// member reads its whole database, and its writes wait meanwhile
@@ -119,17 +119,17 @@ pub(in crate::cli) struct Arguments {
     #[arg(long)]
     pub(super) dry_run: bool,
     /// Print every check as passed, failed or not checked, instead of the short report
-    #[arg(long)]
+    #[arg(long, help_heading = "Checks")]
     pub(super) checklist: bool,
     /// Check a repair against this bundle from before it. Exits with 0 only if no fault is active
     /// and the cluster is shown to have the old data
-    #[arg(long, value_name = "OLD", conflicts_with_all = ["fail_on", "print_script", "watch", "watch_stop"])]
+    #[arg(long, value_name = "OLD", conflicts_with_all = ["fail_on", "print_script", "watch_stop"], help_heading = "Checks")]
     pub(super) before: Option<PathBuf>,
     /// With --before: the repair was a restore. Expect the data of a backup, even an older one
-    #[arg(long, requires = "before")]
+    #[arg(long, requires = "before", help_heading = "Checks")]
     pub(super) restored: bool,
     /// Exit with 1 if there is an active finding of this severity or higher
-    #[arg(long, value_enum, value_name = "SEVERITY")]
+    #[arg(long, value_enum, value_name = "SEVERITY", help_heading = "Checks")]
     pub(super) fail_on: Option<FailOn>,
 }
 

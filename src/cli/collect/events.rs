@@ -1,7 +1,9 @@
-//! Prints the progress of a collection.
+//! Prints the progress of a collection: on a terminal in one line that changes, and elsewhere in a
+//! line for each item.
 
 use unicode_width::UnicodeWidthStr;
 
+use super::{from_env, watch_progress::is_in_foreground};
 use crate::{
     bundle::{Row, RowState},
     cli::output::Output,
@@ -13,6 +15,8 @@ use crate::{
 
 /// Prints the progress message for an event of the collection.
 pub(super) fn print_event(event: &Event<'_>, words: &Words, output: &Output) {
+    let is_one_line = is_in_foreground() && from_env("TERM").as_deref() != Some("dumb");
+    let show = |line: &str| if is_one_line { output.status(line) } else { output.progress(line) };
     match event {
         Event::Leftovers(folders) => {
             for folder in *folders {
@@ -22,14 +26,22 @@ pub(super) fn print_event(event: &Event<'_>, words: &Words, output: &Output) {
                 ));
             }
         }
-        Event::Waiting(left) => output.progress(&fill(
+        Event::Waiting(left) => show(&fill(
             words.collect.waiting,
             &Values::from([("n", left.as_secs_f64().ceil().to_string())]),
         )),
-        Event::Begins(..) | Event::Preview(..) => {}
-        Event::Ended(at, of, row) => output.progress(&row_progress_line(*at, *of, row, words)),
-        Event::Node(node, progress) => output.progress(&node_progress_line(node, progress, words)),
-        Event::Sealing => output.progress(words.collect.sealing),
+        // The total is left out, because it grows as members are found.
+        Event::Begins(at, _, row) if is_one_line => show(&fill(
+            words.collect.collecting,
+            &Values::from([("n", at.to_string()), ("path", escape(row_name(row)).to_string())]),
+        )),
+        Event::Ended(at, of, row) if !is_one_line => show(&row_progress_line(*at, *of, row, words)),
+        Event::Begins(..) | Event::Ended(..) | Event::Preview(..) => {}
+        Event::Node(node, failure @ Progress::Failed(_)) => {
+            output.progress(&node_progress_line(node, failure, words));
+        }
+        Event::Node(node, progress) => show(&node_progress_line(node, progress, words)),
+        Event::Sealing => show(words.collect.sealing),
     }
 }
 

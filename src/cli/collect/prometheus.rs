@@ -17,7 +17,7 @@ pub(super) struct PrometheusArguments {
     /// Also fetch the members' metrics from this Prometheus, for the same period as the logs (at
     /// most 14 days). Give a URL or, with --kubectl, NAMESPACE/SERVICE:PORT [default: with
     /// --kubectl, the cluster's own Prometheus]
-    #[arg(long, value_name = "URL", conflicts_with_all = ["print_script", "from", "watch", "watch_stop"], help_heading = "Prometheus")]
+    #[arg(long, value_name = "URL", conflicts_with_all = ["print_script", "from", "watch_stop"], help_heading = "Prometheus")]
     prometheus: Option<String>,
     /// Read a bearer token, or the password of the user in the URL, from the first line of this
     /// file [default: the variable PROMETHEUS_TOKEN]

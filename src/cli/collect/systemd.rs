@@ -14,15 +14,16 @@ use super::{
     watch::{Watched, redacted},
 };
 use crate::{
+    cli::{completions::options_with_value, definition},
     platform::shell_quote,
     words::{Values, WatchWords, fill},
 };
 
 const UNIT: &str = "etcd-triage-watch";
 
-/// The flags with a value that are replaced or left out. A login may hold a password, and a unit
-/// is readable by all.
-const REPLACED_FLAGS: [&str; 3] = ["--watch", "--watch-dir", "--user"];
+/// The flags that are replaced or left out. A login may hold a password, and a unit is readable by
+/// all.
+const REPLACED_FLAGS: [&str; 5] = ["--watch", "--watch-dir", "--user", "--print-unit", "--"];
 
 /// A watch as systemd must start it, without the user's shell.
 pub(super) struct Command {
@@ -43,18 +44,10 @@ pub(super) fn is_needed() -> bool {
 pub(super) fn command(arguments: &Arguments, watched: &Watched, ends_ms: i64) -> Command {
     let text = |path: &Path| path.to_string_lossy().into_owned();
     let mut words = vec![env::current_exe().map_or("etcd-triage".to_owned(), |path| text(&path))];
-    let mut given = env::args_os().skip(1).map(|word| text(Path::new(&word))).peekable();
-    while let Some(word) = given.next() {
-        if REPLACED_FLAGS.contains(&word.as_str()) {
-            given.next_if(|value| !value.starts_with('-'));
-        } else if word != "--print-unit"
-            && !word.split_once('=').is_some_and(|(flag, _)| REPLACED_FLAGS.contains(&flag))
-        {
-            words.push(word);
-        }
-    }
     let end = Timestamp::from_millisecond(ends_ms).unwrap_or_default();
-    words.extend([format!("--watch={end}"), format!("--watch-dir={}", text(&watched.folder))]);
+    words.extend(["watch".to_owned(), end.to_string()]);
+    words.extend(kept_flags(env::args_os().skip(1).map(|word| text(Path::new(&word)))));
+    words.push(format!("--watch-dir={}", text(&watched.folder)));
     let user = arguments.user.clone().or_else(|| from_env("ETCDCTL_USER"));
     let name = user.as_deref().and_then(|user| user.split(':').next());
     words.extend(
@@ -73,6 +66,22 @@ pub(super) fn command(arguments: &Arguments, watched: &Watched, ends_ms: i64) ->
     }
     let folder = env::current_dir().map_or("/var/tmp".to_owned(), |folder| text(&folder));
     Command { words: words.iter().map(|word| printable(word)).collect(), folder }
+}
+
+/// Returns the flags to repeat, with their values. The command's name and the duration are left
+/// out, so both spellings of a watch give the same result.
+fn kept_flags(mut given: impl Iterator<Item = String>) -> Vec<String> {
+    let with_value = options_with_value(&definition());
+    let mut kept = Vec::new();
+    while let Some(word) = given.next() {
+        let value = if with_value.contains(&word) { given.next() } else { None };
+        let flag = word.split('=').next().unwrap_or_default();
+        if flag.starts_with('-') && !REPLACED_FLAGS.contains(&flag) {
+            kept.push(word);
+            kept.extend(value);
+        }
+    }
+    kept
 }
 
 /// Removes the password of a URL. Other words must stay as they are to work.
@@ -124,7 +133,7 @@ pub(super) fn unit(command: &Command, words: &WatchWords) -> String {
 #   systemctl disable {UNIT} && rm {path}
 
 [Unit]
-Description=etcd-triage collect --watch
+Description=etcd-triage watch
 After=local-fs.target network.target
 
 [Service]

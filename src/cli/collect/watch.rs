@@ -1,4 +1,4 @@
-//! `collect --watch`: records this host's member until the end, and then collects as usual.
+//! `watch`: records this host's member until the end, and then collects as usual.
 
 #![expect(clippy::disallowed_methods, reason = "the link to the last bundle is replaced here")]
 
@@ -37,7 +37,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// A recorder that was just sent SIGTERM is awaited for this many checks.
 const CHECKS_FOR_HANDOVER: usize = 20;
 
-/// `--watch-stop` waits for the bundle for this many checks, or five minutes.
+/// `watch --stop` waits for the bundle for this many checks, or five minutes.
 const CHECKS_FOR_BUNDLE: usize = 3000;
 
 /// A watch that has ended, and that the collection covers.
@@ -53,7 +53,7 @@ impl Watched {
         format!("@{}", (self.began_ms / 1000 - 3600).min(now().as_second() - 24 * 3600))
     }
 
-    /// Leaves the name of the bundle for `--watch-stop`, which does not see this program's output.
+    /// Leaves the name of the bundle for `watch --stop`, which does not see this program's output.
     pub(super) fn link_bundle(&self, bundle: &Path) {
         if let Ok(bundle) = std::path::absolute(bundle) {
             let _ = std::os::unix::fs::symlink(bundle, self.folder.join(BUNDLE_LINK));
@@ -212,7 +212,7 @@ fn print_hints(
     words: &WatchWords,
     output: &Output,
 ) {
-    let mut stop = ["etcd-triage", "collect", "--watch-stop"].map(str::to_owned).to_vec();
+    let mut stop = ["etcd-triage", "watch", "--stop"].map(str::to_owned).to_vec();
     if arguments.recording.watch_dir.is_some() {
         stop.push(format!("--watch-dir={}", watched.folder.display()));
     }
@@ -224,7 +224,7 @@ fn print_hints(
     }
 }
 
-/// `--watch-stop`: ends the running watch as Ctrl-C does, and waits for its bundle. The recorder
+/// `watch --stop`: ends the running watch as Ctrl-C does, and waits for its bundle. The recorder
 /// writes the bundle itself, because only it knows its flags, such as `--redact`.
 pub(super) fn stop(arguments: &Arguments, words: &Words, output: &Output) -> Result<Exit, Exit> {
     let given = arguments.recording.watch_dir.clone();

@@ -9,14 +9,11 @@ use jiff::Timestamp;
 
 use super::watch::redacted;
 use crate::{
-    cli::output::Output,
+    cli::output::{ERASE, Output},
     collect::{now, ring::Ring, watch::Report},
     recording::{Trigger, Triggers},
     words::{Values, Words, fill},
 };
-
-/// Moves the cursor to the start of the line and erases the line.
-const ERASE: &str = "\r\u{1b}[K";
 
 /// A log file gets its first sign of life after 20 s, and then one every ten minutes.
 const FIRST_LOG_SAMPLE: u64 = 10;
@@ -150,7 +147,7 @@ impl<'a> Progress<'a> {
 
 /// Whether stderr is a terminal that this program has to itself. In the background, a line that
 /// changes would overwrite what the user types.
-fn is_in_foreground() -> bool {
+pub(super) fn is_in_foreground() -> bool {
     let group = rustix::termios::tcgetpgrp(io::stderr());
     io::stderr().is_terminal() && group.is_ok_and(|group| group == rustix::process::getpgrp())
 }
@@ -161,7 +158,7 @@ pub(super) fn time(at_ms: i64) -> String {
     at.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()
 }
 
-/// Formats a duration in its two largest units, as `--watch` takes them.
+/// Formats a duration in its two largest units, as `watch` takes them.
 fn time_left(ms: i64) -> String {
     let seconds = ms.max(0) / 1000;
     let (minutes, hours) = (seconds / 60, seconds / 3600);

@@ -3,7 +3,10 @@
 mod bash;
 mod fish;
 
-use clap::{Arg, Command, CommandFactory, builder::PossibleValuesParser};
+use clap::{
+    Arg, Command, CommandFactory, Id,
+    builder::{PossibleValuesParser, Resettable},
+};
 use clap_complete::Shell;
 
 use super::{Exit, output::Output};
@@ -48,7 +51,7 @@ fn program() -> Command {
         PossibleValuesParser::new(RULES.iter().map(|rule| rule.code.as_str()).chain(procedures()))
     };
     let mut program = program.mut_subcommands(|command| {
-        command.mut_args(|arg| match arg.get_id().as_str() {
+        without_unlisted(command).mut_args(|arg| match arg.get_id().as_str() {
             "code" => arg.value_parser(codes()),
             "platform" => {
                 arg.value_parser(PossibleValuesParser::new(platforms().map(|platform| platform.id)))
@@ -61,13 +64,25 @@ fn program() -> Command {
     program
 }
 
+/// Removes the flags that the help does not list, because clap's own scripts would offer them.
+fn without_unlisted(command: Command) -> Command {
+    if !command.get_arguments().any(Arg::is_hide_set) {
+        return command;
+    }
+    let name: &'static str = command.get_name().to_owned().leak();
+    let listed = command.get_arguments().filter(|arg| !arg.is_hide_set());
+    Command::new(name)
+        .about(command.get_about().cloned().unwrap_or_default())
+        .args(listed.map(|arg| arg.clone().conflicts_with(Resettable::<Id>::Reset)))
+}
+
 /// Returns the subcommands except `help`, whose only argument is the name of another subcommand.
 fn commands(program: &Command) -> impl Iterator<Item = &Command> {
     program.get_subcommands().filter(|command| command.get_name() != "help")
 }
 
 /// Returns the spellings of an option, such as `-o` and `--output`.
-fn spellings(option: &Arg) -> Vec<String> {
+pub(super) fn spellings(option: &Arg) -> Vec<String> {
     let short = option.get_short().map(|short| format!("-{short}"));
     short.into_iter().chain(option.get_long().map(|long| format!("--{long}"))).collect()
 }
@@ -97,8 +112,8 @@ fn values(arg: &Arg) -> Vec<String> {
         .collect()
 }
 
-/// Returns the spellings of all options that take a value, in any command.
-fn options_with_value(program: &Command) -> Vec<String> {
+/// Returns the spellings of all listed options that take a value, in any command.
+pub(super) fn options_with_value(program: &Command) -> Vec<String> {
     let all = std::iter::once(program).chain(commands(program)).flat_map(options);
     let mut all: Vec<String> =
         all.filter(|option| takes_value(option)).flat_map(spellings).collect();

@@ -42,10 +42,10 @@ pub(super) struct Arguments {
     #[arg(long, conflicts_with_all = ["lines", "at"])]
     all: bool,
     /// Print the log lines of all members, merged by time
-    #[arg(long)]
+    #[arg(long, help_heading = "Logs")]
     lines: bool,
     /// Print a cited line and the lines around it
-    #[arg(long, value_name = "PATH:LINE", value_parser = lines::citation, conflicts_with_all = ["around", "since", "until"])]
+    #[arg(long, value_name = "PATH:LINE", value_parser = lines::citation, conflicts_with_all = ["around", "since", "until"], help_heading = "Logs")]
     at: Option<analyze::CitedPlace>,
     /// Lines before and after that of --at
     #[arg(
@@ -54,17 +54,17 @@ pub(super) struct Arguments {
         value_name = "N",
         requires = "at",
         default_value_t = 10,
-        hide_short_help = true
+        help_heading = "Logs"
     )]
     context: u64,
     /// Output format
-    #[arg(long, value_enum, default_value = "text")]
+    #[arg(long, value_enum, default_value = "text", help_heading = "Output")]
     format: Format,
     /// Write to this file
-    #[arg(short, long, value_name = "FILE")]
+    #[arg(short, long, value_name = "FILE", help_heading = "Output")]
     output: Option<PathBuf>,
     /// Wrap events at this width [default: the terminal's, or 100]
-    #[arg(long, value_name = "COLUMNS", hide_short_help = true, value_parser = clap::value_parser!(u16).range(40..=1000))]
+    #[arg(long, value_name = "COLUMNS", value_parser = clap::value_parser!(u16).range(40..=1000), help_heading = "Output")]
     width: Option<u16>,
     #[command(flatten)]
     confined: Confined,

@@ -29,16 +29,16 @@ const MAX_CHOICES: usize = 7;
 #[derive(Clone, Debug, Default, clap::Args)]
 pub(super) struct WindowFlags {
     /// Show five minutes before and after this time, such as 02:14 or "2026-11-26 10:14 +8"
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with_all = ["since", "until"])]
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with_all = ["since", "until"], help_heading = "Time")]
     around: Option<String>,
     /// Begin at this time
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true, help_heading = "Time")]
     since: Option<String>,
     /// End with this time
-    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true, help_heading = "Time")]
     until: Option<String>,
     /// Show and read times in this zone, such as +8 or Asia/Shanghai [default: as in the report]
-    #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
+    #[arg(long, value_name = "ZONE", allow_hyphen_values = true, help_heading = "Time")]
     zone: Option<String>,
 }
 

@@ -69,7 +69,7 @@ pub struct Options {
     pub deep: bool,
     /// Send no request to members other than the endpoints.
     pub this_host_only: bool,
-    /// The folder of `collect --watch`, if given.
+    /// The folder of `watch`, if given.
     pub ring: Option<PathBuf>,
 }
 
@@ -100,7 +100,7 @@ pub enum StepAction {
     },
     /// Read etcd's own files, and store only their figures.
     Figures(FileSource),
-    /// Copy the recordings and captures that `collect --watch` has written to a folder.
+    /// Copy the recordings and captures that `watch` has written to a folder.
     Ring(PathBuf),
     /// Ask a Prometheus, and store its answers as recordings.
     Prometheus(Box<Prometheus>),

@@ -1,4 +1,4 @@
-//! The ring of `collect --watch`: a folder of recordings and captures with a bounded size.
+//! The ring of `watch`: a folder of recordings and captures with a bounded size.
 //!
 //! A thread of its own does the writing. A stalled disk blocks that thread, and the recorder goes
 //! on measuring the stall.

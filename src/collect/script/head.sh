@@ -14,7 +14,7 @@
 # Reads: the /proc files and log files listed in the plan, and etcd's configuration files to find etcd. From the logs of other programs
 #   it keeps only lines about etcd, those of the kernel and systemd, an API server's starts and fatal errors, and Patroni's decisions.
 #   Of etcd's unit, variables, manifest, container and mounts it keeps only the values whose names are listed in section 2.
-#   If `etcd-triage collect --watch` has recorded this host, it copies those recordings.
+#   If `etcd-triage watch` has recorded this host, it copies those recordings.
 #   Of the runs of cron and systemd it keeps the time and the name of the program or unit, never the arguments.
 # Writes: a private folder, which is then replaced by the archive, and nothing else. It leaves 100 MiB free, or a tenth of a small disk.
 # Never: changes or lists etcd keys, reads their values, defragments, compacts, takes a snapshot, reads a private key (it only passes the
@@ -45,7 +45,7 @@ given_units=@UNITS@
 journal=@JOURNAL@
 # etcd's log files, one per line.
 given_logs=@LOG_FILES@
-# The folder of `etcd-triage collect --watch`; if empty, its default folders are searched.
+# The folder of `etcd-triage watch`; if empty, its default folders are searched.
 given_ring=@RING@
 # The time range of the logs in journalctl's syntax; if all are empty, the last 24 hours. A moment comes with an hour on each side.
 since=@SINCE@

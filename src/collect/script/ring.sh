@@ -1,4 +1,4 @@
-# Prints the files that `etcd-triage collect --watch` keeps in a folder, oldest first: plain files of its owner, with the recorder's names.
+# Prints the files that `etcd-triage watch` keeps in a folder, oldest first: plain files of its owner, with the recorder's names.
 ring_files() {
   # shellcheck disable=SC2012 # only names without spaces pass
   ls -ln "$1/" 2>/dev/null | awk -v owner="$(owner_of "$1")" '/^-/ && $2 == 1 && $3 == owner && $(NF - 1) ~ /^[0-9:]+$/ { print $NF }' |

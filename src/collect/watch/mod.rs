@@ -1,4 +1,4 @@
-//! The recorder of `collect --watch`: measures a member and its host every two seconds, and writes
+//! The recorder of `watch`: measures a member and its host every two seconds, and writes
 //! the samples into a ring.
 //!
 //! Sampling has a thread of its own and waits for nothing that can hang. Requests, captures, the
@@ -56,7 +56,7 @@ const MAX_WAITING_REPORTS: usize = 4096;
 pub enum Ending {
     /// The end time came.
     TimeIsUp,
-    /// Ctrl-C or `--watch-stop`.
+    /// Ctrl-C or `watch --stop`.
     Interrupted,
     /// SIGTERM, as at a shutdown. The watch may be continued.
     Terminated,

@@ -33,7 +33,7 @@ const MAX_JOINABLE_STEPS: usize = 8192;
 /// The kind of a file about the past.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HistoryKind {
-    /// A recording of `collect --watch`.
+    /// A recording of `watch`.
     Recording,
     /// A recording of `collect --prometheus`.
     PrometheusRecording,

@@ -4,6 +4,7 @@ use super::{Described, lines::moment};
 use crate::{
     diagnosis::{Code, Finding, Gap, Outcome, Severity},
     facts::Facts,
+    platform::WATCH,
     recording::format::Origin,
     rules::{
         Rule,
@@ -16,9 +17,6 @@ use crate::{
     },
     words::Words,
 };
-
-/// The command that records a member's host.
-const WATCH: &str = "etcd-triage collect --watch";
 
 /// Returns the diagnosis of a cause. Why a member restarted is only in its log.
 pub fn code_of(cause: Cause) -> Option<Code> {

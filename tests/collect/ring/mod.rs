@@ -1,4 +1,4 @@
-//! Tests the ring of `collect --watch`: its files, and their way into a bundle.
+//! Tests the ring of `watch`: its files, and their way into a bundle.
 //! `tests/lab/survival.rs` kills a real recorder and fills its disk.
 
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]

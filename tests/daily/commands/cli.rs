@@ -381,7 +381,7 @@ fn completions_and_manual_pages_know_every_command() {
         assert_eq!(offered(line), offers, "{line}");
     }
     assert!(
-        offered("etcd-triage ").starts_with("analyze collect timeline explain")
+        offered("etcd-triage ").starts_with("analyze collect watch timeline explain")
             && offered("etcd-triage collect ").contains("--endpoints")
     );
     let folder = tempfile::tempdir().unwrap();

@@ -8,4 +8,5 @@ mod input_names;
 mod plan;
 mod released;
 mod repair_check;
+mod verbs;
 mod watch;

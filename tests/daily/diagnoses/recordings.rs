@@ -215,7 +215,7 @@ fn a_member_that_alone_loses_its_leader_is_cut_off() {
     let short = recording("db-2", 600, 2, |second| during(second % 120 == 60, leaderless()));
     let diagnosis = diagnose_files(&[short, ("terminal.txt".into(), ALL_HEALTHY.to_owned())]);
     assert_eq!((only_pattern(&diagnosis).kind, diagnosis.verdict.primary), ("election", None));
-    assert_eq!(diagnosis.undecided.first().unwrap().ask, "etcd-triage collect --watch");
+    assert_eq!(diagnosis.undecided.first().unwrap().ask, "etcd-triage watch");
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn start(site: &Site, flags: &[&str]) -> (Child, String) {
     let mut child =
         command(site, flags).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
     let lines = BufReader::new(child.stderr.take().unwrap()).lines().map(Result::unwrap);
-    (child, lines.take_while(|line| !line.contains("--watch-stop")).collect())
+    (child, lines.take_while(|line| !line.contains("watch --stop")).collect())
 }
 
 fn send(child: &Child, signal: Signal) {
@@ -108,7 +108,7 @@ fn the_unit_has_a_fixed_end_and_quoted_flags_but_no_password() {
     let run = run(&site, &[&login[..], &flags].concat());
     let start = run.stdout.lines().find(|line| line.starts_with("ExecStart=/")).unwrap();
     let folder = format!(" --watch-dir={}/ring --user=root", site.home().display());
-    for part in [" --watch=20", &folder, r#" --log-file "a b/100%%.log" "#] {
+    for part in [" watch 20", &folder, r#" --log-file "a b/100%%.log" "#] {
         assert!(start.contains(part), "{part} is not in {start}");
     }
     for part in ["hunter2", " 3d", "--print-unit"] {

@@ -1,4 +1,4 @@
-//! Tests the recorder of `collect --watch`.
+//! Tests the recorder of `watch`.
 
 #![expect(clippy::disallowed_methods, reason = "made-up hosts are files, and the program is run")]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]

@@ -129,7 +129,7 @@ impl Step {
     pub(super) fn is_request(&self) -> bool {
         let command = self.command.as_deref().unwrap_or_default();
         command.trim_start_matches("sudo ").starts_with("etcd-triage collect")
-            && !["--before", "--snapshot", "--watch"].iter().any(|flag| command.contains(flag))
+            && !["--before", "--snapshot"].iter().any(|flag| command.contains(flag))
     }
 
     /// Whether the command is the program's own check that a repair has worked.

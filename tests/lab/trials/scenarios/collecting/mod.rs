@@ -112,13 +112,13 @@ fn etcdctl_variables(scene: &mut Scene) {
 /// Installs the unit of `--print-unit` as its first lines say, and waits until it records.
 fn start_watch(scene: &mut Scene) {
     let install = "cd /root; unit=/etc/systemd/system/etcd-triage-watch.service
-        etcd-triage collect --watch 1h --interval 2s --print-unit >$unit
+        etcd-triage watch 1h --interval 2s --print-unit >$unit
         sed -n '2s/^#//p' $unit | sh
         sleep 12";
     scene.inject(0, "the watch is started", install);
 }
 
-const END_WATCH: &str = "etcd-triage collect --watch-stop; echo Bundle: $(ls /root/*.tar.gz)";
+const END_WATCH: &str = "etcd-triage watch --stop; echo Bundle: $(ls /root/*.tar.gz)";
 
 /// The judge takes any job that is blamed for the restart for a false alarm.
 fn watch_through_reboot(scene: &mut Scene) {
