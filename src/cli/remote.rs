@@ -17,7 +17,7 @@ pub(super) struct RemoteArguments {
     /// Also collect from these comma-separated hosts, by running a shell script over ssh. Each is
     /// HOST, USER@HOST, HOST:PORT or an alias from your ssh configuration, and must not ask for a
     /// password. Paths in other flags refer to those hosts. This host is included if it has an
-    /// etcd, even a stopped one
+    /// etcd, even a stopped one. The script checks no backups
     #[arg(long, value_name = "HOSTS", value_delimiter = ',', value_parser = host, help_heading = "Other hosts")]
     pub ssh: Vec<String>,
     /// Run the remote script with sudo, unless sudo is missing or asks for a password
@@ -34,7 +34,7 @@ pub(super) struct RemoteArguments {
     #[arg(long, value_name = "LABELS", requires = "kubectl", help_heading = "Other hosts")]
     pub kubectl_selector: Option<String>,
     /// Print the collection as a POSIX shell script, for hosts that do not allow third-party
-    /// binaries. The values of other flags are written into the script
+    /// binaries. The values of other flags are written into the script. It checks no backups
     #[arg(long, conflicts_with = "ssh", help_heading = "Other hosts")]
     pub print_script: bool,
     /// Instead of collecting, repack and diagnose a bundle that the script wrote. Add --redact to
