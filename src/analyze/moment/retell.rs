@@ -69,7 +69,7 @@ impl Retelling<'_> {
             diagnosis.members.clear();
         }
         self.conclude(diagnosis);
-        // The same fault at the end of the evidence is another conclusion.
+        // The id includes the time, so that it differs from the id of this fault at the evidence's end.
         let meaning = meaning(&diagnosis.verdict, &diagnosis.findings, &[]);
         diagnosis.id = id(&json!([meaning, self.near.since.as_second()]));
         is_lasting
