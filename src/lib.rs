@@ -6,6 +6,7 @@
 
 pub mod address;
 pub mod analyze;
+mod automaton;
 pub mod bundle;
 pub mod catalog;
 pub mod cli;

@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use aho_corasick::{AhoCorasick, AhoCorasickKind};
+use crate::automaton::Automaton;
 
 /// The client and peer ports of etcd, and those that releases before 2.0 used.
 pub const ETCD_PORTS: [&str; 4] = ["2379", "2380", "4001", "7001"];
@@ -132,16 +132,14 @@ pub fn is_about_etcd(line: &str) -> bool {
 pub fn mentions_etcd(lines: &str) -> bool {
     const PORTS: &[&str] = ETCD_PORTS.as_slice().split_at(2).0;
     // This runs on every line of another program's log, so one search rules most of them out.
-    static WORDS: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
-        let words = ["etcd"].iter().chain(&NAMES).chain(&TOPICS).chain(PORTS);
-        let mut builder = AhoCorasick::builder();
-        builder.ascii_case_insensitive(true).kind(Some(AhoCorasickKind::DFA)).build(words).ok()
+    static WORDS: LazyLock<Automaton> = LazyLock::new(|| {
+        Automaton::any_case(["etcd"].iter().chain(&NAMES).chain(&TOPICS).chain(PORTS).copied())
     });
     let confirms = |line: &str| {
         let line = line.to_ascii_lowercase();
         has_name(&line) || has_port(&line, PORTS) || TOPICS.iter().any(|it| has_word(&line, it))
     };
-    WORDS.as_ref().is_none_or(|words| words.is_match(lines)) && lines.lines().any(confirms)
+    WORDS.is_match(lines) && lines.lines().any(confirms)
 }
 
 fn has_name(line: &str) -> bool {

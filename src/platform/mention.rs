@@ -1,12 +1,10 @@
 //! Detects hints of the platform in any line of text: etcd's static pod, a platform-specific
 //! component or a platform's name.
 
-use std::sync::LazyLock;
-
-use aho_corasick::{AhoCorasick, MatchKind};
+use std::{cmp::Reverse, sync::LazyLock};
 
 use super::{Kind, Platform, platforms};
-use crate::text::is_number;
+use crate::{automaton::Automaton, text::is_number};
 
 /// Lower-case names of platforms, each with its platform id. An empty id marks a program that
 /// brings its own etcd: a text that names it next to a platform is not about that platform's etcd.
@@ -50,15 +48,8 @@ const NAMES: &[(&str, &str)] = &[
     ("sensu", ""),
 ];
 
-/// The longest match wins: `OKD 1.5` is a different platform than `OKD`.
-static FINDER: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
-    let names = NAMES.iter().map(|(name, _)| name);
-    AhoCorasick::builder()
-        .ascii_case_insensitive(true)
-        .match_kind(MatchKind::LeftmostLongest)
-        .build(names)
-        .ok()
-});
+static FINDER: LazyLock<Automaton> =
+    LazyLock::new(|| Automaton::any_case(NAMES.iter().map(|(name, _)| *name)));
 
 /// Name prefixes (after `etcd-`) of pods that are not members, or that are named by a controller.
 const OTHER_PODS: &[&str] = &[
@@ -111,11 +102,12 @@ impl Platform {
                     .get(to..)
                     .is_none_or(|behind| !behind.starts_with(|c: char| c.is_ascii_alphanumeric()))
         };
-        let found = FINDER
-            .iter()
-            .flat_map(|finder| finder.find_iter(text))
-            .filter(|found| is_word(found.start(), found.end()));
-        found.filter_map(|found| NAMES.get(found.pattern().as_usize())).map(|(_, id)| *id).collect()
+        let mut found: Vec<_> = FINDER.find_all(text).collect();
+        // The longest match wins: `OKD 1.5` is a different platform than `OKD`.
+        found.sort_unstable_by_key(|(_, range)| (range.start, Reverse(range.end)));
+        found.dedup_by(|(_, later), (_, kept)| later.start < kept.end);
+        let words = found.into_iter().filter(|(_, range)| is_word(range.start, range.end));
+        words.filter_map(|(at, _)| NAMES.get(at)).map(|(_, id)| *id).collect()
     }
 
     /// Detects Docker Compose from the container name that it prefixes to each line:

@@ -8,7 +8,7 @@ mod shell;
 
 use std::sync::LazyLock;
 
-use aho_corasick::AhoCorasick;
+use crate::automaton::Automaton;
 
 pub use kinds::Kind;
 pub use outputs::{Output, Pipeline, is_host_local, pipelines};
@@ -92,29 +92,24 @@ pub fn platforms() -> impl Iterator<Item = &'static Platform> {
 
 /// A matcher for the signs of all platforms.
 struct Signs {
-    finder: AhoCorasick,
+    finder: Automaton,
     /// The platform of each pattern.
     owners: Vec<&'static Platform>,
 }
 
-static SIGNS: LazyLock<Option<Signs>> = LazyLock::new(|| {
+static SIGNS: LazyLock<Signs> = LazyLock::new(|| {
     let pairs: Vec<_> = platforms()
         .flat_map(|platform| platform.signs.iter().map(move |sign| (*sign, platform)))
         .collect();
-    let finder = AhoCorasick::new(pairs.iter().map(|(sign, _)| sign)).ok()?;
-    Some(Signs { finder, owners: pairs.into_iter().map(|(_, platform)| platform).collect() })
+    let finder = Automaton::new(pairs.iter().map(|(sign, _)| *sign));
+    Signs { finder, owners: pairs.into_iter().map(|(_, platform)| platform).collect() }
 });
 
 impl Platform {
     /// Returns the platform with a sign that occurs in a path, a command line or a log line.
     pub fn by_sign(text: &str) -> Option<&'static Platform> {
-        let signs = SIGNS.as_ref()?;
-        let found = signs
-            .finder
-            .find_overlapping_iter(text)
-            .map(|found| found.pattern().as_usize())
-            .min()?;
-        signs.owners.get(found).copied()
+        let found = SIGNS.finder.find_all(text).map(|(at, _)| at).min()?;
+        SIGNS.owners.get(found).copied()
     }
 
     /// Returns the platform's name if it comes with its own etcd, which only an upgrade of the

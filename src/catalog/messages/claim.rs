@@ -3,7 +3,7 @@
 
 use std::{ops::Range, sync::LazyLock};
 
-use super::automaton::Automaton;
+use crate::automaton::Automaton;
 
 /// Whether a line is the heading of a guide or changelog. Errors quoted there do not describe a
 /// real incident.

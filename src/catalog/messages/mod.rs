@@ -4,7 +4,6 @@
 //! Rules refer to messages by id. Only this module knows the wordings, which differ between
 //! versions.
 
-mod automaton;
 mod beginnings;
 mod catalogue;
 mod claim;
@@ -22,7 +21,6 @@ mod tests;
 
 use super::MessageId;
 
-pub(crate) use automaton::Automaton;
 pub use claim::is_guide;
 pub use find::{
     Lookup, MsgCapture, Wordings, find_exit, find_fallback, find_fit, find_text, find_zap,

@@ -10,12 +10,13 @@
 use std::{borrow::Cow, ops::Range, sync::LazyLock};
 
 use super::{
-    Hit,
-    automaton::Automaton,
-    by_id,
+    Hit, by_id,
     claim::{is_hypothetical, reports, sentence},
 };
-use crate::catalog::{MessageId, msg};
+use crate::{
+    automaton::Automaton,
+    catalog::{MessageId, msg},
+};
 
 /// A phrase that identifies a message.
 struct Phrase {

@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use super::automaton::Automaton;
+use crate::automaton::Automaton;
 
 /// The reason why a connection or request failed. Unrecognized errors have no reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -7,10 +7,11 @@ use super::{
     Sighting, Start, carried::value_capture, insert_bounded,
 };
 use crate::{
+    automaton::Automaton,
     bundle::{Citation, Quote},
     catalog::{
         MessageId,
-        messages::{Automaton, Class, Hit, Message, MessageMatch, Reason},
+        messages::{Class, Hit, Message, MessageMatch, Reason},
         msg,
     },
     parse::{

@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use aho_corasick::AhoCorasick;
+use crate::automaton::Automaton;
 
 /// The meaning of one of Patroni's lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,12 +79,10 @@ impl Report {
     /// Returns the meaning of a message, if it is one of Patroni's.
     pub(super) fn of(message: &str) -> Option<Self> {
         // Every dated line of every program comes here, so all wordings are searched at once.
-        static ANY: LazyLock<Option<AhoCorasick>> =
-            LazyLock::new(|| AhoCorasick::new(WORDINGS.iter().map(|(words, _)| words)).ok());
-        if ANY.as_ref().is_some_and(|any| !any.is_match(message)) {
-            return None;
-        }
-        WORDINGS.iter().find(|(words, _)| message.contains(words)).map(|(_, report)| *report)
+        static ANY: LazyLock<Automaton> =
+            LazyLock::new(|| Automaton::new(WORDINGS.iter().map(|(words, _)| *words)));
+        let first = ANY.find_all(message).map(|(at, _)| at).min()?;
+        WORDINGS.get(first).map(|(_, report)| *report)
     }
 
     /// Whether etcd served the cycle that logged this; `None` if the line does not show it.

@@ -6,7 +6,8 @@ use memchr::memmem::Finder;
 
 use super::EventKind;
 use crate::{
-    catalog::{WriterKind, is_container_daemon, messages::Automaton, runs_etcd},
+    automaton::Automaton,
+    catalog::{WriterKind, is_container_daemon, runs_etcd},
     parse::{
         api_server::OUTAGE_ERRORS,
         log::{Body, Form, LogLine},
