@@ -45,7 +45,8 @@ pub(super) fn watch<T>(
     words: &ShellWords,
     work: impl FnOnce() -> T,
 ) -> T {
-    // A progress line would be mixed with the text that the user types.
+    // A progress line would be mixed with the text that the user types. The total costs a walk
+    // through all folders, so it is measured only for a terminal.
     if prompt_for_paste(inputs, output, words) || !io::stderr().is_terminal() {
         return work();
     }
@@ -60,9 +61,6 @@ pub(super) fn watch_again<T>(
     words: &ShellWords,
     work: impl FnOnce() -> T,
 ) -> T {
-    if !io::stderr().is_terminal() {
-        return work();
-    }
     let total = meter.bytes();
     show(
         &|elapsed| line(meter.bytes().saturating_sub(total), Some(total), elapsed, words),
@@ -78,9 +76,6 @@ pub(super) fn count<T>(
     words: &ShellWords,
     work: impl FnOnce() -> T,
 ) -> T {
-    if !io::stderr().is_terminal() {
-        return work();
-    }
     let line = |elapsed| {
         let values = Values::from([("n", done().to_string())]);
         (elapsed >= INITIAL_DELAY).then(|| fill(words.inputs_done, &values))
@@ -88,12 +83,15 @@ pub(super) fn count<T>(
     show(&line, output, work)
 }
 
-/// Runs `work`, and keeps the line for the elapsed time on stderr until it ends.
+/// Runs `work`, and keeps the line for the elapsed time on stderr, if that is a terminal.
 fn show<T>(
     line: &(dyn Fn(Duration) -> Option<String> + Sync),
     output: &Output,
     work: impl FnOnce() -> T,
 ) -> T {
+    if !io::stderr().is_terminal() {
+        return work();
+    }
     let start = Instant::now();
     let (done, wait) = mpsc::channel::<()>();
     thread::scope(|scope| {
