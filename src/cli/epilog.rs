@@ -162,7 +162,7 @@ const EPILOGS: &[Epilog] = &[
 pub(super) fn add_to(program: Command, words: Option<&HelpWords>) -> Command {
     let with_epilog =
         |command: Command, name: &str| match EPILOGS.iter().find(|epilog| epilog.command == name) {
-            // The examples introduce the program, so `-h` and a bare call show them too.
+            // The examples introduce the program, so a bare call shows them too.
             Some(epilog) if name == PROGRAM => command.after_help(epilog.text(words)),
             Some(epilog) => command.after_long_help(epilog.text(words)),
             None => command,

@@ -19,13 +19,14 @@ pub(super) fn is_requested() -> bool {
     first.is_some_and(|word| word == "-h")
 }
 
-/// Replaces the help of each command with its short page.
+/// Replaces the help of the program and of each command with its short page.
 pub(super) fn add_to(program: Command, words: &Words) -> Command {
     let name = program.get_bin_name().unwrap_or(epilog::PROGRAM).to_owned();
     let mut program = program.bin_name(name);
     // Building gives each command its full name and the global flags.
     program.build();
-    program.mut_subcommands(|mut command| {
+    let text = page(&mut program, words);
+    program.override_help(text).mut_subcommands(|mut command| {
         let text = page(&mut command, words);
         command.override_help(text)
     })
@@ -41,26 +42,37 @@ fn page(command: &mut Command, words: &Words) -> String {
     let parts = [
         command.get_about().map(ToString::to_string).unwrap_or_default(),
         fill(words.short_help.usage, &values),
-        argument_lines(command, words).join("\n"),
+        table(&command_rows(command)),
+        table(&argument_rows(command, words)),
         epilog::first_examples(command.get_name(), words.help).unwrap_or_default(),
         fill(words.short_help.more, &values),
     ];
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n\n")
 }
 
-fn argument_lines(command: &Command, words: &Words) -> Vec<String> {
+fn command_rows(program: &Command) -> Vec<(String, String)> {
+    let listed =
+        program.get_subcommands().filter(|it| !it.is_hide_set() && it.get_name() != "help");
+    listed.filter_map(|it| Some((it.get_name().to_owned(), it.get_about()?.to_string()))).collect()
+}
+
+fn argument_rows(command: &Command, words: &Words) -> Vec<(String, String)> {
     let row = |&(key, says): &(&'static str, &'static str)| {
         let id = key.strip_prefix(command.get_name())?.strip_prefix(' ')?;
-        Some((label(command.get_arguments().find(|arg| arg.get_id() == id)?), says))
+        Some((label(command.get_arguments().find(|arg| arg.get_id() == id)?), says.to_owned()))
     };
-    let rows: Vec<(String, &str)> = words.short_help.arguments.iter().filter_map(row).collect();
+    words.short_help.arguments.iter().filter_map(row).collect()
+}
+
+/// Aligns labels and their descriptions in two columns.
+fn table(rows: &[(String, String)]) -> String {
     let width = rows.iter().map(|(label, _)| label.len()).max().unwrap_or_default();
     let next_line = format!("\n{}", " ".repeat(width + 4));
-    let line = |(label, says): (String, &str)| {
+    let line = |(label, says): &(String, String)| {
         let lines = wrap::lines(says, COLUMNS.saturating_sub(width + 4));
         format!("  {label:width$}  {}", lines.join(&next_line))
     };
-    rows.into_iter().map(line).collect()
+    rows.iter().map(line).collect::<Vec<_>>().join("\n")
 }
 
 /// Returns an argument as it is typed, such as `-o, --output <FILE>`.

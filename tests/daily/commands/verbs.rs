@@ -53,6 +53,19 @@ fn the_short_help_of_each_command_fits_one_screen_and_has_two_valid_examples() {
 }
 
 #[test]
+fn the_short_help_of_the_program_fits_one_screen_and_lists_each_command() {
+    let site = Site::healthy();
+    for (language, _) in LANGUAGES {
+        let page = run(&site, &format!("--lang {language} -h")).stdout;
+        assert!(page.lines().count() < 24, "{page}");
+        assert!(page.lines().all(|line| line.width() <= 80), "{page}");
+        for verb in definition().get_subcommands().map(|it| it.get_name()) {
+            assert!(page.contains(&format!("\n  {verb} ")), "{page}");
+        }
+    }
+}
+
+#[test]
 fn the_short_help_names_the_same_listed_arguments_in_each_language() {
     let mut program = definition();
     program.build();
