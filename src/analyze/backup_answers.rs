@@ -69,12 +69,13 @@ fn answer(
         (_, Some(Condition::WrongHash | Condition::Damaged(_))) => ("damaged", own.damaged),
         (_, Some(Condition::NotASnapshot)) => ("not-a-snapshot", own.not_a_snapshot),
     };
-    let age_seconds = last.map(|last| last.age_seconds);
+    let age_seconds = last.as_ref().map(|last| last.age_seconds).or(named.age_seconds);
     let mut values = Values::from([("backup", place)]);
-    if let Some(age) = age_seconds {
+    if last.is_some() {
         let newest = fill(own.newest, &values);
-        values.extend([("backup", newest), ("age", time_left(age, words))]);
+        values.insert("backup", newest);
     }
+    values.extend(age_seconds.map(|age| ("age", time_left(age, words))));
     let recorded = named.why.as_ref().map(|why| shown(&words.translate(why.raw())));
     let why = recorded.or_else(|| condition.map(|it| why_unchecked(it, words).to_owned()));
     values.extend(why.map(|why| ("why", why)));

@@ -121,6 +121,9 @@ pub struct Row {
     /// Whether `reads` is the folder that the operator named with `--backup-dir`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_backup_dir: bool,
+    /// The time since the file of `--snapshot` was last written, by its host's clock.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub age_seconds: Option<u32>,
     /// The result; absent until the collector reaches this row.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<RowState>,

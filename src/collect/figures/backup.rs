@@ -1,6 +1,6 @@
 //! Reads a backup, plain or packed, in the same way as the analysis would.
 
-use std::{io, path::Path};
+use std::{io, os::unix::fs::MetadataExt, path::Path};
 
 use super::{
     ListedFile, Reading, Worker,
@@ -8,6 +8,7 @@ use super::{
 };
 use crate::{
     bundle::{Contents, Input, Limits, Lines, OpenError, Spool},
+    collect::now,
     storage::figures::{BEGINNING, FORMAT, Figure, FileKind, Header, Unread},
 };
 
@@ -32,6 +33,16 @@ pub(super) fn read(path: &Path, spool_folder: &Path, worker: &Worker) -> Vec<Rea
         Err(OpenError::Form { .. }) => vec![Reading::unread(&file, Unread::Wrapping)],
         Err(error) => vec![Reading::failed(&file, io::Error::other(error.to_string()))],
     }
+}
+
+/// Like [`read`], and adds the file's age. That of an archive says nothing about several backups.
+pub(super) fn read_with_age(path: &Path, spool_folder: &Path, worker: &Worker) -> Vec<Reading> {
+    let age = path.metadata().map(|file| now().as_second().saturating_sub(file.mtime()));
+    let mut readings = read(path, spool_folder, worker);
+    if let [only] = readings.as_mut_slice() {
+        only.age_seconds = age.ok().and_then(|seconds| u32::try_from(seconds).ok());
+    }
+    readings
 }
 
 /// Returns the figures of an entry that is a database or is named like one. They are parsed, so
@@ -69,7 +80,7 @@ fn readings(file: &ListedFile, contents: Contents<Option<Vec<Figure>>>) -> Vec<R
     }
     let reading = |(figures, number): (Vec<Figure>, u32)| {
         let name = if number > 1 { format!("_{number}") } else { String::new() };
-        Reading { file: ListedFile { name, ..file.clone() }, figures, error: None }
+        Reading::new(ListedFile { name, ..file.clone() }, figures)
     };
     backups.into_iter().zip(1..).map(reading).collect()
 }

@@ -130,7 +130,7 @@ fn read_file(listed: &ListedFile, worker: &Worker) -> Reading {
         FileKind::RaftSnapshot => storage::raft_snapshot::read(&mut file),
         _ => storage::database::read(&FileSlice { file: &file, size }, &is_cancelled),
     };
-    let reading = Reading { file: listed.clone(), figures, error: None };
+    let reading = Reading::new(listed.clone(), figures);
     match reading.why_unread() {
         Some(Unread::Deadline) => Reading::unread(listed, Unread::Deadline),
         _ => reading,

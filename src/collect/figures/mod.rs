@@ -101,14 +101,20 @@ struct Reading {
     figures: Vec<Figure>,
     /// The system's error, if the file could not be opened.
     error: Option<io::Error>,
+    /// The age of a backup that the operator named.
+    age_seconds: Option<u32>,
 }
 
 impl Reading {
+    fn new(file: ListedFile, figures: Vec<Figure>) -> Self {
+        Self { file, figures, error: None, age_seconds: None }
+    }
+
     /// Returns the figures of a file that was not read. Without them it would seem to be missing.
     fn unread(file: &ListedFile, why: Unread) -> Self {
         let (kind, bytes) = (file.kind, file.bytes);
         let header = Header { format: FORMAT, kind, bytes, packed: None, unread: Some(why) };
-        Self { file: file.clone(), figures: vec![Figure::EtcdFile(header)], error: None }
+        Self::new(file.clone(), vec![Figure::EtcdFile(header)])
     }
 
     fn failed(file: &ListedFile, error: io::Error) -> Self {
@@ -189,6 +195,7 @@ pub(super) fn gather(
             path: format!("{stem}{}{SUFFIX}", reading.file.name),
             reads: vec![reading.file.path.to_string_lossy().into_owned()],
             started: Some(started.clone()),
+            age_seconds: reading.age_seconds,
             ..planned.clone()
         };
         let max_bytes = room.keep(step.kind, step.keep).map_or(0, |keep| keep.cap());
@@ -234,7 +241,9 @@ fn read_in_background(
         let _ = rustix::process::setpriority_process(None, IDLE_NICENESS);
         let result = match &source {
             FileSource::Member(folders) => member::read(folders, is_answering, &worker),
-            FileSource::Backup(file) => Ok(backup::read(file.as_ref(), &spool_folder, &worker)),
+            FileSource::Backup(file) => {
+                Ok(backup::read_with_age(file.as_ref(), &spool_folder, &worker))
+            }
             FileSource::LastBackup(source) => last_backup::read(source, &spool_folder, &worker),
         };
         let _ = worker.messages.send(Message::Done(result));

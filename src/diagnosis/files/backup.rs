@@ -60,7 +60,7 @@ pub struct BackupAnswer {
     /// The host that has the file or folder.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub host: Option<Untrusted>,
-    /// The age of a folder's newest backup when it was collected.
+    /// The age of the file, or of a folder's newest backup, when it was collected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub age_seconds: Option<i64>,
     /// The answer as a sentence.

@@ -59,6 +59,8 @@ pub struct NamedBackup {
     pub node: Untrusted,
     /// Whether the folder was listed and had no snapshot.
     pub is_empty: bool,
+    /// The age of the file when it was collected. A folder has its times in its figures.
+    pub age_seconds: Option<i64>,
     /// The path by which its figures are cited, if the bundle has them.
     pub figures: String,
     /// The reason why it was not read.
@@ -74,6 +76,7 @@ impl NamedBackup {
             path: row.reads.first()?.as_str().into(),
             node: node.into(),
             is_empty: row.is_backup_dir && row.state == Some(RowState::Empty),
+            age_seconds: row.age_seconds.map(i64::from),
             figures: format!("{top}{}", row.path),
             why: row.why.as_deref().map(Untrusted::from),
         })

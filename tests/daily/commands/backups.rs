@@ -47,8 +47,8 @@ fn every_format_answers_for_each_named_backup() {
     for report in reports.iter().chain([&on_site]) {
         for sentence in [
             "The newest one in nightly is 5 h old and intact.",
-            "cut.db is damaged.",
-            "copy.db has intact pages, but no SHA",
+            "cut.db is 5 h old and damaged.",
+            "copy.db is 5 h old and has intact pages, but no SHA",
         ] {
             assert!(says(report, sentence), "{sentence}\n{report}");
         }
