@@ -45,6 +45,11 @@ pub(super) const DENIED: &[&str] = &[
 pub(super) const NO_JOURNAL: &[&str] =
     &["no journal files were found", "no journal files were opened"];
 
+/// Messages of journalctl that report no failure: the errors of old versions when no entry matches,
+/// and the warning about a damaged file that it skips.
+pub(super) const JOURNAL_NOTICES: &[&str] =
+    &["cannot assign requested address", "no data available", "ignoring file"];
+
 /// Error messages which show that a command does not apply here, mostly because systemd is not
 /// running. The last is the API server's for a user who may not read its metrics.
 pub(super) const NOT_APPLICABLE: &[&str] = &[
@@ -354,7 +359,8 @@ fn record_outcome(
     };
     (row.exit_code, row.signal) =
         if cut_on_purpose { (None, None) } else { exit_code_and_signal(status) };
-    let is_answer = cut_on_purpose || is_accepted_exit(step, status);
+    let is_answer =
+        cut_on_purpose || is_accepted_exit(step, status) && !has_journal_failed(row, &stderr_head);
     let is_empty = out.bytes == 0 || out.head.trim() == NO_ENTRIES;
     // The etcdctl client library logs a refusal even when etcdctl treats it as a valid response,
     // since it proves that the member is reachable.
@@ -371,6 +377,16 @@ fn record_outcome(
         row.state =
             Some(if is_empty && err.bytes == 0 { RowState::Empty } else { RowState::Collected });
     }
+}
+
+/// Whether journalctl failed. Old versions also exit with 1 if no entry matches, so only its
+/// messages, here in lower case, tell.
+fn has_journal_failed(row: &Row, stderr: &str) -> bool {
+    let is_error =
+        |line: &str| !line.is_empty() && !JOURNAL_NOTICES.iter().any(|words| line.contains(words));
+    row.argv.first().is_some_and(|program| program == "journalctl")
+        && row.exit_code != Some(0)
+        && stderr.lines().any(is_error)
 }
 
 fn is_accepted_exit(step: &Step, status: ExitStatus) -> bool {

@@ -83,6 +83,7 @@ fn values(options: &Options, deadline: Duration, room: ByteBudget) -> Vec<(&'sta
         ("FAILED_CHECKS", failed_check_cases()),
         ("DENIED", format!("-F {}", patterns(row::DENIED))),
         ("NO_JOURNAL", format!("-F {}", patterns(row::NO_JOURNAL))),
+        ("JOURNAL_NOTICES", patterns(row::JOURNAL_NOTICES)),
         ("NOT_HERE", format!("-F {}", patterns(row::NOT_APPLICABLE))),
         ("LONGEST_WHY", row::MAX_REASON_CHARS.to_string()),
         ("ANSWERS", format!("-F {}", patterns(skip_unanswered::ANSWERS))),

@@ -82,7 +82,7 @@ row_now() {
   now
   ms=$(((now - began_at) * 10))
   tidy
-  if [ "$does" = run ]; then judge; else judge_read; fi
+  if [ "$does" = run ]; then judge "$1"; else judge_read; fi
   if [ "$bytes" = 0 ]; then bytes=''; fi
   if [ -n "$cut" ] && [ "$state" = collected ]; then state=truncated; fi
   heed_silence
@@ -427,6 +427,8 @@ judge() {
     signal=$((code - 128)) code='' answer='' said="ended by signal $signal"
   else
     case "+0+${how#*exit=}+" in *"+$code+"*) answer=yes ;; *) answer='' ;; esac
+    # An old journalctl also exits with 1 if no entry matches, so only its messages tell.
+    if [ "$1$code" = journalctl1 ] && complains -v -e '^$' @JOURNAL_NOTICES@; then answer=''; fi
   fi
   is_empty=''
   if [ "$bytes" = 0 ] || [ "$(head -c 64 "$out")" = '-- No entries --' ]; then is_empty=yes; fi
