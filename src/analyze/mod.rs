@@ -405,6 +405,7 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
     let has_cause = ranked.primary.is_some_and(|code| !code.is_healthy());
     let mut remarks = if has_cause { Vec::new() } else { remarks::remarks(evidence, words) };
     remarks.extend(remarks::of_series(&evidence.facts, words));
+    remarks.extend(remarks::of_unredacted(&evidence.facts, words));
     quoted_lines::complete(remarks.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     let mut coverage =
         Coverage { rules: counts, ..coverage::coverage(evidence, &ranked.findings, words) };

@@ -69,6 +69,14 @@ pub(super) fn of_series(facts: &Facts, words: &Words) -> Vec<Remark> {
     remarks.collect()
 }
 
+/// Warns of a bundle that its operator wanted redacted, and that still has the real names.
+pub(super) fn of_unredacted(facts: &Facts, words: &Words) -> Option<Remark> {
+    let pending = facts.collections.iter().map(|collection| &collection.scope.to_redact);
+    let kinds = pending.max_by_key(|kinds| kinds.len()).filter(|kinds| !kinds.is_empty())?;
+    let says = fill(words.coverage.unredacted, &Values::from([("kinds", kinds.join(","))]));
+    Some(Remark { says, evidence: Vec::new() })
+}
+
 /// Names what was left out because it is of another etcd or of a host without one.
 pub(super) fn of_neighbours(evidence: &Evidence, words: &Words) -> Vec<Remark> {
     let remark = |sentence: &'static str, host: &Untrusted, id: Option<u64>, quote: &Quote| {

@@ -44,6 +44,9 @@ pub struct Manifest {
     /// The reason why the collection ended early, if it did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended_by: Option<EndedBy>,
+    /// The values of `--redact` that the script was asked for, and that are not applied yet.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub to_redact: Vec<String>,
     /// The discoveries on the host that the plan was based on, with their locations.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub found: Vec<String>,
@@ -278,6 +281,12 @@ pub enum ManifestError {
 }
 
 impl Manifest {
+    /// Returns the valid values among `to_redact`, which are safe to print in a command.
+    pub fn pending_redactions(&self) -> Vec<&'static str> {
+        let is_pending = |kind: &&str| self.to_redact.iter().any(|it| it == kind);
+        ["ips", "hosts", "names"].into_iter().filter(is_pending).collect()
+    }
+
     /// Parses a manifest. Returns `None` for an unrelated file, since many archives contain a
     /// `manifest.json`.
     ///

@@ -240,6 +240,9 @@ fn write_bundle_summary(
             writeln!(out, "  {}", escape(&collected.unmask(command)))?;
         }
     }
+    if !manifest.to_redact.is_empty() {
+        return sharing::write_redact_command(collected, kept, words, width, out);
+    }
     let Some(path) = kept else { return wrap::item(out, width, "", words.collect.sent) };
     let bytes = fs::metadata(path).map(|file| file.len()).unwrap_or_default();
     let values = Values::from([

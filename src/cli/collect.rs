@@ -34,7 +34,7 @@ use crate::{
     bundle::Input,
     collect::{
         Collected, Event, Found, Job, Login, Options, Plan, RepackError, Site, Stop, StopNotice,
-        Window, collect, local_time_to_unix_seconds, now, repack,
+        Window, collect, local_time_to_unix_seconds, now, printed_script, repack,
     },
     text::{escape, escape_path, without_errno},
     words::{CollectWords, Values, Words, fill},
@@ -241,12 +241,14 @@ fn print_script(arguments: &Arguments, words: &Words, output: &Output) -> Result
     if arguments.user.is_some() || arguments.password_file.is_some() {
         output.print_error(words.collect.script_login);
     }
-    if arguments.sharing.limits_what_is_shared() {
-        output.print_error(words.collect.script_shares_all);
+    if arguments.sharing.needs_program() {
+        output.print_error(words.collect.script_needs_repacking);
     }
     let options =
         remote_options(arguments, &|_| None).map_err(|words| output.usage_error(words))?;
-    remote::print_script(&options, arguments.deadline, output)
+    let text = printed_script(&options, arguments.deadline, &arguments.sharing.for_script(words));
+    output.data(|out| out.write_all(text.as_bytes()))?;
+    Ok(Exit::Ok)
 }
 
 fn window(arguments: &Arguments) -> Result<Window, String> {

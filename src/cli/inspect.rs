@@ -190,6 +190,13 @@ fn print_collections(evidence: &Evidence, out: &mut dyn Write) -> io::Result<()>
             collection.host.escaped(),
             collection.missing.len()
         )?;
+        if !collection.scope.to_redact.is_empty() {
+            let kinds = collection.scope.to_redact.join(",");
+            writeln!(
+                out,
+                "  not redacted yet: etcd-triage collect --from BUNDLE --redact {kinds}"
+            )?;
+        }
         for (path, state, why) in &collection.missing {
             let why = why.as_ref().map(|why| format!(": {}", why.escaped())).unwrap_or_default();
             writeln!(out, "  {}  {}{why}", path.escaped(), state.as_str())?;

@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 
-use super::{Exit, output::Output};
 use crate::{
     collect::{
         ByteBudget, Job, Login, Nodes, Options, Plan, Pods, Secret, Site, Stop, is_host,
@@ -176,17 +175,6 @@ pub(super) fn with_pods(
     };
     plan.add_pods(site, &found, description, options);
     plan
-}
-
-/// Prints the collection plan as a shell script.
-pub(super) fn print_script(
-    options: &Options,
-    deadline: Duration,
-    output: &Output,
-) -> Result<Exit, Exit> {
-    let text = script(options, deadline, ByteBudget::default());
-    output.data(|out| out.write_all(text.as_bytes()))?;
-    Ok(Exit::Ok)
 }
 
 /// Lists the ssh commands that would be run for the remote nodes.

@@ -12,12 +12,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use clap::ValueEnum;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
 use super::{collect::row_name, output::Output};
 use crate::{
     bundle::{Row, RowState},
-    collect::{Choice, Collected, PreviewFile, Sharing, Stop},
+    collect::{Choice, Collected, PreviewFile, ScriptSharing, Sharing, Stop},
+    platform::shell_quote,
     redact::{Hide, Masks},
     render::{units, wrap},
     text::{escape, escape_path},
@@ -44,7 +46,7 @@ pub(super) struct SharingArguments {
 }
 
 /// What can be replaced.
-#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+#[derive(Clone, Copy, Debug, ValueEnum)]
 enum RedactKind {
     /// IP addresses (ports are kept)
     Ips,
@@ -65,9 +67,28 @@ impl RedactKind {
 }
 
 impl SharingArguments {
-    /// Whether a flag asks to leave files out or to replace names.
-    pub(super) fn limits_what_is_shared(&self) -> bool {
-        !self.redact.is_empty() || !self.drop.is_empty() || self.preview
+    /// Whether a flag asks for something that the script cannot do.
+    pub(super) fn needs_program(&self) -> bool {
+        !self.redact.is_empty() || self.preview
+    }
+
+    /// Returns the settings for a printed script.
+    pub(super) fn for_script(&self, words: &Words) -> ScriptSharing {
+        let (drop, redact) = (self.drop.clone(), self.redact_values());
+        if redact.is_empty() {
+            return ScriptSharing { drop, ..ScriptSharing::default() };
+        }
+        let mut flags = vec![format!("--redact {}", redact.join(","))];
+        flags.extend(self.map.as_deref().map(|map| format!("--map {}", shell_path(map))));
+        flags.extend(self.preview.then(|| "--preview".to_owned()));
+        let redact_advice = words.collect.redact_first;
+        ScriptSharing { drop, redact, redact_flags: flags.join(" "), redact_advice }
+    }
+
+    /// Returns the values of `--redact` as they are typed.
+    fn redact_values(&self) -> Vec<String> {
+        let values = self.redact.iter().filter_map(ValueEnum::to_possible_value);
+        values.map(|value| value.get_name().to_owned()).collect()
     }
 
     /// Builds the sharing settings, loading the pseudonym map if it exists. The error is a message
@@ -94,8 +115,33 @@ impl SharingArguments {
             None => None,
         };
         let masks = (!self.redact.is_empty()).then(|| known.unwrap_or_else(|| Masks::new(hides())));
-        Ok(Sharing { masks, map: self.map.clone(), drop: self.drop.clone(), preview: self.preview })
+        Ok(Sharing {
+            masks,
+            redact: self.redact_values(),
+            map: self.map.clone(),
+            drop: self.drop.clone(),
+            preview: self.preview,
+        })
     }
+}
+
+/// Returns a path as a word of a command, or a placeholder if it cannot be pasted safely.
+fn shell_path(path: &Path) -> String {
+    path.to_str().and_then(shell_quote).unwrap_or_else(|| "<FILE>".to_owned())
+}
+
+/// Writes the command that redacts a marked bundle. `kept` is its path, unless it went to stdout.
+pub(super) fn write_redact_command(
+    collected: &Collected,
+    kept: Option<&Path>,
+    words: &Words,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let bundle = kept.map_or_else(|| "BUNDLE".to_owned(), shell_path);
+    let kinds = collected.manifest.pending_redactions().join(",");
+    wrap::item(out, width, "", words.collect.redact_first)?;
+    writeln!(out, "  etcd-triage collect --from {bundle} --redact {kinds}")
 }
 
 /// Reads a map of pseudonyms.

@@ -31,6 +31,7 @@ mod skip_unanswered;
 mod spool;
 mod ssh;
 mod stop;
+mod unredacted;
 pub mod watch;
 mod window;
 
@@ -48,7 +49,7 @@ pub use kubectl::{Pod, Pods, is_kubernetes_name, local_time_to_unix_seconds};
 pub use plan::{Options, Plan, Step, StepAction, When};
 pub use prometheus::{Address, Credentials, Prometheus, Service};
 pub use record::Keep;
-pub use script::{script, with_login};
+pub use script::{ScriptSharing, printed_script, script, with_login};
 pub use share::{Choice, PreviewFile, Sharing};
 pub use site::{Container, Engine, Found, Process, Site, is_alive};
 pub(crate) use skip_unanswered::{LOGIN_WHY, NO_USER_WHY};
@@ -331,7 +332,8 @@ pub fn repack(
         .extend(taken.broken.map(|why| format!("the bundle to repack is incomplete: {why}")));
     manifest.format = FORMAT.to_owned();
     manifest.tool = writer();
-    let shared = share::share(job, &spool, &mut manifest, watch).map_err(unwritable)?;
+    let mut shared = share::share(job, &spool, &mut manifest, watch).map_err(unwritable)?;
+    unredacted::update_mark(job, &mut manifest, &mut shared);
     watch(Event::Sealing);
     let path = seal(&spool, &manifest, &shared, job, stop, at).map_err(unwritable)?;
     Ok(Collected { path, manifest, map: shared.map, masks: shared.masks })

@@ -4,7 +4,11 @@
 //! The script finds etcd by itself and collects the same rows as the program. This is checked by
 //! this module's tests, on fake hosts, and by `tests/collect/script.rs`, which runs both.
 
+mod sharing;
+
 use std::time::Duration;
+
+pub use sharing::ScriptSharing;
 
 use super::{
     ByteBudget, Login, Options, Stop, allowlist, budget, conditions, figures, job_runs, learners,
@@ -36,6 +40,7 @@ const TEMPLATES: &[&str] = &[
     include_str!("script/allowlist.sh"),
     include_str!("script/small.sh"),
     include_str!("script/rows.sh"),
+    include_str!("script/sharing.sh"),
     include_str!("script/background.sh"),
     include_str!("script/find.sh"),
     include_str!("script/instance.sh"),
@@ -57,8 +62,17 @@ const WIDTH: usize = 125;
 /// Returns the script with `options` built in; it detects everything else by itself. The script
 /// ends within `deadline` and keeps no more than `room` allows.
 pub fn script(options: &Options, deadline: Duration, room: ByteBudget) -> String {
+    fill(values(options, deadline, room), &ScriptSharing::default())
+}
+
+/// Returns the script for an operator to run. Unlike with ssh, no program filters its bundle.
+pub fn printed_script(options: &Options, deadline: Duration, sharing: &ScriptSharing) -> String {
+    fill(values(options, deadline, ByteBudget::default()), sharing)
+}
+
+fn fill(values: Vec<(&'static str, String)>, sharing: &ScriptSharing) -> String {
     let mut text = TEMPLATES.concat();
-    for (name, value) in values(options, deadline, room) {
+    for (name, value) in values.into_iter().chain(sharing.values()) {
         text = text.replace(&format!("@{name}@"), &value);
     }
     text

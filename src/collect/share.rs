@@ -28,6 +28,8 @@ const HISTORY: &str = "/history/";
 pub struct Sharing {
     /// The pseudonyms for names and addresses known in advance, or `None` to mask nothing.
     pub masks: Option<Masks>,
+    /// The values of `--redact` that `masks` applies.
+    pub redact: Vec<String>,
     /// The path of the pseudonym map. By default it is written next to the archive.
     pub map: Option<PathBuf>,
     /// Patterns of paths to leave out; `*` matches anything.

@@ -184,7 +184,8 @@ pub struct Verdict {
     /// The effects on known clients, lasting ones first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub clients: Vec<ClientRow>,
-    /// The limits of series and, if no cause is named, the alarming lines that were left aside.
+    /// The limits of series, a pending redaction and, if no cause is named, the alarming lines that
+    /// were left aside.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Remark>,
 }

@@ -6,6 +6,7 @@ use serde_json::json;
 use super::{absences, blame, cover::Cover, members};
 use crate::{
     analyze::certainty,
+    analyze::remarks::of_unredacted,
     diagnosis::{
         Basis, Claims, Code, Confidence, Diagnosis, Evidence, Finding, HeadlineKind, Impact,
         Importance, Moment, PartState, Severity, State, Status, StoryKind, Verdict, axis::Window,
@@ -59,6 +60,7 @@ impl Retelling<'_> {
         diagnosis.verdict.signs.retain(is_near);
         diagnosis.story.gaps.clone_from(&self.cover.gaps);
         leave_out_advice(diagnosis);
+        diagnosis.verdict.remarks.extend(of_unredacted(facts, self.words));
         if self.cover.is_covered {
             members::complete(diagnosis, facts, &logged);
             if self.only_refusing(&logged).into_iter().any(|at| self.started_unreached(at)) {

@@ -160,8 +160,8 @@ impl<'f> Site<'f> {
     /// Returns the flags that keep out of the next bundle what was kept out of the first.
     fn sharing_flags(&self) -> Vec<String> {
         let scope = &self.first.scope;
-        let redact =
-            (!scope.redacted.is_empty()).then(|| format!("--redact {}", scope.redacted.join(",")));
+        let kinds = [scope.redacted.as_slice(), scope.to_redact.as_slice()].concat();
+        let redact = (!kinds.is_empty()).then(|| format!("--redact {}", kinds.join(",")));
         let dropped = scope.dropped.iter().filter_map(|path| shell_quote(path.raw()));
         redact.into_iter().chain(dropped.map(|path| format!("--drop {path}"))).collect()
     }

@@ -62,6 +62,7 @@ take_finished() {
       out=$work/nodes/$node/$path err=$work/nodes/$node/$path.stderr
       if [ -n "$ms" ]; then heed_silence && take_note; fi
       if [ -z "$ms" ] && [ "$state" = 'timed out' ]; then silent="$silent$path "; fi
+      withhold_dropped
       count_row
     fi
   done

@@ -65,6 +65,12 @@ keep_free=@FREE@
 # Folders searched for programs after PATH: those of every login shell, then other common locations.
 usual_folders=@USUAL_FOLDERS@
 more_folders=@MORE_FOLDERS@
+# Whether a path matches a pattern of --drop. Such a file is collected, and removed before the archive is written.
+matches_drop() { case $1 in @DROP@) ;; *) return 1 ;; esac }
+# The values of --redact, which only the program can apply. The bundle is marked with them, and the script ends with that command.
+to_redact=@TO_REDACT@
+redact_advice=@REDACT_ADVICE@
+redact_flags=@REDACT_FLAGS@
 # The prefix of all paths: empty except in tests.
 root=''
 

@@ -262,12 +262,14 @@ engine_logs() {
 
 finish() {
   trap '' INT TERM HUP
+  remove_dropped
   now
   host_json=$(printf '%s\n' "$host_name" | json)
   {
     printf '{\n  "format": "%s",\n  "tool": {"name": "etcd-triage script", "version": "%s"},\n' '@FORMAT@' '@VERSION@'
     printf '  "collection": "%s",\n  "host": %s,\n  "started": "%s",\n  "finished": "%s",\n' "$collection" "$host_json" "$started" "$(stamp)"
     if [ -n "$stop" ]; then printf '  "ended_by": "%s",\n' "$stop"; fi
+    if [ -n "$to_redact" ]; then printf '  "to_redact": [%s],\n' "$to_redact"; fi
     printf '  "found": [%s],\n' "$(json <"$help/found")"
     printf '  "cost": {"seconds": %d.%02d, "commands": %d, "bytes": %d},\n' $(((now - began_all) / 100)) $(((now - began_all) % 100)) "$commands" "$all_bytes"
     printf '  "rows": [\n'
@@ -285,13 +287,24 @@ finish() {
     ending=.tar
     seal cat || return 4
   fi
+  last_words
+  if [ "$missing" -gt 0 ] || [ -n "$stop" ]; then return 3; fi
+}
+
+# Says where the bundle is, what it lacks, and what to do with it.
+last_words() {
+  sealed=BUNDLE
   if [ "$target" != - ]; then
-    say "the bundle: $place/$bundle${help_only:+ (a folder)}${packed:+$ending}"
-    say 'it is an ordinary archive: review it before you send it. To repack and diagnose it: etcd-triage collect --from BUNDLE'
+    sealed=$place/$bundle${packed:+$ending}
+    say "the bundle: $sealed${help_only:+ (a folder)}"
+    if [ -z "$to_redact" ]; then say 'it is an ordinary archive: review it before you send it. To repack and diagnose it: etcd-triage collect --from BUNDLE'; fi
   fi
   if [ -n "$unread_files" ]; then tell "$unread_files"; fi
   if [ "$missing" -gt 0 ]; then tell "$missing rows are missing; manifest.json says why"; fi
-  if [ "$missing" -gt 0 ] || [ -n "$stop" ]; then return 3; fi
+  if [ -n "$to_redact" ]; then
+    say "$redact_advice"
+    say "  etcd-triage collect --from $(shell_word "$sealed") $redact_flags"
+  fi
 }
 
 # Gives the archive to the user who ran sudo, if the folder is that user's own, or everybody's like /tmp.
@@ -387,7 +400,7 @@ has_room() {
 
 choose_place() {
   ending=.tar.gz
-  bundle=etcd-triage_$(file_name "$host_name" | sed 's/^\(.\{1,40\}\).*/\1/')_$(date -u +%Y%m%dT%H%M%SZ)
+  bundle=etcd-triage_$(file_name "$host_name" | sed 's/^\(.\{1,40\}\).*/\1/')_$(date -u +%Y%m%dT%H%M%SZ)${to_redact:+@NAME_MARK@}
   case $target in
     *.tar.gz)
       place=${target%/*} bundle=${target##*/}

@@ -85,10 +85,14 @@ pack_ring_file() {
     return
   fi
   case $path in *captures*) capture_room=$((capture_room - bytes)) ;; esac
-  ring_room=$((ring_room - bytes)) room=$((room - bytes)) all_bytes=$((all_bytes + bytes))
-  sum_of "$out"
-  printf '    {"path":"nodes/%s/%s","kind":"history","reads":[%s],"state":"collected","bytes":%s%s},\n' \
-    "$node" "$path" "$reads" "$bytes" "${sum:+,\"sha256\":\"$sum\"}" >>"$help/rows" || unwritable
+  ring_room=$((ring_room - bytes)) room=$((room - bytes))
+  if is_dropped "$path"; then
+    ring_result='"state":"withheld","why":"@DROPPED@"'
+  else
+    sum_of "$out"
+    all_bytes=$((all_bytes + bytes)) ring_result="\"state\":\"collected\",\"bytes\":$bytes${sum:+,\"sha256\":\"$sum\"}"
+  fi
+  printf '    {"path":"nodes/%s/%s","kind":"history","reads":[%s],%s},\n' "$node" "$path" "$reads" "$ring_result" >>"$help/rows" || unwritable
   is_heard
 }
 

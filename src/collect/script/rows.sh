@@ -21,7 +21,9 @@ row() {
     deadline) left_out 'the deadline passed before this could run' ;;
     *)
       row_now "$@"
+      withhold_dropped
       write_row "$@"
+      restore_result
       ;;
   esac
 }

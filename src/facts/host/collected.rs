@@ -46,6 +46,8 @@ pub struct Scope {
     pub window: Vec<(&'static str, Untrusted)>,
     /// The values of `--redact`.
     pub redacted: Vec<&'static str>,
+    /// The values of `--redact` that were asked for, and are not applied yet.
+    pub to_redact: Vec<&'static str>,
     /// The files that the operator left out, by their paths below a node's folder.
     pub dropped: BTreeSet<Untrusted>,
 }
@@ -124,6 +126,7 @@ impl Scope {
             ssh: rows.iter().filter(|row| row.kind == "ssh").filter_map(ssh_attempt).collect(),
             certificates: ["cacert", "cert", "key"].into_iter().filter_map(given).collect(),
             instance: manifest.found.iter().find_map(|found| given_instance(found)),
+            to_redact: manifest.pending_redactions(),
             window: window(manifest).unwrap_or_default(),
             redacted: PSEUDONYMS
                 .into_iter()

@@ -642,13 +642,16 @@ fn the_help_of_deep_says_that_writes_wait() {
 }
 
 #[test]
-fn a_printed_script_warns_that_it_leaves_no_file_out() {
+fn a_printed_script_warns_of_the_flags_that_it_cannot_apply() {
     let warning = |flags: &[&str]| {
         let output = program().args(["collect", "--print-script"]).args(flags).output().unwrap();
         assert!(output.status.success() && output.stdout.starts_with(b"#!"));
         String::from_utf8_lossy(&output.stderr).into_owned()
     };
-    assert!(warning(&["--drop", "journal/*"]).contains("collect --from BUNDLE"));
+    for flag in ["--redact=ips", "--preview"] {
+        assert!(warning(&[flag]).contains("collect --from BUNDLE"));
+    }
+    assert_eq!(warning(&["--drop", "journal/*"]), "");
     assert_eq!(warning(&[]), "");
 }
 
