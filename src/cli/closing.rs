@@ -240,6 +240,9 @@ fn write_bundle_summary(
             writeln!(out, "  {}", escape(&collected.unmask(command)))?;
         }
     }
+    if kept.is_some() && collected.has_evidence() {
+        sharing::write_copy_command(collected, words, width, out)?;
+    }
     if !manifest.to_redact.is_empty() {
         return sharing::write_redact_command(collected, kept, words, width, out);
     }

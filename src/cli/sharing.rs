@@ -9,6 +9,7 @@
 use std::{
     fs,
     io::{self, BufRead, IsTerminal, Write},
+    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
 };
 
@@ -128,6 +129,22 @@ impl SharingArguments {
 /// Returns a path as a word of a command, or a placeholder if it cannot be pasted safely.
 fn shell_path(path: &Path) -> String {
     path.to_str().and_then(shell_quote).unwrap_or_else(|| "<FILE>".to_owned())
+}
+
+/// Tells the caller of sudo how to get a bundle that stayed root's. `chown` would not do, because
+/// the folder may be closed too.
+pub(super) fn write_copy_command(
+    collected: &Collected,
+    words: &Words,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let is_roots = fs::metadata(&collected.path).is_ok_and(|file| file.uid() == 0);
+    let Some(user) = collected.sudo_user.filter(|user| is_roots && *user != 0) else {
+        return Ok(());
+    };
+    wrap::item(out, width, "", words.collect.only_root)?;
+    writeln!(out, "  sudo install -m 600 -o {user} {} /var/tmp/", shell_path(&collected.path))
 }
 
 /// Writes the command that redacts a marked bundle. `kept` is its path, unless it went to stdout.

@@ -163,10 +163,16 @@ pub struct Collected {
     pub manifest: Manifest,
     /// The map of pseudonyms, which stays on the site.
     pub map: Option<PathBuf>,
+    /// The user who ran sudo, if any.
+    pub sudo_user: Option<u32>,
     masks: Option<Masks>,
 }
 
 impl Collected {
+    fn new(path: PathBuf, manifest: Manifest, shared: Shared, job: &Job) -> Self {
+        Self { path, manifest, map: shared.map, sudo_user: job.sudo_user, masks: shared.masks }
+    }
+
     /// Restores the real names in a text from the manifest, so that the operator can run it.
     pub fn unmask(&self, text: &str) -> String {
         let real = self.masks.as_ref().map(|masks| masks.unmask(text.as_bytes()).into_owned());
@@ -282,9 +288,7 @@ pub fn collect(
         Ok((path, shared))
     });
     match written {
-        Ok((path, shared)) => {
-            Ok(Collected { path, manifest, map: shared.map, masks: shared.masks })
-        }
+        Ok((path, shared)) => Ok(Collected::new(path, manifest, shared, job)),
         Err(why) => Err(unwritable(&target.path(), why)),
     }
 }
@@ -336,7 +340,7 @@ pub fn repack(
     unredacted::update_mark(job, &mut manifest, &mut shared);
     watch(Event::Sealing);
     let path = seal(&spool, &manifest, &shared, job, stop, at).map_err(unwritable)?;
-    Ok(Collected { path, manifest, map: shared.map, masks: shared.masks })
+    Ok(Collected::new(path, manifest, shared, job))
 }
 
 /// Writes the archive. If the program has to exit immediately meanwhile, the partial output is

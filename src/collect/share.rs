@@ -112,7 +112,7 @@ pub(super) fn share(
     if job.sharing.preview {
         preview(spool, manifest, watch)?;
     }
-    let map = masks.as_ref().map(|masks| write_map(job, &target, masks)).transpose()?;
+    let map = masks.as_ref().map(|masks| write_map(job, spool, &target, masks)).transpose()?;
     Ok(Shared { target, top, map, masks })
 }
 
@@ -359,10 +359,12 @@ fn preview_files(manifest: &Manifest) -> io::Result<Vec<PreviewFile>> {
 }
 
 /// Writes the pseudonym map to the requested path, or next to the archive.
-fn write_map(job: &Job, target: &Target, masks: &Masks) -> io::Result<PathBuf> {
+fn write_map(job: &Job, spool: &Spool, target: &Target, masks: &Masks) -> io::Result<PathBuf> {
     let default_map_path = || target.folder.join(format!("{}.map.json", target.name));
     let path = job.sharing.map.clone().unwrap_or_else(default_map_path);
-    write_atomically(&path, &masks.to_text()?)?;
+    // Only the archive's folder is known to be open to the caller of sudo.
+    let recipient = spool.recipient.filter(|_| job.sharing.map.is_none());
+    write_atomically(&path, &masks.to_text()?, recipient)?;
     Ok(path)
 }
 

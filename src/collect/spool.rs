@@ -40,7 +40,7 @@ pub(super) struct Spool {
     /// leftover.
     _lock: Option<File>,
     /// The user to whom the archive is given.
-    recipient: Option<u32>,
+    pub(super) recipient: Option<u32>,
 }
 
 /// Where the archive goes.
@@ -107,7 +107,7 @@ pub(super) fn leftovers(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Whether a folder is the user's own, or everybody's like `/tmp`. Elsewhere, a file that the user
-/// can rewrite could pass for one of root's.
+/// can rewrite could pass for one of root's, and in `/etc/bash_completion.d` root would run it.
 fn is_open_to(folder: &Path, user: u32) -> bool {
     let stat = rustix::fs::stat(folder.join("."));
     stat.is_ok_and(|stat| stat.st_uid == user || stat.st_mode & 0o7777 == 0o1777)
@@ -249,17 +249,21 @@ impl Spool {
             .collect();
         let out = seal(form, top, at, &entries, BufWriter::new(create(partial)?))?;
         let file = out.into_inner().map_err(io::IntoInnerError::into_error)?;
-        if self.recipient.is_some() {
-            // Only root may give a file away, and not on every file system.
-            let _ = std::os::unix::fs::fchown(&file, self.recipient, None);
-        }
+        hand_over(&file, self.recipient);
         // Only a successful fsync proves that everything was written.
         file.sync_all()
     }
 }
 
+fn hand_over(file: &File, recipient: Option<u32>) {
+    if recipient.is_some() {
+        // Only root may give a file away, and not on every file system.
+        let _ = std::os::unix::fs::fchown(file, recipient, None);
+    }
+}
+
 /// Atomically writes or replaces a file that only its owner can read.
-pub(super) fn write_atomically(path: &Path, text: &str) -> io::Result<()> {
+pub(super) fn write_atomically(path: &Path, text: &str, recipient: Option<u32>) -> io::Result<()> {
     let mut next = path.as_os_str().to_owned();
     next.push(".next");
     let next = PathBuf::from(next);
@@ -267,6 +271,7 @@ pub(super) fn write_atomically(path: &Path, text: &str) -> io::Result<()> {
     let _ = fs::remove_file(&next);
     let mut file = create(&next)?;
     file.write_all(text.as_bytes())?;
+    hand_over(&file, recipient);
     file.sync_all()?;
     fs::rename(&next, path)
 }

@@ -7,7 +7,7 @@ use etcd_triage::{
     bundle::{Input, Limits},
 };
 
-use crate::site::Site;
+use crate::site::{Run, Site};
 
 #[test]
 fn the_program_and_the_script_find_a_renamed_copy_with_its_size() {
@@ -43,23 +43,27 @@ fn the_program_and_the_script_find_a_renamed_copy_with_its_size() {
 }
 
 #[test]
+#[ignore = "needs root: tests/run runs it"]
 fn the_caller_of_sudo_gets_a_bundle_in_their_own_folder_only() {
     use std::os::unix::fs::{MetadataExt, chown};
 
     let (site, flags) = (Site::healthy(), ["--interval", "0s"]);
-    // Only root can give files away.
-    if chown(site.out(), Some(4321), None).is_err() {
-        return;
-    }
+    chown(site.out(), Some(4321), None).expect("only root can give files away");
     for (caller, owner) in [("4321", 4321), ("4322", 0)] {
         let by_script = site.shell(&["dash"], &site.script(&flags), &[]);
         for mut command in [site.command(crate::site::URL, &flags), by_script] {
-            command.env("SUDO_UID", caller).output().unwrap();
+            let said = Run::of(&command.env("SUDO_UID", caller).output().unwrap()).describe();
+            let copy = format!("sudo install -m 600 -o {caller} {} ", site.bundle().display());
+            assert_eq!(said.contains(&copy), owner == 0, "{said}");
             let bundle = site.bundle().metadata().unwrap();
             assert_eq!((bundle.uid(), bundle.mode() & 0o777), (owner, 0o600), "{command:?}");
             site.take();
         }
     }
+    let mut redacting = site.command(crate::site::URL, &["--interval=0s", "--redact=ips"]);
+    redacting.env("SUDO_UID", "4321").output().unwrap();
+    let files = fs::read_dir(site.out()).unwrap().map(|file| file.unwrap().metadata().unwrap());
+    assert_eq!(files.map(|file| file.uid()).collect::<Vec<_>>(), [4321; 2], "bundle and map");
 }
 
 #[test]

@@ -297,6 +297,10 @@ last_words() {
   if [ "$target" != - ]; then
     sealed=$place/$bundle${packed:+$ending}
     say "the bundle: $sealed${help_only:+ (a folder)}"
+    if [ "${sudo_user:-0}" != 0 ] && [ -f "$sealed" ] && [ "$(owner_of "$sealed")" = 0 ]; then
+      say 'in this folder only root can read it. To get a copy of your own:'
+      say "  sudo install -m 600 -o $(shell_word "$sudo_user") $(shell_word "$sealed") /var/tmp/"
+    fi
     if [ -z "$to_redact" ]; then say 'it is an ordinary archive: review it before you send it. To repack and diagnose it: etcd-triage collect --from BUNDLE'; fi
   fi
   if [ -n "$unread_files" ]; then tell "$unread_files"; fi
