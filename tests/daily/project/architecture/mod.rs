@@ -5,7 +5,7 @@ mod imports;
 mod module_table;
 mod pages;
 mod rows;
-mod source_files;
+pub(super) mod source_files;
 
 use std::collections::BTreeSet;
 
