@@ -21,6 +21,7 @@ mod program;
 mod prometheus;
 mod ring;
 mod script;
+mod script_sharing;
 #[path = "../support/secrets.rs"]
 mod secrets;
 #[path = "../support/site.rs"]
