@@ -53,7 +53,7 @@ enum RedactKind {
     Ips,
     /// Host and domain names
     Hosts,
-    /// Member names, key prefixes and their writers, and the names of recorded programs and pods
+    /// Names of members, users, roles, backups and jobs, and key prefixes
     Names,
 }
 
@@ -62,7 +62,7 @@ impl RedactKind {
         match self {
             Self::Ips => &[Hide::Addresses],
             Self::Hosts => &[Hide::Hosts],
-            Self::Names => &[Hide::Names, Hide::KeyNames, Hide::JobNames],
+            Self::Names => &[Hide::Names, Hide::KeyNames, Hide::JobNames, Hide::SiteWords],
         }
     }
 }

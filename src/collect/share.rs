@@ -1,6 +1,8 @@
 //! Prepares a collection for sharing: removes the files that the operator drops, masks names, and
 //! withholds files that still contain a secret.
 
+mod pseudonyms;
+
 use std::{
     collections::BTreeMap,
     io,
@@ -8,20 +10,19 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use pseudonyms::{mask, mask_text, masks};
+
 use super::{
     Event, FILES, Job, Target,
     spool::{self, Spool, write_atomically},
 };
 use crate::{
-    bundle::{DROPPED, MANIFEST, Manifest, Row, RowState, STDERR, SidecarFile},
+    bundle::{DROPPED, MANIFEST, Manifest, Row, RowState, STDERR},
     redact::{Content, Masks, detect_secret},
 };
 
 /// The folder for the figures of a member's files, below that of its node.
 const MEMBER_FILES: &str = "/files/member/";
-
-/// The folder for the files about the past, below that of their node.
-const HISTORY: &str = "/history/";
 
 /// The options for dropping files and masking names.
 #[derive(Clone, Debug, Default)]
@@ -72,7 +73,7 @@ pub(super) struct Shared {
     pub masks: Option<Masks>,
 }
 
-/// Drops, masks and scans the collected files. Fails if the output cannot be written or the
+/// Drops, scans and masks the collected files. Fails if the output cannot be written or the
 /// operator cancels the preview.
 pub(super) fn share(
     job: &Job,
@@ -89,6 +90,8 @@ pub(super) fn share(
             withhold(spool, row, path, DROPPED)?;
         }
     }
+    // Pseudonyms would break a secret into parts that the scan does not recognise.
+    scan(spool, manifest)?;
     let masks = masks(job, spool, manifest)?;
     let mut target = job.target.clone();
     let mut top = target.name.clone();
@@ -107,43 +110,12 @@ pub(super) fn share(
             top.clone_from(&target.name);
         }
     }
-    scan(spool, manifest)?;
     withhold_partial_members(spool, manifest)?;
     if job.sharing.preview {
         preview(spool, manifest, watch)?;
     }
     let map = masks.as_ref().map(|masks| write_map(job, spool, &target, masks)).transpose()?;
     Ok(Shared { target, top, map, masks })
-}
-
-/// Learns all names before any is replaced, because a name recognised late may also occur in
-/// earlier files.
-fn masks(job: &Job, spool: &Spool, manifest: &Manifest) -> io::Result<Option<Masks>> {
-    let Some(mut masks) = job.sharing.masks.clone() else { return Ok(None) };
-    masks.learn_host(&job.host);
-    masks.learn_host(&manifest.host);
-    manifest.rows.iter().for_each(|row| masks.learn(row.path.as_bytes()));
-    for row in manifest.rows.iter().filter(|row| row.kind == "journal") {
-        row.argv
-            .iter()
-            .skip_while(|word| *word != "-u")
-            .skip(1)
-            .take(1)
-            .for_each(|unit| masks.keep_unit(unit));
-    }
-    for path in manifest.rows.iter().flat_map(files) {
-        let content = Content::of(&path);
-        spool.lines(&path, |line| {
-            masks.learn_in(content, line);
-            ControlFlow::Continue(())
-        })?;
-    }
-    replace_texts(&mut manifest.clone(), |text| {
-        masks.learn(text.as_bytes());
-        None
-    });
-    masks.assign_pseudonyms();
-    Ok(Some(masks))
 }
 
 /// Returns the files of a row: its output and its standard error.
@@ -169,67 +141,6 @@ fn replace_texts(manifest: &mut Manifest, mut with: impl FnMut(&str) -> Option<S
             *text = other;
         }
     }
-}
-
-fn mask_text(masks: &Masks, text: &str) -> String {
-    String::from_utf8_lossy(&masks.mask(text.as_bytes(), &mut BTreeMap::new())).into_owned()
-}
-
-/// Masks the host in an ssh argument like `USER@HOST`.
-fn destination(masks: &Masks, word: &str) -> String {
-    match word.split_once('@') {
-        Some((user, host)) => format!("{user}@{}", masks.host(host)),
-        None => masks.host(word),
-    }
-}
-
-/// Masks a row's path. A file that is named after a URL gets the name of the masked URL, because
-/// an IPv6 address is not recognised with underscores for its colons.
-fn masked_path(masks: &Masks, row: &Row) -> String {
-    // The names of etcd's own files and of those about the past tell their purpose, whatever a host
-    // is called.
-    if let Some((node, name)) = split_member_file(row) {
-        return format!("{}{MEMBER_FILES}{name}", mask_text(masks, node));
-    }
-    if let Some((node, name)) = row.path.rsplit_once(HISTORY).filter(|_| row.kind == "history") {
-        return format!("{}{HISTORY}{name}", mask_text(masks, node));
-    }
-    let by_url = |word: &String| {
-        let (_, rest) = word.split_once("://[")?;
-        let address = format!("[{}", rest.split('/').next()?);
-        let (before, after) = row.path.split_once(&super::plan::file_name(&address))?;
-        let name = super::plan::file_name(&mask_text(masks, &address));
-        Some(format!("{}{name}{after}", mask_text(masks, before)))
-    };
-    row.argv.iter().find_map(by_url).unwrap_or_else(|| mask_text(masks, &row.path))
-}
-
-/// Replaces names in each file and in the manifest.
-fn mask(masks: &Masks, spool: &Spool, manifest: &mut Manifest) -> io::Result<()> {
-    manifest.host = masks.host(&manifest.host);
-    let paths: Vec<String> = manifest.rows.iter().map(|row| masked_path(masks, row)).collect();
-    replace_texts(manifest, |text| Some(mask_text(masks, text)));
-    for (row, to) in manifest.rows.iter_mut().zip(paths) {
-        if row.kind == "ssh" {
-            row.argv.iter_mut().for_each(|word| *word = destination(masks, word));
-        }
-        let from = std::mem::replace(&mut row.path, to);
-        let counts = &mut row.redactions;
-        if row.bytes.is_some() {
-            let content = Content::of(&from);
-            let (bytes, sha256) =
-                spool.rewrite(&from, &row.path, |line| masks.mask_in(content, line, counts))?;
-            (row.bytes, row.sha256) = (Some(bytes), Some(sha256));
-        }
-        if row.stderr.is_some() {
-            let (bytes, sha256) =
-                spool.rewrite(&stderr_path(&from), &stderr_path(&row.path), |line| {
-                    masks.mask(line, counts)
-                })?;
-            row.stderr = Some(SidecarFile { bytes, sha256 });
-        }
-    }
-    Ok(())
 }
 
 /// Scans all files to be shared and withholds those that contain a secret.

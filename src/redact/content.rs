@@ -10,6 +10,8 @@ use super::{
 pub enum Content {
     /// Any text.
     Text,
+    /// A log that may be etcd's, or etcd's metrics.
+    Log,
     /// The figures of one of etcd's own files.
     Figures,
     /// Measurements over time.
@@ -32,6 +34,7 @@ impl Content {
             Some(name) if name.starts_with("captures/") => Self::Capture,
             Some(name) if name.starts_with("jobs") => Self::Jobs,
             Some(name) if name.starts_with("sar") => Self::Sar,
+            _ if is_log(below_node) => Self::Log,
             _ => Self::Text,
         }
     }
@@ -41,7 +44,12 @@ impl Content {
         match self {
             Self::Figures => detect_secret_in_figure(line),
             Self::Recording => detect_secret_in_recording(line),
-            Self::Text | Self::Capture | Self::Jobs | Self::Sar => detect_secret(line),
+            Self::Text | Self::Log | Self::Capture | Self::Jobs | Self::Sar => detect_secret(line),
         }
     }
+}
+
+fn is_log(below_node: &str) -> bool {
+    let starts = ["journal/", "logs/etcd", "metrics/"];
+    starts.iter().any(|start| below_node.starts_with(start)) && !below_node.ends_with(".stderr")
 }

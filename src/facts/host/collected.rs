@@ -22,7 +22,7 @@ const MAX_PLANNING_SECS: u64 = 600;
 const PSEUDONYMS: [(&[&str], &str); 3] = [
     (&["address"], "ips"),
     (&["host name"], "hosts"),
-    (&["member name", "prefix or writer", "program, unit or pod"], "names"),
+    (&["member name", "prefix or writer", "program, unit or pod", "user or other name"], "names"),
 ];
 
 /// The scope of one collection.

@@ -6,7 +6,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use super::{Hide, Masks, number, places::NameKind, words};
+use super::{Hide, MAX_NAMES, Masks, number, places::NameKind, words};
 use crate::redact::{
     cut::mark_end,
     figures::{Field, replace_strings},
@@ -75,13 +75,20 @@ fn parts(prefix: &str) -> Vec<Part<'_>> {
     parts
 }
 
+/// Notes a name if there is room. Further ones are masked word by word.
+fn add(names: &mut BTreeSet<String>, name: &str) {
+    if names.len() < MAX_NAMES {
+        names.insert(name.to_owned());
+    }
+}
+
 impl KeyNames {
     fn learn_prefix(&mut self, prefix: &str) {
         for part in parts(prefix) {
             match part {
                 Part::Public(_) => {}
-                Part::Group(group) => self.new_groups.extend([group.to_owned()]),
-                Part::Own(_, listed) => self.new_prefixes.extend([listed]),
+                Part::Group(group) => add(&mut self.new_groups, group),
+                Part::Own(_, listed) => add(&mut self.new_prefixes, &listed),
             }
         }
     }
@@ -138,11 +145,12 @@ impl Masks {
     pub fn learn_figure(&mut self, line: &[u8]) {
         let hides_keys = self.hides.contains(&Hide::KeyNames);
         let learnt = replace_strings(line, |field, text| {
-            words::pseudonyms(text.as_bytes(), |found| self.taken.extend([found]));
+            self.note_pseudonyms(text.as_bytes());
+self.learn_site_words(text.as_bytes());
             match field {
                 Field::Prefix if hides_keys => self.keys.learn_prefix(text),
                 Field::Writer if hides_keys && !words::is_pseudonym(text) => {
-                    self.keys.new_writers.insert(text.to_owned());
+                    add(&mut self.keys.new_writers, text);
                 }
                 Field::Name if !text.is_empty() => {
                     self.learn_name(text.as_bytes(), NameKind::Member);
@@ -168,7 +176,7 @@ impl Masks {
         let masked = replace_strings(line, |field, text| {
             let pseudonym = match field {
                 Field::Prefix if hides_keys => {
-                    Some((self.keys.masked_prefix(text), Hide::KeyNames))
+                    Some((self.mask_words(&self.keys.masked_prefix(text), 0..0), Hide::KeyNames))
                 }
                 Field::Writer if hides_keys => {
                     self.keys.writers.get(text).map(|with| (with.clone(), Hide::KeyNames))

@@ -29,6 +29,8 @@ struct Map {
     writers: BTreeMap<String, String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     jobs: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    words: BTreeMap<String, String>,
 }
 
 /// A failure to read a pseudonym map.
@@ -62,6 +64,7 @@ impl Masks {
             groups: self.keys.groups.clone(),
             writers: self.keys.writers.clone(),
             jobs: self.jobs.stems.clone(),
+ words: self.site_words.table.clone(),
         };
         Ok(serde_json::to_string_pretty(&map)? + "\n")
     }
@@ -81,7 +84,9 @@ impl Masks {
         let mut seen = std::collections::BTreeSet::new();
         (masks.keys.prefixes, masks.keys.groups) = (map.prefixes, map.groups);
         (masks.keys.writers, masks.jobs.stems) = (map.writers, map.jobs);
-        let tables = [&masks.hosts, &masks.domains, &masks.names, &masks.jobs.stems].into_iter();
+masks.site_words.table = map.words;
+let tables = [&masks.hosts, &masks.domains, &masks.names, &masks.jobs.stems].into_iter();
+let tables = tables.chain([&masks.site_words.table]);
         for with in tables.chain(masks.keys.tables()).flat_map(BTreeMap::values) {
             if !words::is_pseudonym(with) || !seen.insert(with) {
                 return Err(MapError::Ambiguous(with.clone()));

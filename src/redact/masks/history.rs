@@ -20,7 +20,7 @@ enum Subject {
 type Names = Vec<(Range<usize>, Subject)>;
 
 impl Masks {
-    /// Leaves the name of a unit as it is. Its journal is collected, and is read by that name.
+    /// Keeps a unit from becoming a job. Its journal is collected, and is read by its name.
     pub fn keep_unit(&mut self, name: &str) {
         self.jobs.keep(name);
     }
@@ -37,6 +37,13 @@ impl Masks {
                     text.to_owned()
                 });
             }
+            Content::Log => {
+                self.learn_cluster(line);
+                if self.hides.contains(&Hide::SiteWords) {
+                    self.site_words.learn_logged(line);
+                }
+            }
+            Content::Sar if line.starts_with(b"# hostname;") => {}
             _ => self.learn_with(line, names_in_line(content, line)),
         }
     }
@@ -131,7 +138,7 @@ fn names_in_line(content: Content, line: &[u8]) -> Names {
         Content::Capture => jobs(in_table_row(text()).unwrap_or_default()),
         Content::Jobs => jobs(in_job_line(text())),
         Content::Sar => text().find(';').map(|end| (0..end, Subject::Host)).into_iter().collect(),
-        Content::Text | Content::Figures | Content::Recording => Vec::new(),
+        Content::Text | Content::Log | Content::Figures | Content::Recording => Vec::new(),
     }
 }
 

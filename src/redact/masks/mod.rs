@@ -5,9 +5,16 @@ mod addresses;
 mod definitions;
 mod figures;
 mod file;
+mod hide;
 mod history;
 mod jobs;
+mod logins;
 mod places;
+mod replace;
+mod single_names;
+mod site_words;
+mod spelling;
+mod vocabulary;
 mod words;
 
 #[cfg(test)]
@@ -25,41 +32,18 @@ use addresses::Addresses;
 use definitions::Definitions;
 use figures::KeyNames;
 pub use file::MapError;
+pub use hide::Hide;
 use jobs::JobNames;
 use places::NameKind;
+use replace::{apply_replacements, number};
+use site_words::SiteWords;
 
 /// The maximum number of hosts, of domains and of members that get a pseudonym. Further names stay
 /// unmasked; no cluster has that many.
 const MAX_NAMES: usize = 4096;
 
-/// A kind of identifier that can be masked.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Hide {
-    /// IPv4 and IPv6 addresses.
-    Addresses,
-    /// Host names and their domains.
-    Hosts,
-    /// Names of etcd's members.
-    Names,
-    /// Prefixes of keys, their API groups and their writers, as the figures of a database name
-    /// them.
-    KeyNames,
-    /// The site's own programs, units and pods, as the files about the past name them.
-    JobNames,
-}
-
-impl Hide {
-    /// Returns the name under which the manifest counts this kind.
-    fn label(self) -> &'static str {
-        match self {
-            Self::Addresses => "address",
-            Self::Hosts => "host name",
-            Self::Names => "member name",
-            Self::KeyNames => "prefix or writer",
-            Self::JobNames => "program, unit or pod",
-        }
-    }
-}
+/// The most pseudonyms that are noted in the evidence: more than one redacted bundle can have.
+const MAX_TAKEN: usize = 16 * MAX_NAMES;
 
 /// The table of pseudonyms. Pass every line to `learn`, call `assign_pseudonyms`, then `mask` the
 /// lines.
@@ -73,6 +57,7 @@ impl Hide {
 /// - In figures, a prefix becomes `prefix-1`, an API group `api-group-1.example` and a writer
 ///   `key-writer-1`. The built-in resources of Kubernetes are kept.
 /// - A program, unit or pod becomes `job-name-1`. Those that any site has are kept.
+/// - Any other word of the site's own becomes `anon1`.
 /// - Pseudonyms that were assigned together sort like the real names, so a report keeps its row
 ///   order.
 /// - Text that looks like a pseudonym is kept, so masking again, with any table, changes nothing.
@@ -85,6 +70,7 @@ pub struct Masks {
     names: BTreeMap<String, String>,
     keys: KeyNames,
     jobs: JobNames,
+    site_words: SiteWords,
     definitions: Definitions,
     /// Strings in the evidence that already look like pseudonyms. They are never assigned.
     taken: BTreeSet<String>,
@@ -118,20 +104,33 @@ impl Masks {
         self
     }
 
-    /// Learns a host name that does not come from a line of evidence.
-    pub fn learn_host(&mut self, name: &str) {
-        self.learn_name(name.as_bytes(), NameKind::Host);
-    }
-
     /// Learns the names and addresses in a line of evidence, given without its newline.
     pub fn learn(&mut self, line: &[u8]) {
+        self.learn_cluster(line);
+        self.learn_site_words(line);
+    }
+
+    fn learn_site_words(&mut self, text: &[u8]) {
+        if self.hides.contains(&Hide::SiteWords) {
+            self.site_words.learn(text);
+        }
+    }
+
+    fn note_pseudonyms(&mut self, line: &[u8]) {
+        words::pseudonyms(line, |found| {
+            if self.taken.len() < MAX_TAKEN {
+                self.taken.insert(found);
+            }
+        });
+    }
+
+    /// Learns the addresses, hosts and members in a line.
+    fn learn_cluster(&mut self, line: &[u8]) {
         if self.hides.contains(&Hide::Addresses) {
             self.addresses.learn(line);
         }
         if self.hides.contains(&Hide::Hosts) || self.hides.contains(&Hide::Names) {
-            words::pseudonyms(line, |found| {
-                self.taken.insert(found);
-            });
+            self.note_pseudonyms(line);
             self.learn_names(line);
             if let Some(setting) = self.definitions.learn(line) {
                 self.learn_names(setting.as_bytes());
@@ -211,6 +210,7 @@ impl Masks {
         number(&mut self.names, names, |n| format!("member-{n}"), &taken);
         self.keys.assign_pseudonyms(&taken);
         self.jobs.assign_pseudonyms(&taken);
+        self.site_words.assign_pseudonyms(&taken);
         self.taken = taken;
         self.search = self.search();
     }
@@ -267,6 +267,24 @@ impl Masks {
 
     /// Masks a line, and borrows it if nothing changes. Adds the replacements to `counts` by kind.
     pub fn mask<'a>(&self, line: &'a [u8], counts: &mut BTreeMap<String, u64>) -> Cow<'a, [u8]> {
+        let masked = self.mask_known_kinds(line, counts);
+        if !self.hides.contains(&Hide::SiteWords) {
+            return masked;
+        }
+        let swaps = self.site_words.replacements(&masked, &logins::find(&masked));
+        if swaps.is_empty() {
+            return masked;
+        }
+        *counts.entry(Hide::SiteWords.label().to_owned()).or_default() += swaps.len() as u64;
+        Cow::Owned(apply_replacements(&masked, swaps).into_owned())
+    }
+
+    /// Masks the names whose pseudonyms tell their kind.
+    fn mask_known_kinds<'a>(
+        &self,
+        line: &'a [u8],
+        counts: &mut BTreeMap<String, u64>,
+    ) -> Cow<'a, [u8]> {
         let mut swaps: Vec<Replacement> = Vec::new();
         if self.hides.contains(&Hide::Addresses) {
             self.addresses.find(line, |span, with| swaps.push((span, with, Hide::Addresses)));
@@ -288,11 +306,6 @@ impl Masks {
             *counts.entry(hide.label().to_owned()).or_default() += 1;
         }
         apply_replacements(line, swaps)
-    }
-
-    /// Returns the pseudonym of a host name, or the name itself if it has none.
-    pub fn host(&self, name: &str) -> String {
-        self.name(name, NameKind::Host).map_or_else(|| name.to_owned(), |(with, _)| with)
     }
 
     /// Returns the pseudonym of a name that was found in a host or member position.
@@ -345,6 +358,7 @@ impl Masks {
     pub fn unmask<'a>(&self, line: &'a [u8]) -> Cow<'a, [u8]> {
         let mut swaps: Vec<Replacement> = Vec::new();
         self.addresses.find_back(line, |span, with| swaps.push((span, with, Hide::Addresses)));
+        self.site_words.find_back(line, &mut swaps);
         words::pseudonym_spans(line, |span| {
             let Some(word) = line.get(span.clone()).and_then(|word| std::str::from_utf8(word).ok())
             else {
@@ -362,41 +376,4 @@ impl Masks {
         });
         apply_replacements(line, swaps)
     }
-}
-
-/// Numbers the new names in sort order, continuing after the existing ones.
-fn number(
-    table: &mut BTreeMap<String, String>,
-    mut new: BTreeSet<String>,
-    name: impl Fn(String) -> String,
-    taken: &BTreeSet<String>,
-) {
-    new.retain(|real| !table.contains_key(real));
-    // Pad to equal width, so that text order matches numeric order.
-    let width = (table.len() + new.len()).to_string().len();
-    let used: BTreeSet<String> = table.values().cloned().collect();
-    let mut numbers = (table.len() + 1..).map(|n| name(format!("{n:0width$}")));
-    for real in new {
-        let free = numbers.find(|free| !taken.contains(free) && !used.contains(free));
-        table.extend(free.map(|free| (real, free)));
-    }
-}
-
-/// Applies replacements to a line. Of two that overlap, the earlier one wins, then the longer one.
-fn apply_replacements(line: &[u8], mut swaps: Vec<Replacement>) -> Cow<'_, [u8]> {
-    if swaps.is_empty() {
-        return Cow::Borrowed(line);
-    }
-    swaps.sort_by_key(|(span, _, _)| (span.start, std::cmp::Reverse(span.end)));
-    let (mut out, mut at) = (Vec::with_capacity(line.len() + 32), 0);
-    for (span, with, _) in swaps {
-        if span.start < at {
-            continue;
-        }
-        out.extend_from_slice(line.get(at..span.start).unwrap_or_default());
-        out.extend_from_slice(with.as_bytes());
-        at = span.end;
-    }
-    out.extend_from_slice(line.get(at..).unwrap_or_default());
-    Cow::Owned(out)
 }

@@ -430,7 +430,7 @@ fn has(line: &[u8], word: &[u8]) -> bool {
 
 /// Returns the host at the start of a line. In syslog and `journalctl -o short-iso` it is between
 /// the date and `PROGRAM[NUMBER]:`.
-fn leading_host(line: &[u8]) -> Option<Range<usize>> {
+pub(super) fn leading_host(line: &[u8]) -> Option<Range<usize>> {
     let head = line.get(..line.len().min(2 * MAX_NAME_LEN)).unwrap_or_default();
     if head.starts_with(b"host: ") {
         // A manifest records the host name in this form.

@@ -1,6 +1,7 @@
 //! Secrets and names are removed from collected evidence.
 
 mod history;
+mod names;
 mod pseudonyms;
 mod secrets;
 mod sharing;

@@ -1,0 +1,122 @@
+//! Finds the places that hold an account's name. Only there can `mark` or `max` be told from the
+//! ordinary word.
+
+use std::{ops::Range, sync::LazyLock};
+
+use aho_corasick::AhoCorasick;
+
+use super::words;
+use crate::redact::shape::{byte, part, rest, skip};
+
+/// The texts before a name, in the lines of etcd, systemd, PAM, sshd, sudo and OpenSSL.
+const LEADS: &[&str] = &[
+    "/home/",
+    "home-",
+    "of user ",
+    "of User ",
+    "for user ",
+    "by user ",
+    "to user ",
+    "from user ",
+    "find user ",
+    "nvalid user ",
+    "Slice of ",
+    "publickey for ",
+    "password for ",
+    "new user: ",
+    "a user: ",
+    "for user: ",
+    "granted role ",
+    "revoked role ",
+    "--user ",
+    "user=",
+    "User=",
+    "USER=",
+    "Group=",
+    "Groups=",
+    "logname=",
+    "username=",
+    "acct=",
+    "allowed-cn=",
+    "ALLOWED_CN=",
+    "CN=",
+    "CN = ",
+    "emailAddress=",
+    "emailAddress = ",
+];
+
+/// The fields whose quoted value is a name, in JSON and in protobuf's text.
+const FIELDS: &[&str] = &["user", "username", "user-name", "role-name", "common-name"];
+
+/// The accounts of systems, and the words that follow a lead in a sentence without a name.
+const NO_PERSONS: &str = "adm and bin ca chrony daemon db dir directory false for guest id in \
+    invalid is mount mysql no nobody nogroup not on or postgres sshd sys syslog the to uid users \
+    was wheel with yes";
+
+/// The longest name: `LOGIN_NAME_MAX` of Linux.
+const MAX_NAME_LEN: usize = 256;
+
+/// The matcher for leads and fields. It is never `None` in practice: the patterns are constant.
+static SEARCH: LazyLock<Option<AhoCorasick>> =
+    LazyLock::new(|| AhoCorasick::new(LEADS.iter().chain(FIELDS)).ok());
+
+/// Whether a word in an account's name may stand for a person.
+pub(super) fn may_be_personal(word: &str) -> bool {
+    let word = word.to_ascii_lowercase();
+    let stem = word.trim_end_matches(|c: char| c.is_ascii_digit());
+    word.len() > 1
+        && !words::is_pseudonym(&word)
+        && !words::is_generic(&word)
+        && !words::is_generic(stem)
+        && !NO_PERSONS.split(' ').any(|it| it == stem)
+}
+
+/// Returns the spans of the accounts' names in a line, in the order of their starts.
+pub(super) fn find(line: &[u8]) -> Vec<Range<usize>> {
+    let mut spans: Vec<_> = at_line_start(line).into_iter().collect();
+    for found in SEARCH.iter().flat_map(|search| search.find_overlapping_iter(line)) {
+        let is_quote = |b: u8| matches!(b, b'"' | b'\'' | b'\\');
+        let mut start = skip(line, found.end(), is_quote);
+        let lead = LEADS.get(found.pattern().as_usize());
+        if lead.is_none() {
+            if !matches!(rest(line, start), [b':', b'"' | b'\\', ..]) {
+                continue;
+            }
+            start = skip(line, start + 1, is_quote);
+        }
+        let has_blanks = lead == Some(&"CN = ") || byte(line, start - 1) == Some(b'"');
+        let is_in_name = |b: &&u8| words::is_name_byte(**b) || has_blanks && **b == b' ';
+        let length = rest(line, start).iter().take(MAX_NAME_LEN).take_while(is_in_name).count();
+        spans.push(start..start + length);
+    }
+    spans.retain(|span| !is_of_program(part(line, span.clone())));
+    spans.sort_by_key(|span| span.start);
+    spans
+}
+
+/// Whether a name is a pseudonym, or one such as `kube-etcd-healthcheck-client`.
+fn is_of_program(name: &[u8]) -> bool {
+    let name = String::from_utf8_lossy(name);
+    name.contains("etcd") || name.starts_with("job-name-")
+}
+
+/// Finds the owner in a row of `ls -l` or `ps`, and the account that ssh was refused.
+fn at_line_start(line: &[u8]) -> Option<Range<usize>> {
+    let mut end = 0;
+    let [first, second, third, fourth, fifth] = std::array::from_fn::<_, 5, _>(|_| {
+        let start = skip(line, end, |b| b == b' ');
+        end = skip(line, start, |b| b != b' ');
+        start..end
+    });
+    let text = |span: &Range<usize>| part(line, span.clone());
+    let is_number = |span: &Range<usize>| text(span).iter().all(u8::is_ascii_digit);
+    if text(&second) == b"Permission" {
+        return Some(0..memchr::memchr(b'@', text(&first))?);
+    }
+    let is_mode = |mode: &[u8]| mode.iter().all(|b| b"-rwxsStT".contains(b));
+    if is_number(&second) && text(&first).get(1..10).is_some_and(is_mode) {
+        return Some(third.start..fourth.end);
+    }
+    let is_weekday = matches!(text(&fifth), [b'A'..=b'Z', b'a'..=b'z', b'a'..=b'z']);
+    (is_number(&second) && is_number(&third) && is_weekday).then_some(first)
+}
