@@ -6,6 +6,10 @@ mod catalog;
 mod files;
 #[path = "build/ids.rs"]
 mod ids;
+#[path = "build/kinds.rs"]
+mod kinds;
+#[path = "build/literal.rs"]
+mod literal;
 #[path = "build/messages.rs"]
 mod messages;
 #[path = "build/metrics.rs"]
@@ -16,8 +20,12 @@ mod origin;
 mod parts;
 #[path = "build/platforms.rs"]
 mod platforms;
+#[path = "build/prose.rs"]
+mod prose;
 #[path = "build/rows/mod.rs"]
 mod rows;
+#[path = "build/sections.rs"]
+mod sections;
 #[path = "build/texts.rs"]
 mod texts;
 #[path = "build/wordings.rs"]

@@ -2,6 +2,8 @@
 
 #![expect(dead_code, unreachable_pub, reason = "the program uses the rest of this code")]
 
+#[path = "../src/catalog/defects.rs"]
+pub(crate) mod defects;
 #[path = "../src/catalog/signs/mod.rs"]
 pub(crate) mod signs;
 #[path = "../src/catalog/table.rs"]

@@ -1,65 +1,80 @@
-//! Generates constants from `src/catalog/signs/texts.tsv` and `classifier.tsv`, with the parsers
-//! that also read site tables at run time.
-
-#![expect(dead_code, unreachable_pub, reason = "the program uses the rest of its code")]
-
-#[path = "../src/heuristics/classifier/model.rs"]
-mod model;
-
-use model::{Classifier, Feature};
+//! Generates constants from the tables of signs, their texts and the defects, with the parsers that
+//! also read site tables at run time.
 
 use super::{
     catalog::{
+        defects::{self, Defect, Harm, Need, State},
         signs::{
             definition::{self, Kind},
-            index,
-            pattern::{self, Piece, Text},
+            index::{self, FoundBy, Index, Link, Texts},
+            pattern::{self, Limit, Piece, Strength, Text},
         },
-        table,
+        table::{self, TableError},
     },
     files::{fail_build, read, write},
+    kinds,
+    literal::{Literal, by_debug, by_fields},
+    prose,
     rows::Rows,
     wordings::SignText,
 };
 
 const FOLDER: &str = "src/catalog/signs";
-const CLASSIFIER: &str = "src/heuristics/classifier/classifier.tsv";
+const DEFECTS: &str = "src/catalog/defects.tsv";
+
+by_debug!("": FoundBy, Limit, Link);
+by_debug!("Harm::": Harm);
+by_debug!("State::": State);
+by_debug!("Strength::": Strength);
+by_fields!(Piece: text, limit);
+by_fields!(Text: sign, degree, pieces, longest, size, is_fixed, has_limit, found_by);
+by_fields!(Index: slots, links, ascii, wide, beginnings);
+by_fields!(
+    Kind: name, is_good, why, is_question, is_generic_error, is_host_wide, is_whole,
+    affects_clients, points_to, over_by, repeats, is_forgiven, mild, min_lines, all_of, none_of,
+    within, takes
+);
+by_fields!(
+    Defect: id, since, fixed, harms, needs, state, reported_sign, harm, cure, needs_upgrade, source
+);
+
+impl Literal for Need {
+    fn literal(&self) -> String {
+        match self {
+            Self::Flag(name) => format!("Need::Flag({})", name.literal()),
+            Self::Event(event) => format!("Need::Event(Event::{event:?})"),
+            plain => format!("Need::{plain:?}"),
+        }
+    }
+}
 
 /// Writes the constants and returns the names of all signs, in id order.
 pub(super) fn compile(rows: &Rows, generated: Vec<SignText<'_>>) -> Vec<String> {
-    let read = |name: &str| read(&format!("{FOLDER}/{name}"));
-    write("signs.toml", &rows.signs());
-    let kinds = definition::read("signs.toml", &(read("signs.toml") + &rows.signs()))
-        .unwrap_or_else(|error| {
-            fail_build(&format!("{FOLDER}/{error}"));
-            Vec::new()
-        });
-    match constants(&kinds, &read("texts.tsv"), generated, rows) {
-        Ok(code) => write("texts.rs", &code),
-        Err(error) => fail_build(&error),
-    }
-    match Classifier::read(CLASSIFIER, &super::files::read(CLASSIFIER)) {
-        Ok(table) => write("likeness.rs", &classifier_constant(&table)),
-        Err(error) => fail_build(&error.to_string()),
+    let path = format!("{FOLDER}/signs.toml");
+    let kinds = kinds::read(&path, &(read(&path) + &rows.signs())).unwrap_or_else(|error| {
+        fail_build(&error.to_string());
+        Vec::new()
+    });
+    for result in [write_tables(&kinds, generated, rows), prose::compile(&kinds)] {
+        result.unwrap_or_else(|error| fail_build(&error.to_string()));
     }
     kinds.into_iter().map(|kind| kind.name.into()).collect()
 }
 
-fn classifier_constant(Classifier { names, features, weights, causes }: &Classifier) -> String {
-    let feature = |Feature { name_end, weights_end, rarity }: &Feature| {
-        format!(
-            "Feature {{ name_end: {name_end}, weights_end: {weights_end}, rarity: {rarity} }},\n"
-        )
-    };
-    let features: String = features.iter().map(feature).collect();
-    let causes: String = causes
-        .iter()
-        .map(|(code, common)| format!("(Cow::Borrowed({code:?}), {common}), "))
-        .collect();
-    format!(
-        "Classifier {{ names: Cow::Borrowed({names:?}), features: Cow::Borrowed(&[\n{features}]), weights: Cow::Borrowed(&{weights:?}), \
-         causes: Cow::Borrowed(&[{causes}]) }}\n"
-    )
+fn write_tables(
+    kinds: &[Kind],
+    generated: Vec<SignText<'_>>,
+    rows: &Rows,
+) -> Result<(), TableError> {
+    let texts = read_texts(kinds, generated, rows)?;
+    let (mut defects, mut defect_texts) = (Vec::new(), Vec::new());
+    defects::add(DEFECTS, &read(DEFECTS), kinds, &mut defects, &mut defect_texts)?;
+    write("kinds.rs", &kinds.literal());
+    write("texts.rs", &texts.literal());
+    write("defects.rs", &defects.literal());
+    write("defect_texts.rs", &defect_texts.literal());
+    write("index.rs", &Index::new(Texts(&texts, &defect_texts)).literal());
+    Ok(())
 }
 
 /// The rows of `texts.tsv`, with the rows generated from messages merged in.
@@ -67,7 +82,7 @@ fn merged<'t>(
     path: &'t str,
     text: &str,
     mut generated: Vec<SignText<'t>>,
-) -> Result<Vec<SignText<'t>>, table::TableError> {
+) -> Result<Vec<SignText<'t>>, TableError> {
     let columns = table::columns(text);
     let mut all = Vec::new();
     for row in table::rows(path, text, &columns) {
@@ -105,12 +120,11 @@ fn position(all: &[SignText<'_>], row: &SignText<'_>) -> usize {
     }
 }
 
-fn constants(
+fn read_texts(
     kinds: &[Kind],
-    texts: &str,
     generated: Vec<SignText<'_>>,
     rows: &Rows,
-) -> Result<String, String> {
+) -> Result<Vec<Text>, TableError> {
     let signs = definition::names(kinds);
     let path = format!("{FOLDER}/texts.tsv");
     let read_row = |row: &SignText<'_>| {
@@ -123,13 +137,12 @@ fn constants(
             table::Place { file: row.path, line: row.line },
         )
     };
-    let texts = merged(&path, texts, generated)
-        .and_then(|all| all.iter().map(read_row).collect::<Result<Vec<_>, _>>());
-    let mut texts = texts.map_err(|error| error.to_string())?;
+    let all = merged(&path, &read(&path), generated)?;
+    let mut texts = all.iter().map(read_row).collect::<Result<Vec<_>, _>>()?;
     index::choose_words(&mut texts);
     let own = rows.texts().map(|(file, line, sign, words)| {
         let place = table::Place { file, line };
-        let own = Text::read(signs.get(sign).copied().unwrap_or_default(), pattern::Strength::Proves, words, place)?;
+        let own = Text::read(signs.get(sign).copied().unwrap_or_default(), Strength::Proves, words, place)?;
         match texts.iter().find(|known| known.pieces().eq(own.pieces())).and_then(|known| kinds.get(usize::from(known.sign))) {
             Some(Kind { name, .. }) => Err(place.mistake(format!(
                 "{FOLDER}/texts.tsv or a message has `{words}` as a text of `{name}`: name that sign, or take it out there"
@@ -137,20 +150,8 @@ fn constants(
             None => Ok(own),
         }
     });
-    let mut own = own.collect::<Result<Vec<_>, _>>().map_err(|error| error.to_string())?;
+    let mut own = own.collect::<Result<Vec<_>, _>>()?;
     index::choose_words(&mut own);
     texts.append(&mut own);
-    Ok(format!("&[\n{}]\n", texts.iter().map(constant).collect::<String>()))
-}
-
-fn constant(text: &Text) -> String {
-    let Text { sign, degree, pieces, longest, size, is_fixed, has_limit, found_by } = text;
-    let pieces = pieces.iter().map(|Piece { text, limit }| {
-        format!("Piece {{ text: Cow::Borrowed({text:?}), limit: {limit:?} }}, ")
-    });
-    let pieces: String = pieces.collect();
-    format!(
-        "Text {{ sign: {sign}, degree: Strength::{degree:?}, pieces: Cow::Borrowed(&[{pieces}]), longest: {longest}, size: {size}, \
-         is_fixed: {is_fixed}, has_limit: {has_limit}, found_by: {found_by:?} }},\n"
-    )
+    Ok(texts)
 }

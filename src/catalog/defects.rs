@@ -1,7 +1,17 @@
 //! Published etcd defects: the affected releases, preconditions, log texts, effect and remedy of
 //! each.
 
-use super::table::{self, Place, Row, TableError};
+use std::borrow::Cow;
+
+use super::{
+    SignId,
+    signs::{
+        definition::Kind,
+        index::choose_words,
+        pattern::{Strength, Text},
+    },
+    table::{self, Place, Row, TableError},
+};
 
 /// Major, minor and patch.
 pub type Release = [u8; 3];
@@ -65,7 +75,7 @@ pub enum Need {
     /// The cluster has, or had, more than one member.
     Several,
     /// A flag on the command line.
-    Flag(Box<str>),
+    Flag(Cow<'static, str>),
     /// A condition that evidence never shows, so only the defect's own sign reveals it.
     Rare,
     /// An event that can happen to any cluster. Evidence of it is required only if the sign is not
@@ -140,38 +150,38 @@ const STATES: &[(&str, State)] = &[
 #[derive(Clone, Debug)]
 pub struct Defect {
     /// The identifier of the defect.
-    pub id: Box<str>,
-    since: Vec<Release>,
-    fixed: Vec<Release>,
+    pub id: Cow<'static, str>,
+    pub(crate) since: Cow<'static, [Release]>,
+    pub(crate) fixed: Cow<'static, [Release]>,
     /// The kind of harm.
     pub harms: Harm,
     /// The preconditions, all of which must hold.
-    pub needs: Vec<Need>,
+    pub needs: Cow<'static, [Need]>,
     /// The state that reveals the defect, together with its preconditions, when it has no log text.
     pub state: Option<State>,
     /// The sign that matches how users describe the defect, such as `[removed-return]`.
-    pub reported_sign: Option<Box<str>>,
+    pub reported_sign: Option<Cow<'static, str>>,
     /// The effect, in a sentence or two.
-    pub harm: Box<str>,
+    pub harm: Cow<'static, str>,
     /// The remedy. `{fixed}` stands for the release to install.
-    pub cure: Box<str>,
+    pub cure: Cow<'static, str>,
     /// Whether the remedy is an upgrade of the members, rather than a workaround or a newer tool.
     pub needs_upgrade: bool,
     /// The place where the defect was published.
-    pub source: Box<str>,
+    pub source: Cow<'static, str>,
 }
 
 /// A text that a defect prints, and whether the text is unique to it.
-pub(crate) struct DefectText<'t> {
-    pub(crate) text: &'t str,
-    pub(crate) is_unique: bool,
+struct DefectText<'t> {
+    text: &'t str,
+    is_unique: bool,
 }
 
 /// A parsed row of a defect table, with its location.
-pub(crate) struct DefectRow<'t> {
-    pub(crate) defect: Defect,
-    pub(crate) texts: Vec<DefectText<'t>>,
-    pub(crate) place: Place<'t>,
+struct DefectRow<'t> {
+    defect: Defect,
+    texts: Vec<DefectText<'t>>,
+    place: Place<'t>,
 }
 
 impl Defect {
@@ -221,8 +231,45 @@ pub(crate) fn is_table(text: &str) -> bool {
     ["id", "since", "harm"].iter().all(|name| columns.contains(name))
 }
 
+/// Adds a table's defects and their patterns. A defect with an existing id replaces the old one.
+/// Each defect has one sign, numbered after those in `kinds`.
+pub(crate) fn add(
+    file: &str,
+    table: &str,
+    kinds: &[Kind],
+    defects: &mut Vec<Defect>,
+    patterns: &mut Vec<Text>,
+) -> Result<(), TableError> {
+    let columns = table::columns(table);
+    let mut added: Vec<Text> = Vec::new();
+    for DefectRow { defect, texts, place } in read(file, table, &columns)? {
+        let is_unknown = |name: &&str| kinds.iter().all(|kind| kind.name != *name);
+        if let Some(unknown) = defect.reported_sign.as_deref().filter(is_unknown) {
+            return Err(place.mistake(format!("no sign is called `{unknown}`")));
+        }
+        let at = defects.iter().position(|known| known.id == defect.id).unwrap_or(defects.len());
+        let sign = SignId::try_from(kinds.len() + at)
+            .map_err(|_| place.mistake("there are too many defects"))?;
+        match defects.get_mut(at) {
+            Some(known) => {
+                *known = defect;
+                patterns.retain(|text| text.sign != sign);
+                added.retain(|text| text.sign != sign);
+            }
+            None => defects.push(defect),
+        }
+        for DefectText { text, is_unique } in texts {
+            let degree = if is_unique { Strength::Proves } else { Strength::Suggests };
+            added.push(Text::read(sign, degree, text, place)?);
+        }
+    }
+    choose_words(&mut added);
+    patterns.extend(added);
+    Ok(())
+}
+
 /// Parses the rows of a defect table that has the given columns.
-pub(crate) fn read<'t>(
+fn read<'t>(
     file: &'t str,
     text: &'t str,
     columns: &'t [&'t str],
@@ -242,7 +289,7 @@ fn defect<'t>(row: &Row<'t>) -> Result<DefectRow<'t>, TableError> {
             release(word)
                 .ok_or_else(|| place.mistake(format!("`{word}` is no release such as 3.5.1")))
         };
-        words.map(read).collect::<Result<Vec<Release>, TableError>>()
+        words.map(read).collect::<Result<Cow<'static, [Release]>, TableError>>()
     };
     let (since, fixed) = (releases("since")?, releases("fixed")?);
     if since.is_empty() {
@@ -259,7 +306,7 @@ fn defect<'t>(row: &Row<'t>) -> Result<DefectRow<'t>, TableError> {
     }
     let harms = one_of(HARMS, required("kind")?, "kind", place)?;
     let need = |word: &str| match word.strip_prefix("flag:") {
-        Some(flag) => Ok(Need::Flag(flag.trim_start_matches('-').into())),
+        Some(flag) => Ok(Need::Flag(flag.trim_start_matches('-').to_owned().into())),
         None => one_of(NEEDS, word, "need", place),
     };
     let needs = row
@@ -278,19 +325,19 @@ fn defect<'t>(row: &Row<'t>) -> Result<DefectRow<'t>, TableError> {
             } else if let Some(sign) =
                 text.strip_prefix('[').and_then(|text| text.strip_suffix(']'))
             {
-                sign_name = Some(sign.into());
+                sign_name = Some(sign.to_owned().into());
             } else {
                 defect_texts.push(DefectText { text, is_unique: is_unique_column });
             }
         }
     }
-    let (id, harm, cure) =
-        (required("id")?.into(), required("harm")?.into(), required("cure")?.into());
+    let owned = |name: &str| required(name).map(|cell| Cow::from(cell.to_owned()));
+    let (id, harm, cure) = (owned("id")?, owned("harm")?, owned("cure")?);
     let needs_upgrade = match row.get("remedy").trim() {
         "" => false,
         word => one_of(&[("upgrade", true), ("other", false)], word, "remedy", place)?,
     };
-    let source = row.get("source").into();
+    let source = row.get("source").to_owned().into();
     let defect = Defect {
         id,
         since,

@@ -1,6 +1,6 @@
 //! Known etcd bugs, the lines they print, and the releases in use.
 
-use std::sync::Arc;
+use std::borrow::Cow;
 
 use super::{Facts, MemberIndex};
 use crate::{
@@ -29,7 +29,7 @@ pub struct DefectLine {
 #[derive(Clone, Debug, Default)]
 pub struct Defects {
     /// All known bugs.
-    pub all: Arc<[Defect]>,
+    pub all: Cow<'static, [Defect]>,
     /// The lines that match a known bug.
     pub lines: Vec<DefectLine>,
     /// The etcd releases mentioned anywhere, including in prose.

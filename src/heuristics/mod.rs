@@ -15,7 +15,10 @@ mod signs;
 pub use classifier::features::ReportFeatures;
 pub use classifier::model::{Classifier, FeatureId, words};
 pub use knowledge::Knowledge;
-pub use prose::grammar::{Manner, Sentence, Speech, sentences};
+pub use prose::{
+    grammar::{Sentence, sentences},
+    speech::{Manner, Speech},
+};
 pub(crate) use rank::MAX_LEADS;
 pub use scan::observed::{ObservedSigns, Sign};
 pub use scan::scanner::SignScanner;

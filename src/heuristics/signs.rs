@@ -256,7 +256,7 @@ fn add_unresponsive<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
 
 /// Adds the signs that are defined as combinations of other signs.
 fn add_composite<'k>(signs: &mut Signs<'k>, knowledge: &'k Knowledge) {
-    for (at, kind) in (0..).zip(&knowledge.kinds) {
+    for (at, kind) in (0..).zip(knowledge.kinds) {
         let parts: Vec<&Sign> = kind
             .all_of
             .iter()

@@ -1,7 +1,7 @@
 //! Finds the table's texts in a line. Each text is indexed by one rare word, so most lines cost
 //! only one lookup per word.
 
-use std::sync::OnceLock;
+use std::borrow::Cow;
 
 use super::pattern::Text;
 
@@ -35,22 +35,22 @@ impl<'t> Texts<'t> {
 #[derive(Clone, Debug)]
 pub(crate) struct Index {
     /// The first text of each slot.
-    slots: Vec<TextId>,
+    pub(crate) slots: Cow<'static, [TextId]>,
     /// For each text, the link to the next text in its slot.
-    links: Vec<Link>,
+    pub(crate) links: Cow<'static, [Link]>,
     /// The ASCII texts that have no key word.
-    ascii: Vec<TextId>,
-    wide: Vec<TextId>,
-    /// The texts sorted by their longest piece. Built when a truncated line first needs it.
-    beginnings: OnceLock<Vec<TextId>>,
+    pub(crate) ascii: Cow<'static, [TextId]>,
+    pub(crate) wide: Cow<'static, [TextId]>,
+    /// The texts sorted by their longest piece, for lines that are cut off.
+    pub(crate) beginnings: Cow<'static, [TextId]>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Link {
+pub(crate) struct Link {
     /// The next text of the same slot.
-    next: TextId,
+    pub(crate) next: TextId,
     /// The offset of the key word in the longest piece, if it is in that piece.
-    within: Option<u16>,
+    pub(crate) within: Option<u16>,
 }
 
 /// The key word under which a text is indexed.
@@ -94,15 +94,12 @@ pub(crate) fn choose_words(texts: &mut [Text]) {
 impl Index {
     pub(crate) fn new(texts: Texts<'_>) -> Self {
         let link = Link { next: END, within: None };
-        let (slots, links) = (vec![END; SLOTS], vec![link; texts.0.len() + texts.1.len()]);
-        let mut index =
-            Self { slots, links, ascii: Vec::new(), wide: Vec::new(), beginnings: OnceLock::new() };
+        let (mut slots, mut links) = (vec![END; SLOTS], vec![link; texts.0.len() + texts.1.len()]);
+        let (mut ascii, mut wide) = (Vec::new(), Vec::new());
         for (at, text) in (0_u16..).zip(texts.iter()) {
             let place = text.found_by.and_then(|by| {
-                let (first, link) = (
-                    index.slots.get_mut(usize::from(by.slot))?,
-                    index.links.get_mut(usize::from(at))?,
-                );
+                let (first, link) =
+                    (slots.get_mut(usize::from(by.slot))?, links.get_mut(usize::from(at))?);
                 Some((by.within, first, link))
             });
             match place {
@@ -110,11 +107,17 @@ impl Index {
                     *link = Link { next: *first, within };
                     *first = at;
                 }
-                None if text.key().is_ascii() => index.ascii.push(at),
-                None => index.wide.push(at),
+                None if text.key().is_ascii() => ascii.push(at),
+                None => wide.push(at),
             }
         }
-        index
+        Self {
+            slots: slots.into(),
+            links: links.into(),
+            ascii: ascii.into(),
+            wide: wide.into(),
+            beginnings: beginnings(texts).into(),
+        }
     }
 
     /// Calls `each` at least once for every text that may occur in a normalized line.
@@ -147,7 +150,7 @@ impl Index {
         let from = line.len().saturating_sub(MAX_SUFFIX_LEN);
         let ends =
             (from..line.len().saturating_sub(MIN_PREFIX_LEN)).filter_map(|at| line.get(at..));
-        let beginnings = self.beginnings.get_or_init(|| beginnings(texts));
+        let beginnings = &self.beginnings;
         for end in ends {
             let first =
                 beginnings.partition_point(|at| text(*at).is_some_and(|text| text.key() < end));

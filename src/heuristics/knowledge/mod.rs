@@ -1,65 +1,58 @@
 //! The knowledge tables: which patterns indicate which signs, and which phrases users write.
 //!
-//! A further text is a row of `texts.tsv` or a message's `sign` line, which the build reads; a test
-//! reads the other tables. Both name the file and line of a mistake. What a site knows of its own
-//! is read by the same readers.
+//! The build reads the built-in tables, and names the file and line of a mistake. A site's own
+//! tables are read by the same parsers.
 
 mod built_in;
 
-use std::sync::{Arc, LazyLock, OnceLock};
+use std::{
+    borrow::Cow,
+    sync::{Arc, LazyLock, OnceLock},
+};
 
 use aho_corasick::{AhoCorasick, AhoCorasickKind};
 
 use super::{
     Classifier, FeatureId, Speech,
     classifier::model::{self, words},
-    prose::grammar,
 };
 use crate::catalog::{
-    Defect, Kind, SignId, Strength, TableError, Text, TextId,
+    Defect, Kind, SignId, Strength, TableError, Text, TextId, defects,
     signs::{definition, pattern},
-    table, words_of_etcd,
+    words_of_etcd,
 };
 
-use crate::catalog::signs::index::{Index, Texts, choose_words};
+use crate::catalog::signs::index::{Index, Texts};
 
 /// The tables of signs, patterns, phrases, known bugs and classifier weights.
 #[derive(Clone, Debug)]
 pub struct Knowledge {
     /// Kinds of signs.
-    pub kinds: Vec<Kind>,
-    /// The phrase table. Parsed on first use, because parsing would dominate the time to analyze a
-    /// log.
-    speech: OnceLock<Speech>,
+    pub kinds: &'static [Kind],
     /// The known bugs. Each has one sign, numbered after those in `kinds`.
-    pub defects: Arc<[Defect]>,
+    pub defects: Cow<'static, [Defect]>,
     /// The classifier trained on earlier reports.
     pub classifier: Arc<Classifier>,
-    /// The classifier feature of each idea in the phrase table, computed on first use.
-    ideas: OnceLock<Arc<[Option<FeatureId>]>>,
+    /// The classifier feature of each idea in the phrase table.
+    ideas: Cow<'static, [Option<FeatureId>]>,
     /// The patterns of known bugs and site tables, numbered after the built-in ones.
-    added: Vec<Text>,
+    added: Cow<'static, [Text]>,
     index: Index,
     /// The search for [`Knowledge::find_mention`], built on first use.
     mentions: OnceLock<Option<AhoCorasick>>,
 }
 
-static BUILT_IN: LazyLock<Arc<Knowledge>> =
-    LazyLock::new(|| Arc::new(read().unwrap_or_else(|_| Knowledge::empty())));
-
-/// Loads the built-in tables.
-fn read() -> Result<Knowledge, TableError> {
-    let kinds = definition::read("signs.toml", built_in::SIGNS)?;
-    let mut known = Knowledge { kinds, ..Knowledge::empty() };
-    known.classifier = Arc::new(built_in::CLASSIFIER);
-    known.add_defects("defects.tsv", include_str!("../../catalog/defects.tsv"))?;
-    known.index = Index::new(known.texts());
-    Ok(known)
-}
-
-fn read_speech(kinds: &[Kind]) -> Result<Speech, TableError> {
-    grammar::read("phrases.toml", include_str!("../prose/phrases.toml"), &definition::names(kinds))
-}
+static BUILT_IN: LazyLock<Arc<Knowledge>> = LazyLock::new(|| {
+    Arc::new(Knowledge {
+        kinds: built_in::KINDS,
+        defects: built_in::DEFECTS.into(),
+        classifier: Arc::new(built_in::CLASSIFIER),
+        ideas: built_in::IDEAS.into(),
+        added: built_in::DEFECT_TEXTS.into(),
+        index: built_in::INDEX,
+        mentions: OnceLock::new(),
+    })
+});
 
 impl Knowledge {
     /// Returns the built-in tables.
@@ -67,22 +60,9 @@ impl Knowledge {
         BUILT_IN.clone()
     }
 
-    fn empty() -> Self {
-        Self {
-            kinds: Vec::new(),
-            speech: OnceLock::new(),
-            defects: Arc::default(),
-            classifier: Arc::default(),
-            ideas: OnceLock::new(),
-            added: Vec::new(),
-            index: Index::new(Texts(&[], &[])),
-            mentions: OnceLock::new(),
-        }
-    }
-
     /// Returns the phrase table.
     pub fn speech(&self) -> &Speech {
-        self.speech.get_or_init(|| read_speech(&self.kinds).unwrap_or_else(|_| Speech::empty()))
+        &built_in::SPEECH
     }
 
     /// Returns a copy extended with a site-specific table. The columns determine its type: `sign`,
@@ -94,68 +74,33 @@ impl Knowledge {
     pub fn with(&self, file: &str, table: &str) -> Result<Self, TableError> {
         let mut known = self.clone();
         if model::is_table(table) {
-            (known.classifier, known.ideas) =
-                (Classifier::read(file, table)?.into(), OnceLock::new());
+            known.classifier = Classifier::read(file, table)?.into();
+            known.ideas = self.ideas().map(|name| known.classifier.feature(&name)).collect();
             return Ok(known);
         }
-        if crate::catalog::defects::is_table(table) {
-            known.add_defects(file, table)?;
+        if defects::is_table(table) {
+            defects::add(file, table, self.kinds, known.defects.to_mut(), known.added.to_mut())?;
         } else {
-            known.added.extend(pattern::read(file, table, &definition::names(&self.kinds))?);
+            known.added.to_mut().extend(pattern::read(
+                file,
+                table,
+                &definition::names(self.kinds),
+            )?);
         }
         (known.index, known.mentions) = (Index::new(known.texts()), OnceLock::new());
         Ok(known)
     }
 
-    /// Adds bugs and their patterns without updating the index. A bug with an existing id replaces
-    /// the old one.
-    fn add_defects(&mut self, file: &str, table: &str) -> Result<(), TableError> {
-        let (mut defects, mut texts) = (self.defects.to_vec(), Vec::new());
-        let (first, columns) = (self.kinds.len(), table::columns(table));
-        for crate::catalog::defects::DefectRow { defect, texts: defect_texts, place } in
-            crate::catalog::defects::read(file, table, &columns)?
-        {
-            if let Some(unknown) =
-                defect.reported_sign.as_deref().filter(|name| self.sign(name).is_none())
-            {
-                return Err(place.mistake(format!("no sign is called `{unknown}`")));
-            }
-            let at =
-                defects.iter().position(|known| known.id == defect.id).unwrap_or(defects.len());
-            let sign = SignId::try_from(first + at)
-                .map_err(|_| place.mistake("there are too many defects"))?;
-            match defects.get_mut(at) {
-                Some(known) => {
-                    *known = defect;
-                    self.added.retain(|text| text.sign != sign);
-                    texts.retain(|text: &Text| text.sign != sign);
-                }
-                None => defects.push(defect),
-            }
-            for defect_text in defect_texts {
-                let degree =
-                    if defect_text.is_unique { Strength::Proves } else { Strength::Suggests };
-                texts.push(Text::read(sign, degree, defect_text.text, place)?);
-            }
-        }
-        choose_words(&mut texts);
-        self.added.extend(texts);
-        self.defects = defects.into();
-        Ok(())
-    }
-
     /// Yields the classifier features (words and ideas) of a normalized line.
     pub fn features<'a>(&'a self, line: &'a str) -> impl Iterator<Item = FeatureId> + 'a {
-        let known = self
-            .ideas
-            .get_or_init(|| self.ideas().map(|name| self.classifier.feature(&name)).collect());
-        let ideas = self.speech().ideas_in(line).filter_map(|at| known.get(at).copied().flatten());
+        let ideas =
+            self.speech().ideas_in(line).filter_map(|at| self.ideas.get(at).copied().flatten());
         words(line).filter_map(|word| self.classifier.feature(word)).chain(ideas)
     }
 
     /// Yields the names of all ideas as they appear in the classifier table.
     pub fn ideas(&self) -> impl Iterator<Item = String> {
-        self.speech().ideas.iter().map(|name| format!("<{name}>"))
+        self.speech().feature_names()
     }
 
     /// Returns the index of the bug that a sign belongs to.
@@ -189,7 +134,7 @@ impl Knowledge {
         let search = self.mentions.get_or_init(|| {
             let is_host_wide =
                 |text: &&Text| self.kind(text.sign).is_some_and(|it| it.is_host_wide);
-            let signs = built_in::TEXTS.iter().chain(&self.added).filter(is_host_wide);
+            let signs = built_in::TEXTS.iter().chain(self.added.iter()).filter(is_host_wide);
             let mut words: Vec<&str> = words_of_etcd().collect();
             words.extend(signs.map(Text::key).filter(|key| key.is_ascii()));
             AhoCorasick::builder()
@@ -244,13 +189,6 @@ impl Knowledge {
 mod tests {
     use super::*;
     use crate::catalog::normalize_line;
-
-    #[test]
-    fn the_tables_can_be_read() {
-        if let Err(error) = read().and_then(|known| read_speech(&known.kinds)) {
-            panic!("{error}");
-        }
-    }
 
     #[test]
     fn a_pattern_is_found_anywhere_in_a_line() {

@@ -1,70 +1,21 @@
 //! Interprets the user's sentences: which ideas occur together, and whether they are stated,
 //! denied, asked or hypothetical.
 
-use std::collections::BTreeMap;
+use std::ops::Range;
 
-use super::phrases::{PhraseMatch, Phrases};
-use crate::catalog::{
-    SignId,
-    signs::pattern::Strength,
-    table::{Entry, TableError, Value, entries},
+use super::{
+    phrases::PhraseMatch,
+    speech::{IdeaPattern, MANNERS, MAX_IDEAS, Manner, Speech, term},
 };
-
-/// The way a statement is made. The order matches `MANNERS`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[repr(u16)]
-pub enum Manner {
-    /// A negation.
-    Denied,
-    /// A question.
-    Asks,
-    /// A possibility, or something still to be checked.
-    Supposed,
-    /// A plan that has not happened yet.
-    Planned,
-    /// A conditional statement.
-    Would,
-    /// Follows something that was checked and is not the cause.
-    RuledOut,
-    /// A quotation from documentation.
-    Manual,
-    /// A statement about another program.
-    Elsewhere,
-    /// A fix that did not help.
-    InVain,
-    /// An error, or its words.
-    Complains,
-    /// A complaint only about the volume of log lines.
-    Noisy,
-    /// Function words, which occur in prose but not in program output.
-    Person,
-}
-
-const MANNERS: [&str; 12] = [
-    "denied",
-    "asks",
-    "supposed",
-    "planned",
-    "would",
-    "ruled-out",
-    "manual",
-    "elsewhere",
-    "in-vain",
-    "complains",
-    "noisy",
-    "person",
-];
-
-/// Maximum number of ideas, including manners. Each also has a negated form.
-const MAX_IDEAS: usize = 640;
+use crate::catalog::{SignId, Strength};
 
 /// A bit set of ideas, affirmed and negated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Ideas([u64; 2 * MAX_IDEAS / 64]);
+struct Ideas([u64; 2 * MAX_IDEAS as usize / 64]);
 
 impl Ideas {
     fn add(&mut self, idea: u16, is_denied: bool) {
-        let at = usize::from(idea) + if is_denied { MAX_IDEAS } else { 0 };
+        let at = usize::from(term(idea, is_denied));
         if let Some(bits) = self.0.get_mut(at / 64) {
             *bits |= 1 << (at % 64);
         }
@@ -75,134 +26,9 @@ impl Ideas {
         self
     }
 
-    /// Counts the ideas in both sets.
-    fn shared(&self, other: &Self) -> u32 {
-        self.0.iter().zip(other.0).map(|(own, other)| (own & other).count_ones()).sum()
+    fn contains(&self, term: u16) -> bool {
+        self.0.get(usize::from(term / 64)).is_some_and(|bits| bits >> (term % 64) & 1 == 1)
     }
-
-    fn contains_all(&self, other: &Self) -> bool {
-        self.0.iter().zip(other.0).all(|(own, other)| own & other == other)
-    }
-}
-
-/// A combination of ideas that indicates a sign.
-#[derive(Clone, Copy, Debug)]
-struct IdeaPattern {
-    required: Ideas,
-    /// The ideas that must be absent.
-    excluded: Ideas,
-    sign: SignId,
-    degree: Strength,
-}
-
-impl IdeaPattern {
-    fn is_in(&self, ideas: &Ideas) -> bool {
-        ideas.contains_all(&self.required) && ideas.shared(&self.excluded) == 0
-    }
-}
-
-/// The phrase table, which maps sentences to signs.
-#[derive(Clone, Debug)]
-pub struct Speech {
-    phrases: Phrases,
-    /// The names of the ideas, by index.
-    pub(crate) ideas: Vec<Box<str>>,
-    /// The indexes of the ideas that are states and can therefore be negated.
-    states: std::ops::Range<u16>,
-    worry: u16,
-    statement_patterns: Vec<IdeaPattern>,
-    /// The patterns that identify known questions.
-    question_patterns: Vec<IdeaPattern>,
-}
-
-/// Reads the table.
-pub(crate) fn read(
-    file: &'static str,
-    text: &'static str,
-    signs: &BTreeMap<&str, SignId>,
-) -> Result<Speech, TableError> {
-    let all = entries(file, text).collect::<Result<Vec<_>, _>>()?;
-    let mut names: BTreeMap<&str, u16> = (0..).zip(MANNERS).map(|(at, name)| (name, at)).collect();
-    let mut phrases = Vec::new();
-    let mut states = 0..0;
-    for section in ["manners", "things", "subjects", "states"] {
-        states.start = u16::try_from(names.len()).unwrap_or(u16::MAX);
-        for entry in all.iter().filter(|entry| entry.section == section && !entry.key.is_empty()) {
-            let Value::Text(words) = entry.value else {
-                return Err(entry.place.mistake("no words in quotation marks"));
-            };
-            let next = u16::try_from(names.len()).unwrap_or(u16::MAX);
-            let idea = match section {
-                "manners" => {
-                    *names.get(entry.key).ok_or_else(|| entry.place.mistake("no such manner"))?
-                }
-                _ if names.insert(entry.key, next).is_some() => {
-                    return Err(entry.place.mistake("a second idea of that name"));
-                }
-                _ => next,
-            };
-            phrases.extend(words.split('|').map(|phrase| (phrase, idea)));
-        }
-    }
-    states.end = u16::try_from(names.len()).unwrap_or(u16::MAX);
-    let shown = |section: &str| {
-        let entries = all.iter().filter(|entry| entry.section == section && !entry.key.is_empty());
-        entries
-            .map(|entry| parse_patterns(entry, &names, signs))
-            .collect::<Result<Vec<_>, _>>()
-            .map(|ways| ways.concat())
-    };
-    let (statements, asked) = (shown("told")?, shown("asked")?);
-    let worry = names.get("worry").copied().unwrap_or(u16::MAX);
-    let mut ideas = vec![Box::<str>::default(); names.len()];
-    for (name, at) in &names {
-        ideas.get_mut(usize::from(*at)).into_iter().for_each(|idea| *idea = (*name).into());
-    }
-    Ok(Speech {
-        phrases: Phrases::new(phrases.into_iter()),
-        ideas,
-        states,
-        worry,
-        statement_patterns: statements,
-        question_patterns: asked,
-    })
-}
-
-/// Parses the idea patterns of one sign.
-fn parse_patterns(
-    entry: &Entry<'_>,
-    names: &BTreeMap<&str, u16>,
-    signs: &BTreeMap<&str, SignId>,
-) -> Result<Vec<IdeaPattern>, TableError> {
-    let sign = *signs
-        .get(entry.key)
-        .ok_or_else(|| entry.place.mistake(format!("no sign is called `{}`", entry.key)))?;
-    let Value::List(ways) = &entry.value else {
-        return Err(entry.place.mistake("no list of ideas"));
-    };
-    let way = |together: &&str| {
-        let (ideas, degree) = match together.strip_suffix(" ?") {
-            Some(ideas) => (ideas, Strength::Weak),
-            None => (*together, Strength::Suggests),
-        };
-        let mut way =
-            IdeaPattern { required: Ideas::default(), excluded: Ideas::default(), sign, degree };
-        for name in ideas.split(' ') {
-            let (name, set) = name
-                .strip_prefix('!')
-                .map_or((name, &mut way.required), |name| (name, &mut way.excluded));
-            let (idea, is_denied) =
-                name.strip_prefix('-').map_or((name, false), |idea| (idea, true));
-            set.add(
-                *names
-                    .get(idea)
-                    .ok_or_else(|| entry.place.mistake(format!("no idea is called `{idea}`")))?,
-                is_denied,
-            );
-        }
-        Ok(way)
-    };
-    ways.iter().map(way).collect()
 }
 
 /// A sentence and the phrases found in it.
@@ -416,16 +242,17 @@ impl Sentence<'_> {
 }
 
 impl Speech {
-    /// Returns a table without any phrases.
-    pub(crate) fn empty() -> Self {
-        Self {
-            phrases: Phrases::new(std::iter::empty()),
-            ideas: Vec::new(),
-            states: 0..0,
-            worry: u16::MAX,
-            statement_patterns: Vec::new(),
-            question_patterns: Vec::new(),
-        }
+    fn terms_in(&self, range: &Range<u16>) -> impl Iterator<Item = u16> {
+        self.terms
+            .get(usize::from(range.start)..usize::from(range.end))
+            .unwrap_or_default()
+            .iter()
+            .copied()
+    }
+
+    fn matches(&self, pattern: &IdeaPattern, ideas: &Ideas) -> bool {
+        self.terms_in(&pattern.required).all(|term| ideas.contains(term))
+            && !self.terms_in(&pattern.excluded).any(|term| ideas.contains(term))
     }
 
     /// Yields the indexes of the ideas in `words`, regardless of manner.
@@ -465,12 +292,14 @@ impl Speech {
             lines.windows(MAX_QUESTION_LINES.min(lines.len()).max(1)).map(union_of).collect();
         let all = union_of(&lines);
         let most = |way: &IdeaPattern| {
-            (0..lines.len())
-                .rev()
-                .max_by_key(|at| lines.get(*at).map(|line| line.shared(&way.required)))
+            let shared = |line: &Ideas| {
+                self.terms_in(&way.required).filter(|term| line.contains(*term)).count()
+            };
+            (0..lines.len()).rev().max_by_key(|at| lines.get(*at).map(shared))
         };
-        let is_asked =
-            |way: &&IdeaPattern| way.is_in(&all) && parts.iter().any(|part| way.is_in(part));
+        let is_asked = |way: &&IdeaPattern| {
+            self.matches(way, &all) && parts.iter().any(|part| self.matches(way, part))
+        };
         self.question_patterns
             .iter()
             .filter(is_asked)
@@ -503,7 +332,7 @@ impl Speech {
         }
         self.statement_patterns
             .iter()
-            .filter(|way| way.is_in(&ideas))
+            .filter(|way| self.matches(way, &ideas))
             .map(|way| (way.sign, way.degree))
             .collect()
     }
@@ -538,7 +367,7 @@ mod tests {
 
     #[test]
     fn the_end_of_a_list_can_deny_all_of_it() {
-        let denies = |words: &str| Speech::empty().sentence(words).denies_all();
+        let denies = |words: &str| Sentence { words, found: Vec::new() }.denies_all();
         assert!(denies("we looked for crc mismatch and no space left, and found none of these."));
         assert!(denies("日志里 crc mismatch, no space left 都没有。"));
         assert!(!denies("none of these members starts: crc mismatch"));
@@ -552,16 +381,11 @@ mod tests {
             words.split('|').find(|phrase| !seen.insert(*phrase)).map(str::to_owned)
         };
         assert_eq!(twice("clock|time|clock").as_deref(), Some("clock"));
-        for entry in entries("phrases.toml", include_str!("phrases.toml")).flatten() {
-            if let Value::Text(words) = entry.value {
-                assert_eq!(twice(words), None, "{}", entry.key);
-                assert_eq!(
-                    words.split('|').find(|phrase| !can_match(phrase)),
-                    None,
-                    "phrases.toml:{}",
-                    entry.place.line
-                );
-            }
+        let lines = include_str!("phrases.toml").lines().filter(|line| !line.starts_with('#'));
+        for (idea, rest) in lines.filter_map(|line| line.split_once(" = \"")) {
+            let (words, _) = rest.split_once('"').unwrap();
+            assert_eq!(twice(words), None, "{idea}");
+            assert_eq!(words.split('|').find(|phrase| !can_match(phrase)), None, "{idea}");
         }
     }
 }

@@ -3,4 +3,7 @@
 pub(crate) mod grammar;
 pub(super) mod members_gone;
 pub(super) mod paragraphs;
+#[cfg(test)]
+mod phrase_index;
 pub(crate) mod phrases;
+pub(super) mod speech;

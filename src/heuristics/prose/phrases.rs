@@ -1,5 +1,7 @@
 //! Finds known words and phrases in a sentence and maps each to its idea.
 
+use std::{borrow::Cow, iter::from_fn};
+
 /// A matched phrase: its idea and its byte range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PhraseMatch {
@@ -12,38 +14,37 @@ pub(crate) struct PhraseMatch {
 /// ending, `#` a number, and a space also matches a hyphen. Other phrases match anywhere.
 #[derive(Clone, Debug)]
 pub(crate) struct Phrases {
-    /// Phrases whose second byte can vary, indexed by the first byte.
-    by_first: Vec<Vec<Phrase>>,
-    /// All other phrases, indexed by the [`pair_of`] hash of their first two bytes.
-    by_pair: Vec<Vec<Phrase>>,
+    /// The offset of each slot in `entries`, and the end of the last.
+    pub(crate) starts: Cow<'static, [u32]>,
+    /// The phrases by slot. Each has two bytes for its idea, two for its length, and its text.
+    pub(crate) entries: Cow<'static, [u8]>,
 }
 
-#[derive(Clone, Debug)]
-struct Phrase {
-    text: &'static str,
-    is_latin: bool,
-    /// For a phrase that starts with a number, the letter or symbol after the digits.
-    unit: Option<u8>,
-    /// The leading literal bytes, with `mask` selecting them. Comparing these rejects most phrases
-    /// quickly.
-    prefix: u32,
-    mask: u32,
-    idea: u16,
+/// A phrase is indexed by the most of these numbers of bytes that precede its first wildcard.
+pub(super) const KEY_LENGTHS: [usize; 4] = [1, 2, 4, 8];
+
+/// About as many slots for each key length as there are keys.
+const SLOTS: usize = 2048;
+
+/// Returns the first eight bytes of a text, with spaces for hyphens.
+pub(super) fn beginning(text: &[u8]) -> u64 {
+    let first = text
+        .first_chunk()
+        .copied()
+        .unwrap_or_else(|| std::array::from_fn(|at| text.get(at).copied().unwrap_or(0)));
+    u64::from_be_bytes(first.map(|byte| if byte == b'-' { b' ' } else { byte }))
 }
 
-const PAIRS: usize = 1024;
-
-/// Hashes the first two bytes of a text to a number below [`PAIRS`].
-fn pair_of(beginning: u32) -> usize {
-    let [first, second, ..] = beginning.to_le_bytes();
-    (usize::from(first) * 37 + usize::from(second)) % PAIRS
+/// Hashes the first `length` bytes. Each key length has its own slots, so that no phrase is found
+/// twice.
+pub(super) fn slot_of(beginning: u64, length: usize) -> usize {
+    let product = (beginning >> (64 - 8 * length)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    length.ilog2() as usize * SLOTS + (product >> (u64::BITS - SLOTS.ilog2())) as usize
 }
 
-/// The first four bytes of a text.
-fn beginning(text: &[u8]) -> u32 {
-    let mut first = [0; 4];
-    first.iter_mut().zip(text).for_each(|(first, byte)| *first = *byte);
-    u32::from_le_bytes(first)
+/// Returns the slot of the phrases that start with a number, by the letter or symbol after it.
+pub(super) fn slot_of_number(unit: Option<u8>) -> usize {
+    KEY_LENGTHS.len() * SLOTS + unit.map_or(0, |unit| usize::from(unit) + 1)
 }
 
 /// Whether a phrase can ever match normalized text. `*` consumes all following letters, so no
@@ -65,45 +66,17 @@ pub(crate) fn can_match(phrase: &str) -> bool {
 }
 
 impl Phrases {
-    pub(crate) fn new(all: impl Iterator<Item = (&'static str, u16)>) -> Self {
-        let (mut by_first, mut by_pair) = (vec![Vec::new(); 256], vec![Vec::new(); PAIRS]);
-        for (phrase, what) in all.filter(|(phrase, _)| !phrase.is_empty()) {
-            let phrase = if phrase.is_ascii() { phrase } else { phrase.trim_end_matches('*') };
-            let firsts = match phrase.as_bytes().first() {
-                Some(b'#') => b'0'..=b'9',
-                Some(first) => *first..=*first,
-                None => continue,
-            };
-            let fixed = phrase
-                .bytes()
-                .take_while(|sign| !matches!(sign, b'*' | b'#' | b' '))
-                .count()
-                .min(4);
-            let mask = beginning([u8::MAX; 4].get(..fixed).unwrap_or_default());
-            let begins = beginning(phrase.as_bytes()) & mask;
-            let unit = phrase
-                .strip_prefix('#')
-                .and_then(|rest| byte_after_number(rest.as_bytes()))
-                .filter(|unit| !b"*#".contains(unit));
-            for first in firsts {
-                let row = if fixed > 1 {
-                    by_pair.get_mut(pair_of(begins))
-                } else {
-                    by_first.get_mut(usize::from(first))
-                };
-                if let Some(row) = row {
-                    row.push(Phrase {
-                        text: phrase,
-                        is_latin: phrase.is_ascii(),
-                        unit,
-                        prefix: begins,
-                        mask,
-                        idea: what,
-                    });
-                }
-            }
-        }
-        Self { by_first, by_pair }
+    /// Yields the phrases of a slot with their ideas.
+    fn in_slot(&self, slot: usize) -> impl Iterator<Item = (&[u8], u16)> {
+        let start = |slot: usize| self.starts.get(slot).map_or(0, |at| *at as usize);
+        let mut rest = self.entries.get(start(slot)..start(slot + 1)).unwrap_or_default();
+        from_fn(move || {
+            let (idea, behind) = rest.split_first_chunk::<2>()?;
+            let (length, behind) = behind.split_first_chunk::<2>()?;
+            let (phrase, behind) = behind.split_at_checked(u16::from_le_bytes(*length).into())?;
+            rest = behind;
+            Some((phrase, u16::from_le_bytes(*idea)))
+        })
     }
 
     /// Returns all matches in a normalized sentence, in order of position.
@@ -112,44 +85,41 @@ impl Phrases {
         let mut found = Vec::new();
         let mut before = b' ';
         for (from, first) in bytes.iter().enumerate() {
-            let begins = !is_word_byte(before);
-            if begins || !is_latin {
-                let rest = bytes.get(from..).unwrap_or_default();
-                let next = beginning(rest);
-                let unit = first.is_ascii_digit().then(|| byte_after_number(rest)).flatten();
-                for row in [self.by_first.get(usize::from(*first)), self.by_pair.get(pair_of(next))]
-                    .into_iter()
-                    .flatten()
-                {
-                    for phrase in row {
-                        if next & phrase.mask != phrase.prefix {
-                            continue;
-                        }
-                        let length = match phrase.is_latin {
-                            true if begins && phrase.unit.is_none_or(|own| Some(own) == unit) => {
-                                match_len(phrase.text.as_bytes(), rest)
-                            }
-                            true => None,
-                            false => rest
-                                .starts_with(phrase.text.as_bytes())
-                                .then_some(phrase.text.len()),
-                        };
-                        found.extend(length.map(|length| PhraseMatch {
-                            idea: phrase.idea,
-                            from,
-                            to: from + length,
-                        }));
+            let begins = !is_word_byte(std::mem::replace(&mut before, *first));
+            if is_latin && !begins || !sentence.is_char_boundary(from) {
+                continue;
+            }
+            let rest = bytes.get(from..).unwrap_or_default();
+            let mut search = |slot: usize| {
+                // Most phrases that only share the slot differ in their first byte.
+                let may_match =
+                    |phrase: &[u8]| phrase.first().is_some_and(|own| own == first || *own == b'#');
+                for (phrase, idea) in self.in_slot(slot).filter(|(phrase, _)| may_match(phrase)) {
+                    let length = if is_latin || phrase.is_ascii() {
+                        match_len(phrase, rest).filter(|_| begins)
+                    } else {
+                        rest.starts_with(phrase).then_some(phrase.len())
+                    };
+                    if let Some(length) = length {
+                        found.push(PhraseMatch { idea, from, to: from + length });
                     }
                 }
+            };
+            let key = beginning(rest);
+            KEY_LENGTHS.into_iter().for_each(|length| search(slot_of(key, length)));
+            if first.is_ascii_digit() {
+                search(slot_of_number(None));
+                if let Some(unit) = byte_after_number(rest) {
+                    search(slot_of_number(Some(unit)));
+                }
             }
-            before = *first;
         }
         found
     }
 }
 
 /// Returns the first byte after a leading number and any spaces or hyphens.
-fn byte_after_number(text: &[u8]) -> Option<u8> {
+pub(super) fn byte_after_number(text: &[u8]) -> Option<u8> {
     text.iter().copied().find(|byte| !byte.is_ascii_digit() && !b" -".contains(byte))
 }
 
@@ -204,6 +174,7 @@ mod tests {
         assert_eq!(found("#gb", "8gb of 16gb"), [(0, 3), (7, 11)]);
         assert_eq!(found("磁盘", "节点磁盘满了"), [(6, 12)]);
         assert_eq!(found("ms 延迟", "有 300ms 延迟"), [(7, 16)]);
+        assert_eq!(found("read-only file*", "read only files, read-only files"), [(17, 32)]);
         assert_eq!(found("os", "oss"), []);
         assert_eq!(found("#000 keys", "40000 keys and 12 keys"), [(0, 10)]);
         assert_eq!(found("days=1", "days=1, days=180"), [(0, 6)]);

@@ -218,7 +218,7 @@ fn by_state<'f>(facts: &Facts, running: &[Running], defect: &'f Defect) -> Optio
         return None;
     }
     let release = affected(running, defect, &near)?.map(|(release, _)| release);
-    for need in &defect.needs {
+    for need in defect.needs.iter() {
         match need {
             Need::Event(_) => lines.push(needed_line(facts, need)?),
             need if is_used(facts, need) => {}
