@@ -88,7 +88,7 @@ impl Beginnings {
     pub(super) fn others<'s>(&'s self, text: &'s str) -> impl Iterator<Item = usize> + 's {
         let rest = after_first_word(text);
         let word = text.strip_suffix(rest).unwrap_or(text);
-        let others = self.others.iter().filter(move |(begin, _)| match begin {
+        let others = self.others.iter().rev().filter(move |(begin, _)| match begin {
             Begin::Words(words) => text.starts_with(words),
             Begin::Word(end, behind) => word.ends_with(end) && rest.starts_with(behind),
             Begin::Any => true,
@@ -120,8 +120,10 @@ struct Tier {
     /// A bit set of the first two bytes of all keys, indexed by [`pair_of`]. It rules out most
     /// texts.
     pairs: [u64; PAIRS / 64],
-    /// Hash buckets of keys and wording indexes.
-    slots: Vec<Vec<(u128, usize)>>,
+    /// The position in `entries` of the newest wording of each hash bucket.
+    slots: Vec<Option<u16>>,
+    /// The key and index of each wording, and the position of the one before it in its bucket.
+    entries: Vec<(u128, usize, Option<u16>)>,
 }
 
 /// The size of `Tier::pairs` in bits.
@@ -137,9 +139,10 @@ impl Table {
         let keys = keys(words);
         let tier = self.0.iter_mut().zip(keys).find_map(|(tier, key)| key.map(|key| (tier, key)));
         let Some((tier, key)) = tier else { return false };
-        tier.slots.resize_with(SLOTS, Vec::new);
+        let Ok(at) = u16::try_from(tier.entries.len()) else { return false };
+        tier.slots.resize(SLOTS, None);
         if let Some(slot) = tier.slots.get_mut(slot_of(key)) {
-            slot.push((key, place));
+            tier.entries.push((key, place, slot.replace(at)));
         }
         if let Some(bits) = tier.pairs.get_mut(pair / 64) {
             *bits |= 1 << (pair % 64);
@@ -154,9 +157,14 @@ impl Table {
                 continue;
             }
             let Some(key) = key(text, at) else { continue };
-            let slot = tier.slots.get(slot_of(key)).map(Vec::as_slice).unwrap_or_default();
-            for (_, place) in slot.iter().filter(|(other, _)| *other == key) {
-                each(*place);
+            let mut next = tier.slots.get(slot_of(key)).copied().flatten();
+            while let Some((other, place, before)) =
+                next.and_then(|at| tier.entries.get(usize::from(at)))
+            {
+                if *other == key {
+                    each(*place);
+                }
+                next = *before;
             }
         }
     }

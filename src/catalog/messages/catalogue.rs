@@ -12,12 +12,12 @@ use super::{
     beginnings::Beginnings,
     find::starts,
     fit::Fit,
-    template::{MIN_CUT_BYTES, Part, Template},
+    template::{MIN_CUT_BYTES, Template, pieces},
 };
 
 /// The wordings of one form, with indexes for finding the candidates for a text.
 pub(super) struct Templates {
-    templates: Vec<Template>,
+    templates: Vec<LazyTemplate>,
     beginnings: Beginnings,
     /// A bit set of all short byte sequences in the literals, indexed by [`hash_end`]. Built on
     /// first use.
@@ -29,28 +29,48 @@ pub(super) struct Templates {
     heaviest_other: usize,
 }
 
+/// A wording that is prepared when a text first starts like it. A short log needs only a few.
+struct LazyTemplate {
+    message: &'static Message,
+    wording: &'static Wording,
+    prepared: OnceLock<Box<Template>>,
+}
+
+impl LazyTemplate {
+    #[inline]
+    fn get(&self) -> &Template {
+        self.prepared.get_or_init(|| Box::new(Template::new(self.message, self.wording)))
+    }
+}
+
 impl Templates {
     fn new(include: fn(&Wording) -> bool) -> Self {
         let own = wordings().filter(|(_, wording)| include(wording));
-        let templates: Vec<_> =
-            own.map(|(message, wording)| Template::new(message, wording)).collect();
+        let templates: Vec<_> = own
+            .map(|(message, wording)| LazyTemplate { message, wording, prepared: OnceLock::new() })
+            .collect();
         let mut beginnings = Beginnings::default();
-        // The heaviest first: if it fits, the others need not be tried.
-        let mut order: Vec<(usize, &Template)> = templates.iter().enumerate().collect();
-        order.sort_by_key(|(_, template)| std::cmp::Reverse(template.weight));
-        for (place, template) in order {
-            match template.parts.as_slice() {
-                [Part::Literal(literal), ..] => beginnings.add_literal(literal.text, place),
-                [Part::Placeholder(_), Part::Literal(literal), ..] => {
-                    beginnings.add_after_word(literal.text, place)
-                }
+        // The longest is added last and tried first: if it fits, few others need to be tried.
+        let mut order: Vec<(usize, &'static str)> =
+            templates.iter().map(|it| it.wording.text).enumerate().collect();
+        order.sort_unstable_by_key(|(_, text)| text.len());
+        for (place, text) in order {
+            let mut literals = pieces(text).map(|(literal, _)| literal).enumerate();
+            match literals.find(|(_, literal)| !literal.is_empty()) {
+                Some((0, literal)) => beginnings.add_literal(literal, place),
+                Some((1, literal)) => beginnings.add_after_word(literal, place),
                 _ => beginnings.add_unkeyed(place),
             }
         }
-        let others = || beginnings.all_others().filter_map(|at| templates.get(at));
+        let others =
+            || beginnings.all_others().filter_map(|at| templates.get(at)).map(LazyTemplate::get);
         let heaviest_other = others().map(|template| template.weight).max().unwrap_or_default();
         let others = packed::Searcher::new(others().map(Template::key_literal));
         Self { templates, beginnings, ends: OnceLock::new(), others, heaviest_other }
+    }
+
+    fn get(&self, at: usize) -> Option<&Template> {
+        self.templates.get(at).map(LazyTemplate::get)
     }
 
     /// Returns the match of the whole text with the most literal text.
@@ -68,7 +88,7 @@ impl Templates {
 
     #[cfg(test)]
     pub(super) fn all(&self) -> impl Iterator<Item = &Template> {
-        self.templates.iter()
+        self.templates.iter().map(LazyTemplate::get)
     }
 
     /// Returns the wordings that the first bytes of `text` could match if all digits were equal.
@@ -78,8 +98,7 @@ impl Templates {
         self.beginnings.likely_ignoring_digits(text, |at| {
             places.insert(at);
         });
-        let mut likely: Vec<_> =
-            places.into_iter().filter_map(|at| self.templates.get(at)).collect();
+        let mut likely: Vec<_> = places.into_iter().filter_map(|at| self.get(at)).collect();
         likely.sort_by_key(|template| std::cmp::Reverse(template.weight));
         likely
     }
@@ -92,7 +111,7 @@ impl Templates {
 
     /// Whether `text` lacks a word of every unkeyed wording that weighs at least as much as `fit`.
     pub(super) fn lacks_others(&self, fit: &Fit<'_>, text: &str) -> bool {
-        let mut others = self.beginnings.all_others().filter_map(|at| self.templates.get(at));
+        let mut others = self.beginnings.all_others().filter_map(|at| self.get(at));
         others.all(|other| other.weight < fit.weight() || other.lacks(text))
     }
 
@@ -108,7 +127,7 @@ impl Templates {
         at: usize,
         best: &mut Option<(Fit<'t>, usize)>,
     ) {
-        let Some(template) = self.templates.get(at) else { return };
+        let Some(template) = self.get(at) else { return };
         // On equal weight, the wording that comes first in the catalog wins.
         let is_less = |(fit, place): &(Fit<'_>, usize)| {
             (fit.weight(), std::cmp::Reverse(*place)) > (template.weight, std::cmp::Reverse(at))
@@ -140,7 +159,7 @@ impl Templates {
     pub(super) fn may_end_within(&self, text: &str) -> bool {
         let ends = self.ends.get_or_init(|| {
             let mut ends = Box::new([0_u64; ENDS / 64]);
-            for words in self.templates.iter().flat_map(Template::literals) {
+            for (words, _) in self.templates.iter().flat_map(|it| pieces(it.wording.text)) {
                 for end in words.as_bytes().windows(MIN_CUT_BYTES) {
                     if let Some(place) = end.try_into().ok().map(hash_end)
                         && let Some(bits) = ends.get_mut(place / 64)
@@ -167,7 +186,7 @@ impl Templates {
         self.beginnings.likely(text, |at| _ = places.insert(at));
         places
             .into_iter()
-            .filter_map(|at| self.templates.get(at))
+            .filter_map(|at| self.get(at))
             .filter(|template| text.contains(template.key_literal()))
     }
 }
@@ -186,16 +205,25 @@ pub(super) struct Catalogue {
     pub text: LazyLock<Templates>,
     pub zap: LazyLock<Templates>,
     /// The zap messages without placeholders, by `msg`, most specific field conditions first.
-    pub exact: BTreeMap<&'static str, Vec<(&'static Message, &'static Wording)>>,
+    pub exact: LazyLock<ByMsg>,
 }
+
+type ByMsg = BTreeMap<&'static str, Vec<(&'static Message, &'static Wording)>>;
 
 fn wordings() -> impl Iterator<Item = (&'static Message, &'static Wording)> {
     all().flat_map(|message| message.wordings.iter().map(move |wording| (message, wording)))
 }
 
-pub(super) static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
-    let mut exact: BTreeMap<&'static str, Vec<(&'static Message, &'static Wording)>> =
-        BTreeMap::new();
+pub(super) static CATALOGUE: Catalogue = Catalogue {
+    text: LazyLock::new(|| Templates::new(|wording| wording.form == Form::Text)),
+    zap: LazyLock::new(|| {
+        Templates::new(|wording| wording.form == Form::Zap && wording.text.contains('{'))
+    }),
+    exact: LazyLock::new(exact_wordings),
+};
+
+fn exact_wordings() -> ByMsg {
+    let mut exact = ByMsg::new();
     for (message, wording) in
         wordings().filter(|(_, wording)| wording.form == Form::Zap && !wording.text.contains('{'))
     {
@@ -206,11 +234,5 @@ pub(super) static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
     for wordings in exact.values_mut() {
         wordings.sort_by_key(|(_, wording)| std::cmp::Reverse(weight(wording)));
     }
-    Catalogue {
-        text: LazyLock::new(|| Templates::new(|wording| wording.form == Form::Text)),
-        zap: LazyLock::new(|| {
-            Templates::new(|wording| wording.form == Form::Zap && wording.text.contains('{'))
-        }),
-        exact,
-    }
-});
+    exact
+}

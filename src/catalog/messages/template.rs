@@ -258,22 +258,30 @@ impl Part {
     }
 }
 
-fn parts(mut text: &'static str) -> Vec<Part> {
+fn parts(text: &'static str) -> Vec<Part> {
     let mut parts = Vec::new();
-    let split = |text: &'static str, sign| {
-        find_byte(sign, text.as_bytes()).and_then(|at| text.get(..at).zip(text.get(at + 1..)))
-    };
-    while let Some((before, (name, after))) =
-        split(text, b'{').and_then(|(before, rest)| Some((before, split(rest, b'}')?)))
-    {
-        if !before.is_empty() {
-            parts.push(Part::Literal(Literal::new(before)));
+    for (literal, name) in pieces(text) {
+        if !literal.is_empty() {
+            parts.push(Part::Literal(Literal::new(literal)));
         }
-        parts.push(Part::Placeholder(name));
-        text = after;
-    }
-    if !text.is_empty() {
-        parts.push(Part::Literal(Literal::new(text)));
+        parts.extend(name.map(Part::Placeholder));
     }
     parts
+}
+
+/// Yields each literal of a wording, even an empty one, and the name of the placeholder after it.
+pub(super) fn pieces(
+    text: &'static str,
+) -> impl Iterator<Item = (&'static str, Option<&'static str>)> {
+    let split = |text: &'static str, sign: u8| {
+        find_byte(sign, text.as_bytes()).and_then(|at| text.get(..at).zip(text.get(at + 1..)))
+    };
+    let mut rest = Some(text);
+    std::iter::from_fn(move || {
+        let text = rest.take()?;
+        let hole = split(text, b'{').and_then(|(before, open)| Some((before, split(open, b'}')?)));
+        let Some((before, (name, after))) = hole else { return Some((text, None)) };
+        rest = Some(after);
+        Some((before, Some(name)))
+    })
 }
