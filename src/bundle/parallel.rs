@@ -16,6 +16,9 @@ use super::{
     walk::SharedParseFn,
 };
 
+/// Starting a thread and its heap costs about as much as reading a paste of this many bytes.
+const MIN_SHARED_WORK: u64 = 8 * 1024;
+
 /// Opens an entry. Bytes read from the input's files are counted in the tally.
 type Open = Box<dyn Fn(&Tally, &Limits) -> io::Result<Opened> + Send + Sync>;
 
@@ -85,7 +88,9 @@ pub(super) fn read_parallel<T: Send>(
         read
     };
     let mut read = thread::scope(|scope| {
-        let others = 1..limits.threads.min(entries.len());
+        let total = entries.iter().map(|entry| entry.work).fold(0, u64::saturating_add);
+        let threads = if total < MIN_SHARED_WORK { 1 } else { limits.threads };
+        let others = 1..threads.min(entries.len());
         // If a thread cannot be spawned, the remaining threads do its work.
         let others: Vec<_> = others
             .map_while(|_| {
