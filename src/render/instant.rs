@@ -40,15 +40,19 @@ pub(super) fn in_sentence(words: &str) -> String {
 
 fn with_readable_times(words: &str) -> String {
     let (mut out, mut rest) = (String::with_capacity(words.len()), words);
-    while let Some(c) = rest.chars().next() {
+    while let Some(at) = rest.bytes().position(|byte| byte.is_ascii_digit()) {
+        let (before, number) = rest.split_at(at);
+        out.push_str(before);
         let is_inside = out.ends_with(|before: char| before.is_ascii_alphanumeric());
-        let end =
-            instant_at(rest).or_else(|| klog_time_at(rest)).filter(|_| !is_inside).unwrap_or(0);
-        let (time, behind) = rest.split_at(if end > 0 { end } else { c.len_utf8() });
-        out.push_str(&if end > 0 { with_month(readable(time)) } else { time.to_owned() });
+        let end = instant_at(number).or_else(|| klog_time_at(number)).filter(|_| !is_inside);
+        let (time, behind) = number.split_at(end.unwrap_or(1));
+        match end {
+            Some(_) => out.push_str(&with_month(readable(time))),
+            None => out.push_str(time),
+        }
         rest = behind;
     }
-    out
+    out + rest
 }
 
 /// Returns the length of a klog timestamp, such as `1023 12:26:55.231545`, at the start of `words`.

@@ -37,7 +37,7 @@ pub fn lines(words: &str, width: usize) -> Vec<String> {
         for (n, piece) in pieces(word).into_iter().enumerate() {
             let blank = usize::from(n == 0);
             match lines.last_mut() {
-                Some(line) if line.width() + blank + piece.width() <= width => {
+                Some(line) if columns(line) + blank + columns(piece) <= width => {
                     line.push_str(if n == 0 { " " } else { "" });
                     line.push_str(piece);
                 }
@@ -47,6 +47,11 @@ pub fn lines(words: &str, width: usize) -> Vec<String> {
     }
     avoid_orphan_character(&mut lines);
     lines
+}
+
+/// Returns the display width of a text without line ends. Looking up each character is slow.
+fn columns(text: &str) -> usize {
+    if text.is_ascii() { text.len() } else { text.width() }
 }
 
 /// Moves one character down if the last line would hold a single Chinese character, since most
@@ -69,6 +74,9 @@ fn avoid_orphan_character(lines: &mut [String]) {
 /// Splits a word at the possible line breaks next to wide characters, since Chinese is written
 /// without spaces.
 fn pieces(word: &str) -> Vec<&str> {
+    if word.is_ascii() {
+        return vec![word];
+    }
     let (mut pieces, mut start, mut before) = (Vec::new(), 0, None);
     for (at, c) in word.char_indices() {
         let can_break = before.is_some_and(|b| {
