@@ -6,6 +6,8 @@
 
 use std::collections::BTreeMap;
 
+use memchr::memmem;
+
 use crate::{
     diagnosis::{Risk, Step},
     text::is_number,
@@ -210,15 +212,16 @@ pub(super) fn sections(text: &str) -> Vec<(&str, &str)> {
     let mut out = Vec::new();
     let mut rest = text;
     let mut heading = "";
+    let headings = memmem::Finder::new("\n## ");
     loop {
         // A `## ` in a fenced block would be taken for a heading; `# HELP` and `### ` are not.
-        let Some(at) = rest.find("\n## ") else {
+        let Some(at) = headings.find(rest.as_bytes()) else {
             out.push((heading, rest));
             return out;
         };
         let (body, behind) = rest.split_at(at);
         out.push((heading, body));
-        let from_heading = behind.trim_start_matches("\n## ");
+        let from_heading = behind.strip_prefix("\n## ").unwrap_or(behind);
         (heading, rest) = from_heading.split_once('\n').unwrap_or((from_heading, ""));
         heading = heading.trim();
     }
@@ -240,7 +243,7 @@ pub(super) fn items(body: &str) -> Vec<String> {
     for line in body.lines() {
         let starts = line
             .strip_prefix("- ")
-            .or_else(|| line.split_once(". ").filter(|(n, _)| is_number(n)).map(|(_, item)| item));
+            .or_else(|| line.split_once('.').filter(|(n, _)| is_number(n))?.1.strip_prefix(' '));
         match (starts, out.last_mut()) {
             (Some(item), _) => out.push(item.trim().to_owned()),
             (None, Some(last)) if !line.trim().is_empty() => {
@@ -325,7 +328,7 @@ const CASES: &str = "\n## Cases\n";
 
 /// A page without its cases, which take up more of it than its words.
 pub(super) fn without_cases(text: &str) -> &str {
-    text.split_once(CASES).map_or(text, |(words, _)| words)
+    memmem::find(text.as_bytes(), CASES.as_bytes()).and_then(|at| text.get(..at)).unwrap_or(text)
 }
 
 /// The cases of a page.

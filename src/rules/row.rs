@@ -1,9 +1,6 @@
 //! A diagnosis as generated from its row in `rows.toml`, whose header explains each key.
 
-use std::{
-    collections::BTreeMap,
-    sync::{LazyLock, OnceLock},
-};
+use std::sync::{LazyLock, OnceLock};
 
 use super::{
     checks,
@@ -167,12 +164,8 @@ pub(super) enum ShownBy {
 
 /// The pages by language and code, each taken apart when it is first asked for: a report needs a
 /// few of them.
-static PAGES: LazyLock<BTreeMap<(&str, Code), OnceLock<Page>>> = LazyLock::new(|| {
-    let cells_for_language = |language: &'static str| {
-        RULES.iter().map(move |rule| ((language, rule.code), OnceLock::new()))
-    };
-    LANGUAGES.iter().flat_map(|(language, _)| cells_for_language(language)).collect()
-});
+static PAGES: LazyLock<Vec<OnceLock<Box<Page>>>> =
+    LazyLock::new(|| vec![OnceLock::new(); LANGUAGES.len() * RULES.len()]);
 
 impl Rule {
     /// The rule of a code; none for a healthy verdict.
@@ -237,7 +230,15 @@ impl Rule {
             let page = Page::read(self.words_in(words));
             if words.name == EN.name { page } else { page.with_places_of(self.page()) }
         };
-        PAGES.get(&(words.name, self.code)).map_or(&EMPTY, |page| page.get_or_init(read))
+        let language = LANGUAGES.iter().position(|(name, _)| *name == words.name);
+        let rule = RULES.iter().position(|rule| rule.code == self.code);
+        match language
+            .zip(rule)
+            .and_then(|(language, rule)| PAGES.get(language * RULES.len() + rule))
+        {
+            Some(page) => page.get_or_init(|| Box::new(read())),
+            None => &EMPTY,
+        }
     }
 
     /// Applies the rule to the facts, and words the outcome with its page.

@@ -5,7 +5,7 @@
 
 mod plan;
 
-use std::{collections::BTreeMap, sync::LazyLock};
+use std::{collections::BTreeMap, fmt, sync::OnceLock};
 
 use super::{
     fill::StepContext,
@@ -15,7 +15,7 @@ use crate::{
     diagnosis::Step,
     platform::{Platform, shell_quote},
     text::Untrusted,
-    words::{EN, Words},
+    words::Words,
 };
 
 pub use plan::{Plan, PlannedStep};
@@ -30,8 +30,22 @@ pub struct Procedure {
     pub name: &'static str,
     /// The member that its steps are for.
     pub subject: Subject,
-    /// Its file in each language.
-    files: [(&'static str, &'static str); 2],
+    /// Its file in each language, English first.
+    files: [File; 2],
+}
+
+/// A file, parsed when it is first asked for.
+#[derive(Debug)]
+struct File {
+    language: &'static str,
+    text: &'static str,
+    parsed: OnceLock<Document>,
+}
+
+impl File {
+    const fn new(language: &'static str, text: &'static str) -> Self {
+        Self { language, text, parsed: OnceLock::new() }
+    }
 }
 
 /// The member that the steps of a procedure are for.
@@ -51,8 +65,8 @@ macro_rules! procedure {
             name: $name,
             subject: Subject::$subject,
             files: [
-                ("en", include_str!(concat!($name, ".md"))),
-                ("zh", include_str!(concat!($name, ".zh.md"))),
+                File::new("en", include_str!(concat!($name, ".md"))),
+                File::new("zh", include_str!(concat!($name, ".zh.md"))),
             ],
         }
     };
@@ -79,24 +93,29 @@ pub struct Document {
 }
 
 /// A list of steps.
-#[derive(Debug, Default)]
 pub struct Section {
     /// The guide that the steps follow.
     pub source: Option<&'static str>,
-    /// The steps, in order.
-    pub steps: Vec<Planned>,
+    body: &'static str,
+    steps: OnceLock<Vec<Planned>>,
 }
 
-/// The parsed files, by language and name.
-static DOCUMENTS: LazyLock<BTreeMap<(&str, &str), Document>> = LazyLock::new(|| {
-    let parse = |procedure: &'static Procedure| {
-        procedure
-            .files
-            .iter()
-            .map(move |(language, text)| ((*language, procedure.name), Document::parse(text)))
-    };
-    PROCEDURES.iter().flat_map(parse).collect()
-});
+impl Section {
+    /// The steps, in order. They are parsed on first use, because a report needs few sections.
+    pub fn steps(&self) -> &[Planned] {
+        self.steps
+            .get_or_init(|| items(self.body).iter().map(|item| planned(item)).collect::<Vec<_>>())
+    }
+}
+
+impl fmt::Debug for Section {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Section")
+            .field("source", &self.source)
+            .field("steps", &self.steps())
+            .finish()
+    }
+}
 
 impl Document {
     fn parse(text: &'static str) -> Self {
@@ -107,8 +126,7 @@ impl Document {
                     paragraph(body.split_once('\n').map_or("", |(_title, summary)| summary));
             } else {
                 let source = body.lines().find_map(|line| line.strip_prefix("Source: "));
-                let steps = items(body).iter().map(|item| planned(item)).collect();
-                document.sections.insert(heading, Section { source, steps });
+                document.sections.insert(heading, Section { source, body, steps: OnceLock::new() });
             }
         }
         document
@@ -149,12 +167,10 @@ impl Procedure {
     }
 
     /// Its file in a language, or in English if there is no translation.
-    pub fn document(&self, words: &Words) -> &'static Document {
-        static EMPTY: LazyLock<Document> = LazyLock::new(Document::default);
-        DOCUMENTS
-            .get(&(words.name, self.name))
-            .or_else(|| DOCUMENTS.get(&(EN.name, self.name)))
-            .unwrap_or(&EMPTY)
+    pub fn document(&self, words: &Words) -> &Document {
+        let [english, ..] = &self.files;
+        let file = self.files.iter().find(|file| file.language == words.name).unwrap_or(english);
+        file.parsed.get_or_init(|| Document::parse(file.text))
     }
 
     /// Whether it gives up writes that members may still have. Every step that leads to it is marked
@@ -169,7 +185,7 @@ impl Procedure {
 
     /// The step to take instead, if the evidence contradicts a precondition.
     pub(super) fn instead(&self, context: &StepContext<'_>) -> Option<Step> {
-        let alternatives = &self.document(context.words).sections.get("Instead")?.steps;
+        let alternatives = self.document(context.words).sections.get("Instead")?.steps();
         let first = alternatives.iter().find(|planned| context.applies(planned))?;
         Some({ *context }.next_step(&first.step))
     }
@@ -181,5 +197,5 @@ pub(super) fn part(name: &str, words: &Words) -> &'static [Planned] {
     let section = PROCEDURES
         .iter()
         .find_map(|procedure| procedure.document(words).sections.get(heading.as_str()));
-    section.map_or(&[], |section| &section.steps)
+    section.map_or(&[], Section::steps)
 }

@@ -1,7 +1,7 @@
 //! Turns a procedure into the steps for one cluster: chooses the variant, puts in the parts, and
 //! repeats steps for each member.
 
-use super::{Procedure, Subject, part};
+use super::{Procedure, Section, Subject, part};
 use crate::{
     diagnosis::Step,
     facts::MemberIndex,
@@ -52,7 +52,7 @@ impl Procedure {
             return Plan { requires: Vec::new(), source: None, steps, shell_host: None };
         }
         let document = self.document(words);
-        let requires = document.sections.get("Requires").map_or(&[][..], |section| &section.steps);
+        let requires = document.sections.get("Requires").map_or(&[][..], Section::steps);
         Plan {
             requires: context.steps(requires).into_iter().map(|step| step.step).collect(),
             source: document.variant(context.platform()).and_then(|(_, section)| section.source),
@@ -83,7 +83,7 @@ impl Procedure {
 
     fn section(&self, heading: &str, context: &StepContext<'_>) -> Vec<PlannedStep> {
         let section = self.document(context.words).sections.get(heading);
-        let checks = section.into_iter().flat_map(|section| &section.steps);
+        let checks = section.into_iter().flat_map(Section::steps);
         let fill = |planned: &Planned| PlannedStep {
             step: { *context }.next_step(&planned.step),
             is_check: planned.marks.contains(&Mark::Check),
@@ -121,7 +121,7 @@ impl Procedure {
         let others = if chosen.is_empty() { Vec::new() } else { others };
         let mut planner = Planner { all, others, is_stopped: false, steps: Vec::new() };
         planner.add(
-            &variant.steps,
+            variant.steps(),
             StepContext { values: &values, cluster: &cluster, ..*context },
             false,
         );

@@ -350,7 +350,7 @@ fn on_every_page_a_step_that_stops_etcd_is_marked_and_followed_by_a_start() {
 fn every_part_and_every_reference_exists() {
     let sections = || PROCEDURES.iter().flat_map(|procedure| &procedure.document(&EN).sections);
     let of_pages = RULES.iter().flat_map(|rule| &rule.page().steps);
-    for planned in sections().flat_map(|(_, section)| &section.steps).chain(of_pages) {
+    for planned in sections().flat_map(|(_, section)| section.steps()).chain(of_pages) {
         for mark in &planned.marks {
             let Mark::Part(name) = mark else { continue };
             assert_eq!(
@@ -386,7 +386,7 @@ fn every_translation_has_the_steps_and_commands_of_the_english_procedure() {
         let sections = procedure.document(words).sections.iter();
         sections
             .map(|(heading, section)| {
-                (*heading, section.source, section.steps.iter().map(of_step).collect::<Vec<_>>())
+                (*heading, section.source, section.steps().iter().map(of_step).collect::<Vec<_>>())
             })
             .collect::<Vec<_>>()
     };
