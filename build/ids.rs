@@ -10,8 +10,10 @@ pub(super) fn compile<'c>(
     signs: &[String],
     codes: impl Iterator<Item = &'c str>,
 ) {
+    write("message_names.rs", &format!("&{:?}", Vec::from_iter(messages)));
+    let messages = messages.iter().enumerate();
     let messages =
-        messages.iter().map(|id| definition(id, "MessageId", &format!("MessageId({id:?})")));
+        messages.map(|(at, id)| definition(id, "MessageId", &format!("MessageId({at})")));
     write("message_ids.rs", &messages.collect::<String>());
 
     // A sign with a dot belongs to one row's `texts`. Only that row refers to it, and its constant
