@@ -260,6 +260,9 @@ impl PartialOrd for Citation {
 impl Ord for Citation {
     fn cmp(&self, other: &Self) -> Ordering {
         let place = |of: &Self| (of.position, of.line, of.end_line);
+        if Arc::ptr_eq(&self.path, &other.path) {
+            return place(self).cmp(&place(other));
+        }
         (self.path(), place(self)).cmp(&(other.path(), place(other)))
     }
 }

@@ -39,7 +39,11 @@ impl Clock {
     }
 
     fn civil(self) -> DateTime {
-        EPOCH.saturating_add(self.since(Self { seconds: 0, nanos: 0 }))
+        // A timestamp converts several times faster, but lacks the calendar's first and last day.
+        match Timestamp::new(self.seconds, self.nanos) {
+            Ok(at) => Offset::UTC.to_datetime(at),
+            Err(_) => EPOCH.saturating_add(self.since(Self { seconds: 0, nanos: 0 })),
+        }
     }
 
     /// Moves a date in the second half of [`PLACEHOLDER_YEAR`] to the year before.
@@ -102,7 +106,7 @@ impl When {
 
     /// Returns the instant, if both year and time zone are known.
     pub fn instant(&self) -> Option<Timestamp> {
-        Offset::UTC.to_timestamp(self.in_utc()?.civil()).ok()
+        self.instant_in(self.offset?)
     }
 
     /// Returns the instant, if the year is known. A date without a zone is taken to be in `zone`.
@@ -294,11 +298,11 @@ impl When {
         (self.clock.seconds + shift, self.clock.nanos)
     }
 
-    /// Returns [`When::sort_key`] adapted to one list. If its dates without a year cross New Year,
-    /// December sorts before January.
+    /// Returns a key in the order of [`When::sort_key`], for one list. If its dates without a year
+    /// cross New Year, December sorts before January.
     pub fn sort_key_among(
         all: &mut dyn Iterator<Item = Self>,
-    ) -> impl Fn(Self) -> (u8, DateTime) + Copy + use<> {
+    ) -> impl Fn(Self) -> (i64, i32) + Copy + use<> {
         let seconds: Vec<i64> =
             all.filter(|when| !when.has_year).map(|when| when.clock.seconds).collect();
         let ends = seconds.iter().min().zip(seconds.iter().max());
@@ -306,7 +310,7 @@ impl When {
         move |when| {
             let clock =
                 if crosses && !when.has_year { when.clock.before_new_year() } else { when.clock };
-            Self { clock, ..when }.sort_key()
+            Self { clock, ..when }.ordinal()
         }
     }
 

@@ -54,9 +54,8 @@ impl Mark {
         let is_one_text = self.quote.citation().path() == other.quote.citation().path();
         // One file can mix stamps with and without fractions, so within a second the line order is
         // more reliable.
-        let has_fraction = |when: &When| when.time().subsec_nanosecond() > 0;
         let is_close = |x: &When, y: &When| {
-            let is_exact = has_fraction(x) && has_fraction(y);
+            let is_exact = x.has_fraction() && y.has_fraction();
             is_one_text
                 && !is_exact
                 && x.difference(y).is_some_and(|gap| gap.abs() < SignedDuration::from_secs(1))
