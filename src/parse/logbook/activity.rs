@@ -4,15 +4,51 @@
 //! doubles from one second while there are too many, so rare lines keep their exact times. The
 //! buckets do not depend on the order of the lines.
 
-use std::{mem::swap, time::Duration};
+use std::{cmp::Ordering, mem::swap, time::Duration};
 
 use jiff::tz::Offset;
 
 use super::CurrentLine;
-use crate::{bundle::Citation, parse::log::When, text::Untrusted};
+use crate::{
+    bundle::Citation,
+    catalog::{
+        MessageId,
+        messages::{Class, Message},
+        msg,
+    },
+    parse::log::When,
+    text::Untrusted,
+};
 
 /// Maximum number of slices of one activity: about one for each pixel of a chart's width.
 pub const MAX_SLICES: usize = 1024;
+
+/// Maximum number of slices of a message that the story does not tell. Its lines only date their
+/// neighbours, and a start logs dozens of them. Our own value.
+const MAX_UNTOLD_SLICES: usize = 16;
+
+/// The messages of [`Class::Context`] that the story tells. A test holds this against its code.
+pub const TOLD_CONTEXT: &[MessageId] = &[
+    msg::ALARM_DISARMED,
+    msg::AUTH_DISABLED,
+    msg::AUTH_ENABLED,
+    msg::CLIENT_SNAPSHOT_FETCHED,
+    msg::CLUSTER_VERSION_UPDATED,
+    msg::DB_COMPACTION_FINISHED,
+    msg::DB_DEFRAG_FINISHED,
+    msg::DB_DEFRAG_STARTED,
+    msg::MEMBER_ADDED,
+    msg::MEMBER_FORCED_RESTART,
+    msg::MEMBER_REMOVED,
+    msg::MEMBER_RESTARTING,
+    msg::MEMBER_STARTING_NEW,
+    msg::RAFT_BECAME_LEADER,
+    msg::RAFT_LEADER_ELECTED,
+    msg::RAFT_NEW,
+    msg::RAFT_TRANSFER_FINISHED,
+    msg::RAFT_TRANSFER_TAKEN,
+    msg::SNAP_APPLIED,
+];
 
 /// Buckets of 2^40 seconds are wider than the range of all dates.
 const MAX_DOUBLINGS: u8 = 40;
@@ -48,7 +84,7 @@ pub struct Slice {
     /// The number of lines, including those that a logger merged into one.
     pub count: u64,
     /// The longest duration in any line, with that line.
-    pub longest: Option<(Duration, DatedLine)>,
+    pub longest: Option<Box<(Duration, DatedLine)>>,
     /// The highest raft term in any line.
     pub term: Option<u64>,
     /// The newest distinct values, such as leaders or exit statuses, oldest first. Each has the
@@ -72,7 +108,7 @@ impl Slice {
         swap(&mut self.last, &mut later.last);
         self.count = self.count.saturating_add(later.count);
         self.term = self.term.max(later.term);
-        if later.longest.as_ref().is_some_and(|(took, line)| self.is_worst(*took, line.when)) {
+        if later.longest.as_deref().is_some_and(|(took, line)| self.is_worst(*took, line.when)) {
             self.longest = later.longest.take();
         }
         later.values.drain(..).for_each(|(value, line)| self.add_value(value.raw(), line));
@@ -81,7 +117,7 @@ impl Slice {
     /// Whether a line replaces the longest one. Among equals, the earliest counts.
     #[inline]
     fn is_worst(&self, took: Duration, when: When) -> bool {
-        self.longest.as_ref().is_none_or(|(longest, line)| {
+        self.longest.as_deref().is_none_or(|(longest, line)| {
             took > *longest || took == *longest && when.ordinal() < line.when.ordinal()
         })
     }
@@ -114,7 +150,8 @@ pub(super) struct Details<'a> {
 /// The dated lines of one kind in one text, over time.
 #[derive(Clone, Debug)]
 pub struct Activity {
-    slices: Vec<Slice>,
+    #[expect(clippy::vec_box, reason = "a log with two kinds of dates inserts in the middle")]
+    slices: Vec<Box<Slice>>,
     max_slices: usize,
     /// The number of times that the width of the buckets has doubled.
     doublings: u8,
@@ -129,9 +166,15 @@ impl Default for Activity {
 }
 
 impl Activity {
+    /// Creates the empty activity of a message.
+    pub(super) fn of(message: &Message) -> Self {
+        let is_told = message.class != Class::Context || TOLD_CONTEXT.contains(&message.id);
+        Self { max_slices: if is_told { MAX_SLICES } else { MAX_UNTOLD_SLICES }, ..Self::default() }
+    }
+
     /// Returns the slices. Those with dates of one kind are in order of time, except that January
     /// comes first if there is no year. Dates with and without a year or zone never share a slice.
-    pub fn slices(&self) -> &[Slice] {
+    pub fn slices(&self) -> &[Box<Slice>] {
         &self.slices
     }
 
@@ -167,7 +210,7 @@ impl Activity {
         let Some(slice) = self.slices.get_mut(self.current) else { return };
         let dated = || DatedLine { when, citation: line.cite() };
         if let Some(took) = details.took.filter(|took| slice.is_worst(*took, when)) {
-            slice.longest = Some((took, dated()));
+            slice.longest = Some(Box::new((took, dated())));
         }
         if details.term > slice.term {
             slice.term = details.term;
@@ -188,12 +231,8 @@ impl Activity {
         let Some(slice) = place.ok().and_then(|at| self.slices.get_mut(at)) else {
             let last = DatedLine { when, citation: line.cite() };
             let (first, values) = (last.clone(), Vec::new());
-            if self.slices.is_empty() {
-                // Most messages occur once, and a slice is large.
-                self.slices.reserve_exact(1);
-            }
             let slice = Slice { first, last, count, longest: None, term: None, values };
-            return self.slices.insert(self.current, slice);
+            return self.slices.insert(self.current, Box::new(slice));
         };
         slice.count = slice.count.saturating_add(count);
         let end = match when.ordinal() {
@@ -208,13 +247,15 @@ impl Activity {
     /// Returns the index of a date's slice, or else the index at which to insert it.
     fn find(&self, when: When) -> Result<usize, usize> {
         let bucket = when.ordinal().0 >> self.doublings;
-        let bucket_of = |slice: &Slice| slice.bucket(self.doublings);
-        if self.slices.last().is_none_or(|last| bucket_of(last) < bucket) {
-            return Err(self.slices.len());
+        let order = |slice: &Slice| slice.bucket(self.doublings).cmp(&bucket);
+        let order_at = |at: usize| self.slices.get(at).map(|slice| order(slice));
+        let next = self.current + 1;
+        match (order_at(self.current), order_at(next)) {
+            (Some(Ordering::Equal), _) => Ok(self.current),
+            (_, Some(Ordering::Equal)) => Ok(next),
+            (Some(Ordering::Less), None | Some(Ordering::Greater)) => Err(next),
+            _ => self.slices.binary_search_by(|slice| order(slice)),
         }
-        let is_at = |at: &usize| self.slices.get(*at).map(bucket_of) == Some(bucket);
-        let nearby = [self.current, self.current + 1].into_iter().find(is_at);
-        nearby.map_or_else(|| self.slices.binary_search_by_key(&bucket, bucket_of), Ok)
     }
 
     /// Doubles the width of the buckets. Returns false if they cannot grow.
@@ -263,7 +304,7 @@ impl Activity {
     pub(super) fn assume_zone(&mut self, zone: Offset) {
         for slice in &mut self.slices {
             let ends = [&mut slice.first, &mut slice.last].into_iter();
-            ends.chain(slice.longest.iter_mut().map(|(_, line)| line))
+            ends.chain(slice.longest.as_deref_mut().map(|(_, line)| line))
                 .chain(slice.values.iter_mut().map(|(_, line)| line))
                 .for_each(|line| line.when.place_in(zone));
         }

@@ -38,7 +38,6 @@ pub(in crate::parse) const SIGHTING_CAPTURES: &[&str] = &[
 const VALUE_CAPTURES: &[(MessageId, &str)] = &[
     (msg::ALARM_DISARMED, "alarm"),
     (msg::ALARM_RAISED, "alarm"),
-    (msg::CLUSTER_VERSION_UPDATED, "version"),
     (msg::CORRUPT_ALARM_RAISED, "member"),
     (msg::MEMBER_ADDED, "member"),
     (msg::MEMBER_REMOVED, "member"),
@@ -49,9 +48,6 @@ const VALUE_CAPTURES: &[(MessageId, &str)] = &[
     (msg::RAFT_LEADER_LOST, "leader"),
     (msg::RAFT_TRANSFER_FINISHED, "transferee"),
     (msg::RAFT_TRANSFER_STARTED, "transferee"),
-    (msg::START_SERVER, "version"),
-    (msg::START_VERSION, "version"),
-    (msg::STOP_SIGNAL, "signal"),
     (msg::SYSTEMD_MAIN_EXITED, "status"),
     (msg::SYSTEMD_MAIN_KILLED, "status"),
 ];

@@ -268,7 +268,8 @@ impl Log {
 
     /// Returns the index of the line's sighting, creating it if needed.
     fn sighting(&mut self, hit: &Hit<'_>, moment: &dyn CurrentLine) -> usize {
-        let known_peers = self.index.keys().filter(|(id, _)| *id == hit.message.id).count();
+        let from_first = self.index.range((hit.message.id, None)..);
+        let known_peers = from_first.take_while(|((id, _), _)| *id == hit.message.id).count();
         self.is_near_peer_limit |= known_peers + 1 >= MAX_PEERS;
         let peer = hit.peer().filter(|_| known_peers < MAX_PEERS).map(Untrusted::from);
         let next = self.sightings.len();

@@ -137,7 +137,7 @@ impl Sighting {
             count: 0,
             first: mark.clone(),
             last: mark.clone(),
-            activity: Activity::default(),
+            activity: Activity::of(hit.message),
             pace: Pace::default(),
             bursts: Bursts::of(hit.message.id),
             longest: None,

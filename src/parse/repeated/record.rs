@@ -246,7 +246,8 @@ impl Kind {
 
     /// Fills `values` with the positions of the values. Returns false if the keys differ.
     fn values(&mut self, opened: &[u8], from: usize, values: &mut Vec<Value>) -> bool {
-        const MAX_FIELDS_LEN: usize = 2048;
+        /// Fits the settings that etcd logs at each start.
+        const MAX_FIELDS_LEN: usize = 4096;
         values.clear();
         let Some(fields) = opened.get(from..) else { return false };
         if self.other_digits.match_len(fields) == Some(fields.len()) {

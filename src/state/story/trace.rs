@@ -65,7 +65,7 @@ impl<'f> Trace<'f> {
                 continue;
             }
             let first = at_line(&slice.first);
-            let worst = slice.longest.as_ref();
+            let worst = slice.longest.as_deref();
             all.push(Self {
                 value: slice.value(),
                 term: slice.term,
@@ -161,7 +161,7 @@ fn member_id(text: &Untrusted) -> Option<u64> {
 /// Returns the time of a slice's slow operations. A line is logged when its operation ends. A wide
 /// slice may also hold harmless lines, so the report's `stalls` narrow it.
 fn slow_time(slice: &Slice, clock: Placement, stalls: &Spans) -> Option<(Timestamp, Timestamp)> {
-    let (took, worst) = slice.longest.as_ref().filter(|(took, _)| *took <= MAX_STALL)?;
+    let (took, worst) = slice.longest.as_deref().filter(|(took, _)| *took <= MAX_STALL)?;
     let ended = clock.place(worst.when);
     let began = moved(ended, -SignedDuration::try_from(*took).ok()?);
     let (first, last) = (clock.place(slice.first.when), clock.place(slice.last.when));

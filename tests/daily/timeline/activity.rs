@@ -2,13 +2,17 @@
 
 #![expect(clippy::unwrap_used, reason = "a failure here fails the test, with its place")]
 
-use std::time::Duration;
+use std::{collections::BTreeSet, fs, time::Duration};
 
 use etcd_triage::{
-    catalog::{MessageId, msg},
+    catalog::{
+        MessageId,
+        messages::{self, Class},
+        msg,
+    },
     facts::Facts,
     parse::logbook::{
-        activity::{Activity, MAX_SLICES, Slice},
+        activity::{Activity, MAX_SLICES, Slice, TOLD_CONTEXT},
         budget::{MAX_SLICES_OF_ALL, MAX_SLICES_OF_TEXT},
         events::EventKind,
     },
@@ -59,7 +63,7 @@ fn slices_are_the_same_in_any_order_and_cite_their_lines() {
         for (slice, first) in activity.slices().iter().zip((0_u64..).step_by(4)) {
             let last = (first + 3).min(LINES - 1);
             let worst = (first..=last).max_by_key(|second| second * 7 % 13).unwrap();
-            let (took, longest) = slice.longest.as_ref().unwrap();
+            let (took, longest) = slice.longest.as_deref().unwrap();
             assert_eq!(*took, Duration::from_secs(1 + worst * 7 % 13));
             for (line, second) in [(&slice.first, first), (&slice.last, last), (longest, worst)] {
                 assert_eq!(line.when.time().to_string(), format!("{}.25", clock(second)));
@@ -82,7 +86,7 @@ fn rare_lines_keep_their_times_and_values_among_frequent_ones() {
     let facts = facts_of(&text);
     let shown = |it: &Slice| format!("{} {}", it.first.when.time(), it.value().unwrap().raw());
     let exits: Vec<_> =
-        activity_of(&facts, msg::SYSTEMD_MAIN_EXITED).slices().iter().map(shown).collect();
+        activity_of(&facts, msg::SYSTEMD_MAIN_EXITED).slices().iter().map(|it| shown(it)).collect();
     let expected = (0..6).map(|at| format!("{} {}/FAILURE", clock(at * 500 + 1), at + 1));
     assert_eq!(exits, expected.collect::<Vec<_>>());
 }
@@ -102,6 +106,19 @@ fn a_slice_keeps_all_leaders_of_its_second_and_takes_the_zone() {
     for line in [&slice.first, &slice.last, &slice.values[0].1] {
         assert_eq!(line.when.instant().unwrap().to_string(), "2026-11-22T02:00:05.25Z");
     }
+}
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "the test reads the source")]
+fn the_messages_that_the_story_names_keep_all_their_slices() {
+    let files = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/src/state/story")).unwrap();
+    let code: String =
+        files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap()).collect();
+    let words: BTreeSet<&str> = code.split(|c: char| !c.is_alphanumeric() && c != '_').collect();
+    let is_named = |id: &MessageId| words.contains(&*id.as_str().replace('-', "_").to_uppercase());
+    let context = messages::all().filter(|it| it.class == Class::Context).map(|it| it.id);
+    let named: BTreeSet<MessageId> = context.filter(is_named).collect();
+    assert_eq!(Vec::from_iter(named), TOLD_CONTEXT);
 }
 
 #[test]
