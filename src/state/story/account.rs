@@ -9,6 +9,7 @@ use jiff::SignedDuration;
 
 use super::{
     Happening, Who,
+    sorting::sort_large,
     spans::{Spans, Told, moved},
     trace::{Trace, of_slice},
 };
@@ -60,7 +61,9 @@ impl<'f> Account<'f> {
     fn of(who: Who, mut logs: Vec<&'f MemberLog>, clocks: &Clocks) -> Self {
         // The longest copy of a log is the one that is cited.
         logs.sort_by_key(|log| Reverse(log.log.lines));
-        let (mut traces, mut unknown) = (Vec::new(), Vec::new());
+        let sightings = logs.iter().flat_map(|log| log.log.sightings());
+        let slices = sightings.map(|seen| seen.activity.slices().len()).sum();
+        let (mut traces, mut unknown) = (Vec::with_capacity(slices), Vec::new());
         let (mut told, mut told_unknown) = (BTreeMap::<_, Told>::new(), Told::default());
         for log in logs.iter().copied() {
             let clock = clocks.of_log(log);
@@ -116,7 +119,9 @@ fn undated_ends(log: &MemberLog, clock: Placement) -> Vec<Trace<'_>> {
 /// Sorts traces. The journal and raft write whole seconds beside etcd's fractions, so such a line
 /// is moved to a nanosecond after the one that it follows in its second.
 fn sort_by_time(traces: &mut [Trace<'_>]) {
-    traces.sort_by_key(|it| (it.first.as_second(), it.first_line.path(), it.first_line.position()));
+    sort_large(traces, |a, b| {
+        (a.first.as_second(), a.first_line).cmp(&(b.first.as_second(), b.first_line))
+    });
     let is_same_second = |a: &Trace<'_>, b: &Trace<'_>| {
         a.first.as_second() == b.first.as_second() && a.first_line.path() == b.first_line.path()
     };
@@ -130,5 +135,5 @@ fn sort_by_time(traces: &mut [Trace<'_>]) {
             previous = Some(trace.first);
         }
     }
-    traces.sort_by_key(|trace| trace.first);
+    sort_large(traces, |a, b| a.first.cmp(&b.first));
 }

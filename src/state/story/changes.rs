@@ -38,7 +38,8 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
     let (mut of_members, mut others) = (Vec::new(), Vec::new());
     for (account, runs) in members {
         // A starting member logs old changes again, and a new one those of the cluster's founding.
-        for trace in account.traces.iter().filter(|trace| !runs.starting.contain(trace.first)) {
+        let changes = account.traces.iter().filter(|trace| tells(trace));
+        for trace in changes.filter(|trace| !runs.starting.contain(trace.first)) {
             let Some((kind, detail)) = change_of(trace) else { continue };
             let mut change = Happening::at(kind, Who::Unknown, trace.first, trace.first_line);
             change.add_witness(&account.who);

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 
+use super::sorting::sort_large;
 use crate::{
     bundle::Citation,
     catalog::MessageId,
@@ -112,6 +113,10 @@ pub struct Happening {
 
 impl Happening {
     pub(super) fn at(kind: StoryKind, who: Who, at: Timestamp, line: &Citation) -> Self {
+        Self::citing(kind, who, at, &[line])
+    }
+
+    pub(super) fn citing(kind: StoryKind, who: Who, at: Timestamp, lines: &[&Citation]) -> Self {
         Self {
             kind,
             who,
@@ -121,7 +126,7 @@ impl Happening {
             count: 1,
             longest: None,
             detail: Detail::None,
-            lines: vec![line.clone()],
+            lines: lines.iter().copied().cloned().collect(),
             importance: super::importance::of_kind(kind),
             blur: SignedDuration::ZERO,
         }
@@ -161,7 +166,9 @@ impl Happening {
     pub(super) fn extend(&mut self, later: &Self) {
         let worst = if later.longest > self.longest { later } else { &*self }.worst_line();
         let last = if later.until >= self.until { later } else { &*self }.lines.last();
-        self.lines = [self.lines.first(), worst, last].into_iter().flatten().cloned().collect();
+        let rest = [worst.cloned(), last.cloned()];
+        self.lines.truncate(1);
+        self.lines.extend(rest.into_iter().flatten());
         self.until = self.until.max(later.until);
         self.longest = self.longest.max(later.longest);
         self.importance = self.importance.max(later.importance);
@@ -186,7 +193,7 @@ pub(super) fn joined(
     fn sort_of(it: &Happening) -> (StoryKind, &Who, &Detail) {
         (it.kind, &it.who, &it.detail)
     }
-    all.sort_by(|a, b| (sort_of(a), a.from).cmp(&(sort_of(b), b.from)));
+    sort_large(&mut all, |a, b| (sort_of(a), a.from).cmp(&(sort_of(b), b.from)));
     all.dedup_by(|next, kept| {
         let is_same = sort_of(next) == sort_of(kept) && next.from.duration_since(kept.until) <= gap;
         if is_same {

@@ -47,14 +47,15 @@ pub(super) fn weigh(all: &mut [Happening]) {
         it.kind == K::DiskStall || it.kind == K::RequestStall && it.longest >= Some(SEVERE_STALL)
     });
     for it in all.iter_mut() {
-        let is_near_severe = severe.touch(moved(it.from, -QUIET_TIME), moved(it.until, QUIET_TIME));
+        let is_near_severe =
+            || severe.touch(moved(it.from, -QUIET_TIME), moved(it.until, QUIET_TIME));
         it.importance = match it.kind {
             K::PeerLoss if is_expected(it, &absences, &foundings) => Importance::Minor,
             K::NoLeader if outages.are_near(it.from, QUIET_TIME) => Importance::Failure,
             K::Fault if is_of_member_change(it, &changes) => Importance::Routine,
             K::FailedRequests if failures.are_near(it.from, QUIET_TIME) => Importance::Trouble,
-            K::RequestStall if !is_near_severe => Importance::Minor,
-            K::FailedRequests | K::ClientErrors if is_scattered(it) && !is_near_severe => {
+            K::RequestStall if !is_near_severe() => Importance::Minor,
+            K::FailedRequests | K::ClientErrors if is_scattered(it) && !is_near_severe() => {
                 Importance::Minor
             }
             K::LateHeartbeat | K::Defragmentation if it.longest >= Some(MIN_STALL) => {

@@ -175,13 +175,13 @@ fn without_leader(account: &Account<'_>, runs: &Runs) -> Vec<Happening> {
             trace.first.duration_since(it.until) > MAX_SILENCE
                 || runs.changes.touch(it.until, trace.first)
         }));
-        let sign = Happening { count: 1, ..account.happening(StoryKind::NoLeader, trace) };
+        let sign = || Happening { count: 1, ..account.happening(StoryKind::NoLeader, trace) };
         if NAMES_LEADER.contains(&trace.message.id) {
             all.extend(open.take().map(|time| trace.end(time)));
         } else if let Some(time) = &mut open {
-            time.extend(&sign);
+            time.extend(&sign());
         } else if !runs.stopping.contain(trace.first) {
-            open = Some(sign);
+            open = Some(sign());
         }
     }
     all.extend(open);

@@ -14,6 +14,7 @@ mod links;
 mod measured;
 mod roles;
 mod runs;
+mod sorting;
 mod spans;
 mod trace;
 mod tracks;
@@ -22,7 +23,7 @@ pub use gaps::log_gaps;
 pub use happening::{Detail, Happening, Who};
 pub use tracks::{Batch, Track, Tracks};
 
-use self::{account::Account, runs::Runs};
+use self::{account::Account, runs::Runs, sorting::sort_large};
 use crate::{
     diagnosis::{History, StoryKind, axis::Window},
     facts::{Facts, clocks::Clocks},
@@ -60,6 +61,6 @@ pub fn happenings_in(
     importance::weigh(&mut all);
     hosts::drop_daemons(&mut all, facts);
     all.retain(|it| window.overlaps(it.from, it.until));
-    all.sort_by(|a, b| (a.from, a.kind, &a.who).cmp(&(b.from, b.kind, &b.who)));
+    sort_large(&mut all, |a, b| (a.from, a.kind, &a.who).cmp(&(b.from, b.kind, &b.who)));
     all
 }

@@ -141,8 +141,8 @@ pub(super) fn is_end(trace: &Trace<'_>) -> bool {
 
 fn end_of(trace: &Trace<'_>) -> Option<(EndSign, StoryKind, Detail)> {
     let id = trace.message.id;
-    let status = trace.value.and_then(|status| status.raw().split('/').next());
-    let is_one_of = |orderly: &[&str]| status.is_some_and(|status| orderly.contains(&status));
+    let status = || trace.value.and_then(|status| status.raw().split('/').next());
+    let is_one_of = |orderly: &[&str]| status().is_some_and(|status| orderly.contains(&status));
     let stop = |sign| Some((sign, StoryKind::Stop, Detail::None));
     let exit = |detail: Option<Detail>| {
         Some((EndSign::Status, StoryKind::Crash, detail.unwrap_or(Detail::None)))
@@ -192,7 +192,7 @@ impl Run {
             EndSign::Stopped => false,
             EndSign::Closed => distance <= STOP_GRACE,
             EndSign::Undated => true,
-            // The same line again is another attempt, of a process that logs no start.
+            // A process that logs no start shows each new attempt only by repeating its last line.
             _ if self.start.is_none() && known.detail == end.detail => distance <= STOP_GRACE,
             _ => distance <= ONE_END || starts > 1,
         };

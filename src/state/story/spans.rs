@@ -60,7 +60,8 @@ impl Spans {
     }
 
     pub(super) fn touch(&self, from: Timestamp, until: Timestamp) -> bool {
-        !self.within(from, until).is_empty()
+        let first = self.0.get(self.0.partition_point(|span| span.1 < from));
+        from <= until && first.is_some_and(|span| span.0 <= until)
     }
 
     pub(super) fn contain(&self, at: Timestamp) -> bool {

@@ -52,9 +52,13 @@ impl<'f> Trace<'f> {
     pub(super) fn all_of(log: &'f MemberLog, seen: &'f Sighting, clock: Placement) -> Vec<Self> {
         let stalls = seen.bursts.iter().map(|it| (clock.place(it.from), clock.place(it.until)));
         let stalls: Spans = stalls.collect();
-        let at_line =
-            |line: &'f DatedLine| Self::at(log, seen, clock.place(line.when), &line.citation);
-        let mut all = Vec::new();
+        let any = Self::at(log, seen, Timestamp::MIN, seen.first.quote.citation());
+        let at_line = |DatedLine { when, citation }: &'f DatedLine| {
+            let at = clock.place(*when);
+            let (first_line, worst_line, last_line) = (citation, citation, citation);
+            Self { first: at, last: at, worst: at, first_line, worst_line, last_line, ..any }
+        };
+        let mut all = Vec::with_capacity(seen.activity.slices().len());
         for slice in seen.activity.slices() {
             if slice.values.len() > 1 && names_member(seen.message) {
                 all.extend(slice.values.iter().map(|(value, line)| Self {
@@ -66,13 +70,15 @@ impl<'f> Trace<'f> {
             }
             let first = at_line(&slice.first);
             let worst = slice.longest.as_deref();
+            let is_instant = slice.last.when == slice.first.when;
+            let last = if is_instant { first.first } else { clock.place(slice.last.when) };
             all.push(Self {
                 value: slice.value(),
                 term: slice.term,
-                last: clock.place(slice.last.when).max(first.first),
+                last: last.max(first.first),
                 worst: worst.map_or(first.first, |(_, line)| clock.place(line.when)),
                 // A difference of clocks is not the length of an operation.
-                slow: slow_time(slice, clock, &stalls)
+                slow: slow_time(slice, (first.first, last), clock, &stalls)
                     .filter(|_| first.message.id != msg::PEER_CLOCK_DIFFERENCE),
                 count: slice.count,
                 longest: worst.map(|(took, _)| *took),
@@ -123,13 +129,13 @@ impl<'f> Trace<'f> {
 
     pub(super) fn happening(&self, kind: StoryKind, who: &Who) -> Happening {
         let (from, until) = self.slow.unwrap_or((self.first, self.last));
+        let lines = [self.first_line, self.worst_line, self.last_line];
         Happening {
             until,
             count: self.count,
             longest: self.longest,
-            lines: [self.first_line, self.worst_line, self.last_line].map(Citation::clone).to_vec(),
             blur: self.last.duration_since(self.first),
-            ..Happening::at(kind, who.clone(), from, self.first_line)
+            ..Happening::citing(kind, who.clone(), from, &lines)
         }
     }
 
@@ -160,11 +166,15 @@ fn member_id(text: &Untrusted) -> Option<u64> {
 
 /// Returns the time of a slice's slow operations. A line is logged when its operation ends. A wide
 /// slice may also hold harmless lines, so the report's `stalls` narrow it.
-fn slow_time(slice: &Slice, clock: Placement, stalls: &Spans) -> Option<(Timestamp, Timestamp)> {
+fn slow_time(
+    slice: &Slice,
+    (first, last): (Timestamp, Timestamp),
+    clock: Placement,
+    stalls: &Spans,
+) -> Option<(Timestamp, Timestamp)> {
     let (took, worst) = slice.longest.as_deref().filter(|(took, _)| *took <= MAX_STALL)?;
     let ended = clock.place(worst.when);
     let began = moved(ended, -SignedDuration::try_from(*took).ok()?);
-    let (first, last) = (clock.place(slice.first.when), clock.place(slice.last.when));
     let stalls = stalls.within(first, last);
     let (from, until) = match stalls.first().zip(stalls.last()) {
         Some((earliest, latest)) => {
@@ -184,8 +194,7 @@ pub(super) fn of_slice(kind: StoryKind, who: &Who, slice: &Slice, clock: Placeme
     Happening {
         until,
         count: slice.count,
-        lines: [first, first, last].map(|line| line.citation.clone()).to_vec(),
         blur: until.duration_since(from),
-        ..Happening::at(kind, who.clone(), from, &first.citation)
+        ..Happening::citing(kind, who.clone(), from, &[first, first, last].map(|it| &it.citation))
     }
 }
