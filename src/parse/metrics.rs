@@ -273,7 +273,12 @@ impl Exposition {
         self.histogram_cache.clear();
         self.has_grpc_handled |= is_grpc_handled;
         let sample = |name| Sample { name, labels: labels(), value, quote: quote() };
-        match self.families.get_mut(name) {
+        // etcd sorts its metrics by name, so most samples belong to the last family.
+        let family = match self.families.last_entry() {
+            Some(last) if **last.key() == *name => Some(last.into_mut()),
+            _ => self.families.get_mut(name),
+        };
+        match family {
             Some(family) => {
                 let name =
                     family.first().map_or_else(|| name.into(), |first| Arc::clone(&first.name));
@@ -518,11 +523,14 @@ impl Exposition {
 
 /// Whether a sample belongs to a metric that is used, under any of its names.
 fn is_used_metric(name: &str) -> bool {
-    static NAMES: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
-        Metric::ALL.iter().flat_map(|metric| metric.names()).map(|known| known.name).collect()
+    // Names share long prefixes, so their lengths are compared first.
+    static NAMES: LazyLock<BTreeSet<(usize, &str)>> = LazyLock::new(|| {
+        let names = Metric::ALL.iter().flat_map(|metric| metric.names());
+        names.map(|known| (known.name.len(), known.name)).collect()
     });
+    let is_listed = |name: &str| NAMES.contains(&(name.len(), name));
     let family = ["_bucket", "_count", "_sum"].iter().find_map(|suffix| name.strip_suffix(suffix));
-    NAMES.contains(name) || family.is_some_and(|family| NAMES.contains(family))
+    is_listed(name) || family.is_some_and(is_listed)
 }
 
 fn read_as(repaired: bool) -> Reading {

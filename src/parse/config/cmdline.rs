@@ -250,7 +250,10 @@ fn opens_quote(text: &str, at: usize, mark: char, has_literal_quote: bool) -> bo
 }
 
 fn take(word: &mut String) -> Option<String> {
-    if word.is_empty() { None } else { Some(std::mem::take(word)) }
+    // A copy has the right size at once, and leaves the buffer for the next word.
+    let taken = (!word.is_empty()).then(|| word.clone());
+    word.clear();
+    taken
 }
 
 fn read(origin: Origin, words: &[String]) -> EtcdFlags {

@@ -7,8 +7,11 @@ use super::Size;
 /// Parses an id as etcd prints it: 1 to 16 hex digits. Ids are not padded, so compare them as
 /// numbers, not as text.
 pub fn hex_id(text: &str) -> Option<u64> {
-    let hex = !text.is_empty() && text.len() <= 16 && text.bytes().all(|b| b.is_ascii_hexdigit());
-    if hex { u64::from_str_radix(text, 16).ok() } else { None }
+    if !(1..=16).contains(&text.len()) {
+        return None;
+    }
+    text.bytes()
+        .try_fold(0, |id, digit| Some((id << 4) | u64::from(char::from(digit).to_digit(16)?)))
 }
 
 /// Splits an endpoint, with or without a scheme, into host and port: `http://10.0.0.1:2379/health`,

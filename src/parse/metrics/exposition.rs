@@ -457,6 +457,12 @@ fn number(text: &str) -> Option<(f64, &str)> {
             return Some((value, behind));
         }
     }
+    let (number, behind) = cut(text, decimal_length(text)?);
+    number.parse().ok().map(|value| (value, behind))
+}
+
+/// Returns the length of the finite number with which a text begins.
+fn decimal_length(text: &str) -> Option<usize> {
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
     let whole = digits(unsigned);
     if whole == 0 || (whole > 1 && unsigned.starts_with('0')) {
@@ -468,8 +474,7 @@ fn number(text: &str) -> Option<(f64, &str)> {
         let exponent = rest.strip_prefix(['e', 'E'])?;
         Some(exponent.strip_prefix(['+', '-']).unwrap_or(exponent))
     });
-    let (number, behind) = cut(text, at);
-    number.parse().ok().map(|value| (value, behind))
+    Some(at)
 }
 
 /// A fast path for most values: a text that is only an integer, small enough to be exact as a

@@ -219,6 +219,9 @@ fn plausible(buckets: &[Bucket], kept: Vec<Bucket>) -> Option<Vec<Bucket>> {
 /// Returns the longest subsequence of buckets whose counts never decrease or exceed the total. This
 /// drops a garbled count and keeps its neighbours.
 fn rising(buckets: &[Bucket], total: u64) -> Vec<Bucket> {
+    if buckets.iter().map(|bucket| bucket.count).chain([total]).is_sorted() {
+        return buckets.to_vec();
+    }
     // For each bucket: the length of the longest chain that ends in it, and its predecessor in that
     // chain.
     let mut chains: Vec<(usize, Option<usize>)> = Vec::with_capacity(buckets.len());

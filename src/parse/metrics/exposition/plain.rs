@@ -4,11 +4,9 @@
 
 use std::fmt;
 
-use memchr::{memchr, memrchr};
-
 use super::{
-    INSTANCE_LABELS, Labels, MAX_LABELS, TYPES, is_known, is_valid_value, label_name, number,
-    parse_number,
+    INSTANCE_LABELS, Labels, MAX_LABELS, TYPES, decimal_length, is_known, is_valid_value,
+    label_name, number, parse_number,
 };
 
 /// A line that is unambiguously part of an exposition.
@@ -32,10 +30,11 @@ pub(in crate::parse) struct Sample<'a> {
 impl Sample<'_> {
     /// Returns the labels, sorted.
     pub(in crate::parse) fn labels(&self) -> Labels {
-        let count = 1 + memchr::memchr_iter(b',', self.labels.as_bytes()).count();
+        let count = self.labels.bytes().filter(|byte| *byte == b'=').count();
         let (mut labels, mut rest) = (Labels::with_capacity(count), self.labels);
         let mut next = |delimiter: u8, skip_len: usize| {
-            let (word, behind) = rest.split_at_checked(memchr(delimiter, rest.as_bytes())?)?;
+            let end = rest.bytes().position(|byte| byte == delimiter)?;
+            let (word, behind) = rest.split_at_checked(end)?;
             rest = behind.get(skip_len.min(behind.len())..)?;
             Some(word)
         };
@@ -107,9 +106,7 @@ impl PreviousSample {
             };
             let end = at + same + length;
             let ends_at_quote = next.get(end) == Some(&b'"');
-            if !ends_at_quote
-                || must_be_number && head.get(begin..end).and_then(parse_number).is_none()
-            {
+            if !ends_at_quote || must_be_number && !head.get(begin..end).is_some_and(is_number) {
                 return false;
             }
             (at, previous_at) = (end, *to);
@@ -149,8 +146,8 @@ impl PreviousSample {
                 return None;
             }
             let must_be_number = matches!(name, "le" | "quantile");
-            if must_be_number {
-                parse_number(value)?;
+            if must_be_number && !is_number(value) {
+                return None;
             }
             let from = at + name.len() + 2;
             self.values.push((from, from + value.len(), must_be_number));
@@ -175,7 +172,14 @@ impl fmt::Debug for PreviousSample {
 /// Returns the length of the common prefix of two texts, in bytes.
 fn common_prefix_len(one: &[u8], other: &[u8]) -> usize {
     let ((a, _), (b, _)) = (one.as_chunks::<8>(), other.as_chunks::<8>());
-    let whole = 8 * a.iter().zip(b).take_while(|(a, b)| a == b).count();
+    let mut whole = 0;
+    for (a, b) in a.iter().zip(b) {
+        let difference = u64::from_le_bytes(*a) ^ u64::from_le_bytes(*b);
+        if difference != 0 {
+            return whole + difference.trailing_zeros() as usize / 8;
+        }
+        whole += 8;
+    }
     whole + one.iter().skip(whole).zip(other.iter().skip(whole)).take_while(|(a, b)| a == b).count()
 }
 
@@ -189,7 +193,7 @@ pub(in crate::parse) fn plain<'a>(
     if let Some(comment) = text.strip_prefix("# ") {
         return is_comment(comment).then_some((Plain::Comment, false));
     }
-    let (head, value) = text.split_at_checked(memrchr(b' ', text.as_bytes())?)?;
+    let (head, value) = text.split_at_checked(text.bytes().rposition(|byte| byte == b' ')?)?;
     let value = value.get(1..)?;
     let is_same = before.advance_if_same_shape(head);
     if !is_same {
@@ -232,7 +236,7 @@ fn is_value_byte(byte: u8) -> bool {
 
 fn is_comment(comment: &str) -> bool {
     let Some((word, Some((name, rest)))) =
-        comment.split_once(' ').map(|(word, rest)| (word, split_identifier(rest)))
+        comment.split_at_checked("HELP ".len()).map(|(word, rest)| (word, split_identifier(rest)))
     else {
         return false;
     };
@@ -240,18 +244,23 @@ fn is_comment(comment: &str) -> bool {
     match word {
         // `Failed to get leader: ` is excluded because it is the only etcdctl message that
         // is recognised anywhere in a line.
-        "HELP" => {
+        "HELP " => {
             !description.ends_with(' ')
                 && description.bytes().all(is_help_text_byte)
                 && !description.contains("Failed to get leader: ")
         }
-        "TYPE" => TYPES.contains(&description),
+        "TYPE " => TYPES.contains(&description),
         _ => false,
     }
 }
 
 fn is_help_text_byte(byte: u8) -> bool {
     is_value_byte(byte) || matches!(byte, b' ' | b',' | b'(' | b')' | b'\'')
+}
+
+/// Whether a text is one number. Most bounds are never used, so they are not converted.
+fn is_number(text: &str) -> bool {
+    decimal_length(text) == Some(text.len()) || parse_number(text).is_some()
 }
 
 /// Whether a text is a single value that is valid for the metric's name.
