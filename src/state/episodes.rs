@@ -1,7 +1,7 @@
 //! Finds episodes in the members' logs: stalls, restarts, lost peers and changes of the leader, each with its
 //! times.
 
-use std::time::Duration;
+use std::{cell::LazyCell, time::Duration};
 
 use jiff::SignedDuration;
 
@@ -223,7 +223,9 @@ impl<'f> Witness<'f> {
 
     /// Returns the losses of the peer that was lost most often.
     fn peer_losses(&self, all: &[Witness<'f>]) -> Vec<Episode<'f>> {
-        let restarts = times_of(all, &[msg::STOP_SIGNAL, msg::START_SERVER, msg::START_VERSION]);
+        let restarts = LazyCell::new(|| {
+            times_of(all, &[msg::STOP_SIGNAL, msg::START_SERVER, msg::START_VERSION])
+        });
         let by_peer = self.sightings(&[msg::PEER_INACTIVE]).map(|(log, seen)| {
             let times = seen.pace.recent().map(|loss| loss.when);
             let losses = times.filter(|when| !is_near_any(when, &restarts));
@@ -236,7 +238,7 @@ impl<'f> Witness<'f> {
 
     /// Returns the transfers that this member took part in.
     fn moves(&self, all: &[Witness<'f>]) -> Vec<Episode<'f>> {
-        let restarts = times_of(all, &[msg::STOP_SIGNAL, msg::PEER_INACTIVE]);
+        let restarts = LazyCell::new(|| times_of(all, &[msg::STOP_SIGNAL, msg::PEER_INACTIVE]));
         let moves = [msg::RAFT_TRANSFER_STARTED, msg::RAFT_TRANSFER_TAKEN].map(|id| {
             let line = self.latest(&[id]);
             let times = self.times(id).into_iter().filter(|when| !is_near_any(when, &restarts));
@@ -255,7 +257,7 @@ impl<'f> Witness<'f> {
             msg::RAFT_TRANSFER_STARTED,
             msg::RAFT_TRANSFER_TAKEN,
         ];
-        let reasons = times_of(all, REASONS);
+        let reasons = LazyCell::new(|| times_of(all, REASONS));
         let elections = self.logs().flat_map(|log| {
             let marks = log.log.raft.elections().map(|(_, election)| &election.mark);
             marks.filter_map(move |mark| Some(Episode::at(mark.when?, (log, mark))))

@@ -1,6 +1,6 @@
 //! Decides from its episodes whether a fault is active, over or recurring.
 
-use std::time::Duration;
+use std::{cell::LazyCell, time::Duration};
 
 use jiff::SignedDuration;
 
@@ -11,6 +11,7 @@ use super::{
         MAX_REGULAR_MILD_PERIOD, MIN_RECURRENCES, QUIET_AFTER_LONG_EPISODE, QUIET_TIME,
         REGULAR_WITHIN_ONE_IN, SAME_TIME_OF_DAY,
     },
+    stalls::lost_members,
     witness::{Witness, is_at_least, is_of_server},
 };
 use crate::{
@@ -92,9 +93,10 @@ impl<'f> History<'f> {
     /// Returns one history for each member, or for each group of members whose episodes coincide.
     fn of_members(facts: &'f Facts, kind: Kind, witnesses: &[Witness<'f>]) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
+        let losses = LazyCell::new(|| lost_members(witnesses, facts));
         for witness in witnesses {
             let history = match kind {
-                Kind::Stall => Self::of_mixed_stalls(facts, witness, witnesses),
+                Kind::Stall => Self::of_mixed_stalls(facts, witness, witnesses, &losses),
                 _ => Self::new(facts, witness, kind, witness.episodes(kind, witnesses)),
             };
             let Some(history) = history else { continue };
@@ -112,11 +114,12 @@ impl<'f> History<'f> {
         facts: &'f Facts,
         witness: &Witness<'f>,
         all: &[Witness<'f>],
+        losses: &[(MemberIndex, Episode<'f>)],
     ) -> Option<Self> {
         let recurring = |kind: Kind, episodes: Vec<Episode<'f>>| {
             Self::new(facts, witness, kind, episodes).filter(|it| it.course == Course::Recurring)
         };
-        let together = recurring(Kind::Stall, witness.stalls_seen_by(all, facts))?;
+        let together = recurring(Kind::Stall, witness.stalls_seen_by(losses))?;
         let recurs_alone = |kind: Kind| recurring(kind, witness.episodes(kind, all)).is_some();
         (!recurs_alone(Kind::DiskStall) && !recurs_alone(Kind::RequestStall)).then_some(together)
     }

@@ -10,12 +10,21 @@ use super::{
 };
 use crate::{
     catalog::msg,
-    facts::Facts,
+    facts::{Facts, MemberIndex},
     parse::{
         log::When,
         logbook::bursts::{MAX_GAP, MIN_STALL},
     },
 };
+
+/// Returns the lost connections in all logs, each with the member that was lost.
+pub(super) fn lost_members<'f>(
+    all: &[Witness<'f>],
+    facts: &Facts,
+) -> Vec<(MemberIndex, Episode<'f>)> {
+    let losses = all.iter().flat_map(|witness| witness.episodes(Kind::PeerLoss, all));
+    losses.filter_map(|loss| Some((loss.lost_member(facts)?, loss))).collect()
+}
 
 /// Whether three events with these two distances between them are evenly spaced.
 pub(super) fn keep_rhythm(one: SignedDuration, next: SignedDuration) -> bool {
@@ -56,13 +65,13 @@ impl<'f> Witness<'f> {
 
     /// Returns the member's stalls with those that only its peers logged: an idle follower stalls
     /// without a line. A lost connection has other causes too, so it must keep the stalls' rhythm.
-    pub(super) fn stalls_seen_by(&self, all: &[Witness<'f>], facts: &Facts) -> Vec<Episode<'f>> {
+    pub(super) fn stalls_seen_by(&self, losses: &[(MemberIndex, Episode<'f>)]) -> Vec<Episode<'f>> {
         let own = self.stalls();
         if self.member.is_none() || self.stalls_of_process().is_empty() {
             return own;
         }
-        let losses = all.iter().flat_map(|other| other.episodes(Kind::PeerLoss, all));
-        let losses = losses.filter(|loss| loss.lost_member(facts) == self.member);
+        let of_member = losses.iter().filter(|(lost, _)| Some(*lost) == self.member);
+        let losses = of_member.map(|(_, loss)| loss.clone());
         let together = joined(own.iter().cloned().chain(losses).collect(), MAX_GAP);
         if are_evenly_spaced(&together) { together } else { own }
     }
