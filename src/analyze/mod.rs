@@ -82,7 +82,9 @@ use crate::{
         Basis, Coverage, Diagnosis, Happened, Impact, InputFacts, SCHEMA, Step, Tool, Verdict, id,
         meaning,
     },
-    facts::{Facts, FactsBuilder, PlatformHints, has_etcd_log, is_log_of_other_program},
+    facts::{
+        Facts, FactsBuilder, PlatformHints, clocks::Clocks, has_etcd_log, is_log_of_other_program,
+    },
     heuristics::{Knowledge, ObservedSigns},
     layout::{BundleFormat, Layout, named_in, node_by_pod, node_of},
     parse::series::Store,
@@ -366,12 +368,20 @@ pub fn judge_by(
     words: &Words,
 ) -> (Diagnosis, Vec<Conclusion>) {
     let (mut diagnosis, conclusions) = diagnose(evidence, passes, words);
+    diagnosis.input.short_paths = short_paths(evidence, &diagnosis.story);
     diagnosis.charts = charts::charts(&evidence.facts, &diagnosis);
     (diagnosis, conclusions)
 }
 
 /// Like [`judge`], but faster, for every format other than HTML.
 pub(crate) fn judge_without_charts(evidence: &Evidence, words: &Words) -> Diagnosis {
+    let mut diagnosis = judge_for_json(evidence, words);
+    diagnosis.input.short_paths = short_paths(evidence, &diagnosis.story);
+    diagnosis
+}
+
+/// Like [`judge`], without the charts and the short paths, which JSON does not have.
+pub(crate) fn judge_for_json(evidence: &Evidence, words: &Words) -> Diagnosis {
     diagnose(evidence, Pass::ALL, words).0
 }
 
@@ -454,6 +464,7 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
     );
     next_step::ask_for_readable_input(&mut undecided, &verdict, evidence, words);
     commands::prepare(&mut findings, &mut undecided, facts, words);
+    let clocks = Clocks::of(facts);
     let mut diagnosis = Diagnosis {
         schema: SCHEMA,
         id: id(&meaning(&verdict, &findings, &undecided)),
@@ -476,7 +487,7 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
         claims,
         measurements: measurements::measurements(facts),
         round_trips: measurements::round_trips(facts),
-        timeline: timeline::timeline(facts, &findings, words),
+        timeline: timeline::timeline(facts, &clocks, &findings, words),
         coverage,
         files: files::files(facts, words),
         charts: None,
@@ -494,9 +505,8 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
         undecided,
     };
     diagnosis.verdict.basis = certainty::basis(&diagnosis);
-    let (story, rows) = story::of_report(evidence, &diagnosis, words);
+    let (story, rows) = story::of_report(evidence, &clocks, &diagnosis, words);
     diagnosis.happened = Happened { axis: story.axis.clone(), rows };
-    diagnosis.input.short_paths = short_paths(evidence, &story);
     diagnosis.story = story;
     (diagnosis, conclusions)
 }

@@ -27,8 +27,8 @@ pub fn is_report(beginning: &str) -> bool {
 /// Whether a text starts with `DEGRADED: …` or another state, soon followed by the impact or the
 /// certainty. In Markdown these are a heading and a list item. A timeline starts with its title.
 fn begins_like_text_report(beginning: &str) -> bool {
-    let bare = |line: &str| line.trim_start_matches(['#', '-', '*', ' ']).to_owned();
-    let mut lines = beginning.lines().map(bare).filter(|line| !line.is_empty());
+    let bare = beginning.lines().map(|line| line.trim_start_matches(['#', '-', '*', ' ']));
+    let mut lines = bare.filter(|line| !line.is_empty());
     let Some(first) = lines.next() else { return false };
     let label = |words: &'static str| {
         words.split('{').next().unwrap_or(words).trim_end_matches([' ', ':', '：'])

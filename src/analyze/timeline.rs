@@ -6,20 +6,25 @@ use crate::{
     bundle::Quote,
     catalog::messages::Class,
     diagnosis::{Event, Finding},
-    facts::{Facts, LogEvent},
+    facts::{Facts, LogEvent, clocks::Clocks},
     text::escape,
     words::Words,
 };
 
 /// Returns the events, each with the finding that cites it.
-pub(super) fn timeline(facts: &Facts, findings: &[Finding], words: &Words) -> Vec<Event> {
+pub(super) fn timeline(
+    facts: &Facts,
+    clocks: &Clocks,
+    findings: &[Finding],
+    words: &Words,
+) -> Vec<Event> {
     let code_of = |quote: &Quote| {
         findings
             .iter()
             .find(|f| f.evidence.iter().any(|e| e.quote.citation() == quote.citation()))
             .map(|f| f.code)
     };
-    let happenings = facts.timeline_events();
+    let happenings = facts.timeline_events(clocks);
     let first = happenings.first().and_then(|h| h.at);
     let event = |h: LogEvent| {
         let cited = h.mark.quote.citation();

@@ -36,8 +36,8 @@ pub struct LogEvent {
 
 impl Facts {
     /// Returns the events in the order of the axis, and then the undated ones in file order.
-    pub fn timeline_events(&self) -> Vec<LogEvent> {
-        let (mut out, clocks) = (Vec::new(), Clocks::of(self));
+    pub fn timeline_events(&self, clocks: &Clocks) -> Vec<LogEvent> {
+        let mut out = Vec::new();
         for log in &self.logs {
             let (member, placement) =
                 (log.member.or_else(|| self.host_of(log)), clocks.of_log(log));

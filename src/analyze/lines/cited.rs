@@ -90,11 +90,18 @@ fn spellings(reading: SecondReading<'_>, row: &EntryRow) -> Vec<String> {
 
 /// Whether a typed path fits a file's in any way.
 pub(in crate::analyze) fn can_mean(typed: &str, path: &str) -> bool {
-    fit(&parts(typed), &parts(path)).is_some()
+    // The name rules out most files, without splitting their paths.
+    let [wanted, name] = [typed, path].map(|it| it.rsplit('/').find(|part| is_name(part)));
+    wanted.zip(name).is_some_and(|(wanted, name)| is_same(wanted, name))
+        && fit(&parts(typed), &parts(path)).is_some()
 }
 
 fn parts(path: &str) -> Vec<&str> {
-    path.split('/').filter(|part| !matches!(*part, "" | "." | "…" | "...")).collect()
+    path.split('/').filter(|part| is_name(part)).collect()
+}
+
+fn is_name(part: &str) -> bool {
+    !matches!(part, "" | "." | "…" | "...")
 }
 
 fn fit(typed: &[&str], path: &[&str]) -> Option<Fit> {

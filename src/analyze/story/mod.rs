@@ -49,7 +49,8 @@ pub fn story(
     options: &StoryOptions,
     words: &Words,
 ) -> Story {
-    Teller::new(&evidence.facts, None, diagnosis, options).story(words)
+    Teller::new(&evidence.facts, &Clocks::of(&evidence.facts), None, diagnosis, options)
+        .story(words)
 }
 
 /// Like [`story`], with the `finer` happenings of a second reading of the window.
@@ -60,7 +61,7 @@ pub(super) fn story_with(
     options: &StoryOptions,
     words: &Words,
 ) -> Story {
-    Teller::new(facts, Some(finer), diagnosis, options).story(words)
+    Teller::new(facts, &Clocks::of(facts), Some(finer), diagnosis, options).story(words)
 }
 
 /// Replaces the kinds that are coarse. The others stay, because only the whole evidence shows their
@@ -80,12 +81,13 @@ fn refine(all: &mut Vec<Happening>, finer: Vec<Happening>) {
 /// Returns the whole story on one screen, and the few rows that tell most of it.
 pub(super) fn of_report(
     evidence: &Evidence,
+    clocks: &Clocks,
     diagnosis: &Diagnosis,
     words: &Words,
 ) -> (Story, Vec<StoryRow>) {
     let window = evidence.facts.clocks_of_window.as_ref().and_then(Clocks::span);
     let options = StoryOptions { window: window.unwrap_or(Window::ALL), ..StoryOptions::default() };
-    let mut teller = Teller::new(&evidence.facts, None, diagnosis, &options);
+    let mut teller = Teller::new(&evidence.facts, clocks, None, diagnosis, &options);
     let story = teller.story(words);
     // Lesser rows would only fill the space beside trouble.
     let least = match teller.happenings.iter().map(|it| it.importance).max() {
@@ -122,19 +124,19 @@ struct Teller<'a> {
 impl<'a> Teller<'a> {
     fn new(
         facts: &'a Facts,
+        clocks: &Clocks,
         finer: Option<Vec<Happening>>,
         diagnosis: &'a Diagnosis,
         options: &'a StoryOptions,
     ) -> Self {
-        let (clocks, history, window) =
-            (Clocks::of(facts), diagnosis.history.as_ref(), options.window);
-        let mut all = happenings(facts, &clocks, history);
-        let mut gaps = log_gaps(facts, &clocks, &all);
+        let (history, window) = (diagnosis.history.as_ref(), options.window);
+        let mut all = happenings(facts, clocks, history);
+        let mut gaps = log_gaps(facts, clocks, &all);
         let of_logs = clocks.span().into_iter().flat_map(|it| [it.since, it.until]);
         let whole = Window::enclosing(of_logs.chain(all.iter().flat_map(|it| [it.from, it.until])));
         gaps.retain(|gap| window.overlaps(gap.span.from, gap.span.to));
         if window != Window::ALL {
-            all = happenings_in(window, facts, &clocks, history);
+            all = happenings_in(window, facts, clocks, history);
         }
         if let Some(finer) = finer {
             refine(&mut all, finer);

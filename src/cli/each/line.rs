@@ -88,7 +88,7 @@ impl Line {
             Ok(evidence) => evidence,
             Err(error) => return Self::of_error(&given, &error.to_string()),
         };
-        let diagnosis = analyze::judge_without_charts(&evidence, &EN);
+        let diagnosis = analyze::judge_for_json(&evidence, &EN);
         let row = Row {
             given: &given,
             diagnosis: Some(&diagnosis),

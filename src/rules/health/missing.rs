@@ -4,7 +4,7 @@ use super::unexplained::Trouble;
 use crate::{
     catalog::messages::Class,
     diagnosis::{Code, Confidence, Gap},
-    facts::{Facts, LogEvent, MemberIndex},
+    facts::{Facts, LogEvent, MemberIndex, clocks::Clocks},
     rules::fill::question,
     state::witness::Witness,
     words::{Values, Words, fill},
@@ -151,7 +151,7 @@ fn unhealthy_member(facts: &Facts) -> Option<MemberIndex> {
 fn ask_log(facts: &Facts, without_log: MemberIndex, words: &Words) -> String {
     let fault = |h: &LogEvent| h.message.class == Class::Fault;
     let when = facts
-        .timeline_events()
+        .timeline_events(&Clocks::of(facts))
         .iter()
         .rev()
         .find(|h| fault(h))
