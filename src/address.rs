@@ -4,7 +4,8 @@ use std::net::Ipv6Addr;
 
 /// Returns the `host:port` of a URL or of an endpoint without a scheme, excluding any credentials.
 pub fn address_of(url: &str) -> &str {
-    let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let scheme_end = url.as_bytes().windows(3).position(|three| three == b"://");
+    let after_scheme = scheme_end.and_then(|end| url.get(end + 3..)).unwrap_or(url);
     let at = after_scheme.split('/').next().unwrap_or_default();
     at.rsplit_once('@').map_or(at, |(_, at)| at)
 }

@@ -108,6 +108,12 @@ pub fn between<'t>(text: &'t str, start: &str, end: &str) -> Option<&'t str> {
     Some(text.split_once(start)?.1.split_once(end)?.0)
 }
 
+/// Splits a path around its last folder whose name ends with `name`, without the slash behind it.
+pub fn split_at_folder<'p>(path: &'p str, name: &str) -> Option<(&'p str, &'p str)> {
+    let mut slashes = path.bytes().enumerate().rev().filter(|(_, byte)| *byte == b'/');
+    slashes.find_map(|(at, _)| Some((path.get(..at)?.strip_suffix(name)?, path.get(at + 1..)?)))
+}
+
 /// Whether a word is nothing but digits.
 pub fn is_number(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|b| b.is_ascii_digit())
@@ -145,6 +151,10 @@ impl fmt::Debug for Escaped<'_> {
 /// Whether a name or address was masked before it was sent: `x.x.x.x`, `10.x.45.251`, `<redacted>`,
 /// `***`.
 pub fn is_masked(word: &str) -> bool {
+    // Each mask has a star or one of these letters, which the usual address lacks.
+    if !word.bytes().any(|b| matches!(b, b'*' | b'x' | b'X' | b'd' | b'D')) {
+        return false;
+    }
     let is_hidden =
         |part: &str| !part.is_empty() && part.bytes().all(|b| matches!(b, b'x' | b'X' | b'*'));
     let host =
@@ -160,7 +170,9 @@ pub fn is_masked(word: &str) -> bool {
 
 /// Whether a text contains no hostile character. Has a fast path for ASCII.
 pub fn is_harmless(text: &str) -> bool {
-    text.bytes().all(|b| matches!(b, b' '..=b'~')) || !text.chars().any(is_hostile)
+    // Without an early exit, the compiler checks many bytes at once.
+    let is_printable = text.bytes().fold(true, |all, b| all & matches!(b, b' '..=b'~'));
+    is_printable || !text.chars().any(is_hostile)
 }
 
 /// Whether a character can control a terminal or hide text from a reader: C0 and C1 controls, DEL,

@@ -1,7 +1,7 @@
 //! The layout of etcd-triage's own bundles: a folder with the manifest at its top and
 //! `nodes/NODE/…` below. An input may contain several.
 
-use crate::bundle::MANIFEST;
+use crate::{bundle::MANIFEST, text::split_at_folder};
 
 /// Whether a file has the name of a bundle manifest.
 pub fn is_manifest(path: &str) -> bool {
@@ -15,11 +15,10 @@ pub fn folder_of(manifest: &str) -> &str {
 
 /// Whether a path has the form that only `collect` writes: `nodes/NODE/KIND/FILE`.
 pub fn is_collected(path: &str) -> bool {
-    let below = path
-        .rsplit_once("nodes/")
+    let below = split_at_folder(path, "nodes")
         .filter(|(top, _)| top.is_empty() || top.ends_with('/'))
         .map(|(_, below)| below);
-    below.is_some_and(|below| below.matches('/').count() >= 2)
+    below.is_some_and(|below| below.bytes().filter(|byte| *byte == b'/').count() >= 2)
 }
 
 /// Whether `collect` saved a command's output at this path, and it is not a log. Nobody has pasted,

@@ -19,12 +19,13 @@ pub(super) struct PathMatch<'p> {
 
 /// Returns the first match of a pattern in a path.
 pub(super) fn match_path<'p>(pattern: &str, path: &'p str) -> Option<PathMatch<'p>> {
-    let end = pattern.rsplit(['}', '*', '…']).next().unwrap_or_default();
-    if !path.ends_with(end) {
+    // The literal ends rule out most paths. The ellipsis is the only character beyond ASCII.
+    let is_literal = |byte: &u8| byte.is_ascii() && !matches!(byte, b'{' | b'}' | b'*');
+    let mut backwards = path.bytes().rev();
+    if !pattern.bytes().rev().take_while(is_literal).all(|byte| backwards.next() == Some(byte)) {
         return None;
     }
-    // Check the literal prefix first, which rules out most paths and positions.
-    let begin = pattern.split(['{', '*', '…']).next().unwrap_or_default();
+    let begin = pattern.get(..pattern.bytes().take_while(is_literal).count())?;
     if !path.contains(begin) {
         return None;
     }

@@ -218,7 +218,7 @@ fn looks_random(head: &[u8], control: usize) -> bool {
 
 /// Whether the first line is complete, long enough and printable ASCII.
 fn begins_with_a_line(head: &[u8]) -> bool {
-    let line = head.split(|b| *b == b'\n').next().filter(|line| line.len() < head.len());
+    let line = memchr::memchr(b'\n', head).and_then(|end| head.get(..end));
     line.is_some_and(|line| {
         line.len() >= MIN_FIRST_LINE_BYTES
             && line.iter().all(|b| matches!(*b, b'\t' | b'\r' | b' '..=b'~'))

@@ -91,6 +91,9 @@ const ENTITIES: &[(&[u8], &str)] = &[
 /// Whether the first bytes indicate an HTML document or fragment.
 pub(in crate::bundle) fn is_html(head: &[u8]) -> bool {
     let begin = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(head).trim_ascii_start();
+    if !begin.starts_with(b"<") {
+        return false;
+    }
     let begins = |tags: &[&[u8]]| {
         tags.iter()
             .any(|tag| begin.get(..tag.len()).is_some_and(|found| found.eq_ignore_ascii_case(tag)))
