@@ -10,6 +10,7 @@ use crate::{
         host::instance::{Description, InstanceFile},
         manifest::ParsedManifest,
     },
+    text::split_at_folder,
 };
 
 /// The texts in `nodes/NODE/` of one bundle.
@@ -26,7 +27,7 @@ pub(super) struct NodeFolder<'t> {
 
 /// Splits a path into the folder of its bundle, that of its node, and the path below that.
 pub(super) fn split(path: &str) -> Option<(&str, &str, &str)> {
-    let (top, rest) = path.rsplit_once("nodes/")?;
+    let (top, rest) = split_at_folder(path, "nodes")?;
     let (_, below) = rest.split_once('/').filter(|_| top.is_empty() || top.ends_with('/'))?;
     Some((top, path.strip_suffix(below)?, below))
 }

@@ -125,7 +125,7 @@ pub(super) fn set_aside(texts: &mut Vec<Text>, facts: &mut Facts) {
         false
     });
     for (path, _, extract) in texts {
-        if let Some(planned) = &mut extract.planned {
+        if let Some(planned) = extract.planned.as_mut().filter(|_| !all.is_empty()) {
             let is_kept = |file: &str| find(&format!("{}{file}", top_of(path))).is_none();
             planned.commands.retain(|row| is_kept(row.file.raw()));
             planned.manifest.rows.retain(|row| is_kept(&row.path));

@@ -287,6 +287,10 @@ fn start_dir_in(line: &str) -> Option<&str> {
 /// Extracts the data directory from a log line: `data dir = /var/lib/etcd`, or a file in it, as in
 /// `open /var/lib/etcd/member/snap/db`.
 fn data_dir_in(line: &str) -> Option<Untrusted> {
+    // Few lines name it, and `contains` costs a fraction of `split_once`.
+    if !line.contains("data dir ") && !line.contains("/member/") {
+        return None;
+    }
     let is_end = |c: char| c.is_whitespace() || "\"'`\\()[]{}<>=,;:".contains(c);
     let after_label = || {
         ["data dir = ", "under data dir "]

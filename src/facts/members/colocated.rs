@@ -30,11 +30,12 @@ impl Facts {
             let other_member = other.member.filter(|of| *of != at)?;
             let is_here =
                 self.member(other_member).is_some_and(|member| member.host.as_ref() == Some(host));
-            let have_own_data = self
-                .data_dir_of(at)
-                .zip(self.data_dir_of(other_member))
-                .is_some_and(|(one, other)| one != other);
-            (is_here && have_own_data && is_smaller_and_apart(own, other)).then_some(other_member)
+            let have_own_data = || {
+                self.data_dir_of(at)
+                    .zip(self.data_dir_of(other_member))
+                    .is_some_and(|(one, other)| one != other)
+            };
+            (is_here && have_own_data() && is_smaller_and_apart(own, other)).then_some(other_member)
         })
     }
 

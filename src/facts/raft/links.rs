@@ -129,8 +129,8 @@ impl Facts {
         };
         let to = self.members.iter().position(is_there).filter(|to| *to != from)?;
         let (first, last) = (sighting.first.clone(), sighting.last.clone());
-        let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id));
-        let up_again = of_peer.filter_map(|s| sign_of_link(log, s, &last)).next().cloned();
+        let sign = |s| sign_of_link(log, s, &last).filter(|_| s.peer_id() == Some(id));
+        let up_again = log.log.sightings().find_map(sign).cloned();
         // The reasons of an earlier loss say nothing about a link that is down again.
         let back = return_before_loss(log, id);
         let current = (sighting.reasons.iter())

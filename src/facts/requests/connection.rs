@@ -196,11 +196,15 @@ fn option_value<'w>(words: &'w [String], at: usize, name: &str) -> Option<&'w st
     let arguments = || {
         behind.iter().skip(1).take_while(|word| !matches!(word.as_str(), ";" | "|" | "&&" | "||"))
     };
-    let flag = format!("--{name}");
-    let variable = format!("ETCDCTL_{}=", name.to_ascii_uppercase().replace('-', "_"));
-    let joined = arguments().find_map(|word| word.strip_prefix(&flag)?.strip_prefix('='));
-    let apart = || arguments().skip_while(|word| **word != flag).nth(1).map(String::as_str);
-    joined.or_else(apart).or_else(|| before.iter().find_map(|word| word.strip_prefix(&variable)))
+    let behind_flag = |word: &'w str| word.strip_prefix("--")?.strip_prefix(name);
+    let of_variable = |word: &'w String| {
+        let (variable, value) = word.strip_prefix("ETCDCTL_")?.split_once('=')?;
+        let wanted = name.bytes().map(|b| if b == b'-' { b'_' } else { b.to_ascii_uppercase() });
+        variable.bytes().eq(wanted).then_some(value)
+    };
+    let joined = arguments().find_map(|word| behind_flag(word)?.strip_prefix('='));
+    let apart = || arguments().skip_while(|&word| behind_flag(word) != Some("")).nth(1);
+    joined.or_else(|| apart().map(String::as_str)).or_else(|| before.iter().find_map(of_variable))
 }
 
 /// Returns the `--endpoints` of an `endpoint status` or `endpoint health` command that have a port.

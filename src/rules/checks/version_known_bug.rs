@@ -56,6 +56,9 @@ fn shown(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
     let by_line = facts.defects.lines.iter().filter_map(|line| by_line(facts, running, line));
     let by_state = facts.defects.all.iter().filter_map(|defect| by_state(facts, running, defect));
     let mut all: Vec<DefectMatch<'_>> = by_line.chain(by_state).collect();
+    if all.is_empty() {
+        return Vec::new();
+    }
     all.sort_by_key(|shown| (!shown.is_complete, shown.defect.harms));
     let mut first_lines: Vec<Quote> = Vec::new();
     all.retain(|shown| {

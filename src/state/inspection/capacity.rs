@@ -200,7 +200,7 @@ pub fn file_systems(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
         })
     };
     let all = || facts.file_systems.iter().map(|(host, row)| (host.as_ref(), row));
-    let rows = || all().filter(|(host, row)| !is_outdated(*host, row));
+    let rows = all().filter(|(host, row)| !is_outdated(*host, row));
     let rank = |row: &FileSystem| {
         let mount = row.mount.raw();
         let is_above = mount == "/"
@@ -215,11 +215,13 @@ pub fn file_systems(facts: &Facts) -> Vec<(Option<&Untrusted>, &FileSystem)> {
         }
     };
     let mut out: Vec<(Option<&Untrusted>, &FileSystem)> = Vec::new();
-    for (host, row) in rows() {
-        let mut same = rows().filter(|(other, r)| *other == host && r.inodes == row.inodes);
-        let best = same.clone().map(|(_, r)| rank(r)).max().unwrap_or(0);
-        let is_alone = same.all(|(_, r)| r.mount == row.mount);
-        let is_chosen = if best == 0 { is_alone } else { rank(row) == best };
+    let ranked: Vec<_> = rows.map(|(host, row)| (host, row, rank(row))).collect();
+    for &(host, row, rank) in &ranked {
+        let mut same =
+            ranked.iter().filter(|(other, r, _)| *other == host && r.inodes == row.inodes);
+        let best = same.clone().map(|(.., rank)| *rank).max().unwrap_or(0);
+        let is_alone = same.all(|(_, r, _)| r.mount == row.mount);
+        let is_chosen = if best == 0 { is_alone } else { rank == best };
         if is_chosen && !out.iter().any(|(h, r)| *h == host && r.inodes == row.inodes) {
             out.push((host, row));
         }

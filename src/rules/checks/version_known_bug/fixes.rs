@@ -2,7 +2,7 @@
 
 use super::Running;
 use crate::{
-    catalog::{Defect, Release, format_release},
+    catalog::{Defect, Need, Release, format_release},
     facts::Facts,
     rules::queries::defect_needs::is_used,
 };
@@ -27,7 +27,17 @@ impl<'f> Fixes<'f> {
         running: &'f [Running],
         shown: impl IntoIterator<Item = &'f Defect>,
     ) -> Self {
-        let can_strike = |defect: &&Defect| defect.needs.iter().all(|need| is_used(facts, need));
+        // Many defects share a need, and each answer takes a search of all logs.
+        let mut answers: Vec<(&Need, bool)> = Vec::new();
+        let mut is_met = |need: &'f Need| {
+            let known = answers.iter().find(|(asked, _)| *asked == need).map(|(_, answer)| *answer);
+            known.unwrap_or_else(|| {
+                let answer = is_used(facts, need);
+                answers.push((need, answer));
+                answer
+            })
+        };
+        let can_strike = |defect: &&'f Defect| defect.needs.iter().all(&mut is_met);
         let mut relevant: Vec<&Defect> =
             facts.defects.all.iter().filter(can_strike).chain(shown).collect();
         relevant.sort_by_key(|defect| defect.harms);
