@@ -1,6 +1,8 @@
 //! Normalizes lines so that a text matches regardless of JSON or HTML escapes, terminal colors,
 //! full-width punctuation and case.
 
+use std::iter::zip;
+
 /// Returns the line in lower case, without escapes and colors, and with single spaces.
 pub fn normalize_line(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
@@ -32,16 +34,21 @@ pub fn normalize_line(line: &str) -> String {
 /// Returns the number of leading bytes that need no change except for case. This covers most of a
 /// typical line.
 fn unchanged_len(text: &[u8]) -> usize {
-    let is_ordinary = |byte: &u8| matches!(byte, b'!'..=b'~') && !matches!(byte, b'\\' | b'&');
-    let mut end = 0;
-    loop {
-        end +=
-            text.get(end..).unwrap_or_default().iter().take_while(|byte| is_ordinary(byte)).count();
-        match text.get(end..) {
-            Some([b' ', next, ..]) if end > 0 && is_ordinary(next) => end += 2,
-            _ => return end,
-        }
-    }
+    const CHUNK: usize = 32;
+    // Without branches, the compiler tests a whole chunk at once.
+    let stays = |(before, byte): (&u8, &u8)| {
+        let is_second_space = (*before == b' ') & (*byte == b' ');
+        (b' '..=b'~').contains(byte) & (*byte != b'\\') & (*byte != b'&') & !is_second_space
+    };
+    let Some((_, rest)) = text.split_first().filter(|(first, _)| stays((&b' ', *first))) else {
+        return 0;
+    };
+    let chunks = zip(text.as_chunks::<CHUNK>().0, rest.as_chunks::<CHUNK>().0);
+    let whole = chunks
+        .take_while(|(before, own)| zip(*before, *own).fold(true, |all, pair| all & stays(pair)));
+    let done = whole.count() * CHUNK;
+    let pairs = zip(text.get(done..).unwrap_or_default(), rest.get(done..).unwrap_or_default());
+    1 + done + pairs.take_while(|pair| stays(*pair)).count()
 }
 
 /// Appends `c`, collapsing spaces and dropping a leading one. Returns `length`, the number of input

@@ -26,33 +26,38 @@ pub(crate) struct LineCache {
     without_digits: BTreeMap<u64, DigitlessEntry>,
     /// The lines whose digits matter, with only their timestamps stripped.
     without_times: BTreeMap<u64, (Box<[u8]>, Rc<LineSigns>)>,
+    /// The line of the last lookup without its digits, and the hash of that.
     shape: Vec<u8>,
+    hash: u64,
+    /// A buffer for a line without its timestamps.
+    timeless: Vec<u8>,
 }
 
 impl LineCache {
     /// Looks up a line. Also returns a hash that is equal for lines that differ only in digits.
     pub(crate) fn find(&mut self, line: &str) -> (u64, CacheLookup) {
         strip_digits(line, &mut self.shape);
-        let number = hash_shape(&self.shape);
+        self.hash = hash_shape(&self.shape);
         let known =
-            match self.without_digits.get(&number).filter(|(shape, _)| **shape == *self.shape) {
+            match self.without_digits.get(&self.hash).filter(|(shape, _)| **shape == *self.shape) {
                 None => CacheLookup::Miss,
                 Some((_, Some(line_signs))) => CacheLookup::SameExceptDigits(Rc::clone(line_signs)),
                 Some((_, None)) => {
-                    strip_times(line, &mut self.shape);
+                    strip_times(line, &mut self.timeless);
                     let known = self
                         .without_times
-                        .get(&hash_shape(&self.shape))
-                        .filter(|(shape, _)| **shape == *self.shape);
+                        .get(&hash_shape(&self.timeless))
+                        .filter(|(shape, _)| **shape == *self.timeless);
                     known.map_or(CacheLookup::Miss, |(_, line_signs)| {
                         CacheLookup::SameExceptTime(Rc::clone(line_signs))
                     })
                 }
             };
-        (number, known)
+        (self.hash, known)
     }
 
-    /// Caches the signs of a line. `varies` is whether other digits could produce other signs.
+    /// Caches the signs of the line that was looked up last. `varies` is whether other digits could
+    /// produce other signs.
     pub(crate) fn keep(
         &mut self,
         line: &str,
@@ -60,21 +65,19 @@ impl LineCache {
         varies: bool,
     ) -> Rc<LineSigns> {
         let line_signs = Rc::new(line_signs);
-        strip_digits(line, &mut self.shape);
         if self.without_digits.len() >= MAX_CACHED_LINES {
             self.without_digits.clear();
         }
         let of_alike = (!varies).then(|| Rc::clone(&line_signs));
-        self.without_digits
-            .insert(hash_shape(&self.shape), (self.shape.as_slice().into(), of_alike));
+        self.without_digits.insert(self.hash, (self.shape.as_slice().into(), of_alike));
         if varies {
-            strip_times(line, &mut self.shape);
+            strip_times(line, &mut self.timeless);
             if self.without_times.len() >= MAX_CACHED_LINES {
                 self.without_times.clear();
             }
             self.without_times.insert(
-                hash_shape(&self.shape),
-                (self.shape.as_slice().into(), Rc::clone(&line_signs)),
+                hash_shape(&self.timeless),
+                (self.timeless.as_slice().into(), Rc::clone(&line_signs)),
             );
         }
         line_signs
@@ -84,39 +87,48 @@ impl LineCache {
 /// Writes the line to `shape` without its digits. A digit directly after a letter is kept as part
 /// of a name: `k3s`, `v2`, `x509`.
 fn strip_digits(line: &str, shape: &mut Vec<u8>) {
-    shape.clear();
     shape.resize(line.len() + size_of::<u64>(), 0);
-    let (mut length, mut before) = (0, b' ');
-    let (words, rest) = line.as_bytes().as_chunks();
-    let words = words.iter().map(|word| (word.as_slice(), has_digit(*word)));
-    for (word, has_digit) in words.chain([(rest, true)]) {
-        let Some(room) = shape.get_mut(length..).and_then(<[u8]>::first_chunk_mut::<8>) else {
-            break;
+    let (words, rest) = line.as_bytes().as_chunks::<8>();
+    let last = rest.iter().rfold(0, |word: u64, byte| word << 8 | u64::from(*byte));
+    let (mut length, mut before) = (0_usize, 0_u64);
+    for word in words.iter().map(|word| u64::from_le_bytes(*word)).chain([last]) {
+        let digits = bytes_between(word, b'0', b'9');
+        let (kept, count) = if digits == 0 {
+            (word, 8)
+        } else {
+            let lowercase_before = (word << 8 | before >> 56) | (ONES * 0x20);
+            without_bytes(word, digits & !bytes_between(lowercase_before, b'a', b'z'))
         };
-        if let Some(word) = word.first_chunk::<8>().filter(|_| !has_digit) {
-            let [.., last] = *word;
-            (*room, length, before) = (*word, length + word.len(), last);
-            continue;
+        if let Some(room) = shape.get_mut(length..).and_then(<[u8]>::first_chunk_mut::<8>) {
+            *room = kept.to_le_bytes();
         }
-        let mut kept = 0;
-        for byte in word {
-            // Write digits too and let the next byte overwrite them; that is faster than branching.
-            if let Some(place) = room.get_mut(kept % 8) {
-                *place = *byte;
-            }
-            kept += usize::from(!byte.is_ascii_digit() | before.is_ascii_alphabetic());
-            before = *byte;
-        }
-        length += kept;
+        (length, before) = (length + count, word);
     }
-    shape.truncate(length);
+    // The last word was padded.
+    shape.truncate(length + rest.len() - size_of::<u64>());
 }
 
-/// Whether a digit is among eight bytes.
-fn has_digit(word: [u8; 8]) -> bool {
-    const ONES: u64 = 0x0101_0101_0101_0101;
-    let above_zero = u64::from_le_bytes(word) ^ (ONES * u64::from(b'0'));
-    above_zero.wrapping_sub(ONES * 10) & !above_zero & (ONES * 0x80) != 0
+const ONES: u64 = 0x0101_0101_0101_0101;
+
+/// Marks, by its high bit, each byte of a word that lies in an inclusive range of ASCII.
+#[inline]
+fn bytes_between(word: u64, first: u8, last: u8) -> u64 {
+    let reaches = |bound: u8| (word & (ONES * 0x7f)) + ONES * u64::from(0x80 - bound);
+    reaches(first) & !reaches(last + 1) & !word & (ONES * 0x80)
+}
+
+/// Removes the marked bytes from a word, a run at a time. Also returns the number of bytes left.
+#[inline]
+fn without_bytes(mut word: u64, marks: u64) -> (u64, usize) {
+    let (mut marked, mut bits) = ((marks >> 7) * 0xff, u64::BITS);
+    while marked != 0 {
+        let below = (marked - 1) & !marked;
+        let run = (marked >> marked.trailing_zeros()).trailing_ones();
+        word = (word & below) | (word.unbounded_shr(run) & !below);
+        marked = marked.unbounded_shr(run) & !below;
+        bits -= run;
+    }
+    (word, bits as usize / 8)
 }
 
 /// Writes the line to `shape` without its timestamps (`2026-08-28T09:36:01.5Z`, `Aug 28 09:36:01`,
@@ -199,6 +211,17 @@ mod tests {
     fn figures_are_left_out_and_names_stay() {
         let line = "Aug 28 09:36:01 k3s-1 etcd[812]: took 1.5s at 8e9e, x509";
         assert_eq!(shape(line, strip_digits), "Aug  :: k3s- etcd[]: took .s at e9e, x5");
+    }
+
+    #[test]
+    fn digits_are_left_out_at_every_position_in_a_word() {
+        for digits in 0..1 << 11 {
+            let pick = |(at, c): (usize, char)| if (digits >> at) & 1 == 1 { '9' } else { c };
+            let line: String = "a/:Z@{`z[Aµ".chars().enumerate().map(pick).collect();
+            let pairs = line.chars().zip(" ".chars().chain(line.chars()));
+            let kept = pairs.filter(|(c, before)| *c != '9' || before.is_ascii_alphabetic());
+            assert_eq!(shape(&line, strip_digits), kept.map(|(c, _)| c).collect::<String>());
+        }
     }
 
     #[test]
