@@ -4,6 +4,9 @@
 mod catalog;
 #[path = "build/files.rs"]
 mod files;
+#[expect(dead_code, unreachable_pub, reason = "the program uses the rest of this code")]
+#[path = "src/haystack.rs"]
+mod haystack;
 #[path = "build/ids.rs"]
 mod ids;
 #[path = "build/kinds.rs"]

@@ -11,11 +11,14 @@ mod phrases;
 #[path = "../src/heuristics/prose/speech.rs"]
 mod speech;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use model::{Classifier, Feature};
 use phrases::Phrases;
-use speech::{IdeaPattern, MANNERS, MAX_IDEAS, Speech, term};
+use speech::{IdeaPattern, MANNERS, MAX_IDEAS, Manner, Speech, term};
 
 use super::{
     catalog::{
@@ -38,7 +41,7 @@ by_debug!("": Feature);
 by_fields!(Classifier: names, features, weights, causes);
 by_fields!(Phrases: starts, entries);
 by_fields!(IdeaPattern: required, excluded, sign, degree);
-by_fields!(Speech: phrases, names, states, worry, terms, statement_patterns, question_patterns);
+by_fields!(Speech: phrases, names, states, worry, complaint_words, terms, statement_patterns, question_patterns);
 
 pub(super) fn compile(kinds: &[Kind]) -> Result<(), TableError> {
     let classifier = Classifier::read(CLASSIFIER, &read(CLASSIFIER))?;
@@ -95,6 +98,7 @@ fn read_speech(
     let mut ideas: Vec<&str> = names.keys().copied().collect();
     ideas.sort_by_key(|name| names.get(*name).copied());
     Ok(Speech {
+        complaint_words: complaint_words(&phrases).into(),
         phrases: Phrases::new(phrases.into_iter()),
         names: ideas.join(" ").into(),
         states,
@@ -103,6 +107,15 @@ fn read_speech(
         statement_patterns: statements.into(),
         question_patterns: asked.into(),
     })
+}
+
+/// Returns words of which each complaint contains at least one.
+fn complaint_words(phrases: &[(&str, u16)]) -> Vec<Cow<'static, str>> {
+    let complaints = phrases.iter().filter(|(_, idea)| *idea == Manner::Complains as u16);
+    let words: BTreeSet<&str> = complaints
+        .filter_map(|(phrase, _)| phrase.split([' ', '*', '#']).max_by_key(|word| word.len()))
+        .collect();
+    words.into_iter().map(|word| word.to_owned().into()).collect()
 }
 
 /// Parses the idea patterns of one sign, and appends their terms.

@@ -15,6 +15,7 @@ pub mod compare;
 pub mod definition;
 pub mod diagnosis;
 pub mod facts;
+pub mod haystack;
 pub mod heuristics;
 pub mod layout;
 pub mod line;

@@ -56,8 +56,11 @@ pub(crate) struct Text {
 }
 
 impl Text {
-    /// Puts the times of the text's lines under the memory limit that all texts share.
-    fn deposited_in(mut self, store: &Store) -> Self {
+    /// Puts the text's lines and their times under the memory limits that all texts share.
+    fn deposited_in(mut self, store: &Store, knowledge: &Knowledge) -> Self {
+        if let Some(observations) = &mut self.observations {
+            observations.signs.text_features.limit_pending(&store.pending_bytes, knowledge);
+        }
         store.activities.deposit(&mut self.extract.logbook);
         self
     }
@@ -74,7 +77,7 @@ pub(crate) struct Observations {
 
 /// Reads a text to its end.
 pub(super) fn read_text(lines: &mut Lines<'_>, knowledge: &Knowledge, store: &Store) -> Text {
-    read_with(lines, None, knowledge, store).deposited_in(store)
+    read_with(lines, None, knowledge, store).deposited_in(store, knowledge)
 }
 
 /// Reads a text, and keeps only some records of its logs. No other line is searched for signs.
@@ -84,7 +87,8 @@ pub(super) fn read_filtered(
     knowledge: &Knowledge,
     store: &Store,
 ) -> Text {
-    read_with(lines, Some(Reader::with_filter(filter)), knowledge, store).deposited_in(store)
+    read_with(lines, Some(Reader::with_filter(filter)), knowledge, store)
+        .deposited_in(store, knowledge)
 }
 
 /// Reads a text. Without a `reader`, it takes the fastest one that suits the text.

@@ -3,7 +3,9 @@
 
 use std::sync::LazyLock;
 
-use crate::automaton::Automaton;
+use memchr::memmem::Finder;
+
+use crate::{automaton::Automaton, haystack::Haystack};
 
 /// The client and peer ports of etcd, and those that releases before 2.0 used.
 pub const ETCD_PORTS: [&str; 4] = ["2379", "2380", "4001", "7001"];
@@ -92,36 +94,44 @@ pub fn words_of_etcd() -> impl Iterator<Item = &'static str> {
 
 /// Whether a normalized line has the format of etcd's server: capnslog or zap, from one of etcd's
 /// packages. Other programs use both loggers too.
-pub fn has_etcd_format(line: &str) -> bool {
+pub fn has_etcd_format<'l>(line: impl Into<Haystack<'l>>) -> bool {
+    let line: Haystack<'l> = line.into();
     const CAPNSLOG_LEVELS: [&str; 5] = [" i | ", " n | ", " w | ", " e | ", " c | "];
     const ZAP_PACKAGES: [&str; 5] = ["etcd", "embed/", "rafthttp/", "wal/", "mvcc/"];
     let follows = |mark: &str, packages: &[&str]| {
         let is_package = |rest: &str| packages.iter().any(|package| rest.starts_with(package));
-        line.contains(mark) && line.split_once(mark).is_some_and(|(_, rest)| is_package(rest))
+        line.split_once(mark).is_some_and(|(_, rest)| is_package(rest))
     };
-    CAPNSLOG_LEVELS.iter().any(|level| follows(level, PACKAGES))
+    line.contains(" | ") && CAPNSLOG_LEVELS.iter().any(|level| follows(level, PACKAGES))
         || follows("\"caller\":\"", &ZAP_PACKAGES)
 }
 
 /// Whether a normalized line has a wording of etcd's raft library.
-pub fn has_raft_wording(line: &str) -> bool {
+pub fn has_raft_wording<'l>(line: impl Into<Haystack<'l>>) -> bool {
+    let line: Haystack<'l> = line.into();
     const WORDINGS: [&str; 7] =
         [" at term ", "[term", "[logterm: ", "raft.node: ", "newraft ", "lastindex", "msgvote"];
-    WORDINGS.iter().any(|words| line.contains(words))
+    line.contains_any(&WORDINGS)
 }
 
 /// Whether a normalized line names etcd, a program with etcd inside, or an endpoint of etcd.
-pub fn names_etcd(line: &str) -> bool {
-    let words = after_host_name(line).unwrap_or(line);
+pub fn names_etcd<'l>(line: impl Into<Haystack<'l>>) -> bool {
+    let line: Haystack<'l> = line.into();
+    const EVENT: &str = "event{objectmeta:";
+    if !line.contains("etcd") && !line.contains_any(&NAMES) && !line.contains_any(&ETCD_PORTS) {
+        return false;
+    }
+    let words = after_host_name(&line).unwrap_or(&line);
     // The kubelet prints a whole event that it cannot send. The error is not about the event's pod.
-    let event = words.find("event{objectmeta:").and_then(|at| words.split_at_checked(at));
+    let event = line.contains(EVENT).then(|| words.split_at_checked(words.find(EVENT)?)).flatten();
     let (before, event) = event.unwrap_or((words, ""));
     let behind = event.rsplit_once('}').map_or("", |(_, behind)| behind);
     [before, behind].into_iter().any(|part| has_name(part) || has_port(part, &ETCD_PORTS))
 }
 
 /// Whether a normalized line is about etcd, provided that its text is.
-pub fn is_about_etcd(line: &str) -> bool {
+pub fn is_about_etcd<'l>(line: impl Into<Haystack<'l>>) -> bool {
+    let line: Haystack<'l> = line.into();
     names_etcd(line)
         || line.contains(HANDSHAKE)
         || line.contains("raft") && (has_raft_wording(line) || has_etcd_format(line))
@@ -142,17 +152,26 @@ pub fn mentions_etcd(lines: &str) -> bool {
     WORDS.is_match(lines) && lines.lines().any(confirms)
 }
 
+/// Yields the offset of each `etcd` in a normalized line.
+pub fn etcd_offsets(line: &str) -> impl Iterator<Item = usize> {
+    static NAME: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new("etcd"));
+    let next = move |from: usize| Some(from + NAME.find(line.as_bytes().get(from..)?)?);
+    std::iter::successors(next(0), move |at| next(at + 1))
+}
+
 fn has_name(line: &str) -> bool {
+    static OFFSETS: LazyLock<[Option<usize>; LOOKALIKES.len()]> =
+        LazyLock::new(|| LOOKALIKES.map(|word| word.find("etcd")));
     let is_lookalike = |at: usize| {
-        LOOKALIKES.iter().any(|word| {
-            let rest = word.find("etcd").and_then(|offset| line.get(at.checked_sub(offset)?..));
+        LOOKALIKES.iter().zip(OFFSETS.iter()).any(|(word, offset)| {
+            let rest = offset.and_then(|offset| line.get(at.checked_sub(offset)?..));
             rest.is_some_and(|rest| rest.starts_with(word))
         })
     };
     // Up to 3.4 raft had no module of its own: `go.etcd.io/etcd@v3.3.13/raft/log.go`.
     let is_frame_of_raft =
         || line.contains("/etcd@") && line.contains("/raft/") && !line.contains("etcdserver");
-    line.match_indices("etcd").any(|(at, _)| !is_lookalike(at)) && !is_frame_of_raft()
+    etcd_offsets(line).any(|at| !is_lookalike(at)) && !is_frame_of_raft()
         || NAMES.iter().any(|name| has_word(line, name))
 }
 
@@ -187,10 +206,17 @@ pub fn server_ports(line: &str) -> impl Iterator<Item = (&str, &str)> {
 /// Strips the time and host name from a journal line. Hosts have names like `etcd-1` and
 /// `k3s-server` whichever program logs.
 fn after_host_name(line: &str) -> Option<&str> {
-    let mut words = line.splitn(5, ' ');
+    if !line.contains("]: ") && !line.contains(" kernel: ") {
+        return None;
+    }
+    let mut ends = memchr::memchr_iter(b' ', line.as_bytes()).take(3);
+    let mut start = 0;
     // `aug 28 09:36:01` or `2026-08-28t09:36:01+0000`
-    let time = words.by_ref().take(3).find(|word| word.matches(':').count() >= 2)?;
-    let after_time = line.split_once(time)?.1.trim_start();
+    let end = ends.find(|end| {
+        let word = line.get(std::mem::replace(&mut start, *end)..*end).unwrap_or_default();
+        word.bytes().filter(|byte| *byte == b':').nth(1).is_some()
+    })?;
+    let after_time = line.get(end..)?.trim_start();
     let (host, rest) = after_time.split_once(' ')?;
     let is_host = host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
     let (program, _) = rest.split_once(' ')?;

@@ -9,7 +9,7 @@ use super::{
     },
     level::starts_with_level,
 };
-use crate::text::is_number;
+use crate::{haystack::Haystack, text::is_number};
 
 /// A log header starts within this many bytes of a line.
 pub(super) const HEADER_SEARCH_LEN: usize = 64;
@@ -31,13 +31,12 @@ pub(crate) fn is_log_record(line: &str) -> bool {
     }
     let trimmed = line.get(start..).unwrap_or_default();
     // Docker Compose prints `container | ` before each line. A table row has more bars.
-    let is_container = |name: &str| {
-        name.contains(['-', '_'])
-            && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b))
-    };
-    if trimmed
-        .split_once(" | ")
-        .is_some_and(|(name, words)| is_container(name) && !words.contains(" | "))
+    let is_in_name = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.');
+    let name_len = trimmed.bytes().take_while(is_in_name).count();
+    let (name, rest) = trimmed.split_at_checked(name_len).unwrap_or_default();
+    if rest
+        .strip_prefix(" | ")
+        .is_some_and(|words| name.contains(['-', '_']) && !words.contains(" | "))
     {
         return true;
     }
@@ -73,7 +72,8 @@ pub(crate) fn is_log_record(line: &str) -> bool {
 
 /// Whether a line starts with the kernel's uptime: `[ +0.253773] `, `[12345.678901] `.
 pub(crate) fn starts_with_uptime(line: &str) -> bool {
-    let Some((time, _)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) else {
+    let bracketed = line.strip_prefix('[').and_then(|line| line.split_once(']'));
+    let Some((time, _)) = bracketed.filter(|(_, rest)| rest.starts_with(' ')) else {
         return false;
     };
     let parts = time.trim_start_matches([' ', '+']).split_once('.');
@@ -86,13 +86,14 @@ pub(crate) fn starts_with_uptime(line: &str) -> bool {
 /// nor a log record.
 ///
 /// The errors in the name and labels of a counter need not have happened.
-pub(crate) fn is_counter(line: &str) -> bool {
+pub(crate) fn is_counter<'l>(line: impl Into<Haystack<'l>>) -> bool {
+    let line: Haystack<'l> = line.into();
     const NAMES: [&str; 4] = ["etcd_", "grpc_server_", "grpc_client_", LABEL];
     /// A label that only gRPC's counters use.
     const LABEL: &str = "grpc_code";
     const SUFFIXES: [&str; 6] = ["_total", "_bucket", "_count", "_sum", "_seconds", "_bytes"];
     const MESSAGE_KEYS: [&str; 5] = ["\"msg\"", "\"message\"", "\"level\"", "\"log\"", "\"error\""];
-    if !NAMES.iter().any(|name| line.contains(name)) {
+    if !line.contains_any(&NAMES) {
         return false;
     }
     let mut names = line.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
@@ -101,9 +102,8 @@ pub(crate) fn is_counter(line: &str) -> bool {
             || NAMES.iter().any(|start| name.starts_with(start))
                 && SUFFIXES.iter().any(|end| name.ends_with(end))
     };
-    let is_record =
-        || line.starts_with(['{', '[']) && !MESSAGE_KEYS.iter().any(|key| line.contains(key));
-    names.any(is_metric_name) && (is_record() || !is_log_record(line) && !is_prose(line))
+    let is_record = || line.starts_with(['{', '[']) && !line.contains_any(&MESSAGE_KEYS);
+    (is_record() || !is_log_record(&line) && !is_prose(&line)) && names.any(is_metric_name)
 }
 
 /// Whether an unnormalized line is a row of a table or of a checklist, such as `[+]ping ok`.
@@ -121,15 +121,30 @@ fn starts_with_prompt(line: &str) -> bool {
 
 /// Whether a line is prose: mostly words, and neither a setting nor a command.
 pub(crate) fn is_prose(line: &str) -> bool {
-    const PUNCTUATION: &[char] = &['.', ',', ':', ';', '!', '?', '(', ')', '"', '\'', '`', '*'];
-    let is_word = |word: &&str| {
-        let word = word.trim_matches(PUNCTUATION);
-        !word.is_empty() && word.chars().all(|c| c.is_alphabetic() || matches!(c, '\'' | '-'))
-    };
-    let (all, words) = (line.split(' ').count(), line.split(' ').filter(is_word).count());
     // Only non-ASCII letters count, because etcdctl's tables can have non-ASCII borders.
-    line.chars().any(|c| !c.is_ascii() && c.is_alphabetic())
-        || all > 2 && words * 10 > all * 6 && !starts_with_prompt(line)
+    if !line.is_ascii() && line.chars().any(|c| !c.is_ascii() && c.is_alphabetic()) {
+        return true;
+    }
+    let (mut all, mut words) = (0_usize, 0);
+    for part in line.as_bytes().split(|byte| *byte == b' ') {
+        all += 1;
+        words += usize::from(is_word(part));
+    }
+    all > 2 && words * 10 > all * 6 && !starts_with_prompt(line)
+}
+
+/// Whether `part` is a word of ASCII letters, perhaps between punctuation marks.
+fn is_word(part: &[u8]) -> bool {
+    let is_inner = |byte: &u8| {
+        !matches!(
+            byte,
+            b'.' | b',' | b':' | b';' | b'!' | b'?' | b'(' | b')' | b'"' | b'\'' | b'`' | b'*'
+        )
+    };
+    let ends = part.iter().position(is_inner).zip(part.iter().rposition(is_inner));
+    ends.and_then(|(first, last)| part.get(first..=last)).is_some_and(|word| {
+        word.iter().all(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'\'' | b'-'))
+    })
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use super::{
     date_prefix::{starts_like, starts_with_klog_date},
     kind::HEADER_SEARCH_LEN,
 };
+use crate::haystack::Haystack;
 
 /// The severity of a log line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -77,7 +78,8 @@ pub(crate) fn starts_with_level(text: &[u8]) -> bool {
 }
 
 /// Whether a normalized line has the level error or worse, in any log format.
-pub(crate) fn has_error_level(line: &str) -> bool {
+pub(crate) fn has_error_level<'l>(line: impl Into<Haystack<'l>>) -> bool {
+    let line: Haystack<'l> = line.into();
     const MARKERS: [&str; 16] = [
         "\"level\":\"error\"",
         "\"level\":\"fatal\"",
@@ -98,19 +100,20 @@ pub(crate) fn has_error_level(line: &str) -> bool {
     ];
     const PREFIXES: [&str; 3] = ["panic", "fatal", "error"];
     let is_klog = || {
-        (0..line.len().min(HEADER_SEARCH_LEN)).any(|at| {
+        let colons = memchr::memchr_iter(b':', line.as_bytes());
+        let starts = colons.filter_map(|colon| colon.checked_sub("e0828 09".len()));
+        starts.take_while(|at| *at < HEADER_SEARCH_LEN).any(|at| {
             line.as_bytes().get(at..).is_some_and(|rest| {
                 matches!(rest, [b'e' | b'f', ..]) && starts_with_klog_date(rest)
             })
         })
     };
-    PREFIXES.iter().any(|word| line.starts_with(word))
-        || MARKERS.iter().any(|mark| line.contains(mark))
-        || is_klog()
+    PREFIXES.iter().any(|word| line.starts_with(word)) || line.contains_any(&MARKERS) || is_klog()
 }
 
 /// Whether a normalized line has the level notice, info or debug, in any log format.
-pub(crate) fn has_info_level(line: &str) -> bool {
+pub(crate) fn has_info_level<'l>(line: impl Into<Haystack<'l>>) -> bool {
+    let line: Haystack<'l> = line.into();
     const MARKERS: [&str; 7] = [
         "\"level\":\"info\"",
         "\"level\":\"debug\"",
@@ -122,6 +125,12 @@ pub(crate) fn has_info_level(line: &str) -> bool {
     ];
     let words = || line.split(|c: char| !c.is_ascii_alphanumeric()).take(24);
     let is_klog = |word: &str| word.len() == 5 && starts_like(word.as_bytes(), "i0000");
-    MARKERS.iter().any(|mark| line.contains(mark))
-        || words().any(|word| word == "info" || is_klog(word))
+    // Splitting is slow, and a test without branches is vectorized.
+    let may_be_klog = || {
+        let pairs = line.as_bytes().iter().zip(line.as_bytes().get(1..).unwrap_or_default());
+        pairs.fold(false, |any, (level, day)| any | ((*level == b'i') & day.is_ascii_digit()))
+    };
+    line.contains_any(&MARKERS)
+        || (line.contains("info") || may_be_klog())
+            && words().any(|word| word == "info" || is_klog(word))
 }

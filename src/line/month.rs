@@ -27,6 +27,9 @@ pub fn month(name: &str) -> Option<i8> {
     if let Some(digits) = name.strip_suffix('月').or_else(|| name.strip_suffix('월')) {
         return digits.parse().ok().filter(|month| (1..=12).contains(month));
     }
+    if name.bytes().any(|byte| byte.is_ascii_digit()) || !name.starts_with(char::is_alphabetic) {
+        return None;
+    }
     let name = name.trim_end_matches('.').to_lowercase();
     Some(match name.as_str() {
         "jan" | "janv" | "ene" | "gen" | "янв" => 1,

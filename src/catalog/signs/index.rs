@@ -4,6 +4,7 @@
 use std::borrow::Cow;
 
 use super::pattern::Text;
+use crate::haystack::{Haystack, trigram_slots};
 
 /// The index of a text in the table.
 pub type TextId = u16;
@@ -49,6 +50,8 @@ pub(crate) struct Index {
 pub(crate) struct Link {
     /// The next text of the same slot.
     pub(crate) next: TextId,
+    /// The slots of some trigrams without which a line cannot have the text, whatever its digits.
+    pub(crate) trigrams: Option<[u16; 3]>,
     /// The offset of the key word in the longest piece, if it is in that piece.
     pub(crate) within: Option<u16>,
 }
@@ -83,7 +86,8 @@ pub(crate) fn choose_words(texts: &mut [Text]) {
     };
     for text in texts.iter_mut().filter(|text| text.key().is_ascii()) {
         let all = text.pieces().flat_map(|piece| words(piece).map(move |word| (piece, word)));
-        let rarest = all.filter(|(_, word)| word.is_letters).min_by_key(|(_, word)| rarity(word));
+        let rarest =
+            all.filter(|(piece, word)| word.is_letters(piece)).min_by_key(|(_, word)| rarity(word));
         text.found_by = rarest.and_then(|(piece, word)| {
             let within = u16::try_from(word.from).ok().filter(|_| std::ptr::eq(piece, text.key()));
             Some(FoundBy { slot: word.slot.try_into().ok()?, within })
@@ -93,8 +97,9 @@ pub(crate) fn choose_words(texts: &mut [Text]) {
 
 impl Index {
     pub(crate) fn new(texts: Texts<'_>) -> Self {
-        let link = Link { next: END, within: None };
-        let (mut slots, mut links) = (vec![END; SLOTS], vec![link; texts.0.len() + texts.1.len()]);
+        let link =
+            |text: &Text| Link { next: END, trigrams: required_trigrams(text), within: None };
+        let (mut slots, mut links) = (vec![END; SLOTS], texts.iter().map(link).collect::<Vec<_>>());
         let (mut ascii, mut wide) = (Vec::new(), Vec::new());
         for (at, text) in (0_u16..).zip(texts.iter()) {
             let place = text.found_by.and_then(|by| {
@@ -104,7 +109,7 @@ impl Index {
             });
             match place {
                 Some((within, first, link)) => {
-                    *link = Link { next: *first, within };
+                    (link.next, link.within) = (*first, within);
                     *first = at;
                 }
                 None if text.key().is_ascii() => ascii.push(at),
@@ -121,21 +126,30 @@ impl Index {
     }
 
     /// Calls `each` at least once for every text that may occur in a normalized line.
-    pub(crate) fn for_each_candidate(&self, line: &str, mut each: impl FnMut(TextId, Near)) {
-        for word in words(line) {
+    pub(crate) fn for_each_candidate(
+        &self,
+        line: Haystack<'_>,
+        mut each: impl FnMut(TextId, Near),
+    ) {
+        let may_occur = |link: &Link| link.trigrams.is_none_or(|slots| line.may_have(&slots));
+        for word in words(&line) {
             let mut at = self.slots.get(word.slot).copied().unwrap_or(END);
             while let Some(link) = self.links.get(usize::from(at)) {
-                match link.within.map(|within| word.from.checked_sub(within.into())) {
-                    Some(Some(begin)) => each(at, Near::At(begin)),
-                    Some(None) => {}
-                    None => each(at, Near::Anywhere),
+                if may_occur(link) {
+                    match link.within.map(|within| word.from.checked_sub(within.into())) {
+                        Some(Some(begin)) => each(at, Near::At(begin)),
+                        Some(None) => {}
+                        None => each(at, Near::Anywhere),
+                    }
                 }
                 at = link.next;
             }
         }
-        self.ascii.iter().for_each(|at| each(*at, Near::Anywhere));
-        if !line.is_ascii() {
-            self.wide.iter().for_each(|at| each(*at, Near::Anywhere));
+        let wide: &[TextId] = if line.is_ascii() { &[] } else { &self.wide };
+        for at in self.ascii.iter().chain(wide) {
+            if self.links.get(usize::from(*at)).is_some_and(may_occur) {
+                each(*at, Near::Anywhere);
+            }
         }
     }
 
@@ -165,6 +179,13 @@ impl Index {
     }
 }
 
+/// Picks trigrams that lie far apart in the longest piece, so that they belong to different words.
+fn required_trigrams(text: &Text) -> Option<[u16; 3]> {
+    let parts = text.key().split(|c: char| c.is_ascii_digit() && !text.is_fixed);
+    let slots: Vec<u16> = parts.flat_map(trigram_slots).collect();
+    Some([*slots.last()?, *slots.get(slots.len() / 2)?, *slots.first()?])
+}
+
 /// Returns the texts that can be recognized from a prefix, sorted by their longest piece.
 fn beginnings(texts: Texts<'_>) -> Vec<TextId> {
     let is_distinctive = |text: &Text| {
@@ -187,20 +208,38 @@ struct Word {
     length: usize,
     /// The FNV-1a hash slot. Candidates are verified afterwards, so a collision only costs time.
     slot: usize,
-    is_letters: bool,
 }
 
+impl Word {
+    fn is_letters(self, text: &str) -> bool {
+        text.bytes().skip(self.from).take(self.length).all(|byte| byte.is_ascii_alphabetic())
+    }
+}
+
+/// `u8::is_ascii_alphanumeric` as a table, since every byte of a line is tested.
+static IS_IN_WORD: [bool; 256] = {
+    let mut table = [false; 256];
+    let mut rest = table.as_mut_slice();
+    while let [before @ .., last] = rest {
+        *last = (before.len() as u8).is_ascii_alphanumeric();
+        rest = before;
+    }
+    table
+};
+
+#[inline]
 fn words(text: &str) -> impl Iterator<Item = Word> {
-    let mut bytes = text.bytes().enumerate();
+    let is_in_word = |byte: &&u8| IS_IN_WORD.get(usize::from(**byte)).is_some_and(|is| *is);
+    let (bytes, mut at) = (text.as_bytes(), 0_usize);
     std::iter::from_fn(move || {
-        let (from, first) = bytes.find(|(_, byte)| byte.is_ascii_alphanumeric())?;
-        let step = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
-        let (mut hash, mut length, mut is_letters) =
-            (step(0x811c_9dc5, first), 1, first.is_ascii_alphabetic());
-        while let Some((_, byte)) = bytes.next().filter(|(_, byte)| byte.is_ascii_alphanumeric()) {
-            (hash, length, is_letters) =
-                (step(hash, byte), length + 1, is_letters && byte.is_ascii_alphabetic());
+        while !is_in_word(&bytes.get(at)?) {
+            at += 1;
         }
-        Some(Word { from, length, slot: (hash ^ hash >> 15) as usize % SLOTS, is_letters })
+        let (from, mut hash) = (at, 0x811c_9dc5_u32);
+        while let Some(byte) = bytes.get(at).filter(is_in_word) {
+            hash = (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193);
+            at += 1;
+        }
+        Some(Word { from, length: at - from, slot: (hash ^ hash >> 15) as usize % SLOTS })
     })
 }

@@ -7,9 +7,12 @@ use super::{
     index::{FoundBy, Near, choose_words},
     normalize::normalize_line,
 };
-use crate::catalog::{
-    SignId,
-    table::{self, Place, TableError},
+use crate::{
+    catalog::{
+        SignId,
+        table::{self, Place, TableError},
+    },
+    haystack::Haystack,
 };
 
 /// How strongly a text on its own indicates its sign.
@@ -171,13 +174,12 @@ impl Text {
     }
 
     /// Whether the pattern matches a normalized line, with its longest piece at `near`.
-    pub(crate) fn is_match(&self, line: &str, near: Near) -> bool {
+    pub(crate) fn is_match<'l>(&self, line: impl Into<Haystack<'l>>, near: Near) -> bool {
+        let line: Haystack<'l> = line.into();
         let key = self.key();
         let has_key = match near {
-            Near::At(begin) => {
-                line.as_bytes().get(begin..).is_some_and(|rest| rest.starts_with(key.as_bytes()))
-            }
-            Near::Anywhere => contains(line, key),
+            Near::At(begin) => line.has_at(begin, key),
+            Near::Anywhere => line.contains(key),
         };
         if !has_key {
             return false;
@@ -185,7 +187,13 @@ impl Text {
         if !self.has_limit && key.len() >= MIN_STANDALONE_PIECE_LEN.max(self.size * 7 / 10) {
             return true;
         }
-        let mut rest = line;
+        if self.is_plain() {
+            return true;
+        }
+        if !self.pieces().all(|piece| line.contains(piece)) {
+            return false;
+        }
+        let mut rest = &*line;
         self.pieces.iter().all(|piece| {
             let Some(behind) = after_piece(rest, &piece.text) else { return false };
             rest = behind;
@@ -198,18 +206,17 @@ impl Text {
         })
     }
 
-    /// Whether the pattern could match a line that differs from `line` only in digits.
-    pub(crate) fn could_match(&self, line: &str) -> bool {
-        self.key().split(|c: char| c.is_ascii_digit()).all(|part| contains(line, part))
+    /// Whether the pattern is one piece, with no number at either end that would have to be whole.
+    fn is_plain(&self) -> bool {
+        self.is_fixed
+            && self.pieces.len() == 1
+            && !self.key().ends_with(|c: char| c.is_ascii_digit())
     }
-}
 
-/// Like `str::contains`, whose vectorized search takes only short needles: a long one is ruled out
-/// by its beginning.
-fn contains(line: &str, piece: &str) -> bool {
-    const MAX_VECTORIZED_LEN: usize = 32;
-    piece.get(..MAX_VECTORIZED_LEN).is_none_or(|beginning| line.contains(beginning))
-        && line.contains(piece)
+    /// Whether the pattern could match a line that differs from `line` only in digits.
+    pub(crate) fn could_match(&self, line: Haystack<'_>) -> bool {
+        self.key().split(|c: char| c.is_ascii_digit()).all(|part| line.contains(part))
+    }
 }
 
 /// Splits a template at its first placeholder into the text before, the placeholder's content, and

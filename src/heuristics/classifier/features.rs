@@ -1,20 +1,16 @@
 //! Extracts the classifier's features from the words and signs of a report.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::RangeInclusive,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
-    bundle::{Line, Quote},
+    bundle::Quote,
     catalog::{SignId, Strength, sign},
     diagnosis::{Code, Confidence, Evidence, Finding, Impact},
     facts::Facts,
     heuristics::{
-        FeatureId, Knowledge, Manner,
+        FeatureId, Knowledge,
         measured::measured,
-        scan::observed::{ObservedSigns, is_within},
-        sentences,
+        scan::observed::ObservedSigns,
         signs::{SignState, UNEXPLAINED_SIGNS, signs},
     },
     rules::{RULES, Rule},
@@ -23,17 +19,6 @@ use crate::{
 
 /// Maximum number of lines shown in a finding.
 const MAX_EVIDENCE_LINES: usize = 3;
-
-/// Maximum number of distinct lines in a report. A longer text is a log and contains the words of
-/// every cause.
-const MAX_REPORT_LINES: usize = 200;
-
-/// Maximum length of a line in a report. A longer one is a whole document in JSON, such as all
-/// alerting rules of a cluster, and contains the words of every cause.
-const MAX_LINE_BYTES: usize = 64 * 1024;
-
-/// Maximum number of lines kept as evidence for the classifier's result.
-const MAX_INFORMATIVE_LINES: usize = 6;
 
 /// Signs of an etcd that ended, or does not start again.
 const EXIT_SIGNS: [SignId; 6] = [
@@ -87,143 +72,6 @@ const TROUBLES: &[&str] = &[
     "only",
 ];
 
-/// Buffers the distinct, normalized lines of a text while there are few of them. Long logs are not
-/// classified.
-#[derive(Debug, Default)]
-pub(crate) struct ReportBuffer {
-    lines: Vec<ReportLine>,
-    count: usize,
-}
-
-#[derive(Debug)]
-struct ReportLine {
-    quote: Quote,
-    words: String,
-    is_program_output: bool,
-}
-
-/// The classifier features (words and ideas) found in texts.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct TextFeatures {
-    features: BTreeSet<FeatureId>,
-    /// The features of the user's prose. "Should we worry?" is excluded: such reports are usually
-    /// harmless, but that is no evidence about this one.
-    written: BTreeSet<FeatureId>,
-    /// The number of distinct lines.
-    lines: usize,
-    /// The most informative lines.
-    informative: Vec<ScoredLine>,
-}
-
-/// A line and its features.
-#[derive(Clone, Debug)]
-struct ScoredLine {
-    quote: Quote,
-    features: BTreeSet<FeatureId>,
-    score: f64,
-}
-
-impl ReportBuffer {
-    pub(crate) fn keep(
-        &mut self,
-        line: Line<'_>,
-        words: impl FnOnce() -> String,
-        is_programs: bool,
-    ) {
-        self.count += 1;
-        if line.text().len() > MAX_LINE_BYTES {
-            return;
-        }
-        if self.count <= MAX_REPORT_LINES {
-            self.lines.push(ReportLine {
-                quote: line.quote(),
-                words: words(),
-                is_program_output: is_programs,
-            });
-        } else {
-            self.lines = Vec::new();
-        }
-    }
-
-    /// Counts lines that are not buffered.
-    pub(crate) fn count_skipped(&mut self, lines: usize) {
-        self.count = self.count.saturating_add(lines);
-    }
-
-    /// Removes the lines in these ranges.
-    pub(crate) fn leave_out(&mut self, measured: &[RangeInclusive<u64>]) {
-        self.lines.retain(|line| !is_within(measured, &line.quote));
-    }
-
-    /// Returns the number of distinct lines seen.
-    pub(crate) fn lines(&self) -> usize {
-        self.count
-    }
-
-    /// Returns the known questions that the user asks, in prose or through pasted commands and
-    /// output.
-    pub(crate) fn questions(&self, knowledge: &Knowledge) -> Vec<(SignId, Quote)> {
-        let own: Vec<&ReportLine> =
-            self.lines.iter().filter(|line| !line.is_program_output).collect();
-        if own.is_empty() {
-            return Vec::new();
-        }
-        let asked = knowledge.speech().questions(own.iter().map(|line| &*line.words));
-        asked
-            .into_iter()
-            .filter_map(|(sign, at)| Some((sign, own.get(at)?.quote.clone())))
-            .collect()
-    }
-
-    pub(crate) fn into_features(self, knowledge: &Knowledge) -> TextFeatures {
-        let mut common = TextFeatures { lines: self.count, ..TextFeatures::default() };
-        let worry = knowledge.classifier.feature("<worry>");
-        for ReportLine { quote, words, is_program_output: is_programs } in self.lines {
-            let features: BTreeSet<FeatureId> = knowledge.features(&words).collect();
-            common.features.extend(&features);
-            let is_user_prose = !is_programs && is_prose(&words, knowledge);
-            for sentence in sentences(&words).filter(|_| is_user_prose) {
-                let sentence_features: Vec<FeatureId> = knowledge.features(sentence).collect();
-                if !sentence.ends_with('?')
-                    || worry.is_none_or(|worry| !sentence_features.contains(&worry))
-                {
-                    common.written.extend(sentence_features);
-                }
-            }
-            let total_weight =
-                features.iter().map(|feature| knowledge.classifier.max_weight(*feature)).sum();
-            common.informative.push(ScoredLine { quote, features, score: total_weight });
-        }
-        common.keep_most_informative();
-        common
-    }
-}
-
-/// Whether a person wrote the line. etcdctl output also contains a few function words, but next to
-/// a known pattern.
-fn is_prose(words: &str, knowledge: &Knowledge) -> bool {
-    let sentence = knowledge.speech().sentence(words);
-    sentence.is_narrative()
-        || (!words.is_ascii() || sentence.has(Manner::Person)) && knowledge.find(words).0.is_empty()
-}
-
-impl TextFeatures {
-    pub(crate) fn add(&mut self, other: Self) {
-        self.features.extend(other.features);
-        self.written.extend(other.written);
-        self.lines = self.lines.saturating_add(other.lines);
-        self.informative.extend(other.informative);
-        self.keep_most_informative();
-    }
-
-    fn keep_most_informative(&mut self) {
-        self.informative.sort_by(|a, b| {
-            b.score.total_cmp(&a.score).then_with(|| a.quote.citation().cmp(b.quote.citation()))
-        });
-        self.informative.truncate(MAX_INFORMATIVE_LINES);
-    }
-}
-
 /// The features of a report, as input for the classifier.
 #[derive(Debug)]
 pub struct ReportFeatures<'k> {
@@ -261,13 +109,9 @@ impl<'k> ReportFeatures<'k> {
         facts: &Facts,
         knowledge: &'k Knowledge,
     ) -> Option<Self> {
-        if observed.text_features.lines > MAX_REPORT_LINES {
-            return None;
-        }
-        let (mut features, mut written) =
-            (observed.text_features.features.clone(), observed.text_features.written.clone());
-        let mut lines: Vec<_> = observed
-            .text_features
+        let text = observed.text_features.of_report(knowledge)?;
+        let (mut features, mut written) = (text.features.clone(), text.written.clone());
+        let mut lines: Vec<_> = text
             .informative
             .iter()
             .map(|line| (line.quote.clone(), line.features.clone()))

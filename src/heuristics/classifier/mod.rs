@@ -2,3 +2,4 @@
 
 pub(super) mod features;
 pub(crate) mod model;
+pub(super) mod text;

@@ -22,7 +22,10 @@ use crate::catalog::{
     words_of_etcd,
 };
 
-use crate::catalog::signs::index::{Index, Texts};
+use crate::{
+    catalog::signs::index::{Index, Texts},
+    haystack::Haystack,
+};
 
 /// The tables of signs, patterns, phrases, known bugs and classifier weights.
 #[derive(Clone, Debug)]
@@ -149,7 +152,8 @@ impl Knowledge {
 
     /// Returns the patterns in a normalized line, and whether a line that differs only in digits
     /// could match others.
-    pub fn find(&self, line: &str) -> (Vec<TextId>, bool) {
+    pub fn find<'l>(&self, line: impl Into<Haystack<'l>>) -> (Vec<TextId>, bool) {
+        let line: Haystack<'l> = line.into();
         let (mut found, mut varies) = (Vec::new(), false);
         self.index.for_each_candidate(line, |at, near| {
             let Some(text) = self.text(at) else { return };

@@ -6,6 +6,7 @@ use super::members_gone::{are_stopped, count_named_down, member_counts};
 use crate::{
     bundle::{Line, Quote},
     catalog::Strength,
+    haystack::Haystack,
     heuristics::{
         Knowledge, Manner,
         scan::observed::{LAST, ObservedSigns, Sign, is_within},
@@ -141,17 +142,20 @@ impl Prose {
         let mut all = String::new();
         for passage in &self.passages {
             let speech = knowledge.speech();
-            let is_speech =
-                speech.sentence(&passage.words).has(Manner::Person) || !passage.words.is_ascii();
-            observed.has_prose |= speech.sentence(&passage.words).is_narrative();
+            let paragraph = speech.sentence(&passage.words);
+            observed.has_prose |= paragraph.is_narrative();
+            if !paragraph.has(Manner::Person) && passage.words.is_ascii() {
+                continue;
+            }
             let mut at = 0;
             for words in sentences(&passage.words) {
-                at += passage.words.get(at..).and_then(|rest| rest.find(words)).unwrap_or(0);
+                at += passage
+                    .words
+                    .get(at..)
+                    .and_then(|rest| Haystack::from(rest).find(words))
+                    .unwrap_or(0);
                 let line = passage.lines.iter().take_while(|(from, _)| *from <= at).last();
                 at += words.len();
-                if !is_speech {
-                    continue;
-                }
                 let sentence = speech.sentence(words);
                 if !sentence.has(Manner::Manual) {
                     all.push_str(words);

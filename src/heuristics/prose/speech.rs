@@ -78,6 +78,8 @@ pub struct Speech {
     /// The indexes of the ideas that are states and can therefore be negated.
     pub(crate) states: Range<u16>,
     pub(crate) worry: u16,
+    /// The longest word of each phrase of [`Manner::Complains`], to rule out most lines quickly.
+    pub(crate) complaint_words: Cow<'static, [Cow<'static, str>]>,
     /// The terms of all patterns.
     pub(crate) terms: Cow<'static, [u16]>,
     pub(crate) statement_patterns: Cow<'static, [IdeaPattern]>,

@@ -3,7 +3,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::{bundle::Line, line::time::LineTime};
+use crate::{bundle::Line, haystack::Haystack, line::time::LineTime};
 
 /// The lines of a journal that show whether etcd still runs at its end.
 #[derive(Debug, Default)]
@@ -38,7 +38,7 @@ impl JournalEnd {
             let own = (time, line.cite().line());
             let [first, last] = self.etcd.unwrap_or([own, own]);
             self.etcd = Some([first.min(own), last.max(own)]);
-        } else if program == "systemd" && is_stop_of_etcd(line.text()) {
+        } else if program == "systemd" && is_stop_of_etcd(line.text().into()) {
             self.stopped = self.stopped.max(Some(time));
         }
     }
@@ -60,7 +60,7 @@ impl JournalEnd {
 
 /// Whether systemd reports the stop of etcd's unit, by its name or a usual description. Units such
 /// as `etcd-backup.service` stop while etcd runs.
-fn is_stop_of_etcd(text: &str) -> bool {
+fn is_stop_of_etcd(text: Haystack<'_>) -> bool {
     let Some((_, unit)) = text.split_once(": Stopped ").or_else(|| text.split_once(": Stopping "))
     else {
         return false;

@@ -6,6 +6,7 @@ use super::subject::{
 };
 use crate::{
     catalog::{SignId, Strength, Text, TextId, is_about_etcd, sign},
+    haystack::Haystack,
     heuristics::{Knowledge, Manner, sentences},
     line::{
         kind::{is_counter, is_log_record, is_prose},
@@ -48,23 +49,23 @@ pub(super) struct SignFinder<'k> {
 impl SignFinder<'_> {
     /// Returns the signs in a line, and whether a line that differs only in digits could have other
     /// signs.
-    pub(super) fn find(&self, line: &str) -> (LineSigns, bool) {
-        if is_metric(line) || is_counter(line) {
+    pub(super) fn find(&self, line: Haystack<'_>) -> (LineSigns, bool) {
+        if is_metric(&line) || is_counter(line) {
             return (LineSigns { is_metric: true, ..LineSigns::default() }, false);
         }
-        let is_programs = is_log_record(line);
+        let is_programs = is_log_record(&line);
         let (found, mut varies) = self.knowledge.find(line);
         let is_asserted = |at: &TextId| {
             let text = self.knowledge.text(*at).filter(|text| !is_set_to_false(line, text.key()));
             text.is_some_and(|text| {
                 is_programs && text.sign != sign::ALL_HEALTHY
-                    || self.is_stated(text.key(), text.degree, line)
+                    || self.is_stated(text.key(), text.degree, &line)
             })
         };
         let mut found: Vec<TextId> =
             found.into_iter().filter(|at| !is_command_or_key(line) && is_asserted(at)).collect();
-        if ends_inside_quotes(line) {
-            found.extend(self.knowledge.truncated_matches(line));
+        if ends_inside_quotes(&line) {
+            found.extend(self.knowledge.truncated_matches(&line));
         }
         let is_any = !found.is_empty();
         let within = if is_programs { found.clone() } else { Vec::new() };
@@ -78,7 +79,7 @@ impl SignFinder<'_> {
         varies |= !of_etcd && found.iter().any(is_generic_error);
         // An informational line is not a problem, even if it contains the words of one.
         let is_others = !of_etcd
-            && is_any
+            && found.iter().any(is_generic_error)
             && (!fits_etcd(line) || is_programs && has_info_level(line) && !has_error_level(line));
         let found = self.resolve_overlaps(
             found.into_iter().filter(|at| !(is_others && is_generic_error(at))).collect(),
@@ -95,25 +96,28 @@ impl SignFinder<'_> {
         };
         let mut signs: Vec<_> = found.into_iter().filter_map(text).collect();
         let is_of_disk = |id: SignId| [sign::DISK_ERROR, sign::SPACE_GONE].contains(&id);
-        let is_of_no_disk = signs.iter().any(|it| is_of_disk(it.0)) && is_of_virtual_files(line);
+        let is_of_no_disk = signs.iter().any(|it| is_of_disk(it.0)) && is_of_virtual_files(&line);
         signs.retain(|it| !(is_of_no_disk && is_of_disk(it.0)));
         if is_localhost_misresolved(line) {
             signs.push((sign::NAME_MISLEADS, Strength::Proves, None));
         }
         // Sentence analysis is slow, so it only runs on prose.
         let user_reports_problem = || {
-            let sentence = self.knowledge.speech().sentence(line);
+            if !self.knowledge.speech().complaint_words.iter().any(|word| line.contains(word)) {
+                return false;
+            }
+            let sentence = self.knowledge.speech().sentence(&line);
             sentence.complains()
                 && !sentence.asks()
                 && !sentence.asks_who()
                 && !sentence.has(Manner::Noisy)
         };
         let complains =
-            || if is_programs { has_error_level(line) && of_etcd } else { user_reports_problem() };
+            || if is_programs { of_etcd && has_error_level(line) } else { user_reports_problem() };
         if !is_any && complains() {
             // No text of the table matches this complaint.
             signs.push((sign::UNREAD, Strength::Harmless, None));
-            let is_printed = is_programs || has_error_level(line) || !is_prose(line);
+            let is_printed = is_programs || has_error_level(line) || !is_prose(&line);
             if is_printed {
                 signs.push((sign::UNREAD_PRINT, Strength::Harmless, None));
             }
@@ -125,7 +129,7 @@ impl SignFinder<'_> {
         if is_programs && !signs.is_empty() && is_unexplained && has_error_level(line) {
             let speech = self.knowledge.speech();
             let sentence_signs =
-                sentences(line).flat_map(|words| speech.signs(&speech.sentence(words)));
+                sentences(&line).flat_map(|words| speech.signs(&speech.sentence(words)));
             signs.extend(sentence_signs.map(|(sign, degree)| (sign, degree, None)));
         }
         if signs.is_empty() && !is_any && is_programs && has_info_level(line) {
@@ -155,6 +159,9 @@ impl SignFinder<'_> {
     /// Drops matches superseded by a longer pattern that contains them, or by a longer harmless
     /// pattern.
     fn resolve_overlaps(&self, found: Vec<TextId>) -> Vec<TextId> {
+        if found.is_empty() {
+            return found;
+        }
         let text = |at: &TextId| self.knowledge.text(*at);
         let texts: Vec<_> = found.iter().filter_map(text).collect();
         let excused = texts
@@ -185,11 +192,12 @@ impl SignFinder<'_> {
                 if self.knowledge.defect_of(text.sign).is_some() {
                     return true;
                 }
-                let is_proof = text.degree == Strength::Proves && crate::rules::is_proof(text.sign);
+                let is_proof =
+                    || text.degree == Strength::Proves && crate::rules::is_proof(text.sign);
                 let is_good = self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_good);
                 !is_within(text.key(), text.sign)
                     && !is_ended(text.sign)
-                    && (text.size >= excused || is_proof || is_good)
+                    && (text.size >= excused || is_good || is_proof())
             })
         };
         found.iter().copied().filter(stays).collect()

@@ -9,4 +9,5 @@ pub(super) mod programs;
 mod replay;
 pub(super) mod scanner;
 mod subject;
+mod wrapped;
 mod writers;

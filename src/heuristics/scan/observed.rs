@@ -10,7 +10,7 @@ use crate::{
     bundle::Quote,
     catalog::{Kind, SignId, Strength, TextId, sign},
     diagnosis::{Code, Impact},
-    heuristics::{Knowledge, classifier::features::TextFeatures, signs::stopped_repeating},
+    heuristics::{Knowledge, classifier::text::TextFeatures, signs::stopped_repeating},
     line::time::LineTime,
     parse::log::When,
     rules::{RULES, Rule, Trait},

@@ -7,6 +7,7 @@ use super::{journal_end::JournalEnd, observed::ObservedSigns};
 use crate::{
     bundle::Line,
     catalog::{SignId, has_etcd_format, may_write_etcd_lines, normalize_line},
+    haystack::Haystack,
     line::{kind::starts_with_uptime, month::month, time::LineTime},
 };
 
@@ -53,13 +54,14 @@ impl Programs {
         self.current = None;
         self.journal_end.remark(line);
         let Some(time) = time else { return };
-        self.journal_end.entry(name(line.text()), line, time);
-        let known = self.index_of(line);
+        let (part, name) = (self.part(line), name(line.text()));
+        self.journal_end.entry(name, line, time);
+        let known = self.position(part, name);
         self.current = known.map(|index| (line.number(), index));
         if let Some((_, end)) = known.and_then(|place| self.all.get_mut(place)) {
             *end = time.max(*end);
         } else if self.all.len() < MAX_PROGRAMS {
-            self.all.push((Name { part: self.part(line), name: name(line.text()).into() }, time));
+            self.all.push((Name { part, name: name.into() }, time));
         }
     }
 
@@ -96,7 +98,10 @@ impl Programs {
         if let Some((_, index)) = self.current.filter(|(number, _)| *number == line.number()) {
             return Some(index);
         }
-        let (part, name) = (self.part(line), name(line.text()));
+        self.position(self.part(line), name(line.text()))
+    }
+
+    fn position(&self, part: usize, name: &str) -> Option<usize> {
         self.all.iter().position(|(known, _)| known.part == part && *known.name == *name)
     }
 
@@ -139,7 +144,7 @@ fn name(line: &str) -> &str {
 /// Returns the program name in the header of a journal line.
 fn journal_program(line: &str) -> Option<&str> {
     if line.starts_with('{')
-        && let Some((_, rest)) = line.split_once("\"SYSLOG_IDENTIFIER\"")
+        && let Some((_, rest)) = Haystack::from(line).split_once("\"SYSLOG_IDENTIFIER\"")
     {
         return rest.split('"').nth(1);
     }

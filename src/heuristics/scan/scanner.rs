@@ -12,13 +12,17 @@ use super::{
     observed::{MAX_ADDRESSES, ObservedSigns, Sign, TimeAndLine},
     programs::Programs,
     subject::{etcd_hosts, leading_release, releases},
+    wrapped::{MIN_WRAPPED_LINE_LEN, wrapped_matches},
 };
 use crate::{
     bundle::{Block, Line, Quote, Source},
-    catalog::{SignId, Strength, TextId, is_about_etcd, mentions_etcd, normalize_line, sign},
+    catalog::{
+        SignId, Strength, TextId, etcd_offsets, is_about_etcd, mentions_etcd, normalize_line, sign,
+    },
+    haystack::{Haystack, Trigrams},
     heuristics::{
         Knowledge,
-        classifier::features::ReportBuffer,
+        classifier::text::ReportBuffer,
         prose::paragraphs::{Prose, reported_sign},
     },
     line::{
@@ -38,7 +42,8 @@ const MAX_LINES_AFTER_TIMESTAMP: u64 = 200;
 
 /// Quotes a line. An entry of a journal in JSON begins with its cursor, which tells a reader nothing.
 fn quote_message(line: Line<'_>) -> Quote {
-    let message = line.text().find("\"MESSAGE\"").and_then(|at| line.text().get(at..));
+    let message =
+        Haystack::from(line.text()).find("\"MESSAGE\"").and_then(|at| line.text().get(at..));
     message.map_or(line, |message| line.with_text(message)).quote()
 }
 
@@ -157,14 +162,15 @@ impl<'k> SignScanner<'k> {
             }
             CacheLookup::Miss => {
                 let words = normalize_line(raw);
-                let (line_signs, varies) = SignFinder { knowledge: self.knowledge }.find(&words);
+                let mut trigrams = Trigrams::default();
+                let indexed = trigrams.index(&words);
+                let (line_signs, varies) = SignFinder { knowledge: self.knowledge }.find(indexed);
                 if !line_signs.is_metric {
-                    self.observed.writers.line(&words);
-                    self.observed.releases.extend(releases(&words));
+                    self.observed.writers.line(indexed, line_signs.is_program_output);
+                    self.observed.releases.extend(releases(indexed));
                 }
-                for [major, minor, _] in words
-                    .match_indices("etcd")
-                    .filter_map(|(at, name)| leading_release(words.get(at + name.len()..)?))
+                for [major, minor, _] in etcd_offsets(&words)
+                    .filter_map(|at| leading_release(words.get(at + "etcd".len()..)?))
                 {
                     self.observed.minors.entry([major, minor]).or_insert_with(|| line.quote());
                 }
@@ -190,7 +196,7 @@ impl<'k> SignScanner<'k> {
         for (kind, degree, text) in &line_signs.signs {
             self.note(line, (*kind, *degree, *text), line_signs.is_from_other_program);
         }
-        if !line_signs.is_program_output && !line_signs.is_metric {
+        if !line_signs.is_program_output && !line_signs.is_metric && self.prose.is_within_limit() {
             self.unframed(line, line_signs);
         }
         let is_understood = line_signs
@@ -278,19 +284,15 @@ impl<'k> SignScanner<'k> {
     /// Handles a line without a log header: a table row, an error, a sentence or the rest of a
     /// wrapped line.
     fn unframed(&mut self, line: Line<'_>, line_signs: &LineSigns) {
-        const MIN_WRAPPED_LINE_LEN: usize = 60;
-        if self.last.0.len() >= MIN_WRAPPED_LINE_LEN
-            && self.last.1 + 1 == line.number()
-            && self.prose.is_within_limit()
-        {
-            for at in self.wrapped_matches(&self.last.0, line.text(), MIN_WRAPPED_LINE_LEN) {
+        let words = normalize_line(line.text());
+        if self.last.0.len() >= MIN_WRAPPED_LINE_LEN && self.last.1 + 1 == line.number() {
+            for at in wrapped_matches(&normalize_line(&self.last.0), &words, self.knowledge) {
                 if let Some(text) = self.knowledge.text(at) {
                     let found = (text.sign, text.degree, Some(at));
                     self.note(line, found, line_signs.is_from_other_program);
                 }
             }
         }
-        let words = normalize_line(line.text());
         let is_quoted = line_signs.signs.iter().any(|(.., text)| {
             text.and_then(|at| self.knowledge.text(at))
                 .is_some_and(|text| text.size * 2 > words.len())
@@ -307,36 +309,10 @@ impl<'k> SignScanner<'k> {
         let is_excused = line_signs.signs.iter().any(|(.., text)| text.is_some_and(is_excuse));
         if is_quoted || is_excused || is_table_row(line.text()) || !is_prose(&words) {
             self.prose.end_paragraph();
-            if self.prose.is_within_limit() {
-                self.prose.row(&words);
-            }
+            self.prose.row(&words);
         } else {
             self.prose.line(line, &words);
         }
-    }
-
-    /// Returns the patterns that a terminal or mail client wrapped across two lines.
-    fn wrapped_matches(&self, before: &str, behind: &str, length: usize) -> Vec<TextId> {
-        const MIN_PATTERN_LEN: usize = 20;
-        let (before, behind) = (normalize_line(before), normalize_line(behind));
-        let start = before.char_indices().rev().nth(length - 1).map_or(0, |(at, _)| at);
-        let tail = before.get(start..).unwrap_or_default();
-        let head: String = behind.chars().take(length).collect();
-        let mut found = Vec::new();
-        for seam in [format!("{tail}{head}"), format!("{tail} {head}")] {
-            let spans_line_break = |at: &TextId| {
-                self.knowledge.text(*at).is_some_and(|text| {
-                    let is_generic =
-                        self.knowledge.kind(text.sign).is_some_and(|kind| kind.is_generic_error);
-                    let is_whole = head.contains(text.key()) || tail.contains(text.key());
-                    text.size >= MIN_PATTERN_LEN && !text.has_limit() && !is_generic && !is_whole
-                })
-            };
-            found.extend(self.knowledge.find(&seam).0.into_iter().filter(spans_line_break));
-        }
-        found.sort_unstable();
-        found.dedup();
-        found
     }
 
     /// Whether the text has more distinct lines than anybody picks by hand.
@@ -400,8 +376,7 @@ impl<'k> SignScanner<'k> {
             );
         }
         if may_be_report {
-            self.observed.text_features =
-                std::mem::take(&mut self.report).into_features(self.knowledge);
+            self.observed.text_features = std::mem::take(&mut self.report).into_features();
         }
         std::mem::take(&mut self.prose).record_signs(
             is_long.then_some(last_number),

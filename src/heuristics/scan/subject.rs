@@ -5,14 +5,17 @@ use std::{net::SocketAddr, sync::LazyLock};
 
 use memchr::memmem::Finder;
 
-use crate::catalog::{
-    ETCD_PORTS, has_etcd_format, is_container_daemon, may_write_etcd_lines, mentions_etcd,
-    normalize_line, server_ports,
+use crate::{
+    catalog::{
+        ETCD_PORTS, has_etcd_format, is_container_daemon, may_write_etcd_lines, mentions_etcd,
+        normalize_line, server_ports,
+    },
+    haystack::Haystack,
 };
 
 /// Whether a line has the format of etcd's fatal records. In a container, such a line need not
 /// contain the name etcd.
-pub(crate) fn is_etcd_fatal_record(line: &str) -> bool {
+pub(crate) fn is_etcd_fatal_record(line: Haystack<'_>) -> bool {
     [r#"{"level":"fatal","ts":"#, r#"{"level":"panic","ts":"#]
         .iter()
         .any(|begin| line.contains(begin))
@@ -21,8 +24,8 @@ pub(crate) fn is_etcd_fatal_record(line: &str) -> bool {
 
 /// Whether an error that any program can have may be etcd's, in a line that does not name etcd: the
 /// writer, the endpoints and the process must each fit etcd, or be left open.
-pub(crate) fn fits_etcd(line: &str) -> bool {
-    has_etcd_format(line) || has_fitting_writer(line) && has_fitting_ports(line) && !has_pid(line)
+pub(crate) fn fits_etcd(line: Haystack<'_>) -> bool {
+    has_etcd_format(line) || has_fitting_writer(&line) && has_fitting_ports(&line) && !has_pid(line)
 }
 
 /// Whether the program in a journal's header runs etcd, is its client or reports on the whole host.
@@ -52,10 +55,11 @@ fn has_fitting_ports(line: &str) -> bool {
 }
 
 /// Whether a line names a process as the kernel does: `process 7 (java)`.
-fn has_pid(line: &str) -> bool {
-    line.split("process ").skip(1).any(|rest| {
-        rest.split_once(" (").is_some_and(|(id, _)| id.bytes().all(|b| b.is_ascii_digit()))
-    })
+fn has_pid(line: Haystack<'_>) -> bool {
+    line.contains("process ")
+        && line.split("process ").skip(1).any(|rest| {
+            rest.split_once(" (").is_some_and(|(id, _)| id.bytes().all(|b| b.is_ascii_digit()))
+        })
 }
 
 /// Whether a line is about one of the kernel's own file systems, which are on no disk.
@@ -63,15 +67,10 @@ pub(crate) fn is_of_virtual_files(line: &str) -> bool {
     ["cgroup", "control group", " /sys/", " /proc/"].iter().any(|words| line.contains(words))
 }
 
-/// Like `str::split_once`, for words that few lines have. `contains` rules them out much faster.
-fn split_at_rare<'l>(line: &'l str, words: &str) -> Option<(&'l str, &'l str)> {
-    line.contains(words).then(|| line.split_once(words)).flatten()
-}
-
 /// Whether a request to `localhost` was sent to an address that is not local.
-pub(crate) fn is_localhost_misresolved(line: &str) -> bool {
+pub(crate) fn is_localhost_misresolved(line: Haystack<'_>) -> bool {
     let dialled =
-        split_at_rare(line, "://localhost:").and_then(|(_, rest)| rest.split_once(": dial tcp "));
+        line.split_once("://localhost:").and_then(|(_, rest)| rest.split_once(": dial tcp "));
     let address = dialled.and_then(|(_, address)| {
         address.split(' ').next()?.trim_end_matches(':').parse::<SocketAddr>().ok()
     });
@@ -80,8 +79,8 @@ pub(crate) fn is_localhost_misresolved(line: &str) -> bool {
 
 /// Whether a candidate received its own vote, as in
 /// `5f0d received msgvoteresp from 5f0d at term 7`. `None` if the line reports no vote.
-pub(crate) fn is_own_vote(line: &str) -> Option<bool> {
-    let (before, rest) = split_at_rare(line, " received msg")?;
+pub(crate) fn is_own_vote(line: Haystack<'_>) -> Option<bool> {
+    let (before, rest) = line.split_once(" received msg")?;
     let (_, voter) = rest.split_once("voteresp from ")?;
     let is_hex = |c: &char| c.is_ascii_hexdigit();
     let (candidate, voter): (String, String) = (
@@ -93,14 +92,14 @@ pub(crate) fn is_own_vote(line: &str) -> Option<bool> {
 
 /// Whether a line only echoes a command or names a key of a configuration. Its words then report no
 /// result.
-pub(crate) fn is_command_or_key(line: &str) -> bool {
+pub(crate) fn is_command_or_key(line: Haystack<'_>) -> bool {
     const RUNS: [&str; 2] = ["_runner.go:", "] run: "];
     let is_key = |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric());
     RUNS.iter().all(|words| line.contains(words)) || line.strip_suffix(':').is_some_and(is_key)
 }
 
 /// Whether a line sets `name` to a negative value: `"OOMKilled": false`.
-pub(crate) fn is_set_to_false(line: &str, name: &str) -> bool {
+pub(crate) fn is_set_to_false(line: Haystack<'_>, name: &str) -> bool {
     let Some((_, rest)) = line.split_once(name) else { return false };
     let value = rest.strip_prefix('"').unwrap_or(rest).trim_start();
     let value =
@@ -115,9 +114,8 @@ pub(crate) fn is_set_to_false(line: &str, name: &str) -> bool {
 /// none, and are not normalized.
 pub(crate) fn etcd_hosts(raw: &str) -> Vec<Box<str>> {
     static FINDERS: LazyLock<[Finder<'_>; 4]> = LazyLock::new(|| ETCD_PORTS.map(Finder::new));
-    // Escapes, HTML entities, color codes and wide characters can hide the digits of a port.
-    let may_hide_port =
-        !raw.is_ascii() || memchr::memchr3(b'\\', b'&', 0x1b, raw.as_bytes()).is_some();
+    // A color code can stand between the digits of a port.
+    let may_hide_port = memchr::memchr(0x1b, raw.as_bytes()).is_some();
     if !may_hide_port && FINDERS.iter().all(|port| port.find(raw.as_bytes()).is_none()) {
         return Vec::new();
     }
@@ -127,19 +125,20 @@ pub(crate) fn etcd_hosts(raw: &str) -> Vec<Box<str>> {
 /// Returns the hosts that a line names with one of etcd's ports.
 fn addresses(line: &str) -> impl Iterator<Item = &str> {
     let is_host_char = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
-    line.match_indices(':').filter_map(move |(at, _)| {
-        let rest = line.get(at + 1..)?;
+    memchr::memchr_iter(b':', line.as_bytes()).filter_map(move |at| {
+        let rest =
+            line.get(at + 1..).filter(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))?;
         let is_port = ETCD_PORTS.iter().any(|port| {
             rest.strip_prefix(port).is_some_and(|rest| !rest.starts_with(is_host_char))
         });
-        let host = line.get(..at)?.rsplit(|c| !is_host_char(c)).next()?;
-        (is_port && !host.is_empty()).then_some(host)
+        let host = line.get(..at).filter(|_| is_port)?.rsplit(|c| !is_host_char(c)).next()?;
+        (!host.is_empty()).then_some(host)
     })
 }
 
 /// Whether a line has the log format of etcd 0.4: `[etcd] aug  5 09:20:46.915 info      | …`.
-fn has_0_4_format(line: &str) -> bool {
-    let (_, rest) = split_at_rare(line, "[etcd] ").unwrap_or_default();
+fn has_0_4_format(line: Haystack<'_>) -> bool {
+    let (_, rest) = line.split_once("[etcd] ").unwrap_or_default();
     rest.split_whitespace().nth(4) == Some("|")
 }
 
@@ -147,57 +146,70 @@ fn has_0_4_format(line: &str) -> bool {
 pub(crate) fn leading_release(rest: &str) -> Option<[u8; 3]> {
     let number = rest.strip_prefix([':', ' ', '-', '@'])?;
     let number = number.strip_prefix('v').unwrap_or(number);
-    releases(number.split([' ', '"', '\'', ',', '-']).next()?).first().copied()
+    release_numbers(number.split([' ', '"', '\'', ',', '-']).next()?).next()
 }
 
 /// Returns the releases of etcd 2 and 3 in a line, such as `3.5.16`, skipping IP addresses. Release
 /// 0.4 is recognized by its log format.
-pub(crate) fn releases(line: &str) -> Vec<[u8; 3]> {
-    if has_0_4_format(line) {
-        return vec![[0, 4, 0]];
-    }
-    let words = line.as_bytes().split(|byte| !byte.is_ascii_digit() && *byte != b'.');
-    let release = |word: &[u8]| {
-        let mut parts = str::from_utf8(word)
-            .ok()?
-            .trim_matches('.')
-            .split('.')
-            .map(|part| part.parse::<u8>().ok());
-        let all = [parts.next()??, parts.next()??, parts.next()??];
-        (parts.next().is_none() && matches!(all, [2 | 3, ..])).then_some(all)
-    };
-    words.filter(|word| word.len() >= 5).filter_map(release).collect()
+pub(crate) fn releases(line: Haystack<'_>) -> Vec<[u8; 3]> {
+    if has_0_4_format(line) { vec![[0, 4, 0]] } else { release_numbers(&line).collect() }
+}
+
+/// Yields the runs of digits and dots that are three numbers, of which the first is 2 or 3.
+fn release_numbers(text: &str) -> impl Iterator<Item = [u8; 3]> {
+    let is_in_run = |byte: &&u8| byte.is_ascii_digit() || **byte == b'.';
+    let mut end = 0;
+    memchr::memchr_iter(b'.', text.as_bytes()).filter_map(move |dot| {
+        let (before, behind) = text.as_bytes().split_at_checked(dot)?;
+        if dot < end || !matches!(before, [.., b'2' | b'3']) {
+            return None;
+        }
+        let start = dot - before.iter().rev().take_while(is_in_run).count();
+        end = dot + behind.iter().take_while(is_in_run).count();
+        let mut parts =
+            text.get(start..end)?.trim_matches('.').split('.').map(|part| part.parse::<u8>().ok());
+        let major = parts.next()?.filter(|major| matches!(major, 2 | 3))?;
+        let release = [major, parts.next()??, parts.next()??];
+        parts.next().is_none().then_some(release)
+    })
 }
 
 #[test]
 fn releases_addresses_votes_and_settings_are_recognized() {
     assert!(
-        is_set_to_false("\"oomkilled\": false,", "oomkilled")
-            && is_set_to_false("oomkilled=false", "oomkilled")
+        is_set_to_false("\"oomkilled\": false,".into(), "oomkilled")
+            && is_set_to_false("oomkilled=false".into(), "oomkilled")
     );
     assert!(
-        !is_set_to_false("\"oomkilled\": true", "oomkilled")
-            && !is_set_to_false("reason: oomkilled", "oomkilled")
+        !is_set_to_false("\"oomkilled\": true".into(), "oomkilled")
+            && !is_set_to_false("reason: oomkilled".into(), "oomkilled")
     );
     assert!(is_localhost_misresolved(
-        "get https://localhost:6443/api: dial tcp 192.0.2.7:6443: i/o timeout"
+        "get https://localhost:6443/api: dial tcp 192.0.2.7:6443: i/o timeout".into()
     ));
     assert!(!is_localhost_misresolved(
-        "get https://localhost:6443/api: dial tcp [::1]:6443: connect: connection refused"
+        "get https://localhost:6443/api: dial tcp [::1]:6443: connect: connection refused".into()
     ));
     assert_eq!(
         releases(
-            "db-1 etcd[688]: [etcd] aug  5 09:20:46.915 info      | rejoin with http://10.0.0.1:7001"
+            "db-1 etcd[688]: [etcd] aug  5 09:20:46.915 info      | rejoin with http://10.0.0.1:7001".into()
         ),
         [[0, 4, 0]]
     );
-    assert_eq!(releases("etcd 3.5.16 at 10.0.0.1"), [[3, 5, 16]]);
-    assert_eq!(is_own_vote("info: 5f0d received msgvoteresp from 5f0d at term 7"), Some(true));
-    assert_eq!(is_own_vote("raft: 5f0d received msgprevoteresp from 8e9e at term 7"), Some(false));
-    assert_eq!(is_own_vote("raft: 5f0d became candidate at term 7"), None);
-    assert!(is_command_or_key("x509:") && !is_command_or_key("error: x509:"));
+    assert_eq!(releases("etcd 3.5.16 at 10.0.0.1".into()), [[3, 5, 16]]);
+    assert_eq!(
+        is_own_vote("info: 5f0d received msgvoteresp from 5f0d at term 7".into()),
+        Some(true)
+    );
+    assert_eq!(
+        is_own_vote("raft: 5f0d received msgprevoteresp from 8e9e at term 7".into()),
+        Some(false)
+    );
+    assert_eq!(is_own_vote("raft: 5f0d became candidate at term 7".into()), None);
+    assert!(is_command_or_key("x509:".into()) && !is_command_or_key("error: x509:".into()));
     assert!(is_command_or_key(
         "i0430 21:42:51.477991 3976 ssh_runner.go:195] run: openssl x509 -noout -in /certs/a.crt"
+            .into()
     ));
     assert_eq!(
         addresses("dial tcp 10.0.0.1:2380: x, https://a-b.c:2379/v").collect::<Vec<_>>(),

@@ -2,7 +2,8 @@
 
 use crate::{
     catalog::{has_etcd_format, has_raft_wording, mentions_etcd, names_etcd},
-    line::kind::{is_log_record, is_prose},
+    haystack::Haystack,
+    line::kind::is_prose,
 };
 
 /// The traces that the writers of a text left in it.
@@ -20,25 +21,23 @@ pub(crate) struct Writers {
 
 impl Writers {
     /// Takes in a normalized line.
-    pub(super) fn line(&mut self, line: &str) {
+    pub(super) fn line(&mut self, line: Haystack<'_>, is_log_record: bool) {
         const SERVER_FRAMES: [&str; 5] =
             ["/etcdmain", "/etcdserver.", "etcd/server/", "etcd/mvcc", "etcd/wal"];
-        let is_record =
-            begins_with_time(line) || is_log_record(line) && !line.starts_with("goroutine");
+        let is_record = is_log_record && !line.starts_with("goroutine") || begins_with_time(&line);
         // journalctl's remarks and explanations, and the heads of stack traces, read like sentences.
         const PRINTED: [&str; 6] =
             ["--", "░", "exception in ", "traceback ", "panic: ", "fatal error: "];
         let is_words = !is_record && !PRINTED.iter().any(|start| line.starts_with(start));
         self.begins_with_words.get_or_insert(is_words);
-        self.ends_with_person = is_words && is_prose(line) && is_personal(line);
+        self.ends_with_person = is_words && is_prose(&line) && is_personal(&line);
         self.has_vote = self.has_vote || line.contains("msgvote");
-        self.has_server = self.has_server
-            || has_etcd_format(line)
-            || SERVER_FRAMES.iter().any(|frame| line.contains(frame));
+        self.has_server =
+            self.has_server || has_etcd_format(line) || line.contains_any(&SERVER_FRAMES);
         let shows_writer =
             || if is_record { !is_record_of_etcd(line) } else { is_program_frame(line) };
         // Neither a host's name nor one of the old ports is enough.
-        let is_tied = || names_etcd(line) && mentions_etcd(line);
+        let is_tied = || names_etcd(line) && mentions_etcd(&line);
         self.has_stranger = self.has_stranger || shows_writer() && !is_tied();
     }
 
@@ -69,17 +68,17 @@ fn begins_with_time(line: &str) -> bool {
 
 /// Whether a record has etcd's format, or is raft's under a header that etcd may print. etcd uses
 /// neither klog nor logfmt, and has its own name in a journal.
-fn is_record_of_etcd(line: &str) -> bool {
+fn is_record_of_etcd(line: Haystack<'_>) -> bool {
     let is_klog = || {
         line.split(' ')
-            .any(|word| word.contains(".go:") && word.ends_with(']') && !word.starts_with('['))
+            .any(|word| word.ends_with(']') && word.contains(".go:") && !word.starts_with('['))
     };
     let has_own_header = || !line.contains("level=") && !line.contains("]: ") && !is_klog();
     has_etcd_format(line) || has_raft_wording(line) && has_own_header()
 }
 
 /// Whether a line is a frame of a stack that shows its program, and not only a library of etcd.
-fn is_program_frame(line: &str) -> bool {
+fn is_program_frame(line: Haystack<'_>) -> bool {
     let is_library = || ["bolt", "raft", "/runtime/", "/log/"].iter().any(|it| line.contains(it));
     let is_of_go = line.contains(".go:") && line.contains(" +0x");
     let is_of_other_language =

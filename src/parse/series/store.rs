@@ -6,7 +6,7 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError, Weak},
+    sync::{Arc, Mutex, MutexGuard, PoisonError, Weak, atomic::AtomicUsize},
 };
 
 use jiff::Timestamp;
@@ -124,6 +124,8 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// The pieces of all files that are being read.
 #[derive(Debug, Default)]
 pub struct Store {
+    /// The bytes of the lines that texts have offered to keep for the classifier.
+    pub(crate) pending_bytes: AtomicUsize,
     groups: Mutex<Groups>,
     /// The times of the logs' lines, which have a limit of their own.
     pub activities: ActivityStore,

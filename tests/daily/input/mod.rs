@@ -7,6 +7,7 @@ mod etcd_files;
 mod exports;
 mod history;
 mod hostile;
+mod indexed_lines;
 mod instances;
 mod limits;
 mod long_logs;
