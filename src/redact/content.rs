@@ -10,7 +10,7 @@ use super::{
 pub enum Content {
     /// Any text.
     Text,
-    /// A log that may be etcd's, or etcd's metrics.
+    /// etcd's log or metrics.
     Log,
     /// The figures of one of etcd's own files.
     Figures,
@@ -50,6 +50,6 @@ impl Content {
 }
 
 fn is_log(below_node: &str) -> bool {
-    let starts = ["journal/", "logs/etcd", "metrics/"];
+    let starts = ["journal/etcd", "logs/etcd", "metrics/"];
     starts.iter().any(|start| below_node.starts_with(start)) && !below_node.ends_with(".stderr")
 }

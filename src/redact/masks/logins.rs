@@ -48,6 +48,12 @@ const LEADS: &[&str] = &[
 /// The fields whose quoted value is a name, in JSON and in protobuf's text.
 const FIELDS: &[&str] = &["user", "username", "user-name", "role-name", "common-name"];
 
+/// The texts behind a name, in the lines of PAM, sudo and cron.
+const ENDINGS: &[&str] = &["(uid=", " : TTY=", " : PWD=", ") CMD", REFUSAL];
+
+/// The text behind `USER@HOST` in the error of ssh.
+const REFUSAL: &str = ": Permission denied (";
+
 /// The accounts of systems, and the words that follow a lead in a sentence without a name.
 const NO_PERSONS: &str = "adm and bin ca chrony daemon db dir directory false for guest id in \
     invalid is mount mysql no nobody nogroup not on or postgres sshd sys syslog the to uid users \
@@ -56,9 +62,9 @@ const NO_PERSONS: &str = "adm and bin ca chrony daemon db dir directory false fo
 /// The longest name: `LOGIN_NAME_MAX` of Linux.
 const MAX_NAME_LEN: usize = 256;
 
-/// The matcher for leads and fields. It is never `None` in practice: the patterns are constant.
+/// The matcher for all three lists. It is never `None` in practice: the patterns are constant.
 static SEARCH: LazyLock<Option<AhoCorasick>> =
-    LazyLock::new(|| AhoCorasick::new(LEADS.iter().chain(FIELDS)).ok());
+    LazyLock::new(|| AhoCorasick::new(LEADS.iter().chain(FIELDS).chain(ENDINGS)).ok());
 
 /// Whether a word in an account's name may stand for a person.
 pub(super) fn may_be_personal(word: &str) -> bool {
@@ -75,6 +81,11 @@ pub(super) fn may_be_personal(word: &str) -> bool {
 pub(super) fn find(line: &[u8]) -> Vec<Range<usize>> {
     let mut spans: Vec<_> = at_line_start(line).into_iter().collect();
     for found in SEARCH.iter().flat_map(|search| search.find_overlapping_iter(line)) {
+        let text = part(line, found.range());
+        if ENDINGS.iter().any(|ending| ending.as_bytes() == text) {
+            spans.extend(name_before(line, found.start(), text == REFUSAL.as_bytes()));
+            continue;
+        }
         let is_quote = |b: u8| matches!(b, b'"' | b'\'' | b'\\');
         let mut start = skip(line, found.end(), is_quote);
         let lead = LEADS.get(found.pattern().as_usize());
@@ -94,13 +105,22 @@ pub(super) fn find(line: &[u8]) -> Vec<Range<usize>> {
     spans
 }
 
+fn name_before(line: &[u8], ending: usize, has_host: bool) -> Option<Range<usize>> {
+    let from = ending.saturating_sub(2 * MAX_NAME_LEN);
+    let end =
+        if has_host { from + memchr::memrchr(b'@', part(line, from..ending))? } else { ending };
+    let length =
+        part(line, from..end).iter().rev().take_while(|b| words::is_name_byte(**b)).count();
+    Some(end - length..end)
+}
+
 /// Whether a name is a pseudonym, or one such as `kube-etcd-healthcheck-client`.
 fn is_of_program(name: &[u8]) -> bool {
     let name = String::from_utf8_lossy(name);
     name.contains("etcd") || name.starts_with("job-name-")
 }
 
-/// Finds the owner in a row of `ls -l` or `ps`, and the account that ssh was refused.
+/// Finds the owner in a row of `ls -l` or `ps`.
 fn at_line_start(line: &[u8]) -> Option<Range<usize>> {
     let mut end = 0;
     let [first, second, third, fourth, fifth] = std::array::from_fn::<_, 5, _>(|_| {
@@ -110,9 +130,6 @@ fn at_line_start(line: &[u8]) -> Option<Range<usize>> {
     });
     let text = |span: &Range<usize>| part(line, span.clone());
     let is_number = |span: &Range<usize>| text(span).iter().all(u8::is_ascii_digit);
-    if text(&second) == b"Permission" {
-        return Some(0..memchr::memchr(b'@', text(&first))?);
-    }
     let is_mode = |mode: &[u8]| mode.iter().all(|b| b"-rwxsStT".contains(b));
     if is_number(&second) && text(&first).get(1..10).is_some_and(is_mode) {
         return Some(third.start..fourth.end);

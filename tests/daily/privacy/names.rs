@@ -50,7 +50,8 @@ fn plant(text: &str, names: &mut Vec<String>) -> String {
 fn write_bundle(to: &Path) -> Vec<String> {
     let (mut names, mut rows, mut files) = (Vec::new(), Vec::new(), Vec::new());
     for file in planned_files() {
-        let name = file.replace("$name", "-NAME").replace("$backup_name", "NAME.db");
+        let name = file.replace("journal/$name", "journal/etcd$name");
+        let name = name.replace("$name", "-NAME").replace("$backup_name", "NAME.db");
         let name = name.replace("files/member", "files/member/snap/db.figures");
         let [path, text, error, read] =
             [&*format!("nodes/db-1/{name}"), sample_for(file), "NAME failed\n", "/srv/NAME/名.db"]

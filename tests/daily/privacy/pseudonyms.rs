@@ -12,7 +12,7 @@ use std::{
 
 use etcd_triage::{
     bundle::Manifest,
-    redact::{Hide, Masks, detect_secret},
+    redact::{Content, Hide, Masks, detect_secret},
     render,
     words::EN,
 };
@@ -270,4 +270,20 @@ fn a_name_that_only_a_setting_or_its_variable_has_gets_a_pseudonym() {
             assert_eq!(masked.contains("stderr"), line.contains("stderr"), "{masked}");
         }
     }
+}
+
+#[test]
+fn the_vocabulary_has_every_word_that_a_plain_host_prints() {
+    let mut masks = Masks::new([Hide::SiteWords]);
+    for fixture in ["login-missing-3.7.4", "host-unit-mount-failed-3.5.30"] {
+        for (path, bytes) in files_of(format!("fixtures/{fixture}")) {
+            let Some((_, path)) = path.split_once("nodes/") else { continue };
+            let content = Content::of(&format!("nodes/{path}"));
+            lines(&bytes).for_each(|line| masks.learn_in(content, line));
+        }
+    }
+    masks.assign_pseudonyms();
+    let map: Value = serde_json::from_str(&masks.to_text().unwrap()).unwrap();
+    // This is the cluster's token.
+    assert_eq!(map["words"], serde_json::json!({"shop": "anon1"}));
 }
