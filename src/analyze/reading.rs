@@ -4,6 +4,7 @@ mod api_server;
 mod export;
 mod history;
 mod instance;
+mod journal;
 mod kubelet;
 mod selected;
 
@@ -26,6 +27,7 @@ use crate::{
         export::detect_export,
         extract::Extract,
         figures,
+        journal::Entry,
         kubelet::KubeletLog,
         logged_writes::LoggedWrites,
         manifest,
@@ -250,6 +252,16 @@ impl<'k> LineObservers<'k> {
     }
 
     fn scan(&mut self, line: Line<'_>) {
+        self.summarize(line);
+        if let Some(entry) = Entry::read(line.text()) {
+            return self.scan_entry(line, &entry);
+        }
+        let alike = self.scanner.line(line);
+        self.find_platform(line, alike);
+    }
+
+    /// Passes a line to the summaries that only some kinds of text have.
+    fn summarize(&mut self, line: Line<'_>) {
         if let Some(log) = &mut self.api_server_log {
             log.line(line);
         }
@@ -262,7 +274,10 @@ impl<'k> LineObservers<'k> {
         if let Some(writes) = &mut self.writes {
             writes.add(line.text());
         }
-        let alike = self.scanner.line(line);
+    }
+
+    /// Searches a line for the platform, unless an earlier one had the same key `alike`.
+    fn find_platform(&mut self, line: Line<'_>, alike: u64) {
         if self.seen.len() >= MAX_SEEN_LINES {
             self.seen.clear();
         }
@@ -343,6 +358,9 @@ fn take_ahead(
                 continue;
             }
             let Some(line) = block.next_line() else { break };
+            if !pods.is_open() && journal::take_next_entry(line, reader, observers) {
+                continue;
+            }
             let is_skipped = !pods.is_open() && reader.skips(line);
             if !is_skipped && observe(line, reader, observers, pods) {
                 take(line, transcript, reader, observers);

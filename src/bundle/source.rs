@@ -128,6 +128,11 @@ impl<'a> Line<'a> {
         Line { text, ..self }
     }
 
+    /// Returns a line that is parsed as `text`, and still quoted as this one.
+    pub(crate) fn parsed_as(self, text: &'a str) -> Line<'a> {
+        Line { text, raw: Some(self.raw.unwrap_or(self.text)), ..self }
+    }
+
     /// Returns an owned copy, for lines that can only be interpreted together with their
     /// neighbours.
     pub fn to_owned_line(&self) -> OwnedLine {

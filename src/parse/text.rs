@@ -3,6 +3,7 @@
 
 mod filter;
 mod flags;
+mod json_entry;
 mod run;
 mod take;
 
@@ -96,6 +97,8 @@ struct LineContext {
     log: bool,
     /// Only log lines have followed a text log line, so no table or block of fields is open.
     text: bool,
+    /// The previous line was an entry of a journal in JSON.
+    json_entry: bool,
     /// The previous line was a metric.
     metrics: bool,
     /// The previous line was this row of a kernel file.
@@ -307,9 +310,7 @@ impl Reader {
         }
         self.passage.output_lines += 1;
         if let Some(entry) = journal::Entry::read(line.text()) {
-            let shown = line.with_text(journal::message_in(line.text()));
-            let is_known = entry.line().is_some_and(|read| self.keep_log(shown, &read));
-            return self.count(line, is_known);
+            return self.keep_json_entry(line, &entry);
         }
         let is_known = match self.unwrapper.line(line.text()) {
             Unwrapped::Bare => match self.spread.line(line.text()) {

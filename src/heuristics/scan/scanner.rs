@@ -143,6 +143,13 @@ impl<'k> SignScanner<'k> {
         }
     }
 
+    /// Like [`Self::line`], for a line that cannot have been cut off, even if it is the last.
+    pub fn complete_line(&mut self, line: Line<'_>) -> u64 {
+        let alike = self.line(line);
+        self.last.2 = true;
+        alike
+    }
+
     /// Scans a raw line. Returns a hash that is equal for lines that differ only in digits.
     pub fn line(&mut self, line: Line<'_>) -> u64 {
         let raw = line.text();

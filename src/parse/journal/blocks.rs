@@ -1,6 +1,6 @@
 //! Parses multi-line journal entries: `journalctl -o export`, `-o verbose` and `-o json-pretty`.
 
-use std::collections::BTreeMap;
+use std::{borrow::Cow, collections::BTreeMap};
 
 use jiff::Timestamp;
 
@@ -29,7 +29,7 @@ const FIELDS: [&str; 7] = [
 #[derive(Debug, Default)]
 pub struct LineOutcome {
     /// The entry that ended with or before this line, and the line that contains its message.
-    pub entry: Option<(Entry, OwnedLine)>,
+    pub entry: Option<(Entry<'static>, OwnedLine)>,
     /// A buffered line that turned out not to start an entry. It precedes the current line.
     pub released: Option<OwnedLine>,
     /// Whether the line is a part of an entry.
@@ -78,21 +78,20 @@ impl Blocks {
         match self.open.take() {
             None => self.begin(line),
             Some(Open::Brace(_)) if is_pretty_field(text) => {
-                self.open = Some(Open::Pretty { text: "{\n".into(), message: None });
+                self.open = Some(Open::Pretty { text: "{".into(), message: None });
                 self.line(line)
             }
             Some(Open::Brace(kept)) => LineOutcome { released: Some(kept), ..self.begin(line) },
             Some(Open::Pretty { mut text, mut message }) => {
                 if text.len() + line.text().len() <= MAX_ENTRY_BYTES {
                     text.push_str(line.text());
-                    text.push('\n');
                 }
                 if line.text().starts_with("\t\"MESSAGE\"") {
                     message = Some(line.to_owned_line());
                 }
                 if line.text().starts_with('}') {
                     return LineOutcome {
-                        entry: Entry::from_json(&text).zip(message),
+                        entry: Entry::from_json(&text).map(Entry::into_owned).zip(message),
                         released: None,
                         is_part: true,
                     };
@@ -236,7 +235,7 @@ impl Fields {
         }
     }
 
-    fn entry(mut self) -> Option<(Entry, OwnedLine)> {
+    fn entry(mut self) -> Option<(Entry<'static>, OwnedLine)> {
         let (date, instant) = self.header.take().unzip();
         let mut value = |field| self.values.remove(field);
         let micros = value("__REALTIME_TIMESTAMP");
@@ -248,13 +247,14 @@ impl Fields {
                 .and_then(|micros| Timestamp::from_microsecond(micros).ok())
         };
         let entry = Entry {
-            message: value("MESSAGE")?.trim_end_matches('\n').to_owned(),
+            message: value("MESSAGE")?.into(),
             at: instant.flatten().or_else(of_micros),
-            host: value("_HOSTNAME"),
-            process: value("SYSLOG_IDENTIFIER").or_else(|| value("_COMM")),
+            host: value("_HOSTNAME").map(Cow::Owned),
+            process: value("SYSLOG_IDENTIFIER").or_else(|| value("_COMM")).map(Cow::Owned),
             pid: value("_PID").and_then(|pid| pid.parse().ok()),
             priority: value("PRIORITY").and_then(|priority| priority.parse().ok()),
-            time: date.or(micros.clone())?,
+            time: date.or(micros.clone())?.into(),
+            etcd_origin: None,
         };
         Some((entry, self.message?))
     }
@@ -276,8 +276,8 @@ mod tests {
             if let Some((entry, kept)) = taken.entry {
                 let at = entry.at.map(|at| at.to_string()).unwrap_or_default();
                 out.push((
-                    entry.message,
-                    entry.process.unwrap_or_default(),
+                    entry.message().to_owned(),
+                    entry.process().unwrap_or_default().to_owned(),
                     at,
                     kept.line().number(),
                 ));

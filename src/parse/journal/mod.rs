@@ -5,85 +5,121 @@ mod blocks;
 
 pub use blocks::{Blocks, LineOutcome};
 
-use std::borrow::Cow;
+use std::{borrow::Cow, fmt::Write, sync::LazyLock};
 
 use jiff::Timestamp;
-use serde::Deserialize;
-use serde_json::value::RawValue;
+use memchr::memmem::Finder;
 
-use super::log::{Form, Level, LogLine, Stamp, When};
+use super::log::{Form, Level, LogLine, Stamp, Value, When, visit_object};
 
 /// One entry of a journal.
-#[derive(Debug)]
-pub struct Entry {
-    message: String,
-    time: String,
+#[derive(Debug, Default)]
+pub struct Entry<'a> {
+    message: Cow<'a, str>,
+    time: Cow<'a, str>,
     at: Option<Timestamp>,
-    host: Option<String>,
-    process: Option<String>,
+    host: Option<Cow<'a, str>>,
+    process: Option<Cow<'a, str>>,
     pid: Option<u64>,
     priority: Option<u8>,
+    /// The unit, container or executable, if it is named after etcd. The process may be a shell.
+    etcd_origin: Option<Cow<'a, str>>,
 }
 
-#[derive(Deserialize)]
-struct Fields<'a> {
-    #[serde(rename = "__REALTIME_TIMESTAMP", borrow)]
-    time: Cow<'a, str>,
-    #[serde(rename = "MESSAGE", borrow)]
-    message: Option<&'a RawValue>,
-    #[serde(rename = "_HOSTNAME", borrow)]
-    host: Option<Cow<'a, str>>,
-    #[serde(rename = "SYSLOG_IDENTIFIER", borrow)]
-    identifier: Option<Cow<'a, str>>,
-    #[serde(rename = "_COMM", borrow)]
-    comm: Option<Cow<'a, str>>,
-    #[serde(rename = "_PID", borrow)]
-    pid: Option<Cow<'a, str>>,
-    #[serde(rename = "PRIORITY", borrow)]
-    priority: Option<Cow<'a, str>>,
-}
-
-impl Entry {
-    /// Parses a line of `journalctl -o json`. A message that is not UTF-8 is an array of bytes; one
-    /// that is too large is null.
-    pub fn read(text: &str) -> Option<Self> {
+impl<'a> Entry<'a> {
+    /// Parses a line of `journalctl -o json`.
+    pub fn read(text: &'a str) -> Option<Self> {
+        static TIME_KEY: LazyLock<Finder<'static>> =
+            LazyLock::new(|| Finder::new("\"__REALTIME_TIMESTAMP\""));
         // `-o json-seq` and `-o json-sse` add a short prefix to each object.
         let text = text.strip_prefix("data: ").unwrap_or(text).trim_start_matches('\u{1e}');
         // Before systemd 240, blanks stand inside the braces and around the colons.
-        if !text.starts_with('{') || !text.contains("\"__REALTIME_TIMESTAMP\"") {
+        if !text.starts_with('{') || TIME_KEY.find(text.as_bytes()).is_none() {
             return None;
         }
         Self::from_json(text)
     }
 
-    fn from_json(text: &str) -> Option<Self> {
-        let fields: Fields<'_> = serde_json::from_str(text).ok()?;
-        let raw = fields.message?.get();
-        let message = serde_json::from_str::<String>(raw).ok().or_else(|| {
-            let bytes = serde_json::from_str::<Vec<u8>>(raw).ok()?;
-            Some(String::from_utf8_lossy(&bytes).into_owned())
-        })?;
-        let at =
-            fields.time.parse().ok().and_then(|micros| Timestamp::from_microsecond(micros).ok());
-        Some(Self {
-            message: message.trim_end_matches('\n').to_owned(),
-            time: fields.time.into_owned(),
-            at,
-            host: fields.host.map(Cow::into_owned),
-            process: fields.identifier.or(fields.comm).map(Cow::into_owned),
-            pid: fields.pid.and_then(|pid| pid.parse().ok()),
-            priority: fields.priority.and_then(|priority| priority.parse().ok()),
-        })
+    fn from_json(text: &'a str) -> Option<Self> {
+        let (mut entry, mut message, mut time) = (Self::default(), None, None);
+        let rest = visit_object(text, |key, value| match key {
+            "MESSAGE" => message = message_of(value),
+            "__REALTIME_TIMESTAMP" => time = value.string(),
+            _ => entry.set(key, value),
+        });
+        (entry.message, entry.time) = (message?, time?);
+        entry.at =
+            entry.time.parse().ok().and_then(|micros| Timestamp::from_microsecond(micros).ok());
+        (rest.trim() == "}").then_some(entry)
+    }
+
+    /// Keeps an optional field, whatever the order of the fields.
+    fn set(&mut self, key: &str, value: Value<'a>) {
+        match key {
+            "_HOSTNAME" => self.host = value.string(),
+            "SYSLOG_IDENTIFIER" => self.process = value.string().or(self.process.take()),
+            "_COMM" if self.process.is_none() => self.process = value.string(),
+            "_PID" => self.pid = value.text().parse().ok(),
+            "PRIORITY" => self.priority = value.text().parse().ok(),
+            "_SYSTEMD_UNIT" | "UNIT" | "CONTAINER_NAME" | "_EXE" => {
+                let origin = value.string().filter(|name| name.contains("etcd"));
+                self.etcd_origin = self.etcd_origin.take().max(origin);
+            }
+            _ => {}
+        }
+    }
+
+    fn into_owned(self) -> Entry<'static> {
+        let owned = |text: Cow<'a, str>| Cow::<'static, str>::Owned(text.into_owned());
+        Entry {
+            message: owned(self.message),
+            time: owned(self.time),
+            at: self.at,
+            host: self.host.map(owned),
+            process: self.process.map(owned),
+            pid: self.pid,
+            priority: self.priority,
+            etcd_origin: self.etcd_origin.map(owned),
+        }
+    }
+
+    /// The name of the program that logged.
+    pub fn process(&self) -> Option<&str> {
+        self.process.as_deref()
+    }
+
+    /// Formats the entry like `journalctl --utc -o short-iso-precise`. If only its origin ties it to
+    /// etcd, that follows in brackets.
+    pub fn to_text(&self) -> String {
+        const USUAL_HEADER_BYTES: usize = 96;
+        let mut text = String::with_capacity(USUAL_HEADER_BYTES + self.message.len());
+        // Writing to a string cannot fail.
+        if let Some(at) = self.at {
+            let _ = write!(text, "{at:.6} ");
+        }
+        if let Some(process) = self.process() {
+            text.extend([self.host.as_deref().unwrap_or("-"), " ", process]);
+            if let Some(pid) = self.pid {
+                let _ = write!(text, "[{pid}]");
+            }
+            text.push_str(": ");
+        }
+        text.push_str(self.message());
+        if let Some(origin) = self.etcd_origin.as_deref().filter(|_| self.process() != Some("etcd"))
+        {
+            text.extend([" (", origin, ")"]);
+        }
+        text
     }
 
     /// The text that the program logged.
     pub fn message(&self) -> &str {
-        &self.message
+        self.message.trim_end_matches('\n')
     }
 
     /// Parses the message as a log line and fills in missing fields from the journal's metadata.
     pub fn line(&self) -> Option<LogLine<'_>> {
-        let mut line = LogLine::read(&self.message)?;
+        let mut line = LogLine::read(self.message())?;
         line.host = line.host.or(self.host.as_deref());
         line.process = line.process.or(self.process.as_deref());
         line.pid = line.pid.or(self.pid);
@@ -101,6 +137,14 @@ impl Entry {
     }
 }
 
+/// Decodes a message. One that is not UTF-8 is an array of bytes; one that is too large is null.
+fn message_of(value: Value<'_>) -> Option<Cow<'_, str>> {
+    value.string().or_else(|| {
+        let bytes: Vec<u8> = serde_json::from_str(&value.text()).ok()?;
+        Some(String::from_utf8_lossy(&bytes).into_owned().into())
+    })
+}
+
 /// Maps a syslog priority, as capnslog passes it to journald, to a level.
 fn level_of(priority: u8) -> Option<Level> {
     Some(match priority {
@@ -116,7 +160,8 @@ fn level_of(priority: u8) -> Option<Level> {
 
 /// Returns the line from its `MESSAGE` key on, so that a quote shows the message.
 pub fn message_in(text: &str) -> &str {
-    text.find("\"MESSAGE\"").and_then(|at| text.get(at..)).unwrap_or(text)
+    static KEY: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new("\"MESSAGE\""));
+    KEY.find(text.as_bytes()).and_then(|at| text.get(at..)).unwrap_or(text)
 }
 
 #[cfg(test)]

@@ -28,6 +28,7 @@ pub use span::Span;
 pub use spread::{GrpcErrorJoiner, Part};
 pub(super) use wrapper::is_host;
 pub use wrapper::{find_record, find_syslog};
+pub(super) use zap::visit_object;
 pub use zap::{Value, Zap};
 
 pub use crate::line::level::Level;

@@ -148,15 +148,8 @@ impl<'a> Zap<'a> {
     }
 
     /// Calls `each` with all fields, and returns the text after them, such as a truncated field.
-    pub fn visit_fields(&self, mut each: impl FnMut(&'a str, Value<'a>)) -> &'a str {
-        let mut fields = Fields::new(self.object);
-        loop {
-            let rest = fields.rest;
-            match fields.next() {
-                Some((key, value)) => each(key, value),
-                None => return rest.trim_start_matches([',', '}', ' ']).trim_end(),
-            }
-        }
+    pub fn visit_fields(&self, each: impl FnMut(&'a str, Value<'a>)) -> &'a str {
+        visit_object(self.object, each).trim_start_matches([',', '}', ' ']).trim_end()
     }
 
     /// All fields in their order. Keys may repeat: 3.4 logs `from` twice in
@@ -192,6 +185,11 @@ impl<'a> Value<'a> {
         Cow::Borrowed(self.bare())
     }
 
+    /// Like [`Value::text`], but only for a string.
+    pub(in crate::parse) fn string(self) -> Option<Cow<'a, str>> {
+        self.0.starts_with('"').then(|| self.text())
+    }
+
     /// Passes on [`Value::text`] in pieces. Escaped quotes, which most requests have, need no copy.
     pub fn write_text(&self, mut each: impl FnMut(&str)) {
         let (text, mut from) = (self.bare(), 0);
@@ -211,6 +209,21 @@ impl<'a> Value<'a> {
 
     fn bare(&self) -> &'a str {
         self.0.strip_prefix('"').and_then(|inner| inner.strip_suffix('"')).unwrap_or(self.0)
+    }
+}
+
+/// Calls `each` with the fields of any JSON object, and returns the text behind the last whole one.
+pub(in crate::parse) fn visit_object<'a>(
+    object: &'a str,
+    mut each: impl FnMut(&'a str, Value<'a>),
+) -> &'a str {
+    let mut fields = Fields::new(object);
+    loop {
+        let rest = fields.rest;
+        match fields.next() {
+            Some((key, value)) => each(key, value),
+            None => return rest,
+        }
     }
 }
 
