@@ -56,7 +56,16 @@ const RELATED_RESOURCES: &[&str] =
 /// Pods that copy and remove the files of static pods. Their logs list those files.
 const INSTALLER_PODS: &[&str] = &["installer-", "revision-pruner-"];
 
-/// Returns how much of a must-gather's file concerns etcd. Files of other layouts are read whole.
+/// The groups of Kubernetes' API whose objects only define types, rights and extensions. Sonobuoy
+/// names its files after them, as in `resources/cluster/apiextensions.k8s.io_v1_….json`.
+const DEFINING_GROUPS: &[&str] = &[
+    "admissionregistration.k8s.io_",
+    "apiextensions.k8s.io_",
+    "apiregistration.k8s.io_",
+    "rbac.authorization.k8s.io_",
+];
+
+/// Returns how much of a file of a must-gather or of Sonobuoy concerns etcd. Others are read whole.
 ///
 /// In a bundle of Talos the logs of other pods are unrelated too. etcd is no pod there, so an etcd
 /// log among them is that of an add-on, such as Cilium's cluster mesh.
@@ -83,7 +92,17 @@ pub fn relevance(path: &str) -> Relevance {
     {
         return Relevance::NeighbourLog;
     }
-    related_if(!path.ends_with("/event-filter.html"), Relevance::Whole)
+    // The conformance tests provoke errors on purpose.
+    if path.ends_with("plugins/e2e/results/global/e2e.log") {
+        return Relevance::NeighbourLog;
+    }
+    related_if(!path.ends_with("/event-filter.html") && !has_definitions(path), Relevance::Whole)
+}
+
+/// Whether a file is Sonobuoy's list of objects in one of the [`DEFINING_GROUPS`].
+fn has_definitions(path: &str) -> bool {
+    let name = path.strip_suffix(".json").and_then(|path| path.rsplit('/').next());
+    name.is_some_and(|name| DEFINING_GROUPS.iter().any(|group| name.starts_with(group)))
 }
 
 /// The journal of a unit called etcd, as `gather_service_logs etcd` would name it.
@@ -123,7 +142,7 @@ mod tests {
     use super::{Relevance::*, *};
 
     #[test]
-    fn a_path_of_a_must_gather_shows_how_much_of_the_file_concerns_etcd() {
+    fn a_path_shows_how_much_of_the_file_concerns_etcd() {
         for (path, expected) in [
             ("top/namespaces/openshift-etcd/pods/etcd-m0/etcd/etcd/logs/current.log", Whole),
             ("namespaces/shop/pods/etcd-0/etcd/etcd/logs/current.log", Whole),
@@ -143,6 +162,9 @@ mod tests {
             ("top/namespaces/openshift-monitoring/core/events.yaml", Unrelated),
             ("cluster-scoped-resources/storage.k8s.io/storageclasses/a.yaml", Unrelated),
             ("top/event-filter.html", Unrelated),
+            ("resources/ns/shop/rbac.authorization.k8s.io_v1_roles.json", Unrelated),
+            ("resources/ns/kube-system/core_v1_pods.json", Whole),
+            ("plugins/e2e/results/global/e2e.log", NeighbourLog),
         ] {
             assert_eq!(relevance(path), expected, "{path}");
         }
