@@ -9,6 +9,7 @@ mod history;
 mod hostile;
 mod indexed_lines;
 mod instances;
+mod json_journals;
 mod limits;
 mod long_logs;
 mod multiple_inputs;
