@@ -1,7 +1,11 @@
 //! Searches for many words at once, indexed by their last bytes. Building an Aho-Corasick automaton
 //! takes longer than reading most inputs.
 
+mod sieve;
+
 use std::{cmp::Reverse, iter::from_fn, num::NonZero, ops::Range};
+
+pub(crate) use sieve::Sieve;
 
 /// Far more slots than words, so that most positions in a text hit an empty slot.
 const SLOTS: usize = 4096;

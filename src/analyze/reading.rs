@@ -221,6 +221,8 @@ struct LineObservers<'k> {
     writes: Option<LoggedWrites>,
     /// Whether only the lines count that the reader's filter admits.
     is_filtered: bool,
+    /// Whether the records of other programs may be passed over.
+    has_fast_paths: bool,
 }
 
 /// Maximum number of remembered line keys.
@@ -237,6 +239,7 @@ impl<'k> LineObservers<'k> {
             sar: None,
             writes: None,
             is_filtered: reader.has_filter(),
+            has_fast_paths: reader.has_fast_paths(),
         }
     }
 
@@ -251,13 +254,24 @@ impl<'k> LineObservers<'k> {
         reader.take_admitted().iter().for_each(|held| self.scan(held.line()));
     }
 
+    /// Takes a record of another program, unless it must be scanned for signs.
+    fn passes_over(&mut self, line: Line<'_>) -> bool {
+        let is_passed = self.has_fast_paths && self.scanner.passes_over(line);
+        if is_passed {
+            self.mentions.foreign_line(line);
+        }
+        is_passed
+    }
+
     fn scan(&mut self, line: Line<'_>) {
         self.summarize(line);
         if let Some(entry) = Entry::read(line.text()) {
             return self.scan_entry(line, &entry);
         }
-        let alike = self.scanner.line(line);
-        self.find_platform(line, alike);
+        if !self.passes_over(line) {
+            let alike = self.scanner.line(line);
+            self.find_platform(line, alike);
+        }
     }
 
     /// Passes a line to the summaries that only some kinds of text have.
@@ -358,6 +372,10 @@ fn take_ahead(
                 continue;
             }
             let Some(line) = block.next_line() else { break };
+            if reader.passes_over(line) {
+                observers.line(line);
+                continue;
+            }
             if !pods.is_open() && journal::take_next_entry(line, reader, observers) {
                 continue;
             }

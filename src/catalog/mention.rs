@@ -62,6 +62,10 @@ const TOPICS: [&str; 22] = [
 /// about etcd.
 const HANDSHAKE: &str = "transport: authentication handshake failed";
 
+/// The marks that stand before the package in a normalized line of capnslog and of zap.
+const CAPNSLOG_LEVELS: [&str; 5] = [" i | ", " n | ", " w | ", " e | ", " c | "];
+const ZAP_CALLER: &str = "\"caller\":\"";
+
 /// The starts of the names of etcd's packages that log (2.0 to 3.7).
 const PACKAGES: &[&str] = &[
     "etcd",
@@ -92,18 +96,22 @@ pub fn words_of_etcd() -> impl Iterator<Item = &'static str> {
     ["etcd", "raft", "clientv3", "mvcc", HANDSHAKE].into_iter().chain(NAMES).chain(ETCD_PORTS)
 }
 
+/// Yields the words without which a normalized line neither mentions etcd nor has its format.
+pub fn clues_of_etcd() -> impl Iterator<Item = &'static str> {
+    words_of_etcd().chain(TOPICS).chain(CAPNSLOG_LEVELS).chain([ZAP_CALLER])
+}
+
 /// Whether a normalized line has the format of etcd's server: capnslog or zap, from one of etcd's
 /// packages. Other programs use both loggers too.
 pub fn has_etcd_format<'l>(line: impl Into<Haystack<'l>>) -> bool {
     let line: Haystack<'l> = line.into();
-    const CAPNSLOG_LEVELS: [&str; 5] = [" i | ", " n | ", " w | ", " e | ", " c | "];
     const ZAP_PACKAGES: [&str; 5] = ["etcd", "embed/", "rafthttp/", "wal/", "mvcc/"];
     let follows = |mark: &str, packages: &[&str]| {
         let is_package = |rest: &str| packages.iter().any(|package| rest.starts_with(package));
         line.split_once(mark).is_some_and(|(_, rest)| is_package(rest))
     };
     line.contains(" | ") && CAPNSLOG_LEVELS.iter().any(|level| follows(level, PACKAGES))
-        || follows("\"caller\":\"", &ZAP_PACKAGES)
+        || follows(ZAP_CALLER, &ZAP_PACKAGES)
 }
 
 /// Whether a normalized line has a wording of etcd's raft library.

@@ -42,7 +42,7 @@ pub(super) fn starts_with_klog_day(text: &[u8]) -> bool {
 }
 
 /// Whether `text` starts with klog's level, day and time, in any case: `E0828 09:36`.
-pub(super) fn starts_with_klog_date(text: &[u8]) -> bool {
+pub(crate) fn starts_with_klog_date(text: &[u8]) -> bool {
     starts_with_klog_day(text) && starts_like(text, "?0000 00:00")
 }
 

@@ -247,6 +247,9 @@ impl Reader {
 
     /// Reads a line of command output, log or prose.
     pub fn line(&mut self, line: Line<'_>) {
+        if self.is_irrelevant(line) {
+            return self.count_irrelevant();
+        }
         self.previous_context = if self.is_full { LineContext::default() } else { self.context };
         self.context = LineContext::default();
         self.alerts.line(line);

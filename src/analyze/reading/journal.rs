@@ -30,6 +30,9 @@ impl LineObservers<'_> {
     pub(super) fn scan_entry(&mut self, line: Line<'_>, entry: &Entry<'_>) {
         let text = entry.to_text();
         let printed = line.with_text(message_in(line.text())).parsed_as(&text);
+        if self.passes_over(printed) {
+            return;
+        }
         let alike = self.scanner.complete_line(printed);
         // A program's path and command line show the platform, and are the same in all its entries.
         let program = crc32fast::hash(entry.process().unwrap_or_default().as_bytes());

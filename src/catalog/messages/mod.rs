@@ -15,6 +15,7 @@ mod landmark;
 mod prefix_cache;
 mod quoted;
 mod reason;
+mod required;
 mod template;
 #[cfg(test)]
 mod tests;
@@ -32,6 +33,7 @@ pub use landmark::Landmarks;
 pub use prefix_cache::{PrefixCache, Scope, stable_zap_fit};
 pub use quoted::{find_embedded, find_quoted, may_quote};
 pub use reason::{Reason, reason_of};
+pub use required::required_words;
 
 /// The general meaning of a message, independent of any rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -173,6 +173,11 @@ fn hit(phrase: &'static Phrase, text: &str, at: &Range<usize>) -> Option<Hit<'st
     Some(Hit::new(message, message.wordings.first()?, vec![("error", Cow::Owned(error))]))
 }
 
+/// Yields the texts of all phrases.
+pub(super) fn phrases() -> impl Iterator<Item = &'static str> {
+    PHRASES.iter().map(|phrase| phrase.text).chain([PANIC.text, ALARM.text])
+}
+
 /// Whether `text` contains any phrase. Context words are not checked, because they can be numbers
 /// that differ between similar texts.
 pub fn may_quote(text: &str) -> bool {

@@ -17,6 +17,7 @@ const MAX_SCANNED_LINES: u32 = 20_000;
 #[derive(Clone, Debug, Default)]
 pub struct PlatformHints {
     lines: u32,
+    foreign_lines: u32,
     /// The number of lines to scan, if it is not the usual one.
     max_lines: Option<u32>,
     /// The first line of a file that a platform's own collector wrote, and that platform's id.
@@ -66,33 +67,63 @@ impl PlatformHints {
     /// Scans a line of any kind for hints.
     pub fn line(&mut self, line: Line<'_>) {
         self.lines = self.lines.saturating_add(1);
-        if self.lines > self.max_lines.unwrap_or(MAX_SCANNED_LINES) {
-            return;
-        }
-        let text = line.text();
         if self.lines == 1 {
-            let platform = Platform::by_collected_file(line.path());
-            self.collector = platform.map(|platform| (platform.id, line.quote()));
+            self.note_path(line);
         }
+        if self.lines <= self.max_lines.unwrap_or(MAX_SCANNED_LINES) {
+            self.scan(line);
+        }
+    }
+
+    /// Scans another program's record. These count apart, so that they cannot crowd out etcd's lines.
+    pub fn foreign_line(&mut self, line: Line<'_>) {
+        self.foreign_lines = self.foreign_lines.saturating_add(1);
+        let count = self.lines.saturating_add(self.foreign_lines);
+        if count <= self.max_lines.unwrap_or(MAX_SCANNED_LINES) {
+            self.scan(line);
+        }
+    }
+
+    fn note_path(&mut self, line: Line<'_>) {
+        let platform = Platform::by_collected_file(line.path());
+        self.collector = platform.map(|platform| (platform.id, line.quote()));
+        // Only kubectl provides the log of the previous container.
+        let name = line.path().rsplit('/').next().unwrap_or_default();
+        if name.starts_with("etcd-") && name.contains("previous") {
+            self.static_pod(line);
+        }
+    }
+
+    fn scan(&mut self, line: Line<'_>) {
+        let text = line.text();
         if self.crictl_logs.is_none() && text.contains("crictl logs ") {
             self.crictl_logs = Some(line.quote());
-        }
-        if self.docker.is_none() && Platform::runs_docker_for_etcd(text) {
-            self.docker = Some(line.quote());
         }
         self.has_kubernetes = self.has_kubernetes || Platform::mentions_kubernetes(text);
         if self.control_plane.is_none() && Platform::lists_control_plane(text) {
             self.control_plane = Some(line.quote());
         }
-        self.has_local_client |= text.contains("createTransport failed to connect to {")
-            && text.contains("127.0.0.1:2379");
-        // Only kubectl provides the log of the previous container.
-        let is_kept = || {
-            line.path()
-                .rsplit('/')
-                .next()
-                .is_some_and(|name| name.starts_with("etcd-") && name.contains("previous"))
-        };
+        self.has_local_client |= text.contains("127.0.0.1:2379")
+            && text.contains("createTransport failed to connect to {");
+        let mut sign = Platform::by_sign(text).filter(|platform| !platform.is_plain());
+        if text.contains("etcd") {
+            self.scan_mention_of_etcd(line);
+            sign = sign.or_else(|| Platform::prefixed_in(text));
+        }
+        if let Some(platform) = sign {
+            self.marks.entry(platform.rank()).or_insert_with(|| (platform, line.quote()));
+        }
+        for name in Platform::named_in(text) {
+            self.names.entry(name).or_insert_with(|| line.quote());
+        }
+    }
+
+    /// Finds the hints that include etcd's name.
+    fn scan_mention_of_etcd(&mut self, line: Line<'_>) {
+        let text = line.text();
+        if self.docker.is_none() && Platform::runs_docker_for_etcd(text) {
+            self.docker = Some(line.quote());
+        }
         if self.program.is_none() {
             self.program = refused_program(text).map(Untrusted::from);
         }
@@ -100,19 +131,11 @@ impl PlatformHints {
             self.data_root = moved_root(text).map(Untrusted::from);
         }
         self.has_manifest |= text.contains("/manifests/etcd.yaml");
-        if self.pod.is_none() && (Platform::names_member_pod(text) || self.lines == 1 && is_kept())
-        {
+        if self.pod.is_none() && Platform::names_member_pod(text) {
             self.pod = Some(line.quote());
         }
         if self.unit.is_none() && Platform::mentions_etcd_unit(text) {
             self.unit = Some(line.quote());
-        }
-        let sign = Platform::by_sign(text).filter(|platform| !platform.is_plain());
-        if let Some(platform) = sign.or_else(|| Platform::prefixed_in(text)) {
-            self.marks.entry(platform.rank()).or_insert_with(|| (platform, line.quote()));
-        }
-        for name in Platform::named_in(text) {
-            self.names.entry(name).or_insert_with(|| line.quote());
         }
     }
 

@@ -98,6 +98,11 @@ impl ReportBuffer {
         }
     }
 
+    /// Whether the text has too many distinct lines for a report.
+    pub(crate) fn is_full(&self) -> bool {
+        self.count > MAX_REPORT_LINES
+    }
+
     /// Counts lines that are not buffered.
     pub(crate) fn count_skipped(&mut self, lines: usize) {
         self.count = self.count.saturating_add(lines);

@@ -17,13 +17,14 @@ use super::{
     classifier::model::{self, words},
 };
 use crate::catalog::{
-    Defect, Kind, SignId, Strength, TableError, Text, TextId, defects,
+    Defect, Kind, SignId, Strength, TableError, Text, TextId, clues_of_etcd, defects,
     signs::{definition, pattern},
     words_of_etcd,
 };
 
 use crate::{
-    catalog::signs::index::{Index, Texts},
+    automaton::Sieve,
+    catalog::signs::index::{Index, Near, Texts},
     haystack::Haystack,
 };
 
@@ -43,7 +44,13 @@ pub struct Knowledge {
     index: Index,
     /// The search for [`Knowledge::find_mention`], built on first use.
     mentions: OnceLock<Option<AhoCorasick>>,
+    /// The search for [`Knowledge::sift`], built on first use.
+    sieve: OnceLock<Sieve>,
 }
+
+/// Words of the signs that no pattern can express: a vote, and a request to `localhost`.
+pub(super) const VOTE: &str = "voteresp from ";
+pub(super) const LOCALHOST: &str = "://localhost:";
 
 static BUILT_IN: LazyLock<Arc<Knowledge>> = LazyLock::new(|| {
     Arc::new(Knowledge {
@@ -54,6 +61,7 @@ static BUILT_IN: LazyLock<Arc<Knowledge>> = LazyLock::new(|| {
         added: built_in::DEFECT_TEXTS.into(),
         index: built_in::INDEX,
         mentions: OnceLock::new(),
+        sieve: OnceLock::new(),
     })
 });
 
@@ -90,7 +98,8 @@ impl Knowledge {
                 &definition::names(self.kinds),
             )?);
         }
-        (known.index, known.mentions) = (Index::new(known.texts()), OnceLock::new());
+        known.index = Index::new(known.texts());
+        (known.mentions, known.sieve) = (OnceLock::new(), OnceLock::new());
         Ok(known)
     }
 
@@ -168,6 +177,28 @@ impl Knowledge {
         });
         found.sort_unstable();
         (found, varies)
+    }
+
+    /// Returns the patterns in a normalized line of a long log, and whether the line has a word that
+    /// may make it count without a pattern. It is faster than [`Self::find`] once its search is built.
+    pub fn sift(&self, line: &str) -> (Vec<TextId>, bool) {
+        let sieve = self.sieve.get_or_init(|| {
+            let texts = built_in::TEXTS.iter().chain(self.added.iter());
+            let clues: Vec<&str> = clues_of_etcd().chain([VOTE, LOCALHOST]).collect();
+            Sieve::new(texts.map(Text::key).chain(clues))
+        });
+        let (mut found, mut has_clue) = (Vec::new(), false);
+        sieve.for_each_word(line, &mut |index| match TextId::try_from(index)
+            .ok()
+            .filter(|at| self.text(*at).is_some())
+        {
+            Some(at) => found.push(at),
+            None => has_clue = true,
+        });
+        found.sort_unstable();
+        found.dedup();
+        found.retain(|at| self.text(*at).is_some_and(|text| text.is_match(line, Near::Anywhere)));
+        (found, has_clue)
     }
 
     /// Returns the patterns cut off by the end of `line`, provided they all belong to the same

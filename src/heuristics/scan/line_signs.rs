@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Whether a line ends inside a quoted string, as when it was copied from a narrow screen.
-fn ends_inside_quotes(line: &str) -> bool {
+pub(super) fn ends_inside_quotes(line: &str) -> bool {
     memchr::memchr_iter(b'"', line.as_bytes()).count() % 2 == 1
 }
 

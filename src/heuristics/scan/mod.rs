@@ -1,6 +1,7 @@
 //! Finds signs in the lines of a text.
 
 pub(super) mod defects;
+mod foreign;
 mod journal_end;
 pub(super) mod line_cache;
 mod line_signs;

@@ -142,7 +142,7 @@ fn name(line: &str) -> &str {
 }
 
 /// Returns the program name in the header of a journal line.
-fn journal_program(line: &str) -> Option<&str> {
+pub(super) fn journal_program(line: &str) -> Option<&str> {
     if line.starts_with('{')
         && let Some((_, rest)) = Haystack::from(line).split_once("\"SYSLOG_IDENTIFIER\"")
     {

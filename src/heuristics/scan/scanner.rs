@@ -1,11 +1,14 @@
 //! Scans the lines of one text for signs, recording how often and when each occurs and which hosts
 //! it concerns.
 
+mod passing;
+
 use std::{
     collections::BTreeMap,
     ops::{Range, RangeInclusive},
 };
 
+use self::passing::Passed;
 use super::{
     line_cache::{CacheLookup, LineCache},
     line_signs::{LineSigns, SignFinder},
@@ -69,6 +72,9 @@ pub struct SignScanner<'k> {
     scanned_up_to: u64,
     /// The number of similar lines that the current line represents.
     repeat_count: u64,
+    passed: Passed,
+    /// The number of records that were passed over and that the current line represents.
+    passed_count: u64,
     /// The lines buffered for the classifier.
     report: ReportBuffer,
 }
@@ -90,6 +96,8 @@ impl<'k> SignScanner<'k> {
             bytes: 0,
             scanned_up_to: 0,
             repeat_count: 1,
+            passed: Passed::default(),
+            passed_count: 1,
             report: ReportBuffer::default(),
         }
     }
@@ -104,11 +112,11 @@ impl<'k> SignScanner<'k> {
             }
             (self.bytes, self.scanned_up_to, offset) =
                 (self.bytes + text.len(), number, offset + text.len() + 1);
-            self.line(block.source.line(number, text));
+            self.offer(block.source.line(number, text));
         }
         for (number, place) in required {
             if let Some(text) = block.text.get(place.clone()).filter(|_| place.start >= offset) {
-                self.line(block.source.line(*number, text));
+                self.offer(block.source.line(*number, text));
             }
         }
     }
@@ -129,6 +137,7 @@ impl<'k> SignScanner<'k> {
 
     /// Starts a section of a dump at the line with this number. `program` wrote its lines.
     pub fn section(&mut self, number: u64, program: Option<&str>) {
+        self.scan_passed();
         self.programs.section(number, program);
     }
 
@@ -194,6 +203,7 @@ impl<'k> SignScanner<'k> {
     fn take(&mut self, line: Line<'_>, line_signs: &LineSigns) {
         let raw = line.text();
         let time = self.timeline.read(line);
+        self.resume(time.is_none() || !line_signs.is_program_output);
         self.programs.line(line, time);
         self.time = time.map(|time| (time, line.number())).or(self.time);
         if let Some(time) = time {
@@ -244,7 +254,8 @@ impl<'k> SignScanner<'k> {
         let is_tracked = !(is_apart && self.is_long());
         let observed = if is_apart { &mut self.others } else { &mut self.observed };
         let known = observed.signs.get(&kind);
-        let more = self.repeat_count.saturating_sub(known.map_or(0, |known| known.count)).max(1);
+        let more = self.repeat_count.saturating_sub(known.map_or(0, |known| known.count));
+        let more = more.max(self.passed_count);
         let mut pause = 0;
         if is_tracked && self.knowledge.kind(kind).is_some_and(|kind| kind.repeats > 0) {
             self.programs.record_source(kind, Some(line).filter(|_| earliest.is_none()));
@@ -354,6 +365,7 @@ impl<'k> SignScanner<'k> {
         may_be_report: bool,
         measured: &[RangeInclusive<u64>],
     ) -> ObservedSigns {
+        self.scan_passed();
         self.report.leave_out(measured);
         self.prose.leave_out(measured);
         let last = std::mem::take(&mut self.last);

@@ -11,6 +11,7 @@ use crate::{
         normalize_line, server_ports,
     },
     haystack::Haystack,
+    heuristics::knowledge::{LOCALHOST, VOTE},
 };
 
 /// Whether a line has the format of etcd's fatal records. In a container, such a line need not
@@ -69,8 +70,7 @@ pub(crate) fn is_of_virtual_files(line: &str) -> bool {
 
 /// Whether a request to `localhost` was sent to an address that is not local.
 pub(crate) fn is_localhost_misresolved(line: Haystack<'_>) -> bool {
-    let dialled =
-        line.split_once("://localhost:").and_then(|(_, rest)| rest.split_once(": dial tcp "));
+    let dialled = line.split_once(LOCALHOST).and_then(|(_, rest)| rest.split_once(": dial tcp "));
     let address = dialled.and_then(|(_, address)| {
         address.split(' ').next()?.trim_end_matches(':').parse::<SocketAddr>().ok()
     });
@@ -81,7 +81,7 @@ pub(crate) fn is_localhost_misresolved(line: Haystack<'_>) -> bool {
 /// `5f0d received msgvoteresp from 5f0d at term 7`. `None` if the line reports no vote.
 pub(crate) fn is_own_vote(line: Haystack<'_>) -> Option<bool> {
     let (before, rest) = line.split_once(" received msg")?;
-    let (_, voter) = rest.split_once("voteresp from ")?;
+    let (_, voter) = rest.split_once(VOTE)?;
     let is_hex = |c: &char| c.is_ascii_hexdigit();
     let (candidate, voter): (String, String) = (
         before.chars().rev().take_while(is_hex).collect(),

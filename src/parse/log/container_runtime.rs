@@ -106,7 +106,7 @@ fn shipped(text: &str) -> Unwrapped<'_> {
 
 /// Splits `2021-03-01T10:15:02.123456789Z stderr F text` into date, stream, text, and whether it is
 /// the last piece (`F`, not `P`).
-pub(super) fn cri(text: &str) -> Option<(&str, &str, &str, bool)> {
+pub(in crate::parse) fn cri(text: &str) -> Option<(&str, &str, &str, bool)> {
     let (date, rest) = text.split_once(' ')?;
     let is_date =
         date.len() >= 20 && date.starts_with(|c: char| c.is_ascii_digit()) && date.contains('T');

@@ -26,8 +26,8 @@ pub use record_start::has_header;
 pub(super) use record_start::{is_record, record_start};
 pub use span::Span;
 pub use spread::{GrpcErrorJoiner, Part};
-pub(super) use wrapper::is_host;
 pub use wrapper::{find_record, find_syslog};
+pub(super) use wrapper::{is_host, program_and_message};
 pub(super) use zap::visit_object;
 pub use zap::{Value, Zap};
 

@@ -71,6 +71,16 @@ pub(super) fn peel(text: &str) -> (Outer<'_>, &str) {
     (outer, rest)
 }
 
+/// Splits a line of a journal or of dmesg into its program and the rest, which may have further
+/// wrappers.
+pub(in crate::parse) fn program_and_message(text: &str) -> Option<(&str, &str)> {
+    let mut outer = Outer::default();
+    let rest = syslog(&mut outer, text).or_else(|| dmesg(&mut outer, text)).unwrap_or(text);
+    // `journalctl -o short-monotonic` begins like dmesg.
+    let rest = monotonic(&mut outer, rest).or_else(|| since_boot(&mut outer, rest)).unwrap_or(rest);
+    Some((outer.process?, rest))
+}
+
 /// Returns the two dates of a line, the more complete one first. etcd's own (`inner`) wins a tie.
 pub(super) fn better_of<'a>(
     inner: Option<Stamp<'a>>,

@@ -10,6 +10,7 @@ use serde_json::{Map, Value};
 
 pub use period::Period;
 pub use wording::Report;
+pub(super) use wording::required_words;
 
 use super::{
     log::{Body, Form, LogLine},

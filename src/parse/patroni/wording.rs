@@ -72,8 +72,16 @@ const WORDINGS: &[(&str, Report)] = &[
 
 const LOCK_OWNER: &str = "Lock owner: ";
 
+/// The package with a module for each store, as a path and as a name.
+const STORE_MODULES: [&str; 2] = ["patroni/dcs/", "patroni.dcs."];
+
 /// The modules that appear in the errors of a Patroni that does not use etcd.
 const OTHER_STORES: &[&str] = &["consul", "zookeeper", "exhibitor", "kubernetes", "raft"];
+
+/// Yields the words without which a line adds nothing to Patroni's log.
+pub(in crate::parse) fn required_words() -> impl Iterator<Item = &'static str> {
+    WORDINGS.iter().map(|(words, _)| *words).chain(STORE_MODULES)
+}
 
 impl Report {
     /// Returns the meaning of a message, if it is one of Patroni's.
@@ -120,6 +128,6 @@ pub(super) fn failed_url(message: &str) -> Option<&str> {
 
 /// Whether a line of a traceback shows that Patroni keeps its state elsewhere than in etcd.
 pub(super) fn names_other_store(text: &str) -> bool {
-    let module = text.split_once("patroni/dcs/").or_else(|| text.split_once("patroni.dcs."));
+    let module = STORE_MODULES.iter().find_map(|path| text.split_once(*path));
     module.is_some_and(|(_, module)| OTHER_STORES.iter().any(|name| module.starts_with(name)))
 }

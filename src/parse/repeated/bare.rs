@@ -6,10 +6,13 @@ use memchr::memmem::Finder;
 
 use super::header::{Header, begins_with_address, begins_with_id};
 
+pub(super) const MSG_KEY: &str = "\"msg\":\"";
+pub(super) const ARGS_KEY: &str = "\"args\":[";
+
 /// Finds zap's message key, which marks a truncated record.
-pub(super) static MSG: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"msg\":\""));
+pub(super) static MSG: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(MSG_KEY));
 /// Finds the field in which etcd logs its flags.
-static ARGS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\"args\":["));
+static ARGS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(ARGS_KEY));
 
 /// Starts of etcd and Go messages that begin with punctuation but are not headers.
 const PUNCTUATED_STARTS: [&str; 3] = ["[WARNING] ", "[signal ", "/health "];
@@ -60,7 +63,6 @@ fn is_source_location(text: &[u8]) -> bool {
 /// Whether no other parser needs the line: it has no JSON after a date, starts no multi-line error,
 /// and has no etcd flags.
 pub(super) fn is_plain(line: &str, words: &str, header: &Header) -> bool {
-    const MAX_DATE_LEN: usize = 41;
     let is_whole = match (words.as_bytes().last(), words.chars().next_back()) {
         (Some(last), _) if last.is_ascii_graphic() => true,
         (_, last) => last.is_some_and(|last| !last.is_whitespace()),
@@ -69,8 +71,13 @@ pub(super) fn is_plain(line: &str, words: &str, header: &Header) -> bool {
     if !header.has_brace && memchr::memchr2(b'{', b'[', words.as_bytes()).is_none() {
         return is_whole;
     }
+    is_whole && !may_belong_to_json(line) && ARGS.find(words.as_bytes()).is_none()
+}
+
+/// Whether a line has JSON after its date, as a log shipper writes it, or opens an object.
+pub(super) fn may_belong_to_json(line: &str) -> bool {
+    const MAX_DATE_LEN: usize = 41;
     let line = line.as_bytes();
     let is_shipped = memchr::memchr(b'{', line.get(..MAX_DATE_LEN).unwrap_or(line)).is_some();
-    let is_open = line.last() == Some(&b'{');
-    is_whole && !is_shipped && !is_open && ARGS.find(words.as_bytes()).is_none()
+    is_shipped || line.last() == Some(&b'{')
 }

@@ -15,6 +15,7 @@ mod by_header;
 mod by_shape;
 mod date;
 mod docker;
+mod foreign;
 mod header;
 mod literal;
 mod meaning;
@@ -33,6 +34,7 @@ use std::{cell::Cell, ops::Range, rc::Rc};
 
 use bare::is_plain;
 use date::Dates;
+pub(super) use foreign::{is_irrelevant, is_irrelevant_line};
 pub(super) use header::Wrap;
 use header::{Header, RecordFormat};
 use record::Records;
@@ -79,6 +81,8 @@ pub(super) struct RepeatedLines {
     docker_dates: Option<Dates>,
     /// The number of bytes by which escapes shifted the last date in Docker's JSON.
     docker_shift: usize,
+    /// The number of the last line at which a run ended because no parser needs it.
+    irrelevant_line: u64,
 }
 
 impl RepeatedLines {
@@ -208,6 +212,10 @@ impl RepeatedLines {
                 let rest = run.text.as_bytes().get(at..).unwrap_or_default();
                 let Some(length) = memchr::memchr(b'\n', rest) else { break };
                 (here.position, here.minute) = (LinePosition { to: at + length, ..place }, None);
+                if here.line().is_some_and(|text| is_irrelevant_line(number + 1, text, with_text)) {
+                    self.irrelevant_line = number + 1;
+                    break;
+                }
                 if length > block.max_line_bytes || self.take(book, &mut here, with_text).is_none()
                 {
                     break;
@@ -217,6 +225,11 @@ impl RepeatedLines {
         }
         book.count_towards_check(number - block.number);
         (at - block.at, number - block.number)
+    }
+
+    /// Whether the last run ended at this line because no parser needs it.
+    pub(super) fn has_found_irrelevant(&self, number: u64) -> bool {
+        self.irrelevant_line == number
     }
 
     /// Copies the last lines out of a block before it is discarded.

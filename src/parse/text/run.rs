@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     bundle::{Block, Line},
-    parse::repeated::Sample,
+    parse::repeated::{Sample, is_irrelevant_line},
 };
 
 /// The amount consumed from a block.
@@ -40,6 +40,7 @@ impl Reader {
         self.to_scan.clear();
         match self.context {
             _ if self.is_full || !self.is_idle() => Taken::default(),
+            _ if self.repeated.has_found_irrelevant(block.number + 1) => Taken::default(),
             LineContext { log: true, .. } => self.run_of_log(block),
             LineContext { metrics: true, .. } => self.run_of(block, Self::sample),
             // After its header, the `ps` parser must count all lines.
@@ -50,6 +51,34 @@ impl Reader {
             }
             _ => Taken::default(),
         }
+    }
+
+    /// Counts the line behind a run, if the run ended because no parser needs that line.
+    pub fn passes_over(&mut self, line: Line<'_>) -> bool {
+        let is_irrelevant = self.repeated.has_found_irrelevant(line.number());
+        if is_irrelevant {
+            self.count_irrelevant();
+        }
+        is_irrelevant
+    }
+
+    /// Whether a line is another program's record that no parser needs.
+    pub(super) fn is_irrelevant(&self, line: Line<'_>) -> bool {
+        self.has_fast_paths()
+            && self.context.log
+            && self.is_idle()
+            && !line.text().contains('\r')
+            && is_irrelevant_line(line.number(), line.text(), self.context.text)
+    }
+
+    pub(super) fn count_irrelevant(&mut self) {
+        self.tally(1, 1);
+        self.extract.logbook.count_towards_check(1);
+    }
+
+    /// Whether the fast paths are enabled.
+    pub fn has_fast_paths(&self) -> bool {
+        !self.is_full
     }
 
     /// Whether the last line was a metric or its description.

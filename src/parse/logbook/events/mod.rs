@@ -5,7 +5,7 @@ mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(in crate::parse) use wording::{CLIENT_RETRY, may_report_event};
+pub(in crate::parse) use wording::{CLIENT_RETRY, WORDS_OF_CLIENTS, host_event, may_report_event};
 
 use super::{CurrentLine, Logbook, ParsedLine, Writer, activity::Activity};
 use crate::{

@@ -56,6 +56,9 @@ const FAILURES: &[&str] = &[
 
 const CLIENT_PORT: &str = ":2379";
 
+/// Every error of a client has one of these words.
+pub(in crate::parse) const WORDS_OF_CLIENTS: [&str; 3] = ["tcd", "ETCD", CLIENT_PORT];
+
 /// Whether etcd's client library reports a request that etcd did not serve.
 pub(super) fn is_unserved_request(read: &LogLine<'_>) -> bool {
     let Body::Zap(zap) = &read.body else { return false };
@@ -74,19 +77,28 @@ pub(super) fn event_of<'a>(
     writer: &Writer,
     read: &'a LogLine<'_>,
 ) -> Option<(EventKind, Option<&'a str>)> {
-    let words = read.words().trim_ascii();
+    let program = writer.process.as_ref().map_or("", |name| name.raw());
+    host_event(program, read.words()).or_else(|| {
+        let is_error = is_of_other_program(writer, read) && reports_failure(read);
+        (is_error && may_be_client(program)).then_some((EventKind::ClientError, None))
+    })
+}
+
+/// Like [`event_of`], for the events that the kernel, systemd and cron report.
+pub(in crate::parse) fn host_event<'a>(
+    program: &str,
+    words: &'a str,
+) -> Option<(EventKind, Option<&'a str>)> {
+    let words = words.trim_ascii();
     let named = |(kind, name): (EventKind, &'a str)| {
         (name.len() <= MAX_NAME_BYTES).then_some((kind, Some(name)))
     };
-    match writer.process.as_ref().map_or("", |name| name.raw()) {
+    match program {
         "kernel" => is_kernel_banner(words).then_some((EventKind::Boot, None)),
         "systemd" => unit_event(words).and_then(named),
         "systemd-logind" => is_shutdown(words).then_some((EventKind::Shutdown, None)),
         program if is_cron(program) => named((EventKind::CronJob, started_by_cron(words)?)),
-        program => {
-            let is_error = is_of_other_program(writer, read) && reports_failure(read);
-            (is_error && may_be_client(program)).then_some((EventKind::ClientError, None))
-        }
+        _ => None,
     }
 }
 
@@ -97,7 +109,8 @@ fn is_of_other_program(writer: &Writer, read: &LogLine<'_>) -> bool {
 }
 
 fn may_be_client(program: &str) -> bool {
-    !is_container_daemon(program) && !NO_CLIENTS.iter().any(|start| program.starts_with(start))
+    let is_of_host = program == "kernel" || is_cron(program) || is_container_daemon(program);
+    !is_of_host && !NO_CLIENTS.iter().any(|start| program.starts_with(start))
 }
 
 /// Whether a line is `Linux version …`, with or without the time since the boot before it.
@@ -153,8 +166,7 @@ fn reports_failure(read: &LogLine<'_>) -> bool {
 
 fn is_failure_at_etcd(text: &str) -> bool {
     // This runs on every line of another program, so quick searches rule most of them out.
-    static HINTS: LazyLock<[Finder<'_>; 3]> =
-        LazyLock::new(|| [Finder::new("tcd"), Finder::new("ETCD"), Finder::new(CLIENT_PORT)]);
+    static HINTS: LazyLock<[Finder<'_>; 3]> = LazyLock::new(|| WORDS_OF_CLIENTS.map(Finder::new));
     if !HINTS.iter().any(|hint| hint.find(text.as_bytes()).is_some()) {
         return false;
     }

@@ -1,0 +1,82 @@
+//! Recognizes the lines of other programs that no parser needs. They are too varied for shapes, but
+//! one search shows that they hold no known message and report no event.
+
+use std::sync::LazyLock;
+
+use super::bare::{ARGS_KEY, MSG_KEY, begins_as_words, may_belong_to_json};
+use crate::{
+    automaton::Sieve,
+    catalog::{may_write_etcd_lines, messages::required_words},
+    line::date_prefix::starts_with_klog_date,
+    parse::{
+        log::{
+            Body, LogLine, container_runtime::cri, embedded::extract_etcd_line,
+            parse_klog_or_logrus, program_and_message,
+        },
+        logbook::events::{WORDS_OF_CLIENTS, host_event},
+        patroni,
+    },
+};
+
+/// The number of lines that take about as long to parse as the search takes to build.
+const MIN_LINES: u64 = 32;
+
+/// The words that the parsers of log lines look for.
+struct Wanted {
+    sieve: Sieve,
+    /// For each word, another one without which it means nothing.
+    companions: Vec<&'static str>,
+}
+
+static WANTED: LazyLock<Wanted> = LazyLock::new(|| {
+    let alone = patroni::required_words().chain(WORDS_OF_CLIENTS).chain([MSG_KEY, ARGS_KEY]);
+    let (words, companions): (Vec<&str>, Vec<&str>) =
+        required_words().chain(alone.map(|word| (word, ""))).unzip();
+    Wanted { sieve: Sieve::new(words), companions }
+});
+
+/// Whether the line with this number, which follows a log line, needs only to be counted.
+/// `with_text` is whether no table or block of fields is open.
+pub(in crate::parse) fn is_irrelevant_line(number: u64, text: &str, with_text: bool) -> bool {
+    if number <= MIN_LINES || may_belong_to_json(text) {
+        return false;
+    }
+    if let Some((program, message)) = program_and_message(text) {
+        return with_text && is_irrelevant(Some(program), message);
+    }
+    match cri(text) {
+        Some((_, _, message, is_whole)) => is_whole && is_irrelevant(None, message),
+        None => with_text && is_irrelevant(None, text),
+    }
+}
+
+/// Whether a message of `program` leaves no trace in the logbook.
+pub(in crate::parse) fn is_irrelevant(program: Option<&str>, message: &str) -> bool {
+    let is_foreign = match program.filter(|name| !may_write_etcd_lines(name)) {
+        Some(program) => own_words(message).is_some_and(|it| host_event(program, it).is_none()),
+        None => parse_klog_or_logrus(message.trim_end()).is_some(),
+    };
+    is_foreign && !has_wanted_word(message) && extract_etcd_line(message).is_none()
+}
+
+/// Returns the text of a message, unless a further header names another writer.
+fn own_words(message: &str) -> Option<&str> {
+    let is_plain = starts_with_klog_date(message.as_bytes())
+        || begins_as_words(message.as_bytes(), false) && !message.starts_with("message repeated ");
+    if is_plain {
+        return Some(message);
+    }
+    match LogLine::read(message)? {
+        LogLine { process: None, body: Body::Text(words), .. } => Some(words),
+        _ => None,
+    }
+}
+
+fn has_wanted_word(message: &str) -> bool {
+    let Wanted { sieve, companions } = &*WANTED;
+    let mut is_found = false;
+    sieve.for_each_word(message, &mut |at| {
+        is_found = is_found || companions.get(at).is_some_and(|word| message.contains(*word));
+    });
+    is_found
+}
