@@ -19,6 +19,9 @@ const HEALTH_RESULTS: &[&str] = &[" is healthy: ", " is unhealthy: "];
 
 /// Splits health check results that ran together, before each endpoint.
 pub(super) fn split_health_results(text: &str) -> Option<Vec<&str>> {
+    if !text.contains("healthy: ") {
+        return None;
+    }
     let mut ends: Vec<usize> =
         HEALTH_RESULTS.iter().flat_map(|words| memmem::find_iter(text.as_bytes(), words)).collect();
     ends.sort_unstable();

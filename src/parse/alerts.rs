@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-use crate::bundle::Line;
+use crate::{bundle::Line, haystack::Haystack};
 
 /// The keys of an alert rule other than its name.
 const RULE_KEYS: [&str; 10] = [
@@ -89,7 +89,7 @@ fn begin(text: &str) -> Option<Block> {
     }
     // `[RESOLVED] etcdNoLeader (etcd 10.0.0.1:2379 critical)`, in a chat message or an email
     // subject.
-    let (_, name) = text.split_once("[RESOLVED")?.1.split_once("] ")?;
+    let (_, name) = Haystack::from(text).split_once("[RESOLVED")?.1.split_once("] ")?;
     is_name(name.split(' ').next()?).then_some(Block::Resolved)
 }
 
@@ -109,7 +109,9 @@ fn continue_block(open: Block, text: &str) -> Option<Block> {
 /// after it. The test requires less than 20 ms, or less than 10 ms up to 2022.
 fn has_passed(text: &str) -> bool {
     const MAX_FSYNC_NANOS: u64 = 10_000_000;
-    let Some((_, words)) = text.split_once("99th percentile of ") else { return false };
+    let Some((_, words)) = Haystack::from(text).split_once("99th percentile of ") else {
+        return false;
+    };
     let ns =
         words.strip_prefix("fsync is ").and_then(|words| words.split_once(" ns")?.0.parse().ok());
     words.starts_with("the fsync is within the ") || ns.is_some_and(|ns: u64| ns < MAX_FSYNC_NANOS)

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use serde_json::{Map, Value};
 
-use crate::bundle::Line;
 use crate::text::Untrusted;
+use crate::{bundle::Line, haystack::Haystack};
 
 use super::duration::go_duration;
 use super::etcdctl::{Quoted, hex_id};
@@ -219,7 +219,8 @@ fn unavailable_members(text: &str) -> Vec<Body> {
     let text = text.trim_start_matches(", ");
     let is_condition = text.starts_with(|c: char| c.is_ascii_digit())
         || ["EtcdMembers", "message: ", "etcd "].iter().any(|start| text.starts_with(start));
-    let Some((before, rest)) = text.split_once(" members are available, ").filter(|_| is_condition)
+    let Some((before, rest)) =
+        Haystack::from(text).split_once(" members are available, ").filter(|_| is_condition)
     else {
         return Vec::new();
     };

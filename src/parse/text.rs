@@ -42,10 +42,12 @@ use crate::{
 /// `-- Reboot --`.
 fn is_remark(text: &str) -> bool {
     let text = text.trim();
-    let is_known = ["No entries", "Logs begin", "Journal begins", "Reboot", "Boot "]
-        .iter()
-        .any(|words| text.contains(words));
-    text.starts_with("-- ") && text.ends_with(" --") && is_known
+    let is_known = || {
+        ["No entries", "Logs begin", "Journal begins", "Reboot", "Boot "]
+            .iter()
+            .any(|words| text.contains(words))
+    };
+    text.starts_with("-- ") && text.ends_with(" --") && is_known()
 }
 
 fn is_dated(text: &str) -> bool {

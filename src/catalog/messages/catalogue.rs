@@ -14,6 +14,7 @@ use super::{
     fit::Fit,
     template::{MIN_CUT_BYTES, Template, pieces},
 };
+use crate::haystack::Haystack;
 
 /// The wordings of one form, with indexes for finding the candidates for a text.
 pub(super) struct Templates {
@@ -187,7 +188,7 @@ impl Templates {
         places
             .into_iter()
             .filter_map(|at| self.get(at))
-            .filter(|template| text.contains(template.key_literal()))
+            .filter(move |template| Haystack::from(text).contains(template.key_literal()))
     }
 }
 

@@ -17,6 +17,9 @@ impl RaftSetting {
     /// systemd units and compose files, and `heartbeat-interval: 100` from etcd's configuration
     /// file. As in etcd, values are milliseconds without a unit.
     pub fn read(text: &str) -> Option<Self> {
+        if !text.contains("ETCD_") && !text.contains("-interval") && !text.contains("-timeout") {
+            return None;
+        }
         let text = text.trim().trim_start_matches("- ");
         let text = text.strip_prefix("export ").unwrap_or(text);
         let text = text.strip_prefix("Environment=").unwrap_or(text).trim_matches(['"', '\'']);

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use memchr::memmem::{self, Finder};
+use memchr::memmem::Finder;
 
 use super::{Body, Form, Level, LogLine, logrus, wrapper, zap::Zap};
 use crate::{catalog::messages::word_before_colon, line::date};
@@ -196,6 +196,7 @@ static CLIENT_ERROR_PREFIXES: LazyLock<[Finder<'_>; 4]> = LazyLock::new(|| {
 /// Parses Kubernetes' format: `E0617 07:19:43.826693   27196 watcher.go:188] text`. If the text
 /// contains an etcd client error, that error becomes the body.
 fn klog(text: &str) -> Option<LogLine<'_>> {
+    static END_OF_PLACE: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("] "));
     let (level, rest) = text.split_at_checked(1)?;
     let level = match level {
         "I" => Level::Info,
@@ -204,7 +205,7 @@ fn klog(text: &str) -> Option<LogLine<'_>> {
         _ => Level::Fatal,
     };
     let (stamp, rest) = date::klog(rest)?;
-    let end = memmem::find(rest.as_bytes(), b"] ")?;
+    let end = END_OF_PLACE.find(rest.as_bytes())?;
     let (place, message) = (rest.get(..end)?, rest.get(end + 2..)?);
     let (pid, file) = place.trim_start().split_once(' ')?;
     let pid = pid.parse().ok()?;

@@ -65,6 +65,7 @@ fn parts(text: &str) -> Option<(Level, &str, &str)> {
         ("PANI[", Level::Panic),
         ("DEBU[", Level::Debug),
     ];
+    text.as_bytes().get("INFO".len()).filter(|byte| **byte == b'[')?;
     let (level, rest) = LEVELS
         .iter()
         .find_map(|(word, level)| text.strip_prefix(word).map(|rest| (*level, rest)))?;

@@ -4,7 +4,7 @@
 use std::net::Ipv4Addr;
 
 use super::wrapper::{Outer, capnslog_undated, is_host, is_time, parse_origin};
-use crate::{line::date, text::is_number};
+use crate::{catalog::messages::word_before_colon, line::date, text::is_number};
 
 /// Strips `[pod/etcd-0/etcd] ` of `kubectl logs --prefix`. The pod name becomes the host.
 pub(super) fn pod<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
@@ -170,7 +170,7 @@ pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a st
 /// Strips the node that talosctl, stern and Ansible print: `10.0.0.1: {"level":…}`,
 /// `node-1: {"level":…}`. A plain word such as `PUT:` is stripped too, but is not a host.
 pub(super) fn node<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
-    let (name, rest) = text.split_once(": ").filter(|(_, rest)| rest.starts_with("{\""))?;
+    let (name, rest) = word_before_colon(text).filter(|(_, rest)| rest.starts_with("{\""))?;
     let is_name =
         !name.is_empty() && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
     let is_host =
@@ -185,9 +185,9 @@ pub(super) fn node<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
 /// `node-1: kern:     err: [2026-11-22T15:46:32.123456Z]: text`.
 pub(super) fn talos<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     const FACILITIES: &[&str] = &["kern", "user", "daemon"];
-    let (name, rest) = text.split_once(": ").filter(|(name, _)| is_host(name))?;
+    let (name, rest) = word_before_colon(text).filter(|(name, _)| is_host(name))?;
     let (facility, rest) =
-        rest.split_once(": ").filter(|(facility, _)| FACILITIES.contains(facility))?;
+        word_before_colon(rest).filter(|(facility, _)| FACILITIES.contains(facility))?;
     let (_, rest) = rest.split_once(": [")?;
     let (stamp, rest) = date::iso(rest)?;
     (outer.host, outer.stamp) = (outer.host.or(Some(name)), outer.stamp.or(Some(stamp)));

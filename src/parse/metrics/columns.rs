@@ -3,7 +3,6 @@
 //! export one row per value, with the metric name in a column.
 
 use jiff::Timestamp;
-use memchr::memmem;
 
 use super::{
     Exposition, Unread,
@@ -164,8 +163,7 @@ impl Columns {
     }
 
     fn long(text: &str) -> Option<Self> {
-        let has = |words: &str| memmem::find(text.as_bytes(), words.as_bytes()).is_some();
-        let delimiter = if has("__name__") || has("_measurement") {
+        let delimiter = if text.contains("__name__") || text.contains("_measurement") {
             text.chars().find(|c| matches!(c, ',' | ';' | '\t'))?
         } else {
             return None;
@@ -197,10 +195,9 @@ impl Columns {
         // Grafana's export with series as rows, in the current format and in that of version 6 and
         // earlier.
         let is_short = text.len() <= "\"Series\",\"Time\",\"Value\"".len();
-        if let Some(delimiter) = text
-            .chars()
-            .find(|c| matches!(c, ',' | ';' | '\t'))
-            .filter(|_| is_short && text.contains("Value"))
+        if is_short
+            && text.contains("Value")
+            && let Some(delimiter) = text.chars().find(|c| matches!(c, ',' | ';' | '\t'))
         {
             let heads = cells(text, delimiter);
             if [["Time", "Metric", "Value"], ["Series", "Time", "Value"]]

@@ -10,7 +10,10 @@ use super::{
     exposition::{self, Parsed},
     is_used_metric,
 };
-use crate::bundle::{Line, Quote};
+use crate::{
+    bundle::{Line, Quote},
+    haystack::Haystack,
+};
 
 /// The number of metric names from which a text without readable values is assumed to be a metrics
 /// export. A question or an alert names only one or two.
@@ -54,7 +57,7 @@ impl Exposition {
         {
             return true;
         }
-        let named = memmem::find(text.as_bytes(), b"etcd_");
+        let named = Haystack::from(text).find("etcd_");
         if self.bucket_row(text, named, line) {
             return true;
         }

@@ -11,7 +11,7 @@ pub(in crate::parse) use plain::{Plain, PreviousSample, plain};
 
 use std::borrow::Cow;
 
-use crate::text::Untrusted;
+use crate::{haystack::Haystack, text::Untrusted};
 
 /// The name prefixes in etcd's own exposition. Other names are not treated as metrics.
 const PREFIXES: [&str; 7] = ["etcd_", "process_", "go_", "grpc_", "promhttp_", "http_", "os_fd"];
@@ -143,7 +143,7 @@ fn is_meter(text: &str) -> bool {
 /// Returns the JSON that follows a progress meter on the same line:
 /// `100    17  100    17 … --:--:--  4250{"health":"true"}`.
 pub fn json_behind_meter(text: &str) -> Option<&str> {
-    let (before, json) = text.split_at_checked(text.find("{\"")?)?;
+    let (before, json) = text.split_at_checked(Haystack::from(text).find("{\"")?)?;
     let before = before.trim_matches(['\r', ' ']);
     let is_row = before.contains(":--")
         || before

@@ -6,6 +6,7 @@ use super::{
 };
 use crate::{
     bundle::Line,
+    haystack::Haystack,
     parse::{
         config::{
             cmdline::{Origin, etcd_flags},
@@ -220,7 +221,8 @@ impl Reader {
         let taken = self.extract.logbook.line(line, read, host);
         // etcd 3.4 and later log their own command line when they start.
         if taken
-            && let Some(args) = line.text().find("\"args\":[").and_then(|at| line.text().get(at..))
+            && let Some(args) =
+                Haystack::from(line.text()).find("\"args\":[").and_then(|at| line.text().get(at..))
         {
             self.take_logged_flags(args, line);
         }

@@ -74,9 +74,12 @@ impl Reader {
             return true;
         }
         self.unit = None;
+        if !self.in_job {
+            return false;
+        }
         let is_job_line = JOB_LINE_PREFIXES.iter().any(|start| text.starts_with(start))
             || text.ends_with('%') && text.contains("ios=");
-        self.in_job && (is_job_line || text.contains(": ios="))
+        is_job_line || text.contains(": ios=")
     }
 
     /// ` 99.00th=[ 8717], 99.50th=[11863], …`.

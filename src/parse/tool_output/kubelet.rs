@@ -2,7 +2,7 @@
 //! restarts etcd after a failed probe.
 
 use super::{Out, ToolOutput, container::is_etcd};
-use crate::{bundle::Line, text::Untrusted};
+use crate::{bundle::Line, haystack::Haystack, text::Untrusted};
 
 /// A restart of etcd's container by the kubelet.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +48,7 @@ pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
 
 /// Returns the failed probe if the text reports a container restart.
 pub(super) fn restarted_for(text: &str) -> Option<&'static str> {
-    let (before, _) = text.split_once(" probe, will be restarted")?;
+    let (before, _) = Haystack::from(text).split_once(" probe, will be restarted")?;
     ["liveness", "startup"].into_iter().find(|probe| before.ends_with(probe))
 }
 

@@ -6,6 +6,9 @@ use crate::bundle::Line;
 
 /// Parses the result line (3.5 to 3.7).
 pub(super) fn line(line: Line<'_>, out: &mut Out<'_>) -> bool {
+    if !line.text().contains(" custom ") {
+        return false;
+    }
     let text = line.text().trim().trim_start_matches("Error: ");
     let has_data = match text.split_once(" in ") {
         Some(("No custom content found", place)) if place.contains("v2store") => false,

@@ -72,7 +72,8 @@ impl RunQueue {
         if !text.contains('/') || !text.contains('.') {
             return None;
         }
-        let words: Vec<&str> = text.split_whitespace().collect();
+        // A sixth word already rules the line out.
+        let words: Vec<&str> = text.split_whitespace().take(6).collect();
         let [one, five, fifteen, tasks, pid] = words.as_slice() else { return None };
         let load = |text: &str| {
             text.parse::<f64>()
