@@ -21,6 +21,7 @@ pub(crate) fn is_dated(text: &str) -> bool {
 }
 
 /// Whether `text` starts with `pattern`, in which `0` matches any digit and `?` any byte.
+#[inline]
 pub(super) fn starts_like(text: &[u8], pattern: &str) -> bool {
     let matches = |(expected, byte): (u8, &u8)| match expected {
         b'0' => byte.is_ascii_digit(),

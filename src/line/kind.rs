@@ -17,6 +17,9 @@ pub(super) const HEADER_SEARCH_LEN: usize = 64;
 /// Whether a normalized line starts like a log record: with a time, a level or a JSON object.
 pub(crate) fn is_log_record(line: &str) -> bool {
     let bytes = line.as_bytes();
+    if starts_with_iso_date(bytes) {
+        return true;
+    }
     let start = bytes
         .iter()
         .take(4)

@@ -131,10 +131,11 @@ impl Index {
         line: Haystack<'_>,
         mut each: impl FnMut(TextId, Near),
     ) {
-        let may_occur = |link: &Link| link.trigrams.is_none_or(|slots| line.may_have(&slots));
+        let (slots, links) = (&*self.slots, &*self.links);
+        let may_occur = |link: &Link| link.trigrams.is_none_or(|own| line.may_have(&own));
         for word in words(&line) {
-            let mut at = self.slots.get(word.slot).copied().unwrap_or(END);
-            while let Some(link) = self.links.get(usize::from(at)) {
+            let mut at = slots.get(word.slot).copied().unwrap_or(END);
+            while let Some(link) = links.get(usize::from(at)) {
                 if may_occur(link) {
                     match link.within.map(|within| word.from.checked_sub(within.into())) {
                         Some(Some(begin)) => each(at, Near::At(begin)),
@@ -147,7 +148,7 @@ impl Index {
         }
         let wide: &[TextId] = if line.is_ascii() { &[] } else { &self.wide };
         for at in self.ascii.iter().chain(wide) {
-            if self.links.get(usize::from(*at)).is_some_and(may_occur) {
+            if links.get(usize::from(*at)).is_some_and(may_occur) {
                 each(*at, Near::Anywhere);
             }
         }

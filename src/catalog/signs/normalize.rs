@@ -1,20 +1,16 @@
 //! Normalizes lines so that a text matches regardless of JSON or HTML escapes, terminal colors,
 //! full-width punctuation and case.
 
-use std::iter::zip;
-
 /// Returns the line in lower case, without escapes and colors, and with single spaces.
 pub fn normalize_line(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
     let bytes = line.as_bytes();
     let mut at = 0;
-    while let Some(&byte) = bytes.get(at) {
+    loop {
         let words = bytes.get(at..).map_or(0, unchanged_len);
-        if words > 0 {
-            out.push_str(line.get(at..at + words).unwrap_or_default());
-            at += words;
-            continue;
-        }
+        out.push_str(line.get(at..at + words).unwrap_or_default());
+        at += words;
+        let Some(&byte) = bytes.get(at) else { break };
         let rest = line.get(at..).unwrap_or_default();
         at += match byte {
             b'\\' => escape(rest, &mut out),
@@ -34,27 +30,39 @@ pub fn normalize_line(line: &str) -> String {
 /// Returns the number of leading bytes that need no change except for case. This covers most of a
 /// typical line.
 fn unchanged_len(text: &[u8]) -> usize {
-    const CHUNK: usize = 32;
-    // Without branches, the compiler tests a whole chunk at once.
-    let stays = |(before, byte): (&u8, &u8)| {
-        let is_second_space = (*before == b' ') & (*byte == b' ');
-        (b' '..=b'~').contains(byte) & (*byte != b'\\') & (*byte != b'&') & !is_second_space
-    };
-    let Some((_, rest)) = text.split_first().filter(|(first, _)| stays((&b' ', *first))) else {
-        return 0;
-    };
-    let chunks = zip(text.as_chunks::<CHUNK>().0, rest.as_chunks::<CHUNK>().0);
-    let whole = chunks
-        .take_while(|(before, own)| zip(*before, *own).fold(true, |all, pair| all & stays(pair)));
-    let done = whole.count() * CHUNK;
-    let pairs = zip(text.get(done..).unwrap_or_default(), rest.get(done..).unwrap_or_default());
-    1 + done + pairs.take_while(|pair| stays(*pair)).count()
+    let (words, rest) = text.as_chunks::<8>();
+    // A leading space is dropped, like one after another space.
+    let (mut length, mut before) = (0, b' ');
+    for word @ [.., last] in words {
+        let changed = changed_bytes(u64::from_le_bytes(*word), before);
+        if changed != 0 {
+            return length + changed.trailing_zeros() as usize / 8;
+        }
+        (length, before) = (length + 8, *last);
+    }
+    // The zeros that pad the last word count as changed.
+    let word = rest.iter().rfold(0, |word: u64, byte| word << 8 | u64::from(*byte));
+    length + changed_bytes(word, before).trailing_zeros() as usize / 8
+}
+
+/// Marks, by its high bit, each of eight bytes that is not printable ASCII, may begin an escape, or
+/// is a second space.
+#[inline]
+fn changed_bytes(word: u64, before: u8) -> u64 {
+    const ONES: u64 = 0x0101_0101_0101_0101;
+    let ascii = word & (ONES * 0x7f);
+    let reaches = |bound: u8| ascii + ONES * u64::from(0x80 - bound);
+    let is_not = |byte: u8| (ascii ^ (ONES * u64::from(byte))) + ONES * 0x7f;
+    let visible = reaches(b'!');
+    let follows_visible = visible << 8 | u64::from(before != b' ') << 7;
+    let printable = reaches(b' ') & !reaches(0x7f) & !word;
+    !(printable & is_not(b'\\') & is_not(b'&') & (visible | follows_visible)) & (ONES * 0x80)
 }
 
 /// Appends `c`, collapsing spaces and dropping a leading one. Returns `length`, the number of input
 /// bytes consumed.
 fn put(c: char, length: usize, out: &mut String) -> usize {
-    if c != ' ' || !out.is_empty() && !out.ends_with(' ') {
+    if c != ' ' || !matches!(out.as_bytes(), [] | [.., b' ']) {
         out.push(c);
     }
     length

@@ -159,7 +159,8 @@ pub(crate) fn are_stopped(words: &str) -> bool {
     let text = Tokens(&tokens);
     let is_near =
         |at: usize| (at.saturating_sub(1)..at + NEAR).any(|at| STOPPED.contains(&text.get(at)));
-    (0..tokens.len()).any(|at| text.gone(at).is_some_and(|gone| gone > 0) && is_near(at))
+    tokens.iter().any(|token| STOPPED.contains(token))
+        && (0..tokens.len()).any(|at| text.gone(at).is_some_and(|gone| gone > 0) && is_near(at))
 }
 
 /// Counts the hosts in `names` that are described as down: "once db-2 goes down". A host that "lost

@@ -139,6 +139,9 @@ impl Prose {
                     .is_some_and(|(_, quote)| is_around(quote.citation().position()))
             });
         }
+        if self.passages.is_empty() && self.nodes.is_empty() {
+            return;
+        }
         let mut all = String::new();
         for passage in &self.passages {
             let speech = knowledge.speech();

@@ -110,13 +110,14 @@ pub(crate) fn is_set_to_false(line: Haystack<'_>, name: &str) -> bool {
     })
 }
 
+static PORT_FINDERS: LazyLock<[Finder<'_>; 4]> = LazyLock::new(|| ETCD_PORTS.map(Finder::new));
+
 /// Returns the hosts that an unnormalized line names with one of etcd's ports. Most lines name
 /// none, and are not normalized.
 pub(crate) fn etcd_hosts(raw: &str) -> Vec<Box<str>> {
-    static FINDERS: LazyLock<[Finder<'_>; 4]> = LazyLock::new(|| ETCD_PORTS.map(Finder::new));
     // A color code can stand between the digits of a port.
     let may_hide_port = memchr::memchr(0x1b, raw.as_bytes()).is_some();
-    if !may_hide_port && FINDERS.iter().all(|port| port.find(raw.as_bytes()).is_none()) {
+    if !may_hide_port && PORT_FINDERS.iter().all(|port| port.find(raw.as_bytes()).is_none()) {
         return Vec::new();
     }
     addresses(&normalize_line(raw)).map(Box::from).collect()
@@ -125,14 +126,20 @@ pub(crate) fn etcd_hosts(raw: &str) -> Vec<Box<str>> {
 /// Returns the hosts that a line names with one of etcd's ports.
 fn addresses(line: &str) -> impl Iterator<Item = &str> {
     let is_host_char = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
-    memchr::memchr_iter(b':', line.as_bytes()).filter_map(move |at| {
-        let rest =
-            line.get(at + 1..).filter(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))?;
-        let is_port = ETCD_PORTS.iter().any(|port| {
-            rest.strip_prefix(port).is_some_and(|rest| !rest.starts_with(is_host_char))
-        });
-        let host = line.get(..at).filter(|_| is_port)?.rsplit(|c| !is_host_char(c)).next()?;
-        (!host.is_empty()).then_some(host)
+    let mut ports = Vec::new();
+    for port in PORT_FINDERS.iter() {
+        let mut end = 0_usize;
+        while let Some(skipped) = line.as_bytes().get(end..).and_then(|rest: &[u8]| port.find(rest))
+        {
+            let start = end + skipped;
+            end = start + port.needle().len();
+            ports.push((start, end));
+        }
+    }
+    ports.sort_unstable();
+    ports.into_iter().filter_map(move |(start, end)| {
+        let host = line.get(..start)?.strip_suffix(':')?.rsplit(|c| !is_host_char(c)).next()?;
+        (!host.is_empty() && !line.get(end..)?.starts_with(is_host_char)).then_some(host)
     })
 }
 
