@@ -142,6 +142,7 @@ impl When {
     /// Returns the time from `other` to this date, under the conditions of [`When::order_within`].
     ///
     /// Without a year, returns `None` across the end of February, which may have 28 or 29 days.
+    #[inline]
     pub fn difference(&self, other: &Self) -> Option<SignedDuration> {
         self.measurable(other).map(|(a, b)| a.since(b))
     }
@@ -149,12 +150,22 @@ impl When {
     /// Like [`When::difference`], for two dates of one text of which only one may have a year.
     ///
     /// In a journal of etcd 3.4, raft's lines have the year and the others do not.
+    #[inline]
     pub fn difference_in_text(&self, other: &Self) -> Option<SignedDuration> {
-        let undated = |when: &Self| {
-            let (month, day) = when.month_day();
-            Self::new(None, month, day, when.time(), None).filter(|_| when.offset.is_none())
+        self.difference(other).or_else(|| self.difference_without_year(other))
+    }
+
+    #[cold]
+    fn difference_without_year(&self, other: &Self) -> Option<SignedDuration> {
+        let undated = |when: &Self| match (when.offset, when.has_year) {
+            (Some(_), _) => None,
+            (None, false) => Some(*when),
+            (None, true) => {
+                let civil = when.clock.civil();
+                Self::new(None, civil.month(), civil.day(), civil.time(), None)
+            }
         };
-        self.difference(other).or_else(|| undated(self)?.difference(&undated(other)?))
+        undated(self)?.difference(&undated(other)?)
     }
 
     /// Whether two dates are at most `nanos` nanoseconds apart. False if their difference is

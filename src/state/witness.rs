@@ -176,7 +176,7 @@ pub fn is_at_least(later: &When, earlier: &When, span: SignedDuration) -> bool {
 /// Sorts dates, also across New Year.
 pub fn in_order(mut times: Vec<When>) -> Vec<When> {
     let key = When::sort_key_among(&mut times.iter().copied());
-    times.sort_by_cached_key(|when| key(*when));
+    times.sort_by_key(|when| key(*when));
     times
 }
 
