@@ -4,7 +4,11 @@
 //! doubles from one second while there are too many, so rare lines keep their exact times. The
 //! buckets do not depend on the order of the lines.
 
-use std::{cmp::Ordering, mem::swap, time::Duration};
+use std::{
+    cmp::Ordering,
+    mem::{replace, swap},
+    time::Duration,
+};
 
 use jiff::tz::Offset;
 
@@ -157,11 +161,20 @@ pub struct Activity {
     doublings: u8,
     /// The index of the previous line's slice, which usually takes the next line too.
     current: usize,
+    /// The index that was current before the last jump. In a journal of etcd 3.4, dates with and
+    /// without a year alternate, and their slices are far apart.
+    before_jump: usize,
 }
 
 impl Default for Activity {
     fn default() -> Self {
-        Self { slices: Vec::new(), max_slices: MAX_SLICES, doublings: 0, current: 0 }
+        Self {
+            slices: Vec::new(),
+            max_slices: MAX_SLICES,
+            doublings: 0,
+            current: 0,
+            before_jump: 0,
+        }
     }
 }
 
@@ -227,7 +240,10 @@ impl Activity {
         while place.is_err() && self.slices.len() >= self.max_slices && self.widen() {
             place = self.find(when);
         }
-        self.current = place.unwrap_or_else(|at| at);
+        let previous = replace(&mut self.current, place.unwrap_or_else(|at| at));
+        if previous.abs_diff(self.current) > 1 {
+            self.before_jump = previous;
+        }
         let Some(slice) = place.ok().and_then(|at| self.slices.get_mut(at)) else {
             let last = DatedLine { when, citation: line.cite() };
             let (first, values) = (last.clone(), Vec::new());
@@ -249,13 +265,17 @@ impl Activity {
         let bucket = when.ordinal().0 >> self.doublings;
         let order = |slice: &Slice| slice.bucket(self.doublings).cmp(&bucket);
         let order_at = |at: usize| self.slices.get(at).map(|slice| order(slice));
-        let next = self.current + 1;
-        match (order_at(self.current), order_at(next)) {
-            (Some(Ordering::Equal), _) => Ok(self.current),
-            (_, Some(Ordering::Equal)) => Ok(next),
-            (Some(Ordering::Less), None | Some(Ordering::Greater)) => Err(next),
-            _ => self.slices.binary_search_by(|slice| order(slice)),
-        }
+        let near = |at: usize| match order_at(at)? {
+            Ordering::Greater => None,
+            Ordering::Equal => Some(Ok(at)),
+            Ordering::Less => match order_at(at + 1) {
+                Some(Ordering::Less) => None,
+                Some(Ordering::Equal) => Some(Ok(at + 1)),
+                Some(Ordering::Greater) | None => Some(Err(at + 1)),
+            },
+        };
+        let guessed = near(self.current).or_else(|| near(self.before_jump));
+        guessed.unwrap_or_else(|| self.slices.binary_search_by(|slice| order(slice)))
     }
 
     /// Doubles the width of the buckets. Returns false if they cannot grow.
