@@ -1,5 +1,7 @@
 //! Splits a wording into literals and placeholders, and matches texts against it.
 
+use std::sync::OnceLock;
+
 use super::{
     MeasureIndexes, Message, Wording,
     compare::{find, find_byte, is_equal, rarest_byte, strip_prefix},
@@ -57,6 +59,8 @@ pub(super) struct Template {
     pub measured: MeasureIndexes,
     /// The total length of the literals in bytes.
     pub weight: usize,
+    /// The digit-free words of the literals, with the spaces around them. Built on first use.
+    words: OnceLock<Vec<Literal>>,
 }
 
 impl Template {
@@ -69,7 +73,7 @@ impl Template {
         };
         let names: Vec<_> = parts.iter().filter_map(named).collect();
         let (peer, measured) = (peer_among(&names), MeasureIndexes::from_names(&names));
-        Self { message, wording, parts, names, peer, measured, weight }
+        Self { message, wording, parts, names, peer, measured, weight, words: OnceLock::new() }
     }
 
     /// Returns the literals.
@@ -88,15 +92,18 @@ impl Template {
     /// Whether `text` lacks a digit-free, space-delimited word of the wording. Changing digits or
     /// single words cannot then make it match.
     pub(super) fn lacks(&self, text: &str) -> bool {
-        let words = self.literals().flat_map(|literal| {
-            literal
-                .match_indices(' ')
-                .zip(literal.match_indices(' ').skip(1))
-                .map(move |((from, _), (to, _))| literal.get(from..=to))
+        let words = self.words.get_or_init(|| {
+            let words = self.literals().flat_map(|literal| {
+                let spaces = memchr::memchr_iter(b' ', literal.as_bytes());
+                spaces
+                    .clone()
+                    .zip(spaces.skip(1))
+                    .filter_map(move |(from, to)| literal.get(from..=to))
+            });
+            let words = words.filter(|word| !word.bytes().any(|byte| byte.is_ascii_digit()));
+            words.map(Literal::new).collect()
         });
-        words
-            .flatten()
-            .any(|word| word.bytes().all(|byte| !byte.is_ascii_digit()) && !text.contains(word))
+        words.iter().any(|word| word.find(text.as_bytes()).is_none())
     }
 
     /// Whether `text` lacks a digit-free literal of the wording. Changing digits cannot then make
