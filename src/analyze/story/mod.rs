@@ -176,10 +176,14 @@ impl<'a> Teller<'a> {
     fn rows(&self, max_rows: Option<usize>, words: &Words) -> (Vec<StoryRow>, Vec<Importance>) {
         let notable = self.happenings.iter().filter(|it| it.importance >= Importance::Change);
         let is_crowded = max_rows.is_some_and(|max| notable.count() > max);
-        let paired = is_crowded.then(|| restarts::paired(&self.happenings));
-        let all = paired.as_ref().unwrap_or(&self.happenings).iter();
+        let has_stop = || self.happenings.iter().any(|it| it.kind == StoryKind::Stop);
+        let paired = (is_crowded && has_stop()).then(|| restarts::paired(&self.happenings));
+        let all: Vec<&Happening> = match &paired {
+            Some(paired) => paired.iter().map(|it| &**it).collect(),
+            None => self.happenings.iter().collect(),
+        };
         // The row of a loss tells its end too.
-        let all = all.filter(|it| max_rows.is_none() || it.kind != StoryKind::PeerBack);
+        let all = all.into_iter().filter(|it| max_rows.is_none() || it.kind != StoryKind::PeerBack);
         let (groups, left_out) = fold(all, max_rows, &self.quoted);
         (groups.iter().map(|group| group.row(self.facts, words)).collect(), left_out)
     }

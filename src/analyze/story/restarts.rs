@@ -1,6 +1,6 @@
 //! Joins a stop and the start that follows it, where rows are scarce.
 
-use std::collections::BTreeMap;
+use std::{borrow::Cow, collections::BTreeMap};
 
 use crate::{
     diagnosis::StoryKind,
@@ -11,9 +11,9 @@ use crate::{
 };
 
 /// Returns the happenings with each prompt restart as one.
-pub(super) fn paired(all: &[Happening]) -> Vec<Happening> {
+pub(super) fn paired(all: &[Happening]) -> Vec<Cow<'_, Happening>> {
     use StoryKind as K;
-    let mut out: Vec<Happening> = Vec::with_capacity(all.len());
+    let mut out: Vec<Cow<'_, Happening>> = Vec::with_capacity(all.len());
     let mut last_ends: BTreeMap<&Who, usize> = BTreeMap::new();
     for it in all {
         if matches!(it.kind, K::Stop | K::Crash | K::OutOfMemory | K::FailedStart) {
@@ -22,12 +22,13 @@ pub(super) fn paired(all: &[Happening]) -> Vec<Happening> {
             && let Some(end) = last_ends.remove(&it.who).and_then(|at| out.get_mut(at))
             && is_restart(end, it)
         {
+            let end = end.to_mut();
             (end.kind, end.until) = (K::Restart, it.until.max(end.until));
             end.lines.truncate(2);
             end.lines.extend(it.lines.last().cloned());
             continue;
         }
-        out.push(it.clone());
+        out.push(Cow::Borrowed(it));
     }
     out
 }

@@ -5,15 +5,15 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 
 use super::{
     Happening, Who,
-    sorting::sort_large,
     spans::{Spans, Told, moved},
     trace::{Trace, of_slice},
 };
 use crate::{
+    bundle::Citation,
     catalog::MessageId,
     diagnosis::StoryKind,
     facts::{
@@ -29,6 +29,8 @@ pub(super) struct Account<'f> {
     pub(super) who: Who,
     /// The known messages, by their first line.
     pub(super) traces: Vec<Trace<'f>>,
+    /// The message of each trace. A search for a few messages reads these, not the large traces.
+    ids: Vec<MessageId>,
     /// The warnings and errors that match no known message.
     pub(super) unknown: Vec<Happening>,
     /// Whether the logs show each stop of one process, so that a missing one is a crash.
@@ -82,6 +84,7 @@ impl<'f> Account<'f> {
         logs.retain(|log| is_of_server(log));
         Self {
             who,
+            ids: traces.iter().map(|trace| trace.message.id).collect(),
             traces,
             unknown,
             is_one_etcd: logs.iter().all(|log| log.shows_runs_of_one_etcd()),
@@ -92,8 +95,12 @@ impl<'f> Account<'f> {
 
     /// Returns the times of some messages.
     pub(super) fn times(&self, ids: &[MessageId]) -> Spans {
-        let traces = self.traces.iter().filter(|trace| ids.contains(&trace.message.id));
-        traces.map(|trace| (trace.first, trace.last)).collect()
+        self.traces_of(ids).map(|trace| (trace.first, trace.last)).collect()
+    }
+
+    /// Yields the traces of some messages.
+    pub(super) fn traces_of(&self, ids: &[MessageId]) -> impl Iterator<Item = &Trace<'f>> {
+        self.ids.iter().zip(&self.traces).filter(move |(id, _)| ids.contains(id)).map(|(_, it)| it)
     }
 
     pub(super) fn happening(&self, kind: StoryKind, trace: &Trace<'_>) -> Happening {
@@ -119,21 +126,18 @@ fn undated_ends(log: &MemberLog, clock: Placement) -> Vec<Trace<'_>> {
 /// Sorts traces. The journal and raft write whole seconds beside etcd's fractions, so such a line
 /// is moved to a nanosecond after the one that it follows in its second.
 fn sort_by_time(traces: &mut [Trace<'_>]) {
-    sort_large(traces, |a, b| {
-        (a.first.as_second(), a.first_line).cmp(&(b.first.as_second(), b.first_line))
-    });
-    let is_same_second = |a: &Trace<'_>, b: &Trace<'_>| {
-        a.first.as_second() == b.first.as_second() && a.first_line.path() == b.first_line.path()
-    };
-    for second in traces.chunk_by_mut(is_same_second) {
-        let mut previous = None;
-        for trace in second {
-            if let Some(at) = previous.filter(|_| trace.first.subsec_nanosecond() == 0) {
+    traces.sort_by_cached_key(|it| (it.first.as_second(), it.first_line));
+    for second in traces.chunk_by_mut(|a, b| a.first.as_second() == b.first.as_second()) {
+        let mut previous: Option<(Timestamp, &Citation)> = None;
+        for trace in second.iter_mut() {
+            if let Some((at, line)) = previous.filter(|_| trace.first.subsec_nanosecond() == 0)
+                && line.path() == trace.first_line.path()
+            {
                 trace.first = moved(at, SignedDuration::from_nanos(1));
                 trace.last = trace.last.max(trace.first);
             }
-            previous = Some(trace.first);
+            previous = Some((trace.first, trace.first_line));
         }
+        second.sort_by_key(|trace| trace.first);
     }
-    sort_large(traces, |a, b| a.first.cmp(&b.first));
 }

@@ -99,7 +99,7 @@ pub(super) fn is_replayed(trace: &Trace<'_>, runs: &Runs) -> bool {
 
 pub(super) fn kind_of(account: &Account<'_>, trace: &Trace<'_>) -> Option<(StoryKind, Detail)> {
     let id = trace.message.id;
-    let is_told = [runs::is_end, leaders::tells, links::tells, changes::tells];
+    let is_told = [links::tells, leaders::tells, changes::tells, runs::is_end];
     if trace.is_undated || ECHOES.contains(&id) || is_told.iter().any(|tells| tells(trace)) {
         return None;
     }
@@ -139,11 +139,8 @@ pub(super) fn kind_of(account: &Account<'_>, trace: &Trace<'_>) -> Option<(Story
 fn defragmentations(account: &Account<'_>, runs: &Runs) -> Vec<Happening> {
     const SAME_STEP: SignedDuration = SignedDuration::from_secs(1);
     let mut all: Vec<Happening> = Vec::new();
-    for trace in &account.traces {
+    for trace in account.traces_of(&[msg::DB_DEFRAG_STARTED, msg::DB_DEFRAG_FINISHED]) {
         let is_end = trace.message.id == msg::DB_DEFRAG_FINISHED;
-        if !is_end && trace.message.id != msg::DB_DEFRAG_STARTED {
-            continue;
-        }
         let step = Happening { count: 1, ..account.happening(StoryKind::Defragmentation, trace) };
         let begun = all.pop_if(|last| {
             let is_open = is_end && last.longest.is_none();

@@ -164,16 +164,31 @@ impl Happening {
 
     /// Adds the time and the lines of a later part of the same event.
     pub(super) fn extend(&mut self, later: &Self) {
-        let worst = if later.longest > self.longest { later } else { &*self }.worst_line();
-        let last = if later.until >= self.until { later } else { &*self }.lines.last();
-        let rest = [worst.cloned(), last.cloned()];
-        self.lines.truncate(1);
-        self.lines.extend(rest.into_iter().flatten());
-        self.until = self.until.max(later.until);
-        self.longest = self.longest.max(later.longest);
+        if let Some((last, worst)) = later.lines.last().zip(later.worst_line()) {
+            self.reach((later.until, last), (later.longest, worst));
+        }
         self.importance = self.importance.max(later.importance);
         self.blur = self.blur.max(later.blur);
         later.seen_by.iter().for_each(|who| self.add_witness(who));
+    }
+
+    /// Takes a later end and a longer duration, each with its line.
+    pub(super) fn reach(
+        &mut self,
+        (until, last): (Timestamp, &Citation),
+        (longest, worst): (Option<Duration>, &Citation),
+    ) {
+        if self.lines.len() != 3 {
+            let own = [self.lines.first(), self.worst_line(), self.lines.last()];
+            self.lines = own.into_iter().flatten().cloned().collect();
+        }
+        let [_, own_worst, own_last] = self.lines.as_mut_slice() else { return };
+        if longest > self.longest {
+            (self.longest, *own_worst) = (longest, worst.clone());
+        }
+        if until >= self.until {
+            (self.until, *own_last) = (until, last.clone());
+        }
     }
 
     pub(super) fn add_witness(&mut self, who: &Who) {

@@ -61,7 +61,7 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
         let absent = Spans::of(&leaderless, |it| it.length() > ONE_ELECTION);
         let returns = account.times(&[msg::PEER_ACTIVE]);
         let mut led_term = None;
-        for trace in account.traces.iter().filter(|it| NAMES_LEADER.contains(&it.message.id)) {
+        for trace in account.traces_of(NAMES_LEADER) {
             // A leader that was cut off hears of its successor only when it is back.
             let is_deposed = trace.message.id == msg::RAFT_LEADER_CHANGED && led_term.is_some();
             if trace.message.id == msg::RAFT_BECAME_LEADER || trace.term != led_term {
@@ -112,7 +112,7 @@ fn is_refuted(notices: &[Notice<'_>], leader: &Who, own_lines: &Spans) -> bool {
 fn transfers(members: &[(Account<'_>, Runs)], facts: &Facts) -> BTreeMap<Who, Spans> {
     let mut times: BTreeMap<Who, Vec<_>> = BTreeMap::new();
     for (account, _) in members {
-        for trace in &account.traces {
+        for trace in account.traces_of(&[msg::RAFT_TRANSFER_TAKEN, msg::RAFT_TRANSFER_FINISHED]) {
             let successor = match (trace.message.id, trace.named()) {
                 (msg::RAFT_TRANSFER_TAKEN, _) => account.who.clone(),
                 (msg::RAFT_TRANSFER_FINISHED, Some(id)) => Who::of_id(id, facts),
@@ -175,13 +175,12 @@ fn without_leader(account: &Account<'_>, runs: &Runs) -> Vec<Happening> {
             trace.first.duration_since(it.until) > MAX_SILENCE
                 || runs.changes.touch(it.until, trace.first)
         }));
-        let sign = || Happening { count: 1, ..account.happening(StoryKind::NoLeader, trace) };
         if NAMES_LEADER.contains(&trace.message.id) {
             all.extend(open.take().map(|time| trace.end(time)));
         } else if let Some(time) = &mut open {
-            time.extend(&sign());
+            trace.prolong(time);
         } else if !runs.stopping.contain(trace.first) {
-            open = Some(sign());
+            open = Some(Happening { count: 1, ..account.happening(StoryKind::NoLeader, trace) });
         }
     }
     all.extend(open);

@@ -43,7 +43,7 @@ pub(super) fn happenings(
     for (account, runs) in members {
         let mut by_peer: BTreeMap<u64, Vec<&Trace<'_>>> = BTreeMap::new();
         for trace in account.traces.iter().filter(|trace| tells(trace)) {
-            trace.peer_id().into_iter().for_each(|id| by_peer.entry(id).or_default().push(trace));
+            trace.peer_id.into_iter().for_each(|id| by_peer.entry(id).or_default().push(trace));
         }
         for (id, traces) in by_peer {
             losses.extend(of_link(account, runs, &Who::of_id(id, facts), &traces));
@@ -151,14 +151,12 @@ fn of_link(
             up_at = trace.first;
             continue;
         }
-        let mut sign = account.happening(StoryKind::PeerLoss, trace);
-        (sign.who, sign.count) = (peer.clone(), 1);
-        sign.add_witness(&account.who);
         is_inactive |= id == msg::PEER_INACTIVE;
         if let Some(loss) = &mut open {
-            loss.extend(&sign);
+            trace.prolong(loss);
         } else if !is_stale(trace, up_at) && !runs.stopping.contain(trace.first) {
-            open = Some(sign);
+            let loss = Happening { count: 1, ..trace.happening(StoryKind::PeerLoss, peer) };
+            open.insert(loss).add_witness(&account.who);
         }
     }
     all.extend(open);

@@ -27,6 +27,8 @@ pub(super) struct Trace<'f> {
     pub(super) message: &'static Message,
     /// The peer, unit or process that the lines name.
     pub(super) peer: Option<&'f Untrusted>,
+    /// The id of that peer.
+    pub(super) peer_id: Option<u64>,
     /// The leader, changed member, alarm or exit status that the lines name.
     pub(super) value: Option<&'f Untrusted>,
     pub(super) term: Option<u64>,
@@ -101,6 +103,7 @@ impl<'f> Trace<'f> {
         Self {
             message: seen.message,
             peer: seen.peer.as_ref(),
+            peer_id: seen.peer.as_ref().and_then(member_id),
             value: None,
             term: None,
             first: at,
@@ -115,11 +118,6 @@ impl<'f> Trace<'f> {
             other_program: log.writer.process.as_ref().filter(|_| is_other),
             is_undated: false,
         }
-    }
-
-    /// Returns the id of the peer.
-    pub(super) fn peer_id(&self) -> Option<u64> {
-        member_id(self.peer?)
     }
 
     /// Returns the id of the leader or the changed member.
@@ -137,6 +135,13 @@ impl<'f> Trace<'f> {
             blur: self.last.duration_since(self.first),
             ..Happening::citing(kind, who.clone(), from, &lines)
         }
+    }
+
+    /// Adds these lines to an earlier happening, like [`Happening::extend`].
+    pub(super) fn prolong(&self, open: &mut Happening) {
+        let until = self.slow.map_or(self.last, |(_, until)| until);
+        open.reach((until, self.last_line), (self.longest, self.worst_line));
+        open.blur = open.blur.max(self.last.duration_since(self.first));
     }
 
     /// Returns a happening that ends with the first of these lines, and so has a known length. One
