@@ -49,7 +49,11 @@ pub enum WriterKind {
 impl WriterKind {
     /// Returns the kind of the process, unit or container with this name.
     pub fn of(name: &str) -> Self {
-        let begins = |starts: &[&str]| starts.iter().any(|start| name.starts_with(start));
+        // This runs on every line of a journal, and most names differ in their first letter.
+        let initial = name.as_bytes().first();
+        let is_start =
+            |start: &&str| start.as_bytes().first() == initial && name.starts_with(*start);
+        let begins = |starts: &[&str]| starts.iter().any(is_start);
         if SHELLS.contains(&name) || begins(RUNTIMES) {
             Self::Wrapper
         } else if begins(EMBEDDERS) {

@@ -4,6 +4,7 @@
 pub(crate) mod date;
 pub(crate) mod date_prefix;
 pub(crate) mod digits;
+pub(crate) mod journal_header;
 pub(crate) mod kind;
 pub(crate) mod level;
 pub(crate) mod metric;

@@ -197,7 +197,11 @@ impl Knowledge {
         });
         found.sort_unstable();
         found.dedup();
-        found.retain(|at| self.text(*at).is_some_and(|text| text.is_match(line, Near::Anywhere)));
+        let is_match = |text: &Text| {
+            let is_only_key = text.is_fixed && text.size == text.key().len();
+            is_only_key || text.is_match(line, Near::Anywhere)
+        };
+        found.retain(|at| self.text(*at).is_some_and(is_match));
         (found, has_clue)
     }
 

@@ -13,6 +13,7 @@ use crate::{
     heuristics::Knowledge,
     line::{
         date_prefix::{is_dated, starts_with_klog_date},
+        journal_header::{LastHeader, Tagged, split_before},
         kind::{is_log_record, starts_with_uptime},
         level::has_error_level,
     },
@@ -54,8 +55,9 @@ pub(super) struct RecordKind {
 
 impl<'a> Record<'a> {
     /// Reads the header of a line. Returns `None` if it names a program that may print for etcd.
-    pub(super) fn read(text: &'a str) -> Option<Self> {
-        let Some(program) = is_dated(text).then(|| journal_program(text)).flatten() else {
+    pub(super) fn read(text: &'a str, last: &mut LastHeader) -> Option<Self> {
+        let tagged = last.split(text).or_else(|| split_header(text, last));
+        let Some(Tagged { behind_host, program, message }) = tagged else {
             let author = if starts_with_uptime(text) || text.starts_with("kern: ") {
                 Author::Stranger
             } else if has_foreign_format(text) {
@@ -65,8 +67,6 @@ impl<'a> Record<'a> {
             };
             return Some(Self { author, text, program: "", behind_host: text, message: text });
         };
-        let behind_host = text.get(program.as_ptr().addr().checked_sub(text.as_ptr().addr())?..)?;
-        let message = behind_host.get(memchr::memchr(b' ', behind_host.as_bytes())? + 1..)?;
         let author = match WriterKind::of(program) {
             WriterKind::Other => Author::Stranger,
             WriterKind::Wrapper if has_foreign_format(message) => Author::Neighbour,
@@ -121,6 +121,15 @@ impl<'a> Record<'a> {
             || is_localhost_misresolved(words.into())
             || is_own_vote(words.into()).is_some()
     }
+}
+
+/// Splits a line of a journal, and remembers its header.
+fn split_header<'a>(text: &'a str, last: &mut LastHeader) -> Option<Tagged<'a>> {
+    let program = is_dated(text).then(|| journal_program(text))??;
+    let (_, behind_host) = split_before(text, program)?;
+    let (_, message) = behind_host.split_once(' ').unwrap_or_default();
+    last.learn(text, program);
+    Some(Tagged { behind_host, program, message })
 }
 
 /// Whether a message has the header of klog or logrus.

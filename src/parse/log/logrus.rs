@@ -7,10 +7,7 @@ use crate::line::date;
 /// Parses `time="2026-11-22T15:46:32Z" level=error msg="…" error="…"`. Prefers `error` to `msg`,
 /// because it is more specific.
 pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {
-    let rest = text.strip_prefix("time=")?;
-    let (time, rest) = value(rest)?;
-    let (level, rest) = value(rest.trim_start().strip_prefix("level=")?)?;
-    let level = Level::from_word(level)?;
+    let (time, level, rest) = time_and_level(text)?;
     let stamp = date::iso(time).map(|(stamp, _)| stamp);
     let mut message = None;
     let mut rest = rest.trim_start();
@@ -33,6 +30,20 @@ pub(super) fn fields(text: &str) -> Option<LogLine<'_>> {
         form: Form::Logfmt,
         ..LogLine::from_body(Body::Text(message?.trim_end()))
     })
+}
+
+/// Whether a line begins with a time, a level and a message, so that [`fields`] would accept it.
+pub(in crate::parse) fn has_logrus_header(text: &str) -> bool {
+    time_and_level(text).is_some_and(|(.., rest)| rest.starts_with(" msg="))
+}
+
+/// Splits off the first two fields.
+fn time_and_level(text: &str) -> Option<(&str, Level, &str)> {
+    let rest = text.strip_prefix("time=")?;
+    let (time, rest) = value(rest)?;
+    let (level, rest) = value(rest.trim_start().strip_prefix("level=")?)?;
+    let level = Level::from_word(level)?;
+    Some((time, level, rest))
 }
 
 /// Parses `WARN[0052] text` and its dated variant `WARN[2026-11-22T15:46:32Z] text`.

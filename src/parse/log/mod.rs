@@ -19,7 +19,7 @@ pub use crate::line::date::full as full_date;
 pub(super) use crate::line::date::within_minute;
 pub use crate::line::stamp::{Stamp, When};
 pub(super) use header::{package as package_of, parse_klog_or_logrus};
-pub(super) use logrus::logrus_short_message;
+pub(super) use logrus::{has_logrus_header, logrus_short_message};
 pub(super) use named::is_node_name;
 pub(super) use printed::parse_printed_date;
 pub use record_start::has_header;

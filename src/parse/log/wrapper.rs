@@ -10,6 +10,7 @@ use super::named::{compose, file, node, pod, talos, tool};
 use crate::{
     line::{
         date,
+        journal_header::LastHeader,
         stamp::{Stamp, When},
     },
     text::is_number,
@@ -73,9 +74,23 @@ pub(super) fn peel(text: &str) -> (Outer<'_>, &str) {
 
 /// Splits a line of a journal or of dmesg into its program and the rest, which may have further
 /// wrappers.
-pub(in crate::parse) fn program_and_message(text: &str) -> Option<(&str, &str)> {
+pub(in crate::parse) fn program_and_message<'a>(
+    text: &'a str,
+    last: &mut LastHeader,
+) -> Option<(&'a str, &'a str)> {
     let mut outer = Outer::default();
-    let rest = syslog(&mut outer, text).or_else(|| dmesg(&mut outer, text)).unwrap_or(text);
+    let rest = if let Some(tagged) = last.split(text) {
+        outer.process = Some(tagged.program);
+        tagged.message
+    } else if let Some(rest) = syslog(&mut outer, text) {
+        last.learn(text, outer.process?);
+        rest
+    } else {
+        dmesg(&mut outer, text).unwrap_or(text)
+    };
+    if !rest.starts_with('[') {
+        return Some((outer.process?, rest));
+    }
     // `journalctl -o short-monotonic` begins like dmesg.
     let rest = monotonic(&mut outer, rest).or_else(|| since_boot(&mut outer, rest)).unwrap_or(rest);
     Some((outer.process?, rest))

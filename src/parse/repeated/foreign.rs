@@ -3,14 +3,17 @@
 
 use std::sync::LazyLock;
 
-use super::bare::{ARGS_KEY, MSG_KEY, begins_as_words, may_belong_to_json};
+use super::{
+    RepeatedLines,
+    bare::{ARGS_KEY, MSG_KEY, begins_as_words, may_belong_to_json},
+};
 use crate::{
     automaton::Sieve,
     catalog::{may_write_etcd_lines, messages::required_words},
     line::date_prefix::starts_with_klog_date,
     parse::{
         log::{
-            Body, LogLine, container_runtime::cri, embedded::extract_etcd_line,
+            Body, LogLine, container_runtime::cri, embedded::extract_etcd_line, has_logrus_header,
             parse_klog_or_logrus, program_and_message,
         },
         logbook::events::{WORDS_OF_CLIENTS, host_event},
@@ -20,6 +23,10 @@ use crate::{
 
 /// The number of lines that take about as long to parse as the search takes to build.
 const MIN_LINES: u64 = 32;
+
+/// One of so many lines is parsed all the same, so that a flood of one message gets a shape, which is
+/// faster still. A prime meets every line of a shorter cycle.
+const LEARNING_STEP: u64 = 61;
 
 /// The words that the parsers of log lines look for.
 struct Wanted {
@@ -35,26 +42,39 @@ static WANTED: LazyLock<Wanted> = LazyLock::new(|| {
     Wanted { sieve: Sieve::new(words), companions }
 });
 
-/// Whether the line with this number, which follows a log line, needs only to be counted.
-/// `with_text` is whether no table or block of fields is open.
-pub(in crate::parse) fn is_irrelevant_line(number: u64, text: &str, with_text: bool) -> bool {
-    if number <= MIN_LINES || may_belong_to_json(text) {
-        return false;
+impl RepeatedLines {
+    /// Whether the line with this number, which follows a log line, needs only to be counted.
+    /// `with_text` is whether no table or block of fields is open.
+    pub(in crate::parse) fn is_irrelevant_line(
+        &mut self,
+        number: u64,
+        text: &str,
+        with_text: bool,
+    ) -> bool {
+        if number <= MIN_LINES || may_belong_to_json(text) {
+            return false;
+        }
+        if let Some((program, message)) = program_and_message(text, &mut self.last_header) {
+            let is_to_learn = number.is_multiple_of(LEARNING_STEP) && may_have_shape(message);
+            return with_text && !is_to_learn && is_irrelevant(Some(program), message);
+        }
+        match cri(text) {
+            Some((_, _, message, is_whole)) => is_whole && is_irrelevant(None, message),
+            None => with_text && is_irrelevant(None, text),
+        }
     }
-    if let Some((program, message)) = program_and_message(text) {
-        return with_text && is_irrelevant(Some(program), message);
-    }
-    match cri(text) {
-        Some((_, _, message, is_whole)) => is_whole && is_irrelevant(None, message),
-        None => with_text && is_irrelevant(None, text),
-    }
+}
+
+/// Whether a message has no header of klog or logrus, whose lines get no shapes.
+fn may_have_shape(message: &str) -> bool {
+    !starts_with_klog_date(message.as_bytes()) && !has_logrus_header(message)
 }
 
 /// Whether a message of `program` leaves no trace in the logbook.
 pub(in crate::parse) fn is_irrelevant(program: Option<&str>, message: &str) -> bool {
     let is_foreign = match program.filter(|name| !may_write_etcd_lines(name)) {
         Some(program) => own_words(message).is_some_and(|it| host_event(program, it).is_none()),
-        None => parse_klog_or_logrus(message.trim_end()).is_some(),
+        None => has_logrus_header(message) || parse_klog_or_logrus(message.trim_end()).is_some(),
     };
     is_foreign && !has_wanted_word(message) && extract_etcd_line(message).is_none()
 }

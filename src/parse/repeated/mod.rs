@@ -34,7 +34,7 @@ use std::{cell::Cell, ops::Range, rc::Rc};
 
 use bare::is_plain;
 use date::Dates;
-pub(super) use foreign::{is_irrelevant, is_irrelevant_line};
+pub(super) use foreign::is_irrelevant;
 pub(super) use header::Wrap;
 use header::{Header, RecordFormat};
 use record::Records;
@@ -52,6 +52,7 @@ use super::{
 use crate::{
     bundle::Block,
     catalog::messages::{PrefixCache, Scope, may_quote},
+    line::journal_header::LastHeader,
     text::Untrusted,
 };
 
@@ -83,6 +84,7 @@ pub(super) struct RepeatedLines {
     docker_shift: usize,
     /// The number of the last line at which a run ended because no parser needs it.
     irrelevant_line: u64,
+    last_header: LastHeader,
 }
 
 impl RepeatedLines {
@@ -212,7 +214,10 @@ impl RepeatedLines {
                 let rest = run.text.as_bytes().get(at..).unwrap_or_default();
                 let Some(length) = memchr::memchr(b'\n', rest) else { break };
                 (here.position, here.minute) = (LinePosition { to: at + length, ..place }, None);
-                if here.line().is_some_and(|text| is_irrelevant_line(number + 1, text, with_text)) {
+                if here
+                    .line()
+                    .is_some_and(|text| self.is_irrelevant_line(number + 1, text, with_text))
+                {
                     self.irrelevant_line = number + 1;
                     break;
                 }

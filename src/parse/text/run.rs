@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     bundle::{Block, Line},
-    parse::repeated::{Sample, is_irrelevant_line},
+    parse::repeated::Sample,
 };
 
 /// The amount consumed from a block.
@@ -63,12 +63,12 @@ impl Reader {
     }
 
     /// Whether a line is another program's record that no parser needs.
-    pub(super) fn is_irrelevant(&self, line: Line<'_>) -> bool {
+    pub(super) fn is_irrelevant(&mut self, line: Line<'_>) -> bool {
         self.has_fast_paths()
             && self.context.log
             && self.is_idle()
             && !line.text().contains('\r')
-            && is_irrelevant_line(line.number(), line.text(), self.context.text)
+            && self.repeated.is_irrelevant_line(line.number(), line.text(), self.context.text)
     }
 
     pub(super) fn count_irrelevant(&mut self) {
@@ -124,6 +124,9 @@ impl Reader {
         let from = (self.span, self.args.as_deref());
         let (bytes, lines) =
             self.repeated.run(block, &mut self.extract.logbook, from, self.context.text);
+        if lines == 0 {
+            return Taken::default();
+        }
         self.tally(lines, lines);
         self.to_scan = self.repeated.take_lines_to_scan();
         if let Some(last) = self.repeated.start().and_then(|place| line_at(block, &place)) {

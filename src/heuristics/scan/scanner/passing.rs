@@ -7,6 +7,7 @@ use super::{MAX_REPETITIVE_BYTES, SignScanner};
 use crate::{
     bundle::{Line, OwnedLine},
     heuristics::scan::foreign::{Author, Record},
+    line::journal_header::LastHeader,
 };
 
 /// The number of kinds up to which the first words of a message make a kind of their own, as they
@@ -23,6 +24,7 @@ pub(super) struct Passed {
     /// For each kind, the last such record and their number.
     kinds: BTreeMap<u64, (Option<OwnedLine>, u64)>,
     held_bytes: usize,
+    last_header: LastHeader,
     /// The kind of the previous line, if it was passed over.
     previous: Option<u64>,
     /// The size of all lines that were offered.
@@ -69,7 +71,8 @@ impl SignScanner<'_> {
     /// Returns the key of a record's kind, or `None` if the line must be scanned.
     fn key_of(&mut self, text: &str) -> Option<u64> {
         let has_server = self.observed.writers.has_server;
-        let record = Record::read(text).filter(|it| it.author != Author::Unknown || !has_server)?;
+        let record = Record::read(text, &mut self.passed.last_header)
+            .filter(|it| it.author != Author::Unknown || !has_server)?;
         let is_about_etcd = self.observed.is_about_etcd;
         let kind = record.kind(self.knowledge, is_about_etcd)?;
         let passed = &mut self.passed;
