@@ -15,6 +15,7 @@ mod long_logs;
 mod multiple_inputs;
 mod must_gather;
 mod nested_archives;
+mod other_programs;
 mod platform_reports;
 mod signals;
 mod truncated;
