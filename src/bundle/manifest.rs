@@ -47,6 +47,9 @@ pub struct Manifest {
     /// The values of `--redact` that the script was asked for, and that are not applied yet.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub to_redact: Vec<String>,
+    /// The values of `--redact` that were applied, even if they found nothing to replace.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub redacted: Vec<String>,
     /// The discoveries on the host that the plan was based on, with their locations.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub found: Vec<String>,

@@ -97,6 +97,8 @@ pub(super) fn share(
     let mut top = target.name.clone();
     if let Some(masks) = &masks {
         mask(masks, spool, manifest)?;
+        manifest.redacted.retain(|kind| !job.sharing.redact.contains(kind));
+        manifest.redacted.extend_from_slice(&job.sharing.redact);
         // A file name that the operator chose is kept. A name derived from the host name is masked.
         let host = super::plan::file_name(&job.host);
         let made =

@@ -130,7 +130,11 @@ impl Scope {
             window: window(manifest).unwrap_or_default(),
             redacted: PSEUDONYMS
                 .into_iter()
-                .filter_map(|(kinds, value)| kinds.iter().copied().any(is_counted).then_some(value))
+                .filter_map(|(kinds, value)| {
+                    // Older bundles have only the counts.
+                    let is_listed = manifest.redacted.iter().any(|it| it == value);
+                    (is_listed || kinds.iter().copied().any(is_counted)).then_some(value)
+                })
                 .collect(),
             ..Self::default()
         };

@@ -131,6 +131,7 @@ fn the_names_on_the_command_line_are_hidden() {
     assert_eq!(collected.code, 3, "{}", collected.describe());
     assert_no_name(&site.whole_text());
     assert_no_mark(&site.manifest().to_string());
+    assert_eq!(site.manifest()["redacted"], json!(["names"]));
 }
 
 /// Returns a text with pseudonyms, and the same after unmasking with the stored map.
