@@ -136,8 +136,8 @@ impl Table {
     /// Adds a wording. Returns `false` if `words` is too short for a key.
     fn push(&mut self, words: &str, place: usize) -> bool {
         let Some(pair) = pair_of(words) else { return false };
-        let keys = keys(words);
-        let tier = self.0.iter_mut().zip(keys).find_map(|(tier, key)| key.map(|key| (tier, key)));
+        let tier =
+            self.0.iter_mut().enumerate().find_map(|(at, tier)| Some((tier, key(words, at)?)));
         let Some((tier, key)) = tier else { return false };
         let Ok(at) = u16::try_from(tier.entries.len()) else { return false };
         tier.slots.resize(SLOTS, None);
@@ -176,12 +176,8 @@ fn pair_of(text: &str) -> Option<usize> {
     Some((usize::from(first) * 37 + usize::from(second)) % PAIRS)
 }
 
-/// Returns the key of `text` for each tier. A wording is stored in the first tier for which it is
+/// Returns the key of `text` for a tier. A wording is stored in the first tier for which it is
 /// long enough.
-fn keys(text: &str) -> [Option<u128>; 4] {
-    [0, 1, 2, 3].map(|tier| key(text, tier))
-}
-
 fn key(text: &str, tier: usize) -> Option<u128> {
     let bytes = text.as_bytes();
     match tier {

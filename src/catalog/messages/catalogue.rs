@@ -2,7 +2,10 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{LazyLock, OnceLock},
+    sync::{
+        LazyLock, OnceLock,
+        atomic::{AtomicUsize, Ordering},
+    },
 };
 
 use aho_corasick::packed;
@@ -20,9 +23,10 @@ use crate::haystack::Haystack;
 pub(super) struct Templates {
     templates: Vec<LazyTemplate>,
     beginnings: Beginnings,
-    /// A bit set of all short byte sequences in the literals, indexed by [`hash_end`]. Built on
-    /// first use.
+    /// A bit set of all short byte sequences in the literals, indexed by [`hash_end`].
     ends: OnceLock<Box<[u64; ENDS / 64]>>,
+    /// The number of texts that were let through while `ends` was not built.
+    unfiltered: AtomicUsize,
     /// Searches for the longest literals of the few unkeyed wordings, which most texts do not
     /// contain. If this searcher is unavailable, all of them are tried.
     others: Option<packed::Searcher>,
@@ -67,7 +71,14 @@ impl Templates {
             || beginnings.all_others().filter_map(|at| templates.get(at)).map(LazyTemplate::get);
         let heaviest_other = others().map(|template| template.weight).max().unwrap_or_default();
         let others = packed::Searcher::new(others().map(Template::key_literal));
-        Self { templates, beginnings, ends: OnceLock::new(), others, heaviest_other }
+        Self {
+            templates,
+            beginnings,
+            ends: OnceLock::new(),
+            unfiltered: AtomicUsize::new(0),
+            others,
+            heaviest_other,
+        }
     }
 
     fn get(&self, at: usize) -> Option<&Template> {
@@ -157,7 +168,15 @@ impl Templates {
     }
 
     /// Whether `text` may be cut off inside a literal of some wording, judging by its last bytes.
+    /// A wrong yes only costs time.
     pub(super) fn may_end_within(&self, text: &str) -> bool {
+        /// Building the set takes about as many instructions as matching this many texts.
+        const MAX_UNFILTERED: usize = 100;
+        if self.ends.get().is_none()
+            && self.unfiltered.fetch_add(1, Ordering::Relaxed) < MAX_UNFILTERED
+        {
+            return true;
+        }
         let ends = self.ends.get_or_init(|| {
             let mut ends = Box::new([0_u64; ENDS / 64]);
             for (words, _) in self.templates.iter().flat_map(|it| pieces(it.wording.text)) {
