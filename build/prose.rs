@@ -39,7 +39,7 @@ const PHRASES: &str = "src/heuristics/prose/phrases.toml";
 
 by_debug!("": Feature);
 by_fields!(Classifier: names, features, weights, causes);
-by_fields!(Phrases: starts, entries);
+by_fields!(Phrases: keys, starts, entries);
 by_fields!(IdeaPattern: required, excluded, sign, degree);
 by_fields!(Speech: phrases, names, states, worry, complaint_words, terms, statement_patterns, question_patterns);
 

@@ -14,37 +14,40 @@ pub(crate) struct PhraseMatch {
 /// ending, `#` a number, and a space also matches a hyphen. Other phrases match anywhere.
 #[derive(Clone, Debug)]
 pub(crate) struct Phrases {
+    /// A bit for the key of each phrase, so that few slots are searched in vain.
+    pub(crate) keys: Cow<'static, [u8]>,
     /// The offset of each slot in `entries`, and the end of the last.
     pub(crate) starts: Cow<'static, [u32]>,
     /// The phrases by slot. Each has two bytes for its idea, two for its length, and its text.
     pub(crate) entries: Cow<'static, [u8]>,
 }
 
-/// A phrase is indexed by the most of these numbers of bytes that precede its first wildcard.
-pub(super) const KEY_LENGTHS: [usize; 4] = [1, 2, 4, 8];
+/// A phrase is indexed by the bytes before its first wildcard, but at most this many.
+const MAX_KEY_LEN: usize = 8;
 
-/// About as many slots for each key length as there are keys.
-const SLOTS: usize = 2048;
+/// Far more keys of each length than there are phrases.
+const KEYS_PER_LEN: usize = 1 << 15;
 
-/// Returns the first eight bytes of a text, with spaces for hyphens.
-pub(super) fn beginning(text: &[u8]) -> u64 {
-    let first = text
-        .first_chunk()
-        .copied()
-        .unwrap_or_else(|| std::array::from_fn(|at| text.get(at).copied().unwrap_or(0)));
-    u64::from_be_bytes(first.map(|byte| if byte == b'-' { b' ' } else { byte }))
-}
+pub(super) const KEYS: usize = MAX_KEY_LEN * KEYS_PER_LEN;
 
-/// Hashes the first `length` bytes. Each key length has its own slots, so that no phrase is found
-/// twice.
-pub(super) fn slot_of(beginning: u64, length: usize) -> usize {
-    let product = (beginning >> (64 - 8 * length)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    length.ilog2() as usize * SLOTS + (product >> (u64::BITS - SLOTS.ilog2())) as usize
+/// This gives about as many slots as there are phrases.
+pub(super) const KEYS_PER_SLOT: usize = 32;
+
+/// Yields a hash below [`KEYS`] for each beginning of a text, with spaces for hyphens. Each length
+/// has its own range, so that no phrase is found twice.
+#[inline]
+pub(super) fn keys_of(text: &[u8]) -> impl Iterator<Item = usize> {
+    let mut hash = 0_u32;
+    (0..MAX_KEY_LEN).zip(text).map(move |(at, byte)| {
+        let byte = if *byte == b'-' { b' ' } else { *byte };
+        hash = (hash ^ u32::from(byte)).wrapping_mul(0x9e37_79b9);
+        at * KEYS_PER_LEN + (hash >> (u32::BITS - KEYS_PER_LEN.ilog2())) as usize
+    })
 }
 
 /// Returns the slot of the phrases that start with a number, by the letter or symbol after it.
 pub(super) fn slot_of_number(unit: Option<u8>) -> usize {
-    KEY_LENGTHS.len() * SLOTS + unit.map_or(0, |unit| usize::from(unit) + 1)
+    KEYS / KEYS_PER_SLOT + unit.map_or(0, |unit| usize::from(unit) + 1)
 }
 
 /// Whether a phrase can ever match normalized text. `*` consumes all following letters, so no
@@ -105,8 +108,11 @@ impl Phrases {
                     }
                 }
             };
-            let key = beginning(rest);
-            KEY_LENGTHS.into_iter().for_each(|length| search(slot_of(key, length)));
+            for key in keys_of(rest) {
+                if self.keys.get(key / 8).is_some_and(|bits| bits >> (key % 8) & 1 == 1) {
+                    search(key / KEYS_PER_SLOT);
+                }
+            }
             if first.is_ascii_digit() {
                 search(slot_of_number(None));
                 if let Some(unit) = byte_after_number(rest) {
