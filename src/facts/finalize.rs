@@ -154,10 +154,8 @@ pub(super) fn add_logged_health(facts: &mut Facts) {
     const MAX_PROBE_AGE: SignedDuration = SignedDuration::from_mins(1);
     let ends = || facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| log.until);
     let logged_answers = facts.logs.iter().filter(|log| !log.is_prose).filter_map(|log| {
-        let (member, last) = (
-            log.member?,
-            log.log.sightings().find(|s| s.message.id == msg::HEALTH_OK).map(|s| &s.last)?,
-        );
+        let (member, last) =
+            (log.member?, log.log.sightings_of(msg::HEALTH_OK).next().map(|s| &s.last)?);
         let is_late = |end: When| {
             last.when.and_then(|at| end.difference(&at)).is_none_or(|since| since > MAX_PROBE_AGE)
         };

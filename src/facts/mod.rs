@@ -529,10 +529,7 @@ impl Facts {
 
     /// Yields the sightings of a message, each with its log.
     pub fn sightings(&self, id: MessageId) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
-        self.logs
-            .iter()
-            .flat_map(|log| log.log.sightings().map(move |s| (log, s)))
-            .filter(move |(_, s)| s.message.id == id)
+        self.logs.iter().flat_map(move |log| log.log.sightings_of(id).map(move |s| (log, s)))
     }
 
     /// Whether a log shows that a member was removed, matched by id or peer URL, and it is no

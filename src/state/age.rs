@@ -45,7 +45,7 @@ pub fn is_past(facts: &Facts, log: &MemberLog, line: &Mark) -> bool {
 
 /// Whether k3s or RKE2 got an answer from etcd after a line of its own log.
 fn has_connected_since(log: &MemberLog, line: &Mark) -> bool {
-    let mut answers = log.log.sightings().filter(|seen| seen.message.id == msg::DATASTORE_OK);
+    let mut answers = log.log.sightings_of(msg::DATASTORE_OK);
     !is_of_server(log) && answers.any(|seen| line.is_before(&seen.last))
 }
 

@@ -91,8 +91,7 @@ impl<'f> Witness<'f> {
         &self,
         ids: &[MessageId],
     ) -> impl Iterator<Item = (&'f MemberLog, &'f Sighting)> {
-        let all = self.logs().flat_map(|log| log.log.sightings().map(move |seen| (log, seen)));
-        all.filter(move |(_, seen)| ids.contains(&seen.message.id))
+        self.logs().flat_map(move |log| log.log.sightings_among(ids).map(move |seen| (log, seen)))
     }
 
     /// Returns the latest line with one of the messages.
@@ -108,8 +107,8 @@ impl<'f> Witness<'f> {
 
     /// Returns the recent times of a message, oldest first.
     pub fn times(&self, id: MessageId) -> Vec<When> {
-        let ids = [id];
-        let seen = self.sightings(&ids).flat_map(|(_, seen)| seen.pace.recent());
+        let seen = self.logs().flat_map(|log| log.log.sightings_of(id));
+        let seen = seen.flat_map(|seen| seen.pace.recent());
         in_order(seen.map(|occurrence| occurrence.when).collect())
     }
 

@@ -122,7 +122,7 @@ pub(super) fn drop_other_programs(
 || (is_by_hand || place.is_some() || disks.has_no_hosts()) && disks.is_named(place, seen)
         };
         // WSL2 detaches a disk before it is unmounted, at every shutdown.
-        let is_detached = log.sightings().any(|seen| seen.message.id == msg::KERNEL_DISK_DETACHED);
+        let is_detached = log.has_message(msg::KERNEL_DISK_DETACHED);
         let errors = || {
             let is_error = |seen: &&Sighting| DISK_ERRORS.contains(&seen.message.id);
             log.sightings().filter(is_error).filter(|seen| !is_detached && !counts(seen))
@@ -137,7 +137,7 @@ pub(super) fn drop_other_programs(
                 last: last.clone(),
             });
         }
-        let failed = log.sightings().filter(|seen| seen.message.id == msg::GRPC_RECONNECT);
+        let failed = log.sightings_of(msg::GRPC_RECONNECT);
         let failed = failed.filter(|seen| is_of_other_server(seen) && !counts(seen));
         left_out.connection_errors.extend(failed.map(|seen| (seen.count, seen.last.clone())));
         log.retain(counts);

@@ -148,7 +148,7 @@ impl<'f> DatedLog<'f> {
         dated.elections = elections
             .filter_map(|(term, won)| Some(((term, &won.leader), won.mark.when?)))
             .collect();
-        let warnings = log.sightings().filter(|seen| seen.message.id == msg::PEER_CLOCK_DIFFERENCE);
+        let warnings = log.sightings_of(msg::PEER_CLOCK_DIFFERENCE);
         dated.clock_warnings = warnings.filter_map(|seen| seen.first.when).collect();
         Some(dated)
     }

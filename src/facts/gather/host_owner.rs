@@ -78,7 +78,7 @@ impl FactsBuilder {
     }
 
     fn member_at_serving_address(&self, log: &Log) -> Option<MemberRef> {
-        let serving = log.sightings().filter(|seen| seen.message.id == msg::SERVING_INSECURE);
+        let serving = log.sightings_of(msg::SERVING_INSECURE);
         let lines = serving
             .flat_map(|seen| [&seen.first, &seen.last])
             .map(|mark| mark.quote.excerpt().raw());
@@ -108,10 +108,7 @@ impl FactsBuilder {
             matches!(about, MemberFact::Leader(known) if known.value)
                 && self.registry.is_same(*member, other)
         };
-        let is_leader = || {
-            log.sightings().any(|seen| seen.message.id == msg::HEARTBEAT_LATE)
-                && self.about.iter().any(leads)
-        };
+        let is_leader = || log.has_message(msg::HEARTBEAT_LATE) && self.about.iter().any(leads);
         (is_listed || is_leader()).then_some(other)
     }
 

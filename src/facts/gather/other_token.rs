@@ -19,10 +19,7 @@ impl FactsBuilder {
     /// Joins the writer of such a log with the listed member on its host, and drops the peer IDs
     /// that only its own cluster uses.
     pub(super) fn join_other_clusters(&mut self) {
-        let refused = self
-            .logs
-            .iter()
-            .filter(|(_, _, log)| log.sightings().any(|seen| seen.message.id == MISMATCH));
+        let refused = self.logs.iter().filter(|(_, _, log)| log.has_message(MISMATCH));
         let refused: Vec<(MemberRef, &Log)> =
             refused.filter_map(|(writer, _, log)| Some(((*writer)?, log))).collect();
         let is_named_by_peers = |member: MemberRef| {

@@ -16,7 +16,7 @@ const WITHOUT_DATA: MessageId = msg::START_NAME_UNKNOWN;
 
 /// Whether a log shows that peers expect a different id than `id`.
 pub(in crate::facts) fn peers_expect_other_id(log: &Log, id: &Untrusted) -> bool {
-    let meant = log.sightings().filter(|s| s.message.id == ID_MISMATCH);
+    let meant = log.sightings_of(ID_MISMATCH);
     meant.flat_map(|s| &s.mismatched_ids).any(|(own, meant)| own == id && meant != id)
 }
 

@@ -60,10 +60,8 @@ pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) ->
     let is_sign = match sighting.message.class {
         Class::PeerUp => true,
         _ if sighting.message.id == msg::PEER_CLOCK_DIFFERENCE => {
-            let complaints = log
-                .log
-                .sightings()
-                .filter(|s| s.message.id == msg::PEER_UNREACHABLE && s.peer == sighting.peer);
+            let complaints =
+                log.log.sightings_of(msg::PEER_UNREACHABLE).filter(|s| s.peer == sighting.peer);
             complaints.map(|s| &s.last).all(|complaint| {
                 mark.since(complaint).is_some_and(|gap| gap >= MIN_GAP_AFTER_FAILURE)
             })
@@ -93,9 +91,8 @@ fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bo
 
 /// Returns the last return of a link that held for longer than a probe, and was lost since.
 fn return_before_loss(log: &MemberLog, peer: u64) -> Option<&Mark> {
-    let [back, lost] = [msg::PEER_ACTIVE, msg::PEER_INACTIVE].map(|id| {
-        log.log.sightings().find(|seen| seen.message.id == id && seen.peer_id() == Some(peer))
-    });
+    let [back, lost] = [msg::PEER_ACTIVE, msg::PEER_INACTIVE]
+        .map(|id| log.log.sightings_of(id).find(|seen| seen.peer_id() == Some(peer)));
     let back = &back?.last;
     // Dropped messages count as losses, and can push the first one out of the recent times.
     let is_whole = |seen: &&Sighting| seen.pace.recent().count() as u64 == seen.pace.occurrences;
@@ -129,8 +126,8 @@ impl Facts {
         };
         let to = self.members.iter().position(is_there).filter(|to| *to != from)?;
         let (first, last) = (sighting.first.clone(), sighting.last.clone());
-        let sign = |s| sign_of_link(log, s, &last).filter(|_| s.peer_id() == Some(id));
-        let up_again = log.log.sightings().find_map(sign).cloned();
+        let of_peer = log.log.sightings().filter(|s| s.peer_id() == Some(id));
+        let up_again = of_peer.filter_map(|s| sign_of_link(log, s, &last)).next().cloned();
         // The reasons of an earlier loss say nothing about a link that is down again.
         let back = return_before_loss(log, id);
         let current = (sighting.reasons.iter())

@@ -218,8 +218,7 @@ fn ran_during(log: &MemberLog, from: &Mark, until: &Mark) -> bool {
         let Some(since) = known_times(lost).into_iter().rfind(is_before_end) else {
             return false;
         };
-        let ups =
-            log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
+        let ups = log.log.sightings_of(msg::PEER_ACTIVE).filter(|s| s.peer == lost.peer);
         !ups.flat_map(known_times).any(|up| is_after(&up, &since) && is_before_end(&up))
     };
     // Of most messages only the first and last line are kept, so others may lie in the period.
@@ -239,7 +238,7 @@ fn ran_during(log: &MemberLog, from: &Mark, until: &Mark) -> bool {
 /// Whether a member saw an election at about `until`, or had sent no heartbeat for a long time.
 fn shows_interruption(log: &MemberLog, until: &Mark) -> bool {
     let is_near = |mark: &Mark| until.since(mark).is_some_and(|gap| gap.abs() <= MAX_NOTICE_DELAY);
-    let late = log.log.sightings().filter(|s| s.message.id == msg::HEARTBEAT_LATE);
+    let late = log.log.sightings_of(msg::HEARTBEAT_LATE);
     log.log.raft.elections().any(|(_, election)| is_near(&election.mark))
         || late
             .filter_map(|s| s.longest.as_ref())

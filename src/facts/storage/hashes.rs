@@ -39,6 +39,9 @@ impl Facts {
     /// returned it twice. A group in which one member returned two different hashes is dropped.
     /// After a cluster id mismatch, hashes are only compared within each cluster.
     pub fn comparable_hashes(&self) -> Vec<Vec<&KeyspaceHash>> {
+        if self.hashes.is_empty() {
+            return Vec::new();
+        }
         let is_split = self.sightings(msg::PEER_CLUSTER_ID_MISMATCH).next().is_some();
         let mut groups = BTreeMap::<_, Vec<&KeyspaceHash>>::new();
         for hash in &self.hashes {

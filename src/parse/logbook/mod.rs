@@ -154,8 +154,9 @@ pub struct Log {
     /// The times of all lines, which show the gaps of the log.
     pub activity: Activity,
     sightings: Vec<Sighting>,
-    /// Indices into `sightings`, by message and peer.
-    index: BTreeMap<(MessageId, Option<Untrusted>), usize>,
+    /// Indices into `sightings`, sorted by message and peer. The rules search them thousands of
+    /// times, which is several times faster in a vector than in a tree.
+    index: Vec<(MessageId, usize)>,
     /// The logged values of etcd's `--name`.
     pub names: BTreeSet<Untrusted>,
     /// The logged advertised peer URLs.
@@ -192,7 +193,30 @@ pub struct Log {
 impl Log {
     /// All messages that were seen, in the order of their names.
     pub fn sightings(&self) -> impl Iterator<Item = &Sighting> {
-        self.index.values().filter_map(|at| self.sightings.get(*at))
+        self.index.iter().filter_map(|(_, at)| self.sightings.get(*at))
+    }
+
+    /// The sightings of one message, in the order of their peers.
+    pub fn sightings_of(&self, id: MessageId) -> impl Iterator<Item = &Sighting> {
+        let from_first = self.index.get(self.first_place_of(id)..).unwrap_or_default();
+        let own = from_first.iter().take_while(move |(other, _)| *other == id);
+        own.filter_map(|(_, at)| self.sightings.get(*at))
+    }
+
+    /// The sightings of some messages, in the order of their names.
+    pub fn sightings_among(&self, ids: &[MessageId]) -> impl Iterator<Item = &Sighting> {
+        let chosen = self.index.iter().filter(move |(id, _)| ids.contains(id));
+        chosen.filter_map(|(_, at)| self.sightings.get(*at))
+    }
+
+    /// Whether a message was seen.
+    pub fn has_message(&self, id: MessageId) -> bool {
+        self.sightings_of(id).next().is_some()
+    }
+
+    /// Returns the place in `index` at which the sightings of a message begin, or would begin.
+    fn first_place_of(&self, id: MessageId) -> usize {
+        self.index.partition_point(|(other, _)| *other < id)
     }
 
     /// Returns the dates of the first and the last unknown warning. In either order of the text,

@@ -167,7 +167,7 @@ impl Log {
     /// Keeps only the sightings for which `keeps` is true.
     pub fn retain(&mut self, keeps: impl Fn(&Sighting) -> bool) {
         let sightings = &self.sightings;
-        self.index.retain(|_, at| sightings.get(*at).is_some_and(&keeps));
+        self.index.retain(|(_, at)| sightings.get(*at).is_some_and(&keeps));
     }
 
     /// Whether the line duplicates the previous message: a logger's last line and Go's `panic: `
@@ -268,15 +268,21 @@ impl Log {
 
     /// Returns the index of the line's sighting, creating it if needed.
     fn sighting(&mut self, hit: &Hit<'_>, moment: &dyn CurrentLine) -> usize {
-        let from_first = self.index.range((hit.message.id, None)..);
-        let known_peers = from_first.take_while(|((id, _), _)| *id == hit.message.id).count();
+        let id = hit.message.id;
+        let known_peers = self.sightings_of(id).count();
         self.is_near_peer_limit |= known_peers + 1 >= MAX_PEERS;
         let peer = hit.peer().filter(|_| known_peers < MAX_PEERS).map(Untrusted::from);
-        let next = self.sightings.len();
-        let at = *self.index.entry((hit.message.id, peer.clone())).or_insert(next);
-        if at == next {
-            self.sightings.push(Sighting::new(hit, peer, &moment.mark()));
+        let place = self.first_place_of(id)
+            + self.sightings_of(id).take_while(|seen| seen.peer < peer).count();
+        let is_same = |seen: &Sighting| seen.message.id == id && seen.peer == peer;
+        if let Some(&(_, at)) = self.index.get(place)
+            && self.sightings.get(at).is_some_and(is_same)
+        {
+            return at;
         }
+        let at = self.sightings.len();
+        self.index.insert(place, (id, at));
+        self.sightings.push(Sighting::new(hit, peer, &moment.mark()));
         at
     }
 }

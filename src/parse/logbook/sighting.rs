@@ -34,6 +34,8 @@ pub struct Sighting {
     pub message: &'static Message,
     /// The ID of the peer that the message is about.
     pub peer: Option<Untrusted>,
+    /// The peer's ID as a number, by which the rules search.
+    peer_id: Option<u64>,
     /// The number of lines. A lower bound: zap and journald drop lines in bursts.
     pub count: u64,
     /// First line.
@@ -124,7 +126,7 @@ impl Sighting {
 
     /// Returns the peer's ID as a number.
     pub fn peer_id(&self) -> Option<u64> {
-        self.peer.as_ref().and_then(|peer| hex_id(peer.raw()))
+        self.peer_id
     }
 }
 
@@ -133,6 +135,7 @@ impl Sighting {
     pub(super) fn new(hit: &Hit<'_>, peer: Option<Untrusted>, mark: &Mark) -> Self {
         Sighting {
             message: hit.message,
+            peer_id: peer.as_ref().and_then(|peer| hex_id(peer.raw())),
             peer,
             count: 0,
             first: mark.clone(),

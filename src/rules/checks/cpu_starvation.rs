@@ -498,7 +498,7 @@ fn stalls_without_slow_fsync(late: &LateHeartbeats<'_>) -> bool {
     let is_whole = has(Class::Start)
         && has(Class::Serving)
         && log.start.version.as_ref().is_some_and(|version| version.raw().starts_with('3'));
-    let has_slow_sync_line = log.sightings().any(|s| s.message.id == wal_syncs::SLOW_FSYNC_MESSAGE);
+    let has_slow_sync_line = log.has_message(wal_syncs::SLOW_FSYNC_MESSAGE);
     is_whole
         && !has_slow_sync_line
         && late.longest.is_some_and(|(away, _)| away >= MIN_UNEXPLAINED_STALL)

@@ -23,7 +23,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 }
 
 fn find_message(log: &MemberLog, message: MessageId) -> Option<&Sighting> {
-    log.log.sightings().find(|seen| seen.message.id == message)
+    log.log.sightings_of(message).next()
 }
 
 /// Reports a defragmentation that has not finished although the log continues.

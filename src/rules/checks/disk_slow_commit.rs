@@ -46,7 +46,7 @@ fn blocked(facts: &Facts, late: &LateHeartbeats<'_>) -> Option<FindingBuilder> {
     let has_other_cause = syncs.kind != wal_syncs::Kind::Fine
         || wal_syncs::slow_before(facts, measured).is_some()
         || wal_syncs::has_slow_lines(facts, late.log.member)
-        || late.log.log.sightings().any(|seen| seen.message.id == msg::DB_DEFRAG_STARTED);
+        || late.log.log.has_message(msg::DB_DEFRAG_STARTED);
     if has_other_cause {
         return None;
     }

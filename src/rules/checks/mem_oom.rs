@@ -100,7 +100,7 @@ fn is_of_etcd(log: &MemberLog, sighting: &Sighting) -> bool {
 }
 
 fn by_log(facts: &Facts, log: &MemberLog) -> Option<FindingBuilder> {
-    let names_killed = log.log.sightings().any(|s| s.message.id == KILLED);
+    let names_killed = log.log.has_message(KILLED);
     let is_group = |s: &Sighting| s.message.id == GROUP && !names_killed && is_of_etcd(log, s);
     let is_it = |s: &&Sighting| MESSAGES.contains(&s.message.id) && is_etcd(s) || is_group(s);
     let seen: Vec<&Sighting> = log.log.sightings().filter(is_it).collect();

@@ -195,7 +195,7 @@ fn is_dropped_to(facts: &Facts, at: MemberIndex) -> bool {
     let Some(id) = facts.member(at).and_then(|m| m.id) else { return false };
     facts.logs.iter().filter(|log| log.member != Some(at)).any(|log| {
         let to_it = |message: MessageId| {
-            log.log.sightings().filter(move |s| s.message.id == message && s.peer_id() == Some(id))
+            log.log.sightings_of(message).filter(move |s| s.peer_id() == Some(id))
         };
         to_it(msg::SNAP_SENDING).next().is_some()
             && to_it(msg::PEER_SEND_BUFFER_FULL).map(|s| s.count).sum::<u64>() >= MIN_DROPPED
@@ -333,10 +333,7 @@ fn has_joined(facts: &Facts, at: MemberIndex) -> bool {
     let is_first = |log: &MemberLog, sent: &Sighting| {
         let mut serving = log.log.sightings().filter(|s| s.message.class == Class::Serving);
         let mut has_served = |added: &Mark| serving.any(|s| s.first.is_before(added));
-        let met = log
-            .log
-            .sightings()
-            .find(|s| s.message.id == msg::PEER_ACTIVE && s.peer_id() == Some(id));
+        let met = log.log.sightings_of(msg::PEER_ACTIVE).find(|s| s.peer_id() == Some(id));
         log.log.membership.arrival_of(id).is_some_and(&mut has_served)
             && met
                 .and_then(|met| sent.last.since(&met.first))

@@ -364,8 +364,7 @@ const MIN_ELECTIONS_PER_LEADER: u64 = 4;
 /// since the timeout or repeatedly while the link flaps.
 fn keeps_campaigning(complaint: &Complaint<'_>) -> bool {
     let log = complaint.log;
-    let sightings_of =
-        |id: MessageId| log.log.sightings().filter(move |sighting| sighting.message.id == id);
+    let sightings_of = |id: MessageId| log.log.sightings_of(id);
     let count = |id| sightings_of(id).map(|sighting| sighting.count).sum::<u64>();
     let mut calls = sightings_of(msg::RAFT_ELECTION_STARTED)
         .flat_map(|sighting| [&sighting.first, &sighting.last]);
@@ -393,7 +392,7 @@ fn lasts(unreached: &[Complaint<'_>]) -> bool {
 /// (`GetClusterFromRemotePeers`, 2.1 to 3.7).
 fn gave_up(complaint: &Complaint<'_>) -> bool {
     complaint.message.id == msg::CLUSTER_RESPONSE_FAILED
-        && complaint.log.log.sightings().any(|s| s.message.id == msg::START_NO_CLUSTER)
+        && complaint.log.log.has_message(msg::START_NO_CLUSTER)
 }
 
 /// Whether the unreachable member also timed out for a client.
@@ -454,8 +453,8 @@ const SETTLING_TIME: SignedDuration = SignedDuration::from_secs(5);
 fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
     let ups: Vec<When> = log
         .log
-        .sightings()
-        .filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer)
+        .sightings_of(msg::PEER_ACTIVE)
+        .filter(|s| s.peer == lost.peer)
         .flat_map(|s| s.pace.recent().map(|beat| beat.when))
         .collect();
     let had_just_come = |when: &When| {
@@ -483,7 +482,7 @@ fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
 
 /// Whether a member was shutting down at this time. It then closes all its links itself.
 fn is_of_own_stop(log: &MemberLog, when: &When) -> bool {
-    let signals = log.log.sightings().filter(|seen| seen.message.id == msg::STOP_SIGNAL);
+    let signals = log.log.sightings_of(msg::STOP_SIGNAL);
     let mut ages =
         signals.flat_map(|seen| seen.pace.recent()).filter_map(|it| when.difference(&it.when));
     ages.any(|age| !age.is_negative() && age < SETTLING_TIME)
@@ -493,8 +492,7 @@ fn is_of_own_stop(log: &MemberLog, when: &When) -> bool {
 /// etcd also reports an inactive peer with every message that it drops. Returns `None` for an
 /// excerpt that may omit the recoveries.
 fn max_losses(log: &MemberLog, lost: &Sighting) -> Option<u64> {
-    let ups =
-        || log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
+    let ups = || log.log.sightings_of(msg::PEER_ACTIVE).filter(|s| s.peer == lost.peer);
     let recoveries: u64 = ups()
         .filter(|up| !up.last.is_before(&lost.first))
         .map(|up| up.count.saturating_sub(u64::from(up.first.is_before(&lost.first))))

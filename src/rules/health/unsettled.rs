@@ -103,7 +103,7 @@ fn lost_member_without_log(facts: &Facts) -> Option<Doubt> {
             return false;
         }
         let mut reconnection =
-            log.log.sightings().filter(|s| s.message.id == msg::PEER_ACTIVE && s.peer == lost.peer);
+            log.log.sightings_of(msg::PEER_ACTIVE).filter(|s| s.peer == lost.peer);
         reconnection.any(|heard| lost.last.is_before(&heard.last))
     };
     let lost = facts.sightings(msg::PEER_INACTIVE);

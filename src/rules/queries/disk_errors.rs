@@ -31,11 +31,8 @@ pub(in crate::rules) fn device_in(words: &str) -> Option<String> {
 /// shutdown.
 fn is_of_detached(log: &MemberLog, sighting: &Sighting) -> bool {
     let device = |mark: &Mark| device_in(mark.quote.excerpt().raw());
-    let detached = log
-        .log
-        .sightings()
-        .filter(|seen| seen.message.id == msg::KERNEL_DISK_DETACHED)
-        .flat_map(|s| [&s.first, &s.last]);
+    let detached =
+        log.log.sightings_of(msg::KERNEL_DISK_DETACHED).flat_map(|s| [&s.first, &s.last]);
     let detached: Vec<Option<String>> = detached.map(device).collect();
     [&sighting.first, &sighting.last]
         .iter()

@@ -64,7 +64,7 @@ impl<'a> LateHeartbeats<'a> {
             let before = before.and_then(|before| Duration::try_from(before).ok());
             before.is_some_and(|it| it > AFTER_PAUSE && it.saturating_add(AFTER_PAUSE) < away)
         };
-        let timeouts = self.log.log.sightings().filter(|s| s.message.id == msg::READINDEX_TIMEOUT);
+        let timeouts = self.log.log.sightings_of(msg::READINDEX_TIMEOUT);
         let mut marks = timeouts.flat_map(|seen| seen.bursts.iter()).map(|burst| &burst.mark);
         marks.find(|mark| mark.when.as_ref().is_some_and(is_within))
     }
@@ -75,8 +75,7 @@ impl<'a> LateHeartbeats<'a> {
     }
 
     fn from_log(facts: &'a Facts, log: &'a MemberLog) -> Option<Self> {
-        let seen: Vec<&Sighting> =
-            log.log.sightings().filter(|s| s.message.id == msg::HEARTBEAT_LATE).collect();
+        let seen: Vec<&Sighting> = log.log.sightings_of(msg::HEARTBEAT_LATE).collect();
         let timing = facts.timing_of(log.member);
         let heartbeat = timing
             .and_then(|timing| timing.heartbeat.as_ref())

@@ -154,12 +154,12 @@ fn by_etcd_0_4_lines(facts: &Facts) -> Option<TermRise<'_>> {
         leader.split_once('\'').map(|(leader, _)| leader.to_owned())
     };
     let log = facts.logs.iter().find(|log| {
-        let losses = log.log.sightings().filter(|s| s.message.id == msg::RAFT_LEADER_LOST);
+        let losses = log.log.sightings_of(msg::RAFT_LEADER_LOST);
         losses
             .into_iter()
             .any(|s| lost(&s.first).zip(lost(&s.last)).is_some_and(|(first, last)| first != last))
     })?;
-    let terms = log.log.sightings().find(|s| s.message.id == msg::RAFT_TERM_STARTED)?;
+    let terms = log.log.sightings_of(msg::RAFT_TERM_STARTED).next()?;
     let (start, end) = (terms.pace.recent().next()?, terms.pace.recent().next_back()?);
     let risen = end.term?.saturating_sub(start.term?);
     let lasted = end
@@ -226,12 +226,7 @@ pub(in crate::rules) fn elections_since(
 ) -> Option<(usize, SignedDuration)> {
     let start = first.when?;
     let seen = |log: &MemberLog, id: MessageId| -> Vec<When> {
-        let beats = log
-            .log
-            .sightings()
-            .filter(|s| s.message.id == id)
-            .flat_map(|s| s.pace.recent())
-            .map(|beat| beat.when);
+        let beats = log.log.sightings_of(id).flat_map(|s| s.pace.recent()).map(|beat| beat.when);
         beats
             .filter(|when| when.difference(&start).is_some_and(|since| !since.is_negative()))
             .collect()

@@ -184,11 +184,7 @@ impl Complaint<'_> {
     /// Whether the complaint concerns a short-lived client on a member's host, such as typed
     /// commands or this program.
     pub(in crate::rules) fn is_of_commands(&self, facts: &Facts) -> bool {
-        let mut seen = self
-            .log
-            .log
-            .sightings()
-            .filter(|s| s.message.id == self.message.id && s.peer == self.peer);
+        let mut seen = self.log.log.sightings_of(self.message.id).filter(|s| s.peer == self.peer);
         let is_near = |remote: &Untrusted| {
             is_local(remote.raw()) || by_address(facts, remote.raw()).is_some()
         };
@@ -213,7 +209,7 @@ impl Complaint<'_> {
                 && (is_brief(s) || own_tries(self.log) * 2 > s.count)
         };
         REFUSALS.contains(&self.message.id)
-            && self.log.log.sightings().filter(|s| s.message.id == self.message.id).all(is_one)
+            && self.log.log.sightings_of(self.message.id).all(is_one)
     }
 
     /// Whether the rejected party is a client rather than a peer, judging by the port or because
@@ -239,7 +235,7 @@ pub(in crate::rules) fn are_of_gateway(facts: &Facts) -> bool {
 
 /// How often etcd's own client was refused for its certificate.
 fn own_tries(log: &MemberLog) -> u64 {
-    let tries = log.log.sightings().filter(|s| s.message.id == msg::GRPC_RECONNECT);
+    let tries = log.log.sightings_of(msg::GRPC_RECONNECT);
     tries.filter_map(|s| s.reasons.get(&Reason::CertEcho)).map(|refused| refused.count).sum()
 }
 
@@ -452,7 +448,7 @@ fn continue_while_serving(
     // etcd logs each link that comes back. A member that began to serve without such a line works
     // only through the connections that its peers open.
     let serves_without_link = |a: &Complaint<'_>| {
-        let mut ready = a.log.log.sightings().filter(|s| s.message.id == msg::SERVING_READY);
+        let mut ready = a.log.log.sightings_of(msg::SERVING_READY);
         a.reporter.as_ref().is_some_and(|reporter| named.contains(reporter))
             && ready.any(|s| a.last.is_before(&s.last))
     };

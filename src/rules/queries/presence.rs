@@ -88,6 +88,6 @@ pub(in crate::rules) fn was_ending(facts: &Facts, at: MemberIndex, mark: &Mark) 
 pub(in crate::rules) fn is_during_shutdown(log: &MemberLog, mark: &Mark) -> bool {
     const ENDS: &[MessageId] = &[msg::STOP_SIGNAL, msg::PEER_SAYS_REMOVED];
     const AT_ONCE: SignedDuration = SignedDuration::from_secs(2);
-    let mut ends = log.log.sightings().filter(|s| ENDS.contains(&s.message.id));
+    let mut ends = log.log.sightings_among(ENDS);
     ends.any(|s| mark.since(&s.last).is_some_and(|gap| gap.abs() <= AT_ONCE))
 }

@@ -335,8 +335,7 @@ pub(in crate::rules) fn add_outliers(facts: &Facts, drafts: &mut Vec<FindingBuil
         // The member started with these settings and has the data of its own cluster, as its log or
         // WAL shows.
         let names_cluster = |log: &MemberLog| {
-            !log.log.clusters.is_empty()
-                || log.log.sightings().any(|s| s.message.id == msg::PEER_CLUSTER_ID_MISMATCH)
+            !log.log.clusters.is_empty() || log.log.has_message(msg::PEER_CLUSTER_ID_MISMATCH)
         };
         let has_wal = || odd.setup.host.as_ref().is_some_and(|host| facts.has_wal(host));
         if own_logs(facts, odd.setup).any(names_cluster) || has_wal() {
@@ -399,11 +398,7 @@ fn takes_part(facts: &Facts, setup: &MemberSetup) -> bool {
     // A cluster recreated with the same settings gets the same ID, so the member must have
     // published itself since.
     let marks = |log: &'_ MemberLog, id: MessageId| -> Vec<Mark> {
-        log.log
-            .sightings()
-            .filter(|seen| seen.message.id == id)
-            .flat_map(|seen| [seen.first.clone(), seen.last.clone()])
-            .collect()
+        log.log.sightings_of(id).flat_map(|seen| [seen.first.clone(), seen.last.clone()]).collect()
     };
     let formed: Vec<Mark> =
         others.iter().flat_map(|log| marks(log, msg::MEMBER_STARTING_NEW)).collect();

@@ -116,7 +116,7 @@ impl Pair<'_, '_> {
     fn has_unbroken_log(&self, old: &DataCopy<'_>, now: &DataCopy<'_>) -> bool {
         // A line without a zone may be later.
         let has_since = |log: &MemberLog, id: MessageId| {
-            let mut lines = log.log.sightings().filter(|seen| seen.message.id == id);
+            let mut lines = log.log.sightings_of(id);
             lines.any(|seen| time_of(&seen.last).is_none_or(|time| time > self.since))
         };
         let spans_the_restart = |log: &MemberLog| {

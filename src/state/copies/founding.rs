@@ -189,7 +189,7 @@ pub fn cluster_state<'f>(facts: &'f Facts, log: &'f MemberLog) -> Option<&'f str
 /// Returns the line where a member without a WAL found its old database. etcd then skips every entry
 /// up to the database's index.
 pub fn database_found<'f>(log: &'f MemberLog, start: &Mark) -> Option<&'f Mark> {
-    let seen = |id: MessageId| log.log.sightings().find(|seen| seen.message.id == id);
+    let seen = |id: MessageId| log.log.sightings_of(id).next();
     // A later start may have found the old data again, with its WAL.
     let is_of_later_start = |line: &Mark| {
         let mut restarts =

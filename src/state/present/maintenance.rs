@@ -90,7 +90,7 @@ pub fn is_of_absence(facts: &Facts, log: &MemberLog, change: &When) -> bool {
     let Some(witness) = Witness::of(facts, log) else { return false };
     let is_near =
         |when: &When| change.difference(when).is_some_and(|gap| gap.abs() <= MAX_NOTICE_DELAY);
-    let mut links = log.log.sightings().filter(|seen| seen.message.id == msg::PEER_ACTIVE);
+    let mut links = log.log.sightings_of(msg::PEER_ACTIVE);
     links.any(|up| {
         // Each start of this member brings the link up once.
         let returns = up.pace.recent().count().saturating_sub(witness.runs().len());

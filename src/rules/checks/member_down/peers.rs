@@ -58,8 +58,7 @@ pub(super) fn by_peers(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder>
     // interruption.
     let is_to_it =
         |mark: &Mark| mark.quote.excerpt().raw().contains(&format!(" request to {id:x} "));
-    let mut votes =
-        log.log.sightings().filter(|s| s.message.id == msg::RAFT_VOTE_ASKED && s.count > 1);
+    let mut votes = log.log.sightings_of(msg::RAFT_VOTE_ASKED).filter(|s| s.count > 1);
     let is_missed = votes.any(|s| is_to_it(&s.first) && is_to_it(&s.last))
         && peer_complaints::ends_in_failed_election(log);
     // A single line from one peer can be a brief outage or a firewall reset.

@@ -106,7 +106,7 @@ pub(super) fn failed_elections(
     fewest: u64,
 ) -> impl Iterator<Item = FailedElections<'_>> {
     facts.logs.iter().filter_map(move |log| {
-        let started = || log.log.sightings().filter(|s| s.message.id == msg::RAFT_ELECTION_STARTED);
+        let started = || log.log.sightings_of(msg::RAFT_ELECTION_STARTED);
         let elected = log
             .log
             .sightings()
@@ -197,13 +197,8 @@ pub(super) fn finds_no_leader(facts: &Facts, vain: &FailedElections<'_>) -> Open
     values.extend(
         open.and_then(|time| Some(("since", time.from.as_read.as_ref()?.escaped().to_string()))),
     );
-    let failed = vain
-        .log
-        .log
-        .sightings()
-        .filter(|s| s.message.id == msg::SERVER_ERROR_RESPONSE)
-        .map(|s| s.count)
-        .sum::<u64>();
+    let failed =
+        vain.log.log.sightings_of(msg::SERVER_ERROR_RESPONSE).map(|s| s.count).sum::<u64>();
     values.extend((failed > 0).then(|| ("failed", failed.to_string())));
     OpenQuestion::new("alone", values, vec!["etcdctl endpoint status of all members"])
         .for_members(facts, vain.log.member)

@@ -29,6 +29,6 @@ pub(super) fn without_earlier_episodes<'a>(
 
 /// Returns the line with which a complaint's link was last lost, or else its first line.
 fn last_loss<'a>(complaint: &Complaint<'a>) -> &'a Mark {
-    let mut losses = complaint.log.log.sightings().filter(|s| s.message.id == msg::PEER_INACTIVE);
+    let mut losses = complaint.log.log.sightings_of(msg::PEER_INACTIVE);
     losses.find(|s| s.peer == complaint.peer).map_or(complaint.first, |s| &s.last)
 }
