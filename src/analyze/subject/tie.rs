@@ -63,7 +63,7 @@ pub(super) fn is_about_etcd(text: &ReadText) -> bool {
 pub(super) fn may_be_chosen(text: &ReadText) -> bool {
     let has_log = text.extract.logbook.logs().next().is_some();
     let is_of_tool = |it: &Passage| !has_only_errors(it) && (it.command.is_none() || !has_log);
-    is_about_etcd(text) || !text.has_stranger() || text.extract.passages.iter().any(is_of_tool)
+    !text.has_stranger() || is_about_etcd(text) || text.extract.passages.iter().any(is_of_tool)
 }
 
 /// Whether a passage has only errors of a client, which gRPC and most commands word alike.

@@ -12,6 +12,7 @@ mod instances;
 mod json_journals;
 mod limits;
 mod long_logs;
+mod message_lookup;
 mod multiple_inputs;
 mod must_gather;
 mod nested_archives;
