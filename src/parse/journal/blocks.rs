@@ -251,8 +251,8 @@ impl Fields {
             at: instant.flatten().or_else(of_micros),
             host: value("_HOSTNAME").map(Cow::Owned),
             process: value("SYSLOG_IDENTIFIER").or_else(|| value("_COMM")).map(Cow::Owned),
-            pid: value("_PID").and_then(|pid| pid.parse().ok()),
-            priority: value("PRIORITY").and_then(|priority| priority.parse().ok()),
+            pid: value("_PID").map(Cow::Owned),
+            priority: value("PRIORITY").map(Cow::Owned),
             time: date.or(micros.clone())?.into(),
             etcd_origin: None,
         };

@@ -5,9 +5,9 @@ mod blocks;
 
 pub use blocks::{Blocks, LineOutcome};
 
-use std::{borrow::Cow, fmt::Write, sync::LazyLock};
+use std::{borrow::Cow, sync::LazyLock};
 
-use jiff::Timestamp;
+use jiff::{Timestamp, fmt::temporal::DateTimePrinter};
 use memchr::memmem::Finder;
 
 use super::log::{Form, Level, LogLine, Stamp, Value, When, visit_object};
@@ -20,8 +20,8 @@ pub struct Entry<'a> {
     at: Option<Timestamp>,
     host: Option<Cow<'a, str>>,
     process: Option<Cow<'a, str>>,
-    pid: Option<u64>,
-    priority: Option<u8>,
+    pid: Option<Cow<'a, str>>,
+    priority: Option<Cow<'a, str>>,
     /// The unit, container or executable, if it is named after etcd. The process may be a shell.
     etcd_origin: Option<Cow<'a, str>>,
 }
@@ -59,10 +59,12 @@ impl<'a> Entry<'a> {
             "_HOSTNAME" => self.host = value.string(),
             "SYSLOG_IDENTIFIER" => self.process = value.string().or(self.process.take()),
             "_COMM" if self.process.is_none() => self.process = value.string(),
-            "_PID" => self.pid = value.text().parse().ok(),
-            "PRIORITY" => self.priority = value.text().parse().ok(),
+            "_PID" => self.pid = value.string(),
+            "PRIORITY" => self.priority = value.string(),
             "_SYSTEMD_UNIT" | "UNIT" | "CONTAINER_NAME" | "_EXE" => {
-                let origin = value.string().filter(|name| name.contains("etcd"));
+                let has_etcd =
+                    |name: &str| name.as_bytes().windows(4).any(|it| matches!(it, b"etcd"));
+                let origin = value.string().filter(|name| has_etcd(name));
                 self.etcd_origin = self.etcd_origin.take().max(origin);
             }
             _ => {}
@@ -77,8 +79,8 @@ impl<'a> Entry<'a> {
             at: self.at,
             host: self.host.map(owned),
             process: self.process.map(owned),
-            pid: self.pid,
-            priority: self.priority,
+            pid: self.pid.map(owned),
+            priority: self.priority.map(owned),
             etcd_origin: self.etcd_origin.map(owned),
         }
     }
@@ -92,15 +94,17 @@ impl<'a> Entry<'a> {
     /// etcd, that follows in brackets.
     pub fn to_text(&self) -> String {
         const USUAL_HEADER_BYTES: usize = 96;
+        const PRINTER: DateTimePrinter = DateTimePrinter::new().precision(Some(6));
         let mut text = String::with_capacity(USUAL_HEADER_BYTES + self.message.len());
         // Writing to a string cannot fail.
         if let Some(at) = self.at {
-            let _ = write!(text, "{at:.6} ");
+            let _ = PRINTER.print_timestamp(&at, &mut text);
+            text.push(' ');
         }
         if let Some(process) = self.process() {
             text.extend([self.host.as_deref().unwrap_or("-"), " ", process]);
-            if let Some(pid) = self.pid {
-                let _ = write!(text, "[{pid}]");
+            if let Some(pid) = self.pid.as_deref() {
+                text.extend(["[", pid, "]"]);
             }
             text.push_str(": ");
         }
@@ -122,7 +126,7 @@ impl<'a> Entry<'a> {
         let mut line = LogLine::read(self.message())?;
         line.host = line.host.or(self.host.as_deref());
         line.process = line.process.or(self.process.as_deref());
-        line.pid = line.pid.or(self.pid);
+        line.pid = line.pid.or_else(|| self.pid.as_ref()?.parse().ok());
         if let Some(at) =
             self.at.filter(|_| line.stamp.as_ref().is_none_or(|own| own.instant().is_none()))
         {
@@ -131,7 +135,7 @@ impl<'a> Entry<'a> {
         // Only etcd up to 3.4 passes its own level to journald; lines from stderr get the priority
         // of the stream.
         if line.form == Form::Bare && line.level.is_none() {
-            line.level = self.priority.and_then(level_of);
+            line.level = self.priority.as_ref().and_then(|it| level_of(it.parse().ok()?));
         }
         Some(line)
     }

@@ -187,7 +187,13 @@ impl<'a> Value<'a> {
 
     /// Like [`Value::text`], but only for a string.
     pub(in crate::parse) fn string(self) -> Option<Cow<'a, str>> {
-        self.0.starts_with('"').then(|| self.text())
+        let [b'"', content @ .., _] = self.0.as_bytes() else { return None };
+        if memchr::memchr(b'\\', content).is_none() {
+            return self.0.get(1..=content.len()).map(Cow::Borrowed);
+        }
+        let mut text = String::with_capacity(content.len());
+        self.write_text(|piece| text.push_str(piece));
+        Some(text.into())
     }
 
     /// Passes on [`Value::text`] in pieces. Escaped quotes, which most requests have, need no copy.
@@ -243,30 +249,56 @@ impl<'a> Iterator for Fields<'a> {
     type Item = (&'a str, Value<'a>);
 
     fn next(&mut self) -> Option<Self::Item> {
-        let text = std::mem::take(&mut self.rest).trim_start_matches([' ', ',', '\t']);
-        let key_end = string_end(text)?;
-        let key = text.get(1..key_end - 1)?;
-        let text = text.get(key_end..)?.trim_start().strip_prefix(':')?.trim_start();
-        let value_end = value_end(text)?;
-        let (value, rest) = text.split_at_checked(value_end)?;
-        self.rest = rest;
-        Some((key, Value(value)))
+        let text = std::mem::take(&mut self.rest);
+        let mut rest = text.as_bytes();
+        let offset = |rest: &[u8]| text.len() - rest.len();
+        while let [b' ' | b',' | b'\t', behind @ ..] = rest {
+            rest = behind;
+        }
+        let behind_key = behind_string(rest)?;
+        let key = text.get(offset(rest) + 1..offset(behind_key) - 1)?;
+        let [b':', rest @ ..] = behind_key.trim_ascii_start() else { return None };
+        let rest = rest.trim_ascii_start();
+        let start = offset(rest);
+        let end = match behind_string(rest) {
+            Some(behind) => offset(behind),
+            None => start + value_end(text.get(start..)?)?,
+        };
+        self.rest = text.get(end..)?;
+        Some((key, Value(text.get(start..end)?)))
     }
 }
 
 /// Returns the offset after the closing quote of the leading string.
 fn string_end(text: &str) -> Option<usize> {
-    let bytes = text.as_bytes();
-    if bytes.first() != Some(&b'"') {
-        return None;
-    }
-    let mut at = 1;
+    Some(text.len() - behind_string(text.as_bytes())?.len())
+}
+
+/// Skips the leading string, eight bytes at a time. Most are too short to pay for calling `memchr`.
+#[inline]
+fn behind_string(bytes: &[u8]) -> Option<&[u8]> {
+    const ONES: u64 = 0x0101_0101_0101_0101;
+    const QUOTES: u64 = u64::from_le_bytes([b'"'; 8]);
+    const BACKSLASHES: u64 = u64::from_le_bytes([b'\\'; 8]);
+    // The lowest bit of the result lies in the first byte that is zero.
+    let zeros = |word: u64| word.wrapping_sub(ONES) & !word & (ONES << 7);
+    let [b'"', content @ ..] = bytes else { return None };
+    let mut rest = content;
     loop {
-        at += memchr::memchr2(b'"', b'\\', bytes.get(at..)?)?;
-        if bytes.get(at) == Some(&b'"') {
-            return Some(at + 1);
+        while let Some((word, behind)) = rest.split_first_chunk::<8>() {
+            let word = u64::from_le_bytes(*word);
+            let found = zeros(word ^ QUOTES) | zeros(word ^ BACKSLASHES);
+            if found != 0 {
+                rest = rest.get(found.trailing_zeros() as usize / 8..)?;
+                break;
+            }
+            rest = behind;
         }
-        at += 2;
+        rest = match rest {
+            [b'"', behind @ ..] => return Some(behind),
+            [b'\\', _, behind @ ..] | [_, behind @ ..] => behind,
+            [] => return None,
+        };
     }
 }
 

@@ -70,9 +70,10 @@ fn both_spellings_give_the_answer_of_the_text_and_quote_the_file() {
     ] {
         let mut entries = vec![("etcd", "store.index: compact 7")];
         entries.extend([("sshd", "Connection closed by 10.0.0.9 port 40022"); 400]);
+        let without_fault = answer(&diagnose_file("journal", as_text(&entries)));
         entries.push(fault);
         let of_text = answer(&diagnose_file("journal", as_text(&entries)));
-        assert!(!of_text.0.is_empty(), "{fault:?}");
+        assert_ne!(of_text, without_fault, "{fault:?}");
         for spelling in [Spelling::New, Spelling::Old] {
             let json = as_json(&entries, spelling, extra);
             let diagnosis = diagnose_file("journal", json.clone());
