@@ -64,8 +64,11 @@ fn is_short_word(path: &str) -> bool {
     path.width() <= MAX_PATH_COLUMNS && crate::platform::shell_quote(path).as_deref() == Some(path)
 }
 
+/// Counts the files that `form` can mean, up to two.
 fn files_called(evidence: &Evidence, form: &str) -> usize {
     let fits = |path: &str| can_mean(form, path);
     let paths = evidence.entries.iter().map(|entry| entry.path());
-    paths.filter(|path| fits(path) || fits(evidence.facts.input_names.path(path).raw())).count()
+    let names = &evidence.facts.input_names;
+    let fits_as_shown = |path: &str| names.split(path).is_some() && fits(names.path(path).raw());
+    paths.filter(|path| fits(path) || fits_as_shown(path)).take(2).count()
 }
