@@ -79,9 +79,17 @@ struct Entry {
     word: u32,
     /// The offset of the piece in the word.
     offset: u16,
-    /// The piece's slot within the chain.
-    bit: u8,
+    /// The length and the ends of the word. They rule most words out without a cache miss.
+    len: u16,
+    ends: [u8; 4],
     next: Link,
+}
+
+/// Returns the first two and the last two bytes.
+#[inline]
+fn ends_of(word: &[u8]) -> Option<[u8; 4]> {
+    let &[a, b, .., y, z] = word else { return None };
+    Some([a, b, y, z])
 }
 
 impl<const WIDTH: usize, const STEP: usize, const CHAINS: usize> Table<WIDTH, STEP, CHAINS> {
@@ -114,12 +122,13 @@ impl<const WIDTH: usize, const STEP: usize, const CHAINS: usize> Table<WIDTH, ST
         // Messages begin alike, and a piece that two words share is likely to be common in texts.
         let is_unique = |at: &usize| slot_at(*at).is_some_and(|slot| !self.is_used(slot));
         let first = (last / 2..=last).chain(0..last / 2).find(is_unique).unwrap_or(last);
+        let (len, ends) = (u16::try_from(word.len()).ok()?, ends_of(word.as_bytes())?);
         for at in first..first + STEP {
             let (chain, bit) = slot_at(at)?;
             let (word, offset) = (u32::try_from(index).ok()?, u16::try_from(at).ok()?);
             let link = NonZero::new(u32::try_from(self.entries.len() + 1).ok()?);
             let next = std::mem::replace(self.chains.get_mut(chain)?, link);
-            self.entries.push(Entry { word, offset, bit, next });
+            self.entries.push(Entry { word, offset, len, ends, next });
             *self.used.get_mut(chain)? |= 1 << bit;
         }
         Some(())
@@ -132,18 +141,19 @@ impl<const WIDTH: usize, const STEP: usize, const CHAINS: usize> Table<WIDTH, ST
         while let Some(piece) = rest.first_chunk() {
             let slot = Self::slot_of(piece);
             if self.is_used(slot) {
-                self.follow(slot, text.len() - rest.len(), each);
+                self.follow(slot.0, text, text.len() - rest.len(), each);
             }
             rest = rest.get(STEP..).unwrap_or_default();
         }
     }
 
     #[inline(never)]
-    fn follow(&self, (chain, bit): (usize, u8), at: usize, each: &mut impl FnMut(usize, usize)) {
+    fn follow(&self, chain: usize, text: &[u8], at: usize, each: &mut impl FnMut(usize, usize)) {
         let mut link = self.chains.get(chain).copied().flatten();
         while let Some(entry) = link.and_then(|link| self.entries.get(link.get() as usize - 1)) {
-            if entry.bit == bit
-                && let Some(start) = at.checked_sub(usize::from(entry.offset))
+            if let Some(start) = at.checked_sub(usize::from(entry.offset))
+                && let Some(there) = text.get(start..start + usize::from(entry.len))
+                && ends_of(there) == Some(entry.ends)
             {
                 each(entry.word as usize, start);
             }
