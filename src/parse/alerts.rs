@@ -21,6 +21,10 @@ const RULE_KEYS: [&str; 10] = [
     "runbook_url:",
 ];
 
+/// The words that begin a block anywhere in a line: a resolved alert, and a result of etcd-perf.
+pub(super) const RESOLVED: &str = "[RESOLVED";
+pub(super) const PERCENTILE: &str = "99th percentile of ";
+
 /// The maximum number of line ranges kept.
 const MAX_RANGES: usize = 4096;
 
@@ -71,6 +75,11 @@ impl Alerts {
         }
     }
 
+    /// Whether the last line belongs to no block.
+    pub(super) fn is_idle(&self) -> bool {
+        self.open.is_none()
+    }
+
     /// Returns the line ranges that were found.
     pub(super) fn finish(self) -> Vec<RangeInclusive<u64>> {
         self.ranges
@@ -89,7 +98,7 @@ fn begin(text: &str) -> Option<Block> {
     }
     // `[RESOLVED] etcdNoLeader (etcd 10.0.0.1:2379 critical)`, in a chat message or an email
     // subject.
-    let (_, name) = Haystack::from(text).split_once("[RESOLVED")?.1.split_once("] ")?;
+    let (_, name) = Haystack::from(text).split_once(RESOLVED)?.1.split_once("] ")?;
     is_name(name.split(' ').next()?).then_some(Block::Resolved)
 }
 
@@ -109,7 +118,7 @@ fn continue_block(open: Block, text: &str) -> Option<Block> {
 /// after it. The test requires less than 20 ms, or less than 10 ms up to 2022.
 fn has_passed(text: &str) -> bool {
     const MAX_FSYNC_NANOS: u64 = 10_000_000;
-    let Some((_, words)) = Haystack::from(text).split_once("99th percentile of ") else {
+    let Some((_, words)) = Haystack::from(text).split_once(PERCENTILE) else {
         return false;
     };
     let ns =

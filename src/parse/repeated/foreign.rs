@@ -12,6 +12,7 @@ use crate::{
     catalog::{may_write_etcd_lines, messages::required_words},
     line::date_prefix::starts_with_klog_date,
     parse::{
+        alerts::{PERCENTILE, RESOLVED},
         log::{
             Body, LogLine, container_runtime::cri, embedded::extract_etcd_line, has_logrus_header,
             parse_klog_or_logrus, program_and_message,
@@ -36,7 +37,9 @@ struct Wanted {
 }
 
 static WANTED: LazyLock<Wanted> = LazyLock::new(|| {
-    let alone = patroni::required_words().chain(WORDS_OF_CLIENTS).chain([MSG_KEY, ARGS_KEY]);
+    let alone = patroni::required_words()
+        .chain(WORDS_OF_CLIENTS)
+        .chain([MSG_KEY, ARGS_KEY, RESOLVED, PERCENTILE]);
     let (words, companions): (Vec<&str>, Vec<&str>) =
         required_words().chain(alone.map(|word| (word, ""))).unzip();
     Wanted { sieve: Sieve::new(words), companions }

@@ -67,6 +67,7 @@ impl Reader {
         self.has_fast_paths()
             && self.context.log
             && self.is_idle()
+            && self.alerts.is_idle()
             && !line.text().contains('\r')
             && self.repeated.is_irrelevant_line(line.number(), line.text(), self.context.text)
     }

@@ -35,7 +35,9 @@ static MESSAGES: LazyLock<Vec<String>> = LazyLock::new(|| {
     let texts = of_cases.map(|(_, text)| lossy(text)).chain(logs.map(|(_, text)| lossy(text)));
     let (mut all, mut beginnings): (Vec<String>, BTreeSet<String>) = Default::default();
     for text in texts {
-        for message in text.lines().take(200).map(without_wrappers) {
+        for message in
+            text.lines().take(200).map(without_wrappers).filter(|it| !it.trim().is_empty())
+        {
             if beginnings.insert(message.chars().filter(|c| c.is_alphabetic()).take(24).collect()) {
                 all.push(message.to_owned());
             }
