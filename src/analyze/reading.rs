@@ -6,35 +6,39 @@ mod history;
 mod instance;
 mod journal;
 mod kubelet;
+mod observers;
+mod routing;
 mod selected;
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::sync::Arc;
 
-use self::export::read_export;
 pub(super) use self::export::{ExportReader, unpack_export};
+use self::{
+    export::read_export,
+    observers::LineObservers,
+    routing::{flush_pods, observe, read_paste, take, take_ahead},
+};
 use super::own_reports::{BEGINNING, is_report};
 use crate::{
-    bundle::{Line, Lines, ManifestError, STDERR},
+    bundle::{Lines, ManifestError, STDERR},
     facts::PlatformHints,
-    heuristics::{Knowledge, ObservedSigns, SignScanner},
+    heuristics::{Knowledge, ObservedSigns},
     layout::{
-        LineRole, PASTE_PROBE_BYTES, Piece, Relevance, Transcript, has_no_chat_header,
-        is_collected, is_command_output, is_hostname_file, is_manifest, is_package_log,
-        is_peer_response, is_vars_response, is_version_file, looks_pasted, relevance, repair_paste,
+        PASTE_PROBE_BYTES, Relevance, Transcript, has_no_chat_header, is_collected,
+        is_command_output, is_hostname_file, is_manifest, is_package_log, is_peer_response,
+        is_vars_response, is_version_file, looks_pasted, relevance,
     },
     parse::{
         api_server::ApiServerFile,
         export::detect_export,
         extract::Extract,
         figures,
-        journal::Entry,
-        kubelet::KubeletLog,
         logged_writes::LoggedWrites,
         manifest,
         responses::{read_peer, read_vars},
         series::{Sar, Store},
-        text::{Reader, RecordFilter, Taken},
-        tool_output::{Pods, Visibility},
+        text::{Reader, RecordFilter},
+        tool_output::Pods,
     },
     text::Untrusted,
 };
@@ -203,196 +207,6 @@ fn read_with(
     }
 }
 
-/// The scanners that see each line in addition to the parsers.
-struct LineObservers<'k> {
-    /// Finds signs for the heuristics.
-    scanner: SignScanner<'k>,
-    /// Finds mentions of the platform that runs etcd.
-    mentions: PlatformHints,
-    /// The scanner's keys of the lines seen so far.
-    seen: BTreeSet<u64>,
-    /// Summarizes the text, if it is the log of an API server.
-    api_server_log: Option<ApiServerFile>,
-    /// Summarizes the text, if it is the log of a kubelet.
-    kubelet_log: Option<Box<KubeletLog>>,
-    /// Collects the series, if the text is a report of sar.
-    sar: Option<Box<Sar>>,
-    /// Counts the writes by resource. Only collected files, whose size is limited, pay for this.
-    writes: Option<LoggedWrites>,
-    /// Whether only the lines count that the reader's filter admits.
-    is_filtered: bool,
-    /// Whether the records of other programs may be passed over.
-    has_fast_paths: bool,
-}
-
-/// Maximum number of remembered line keys.
-const MAX_SEEN_LINES: usize = 4096;
-
-impl<'k> LineObservers<'k> {
-    fn new(knowledge: &'k Knowledge, reader: &Reader) -> Self {
-        Self {
-            scanner: SignScanner::new(knowledge),
-            mentions: PlatformHints::default(),
-            seen: BTreeSet::new(),
-            api_server_log: None,
-            kubelet_log: None,
-            sar: None,
-            writes: None,
-            is_filtered: reader.has_filter(),
-            has_fast_paths: reader.has_fast_paths(),
-        }
-    }
-
-    fn line(&mut self, line: Line<'_>) {
-        if !self.is_filtered {
-            self.scan(line);
-        }
-    }
-
-    /// Scans the lines that the reader's filter has admitted.
-    fn follow(&mut self, reader: &mut Reader) {
-        reader.take_admitted().iter().for_each(|held| self.scan(held.line()));
-    }
-
-    /// Takes a record of another program, unless it must be scanned for signs.
-    fn passes_over(&mut self, line: Line<'_>) -> bool {
-        let is_passed = self.has_fast_paths && self.scanner.passes_over(line);
-        if is_passed {
-            self.mentions.foreign_line(line);
-        }
-        is_passed
-    }
-
-    fn scan(&mut self, line: Line<'_>) {
-        self.summarize(line);
-        if let Some(entry) = Entry::read(line.text()) {
-            return self.scan_entry(line, &entry);
-        }
-        if !self.passes_over(line) {
-            let alike = self.scanner.line(line);
-            self.find_platform(line, alike);
-        }
-    }
-
-    /// Passes a line to the summaries that only some kinds of text have.
-    fn summarize(&mut self, line: Line<'_>) {
-        if let Some(log) = &mut self.api_server_log {
-            log.line(line);
-        }
-        if let Some(log) = &mut self.kubelet_log {
-            log.line(line);
-        }
-        if let Some(sar) = &mut self.sar {
-            sar.line(line);
-        }
-        if let Some(writes) = &mut self.writes {
-            writes.add(line.text());
-        }
-    }
-
-    /// Searches a line for the platform, unless an earlier one had the same key `alike`.
-    fn find_platform(&mut self, line: Line<'_>, alike: u64) {
-        if self.seen.len() >= MAX_SEEN_LINES {
-            self.seen.clear();
-        }
-        if self.seen.insert(alike) {
-            self.mentions.line(line);
-        } else {
-            self.mentions.skip_line();
-        }
-    }
-}
-
-/// Passes a line to the observers. Returns false if it belongs to a pod description, which only the
-/// pod parser reads.
-fn observe(
-    line: Line<'_>,
-    reader: &mut Reader,
-    observers: &mut LineObservers<'_>,
-    pods: &mut Pods,
-) -> bool {
-    let is_shared = offer_to_pods(line, reader, observers, pods);
-    if is_shared {
-        observers.line(line);
-    }
-    is_shared
-}
-
-/// Offers a line to the pod parser. Returns whether the other parsers should read it too.
-fn offer_to_pods(
-    line: Line<'_>,
-    reader: &mut Reader,
-    observers: &mut LineObservers<'_>,
-    pods: &mut Pods,
-) -> bool {
-    let share = pods.line(line);
-    if share == Visibility::Pod {
-        observers.mentions.line(line);
-        reader.count_pod_line(line);
-    }
-    flush_pods(reader, observers, pods);
-    share == Visibility::All
-}
-
-/// Passes the completed pods to the observers and the reader.
-fn flush_pods(reader: &mut Reader, observers: &mut LineObservers<'_>, pods: &mut Pods) {
-    while let Some(pod) = pods.take() {
-        pod.lines.iter().for_each(|held| observers.line(held.line()));
-        reader.pod(pod);
-        observers.follow(reader);
-    }
-}
-
-/// Consumes the buffered lines up to one that needs special handling, using the fast path where
-/// possible.
-fn take_ahead(
-    lines: &mut Lines<'_>,
-    transcript: &mut Transcript,
-    reader: &mut Reader,
-    observers: &mut LineObservers<'_>,
-    pods: &mut Pods,
-) {
-    while !pods.is_open()
-        && let Some(mut block) = lines.block()
-    {
-        let before = block.number;
-        loop {
-            let taken = if pods.is_open() { Taken::default() } else { reader.run(&block) };
-            if taken.lines > 0 {
-                if reader.is_within_metrics() {
-                    observers.scanner.metrics(&block, taken.bytes);
-                } else {
-                    observers.scanner.run(&block, taken.lines, reader.lines_to_scan());
-                }
-                if let Some(writes) = &mut observers.writes {
-                    writes
-                        .add(block.text.get(block.at..block.at + taken.bytes).unwrap_or_default());
-                }
-                block.advance(taken.bytes, taken.lines);
-                continue;
-            }
-            let Some(line) = block.next_line() else { break };
-            if reader.passes_over(line) {
-                observers.line(line);
-                continue;
-            }
-            if !pods.is_open() && journal::take_next_entry(line, reader, observers) {
-                continue;
-            }
-            let is_skipped = !pods.is_open() && reader.skips(line);
-            if !is_skipped && observe(line, reader, observers, pods) {
-                take(line, transcript, reader, observers);
-            }
-        }
-        reader.finish_block(&block);
-        let (bytes, count) = (block.at, block.number - before);
-        if count == 0 {
-            break;
-        }
-        lines.advance(bytes, count);
-    }
-}
-
 /// Returns a reader that has consumed the first part of a text, if that is only metrics or rows of
 /// kernel files and therefore not a paste. Otherwise returns a fresh reader.
 fn start_reader(lines: &mut Lines<'_>) -> Reader {
@@ -416,69 +230,6 @@ const MAX_IDENTITY_LINES: usize = 32;
 
 /// Maximum number of bytes of a paste that are repaired together.
 pub(super) const MAX_PASTE_BYTES: usize = 1024 * 1024;
-
-fn read_paste(
-    lines: &mut Lines<'_>,
-    transcript: &mut Transcript,
-    reader: &mut Reader,
-    observers: &mut LineObservers<'_>,
-    pods: &mut Pods,
-) {
-    let mut is_more = true;
-    while is_more {
-        let (mut held, mut bytes) = (Vec::new(), 0);
-        is_more = false;
-        while let Some(line) = lines.next_line() {
-            bytes += line.text().len();
-            if offer_to_pods(line, reader, observers, pods) {
-                held.push(line.to_owned_line());
-            }
-            if bytes > MAX_PASTE_BYTES {
-                is_more = true;
-                break;
-            }
-        }
-        for piece in repair_paste(held) {
-            match piece {
-                Piece::Boundary => reader.end_passage(),
-                Piece::Line(line) => {
-                    observers.line(line.line());
-                    take(line.line(), transcript, reader, observers);
-                }
-            }
-        }
-    }
-}
-
-fn take(
-    line: Line<'_>,
-    transcript: &mut Transcript,
-    reader: &mut Reader,
-    observers: &mut LineObservers<'_>,
-) {
-    take_as(transcript.classify(line.text()), line, reader, observers);
-}
-
-fn take_as(
-    role: LineRole<'_>,
-    line: Line<'_>,
-    reader: &mut Reader,
-    observers: &mut LineObservers<'_>,
-) {
-    match role {
-        LineRole::Text => {}
-        LineRole::Container(name) => observers.scanner.section(line.number(), Some(name)),
-        _ => observers.scanner.section(line.number(), None),
-    }
-    match role {
-        LineRole::Prompt(prompt) => reader.prompt(prompt.host, prompt.command, line),
-        LineRole::Host(host) => reader.heading(host, line),
-        LineRole::Boundary => reader.end_passage(),
-        LineRole::Container(name) => reader.container(name),
-        LineRole::Text => reader.line(line),
-    }
-    observers.follow(reader);
-}
 
 /// Leaves out a text that is unrelated to etcd.
 fn skip_text(lines: &mut Lines<'_>) -> Text {

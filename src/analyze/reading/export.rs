@@ -1,7 +1,10 @@
 //! Reads a log that a store or a viewer exported: unpacks its lines, removes their prefixes, and
 //! gives them to the parsers in order of time.
 
-use super::{LineObservers, MAX_PASTE_BYTES, offer_to_pods, take_as};
+use super::{
+    LineObservers, MAX_PASTE_BYTES,
+    routing::{offer_to_pods, take_as},
+};
 use crate::{
     bundle::{Line, Lines, OwnedLine},
     layout::{LineRole, PASTE_PROBE_BYTES, Piece, Transcript, looks_pasted, repair_paste},
