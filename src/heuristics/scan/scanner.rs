@@ -1,6 +1,7 @@
 //! Scans the lines of one text for signs, recording how often and when each occurs and which hosts
 //! it concerns.
 
+mod noting;
 mod passing;
 
 use std::{
@@ -12,17 +13,15 @@ use self::passing::Passed;
 use super::{
     line_cache::{CacheLookup, LineCache},
     line_signs::{LineSigns, SignFinder},
-    observed::{MAX_ADDRESSES, ObservedSigns, Sign, TimeAndLine},
+    observed::{ObservedSigns, TimeAndLine},
     programs::Programs,
-    subject::{etcd_hosts, leading_release, releases},
+    subject::{leading_release, releases},
     wrapped::{MIN_WRAPPED_LINE_LEN, wrapped_matches},
 };
 use crate::{
-    bundle::{Block, Line, Quote, Source},
-    catalog::{
-        SignId, Strength, TextId, etcd_offsets, is_about_etcd, mentions_etcd, normalize_line, sign,
-    },
-    haystack::{Haystack, Trigrams},
+    bundle::{Block, Line, Source},
+    catalog::{Strength, TextId, etcd_offsets, is_about_etcd, mentions_etcd, normalize_line, sign},
+    haystack::Trigrams,
     heuristics::{
         Knowledge,
         classifier::text::ReportBuffer,
@@ -30,25 +29,14 @@ use crate::{
     },
     line::{
         kind::{is_prose, is_table_row},
-        time::{LineTime, TimeReader},
+        time::TimeReader,
     },
 };
 
-/// Number of lines of one sign after which no more addresses are collected.
-const MAX_ADDRESS_LINES: u64 = 64;
 /// Maximum bytes of repetitive lines to scan. Pasted evidence fits within this limit.
 const MAX_REPETITIVE_BYTES: usize = 1 << 18;
 /// Maximum number of distinct lines in a hand-picked excerpt.
 const MAX_EXCERPT_DISTINCT_LINES: usize = 100;
-/// Number of lines after a timestamp that inherit its time.
-const MAX_LINES_AFTER_TIMESTAMP: u64 = 200;
-
-/// Quotes a line. An entry of a journal in JSON begins with its cursor, which tells a reader nothing.
-fn quote_message(line: Line<'_>) -> Quote {
-    let message =
-        Haystack::from(line.text()).find("\"MESSAGE\"").and_then(|at| line.text().get(at..));
-    message.map_or(line, |message| line.with_text(message)).quote()
-}
 
 /// Scans one text for signs.
 pub struct SignScanner<'k> {
@@ -225,80 +213,6 @@ impl<'k> SignScanner<'k> {
         (self.last.1, self.last.2) = (line.number(), is_understood || line_signs.is_metric);
     }
 
-    /// Returns the latest time of any sign before `line` in a long log, for use when the line with
-    /// its timestamp was skipped.
-    fn not_before(&self, line: Line<'_>) -> Option<LineTime> {
-        let is_passed = self.bytes > MAX_REPETITIVE_BYTES && line.number() > self.scanned_up_to;
-        let places = is_passed
-            .then(|| self.observed.signs.values().flat_map(|sign| [sign.first, sign.last]))?;
-        places
-            .filter(|(time, number)| *time != LineTime::NOW && *number < line.number())
-            .map(|(time, _)| time)
-            .max()
-    }
-
-    fn note(
-        &mut self,
-        line: Line<'_>,
-        (kind, degree, text): (SignId, Strength, Option<TextId>),
-        is_others: bool,
-    ) {
-        let near = self
-            .time
-            .filter(|(_, number)| line.number().wrapping_sub(*number) < MAX_LINES_AFTER_TIMESTAMP)
-            .map(|(time, _)| time);
-        let earliest = near.is_none().then(|| self.not_before(line)).flatten();
-        let time = near.or(earliest).unwrap_or(LineTime::NOW);
-        let place = (time, line.number());
-        let is_apart = is_others && self.programs.is_of_other_program(line);
-        let is_tracked = !(is_apart && self.is_long());
-        let observed = if is_apart { &mut self.others } else { &mut self.observed };
-        let known = observed.signs.get(&kind);
-        let more = self.repeat_count.saturating_sub(known.map_or(0, |known| known.count));
-        let more = more.max(self.passed_count);
-        let mut pause = 0;
-        if is_tracked && self.knowledge.kind(kind).is_some_and(|kind| kind.repeats > 0) {
-            self.programs.record_source(kind, Some(line).filter(|_| earliest.is_none()));
-            pause = known.map_or(0, |known| time.seconds_since(known.last.0) / more);
-        }
-        if let Some(known) = observed
-            .signs
-            .get_mut(&kind)
-            .filter(|known| text.is_none_or(|text| known.texts.contains(&text)))
-        {
-            // A line counts once even if it matches two patterns of the same sign.
-            known.count += if known.last.1 == line.number() { 0 } else { more };
-            known.strength = known.strength.min(degree);
-            known.is_from_other_program &= is_others;
-            known.pause = known.pause.max(pause);
-            (known.first, known.last) = (known.first.min(place), known.last.max(place));
-            if known.hosts.len() < MAX_ADDRESSES && known.count < MAX_ADDRESS_LINES {
-                known.hosts.extend(etcd_hosts(line.text()));
-            }
-            return;
-        }
-        let about = etcd_hosts(line.text()).into_iter().collect();
-        let texts = text.into_iter().collect();
-        let is_first = observed.signs.get(&kind).is_none_or(|known| known.last.1 != line.number());
-        let (count, quotes) =
-            (u64::from(is_first), if is_first { vec![quote_message(line)] } else { Vec::new() });
-        let (first, last) = (place, place);
-        let sign = Sign {
-            strength: degree,
-            count,
-            hosts: about,
-            quotes,
-            is_from_prose: false,
-            is_from_other_program: is_others,
-            texts,
-            first,
-            last,
-            pause,
-            silence: 0,
-        };
-        observed.note(kind, sign);
-    }
-
     /// Handles a line without a log header: a table row, an error, a sentence or the rest of a
     /// wrapped line.
     fn unframed(&mut self, line: Line<'_>, line_signs: &LineSigns) {
@@ -336,24 +250,6 @@ impl<'k> SignScanner<'k> {
     /// Whether the text has more distinct lines than anybody picks by hand.
     fn is_long(&self) -> bool {
         self.report.lines() > MAX_EXCERPT_DISTINCT_LINES
-    }
-
-    /// Gives errors quoted in prose ("the log is full of connection refused") the time of the
-    /// matching log lines, which may be in the past.
-    fn date_quotations(&mut self) {
-        for sign in self
-            .observed
-            .signs
-            .values_mut()
-            .filter(|sign| sign.last.0 == LineTime::NOW && !sign.texts.is_empty())
-        {
-            let printed = sign
-                .texts
-                .iter()
-                .map(|text| self.printed.get(text).copied())
-                .collect::<Option<Vec<TimeAndLine>>>();
-            sign.last = printed.and_then(|places| places.into_iter().max()).unwrap_or(sign.last);
-        }
     }
 
     /// Returns the signs of the text. Questions and the classifier's features are only looked for
