@@ -27,7 +27,7 @@ by_debug!("Harm::": Harm);
 by_debug!("State::": State);
 by_debug!("Strength::": Strength);
 by_fields!(Piece: text, limit);
-by_fields!(Text: sign, degree, pieces, longest, size, is_fixed, has_limit, found_by);
+by_fields!(Text: sign, degree, pieces, longest, size, is_fixed, has_limit, is_of_embedder, found_by);
 by_fields!(Index: slots, links, ascii, wide, beginnings);
 by_fields!(
     Kind: name, is_good, why, is_question, is_generic_error, is_host_wide, is_whole,
@@ -128,10 +128,11 @@ fn read_texts(
     let signs = definition::names(kinds);
     let path = format!("{FOLDER}/texts.tsv");
     let read_row = |row: &SignText<'_>| {
-        let [sign, degree, _, text] = &row.cells;
+        let [sign, degree, program, text] = &row.cells;
         pattern::read_row(
             sign,
             degree,
+            program,
             text,
             &signs,
             table::Place { file: row.path, line: row.line },

@@ -12,7 +12,10 @@ pub const ETCD_PORTS: [&str; 4] = ["2379", "2380", "4001", "7001"];
 
 /// The names of etcd's parts and of programs with etcd inside.
 const NAMES: [&str; 6] =
-    ["rafthttp", "/registry/", "k3s", "rke2", "k0s", "rejected connection from"];
+    ["rafthttp", "/registry/", "rejected connection from", "k3s", "rke2", "k0s"];
+
+/// The names of etcd's parts alone.
+const PARTS: &[&str] = NAMES.as_slice().split_at(3).0;
 
 /// Words that contain `etcd` and do not mean a server: its libraries in the stack traces of other
 /// programs, Hyperledger Fabric's name for raft, a file format, and this program.
@@ -124,9 +127,12 @@ pub fn has_raft_wording<'l>(line: impl Into<Haystack<'l>>) -> bool {
 
 /// Whether a normalized line names etcd, a program with etcd inside, or an endpoint of etcd.
 pub fn names_etcd<'l>(line: impl Into<Haystack<'l>>) -> bool {
-    let line: Haystack<'l> = line.into();
+    names_etcd_or(line.into(), &NAMES)
+}
+
+fn names_etcd_or(line: Haystack<'_>, names: &[&str]) -> bool {
     const EVENT: &str = "event{objectmeta:";
-    if !line.contains("etcd") && !line.contains_any(&NAMES) && !line.contains_any(&ETCD_PORTS) {
+    if !line.contains("etcd") && !line.contains_any(names) && !line.contains_any(&ETCD_PORTS) {
         return false;
     }
     let words = after_host_name(&line).unwrap_or(&line);
@@ -134,14 +140,22 @@ pub fn names_etcd<'l>(line: impl Into<Haystack<'l>>) -> bool {
     let event = line.contains(EVENT).then(|| words.split_at_checked(words.find(EVENT)?)).flatten();
     let (before, event) = event.unwrap_or((words, ""));
     let behind = event.rsplit_once('}').map_or("", |(_, behind)| behind);
-    [before, behind].into_iter().any(|part| has_name(part) || has_port(part, &ETCD_PORTS))
+    [before, behind].into_iter().any(|part| has_name(part, names) || has_port(part, &ETCD_PORTS))
 }
 
 /// Whether a normalized line is about etcd, provided that its text is.
 pub fn is_about_etcd<'l>(line: impl Into<Haystack<'l>>) -> bool {
     let line: Haystack<'l> = line.into();
-    names_etcd(line)
-        || line.contains(HANDSHAKE)
+    names_etcd(line) || has_words_of_etcd(line)
+}
+
+/// Like [`is_about_etcd`], but the name of a program with etcd inside is not enough.
+pub fn is_about_etcd_itself(line: Haystack<'_>) -> bool {
+    names_etcd_or(line, PARTS) || has_words_of_etcd(line)
+}
+
+fn has_words_of_etcd(line: Haystack<'_>) -> bool {
+    line.contains(HANDSHAKE)
         || line.contains("raft") && (has_raft_wording(line) || has_etcd_format(line))
 }
 
@@ -155,7 +169,9 @@ pub fn mentions_etcd(lines: &str) -> bool {
     });
     let confirms = |line: &str| {
         let line = line.to_ascii_lowercase();
-        has_name(&line) || has_port(&line, PORTS) || TOPICS.iter().any(|it| has_word(&line, it))
+        has_name(&line, &NAMES)
+            || has_port(&line, PORTS)
+            || TOPICS.iter().any(|it| has_word(&line, it))
     };
     WORDS.is_match(lines) && lines.lines().any(confirms)
 }
@@ -167,7 +183,7 @@ pub fn etcd_offsets(line: &str) -> impl Iterator<Item = usize> {
     std::iter::successors(next(0), move |at| next(at + 1))
 }
 
-fn has_name(line: &str) -> bool {
+fn has_name(line: &str, names: &[&str]) -> bool {
     static OFFSETS: LazyLock<[Option<usize>; LOOKALIKES.len()]> =
         LazyLock::new(|| LOOKALIKES.map(|word| word.find("etcd")));
     let is_lookalike = |at: usize| {
@@ -180,7 +196,7 @@ fn has_name(line: &str) -> bool {
     let is_frame_of_raft =
         || line.contains("/etcd@") && line.contains("/raft/") && !line.contains("etcdserver");
     etcd_offsets(line).any(|at| !is_lookalike(at)) && !is_frame_of_raft()
-        || NAMES.iter().any(|name| has_word(line, name))
+        || names.iter().any(|name| has_word(line, name))
 }
 
 /// Whether a word of the line begins with `start`. Three letters also occur within random names.

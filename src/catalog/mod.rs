@@ -15,7 +15,7 @@ pub use flags::{RemovedFlag, boolean, first_series_with, nearest_flag};
 pub use ids::{MessageId, msg, sign};
 pub use mention::{
     ETCD_PORTS, clues_of_etcd, etcd_offsets, has_etcd_format, has_raft_wording, is_about_etcd,
-    mentions_etcd, names_etcd, server_ports, words_of_etcd,
+    is_about_etcd_itself, mentions_etcd, names_etcd, server_ports, words_of_etcd,
 };
 pub use signs::{
     SignId,

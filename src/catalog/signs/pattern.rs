@@ -72,6 +72,8 @@ pub struct Text {
     /// Whether the result is the same for all lines that differ only in digits.
     pub is_fixed: bool,
     pub(crate) has_limit: bool,
+    /// Whether a program with etcd inside prints the text about its data store.
+    pub(crate) is_of_embedder: bool,
     /// The key word for the index. Absent if no word is sure to be delimited, as with numbers and
     /// Chinese.
     pub(crate) found_by: Option<FoundBy>,
@@ -96,6 +98,7 @@ pub(crate) fn read(
         texts.push(read_row(
             row.get("sign"),
             row.get("degree"),
+            row.get("program"),
             row.get("text"),
             signs,
             row.place,
@@ -109,13 +112,16 @@ pub(crate) fn read(
 pub(crate) fn read_row(
     sign: &str,
     degree: &str,
+    program: &str,
     text: &str,
     signs: &BTreeMap<&str, SignId>,
     place: Place<'_>,
 ) -> Result<Text, TableError> {
     let sign =
         *signs.get(sign).ok_or_else(|| place.mistake(format!("no sign is called `{sign}`")))?;
-    Text::read(sign, Strength::read(degree, place)?, text, place)
+    let program = program.to_ascii_lowercase();
+    let is_of_embedder = ["k3s", "rke2", "k0s"].iter().any(|name| program.contains(name));
+    Ok(Text { is_of_embedder, ..Text::read(sign, Strength::read(degree, place)?, text, place)? })
 }
 
 impl Text {
@@ -150,8 +156,17 @@ impl Text {
         let has_limit = pieces.iter().any(|piece| piece.limit.is_some());
         let is_fixed = !has_limit && !pieces.iter().any(|piece| has_number(&piece.text));
         let (pieces, longest) = (pieces.into(), longest.unwrap_or(0));
-        let text =
-            Self { sign, degree, pieces, longest, size, is_fixed, has_limit, found_by: None };
+        let text = Self {
+            sign,
+            degree,
+            pieces,
+            longest,
+            size,
+            is_fixed,
+            has_limit,
+            is_of_embedder: false,
+            found_by: None,
+        };
         if size < MIN_TEXT_LEN && text.key().is_ascii() {
             return Err(place.mistake("the text is too short to show anything"));
         }

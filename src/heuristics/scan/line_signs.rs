@@ -1,8 +1,11 @@
 //! Finds the signs in a single line, whatever stands before or after it.
 
-use super::subject::{
-    fits_etcd, is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved,
-    is_of_virtual_files, is_own_vote, is_set_to_false,
+use super::{
+    kubernetes::{is_of_other_part, messages_of_objects},
+    subject::{
+        fits_etcd, is_command_or_key, is_etcd_fatal_record, is_localhost_misresolved,
+        is_of_virtual_files, is_own_vote, is_set_to_false,
+    },
 };
 use crate::{
     catalog::{SignId, Strength, Text, TextId, is_about_etcd, sign},
@@ -30,14 +33,14 @@ pub(crate) struct LineSigns {
     pub(super) is_metric: bool,
     /// Whether the line does not mention etcd.
     pub(super) is_from_other_program: bool,
-    /// Whether the line has a disk's error for a file that is on no disk.
-    pub(super) is_of_no_disk: bool,
+    /// Whether the line has a disk's error for a file that is on no disk, or lists objects.
+    pub(super) has_misleading_words: bool,
 }
 
 impl LineSigns {
     /// Whether the classifier may take the line's words for what they usually mean.
     pub(super) fn is_for_classifier(&self) -> bool {
-        !self.is_metric && !self.is_of_no_disk
+        !self.is_metric && !self.has_misleading_words
     }
 }
 
@@ -53,7 +56,14 @@ impl SignFinder<'_> {
         if is_metric(&line) || is_counter(line) {
             return (LineSigns { is_metric: true, ..LineSigns::default() }, false);
         }
-        let is_programs = is_log_record(&line);
+        let Some(messages) = messages_of_objects(&line) else {
+            return self.find_in(line, is_log_record(&line));
+        };
+        let (signs, _) = self.find_in(messages.as_str().into(), true);
+        (LineSigns { has_misleading_words: true, ..signs }, true)
+    }
+
+    fn find_in(&self, line: Haystack<'_>, is_programs: bool) -> (LineSigns, bool) {
         let (found, mut varies) = self.knowledge.find(line);
         let is_asserted = |at: &TextId| {
             let text = self.knowledge.text(*at).filter(|text| !is_set_to_false(line, text.key()));
@@ -75,7 +85,9 @@ impl SignFinder<'_> {
                 .and_then(|text| self.knowledge.kind(text.sign))
                 .is_some_and(|kind| kind.is_generic_error)
         };
-        let of_etcd = is_about_etcd(line) || is_etcd_fatal_record(line) && fits_etcd(line);
+        let is_named = is_about_etcd(line) || is_etcd_fatal_record(line) && fits_etcd(line);
+        let is_beside = is_named && is_programs && self.is_beside_etcd(line, &found);
+        let of_etcd = is_named && !is_beside;
         varies |= !of_etcd && found.iter().any(is_generic_error);
         // An informational line is not a problem, even if it contains the words of one.
         let is_others = !of_etcd
@@ -113,7 +125,7 @@ impl SignFinder<'_> {
                 && !sentence.has(Manner::Noisy)
         };
         let complains =
-            || if is_programs { of_etcd && has_error_level(line) } else { user_reports_problem() };
+            || if is_programs { is_named && has_error_level(line) } else { user_reports_problem() };
         if !is_any && complains() {
             // No text of the table matches this complaint.
             signs.push((sign::UNREAD, Strength::Harmless, None));
@@ -126,7 +138,8 @@ impl SignFinder<'_> {
         // sentence.
         let is_unexplained = signs.iter().all(|(.., text)| text.is_none())
             || signs.iter().all(|(_, degree, _)| *degree == Strength::Weak);
-        if is_programs && !signs.is_empty() && is_unexplained && has_error_level(line) {
+        let may_be_of_etcd = is_programs && !is_beside && !signs.is_empty();
+        if may_be_of_etcd && is_unexplained && has_error_level(line) {
             let speech = self.knowledge.speech();
             let sentence_signs =
                 sentences(&line).flat_map(|words| speech.signs(&speech.sentence(words)));
@@ -149,11 +162,17 @@ impl SignFinder<'_> {
                 all_matches: within,
                 is_program_output: is_programs,
                 is_metric: false,
-                is_of_no_disk,
+                has_misleading_words: is_of_no_disk,
                 is_from_other_program: !of_etcd,
             },
             varies,
         )
+    }
+
+    /// Whether a record with these patterns has only the name of its program in common with etcd.
+    fn is_beside_etcd(&self, line: Haystack<'_>, found: &[TextId]) -> bool {
+        let mut texts = found.iter().filter_map(|at| self.knowledge.text(*at));
+        is_of_other_part(line) && !texts.any(|text| text.is_of_embedder)
     }
 
     /// Drops matches superseded by a longer pattern that contains them, or by a longer harmless

@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 use super::{journal_end::JournalEnd, observed::ObservedSigns};
 use crate::{
     bundle::Line,
-    catalog::{SignId, has_etcd_format, may_write_etcd_lines, normalize_line},
+    catalog::{
+        SignId, WriterKind, has_etcd_format, may_write_etcd_lines, mentions_etcd, normalize_line,
+    },
     haystack::Haystack,
     line::{kind::starts_with_uptime, month::month, time::LineTime},
 };
@@ -75,12 +77,13 @@ impl Programs {
         }
     }
 
-    /// Whether a line's section or header shows that a program other than etcd wrote it.
+    /// Whether the section or header of a line that is not about etcd shows that another program
+    /// wrote it.
     pub(crate) fn is_of_other_program(&self, line: Line<'_>) -> bool {
         let next = self.sections.partition_point(|(first, _)| *first <= line.number());
         let section = next.checked_sub(1).and_then(|at| self.sections.get(at));
         let text = line.text();
-        let is_named = || journal_program(text).is_some_and(|name| !may_write_etcd_lines(name));
+        let is_named = || journal_program(text).is_some_and(is_other_writer);
         section.is_some_and(|(_, is_other)| *is_other)
             || starts_with_uptime(text)
             || text.starts_with("kern: ")
@@ -124,6 +127,16 @@ impl Programs {
             sign.silence =
                 self.all.get(*place).map_or(0, |(_, end)| end.seconds_since(sign.last.0));
         }
+    }
+}
+
+/// Whether a line under this name is another program's if it is not about etcd. A name such as k3s
+/// makes all lines about etcd, except those of the program's other parts.
+fn is_other_writer(name: &str) -> bool {
+    match WriterKind::of(name) {
+        WriterKind::Other => true,
+        WriterKind::Embedder => mentions_etcd(name),
+        WriterKind::Etcd | WriterKind::Wrapper => false,
     }
 }
 

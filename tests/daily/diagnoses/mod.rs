@@ -11,6 +11,7 @@ mod counts;
 mod crash_loop;
 mod data_places;
 mod defects;
+mod embedders;
 mod episodes;
 mod first_customer;
 mod hazards;
