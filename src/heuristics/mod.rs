@@ -20,6 +20,7 @@ pub use prose::{
     speech::{Manner, Speech},
 };
 pub(crate) use rank::MAX_LEADS;
+pub(crate) use scan::kubernetes::is_of_other_part;
 pub use scan::observed::{ObservedSigns, Sign};
 pub use scan::scanner::SignScanner;
 

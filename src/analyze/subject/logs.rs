@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use super::{
     DiskErrors, LeftOut, ReadText,
-    tie::{ends, is_shared, is_tied, is_worded_as_etcd, names_etcd, own_logs},
+    tie::{
+        ends, is_error_of_other_part, is_shared, is_tied, is_worded_as_etcd, names_etcd, own_logs,
+    },
     trouble::{Troubles, may_be_same_host, time_of},
 };
 use crate::{
@@ -50,14 +52,15 @@ pub(super) fn shows_serving(extract: &Extract) -> bool {
     extract.logbook.logs().any(|(writer, log)| is_etcd(writer) && serves(log))
 }
 
-/// Removes systemd's messages about units that do not run etcd.
+/// Removes systemd's messages about units that do not run etcd, and the errors of the programs that
+/// share a unit with it.
 pub(super) fn drop_other_units(extract: &mut Extract) {
     let is_of_other_unit = |seen: &Sighting| {
         UNIT_MESSAGES.contains(&seen.message.id)
             && !seen.peer.as_ref().map_or_else(|| names_etcd(seen), |unit| runs_etcd(unit.raw()))
     };
     extract.logbook.retain(|writer, log| {
-        log.retain(|seen| !is_of_other_unit(seen));
+        log.retain(|seen| !is_of_other_unit(seen) && !is_error_of_other_part(writer, seen));
         is_etcd(writer) || log.sightings().next().is_some()
     });
 }

@@ -7,6 +7,7 @@ use crate::{
         messages::{Class, Form, Wording},
         msg, normalize_line, runs_etcd,
     },
+    heuristics::is_of_other_part,
     parse::{
         etcdctl::Answer,
         extract::Passage,
@@ -154,6 +155,16 @@ pub(super) fn is_shared(seen: &Sighting) -> bool {
     let is_of_go = ["go-", "grpc-"].iter().any(|start| id.as_str().starts_with(start));
     let is_generic = |line: String| GENERIC_ERRORS.iter().any(|words| line.contains(words));
     is_of_library(seen) || is_of_go || OF_ANY_SERVER.contains(&id) || ends(seen).all(is_generic)
+}
+
+/// Whether a message is an error that any server can have, and another part of a program with etcd
+/// inside printed it.
+pub(super) fn is_error_of_other_part(writer: &Writer, seen: &Sighting) -> bool {
+    let is_of_server = || is_worded_as_etcd(seen) && !seen.is_of_client();
+    let is_of_any_server = || is_of_server() && is_shared(seen) && !is_of_library(seen);
+    writer.kind() == WriterKind::Embedder
+        && is_of_any_server()
+        && ends(seen).all(|line| is_of_other_part(line.as_str().into()))
 }
 
 /// Whether a message names etcd's process or endpoint.

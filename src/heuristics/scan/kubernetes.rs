@@ -9,7 +9,7 @@ use crate::{
 
 /// Whether a normalized record that names a program with etcd inside is about another of its parts,
 /// such as the kubelet.
-pub(super) fn is_of_other_part(line: Haystack<'_>) -> bool {
+pub(crate) fn is_of_other_part(line: Haystack<'_>) -> bool {
     /// The folder in which k3s and RKE2 keep etcd's data.
     const DATA: &str = "/server/db";
     let concerns_etcd =

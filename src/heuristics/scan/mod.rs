@@ -3,7 +3,7 @@
 pub(super) mod defects;
 mod foreign;
 mod journal_end;
-mod kubernetes;
+pub(super) mod kubernetes;
 pub(super) mod line_cache;
 mod line_signs;
 pub(super) mod observed;

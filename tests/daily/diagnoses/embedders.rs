@@ -16,7 +16,12 @@ const SERVES: &str = r#"{"level":"info","ts":"2026-11-22T10:00:01.000Z","caller"
 
 /// Returns a journal that is too long to have been picked by hand.
 fn journal(program: &str, record: &str) -> String {
-    format!("Nov 22 10:10:00 db-1 {program}[9]: {record}\n").repeat(110)
+    let routine = |n: u8| {
+        let [first, second] = [n / 20, n % 20].map(|place| char::from(b'g' + place));
+        format!("Nov 22 10:05:00 db-1 shop[7]: sold {first}{second}\n")
+    };
+    let text: String = (0..210).map(routine).collect();
+    text + &format!("Nov 22 10:10:00 db-1 {program}[9]: {record}\n").repeat(20)
 }
 
 /// Returns the findings and the possible causes.
