@@ -20,14 +20,14 @@ pub(crate) fn is_of_other_part(line: Haystack<'_>) -> bool {
 /// Whether a record is from klog or logrus, which etcd does not use, and its process goes on. A
 /// fatal error of any part ends etcd too.
 fn is_survived_record(line: Haystack<'_>) -> bool {
-    /// The words of a journal's header, and of a time with a blank in it, up to the level.
-    const HEADER_WORDS: usize = 8;
-    const LEVELS: [&str; 4] = ["level=debug", "level=info", "level=warn", "level=error"];
-    let rests = std::iter::successors(Some(&*line), |rest| Some(rest.split_once(' ')?.1));
-    rests.take(HEADER_WORDS).any(|rest| {
-        starts_with_klog_date(rest.as_bytes()) && !rest.starts_with('f')
-            || LEVELS.iter().any(|level| rest.starts_with(level))
-    })
+    /// The pieces up to the level, behind a journal's header as text or in JSON.
+    const HEADER_PIECES: usize = 10;
+    let is_fatal = |rest: &str| match rest.strip_prefix("level=") {
+        Some(level) => Some(level.starts_with("fatal") || level.starts_with("panic")),
+        None => starts_with_klog_date(rest.as_bytes()).then(|| rest.starts_with('f')),
+    };
+    let rests = std::iter::successors(Some(&*line), |&rest| Some(rest.split_once([' ', '"'])?.1));
+    rests.take(HEADER_PIECES).find_map(is_fatal) == Some(false)
 }
 
 /// Whether systemd skips a line of a unit, and loads the rest.

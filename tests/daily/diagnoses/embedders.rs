@@ -57,6 +57,18 @@ fn the_errors_of_other_parts_are_no_faults_of_etcd() {
 }
 
 #[test]
+fn a_journal_in_json_has_other_parts_too() {
+    let entry = |message: &str| {
+        let fields = r#""__CURSOR":"s=1","__REALTIME_TIMESTAMP":"1795342200000000""#;
+        format!("{{{fields},\"SYSLOG_IDENTIFIER\":\"k3s\",\"MESSAGE\":{message:?}}}\n")
+    };
+    for record in FORMATS.map(|format| format.replace("{}", "open /srv/cart: permission denied")) {
+        let diagnosis = diagnose_file("some.json", entry(SERVES) + &entry(&record).repeat(110));
+        assert!(diagnosis.findings.is_empty(), "{record}");
+    }
+}
+
+#[test]
 fn a_record_counts_if_it_is_fatal_or_about_the_data_store() {
     for (level, message, code) in [
         ("fatal", "write /srv/cart: no space left on device", Code::DISK_FULL),
