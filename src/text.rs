@@ -194,6 +194,16 @@ pub fn is_hostile(c: char) -> bool {
         )
 }
 
+/// Hashes a short text quickly, for a cache that also compares the texts.
+pub(crate) fn hash_bytes(text: &[u8]) -> u64 {
+    const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
+    let (words, rest) = text.as_chunks();
+    let sum = words.iter().fold(0, |sum: u64, word| {
+        (sum ^ u64::from_le_bytes(*word)).wrapping_mul(GOLDEN).rotate_left(29)
+    });
+    rest.iter().fold(sum, |sum, byte| (sum ^ u64::from(*byte)).wrapping_mul(GOLDEN).rotate_left(29))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

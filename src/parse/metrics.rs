@@ -10,12 +10,14 @@ pub(super) mod columns;
 pub(super) mod diagnosis_report;
 mod embedded;
 pub(super) mod exposition;
+mod heads;
 pub mod histogram;
 mod influx;
 mod json;
 pub(super) mod names;
 mod stored;
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::{Arc, LazyLock};
@@ -30,7 +32,7 @@ use crate::{
     bundle::{Citation, Line, Quote},
     text::Untrusted,
 };
-use exposition::{Labels, Parsed, Plain, PreviousSample};
+use exposition::{Labels, Parsed, PreviousSample};
 use histogram::{Histogram, Parts};
 
 pub use json::Unread;
@@ -71,11 +73,14 @@ pub enum Reading {
     NotMetric,
 }
 
+/// The labels of a series, which its samples in several scrapes share.
+type SharedLabels = Arc<[(Cow<'static, str>, Untrusted)]>;
+
 /// One sample and its location.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sample {
     name: Arc<str>,
-    labels: Labels,
+    labels: SharedLabels,
     value: f64,
     quote: Quote,
 }
@@ -178,23 +183,6 @@ impl Exposition {
         self.take(parsed, line)
     }
 
-    /// A fast path for [`Self::line`], with the same result, for samples and comments exactly as
-    /// etcd writes them. Returns `None` and ignores any other line.
-    pub fn plain_line(&mut self, line: Line<'_>) -> Option<()> {
-        let (plain, is_same) = exposition::plain(line.text(), &mut self.previous)?;
-        if let Plain::Sample(sample) = plain {
-            let is_used =
-                if is_same { self.last_lookup.1 } else { self.is_used_metric(sample.name) };
-            if is_used {
-                self.keep_used(sample.name, || sample.labels(), sample.value()?, || line.quote());
-            } else {
-                self.skip_unused(sample.name, || line.quote());
-            }
-        }
-        self.tally(Reading::Intact, line);
-        Some(())
-    }
-
     fn take(&mut self, parsed: Parsed<'_>, line: Line<'_>) -> Reading {
         let reading = match parsed {
             Parsed::Comment { repaired: mended } => read_as(mended),
@@ -243,7 +231,7 @@ impl Exposition {
         if at.is_some() || stored::instance_label(&labels).is_some() {
             self.stored.add(name, labels, value, at, quote);
         } else {
-            self.keep_used(name, || labels, value, quote);
+            self.keep_used(name, || labels.into(), value, quote);
         }
     }
 
@@ -257,7 +245,7 @@ impl Exposition {
     fn keep_used(
         &mut self,
         name: &str,
-        labels: impl FnOnce() -> Labels,
+        labels: impl FnOnce() -> SharedLabels,
         value: f64,
         quote: impl FnOnce() -> Quote,
     ) {

@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, rc::Rc};
 
 use super::line_signs::LineSigns;
+use crate::text::hash_bytes;
 
 /// Maximum number of cached lines.
 const MAX_CACHED_LINES: usize = 4096;
@@ -37,7 +38,7 @@ impl LineCache {
     /// Looks up a line. Also returns a hash that is equal for lines that differ only in digits.
     pub(crate) fn find(&mut self, line: &str) -> (u64, CacheLookup) {
         strip_digits(line, &mut self.shape);
-        self.hash = hash_shape(&self.shape);
+        self.hash = hash_bytes(&self.shape);
         let known =
             match self.without_digits.get(&self.hash).filter(|(shape, _)| **shape == *self.shape) {
                 None => CacheLookup::Miss,
@@ -46,7 +47,7 @@ impl LineCache {
                     strip_times(line, &mut self.timeless);
                     let known = self
                         .without_times
-                        .get(&hash_shape(&self.timeless))
+                        .get(&hash_bytes(&self.timeless))
                         .filter(|(shape, _)| **shape == *self.timeless);
                     known.map_or(CacheLookup::Miss, |(_, line_signs)| {
                         CacheLookup::SameExceptTime(Rc::clone(line_signs))
@@ -76,7 +77,7 @@ impl LineCache {
                 self.without_times.clear();
             }
             self.without_times.insert(
-                hash_shape(&self.timeless),
+                hash_bytes(&self.timeless),
                 (self.timeless.as_slice().into(), Rc::clone(&line_signs)),
             );
         }
@@ -185,16 +186,6 @@ fn is_time(text: &[u8]) -> bool {
         text,
         [b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9']
     )
-}
-
-/// Hashes a stripped line.
-fn hash_shape(shape: &[u8]) -> u64 {
-    const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
-    let (words, rest) = shape.as_chunks();
-    let sum = words.iter().fold(0, |sum: u64, word| {
-        (sum ^ u64::from_le_bytes(*word)).wrapping_mul(GOLDEN).rotate_left(29)
-    });
-    rest.iter().fold(sum, |sum, byte| (sum ^ u64::from(*byte)).wrapping_mul(GOLDEN).rotate_left(29))
 }
 
 #[cfg(test)]

@@ -7,7 +7,9 @@
 
 mod plain;
 
-pub(in crate::parse) use plain::{Plain, PreviousSample, plain};
+pub(in crate::parse) use plain::{
+    Plain, PreviousSample, Sample as PlainSample, plain, split_value,
+};
 
 use std::borrow::Cow;
 

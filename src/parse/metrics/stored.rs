@@ -169,7 +169,7 @@ fn exposition(series: &Series, point: impl Fn(&Ends) -> Option<Point>) -> Exposi
     let mut metrics = Exposition::default();
     for ((name, labels), ends) in series {
         if let Some(point) = point(ends) {
-            metrics.keep_used(name, || labels.clone(), point.value, || point.quote);
+            metrics.keep_used(name, || labels.as_slice().into(), point.value, || point.quote);
         }
     }
     metrics

@@ -27,7 +27,15 @@ pub(in crate::parse) struct Sample<'a> {
     value: &'a str,
 }
 
-impl Sample<'_> {
+impl<'a> Sample<'a> {
+    /// Joins a plain name with labels and a value, if the value is valid for the name.
+    #[inline]
+    pub(in crate::parse) fn new(head: &'a str, name_length: usize, value: &'a str) -> Option<Self> {
+        let (name, labels) = head.split_at_checked(name_length)?;
+        let labels = labels.get(1..labels.len().saturating_sub(1)).unwrap_or_default();
+        is_value(name, value).then_some(Self { name, labels, value })
+    }
+
     /// Returns the labels, sorted.
     pub(in crate::parse) fn labels(&self) -> Labels {
         let count = self.labels.bytes().filter(|byte| *byte == b'=').count();
@@ -49,7 +57,8 @@ impl Sample<'_> {
 
     /// Parses the value.
     pub(in crate::parse) fn value(&self) -> Option<f64> {
-        parse_number(self.value)
+        // Most of etcd's samples are zero.
+        if self.value == "0" { Some(0.0) } else { parse_number(self.value) }
     }
 }
 
@@ -193,19 +202,23 @@ pub(in crate::parse) fn plain<'a>(
     if let Some(comment) = text.strip_prefix("# ") {
         return is_comment(comment).then_some((Plain::Comment, false));
     }
-    let (head, value) = text.split_at_checked(text.bytes().rposition(|byte| byte == b' ')?)?;
-    let value = value.get(1..)?;
+    let (head, value) = split_value(text)?;
     let is_same = before.advance_if_same_shape(head);
     if !is_same {
         before.read(head)?;
     }
-    let (name, labels) = head.split_at_checked(before.name_length)?;
-    let labels = labels.get(1..labels.len().saturating_sub(1)).unwrap_or_default();
-    if !is_value(name, value) {
+    let Some(sample) = Sample::new(head, before.name_length, value) else {
         before.clear();
         return None;
-    }
-    Some((Plain::Sample(Sample { name, labels, value }), is_same))
+    };
+    Some((Plain::Sample(sample), is_same))
+}
+
+/// Splits a sample into its name with labels, and its value.
+#[inline]
+pub(in crate::parse) fn split_value(text: &str) -> Option<(&str, &str)> {
+    let (head, value) = text.split_at_checked(text.bytes().rposition(|byte| byte == b' ')?)?;
+    Some((head, value.get(1..)?))
 }
 
 /// For each byte: whether it is allowed in an identifier, and whether it is allowed in a label
