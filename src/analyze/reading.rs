@@ -150,6 +150,9 @@ fn read_with(
     let (mut observers, mut pods) = (LineObservers::new(knowledge, &reader), Pods::default());
     (observers.api_server_log, observers.sar) = (api_server_log, sar);
     observers.kubelet_log = kubelet_log;
+    // The stderr of a collected command is about the collection, not about etcd.
+    observers.is_unrelated =
+        lines.source().path().ends_with(STDERR) || is_package_log(lines.source().path());
     observers.writes = is_collected(lines.source().path()).then(LoggedWrites::default);
     let answers = history::read_answers(lines, store, &mut transcript, &mut reader, &mut observers);
     let may_be_edited = !is_command_output(lines.source().path());
@@ -184,16 +187,13 @@ fn read_with(
     let cluster_statuses = pods.finish();
     flush_pods(&mut reader, &mut observers, &mut pods);
     reader.add_tool_outputs(cluster_statuses);
-    // The stderr of a collected command is about the collection, not about etcd.
-    let is_unrelated =
-        lines.source().path().ends_with(STDERR) || is_package_log(lines.source().path());
     let mut extract = Box::new(reader.finish());
     extract.api_server = observers.api_server_log.take().map(Box::new);
     extract.kubelet = observers.kubelet_log.take();
     extract.history = answers.or_else(|| observers.sar.take()?.finish(store)).map(Box::new);
     extract.logged_writes = observers.writes.take().unwrap_or_default();
     let may_be_report = !is_collected(lines.source().path());
-    let observations = (extract.lines > 0 && !is_unrelated).then(|| {
+    let observations = (extract.lines > 0 && !observers.is_unrelated).then(|| {
         let signs = observers.scanner.finish(lines.source(), may_be_report, &extract.measured);
         Box::new(Observations { signs, mentions: observers.mentions })
     });

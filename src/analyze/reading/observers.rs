@@ -28,6 +28,8 @@ pub(super) struct LineObservers<'k> {
     pub(super) sar: Option<Box<Sar>>,
     /// Counts the writes by resource. Only collected files, whose size is limited, pay for this.
     pub(super) writes: Option<LoggedWrites>,
+    /// Whether the text's signs and mentions say nothing about etcd, and need no search.
+    pub(super) is_unrelated: bool,
     /// Whether only the lines count that the reader's filter admits.
     is_filtered: bool,
     /// Whether the records of other programs may be passed over.
@@ -47,6 +49,7 @@ impl<'k> LineObservers<'k> {
             kubelet_log: None,
             sar: None,
             writes: None,
+            is_unrelated: false,
             is_filtered: reader.has_filter(),
             has_fast_paths: reader.has_fast_paths(),
         }
@@ -74,6 +77,9 @@ impl<'k> LineObservers<'k> {
 
     fn scan(&mut self, line: Line<'_>) {
         self.summarize(line);
+        if self.is_unrelated {
+            return;
+        }
         if let Some(entry) = Entry::read(line.text()) {
             return self.scan_entry(line, &entry);
         }
