@@ -49,9 +49,12 @@ fn platform(Part { name: id, of_type, about: name, entries }: &Part<'_>) -> Stri
     )
 }
 
-/// Formats the entries that `wanted` selects, under the names that it returns.
+/// Formats the entries that `wanted` selects, under the names that it returns. They are sorted by
+/// the length of the name, for a binary search; those of one name keep their order.
 fn commands<'t>(entries: &[Entry<'t>], wanted: fn(&'t str) -> Option<&'t str>) -> String {
     let wanted =
         entries.iter().filter_map(|entry| Some((wanted(entry.name)?, unquoted(entry.text))));
-    wanted.map(|command| format!("{command:?}, ")).collect()
+    let mut wanted: Vec<_> = wanted.collect();
+    wanted.sort_by_key(|(name, _)| name.len());
+    wanted.iter().map(|command| format!("{command:?}, ")).collect()
 }

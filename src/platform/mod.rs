@@ -153,9 +153,13 @@ impl Platform {
         let api_2 = if situation.is_api_2 { API_2 } else { &[] };
         let select_commands = |list: &'static [Command]| -> Vec<&'static str> {
             let named = |prefix: &str| -> Vec<&'static str> {
+                // The build sorts each list by the length of the names.
+                let length = prefix.len() + name.len();
+                let first = list.partition_point(|(known, _)| known.len() < length);
                 list.iter()
-                    .filter(|(known, _)| known.len() == prefix.len() + name.len())
-                    .filter(|(known, _)| known.strip_prefix(prefix) == Some(name))
+                    .skip(first)
+                    .take_while(|(known, _)| known.len() == length)
+                    .filter(|(known, _)| known.ends_with(name) && known.starts_with(prefix))
                     .map(|(_, command)| *command)
                     .collect()
             };
@@ -170,6 +174,7 @@ impl Platform {
         };
         [api_2, offline, self.own, self.kind.commands(), ALL]
             .into_iter()
+            .filter(|list| !list.is_empty())
             .map(select_commands)
             .find(|found| !found.is_empty())
             .unwrap_or_default()
