@@ -126,7 +126,7 @@ impl<'t> Haystack<'t> {
 
     /// Returns an offset before which `word` cannot begin, or `None` if it cannot occur.
     #[inline]
-    fn earliest(self, word: &str) -> Option<usize> {
+    pub(crate) fn earliest(self, word: &str) -> Option<usize> {
         let Some(trigrams) = self.trigrams else { return Some(0) };
         let mut earliest = 0;
         for (within, slot) in trigram_slots(word).enumerate() {

@@ -210,7 +210,7 @@ impl Text {
         }
         let mut rest = &*line;
         self.pieces.iter().all(|piece| {
-            let Some(behind) = after_piece(rest, &piece.text) else { return false };
+            let Some(behind) = after_piece(line, rest, &piece.text) else { return false };
             rest = behind;
             let holds = |limit: Limit| {
                 leading_number(rest.trim_start()).is_some_and(|value| {
@@ -248,20 +248,27 @@ fn gap(template: &str) -> Option<(&str, &str, &str)> {
     }
 }
 
-/// Returns the rest of `line` after `piece`. Numbers must match whole: `404` does not match in the
-/// port 34042.
-fn after_piece<'l>(line: &'l str, piece: &str) -> Option<&'l str> {
+/// Returns the text after `piece` in `rest`, which is the end of `line`. Numbers must match whole:
+/// `404` does not match in the port 34042.
+fn after_piece<'l>(line: Haystack<'_>, rest: &'l str, piece: &str) -> Option<&'l str> {
     /// Fewer trailing digits may be the start of a year.
     const MIN_WHOLE_NUMBER_DIGITS: usize = 3;
     let is_digit = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_digit);
     let begins = is_digit(piece.as_bytes().first());
     let ends =
         piece.bytes().rev().take_while(u8::is_ascii_digit).count() >= MIN_WHOLE_NUMBER_DIGITS;
-    let is_whole = |(at, _): &(usize, &str)| {
-        let before = at.checked_sub(1).and_then(|at| line.as_bytes().get(at));
-        !(begins && is_digit(before) || ends && is_digit(line.as_bytes().get(at + piece.len())))
+    let is_whole = |at: &usize| {
+        let before = at.checked_sub(1).and_then(|at| rest.as_bytes().get(at));
+        !(begins && is_digit(before) || ends && is_digit(rest.as_bytes().get(at + piece.len())))
     };
-    line.match_indices(piece).find(is_whole).and_then(|(at, _)| line.get(at + piece.len()..))
+    // The piece usually stands at the first place that the line's index allows.
+    let earliest = line.earliest(piece)?.saturating_sub(line.len() - rest.len());
+    let at = if Haystack::from(rest).has_at(earliest, piece) && is_whole(&earliest) {
+        earliest
+    } else {
+        rest.match_indices(piece).map(|(at, _)| at).find(is_whole)?
+    };
+    rest.get(at + piece.len()..)
 }
 
 /// Whether a piece contains a number that is not part of a name like `v3`.
