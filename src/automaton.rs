@@ -84,8 +84,13 @@ impl<W: AsRef<str>> Automaton<W> {
         self.find_all(text).next().is_some()
     }
 
+    #[inline]
     fn is_equal(&self, found: &[u8], word: &[u8]) -> bool {
-        if self.ignores_case { found.eq_ignore_ascii_case(word) } else { found == word }
+        if self.ignores_case {
+            return found.eq_ignore_ascii_case(word);
+        }
+        // The words of a slot end alike, so the first byte rules most of them out.
+        found.first() == word.first() && found == word
     }
 }
 
