@@ -20,6 +20,17 @@ impl Untrusted {
         Self(text.into())
     }
 
+    /// Replaces the text. One of the same length needs no allocation.
+    pub(crate) fn set(&mut self, text: &str) {
+        if self.0.len() == text.len() {
+            let mut room = std::mem::take(&mut self.0).into_string();
+            text.clone_into(&mut room);
+            self.0 = room.into_boxed_str();
+        } else {
+            self.0 = text.into();
+        }
+    }
+
     /// Returns the unescaped text, for comparing and parsing. Never write it to an output.
     pub fn raw(&self) -> &str {
         &self.0

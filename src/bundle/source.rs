@@ -326,6 +326,12 @@ impl Quote {
         &self.excerpt
     }
 
+    /// Makes this a copy of another quote, in its own memory if possible.
+    pub(crate) fn set(&mut self, other: &Self) {
+        self.citation.clone_from(&other.citation);
+        self.excerpt.set(other.excerpt.raw());
+    }
+
     /// Extends the quote's location to a later line.
     pub fn through(mut self, last: &Citation) -> Self {
         self.citation = self.citation.through(last);

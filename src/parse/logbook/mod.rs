@@ -15,20 +15,18 @@ pub mod pace;
 pub mod raft;
 mod sighting;
 mod source_ports;
+mod start;
 mod zone;
 
 pub(super) use carried::{Amounts, NamedValues, SIGHTING_CAPTURES};
 pub use mark::Mark;
 pub(super) use note::{ProvidedFacts, RepeatedLine, is_trouble, suggests_failure};
 pub use sighting::{MANY_BYTES, MANY_KEYS, ReasonLines, Sighting};
+pub use start::Start;
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    config::setup::Setup,
     log::{Form, LogLine, Stamp, When},
     logbook::{
         activity::Activity, budget::Budget, events::Events, leaderless::Elections,
@@ -36,7 +34,7 @@ use super::{
     },
 };
 use crate::{
-    bundle::{Citation, Line, Quote},
+    bundle::{Citation, Line},
     catalog::{MessageId, WriterKind, messages::compare::is_equal},
     text::Untrusted,
 };
@@ -96,46 +94,6 @@ impl Writer {
     /// Returns the program's relation to etcd. Lines without a program's name count as etcd's own.
     pub fn kind(&self) -> WriterKind {
         self.process.as_ref().map_or(WriterKind::Etcd, |process| WriterKind::of(process.raw()))
-    }
-}
-
-/// The settings that a member logs at startup.
-#[derive(Clone, Debug, Default)]
-pub struct Start {
-    /// etcd's version.
-    pub version: Option<Untrusted>,
-    /// `--initial-cluster`.
-    pub initial_cluster: Option<(Untrusted, Quote)>,
-    /// The heartbeat interval.
-    pub heartbeat: Option<(Duration, Quote)>,
-    /// The election timeout.
-    pub election: Option<(Duration, Quote)>,
-    /// The bootstrap settings. A member that already has data prints none of them.
-    pub setup: Setup,
-}
-
-impl Start {
-    /// Whether every setting present in `other` is present here, with any value.
-    fn has_all_of(&self, other: &Self) -> bool {
-        fn has<T>(own: &Option<T>, other: &Option<T>) -> bool {
-            own.is_some() || other.is_none()
-        }
-        has(&self.version, &other.version)
-            && has(&self.initial_cluster, &other.initial_cluster)
-            && has(&self.heartbeat, &other.heartbeat)
-            && has(&self.election, &other.election)
-            && other.setup.0.keys().all(|flag| self.setup.0.contains_key(flag))
-    }
-
-    /// Fills in missing settings from `other`.
-    fn or(self, other: Self) -> Self {
-        Self {
-            version: self.version.or(other.version),
-            initial_cluster: self.initial_cluster.or(other.initial_cluster),
-            heartbeat: self.heartbeat.or(other.heartbeat),
-            election: self.election.or(other.election),
-            setup: self.setup.or(other.setup),
-        }
     }
 }
 

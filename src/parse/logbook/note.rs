@@ -1,23 +1,24 @@
 //! Updates the summary of a log with one line.
 
-use std::{cell::LazyCell, mem::take, sync::LazyLock};
+use std::sync::LazyLock;
 
 use super::{
     Amounts, CurrentLine, Log, MAX_PEERS, MAX_UNKNOWN_LINES, Mark, NamedValues, ParsedLine,
-    Sighting, Start, carried::value_capture, insert_bounded,
+    Sighting,
+    carried::value_capture,
+    insert_bounded,
+    start::{SETTINGS, provides_setup},
 };
 use crate::{
     automaton::Automaton,
-    bundle::{Citation, Quote},
+    bundle::Citation,
     catalog::{
         MessageId,
         messages::{Class, Hit, Message, MessageMatch, Reason},
         msg,
     },
     parse::{
-        config::{cmdline::etcd_flags, setup::Setup},
-        duration::go_duration,
-        etcdctl::Quoted,
+        config::cmdline::etcd_flags,
         log::{Body, Form, Level, LogLine, When, stack_trace::is_stack},
         logbook::{leaderless::Elections, membership::Membership, raft::Raft},
     },
@@ -57,10 +58,7 @@ pub(in crate::parse) fn is_trouble(read: &LogLine<'_>) -> bool {
         && (read.level.is_some_and(|level| level >= Level::Warn) || suggests_failure(read.words()))
 }
 
-/// Messages in which a member logs its own name. `OWN_ID_PREFIXES` has the ID prefixes of messages
-/// with its own member ID.
-const OWN_NAME_MESSAGES: &[MessageId] = &[msg::IDENTITY_NAME, msg::START_SERVER];
-const PUBLISH_MESSAGES: &[MessageId] = &[msg::SERVING_PUBLISHED, msg::PUBLISH_FAILED];
+/// The ID prefixes of messages in which a member logs its own member ID.
 const OWN_ID_PREFIXES: &[&str] = &[
     "raft-",
     "serving-",
@@ -68,32 +66,6 @@ const OWN_ID_PREFIXES: &[&str] = &[
     msg::MEMBER_RESTARTING.as_str(),
     msg::MEMBER_FORCED_RESTART.as_str(),
 ];
-
-/// Messages in which a member logs its settings.
-const SETTINGS: &[MessageId] = &[
-    msg::IDENTITY_HEARTBEAT,
-    msg::IDENTITY_ELECTION,
-    msg::IDENTITY_INITIAL_CLUSTER,
-    msg::IDENTITY_CLUSTER_TOLD,
-    msg::IDENTITY_CLUSTER_TOKEN,
-    msg::IDENTITY_CLUSTER_STATE,
-    PEER_URLS,
-];
-
-/// The bootstrap settings as pairs of capture name and flag. zap logs them all on one line.
-const SETUP: &[(&str, &str)] = &[
-    ("name", "name"),
-    ("initial-cluster", "initial-cluster"),
-    ("told", "initial-cluster"),
-    ("token", "initial-cluster-token"),
-    ("joins", "initial-cluster-state"),
-    ("advertised", "initial-advertise-peer-urls"),
-    ("urls", "initial-advertise-peer-urls"),
-    ("listens", "listen-peer-urls"),
-];
-
-/// The message with the advertised peer URLs.
-const PEER_URLS: MessageId = msg::IDENTITY_ADVERTISE_PEER_URLS;
 
 impl Log {
     /// Records a line of this log. `hit` is its match in the catalogue.
@@ -193,62 +165,6 @@ impl Log {
         }
     }
 
-    /// Records the member's name, peer URLs and settings.
-    fn note_setup(&mut self, hit: &Hit<'_>, moment: &dyn CurrentLine) {
-        let own_name = hit.get("name").filter(|_| OWN_NAME_MESSAGES.contains(&hit.message.id));
-        if let Some(name) = own_name.or_else(|| published(hit)) {
-            insert_bounded(&mut self.names, name);
-        }
-        for url in hit
-            .get("urls")
-            .filter(|_| hit.message.id == PEER_URLS)
-            .into_iter()
-            .flat_map(|urls| urls.split(','))
-        {
-            insert_bounded(&mut self.peer_urls, url);
-        }
-        self.note_start(hit, moment);
-    }
-
-    fn note_start(&mut self, hit: &Hit<'_>, moment: &dyn CurrentLine) {
-        let quote = LazyCell::new(|| moment.mark().quote);
-        let known = |name: &str| {
-            let duration =
-                hit.get(name).and_then(go_duration).filter(|duration| !duration.is_zero())?;
-            Some((duration, quote.clone()))
-        };
-        let (heartbeat, election) = match hit.message.id {
-            msg::IDENTITY_HEARTBEAT => (known("interval"), None),
-            msg::IDENTITY_ELECTION => (None, known("timeout")),
-            msg::START_SERVER => (known("heartbeat"), known("election")),
-            // A late heartbeat names the interval too; a line at the start is the better one to
-            // show.
-            msg::HEARTBEAT_LATE if self.start.heartbeat.is_none() => {
-                self.start.heartbeat = known("interval");
-                return;
-            }
-            _ => (None, None),
-        };
-        let cluster = hit.get("initial-cluster").filter(|cluster| !cluster.is_empty());
-        let initial_cluster = cluster.map(|cluster| (cluster.into(), quote.clone()));
-        let version =
-            hit.get("version").filter(|_| hit.message.class == Class::Start).map(Untrusted::from);
-        let setup = setup_in(hit, || quote.clone());
-        if version.is_none()
-            && initial_cluster.is_none()
-            && heartbeat.is_none()
-            && election.is_none()
-            && setup.0.is_empty()
-        {
-            return;
-        }
-        let logged = Start { version, initial_cluster, heartbeat, election, setup };
-        if !self.first_start.has_all_of(&logged) {
-            self.first_start = take(&mut self.first_start).or(logged.clone());
-        }
-        self.start = logged.or(take(&mut self.start));
-    }
-
     fn note(&mut self, hit: &Hit<'_>, mark: Mark, moment: &dyn CurrentLine, repeats: u64) {
         if ProvidedFacts::of(hit.message).ids {
             self.note_ids(hit);
@@ -285,31 +201,6 @@ impl Log {
         self.sightings.push(Sighting::new(hit, peer, &moment.mark()));
         at
     }
-}
-
-/// The name that a member publishes, or tries to: `{Name:db-1 ClientURLs:[http://10.0.0.1:2379]}`.
-fn published<'h>(hit: &'h Hit<'_>) -> Option<&'h str> {
-    let attributes =
-        hit.get("attributes").filter(|_| PUBLISH_MESSAGES.contains(&hit.message.id))?;
-    let named = attributes.strip_prefix("{Name:")?;
-    named.get(..memchr::memmem::find(named.as_bytes(), b" ClientURLs:")?)
-}
-
-/// Returns the bootstrap settings in a line.
-fn setup_in(hit: &Hit<'_>, quote: impl Fn() -> Quote) -> Setup {
-    // A member that has data starts without an initial cluster.
-    let is_founding = hit.message.id != msg::START_SERVER
-        || hit.get("initial-cluster").is_some_and(|list| !list.is_empty());
-    if !is_founding || !SETTINGS.iter().chain(OWN_NAME_MESSAGES).any(|id| *id == hit.message.id) {
-        return Setup::default();
-    }
-    let known = |(capture, flag): &(&str, &'static str)| {
-        let value = hit.get(capture).filter(|value| !value.is_empty())?;
-        // zap writes a list.
-        let value: String = value.trim_matches(['[', ']']).split('"').collect();
-        Some((*flag, Quoted { value: value.into(), quote: quote() }))
-    };
-    Setup(SETUP.iter().filter_map(known).collect())
 }
 
 /// The properties of a line that resembles an earlier one.
@@ -401,7 +292,7 @@ impl Log {
             self.note_ids(says);
         }
         if provides.setup {
-            self.note_setup(&says.hit(), moment);
+            self.note_setup(says, moment);
         }
         if provides.raft {
             self.raft.note(says, moment);
@@ -489,13 +380,9 @@ impl ProvidedFacts {
 
     pub(in crate::parse) fn of(message: &Message) -> Self {
         let id = message.id;
-        let has_settings = id == msg::HEARTBEAT_LATE || SETTINGS.contains(&id);
         Self {
             ids: OWN_ID_PREFIXES.iter().any(|begin| id.as_str().starts_with(begin)),
-            setup: OWN_NAME_MESSAGES.contains(&id)
-                || PUBLISH_MESSAGES.contains(&id)
-                || has_settings
-                || message.class == Class::Start,
+            setup: provides_setup(message),
             raft: !(Raft::ignores(id) && Elections::ignores(id) && Membership::ignores(id)),
             value: value_capture(id),
         }

@@ -284,15 +284,19 @@ impl Sighting {
         moment: &(impl CurrentLine + ?Sized),
         repeats: u64,
     ) -> Option<Reason> {
-        // The error is usually the same as in the previous line.
-        if self.error.as_ref().is_none_or(|last| *last != *error) {
-            let before = self.error.replace(error.into());
-            if !before.as_ref().is_some_and(|before| {
-                self.reason.is_some_and(is_port_independent) && differ_in_ports(before.raw(), error)
-            }) {
-                self.reason = reason_of(error);
+        match &mut self.error {
+            // The error is usually the same as in the previous line.
+            Some(last) if last.raw() == error => {}
+            Some(last) => {
+                let has_same_reason = self.reason.is_some_and(is_port_independent)
+                    && differ_in_ports(last.raw(), error);
+                if !has_same_reason {
+                    self.reason = reason_of(error);
+                }
+                self.first_error.get_or_insert_with(|| last.clone());
+                last.set(error);
             }
-            self.first_error = self.first_error.take().or(before);
+            None => (self.error, self.reason) = (Some(error.into()), reason_of(error)),
         }
         let reason = self.reason?;
         self.refused += u64::from(matches!(reason, Reason::Refused | Reason::PodAbsent));
