@@ -366,6 +366,15 @@ fn lines_of_another_program_that_differ_in_numbers_are_taken_without_a_full_read
 }
 
 #[test]
+fn a_line_that_ends_in_a_blank_is_taken_without_a_full_reading() {
+    let line = |list| format!("Nov 22 15:46:32 db-1 etcd[7]: initial cluster = {list}\n");
+    let text = [line(""), line("db-1=http://10.0.0.1:2380")].concat().repeat(100);
+    assert_eq!(difference(&of_text(text.as_bytes(), false), &of_text(text.as_bytes(), true)), None);
+    let full = read_in_full(text);
+    assert!(full < 25, "{full} of 200 lines were read in full");
+}
+
+#[test]
 fn logs_of_several_layouts_in_one_text_are_taken_without_a_full_reading() {
     const BEGIN: [&str; 5] = [
         "{\"level\"",

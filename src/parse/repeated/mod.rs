@@ -156,7 +156,8 @@ impl RepeatedLines {
         {
             return None;
         }
-        if !is_plain(text, after_date, header) || may_quote(words) {
+        // Each restart of etcd up to 3.4 logs `initial cluster = `. The shape keeps that blank.
+        if !is_plain(text, after_date.trim_ascii_end(), header) || may_quote(words) {
             return None;
         }
         // The message lookup is slow, so do it only if the shape can be stored.
