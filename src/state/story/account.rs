@@ -63,17 +63,22 @@ impl<'f> Account<'f> {
     fn of(who: Who, mut logs: Vec<&'f MemberLog>, clocks: &Clocks) -> Self {
         // The longest copy of a log is the one that is cited.
         logs.sort_by_key(|log| Reverse(log.log.lines));
-        let sightings = logs.iter().flat_map(|log| log.log.sightings());
-        let slices = sightings.map(|seen| seen.activity.slices().len()).sum();
+        let (mut slices, mut copies) = (0, BTreeMap::<_, usize>::new());
+        for seen in logs.iter().copied().flat_map(|log| log.log.sightings()) {
+            slices += seen.activity.slices().len();
+            *copies.entry((seen.message.id, &seen.peer)).or_default() += 1;
+        }
         let (mut traces, mut unknown) = (Vec::with_capacity(slices), Vec::new());
         let (mut told, mut told_unknown) = (BTreeMap::<_, Told>::new(), Told::default());
         for log in logs.iter().copied() {
             let clock = clocks.of_log(log);
             for seen in log.log.sightings() {
-                let told = told.entry((seen.message.id, &seen.peer)).or_default();
-                traces.extend(
-                    told.new_among(Trace::all_of(log, seen, clock), |it| (it.first, it.last)),
-                );
+                let (key, known) = ((seen.message.id, &seen.peer), traces.len());
+                Trace::append_all(&mut traces, log, seen, clock);
+                if copies.get(&key).is_some_and(|count| *count > 1) {
+                    let (told, own) = (told.entry(key).or_default(), traces.split_off(known));
+                    traces.extend(told.new_among(own, |it| (it.first, it.last)));
+                }
             }
             traces.extend(undated_ends(log, clock));
             let slices = log.log.unknown_activity().into_iter().flat_map(|it| it.slices());

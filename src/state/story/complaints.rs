@@ -110,8 +110,8 @@ pub(super) fn kind_of(account: &Account<'_>, trace: &Trace<'_>) -> Option<(Story
         msg::CLIENT_SNAPSHOT_FETCHED => StoryKind::Backup,
         msg::SNAP_APPLIED => StoryKind::Snapshot,
         // At debug level etcd logs these for every request.
-        msg::REQUEST_STATS if trace.longest < Some(MIN_SLOW) => return None,
-        _ if SLOW_REQUESTS.contains(&id) && trace.longest >= Some(MIN_STALL) => {
+        msg::REQUEST_STATS if trace.longest() < Some(MIN_SLOW) => return None,
+        _ if SLOW_REQUESTS.contains(&id) && trace.longest() >= Some(MIN_STALL) => {
             StoryKind::RequestStall
         }
         _ if SLOW_REQUESTS.contains(&id) => StoryKind::SlowRequests,

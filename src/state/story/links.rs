@@ -43,7 +43,7 @@ pub(super) fn happenings(
     for (account, runs) in members {
         let mut by_peer: BTreeMap<u64, Vec<&Trace<'_>>> = BTreeMap::new();
         for trace in account.traces.iter().filter(|trace| tells(trace)) {
-            trace.peer_id.into_iter().for_each(|id| by_peer.entry(id).or_default().push(trace));
+            trace.peer_id().into_iter().for_each(|id| by_peer.entry(id).or_default().push(trace));
         }
         for (id, traces) in by_peer {
             losses.extend(of_link(account, runs, &Who::of_id(id, facts), &traces));

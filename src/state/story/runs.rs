@@ -183,6 +183,8 @@ impl Run {
         }
         end.longest = None;
         let Some((known_sign, known)) = self.ends.last_mut() else {
+            // Most runs have one end, and a crash loop has a thousand runs.
+            self.ends.reserve_exact(1);
             return self.ends.push((sign, end));
         };
         let distance = end.from.duration_since(known.until);

@@ -21,27 +21,21 @@ use crate::{
     text::Untrusted,
 };
 
-/// The lines of one message in one slice of time.
-#[derive(Clone, Copy, Debug)]
+/// The lines of one message in one slice of time. A long log has tens of thousands of traces, and
+/// their size decides the time that the story takes.
+#[derive(Debug)]
 pub(super) struct Trace<'f> {
     pub(super) message: &'static Message,
     /// The peer, unit or process that the lines name.
     pub(super) peer: Option<&'f Untrusted>,
-    /// The id of that peer.
-    pub(super) peer_id: Option<u64>,
     /// The leader, changed member, alarm or exit status that the lines name.
     pub(super) value: Option<&'f Untrusted>,
     pub(super) term: Option<u64>,
     pub(super) first: Timestamp,
     pub(super) last: Timestamp,
-    /// The time of the line with the longest duration.
-    pub(super) worst: Timestamp,
-    /// The time of the slow operations that the lines report.
-    pub(super) slow: Option<(Timestamp, Timestamp)>,
     pub(super) count: u64,
-    pub(super) longest: Option<Duration>,
+    pub(super) worst: Option<Box<Worst<'f>>>,
     pub(super) first_line: &'f Citation,
-    pub(super) worst_line: &'f Citation,
     pub(super) last_line: &'f Citation,
     /// The program that wrote the lines, if it does not run etcd.
     pub(super) other_program: Option<&'f Untrusted>,
@@ -49,18 +43,38 @@ pub(super) struct Trace<'f> {
     pub(super) is_undated: bool,
 }
 
+/// The line of a trace with the longest duration. Most messages have no duration.
+#[derive(Debug)]
+pub(super) struct Worst<'f> {
+    pub(super) took: Duration,
+    pub(super) at: Timestamp,
+    line: &'f Citation,
+    /// The time of the slow operations that all lines of the trace report.
+    slow: Option<(Timestamp, Timestamp)>,
+}
+
 impl<'f> Trace<'f> {
-    /// Returns the traces of the dated lines of a sighting.
-    pub(super) fn all_of(log: &'f MemberLog, seen: &'f Sighting, clock: Placement) -> Vec<Self> {
+    /// Appends the traces of the dated lines of a sighting.
+    pub(super) fn append_all(
+        all: &mut Vec<Self>,
+        log: &'f MemberLog,
+        seen: &'f Sighting,
+        clock: Placement,
+    ) {
         let stalls = seen.bursts.iter().map(|it| (clock.place(it.from), clock.place(it.until)));
         let stalls: Spans = stalls.collect();
         let any = Self::at(log, seen, Timestamp::MIN, seen.first.quote.citation());
         let at_line = |DatedLine { when, citation }: &'f DatedLine| {
             let at = clock.place(*when);
-            let (first_line, worst_line, last_line) = (citation, citation, citation);
-            Self { first: at, last: at, worst: at, first_line, worst_line, last_line, ..any }
+            Self {
+                first: at,
+                last: at,
+                worst: None,
+                first_line: citation,
+                last_line: citation,
+                ..any
+            }
         };
-        let mut all = Vec::with_capacity(seen.activity.slices().len());
         for slice in seen.activity.slices() {
             if slice.values.len() > 1 && names_member(seen.message) {
                 all.extend(slice.values.iter().map(|(value, line)| Self {
@@ -71,25 +85,26 @@ impl<'f> Trace<'f> {
                 continue;
             }
             let first = at_line(&slice.first);
-            let worst = slice.longest.as_deref();
             let is_instant = slice.last.when == slice.first.when;
             let last = if is_instant { first.first } else { clock.place(slice.last.when) };
+            let worst = slice.longest.as_deref().map(|(took, line)| Worst {
+                took: *took,
+                at: clock.place(line.when),
+                line: &line.citation,
+                // A difference of clocks is not the length of an operation.
+                slow: slow_time(slice, (first.first, last), clock, &stalls)
+                    .filter(|_| seen.message.id != msg::PEER_CLOCK_DIFFERENCE),
+            });
             all.push(Self {
                 value: slice.value(),
                 term: slice.term,
                 last: last.max(first.first),
-                worst: worst.map_or(first.first, |(_, line)| clock.place(line.when)),
-                // A difference of clocks is not the length of an operation.
-                slow: slow_time(slice, (first.first, last), clock, &stalls)
-                    .filter(|_| first.message.id != msg::PEER_CLOCK_DIFFERENCE),
                 count: slice.count,
-                longest: worst.map(|(took, _)| *took),
-                worst_line: worst.map_or(first.first_line, |(_, line)| &line.citation),
+                worst: worst.map(Box::new),
                 last_line: &slice.last.citation,
                 ..first
             });
         }
-        all
     }
 
     /// Returns the trace of one line.
@@ -103,21 +118,35 @@ impl<'f> Trace<'f> {
         Self {
             message: seen.message,
             peer: seen.peer.as_ref(),
-            peer_id: seen.peer.as_ref().and_then(member_id),
             value: None,
             term: None,
             first: at,
             last: at,
-            worst: at,
-            slow: None,
             count: 1,
-            longest: None,
+            worst: None,
             first_line: line,
-            worst_line: line,
             last_line: line,
             other_program: log.writer.process.as_ref().filter(|_| is_other),
             is_undated: false,
         }
+    }
+
+    /// Returns the id of the peer.
+    pub(super) fn peer_id(&self) -> Option<u64> {
+        member_id(self.peer?)
+    }
+
+    /// Returns the longest duration in the lines.
+    pub(super) fn longest(&self) -> Option<Duration> {
+        self.worst.as_ref().map(|worst| worst.took)
+    }
+
+    fn worst_line(&self) -> &'f Citation {
+        self.worst.as_ref().map_or(self.first_line, |worst| worst.line)
+    }
+
+    fn slow(&self) -> Option<(Timestamp, Timestamp)> {
+        self.worst.as_ref()?.slow
     }
 
     /// Returns the id of the leader or the changed member.
@@ -126,12 +155,12 @@ impl<'f> Trace<'f> {
     }
 
     pub(super) fn happening(&self, kind: StoryKind, who: &Who) -> Happening {
-        let (from, until) = self.slow.unwrap_or((self.first, self.last));
-        let lines = [self.first_line, self.worst_line, self.last_line];
+        let (from, until) = self.slow().unwrap_or((self.first, self.last));
+        let lines = [self.first_line, self.worst_line(), self.last_line];
         Happening {
             until,
             count: self.count,
-            longest: self.longest,
+            longest: self.longest(),
             blur: self.last.duration_since(self.first),
             ..Happening::citing(kind, who.clone(), from, &lines)
         }
@@ -139,8 +168,8 @@ impl<'f> Trace<'f> {
 
     /// Adds these lines to an earlier happening, like [`Happening::extend`].
     pub(super) fn prolong(&self, open: &mut Happening) {
-        let until = self.slow.map_or(self.last, |(_, until)| until);
-        open.reach((until, self.last_line), (self.longest, self.worst_line));
+        let until = self.slow().map_or(self.last, |(_, until)| until);
+        open.reach((until, self.last_line), (self.longest(), self.worst_line()));
         open.blur = open.blur.max(self.last.duration_since(self.first));
     }
 

@@ -124,15 +124,11 @@ impl Tracks {
                 _ => continue,
             };
             let range = MsRange::between(trace.first, trace.last);
-            let worst = trace.worst.as_millisecond().max(range.from).min(range.to);
-            add(
-                complaint,
-                Batch {
-                    range,
-                    count: trace.count,
-                    longest: trace.longest.map(|took| (worst, took)),
-                },
-            );
+            let longest = trace
+                .worst
+                .as_ref()
+                .map(|worst| (worst.at.as_millisecond().max(range.from).min(range.to), worst.took));
+            add(complaint, Batch { range, count: trace.count, longest });
         }
         account.unknown.iter().for_each(|it| add(Complaint::Error, Batch::from(it)));
         of_clients
