@@ -1,5 +1,5 @@
-//! Decompresses a stream in chunks. If a CPU is available, a separate thread does this while the
-//! consumer reads.
+//! Decompresses a stream in chunks. If the stream is long and a CPU is available, a separate thread
+//! does this while the consumer reads.
 
 use std::{
     cell::Cell,
@@ -18,6 +18,9 @@ const CHUNK_BYTES: usize = 256 * 1024;
 /// Maximum number of chunks in flight. With 4, both threads sleep three times as often; 16 is no
 /// faster.
 const MAX_CHUNKS: usize = 8;
+/// The number of chunks, 32 MiB, before the thread starts. Measured on logs in gzip, it would save
+/// some 20 ms of waiting for them, and cost a tenth more CPU time in page faults and cache misses.
+const CHUNKS_BEFORE_THREAD: usize = 128;
 
 /// A stream that can be handed to another thread.
 type Stream = Box<dyn Read + Send>;
@@ -67,6 +70,8 @@ enum ChunkSource {
 /// position.
 pub(in crate::bundle) struct ReadAhead {
     from: ChunkSource,
+    /// The number of chunks until the thread starts, if one is still to start.
+    chunks_before_thread: Option<usize>,
     piece: Chunk,
     at: usize,
     at_eof: bool,
@@ -76,32 +81,14 @@ pub(in crate::bundle) struct ReadAhead {
 /// Reads the stream on demand on the calling thread, for callers that already run one thread per
 /// CPU.
 pub(in crate::bundle) fn read_inline(stream: Stream, read: Meter, used: Meter) -> ReadAhead {
-    ReadAhead::new(ChunkSource::Inline(ChunkReader { stream, read }), used)
+    ReadAhead::new(ChunkReader { stream, read }, None, used)
 }
 
-/// Reads the stream ahead on a new thread, if one can be spawned. `read` counts the compressed
+/// Reads a long stream ahead on a new thread, if one can be spawned. `read` counts the compressed
 /// bytes read. `used` is set to the compressed bytes behind the output consumed so far, which does
 /// not depend on how far ahead the thread is.
 pub(in crate::bundle) fn read_in_background(stream: Stream, read: Meter, used: Meter) -> ReadAhead {
-    // The thread takes the reader out of this slot, so it is still available if spawning fails.
-    let held = Arc::new(Mutex::new(Some(ChunkReader { stream, read })));
-    let (filler, emptier) = relay(MAX_CHUNKS);
-    let to_thread = Arc::clone(&held);
-    let take =
-        |held: &Mutex<Option<ChunkReader>>| held.lock().ok().and_then(|mut held| held.take());
-    let started = Builder::new().name("unpack".into()).spawn(move || {
-        if let Some(pieces) = take(&to_thread) {
-            produce_chunks(pieces, &filler);
-        }
-    });
-    let from = if started.is_err()
-        && let Some(pieces) = take(&held)
-    {
-        ChunkSource::Inline(pieces)
-    } else {
-        ChunkSource::Thread(emptier)
-    };
-    ReadAhead::new(from, used)
+    ReadAhead::new(ChunkReader { stream, read }, Some(CHUNKS_BEFORE_THREAD), used)
 }
 
 /// Sends chunks until the stream ends or the consumer is dropped.
@@ -117,13 +104,37 @@ fn produce_chunks(mut pieces: ChunkReader, to: &Producer<Chunk, Vec<u8>>) {
 }
 
 impl ReadAhead {
-    fn new(from: ChunkSource, used: Meter) -> Self {
+    fn new(reader: ChunkReader, chunks_before_thread: Option<usize>, used: Meter) -> Self {
         Self {
-            from,
+            from: ChunkSource::Inline(reader),
+            chunks_before_thread,
             piece: Chunk { bytes: Vec::new(), packed: 0, error: None },
             at: 0,
             at_eof: false,
             used,
+        }
+    }
+
+    /// Hands the stream to a new thread. If none can be spawned, reading goes on as before.
+    fn start_thread(&mut self) {
+        let slot = Arc::new(Mutex::new(None::<ChunkReader>));
+        let to_thread = Arc::clone(&slot);
+        // The lock makes the thread wait until the reader is in the slot.
+        let Ok(mut handed) = slot.lock() else { return };
+        let (producer, consumer) = relay(MAX_CHUNKS);
+        let started = Builder::new().name("unpack".into()).spawn(move || {
+            let reader = to_thread.lock().ok().and_then(|mut slot| slot.take());
+            if let Some(reader) = reader {
+                produce_chunks(reader, &producer);
+            }
+        });
+        if started.is_ok()
+            && let ChunkSource::Inline(reader) =
+                std::mem::replace(&mut self.from, ChunkSource::Thread(consumer))
+        {
+            *handed = Some(reader);
+            // The relay takes back only its own buffers.
+            self.piece.bytes = Vec::new();
         }
     }
 
@@ -133,6 +144,10 @@ impl ReadAhead {
             self.at_eof = true;
             return Err(error);
         }
+        if self.chunks_before_thread == Some(0) {
+            self.start_thread();
+        }
+        self.chunks_before_thread = self.chunks_before_thread.and_then(|left| left.checked_sub(1));
         let spent = std::mem::take(&mut self.piece.bytes);
         self.at = 0;
         let piece = match &mut self.from {
@@ -195,6 +210,14 @@ impl Read for ReadAhead {
 mod tests {
     use super::*;
 
+    fn with_thread_after<const CHUNKS: usize>(
+        stream: Stream,
+        read: Meter,
+        used: Meter,
+    ) -> ReadAhead {
+        ReadAhead::new(ChunkReader { stream, read }, Some(CHUNKS), used)
+    }
+
     /// A stream that fails after a given number of bytes.
     struct FailingReader {
         left: usize,
@@ -215,7 +238,7 @@ mod tests {
     #[test]
     fn all_bytes_are_delivered_before_the_error() {
         for length in [0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, CHUNK_BYTES + 1, 11 * CHUNK_BYTES + 7] {
-            for unpack in [read_in_background, read_inline] {
+            for unpack in [read_inline, with_thread_after::<0>, with_thread_after::<1>] {
                 let mut read = Vec::new();
                 let stream = Box::new(FailingReader { left: length });
                 let error = unpack(stream, Meter::default(), Meter::default())
@@ -230,7 +253,7 @@ mod tests {
     fn bytes_keep_their_order_and_eof_is_final() {
         let bytes: Vec<u8> =
             (0..3 * CHUNK_BYTES + 5).map(|n| u8::try_from(n % 251).unwrap()).collect();
-        let mut stream = read_in_background(
+        let mut stream = with_thread_after::<1>(
             Box::new(io::Cursor::new(bytes.clone())),
             Meter::default(),
             Meter::default(),
@@ -243,7 +266,7 @@ mod tests {
 
     #[test]
     fn compressed_bytes_are_counted_when_consumed() {
-        for unpack in [read_in_background, read_inline] {
+        for unpack in [read_inline, with_thread_after::<0>, with_thread_after::<1>] {
             let (read, used) = (Meter::default(), Meter::default());
             let stream = read.wrap(io::Cursor::new(vec![b'x'; 9 * CHUNK_BYTES]));
             let mut stream = unpack(Box::new(stream), read.clone(), used.clone());
@@ -265,7 +288,7 @@ mod tests {
             }
         }
         let alive = Arc::new(Mutex::new(()));
-        let mut stream = read_in_background(
+        let mut stream = with_thread_after::<0>(
             Box::new(Endless(Arc::clone(&alive))),
             Meter::default(),
             Meter::default(),
