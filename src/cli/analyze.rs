@@ -236,7 +236,10 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         if let Some(inputs) = named {
             explain::add_inputs_to_explain_commands(&mut diagnosis, &inputs);
         }
-        Ok(finish(&evidence, diagnosis))
+        let finished = finish(&evidence, diagnosis);
+        // The process ends after the report, which frees the evidence faster than dropping it.
+        std::mem::forget(evidence);
+        Ok(finished)
     };
     let read = progress::watch(&limits.meter, &all_inputs, output, &words.shell, || {
         read_with_earlier(&inputs, &arguments.before, &limits, &knowledge).and_then(judge)
