@@ -35,6 +35,13 @@ impl Row {
         !self.is_obtained() && !self.is_failed_check()
     }
 
+    /// Whether journalctl exited with 1, for another reason than permissions or an absent journal.
+    pub(crate) fn is_journal_error(&self) -> bool {
+        self.state == Some(RowState::Failed)
+            && self.exit_code == Some(1)
+            && self.argv.first().is_some_and(|program| program == "journalctl")
+    }
+
     fn is_failed_check(&self) -> bool {
         let (why, bytes) = (self.why.as_deref().unwrap_or_default(), self.bytes.unwrap_or(0));
         self.state == Some(RowState::Failed)

@@ -191,10 +191,10 @@ impl Collected {
     }
 
     /// Whether every planned row is there or does not apply, and nothing ended the collection
-    /// early.
+    /// early. An error of journalctl does not count, because scripts rely on exit code 0 for it.
     pub fn is_complete(&self) -> bool {
-        self.manifest.ended_by.is_none()
-            && self.manifest.rows.iter().all(|row| !row.is_missing() && !was_cut_short(row))
+        let is_gap = |row: &Row| row.is_missing() && !row.is_journal_error() || was_cut_short(row);
+        self.manifest.ended_by.is_none() && !self.manifest.rows.iter().any(is_gap)
     }
 }
 

@@ -301,5 +301,5 @@ fn native_histograms_give_the_same_recording_and_missing_ones_are_named() {
     let expected = collected(classic.clone());
     assert_eq!(collected(native.clone()), expected);
     assert_eq!(collected([classic, native].concat()), expected);
-    assert!(collected(Vec::new()).1.contains("cannot show a slow disk"));
+    assert!(collected(Vec::new()).1.contains("skipped: Prometheus has no etcd_disk_wal_fsync"));
 }

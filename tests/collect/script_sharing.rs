@@ -120,7 +120,7 @@ fn a_bundle_stays_marked_until_the_last_line_of_the_script_redacts_it() {
 }
 
 #[test]
-fn a_failed_journalctl_is_missing_and_a_chosen_file_name_is_kept() {
+fn a_failed_journalctl_is_reported_with_exit_code_0_and_a_chosen_file_name_is_kept() {
     let site = Site::healthy();
     site.tool(
         "journalctl",
@@ -130,12 +130,13 @@ fn a_failed_journalctl_is_missing_and_a_chosen_file_name_is_kept() {
            esac; exit 1"#,
     );
     let run = site.collect(&["--interval=0s", "--lang=zh"]);
-    assert!(run.code == 3 && run.stdout.contains("退出码 1：Failed"), "{}", run.describe());
+    assert!(run.code == 0 && run.stdout.contains("退出码 1：Failed"), "{}", run.describe());
     let by_program = site.take().0;
     let script = short_script(&site, &["--redact=names"], &["journal/k", "log_units,no_moment"]);
     let output = site.shell(&["busybox", "sh"], &script, &["-o", "out/a.tar.gz"]).output().unwrap();
     let run = Run::of(&output);
     assert!(run.stderr.ends_with("/out/a.tar.gz --redact names\n"), "{}", run.describe());
+    assert!(run.code == 0 && run.stderr.contains("missing; manifest.json"), "{}", run.describe());
     for manifest in [by_program, site.take().0] {
         let state = |unit| state_of(&manifest, &format!("journal/{unit}.log"))["state"].clone();
         assert_eq!(

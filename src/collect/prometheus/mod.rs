@@ -235,7 +235,7 @@ impl Files<'_> {
             _ if is_cut => (RowState::Skipped, super::NO_ROOM_REASON),
             (Some(failure), _) => (state_of(failure), failure.reason()),
             _ if since.is_none() => (RowState::NotFound, targets::NO_SERIES),
-            _ if !ranges.has_fsyncs => return Ok(Some((RowState::NotFound, NO_FSYNCS.to_owned()))),
+            _ if !ranges.has_fsyncs => return Ok(Some((RowState::Skipped, NO_FSYNCS.to_owned()))),
             (None, Some(failure)) => {
                 let why = format!("node_exporter series are missing: {}", failure.reason());
                 return Ok(Some((RowState::Skipped, why)));

@@ -288,7 +288,7 @@ finish() {
     seal cat || return 4
   fi
   last_words
-  if [ "$missing" -gt 0 ] || [ -n "$stop" ]; then return 3; fi
+  if [ "$missing" -gt "$journal_errors" ] || [ -n "$stop" ]; then return 3; fi
 }
 
 # Says where the bundle is, what it lacks, and what to do with it.
@@ -444,7 +444,7 @@ listen() { while read -r word; do if [ "$word" = stop ]; then kill -TERM $$; fi;
 
 main() {
   listener='' denial='' refused=0 asked_for_version=0 login_refused='' login_wanted='' has_users=''
-  dry='' target='' stop='' dog='' packed='' help='' help_only='' unread_files='' missing=0 commands=0 all_bytes=0
+  dry='' target='' stop='' dog='' packed='' help='' help_only='' unread_files='' missing=0 journal_errors=0 commands=0 all_bytes=0
   server_version='' client_version='' version_name='' largest_db='' has_journal='' has_cron='' slow_ms=0 quick_etcdctl='' quick_metrics='' quick_http=''
   api='' cri_config='' silent=' ' has_healthy='' is_learner='' voters='' looked='' listed='' has_version='' stalled='' answering=' ' refusing=' '
   background='' pending='' started_rows=0 is_background='' manifest_rows=rows it='' member='' its_login=''

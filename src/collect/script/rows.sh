@@ -575,6 +575,10 @@ is_failed_check() {
 
 count_row() {
   case $state in '' | collected | empty | truncated | skipped | withheld) ;; *) is_failed_check || missing=$((missing + 1)) ;; esac
+  # An error of journalctl is reported, but scripts rely on exit code 0 for it.
+  case "$state $path $why" in
+    'failed journal/'*' ended with 1:'* | 'failed history/jobs-'*' ended with 1:'*) journal_errors=$((journal_errors + 1)) ;;
+  esac
   if [ -n "$ms" ] && [ "$does" = run ]; then commands=$((commands + 1)); fi
 }
 
