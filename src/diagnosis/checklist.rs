@@ -24,6 +24,9 @@ pub struct Checklist {
     /// The age of the newest backup that was found intact.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub intact_backup_age_seconds: Option<i64>,
+    /// The warning that the evidence is not redacted yet. JSON has it among the verdict's remarks.
+    #[serde(skip)]
+    pub unredacted: Option<String>,
 }
 
 impl Checklist {

@@ -60,6 +60,7 @@ impl Sheet {
         }
         let risks = diagnosis.coming_up.iter().map(|row| in_sentence(&row.says)).collect();
         let mut lists = vec![
+            (own.before_sharing.to_owned(), checklist.unredacted.iter().cloned().collect()),
             (words.repair.title.to_owned(), changes::answers(diagnosis)),
             (words.backups.title.to_owned(), super::backups::sentences(diagnosis, words)),
             (own.findings.to_owned(), found),

@@ -100,7 +100,15 @@ fn a_bundle_stays_marked_until_the_last_line_of_the_script_redacts_it() {
     let marked = fs::read_dir(&folder).unwrap().next().unwrap().unwrap().path();
     let marked = marked.to_str().unwrap();
     assert!(marked.ends_with("Z_UNREDACTED.tar.gz"), "{marked}");
-    for verb in ["inspect", "analyze", "analyze --format=json", "analyze --format=html"] {
+    for verb in [
+        "inspect",
+        "analyze",
+        "analyze --format=json",
+        "analyze --format=html",
+        "analyze --checklist",
+        "analyze --checklist --format=md",
+        "analyze --checklist --format=html",
+    ] {
         let said = site::run(&verb.split(' ').chain([marked]).collect::<Vec<_>>()).stdout;
         assert!(said.contains("not redacted yet"), "{verb}: {said}");
     }

@@ -4,7 +4,7 @@
 mod measured;
 mod required;
 
-use super::{Evidence, sources};
+use super::{Evidence, remarks, sources};
 use crate::{
     diagnosis::{
         CertificateRow, Check, CheckResult, Checklist, Code, Diagnosis, Finding, Outcome, Severity,
@@ -59,6 +59,7 @@ pub fn checklist(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> C
         certificates: certificates.collect(),
         backup_age_seconds: backups::newest(&evidence.facts).map(|last| last.age_seconds),
         intact_backup_age_seconds: backups::newest_intact(&evidence.facts).map(|it| it.age_seconds),
+        unredacted: remarks::of_unredacted(&evidence.facts, words).map(|remark| remark.says),
     }
 }
 
