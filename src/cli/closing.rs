@@ -16,17 +16,15 @@ use std::{
 use super::{
     Exit, advice,
     analyze::FailOn,
-    collect::{
-        before::{self, Before},
-        row_name,
-    },
+    collect::before::{self, Before},
+    missing,
     output::Output,
     processors::processors,
     sharing,
 };
 use crate::{
     analyze,
-    bundle::{EndedBy, Input, Limits, Row, RowState},
+    bundle::{EndedBy, Input, Limits, Row},
     collect::{Collected, Prometheus, was_cut_short},
     diagnosis::{Diagnosis, Subject},
     render::{self, units, wrap},
@@ -182,9 +180,6 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
 /// The number of digest digits shown: enough to distinguish two bundles at a glance.
 const DIGEST_DIGITS: usize = 12;
 
-/// More reasons for missing evidence than these make a sentence too long to read.
-const REASONS_IN_A_SENTENCE: usize = 2;
-
 /// Writes the missing evidence with advice, the bundle's path and digest, and the next steps.
 /// A terminal gets less, so that the answer stays on the screen.
 fn write_bundle_summary(
@@ -210,20 +205,16 @@ fn write_bundle_summary(
     }
     let count =
         |n: usize| Values::from([("n", n.to_string()), ("of", manifest.rows.len().to_string())]);
-    let reasons = by_reason(&missing, is_brief, words);
     if missing.is_empty() {
-        if manifest.ended_by.is_none() {
+        if manifest.ended_by.is_none() && !is_brief {
             wrap::item(out, width, "", &fill(words.collect.complete, &count(0)))?;
         }
     } else if is_brief {
-        let (named, others) = reasons.split_at(reasons.len().min(REASONS_IN_A_SENTENCE));
-        let mut values = count(missing.len());
-        values.insert("reasons", collected.unmask(&named.join(words.marks.clause)));
-        values.extend((!others.is_empty()).then(|| ("others", others.len().to_string())));
-        wrap::item(out, width, "", &fill(words.collect.missing_briefly, &values))?;
+        let sentence = missing::sentence(&missing, manifest.rows.len(), words);
+        wrap::item(out, width, "", &collected.unmask(&sentence))?;
     } else {
         wrap::item(out, width, "", &fill(words.collect.missing, &count(missing.len())))?;
-        for line in &reasons {
+        for line in &missing::lines(&missing, words) {
             wrap::item(out, width, "  - ", &collected.unmask(line))?;
         }
     }
@@ -268,48 +259,4 @@ fn write_bundle_summary(
     wrap::item(out, width, "", &fill(words.collect.evidence, &values))?;
     wrap::item(out, width, "", &fill(words.collect.report, &values))?;
     wrap::item(out, width, "", words.collect.send)
-}
-
-/// Lists the missing files with one line per reason, so that seven rows that lack etcdctl are
-/// reported once.
-fn by_reason(missing: &[&Row], is_brief: bool, words: &Words) -> Vec<String> {
-    // Include the node's name if files of several nodes are missing.
-    let node = |row: &&Row| row.path.split('/').nth(1).map(str::to_owned);
-    let are_several = missing.iter().map(node).collect::<BTreeSet<_>>().len() > 1;
-    let name = |row: &Row| {
-        let whole = row.path.strip_prefix("nodes/").unwrap_or(&row.path);
-        if are_several { whole.to_owned() } else { row_name(row).to_owned() }
-    };
-    let reason = |row: &Row| (row.state, row.why.clone());
-    let mut reasons: Vec<(&Row, usize)> = Vec::new();
-    for row in missing {
-        match reasons.iter_mut().find(|(first, _)| reason(first) == reason(row)) {
-            Some((_, more)) => *more += 1,
-            None => reasons.push((row, 0)),
-        }
-    }
-    let line = |(row, more): (&Row, usize)| {
-        let more = if more > 0 {
-            fill(words.collect.and_more, &Values::from([("n", more.to_string())]))
-        } else {
-            String::new()
-        };
-        if is_brief {
-            let why = row.why.as_deref().unwrap_or(row.state.map_or("", RowState::as_str));
-            let [open, close] = words.marks.aside;
-            return format!("{}{more}{open}{}{close}", name(row), words.translate(why));
-        }
-        let why = row
-            .why
-            .as_deref()
-            .map(|why| format!("{}{}", words.marks.colon, words.translate(why)))
-            .unwrap_or_default();
-        format!(
-            "{}{more}{}{}{why}",
-            name(row),
-            words.marks.colon,
-            words.translate(row.state.map_or("", RowState::as_str))
-        )
-    };
-    reasons.into_iter().map(line).collect()
 }

@@ -16,6 +16,7 @@ mod inspect;
 mod language;
 mod limits;
 mod man;
+mod missing;
 mod output;
 mod overwrite;
 mod place;

@@ -139,11 +139,12 @@ fn each_spelling_stops_a_watch_of_the_other() {
 #[test]
 #[ignore = "needs script: tests/run runs it"]
 fn a_terminal_gets_one_line_of_progress_and_ends_with_the_file_to_send() {
-    for (language, progress, missing) in
-        [("en", "collecting item", " missing: "), ("zh", "正在采集第", "项中有")]
-    {
+    for (language, progress, missing) in [
+        ("en", "collecting item", "(ended with 1: broken); requests to etcd got no answer."),
+        ("zh", "正在采集第", "broken）；发往 etcd 的请求没有得到响应。"),
+    ] {
         let site = Site::healthy();
-        site.tool("curl", "echo broken >&2; exit 1");
+        site.tool("curl", r#"echo broken >&2; case "$*" in */metrics*) exit 7;; esac; exit 1"#);
         let collect = site.command(URL, &["--interval", "0s", "--color=never", "--lang", language]);
         let words = std::iter::once(collect.get_program()).chain(collect.get_args());
         let words: Vec<_> = words.map(|word| format!("'{}'", word.to_string_lossy())).collect();
@@ -153,7 +154,8 @@ fn a_terminal_gets_one_line_of_progress_and_ends_with_the_file_to_send() {
         let (erased, ending) = screen.rsplit_once("\r\u{1b}[K").unwrap();
         assert!(erased.contains(progress) && !erased.contains('\n'), "{erased}");
         assert!(erased.split("\r\u{1b}[K").all(|line| line.width() < 80), "{erased}");
-        assert!(ending.contains(missing), "{ending}");
+        let unwrapped = |text: &str| text.split_whitespace().collect::<String>();
+        assert!(unwrapped(ending).contains(&unwrapped(missing)), "{ending}");
         assert_eq!(ending.lines().last().map(str::trim), site.bundle().to_str(), "{ending}");
     }
 }
