@@ -247,8 +247,7 @@ fn write_bundle_summary(
         ("digest", digest.chars().take(DIGEST_DIGITS).collect()),
     ]);
     if is_brief && collected.has_evidence() {
-        // The command and the path are not wrapped, so that they can be pasted.
-        writeln!(out, "{}", escape(&fill(words.collect.report, &values)))?;
+        sharing::write_command(words.collect.report, path, out)?;
         wrap::item(out, width, "", &fill(words.collect.send_briefly, &values))?;
         return writeln!(out, "  {}", escape_path(path));
     }
@@ -257,6 +256,6 @@ fn write_bundle_summary(
         return wrap::item(out, width, "", words.collect.empty);
     }
     wrap::item(out, width, "", &fill(words.collect.evidence, &values))?;
-    wrap::item(out, width, "", &fill(words.collect.report, &values))?;
+    sharing::write_command(words.collect.report, path, out)?;
     wrap::item(out, width, "", words.collect.send)
 }

@@ -131,6 +131,11 @@ fn shell_path(path: &Path) -> String {
     path.to_str().and_then(shell_quote).unwrap_or_else(|| "<FILE>".to_owned())
 }
 
+/// Writes a sentence that ends with a command on `path`. It is not wrapped, so that it can be pasted.
+pub(super) fn write_command(sentence: &str, path: &Path, out: &mut dyn Write) -> io::Result<()> {
+    writeln!(out, "{}", escape(&sentence.replace("{path}", &shell_path(path))))
+}
+
 /// Tells the caller of sudo how to get a bundle that stayed root's. `chown` would not do, because
 /// the folder may be closed too.
 pub(super) fn write_copy_command(
@@ -287,7 +292,7 @@ pub(super) fn write_summary(
     if let Some(map) = &collected.map {
         let values = Values::from([("path", map.to_string_lossy().into_owned())]);
         write_item("", &fill(words.sharing.map, &values))?;
-        write_item("", &fill(words.sharing.unmask, &values))?;
+        write_command(words.sharing.unmask, map, out)?;
     }
     Ok(())
 }

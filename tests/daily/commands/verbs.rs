@@ -159,3 +159,14 @@ fn a_terminal_gets_one_line_of_progress_and_ends_with_the_file_to_send() {
         assert_eq!(ending.lines().last().map(str::trim), site.bundle().to_str(), "{ending}");
     }
 }
+
+#[test]
+fn the_commands_after_a_collection_can_be_pasted() {
+    let site = Site::healthy();
+    let mut collect = command(&site, &format!("collect {LOCAL} --interval 0s --redact ips"));
+    collect.env("COLUMNS", "40").args(["-o", "my bundle.tar.gz", "--map", "my map.json"]);
+    let said = Run::of(&collect.output().unwrap()).describe();
+    for (start, end) in [("analyze '", "my bundle.tar.gz'"), ("REPORT --map '", "my map.json'")] {
+        assert!(said.lines().any(|line| line.contains(start) && line.ends_with(end)), "{said}");
+    }
+}
