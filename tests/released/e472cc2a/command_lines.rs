@@ -8,6 +8,8 @@ pub(crate) const OF_THE_DESK: &[(i32, &str)] = &[
     (1, "analyze WATCHED"),
     (1, "analyze STOPPED"),
     (1, "analyze SCRIPT"),
+    (1, "analyze STOPPED SCRIPT"),
+    (0, "analyze --why BUNDLE"),
     (0, "analyze --format md BUNDLE"),
     (0, "analyze --format prometheus -o OUT/etcd.prom BUNDLE"),
     (1, "analyze --format html -o OUT/watched.html WATCHED"),
@@ -33,6 +35,7 @@ pub(crate) const OF_THE_DESK: &[(i32, &str)] = &[
     (0, "explain restore-backup --platform kubeadm"),
     (2, "explain restore-backup --platform none"),
     (0, "explain recover-from-member STOPPED"),
+    (0, "explain disk.slow-fsync"),
     (0, "explain free-quota"),
     (0, "explain renew-certificates"),
     (0, "explain stop-and-start BUNDLE"),
@@ -63,6 +66,7 @@ pub(crate) const OF_THE_PROGRAM: &[&str] = &[
 pub(crate) const OF_A_WATCH: &[(i32, &str)] = &[
     (0, "--watch --endpoints http://127.0.0.1:2379 --watch-dir OUT/ring --dry-run"),
     (0, "--watch 3d --endpoints http://127.0.0.1:2379 --watch-dir OUT/ring --print-unit"),
+    (0, "--watch 3d --endpoints http://127.0.0.1:2379 --watch-dir OUT/ring --dry-run"),
     (2, "--watch-stop --watch-dir OUT/ring"),
 ];
 
