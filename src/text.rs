@@ -125,6 +125,33 @@ pub fn split_at_folder<'p>(path: &'p str, name: &str) -> Option<(&'p str, &'p st
     slashes.find_map(|(at, _)| Some((path.get(..at)?.strip_suffix(name)?, path.get(at + 1..)?)))
 }
 
+/// Whether a text starts with one of `prefixes`. The first byte rules out most of them without a
+/// call of `memcmp`.
+#[inline]
+pub fn starts_with_any(text: &str, prefixes: &[&str]) -> bool {
+    let first = text.as_bytes().first();
+    prefixes.iter().any(|prefix| {
+        prefix.is_empty() || prefix.as_bytes().first() == first && text.starts_with(prefix)
+    })
+}
+
+/// Like `str::split_once`, which takes longer to prepare its search than to search a line. This is
+/// quicker if `mark` begins with a rare character, such as a bracket.
+#[inline]
+pub fn split_at_mark<'t>(text: &'t str, mark: &str) -> Option<(&'t str, &'t str)> {
+    let Some(first) = mark.bytes().next() else { return Some(("", text)) };
+    memchr::memchr_iter(first, text.as_bytes()).find_map(|at| {
+        let (before, rest) = text.split_at_checked(at)?;
+        Some((before, rest.strip_prefix(mark)?))
+    })
+}
+
+/// Like `str::trim_start_matches`, but prepares no search for a text without the prefix.
+#[inline]
+pub fn strip_all<'t>(text: &'t str, prefix: &str) -> &'t str {
+    if starts_with_any(text, &[prefix]) { text.trim_start_matches(prefix) } else { text }
+}
+
 /// Whether a word is nothing but digits.
 pub fn is_number(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|b| b.is_ascii_digit())
