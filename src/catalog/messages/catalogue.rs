@@ -202,7 +202,10 @@ impl Templates {
         &'s self,
         text: &'s str,
     ) -> impl Iterator<Item = &'s Template> {
-        let mut places: BTreeSet<usize> = self.beginnings.others(text).collect();
+        let mut places = BTreeSet::new();
+        if self.others.as_ref().is_none_or(|others| others.find(text).is_some()) {
+            places.extend(self.beginnings.others(text));
+        }
         self.beginnings.likely(text, |at| _ = places.insert(at));
         places
             .into_iter()

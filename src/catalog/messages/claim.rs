@@ -87,11 +87,15 @@ const SUPPOSES_IN_CHINESE: &[&str] = &[
 
 /// Whether `text` contains one of the phrases as whole words, ignoring case and punctuation.
 fn contains_phrase(text: &str, words: &Automaton) -> bool {
-    let plain: String = text
-        .chars()
-        .map(|c| if c.is_alphanumeric() || c == '\'' { c.to_ascii_lowercase() } else { ' ' })
-        .collect();
-    let plain = plain.split_whitespace().collect::<Vec<_>>().join(" ");
+    let mut plain = String::with_capacity(text.len());
+    for word in text.split(|c: char| !c.is_alphanumeric() && c != '\'').filter(|it| !it.is_empty())
+    {
+        if !plain.is_empty() {
+            plain.push(' ');
+        }
+        plain.push_str(word);
+    }
+    plain.make_ascii_lowercase();
     let is_apart = |from: usize, to: usize| {
         plain.get(..from).is_some_and(|before| before.is_empty() || before.ends_with(' '))
             && plain.get(to..).is_some_and(|behind| behind.is_empty() || behind.starts_with(' '))

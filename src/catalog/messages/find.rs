@@ -83,6 +83,9 @@ fn find_cut(text: &str) -> Option<Hit<'_>> {
 
 /// Whether a quotation mark or parenthesis is left unclosed.
 fn is_left_open(text: &str) -> bool {
+    if memchr::memchr2(b'"', b'(', text.as_bytes()).is_none() {
+        return false;
+    }
     count(text, b'"') % 2 == 1 || count(text, b'(') > count(text, b')')
 }
 
