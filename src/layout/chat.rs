@@ -76,7 +76,7 @@ pub(super) fn may_be_header(text: &str) -> bool {
 /// Returns the text before a trailing time and its optional date.
 fn strip_trailing_time(text: &str) -> Option<&str> {
     let (mut rest, mut word) = last_word(text)?;
-    if ["am", "pm"].contains(&word.to_ascii_lowercase().as_str()) {
+    if ["am", "pm"].iter().any(|half| word.eq_ignore_ascii_case(half)) {
         (rest, word) = last_word(rest)?;
     }
     if !is_clock(word) {
@@ -98,6 +98,9 @@ fn last_word(text: &str) -> Option<(&str, &str)> {
 
 /// Whether a word is a time of day: `14:03`, `14:03:05`, `下午2:03`, `2:03PM`.
 fn is_clock(word: &str) -> bool {
+    if !word.contains(':') {
+        return false;
+    }
     let word = PARTS_OF_DAY.iter().find_map(|part| word.strip_prefix(part)).unwrap_or(word);
     let word = word.strip_suffix("AM").or_else(|| word.strip_suffix("PM")).unwrap_or(word);
     let parts: Vec<&str> = word.split(':').collect();

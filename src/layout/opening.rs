@@ -1,9 +1,12 @@
 //! How what is evidence begins: a line that begins so continues no other.
 
 use super::{heading::heading, prompt::prompt};
-use crate::line::{
-    date_prefix::{has_syslog_date, is_dated},
-    metric::starts_like_metric,
+use crate::{
+    line::{
+        date_prefix::{has_syslog_date, is_dated},
+        metric::starts_like_metric,
+    },
+    text::starts_with_any,
 };
 
 /// The prefixes, other than dates, of lines of command output and logs.
@@ -46,17 +49,12 @@ pub(super) fn is_opening(text: &str) -> bool {
     text.trim().is_empty()
         // A log that somebody indented.
         || is_dated(text.trim_start())
-        || BEGINNINGS.iter().any(|words| begins(text, words))
+        || starts_with_any(text, BEGINNINGS)
         || is_answer(text)
         || starts_like_metric(text)
         || is_value(text)
         || prompt(text).is_some()
         || heading(text).is_some()
-}
-
-/// Whether a text begins with words. Most do not even begin with the same sign.
-fn begins(text: &str, words: &str) -> bool {
-    text.as_bytes().first() == words.as_bytes().first() && text.starts_with(words)
 }
 
 /// Whether a line can be the beginning of what goes on in the next.
@@ -84,8 +82,10 @@ fn is_answer(text: &str) -> bool {
 fn is_value(text: &str) -> bool {
     let is_time =
         |time: &str| time.strip_suffix(']').is_some_and(|time| time.parse::<f64>().is_ok());
-    text.split_once(" @[")
-        .is_some_and(|(value, time)| value.parse::<f64>().is_ok() && is_time(time))
+    text.ends_with(']')
+        && text
+            .split_once(" @[")
+            .is_some_and(|(value, time)| value.parse::<f64>().is_ok() && is_time(time))
 }
 
 #[cfg(test)]

@@ -28,6 +28,9 @@ const HOST_KEYS: &[&str] = &["host", "hostname", "inventory_hostname", "node", "
 
 /// Converts a task result to a prompt with its command, followed by the lines of its output.
 pub(super) fn to_transcript(text: &str) -> Option<Vec<String>> {
+    if !text.trim_end().ends_with('}') {
+        return None;
+    }
     let text = text.trim();
     if is_object(text) {
         let result: Value = serde_json::from_str(text).ok()?;

@@ -136,7 +136,10 @@ impl Wraps {
         if let Some(joined) = self.whole_text.and_then(|way| way.join(lines)) {
             return Some(joined);
         }
-        if !may_follow(first, next) || !can_go_on(first) {
+        // Without a known width, only JSON and dated records are joined.
+        let may_be_split =
+            !self.widths.is_empty() || first.starts_with(['{', '[']) || is_dated(first);
+        if !may_be_split || !may_follow(first, next) || !can_go_on(first) {
             return None;
         }
         if let Some(joined) = self.join_word_wrapped(lines) {
@@ -262,6 +265,9 @@ fn detect_word_wrap_width(lines: &[&str]) -> Option<usize> {
         if begun {
             // Ignore a line with a single word, which may exceed the width.
             wide = if line.trim().contains(' ') { wide.max(width(line.trim_end())) } else { wide };
+            if wide > STANDARD_COLUMNS * 2 {
+                return None;
+            }
             if !next.trim().is_empty() && may_follow(line, next) {
                 breaks.push((line, next));
             }
@@ -270,7 +276,7 @@ fn detect_word_wrap_width(lines: &[&str]) -> Option<usize> {
     let sure: Vec<_> = breaks.iter().filter(|(line, next)| overflows(line, next, wide)).collect();
     let ragged = sure.iter().filter(|(line, _)| width(line.trim_end()) + 2 <= wide).count();
     let is_sure = sure.len() >= 3 && sure.len() * 10 >= breaks.len() * 8 && ragged >= 2;
-    (is_sure && (MIN_TERMINAL_COLUMNS..=STANDARD_COLUMNS * 2).contains(&wide)).then_some(wide)
+    (is_sure && wide >= MIN_TERMINAL_COLUMNS).then_some(wide)
 }
 
 /// Whether a line fills the width. It may be one column short if a space was trimmed or a wide

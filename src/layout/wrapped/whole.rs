@@ -28,9 +28,8 @@ impl WrapStyle {
             .iter()
             .filter(|line| line.trim().contains(' '))
             .map(|line| width(line.trim_end()))
-            .max();
-        let wide =
-            of_words.filter(|wide| (MIN_WORD_WRAP_COLUMNS..=STANDARD_COLUMNS).contains(wide))?;
+            .try_fold(0, |widest, wide| (wide <= STANDARD_COLUMNS).then_some(wide.max(widest)));
+        let wide = of_words.filter(|wide| *wide >= MIN_WORD_WRAP_COLUMNS)?;
         let goes_on =
             |way: Self, at: usize| lines.get(at..).is_some_and(|rest| way.continues(rest));
         let (mut broken, mut ragged, mut long, mut long_broken) = (0, 0, 0, 0);

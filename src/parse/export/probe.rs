@@ -52,20 +52,31 @@ pub fn detect_export(text: &str) -> Option<ExportForm> {
     }
     let lines: Vec<&str> =
         text.lines().filter(|line| may_be_record(line) && !is_journal_entry(line)).collect();
-    let sample = || lines.iter().step_by(lines.len().div_ceil(SAMPLE_LINES).max(1));
-    let prefixes: Vec<&str> = sample().filter_map(|line| Some(unknown_prefix(line)?.0)).collect();
-    let is_counted = |prefix: &&str| prefix.trim_start().starts_with(|c: char| c.is_ascii_digit());
-    let shapes: BTreeSet<String> = prefixes.iter().map(|prefix| shape(prefix)).collect();
-    let is_pattern = prefixes.iter().all(is_counted)
-        || prefixes.len() >= MIN_ALIKE_LINES
-            && (shapes.len() * 2 <= prefixes.len() || prefixes.len() == sample().count());
-    if is_pattern && prefixes.len() * 3 > sample().count() {
+    let sample: Vec<&str> =
+        lines.iter().copied().step_by(lines.len().div_ceil(SAMPLE_LINES).max(1)).collect();
+    if has_prefixes(&sample) {
         return Some(ExportForm::Wrapped);
     }
-    let times: Vec<When> = sample().filter_map(|line| own_time(line)).collect();
+    let times: Vec<When> = sample.into_iter().filter_map(own_time).collect();
     let steps = Steps::count(&times);
     (steps.is_newest_first() || steps.is_newest_first_in_runs(MAX_SAMPLED_RUN))
         .then_some(ExportForm::NewestFirst)
+}
+
+/// Whether over a third of the lines have an unknown prefix, and these follow a pattern.
+fn has_prefixes(sample: &[&str]) -> bool {
+    let mut prefixes: Vec<&str> = Vec::new();
+    for (line, left) in sample.iter().zip((0..sample.len()).rev()) {
+        prefixes.extend(unknown_prefix(line).map(|(prefix, _)| prefix));
+        if (prefixes.len() + left) * 3 <= sample.len() {
+            return false;
+        }
+    }
+    let is_counted = |prefix: &&str| prefix.trim_start().starts_with(|c: char| c.is_ascii_digit());
+    let shapes: BTreeSet<String> = prefixes.iter().map(|prefix| shape(prefix)).collect();
+    !prefixes.is_empty() && prefixes.iter().all(is_counted)
+        || prefixes.len() >= MIN_ALIKE_LINES
+            && (shapes.len() * 2 <= prefixes.len() || prefixes.len() == sample.len())
 }
 
 /// Whether a line has a time of day or JSON.
