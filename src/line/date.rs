@@ -8,9 +8,12 @@ use jiff::tz::Offset;
 use jiff::{SignedDuration, Timestamp};
 
 use super::stamp::{Stamp, When};
-use crate::line::{
-    digits::{POWERS, leading_number},
-    month::{MAX_MONTH_LEN, month},
+use crate::{
+    line::{
+        digits::{POWERS, leading_number},
+        month::{MAX_MONTH_LEN, month},
+    },
+    text::split_at_mark,
 };
 
 /// Parses a date such as `2021-03-01T10:15:02.123Z`.
@@ -51,7 +54,8 @@ pub(crate) fn syslog(text: &str) -> Option<(Stamp<'_>, &str)> {
 /// every locale.
 pub fn full(text: &str) -> Option<(Stamp<'_>, &str)> {
     const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
-    let (day, date) = text.split_once(' ').filter(|(day, _)| DAYS.contains(day))?;
+    let (day, date) = text.split_at_checked("Mon".len())?;
+    let date = date.strip_prefix(' ').filter(|_| DAYS.contains(&day))?;
     let (stamp, rest) = iso(date)?;
     let (zone, _) = rest.strip_prefix(' ')?.split_once(' ')?;
     let offset = match zone {
@@ -152,8 +156,16 @@ pub(crate) fn within_minute(minute: &When, text: &[u8]) -> Option<When> {
 
 /// Returns the month at the start of `text` and the length of its name.
 fn leading_month(text: &str) -> Option<(i8, usize)> {
-    let end = text.find(' ').filter(|&end| (2..=MAX_MONTH_LEN).contains(&end))?;
-    let name = text.get(..end)?;
+    let end = text.bytes().take(MAX_MONTH_LEN + 1).position(|byte| byte == b' ')?;
+    let (name, rest) = text.split_at_checked(end)?;
+    // A day is quicker to recognize than a month in any language.
+    let has_day = matches!(
+        rest.as_bytes().trim_ascii_start(),
+        [b'0'..=b'9', b' ' | b',', ..] | [b'0'..=b'9', _, b' ' | b',', ..]
+    );
+    if end < 2 || !has_day {
+        return None;
+    }
     month(name).map(|month| (month, end))
 }
 
@@ -277,7 +289,7 @@ impl<'a> Cursor<'a> {
 /// Parses the date of `dmesg -T`, `[Sun Nov 22 16:00:00 2026] `, which has a year but no zone.
 pub(crate) fn dmesg(text: &str) -> Option<(Stamp<'_>, &str)> {
     let inner = text.strip_prefix('[')?;
-    let (as_read, rest) = inner.split_once("] ")?;
+    let (as_read, rest) = split_at_mark(inner, "] ")?;
     let (_, date) = as_read.split_once(' ')?;
     let (stamp, year) = syslog(date.trim_start())?;
     let year = year.trim().parse().ok()?;

@@ -33,7 +33,11 @@ pub(super) fn starts_like(text: &[u8], pattern: &str) -> bool {
 
 /// Whether `text` starts with a numeric date and a time: `2026-08-28T09:36`, `2026/08/28 09:36`.
 pub(super) fn starts_with_iso_date(text: &[u8]) -> bool {
-    starts_like(text, "0000-00-00?00:00") || starts_like(text, "0000/00/00?00:00")
+    match text.get(4) {
+        Some(b'-') => starts_like(text, "0000-00-00?00:00"),
+        Some(b'/') => starts_like(text, "0000/00/00?00:00"),
+        _ => false,
+    }
 }
 
 /// Whether `text` starts with klog's level and day, in any case: `E0828 `.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde_json::{Map, Value};
 
-use crate::text::Untrusted;
+use crate::text::{Untrusted, starts_with_any, strip_all};
 use crate::{bundle::Line, haystack::Haystack};
 
 use super::duration::go_duration;
@@ -90,6 +90,11 @@ pub enum Body {
 /// `oc get clusteroperators`.
 const MAX_CONDITION_PREFIX_LEN: usize = 200;
 
+/// The keys by which the bodies in JSON are recognized.
+const HEALTH_KEY: &str = "health";
+const VERSION_KEY: &str = "etcdserver";
+const STATS_KEY: &str = "leaderInfo";
+
 /// Parses a line. A body has no trailing newline, so one line may contain several bodies followed
 /// by a prompt.
 pub fn bodies(line: Line<'_>) -> Vec<Quoted<Body>> {
@@ -105,6 +110,10 @@ pub fn bodies(line: Line<'_>) -> Vec<Quoted<Body>> {
                 .into_iter()
                 .map(|what| Quoted { value: what, quote: line.quote() }),
         );
+        return found;
+    }
+    // Most lines of JSON are log records, which are slow to parse into maps.
+    if !Haystack::from(text).contains_any(&[HEALTH_KEY, VERSION_KEY, STATS_KEY]) {
         return found;
     }
     let mut values = serde_json::Deserializer::from_str(text).into_iter::<Value>();
@@ -124,7 +133,7 @@ fn body(object: &Map<String, Value>) -> Option<Body> {
         object.get(key).and_then(Value::as_str).filter(|w| !w.is_empty()).map(Untrusted::from)
     };
     // etcdctl's JSON also has a key `health`, next to an endpoint.
-    if object.contains_key("health")
+    if object.contains_key(HEALTH_KEY)
         && object.keys().all(|k| matches!(k.as_str(), "health" | "reason"))
     {
         return Some(Body::Health {
@@ -132,7 +141,7 @@ fn body(object: &Map<String, Value>) -> Option<Body> {
             reason: words("reason"),
         });
     }
-    if object.contains_key("etcdserver") {
+    if object.contains_key(VERSION_KEY) {
         return Some(Body::Version {
             server: words("etcdserver"),
             cluster: words("etcdcluster"),
@@ -154,7 +163,7 @@ fn health_value(value: &Value) -> Option<bool> {
 
 fn self_stats(object: &Map<String, Value>) -> Option<Body> {
     let state = object.get("state")?.as_str()?;
-    let info = object.get("leaderInfo")?.as_object()?;
+    let info = object.get(STATS_KEY)?.as_object()?;
     Some(Body::SelfStats {
         name: object.get("name")?.as_str()?.into(),
         id: object.get("id")?.as_str().and_then(hex_id),
@@ -189,8 +198,7 @@ fn check(text: &str) -> Option<Body> {
 /// Parses `etcd-0               Unhealthy   Get https://127.0.0.1:4001/health: x509: …`. Later
 /// releases quote the URL.
 fn component(text: &str) -> Option<Body> {
-    let (name, rest) = text.split_once(' ')?;
-    let number = name.strip_prefix("etcd-")?;
+    let (number, rest) = text.strip_prefix("etcd-")?.split_once(' ')?;
     let (state, message) = rest.trim_start().split_once(' ')?;
     let healthy = match state {
         "Healthy" => true,
@@ -216,11 +224,11 @@ fn component(text: &str) -> Option<Body> {
 /// its source). Only the current condition counts, not earlier ones in its log.
 fn unavailable_members(text: &str) -> Vec<Body> {
     // `oc adm upgrade status` prints one line per condition, starting with the separating comma.
-    let text = text.trim_start_matches(", ");
+    let text = strip_all(text, ", ");
     let is_condition = text.starts_with(|c: char| c.is_ascii_digit())
-        || ["EtcdMembers", "message: ", "etcd "].iter().any(|start| text.starts_with(start));
+        || starts_with_any(text, &["EtcdMembers", "message: ", "etcd "]);
     let Some((before, rest)) =
-        Haystack::from(text).split_once(" members are available, ").filter(|_| is_condition)
+        is_condition.then(|| Haystack::from(text).split_once(" members are available, ")).flatten()
     else {
         return Vec::new();
     };

@@ -3,7 +3,7 @@
 use super::logbook::{Log, Mark};
 use crate::{
     bundle::Line,
-    catalog::messages::{find_quoted, is_guide},
+    catalog::messages::{find_quoted, is_guide, may_quote},
 };
 
 /// The number of distinct messages from which a text counts as a list of them, such as a runbook or
@@ -25,7 +25,9 @@ impl Prose {
     pub fn line(&mut self, line: Line<'_>) {
         let text = line.text().trim();
         self.is_guide |= is_guide(text);
-        if let Some(hit) = find_quoted(text, unfinished_sentence(&self.before)) {
+        if may_quote(text)
+            && let Some(hit) = find_quoted(text, unfinished_sentence(&self.before))
+        {
             self.quoted.get_or_insert_default().note_quoted(&hit, Mark::new(line, None));
         }
         text.clone_into(&mut self.before);

@@ -8,7 +8,7 @@ use super::cmdline::{EtcdFlags, split};
 use crate::{
     bundle::{Line, Quote},
     parse::etcdctl::Quoted,
-    text::Untrusted,
+    text::{Untrusted, starts_with_any, strip_all},
 };
 
 /// The names of the flags that are kept.
@@ -163,9 +163,9 @@ fn indent(text: &str) -> usize {
 
 /// Returns the kept settings in a line.
 fn settings(text: &str) -> Vec<(&'static str, String)> {
-    let first = text.trim_start().trim_start_matches("- ").trim_start_matches(['"', '\'', ' ']);
+    let first = strip_all(text.trim_start(), "- ").trim_start_matches(['"', '\'', ' ']);
     let word = first.split([' ', '\t', '\0']).next().unwrap_or_default();
-    if !SETTING_PREFIXES.iter().any(|begin| first.starts_with(begin))
+    if !starts_with_any(first, SETTING_PREFIXES)
         && word.rsplit('/').next() != Some("etcd")
         && !is_yaml(word)
     {

@@ -3,7 +3,7 @@
 
 use serde::Deserialize;
 
-use crate::text::{Untrusted, is_number};
+use crate::text::{Untrusted, is_number, strip_all};
 
 use super::{
     Answer, Client,
@@ -45,7 +45,7 @@ pub(super) fn error(text: &str) -> Option<Answer> {
             || ERROR_WORDS.iter().any(|w| rest.contains(w))
             || is_file_open_error(rest);
         rest.trim_start().get(..).filter(|_| known && rest.starts_with(' '))?
-    } else if let Some(rest) = text.trim_start_matches("; ").strip_prefix("error #") {
+    } else if let Some(rest) = strip_all(text, "; ").strip_prefix("error #") {
         let (number, words) = rest.split_once(": ")?;
         Some(words).filter(|_| is_number(number))?
     } else if let Some(rest) = text.strip_prefix("details = \"") {
@@ -87,10 +87,13 @@ pub(super) fn is_zap(text: &str) -> bool {
 
 /// Parses a warning from the etcd client. Returns `None` for server log lines.
 pub(super) fn zap_warning(text: &str) -> Option<Answer> {
+    const RETRY: &str = "retrying of unary invoker failed";
+    if !text.contains("client\"") && !text.contains(RETRY) {
+        return None;
+    }
     let line: ZapLine = serde_json::from_str(text).ok()?;
     // 3.4 has no logger name; from 3.5 on it is `etcd-client` or `client`.
-    let client = matches!(line.logger.as_str(), "etcd-client" | "client")
-        || line.msg == "retrying of unary invoker failed";
+    let client = matches!(line.logger.as_str(), "etcd-client" | "client") || line.msg == RETRY;
     if !client {
         return None;
     }
@@ -146,6 +149,9 @@ pub(super) fn grpc_warning(text: &str) -> Option<Answer> {
 
 /// Returns the text after a timestamp such as `2026/11/22 16:20:53 `, with or without microseconds.
 fn after_time(text: &str) -> Option<&str> {
+    if !text.starts_with(|c: char| c.is_ascii_digit()) {
+        return None;
+    }
     let (date, rest) = text.split_once(' ')?;
     let (time, words) = rest.split_once(' ')?;
     let shaped = |word: &str, mark: char| {

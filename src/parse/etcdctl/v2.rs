@@ -104,7 +104,7 @@ fn check_failed(text: &str) -> Option<Answer> {
 
 /// `<id>: name=… peerURLs=… clientURLs=… isLeader=…`, or `<id>[unstarted]: peerURLs=…`.
 fn member(text: &str) -> Option<Answer> {
-    let head_end = text.find(['[', ':'])?;
+    let head_end = text.bytes().position(|byte| !byte.is_ascii_hexdigit())?;
     let (id, rest) = text.split_at_checked(head_end)?;
     let id = hex_id(id)?;
     if let Some(rest) = rest.strip_prefix("[unstarted]") {

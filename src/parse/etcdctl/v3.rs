@@ -1,7 +1,7 @@
 //! Parses etcdctl's v3 API output in the simple format, line by line.
 
 use crate::parse::duration::go_duration;
-use crate::text::Untrusted;
+use crate::text::{Untrusted, split_at_mark};
 
 use super::words::{boolean, hex_id, is_endpoint, is_version, nonempty, urls};
 use super::{AlarmKind, Answer, Status, columns};
@@ -34,9 +34,8 @@ pub(super) fn answer(text: &str) -> Option<Answer> {
 }
 
 fn health(text: &str) -> Option<Answer> {
-    // Most lines do not match, and `contains` has a lower setup cost than `split_once`.
-    let (endpoint, rest) =
-        if text.contains(" is ") { text.split_once(" is ")? } else { return None };
+    let (endpoint, rest) = text.split_once(' ')?;
+    let rest = rest.strip_prefix("is ")?;
     if !is_endpoint(endpoint) {
         return None;
     }
@@ -94,8 +93,8 @@ fn alarm(text: &str) -> Option<Answer> {
 /// missing.
 fn truncated_alarm(text: &str) -> Option<Answer> {
     // Require the alarm's name; a number would match too much other text.
-    let (before, name) =
-        text.rsplit_once(':').filter(|(_, name)| matches!(*name, "NOSPACE" | "CORRUPT"))?;
+    let name = ["NOSPACE", "CORRUPT"].into_iter().find(|name| text.ends_with(name))?;
+    let before = text.strip_suffix(name)?.strip_suffix(':')?;
     let is_end = |whole: &str, part: &str| !part.is_empty() && whole.ends_with(part);
     let member = match before.split_once(char::is_whitespace) {
         None if is_end("alarm", before) => None,
@@ -133,7 +132,9 @@ fn version(text: &str) -> Option<Answer> {
 }
 
 fn cells(text: &str) -> Option<Answer> {
-    if !text.contains(", ") && !text.ends_with(',') {
+    // In every answer, the second cell is a single word: a state, an id or a hash.
+    let (_, rest) = split_at_mark(text, ", ")?;
+    if rest.split(',').next()?.trim().contains(' ') {
         return None;
     }
     // Trimming the line removes the space before a trailing empty cell.

@@ -58,7 +58,9 @@ impl Df {
             self.device = Some(text.into());
             return true;
         }
-        if !text.contains('%') {
+        let ends_with_path =
+            || text.split_whitespace().next_back().is_some_and(|word| word.starts_with('/'));
+        if !text.contains('%') || !ends_with_path() {
             return false;
         }
         let mut words: Vec<&str> = text.split_whitespace().collect();

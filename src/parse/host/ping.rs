@@ -2,7 +2,7 @@
 
 use crate::{
     bundle::{Line, Quote},
-    text::Untrusted,
+    text::{Untrusted, split_at_mark},
 };
 
 /// The maximum number of targets kept from one text.
@@ -47,8 +47,9 @@ impl Pings {
     /// The columns are loss, packets, last, average, best, worst and deviation. With `-b` the
     /// address follows the name in parentheses. Hop 1 starts a new report.
     fn take_hop(&mut self, text: &str, line: Line<'_>) -> bool {
-        let Some((number, row)) =
-            text.split_once(".|-- ").filter(|(number, _)| number.parse::<u8>().is_ok())
+        let Some((number, row)) = split_at_mark(text, "|-- ")
+            .and_then(|(before, row)| Some((before.strip_suffix('.')?, row)))
+            .filter(|(number, _)| number.parse::<u8>().is_ok())
         else {
             return false;
         };

@@ -195,9 +195,9 @@ impl Services {
 /// star, a cross or a letter.
 fn unit_of(text: &str) -> Option<&str> {
     let mut words = text.split(' ');
-    let (mark, unit, dash) = (words.next()?, words.next()?, words.next()?);
-    let is_mark = matches!(mark, "●" | "○" | "×" | "*" | "x" | "↻" | "?");
-    (is_mark && unit.ends_with(".service") && matches!(dash, "-" | "–")).then_some(unit)
+    words.next().filter(|mark| matches!(*mark, "●" | "○" | "×" | "*" | "x" | "↻" | "?"))?;
+    let (unit, dash) = (words.next()?, words.next()?);
+    (unit.ends_with(".service") && matches!(dash, "-" | "–")).then_some(unit)
 }
 
 /// Whether a line is one of the other details in `systemctl status`: the unit file, processes or

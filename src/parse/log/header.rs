@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use memchr::memmem::Finder;
 
 use super::{Body, Form, Level, LogLine, logrus, wrapper, zap::Zap};
-use crate::{catalog::messages::word_before_colon, line::date};
+use crate::{catalog::messages::word_before_colon, line::date, text::split_at_mark};
 
 /// Parses a line with all its wrappers.
 pub(super) fn read(text: &str) -> Option<LogLine<'_>> {
@@ -89,7 +89,7 @@ fn dated(text: &str) -> Option<LogLine<'_>> {
     let rest = rest.strip_prefix(' ')?;
     // With --debug, capnslog writes the source location before the level.
     let (place, after) =
-        rest.strip_prefix('[').and_then(|rest| rest.split_once("] ")).unwrap_or(("", rest));
+        rest.strip_prefix('[').and_then(|rest| split_at_mark(rest, "] ")).unwrap_or(("", rest));
     let place_fits = place.is_empty() || place.contains(".go:");
     if let Some((level, message)) = after.split_at_checked(1).filter(|_| place_fits)
         && let (Some(level), Some(message)) =
@@ -151,7 +151,8 @@ fn first_generation(text: &str) -> Option<LogLine<'_>> {
 
 /// Parses capnslog without its date: `W | rafthttp: text`.
 fn undated(text: &str) -> Option<LogLine<'_>> {
-    let (level, message) = text.split_once(" | ")?;
+    let (level, rest) = text.split_at_checked(1)?;
+    let message = rest.strip_prefix(" | ")?;
     let level = Level::from_capnslog(level)?;
     let (package, message) = package(message);
     package?;

@@ -4,7 +4,11 @@
 use std::net::Ipv4Addr;
 
 use super::wrapper::{Outer, capnslog_undated, is_host, is_time, parse_origin};
-use crate::{catalog::messages::word_before_colon, line::date, text::is_number};
+use crate::{
+    catalog::messages::word_before_colon,
+    line::date,
+    text::{is_number, split_at_mark},
+};
 
 /// Strips `[pod/etcd-0/etcd] ` of `kubectl logs --prefix`. The pod name becomes the host.
 pub(super) fn pod<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
@@ -19,7 +23,7 @@ pub(super) fn pod<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let (name, rest) = match text.strip_prefix('[') {
         Some(inside) => {
-            let (names, rest) = inside.split_once("] ")?;
+            let (names, rest) = split_at_mark(inside, "] ")?;
             let name = names
                 .split_once(' ')
                 .map_or(names, |(pod, container)| if is_host(container) { pod } else { names });
@@ -74,6 +78,9 @@ pub(super) fn file<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
 
 /// Whether a word looks like the path of a log file.
 fn is_logs_path(word: &str) -> bool {
+    if memchr::memchr2(b'.', b'/', word.as_bytes()).is_none() {
+        return false;
+    }
     let name = word.rsplit('/').next().unwrap_or(word);
     let is_log = name.split('.').skip(1).any(|ending| ending == "log" || ending == "txt")
         || word.starts_with("/var/log/");
@@ -99,7 +106,7 @@ const GENERIC_NAMES: &[&str] =
 /// Strips ANSI colour codes around a word.
 fn uncoloured(word: &str) -> &str {
     const BEGIN: &str = "\u{1b}[";
-    if memchr::memchr(0x1b, word.as_bytes()).is_none() {
+    if word.bytes().all(|byte| byte != 0x1b) {
         return word;
     }
     let mut word = word;
@@ -147,8 +154,8 @@ fn is_record(text: &str) -> bool {
 /// `stack_etcd.1.srj6vee@node-7    | ` (Docker services).
 pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     let text = text.trim_start();
-    let (before, rest) =
-        text.split_once('|').filter(|(before, _)| before.len() <= 96 && before.ends_with(' '))?;
+    let (before, rest) = split_at_mark(text, "|")
+        .filter(|(before, _)| before.len() <= 96 && before.ends_with(' '))?;
     let name = match before.split_once(' ') {
         Some((time, name)) if is_time(time) => name,
         _ => before,

@@ -30,7 +30,8 @@ fn with_year_last(text: &str) -> Option<When> {
         _ => text,
     };
     let (stamp, rest) = syslog(text)?;
-    let words: Vec<&str> = rest.split_whitespace().collect();
+    // A third word already rules the text out.
+    let words: Vec<&str> = rest.split_whitespace().take(3).collect();
     let (zone, year) = match words.as_slice() {
         [year] => (None, *year),
         // Rejects the 12-hour format of some locales: AM and PM are not zones.
@@ -50,7 +51,8 @@ fn with_year_last(text: &str) -> Option<When> {
 
 /// `Sun, 22 Nov 2026 16:01:14 +0000`.
 fn rfc2822(text: &str) -> Option<When> {
-    let (_, rest) = text.split_once(", ").filter(|(day, _)| DAYS.contains(day))?;
+    let (day, rest) = text.split_at_checked("Sun".len())?;
+    let rest = rest.strip_prefix(", ").filter(|_| DAYS.contains(&day))?;
     let words: Vec<&str> = rest.split_whitespace().collect();
     let [day, name, year, time, zone] = words.as_slice() else { return None };
     month(name).filter(|_| is_year(year))?;

@@ -1,5 +1,7 @@
 //! Recognizes Go stack traces, which follow a crash and add nothing to its message.
 
+use crate::text::starts_with_any;
+
 /// Whether the line is part of a goroutine dump. Uses no context, so it also works in a log that
 /// runs backwards.
 pub fn is_stack(text: &str) -> bool {
@@ -7,10 +9,15 @@ pub fn is_stack(text: &str) -> bool {
     if line.starts_with("goroutine ") {
         return line.ends_with("]:");
     }
-    ["created by ", "[signal SIG", "[originating from goroutine ", "...additional frames elided..."]
-        .iter()
-        .any(|start| line.starts_with(start))
-        || is_frame(line)
+    starts_with_any(
+        line,
+        &[
+            "created by ",
+            "[signal SIG",
+            "[originating from goroutine ",
+            "...additional frames elided...",
+        ],
+    ) || is_frame(line)
 }
 
 /// Whether the line is a call, a source location or a register, as most lines of a dump are.
@@ -21,7 +28,7 @@ pub(in crate::parse) fn is_frame(text: &str) -> bool {
 
 /// `/go/src/raft/log.go:237 +0x1ff`.
 fn is_source_location(line: &str) -> bool {
-    if !line.contains(".go:") {
+    if !line.contains(".go:") || line.contains(' ') && !line.contains(" +0x") {
         return false;
     }
     let (place, offset) = line.split_once(" +0x").unwrap_or((line, "0"));

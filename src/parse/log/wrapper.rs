@@ -13,7 +13,7 @@ use crate::{
         journal_header::LastHeader,
         stamp::{Stamp, When},
     },
-    text::is_number,
+    text::{is_number, split_at_mark, starts_with_any},
 };
 
 /// Maximum number of nested wrappers, such as a compose prefix around a syslog line that a shipper
@@ -119,11 +119,12 @@ fn colour<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 /// Strips markup left by a web page, chat or list: `* ` (minikube logs), `**` (bold), `> ` (quote),
 /// `- `, `msg: ` (a log service).
 fn markup<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
+    const MARKS: [&str; 6] = ["* ", "**", "> ", "- ", "`", "msg: "];
     let trimmed = text.trim_start();
-    let rest = ["* ", "**", "> ", "- ", "`", "msg: "]
-        .iter()
-        .find_map(|mark| trimmed.strip_prefix(mark))
-        .map(str::trim_start);
+    if trimmed.len() == text.len() && !starts_with_any(text, &MARKS) {
+        return None;
+    }
+    let rest = MARKS.iter().find_map(|mark| trimmed.strip_prefix(mark)).map(str::trim_start);
     // Unless a log line follows, this is a list or prose.
     let is_log = |rest: &str| {
         rest.starts_with("{\"level\"")
@@ -140,15 +141,20 @@ fn markup<'a>(_: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 
 /// Whether the text is a capnslog record without its date: `W | rafthttp: …`.
 pub(super) fn capnslog_undated(text: &str) -> bool {
-    let Some((level, rest)) = text.split_once(" | ") else { return false };
-    matches!(level, "C" | "E" | "W" | "N" | "I" | "D") && rest.contains(": ")
+    let Some((level, rest)) = text.split_at_checked(1) else { return false };
+    matches!(level, "C" | "E" | "W" | "N" | "I" | "D")
+        && rest.starts_with(" | ")
+        && rest.contains(": ")
 }
 
 /// Strips `etcd[812]: `, a journal header without date and host (`-o cat` with a name, or cut-off
 /// columns).
 fn bare_process<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
+    if outer.process.is_some() || !text.trim_start().split(' ').next()?.ends_with("]:") {
+        return None;
+    }
     let (process, pid, message) = match parse_origin(text)? {
-        (None, process, Some(pid), message) if outer.process.is_none() => (process, pid, message),
+        (None, process, Some(pid), message) => (process, pid, message),
         _ => return None,
     };
     (outer.process, outer.pid) = (Some(process), Some(pid));
@@ -277,10 +283,12 @@ fn journal_short_full<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a st
 
 /// Strips the header of `journalctl -o short-unix`: `1795385900.000022 host process[pid]: `.
 fn epoch<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
+    const DIGITS: usize = 10;
+    text.as_bytes().get(DIGITS).filter(|byte| **byte == b'.')?;
     let (number, rest) = text.split_once(' ')?;
     let (seconds, fraction) = number
         .split_once('.')
-        .filter(|(seconds, fraction)| seconds.len() == 10 && fraction.len() == 6)?;
+        .filter(|(seconds, fraction)| seconds.len() == DIGITS && fraction.len() == 6)?;
     let origin = parse_origin(rest)?;
     let micros = seconds.parse::<i64>().ok()? * 1_000_000 + fraction.parse::<i64>().ok()?;
     let when = When::from_instant(Timestamp::from_microsecond(micros).ok()?);
@@ -290,7 +298,7 @@ fn epoch<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 /// Strips the header of `journalctl -o short-monotonic` and `short-delta`, which has seconds since
 /// boot instead of a date.
 fn monotonic<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
-    let (since, rest) = text.strip_prefix('[')?.split_once("] ")?;
+    let (since, rest) = split_at_mark(text.strip_prefix('[')?, "] ")?;
     let is_since =
         since.contains('.') && since.bytes().all(|b| b.is_ascii_digit() || b" .<>".contains(&b));
     let spoken @ (host, process, pid, _) =
@@ -365,7 +373,7 @@ fn timestamps<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
     }
     let (stamp, rest) = date::iso(text)?;
     let rest = rest.strip_prefix(' ')?;
-    let has_own = RECORD_STARTS.iter().any(|start| rest.starts_with(start))
+    let has_own = starts_with_any(rest, &RECORD_STARTS)
         || date::iso(rest).is_some()
         || date::syslog(rest).is_some();
     outer.stamp = has_own.then_some(stamp);
@@ -456,7 +464,7 @@ const QUOTE_DELIMITERS: [char; 9] = ['"', '`', '\'', '_', '*', '(', ' ', '“', 
 /// `2018-10-25 16:20:35.1 W | …`, `2015/04/22 03:59:10 …`. The delimiter that opens it also closes
 /// it.
 pub fn find_record(text: &str) -> Option<(usize, usize)> {
-    let zap = memchr::memmem::find(text.as_bytes(), b"{\"level\":\"");
+    let zap = split_at_mark(text, "{\"level\":\"").map(|(before, _)| before.len());
     let dates =
         memchr::memchr_iter(b':', text.as_bytes()).filter_map(|colon| colon.checked_sub(13));
     let is_date = |at: &usize| {

@@ -137,7 +137,7 @@ impl Exposition {
         text: &str,
         quote: impl FnOnce() -> Option<Quote>,
     ) {
-        if self.named.len() >= MIN_METRIC_NAMES {
+        if self.named.len() >= MIN_METRIC_NAMES || !text.contains("etcd_") {
             return;
         }
         for at in memmem::find_iter(text.as_bytes(), b"etcd_").take(MAX_NAMES_PER_LINE) {

@@ -148,7 +148,7 @@ impl Exposition {
     /// Extracts metrics from a JSON text, or from the complete parts of a truncated one. Returns
     /// true if the format was recognised, even if its values are unusable.
     pub(in crate::parse) fn json(&mut self, text: &str, place: &Place<'_>) -> bool {
-        let has = |words: &str| memmem::find(text.as_bytes(), words.as_bytes()).is_some();
+        let has = |words: &str| text.contains(words);
         if has_only_inactive_alerts(text) {
             let all = place.cite();
             self.record_metric_lines(all.line()..=all.end_line());

@@ -100,19 +100,21 @@ impl Reader {
 
     fn take_screen(&mut self, line: Line<'_>) -> bool {
         let is_taken = self.screens.line(line);
-        self.context.row = row(line.text()).filter(|row| is_taken && *row == Row::Limit);
+        self.context.row = (is_taken && row(line.text()) == Some(Row::Limit)).then_some(Row::Limit);
         is_taken
     }
 
     fn take_listing(&mut self, line: Line<'_>) -> bool {
         let is_taken = self.passage.listing.line(line);
-        self.context.row = row(line.text()).filter(|row| is_taken && *row == Row::Listing);
+        self.context.row =
+            (is_taken && row(line.text()) == Some(Row::Listing)).then_some(Row::Listing);
         is_taken
     }
 
     fn take_kernel(&mut self, line: Line<'_>) -> bool {
         let is_taken = self.passage.kernel.line(line);
-        self.context.row = row(line.text()).filter(|row| is_taken && *row == Row::Kernel);
+        self.context.row =
+            (is_taken && row(line.text()) == Some(Row::Kernel)).then_some(Row::Kernel);
         is_taken
     }
 

@@ -6,6 +6,7 @@ use super::{Out, ToolOutput, number};
 use crate::{
     bundle::{Line, Quote},
     parse::log::{When, parse_printed_date},
+    text::starts_with_any,
 };
 
 /// The synchronisation state of a clock.
@@ -108,7 +109,7 @@ impl Reader {
     }
 
     fn chrony(&mut self, text: &str, line: Line<'_>) -> bool {
-        let has_key = CHRONY.iter().any(|key| text.starts_with(key));
+        let has_key = starts_with_any(text, CHRONY);
         let Some((_, value)) = has_key.then(|| text.split_once(" : ")).flatten() else {
             return false;
         };
@@ -133,7 +134,7 @@ impl Reader {
         command: &str,
         out: &mut Out<'_>,
     ) -> bool {
-        let has_key = TIMEDATECTL.iter().any(|key| text.starts_with(key));
+        let has_key = starts_with_any(text, TIMEDATECTL);
         let Some((key, value)) = has_key.then(|| text.split_once(": ")).flatten() else {
             return false;
         };

@@ -2,7 +2,10 @@
 //! counts from `lsof` and `/proc/PID/fd`.
 
 use super::{Out, ToolOutput};
-use crate::bundle::{Line, Quote};
+use crate::{
+    bundle::{Line, Quote},
+    text::{split_at_mark, starts_with_any},
+};
 
 /// How many files a process may open, or has open.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -62,7 +65,7 @@ impl Reader {
         if let Ok(number) = text.parse::<u64>() {
             return interpret_number(command, number).map(record).is_some();
         }
-        self.in_limits = LIMITS_LINE_PREFIXES.iter().any(|start| text.starts_with(start))
+        self.in_limits = starts_with_any(text, LIMITS_LINE_PREFIXES)
             && (self.in_limits || text.contains("Soft Limit") || has_unit(text));
         if self.in_limits || is_ulimit(text) {
             return true;
@@ -116,8 +119,11 @@ fn interpret_number(command: &str, number: u64) -> Option<OpenFiles> {
 
 /// Whether a line is a row of `ulimit -a`: `stack size                  (kbytes, -s) 8192`.
 fn is_ulimit(text: &str) -> bool {
+    if !text.ends_with(|c: char| c.is_ascii_digit()) && !text.ends_with("unlimited") {
+        return false;
+    }
     let Some((_, rest)) = text.split_once('(') else { return false };
-    let Some((inside, value)) = rest.split_once(") ") else { return false };
+    let Some((inside, value)) = split_at_mark(rest, ") ") else { return false };
     let is_flag =
         inside.rsplit(' ').next().is_some_and(|flag| flag.len() == 2 && flag.starts_with('-'));
     is_flag && (value == "unlimited" || value.bytes().all(|b| b.is_ascii_digit()))

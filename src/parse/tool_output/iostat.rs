@@ -1,7 +1,7 @@
 //! Parses `iostat` by column name: CPU usage and, with `-x`, device utilization.
 
 use super::{CpuShares, Out, ToolOutput, number};
-use crate::bundle::Line;
+use crate::{bundle::Line, text::starts_with_any};
 
 /// A line-by-line parser for the output of `iostat`.
 #[derive(Debug, Default)]
@@ -16,9 +16,7 @@ pub(super) struct Reader {
 impl Reader {
     pub(super) fn line(&mut self, line: Line<'_>, out: &mut Out<'_>) -> bool {
         let text = line.text().trim();
-        if self.columns.is_empty()
-            && !["avg-cpu:", "Device"].iter().any(|word| text.starts_with(word))
-        {
+        if self.columns.is_empty() && !starts_with_any(text, &["avg-cpu:", "Device"]) {
             return false;
         }
         let words: Vec<&str> = text.split_whitespace().collect();

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use memchr::memmem::Finder;
 
 use super::{Out, ToolOutput, number};
-use crate::bundle::Line;
+use crate::{bundle::Line, text::starts_with_any};
 
 /// A load average: the mean number of tasks that were running, runnable or waiting for a disk.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -167,9 +167,10 @@ fn is_process(text: &str) -> bool {
 /// Whether a line is another part of `top`'s summary: `Tasks: …`, `MiB Mem : …`, `KiB Swap: …`,
 /// `Mem:  16331616k total, …`, `%Cpu0  : …`.
 fn is_top_summary(text: &str) -> bool {
-    let is_memory = ["MiB Mem ", "KiB Mem ", "GiB Mem ", "MiB Swap:", "KiB Swap:", "GiB Swap:"]
-        .iter()
-        .any(|s| text.starts_with(s));
+    let is_memory = starts_with_any(
+        text,
+        &["MiB Mem ", "KiB Mem ", "GiB Mem ", "MiB Swap:", "KiB Swap:", "GiB Swap:"],
+    );
     let is_old = text.starts_with("Mem:  ") && text.contains("k total,")
         || text.starts_with("Swap: ") && text.contains("k total,");
     let is_busybox = text.starts_with("Mem: ") && text.contains("K used, ");

@@ -1,7 +1,10 @@
 //! Parses the failed checks in the output of `etcdctl check perf`.
 
 use super::{Out, ToolOutput};
-use crate::{bundle::Line, text::Untrusted};
+use crate::{
+    bundle::Line,
+    text::{Untrusted, starts_with_any},
+};
 
 /// A failed check.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,7 +34,7 @@ pub(super) fn line(line: Line<'_>, command: &str, out: &mut Out<'_>) -> bool {
         Some((mark @ ("PASS: " | "FAIL: "), words)) => (Some(mark), words),
         _ => (None, text),
     };
-    let is_measure = RESULT_PREFIXES.iter().any(|measure| words.starts_with(measure));
+    let is_measure = starts_with_any(words, RESULT_PREFIXES);
     let is_pass = || match mark {
         Some(mark) => mark == "PASS: ",
         // `Slowest request took too long` has no `FAIL: ` prefix.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Out, Quoted, ToolOutput};
 use crate::{
     bundle::{Line, Quote},
-    text::Untrusted,
+    text::{Untrusted, starts_with_any},
 };
 
 /// A listening socket.
@@ -254,9 +254,7 @@ fn is_summary(text: &str) -> bool {
         || text.starts_with("Total: ")
             && text.split_whitespace().nth(1).is_some_and(|n| n.bytes().all(|b| b.is_ascii_digit()))
         || text.starts_with("Transport ") && text.contains("IPv6")
-        || ["RAW\t", "UDP\t", "TCP\t", "INET\t", "FRAG\t"]
-            .iter()
-            .any(|start| text.starts_with(start))
+        || starts_with_any(text, &["RAW\t", "UDP\t", "TCP\t", "INET\t", "FRAG\t"])
 }
 
 #[cfg(test)]

@@ -69,7 +69,11 @@ pub struct RunQueue {
 impl RunQueue {
     /// Reads `/proc/loadavg`: `21.84 21.55 14.79 12/512 12345`.
     pub(super) fn read(text: &str, line: Line<'_>) -> Option<Self> {
-        if !text.contains('/') || !text.contains('.') {
+        let is_digit = |c: char| c.is_ascii_digit();
+        if !text.trim_start().starts_with(is_digit)
+            || !text.trim_end().ends_with(is_digit)
+            || !text.contains('/')
+        {
             return None;
         }
         // A sixth word already rules the line out.

@@ -5,7 +5,7 @@ use std::ops::Range;
 use memchr::memmem;
 
 use super::{Segment, Visibility, log_tail::Value, pod, yaml::closing};
-use crate::bundle::Line;
+use crate::{bundle::Line, text::starts_with_any};
 
 /// The keys with which a Kubernetes object can begin.
 const FIRST_KEYS: &[&str] = &["\"apiVersion\"", "\"kind\"", "\"items\"", "\"metadata\""];
@@ -37,7 +37,7 @@ impl Reader {
     /// Returns a parser if an object begins on this trimmed line, or with a lone brace on the
     /// previous line.
     pub(super) fn begin(text: &str, is_behind_brace: bool) -> Option<Self> {
-        let is_object = |text: &str| FIRST_KEYS.iter().any(|key| text.starts_with(key));
+        let is_object = |text: &str| starts_with_any(text, FIRST_KEYS);
         let is_part = || text.starts_with('"') && text.ends_with('[') && text.contains(STATUSES);
         if is_behind_brace && is_object(text) {
             return Some(Self {

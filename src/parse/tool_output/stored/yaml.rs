@@ -1,7 +1,10 @@
 //! Tracks the path to each value in kubectl's YAML, line by line, using indentation.
 
 use super::{Segment, Visibility, log_tail::Value, pod};
-use crate::bundle::Line;
+use crate::{
+    bundle::Line,
+    text::{starts_with_any, strip_all},
+};
 
 /// The keys that begin an object, or an excerpt with its container statuses.
 const FIRST_KEYS: &[&str] = &[
@@ -42,8 +45,8 @@ impl Reader {
     pub(super) fn begin(text: &str) -> Option<Self> {
         let inner = text.trim_start();
         let base = text.len() - inner.len();
-        let key = inner.trim_start_matches("- ");
-        if !FIRST_KEYS.iter().any(|beginning| key.starts_with(beginning)) {
+        let key = strip_all(inner, "- ");
+        if !starts_with_any(key, FIRST_KEYS) {
             return None;
         }
         let mut reader = Self { base, path: Vec::new(), places: Vec::new(), open: None };
