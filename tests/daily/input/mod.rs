@@ -18,6 +18,7 @@ mod must_gather;
 mod nested_archives;
 mod other_programs;
 mod platform_reports;
+mod quick_searches;
 mod signals;
 mod truncated;
 mod wrappers;
