@@ -49,7 +49,9 @@ impl Beginnings {
     }
 
     fn note_digits(&mut self, words: &'static str, is_behind_word: bool, place: usize) {
-        if words.bytes().take(MAX_KEY_LEN).any(|byte| byte.is_ascii_digit()) {
+        let is_digit = |byte: u8| byte.is_ascii_digit();
+        let key = words.as_bytes().first_chunk();
+        if key.map_or_else(|| words.bytes().any(is_digit), |key| has_in_key(key, is_digit)) {
             self.with_digits.push((words, is_behind_word, place));
         }
     }
@@ -95,6 +97,12 @@ impl Beginnings {
         });
         others.map(|(_, place)| *place)
     }
+}
+
+/// Whether a key has a wanted byte. Without an early exit, all bytes are tested at once.
+#[inline]
+pub(super) fn has_in_key(key: &[u8; MAX_KEY_LEN], is_wanted: impl Fn(u8) -> bool) -> bool {
+    key.iter().fold(false, |has, byte| has | is_wanted(*byte))
 }
 
 /// Maps every digit to `0`.

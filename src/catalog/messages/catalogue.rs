@@ -12,7 +12,7 @@ use aho_corasick::packed;
 
 use super::{
     Form, Message, Wording, all,
-    beginnings::Beginnings,
+    beginnings::{Beginnings, has_in_key},
     find::starts,
     fit::Fit,
     template::{MIN_CUT_BYTES, Template, pieces},
@@ -50,16 +50,27 @@ impl LazyTemplate {
 
 impl Templates {
     fn new(include: fn(&Wording) -> bool) -> Self {
-        let own = wordings().filter(|(_, wording)| include(wording));
-        let templates: Vec<_> = own
-            .map(|(message, wording)| LazyTemplate { message, wording, prepared: OnceLock::new() })
-            .collect();
+        let mut templates = Vec::new();
+        for message in all() {
+            for wording in message.wordings.iter().filter(|wording| include(wording)) {
+                templates.push(LazyTemplate { message, wording, prepared: OnceLock::new() });
+            }
+        }
         let mut beginnings = Beginnings::default();
         // The longest is added last and tried first: if it fits, few others need to be tried.
         let mut order: Vec<(usize, &'static str)> =
             templates.iter().map(|it| it.wording.text).enumerate().collect();
         order.sort_unstable_by_key(|(_, text)| text.len());
         for (place, text) in order {
+            // Only the key matters, so the end of a long literal is not searched for.
+            if text
+                .as_bytes()
+                .first_chunk()
+                .is_some_and(|key| !has_in_key(key, |byte| byte == b'{'))
+            {
+                beginnings.add_literal(text, place);
+                continue;
+            }
             let mut literals = pieces(text).map(|(literal, _)| literal).enumerate();
             match literals.find(|(_, literal)| !literal.is_empty()) {
                 Some((0, literal)) => beginnings.add_literal(literal, place),
