@@ -22,7 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::{Arc, LazyLock};
 
-use cache::HistogramCache;
+use cache::{HistogramCache, LastLookup};
 
 use columns::Columns;
 use influx::ShellTable;
@@ -148,8 +148,7 @@ pub struct Exposition {
     after_metric_line: bool,
     /// Whether a sample of [`GRPC_HANDLED_TOTAL`] was kept.
     has_grpc_handled: bool,
-    /// The last name that was looked up, and whether that metric is used.
-    last_lookup: (String, bool),
+    last_lookup: LastLookup,
     /// The previous sample, so that the parts that the next one shares with it are not parsed
     /// again.
     previous: PreviousSample,
@@ -225,7 +224,7 @@ impl Exposition {
         self.previous.clear();
         // Metrics that no rule uses are parsed but not kept: etcd writes about 1,300 samples, and
         // only a tenth are ever used.
-        if !self.is_used_metric(name) {
+        if !self.last_lookup.is_used(name) {
             return self.skip_unused(name, quote);
         }
         if at.is_some() || stored::instance_label(&labels).is_some() {
@@ -277,16 +276,6 @@ impl Exposition {
                 self.families.insert(Arc::clone(&name), vec![sample(name)]);
             }
         }
-    }
-
-    /// Whether a sample belongs to a metric that is used. The last result is cached, since samples
-    /// of one name are consecutive.
-    fn is_used_metric(&mut self, name: &str) -> bool {
-        if *self.last_lookup.0 != *name {
-            name.clone_into(&mut self.last_lookup.0);
-            self.last_lookup.1 = is_used_metric(name);
-        }
-        self.last_lookup.1
     }
 
     fn tally(&mut self, reading: Reading, line: Line<'_>) {

@@ -1,11 +1,12 @@
-//! A cache of assembled histograms, since several rules request the same one.
+//! The caches of a text: the assembled histograms, since several rules request the same one, and
+//! the last lookup of a name, since samples of one name are consecutive.
 
 use std::{
     fmt,
     sync::{Mutex, PoisonError},
 };
 
-use super::{Histogram, Metric};
+use super::{Histogram, Metric, is_used_metric};
 
 /// A lookup key and its result.
 struct Entry {
@@ -58,5 +59,30 @@ impl HistogramCache {
     /// Clears the cache, which a new sample invalidates.
     pub(super) fn clear(&mut self) {
         self.0.get_mut().unwrap_or_else(PoisonError::into_inner).clear();
+    }
+}
+
+/// The last name that was looked up, and whether that metric is used.
+#[derive(Clone, Default)]
+pub(super) struct LastLookup {
+    name: String,
+    pub(super) was_used: bool,
+}
+
+/// Omits the contents, which are not part of the parsed data.
+impl fmt::Debug for LastLookup {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("LastLookup")
+    }
+}
+
+impl LastLookup {
+    /// Whether a sample of this name belongs to a metric that is used.
+    pub(super) fn is_used(&mut self, name: &str) -> bool {
+        if self.name != name {
+            name.clone_into(&mut self.name);
+            self.was_used = is_used_metric(name);
+        }
+        self.was_used
     }
 }

@@ -109,7 +109,8 @@ impl Exposition {
     fn parse_plain(&mut self, line: Line<'_>) -> Option<Head> {
         let (plain, is_same) = exposition::plain(line.text(), &mut self.previous)?;
         let Plain::Sample(sample) = plain else { return Some(Head::Comment) };
-        let is_used = if is_same { self.last_lookup.1 } else { self.is_used_metric(sample.name) };
+        let is_used =
+            if is_same { self.last_lookup.was_used } else { self.last_lookup.is_used(sample.name) };
         let labels = OnceCell::new();
         self.keep_plain(&sample, is_used, &labels, line)?;
         Some(Head::Series { name_length: sample.name.len(), is_used, labels })

@@ -10,6 +10,7 @@ mod hostile;
 mod indexed_lines;
 mod instances;
 mod json_journals;
+mod later_scrapes;
 mod limits;
 mod long_logs;
 mod message_lookup;
