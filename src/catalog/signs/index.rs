@@ -220,7 +220,7 @@ impl Word {
 /// `u8::is_ascii_alphanumeric` as a table, since every byte of a line is tested.
 static IS_IN_WORD: [bool; 256] = {
     let mut table = [false; 256];
-    let mut rest = table.as_mut_slice();
+    let mut rest: &mut [bool] = &mut table;
     while let [before @ .., last] = rest {
         *last = (before.len() as u8).is_ascii_alphanumeric();
         rest = before;
