@@ -133,6 +133,11 @@ impl<'a> Line<'a> {
         Line { text, raw: Some(self.raw.unwrap_or(self.text)), ..self }
     }
 
+    /// The bytes of text in an owned copy, which has both the parsed and the quoted form.
+    pub(crate) fn owned_bytes(&self) -> usize {
+        self.text.len() + self.raw.map_or(0, str::len)
+    }
+
     /// Returns an owned copy, for lines that can only be interpreted together with their
     /// neighbours.
     pub fn to_owned_line(&self) -> OwnedLine {

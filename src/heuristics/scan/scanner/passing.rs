@@ -42,12 +42,12 @@ impl Passed {
             }
             return false;
         };
-        let others = self.held_bytes - last.as_ref().map_or(0, |last| last.text().len());
-        if others + line.text().len() > MAX_HELD_BYTES {
+        let others = self.held_bytes - last.as_ref().map_or(0, |last| last.line().owned_bytes());
+        if others + line.owned_bytes() > MAX_HELD_BYTES {
             return false;
         }
         (*last, *count) = (Some(line.to_owned_line()), *count + 1);
-        (self.held_bytes, self.previous) = (others + line.text().len(), Some(key));
+        (self.held_bytes, self.previous) = (others + line.owned_bytes(), Some(key));
         true
     }
 }
