@@ -229,7 +229,7 @@ pub fn server_ports(line: &str) -> impl Iterator<Item = (&str, &str)> {
 
 /// Strips the time and host name from a journal line. Hosts have names like `etcd-1` and
 /// `k3s-server` whichever program logs.
-fn after_host_name(line: &str) -> Option<&str> {
+pub fn after_host_name(line: &str) -> Option<&str> {
     if !line.contains("]: ") && !line.contains(" kernel: ") {
         return None;
     }

@@ -14,8 +14,8 @@ pub use defects::{Defect, Event, Harm, Need, Release, State, format_release, rel
 pub use flags::{RemovedFlag, boolean, first_series_with, nearest_flag};
 pub use ids::{MessageId, msg, sign};
 pub use mention::{
-    ETCD_PORTS, clues_of_etcd, etcd_offsets, has_etcd_format, has_raft_wording, is_about_etcd,
-    is_about_etcd_itself, mentions_etcd, names_etcd, server_ports, words_of_etcd,
+    ETCD_PORTS, after_host_name, clues_of_etcd, etcd_offsets, has_etcd_format, has_raft_wording,
+    is_about_etcd, is_about_etcd_itself, mentions_etcd, names_etcd, server_ports, words_of_etcd,
 };
 pub use signs::{
     SignId,

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::{
     bundle::{Line, Quote},
+    catalog::after_host_name,
     facts::Known,
     platform::{PLAIN, Platform},
     text::Untrusted,
@@ -131,7 +132,7 @@ impl PlatformHints {
             self.data_root = moved_root(text).map(Untrusted::from);
         }
         self.has_manifest |= text.contains("/manifests/etcd.yaml");
-        if self.pod.is_none() && Platform::names_member_pod(text) {
+        if self.pod.is_none() && Platform::names_member_pod(after_host_name(text).unwrap_or(text)) {
             self.pod = Some(line.quote());
         }
         if self.unit.is_none() && Platform::mentions_etcd_unit(text) {
