@@ -1,6 +1,7 @@
 //! Evidence is read in every form in which it arrives, also when it is cut off or malicious.
 
 mod attachments;
+mod buried;
 mod database;
 mod determinism;
 mod etcd_files;
