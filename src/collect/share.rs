@@ -1,15 +1,16 @@
 //! Prepares a collection for sharing: removes the files that the operator drops, masks names, and
 //! withholds files that still contain a secret.
 
+mod preview;
 mod pseudonyms;
 
 use std::{
-    collections::BTreeMap,
     io,
     ops::ControlFlow,
     path::{Path, PathBuf},
 };
 
+pub use preview::{Choice, PreviewFile};
 use pseudonyms::{mask, mask_text, masks};
 
 use super::{
@@ -17,7 +18,7 @@ use super::{
     spool::{self, Spool, write_atomically},
 };
 use crate::{
-    bundle::{DROPPED, MANIFEST, Manifest, Row, RowState, STDERR},
+    bundle::{DROPPED, Manifest, Row, RowState, STDERR},
     redact::{Content, Masks, detect_secret},
 };
 
@@ -37,31 +38,6 @@ pub struct Sharing {
     pub drop: Vec<String>,
     /// Whether to show a preview before the archive is written.
     pub preview: bool,
-}
-
-/// A file in the preview, either shared or withheld.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PreviewFile {
-    /// The path in the archive.
-    pub path: String,
-    /// The size, or `None` if the file is withheld.
-    pub bytes: Option<u64>,
-    /// The number of redactions and pseudonyms, by kind.
-    pub redactions: BTreeMap<String, u64>,
-    /// The reason why the file is withheld.
-    pub why: Option<String>,
-}
-
-/// The operator's response to the preview.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum Choice {
-    /// Write the archive as shown.
-    #[default]
-    Seal,
-    /// Drop the files with these zero-based indexes and show the preview again.
-    Drop(Vec<usize>),
-    /// Write no archive.
-    Cancel,
 }
 
 /// The final names of the archive, and the pseudonyms used in it.
@@ -114,7 +90,7 @@ pub(super) fn share(
     }
     withhold_partial_members(spool, manifest)?;
     if job.sharing.preview {
-        preview(spool, manifest, watch)?;
+        preview::preview(spool, manifest, watch)?;
     }
     let map = masks.as_ref().map(|masks| write_map(job, spool, &target, masks)).transpose()?;
     Ok(Shared { target, top, map, masks })
@@ -209,66 +185,6 @@ fn withhold(spool: &Spool, row: &mut Row, path: &str, why: &str) -> io::Result<(
         }
     }
     Ok(())
-}
-
-/// Shows the preview repeatedly until the operator has nothing more to drop.
-fn preview(
-    spool: &Spool,
-    manifest: &mut Manifest,
-    watch: &mut dyn FnMut(Event<'_>),
-) -> io::Result<()> {
-    loop {
-        let shown = preview_files(manifest)?;
-        let mut choice = Choice::default();
-        watch(Event::Preview(&shown, &mut choice));
-        let numbers = match choice {
-            Choice::Seal => return Ok(()),
-            Choice::Cancel => {
-                return Err(io::Error::new(io::ErrorKind::Interrupted, "nothing was shared"));
-            }
-            Choice::Drop(numbers) => numbers,
-        };
-        for path in numbers.iter().filter_map(|number| shown.get(*number)).map(|file| &file.path) {
-            let is_row_of_file =
-                |row: &&mut Row| row.path == *path || stderr_path(&row.path) == *path;
-            if let Some(row) = manifest.rows.iter_mut().find(is_row_of_file) {
-                withhold(spool, row, path, DROPPED)?;
-            }
-        }
-        withhold_partial_members(spool, manifest)?;
-    }
-}
-
-fn preview_files(manifest: &Manifest) -> io::Result<Vec<PreviewFile>> {
-    let text = manifest.to_text()?;
-    let mut all = vec![PreviewFile {
-        path: MANIFEST.to_owned(),
-        bytes: Some(text.len() as u64),
-        redactions: BTreeMap::new(),
-        why: None,
-    }];
-    for row in &manifest.rows {
-        let is_withheld = row.state == Some(RowState::Withheld);
-        if row.bytes.is_some() || is_withheld {
-            let why = row.why.clone().filter(|_| is_withheld);
-            all.push(PreviewFile {
-                path: row.path.clone(),
-                bytes: row.bytes,
-                redactions: row.redactions.clone(),
-                why,
-            });
-        }
-        if let Some(stderr) = &row.stderr {
-            let path = stderr_path(&row.path);
-            all.push(PreviewFile {
-                path,
-                bytes: Some(stderr.bytes),
-                redactions: BTreeMap::new(),
-                why: None,
-            });
-        }
-    }
-    Ok(all)
 }
 
 /// Writes the pseudonym map to the requested path, or next to the archive.
