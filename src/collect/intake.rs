@@ -39,6 +39,10 @@ const CAPTURE_DEPTH: usize = 3;
 /// The folder of a bundle that contains the folders of the nodes.
 const NODES: &str = "nodes/";
 
+/// The error for an archive of several bundles. The first alone could pass for a healthy cluster.
+const SEVERAL_BUNDLES: &str = "it holds several bundles: unpack it, and run collect --from on each \
+    folder. With --redact, give all the same --map";
+
 /// An imported bundle.
 #[derive(Debug, Default)]
 pub(super) struct ImportedBundle {
@@ -89,6 +93,10 @@ pub(super) fn import_bundle(
             "it has no manifest: it is not a bundle, or its beginning is missing".to_owned()
         })));
     };
+    let paths = contents.entries.iter().map(|entry| entry.source.path());
+    if paths.filter(|path| is_manifest(path)).collect::<BTreeSet<_>>().len() > 1 {
+        return Ok(Err(SEVERAL_BUNDLES.to_owned()));
+    }
     let sums: BTreeMap<String, String> = contents
         .entries
         .iter()
@@ -119,9 +127,7 @@ impl Intake<'_, '_> {
             return;
         }
         let path = lines.source().path().to_owned();
-        if path == MANIFEST
-            || path.ends_with(&format!("/{MANIFEST}")) && path.matches('/').count() == 1
-        {
+        if is_manifest(&path) {
             if self.manifest.is_none() {
                 self.read_manifest(lines);
             }
@@ -217,6 +223,11 @@ impl Intake<'_, '_> {
             (word(&manifest.tool.name), word(&manifest.tool.version));
         manifest
     }
+}
+
+/// Whether an entry is a manifest at the top of the input, or in a folder there.
+fn is_manifest(path: &str) -> bool {
+    path.split_once('/').map_or(path, |(_, below)| below) == MANIFEST
 }
 
 /// Returns the spool path of an entry: its node's folder followed by the sanitized path components.

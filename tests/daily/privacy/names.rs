@@ -195,3 +195,13 @@ fn the_vocabulary_has_every_word_of_the_known_messages() {
     let map = masks.to_text().unwrap();
     assert!(!map.contains("anon"), "add these to src/redact/masks/vocabulary.txt: {map}");
 }
+
+#[test]
+fn an_archive_of_several_bundles_is_not_cut_down_to_the_first() {
+    let site = Site::healthy();
+    let (three, out) = ("fixtures/lab-clock-ahead-3.5.16/input.tar.gz", site.out());
+    let packed = run(&["collect", "--from", three, "--redact=names", "-o", &out.to_string_lossy()]);
+    assert_eq!(packed.code, 2, "{}", packed.describe());
+    assert!(packed.stderr.contains("several bundles"), "{}", packed.describe());
+    assert_eq!(site.entries_in_out(), 0);
+}
