@@ -8,7 +8,7 @@ use std::{
     ops::Range,
 };
 
-use super::{MAX_NAMES, number, words};
+use super::{MAX_NAMES, number, vocabulary::is_ordinary, words};
 
 /// Programs, units and namespaces of Linux distributions and of Kubernetes. They say nothing about
 /// the site, and the analysis knows some of them by name.
@@ -21,7 +21,7 @@ const PUBLIC: &str = "anacron apt apt-daily apt-daily-upgrade apt-get atd auditd
     plocate-updatedb podman postgres python python3 rm rsync rsyslog rsyslogd run-parts runc sa1 \
     sa2 sadc scp sed sh sort ssh sshd sync sysstat-collect sysstat-summary systemd-journal \
     systemd-journald systemd-logind systemd-tmpfiles-clean systemd-udevd tar unattended-upgrades \
-    updatedb user-runtime-dir wget xz yum zstd";
+    updatedb user-runtime-dir cri-docker dbus-daemon wget xz yum zstd";
 
 /// The beginnings of names that go on with a number, or with the name of the host.
 const PUBLIC_PREFIXES: [&str; 4] =
@@ -60,6 +60,11 @@ fn stems(name: &str) -> Vec<(Range<usize>, &str)> {
     rest.split(['/', '@']).map(with_span).collect()
 }
 
+/// Whether a unit comes with systemd. The analysis recognises a boot by one of them.
+fn is_part_of_systemd(stem: &str) -> bool {
+    stem.strip_prefix("systemd-").is_some_and(|rest| rest.split('-').all(is_ordinary))
+}
+
 fn is_public(stem: &str) -> bool {
     // The analysis tells the lines of etcd's units and pods by the word in their names.
     stem.contains("etcd")
@@ -67,6 +72,7 @@ fn is_public(stem: &str) -> bool {
         || stem.ends_with(" removed]")
         || PUBLIC.split(' ').any(|name| name == stem)
         || PUBLIC_PREFIXES.iter().any(|prefix| stem.starts_with(prefix))
+        || is_part_of_systemd(stem)
         || words::is_generic(stem)
         || words::is_hex_id(&stem.replace('-', ""))
         || words::is_pseudonym(stem)

@@ -205,3 +205,18 @@ fn an_archive_of_several_bundles_is_not_cut_down_to_the_first() {
     assert!(packed.stderr.contains("several bundles"), "{}", packed.describe());
     assert_eq!(site.entries_in_out(), 0);
 }
+
+#[test]
+fn the_unit_that_shows_a_boot_keeps_its_name() {
+    let content = Content::of("nodes/db-1/history/jobs-units.txt");
+    for (unit, expected) in
+        [("systemd-tmpfiles-setup", None), ("systemd-zelda", Some("job-name-1"))]
+    {
+        let line = format!("2026-11-22T10:00:00+0000 db-1 systemd[1]: Starting {unit}.service...");
+        let mut masks = Masks::new([Hide::JobNames, Hide::SiteWords]);
+        masks.learn_in(content, line.as_bytes());
+        masks.assign_pseudonyms();
+        let masked = masks.mask_in(content, line.as_bytes(), &mut BTreeMap::new());
+        assert_eq!(String::from_utf8_lossy(&masked), line.replace(unit, expected.unwrap_or(unit)));
+    }
+}
