@@ -46,7 +46,11 @@ const LEADS: &[&str] = &[
 ];
 
 /// The fields whose quoted value is a name, in JSON and in protobuf's text.
-const FIELDS: &[&str] = &["user", "username", "user-name", "role-name", "common-name"];
+const FIELDS: &[&str] =
+    &["user", "username", "user-name", "role-name", "common-name", "<name", "<role", " role"];
+
+/// The field in which etcd lists the roles of a user.
+const ROLES: &str = "user-roles";
 
 /// The texts behind a name, in the lines of PAM, sudo and cron.
 const ENDINGS: &[&str] = &["(uid=", " : TTY=", " : PWD=", ") CMD", REFUSAL];
@@ -62,9 +66,10 @@ const NO_PERSONS: &str = "adm and bin ca chrony daemon db dir directory false fo
 /// The longest name: `LOGIN_NAME_MAX` of Linux.
 const MAX_NAME_LEN: usize = 256;
 
-/// The matcher for all three lists. It is never `None` in practice: the patterns are constant.
-static SEARCH: LazyLock<Option<AhoCorasick>> =
-    LazyLock::new(|| AhoCorasick::new(LEADS.iter().chain(FIELDS).chain(ENDINGS)).ok());
+/// The matcher for all these texts. It is never `None` in practice: the patterns are constant.
+static SEARCH: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
+    AhoCorasick::new(LEADS.iter().chain(FIELDS).chain(ENDINGS).chain(&[ROLES])).ok()
+});
 
 /// Whether a word in an account's name may stand for a person.
 pub(super) fn may_be_personal(word: &str) -> bool {
@@ -80,10 +85,15 @@ pub(super) fn may_be_personal(word: &str) -> bool {
 /// Returns the spans of the accounts' names in a line, in the order of their starts.
 pub(super) fn find(line: &[u8]) -> Vec<Range<usize>> {
     let mut spans: Vec<_> = at_line_start(line).into_iter().collect();
+    spans.extend(memchr::memchr_iter(b'@', line).filter_map(|at| mailbox(line, at)));
     for found in SEARCH.iter().flat_map(|search| search.find_overlapping_iter(line)) {
         let text = part(line, found.range());
         if ENDINGS.iter().any(|ending| ending.as_bytes() == text) {
             spans.extend(name_before(line, found.start(), text == REFUSAL.as_bytes()));
+            continue;
+        }
+        if text == ROLES.as_bytes() {
+            spans.extend(names_in_list(line, found.end()));
             continue;
         }
         let is_quote = |b: u8| matches!(b, b'"' | b'\'' | b'\\');
@@ -103,6 +113,26 @@ pub(super) fn find(line: &[u8]) -> Vec<Range<usize>> {
     spans.retain(|span| !is_of_program(part(line, span.clone())));
     spans.sort_by_key(|span| span.start);
     spans
+}
+
+/// Finds the elements of the JSON list behind a field's name.
+fn names_in_list(line: &[u8], field_end: usize) -> Vec<Range<usize>> {
+    let mut at = skip(line, field_end, |b| b"\\\":".contains(&b));
+    let mut names = Vec::new();
+    while byte(line, at) == Some(if names.is_empty() { b'[' } else { b',' }) {
+        let end = skip(line, at + 1, |b| !b"[,]".contains(&b));
+        names.push(at + 1..end);
+        at = end;
+    }
+    names
+}
+
+/// Finds the name before the `@` of a mail address. Units and Go modules have no such domain.
+fn mailbox(line: &[u8], at: usize) -> Option<Range<usize>> {
+    let domain = part(line, at + 1..skip(line, at + 1, words::is_name_byte));
+    let (_, top) = std::str::from_utf8(domain).ok()?.trim_end_matches('.').rsplit_once('.')?;
+    let is_public = matches!(top.len(), 2 | 3) && top.bytes().all(|b| b.is_ascii_alphabetic());
+    name_before(line, at, false).filter(|_| is_public || top == "example")
 }
 
 fn name_before(line: &[u8], ending: usize, has_host: bool) -> Option<Range<usize>> {

@@ -13,7 +13,7 @@ use aho_corasick::AhoCorasick;
 
 use super::{
     Hide, Replacement, logins, number, places,
-    spelling::{each_run, each_word},
+    spelling::{each_run, each_word, is_number},
     vocabulary::is_ordinary,
     words,
 };
@@ -57,6 +57,10 @@ const CODE: [&str; 5] = [".go:", ".(*", "+0x", "go.etcd.io/", "golang.org/"];
 /// The matcher for `MARKS`. It is never `None` in practice: the patterns are few and constant.
 static SEARCH: LazyLock<Option<AhoCorasick>> =
     LazyLock::new(|| AhoCorasick::builder().ascii_case_insensitive(true).build(MARKS).ok());
+
+/// The matcher for the texts before a unit's description.
+static DESCRIPTION: LazyLock<Option<AhoCorasick>> =
+    LazyLock::new(|| AhoCorasick::new(["Description=", ".service - ", " systemd[1]: "]).ok());
 
 /// The table of pseudonyms for words.
 #[derive(Clone, Debug, Default)]
@@ -102,7 +106,23 @@ impl SiteWords {
                 }
             });
         }
-        logins::find(line).into_iter().for_each(|span| self.learn_login(part(line, span)));
+        for span in logins::find(line) {
+            // The byte behind a number shows whether it is a mailbox.
+            self.learn_numbers(part(line, span.start..line.len().min(span.end + 1)));
+            self.learn_login(part(line, span));
+        }
+        if let Some(found) = DESCRIPTION.as_ref().and_then(|search| search.find(line)) {
+            self.learn_numbers(rest(line, found.end()));
+        }
+    }
+
+    /// Learns phone numbers and mailboxes. The text must hold no counters, which look the same.
+    fn learn_numbers(&mut self, text: &[u8]) {
+        each_word(text, |_, word| {
+            if is_number(word) {
+                self.add(word);
+            }
+        });
     }
 
     pub(super) fn learn_login(&mut self, name: &[u8]) {
@@ -143,12 +163,14 @@ impl SiteWords {
             lowercase.make_ascii_lowercase();
             let with = match self.by_lowercase.get(&lowercase) {
                 Some(with) => self.table.get(word).unwrap_or(with).as_str(),
+                None if is_number(word) => return,
                 None if self.is_full || word.len() > MAX_WORD_BYTES => UNLISTED,
                 None => return,
             };
             while accounts.next_if(|account| account.end <= span.start).is_some() {}
             let is_account = accounts.peek().is_some_and(|account| account.start <= span.start);
-            if !is_ordinary(word) || is_account && logins::may_be_personal(word) {
+            let is_login = is_account && logins::may_be_personal(word);
+            if is_login || is_number(word) || !is_ordinary(word) {
                 swaps.push((span, with.to_owned(), Hide::SiteWords));
             }
         });

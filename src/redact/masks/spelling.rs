@@ -14,6 +14,10 @@ const MAX_BACKSLASHES: usize = 8;
 /// The shortest name that is told from a number behind it. Disks and cards have shorter ones.
 const MIN_STEM_LEN: usize = 4;
 
+/// The digits of a Chinese mobile number, and the fewest of a QQ mailbox.
+const MOBILE_DIGITS: usize = 11;
+const MIN_MAILBOX_DIGITS: usize = 5;
+
 const ETCD: &str = "etcd";
 
 /// The letters that can form a word together.
@@ -48,7 +52,11 @@ pub(super) fn each_run(line: &[u8], mut take: impl FnMut(Range<usize>, &str)) {
 /// part of a word: `anna2` belongs to Anna, and the analysis knows etcd's units by that name.
 pub(super) fn each_word(line: &[u8], mut take: impl FnMut(Range<usize>, &str)) {
     each_run(line, |span, run| {
-        if run.bytes().all(|byte| byte.is_ascii_digit()) {
+        if is_number(run) {
+            let is_mailbox = run.len() >= MIN_MAILBOX_DIGITS && line.get(span.end) == Some(&b'@');
+            if is_mailbox || is_mobile_number(run.as_bytes()) {
+                take(span, run);
+            }
             return;
         }
         let stem = run.trim_end_matches(|c: char| c.is_ascii_digit());
@@ -66,6 +74,14 @@ pub(super) fn each_word(line: &[u8], mut take: impl FnMut(Range<usize>, &str)) {
             take(place, word.get(part).unwrap_or_default());
         }
     });
+}
+
+pub(super) fn is_number(word: &str) -> bool {
+    word.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+fn is_mobile_number(digits: &[u8]) -> bool {
+    digits.len() == MOBILE_DIGITS && matches!(digits, [b'1', b'3'..=b'9', ..])
 }
 
 fn script_of(character: Option<char>) -> Option<Script> {

@@ -8,6 +8,9 @@ const MIN_ID_LEN: usize = 26;
 /// The digits of a staff number such as `z00123`. klog's `W1228` and ports have fewer.
 const MIN_STAFF_DIGITS: usize = 5;
 
+/// The two letters before the number of a device, a distribution's release or an algorithm.
+const NUMBERED: &str = "br dm el es gb hs ky lv md oe pg ps rc rs sp vg";
+
 static WORDS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
     let lines = include_str!("vocabulary.txt").lines().filter(|line| !line.starts_with('#'));
     lines.flat_map(str::split_ascii_whitespace).collect()
@@ -25,7 +28,7 @@ pub(super) fn is_ordinary(word: &str) -> bool {
     // Units and abbreviations stand between digits, as in `1m30s` and `el7`.
     let is_plain = |letters: &str| letters.len() <= 2 || is_known(letters);
     is_generated(word)
-        || !is_staff_number(word) && word.split(|c: char| c.is_ascii_digit()).all(is_plain)
+        || !is_initials_and_number(word) && word.split(|c: char| c.is_ascii_digit()).all(is_plain)
 }
 
 fn is_hex(word: &str) -> bool {
@@ -39,11 +42,17 @@ fn is_generated(word: &str) -> bool {
     is_layer || ["", "0x", "pod", "veth", "cali"].iter().any(is_behind)
 }
 
-fn is_staff_number(word: &str) -> bool {
+/// Whether a word is a login or a staff number such as `li01` or `z00123`.
+fn is_initials_and_number(word: &str) -> bool {
     let initials = word.trim_end_matches(|c: char| c.is_ascii_digit());
-    initials.len() <= 2
-        && initials.bytes().all(|byte| byte.is_ascii_alphabetic())
-        && word.len() - initials.len() >= MIN_STAFF_DIGITS
+    if !initials.bytes().all(|byte| byte.is_ascii_alphabetic()) {
+        return false;
+    }
+    match (initials.len(), word.len() - initials.len()) {
+        (1 | 2, MIN_STAFF_DIGITS..) => true,
+        (2, 2..) => !NUMBERED.split(' ').any(|it| it.eq_ignore_ascii_case(initials)),
+        _ => false,
+    }
 }
 
 fn is_known(letters: &str) -> bool {

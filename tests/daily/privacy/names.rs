@@ -151,6 +151,12 @@ fn only_the_name_is_replaced() {
         ("User=max\nmax request bytes", "User=anon1\nmax request bytes"),
         ("etcd-backup-zelda.timer zelda2", "etcd-backup-anon1.timer anon1__2"),
         ("欧阳etcd zelda__zelda", "anon2__etcd anon1______anon1"),
+        ("etcd-yl33 md127 el10 cp1", "etcd-anon1 md127 el10 cp1"),
+        (r#""user-roles":["etcd","sun"],"a":"sun""#, r#""user-roles":["etcd","anon1"],"a":"sun""#),
+        (r#"<role:"sun" > <name:"max" >"#, r#"<role:"anon2" > <name:"anon1" >"#),
+        ("max@zelda.cn 54321@zelda.cn 54321", "anon2@anon3.cn anon1@anon3.cn 54321"),
+        ("zap@v1.17.0 getty@tty1.service", "zap@v1.17.0 getty@tty1.service"),
+        ("Description=13800000000\ntotal=13900000000", "Description=anon1\ntotal=13900000000"),
         ("Li Wu, José, z0012345", "anon2 anon3, anon1, anon4"),
     ] {
         assert_eq!(there_and_back(Content::Text, text), (expected.to_owned(), text.to_owned()));
