@@ -156,7 +156,16 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
             unmask_hosts(std::slice::from_mut(key));
         }
     }
-    diagnosis.claims.margin.iter_mut().for_each(|it| unmask_hosts(&mut it.value.counts_on));
+    if let Some(margin) = &mut diagnosis.claims.margin {
+        unmask_hosts(&mut margin.value.counts_on);
+        unmask_hosts(&mut margin.value.slow);
+    }
+    if let Some(history) = &mut diagnosis.history {
+        unmask(&mut history.says);
+        for pattern in &mut history.patterns {
+            [&mut pattern.says].into_iter().chain(&mut pattern.moved_first).for_each(unmask);
+        }
+    }
     if let Some(changes) = &mut diagnosis.changes {
         unmask(&mut changes.data.says);
         changes.changed.iter_mut().for_each(|change| unmask(&mut change.says));
