@@ -24,14 +24,17 @@ pub(crate) struct Sieve {
 }
 
 impl Sieve {
-    /// Builds the index.
+    /// Builds the index. No word may be empty.
     pub(crate) fn new<'w>(list: impl IntoIterator<Item = &'w str>) -> Self {
-        let (mut letters, mut words) = (String::new(), Vec::new());
+        let list: Vec<&str> = list.into_iter().collect();
+        let (letters, mut words, mut end) = (list.concat(), Vec::new(), 0);
+        let counts = Counts::of(letters.as_bytes());
         let (mut long, mut short, mut tiny) = (Table::new(), Table::new(), Vec::new());
         for (index, word) in list.into_iter().enumerate() {
-            words.push(letters.len()..letters.len() + word.len());
-            letters.push_str(word);
-            if long.add(index, word).or_else(|| short.add(index, word)).is_none() {
+            words.push(end..end + word.len());
+            end += word.len();
+            if long.add(index, word, &counts).or_else(|| short.add(index, word, &counts)).is_none()
+            {
                 tiny.push((index, word));
             }
         }
@@ -40,23 +43,68 @@ impl Sieve {
         Self { letters, words, long, short, tiny, any_tiny }
     }
 
-    /// Calls `found` at least once with the index of each word that `text` contains.
-    pub(crate) fn for_each_word(&self, text: &str, found: &mut dyn FnMut(usize)) {
+    /// Calls `found` with the index and the offset of every word in `text`, in no particular order.
+    pub(crate) fn for_each_match(&self, text: &str, found: &mut dyn FnMut(usize, usize)) {
+        let text = text.as_bytes();
         let mut compare = |index: usize, start: usize| {
-            let rest = text.as_bytes().get(start..).unwrap_or_default();
-            if rest.starts_with(self.word(index).as_bytes()) {
-                found(index);
+            if text.get(start..).unwrap_or_default().starts_with(self.word(index)) {
+                found(index, start);
             }
         };
-        self.long.for_each_candidate(text.as_bytes(), &mut compare);
-        self.short.for_each_candidate(text.as_bytes(), &mut compare);
-        if self.any_tiny.as_ref().is_none_or(|any| any.find(text).is_some()) {
-            self.tiny.iter().copied().filter(|at| text.contains(self.word(*at))).for_each(found);
+        self.long.for_each_candidate(text, &mut compare);
+        self.short.for_each_candidate(text, &mut compare);
+        let mut from = 0;
+        while let Some(start) = self.next_tiny(text, from) {
+            let fitting = self.tiny.iter().filter(|at| self.word(**at).first() == text.get(start));
+            fitting.for_each(|at| compare(*at, start));
+            from = start + 1;
         }
     }
 
-    fn word(&self, index: usize) -> &str {
-        self.words.get(index).and_then(|place| self.letters.get(place.clone())).unwrap_or_default()
+    /// Calls `found` at least once with the index of each word that `text` contains.
+    pub(crate) fn for_each_word(&self, text: &str, found: &mut dyn FnMut(usize)) {
+        self.for_each_match(text, &mut |index, _| found(index));
+    }
+
+    /// Returns the first offset from `from` on at which a tiny word may begin.
+    fn next_tiny(&self, text: &[u8], from: usize) -> Option<usize> {
+        let rest = text.get(from..).filter(|_| !self.tiny.is_empty())?;
+        self.any_tiny.as_ref().map_or(Some(from), |any| Some(from + any.find(rest)?.start()))
+    }
+
+    #[inline]
+    fn word(&self, index: usize) -> &[u8] {
+        let place = self.words.get(index).cloned().unwrap_or_default();
+        self.letters.as_bytes().get(place).unwrap_or_default()
+    }
+}
+
+/// The frequency of each group of four bytes in the words, by its hash. A group that is rare in a
+/// list of messages is rare in logs too.
+struct Counts(Vec<u8>);
+
+impl Counts {
+    const BITS: u32 = 15;
+
+    fn of(mut letters: &[u8]) -> Self {
+        let mut counts = vec![0_u8; 1 << Self::BITS];
+        while let Some(count) = Self::slot_of(letters).and_then(|slot| counts.get_mut(slot)) {
+            *count = count.saturating_add(1);
+            letters = letters.get(1..).unwrap_or_default();
+        }
+        Self(counts)
+    }
+
+    #[inline]
+    fn slot_of(text: &[u8]) -> Option<usize> {
+        let product = u32::from_le_bytes(*text.first_chunk()?).wrapping_mul(0x9e37_79b9);
+        Some((product >> (u32::BITS - Self::BITS)) as usize)
+    }
+
+    #[inline]
+    fn at(&self, word: &str, offset: usize) -> u16 {
+        let slot = word.as_bytes().get(offset..).and_then(Self::slot_of);
+        slot.and_then(|slot| self.0.get(slot)).map_or(0, |count| u16::from(*count))
     }
 }
 
@@ -116,12 +164,13 @@ impl<const WIDTH: usize, const STEP: usize, const CHAINS: usize> Table<WIDTH, ST
     }
 
     /// Adds a word, unless it is too short.
-    fn add(&mut self, index: usize, word: &str) -> Option<()> {
+    fn add(&mut self, index: usize, word: &str, counts: &Counts) -> Option<()> {
         let slot_at = |at: usize| word.as_bytes().get(at..)?.first_chunk().map(Self::slot_of);
         let last = word.len().checked_sub(WIDTH + STEP - 1)?;
-        // Messages begin alike, and a piece that two words share is likely to be common in texts.
-        let is_unique = |at: &usize| slot_at(*at).is_some_and(|slot| !self.is_used(slot));
-        let first = (last / 2..=last).chain(0..last / 2).find(is_unique).unwrap_or(last);
+        // The pieces overlap in the beginning of the last one and the end of the first.
+        let frequency =
+            |at: &usize| counts.at(word, at + STEP - 1) + counts.at(word, at + WIDTH - 4);
+        let first = (0..last + 1).step_by(STEP / 2).min_by_key(frequency)?;
         let (len, ends) = (u16::try_from(word.len()).ok()?, ends_of(word.as_bytes())?);
         for at in first..first + STEP {
             let (chain, bit) = slot_at(at)?;
@@ -137,18 +186,34 @@ impl<const WIDTH: usize, const STEP: usize, const CHAINS: usize> Table<WIDTH, ST
     /// Calls `each` with the index of every word that may occur, and the offset of its start.
     #[inline(never)]
     fn for_each_candidate(&self, text: &[u8], each: &mut impl FnMut(usize, usize)) {
+        // A round of fixed length is unrolled, and needs only one check of bounds.
+        const PROBES: usize = 4;
         let mut rest = text;
-        while let Some(piece) = rest.first_chunk() {
-            let slot = Self::slot_of(piece);
-            if self.is_used(slot) {
-                self.follow(slot.0, text, text.len() - rest.len(), each);
+        while rest.len() >= (PROBES - 1) * STEP + WIDTH {
+            for turn in 0..PROBES {
+                self.probe(text, rest.get(turn * STEP..).unwrap_or_default(), each);
             }
+            rest = rest.get(PROBES * STEP..).unwrap_or_default();
+        }
+        while rest.len() >= WIDTH {
+            self.probe(text, rest, each);
             rest = rest.get(STEP..).unwrap_or_default();
         }
     }
 
+    /// Looks up the first piece of `rest`, which is an end of `text`.
+    #[inline(always)]
+    fn probe(&self, text: &[u8], rest: &[u8], each: &mut impl FnMut(usize, usize)) {
+        let Some(piece) = rest.first_chunk() else { return };
+        let slot = Self::slot_of(piece);
+        if self.is_used(slot) {
+            self.follow(slot.0, text, rest.len(), each);
+        }
+    }
+
     #[inline(never)]
-    fn follow(&self, chain: usize, text: &[u8], at: usize, each: &mut impl FnMut(usize, usize)) {
+    fn follow(&self, chain: usize, text: &[u8], left: usize, each: &mut impl FnMut(usize, usize)) {
+        let at = text.len() - left;
         let mut link = self.chains.get(chain).copied().flatten();
         while let Some(entry) = link.and_then(|link| self.entries.get(link.get() as usize - 1)) {
             if let Some(start) = at.checked_sub(usize::from(entry.offset))
