@@ -21,7 +21,7 @@ pub use signs::{
     SignId,
     definition::Kind,
     index::TextId,
-    normalize::normalize_line,
+    normalize::{normalize_into, normalize_line},
     pattern::{Strength, Text},
 };
 pub use subject::{WriterKind, is_container_daemon, may_write_etcd_lines, runs_etcd};

@@ -4,8 +4,16 @@
 /// Returns the line in lower case, without escapes and colors, and with single spaces.
 pub fn normalize_line(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
+    normalize_into(line, &mut out);
+    out
+}
+
+/// Like [`normalize_line`], but reuses a buffer. Returns whether the result holds the normal form of
+/// every part of the line: `C:\new` loses the word `new`, and `new ` loses its blank.
+pub fn normalize_into(line: &str, out: &mut String) -> bool {
+    out.clear();
     let bytes = line.as_bytes();
-    let mut at = 0;
+    let (mut at, mut has_all_parts) = (0, true);
     loop {
         let words = bytes.get(at..).map_or(0, unchanged_len);
         out.push_str(line.get(at..at + words).unwrap_or_default());
@@ -13,50 +21,69 @@ pub fn normalize_line(line: &str) -> String {
         let Some(&byte) = bytes.get(at) else { break };
         let rest = line.get(at..).unwrap_or_default();
         at += match byte {
-            b'\\' => escape(rest, &mut out),
-            b'&' => entity(rest, &mut out),
-            0x1b => colour(rest).unwrap_or_else(|| put(' ', 1, &mut out)),
-            0..=b' ' | 0x7f => put(' ', 1, &mut out),
-            _ => wide(rest, &mut out),
+            b' ' => put(' ', rest.len() - rest.trim_ascii_start().len(), out),
+            b'\\' => escape(rest, out),
+            b'&' => entity(rest, out),
+            0x1b => colour(rest).unwrap_or_else(|| put(' ', 1, out)),
+            0..=0x1f | 0x7f => put(' ', 1, out),
+            _ => wide(rest, out),
         };
+        has_all_parts &= !matches!(bytes.get(at - 1), Some(b'a'..=b'z' | b'A'..=b'Z' | b';'));
     }
-    if out.ends_with(' ') {
+    if out.as_bytes().last() == Some(&b' ') {
         out.pop();
+        has_all_parts = false;
     }
     out.make_ascii_lowercase();
-    out
+    has_all_parts
 }
+
+/// The size of a vector register on every processor.
+const BLOCK: usize = 16;
 
 /// Returns the number of leading bytes that need no change except for case. This covers most of a
 /// typical line.
 fn unchanged_len(text: &[u8]) -> usize {
-    let (words, rest) = text.as_chunks::<8>();
     // A leading space is dropped, like one after another space.
-    let (mut length, mut before) = (0, b' ');
-    for word @ [.., last] in words {
-        let changed = changed_bytes(u64::from_le_bytes(*word), before);
-        if changed != 0 {
-            return length + changed.trailing_zeros() as usize / 8;
-        }
-        (length, before) = (length + 8, *last);
+    if text.first().is_none_or(|first| is_changed(b' ', *first)) {
+        return 0;
     }
-    // The zeros that pad the last word count as changed.
-    let word = rest.iter().rfold(0, |word: u64, byte| word << 8 | u64::from(*byte));
-    length + changed_bytes(word, before).trailing_zeros() as usize / 8
+    let is_unchanged = |window: &[u8; BLOCK + 1]| {
+        let ([before @ .., _], [_, block @ ..]) = (window, window);
+        !has_change(before, block)
+    };
+    let mut rest = text;
+    while rest.first_chunk().is_some_and(is_unchanged) {
+        rest = rest.get(BLOCK..).unwrap_or_default();
+    }
+    if rest.len() <= BLOCK && text.last_chunk().is_some_and(is_unchanged) {
+        return text.len();
+    }
+    while let [before, byte, ..] = rest
+        && !is_changed(*before, *byte)
+    {
+        rest = rest.get(1..).unwrap_or_default();
+    }
+    text.len() - rest.len() + 1
 }
 
-/// Marks, by its high bit, each of eight bytes that is not printable ASCII, may begin an escape, or
-/// is a second space.
+/// Tests a block at once. If it were inlined, the overlap of its arguments would prevent that.
+#[inline(never)]
+fn has_change(before: &[u8; BLOCK], block: &[u8; BLOCK]) -> bool {
+    let mut is_found = false;
+    for at in 0..BLOCK {
+        if let (Some(before), Some(byte)) = (before.get(at), block.get(at)) {
+            is_found |= is_changed(*before, *byte);
+        }
+    }
+    is_found
+}
+
+/// Whether a byte is not printable ASCII, may begin an escape, or is a second space.
 #[inline]
-fn changed_bytes(word: u64, before: u8) -> u64 {
-    const ONES: u64 = 0x0101_0101_0101_0101;
-    let ascii = word & (ONES * 0x7f);
-    let reaches = |bound: u8| ascii + ONES * u64::from(0x80 - bound);
-    let is_not = |byte: u8| (ascii ^ (ONES * u64::from(byte))) + ONES * 0x7f;
-    let visible = reaches(b'!');
-    let follows_visible = visible << 8 | u64::from(before != b' ') << 7;
-    let printable = reaches(b' ') & !reaches(0x7f) & !word;
-    !(printable & is_not(b'\\') & is_not(b'&') & (visible | follows_visible)) & (ONES * 0x80)
+fn is_changed(before: u8, byte: u8) -> bool {
+    let is_unprintable = byte.wrapping_sub(b' ') > b'~' - b' ';
+    is_unprintable | (byte == b'\\') | (byte == b'&') | ((byte == b' ') & (before == b' '))
 }
 
 /// Appends `c`, collapsing spaces and dropping a leading one. Returns `length`, the number of input

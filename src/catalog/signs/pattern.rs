@@ -196,16 +196,19 @@ impl Text {
             Near::At(begin) => line.has_at(begin, key),
             Near::Anywhere => line.contains(key),
         };
-        if !has_key {
-            return false;
-        }
+        has_key && self.matches_around_key(line)
+    }
+
+    /// Like [`Self::is_match`], for a line that is known to hold the longest piece.
+    pub(crate) fn matches_around_key(&self, line: Haystack<'_>) -> bool {
+        let key = self.key();
         if !self.has_limit && key.len() >= MIN_STANDALONE_PIECE_LEN.max(self.size * 7 / 10) {
             return true;
         }
         if self.is_plain() {
             return true;
         }
-        if !self.pieces().all(|piece| line.contains(piece)) {
+        if !self.pieces().all(|piece| std::ptr::eq(piece, key) || line.contains(piece)) {
             return false;
         }
         let mut rest = &*line;
