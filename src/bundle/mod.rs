@@ -34,6 +34,7 @@ pub use reason::UnreadKind;
 pub use scratch::NoRoom;
 pub(crate) use scratch::Scratch;
 pub use seal::{ArchiveFormat, FileToSeal, seal};
+pub(crate) use source::buffer::LineBuffer;
 pub use source::{Citation, Line, OwnedLine, Quote, Source};
 pub use stdin_copy::StdinCopy;
 pub use stream::metered::Meter;

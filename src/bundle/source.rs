@@ -1,6 +1,8 @@
 //! Lines of an entry, and the citations that point to them. A citation can only be created from a
 //! line that was read.
 
+pub(super) mod buffer;
+
 use std::{
     cmp::Ordering,
     sync::{Arc, OnceLock},

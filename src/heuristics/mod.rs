@@ -14,7 +14,7 @@ mod signs;
 
 pub use classifier::features::ReportFeatures;
 pub use classifier::model::{Classifier, FeatureId, words};
-pub use knowledge::Knowledge;
+pub use knowledge::{Knowledge, Sifted};
 pub use prose::{
     grammar::{Sentence, sentences},
     speech::{Manner, Speech},

@@ -3,6 +3,7 @@
 
 mod filter;
 mod flags;
+mod foreign;
 mod json_entry;
 mod run;
 mod take;

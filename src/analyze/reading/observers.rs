@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    bundle::Line,
+    bundle::{Block, Line},
     facts::PlatformHints,
     heuristics::{Knowledge, SignScanner},
     parse::{
@@ -73,6 +73,37 @@ impl<'k> LineObservers<'k> {
             self.mentions.foreign_line(line);
         }
         is_passed
+    }
+
+    /// Like [`Self::passes_over`], but returns `None` if a parser wants the record's `message`.
+    pub(super) fn passes_over_unless_wanted(
+        &mut self,
+        line: Line<'_>,
+        message: &str,
+    ) -> Option<bool> {
+        let is_passed = self.scanner.passes_over_unless(line, message, Reader::wants)?;
+        if is_passed {
+            self.mentions.foreign_line(line);
+        }
+        Some(is_passed)
+    }
+
+    /// Takes the records that follow one that the reader passed over, up to one that it needs.
+    pub(super) fn take_foreign_records(&mut self, block: &mut Block<'_>, reader: &mut Reader) {
+        let mut ahead = *block;
+        while !self.is_filtered
+            && let Some(line) = ahead.next_line()
+            && let Some(message) = reader.foreign_message(line)
+            && let Some(is_passed) = self.passes_over_unless_wanted(line, message)
+        {
+            reader.count_irrelevant();
+            self.summarize(line);
+            if !is_passed {
+                let alike = self.scanner.line(line);
+                self.find_platform(line, alike);
+            }
+            *block = ahead;
+        }
     }
 
     fn scan(&mut self, line: Line<'_>) {

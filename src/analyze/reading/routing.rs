@@ -81,6 +81,7 @@ pub(super) fn take_ahead(
             let Some(line) = block.next_line() else { break };
             if reader.passes_over(line) {
                 observers.line(line);
+                observers.take_foreign_records(&mut block, reader);
                 continue;
             }
             if !pods.is_open() && journal::take_next_entry(line, reader, observers) {

@@ -4,6 +4,7 @@
 //! tables are read by the same parsers.
 
 mod built_in;
+mod sift;
 
 use std::{
     borrow::Cow,
@@ -12,18 +13,18 @@ use std::{
 
 use aho_corasick::{AhoCorasick, AhoCorasickKind};
 
+pub use self::sift::Sifted;
 use super::{
     Classifier, FeatureId, Speech,
     classifier::model::{self, words},
 };
 use crate::catalog::{
-    Defect, Kind, SignId, Strength, TableError, Text, TextId, clues_of_etcd, defects,
+    Defect, Kind, SignId, Strength, TableError, Text, TextId, defects,
     signs::{definition, pattern},
     words_of_etcd,
 };
 
 use crate::{
-    automaton::Sieve,
     catalog::signs::index::{Index, Near, Texts},
     haystack::Haystack,
 };
@@ -45,7 +46,7 @@ pub struct Knowledge {
     /// The search for [`Knowledge::find_mention`], built on first use.
     mentions: OnceLock<Option<AhoCorasick>>,
     /// The search for [`Knowledge::sift`], built on first use.
-    sieve: OnceLock<Sieve>,
+    sieve: OnceLock<sift::Search>,
 }
 
 /// Words of the signs that no pattern can express: a vote, and a request to `localhost`.
@@ -177,32 +178,6 @@ impl Knowledge {
         });
         found.sort_unstable();
         (found, varies)
-    }
-
-    /// Returns the patterns in a normalized line of a long log, and whether the line has a word that
-    /// may make it count without a pattern. It is faster than [`Self::find`] once its search is built.
-    pub fn sift(&self, line: &str) -> (Vec<TextId>, bool) {
-        let sieve = self.sieve.get_or_init(|| {
-            let texts = built_in::TEXTS.iter().chain(self.added.iter());
-            let clues: Vec<&str> = clues_of_etcd().chain([VOTE, LOCALHOST]).collect();
-            Sieve::new(texts.map(Text::key).chain(clues))
-        });
-        let (mut found, mut has_clue) = (Vec::new(), false);
-        sieve.for_each_word(line, &mut |index| match TextId::try_from(index)
-            .ok()
-            .filter(|at| self.text(*at).is_some())
-        {
-            Some(at) => found.push(at),
-            None => has_clue = true,
-        });
-        found.sort_unstable();
-        found.dedup();
-        let is_match = |text: &Text| {
-            let is_only_key = text.is_fixed && text.size == text.key().len();
-            is_only_key || text.is_match(line, Near::Anywhere)
-        };
-        found.retain(|at| self.text(*at).is_some_and(is_match));
-        (found, has_clue)
     }
 
     /// Returns the patterns cut off by the end of `line`, provided they all belong to the same

@@ -7,10 +7,8 @@ use super::{
     subject::{fits_etcd, is_etcd_fatal_record, is_localhost_misresolved, is_own_vote},
 };
 use crate::{
-    catalog::{
-        Strength, TextId, WriterKind, has_etcd_format, is_about_etcd, mentions_etcd, normalize_line,
-    },
-    heuristics::Knowledge,
+    catalog::{Strength, TextId, WriterKind, has_etcd_format, is_about_etcd, mentions_etcd},
+    heuristics::{Knowledge, Sifted},
     line::{
         date_prefix::{is_dated, starts_with_klog_date},
         journal_header::{LastHeader, Tagged, split_before},
@@ -77,32 +75,44 @@ impl<'a> Record<'a> {
     }
 
     /// Returns the kind of the record, or `None` if it must be scanned.
-    pub(super) fn kind(&self, knowledge: &Knowledge, is_text_of_etcd: bool) -> Option<RecordKind> {
-        let words = normalize_line(if is_text_of_etcd { self.behind_host } else { self.text });
-        if self.author == Author::Unknown && !is_log_record(words.as_str()) {
+    pub(super) fn kind(
+        &self,
+        knowledge: &Knowledge,
+        is_text_of_etcd: bool,
+        sifted: &mut Sifted,
+    ) -> Option<RecordKind> {
+        knowledge.sift(if is_text_of_etcd { self.behind_host } else { self.text }, sifted);
+        let (words, patterns) = (sifted.words.as_str(), &mut sifted.patterns);
+        if self.author == Author::Unknown && !is_log_record(words) {
             return None;
         }
-        let (mut patterns, has_clue) = knowledge.sift(&words);
-        if has_clue && (!is_text_of_etcd && mentions_etcd(self.text) || self.concerns_etcd(&words))
-        {
+        // The name of a program with etcd inside stands in each of its lines.
+        let is_name = |at: usize| is_text_of_etcd && self.author == Author::Embedder && at == 0;
+        let has_clue = sifted.last_clue.is_some_and(|at| !is_name(at));
+        if has_clue && (!is_text_of_etcd && mentions_etcd(self.text) || self.concerns_etcd(words)) {
             return None;
         }
-        if ends_inside_quotes(&words) {
-            patterns.extend(knowledge.truncated_matches(&words));
+        if ends_inside_quotes(words) {
+            patterns.extend(knowledge.truncated_matches(words));
         }
         let texts = || patterns.iter().filter_map(|at: &TextId| knowledge.text(*at));
         if texts().any(|text| knowledge.kind(text.sign).is_some_and(|kind| kind.is_host_wide)) {
             return None;
         }
         let is_suspect = texts().any(|text| text.degree < Strength::Harmless)
-            || self.author == Author::Embedder && has_error_level(&words);
+            || self.author == Author::Embedder && has_error_level(words);
         let parts = self.program.bytes().map(u16::from).chain(patterns.iter().copied());
         let mut key = parts.fold(self.author as u64 + 1, mix);
         if is_suspect && self.author != Author::Stranger {
-            let traits = [has_error_level(&words), fits_etcd(words.as_str().into())];
+            let traits = [has_error_level(words), fits_etcd(words.into())];
             key = traits.into_iter().map(u16::from).fold(key, mix);
         }
         Some(RecordKind { key, is_suspect })
+    }
+
+    /// Whether the searched part of the line includes its last `bytes` bytes.
+    pub(super) fn covers(&self, bytes: usize) -> bool {
+        self.behind_host.len() >= bytes
     }
 
     /// Extends a key by the first words of the message, without numbers and hexadecimal ids.
@@ -138,6 +148,7 @@ fn has_foreign_format(message: &str) -> bool {
 }
 
 /// A step of the FNV-1a hash.
+#[inline]
 fn mix(hash: u64, part: u16) -> u64 {
     (hash ^ u64::from(part)).wrapping_mul(0x0100_0000_01b3)
 }

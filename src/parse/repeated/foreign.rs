@@ -36,12 +36,16 @@ struct Wanted {
     companions: Vec<&'static str>,
 }
 
-static WANTED: LazyLock<Wanted> = LazyLock::new(|| {
+/// Yields each word that the parsers of log lines look for, and its companion.
+pub(in crate::parse) fn wanted_words() -> impl Iterator<Item = (&'static str, &'static str)> {
     let alone = patroni::required_words()
         .chain(WORDS_OF_CLIENTS)
         .chain([MSG_KEY, ARGS_KEY, RESOLVED, PERCENTILE]);
-    let (words, companions): (Vec<&str>, Vec<&str>) =
-        required_words().chain(alone.map(|word| (word, ""))).unzip();
+    required_words().chain(alone.map(|word| (word, "")))
+}
+
+static WANTED: LazyLock<Wanted> = LazyLock::new(|| {
+    let (words, companions): (Vec<&str>, Vec<&str>) = wanted_words().unzip();
     Wanted { sieve: Sieve::new(words), companions }
 });
 
@@ -54,17 +58,27 @@ impl RepeatedLines {
         text: &str,
         with_text: bool,
     ) -> bool {
+        self.foreign_message(number, text, with_text).is_some_and(|it| !has_wanted_word(it))
+    }
+
+    /// Returns the message of such a line, if only a wanted word could make the line relevant.
+    pub(in crate::parse) fn foreign_message<'t>(
+        &mut self,
+        number: u64,
+        text: &'t str,
+        with_text: bool,
+    ) -> Option<&'t str> {
         if number <= MIN_LINES || may_belong_to_json(text) {
-            return false;
+            return None;
         }
         if let Some((program, message)) = program_and_message(text, &mut self.last_header) {
             let is_to_learn = number.is_multiple_of(LEARNING_STEP) && may_have_shape(message);
-            return with_text && !is_to_learn && is_irrelevant(Some(program), message);
+            return (with_text && !is_to_learn && is_foreign(Some(program), message))
+                .then_some(message);
         }
-        match cri(text) {
-            Some((_, _, message, is_whole)) => is_whole && is_irrelevant(None, message),
-            None => with_text && is_irrelevant(None, text),
-        }
+        let (message, is_record) =
+            cri(text).map_or((text, with_text), |(_, _, message, is_whole)| (message, is_whole));
+        (is_record && is_foreign(None, message)).then_some(message)
     }
 }
 
@@ -73,13 +87,13 @@ fn may_have_shape(message: &str) -> bool {
     !starts_with_klog_date(message.as_bytes()) && !has_logrus_header(message)
 }
 
-/// Whether a message of `program` leaves no trace in the logbook.
-pub(in crate::parse) fn is_irrelevant(program: Option<&str>, message: &str) -> bool {
+/// Whether a message of `program` leaves no trace in the logbook, unless it has a wanted word.
+pub(in crate::parse) fn is_foreign(program: Option<&str>, message: &str) -> bool {
     let is_foreign = match program.filter(|name| !may_write_etcd_lines(name)) {
         Some(program) => own_words(message).is_some_and(|it| host_event(program, it).is_none()),
         None => has_logrus_header(message) || parse_klog_or_logrus(message.trim_end()).is_some(),
     };
-    is_foreign && !has_wanted_word(message) && extract_etcd_line(message).is_none()
+    is_foreign && extract_etcd_line(message).is_none()
 }
 
 /// Returns the text of a message, unless a further header names another writer.
@@ -95,7 +109,7 @@ fn own_words(message: &str) -> Option<&str> {
     }
 }
 
-fn has_wanted_word(message: &str) -> bool {
+pub(in crate::parse) fn has_wanted_word(message: &str) -> bool {
     let Wanted { sieve, companions } = &*WANTED;
     let mut is_found = false;
     sieve.for_each_word(message, &mut |at| {

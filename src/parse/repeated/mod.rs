@@ -34,7 +34,7 @@ use std::{cell::Cell, ops::Range, rc::Rc};
 
 use bare::is_plain;
 use date::Dates;
-pub(super) use foreign::is_irrelevant;
+pub(super) use foreign::{has_wanted_word, is_foreign, wanted_words};
 pub(super) use header::Wrap;
 use header::{Header, RecordFormat};
 use record::Records;

@@ -3,10 +3,7 @@
 use super::Reader;
 use crate::{
     bundle::Line,
-    parse::{
-        journal::{Entry, message_in},
-        repeated::is_irrelevant,
-    },
+    parse::journal::{Entry, message_in},
 };
 
 impl Reader {
@@ -17,9 +14,6 @@ impl Reader {
 
     /// Like [`Self::line`], for an entry that the caller has parsed.
     pub fn next_json_entry(&mut self, line: Line<'_>, entry: &Entry<'_>) {
-        if entry.process().is_some() && is_irrelevant(entry.process(), entry.message()) {
-            return self.count_irrelevant();
-        }
         self.extract.lines += 1;
         self.passage.output_lines += 1;
         self.keep_json_entry(line, entry);

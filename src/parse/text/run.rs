@@ -72,7 +72,8 @@ impl Reader {
             && self.repeated.is_irrelevant_line(line.number(), line.text(), self.context.text)
     }
 
-    pub(super) fn count_irrelevant(&mut self) {
+    /// Counts a record that no parser needs.
+    pub fn count_irrelevant(&mut self) {
         self.tally(1, 1);
         self.extract.logbook.count_towards_check(1);
     }

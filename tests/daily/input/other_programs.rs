@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, sync::LazyLock};
 use etcd_triage::{
     bundle::{Limits, Lines},
     catalog::{messages, names_etcd, normalize_line},
-    heuristics::{Knowledge, SignScanner},
+    heuristics::{Knowledge, Sifted, SignScanner},
     parse::{log::without_wrappers, text::Reader},
     rules::RULES,
 };
@@ -116,16 +116,41 @@ fn the_sieve_finds_every_pattern_at_every_offset() {
         "sign\tdegree\ttext\nwal-gone\tproves\tshelf is bare\nwal-gone\tproves\tqq {} zzz\n";
     let knowledge = Knowledge::built_in().with("site.tsv", table).unwrap();
     let keys = (0..u16::MAX).map_while(|at| knowledge.text(at)).map(|text| text.key());
-    let mut matches = 0;
+    let (mut matches, mut sifted) = (0, Sifted::default());
     for line in keys.chain(["qq 1 zzz"]) {
         let (patterns, _) = knowledge.find(line);
         for before in ["", "~", "~~", "~~~"] {
-            let (sifted, _) = knowledge.sift(&format!("{before}{line}"));
-            assert!(patterns.iter().all(|at| sifted.contains(at)), "{before}{line}");
+            knowledge.sift(&format!("{before}{line}"), &mut sifted);
+            assert!(patterns.iter().all(|at| sifted.patterns.contains(at)), "{before}{line}");
         }
         matches += patterns.len();
     }
     assert!(matches > 3000, "{matches}");
+}
+
+#[test]
+fn the_search_for_signs_rules_out_no_word_of_a_parser() {
+    let (knowledge, mut sifted) = (Knowledge::built_in(), Sifted::default());
+    for word in Reader::wanted_words() {
+        for before in ["x", "x  ", "x\\", "x\u{1b}[1", "x&l", "é"] {
+            for behind in ["", " x", "\"", "n"] {
+                knowledge.sift(&[before, word, behind].concat(), &mut sifted);
+                assert!(sifted.may_be_wanted, "{before:?} {word:?} {behind:?}");
+            }
+        }
+    }
+    knowledge.sift(r#"shop[7]: sold   \"nuts & bolts\""#, &mut sifted);
+    assert!(!sifted.may_be_wanted);
+}
+
+#[test]
+fn a_line_is_normalized_alike_at_every_offset() {
+    for (raw, normal) in [("  \t ", " "), (" ", " "), ("\\\"", "\""), ("&lt;", "<"), ("É", "é")] {
+        for (before, behind) in (1..36).flat_map(|before| (1..36).map(move |it| (before, it))) {
+            let line = "A".repeat(before) + raw + &"B".repeat(behind);
+            assert_eq!(normalize_line(&line), "a".repeat(before) + normal + &"b".repeat(behind));
+        }
+    }
 }
 
 #[test]
