@@ -10,7 +10,7 @@ use std::{borrow::Cow, sync::LazyLock};
 use jiff::{Timestamp, fmt::temporal::DateTimePrinter};
 use memchr::memmem::Finder;
 
-use super::log::{Form, Level, LogLine, Stamp, Value, When, visit_object};
+use super::log::{Form, Level, LogLine, Stamp, Value, When, visit_object, visit_strings};
 
 /// One entry of a journal.
 #[derive(Debug, Default)]
@@ -24,6 +24,25 @@ pub struct Entry<'a> {
     priority: Option<Cow<'a, str>>,
     /// The unit, container or executable, if it is named after etcd. The process may be a shell.
     etcd_origin: Option<Cow<'a, str>>,
+}
+
+/// An entry that may still lack its required fields.
+#[derive(Default)]
+struct Draft<'a> {
+    entry: Entry<'a>,
+    message: Option<Cow<'a, str>>,
+    time: Option<Cow<'a, str>>,
+}
+
+impl<'a> Draft<'a> {
+    #[inline]
+    fn set(&mut self, key: &str, value: Value<'a>) {
+        match key {
+            "MESSAGE" => self.message = message_of(value),
+            "__REALTIME_TIMESTAMP" => self.time = value.string(),
+            _ => self.entry.set(key, value),
+        }
+    }
 }
 
 impl<'a> Entry<'a> {
@@ -41,19 +60,19 @@ impl<'a> Entry<'a> {
     }
 
     fn from_json(text: &'a str) -> Option<Self> {
-        let (mut entry, mut message, mut time) = (Self::default(), None, None);
-        let rest = visit_object(text, |key, value| match key {
-            "MESSAGE" => message = message_of(value),
-            "__REALTIME_TIMESTAMP" => time = value.string(),
-            _ => entry.set(key, value),
-        });
-        (entry.message, entry.time) = (message?, time?);
-        entry.at =
-            entry.time.parse().ok().and_then(|micros| Timestamp::from_microsecond(micros).ok());
-        (rest.trim() == "}").then_some(entry)
+        let mut draft = Draft::default();
+        if visit_strings(text, |key, value| draft.set(key, value)).is_none() {
+            draft = Draft::default();
+            let rest = visit_object(text, |key, value| draft.set(key, value));
+            (rest.trim() == "}").then_some(())?;
+        }
+        let (message, time) = (draft.message?, draft.time?);
+        let at = time.parse().ok().and_then(|micros| Timestamp::from_microsecond(micros).ok());
+        Some(Self { message, time, at, ..draft.entry })
     }
 
     /// Keeps an optional field, whatever the order of the fields.
+    #[inline]
     fn set(&mut self, key: &str, value: Value<'a>) {
         match key {
             "_HOSTNAME" => self.host = value.string(),
@@ -61,11 +80,10 @@ impl<'a> Entry<'a> {
             "_COMM" if self.process.is_none() => self.process = value.string(),
             "_PID" => self.pid = value.string(),
             "PRIORITY" => self.priority = value.string(),
-            "_SYSTEMD_UNIT" | "UNIT" | "CONTAINER_NAME" | "_EXE" => {
-                let has_etcd =
-                    |name: &str| name.as_bytes().windows(4).any(|it| matches!(it, b"etcd"));
-                let origin = value.string().filter(|name| has_etcd(name));
-                self.etcd_origin = self.etcd_origin.take().max(origin);
+            "_SYSTEMD_UNIT" | "UNIT" | "CONTAINER_NAME" | "_EXE"
+                if value.bare().contains("etcd") =>
+            {
+                self.etcd_origin = self.etcd_origin.take().max(value.string());
             }
             _ => {}
         }

@@ -1,6 +1,8 @@
 //! Walks the fields of a JSON object without copying them. Unlike serde, it also reads an object
 //! that was cut off.
 
+pub(super) mod strings;
+
 use std::borrow::Cow;
 
 /// An unparsed JSON value.
@@ -22,7 +24,7 @@ impl<'a> Value<'a> {
     /// Like [`Value::text`], but only for a string.
     pub(in crate::parse) fn string(self) -> Option<Cow<'a, str>> {
         let [b'"', content @ .., _] = self.0.as_bytes() else { return None };
-        if memchr::memchr(b'\\', content).is_none() {
+        if !content.contains(&b'\\') {
             return self.0.get(1..=content.len()).map(Cow::Borrowed);
         }
         let mut text = String::with_capacity(content.len());
@@ -47,7 +49,8 @@ impl<'a> Value<'a> {
         each(text.get(from..).unwrap_or_default());
     }
 
-    pub(super) fn bare(&self) -> &'a str {
+    /// Returns the value without its quotes. Escapes are not resolved.
+    pub(in crate::parse) fn bare(&self) -> &'a str {
         self.0.strip_prefix('"').and_then(|inner| inner.strip_suffix('"')).unwrap_or(self.0)
     }
 }

@@ -21,7 +21,7 @@ pub(super) use crate::line::date::within_minute;
 pub use crate::line::stamp::{Stamp, When};
 pub(super) use header::{package as package_of, parse_klog_or_logrus};
 pub use json_object::Value;
-pub(super) use json_object::visit_object;
+pub(super) use json_object::{strings::visit_strings, visit_object};
 pub(super) use logrus::{has_logrus_header, logrus_short_message};
 pub(super) use named::is_node_name;
 pub(super) use printed::parse_printed_date;

@@ -6,7 +6,7 @@ use etcd_triage::{
     bundle::{Limits, Lines},
     catalog::{messages, names_etcd, normalize_line},
     heuristics::{Knowledge, Sifted, SignScanner},
-    parse::{log::without_wrappers, text::Reader},
+    parse::{journal::Entry, log::without_wrappers, text::Reader},
     rules::RULES,
 };
 
@@ -149,6 +149,27 @@ fn a_line_is_normalized_alike_at_every_offset() {
         for (before, behind) in (1..36).flat_map(|before| (1..36).map(move |it| (before, it))) {
             let line = "A".repeat(before) + raw + &"B".repeat(behind);
             assert_eq!(normalize_line(&line), "a".repeat(before) + normal + &"b".repeat(behind));
+        }
+    }
+}
+
+#[test]
+fn an_entry_in_json_keeps_its_message_at_every_offset_and_is_refused_if_cut_off() {
+    for (padding, other) in (0..70).flat_map(|it| [(it, "\"7\""), (it, "null")]) {
+        let message = "x".repeat(padding) + r#"é","_PID":"\"\"#;
+        let quoted = serde_json::to_string(&message).unwrap();
+        for line in [
+            format!(r#"{{"MESSAGE":{quoted},"_UID":{other},"__REALTIME_TIMESTAMP":"1"}}"#),
+            format!(
+                r#"{{ "__REALTIME_TIMESTAMP" : "1", "_UID" : {other}, "MESSAGE" : {quoted} }}"#
+            ),
+        ] {
+            assert_eq!(Entry::read(&line).unwrap().message(), message);
+            assert!(
+                line.char_indices().all(|(at, _)| Entry::read(&line[..at]).is_none()),
+                "{line}"
+            );
+            assert!(Entry::read(&format!("{line}\"")).is_none(), "{line}");
         }
     }
 }
