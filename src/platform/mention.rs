@@ -4,7 +4,10 @@
 use std::{cmp::Reverse, sync::LazyLock};
 
 use super::{Kind, Platform, platforms};
-use crate::{automaton::Automaton, text::is_number};
+use crate::{
+    automaton::{Automaton, Sieve},
+    text::is_number,
+};
 
 /// Lower-case names of platforms, each with its platform id. An empty id marks a program that
 /// brings its own etcd: a text that names it next to a platform is not about that platform's etcd.
@@ -88,6 +91,20 @@ impl Platform {
         text.contains(" control-plane")
             && matches!(cells().next(), Some("Ready" | "NotReady"))
             && matches!(cells().nth(1), Some("control-plane" | "control-plane,master"))
+    }
+
+    /// Whether a line may have the name or a sign of a platform. For many lines, this is faster than
+    /// [`Platform::named_in`] and [`Platform::by_sign`].
+    pub fn may_appear_in(text: &str) -> bool {
+        static WORDS: LazyLock<Sieve> = LazyLock::new(|| {
+            let signs = platforms().flat_map(|platform| platform.signs.iter().copied());
+            let all = signs.chain(NAMES.iter().map(|(name, _)| *name));
+            let words: Vec<String> = all.map(str::to_ascii_lowercase).collect();
+            Sieve::new(words.iter().map(String::as_str))
+        });
+        let mut is_found = false;
+        WORDS.for_each_word(&text.to_ascii_lowercase(), &mut |_| is_found = true);
+        is_found
     }
 
     /// Returns the ids of the platforms that a line names. An empty id means a program that brings

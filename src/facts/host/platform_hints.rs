@@ -13,6 +13,8 @@ use crate::{
 
 /// Maximum number of lines scanned per text. Hints appear at the start of a log and in pasted text.
 const MAX_SCANNED_LINES: u32 = 20_000;
+/// The number of records that take about as long to scan as the faster search takes to build.
+const MIN_SIEVED_LINES: u32 = 128;
 
 /// The lines that hint at how etcd is run.
 #[derive(Clone, Debug, Default)]
@@ -106,6 +108,10 @@ impl PlatformHints {
         }
         self.has_local_client |= text.contains("127.0.0.1:2379")
             && text.contains("createTransport failed to connect to {");
+        let is_long = self.foreign_lines > MIN_SIEVED_LINES;
+        if is_long && !text.contains("etcd") && !Platform::may_appear_in(text) {
+            return;
+        }
         let mut sign = Platform::by_sign(text).filter(|platform| !platform.is_plain());
         if text.contains("etcd") {
             self.scan_mention_of_etcd(line);
