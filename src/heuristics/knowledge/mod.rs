@@ -25,7 +25,7 @@ use crate::catalog::{
 };
 
 use crate::{
-    catalog::signs::index::{Index, Near, Texts},
+    catalog::signs::index::{Index, Texts},
     haystack::Haystack,
 };
 

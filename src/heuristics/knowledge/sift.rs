@@ -45,14 +45,21 @@ fn normalize_part(part: &str) -> String {
     normalize_line(&["~", part.trim_end_matches('\\'), "~"].concat()).trim_matches('~').to_owned()
 }
 
+impl Sifted {
+    /// Starts over with a raw line.
+    pub fn load(&mut self, line: &str) -> &mut Self {
+        (self.last_clue, self.may_be_wanted) = (None, !normalize_into(line, &mut self.words));
+        self.patterns.clear();
+        self
+    }
+}
+
 impl Knowledge {
-    /// Normalizes and searches a raw line. It is faster than [`Self::find`] once its search is built.
-    pub fn sift(&self, line: &str, sifted: &mut Sifted) {
+    /// Searches the loaded line. It is faster than [`Self::find`] once its search is built.
+    pub fn sift(&self, sifted: &mut Sifted) {
         let search = self.sieve.get_or_init(|| Search::new(&self.added));
         let Sifted { words, patterns, last_clue, may_be_wanted } = sifted;
-        (*last_clue, *may_be_wanted) = (None, !normalize_into(line, words));
         let words = words.as_str();
-        patterns.clear();
         search.sieve.for_each_match(words, &mut |index, start| {
             if index >= search.first_wanted {
                 *may_be_wanted = true;

@@ -81,11 +81,12 @@ impl<'a> Record<'a> {
         is_text_of_etcd: bool,
         sifted: &mut Sifted,
     ) -> Option<RecordKind> {
-        knowledge.sift(if is_text_of_etcd { self.behind_host } else { self.text }, sifted);
-        let (words, patterns) = (sifted.words.as_str(), &mut sifted.patterns);
-        if self.author == Author::Unknown && !is_log_record(words) {
+        sifted.load(if is_text_of_etcd { self.behind_host } else { self.text });
+        if self.author == Author::Unknown && !is_log_record(sifted.words.as_str()) {
             return None;
         }
+        knowledge.sift(sifted);
+        let (words, patterns) = (sifted.words.as_str(), &mut sifted.patterns);
         // The name of a program with etcd inside stands in each of its lines.
         let is_name = |at: usize| is_text_of_etcd && self.author == Author::Embedder && at == 0;
         let has_clue = sifted.last_clue.is_some_and(|at| !is_name(at));

@@ -120,7 +120,7 @@ fn the_sieve_finds_every_pattern_at_every_offset() {
     for line in keys.chain(["qq 1 zzz"]) {
         let (patterns, _) = knowledge.find(line);
         for before in ["", "~", "~~", "~~~"] {
-            knowledge.sift(&format!("{before}{line}"), &mut sifted);
+            knowledge.sift(sifted.load(&format!("{before}{line}")));
             assert!(patterns.iter().all(|at| sifted.patterns.contains(at)), "{before}{line}");
         }
         matches += patterns.len();
@@ -134,12 +134,12 @@ fn the_search_for_signs_rules_out_no_word_of_a_parser() {
     for word in Reader::wanted_words() {
         for before in ["x", "x  ", "x\\", "x\u{1b}[1", "x&l", "é"] {
             for behind in ["", " x", "\"", "n"] {
-                knowledge.sift(&[before, word, behind].concat(), &mut sifted);
+                knowledge.sift(sifted.load(&[before, word, behind].concat()));
                 assert!(sifted.may_be_wanted, "{before:?} {word:?} {behind:?}");
             }
         }
     }
-    knowledge.sift(r#"shop[7]: sold   \"nuts & bolts\""#, &mut sifted);
+    knowledge.sift(sifted.load(r#"shop[7]: sold   \"nuts & bolts\""#));
     assert!(!sifted.may_be_wanted);
 }
 
