@@ -19,11 +19,6 @@ pub(crate) struct LineBuffer {
 }
 
 impl LineBuffer {
-    /// Returns the number of bytes that a copy of `line` takes.
-    pub(crate) fn bytes_for(line: Line<'_>) -> usize {
-        line.text.len() + line.raw.map_or(0, str::len)
-    }
-
     /// The size of the held line.
     pub(crate) fn bytes(&self) -> usize {
         self.texts.len()

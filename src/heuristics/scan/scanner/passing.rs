@@ -55,7 +55,7 @@ impl Passed {
         }
         let &(_, index) = self.keys.get(place.ok()?)?;
         let (last, count) = self.kinds.get_mut(index)?;
-        let bytes = self.held_bytes - last.bytes() + LineBuffer::bytes_for(line);
+        let bytes = self.held_bytes - last.bytes() + line.owned_bytes();
         if bytes > MAX_HELD_BYTES {
             return None;
         }
