@@ -2,6 +2,7 @@
 //! line. A record that mentions etcd, or shows a problem of the whole host, has no kind.
 
 use super::{
+    kubernetes::is_of_other_part,
     line_signs::ends_inside_quotes,
     programs::journal_program,
     subject::{fits_etcd, is_etcd_fatal_record, is_localhost_misresolved, is_own_vote},
@@ -49,6 +50,8 @@ pub(super) struct RecordKind {
     pub(super) key: u64,
     /// Whether the line may show a problem.
     pub(super) is_suspect: bool,
+    /// Whether that problem may be counted as etcd's.
+    pub(super) may_count: bool,
 }
 
 impl<'a> Record<'a> {
@@ -104,11 +107,20 @@ impl<'a> Record<'a> {
             || self.author == Author::Embedder && has_error_level(words);
         let parts = self.program.bytes().map(u16::from).chain(patterns.iter().copied());
         let mut key = parts.fold(self.author as u64 + 1, mix);
-        if is_suspect && self.author != Author::Stranger {
-            let traits = [has_error_level(words), fits_etcd(words.into())];
+        let mut may_count = is_suspect && self.author != Author::Stranger;
+        if may_count {
+            may_count = texts().any(|text| text.is_of_embedder) || !self.is_beside_etcd(words);
+            let traits = [has_error_level(words), fits_etcd(words.into()), may_count];
             key = traits.into_iter().map(u16::from).fold(key, mix);
         }
-        Some(RecordKind { key, is_suspect })
+        Some(RecordKind { key, is_suspect, may_count })
+    }
+
+    /// Whether k3s or a relative wrote the normalized record about a part other than etcd.
+    fn is_beside_etcd(&self, words: &str) -> bool {
+        self.author == Author::Embedder
+            && is_about_etcd(self.program)
+            && is_of_other_part(words.into())
     }
 
     /// Whether the searched part of the line includes its last `bytes` bytes.
@@ -126,7 +138,7 @@ impl<'a> Record<'a> {
     fn concerns_etcd(&self, words: &str) -> bool {
         let behind_name = words.split_once(' ').filter(|_| self.author == Author::Embedder);
         let words = behind_name.map_or(words, |(_, message)| message);
-        is_about_etcd(words)
+        is_about_etcd(words) && !self.is_beside_etcd(words)
             || has_etcd_format(words)
             || is_etcd_fatal_record(words.into())
             || is_localhost_misresolved(words.into())

@@ -120,7 +120,7 @@ impl SignScanner<'_> {
     fn key_of(&mut self, text: &str, record: &Record<'_>, kind: &RecordKind) -> Option<u64> {
         let is_about_etcd = self.observed.is_about_etcd;
         let passed = &mut self.passed;
-        if kind.is_suspect && is_about_etcd && record.author != Author::Stranger {
+        if kind.may_count && is_about_etcd {
             passed.suspect_bytes = passed.suspect_bytes.saturating_add(text.len());
             if passed.suspect_bytes <= MAX_REPETITIVE_BYTES {
                 return None;
