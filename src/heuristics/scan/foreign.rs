@@ -107,10 +107,11 @@ impl<'a> Record<'a> {
             || self.author == Author::Embedder && has_error_level(words);
         let parts = self.program.bytes().map(u16::from).chain(patterns.iter().copied());
         let mut key = parts.fold(self.author as u64 + 1, mix);
-        let mut may_count = is_suspect && self.author != Author::Stranger;
+        let is_apart = || !texts().any(|text| text.is_of_embedder) && self.is_beside_etcd(words);
+        let may_count = is_suspect && self.author != Author::Stranger && !is_apart();
+        key = mix(key, u16::from(is_suspect));
         if may_count {
-            may_count = texts().any(|text| text.is_of_embedder) || !self.is_beside_etcd(words);
-            let traits = [has_error_level(words), fits_etcd(words.into()), may_count];
+            let traits = [has_error_level(words), fits_etcd(words.into())];
             key = traits.into_iter().map(u16::from).fold(key, mix);
         }
         Some(RecordKind { key, is_suspect, may_count })
