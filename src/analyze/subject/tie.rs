@@ -157,13 +157,14 @@ pub(super) fn is_shared(seen: &Sighting) -> bool {
     is_of_library(seen) || is_of_go || OF_ANY_SERVER.contains(&id) || ends(seen).all(is_generic)
 }
 
-/// Whether a message is an error that any server can have, and another part of a program with etcd
-/// inside printed it.
+/// Whether a message is an error that any program can have, and another part of a program with
+/// etcd inside printed it.
 pub(super) fn is_error_of_other_part(writer: &Writer, seen: &Sighting) -> bool {
-    let is_of_server = || is_worded_as_etcd(seen) && !seen.is_of_client();
-    let is_of_any_server = || is_of_server() && is_shared(seen) && !is_of_library(seen);
+    // etcd's libraries and gRPC may use the logger of the program around them.
+    let may_be_of_etcd = || is_of_library(seen) || seen.message.id.as_str().starts_with("grpc-");
+    let is_of_any_program = || is_worded_as_etcd(seen) && is_shared(seen) && !may_be_of_etcd();
     writer.kind() == WriterKind::Embedder
-        && is_of_any_server()
+        && is_of_any_program()
         && ends(seen).all(|line| is_of_other_part(line.as_str().into()))
 }
 

@@ -72,6 +72,11 @@ fn a_journal_in_json_has_other_parts_too() {
 fn a_record_counts_if_it_is_fatal_or_about_the_data_store() {
     for (level, message, code) in [
         ("fatal", "write /srv/cart: no space left on device", Code::DISK_FULL),
+        (
+            "error",
+            "10.0.0.1:2379: x509: certificate has expired or is not yet valid",
+            Code::TLS_EXPIRED,
+        ),
         ("error", "failed to start etcd: no space left on device", Code::DISK_FULL),
         ("error", "write /opt/k3s/server/db/a: no space left on device", Code::DISK_FULL),
         (
