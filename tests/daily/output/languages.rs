@@ -353,6 +353,8 @@ const UNTRANSLATED: &[&str] = &[
     "authentication is required",
     "no journal files were found",
     "no journal files were opened",
+    "cannot assign requested address",
+    "no data available",
     "not been booted with systemd",
     "failed to connect to bus",
     "failed to create bus connection",
