@@ -17,7 +17,10 @@ use super::{
     vocabulary::is_ordinary,
     words,
 };
-use crate::redact::shape::{part, rest, skip};
+use crate::{
+    catalog::nearest_flag,
+    redact::shape::{part, rest, skip},
+};
 
 /// The start of a pseudonym. It has no dash, which systemd would escape in a mount unit's name.
 pub(super) const PREFIX: &str = "anon";
@@ -101,7 +104,8 @@ impl SiteWords {
             }
             let fixed = std::cell::LazyCell::new(|| fixed_len(field));
             each_word(field, |span, word| {
-                if !is_ordinary(word) && (!word.is_ascii() || is_open && span.start >= *fixed) {
+                let is_new = !is_ordinary(word) && !self.new.contains(word);
+                if is_new && (!word.is_ascii() || is_open && span.start >= *fixed) {
                     self.add(word);
                 }
             });
@@ -232,7 +236,14 @@ fn fixed_len(field: &[u8]) -> usize {
     if CODE.iter().any(|mark| find(mark).is_some()) && find("/home/").is_none() {
         return field.len();
     }
-    let is_setting = field.starts_with(b"-") || field.starts_with(b"ETCD_");
-    let is_in_name = |byte: &&u8| byte.is_ascii_alphanumeric() || b"-_".contains(*byte);
-    if is_setting { field.iter().take_while(is_in_name).count() } else { 0 }
+    let length = skip(field, 0, |byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+    let is_setting = field.starts_with(b"-") || is_misspelt_variable(part(field, 0..length));
+    if is_setting { length } else { 0 }
+}
+
+/// Whether a name is nearly one of etcd's variables. Sites and Kubernetes make up others, such as
+/// `ETCD_ANNA_SERVICE_HOST`.
+fn is_misspelt_variable(name: &[u8]) -> bool {
+    let flag = name.strip_prefix(b"ETCD_").filter(|flag| flag.len() <= MAX_WORD_BYTES);
+    flag.is_some_and(|flag| nearest_flag(&String::from_utf8_lossy(flag)).is_some())
 }
