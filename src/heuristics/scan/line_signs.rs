@@ -20,7 +20,7 @@ use crate::{
 
 /// Whether a line ends inside a quoted string, as when it was copied from a narrow screen.
 pub(super) fn ends_inside_quotes(line: &str) -> bool {
-    line.as_bytes().iter().fold(0, |parity, byte| parity ^ u8::from(*byte == b'"')) == 1
+    memchr::memchr_iter(b'"', line.as_bytes()).count() % 2 == 1
 }
 
 /// The signs in one line, with their strengths and the patterns that matched.
