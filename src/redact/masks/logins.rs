@@ -5,7 +5,7 @@ use std::{ops::Range, sync::LazyLock};
 
 use aho_corasick::AhoCorasick;
 
-use super::words;
+use super::{free_text, words};
 use crate::redact::shape::{byte, part, rest, skip};
 
 /// The texts before a name, in the lines of etcd, systemd, PAM, sshd, sudo and OpenSSL.
@@ -111,6 +111,7 @@ pub(super) fn find(line: &[u8]) -> Vec<Range<usize>> {
         spans.push(start..start + length);
     }
     spans.retain(|span| !is_of_program(part(line, span.clone())));
+    spans.extend(free_text::ordinary_names(line));
     spans.sort_by_key(|span| span.start);
     spans
 }

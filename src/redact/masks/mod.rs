@@ -5,6 +5,7 @@ mod addresses;
 mod definitions;
 mod figures;
 mod file;
+mod free_text;
 mod hide;
 mod history;
 mod jobs;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{Hide, Masks, apply_replacements, places::NameKind};
+use super::{Hide, Masks, apply_replacements, free_text, places::NameKind};
 
 impl Masks {
     /// Learns a host name that does not come from a line of evidence.
@@ -42,7 +42,10 @@ impl Masks {
         if !self.hides.contains(&Hide::SiteWords) {
             return text.to_owned();
         }
-        let swaps = self.site_words.replacements(text.as_bytes(), &[account]);
+        let mut accounts = free_text::ordinary_names(text.as_bytes());
+        accounts.push(account);
+        accounts.sort_by_key(|span| span.start);
+        let swaps = self.site_words.replacements(text.as_bytes(), &accounts);
         String::from_utf8_lossy(&apply_replacements(text.as_bytes(), swaps)).into_owned()
     }
 }

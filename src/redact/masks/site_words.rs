@@ -12,7 +12,7 @@ use std::{
 use aho_corasick::AhoCorasick;
 
 use super::{
-    Hide, Replacement, logins, number, places,
+    Hide, Replacement, free_text, logins, number, places,
     spelling::{each_run, each_word, is_number},
     vocabulary::is_ordinary,
     words,
@@ -36,7 +36,7 @@ const MAX_WORDS: usize = 20_000;
 const MAX_WORD_BYTES: usize = 128;
 
 /// Marks of the lines in which etcd names accounts, certificates, files or its settings.
-const MARKS: [&str; 15] = [
+const MARKS: [&str; 16] = [
     "user",
     "role",
     "auth",
@@ -47,6 +47,7 @@ const MARKS: [&str; 15] = [
     "file",
     "dir",
     "args",
+    "flag",
     "variable",
     "token",
     "systemd",
@@ -60,10 +61,6 @@ const CODE: [&str; 5] = [".go:", ".(*", "+0x", "go.etcd.io/", "golang.org/"];
 /// The matcher for `MARKS`. It is never `None` in practice: the patterns are few and constant.
 static SEARCH: LazyLock<Option<AhoCorasick>> =
     LazyLock::new(|| AhoCorasick::builder().ascii_case_insensitive(true).build(MARKS).ok());
-
-/// The matcher for the texts before a unit's description.
-static DESCRIPTION: LazyLock<Option<AhoCorasick>> =
-    LazyLock::new(|| AhoCorasick::new(["Description=", ".service - ", " systemd[1]: "]).ok());
 
 /// The table of pseudonyms for words.
 #[derive(Clone, Debug, Default)]
@@ -115,8 +112,8 @@ impl SiteWords {
             self.learn_numbers(part(line, span.start..line.len().min(span.end + 1)));
             self.learn_login(part(line, span));
         }
-        if let Some(found) = DESCRIPTION.as_ref().and_then(|search| search.find(line)) {
-            self.learn_numbers(rest(line, found.end()));
+        if let Some(description) = free_text::description(line) {
+            self.learn_numbers(part(line, description));
         }
     }
 
@@ -237,13 +234,19 @@ fn fixed_len(field: &[u8]) -> usize {
         return field.len();
     }
     let length = skip(field, 0, |byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-    let is_setting = field.starts_with(b"-") || is_misspelt_variable(part(field, 0..length));
-    if is_setting { length } else { 0 }
+    let name = part(field, 0..length);
+    if is_short_options(name) || is_misspelt_setting(name) { length } else { 0 }
 }
 
-/// Whether a name is nearly one of etcd's variables. Sites and Kubernetes make up others, such as
-/// `ETCD_ANNA_SERVICE_HOST`.
-fn is_misspelt_variable(name: &[u8]) -> bool {
-    let flag = name.strip_prefix(b"ETCD_").filter(|flag| flag.len() <= MAX_WORD_BYTES);
+/// Whether a field is a group of options such as `-fsS`.
+fn is_short_options(name: &[u8]) -> bool {
+    name.starts_with(b"-") && !name.starts_with(b"--") && name.len() <= "-fsS".len()
+}
+
+/// Whether a name is nearly one of etcd's flags or variables. Sites and Kubernetes make up others,
+/// such as `ETCD_ANNA_SERVICE_HOST`.
+fn is_misspelt_setting(name: &[u8]) -> bool {
+    let flag = ["ETCD_", "--", "-"].iter().find_map(|lead| name.strip_prefix(lead.as_bytes()));
+    let flag = flag.filter(|flag| flag.len() <= MAX_WORD_BYTES);
     flag.is_some_and(|flag| nearest_flag(&String::from_utf8_lossy(flag)).is_some())
 }

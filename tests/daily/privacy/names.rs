@@ -158,6 +158,9 @@ fn only_the_name_is_replaced() {
         ("zap@v1.17.0 getty@tty1.service", "zap@v1.17.0 getty@tty1.service"),
         ("Description=13800000000\ntotal=13900000000", "Description=anon1\ntotal=13900000000"),
         ("ETCD_ZELDA_PORT=1 ETCD_DATA_DRI=1", "ETCD_anon1_PORT=1 ETCD_DATA_DRI=1"),
+        ("Description=ask Max Long\nMax open files", "Description=ask anon2 anon1\nMax open files"),
+        ("/backup/etcd-mark.db mark", "/backup/etcd-anon1.db mark"),
+        ("curl -fsS --zelda -zelda", "curl -fsS --anon1 -anon1"),
         ("Li Wu, José, z0012345", "anon2 anon3, anon1, anon4"),
     ] {
         assert_eq!(there_and_back(Content::Text, text), (expected.to_owned(), text.to_owned()));
