@@ -79,4 +79,3 @@ pub(crate) fn rows<'t>(
         Ok(Row { place, columns, cells })
     })
 }
-

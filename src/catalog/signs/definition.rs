@@ -52,4 +52,3 @@ pub struct Kind {
 pub(crate) fn names(kinds: &[Kind]) -> BTreeMap<&str, SignId> {
     (0..).zip(kinds).map(|(at, kind)| (&*kind.name, at)).collect()
 }
-

@@ -168,4 +168,3 @@ fn value_end(text: &str) -> Option<usize> {
         _ => memchr::memchr2(b',', b'}', text.as_bytes()),
     }
 }
-

@@ -146,7 +146,7 @@ impl Masks {
         let hides_keys = self.hides.contains(&Hide::KeyNames);
         let learnt = replace_strings(line, |field, text| {
             self.note_pseudonyms(text.as_bytes());
-self.learn_site_words(text.as_bytes());
+            self.learn_site_words(text.as_bytes());
             match field {
                 Field::Prefix if hides_keys => self.keys.learn_prefix(text),
                 Field::Writer if hides_keys && !words::is_pseudonym(text) => {

@@ -64,7 +64,7 @@ impl Masks {
             groups: self.keys.groups.clone(),
             writers: self.keys.writers.clone(),
             jobs: self.jobs.stems.clone(),
- words: self.site_words.table.clone(),
+            words: self.site_words.table.clone(),
         };
         Ok(serde_json::to_string_pretty(&map)? + "\n")
     }
@@ -84,9 +84,9 @@ impl Masks {
         let mut seen = std::collections::BTreeSet::new();
         (masks.keys.prefixes, masks.keys.groups) = (map.prefixes, map.groups);
         (masks.keys.writers, masks.jobs.stems) = (map.writers, map.jobs);
-masks.site_words.table = map.words;
-let tables = [&masks.hosts, &masks.domains, &masks.names, &masks.jobs.stems].into_iter();
-let tables = tables.chain([&masks.site_words.table]);
+        masks.site_words.table = map.words;
+        let tables = [&masks.hosts, &masks.domains, &masks.names, &masks.jobs.stems].into_iter();
+        let tables = tables.chain([&masks.site_words.table]);
         for with in tables.chain(masks.keys.tables()).flat_map(BTreeMap::values) {
             if !words::is_pseudonym(with) || !seen.insert(with) {
                 return Err(MapError::Ambiguous(with.clone()));

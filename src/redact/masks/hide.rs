@@ -27,8 +27,7 @@ impl Hide {
             Self::Names => "member name",
             Self::KeyNames => "prefix or writer",
             Self::JobNames => "program, unit or pod",
-Self::SiteWords => "user or other name",
+            Self::SiteWords => "user or other name",
         }
     }
 }
-

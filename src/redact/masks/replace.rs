@@ -1,6 +1,9 @@
 //! Gives names their numbers, and puts pseudonyms into a line.
 
-use std::{borrow::Cow, collections::{BTreeMap, BTreeSet}};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use super::Replacement;
 

@@ -24,8 +24,16 @@ const PUBLIC: &str = "members members-http members-metrics members-peer localhos
     openshift.com suse.com fedoraproject.org googleapis.com metadata.google.internal";
 
 /// The prefixes of pseudonyms, which are followed by digits.
-const PSEUDONYM_PREFIXES: [&str; 8] =
-    ["host-", "site-", "member-", "prefix-", "api-group-", "key-writer-", "job-name-", super::site_words::PREFIX];
+const PSEUDONYM_PREFIXES: [&str; 8] = [
+    "host-",
+    "site-",
+    "member-",
+    "prefix-",
+    "api-group-",
+    "key-writer-",
+    "job-name-",
+    super::site_words::PREFIX,
+];
 
 /// The suffix of the pseudonyms of domains and API groups.
 const DOMAIN_SUFFIX: &str = ".example";
