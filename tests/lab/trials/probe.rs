@@ -12,7 +12,10 @@ use std::{
 
 use serde_json::{Value, json};
 
-use super::{site::Site, truth::Sample};
+use super::{
+    site::Site,
+    truth::{Sample, Stall},
+};
 use crate::{journal::now_us, plan::Plan, program::command};
 
 const SCRIPT: &str = include_str!("probe");
@@ -46,7 +49,7 @@ pub(super) fn holds_within(limit: Duration, mut holds: impl FnMut() -> bool) -> 
 #[derive(Clone, Default)]
 pub(super) struct Observations {
     pub(super) samples: Vec<Sample>,
-    pub(super) stall_ms: u64,
+    pub(super) stalls: Vec<Stall>,
 }
 
 /// A running probe, which ends when this value is dropped.
@@ -78,7 +81,8 @@ impl Probe {
                 let record: Value = serde_json::from_str(&line).unwrap_or_default();
                 let mut seen = shared.lock().expect("no reader of the probe failed");
                 match record["stall_ms"].as_u64() {
-                    Some(stall_ms) => seen.stall_ms = seen.stall_ms.max(stall_ms),
+                    Some(0) => {}
+                    Some(length_ms) => seen.stalls.push(Stall { to_ms: now_ms(), length_ms }),
                     None => seen.samples.extend(serde_json::from_value::<Sample>(record)),
                 }
             }

@@ -192,7 +192,7 @@ impl<'a> Scene<'a> {
         Truth {
             members: members.collect(),
             samples: seen.samples,
-            stall_ms: seen.stall_ms,
+            stalls: seen.stalls,
             load: load.split(' ').next().unwrap_or_default().to_owned(),
             ..self.truth
         }

@@ -19,13 +19,15 @@ const FILE: &str = "truth.json";
 pub(super) struct Truth {
     pub(super) members: Vec<Member>,
     pub(super) events: Vec<Event>,
+    /// Present in a trial of the whole lot.
+    pub(super) draw: Option<Draw>,
     /// Present if the lab knows all that ever happened to the cluster.
     pub(super) plot: Option<Plot>,
     /// Present in a trial of the timeline, which has no questions.
     pub(super) injections: Option<Injections>,
     pub(super) samples: Vec<Sample>,
-    /// The longest time for which the probe got no processor.
-    pub(super) stall_ms: u64,
+    #[serde(default)]
+    pub(super) stalls: Vec<Stall>,
     /// The machine's load average at the end.
     pub(super) load: String,
     pub(super) keys: Vec<Key>,
@@ -36,8 +38,29 @@ pub(super) struct Truth {
     pub(super) breakdown: Option<String>,
 }
 
+/// The choices that the whole lot made for a trial.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Draw {
+    /// One line with the faults, the cluster, the past, the bystander and the way of collecting.
+    pub(super) summary: String,
+    /// Whether a fault is of a kind that this round adds.
+    pub(super) is_new: bool,
+    /// Whether there is a fault that stays until somebody cures it, and comes in no episodes.
+    pub(super) is_lasting: bool,
+    /// Whether the lab undid the faults just before the collection. They are still the expected
+    /// causes.
+    pub(super) is_over: bool,
+}
+
+/// A time in which the probe got no processor.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) struct Stall {
+    pub(super) to_ms: u64,
+    pub(super) length_ms: u64,
+}
+
 /// The course of a trial that was drawn by lot. Its cluster has no faults but the expected causes.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Plot {
     /// The time at which the first scenario began, on a sound cluster.
     pub(super) injected_ms: u64,
@@ -45,6 +68,9 @@ pub(super) struct Plot {
     pub(super) touched: Vec<String>,
     /// The codes of a fault that was cured before the injection.
     pub(super) cured: Vec<String>,
+    /// The codes of risks that the drawn setup really has.
+    #[serde(default)]
+    pub(super) risks: Vec<String>,
 }
 
 /// A member, and the address of its host.
@@ -147,6 +173,12 @@ pub(super) struct Cause {
     /// Words of the reason that the finding must have, in any case. `|` separates alternatives.
     #[serde(default)]
     pub(super) reasons: Vec<String>,
+    /// Further codes that are true of the cluster, but do not name the cause.
+    #[serde(default)]
+    pub(super) symptoms: Vec<String>,
+    /// Whether members other than the victims may be slow too.
+    #[serde(default)]
+    pub(super) slows: bool,
 }
 
 /// The course of a fault that comes in episodes.
@@ -284,7 +316,17 @@ impl Truth {
 
     pub(super) fn write(&self, folder: &Path) {
         let text = serde_json::to_vec(self).expect("the truth is JSON");
-        fs::write(folder.join(FILE), text).expect("the truth can be written");
+        // An interrupted round must not leave half a truth, which would count as a played trial.
+        let (new, file) = (folder.join("truth.new"), folder.join(FILE));
+        let written = fs::write(&new, text).and_then(|()| fs::rename(new, file));
+        written.expect("the truth can be written");
+    }
+
+    /// Returns the length of the longest stall that reaches into a period.
+    pub(super) fn longest_stall_ms(&self, from_ms: u64, to_ms: u64) -> u64 {
+        let overlaps =
+            |it: &&Stall| it.to_ms >= from_ms && it.to_ms.saturating_sub(it.length_ms) <= to_ms;
+        self.stalls.iter().filter(overlaps).map(|it| it.length_ms).max().unwrap_or(0)
     }
 }
 

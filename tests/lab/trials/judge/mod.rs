@@ -153,8 +153,9 @@ fn stray_fault(seen: &Seen<'_>) -> Option<String> {
 /// Describes why the truth is unclear. No report has a say in that.
 fn void(truth: &Truth, question: &Question) -> Option<String> {
     let limit_ms = if truth.plot.is_some() { ELECTION_TIMEOUT_MS } else { MAX_STALL_MS };
-    if truth.stall_ms >= limit_ms {
-        return Some(format!("the machine stood still for {} ms", truth.stall_ms));
+    let stall_ms = truth.longest_stall_ms(0, u64::MAX);
+    if stall_ms >= limit_ms {
+        return Some(format!("the machine stood still for {stall_ms} ms"));
     }
     let first = question.collections.first()?;
     let seen = Seen { truth, causes: &question.expected.causes, collection: first };

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{Verdict, judge};
 use crate::trials::{
     report::Report,
-    truth::{Collection, Expected, Member, Plot, Question, Sample, Truth},
+    truth::{Collection, Expected, Member, Plot, Question, Sample, Stall, Truth},
 };
 
 const NAMES: [&str; 5] = ["db-1", "db-2", "db-3", "db-4", "db-5"];
@@ -43,6 +43,7 @@ fn truth() -> Truth {
             injected_ms: 44_000,
             touched: vec!["db-2".to_owned(), "db-3".to_owned()],
             cured: vec!["net.partition".to_owned()],
+            risks: Vec::new(),
         }),
         ..Truth::default()
     }
@@ -190,7 +191,7 @@ fn a_trial_with_a_fault_that_the_lab_did_not_inject_is_void() {
         verdict(&truth, true_report()).void.is_some()
     };
     assert!(!is_void(|_| {}));
-    assert!(is_void(|truth| truth.stall_ms = 1_000));
+    assert!(is_void(|truth| truth.stalls.push(Stall { to_ms: 65_000, length_ms: 1_000 })));
     assert!(is_void(|truth| truth.samples.retain(|it| it.member != "db-4")));
     assert!(is_void(|truth| truth.samples.iter_mut().for_each(|it| it.process = None)));
     assert!(is_void(|truth| truth.samples.iter_mut().for_each(|it| it.write_ms = Some(200))));

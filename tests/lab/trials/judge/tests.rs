@@ -9,7 +9,7 @@ use crate::trials::{
     report::Report,
     truth::{
         Act, Collection, Demand, Detail, Event, Expected, Flaw, Holding, Key, Member, Question,
-        Recurrence, Repair, Sample, Store, Survey, Truth, Warning,
+        Recurrence, Repair, Sample, Stall, Store, Survey, Truth, Warning,
     },
 };
 
@@ -404,7 +404,9 @@ fn the_final_check_must_agree_with_the_truth() {
 
 #[test]
 fn a_trial_with_an_unclear_truth_is_void_whatever_the_report_says() {
-    assert_fails(Case::cured(), &["void"], |case| case.truth.stall_ms = 8_000);
+    assert_fails(Case::cured(), &["void"], |case| {
+        case.truth.stalls.push(Stall { to_ms: 50_000, length_ms: 8_000 });
+    });
     assert_fails(Case::sound(), &["void"], |case| case.spoil_samples(|_| true, None, None));
 }
 

@@ -62,7 +62,7 @@ pub(in crate::trials) fn play(case: &Case, transcript: &Transcript) -> Truth {
     Truth {
         events: events.collect(),
         samples: [earlier.samples, truth.samples].concat(),
-        stall_ms: truth.stall_ms.max(earlier.stall_ms),
+        stalls: [earlier.stalls, truth.stalls].concat(),
         plot: Some(plot),
         ..truth
     }
@@ -109,6 +109,7 @@ fn inject(case: &Case, stage: &mut Stage) -> (Vec<Cause>, Plot) {
         injected_ms,
         touched: names.filter(|name| stage.story.involves(name)).map(str::to_owned).collect(),
         cured: cured.map(|code| (*code).to_owned()).collect(),
+        risks: Vec::new(),
     };
     (causes, plot)
 }

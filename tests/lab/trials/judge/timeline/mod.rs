@@ -122,8 +122,9 @@ pub(in crate::trials) fn judge(
         named: missed.map_or(Ok(Named::AtOnce), Err),
         ..Verdict::void(String::new())
     };
-    if truth.stall_ms >= TOLERANCE_MS {
-        let reason = format!("the machine stood still for {} ms", truth.stall_ms);
+    let stall_ms = truth.longest_stall_ms(0, u64::MAX);
+    if stall_ms >= TOLERANCE_MS {
+        let reason = format!("the machine stood still for {stall_ms} ms");
         return (Verdict::void(reason), String::new());
     }
     let rows = match timeline(folder, &injections.bundles) {
