@@ -1,0 +1,200 @@
+# shellcheck shell=bash disable=SC2034,SC2153 # the lab sets variables, and the kinds use them
+# The functions that a kind can use on every platform. README.md describes them.
+
+MANIFEST=/etc/kubernetes/manifests/etcd.yaml
+ENVIRONMENT_FILE=/etc/default/etcd
+DROP_INS=/etc/systemd/system/etcd.service.d
+PKI=/etc/etcd/pki
+[ "$PLATFORM" != kubeadm ] || PKI=/etc/kubernetes/pki/etcd
+
+stop_etcd() {
+  case $PLATFORM in
+    systemd) systemctl stop etcd ;;
+    containers) docker stop etcd >/dev/null ;;
+    kubeadm)
+      systemctl stop kubelet
+      # containerd reports an error if the container ends just as it is killed.
+      stop_pod_container || { sleep 2 && stop_pod_container; }
+      ;;
+  esac
+}
+
+stop_pod_container() {
+  crictl ps --name '^etcd$' -q | xargs -r crictl -t 30s stop --timeout 10 >/dev/null
+}
+
+start_etcd() {
+  case $PLATFORM in
+    systemd)
+      systemctl reset-failed etcd 2>/dev/null
+      systemctl start --no-block etcd
+      ;;
+    containers) docker start etcd >/dev/null ;;
+    kubeadm) systemctl start kubelet ;;
+  esac || true
+}
+
+restart_etcd() {
+  stop_etcd || true
+  start_etcd
+}
+
+# Asks the supervisor, because a host may run a second etcd. Fails if the member does not run.
+etcd_pid() {
+  case $PLATFORM in
+    systemd) systemctl show --value -p MainPID etcd ;;
+    containers) docker inspect -f '{{.State.Pid}}' etcd ;;
+    kubeadm)
+      crictl ps --name '^etcd$' -q |
+        xargs -r crictl inspect -o go-template --template '{{.info.pid}}'
+      ;;
+  esac | grep -x '[1-9][0-9]*'
+}
+
+unit_log() {
+  journalctl -q --no-pager --since "@${SINCE:-0}" "${@/#/--unit=}"
+}
+
+etcd_log() {
+  case $PLATFORM in
+    systemd) unit_log etcd ;;
+    containers)
+      unit_log docker
+      # A request would start a stopped daemon through its socket.
+      systemctl -q is-active docker && docker logs --since "${SINCE:-0}" etcd 2>&1
+      ;;
+    kubeadm)
+      unit_log kubelet
+      sort -s -k 1,1 /var/log/pods/kube-system_etcd-*/etcd/*.log 2>/dev/null |
+        awk -v since="$(date -d "@${SINCE:-0}" +%FT%T)" '$1 >= since'
+      ;;
+  esac || true
+}
+
+# Prints the path of etcd, etcdctl or etcdutl. An image's file also runs while its container is down.
+etcd_program() {
+  local file
+  for file in "/usr/bin/$1" /var/lib/docker/{overlay2/*/diff,vfs/dir/*}"/usr/local/bin/$1" \
+    /var/lib/containerd/*/snapshots/*/fs"/usr/local/bin/$1"; do
+    if [ -x "$file" ]; then echo "$file" && return 0; fi
+  done
+  return 1
+}
+
+ctl() {
+  local flags=(--endpoints "$SCHEME://$URL_HOST:2379") client=$PKI/client
+  [ "$PLATFORM" != kubeadm ] || client=$PKI/healthcheck-client
+  [ "$SCHEME" = http ] || flags+=(--cacert "$PKI/ca.crt" --cert "$client.crt" --key "$client.key")
+  [ -z "$AUTH" ] || flags+=(--user "$AUTH")
+  ETCDCTL_API=3 "$(etcd_program etcdctl)" "${flags[@]}" "$@"
+}
+
+serves() {
+  ctl --dial-timeout 2s --command-timeout 3s endpoint health >/dev/null 2>&1
+}
+
+variable_of_flag() {
+  local name=${1^^}
+  echo "ETCD_${name//-/_}"
+}
+
+get_flag() {
+  case $PLATFORM in
+    systemd) sed -n "s/^$(variable_of_flag "$1")=//p" "$ENVIRONMENT_FILE" | tr -d '"' ;;
+    containers) container_list .Config.Cmd | sed -n "s/^--$1=//p" ;;
+    kubeadm) sed -n "s/^ *- --$1=//p" "$MANIFEST" ;;
+  esac | tail -n 1
+}
+
+set_flag() {
+  replace_flag "$1" "$2"
+}
+
+unset_flag() {
+  replace_flag "$1"
+}
+
+# replace_flag NAME [VALUE]
+replace_flag() {
+  local words
+  case $PLATFORM in
+    systemd)
+      sed -i "/^$(variable_of_flag "$1")=/d" "$ENVIRONMENT_FILE"
+      [ $# = 1 ] || echo "$(variable_of_flag "$1")=\"$2\"" >>"$ENVIRONMENT_FILE"
+      ;;
+    containers)
+      mapfile -t words < <(container_list .Config.Cmd | grep -v "^--$1=")
+      recreate_container -- "${words[@]}" ${2+"--$1=$2"}
+      ;;
+    kubeadm) edit_manifest -e "/^ *- --$1=/d" -e "${2+/^    - etcd\$/a\\    - --$1=$2}" ;;
+  esac
+}
+
+# Takes sed's arguments. The kubelet would read the temporary file of `sed -i` as a second pod.
+edit_manifest() {
+  local draft=/etc/kubernetes/.etcd.yaml
+  cp -p "$MANIFEST" "$draft" && sed -i "$@" "$draft" && mv "$draft" "$MANIFEST"
+}
+
+container_list() {
+  docker inspect -f "{{range $1}}{{println .}}{{end}}" etcd | sed '/^$/d'
+}
+
+# recreate_container [OPTION]... [-- COMMAND...]: keeps the image, volumes, variables, restart policy
+# and the limits of memory and threads. The new container is not started.
+recreate_container() {
+  local image options volumes variables words
+  image=$(docker inspect -f '{{.Config.Image}}' etcd)
+  read -ra options < <(docker inspect etcd -f '{{with .HostConfig -}}
+    --network={{.NetworkMode}} --restart={{.RestartPolicy.Name}} --memory={{.Memory}}
+    {{- with .MemorySwap}} --memory-swap={{.}}{{end}}
+    {{- with .PidsLimit}} --pids-limit={{.}}{{end}}{{end}}')
+  mapfile -t volumes < <(container_list .HostConfig.Binds)
+  mapfile -t variables < <(container_list .Config.Env)
+  mapfile -t words < <(container_list .Config.Cmd)
+  while [ $# -gt 0 ] && [ "$1" != -- ]; do
+    options+=("$1")
+    shift
+  done
+  [ $# = 0 ] || words=("${@:2}")
+  {
+    docker stop etcd && docker rm etcd &&
+      docker create --name etcd "${volumes[@]/#/--volume=}" "${variables[@]/#/--env=}" \
+        "${options[@]}" "$image" "${words[@]}"
+  } >/dev/null
+}
+
+# add_drop_in FILE LINE...
+add_drop_in() {
+  mkdir -p "$DROP_INS"
+  printf '%s\n' "${@:2}" >"$DROP_INS/$1"
+  systemctl daemon-reload
+}
+
+remove_drop_in() {
+  rm -f "$DROP_INS/$1"
+  systemctl daemon-reload
+}
+
+# keep_running UNIT SCRIPT: the script is text for bash. It may call `ctl` and `etcd_pid`.
+keep_running() {
+  local unit=${1%.service}
+  mkdir -p "/opt/$unit"
+  {
+    echo '#!/bin/bash'
+    declare -p PLATFORM NAME ADDRESS PEERS PEER_ADDRESSES SCHEME URL_HOST DATA_DIR AUTH PKI
+    declare -f ctl etcd_program etcd_pid
+    echo "$2"
+  } >"/opt/$unit/run"
+  chmod 700 "/opt/$unit/run"
+  printf '%s\n' '[Unit]' StartLimitIntervalSec=0 '[Service]' "ExecStart=/opt/$unit/run" \
+    Restart=always RestartSec=1 TimeoutStopSec=5 '[Install]' WantedBy=multi-user.target \
+    >"/etc/systemd/system/$unit.service"
+  systemctl -q enable --now "$unit"
+}
+
+end_job() {
+  local unit=${1%.service}
+  [ -e "/etc/systemd/system/$unit.service" ] || return 0
+  systemctl -q disable --now "$unit"
+}
