@@ -141,7 +141,7 @@ container_list() {
 }
 
 # recreate_container [OPTION]... [-- COMMAND...]: keeps the image, volumes, variables, restart policy
-# and the limits of memory and threads. The new container is not started.
+# and the limits of memory and threads. `--unset=NAME` drops a variable. Nothing is started.
 recreate_container() {
   local image options volumes variables words
   image=$(docker inspect -f '{{.Config.Image}}' etcd)
@@ -153,7 +153,10 @@ recreate_container() {
   mapfile -t variables < <(container_list .Config.Env)
   mapfile -t words < <(container_list .Config.Cmd)
   while [ $# -gt 0 ] && [ "$1" != -- ]; do
-    options+=("$1")
+    case $1 in
+      --unset=*) mapfile -t variables < <(printf '%s\n' "${variables[@]}" | grep -v "^${1#*=}=") ;;
+      *) options+=("$1") ;;
+    esac
     shift
   done
   [ $# = 0 ] || words=("${@:2}")
@@ -162,6 +165,23 @@ recreate_container() {
       docker create --name etcd "${volumes[@]/#/--volume=}" "${variables[@]/#/--env=}" \
         "${options[@]}" "$image" "${words[@]}"
   } >/dev/null
+}
+
+# Prints the settings of Debian's unit in the form of --config-file.
+settings_as_yaml() {
+  local settings tls='(cert-file|key-file|trusted-ca-file|client-cert-auth):'
+  settings=$(sed -nE 's/^ETCD_([A-Z_]+)=/\L\1: /p' "$ENVIRONMENT_FILE" | tr _ - | tr -d '"')
+  grep -vE "^data-dir:|$tls" <<<"$settings"
+  echo "data-dir: $DATA_DIR"
+  [ "$SCHEME" = https ] || return 0
+  echo client-transport-security:
+  sed -nE "s/^$tls/  \1:/p" <<<"$settings"
+  echo peer-transport-security:
+  sed -nE "s/^peer-$tls/  \1:/p" <<<"$settings"
+}
+
+unit_has_failed() {
+  systemctl show -p SubState etcd | grep -qE 'failed|auto-restart'
 }
 
 # add_drop_in FILE LINE...
