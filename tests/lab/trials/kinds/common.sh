@@ -144,7 +144,7 @@ container_list() {
 # and the limits of memory and threads. `--unset=NAME` drops a variable. Nothing is started.
 recreate_container() {
   local image options volumes variables words
-  image=$(docker inspect -f '{{.Config.Image}}' etcd)
+  image=${IMAGE:-$(docker inspect -f '{{.Config.Image}}' etcd)}
   read -ra options < <(docker inspect etcd -f '{{with .HostConfig -}}
     --network={{.NetworkMode}} --restart={{.RestartPolicy.Name}} --memory={{.Memory}}
     {{- with .MemorySwap}} --memory-swap={{.}}{{end}}

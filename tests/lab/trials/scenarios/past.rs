@@ -20,7 +20,7 @@ pub(in crate::trials) const CURABLE: &str =
 
 /// The version before an upgrade, and after it. The gateway of 3.3 has another path, so the probe
 /// could not follow an upgrade to 3.4.
-const UPGRADES: [(&str, &str); 4] =
+pub(super) const UPGRADES: [(&str, &str); 4] =
     [("3.4.23", "3.5.16"), ("3.5.16", "3.5.30"), ("3.5.30", "3.6.17"), ("3.6.17", "3.7.5")];
 
 const SMALL_QUOTA: &[(&str, &str)] = &[("quota-backend-bytes", "8388608")];

@@ -1,0 +1,79 @@
+# shellcheck shell=bash disable=SC2154 # the lab sets the variables
+# Maintenance of a member, as etcd's operations guide describes it. These functions run on a host,
+# after kinds/common.sh.
+
+# await_success COMMAND...: gives up before the lab's limit for a script.
+await_success() {
+  local limit=$((SECONDS + 90))
+  until "$@"; do
+    ((SECONDS < limit)) || return 1
+    sleep 1
+  done
+}
+
+restart_member() {
+  # The kubelet starts a stopped container again, and need not be restarted for that.
+  if [ "$PLATFORM" = kubeadm ]; then await_success stop_pod_container; else restart_etcd; fi
+  await_success serves
+}
+
+discard_member() {
+  stop_etcd
+  rm -r "${DATA_DIR:?}/member"
+}
+
+# listed_column NAME COLUMN: prints a value from the member list.
+listed_column() {
+  ctl member list | awk -F ', ' -v name="$1" -v column="$2" '$3 == name { print $column }' | grep .
+}
+
+# add_again NAME: removes another member and adds it. Prints the new member's initial cluster.
+add_again() {
+  local id url
+  await_success serves
+  id=$(listed_column "$1" 1)
+  url=$(listed_column "$1" 4)
+  # etcd refuses both changes until the remaining members have been connected for 5 s.
+  await_success ctl member remove "$id" >&2
+  await_success ctl member add "$1" --peer-urls "$url" >&2
+  ctl member list | awk -F ', ' -v name="$1" '{ print ($3 ? $3 : name) "=" $4 }' | paste -sd ,
+}
+
+# join_cluster INITIAL_CLUSTER: both settings stay, as they do at most sites.
+join_cluster() {
+  set_flag initial-cluster "$1"
+  set_flag initial-cluster-state existing
+  start_etcd
+  await_success serves
+}
+
+# upgrade_member VERSION ARCHIVE: takes the archive of pack-release.
+upgrade_member() {
+  case $PLATFORM in
+    systemd)
+      tar -C /usr/bin -xmf "$2"
+      restart_etcd
+      ;;
+    containers)
+      IMAGE=$(docker load --quiet --input "$2" | sed 's/^Loaded image: //') recreate_container
+      start_etcd
+      ;;
+    kubeadm)
+      ctr -n k8s.io images import "$2"
+      edit_manifest "s|\(image: .*:\).*|\1$1-0|"
+      ;;
+  esac
+  rm "$2"
+  await_success tells_version "\"etcdserver\":\"$1\""
+  await_success serves
+}
+
+tells_version() {
+  curl -fs --max-time 3 --cacert "$PKI/ca.crt" --cert "$PKI/peer.crt" --key "$PKI/peer.key" \
+    "$SCHEME://$URL_HOST:2379/version" | grep -qF "$1"
+}
+
+# The leader raises the cluster's version some seconds after the last member's upgrade.
+has_cluster_version() {
+  tells_version "\"etcdcluster\":\"${VERSION%.*}."
+}
