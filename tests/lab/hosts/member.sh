@@ -3,16 +3,29 @@
 
 pki=/etc/etcd/pki
 
+# etcdctl and curl take the same flags for a client's certificate.
+client_flags=()
+[ -z "${tls:-}" ] ||
+  client_flags=(--cacert "$pki/ca.crt" --cert "$pki/client.crt" --key "$pki/client.key")
+
+# advertised_url HOST PORT
+advertised_url() {
+  local host=$1
+  [ -n "$by_name" ] || host=$(address_of "$1")
+  echo "http${tls:+s}://$host:$2"
+}
+
 # Prints the flags of the member $1, one NAME=VALUE a line, without their dashes.
 member_flags() {
-  local scheme=http${tls:+s} address
+  local scheme=http${tls:+s} address peer
   address=$(address_of "$1")
   echo "name=$1"
   echo "listen-peer-urls=$scheme://$address:2380"
   echo "listen-client-urls=$scheme://$address:2379,$scheme://127.0.0.1:2379"
-  echo "initial-advertise-peer-urls=$scheme://$address:2380"
-  echo "advertise-client-urls=$scheme://$address:2379"
-  echo "initial-cluster=$(sed "s| |=$scheme://|; s|\$|:2380|" "$dir/hosts" | paste -sd ,)"
+  echo "initial-advertise-peer-urls=$(advertised_url "$1" 2380)"
+  echo "advertise-client-urls=$(advertised_url "$1" 2379)"
+  printf initial-cluster=
+  for peer in "${names[@]}"; do echo "$peer=$(advertised_url "$peer" 2380)"; done | paste -sd ,
   echo "initial-cluster-state=new"
   echo "initial-cluster-token=shop"
   [ -n "$tls" ] || return 0
@@ -33,8 +46,18 @@ install_certificates() {
 }
 
 member_answers() {
-  local flags=()
-  [ -z "$tls" ] || flags=(--cacert "$pki/ca.crt" --cert "$pki/client.crt" --key "$pki/client.key")
-  on "$1" curl -fs --max-time 3 "${flags[@]}" "http${tls:+s}://127.0.0.1:2379/health" \
+  on "$1" curl -fs --max-time 3 "${client_flags[@]}" "http${tls:+s}://127.0.0.1:2379/health" \
     >/dev/null 2>&1 </dev/null
+}
+
+# Runs etcdctl against the first member. The platform sets `etcdctl` to the words that start it.
+administer() {
+  on "${names[0]}" "${etcdctl[@]}" --endpoints "http${tls:+s}://127.0.0.1:2379" \
+    --dial-timeout 20s --command-timeout 20s "${client_flags[@]}" "$@" >/dev/null </dev/null
+}
+
+enable_authentication() {
+  local login=root:Tulip7harbour
+  administer user add "$login" && administer role add root &&
+    administer user grant-role root root && administer auth enable && echo "$login" >"$dir/login"
 }

@@ -14,7 +14,7 @@ withheld=-sys_time,-sys_module,-sys_rawio,-syslog,-audit_control,-audit_read
 withheld+=,-mac_admin,-mac_override,-wake_alarm,-block_suspend
 
 # `up` writes these to DIR/settings. `cgroups` maps each hierarchy to the site's cgroup in it.
-declare platform members etcd program data_disks tls volatile_journal owner blank system
+declare platform members etcd program data_disks tls by_name volatile_journal owner blank system
 declare -a names layers
 declare -A cgroups
 

@@ -170,9 +170,14 @@ impl Scene<'_> {
 /// Returns the name in a line of the member list, if it is a started voter at its host's address.
 /// Otherwise returns the line.
 fn voter(site: &Site, line: &str) -> String {
+    // etcd 3.3 has no learners, and no column for them.
+    let columns: Vec<&str> = line.trim_end_matches(", false").split(", ").collect();
+    let [_, "started", name, peer, client] = columns[..] else { return line.to_owned() };
     let is_listed = |host: &usize| {
-        let (peer, client) = (site.url(*host, 2380), site.url(*host, 2379));
-        line.ends_with(&format!(", started, {}, {peer}, {client}, false", site.hosts[*host].name))
+        let leads_there = |url: &str, port: u16| {
+            url == site.url(*host, port) || url == site.advertised_url(*host, port)
+        };
+        name == site.hosts[*host].name && leads_there(peer, 2380) && leads_there(client, 2379)
     };
     site.all()
         .iter()

@@ -51,7 +51,11 @@ pub(super) struct Site {
     pub(super) data_dir: &'static str,
     /// The words before a program of this machine that runs in the site's network.
     outside: Vec<String>,
-    has_tls: bool,
+    pub(super) has_tls: bool,
+    /// Whether the members advertise their hosts' names in place of addresses.
+    pub(super) has_names: bool,
+    /// `root:PASSWORD`, if the cluster was set up with authentication.
+    pub(super) login: Option<String>,
     scratch: TempDir,
 }
 
@@ -79,11 +83,20 @@ impl Site {
     ) -> Self {
         let scratch = TempDir::new().expect("a folder for the site can be made");
         let folder = scratch.path().join("site").display().to_string();
-        let outside = owned(&[HOSTS, "outside", &folder]);
-        let has_tls = platform == Platform::Kubeadm || flags.contains(&"--tls");
-        let (hosts, nodes, data_dir) = (Vec::new(), Vec::new(), platform.data_dir());
-        let mut site =
-            Self { platform, version, hosts, members, nodes, data_dir, outside, has_tls, scratch };
+        let is_data_at_mount = platform == Platform::Containers && flags.contains(&"--data-disks");
+        let mut site = Self {
+            platform,
+            version,
+            hosts: Vec::new(),
+            members,
+            nodes: Vec::new(),
+            data_dir: if is_data_at_mount { "/var/lib/etcd" } else { platform.data_dir() },
+            outside: owned(&[HOSTS, "outside", &folder]),
+            has_tls: platform == Platform::Kubeadm || flags.contains(&"--tls"),
+            has_names: flags.contains(&"--names"),
+            login: None,
+            scratch,
+        };
         let (members, owner) = (members.to_string(), process::id().to_string());
         let program = record::program().display().to_string();
         let cluster = ["--platform", platform.name(), "--members", &members, "--etcd", version];
@@ -98,7 +111,12 @@ impl Site {
             enter: owned(&[HOSTS, "on", &folder, name]),
         };
         site.hosts = list.lines().filter_map(|line| line.split_once(' ')).map(host).collect();
+        let login = fs::read_to_string(format!("{folder}/login")).ok();
+        site.login = login.map(|line| line.trim_end().to_owned());
         site.copy_client_files();
+        if site.has_tls && site.login.is_some() {
+            site.remove_common_name();
+        }
         site
     }
 
@@ -122,6 +140,8 @@ impl Site {
             data_dir: DATA,
             outside: owned(&["nsenter", "--target", client.first_process(), "--net", "--"]),
             has_tls: cluster.plan().tls,
+            has_names: false,
+            login: None,
             scratch: TempDir::new().expect("a folder for the site can be made"),
         };
         // Each flag of curl is followed by its file.
@@ -142,6 +162,17 @@ impl Site {
         for (path, name) in files.filter(|_| self.has_tls) {
             fs::write(self.scratch(name), self.read(0, path)).expect("a file can be copied");
         }
+    }
+
+    /// Signs the lab's client certificate anew without a common name. With authentication, etcd's
+    /// gateway refuses a certificate that has one.
+    fn remove_common_name(&self) {
+        let key = self.read(0, "/etc/etcd/pki/ca.key");
+        fs::write(self.scratch("ca.key"), key).expect("a file can be copied");
+        let script =
+            "openssl x509 -in client.crt -subj /O=shop -CA ca.crt -CAkey ca.key -out new.crt
+            mv new.crt client.crt";
+        stdout_of(script, &self.outside(script));
     }
 
     /// Runs a verb of `tests/lab/hosts/hosts` on this site.
@@ -255,16 +286,27 @@ impl Site {
         if self.has_tls { "--cacert ca.crt --cert client.crt --key client.key" } else { "" }
     }
 
-    /// Returns a URL of a member.
+    /// Returns a URL of a member with its address, because only the hosts know each other's names.
     pub(super) fn url(&self, host: usize, port: u16) -> String {
+        self.url_at(&self.hosts[host].address, port)
+    }
+
+    /// Returns a URL of a member as its settings and the member list have it.
+    pub(super) fn advertised_url(&self, host: usize, port: u16) -> String {
+        let Host { name, address, .. } = &self.hosts[host];
+        self.url_at(if self.has_names { name } else { address }, port)
+    }
+
+    fn url_at(&self, host: &str, port: u16) -> String {
         let scheme = if self.has_tls { "https" } else { "http" };
-        format!("{scheme}://{}:{port}", self.hosts[host].address)
+        format!("{scheme}://{host}:{port}")
     }
 
     /// Returns the command line with which etcdctl, outside, asks one member.
     pub(super) fn etcdctl(&self, host: usize) -> String {
         let (url, tls) = (self.url(host, 2379), self.tls_flags());
-        format!("etcdctl --endpoints={url} {tls} --dial-timeout=5s --command-timeout=10s")
+        let user = self.login.as_ref().map_or_else(String::new, |login| format!("--user={login}"));
+        format!("etcdctl --endpoints={url} {tls} {user} --dial-timeout=5s --command-timeout=10s")
     }
 
     /// Asks one member with etcdctl, which must succeed. A shell reads the arguments.

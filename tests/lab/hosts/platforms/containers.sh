@@ -5,6 +5,7 @@
 
 name_prefix=db-
 platform_settings=()
+etcdctl=(docker exec --env ETCDCTL_API=3 etcd etcdctl)
 
 image=registry.example/coreos/etcd:v$etcd
 

@@ -6,6 +6,7 @@
 
 name_prefix=db-
 platform_settings=(etcd_programs)
+etcdctl=(env ETCDCTL_API=3 etcdctl)
 
 provide_parts() {
   etcd_programs=$store/etcd/$etcd
