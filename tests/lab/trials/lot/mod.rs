@@ -10,7 +10,7 @@ use super::{
     scene::Scene,
     site::Site,
     transcript::Transcript,
-    truth::Truth,
+    truth::{Draw, Truth},
 };
 use crate::plan::Plan;
 
@@ -41,7 +41,18 @@ pub(super) struct Trial {
     /// `SCENARIO/PLATFORM/MEMBERS/VERSION/HOST`, which selects this trial alone.
     pub(super) name: String,
     pub(super) has_past: bool,
+    /// The trial's share of a machine with two processors, in twelfths.
+    pub(super) weight: usize,
+    /// Present in a trial of the whole lot.
+    pub(super) draw: Option<Draw>,
     pub(super) play: Play,
+}
+
+impl Trial {
+    /// Returns a trial without a past, of which two can run at once.
+    fn new(name: String, play: Play) -> Self {
+        Self { name, has_past: false, weight: 6, draw: None, play }
+    }
 }
 
 /// The parts of one pattern. A missing part stands for the scenario's usual choices.
@@ -99,7 +110,7 @@ impl<'a> Pattern<'a> {
             && self.host.is_none();
         let name =
             format!("{scenario}/{}/{}/{}/{OWN_HOSTS}", platform.name(), plan.members, plan.version);
-        fits.then_some(Trial { name, has_past: false, play })
+        fits.then_some(Trial::new(name, play))
     }
 
     /// Returns the trials on bare processes that the seed draws, and those with Patroni.
@@ -193,7 +204,7 @@ fn on_hosts(
         (scenario.play)(&mut scene);
         scene.close()
     };
-    Trial { name, has_past: false, play: Box::new(play) }
+    Trial::new(name, Box::new(play))
 }
 
 /// Returns the trials of a selection: patterns with commas between them, each of which has words
