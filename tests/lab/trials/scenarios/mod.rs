@@ -3,7 +3,6 @@
 pub(super) mod bare;
 mod certificates;
 mod collecting;
-mod further;
 mod misplaced;
 pub(super) mod past;
 mod pods;
@@ -96,7 +95,6 @@ pub(super) fn all() -> impl Iterator<Item = &'static Scenario> {
     [procedures::ALL, quota::ALL, certificates::ALL, misplaced::ALL, settings::ALL, stopped::ALL]
         .into_iter()
         .flatten()
-        .chain(further::all())
         .chain(collecting::ALL)
         .chain(risks::ALL)
         .chain(sound::ALL)

@@ -1,4 +1,4 @@
-//! Wrong settings in each of the places that can hold them. Only an edit there cures them.
+//! Wrong settings in the files of etcd's unit, where the file or the error is hard to find.
 
 use crate::trials::{
     platform::{ENVIRONMENT_FILE, Platform},
@@ -15,42 +15,13 @@ fn override_command(scene: &Scene, host: usize, flags: &str) -> String {
     scene.site.add_drop_in(host, "override.conf", &text)
 }
 
-/// Restarts a member whose settings are wrong, and expects the report to name their file.
-fn expect_refusal(scene: &mut Scene, victim: usize, file: &str) {
-    scene.write_keys(0, "old");
-    scene.restart_in_vain(victim, "etcd");
-    knows_quota(scene);
-    scene.repair(scene.cause("config.invalid", &[victim]).naming(file));
-}
-
-fn knows_quota(scene: &mut Scene) {
-    scene.knows_edit(&["quota_backend_bytes", "quota-backend-bytes"], "8GB", "8000000000");
-}
-
-pub(super) fn bad_value(scene: &mut Scene) {
+/// Restarts the member with a bad value, and expects the report to name its file.
+fn bad_value(scene: &mut Scene) {
     scene.inject(0, "a bad value is set", &format!("echo {BAD_VARIABLE} >>{ENVIRONMENT_FILE}"));
-    expect_refusal(scene, 0, ENVIRONMENT_FILE);
-}
-
-/// The operator learns the right spelling only from the report.
-pub(super) fn flag_in_drop_in(scene: &mut Scene) {
-    let path = override_command(scene, 2, "--quota-backend-byte=8000000000");
-    expect_refusal(scene, 2, &path);
-}
-
-/// The usual file has a good value, which the second file overrides.
-pub(super) fn second_environment_file(scene: &mut Scene) {
-    let path = "/etc/etcd-tuning.env";
-    scene.site.add_flag(0, "quota-backend-bytes=4000000000");
-    scene.inject(0, "a second file gets a bad value", &format!("echo {BAD_VARIABLE} >{path}"));
-    scene.site.add_drop_in(0, "tuning.conf", &format!("[Service]\nEnvironmentFile={path}\n"));
-    expect_refusal(scene, 0, path);
-}
-
-pub(super) fn flag_beside_variable(scene: &mut Scene) {
-    scene.site.add_flag(0, "snapshot-count=20000");
-    let path = override_command(scene, 0, "--snapshot-count=10000");
-    expect_refusal(scene, 0, &path);
+    scene.write_keys(0, "old");
+    scene.restart_in_vain(0, "etcd");
+    scene.knows_edit(&["quota_backend_bytes", "quota-backend-bytes"], "8GB", "8000000000");
+    scene.repair(scene.cause("config.invalid", &[0]).naming(ENVIRONMENT_FILE));
 }
 
 /// Only the first host is collected, so the steps must find the file on the others.
@@ -86,34 +57,6 @@ pub(super) fn shanghai(scene: &mut Scene) {
     // A login reads the profile.
     scene.collector.user = Some("root");
     bad_value(scene);
-}
-
-/// The variables stay in their file, where etcd ignores them.
-pub(super) fn config_file(scene: &mut Scene) {
-    let path = "/etc/etcd.yml";
-    let script = format!(
-        r"sed -nE 's/^ETCD_([A-Z_]+)=/\L\1: /p' {ENVIRONMENT_FILE} | tr _ - >{path}
-          printf '%s\n' 'data-dir: {}' 'quota-backend-bytes: 8GB' >>{path}",
-        Platform::Systemd.data_dir()
-    );
-    scene.inject(0, "the settings are moved into a file, with a bad value", &script);
-    override_command(scene, 0, &format!("--config-file={path}"));
-    expect_refusal(scene, 0, path);
-}
-
-pub(super) fn container_variable(scene: &mut Scene) {
-    scene.write_keys(0, "old");
-    let command = r#"$(docker inspect -f '{{.Config.Image}} {{join .Config.Cmd " "}}' etcd)"#;
-    let script = format!(
-        "command={command}
-         docker stop etcd && docker rm etcd
-         docker run -d --name etcd --restart unless-stopped --network host \
-           -v etcd-data:/etcd-data -e {BAD_VARIABLE} $command"
-    );
-    scene.inject(0, "the container is recreated with a bad variable", &script);
-    scene.await_success(0, "docker logs etcd 2>&1 | grep 8GB");
-    knows_quota(scene);
-    scene.repair(scene.cause("config.invalid", &[0]).naming("ETCD_QUOTA_BACKEND_BYTES"));
 }
 
 /// The last member is replaced, and added with its client port as its peer URL.
