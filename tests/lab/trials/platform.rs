@@ -111,12 +111,18 @@ impl Site {
 
     /// Returns a text that changes whenever etcd ends on a host.
     pub(super) fn last_exit(&self, host: usize) -> String {
+        self.ask_last_exit(host).expect("etcd's supervisor answers")
+    }
+
+    /// Returns that text, or `None` if etcd's supervisor does not answer.
+    pub(super) fn ask_last_exit(&self, host: usize) -> Option<String> {
         let script = self.platform.choose([
             "journalctl -u etcd -o short-precise -g 'Main process exited' -q || true",
             "crictl ps -a --name '^etcd$' --state exited -q | head -n 1",
-            "docker inspect -f '{{.State.FinishedAt}}' etcd",
+            // A request would start a stopped daemon through its socket.
+            "systemctl -q is-active docker; docker inspect -f '{{.State.FinishedAt}}' etcd",
         ]);
-        self.shell(host, script)
+        self.ask(host, script)
     }
 
     /// Adds a flag to the settings of a member. The flag has no dashes, as `name=db-1`.
@@ -141,12 +147,19 @@ impl Site {
         path
     }
 
-    /// Whether etcd is stopped, and systemd has no job that could start it. The kubelet and Docker
-    /// may always try again.
+    /// Whether nothing on a host is about to start a member that does not run.
     pub(super) fn has_given_up(&self, host: usize) -> bool {
-        let is_idle = "! systemctl list-jobs --no-legend | grep -q '^ *[0-9]' &&
-            ! systemctl list-units --no-legend --state=active,activating 'etcd*' | grep -q .";
-        self.platform == Platform::Systemd && self.ask(host, is_idle).is_some()
+        let is_supervised = self.platform.choose([
+            "is active etcd.service || is activating 'etcd*'",
+            "is active,activating kubelet.service",
+            "is activating docker.service ||
+             { is active docker.service && docker ps -q -f 'name=^etcd$' | grep -q .; }",
+        ]);
+        let script = format!(
+            r#"is() {{ systemctl list-units --no-legend --state="$1" "$2" | grep -q .; }}
+            ! {{ systemctl list-jobs --no-legend | grep -q '^ *[0-9]' || {is_supervised}; }}"#
+        );
+        self.ask(host, &script).is_some()
     }
 
     /// Removes the containers of API servers that have ended, so that the kubelet starts new ones

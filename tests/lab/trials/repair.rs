@@ -1,22 +1,23 @@
-//! The second half of a trial: the operator works, the lab looks at the data, and all hosts reboot.
+//! The second half of a trial: the operator works, the lab looks at the data, and all hosts reboot
+//! if anything was changed.
 
 use std::time::Duration;
 
 use super::{
     clients::{VALUE_PATTERN, names_in},
     operator::{Account, Operator},
-    platform::Platform,
     probe::{holds_within, now_ms},
+    read_only::is_read_only,
     scene::Scene,
     site::Site,
-    truth::{Expected, Flaw, Holding, Repair, Survey},
+    truth::{Expected, Flaw, Holding, Repair, Store, Survey},
 };
 
 /// The time for which the lab waits for a cluster that it does not expect to serve.
 const SHORT_WAIT: Duration = Duration::from_secs(15);
 
-/// The time after which the lab believes that a stopped member stays stopped.
-const GRACE_MS: u64 = 3_000;
+/// The time in which the probe sees a write succeed, if writes do.
+const ONE_LOOK: Duration = Duration::from_secs(3);
 
 /// An API server is ready before all its connections to etcd are back. gRPC waits up to 120 s
 /// between two attempts, give or take a fifth.
@@ -53,43 +54,30 @@ impl Scene<'_> {
         self.expect("", [vec![first], collections].concat(), expected);
         self.note(stop.as_deref().unwrap_or("the operator is done"));
 
-        let has_worked = stop.is_none() && acts.iter().any(|act| act.command.is_some());
-        let serves = self.serves_within(if has_worked { self.start_limit() } else { SHORT_WAIT });
+        let is_unchanged = acts.iter().filter_map(|act| act.command.as_deref()).all(is_read_only);
+        let has_served = before.holdings.iter().all(|holding| holding.takes_writes);
+        let serves = self.serves_within(if is_unchanged && !has_served {
+            ONE_LOOK
+        } else if is_unchanged || stop.is_some() {
+            SHORT_WAIT
+        } else {
+            self.site.start_limit()
+        });
         let mut flaws = if serves { self.try_clients(has_restarted_clients) } else { Vec::new() };
         flaws.extend(self.inspections.iter().filter_map(|inspect| inspect(&self.site)));
         let after_steps = self.survey();
-
-        self.site.kill_api_servers();
-        self.site.power("reboot", &self.site.all());
-        self.note("all hosts were rebooted");
-        self.serves_within(if serves { self.start_limit() } else { SHORT_WAIT });
-        let after_reboot = self.survey();
+        let after_reboot =
+            if is_unchanged { after_steps.clone() } else { self.survey_after_reboot(serves) };
         let repair = Repair { acts, pages, stop, before, after_steps, after_reboot, flaws };
         self.truth.repair = Some(repair);
     }
 
-    /// Returns the time in which a cured cluster must serve. The kubelet backs off for minutes.
-    fn start_limit(&self) -> Duration {
-        Duration::from_secs(if self.site.platform == Platform::Kubeadm { 200 } else { 45 })
-    }
-
-    fn serves_within(&self, limit: Duration) -> bool {
-        let (site, all, since_ms) = (&self.site, self.site.all(), now_ms());
-        let takes_writes = |host: &usize| {
-            let sample = self.probe.latest(*host);
-            sample.at_ms >= since_ms && sample.write_ms.is_some()
-        };
-        let is_given_up = |host: &usize| now_ms() > since_ms + GRACE_MS && site.has_given_up(*host);
-        let mut serves = false;
-        holds_within(limit, || {
-            serves = all.iter().all(takes_writes);
-            serves || all.iter().all(|host| takes_writes(host) || is_given_up(host))
-        });
-        if !serves {
-            return false;
-        }
-        site.end_back_off_of_api_servers();
-        holds_within(limit, || all.iter().all(|host| site.has_ready_clients(*host)))
+    fn survey_after_reboot(&mut self, has_served: bool) -> Survey {
+        self.site.kill_api_servers();
+        self.site.power("reboot", &self.site.all());
+        self.note("all hosts were rebooted");
+        self.serves_within(if has_served { self.site.start_limit() } else { SHORT_WAIT });
+        self.survey()
     }
 
     /// Writes new keys through all hosts, and resumes each client's watch.
@@ -105,8 +93,10 @@ impl Scene<'_> {
 
     fn try_client(&mut self, client: usize, reloads: bool) -> Option<String> {
         let hosts = self.site.hosts.len();
+        let limit =
+            if self.clients[client].store == Store::Etcd { SHORT_WAIT } else { RECONNECT_LIMIT };
         for host in (0..hosts).filter(|host| self.probe.latest(*host).keys != Some(0)) {
-            holds_within(RECONNECT_LIMIT, || self.clients[client].list(&self.site, host).is_some());
+            holds_within(limit, || self.clients[client].list(&self.site, host).is_some());
         }
         if reloads {
             self.clients[client].reload(&self.site, 0);
@@ -148,9 +138,12 @@ impl Scene<'_> {
             let sample = probe.latest(host);
             if sample.database_bytes.is_some() {
                 holding.takes_writes = sample.write_ms.is_some()
-                    || probe.sees(&[host], Duration::from_secs(3), |it| it.write_ms.is_some());
-                let asked =
-                    clients.iter().take(if holding.takes_writes { clients.len() } else { 1 });
+                    || probe.sees(&[host], ONE_LOOK, |it| it.write_ms.is_some());
+                // A login goes through raft, so etcdctl would wait in vain without a leader.
+                let can_read = site.login.is_none() || sample.leader.is_some();
+                let stores =
+                    if holding.takes_writes { clients.len() } else { usize::from(can_read) };
+                let asked = clients.iter().take(stores);
                 let lists = asked.filter_map(|it| Some((it.store, it.list(site, host)?.0)));
                 holding.keys = lists.collect();
             }
