@@ -218,3 +218,109 @@ end_job() {
   [ -e "/etc/systemd/system/$unit.service" ] || return 0
   systemctl -q disable --now "$unit"
 }
+
+# at_each_boot UNIT START STOP: runs a command now and before the network of each boot. `end_job`
+# runs the other command.
+at_each_boot() {
+  printf '%s\n' '[Unit]' 'Before=network.target etcd.service docker.service kubelet.service' \
+    '[Service]' Type=oneshot RemainAfterExit=yes "ExecStart=$2" "ExecStop=-$3" '[Install]' \
+    WantedBy=multi-user.target >"/etc/systemd/system/$1.service"
+  systemctl -q enable --now "$1"
+}
+
+# filter_input UNIT RULE...: applies rules of nftables to incoming packets, until `end_job UNIT`.
+filter_input() {
+  printf '%s\n' "table inet $1 {" 'chain input {' 'type filter hook input priority 0;' \
+    'iif lo accept' "${@:2}" '}' '}' >"/etc/$1.nft"
+  at_each_boot "$1" "nft -f /etc/$1.nft" "nft delete table inet $1"
+}
+
+has_lasted() {
+  (($(date +%s) - SINCE >= $1))
+}
+
+# retry COMMAND...: repeats a command until it succeeds, for up to a minute.
+retry() {
+  local end=$((SECONDS + 60))
+  until "$@"; do
+    ((SECONDS < end)) || return 1
+    sleep 1
+  done
+}
+
+# put_bytes KEY COUNT
+put_bytes() {
+  head -c "$2" /dev/zero | tr '\0' v | ctl put "$1"
+}
+
+# Replaces the server's and the peer's certificate, and keeps their keys and subjects. The variables
+# `issuer` (a path without suffix), `alt_names`, `valid_from` and `valid_until` make them faulty.
+issue_certificates() {
+  local work use ca=${issuer:-$PKI/ca}
+  work=$(mktemp -d)
+  printf '%s\n' '[ca]' default_ca=site '[site]' "database=$work/index" "new_certs_dir=$work" \
+    rand_serial=yes default_md=sha256 policy=any x509_extensions=member '[any]' commonName=optional \
+    '[member]' basicConstraints=critical,CA:FALSE extendedKeyUsage=serverAuth,clientAuth \
+    "subjectAltName=${alt_names:-DNS:$NAME,DNS:localhost,IP:$ADDRESS,IP:127.0.0.1}" >"$work/settings"
+  for use in server peer; do
+    : >"$work/index"
+    openssl x509 -x509toreq -in "$PKI/$use.crt" -signkey "$PKI/$use.key" -out "$work/request"
+    openssl ca -batch -notext -preserveDN -config "$work/settings" -cert "$ca.crt" \
+      -keyfile "$ca.key" -in "$work/request" -out "$work/new" \
+      -startdate "$(date -u -d "${valid_from:-1 hour ago}" +%Y%m%d%H%M%SZ)" \
+      -enddate "$(date -u -d "${valid_until:-1 year}" +%Y%m%d%H%M%SZ)" 2>"$work/log" ||
+      { cat "$work/log" >&2 && return 1; }
+    cat "$work/new" >"$PKI/$use.crt"
+  done
+  rm -r "$work"
+}
+
+# curl ends with 60 if it cannot verify the server's certificate.
+certificate_is_refused() {
+  local status=0
+  curl -s -m 3 --cacert "$PKI/ca.crt" "https://$URL_HOST:2380/version" || status=$?
+  [ "$status" = 60 ]
+}
+
+# Restarts the member with zeros in both meta pages of its database.
+zero_database() {
+  stop_etcd
+  dd if=/dev/zero of="$DATA_DIR/member/snap/db" bs=4096 count=2 conv=notrunc status=none
+  start_etcd
+}
+
+# An empty member fails in one of these ways, depending on its --initial-cluster and its state.
+is_refused_as_empty() {
+  etcd_log | grep -iE 'already been bootstrapped|tocommit|count is unequal|cluster ID mismatch'
+}
+
+# Runs etcdctl against the first other member that serves.
+ctl_of_peer() {
+  local peer
+  for peer in $PEER_ADDRESSES; do
+    URL_HOST=$peer serves || continue
+    URL_HOST=$peer ctl "$@"
+    return
+  done
+  return 1
+}
+
+leave_cluster() {
+  local list id
+  list=$(ctl_of_peer member list) || return 1
+  id=$(awk -F ', ' -v name="$NAME" '$3 == name { print $1 }' <<<"$list")
+  [ -z "$id" ] || ctl_of_peer member remove "$id"
+}
+
+# Replaces this member by an empty one, as etcd's manual says. etcd refuses a change of its members
+# until they have been connected for 5 s.
+join_anew() {
+  local answer
+  stop_etcd
+  retry leave_cluster
+  rm -rf "$DATA_DIR/member"
+  answer=$(retry ctl_of_peer member add "$NAME" --peer-urls "$SCHEME://$URL_HOST:2380")
+  set_flag initial-cluster "$(sed -n 's/^ETCD_INITIAL_CLUSTER="\(.*\)"/\1/p' <<<"$answer")"
+  set_flag initial-cluster-state existing
+  start_etcd
+}
