@@ -72,13 +72,14 @@ etcd_log() {
 }
 
 # Prints the path of etcd, etcdctl or etcdutl. An image's file also runs while its container is down.
+# After an upgrade a host has two images, and the newer one counts.
 etcd_program() {
-  local file
+  local file newest=''
   for file in "/usr/bin/$1" /var/lib/docker/{overlay2/*/diff,vfs/dir/*}"/usr/local/bin/$1" \
     /var/lib/containerd/*/snapshots/*/fs"/usr/local/bin/$1"; do
-    if [ -x "$file" ]; then echo "$file" && return 0; fi
+    if [[ -x $file && $file -nt $newest ]]; then newest=$file; fi
   done
-  return 1
+  [ -n "$newest" ] && echo "$newest"
 }
 
 ctl() {
@@ -142,6 +143,7 @@ container_list() {
 
 # recreate_container [OPTION]... [-- COMMAND...]: keeps the image, volumes, variables, restart policy
 # and the limits of memory and threads. `--unset=NAME` drops a variable. Nothing is started.
+# The variable IMAGE names another image.
 recreate_container() {
   local image options volumes variables words
   image=${IMAGE:-$(docker inspect -f '{{.Config.Image}}' etcd)}
