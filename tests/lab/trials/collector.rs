@@ -1,7 +1,23 @@
 //! The ways in which the first collection of a question is made.
 
+use super::site::Site;
+
 /// A short interval between the two samples of metrics keeps a matrix cheap.
 const COLLECT: &str = "etcd-triage collect --interval 2s";
+
+/// Gives the user `plain` the administrator's access to Kubernetes, but none to the node.
+const SHARE_KUBECONFIG: &str = "install -d -o plain ~plain/.kube
+    install -o plain -m 600 /root/.kube/config ~plain/.kube/config";
+
+/// A way of collecting that the lot can draw.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Way {
+    Program,
+    Script,
+    /// The program asks all members' hosts with `--ssh`.
+    Ssh,
+    Kubectl,
+}
 
 /// The user and the way of a collection. By default, root runs the program.
 #[derive(Clone, Default)]
@@ -16,6 +32,20 @@ pub(super) struct Collector {
 }
 
 impl Collector {
+    /// Returns the collector for a way, as root or as a user who may not use sudo.
+    pub(super) fn drawn(site: &Site, way: Way, is_root: bool) -> Self {
+        if way == Way::Kubectl && !is_root {
+            site.on_each(&site.all(), |host| site.ask(host, SHARE_KUBECONFIG));
+        }
+        let flags = match way {
+            Way::Program | Way::Script => String::new(),
+            Way::Ssh => format!("--ssh {}", site.names(&site.all()).join(",")),
+            Way::Kubectl => "--kubectl".to_owned(),
+        };
+        let user = (!is_root).then_some("plain");
+        Self { user, uses_sudo: false, uses_script: way == Way::Script, flags }
+    }
+
     /// Returns the command for root's terminal. Its output ends with the path of the bundle.
     pub(super) fn command(&self) -> String {
         let collect = format!("{COLLECT} {}", self.flags).trim_end().to_owned();

@@ -69,6 +69,14 @@ impl<'a> Desk<'a> {
         self.paste(&[host], command, &|_, _| false).remove(0)
     }
 
+    /// Runs a script of the lab that stands for work by hand, and returns whether it succeeded.
+    pub(super) fn pipe(&self, host: usize, label: &str, script: &str) -> bool {
+        self.transcript.note(&format!("{}, by hand: {label}", self.site.hosts[host].name));
+        let output = self.site.feed(host, r#"eval "$(cat)""#, script.as_bytes());
+        self.transcript.quote(&String::from_utf8_lossy(&[output.stdout, output.stderr].concat()));
+        output.status.success()
+    }
+
     /// Runs a `collect` command on some hosts at once, and brings their bundles to the home host.
     pub(super) fn collect(&mut self, hosts: &[usize], command: &str) -> Result<Collection, String> {
         self.site.store_journals();

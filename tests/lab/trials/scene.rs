@@ -105,12 +105,12 @@ impl<'a> Scene<'a> {
 
     /// Lets the operator replace a text in the file that a step opens, if the step has a cue.
     pub(super) fn knows_edit(&mut self, cues: &'static [&'static str], from: &str, to: &str) {
-        self.situation.corrections.push(Correction { cues, from: from.into(), to: to.into() });
+        self.situation.corrections.push(Correction::new(cues, from, to));
     }
 
     /// Lets the operator run a command for an instruction in words that has a cue.
     pub(super) fn knows_deed(&mut self, cues: &'static [&'static str], command: &str) {
-        self.situation.deeds.push(Deed { cues, command: command.to_owned() });
+        self.situation.deeds.push(Deed::new(cues, command));
     }
 
     /// Starts members that cannot run, and waits until each has ended once.

@@ -196,7 +196,7 @@ fn a_printed_value_is_written_on_the_named_line_only() {
 
 #[test]
 fn a_correction_is_made_only_where_the_step_names_it_and_the_file_has_it() {
-    let corrections = [Correction { cues: &["--cuont"], from: "cuont".into(), to: "count".into() }];
+    let corrections = [Correction::new(&["--cuont"], "cuont", "count")];
     let edit = |text: &str, words: &str| edited(text, &Step::new(words), &corrections).ok();
     assert_eq!(edit("--cuont=1", "Correct --cuont.").as_deref(), Some("--count=1"));
     assert_eq!(edit("--cuont=1", "Correct --name."), None);

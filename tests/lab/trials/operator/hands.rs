@@ -9,6 +9,7 @@ use std::{
 use super::{
     Operator,
     editor::edited,
+    situation::Action,
     step::{Step, leading_condition, warnings_in},
 };
 use crate::trials::{
@@ -75,11 +76,26 @@ impl Operator<'_> {
                     _ => {}
                 }
             }
-            for command in &instructions {
-                self.paste(step, command, hosts).map_err(failed)?;
+            for action in &instructions {
+                self.perform(step, action, hosts).map_err(failed)?;
             }
             self.wait_as_told(step, hosts).map_err(failed)?;
         }
+        Ok(())
+    }
+
+    fn perform(&mut self, step: &Step, action: &Action, hosts: &[usize]) -> Result<(), String> {
+        let (label, scripts) = match action {
+            Action::Pasted(command) => return self.paste(step, command, hosts),
+            Action::Piped { label, scripts } => (label, scripts),
+        };
+        let from_ms = now_ms();
+        let failures = hosts.iter().filter(|at| !self.desk.pipe(**at, label, &scripts[**at]));
+        let has_failed = failures.count() > 0;
+        let (host, command) = (Some(self.desk.site.names(hosts).join(", ")), Some(label.clone()));
+        let act = Act { host, command, has_failed, ..self.act(step, from_ms) };
+        self.account.acts.push(act);
+        // On a host without the fault, a person finds nothing to do and goes on.
         Ok(())
     }
 
@@ -117,7 +133,7 @@ impl Operator<'_> {
 
     /// Returns the scenario's commands for what a step says in words. Beside a command, only later
     /// sentences with a condition are further instructions.
-    fn instructions(&self, step: &Step) -> Vec<String> {
+    fn instructions(&self, step: &Step) -> Vec<Action> {
         let has_command = step.command.is_some() || step.says("in the same way");
         let is_order = |sentence: &&String| match leading_condition(sentence) {
             Some(clause) => self.holds(clause) == Some(true),
@@ -126,7 +142,7 @@ impl Operator<'_> {
         let sentences = step.sentences();
         let orders = sentences.iter().skip(usize::from(has_command));
         let orders = orders.filter(|it| !self.situation.deeds_for(it).is_empty()).filter(is_order);
-        orders.flat_map(|sentence| self.situation.deeds_for(sentence)).map(str::to_owned).collect()
+        orders.flat_map(|sentence| self.situation.deeds_for(sentence)).collect()
     }
 
     /// Returns the hosts of a step, or `default` if it names none.

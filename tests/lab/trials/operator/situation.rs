@@ -21,7 +21,7 @@ pub(in crate::trials) struct Situation {
 #[derive(Clone)]
 pub(in crate::trials) struct Correction {
     /// The step must have one of these words, in lower case.
-    pub(in crate::trials) cues: &'static [&'static str],
+    pub(in crate::trials) cues: Vec<String>,
     pub(in crate::trials) from: String,
     pub(in crate::trials) to: String,
 }
@@ -30,8 +30,45 @@ pub(in crate::trials) struct Correction {
 #[derive(Clone)]
 pub(in crate::trials) struct Deed {
     /// The instruction must have one of these words, in lower case.
-    pub(in crate::trials) cues: &'static [&'static str],
-    pub(in crate::trials) command: String,
+    pub(in crate::trials) cues: Vec<String>,
+    action: Action,
+}
+
+/// The way in which a deed is done.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Action {
+    Pasted(String),
+    /// Each host's script is piped into bash, so that a later collection finds no trace of it.
+    Piped {
+        label: String,
+        scripts: Vec<String>,
+    },
+}
+
+fn owned(cues: &[impl AsRef<str>]) -> Vec<String> {
+    cues.iter().map(|cue| cue.as_ref().to_lowercase()).collect()
+}
+
+impl Correction {
+    pub(in crate::trials) fn new(cues: &[impl AsRef<str>], from: &str, to: &str) -> Self {
+        Self { cues: owned(cues), from: from.to_owned(), to: to.to_owned() }
+    }
+}
+
+impl Deed {
+    /// Returns a deed whose command is pasted into the terminal.
+    pub(in crate::trials) fn new(cues: &[impl AsRef<str>], command: &str) -> Self {
+        Self { cues: owned(cues), action: Action::Pasted(command.to_owned()) }
+    }
+
+    /// Returns a deed with a script for each host, of which the transcript shows only `label`.
+    pub(in crate::trials) fn piped(
+        cues: &[impl AsRef<str>],
+        label: &str,
+        scripts: Vec<String>,
+    ) -> Self {
+        Self { cues: owned(cues), action: Action::Piped { label: label.to_owned(), scripts } }
+    }
 }
 
 /// The subject of a condition.
@@ -84,28 +121,28 @@ impl Doubt {
 
 impl Situation {
     /// Returns the commands for the instructions of a sentence, in the sentence's order.
-    pub(super) fn deeds_for(&self, sentence: &str) -> Vec<&str> {
+    pub(super) fn deeds_for(&self, sentence: &str) -> Vec<Action> {
         let begins_a_word = |at: &usize| !sentence[..*at].ends_with(char::is_alphabetic);
         let first_cue = |deed: &Deed| {
-            let places = deed.cues.iter().flat_map(|cue| sentence.match_indices(cue));
+            let places = deed.cues.iter().flat_map(|cue| sentence.match_indices(cue.as_str()));
             places.map(|(at, _)| at).filter(begins_a_word).min()
         };
-        let found = self.deeds.iter().filter_map(|deed| Some((first_cue(deed)?, &*deed.command)));
-        let mut found: Vec<(usize, &str)> = found.collect();
-        found.sort_unstable();
-        found.into_iter().map(|(_, command)| command).collect()
+        let found = self.deeds.iter().filter_map(|deed| Some((first_cue(deed)?, &deed.action)));
+        let mut found: Vec<(usize, &Action)> = found.collect();
+        found.sort_by_key(|(at, _)| *at);
+        found.into_iter().map(|(_, action)| action.clone()).collect()
     }
 }
 
 #[test]
 fn only_the_instructions_of_a_sentence_are_carried_out_and_in_its_order() {
-    let deed = |cues, command: &str| Deed { cues, command: command.to_owned() };
+    let pasted = |command: &str| Action::Pasted(command.to_owned());
     let deeds = vec![
-        deed(&["start etcd"], "start"),
-        deed(&["stop etcd"], "stop"),
-        deed(&["mount it"], "mount"),
+        Deed::new(&["start etcd"], "start"),
+        Deed::new(&["stop etcd"], "stop"),
+        Deed::new(&["mount it"], "mount"),
     ];
     let situation = Situation { deeds, ..Situation::default() };
-    assert_eq!(situation.deeds_for("mount it and start etcd"), ["mount", "start"]);
-    assert_eq!(situation.deeds_for("stop etcd, unmount it, and restart etcd"), ["stop"]);
+    assert_eq!(situation.deeds_for("mount it and start etcd"), ["mount", "start"].map(pasted));
+    assert_eq!(situation.deeds_for("stop etcd, unmount it, and restart etcd"), [pasted("stop")]);
 }

@@ -32,7 +32,7 @@ fn expire_on_one_host(scene: &mut Scene) {
     } else {
         // Without kubeadm, the administrator issues certificates with tools of the site.
         let command = with_reissue(&scene.site, "renew ca server peer");
-        scene.situation.deeds.push(Deed { cues: &["replace the certificates"], command });
+        scene.situation.deeds.push(Deed::new(&["replace the certificates"], &command));
         "ca server peer"
     };
     scene.site.stop(&[victim]);

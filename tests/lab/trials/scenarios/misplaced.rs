@@ -70,12 +70,14 @@ fn boot_before_the_disks(scene: &mut Scene, switch_off: &str, hosts: &[usize]) {
     scene.await_samples("an empty cluster", hosts, |sample| sample.keys == Some(0));
     plug("attach");
     scene.note_on(hosts, "booted without the data disk, which was attached afterwards");
-    let deed = |cues, command: &str| Deed { cues, command: command.to_owned() };
     scene.situation.is_displaced = true;
     scene.situation.deeds = vec![
-        deed(&["stop etcd"], "systemctl stop etcd"),
-        deed(&["mount it", "mount the", "put it back", "put the data back"], "mount /var/lib/etcd"),
-        deed(&["start etcd"], "systemctl start --no-block etcd"),
+        Deed::new(&["stop etcd"], "systemctl stop etcd"),
+        Deed::new(
+            &["mount it", "mount the", "put it back", "put the data back"],
+            "mount /var/lib/etcd",
+        ),
+        Deed::new(&["start etcd"], "systemctl start --no-block etcd"),
     ];
 }
 
@@ -135,7 +137,7 @@ fn mislead_the_first_node(
     scene.note_on(&[0], &format!("the manifest got \"{}\"", wrong.trim()));
     scene.await_samples("an empty cluster", &[0], |sample| sample.keys == Some(0));
     scene.situation.is_displaced = true;
-    scene.situation.corrections.push(Correction { cues, from: wrong.into(), to: right.into() });
+    scene.situation.corrections.push(Correction::new(cues, wrong, right));
 }
 
 /// The first node's `--initial-cluster` lists only itself, also when others have joined since.
@@ -185,11 +187,11 @@ fn data_in_container(scene: &mut Scene) {
     unpack(&scene.site, 0, snapshot, "");
     let (right, wrong) = ("--data-dir=/var/lib/etcd\n", "--data-dir=/var/lib/etcd-restored\n");
     mislead_the_first_node(scene, right, wrong, &["--data-dir", "hostpath"]);
-    scene.situation.corrections.push(Correction {
-        cues: &["data in /var/lib/etcd-restored"],
-        from: " path: /var/lib/etcd\n".to_owned(),
-        to: " path: /var/lib/etcd-restored\n".to_owned(),
-    });
+    scene.situation.corrections.push(Correction::new(
+        &["data in /var/lib/etcd-restored"],
+        " path: /var/lib/etcd\n",
+        " path: /var/lib/etcd-restored\n",
+    ));
     scene.repair(scene.cause("data.lost", &[0]));
 }
 

@@ -38,7 +38,7 @@ fn new_address(scene: &mut Scene) {
         scene.site.shell(victim, log).contains("cannot assign requested address")
     });
     let cues = &["address"];
-    scene.situation.corrections.push(Correction { cues, from: old, to: NEW_ADDRESS.into() });
+    scene.situation.corrections.push(Correction::new(cues, &old, NEW_ADDRESS));
     scene.situation.new_peer_url = Some(format!("https://{NEW_ADDRESS}:2380"));
     scene.repair(scene.cause("config.port-in-use", &[victim]).naming(MANIFEST));
 }
