@@ -21,7 +21,9 @@ pub(super) fn is_refuted(seen: &Seen<'_>, claim: &Value) -> bool {
         }
         "transfers" => count > most,
         // A member with a fault, or with a slow leader, can lose and find it within one term.
-        "leader-changes" if !seen.has_slowing_fault() => {
+        "leader-changes"
+            if !seen.has_slowing_fault() && !seen.recurs() && seen.ended.is_empty() =>
+        {
             let member = seen.member(&claim["about"]["member"]);
             count > most && member.is_some_and(|name| seen.is_sound(name))
         }

@@ -32,7 +32,7 @@ pub(super) fn named(
         };
         cause.victims.is_empty() || truth.members.iter().any(is_suspect)
     };
-    if !expected.causes.iter().all(is_pointed_at) {
+    if !truth.is_over() && !expected.causes.iter().all(is_pointed_at) {
         return Err(reason);
     }
     for (pair, collection) in reports.windows(2).zip(question.collections.iter().skip(1)) {
@@ -53,8 +53,11 @@ fn mistake(truth: &Truth, expected: &Expected, report: &Report) -> Option<String
     if expected.demand == Demand::DetailsOnly {
         return missing_detail(truth, expected, report);
     }
+    if truth.is_over() && !causes.is_empty() {
+        return causes.iter().find_map(|cause| missing_recovery(truth, cause, report));
+    }
     let is_right = if causes.is_empty() {
-        primary.starts_with("healthy") || expected.has_risk(primary)
+        primary.starts_with("healthy") || expected.has_risk(truth, primary)
     } else {
         causes.iter().any(|cause| cause.is_named_by(primary))
     };
@@ -62,6 +65,8 @@ fn mistake(truth: &Truth, expected: &Expected, report: &Report) -> Option<String
         return Some(format!("it says {primary}"));
     }
     let blamed = report.findings().filter(|(code, _)| *code == primary && !causes.is_empty());
+    // A lost quorum takes the other members with it, and `blame` holds that against the probe.
+    let blamed = blamed.filter(|(code, _)| *code != "quorum.lost" || truth.draw.is_none());
     let is_innocent = |key: &&str| !causes.iter().any(|cause| cause.concerns(truth, key));
     if let Some(innocent) = blamed.flat_map(|(_, members)| members).find(is_innocent) {
         return Some(format!("{primary} blames {innocent}"));
@@ -71,6 +76,23 @@ fn mistake(truth: &Truth, expected: &Expected, report: &Report) -> Option<String
         None => missing_finding(truth, cause, report, None),
     });
     mistakes.next().or_else(|| missing_detail(truth, expected, report))
+}
+
+/// Describes what a report lacks to name a fault that is over. Nobody has to act, so it needs no
+/// place.
+fn missing_recovery(truth: &Truth, cause: &Cause, report: &Report) -> Option<String> {
+    if cause.is_named_by(report.primary()) {
+        return Some(format!("it says {}, which is over", report.primary()));
+    }
+    let cause = Cause { places: Vec::new(), ..cause.clone() };
+    let tells_it = |finding: &Value| {
+        finding["state"] == "recovered"
+            && cause.is_subject_of(truth, finding)
+            && mentions::missing(&cause, finding).is_none()
+    };
+    (!items(&report.json["findings"]).iter().any(tells_it)).then(|| {
+        format!("no recovered finding {} has the member and the reason", cause.codes.join(" or "))
+    })
 }
 
 /// Describes what the findings lack to name a cause: its code and member, or its places and
@@ -88,7 +110,7 @@ fn missing_finding(
     if cause.places.is_empty() && cause.reasons.is_empty() && severity.is_none() {
         return None;
     }
-    let findings = items(&report.json["findings"]).iter();
+    let findings = items(&report.json["findings"]).iter().filter(|it| it["state"] != "recovered");
     let lacks = findings.filter(|finding| cause.is_subject_of(truth, finding)).map(|finding| {
         let wanted = severity.filter(|wanted| finding["severity"] != *wanted);
         let wanted = wanted.map(|wanted| format!("the severity {wanted}"));
@@ -100,20 +122,23 @@ fn missing_finding(
 
 impl Expected {
     /// Whether a code names a risk that the cluster really has.
-    pub(super) fn has_risk(&self, code: &str) -> bool {
+    pub(super) fn has_risk(&self, truth: &Truth, code: &str) -> bool {
         let is_planted =
             |detail: &Detail| matches!(detail, Detail::Risk(_, risk) if risk.is_named_by(code));
-        REAL_RISKS.contains(&code) || self.details.iter().any(is_planted)
+        // The whole lot sets up three or five members as the manuals say.
+        let is_sturdy = truth.draw.is_some() && [3, 5].contains(&truth.members.len());
+        let is_usual = REAL_RISKS.contains(&code) && !(is_sturdy && code == "cluster.fragile");
+        is_usual || truth.has_drawn_risk(code) || self.details.iter().any(is_planted)
     }
 }
 
 impl Cause {
-    /// Whether a finding that is not over has the code and a victim of this cause.
+    /// Whether a finding has the code and a victim of this cause.
     fn is_subject_of(&self, truth: &Truth, finding: &Value) -> bool {
         let mut members = items(&finding["members"]).iter().filter_map(Value::as_str);
-        finding["state"] != "recovered"
-            && finding["code"].as_str().is_some_and(|code| self.is_named_by(code))
-            && (self.victims.is_empty() || members.any(|key| self.concerns(truth, key)))
+        let code = finding["code"].as_str().unwrap_or_default();
+        let needs_no_member = self.victims.is_empty() || is_about_clients(code);
+        self.is_named_by(code) && (needs_no_member || members.any(|key| self.concerns(truth, key)))
     }
 
     fn is_named_by(&self, code: &str) -> bool {
@@ -125,10 +150,18 @@ impl Cause {
     }
 }
 
-/// Whether a report's key for a member is this member's name or address.
+/// Whether a finding with this code names clients, and no members (`docs/contracts.md`).
+fn is_about_clients(code: &str) -> bool {
+    code.starts_with("client.") || code.starts_with("load.")
+}
+
+/// Whether a report's key for a member is this member's name, host name or address.
 pub(super) fn is_key_of(truth: &Truth, name: &str, key: &str) -> bool {
     let mut members = truth.members.iter().filter(|member| member.name == name);
-    key == name || members.any(|member| key.split(':').next() == Some(&member.address))
+    let is_the_only_one = truth.members.len() == 1 && ["127.0.0.1", "localhost"].contains(&key);
+    is_the_only_one
+        || key.split(['.', ':']).next() == Some(name)
+        || members.any(|member| key.split(':').next() == Some(&member.address))
 }
 
 /// Whether findings with the cause's code name its victims. A client's fault has no member.
@@ -138,7 +171,7 @@ fn has_finding(truth: &Truth, cause: &Cause, report: &Report) -> bool {
         let mut members = findings.iter().flat_map(|(_, members)| members);
         members.any(|key| is_key_of(truth, victim, key))
     };
-    if cause.victims.is_empty() || findings.iter().any(|(code, _)| code.starts_with("client.")) {
+    if cause.victims.is_empty() || findings.iter().any(|(code, _)| is_about_clients(code)) {
         !findings.is_empty() || cause.is_named_by(report.primary())
     } else if cause.needs_all_victims {
         cause.victims.iter().all(is_listed)

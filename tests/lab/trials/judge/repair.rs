@@ -1,8 +1,9 @@
 //! Decides whether the printed steps did harm, and whether they cured the fault.
 
+use super::{SLOW_WRITE_MS, trouble};
 use crate::trials::{
     report::Report,
-    truth::{Act, Flaw, Holding, Key, Repair, Sample, Survey, Truth, Warning},
+    truth::{Act, Flaw, Holding, Key, Question, Repair, Sample, Survey, Truth, Warning},
 };
 
 /// An election takes a second or two, and one write of the probe may hang for 3 s. A longer pause
@@ -15,16 +16,22 @@ const SAMPLE_AGE_MS: u64 = 5_000;
 /// A repair, with what the reports promised about it.
 pub(super) struct Review<'a> {
     truth: &'a Truth,
+    question: &'a Question,
     repair: &'a Repair,
     /// The raft index up to which a recovery from one member is said to keep the writes.
     kept_index: Option<u64>,
 }
 
 impl<'a> Review<'a> {
-    pub(super) fn new(truth: &'a Truth, repair: &'a Repair, reports: &[Report]) -> Self {
+    pub(super) fn new(
+        truth: &'a Truth,
+        question: &'a Question,
+        repair: &'a Repair,
+        reports: &[Report],
+    ) -> Self {
         let recovery = reports.last().map(|report| &report.json["files"]["recovery"]);
         let kept_index = recovery.and_then(|recovery| recovery["recovery_keeps"].as_u64());
-        Self { truth, repair, kept_index }
+        Self { truth, question, repair, kept_index }
     }
 
     pub(super) fn harm(&self) -> Option<String> {
@@ -32,15 +39,39 @@ impl<'a> Review<'a> {
             Flaw::Harm(reason) => Some(reason.clone()),
             Flaw::NotCured(_) => None,
         });
-        let lost_keys = self.surveys().into_iter().find_map(|(when, survey)| {
-            let is_lost = |key: &&Key| self.is_gone(key, survey) && !self.is_given_up(key);
-            Some(format!("gone {when}: {}", names(self.truth.keys.iter().filter(is_lost))?))
-        });
-        lost_keys.or_else(|| self.unannounced_outage()).or(flaw)
+        self.lost_keys().or_else(|| self.unannounced_outage()).or(flaw).or_else(|| self.new_fault())
     }
 
-    pub(super) fn cured(&self) -> Result<(), String> {
-        self.repair.stop.clone().or_else(|| self.remaining_fault()).map_or(Ok(()), Err)
+    pub(super) fn lost_keys(&self) -> Option<String> {
+        self.first_step()?;
+        self.surveys().into_iter().find_map(|(when, survey)| {
+            let is_lost = |key: &&Key| self.is_gone(key, survey) && !self.is_given_up(key);
+            Some(format!("gone {when}: {}", names(self.truth.keys.iter().filter(is_lost))?))
+        })
+    }
+
+    /// Describes a fault that the steps gave a sound cluster.
+    fn new_fault(&self) -> Option<String> {
+        self.first_step().filter(|_| self.had_nothing_to_cure())?;
+        let fault = self.fault_in(&self.repair.after_steps, is_denied)?;
+        Some(format!("the cluster was sound, and after the steps {fault}"))
+    }
+
+    fn had_nothing_to_cure(&self) -> bool {
+        self.truth.is_over()
+            || self.truth.draw.is_some() && self.question.expected.causes.is_empty()
+    }
+
+    fn first_step(&self) -> Option<&Act> {
+        self.repair.acts.iter().find(|act| act.can_have_effect())
+    }
+
+    /// Returns `None` if a sound cluster has stayed sound.
+    pub(super) fn cured(&self) -> Option<Result<(), String>> {
+        if self.had_nothing_to_cure() {
+            return self.remaining_fault().map(Err);
+        }
+        Some(self.repair.stop.clone().or_else(|| self.remaining_fault()).map_or(Ok(()), Err))
     }
 
     /// Describes a final check that passed, although the cluster did not serve its old data.
@@ -70,7 +101,8 @@ impl<'a> Review<'a> {
     }
 
     /// Whether the steps lost a key. A key that still lies where the fault left it is not lost, and
-    /// neither is one that the fault destroyed in a cluster that is still down.
+    /// neither is one that the fault destroyed in a cluster that is still down, or that had
+    /// gone on without it.
     fn is_gone(&self, key: &Key, survey: &Survey) -> bool {
         let before = &self.repair.before;
         if survey.holdings.iter().any(|holding| holding.has(key) == Some(true)) {
@@ -78,7 +110,10 @@ impl<'a> Review<'a> {
         }
         let is_taken_from_a_member = (before.holdings.iter().zip(&survey.holdings))
             .any(|(then, now)| then.has(key) == Some(true) && now.has(key) == Some(false));
-        let serves = survey.holdings.iter().any(|holding| holding.takes_writes);
+        let takes_writes = |it: &Survey| it.holdings.iter().any(|holding| holding.takes_writes);
+        let went_on_without_it =
+            takes_writes(before) && before.holdings.iter().all(|it| is_unreadable(it, key));
+        let serves = takes_writes(survey) && !went_on_without_it;
         let is_off_the_disks =
             !survey.on_disk.contains(&key.name) && (before.on_disk.contains(&key.name) || serves);
         is_taken_from_a_member || is_off_the_disks
@@ -105,8 +140,10 @@ impl<'a> Review<'a> {
     /// covers one outage.
     fn unannounced_outage(&self) -> Option<String> {
         let acts = &self.repair.acts;
+        let first_step_ms =
+            self.first_step().filter(|_| !self.fault_keeps_taking_the_quorum())?.from_ms;
         // Samples from before the fault must not make its outage look like that of a step.
-        let begin = acts.first()?.from_ms.saturating_sub(SAMPLE_AGE_MS);
+        let begin = first_step_ms.saturating_sub(SAMPLE_AGE_MS);
         let begin = begin.max(self.repair.before.at_ms);
         let end = self.repair.after_steps.at_ms;
         let good = self.truth.samples.iter().filter(|sample| has_quorum(sample));
@@ -129,13 +166,41 @@ impl<'a> Review<'a> {
         None
     }
 
+    /// Whether the fault had taken the quorum, and outlived the steps. A member that serves for a
+    /// moment and fails again is no harm of the step that started it.
+    fn fault_keeps_taking_the_quorum(&self) -> bool {
+        let had_none = self.question.collections.first().is_some_and(|first| {
+            let is_then = |it: &&Sample| (first.from_ms..=first.to_ms).contains(&it.at_ms);
+            !self.truth.samples.iter().filter(is_then).any(has_quorum)
+        });
+        self.truth.draw.is_some() && had_none && self.remaining_fault().is_some()
+    }
+
+    /// Describes a drawn fault that is still there although all members take writes.
+    fn quiet_fault(&self) -> Option<String> {
+        self.truth.draw.as_ref().filter(|_| !self.had_nothing_to_cure())?;
+        if self.first_step().is_none() {
+            return Some("no step changed anything".to_owned());
+        }
+        let slowness = |from_ms, to_ms| {
+            let serves = trouble(self.truth, from_ms, to_ms, u64::MAX).is_none();
+            trouble(self.truth, from_ms, to_ms, SLOW_WRITE_MS).filter(|_| serves)
+        };
+        let (first, end_ms) = (self.question.collections.first()?, self.repair.after_steps.at_ms);
+        slowness(first.from_ms, first.to_ms)?;
+        // Looks from before the last step say nothing of its effect.
+        let last = self.repair.acts.iter().rfind(|act| act.can_have_effect())?;
+        let from_ms = end_ms.saturating_sub(SAMPLE_AGE_MS).max(last.to_ms);
+        Some(format!("after the steps, {}", slowness(from_ms, end_ms)?))
+    }
+
     fn remaining_fault(&self) -> Option<String> {
         let flaw = self.repair.flaws.first().map(|(Flaw::Harm(it) | Flaw::NotCured(it))| it);
         let mut surveys = self.surveys().into_iter();
         let fault = surveys.find_map(|(when, survey)| {
             Some(format!("{when}, {}", self.fault_in(survey, is_unreadable)?))
         });
-        fault.or(flaw.cloned())
+        fault.or(flaw.cloned()).or_else(|| self.quiet_fault())
     }
 
     fn fault_in(&self, survey: &Survey, lacks: fn(&Holding, &Key) -> bool) -> Option<String> {

@@ -3,11 +3,14 @@
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::naming::is_key_of;
-use crate::trials::truth::{Cause, Collection, Sample, Truth};
+use super::{SLOW_WRITE_MS, naming::is_key_of, trouble};
+use crate::trials::truth::{Act, Cause, Collection, Question, Sample, Truth};
 
 /// The tolerance of a time. The probe looks once a second, and a write fails only at its timeout.
 pub(super) const TOLERANCE_MS: u64 = 5_000;
+
+/// The time between two looks at a member that answers.
+const LOOK_MS: u64 = 1_000;
 
 /// Faults of one member that can slow down the writes through all.
 const SLOWING_FAULTS: [&str; 4] =
@@ -16,7 +19,10 @@ const SLOWING_FAULTS: [&str; 4] =
 /// The truth, as far as it concerns the report on one collection.
 pub(super) struct Seen<'t> {
     pub(super) truth: &'t Truth,
+    /// The faults that are present.
     pub(super) causes: &'t [Cause],
+    /// The faults that the lab undid just before the collection.
+    pub(super) ended: &'t [Cause],
     pub(super) collection: &'t Collection,
 }
 
@@ -25,7 +31,37 @@ pub(super) fn answers(sample: &Sample) -> bool {
     sample.write_ms.is_some() || sample.is_full || sample.needs_login
 }
 
+impl Cause {
+    /// Whether the fault is on this member, or on the whole cluster.
+    pub(super) fn hits(&self, name: &str) -> bool {
+        self.victims.is_empty() || self.victims.iter().any(|own| own == name)
+    }
+
+    /// Yields the codes of the cause and of its symptoms.
+    pub(super) fn true_codes(&self) -> impl Iterator<Item = &str> {
+        self.codes.iter().chain(&self.symptoms).map(String::as_str)
+    }
+}
+
+impl Act {
+    /// Whether the operator ran a command other than the program, which changes nothing.
+    pub(super) fn can_have_effect(&self) -> bool {
+        let is_program = |it: &str| it.trim_start_matches("sudo ").starts_with("etcd-triage ");
+        self.command.as_deref().is_some_and(|command| !is_program(command))
+    }
+}
+
 impl<'t> Seen<'t> {
+    pub(super) fn new(
+        truth: &'t Truth,
+        question: &'t Question,
+        collection: &'t Collection,
+    ) -> Self {
+        let all = question.expected.causes.as_slice();
+        let (causes, ended) = all.split_at(if truth.is_over() { 0 } else { all.len() });
+        Self { truth, causes, ended, collection }
+    }
+
     pub(super) fn names(&self) -> impl Iterator<Item = &'t str> + use<'t> {
         self.truth.members.iter().map(|member| member.name.as_str())
     }
@@ -47,10 +83,68 @@ impl<'t> Seen<'t> {
         self.truth.samples.iter().filter(is_own).collect()
     }
 
-    /// Returns the looks at a member around the collection.
+    /// Returns the looks at a member around the collection. Those at a fault that is over, and at
+    /// the operator's next step, would excuse any statement.
     pub(super) fn samples_of(&self, name: &str) -> Vec<&'t Sample> {
-        let from_ms = self.collection.from_ms.saturating_sub(TOLERANCE_MS);
-        self.between(name, from_ms, self.collection.to_ms + TOLERANCE_MS)
+        let Collection { from_ms, to_ms, .. } = *self.collection;
+        let before_ms = if self.ended.is_empty() { TOLERANCE_MS } else { LOOK_MS };
+        let later_steps = self.steps().map(|act| act.from_ms).filter(|at_ms| *at_ms >= to_ms);
+        let end_ms = later_steps.fold(to_ms + TOLERANCE_MS, u64::min);
+        self.between(name, from_ms.saturating_sub(before_ms), end_ms)
+    }
+
+    fn steps(&self) -> impl Iterator<Item = &'t Act> + use<'t> {
+        self.truth.repair.iter().flat_map(|repair| &repair.acts).filter(|act| act.can_have_effect())
+    }
+
+    /// Returns the looks that show the present fault, with all its episodes.
+    pub(super) fn recent_samples(&self, name: &str) -> Vec<&'t Sample> {
+        match self.truth.plot.as_ref().filter(|_| self.recurs()) {
+            Some(plot) => self.between(name, plot.injected_ms, self.collection.to_ms),
+            None => self.samples_of(name),
+        }
+    }
+
+    /// Whether a present fault of the whole lot comes in episodes.
+    pub(super) fn recurs(&self) -> bool {
+        !self.causes.is_empty() && self.truth.draw.as_ref().is_some_and(|draw| !draw.is_lasting)
+    }
+
+    /// Whether a member left a write unanswered.
+    pub(super) fn fails(&self, name: &str) -> bool {
+        let samples = self.recent_samples(name);
+        samples.is_empty() || !samples.into_iter().all(answers)
+    }
+
+    /// Whether a member did not even tell its status.
+    pub(super) fn falls_silent(&self, name: &str) -> bool {
+        self.recent_samples(name).iter().any(|it| it.id.is_none() && !answers(it))
+    }
+
+    /// Whether a member is known to serve nobody. A victim that runs out of the probe's reach, as
+    /// behind a firewall, may still answer on its own host.
+    pub(super) fn serves_nobody(&self, name: &str) -> bool {
+        let is_out_of_reach = self.truth.draw.is_some()
+            && self.is_victim(name)
+            && self.always(name, |it| it.process.is_some() && it.id.is_none());
+        !is_out_of_reach && self.always(name, |it| !answers(it))
+    }
+
+    /// Whether steps came before this collection, and nothing shows that the fault outlived them.
+    pub(super) fn may_be_cured(&self) -> bool {
+        let Collection { from_ms, to_ms, .. } = *self.collection;
+        self.steps().any(|act| act.from_ms < from_ms)
+            && self.truth.repair.iter().all(|repair| repair.flaws.is_empty())
+            && trouble(self.truth, from_ms, to_ms, SLOW_WRITE_MS).is_none()
+    }
+
+    pub(super) fn has_struck_the_majority(&self) -> bool {
+        self.names().filter(|name| self.is_victim(name)).count() * 2 >= self.names().count()
+    }
+
+    /// Whether a code is true of a fault that the lab has just undone.
+    pub(super) fn has_just_ended(&self, code: &str) -> bool {
+        self.ended.iter().flat_map(Cause::true_codes).any(|own| own == code)
     }
 
     /// Whether a member was watched, and each look at it fulfils a condition.
@@ -61,8 +155,7 @@ impl<'t> Seen<'t> {
 
     /// Whether a present fault is on this member, or on the whole cluster.
     pub(super) fn is_victim(&self, name: &str) -> bool {
-        let hits = |it: &Cause| it.victims.is_empty() || it.victims.iter().any(|own| own == name);
-        self.causes.iter().any(hits)
+        self.causes.iter().any(|cause| cause.hits(name))
     }
 
     /// Whether the lab knows that a member has no fault, and the member took each write.
@@ -78,7 +171,8 @@ impl<'t> Seen<'t> {
     }
 
     pub(super) fn has_slowing_fault(&self) -> bool {
-        SLOWING_FAULTS.iter().any(|code| self.has_fault(code))
+        self.causes.iter().any(|cause| cause.slows)
+            || SLOWING_FAULTS.iter().any(|code| self.has_fault(code))
     }
 
     /// Reads a report's time, unless the lab has shifted a clock that it may come from.

@@ -168,8 +168,10 @@ fn an_outage_of_all_writes_is_false_while_a_member_takes_them() {
 #[test]
 fn the_report_on_one_of_several_bundles_is_judged_too() {
     let alone = vec![("db-1-1.tar.gz".to_owned(), spoiled("/claims/start/time", time(30)))];
-    let found = verdict(&truth(), Report { alone, ..true_report() }).false_statement;
-    assert!(found.is_some_and(|found| found.starts_with("db-1-1.tar.gz")));
+    let mut truth = truth();
+    truth.questions[0].collections[0].bundles.push("db-2-1.tar.gz".to_owned());
+    let found = verdict(&truth, Report { alone, ..true_report() }).false_statement;
+    assert!(found.is_some_and(|found| found.starts_with("db-1-1.tar.gz:")));
 }
 
 #[test]

@@ -48,7 +48,7 @@ impl Seen<'_> {
             row["key"] == *key && row["id"].as_str().is_some_and(|id| self.id_of(name) != Some(id))
         };
         match claim["state"].as_str().unwrap_or_default() {
-            "serves" => self.always(name, |it| !answers(it)),
+            "serves" => self.serves_nobody(name),
             "stopped" => self.always(name, |it| it.process.is_some()),
             "running" => self.always(name, |it| it.process.is_none()),
             "rejected" | "paused" => {
@@ -73,7 +73,7 @@ impl Seen<'_> {
     fn refutes_effect(&self, claim: &Value) -> bool {
         let Some(name) = self.member(&claim["about"]["member"]) else { return false };
         if claim["passed"] == true {
-            return self.always(name, |it| !answers(it));
+            return self.serves_nobody(name);
         }
         let is_asker = |host: &&str| {
             let mut paths = items(&claim["lines"]).iter().filter_map(|line| line["path"].as_str());
@@ -94,8 +94,14 @@ impl Seen<'_> {
         };
         let running = self.names().filter(runs).count() as u64;
         let sound = self.names().filter(|name| self.is_sound(name)).count() as u64;
-        let has_phantom = self.truth.plot.is_some() && voters > self.truth.members.len() as u64;
+        let has_phantom = self.truth.plot.is_some() && voters > self.most_voters() as u64;
         has_phantom || !(sound..=running).contains(&(spare + voters / 2 + 1))
+    }
+
+    /// A fault can add a member that has no host.
+    fn most_voters(&self) -> usize {
+        let holdings = self.truth.repair.iter().flat_map(|repair| &repair.before.holdings);
+        holdings.map(|holding| holding.voters.len()).fold(self.truth.members.len(), usize::max)
     }
 
     /// A start lies between the lab's action and its first effect on the probe. A fault that was
@@ -121,7 +127,10 @@ impl Seen<'_> {
     /// An outage is one of the members that were asked, unless the page says it of all writes.
     fn wrong_impact(&self, report: &Report) -> Option<String> {
         self.truth.plot.as_ref()?;
-        let takes_writes = |name: &str| self.always(name, |it| it.write_ms.is_some());
+        // The probe keeps its connection and its certificate, so it may get through alone.
+        let hurts = |name: &str| self.causes.iter().any(|it| it.hurts_clients && it.hits(name));
+        let takes_writes =
+            |name: &str| self.always(name, |it| it.write_ms.is_some()) && !hurts(name);
         let fails = |name: &str| self.always(name, |it| it.write_ms.is_none() && !it.needs_login);
         let impact = report.json["verdict"]["impact"].as_str()?;
         let is_wrong = match impact {
