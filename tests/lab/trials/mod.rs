@@ -9,6 +9,8 @@
 mod clients;
 mod collector;
 mod desk;
+mod figures;
+mod first_sight;
 mod injections;
 mod judge;
 mod lot;
@@ -21,6 +23,7 @@ mod report;
 mod round;
 mod scenarios;
 mod scene;
+mod schedule;
 mod settling;
 mod shell;
 mod site;
@@ -31,26 +34,30 @@ mod truth;
 use std::{
     env,
     path::{Path, PathBuf},
+    time::Duration,
 };
 
 use round::{Playing, Round};
+use schedule::Capacity;
 
-/// More sites than this starve each other on a machine with two processors.
-const AT_ONCE: usize = 2;
+/// The sum of the trials' weights that a machine with two processors bears.
+const CAPACITY: usize = 12;
 
-fn number<T: std::str::FromStr>(variable: &str, default: T) -> T {
+fn number<T: std::str::FromStr>(variable: &str) -> Option<T> {
     let parse = |text: String| text.parse().unwrap_or_else(|_| panic!("{variable} is no number"));
-    env::var(variable).map_or(default, parse)
+    env::var(variable).ok().map(parse)
 }
 
 fn round(selection: &str) -> Round {
     let in_build_folder = || Path::new(env!("CARGO_TARGET_TMPDIR")).join("trials");
-    let seed = number("ETCD_TRIAGE_SEED", 1);
+    let seed = number("ETCD_TRIAGE_SEED").unwrap_or(1);
+    let by_weight = Capacity::Weight(number("ETCD_TRIAGE_CAPACITY").unwrap_or(CAPACITY));
     Round {
         trials: lot::select(selection, seed),
         seed,
         folder: env::var_os("ETCD_TRIAGE_INTO").map_or_else(in_build_folder, PathBuf::from),
-        at_once: number("ETCD_TRIAGE_AT_ONCE", AT_ONCE),
+        capacity: number("ETCD_TRIAGE_AT_ONCE").map_or(by_weight, Capacity::Sites),
+        time_limit: number("ETCD_TRIAGE_MINUTES").map(|it: u64| Duration::from_secs(it * 60)),
     }
 }
 
@@ -74,6 +81,13 @@ fn trials_are_completed() {
 #[ignore = "needs ETCD_TRIAGE_TRIALS; judges the stored trials that it selects"]
 fn trials_are_judged() {
     run_selected(Playing::None);
+}
+
+#[test]
+#[ignore = "needs ETCD_TRIAGE_TRIALS; prints the trials that it selects, with their draws"]
+fn trials_are_listed() {
+    let selected = round(&crate::request::requested("ETCD_TRIAGE_TRIALS"));
+    println!("\n{}", round::listing(&selected.trials));
 }
 
 #[test]

@@ -4,19 +4,24 @@ use std::{
     any::Any,
     fs,
     path::{Path, PathBuf},
-    sync::Mutex,
     thread,
-    time::Instant,
+    time::{Duration, Instant},
 };
 
 use super::{
+    figures, first_sight,
     judge::{Verdict, judge, timeline},
-    lot::Trial,
+    lot::{self, Trial},
     report::Report,
-    table::{Row, table},
+    schedule::{self, Capacity},
+    table::{Row, record, table},
     transcript::Transcript,
     truth::{Demand, Question, Truth},
 };
+use crate::program;
+
+/// With more void trials than this, in percent, a round of the whole lot says too little to pass.
+const VOID_PERCENT: usize = 20;
 
 /// The share of faults drawn by lot that a round must name, in percent.
 const NAMED_PERCENT: usize = 90;
@@ -36,7 +41,9 @@ pub(super) struct Round {
     /// The seed by which the trials were drawn.
     pub(super) seed: u64,
     pub(super) folder: PathBuf,
-    pub(super) at_once: usize,
+    pub(super) capacity: Capacity,
+    /// The time after which no trial starts.
+    pub(super) time_limit: Option<Duration>,
 }
 
 fn reason_of(panic: &(dyn Any + Send)) -> String {
@@ -59,17 +66,16 @@ fn play(trial: &Trial, folder: &Path) {
         transcript.note(&format!("LAB failed: {reason}"));
         Truth { breakdown: Some(reason), ..Truth::default() }
     });
-    truth.write(folder);
+    Truth { draw: trial.draw.clone().or(truth.draw), ..truth }.write(folder);
 }
 
 fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
-    let not_played =
-        || Truth { breakdown: Some("it was not played".to_owned()), ..Truth::default() };
-    let truth = Truth::read(folder).unwrap_or_else(not_played);
+    let truth = Truth::read(folder).expect("the trial was played");
     let only_row = |verdict: Verdict, path: String| Row {
         trial: trial.name.clone(),
         question: String::new(),
         has_past: trial.has_past,
+        draw: truth.draw.clone(),
         has_fault: truth.injections.is_some(),
         demand: Demand::Always,
         verdict,
@@ -90,6 +96,7 @@ fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
             trial: trial.name.clone(),
             question: question.name.clone(),
             has_past: trial.has_past,
+            draw: truth.draw.clone(),
             has_fault: !question.expected.causes.is_empty(),
             demand: question.expected.demand,
             verdict: judge(&truth, question, &reports),
@@ -104,58 +111,146 @@ impl Round {
         self.folder.join(trial.replace('/', "_"))
     }
 
-    /// Plays and judges the trials, prints the table, and fails if any trial does.
+    /// Returns the number of the round of the whole lot to which all trials belong, if they do.
+    fn number(&self) -> Option<&str> {
+        let number = round_number(&self.trials.first()?.name)?;
+        let belongs = |it: &Trial| it.draw.is_some() && round_number(&it.name) == Some(number);
+        self.trials.iter().all(belongs).then_some(number)
+    }
+
+    /// Plays and judges the trials, prints the table, and fails unless the outcomes are good enough.
     pub(super) fn run(&self, playing: Playing) {
-        let waiting = Mutex::new(self.trials.iter().enumerate());
-        let next = || waiting.lock().expect("no trial is played under the lock").next();
-        let work =
-            || std::iter::from_fn(next).map(|(at, it)| (at, self.settle(it, playing))).collect();
-        let mut settled: Vec<(usize, Vec<Row>)> = thread::scope(|scope| {
-            let workers: Vec<_> = (0..self.at_once).map(|_| scope.spawn(work)).collect();
-            let done = workers.into_iter().map(|worker| worker.join().expect("a worker ends"));
-            done.flat_map(|rows: Vec<_>| rows).collect()
-        });
-        settled.sort_by_key(|(at, _)| *at);
-        let rows: Vec<Row> = settled.into_iter().flat_map(|(_, rows)| rows).collect();
-        println!("\n{}", table(&rows));
+        let whole_lot = self.number().map(|it| lot::select(&format!("round-{it}"), self.seed));
+        let recorded = whole_lot.as_deref().filter(|_| playing == Playing::Missing);
+        self.claim_folder(playing, recorded);
+        let rows = self.settle_all(playing, recorded.is_some());
+        if let Some(trials) = recorded {
+            let kept = trials.iter().filter_map(|it| first_sight::read(&self.folder_of(&it.name)));
+            self.write("first-sight.tsv", &record(&kept.flatten().collect::<Vec<_>>()));
+        } else if whole_lot.is_some() {
+            self.write("judged.tsv", &record(&rows));
+        }
         let failures: Vec<String> = rows.iter().filter_map(|row| self.failure(row)).collect();
-        failures.iter().for_each(|failure| println!("{failure}"));
+        println!("\n{}{}\n{}", failures.concat(), table(&rows), figures::sums(&rows));
+
+        let is_unplayed = |trial: &&Trial| rows.iter().all(|row| row.trial != trial.name);
+        let unplayed = self.trials.iter().filter(is_unplayed).count();
+        assert!(unplayed == 0, "{unplayed} of {} trials are not played yet", self.trials.len());
+        if whole_lot.is_some_and(|trials| trials.len() == self.trials.len()) {
+            let void = rows.iter().filter(|row| row.verdict.void.is_some()).count();
+            assert!(void * 100 <= rows.len() * VOID_PERCENT, "{void} void trials are too many");
+            let missed = figures::missed_goals(&rows);
+            assert!(missed.is_empty(), "goals are missed: {}", missed.join(", "));
+            return;
+        }
         assert!(failures.is_empty(), "{} of {} answers failed", failures.len(), rows.len());
         let drawn: Vec<&Row> = rows.iter().filter(|row| row.demand == Demand::Mostly).collect();
         let named = drawn.iter().filter(|row| row.verdict.named.is_ok()).count();
         assert!(named * 100 >= drawn.len() * NAMED_PERCENT, "{named} of {} are named", drawn.len());
     }
 
-    fn settle(&self, trial: &Trial, playing: Playing) -> Vec<Row> {
-        let (folder, begun) = (self.folder_of(&trial.name), Instant::now());
-        if playing == Playing::All || playing == Playing::Missing && Truth::read(&folder).is_none()
-        {
-            play(trial, &folder);
+    /// Refuses a folder whose record this run would overwrite, or mix with another.
+    fn claim_folder(&self, playing: Playing, recorded: Option<&[Trial]>) {
+        let refuse = |why: &str| panic!("{}: {why}; choose another folder", self.folder.display());
+        let mut origin = vec![("seed", self.seed.to_string())];
+        origin.extend(self.number().map(|number| ("round", number.to_owned())));
+        let has_round = first_sight::has_round(&self.folder);
+        if let Some(trials) = recorded {
+            let draw = crc32fast::hash(listing(trials).as_bytes());
+            origin.extend([("program", program_identity()), ("draw", format!("{draw:08x}"))]);
+            if !has_round && trials.iter().any(|it| self.folder_of(&it.name).exists()) {
+                refuse("it has trials of an unknown seed and program");
+            }
+            first_sight::begin(&self.folder, &origin);
+        } else if has_round && playing != Playing::None {
+            refuse("it has the record of a round");
         }
-        let rows = rows(trial, &folder);
-        for row in &rows {
-            let failures = row.verdict.failures(row.demand);
-            let miss = row.verdict.named.as_ref().err().map(|reason| format!("missed: {reason}"));
-            let outcome = failures.first().or(miss.as_ref()).map_or("ok", String::as_str);
-            println!("{} ({} s): {outcome}", row.title(), begun.elapsed().as_secs());
+        if let Some(difference) = first_sight::difference(&self.folder, &origin) {
+            refuse(&difference);
         }
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        let file = self.folder.join(name);
+        fs::write(&file, text).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+    }
+
+    /// Returns the rows of all trials that are stored in the end, in the order of the selection.
+    fn settle_all(&self, playing: Playing, is_recorded: bool) -> Vec<Row> {
+        let deadline = self.time_limit.map(|limit| Instant::now() + limit);
+        let (stored, missing): (Vec<&Trial>, Vec<&Trial>) = self.trials.iter().partition(|it| {
+            playing != Playing::All && Truth::read(&self.folder_of(&it.name)).is_some()
+        });
+        let judge = |trial: &Trial| {
+            let folder = self.folder_of(&trial.name);
+            if !is_recorded {
+                return rows(trial, &folder);
+            }
+            first_sight::read(&folder).unwrap_or_else(|| {
+                let rows = rows(trial, &folder);
+                first_sight::keep(&folder, &rows);
+                rows
+            })
+        };
+        let mut settled = schedule::run(stored, self.capacity, None, judge);
+        if playing != Playing::None {
+            settled.extend(schedule::run(missing, self.capacity, deadline, |trial| {
+                let begun = Instant::now();
+                play(trial, &self.folder_of(&trial.name));
+                let rows = judge(trial);
+                rows.iter().for_each(|row| announce(row, begun.elapsed()));
+                rows
+            }));
+        }
+        let mut rows: Vec<Row> = settled.into_iter().flatten().collect();
+        rows.sort_by_key(|row| self.trials.iter().position(|trial| trial.name == row.trial));
         rows
     }
 
     /// Describes a row that fails, with the command that plays it again.
     fn failure(&self, row: &Row) -> Option<String> {
-        let reasons = row.verdict.failures(row.demand);
-        let transcript = self.folder_of(&row.trial).join("transcript.txt");
-        (!reasons.is_empty()).then(|| {
-            format!(
-                "FAILED {}\n  {}\n  read: {}\n  replay: ETCD_TRIAGE_SEED={} ETCD_TRIAGE_TRIALS={} \
-                 cargo test --test lab -- --ignored --nocapture trials_are_played\n",
-                row.title(),
-                reasons.join("\n  "),
-                transcript.display(),
-                self.seed,
-                row.trial
-            )
-        })
+        let (seed, trial) = (self.seed, &row.trial);
+        let mut lines = Some(row.failures()).filter(|reasons| !reasons.is_empty())?;
+        lines.extend(row.draw.iter().map(|draw| format!("draw: {}", draw.summary)));
+        lines.push(format!("read: {}", self.folder_of(trial).join("transcript.txt").display()));
+        lines.push(match (round_number(trial), trial.split('/').next()) {
+            (Some(number), Some(short)) => {
+                format!("replay: tests/lab/round {number} {seed} --replay {short}")
+            }
+            _ => format!(
+                "replay: ETCD_TRIAGE_SEED={seed} ETCD_TRIAGE_TRIALS={trial} \
+                 cargo test --test lab -- --ignored --nocapture trials_are_played"
+            ),
+        });
+        Some(format!("FAILED {}\n  {}\n\n", row.title(), lines.join("\n  ")))
     }
+}
+
+/// Returns the round in a trial's name, such as 2 in `r2-07`.
+fn round_number(trial: &str) -> Option<&str> {
+    let (number, _) = trial.strip_prefix('r')?.split_once('-')?;
+    number.parse::<usize>().is_ok().then_some(number)
+}
+
+fn announce(row: &Row, took: Duration) {
+    let failures = row.failures();
+    let miss = row.verdict.named.as_ref().err().map(|reason| format!("missed: {reason}"));
+    let outcome = failures.first().or(miss.as_ref()).map_or("ok", String::as_str);
+    println!("{} ({} s): {outcome}", row.title(), took.as_secs());
+}
+
+/// Returns the version of the program under trial, and a checksum for changes within a commit.
+fn program_identity() -> String {
+    let path = crate::record::program();
+    let version = program::must(&[&path.to_string_lossy(), "--version"], Vec::new());
+    let checksum = crc32fast::hash(&fs::read(path).expect("the program can be read"));
+    format!("{}, CRC {checksum:08x}", version.lines().next().unwrap_or_default())
+}
+
+/// Returns a line for each trial, with a tab between its name and its draw.
+pub(super) fn listing(trials: &[Trial]) -> String {
+    let line = |trial: &Trial| {
+        format!("{}\t{}\n", trial.name, trial.draw.as_ref().map_or("", |draw| &draw.summary))
+    };
+    trials.iter().map(line).collect()
 }

@@ -1,8 +1,10 @@
-//! The table of a round's outcomes, and their sums.
+//! The outcomes of each trial, as a table to read and as a record to keep.
+
+use serde::{Deserialize, Serialize};
 
 use super::{
     judge::{Named, Verdict},
-    truth::Demand,
+    truth::{Demand, Draw},
 };
 
 const COLUMNS: [&str; 8] = [
@@ -16,13 +18,12 @@ const COLUMNS: [&str; 8] = [
     "cured",
 ];
 
-/// The columns up to this one have outcomes that must not occur.
-const BAD_COLUMNS: usize = 6;
-
 /// The verdict on one question of a trial.
+#[derive(Serialize, Deserialize)]
 pub(super) struct Row {
     pub(super) trial: String,
     pub(super) question: String,
+    pub(super) draw: Option<Draw>,
     pub(super) has_past: bool,
     pub(super) has_fault: bool,
     pub(super) demand: Demand,
@@ -36,10 +37,40 @@ impl Row {
         format!("{} {}", self.trial, self.question).trim_end().to_owned()
     }
 
+    pub(super) fn platform(&self) -> &str {
+        self.trial.split('/').nth(1).unwrap_or_default()
+    }
+
+    pub(super) fn is_new(&self) -> bool {
+        self.draw.as_ref().is_some_and(|draw| draw.is_new)
+    }
+
+    /// Whether an operator followed the steps for a fault that would have stayed.
+    pub(super) fn needs_cure(&self) -> bool {
+        let lasts = |draw: &Draw| self.has_fault && draw.is_lasting && !draw.is_over;
+        self.verdict.cured.is_some() && self.draw.as_ref().is_none_or(lasts)
+    }
+
+    /// Lists the outcomes that fail this row. In the whole lot, each miss is worth a look.
+    pub(super) fn failures(&self) -> Vec<String> {
+        self.verdict.failures(if self.draw.is_some() { Demand::Always } else { self.demand })
+    }
+
+    /// Returns the set of the fault's kind, and the fault's course.
+    fn fault(&self) -> [&'static str; 2] {
+        let kind = if self.is_new() { "new" } else { "known" };
+        match &self.draw {
+            Some(draw) if draw.is_over => [kind, "over"],
+            Some(draw) if draw.is_lasting => [kind, "lasting"],
+            _ if self.has_fault || self.is_new() => [kind, "recurring"],
+            _ => ["", ""],
+        }
+    }
+
     fn cells(&self) -> [&'static str; 8] {
         let verdict = &self.verdict;
         if verdict.void.is_some() {
-            return ["YES", "", "", "", "", "", "", ""];
+            return ["YES", "", "", "", "", verdict.harm.as_ref().map_or("", |_| "YES"), "", ""];
         }
         let bad = |outcome: &Option<String>| if outcome.is_some() { "YES" } else { "no" };
         let named = match verdict.named {
@@ -61,7 +92,7 @@ impl Row {
     }
 }
 
-/// Returns a line for each row, and the sums of all rows, those without a past and those with one.
+/// Returns a line for each row.
 pub(super) fn table(rows: &[Row]) -> String {
     let width = rows.iter().map(|row| row.title().len()).max().unwrap_or_default();
     let line = |title: &str, cells: &[&str], path: &str| {
@@ -72,29 +103,28 @@ pub(super) fn table(rows: &[Row]) -> String {
     };
     let mut lines = vec![line("trial", &COLUMNS, "reports > pages")];
     lines.extend(rows.iter().map(|row| line(&row.title(), &row.cells(), &row.path)));
-    lines.push(format!("\n{:22}{:>16}{:>16}{:>16}\n", "", "all", "without a past", "with a past"));
-    let (with, without): (Vec<&Row>, Vec<&Row>) = rows.iter().partition(|row| row.has_past);
-    let all: Vec<&Row> = rows.iter().collect();
-    for ((all, without), with) in sums(&all).into_iter().zip(sums(&without)).zip(sums(&with)) {
-        lines.push(format!("{:22}{:>16}{:>16}{:>16}\n", all.0, all.1, without.1, with.1));
-    }
     lines.concat()
 }
 
-/// Returns the name and the figure of each sum. A void trial counts in no share.
-fn sums(rows: &[&Row]) -> Vec<(&'static str, String)> {
-    let count = |column: usize| rows.iter().filter(|row| row.cells()[column] == "YES").count();
-    let share = |among: fn(&Row) -> bool, holds: fn(&Verdict) -> bool| {
-        let whole = rows.iter().filter(|row| row.verdict.void.is_none() && among(row));
-        format!("{} of {}", whole.clone().filter(|row| holds(&row.verdict)).count(), whole.count())
-    };
-    let mut sums = vec![("answers", rows.len().to_string())];
-    sums.extend((0..BAD_COLUMNS).map(|column| (COLUMNS[column], count(column).to_string())));
-    sums.extend([
-        ("named at once", share(|row| row.has_fault, |it| it.named == Ok(Named::AtOnce))),
-        ("named or led to", share(|row| row.has_fault, |it| it.named.is_ok())),
-        ("sound, and called so", share(|row| !row.has_fault, |it| it.named.is_ok())),
-        ("cured", share(|row| row.verdict.cured.is_some(), |it| it.cured == Some(Ok(())))),
-    ]);
-    sums
+/// Returns the rows as tab-separated values. Reasons are left out, since they quote local paths.
+pub(super) fn record(rows: &[Row]) -> String {
+    let mut lines = vec![format!(
+        "trial\tkind\tcourse\t{}\treports\tfalse reports\tCertain reports\t\
+         wrong Certain reports\treports > pages\tdraw\n",
+        COLUMNS.join("\t")
+    )];
+    for row in rows {
+        let tally = &row.verdict.reports;
+        let counts = [tally.all, tally.with_false_statement, tally.certain, tally.wrongly_certain];
+        let cells = [
+            row.title(),
+            row.fault().join("\t"),
+            row.cells().join("\t"),
+            counts.map(|count| count.to_string()).join("\t"),
+            row.path.clone(),
+            row.draw.as_ref().map(|draw| draw.summary.clone()).unwrap_or_default(),
+        ];
+        lines.push(format!("{}\n", cells.join("\t")));
+    }
+    lines.concat()
 }
