@@ -169,9 +169,8 @@ impl Site {
     fn remove_common_name(&self) {
         let key = self.read(0, "/etc/etcd/pki/ca.key");
         fs::write(self.scratch("ca.key"), key).expect("a file can be copied");
-        let script =
-            "openssl x509 -in client.crt -subj /O=shop -CA ca.crt -CAkey ca.key -out new.crt
-            mv new.crt client.crt";
+        let script = "openssl req -x509 -key client.key -subj /O=shop -CA ca.crt -CAkey ca.key \
+            -addext basicConstraints=critical,CA:FALSE -out client.crt";
         stdout_of(script, &self.outside(script));
     }
 
