@@ -87,7 +87,9 @@ ctl() {
   [ "$PLATFORM" != kubeadm ] || client=$PKI/healthcheck-client
   [ "$SCHEME" = http ] || flags+=(--cacert "$PKI/ca.crt" --cert "$client.crt" --key "$client.key")
   [ -z "$AUTH" ] || flags+=(--user "$AUTH")
-  ETCDCTL_API=3 "$(etcd_program etcdctl)" "${flags[@]}" "$@"
+  # etcdctl 3.3 needs this variable, and 3.6 warns about it.
+  [[ $VERSION != 3.3.* ]] || local -x ETCDCTL_API=3
+  "$(etcd_program etcdctl)" "${flags[@]}" "$@"
 }
 
 serves() {
@@ -204,7 +206,7 @@ keep_running() {
   mkdir -p "/opt/$unit"
   {
     echo '#!/bin/bash'
-    declare -p PLATFORM NAME ADDRESS PEERS PEER_ADDRESSES SCHEME URL_HOST DATA_DIR AUTH PKI
+    declare -p PLATFORM VERSION NAME ADDRESS PEERS PEER_ADDRESSES SCHEME URL_HOST DATA_DIR AUTH PKI
     declare -f ctl etcd_program etcd_pid
     echo "$2"
   } >"/opt/$unit/run"

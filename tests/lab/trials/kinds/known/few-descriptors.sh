@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The unit allows fewer open files than the clients keep connections. etcd ends within 30 s, when it
-# looks for files to purge.
+# looks for files to purge. With TLS, it would close these idle connections.
 #: source = "https://github.com/deis/deis/pull/3311"
 #: platforms = ["systemd"]
+#: needs = ["no-tls"]
 #: codes = ["fd.exhausted"]
 #: reason = "LimitNOFILE|1024|1,024"
 #: place = "zz-baseline.conf"
