@@ -1,0 +1,24 @@
+# shellcheck shell=bash
+# A firewall lets the member call its peers, but drops their calls. The member still serves, because
+# etcd falls back from streams to single requests, but no snapshot could reach it.
+#: platforms = ["systemd", "containers", "kubeadm"]
+#: members = [3, 5]
+#: victims = "follower"
+#: codes = ["net.partition"]
+#: deeds = [{ cues = ["firewall", "open port 2380"], run = "undo" }]
+
+inject() {
+  filter_input inbound 'tcp dport 2380 counter drop'
+}
+
+has_struck() {
+  has_lasted 12 && nft list table inet inbound | grep 'packets [1-9]'
+}
+
+undo() {
+  end_job inbound
+}
+
+is_cured() {
+  ! nft list table inet inbound
+}
