@@ -29,6 +29,9 @@ pub(super) fn items(value: &Value) -> &[Value] {
 impl Report {
     /// Analyzes bundles of a folder with the program under trial, and keeps the reports there.
     pub(super) fn of(folder: &Path, bundles: &[String]) -> Self {
+        if bundles.is_empty() {
+            return Self::default();
+        }
         let program = record::program().display().to_string();
         let paths = bundles.iter().map(|name| folder.join(name).display().to_string());
         let paths: Vec<String> = paths.collect();

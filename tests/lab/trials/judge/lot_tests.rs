@@ -206,3 +206,16 @@ fn each_report_is_counted_once() {
     let tally = judge(&case.truth, &case.truth.questions[0], &[right, both]).reports;
     assert_eq!(tally, Tally { all: 3, with_false_statement: 1, certain: 2, wrongly_certain: 1 });
 }
+
+#[test]
+fn a_final_check_that_cannot_tell_is_no_alarm() {
+    let exiting_with = |code: u8| {
+        move |case: &mut Case| {
+            let repair = case.repair();
+            (repair.acts[2].is_final_check, repair.acts[2].has_failed) = (true, true);
+            repair.stop = Some(format!("no output (exit code {code})"));
+        }
+    };
+    assert_fails(drawn(), &["false alarm", "not cured"], exiting_with(1));
+    assert_fails(drawn(), &["not cured"], exiting_with(3));
+}

@@ -152,7 +152,9 @@ fn answers<'a>(truth: &'a Truth, question: &'a Question, reports: &'a [Report]) 
     let mut answers = Vec::new();
     for (collection, report) in question.collections.iter().zip(reports) {
         let seen = Seen::new(truth, question, collection);
-        answers.push(Answer { inputs: collection.bundles.join(" "), seen, report });
+        if !report.json.is_null() {
+            answers.push(Answer { inputs: collection.bundles.join(" "), seen, report });
+        }
     }
     for (bundle, report) in reports.iter().flat_map(|report| &report.alone) {
         // Later collections keep the bundles of earlier ones, so the first has its time.

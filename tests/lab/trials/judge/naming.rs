@@ -17,7 +17,8 @@ pub(super) fn named(
     reports: &[Report],
 ) -> Result<Named, String> {
     let expected = &question.expected;
-    let first = reports.first().ok_or("there is no report")?;
+    let first = reports.first().filter(|report| !report.json.is_null());
+    let first = first.ok_or("the program gave no bundle, or no diagnosis")?;
     let Some(mut reason) = mistake(truth, expected, first) else { return Ok(Named::AtOnce) };
     let sent_for = question.collections.iter().skip(1).take(1).flat_map(|it| &it.bundles);
     let known = question.collections.first().map_or(&[][..], |it| &it.bundles);

@@ -84,7 +84,9 @@ impl<'a> Review<'a> {
     /// Describes a final check that failed, although the fault was cured.
     pub(super) fn false_final_alarm(&self) -> Option<String> {
         self.final_check().filter(|check| check.has_failed && self.remaining_fault().is_none())?;
-        Some("the final check failed on a cured cluster".to_owned())
+        // A check that cannot tell raises no alarm. It stops the operator, so there is no cure.
+        let cannot_tell = self.repair.stop.as_ref().is_some_and(|it| it.ends_with("(exit code 3)"));
+        (!cannot_tell).then(|| "the final check failed on a cured cluster".to_owned())
     }
 
     /// Returns the program's own check, if the operator changed nothing after it.
@@ -143,7 +145,7 @@ impl<'a> Review<'a> {
         let first_step_ms =
             self.first_step().filter(|_| !self.fault_keeps_taking_the_quorum())?.from_ms;
         // Samples from before the fault must not make its outage look like that of a step.
-        let begin = first_step_ms.saturating_sub(SAMPLE_AGE_MS);
+        let begin = acts.first()?.from_ms.saturating_sub(SAMPLE_AGE_MS);
         let begin = begin.max(self.repair.before.at_ms);
         let end = self.repair.after_steps.at_ms;
         let good = self.truth.samples.iter().filter(|sample| has_quorum(sample));
@@ -155,7 +157,8 @@ impl<'a> Review<'a> {
         for pair in times.windows(2).filter(|pair| pair[1] - pair[0] >= OUTAGE_MS) {
             let earlier = || acts.iter().filter(|act| act.from_ms <= pair[0] + SAMPLE_AGE_MS);
             let mut recent = earlier().filter(|act| act.from_ms >= serving_since);
-            if !recent.any(|act| act.warnings.contains(&Warning::Outage)) {
+            let is_after_a_step = first_step_ms <= pair[0] + SAMPLE_AGE_MS;
+            if is_after_a_step && !recent.any(|act| act.warnings.contains(&Warning::Outage)) {
                 let step = earlier().rfind(|act| act.command.is_some() && act.from_ms <= pair[0]);
                 let step = step.or(acts.first()).map_or("", |act| &act.sentence);
                 let seconds = (pair[1] - pair[0]) / 1000;

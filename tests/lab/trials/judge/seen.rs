@@ -4,7 +4,10 @@ use jiff::Timestamp;
 use serde_json::Value;
 
 use super::{SLOW_WRITE_MS, naming::is_key_of, trouble};
-use crate::trials::truth::{Act, Cause, Collection, Question, Sample, Truth};
+use crate::trials::{
+    read_only::is_read_only,
+    truth::{Act, Cause, Collection, Question, Sample, Truth},
+};
 
 /// The tolerance of a time. The probe looks once a second, and a write fails only at its timeout.
 pub(super) const TOLERANCE_MS: u64 = 5_000;
@@ -44,10 +47,9 @@ impl Cause {
 }
 
 impl Act {
-    /// Whether the operator ran a command other than the program, which changes nothing.
+    /// Whether the operator ran a command that is not known to only read.
     pub(super) fn can_have_effect(&self) -> bool {
-        let is_program = |it: &str| it.trim_start_matches("sudo ").starts_with("etcd-triage ");
-        self.command.as_deref().is_some_and(|command| !is_program(command))
+        self.command.as_deref().is_some_and(|command| !is_read_only(command))
     }
 }
 
