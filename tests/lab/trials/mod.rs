@@ -13,6 +13,7 @@ mod figures;
 mod first_sight;
 mod injections;
 mod judge;
+mod kind;
 mod lot;
 mod operator;
 mod platform;

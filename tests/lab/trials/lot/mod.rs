@@ -3,10 +3,17 @@
 pub(super) mod one_host;
 pub(super) mod timeline;
 pub(super) mod watch;
+mod whole;
 
 use super::{
+    kind::{self, KNOWN, Kind},
     platform::Platform,
-    scenarios::{self, Asked, Scenario, TICKETS, bare, recurring, tickets::patroni},
+    scenarios::{
+        self, Asked, Scenario, TICKETS, bare,
+        drawn::{self, case::Case},
+        recurring,
+        tickets::patroni,
+    },
     scene::Scene,
     site::Site,
     transcript::Transcript,
@@ -145,6 +152,65 @@ impl<'a> Pattern<'a> {
         drawn.chain(trial(SHORT_TIMELINE, SHORT_TIMELINE, timeline::short())).collect()
     }
 
+    /// Returns the trials that fit, if the pattern names a round or one of its trials.
+    fn round_trials(&self, seed: u64) -> Vec<Trial> {
+        let Some(round) = self.names.iter().find_map(|name| whole::round_named(name)) else {
+            return Vec::new();
+        };
+        let group = format!("round-{round}");
+        let fits = |trial: &Trial| {
+            let own = Pattern::of(&trial.name);
+            self.names_it(own.names[0], &group)
+                && self.platform.is_none_or(|it| own.platform == Some(it))
+                && self.members.is_none_or(|it| own.members == Some(it))
+                && own.version.unwrap_or_default().starts_with(self.version.unwrap_or_default())
+                && self.host.is_none()
+        };
+        whole::draw(round, seed).into_iter().filter(fits).collect()
+    }
+
+    /// Returns trials that play one kind each, without a past or a bystander. Only its own name
+    /// selects a round's kind, so that the program does not meet it early by accident.
+    fn kind_trials(&self) -> Vec<Trial> {
+        let mut trials = Vec::new();
+        for set in kind::sets() {
+            for path in kind::files_of(&set) {
+                let name = kind::name_of(&path);
+                if self.names == [name.as_str()] || set == KNOWN && self.names_it(&name, KNOWN) {
+                    trials.extend(self.trials_of_kind(&Kind::read(&set, &path)));
+                }
+            }
+        }
+        trials
+    }
+
+    fn trials_of_kind(&self, kind: &Kind) -> Vec<Trial> {
+        let mut trials = Vec::new();
+        for platform in kind::PLATFORMS {
+            let Some((members, version)) = self.cluster_for(kind, platform) else { continue };
+            for asked in self.hosts(Asked::Last, platform, members) {
+                let name = trial_name(&kind.name, platform, members, version, &asked);
+                let case = Case { asked, ..Case::plain(platform, members, version, &[kind]) };
+                let play = move |transcript: &Transcript| drawn::play(&case, transcript);
+                trials.push(Trial::new(name, Box::new(play)));
+            }
+        }
+        trials
+    }
+
+    /// Returns the most usual size and version that fit both the pattern and a kind.
+    fn cluster_for(&self, kind: &Kind, platform: Platform) -> Option<(usize, &'static str)> {
+        let sizes = if platform == Platform::Kubeadm { [1, 3, 5] } else { [3, 1, 5] };
+        let is_wanted = |members: &usize| {
+            self.platform.is_none_or(|it| it == platform)
+                && self.members.is_none_or(|it| it == *members)
+        };
+        sizes.into_iter().filter(is_wanted).find_map(|members| {
+            let mut versions = self.versions(kind::versions_on(platform, members)).into_iter();
+            Some((members, versions.find(|version| kind.fits(platform, members, version))?))
+        })
+    }
+
     /// Returns the usual versions that fit. A full version is played even if it is not usual.
     fn versions(&self, usual: &[&'static str]) -> Vec<&'static str> {
         match self.version {
@@ -188,6 +254,17 @@ impl<'a> Pattern<'a> {
     }
 }
 
+fn trial_name(
+    scenario: &str,
+    platform: Platform,
+    members: usize,
+    version: &str,
+    asked: &[usize],
+) -> String {
+    let host = if asked.len() > 1 { ALL_HOSTS.to_owned() } else { platform.host_name(asked[0]) };
+    format!("{scenario}/{}/{members}/{version}/{host}", platform.name())
+}
+
 fn on_hosts(
     scenario: &'static Scenario,
     platform: Platform,
@@ -195,8 +272,7 @@ fn on_hosts(
     version: &'static str,
     asked: Vec<usize>,
 ) -> Trial {
-    let host = if asked.len() > 1 { ALL_HOSTS.to_owned() } else { platform.host_name(asked[0]) };
-    let name = format!("{}/{}/{members}/{version}/{host}", scenario.name, platform.name());
+    let name = trial_name(scenario.name, platform, members, version, &asked);
     let play = move |transcript: &Transcript| {
         let site = Site::up(platform, members, version, scenario.flags);
         let mut scene = Scene::open(site, transcript, asked.clone());
@@ -216,10 +292,13 @@ pub(super) fn select(selection: &str, seed: u64) -> Vec<Trial> {
         let mut found: Vec<Trial> = scenarios::all().flat_map(|it| pattern.trials_of(it)).collect();
         found.extend(pattern.bare_trials(seed));
         found.extend(pattern.timeline_trials(seed));
+        found.extend(pattern.round_trials(seed));
+        found.extend(pattern.kind_trials());
         let known: Vec<&str> = scenarios::all().map(|scenario| scenario.name).collect();
         assert!(
             !found.is_empty(),
-            "{text} selects no trial; the scenarios are {}",
+            "{text} selects no trial; the kinds are in {}, and the scenarios are {}",
+            kind::FOLDER,
             known.join(", ")
         );
         for trial in found {
@@ -247,6 +326,8 @@ fn a_selection_narrows_by_each_of_its_words_and_a_name_selects_its_trial() {
     assert!(names("all").iter().all(|name| !name.contains("/bare/")));
     assert_eq!((names("one-host").len(), names("watch").len()), (60, 30));
     assert_eq!((names("timeline").len(), names("timeline/systemd").len()), (30, 4));
+    assert_eq!(names("unit-masked"), ["unit-masked/systemd/3/3.5.30/db-3"]);
+    assert_eq!(names("unit-masked/1/3.4"), ["unit-masked/systemd/1/3.4.23/db-1"]);
     for name in names("all,one-host,watch,tickets,timeline") {
         assert_eq!(names(&name), std::slice::from_ref(&name));
     }

@@ -3,6 +3,7 @@
 pub(super) mod bare;
 mod certificates;
 mod collecting;
+pub(super) mod drawn;
 mod misplaced;
 pub(super) mod past;
 mod pods;

@@ -70,6 +70,15 @@ impl Scene<'_> {
         self.note("a snapshot was saved");
         "snapshot.db"
     }
+
+    /// Leaves a snapshot on each host, at a path that the operator knows.
+    pub(super) fn leave_backup(&mut self) {
+        let snapshot = self.save_snapshot();
+        let site = &self.site;
+        let backup = fs::read(site.scratch(snapshot)).expect("the backup was saved");
+        site.on_each(&site.all(), |host| site.write(host, BACKUP, &backup));
+        self.situation.backup = Some(BACKUP);
+    }
 }
 
 fn wipe_one(scene: &mut Scene) {
@@ -114,10 +123,7 @@ fn recover_from_the_first(scene: &mut Scene) {
 fn damage_all_after_backup(scene: &mut Scene) {
     let all = scene.site.all();
     scene.write_keys(0, "old");
-    let snapshot = scene.save_snapshot();
-    let backup = fs::read(scene.site.scratch(snapshot)).expect("the backup was saved");
-    scene.site.on_each(&all, |host| scene.site.write(host, BACKUP, &backup));
-    scene.situation.backup = Some(BACKUP);
+    scene.leave_backup();
     scene.write_doomed_keys(0);
     scene.site.stop(&all);
     scene.damage(&all);
