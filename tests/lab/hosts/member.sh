@@ -56,8 +56,25 @@ administer() {
     --dial-timeout 20s --command-timeout 20s "${client_flags[@]}" "$@" >/dev/null </dev/null
 }
 
+# Adds the user of the lab's own clients, and prints its login. Its hash has bcrypt's lowest cost,
+# because on a busy machine etcd would log each login at the usual cost as a slow request.
+add_client_user() {
+  # shellcheck disable=SC2016 # the dollar signs belong to the hash
+  local login=shop:Maple4orchard hash='$2a$04$Zq1vYw8kT3nB5xLr0cHd7e1hy1fB.sW9uCkXoMYmw/k0OJgfr.0EG'
+  administer user add "$login" && administer user grant-role shop root &&
+    on "${names[0]}" curl -fsS --max-time 20 "${client_flags[@]}" \
+      --data "{\"name\": \"shop\", \"hashedPassword\": \"$(printf %s "$hash" | base64 -w 0)\"}" \
+      "http${tls:+s}://127.0.0.1:2379/v3/auth/user/changepw" >/dev/null </dev/null &&
+    echo "$login"
+}
+
 enable_authentication() {
   local login=root:Tulip7harbour
   administer user add "$login" && administer role add root &&
-    administer user grant-role root root && administer auth enable && echo "$login" >"$dir/login"
+    administer user grant-role root root || return 1
+  case $etcd in
+    3.[34].*) echo "$login" ;; # these versions take no ready hash
+    *) add_client_user ;;
+  esac >"$dir/client-login" || return 1
+  administer auth enable && echo "$login" >"$dir/login"
 }

@@ -143,7 +143,8 @@ fn write_settings(site: &Site, path: &Path) {
         site.client_files().map(|[ca, cert, key]| json!({"ca": ca, "cert": cert, "key": key}));
     let members: Vec<Value> = site.all().into_iter().map(member).collect();
     let gateway = Plan::of(site.version).gateway();
-    let settings = json!({"members": members, "tls": tls, "gateway": gateway, "login": site.login});
+    let settings =
+        json!({"members": members, "tls": tls, "gateway": gateway, "login": site.client_login()});
     // The probe must never read half a file.
     let new = path.with_extension("new");
     let written = fs::write(&new, settings.to_string()).and_then(|()| fs::rename(new, path));

@@ -280,6 +280,12 @@ impl Site {
         self.has_tls.then(|| CLIENT_FILES.map(|name| self.scratch(name)))
     }
 
+    /// Returns `USER:PASSWORD` for the lab's own clients. It costs etcd less than root's login.
+    pub(super) fn client_login(&self) -> Option<String> {
+        let line = fs::read_to_string(self.scratch("site/client-login")).ok()?;
+        Some(line.trim_end().to_owned())
+    }
+
     /// Returns the flags with which etcdctl and curl, outside, show those files.
     pub(super) fn tls_flags(&self) -> &'static str {
         if self.has_tls { "--cacert ca.crt --cert client.crt --key client.key" } else { "" }
@@ -304,7 +310,7 @@ impl Site {
     /// Returns the command line with which etcdctl, outside, asks one member.
     pub(super) fn etcdctl(&self, host: usize) -> String {
         let (url, tls) = (self.url(host, 2379), self.tls_flags());
-        let user = self.login.as_ref().map_or_else(String::new, |login| format!("--user={login}"));
+        let user = self.client_login().map_or_else(String::new, |login| format!("--user={login}"));
         format!("etcdctl --endpoints={url} {tls} {user} --dial-timeout=5s --command-timeout=10s")
     }
 

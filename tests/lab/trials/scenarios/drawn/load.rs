@@ -5,7 +5,7 @@ use crate::{program::describe_output, trials::scene::Scene};
 
 /// Starts the application, and returns when each member has taken a write. It ends with the site.
 pub(in crate::trials) fn start(scene: &mut Scene) {
-    let login = scene.site.login.as_deref().unwrap_or_default();
+    let login = scene.site.client_login().unwrap_or_default();
     let tls = if scene.site.has_tls { "--tls ." } else { "" };
     let command = format!("python3 '{FOLDER}/load' site/hosts --login '{login}' {tls}");
     let output = scene.site.outside(&command);
