@@ -12,9 +12,6 @@ use crate::trials::{
 /// The tolerance of a time. The probe looks once a second, and a write fails only at its timeout.
 pub(super) const TOLERANCE_MS: u64 = 5_000;
 
-/// The time between two looks at a member that answers.
-const LOOK_MS: u64 = 1_000;
-
 /// Faults of one member that can slow down the writes through all.
 const SLOWING_FAULTS: [&str; 4] =
     ["config.heartbeat", "cpu.starvation", "disk.slow-commit", "disk.slow-fsync"];
@@ -89,7 +86,7 @@ impl<'t> Seen<'t> {
     /// the operator's next step, would excuse any statement.
     pub(super) fn samples_of(&self, name: &str) -> Vec<&'t Sample> {
         let Collection { from_ms, to_ms, .. } = *self.collection;
-        let before_ms = if self.ended.is_empty() { TOLERANCE_MS } else { LOOK_MS };
+        let before_ms = if self.ended.is_empty() { TOLERANCE_MS } else { 0 };
         let later_steps = self.steps().map(|act| act.from_ms).filter(|at_ms| *at_ms >= to_ms);
         let end_ms = later_steps.fold(to_ms + TOLERANCE_MS, u64::min);
         self.between(name, from_ms.saturating_sub(before_ms), end_ms)
@@ -146,7 +143,8 @@ impl<'t> Seen<'t> {
 
     /// Whether a code is true of a fault that the lab has just undone.
     pub(super) fn has_just_ended(&self, code: &str) -> bool {
-        self.ended.iter().flat_map(Cause::true_codes).any(|own| own == code)
+        let is_usual_symptom = ["member.down", "quorum.lost"].contains(&code);
+        self.ended.iter().any(|it| is_usual_symptom || it.true_codes().any(|own| own == code))
     }
 
     /// Whether a member was watched, and each look at it fulfils a condition.

@@ -129,8 +129,9 @@ impl Seen<'_> {
         self.truth.plot.as_ref()?;
         // The probe keeps its connection and its certificate, so it may get through alone.
         let hurts = |name: &str| self.causes.iter().any(|it| it.hurts_clients && it.hits(name));
+        let may_be_alone = self.names().all(hurts) && !self.has_slowing_fault();
         let takes_writes =
-            |name: &str| self.always(name, |it| it.write_ms.is_some()) && !hurts(name);
+            |name: &str| self.always(name, |it| it.write_ms.is_some()) && !may_be_alone;
         let fails = |name: &str| self.always(name, |it| it.write_ms.is_none() && !it.needs_login);
         let impact = report.json["verdict"]["impact"].as_str()?;
         let is_wrong = match impact {
