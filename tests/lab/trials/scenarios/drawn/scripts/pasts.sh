@@ -60,7 +60,10 @@ upgrade_member() {
       ;;
     kubeadm)
       ctr -n k8s.io images import "$2"
+      # A running kubelet would first wait most of a minute for its API server, which needs etcd.
+      stop_etcd
       edit_manifest "s|\(image: .*:\).*|\1$1-0|"
+      start_etcd
       ;;
   esac
   rm "$2"
