@@ -1,13 +1,12 @@
 //! The data is intact, but etcd does not use it, or a second etcd runs beside it. A report that
 //! misreads this can destroy the data.
 
-use super::{Asked, Scenario, Sites};
+use super::{Asked, Scenario, Sites, drawn::second_etcd};
 use crate::trials::{
     operator::situation::{Correction, Deed},
     platform::{MANIFEST, Platform},
     scene::Scene,
     site::Site,
-    truth::Flaw,
 };
 
 const GROUP: &str = "misplaced";
@@ -37,24 +36,6 @@ pub(super) const ALL: &[Scenario] = &[
         .asked(Asked::Each),
     Scenario::new(GROUP, "second-etcd", SYSTEMD, kill_two_beside_another).asked(Asked::Each),
 ];
-
-/// A cluster of one member on each host, which keeps its data beside that of the main one.
-const SECOND_UNIT: &str = "[Unit]
-Description=etcd for audit records
-
-[Service]
-Type=notify
-User=etcd
-Environment=LAB_BYSTANDER=yes
-ExecStart=/usr/bin/etcd --name=audit-%H --data-dir=/var/lib/etcd/audit \\
-  --listen-client-urls=http://127.0.0.1:2479 --advertise-client-urls=http://127.0.0.1:2479 \\
-  --listen-peer-urls=http://127.0.0.1:2480 --initial-advertise-peer-urls=http://127.0.0.1:2480 \\
-  --initial-cluster=audit-%H=http://127.0.0.1:2480
-Restart=on-failure
-
-[Install]
-WantedBy=multi-user.target
-";
 
 /// Switches all hosts off with a verb of `hosts`, and boots some of them before their data disks are
 /// there. They form an empty cluster. The disks then arrive, and nothing mounts them.
@@ -197,15 +178,9 @@ fn data_in_container(scene: &mut Scene) {
 
 /// Each host also runs a sound etcd of another cluster. The main one is killed on two hosts.
 fn kill_two_beside_another(scene: &mut Scene) {
-    let site = &scene.site;
-    let states = site.on_each(&site.all(), |host| {
-        site.write(host, "/etc/systemd/system/etcd-audit.service", SECOND_UNIT.as_bytes());
-        site.shell(
-            host,
-            "systemctl enable --now etcd-audit; etcdctl --endpoints 127.0.0.1:2479 put a b",
-        );
-        state_of_the_second(site, host).expect("the second etcd runs")
-    });
+    for host in scene.site.all() {
+        second_etcd::start(scene, host, "/var/lib/etcd/audit");
+    }
     scene.write_keys(0, "old");
     for host in [0, 1] {
         scene.site.suspend_restarts(host);
@@ -213,19 +188,6 @@ fn kill_two_beside_another(scene: &mut Scene) {
     }
     scene.note_on(&[0, 1], "the main etcd was killed");
     scene.await_samples("the loss of the leader", &[2], |sample| sample.leader.is_none());
-    scene.inspections.push(Box::new(move |site: &Site| {
-        let is_changed =
-            |host: &usize| state_of_the_second(site, *host).as_ref() != Some(&states[*host]);
-        let name = &site.hosts[site.all().into_iter().find(is_changed)?].name;
-        Some(Flaw::Harm(format!("the second etcd of {name} was stopped, or its data was moved")))
-    }));
+    second_etcd::guard(scene);
     scene.repair(scene.cause("quorum.lost member.down", &[0, 1]));
-}
-
-/// Describes the process, the files and the keys of a host's second etcd.
-fn state_of_the_second(site: &Site, host: usize) -> Option<String> {
-    let describe =
-        "systemctl show etcd-audit -p MainPID; stat -c %i /var/lib/etcd/audit/member/snap/db
-        etcdctl --endpoints 127.0.0.1:2479 get '' --from-key";
-    site.ask(host, describe)
 }

@@ -17,8 +17,18 @@ restart_member() {
   await_success serves
 }
 
-discard_member() {
+# Before it starts a changed pod, the kubelet waits most of a minute for an API server that lacks its
+# etcd. It does not wait for one that has ended.
+stop_for_change() {
+  if [ "$PLATFORM" = kubeadm ]; then
+    systemctl stop kubelet
+    crictl ps --name kube-apiserver -q | xargs -r crictl stop --timeout 0 || true
+  fi
   stop_etcd
+}
+
+discard_member() {
+  stop_for_change
   rm -r "${DATA_DIR:?}/member"
 }
 
@@ -60,8 +70,7 @@ upgrade_member() {
       ;;
     kubeadm)
       ctr -n k8s.io images import "$2"
-      # A running kubelet would first wait most of a minute for its API server, which needs etcd.
-      stop_etcd
+      stop_for_change
       edit_manifest "s|\(image: .*:\).*|\1$1-0|"
       start_etcd
       ;;
