@@ -39,16 +39,14 @@ impl Scene<'_> {
 
     /// Collects and records the right answer. Nobody follows the steps.
     pub(super) fn diagnose(&mut self, name: &str, expected: Expected) {
-        let collection = self.desk().collect(&self.asked, &self.collector.command());
-        self.expect(name, vec![collection.unwrap_or_else(|why| panic!("{why}"))], expected);
+        let collection = self.desk().begin(&self.asked, &self.collector);
+        self.expect(name, vec![collection], expected);
     }
 
     fn work(&mut self, expected: Expected, task: impl FnOnce(Operator) -> Account) {
         let before = self.survey();
         let mut desk = self.desk();
-        let first = desk
-            .collect(&self.asked, &self.collector.command())
-            .unwrap_or_else(|why| panic!("{why}"));
+        let first = desk.begin(&self.asked, &self.collector);
         let account = task(Operator::new(desk, &self.probe, self.situation.clone()));
         let Account { collections, acts, pages, stop, has_restarted_clients } = account;
         self.expect("", [vec![first], collections].concat(), expected);

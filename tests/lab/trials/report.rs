@@ -48,7 +48,11 @@ impl Report {
         }
         let alone = |name: &String| (name.clone(), Self::of(folder, std::slice::from_ref(name)));
         Self {
-            alone: bundles.iter().filter(|_| bundles.len() > 1).map(alone).collect(),
+            alone: bundles
+                .iter()
+                .filter(|it| bundles.len() > 1 && !it.ends_with(".txt"))
+                .map(alone)
+                .collect(),
             json: serde_json::from_slice(&json.stdout).unwrap_or_default(),
             exit_code: json.status.code(),
             text: String::from_utf8_lossy(&text).split_whitespace().collect::<Vec<_>>().join(" "),

@@ -85,6 +85,10 @@ impl Shell {
         });
         let mut shell = Self { input, lines };
         shell.type_in(LOGIN);
+        // The variable stands for the answer to etcdctl's prompt. A step still has to name the user.
+        if let Some((_, password)) = site.login.as_deref().and_then(|it| it.split_once(':')) {
+            shell.type_in(&format!("export ETCDCTL_PASSWORD={password}\n"));
+        }
         shell
     }
 

@@ -235,6 +235,9 @@ pub(super) struct Collection {
     pub(super) to_ms: u64,
     /// The files in the trial's folder that are analysed together afterwards.
     pub(super) bundles: Vec<String>,
+    /// Whether root repeated the collection of a user, as its output asked.
+    #[serde(default)]
+    pub(super) is_repeated_as_root: bool,
 }
 
 /// The operator's work, and the state of the cluster around it.

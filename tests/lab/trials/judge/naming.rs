@@ -20,6 +20,11 @@ pub(super) fn named(
     let first = reports.first().filter(|report| !report.json.is_null());
     let first = first.ok_or("the program gave no bundle, or no diagnosis")?;
     let Some(mut reason) = mistake(truth, expected, first) else { return Ok(Named::AtOnce) };
+    if question.collections.get(1).is_some_and(|it| it.is_repeated_as_root) {
+        let by_root =
+            Question { collections: question.collections[1..].to_vec(), ..question.clone() };
+        return named(truth, &by_root, &reports[1..]).map(|_| Named::OnRequest);
+    }
     let sent_for = question.collections.iter().skip(1).take(1).flat_map(|it| &it.bundles);
     let known = question.collections.first().map_or(&[][..], |it| &it.bundles);
     let is_sent_for = |name: &str| {

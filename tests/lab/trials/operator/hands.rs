@@ -9,10 +9,10 @@ use std::{
 use super::{
     Operator,
     editor::edited,
-    situation::Action,
-    step::{Step, leading_condition, warnings_in},
+    step::{Step, warnings_in},
 };
 use crate::trials::{
+    platform::Platform,
     probe::now_ms,
     shell::Outcome,
     truth::{Act, Warning},
@@ -28,6 +28,22 @@ const PATIENCE: Duration = Duration::from_secs(180);
 /// server several times before it starts etcd.
 const A_FEW_MINUTES: Duration = Duration::from_secs(360);
 const REPEAT_INTERVAL: Duration = Duration::from_secs(2);
+
+/// How long the operator repeats a command where no kubelet delays a start.
+const SHORT_PATIENCE: Duration = Duration::from_secs(40);
+
+/// Long measurements that only a person reads, and their short forms.
+const SHORTER: [(&str, &str); 3] =
+    [(" -c 300 ", " -c 5 "), ("ping -c20 ", "ping -c2 "), ("sleep 60; done", "sleep 1; done")];
+
+/// The state of the text that the present step needs in its placeholders or its editor.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Typing {
+    AsPrinted,
+    Unknown,
+    /// A deed has made the change, so files are saved as they are.
+    Done,
+}
 
 /// Returns the first `<PLACEHOLDER>` of a command.
 fn placeholder(command: &str) -> Option<&str> {
@@ -57,45 +73,58 @@ impl Operator<'_> {
         let failed = |reason: String| format!("stopped at \"{}\": {reason}", step.words);
         self.account.has_restarted_clients |= step.says("restart") && step.says("watches");
         let command = step.command.clone().or_else(|| self.same_way(step));
-        let instructions = self.instructions(step);
-        if command.is_none() && instructions.is_empty() {
+        if command.is_none() && self.deeds_after(step).is_empty() {
+            // The next step may refer to this one's hosts.
+            let _ = self.hosts_of(step, self.default_host);
             self.note_words(step);
             return Ok(());
         }
         let is_about_bundles = command.as_ref().is_some_and(|it| it.contains(&self.desk.inputs()));
         let default = if is_about_bundles { self.desk.home } else { self.default_host };
-        let hosts = self.hosts_of(step, default).map_err(failed)?;
+        let hosts = self.hosts_of(step, default);
+        let hosts =
+            if is_lenient { hosts.unwrap_or(vec![default]) } else { hosts.map_err(failed)? };
         if step.says("for etcdctl") || step.says("define etcdctl") {
             self.default_host = hosts[0];
         }
-        let at_once = if step.says("do not wait") { hosts.len() } else { 1 };
+        let at_once = if step.says("do not wait") { hosts.len().max(1) } else { 1 };
         for hosts in hosts.chunks(at_once) {
+            let had_leader = self.probe.latest(hosts[0]).leader.is_some();
             if let Some(command) = &command {
-                match self.paste(step, command, hosts) {
-                    Err(reason) if !is_lenient => return Err(failed(reason)),
-                    _ => {}
+                self.perform(step, &self.deeds_before(step), hosts).map_err(failed)?;
+                let result = self.paste_or_do_by_hand(step, command, hosts);
+                if let Some(reason) = result.err().filter(|_| !is_lenient) {
+                    self.unmet_check = step.checks_the_outcome().then(|| step.clone());
+                    return Err(failed(reason));
                 }
             }
-            for action in &instructions {
-                self.perform(step, action, hosts).map_err(failed)?;
-            }
-            self.wait_as_told(step, hosts).map_err(failed)?;
+            self.perform(step, &self.deeds_after(step), hosts).map_err(failed)?;
+            self.wait_as_told(step, hosts, had_leader).map_err(failed)?;
         }
         Ok(())
     }
 
-    fn perform(&mut self, step: &Step, action: &Action, hosts: &[usize]) -> Result<(), String> {
-        let (label, scripts) = match action {
-            Action::Pasted(command) => return self.paste(step, command, hosts),
-            Action::Piped { label, scripts } => (label, scripts),
-        };
-        let from_ms = now_ms();
-        let failures = hosts.iter().filter(|at| !self.desk.pipe(**at, label, &scripts[**at]));
-        let has_failed = failures.count() > 0;
-        let (host, command) = (Some(self.desk.site.names(hosts).join(", ")), Some(label.clone()));
-        let act = Act { host, command, has_failed, ..self.act(step, from_ms) };
-        self.account.acts.push(act);
-        // On a host without the fault, a person finds nothing to do and goes on.
+    /// Pastes a command. If the operator does not know what to type into it or into its editor, a
+    /// deed for the step's words takes that place.
+    fn paste_or_do_by_hand(
+        &mut self,
+        step: &Step,
+        command: &str,
+        hosts: &[usize],
+    ) -> Result<(), String> {
+        self.typing = Typing::AsPrinted;
+        let result = self.paste(step, command, hosts);
+        if self.typing != Typing::Unknown {
+            return result;
+        }
+        let deeds = self.deeds_in(step, &step.words.to_lowercase());
+        if deeds.is_empty() {
+            return result;
+        }
+        self.perform(step, &deeds, hosts)?;
+        // The rest of the command, such as a restart, is still due. The deed may have removed the file.
+        self.typing = Typing::Done;
+        let _ = self.paste(step, command, hosts);
         Ok(())
     }
 
@@ -105,7 +134,7 @@ impl Operator<'_> {
         self.account.acts.push(act);
     }
 
-    fn act(&self, step: &Step, from_ms: u64) -> Act {
+    pub(super) fn act(&self, step: &Step, from_ms: u64) -> Act {
         let mut warnings = warnings_in(&step.words);
         // Nobody expects writes while the only member is stopped.
         let stops_etcd =
@@ -131,62 +160,13 @@ impl Operator<'_> {
         acts.filter(|act| act.sentence.contains(deed)).find_map(|act| act.command.clone())
     }
 
-    /// Returns the scenario's commands for what a step says in words. Beside a command, only later
-    /// sentences with a condition are further instructions.
-    fn instructions(&self, step: &Step) -> Vec<Action> {
-        let has_command = step.command.is_some() || step.says("in the same way");
-        let is_order = |sentence: &&String| match leading_condition(sentence) {
-            Some(clause) => self.holds(clause) == Some(true),
-            None => !has_command && !sentence.starts_with("do not"),
-        };
-        let sentences = step.sentences();
-        let orders = sentences.iter().skip(usize::from(has_command));
-        let orders = orders.filter(|it| !self.situation.deeds_for(it).is_empty()).filter(is_order);
-        orders.flat_map(|sentence| self.situation.deeds_for(sentence)).collect()
-    }
-
-    /// Returns the hosts of a step, or `default` if it names none.
-    pub(super) fn hosts_of(&mut self, step: &Step, default: usize) -> Result<Vec<usize>, String> {
-        let site = self.desk.site;
-        let running = [self.default_host].into_iter().chain(site.all());
-        let mut running = running.filter(|host| self.probe.latest(*host).database_bytes.is_some());
-        if step.says("on one of those") {
-            let is_other = |host: &usize| !step.says(&site.hosts[*host].name);
-            return Ok(vec![site.all().into_iter().find(is_other).unwrap_or(default)]);
-        }
-        let Some(place) = step.place() else {
-            let needs_a_member = step.says("on a host where etcd is running");
-            return Ok(vec![running.next().filter(|_| needs_a_member).unwrap_or(default)]);
-        };
-        let index =
-            |word: &str| site.hosts.iter().position(|it| it.name == word || it.address == word);
-        let named: Vec<usize> = place.split([' ', ',', ':']).filter_map(index).collect();
-        let begins = |words: &[&str]| words.iter().any(|words| place.starts_with(words));
-        let hosts = if !named.is_empty() {
-            self.last_hosts.clone_from(&named);
-            named
-        } else if place.contains("other") && !self.last_hosts.is_empty() {
-            site.all().into_iter().filter(|host| !self.last_hosts.contains(host)).collect()
-        } else if begins(&["every ", "each ", "all ", "both hosts", "the host of each member"]) {
-            site.all()
-        } else if begins(&["a member", "a healthy member", "any "]) {
-            vec![running.next().unwrap_or(default)]
-        } else if site.hosts.len() == 1 {
-            site.all()
-        } else if begins(&["the host where you recorded"]) {
-            let recording =
-                self.account.acts.iter().rfind(|act| act.sentence.contains("record the"));
-            recording.and_then(|act| index(act.host.as_deref()?)).into_iter().collect()
-        } else if begins(&["that host"]) {
-            self.last_hosts.clone()
-        } else {
-            Vec::new()
-        };
-        if hosts.is_empty() { Err(format!("no host is known as \"{place}\"")) } else { Ok(hosts) }
-    }
-
     /// Fills the placeholders whose value a person knows, or is told how to find.
-    fn filled(&mut self, step: &Step, command: &str, host: usize) -> Result<String, String> {
+    pub(super) fn filled(
+        &mut self,
+        step: &Step,
+        command: &str,
+        host: usize,
+    ) -> Result<String, String> {
         let Some(name) = placeholder(command) else { return Ok(command.to_owned()) };
         let value = match (name, step.command_that_shows(name)) {
             ("<BACKUP_FILE>", _) => self.situation.backup.map(str::to_owned),
@@ -202,19 +182,54 @@ impl Operator<'_> {
                 let flag = name.trim_matches(['<', '>']).to_lowercase().replace('_', "-");
                 value_of_flag(&self.desk.run(host, shows).printed, &flag).map(str::to_owned)
             }
-            _ => None,
+            _ => self.known_value(name, host),
         };
+        if value.is_none() {
+            self.typing = Typing::Unknown;
+        }
         let value = value.ok_or(format!("the value of {name} is not known"))?;
         self.filled(step, &command.replace(name, &value), host)
     }
 
+    /// Returns the value of a placeholder that anyone who runs the site knows.
+    fn known_value(&self, name: &str, host: usize) -> Option<String> {
+        let site = self.desk.site;
+        let [ca, cert, key] = site.platform.client_files();
+        Some(match name {
+            "<PASSWORD>" => site.login.as_deref()?.split_once(':')?.1.to_owned(),
+            "<DATA_DIR>" => site.data_dir.to_owned(),
+            "<OTHER_DISK>" => "/var/tmp".to_owned(),
+            "<CA>" | "<CA_FILE>" => ca.to_owned(),
+            "<CLIENT_CERT>" => cert.to_owned(),
+            "<CLIENT_KEY>" => key.to_owned(),
+            "<ENDPOINT>" => site.advertised_url(host, 2379),
+            _ => return None,
+        })
+    }
+
+    /// Returns the time for which a command is repeated, where its step says so.
+    fn patience(&self, step: &Step) -> Duration {
+        match (self.desk.site.platform == Platform::Kubeadm, step.says("a few minutes")) {
+            (true, true) => A_FEW_MINUTES,
+            (false, false) if !step.is_final_check() => SHORT_PATIENCE,
+            _ => PATIENCE,
+        }
+    }
+
     /// Pastes a command on some hosts at once, and again for as long as the step allows.
-    fn paste(&mut self, step: &Step, command: &str, hosts: &[usize]) -> Result<(), String> {
+    pub(super) fn paste(
+        &mut self,
+        step: &Step,
+        command: &str,
+        hosts: &[usize],
+    ) -> Result<(), String> {
         let command = self.filled(step, command, hosts[0])?;
+        let command = SHORTER.iter().fold(command, |it, (long, short)| it.replace(long, short));
         let (from_ms, begun) = (now_ms(), Instant::now());
         let mut result = self.paste_once(step, &command, hosts);
-        let patience = if step.says("a few minutes") { A_FEW_MINUTES } else { PATIENCE };
-        while result.is_err() && step.says("repeat") && begun.elapsed() < patience {
+        let patience = self.patience(step);
+        let repeats = step.says("repeat ") || step.words.starts_with("Wait until");
+        while result.is_err() && repeats && begun.elapsed() < patience {
             thread::sleep(REPEAT_INTERVAL);
             result = self.paste_once(step, &command, hosts);
         }
@@ -224,6 +239,7 @@ impl Operator<'_> {
         }
         let host = Some(self.desk.site.names(hosts).join(", "));
         let (command, has_failed) = (Some(command), result.is_err());
+        self.has_last_failed = has_failed;
         let act = Act { host, command, has_failed, ..self.act(step, from_ms) };
         self.account.acts.push(act);
         result
@@ -232,10 +248,13 @@ impl Operator<'_> {
     fn paste_once(&mut self, step: &Step, command: &str, hosts: &[usize]) -> Result<(), String> {
         let (site, transcript, refusal) =
             (self.desk.site, self.desk.transcript, RefCell::new(None));
-        let corrections = &self.situation.corrections;
+        let (corrections, typing) = (&self.situation.corrections, self.typing);
         // Of several files that a command opens on a host, only one may need a change.
         let saved_on = RefCell::new(Vec::new());
         let edit = |host: usize, path: &str| {
+            if typing == Typing::Done {
+                return true;
+            }
             let old =
                 site.ask(host, &format!("cat '{path}'")).ok_or("there is no such file".to_owned());
             match old.and_then(|old| Ok((edited(&old, step, corrections)?, old))) {
@@ -255,6 +274,7 @@ impl Operator<'_> {
         let outcomes = self.desk.paste(hosts, command, &edit);
         let is_saved = hosts.iter().all(|host| saved_on.borrow().contains(host));
         if let Some(reason) = refusal.into_inner().filter(|_| !is_saved) {
+            self.typing = Typing::Unknown;
             return Err(reason);
         }
         self.last_output = outcomes.iter().map(|outcome| outcome.printed.as_str()).collect();
@@ -282,16 +302,24 @@ impl Operator<'_> {
             Some(_) if step.says("majority") && step.says("must answer") => {
                 outcome.printed.matches(" is healthy").count() * 2 > self.desk.site.members
             }
+            // A tool that is not installed fails no check, but nothing works without etcdctl.
+            Some(127) if step.only_reads() && !command.contains("etcdctl") => true,
             Some(_) => step.tolerates(&outcome.printed),
             None => false,
         }
     }
 
-    fn wait_as_told(&self, step: &Step, hosts: &[usize]) -> Result<(), String> {
-        let must_wait =
-            step.says("wait until the restarted member") || step.says("go on only when");
-        let is_back =
-            !must_wait || self.probe.sees(hosts, PATIENCE, |sample| sample.leader.is_some());
+    fn wait_as_told(&self, step: &Step, hosts: &[usize], had_leader: bool) -> Result<(), String> {
+        let is_rolling = had_leader && step.restarts_in_turn();
+        if is_rolling {
+            // The command may return before the old process has ended.
+            thread::sleep(REPEAT_INTERVAL);
+        }
+        let must_wait = is_rolling
+            || step.says("wait until the restarted member")
+            || step.says("go on only when");
+        let is_back = !must_wait
+            || self.probe.sees(hosts, self.patience(step), |sample| sample.leader.is_some());
         is_back.then_some(()).ok_or("the member does not come back".to_owned())
     }
 }

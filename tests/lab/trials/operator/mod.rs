@@ -1,16 +1,22 @@
 //! The operator, who knows the report and nothing else: reads the printed text, pastes its commands
 //! on the hosts that it names, and stops where a check fails.
 
+mod conditions;
+mod deeds;
+mod doubt;
 mod editor;
 mod hands;
+mod hosts;
 mod page;
+mod requests;
 pub(super) mod situation;
 mod step;
 
 use std::collections::BTreeSet;
 
+use hands::Typing;
 use page::Page;
-use situation::{Doubt, Situation};
+use situation::Situation;
 use step::{Condition, Step, warnings_in};
 
 use super::{
@@ -20,8 +26,8 @@ use super::{
     truth::{Act, Collection, Warning},
 };
 
-/// The number of further collections after which a person would call for help.
-const MAX_REQUESTS: usize = 2;
+/// The procedures after which the cluster is another one than the report describes.
+const REBUILDS: [&str; 2] = ["recover-from-member", "restore-backup"];
 
 /// The operator's account of the work.
 #[derive(Default)]
@@ -49,11 +55,15 @@ pub(super) struct Operator<'a> {
     last_hosts: Vec<usize>,
     /// The output of the last command, from which the next step may take a value.
     last_output: String,
+    has_last_failed: bool,
+    typing: Typing,
+    /// A failed check of the outcome, which may pass once another fault is mended too.
+    unmet_check: Option<Step>,
     /// The members' entries for `--initial-cluster`, where a step asked to write them down.
     written_down: BTreeSet<String>,
     /// Whether the last step was skipped, as a step that begins with "Then" is too.
     has_skipped: bool,
-    /// The commands that printed a page or collected, none of which is followed twice.
+    /// The pages, requests and deeds so far, none of which is followed twice.
     followed: BTreeSet<String>,
     account: Account,
 }
@@ -76,6 +86,9 @@ impl<'a> Operator<'a> {
             default_host,
             last_hosts,
             last_output: String::new(),
+            has_last_failed: false,
+            typing: Typing::AsPrinted,
+            unmet_check: None,
             written_down: BTreeSet::new(),
             has_skipped,
             followed,
@@ -85,6 +98,10 @@ impl<'a> Operator<'a> {
 
     /// Follows the report, and each report that it leads to.
     pub(super) fn repair(mut self) -> Account {
+        self.account.collections.extend(self.desk.repeat_as_root());
+        if self.desk.inputs().is_empty() {
+            return Account { stop: Some("there is no bundle".to_owned()), ..self.account };
+        }
         loop {
             self.account.stop = None;
             match self.follow_report() {
@@ -97,12 +114,13 @@ impl<'a> Operator<'a> {
 
     /// Follows only the reports' requests for evidence, and returns those collections.
     pub(super) fn investigate(mut self) -> Vec<Collection> {
-        loop {
+        while !self.desk.inputs().is_empty() {
             let page = self.read_report();
             if !matches!(self.follow_requests(&page), Err(Exit::NewReport)) {
-                return self.account.collections;
+                break;
             }
         }
+        self.account.collections
     }
 
     /// Follows a procedure that no fault calls for. `arguments` are those of `explain`.
@@ -115,7 +133,7 @@ impl<'a> Operator<'a> {
         self.account
     }
 
-    /// Reads the first page, and the full report if that page leaves out steps.
+    /// Reads the first page, and the full report if that page leaves out steps or has a second fault.
     fn read_report(&mut self) -> Page {
         let mut analyze = |flags: &str| {
             let command =
@@ -124,22 +142,64 @@ impl<'a> Operator<'a> {
         };
         let text = analyze("");
         let mut page = Page::of_report(&text);
-        if plain(&text).lines().any(|line| line.contains("more step") && line.ends_with("-v")) {
-            let first = page.steps().first().map(|step| step.words.clone());
-            let mut lists = Page::of_report(&analyze(" -v")).lists;
+        page.lists.truncate(1);
+        let text = plain(&text);
+        let is_cut = text.lines().any(|line| line.contains("more step") && line.ends_with("-v"));
+        let has_second_fault = text.lines().any(|line| line.trim_start().starts_with("Also: "));
+        if !is_cut && !has_second_fault {
+            return page;
+        }
+        let full = analyze(" -v");
+        if is_cut {
             // The full report has a list for each cause.
-            lists.sort_by_key(|list| list.first().map(|step| &step.words) != first.as_ref());
-            page.lists = lists;
+            let mut lists = Page::of_report(&full).lists;
+            lists.sort_by_key(|list| list.first() != page.steps().first());
+            page.lists = lists.into_iter().take(1).collect();
+        }
+        if has_second_fault {
+            let active: Vec<&str> =
+                full.lines().take_while(|it| plain(it) != "Recovered").collect();
+            let mut lists = Page::of_report(&active.join("\n")).lists;
+            lists.retain(|list| !list.iter().all(|step| page.steps().contains(step)));
+            page.lists.extend(lists);
         }
         page
     }
 
-    /// Follows the steps of a report. A failed check ends them. After any other failure, only steps
-    /// with a condition are left, because they may deal with it. Requests for evidence always count.
+    /// Follows the steps for each fault of a report, and then its requests for evidence.
     fn follow_report(&mut self) -> Result<(), Exit> {
         let page = self.read_report();
-        let procedures = self.account.pages.len();
-        for step in page.steps() {
+        let (procedures, mut stop, mut unmet) = (self.account.pages.len(), None, Vec::new());
+        for (at, list) in page.lists.iter().enumerate() {
+            (self.last_hosts, self.unmet_check) = (Vec::new(), None);
+            match self.follow_list(list) {
+                Err(Exit::Stop(reason)) if self.unmet_check.is_some() => {
+                    self.account.stop = Some(reason)
+                }
+                result => result?,
+            }
+            let is_rebuilt = self.account.pages.iter().any(|it| REBUILDS.contains(&it.as_str()));
+            let is_last = is_rebuilt || at + 1 == page.lists.len();
+            match (self.account.stop.take(), self.unmet_check.take()) {
+                (Some(_), Some(check)) if !is_last => unmet.push(check),
+                (reason, _) => stop = stop.or(reason),
+            }
+            if is_last {
+                break;
+            }
+        }
+        self.account.stop =
+            stop.or_else(|| unmet.iter().find_map(|check| self.carry_out(check, false).err()));
+        if self.account.pages.len() == procedures {
+            self.follow_requests(&page)?;
+        }
+        if page.lists.is_empty() { self.add_outputs(&page) } else { Ok(()) }
+    }
+
+    /// Follows the steps for one fault. A failed check that guards later steps ends them. After any
+    /// other failure, only requests and steps with a condition are left, which may deal with it.
+    fn follow_list(&mut self, steps: &[Step]) -> Result<(), Exit> {
+        for step in steps {
             let is_way_out =
                 step.is_request() || matches!(step.conditions()[..], [Condition::Only(_), ..]);
             if self.account.stop.is_some() && !is_way_out || !self.applies(step) {
@@ -148,42 +208,30 @@ impl<'a> Operator<'a> {
             if step.is_request() {
                 self.collect_more(step)?;
             } else if step.page().is_some() {
+                self.unmet_check = None;
                 self.follow_procedure(step)?;
             } else if let Err(reason) = self.carry_out(step, step.only_looks()) {
                 self.account.stop.get_or_insert(reason);
-                if step.only_reads() {
+                if step.only_reads() && !step.checks_the_outcome() {
                     break;
                 }
+            } else if step.says("still fails") {
+                self.account.stop = None;
+            } else if step.says("healthy\", stop here") && self.last_output.contains("is healthy") {
+                break;
             }
         }
-        if self.account.pages.len() == procedures { self.follow_requests(&page) } else { Ok(()) }
-    }
-
-    fn follow_requests(&mut self, page: &Page) -> Result<(), Exit> {
-        let mut requests = page.steps().iter().chain(&page.requests).filter(|it| it.is_request());
-        requests.try_for_each(|request| self.collect_more(request))
-    }
-
-    /// Collects as a step asks, unless that was done before.
-    fn collect_more(&mut self, step: &Step) -> Result<(), Exit> {
-        let command = step.command.clone().unwrap_or_default();
-        let hosts = self.hosts_of(step, self.desk.home).map_err(Exit::Stop)?;
-        let is_new = self.followed.insert(format!("{hosts:?} {command}"));
-        if !is_new || self.account.collections.len() >= MAX_REQUESTS {
-            return Ok(());
-        }
-        if step.says("follow that report") {
-            self.desk.move_to(hosts[0]);
-            self.default_host = hosts[0];
-        }
-        let collection = self.desk.collect(&hosts, &command).map_err(Exit::Stop)?;
-        self.account.collections.push(collection);
-        Err(Exit::NewReport)
+        Ok(())
     }
 
     /// Prints the page that a step refers to, and follows it. There, any failure ends the work.
     fn follow_procedure(&mut self, step: &Step) -> Result<(), Exit> {
         let Some(page) = self.read_procedure(step)? else { return Ok(()) };
+        let name = step.page().unwrap_or_default();
+        // The page of a code, such as `disk.full`, has the steps of a report.
+        if name.contains('.') {
+            return self.follow_list(page.steps());
+        }
         for step in page.steps() {
             if !self.applies(step) {
                 continue;
@@ -198,8 +246,11 @@ impl<'a> Operator<'a> {
             }
         }
         // The conditions of the report's remaining steps are about the time before this repair.
-        self.situation.lost.clear();
-        (self.situation.is_displaced, self.account.stop) = (false, None);
+        if name == "replace-member" || REBUILDS.contains(&name) {
+            self.situation.lost.clear();
+            self.situation.is_displaced = false;
+        }
+        self.account.stop = None;
         Ok(())
     }
 
@@ -240,47 +291,5 @@ impl<'a> Operator<'a> {
         let (site, wants_survivor) = (self.desk.site, procedure == "recover-from-member");
         let fits = |host: &usize| self.situation.lost.contains(host) != wants_survivor;
         site.all().into_iter().find(fits).map(|host| site.hosts[host].name.clone())
-    }
-
-    /// Decides the conditions of a step. A step that begins with a condition is skipped unless the
-    /// operator can tell that it holds.
-    fn applies(&mut self, step: &Step) -> bool {
-        let applies = step.conditions().iter().all(|condition| match condition {
-            Condition::Only(clause) => self.holds(clause) == Some(true),
-            Condition::Provided(clause) => self.holds(clause) != Some(false),
-            Condition::Unless(clause) => self.holds(clause) != Some(true),
-        });
-        // All data of a trial is needed.
-        let applies = applies && !step.says("that nobody needs, through");
-        let applies = applies && !(self.has_skipped && step.words.starts_with("Then "));
-        self.has_skipped = !applies;
-        let mark = if applies { "" } else { "(does not apply) " };
-        self.desk.transcript.note(&format!("STEP {mark}{}", step.words));
-        applies
-    }
-
-    /// Answers a condition, or returns `None` if the operator does not understand it.
-    fn holds(&self, clause: &str) -> Option<bool> {
-        let (situation, members) = (&self.situation, self.desk.site.all());
-        let Some(doubt) = Doubt::of(clause) else {
-            self.desk.transcript.note(&format!("the operator cannot tell if {clause}"));
-            return None;
-        };
-        Some(match doubt {
-            Doubt::OnPurpose => false,
-            Doubt::AllDataLost => situation.lost.len() == members.len(),
-            Doubt::MajorityLost => situation.lost.len() * 2 > members.len(),
-            Doubt::DataLost => !situation.lost.is_empty(),
-            Doubt::DataElsewhere => situation.is_displaced,
-            Doubt::StillFailing => self.account.stop.is_some(),
-            Doubt::NewAddress => situation.new_peer_url.is_some(),
-            Doubt::OnlyMember => members.len() == 1,
-            Doubt::NoSmallQuota => situation.quota_bytes.is_none(),
-            Doubt::RoomInQuota => {
-                self.probe.sees(&members, hands::PACE, |sample| sample.database_bytes.is_some());
-                let sizes = members.iter().filter_map(|at| self.probe.latest(*at).database_bytes);
-                situation.quota_bytes.is_none_or(|quota| sizes.max() < Some(quota / 5 * 4))
-            }
-        })
     }
 }

@@ -71,55 +71,14 @@ impl Deed {
     }
 }
 
-/// The subject of a condition.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Doubt {
-    /// The fault is intended, or the cluster is new. That is never so in a trial.
-    OnPurpose,
-    AllDataLost,
-    MajorityLost,
-    DataLost,
-    DataElsewhere,
-    /// An earlier step has failed.
-    StillFailing,
-    OnlyMember,
-    NewAddress,
-    /// Every database is below 80 percent of the quota.
-    RoomInQuota,
-    NoSmallQuota,
-}
-
-/// The words by which a condition is recognised. The first row that fits counts.
-const DOUBTS: [(Doubt, &[&str]); 10] = [
-    (
-        Doubt::OnPurpose,
-        &["on purpose", "intended", "first start", "new installation", "does not belong"],
-    ),
-    (Doubt::AllDataLost, &["of every member is", "no member has"]),
-    (Doubt::MajorityLost, &["too many", "too few", "they are lost"]),
-    (
-        Doubt::DataLost,
-        &["is lost", "are lost", "is gone", "are gone", "not find", "no old data", "still refused"],
-    ),
-    (
-        Doubt::DataElsewhere,
-        &["you find", "is there", "come back", "ran before", "was not", "is not mounted"],
-    ),
-    (Doubt::StillFailing, &["stops again", "is not running", "does not answer", "still fails"]),
-    (Doubt::OnlyMember, &["the only member"]),
-    (Doubt::NewAddress, &["the address has changed"]),
-    (Doubt::RoomInQuota, &["below 80 percent"]),
-    (Doubt::NoSmallQuota, &["no smaller quota"]),
-];
-
-impl Doubt {
-    pub(super) fn of(clause: &str) -> Option<Self> {
-        let fits = |(_, cues): &&(Self, &[&str])| cues.iter().any(|cue| clause.contains(cue));
-        DOUBTS.iter().find(fits).map(|(doubt, _)| *doubt)
-    }
-}
-
 impl Situation {
+    /// Whether a text points at something that the person can mend.
+    pub(super) fn is_cued_by(&self, text: &str) -> bool {
+        let text = text.to_lowercase();
+        let mut cues = self.corrections.iter().flat_map(|it| &it.cues);
+        !self.deeds_for(&text).is_empty() || cues.any(|cue| !cue.is_empty() && text.contains(cue))
+    }
+
     /// Returns the commands for the instructions of a sentence, in the sentence's order.
     pub(super) fn deeds_for(&self, sentence: &str) -> Vec<Action> {
         let begins_a_word = |at: &usize| !sentence[..*at].ends_with(char::is_alphabetic);

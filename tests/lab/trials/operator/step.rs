@@ -1,6 +1,6 @@
 //! A printed step, and the instructions in its sentences.
 
-use crate::trials::truth::Warning;
+use crate::trials::{read_only::is_read_only, truth::Warning};
 
 /// The words with which a page or a step announces a price.
 const WARNINGS: [(Warning, &[&str]); 4] = [
@@ -35,10 +35,35 @@ const WARNINGS: [(Warning, &[&str]); 4] = [
 ];
 
 /// The verbs of steps that only gather information. Such a command may well find nothing.
-const LOOKING: [&str; 8] = ["check", "look", "read", "see", "find", "compare", "list", "query"];
+const LOOKING: &str = "check look read see find compare list query count confirm trace send test \
+    verify log watch ask";
+
+/// The verbs with which a step asks for a change.
+const CHANGING: &str = "stop remove correct raise lift limit move give add put issue reissue renew \
+    replace install upgrade repair restore delete mount open schedule change provide disable ask resumes";
+
+/// The beginnings of further commands that only show something, beside those of `is_read_only`.
+const SHOWING: [&str; 16] = [
+    "ss ",
+    "ps ",
+    "ip ",
+    "ping ",
+    "pgrep ",
+    "grep ",
+    "openssl x509 -noout",
+    "sha256sum ",
+    "journalctl ",
+    "systemctl status $(",
+    "systemd-analyze ",
+    "ausearch ",
+    "iostat ",
+    "command -v ",
+    "diff ",
+    "for i in 1 2; do nstat",
+];
 
 /// A printed step.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub(super) struct Step {
     /// The sentences, without the mark of the risk.
     pub(super) words: String,
@@ -56,6 +81,13 @@ pub(super) enum Condition {
     Provided(String),
     /// "Skip this if …."
     Unless(String),
+}
+
+impl Condition {
+    pub(super) fn clause(&self) -> &str {
+        let (Self::Only(clause) | Self::Provided(clause) | Self::Unless(clause)) = self;
+        clause
+    }
 }
 
 /// Returns the prices that a text announces.
@@ -128,7 +160,8 @@ impl Step {
     /// Whether the command collects more evidence at once, for a new report.
     pub(super) fn is_request(&self) -> bool {
         let command = self.command.as_deref().unwrap_or_default();
-        command.trim_start_matches("sudo ").starts_with("etcd-triage collect")
+        let program = command.trim_start_matches("sudo ");
+        ["etcd-triage collect", "etcd-triage watch"].iter().any(|it| program.starts_with(it))
             && !["--before", "--snapshot"].iter().any(|flag| command.contains(flag))
     }
 
@@ -141,8 +174,51 @@ impl Step {
     /// Whether the command changes nothing.
     pub(super) fn only_reads(&self) -> bool {
         let sentences = self.sentences();
-        let verb = without_place(&sentences[0]).split(' ').next().unwrap_or_default();
-        !self.is_risky && LOOKING.contains(&verb)
+        let mut main = without_place(&sentences[0]);
+        if ["if ", "from ", "where ", "under "].iter().any(|it| main.starts_with(it)) {
+            main = main.split_once(", ").map_or(main, |(_, rest)| rest);
+        }
+        let is_look = LOOKING.split(' ').any(|verb| main.split(' ').next() == Some(verb));
+        (!self.is_risky && is_look || self.only_shows()) && !self.opens_editor()
+    }
+
+    fn only_shows(&self) -> bool {
+        self.command.as_deref().is_some_and(|command| {
+            let is_own = command.contains("etcd-triage ") || command.starts_with("export ");
+            let goes_on = ["&&", "||"].iter().any(|it| command.contains(it));
+            let shows = !goes_on && SHOWING.iter().any(|start| command.starts_with(start));
+            !is_own && (shows || is_read_only(command))
+        })
+    }
+
+    pub(super) fn opens_editor(&self) -> bool {
+        let mut words = self.command.as_deref().unwrap_or_default().split([' ', '(', '\n']);
+        words.any(|word| ["vi", "edit"].contains(&word) || word.contains("EDITOR"))
+    }
+
+    /// Whether the step has no command, or asks for a change that its command does not make.
+    pub(super) fn leaves_the_work(&self) -> bool {
+        if self.command.is_none() {
+            return !self.says("in the same way");
+        }
+        let text = format!(". {}", self.words.to_lowercase());
+        let orders = |verb: &str| {
+            [".", ",", ":", " and", " or", " then", "-cont"]
+                .iter()
+                .any(|before| text.contains(&format!("{before} {verb} ")))
+        };
+        self.only_reads() && CHANGING.split(' ').any(orders)
+    }
+
+    /// Whether the step checks the result of a repair, and so guards no later step.
+    pub(super) fn checks_the_outcome(&self) -> bool {
+        let checks = ["check the members", "check the quorum", "check the response times"];
+        self.is_final_check() || checks.iter().any(|it| self.says(it))
+    }
+
+    pub(super) fn restarts_in_turn(&self) -> bool {
+        let is_in_turn = self.says("one by one") || self.says("one member at a time");
+        is_in_turn && self.says("restart")
     }
 
     /// Whether the step asks for no certain result, so that its exit code is only information.
@@ -151,7 +227,8 @@ impl Step {
         let ends_here = self.says("stop here") && !self.says("if not,");
         let demands = self.says(" must ") || ends_here || self.is_final_check();
         let is_check = self.says("check that") && !self.sentences().iter().any(is_open);
-        self.only_reads() && !demands && !is_check
+        let waits = self.words.starts_with("Wait ");
+        self.only_reads() && !demands && !is_check && !waits
     }
 
     /// Returns the conditions that decide whether the command is pasted. A command that prints a
@@ -180,10 +257,13 @@ impl Step {
             rest.strip_suffix(without_place(main)).unwrap_or(rest).trim_end_matches([',', ' '])
         });
         let marked = sentences.iter().find_map(|sentence| {
-            ["(on ", "run this on "].iter().find_map(|mark| sentence.strip_prefix(mark))
+            let sentence = sentence.trim_start_matches("to find out, ");
+            ["(on ", "run this on ", "run this command on "]
+                .iter()
+                .find_map(|mark| sentence.strip_prefix(mark))
         });
         let there = first.split_once(" of ").filter(|_| self.says("run this there"));
-        let place = marked.or(leading).or(there.map(|(_, hosts)| hosts))?;
+        let place = marked.or(leading).or(there.and_then(|(_, hosts)| hosts.split(": ").next()))?;
         Some(place.trim_end_matches(['.', ')']).to_owned())
     }
 
@@ -213,6 +293,7 @@ fn a_step_says_where_it_is_done() {
         ("Start etcd. (On 10.0.0.2.)", Some("10.0.0.2")),
         ("Collect the logs of db-2. Run this on db-1. Or not.", Some("db-1")),
         ("Collect the logs of db-2 and db-3. Run this there.", Some("db-2 and db-3")),
+        ("Collect the logs of db-2: ssh from db-1 failed. Run this there.", Some("db-2")),
         ("Check the members.", None),
     ] {
         assert_eq!(Step::new(words).place().as_deref(), place, "{words}");
@@ -229,4 +310,18 @@ fn a_condition_in_a_later_sentence_binds_only_a_procedure() {
     let clauses = ["it is a stranger", "it is late"].map(str::to_owned);
     let [provided, unless] = clauses;
     assert_eq!(step.conditions(), [Condition::Provided(provided), Condition::Unless(unless)]);
+}
+
+#[test]
+fn work_by_hand_needs_an_order_that_the_command_leaves_open() {
+    for (words, command, is_left) in [
+        ("On db-1, find the client, and stop it.", "ss -tn | awk 1", true),
+        ("Issue a certificate.", "openssl x509 -noout -in a", true),
+        ("On db-1, look for an I/O limit on etcd.", "cat a", false),
+        ("On db-1, remove the limit.", "systemctl set-property etcd CPUQuota=", false),
+        ("Compare the flags, and correct them.", "cat a; vi a", false),
+    ] {
+        let step = Step { command: Some(command.to_owned()), ..Step::new(words) };
+        assert_eq!(step.leaves_the_work(), is_left, "{words}");
+    }
 }

@@ -72,7 +72,7 @@ pub(in crate::trials) fn play(case: &Case, transcript: &Transcript) -> Truth {
 fn ask(scene: &mut Scene<'_>, host: usize, causes: Vec<Cause>) {
     scene.asked = vec![host];
     let mut desk = scene.desk();
-    let first = desk.collect(&[host], "etcd-triage collect").unwrap_or_else(|why| panic!("{why}"));
+    let first = desk.attempt(&[host], "etcd-triage collect");
     let mut collections = vec![first];
     if !causes.is_empty() {
         collections.extend(Operator::new(desk, &scene.probe, Default::default()).investigate());
