@@ -293,9 +293,10 @@ zero_database() {
   start_etcd
 }
 
-# An empty member fails in one of these ways, depending on its --initial-cluster and its state.
+# An empty member fails in one of these ways, depending on its --initial-cluster and its state. One
+# that was once replaced takes its first ID again, which was removed.
 is_refused_as_empty() {
-  etcd_log | grep -iE 'already been bootstrapped|tocommit|count is unequal|cluster ID mismatch'
+  etcd_log | grep -iE 'been bootstrapped|tocommit|count is unequal|ID mismatch|permanently removed'
 }
 
 # Runs etcdctl against the first other member that serves.

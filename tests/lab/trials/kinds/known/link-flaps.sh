@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The host's link goes down for 7 s in every 18, which outlasts the 5 s that peers wait for a read.
+# The host's link goes down for 7 s in every 18.
 #: platforms = ["systemd", "containers", "kubeadm"]
 #: members = [3, 5]
 #: recurs = true
@@ -30,7 +30,7 @@ inject() {
 }
 
 has_struck() {
-  has_lasted 23 && etcd_log | grep -E 'lost (the )?TCP streaming connection'
+  has_lasted 23 && etcd_log | grep 'lost leader'
 }
 
 undo() {

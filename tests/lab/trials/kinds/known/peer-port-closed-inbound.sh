@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# A firewall lets the member call its peers, but drops their calls. The member still serves, because
-# etcd falls back from streams to single requests, but no snapshot could reach it.
+# A firewall lets the member call its peers, but drops their calls. It hears the leader, and its
+# answers are lost until etcd gives up the dead streams and falls back to single requests.
 #: platforms = ["systemd", "containers", "kubeadm"]
 #: members = [3, 5]
 #: victims = "follower"
 #: codes = ["net.partition"]
+#: symptoms = ["member.lagging"]
 #: deeds = [{ cues = ["firewall", "open port 2380"], run = "undo" }]
 
 inject() {
