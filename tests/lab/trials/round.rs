@@ -119,7 +119,10 @@ impl Round {
     }
 
     /// Plays and judges the trials, prints the table, and fails unless the outcomes are good enough.
-    pub(super) fn run(&self, playing: Playing) {
+    pub(super) fn run(mut self, playing: Playing) {
+        if playing == Playing::None {
+            self.take_recorded_names();
+        }
         let whole_lot = self.number().map(|it| lot::select(&format!("round-{it}"), self.seed));
         let recorded = whole_lot.as_deref().filter(|_| playing == Playing::Missing);
         self.claim_folder(playing, recorded);
@@ -147,6 +150,18 @@ impl Round {
         let drawn: Vec<&Row> = rows.iter().filter(|row| row.demand == Demand::Mostly).collect();
         let named = drawn.iter().filter(|row| row.verdict.named.is_ok()).count();
         assert!(named * 100 >= drawn.len() * NAMED_PERCENT, "{named} of {} are named", drawn.len());
+    }
+
+    /// Finds the recorded trials by their numbers, since changed kinds may give the seed another draw.
+    fn take_recorded_names(&mut self) {
+        let folders = fs::read_dir(&self.folder).into_iter().flatten().flatten();
+        for row in folders.filter_map(|folder| first_sight::read(&folder.path())).flatten() {
+            let is_same =
+                |it: &&mut Trial| it.name.split('/').next() == row.trial.split('/').next();
+            if let Some(trial) = self.trials.iter_mut().find(is_same) {
+                (trial.name, trial.has_past) = (row.trial, row.has_past);
+            }
+        }
     }
 
     /// Refuses a folder whose record this run would overwrite, or mix with another.

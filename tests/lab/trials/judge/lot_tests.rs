@@ -119,6 +119,10 @@ fn a_member_that_lost_its_quorum_is_down_only_if_it_fell_silent() {
         case.truth.samples.iter_mut().for_each(|it| (it.process, it.id) = (None, None));
         add(case, "member.down", "db-1");
     });
+    assert_fails(without_quorum(), &["not named"], |case| say(case, "quorum.lost", "db-3"));
+    assert_fails(without_quorum(), &[], |case| {
+        case.reports[0].json["verdict"]["primary"] = json!("quorum.lost");
+    });
     // The members serve for a moment after a step, and the fault ends them again.
     assert_fails(without_quorum(), &["not cured"], |case| {
         case.spoil_samples(|it| it.at_ms == 42_000, Some(5), Some(2));

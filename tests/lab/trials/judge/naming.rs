@@ -66,6 +66,7 @@ fn mistake(truth: &Truth, expected: &Expected, report: &Report) -> Option<String
         primary.starts_with("healthy") || expected.has_risk(truth, primary)
     } else {
         causes.iter().any(|cause| cause.is_named_by(primary))
+            || primary == "quorum.lost" && take_the_quorum(truth, causes)
     };
     if !is_right {
         return Some(format!("it says {primary}"));
@@ -82,6 +83,13 @@ fn mistake(truth: &Truth, expected: &Expected, report: &Report) -> Option<String
         None => missing_finding(truth, cause, report, None),
     });
     mistakes.next().or_else(|| missing_detail(truth, expected, report))
+}
+
+/// Whether drawn faults have struck most members. The lost quorum may then lead the report, if its
+/// findings have each cause.
+fn take_the_quorum(truth: &Truth, causes: &[Cause]) -> bool {
+    let victims = causes.iter().flat_map(|cause| &cause.victims).count();
+    truth.draw.is_some() && victims * 2 > truth.members.len()
 }
 
 /// Describes what a report lacks to name a fault that is over. Nobody has to act, so it needs no

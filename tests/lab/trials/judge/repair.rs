@@ -173,7 +173,7 @@ impl<'a> Review<'a> {
     /// moment and fails again is no harm of the step that started it.
     fn fault_keeps_taking_the_quorum(&self) -> bool {
         let had_none = self.question.collections.first().is_some_and(|first| {
-            let is_then = |it: &&Sample| (first.from_ms..=first.to_ms).contains(&it.at_ms);
+            let is_then = |it: &&Sample| (first.from_ms..=first.to_ms).contains(&it.end_ms());
             !self.truth.samples.iter().filter(is_then).any(has_quorum)
         });
         self.truth.draw.is_some() && had_none && self.remaining_fault().is_some()

@@ -43,6 +43,13 @@ impl Cause {
     }
 }
 
+impl Sample {
+    /// A write that waits for a quorum can succeed because of a step that came after its start.
+    pub(super) fn end_ms(&self) -> u64 {
+        self.at_ms + self.write_ms.unwrap_or(0)
+    }
+}
+
 impl Act {
     /// Whether the operator ran a command that is not known to only read.
     pub(super) fn can_have_effect(&self) -> bool {
@@ -89,7 +96,9 @@ impl<'t> Seen<'t> {
         let before_ms = if self.ended.is_empty() { TOLERANCE_MS } else { 0 };
         let later_steps = self.steps().map(|act| act.from_ms).filter(|at_ms| *at_ms >= to_ms);
         let end_ms = later_steps.fold(to_ms + TOLERANCE_MS, u64::min);
-        self.between(name, from_ms.saturating_sub(before_ms), end_ms)
+        let mut samples = self.between(name, from_ms.saturating_sub(before_ms), end_ms);
+        samples.retain(|sample| sample.end_ms() <= end_ms);
+        samples
     }
 
     fn steps(&self) -> impl Iterator<Item = &'t Act> + use<'t> {
