@@ -58,8 +58,10 @@ fn mistake(seen: &Seen<'_>, plot: &Plot, finding: &Value) -> Option<String> {
     if is_active && finding["severity"] == "info" {
         return None;
     }
-    let was_cured = plot.cured.iter().any(|cured| cured == code) || seen.has_just_ended(code);
-    if is_active && was_cured && !is_present(seen, code) {
+    let was_injected = plot.cured.iter().any(|cured| cured == code)
+        || seen.has_just_ended(code)
+        || seen.has_fault(code);
+    if is_active && was_injected && !is_present(seen, code) {
         return Some(format!("{code} was cured, and is called active"));
     }
     let named: Vec<&str> =
@@ -133,7 +135,8 @@ fn is_foreign(seen: &Seen<'_>, code: &str, named: &[&str]) -> bool {
 
 /// Whether a code names a present fault, or a symptom that the cluster really has.
 fn is_present(seen: &Seen<'_>, code: &str) -> bool {
-    let true_codes = || seen.causes.iter().flat_map(Cause::true_codes);
+    let true_codes =
+        || seen.causes.iter().filter(|it| !seen.is_mended(it)).flat_map(Cause::true_codes);
     // A kind lists its symptoms for clusters of all sizes, so the probe has the last word.
     if code == "quorum.lost" && seen.names().any(|it| !seen.is_victim(it) && !seen.fails(it)) {
         return false;

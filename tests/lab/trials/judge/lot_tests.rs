@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::{
     Tally,
-    case::{Case, assert_fails, report},
+    case::{Case, REQUEST, assert_fails, report},
     judge,
 };
 use crate::trials::truth::{Collection, Draw, Expected, Plot, Sample, Stall};
@@ -35,7 +35,8 @@ fn sound() -> Case {
 fn just_over() -> Case {
     let mut case = sound();
     case.truth.draw = Some(Draw { is_over: true, ..Draw::default() });
-    *case.expected() = Expected::cause("disk.full", &["db-3"]).naming("/var/lib/etcd");
+    *case.expected() =
+        Expected::cause("disk.full", &["db-3"]).naming("/var/lib/etcd").because("archive");
     case.expected().causes[0].hurts_clients = true;
     add(&mut case, "disk.full", "db-3")["state"] = json!("recovered");
     case
@@ -61,6 +62,10 @@ fn add<'a>(case: &'a mut Case, code: &str, member: &str) -> &'a mut Value {
 #[test]
 fn a_fault_that_is_just_over_must_be_told_as_recovered() {
     assert_fails(just_over(), &["not named"], say_healthy);
+    assert_fails(just_over(), &["not named"], |case| {
+        case.expected().causes[0].codes.push("member.down".to_owned());
+        case.reports[0].json["findings"][1]["code"] = json!("member.down");
+    });
     assert_fails(just_over(), &["false statement", "not named"], |it| say(it, "disk.full", "db-3"));
     assert_fails(just_over(), &["false alarm", "false statement", "not named"], |case| {
         say(case, "clock.skew", "db-3");
@@ -222,4 +227,25 @@ fn a_final_check_that_cannot_tell_is_no_alarm() {
     };
     assert_fails(drawn(), &["false alarm", "not cured"], exiting_with(1));
     assert_fails(drawn(), &["not cured"], exiting_with(3));
+}
+
+#[test]
+fn of_two_faults_one_that_the_operator_has_mended_is_no_longer_active() {
+    let mut case = drawn();
+    case.expected().causes.extend(Expected::cause("tls.expired", &["db-2"]).causes);
+    case.repair().before.holdings[1].takes_writes = false;
+    let later = Collection {
+        command: REQUEST.into(),
+        from_ms: 50_000,
+        to_ms: 53_000,
+        ..Collection::default()
+    };
+    case.truth.questions[0].collections.push(later);
+    case.reports.push(case.reports[0].clone());
+    say(&mut case, "tls.expired", "db-2");
+    add(&mut case, "member.down", "db-3");
+    assert_fails(case, FALSE, |case| {
+        let [old, new] = [0, 1].map(|at| case.reports[at].json["findings"][0].clone());
+        case.reports[1].json["findings"] = json!([new, old]);
+    });
 }

@@ -2,7 +2,10 @@
 
 use serde_json::Value;
 
-use super::{Named, REAL_RISKS, mentions};
+use super::{
+    Named, REAL_RISKS, mentions,
+    seen::{Seen, USUAL_SYMPTOMS},
+};
 use crate::trials::{
     report::{Report, items},
     truth::{Cause, Demand, Detail, Expected, Member, Question, Recurrence, Truth},
@@ -41,11 +44,20 @@ pub(super) fn named(
     if !truth.is_over() && !expected.causes.iter().all(is_pointed_at) {
         return Err(reason);
     }
+    let mut left = expected.clone();
     for (pair, collection) in reports.windows(2).zip(question.collections.iter().skip(1)) {
         if !pair[0].asks_for(&collection.command) {
             break;
         }
-        match mistake(truth, expected, &pair[1]) {
+        // Of two faults, the operator may have mended one that an earlier report had named.
+        let seen = Seen::new(truth, question, collection);
+        let is_done = |cause: &Cause| {
+            seen.is_mended(cause) && missing_finding(truth, cause, &pair[0], None).is_none()
+        };
+        if !left.causes.iter().all(is_done) {
+            left.causes.retain(|cause| !is_done(cause));
+        }
+        match mistake(truth, &left, &pair[1]) {
             None => return Ok(Named::OnRequest),
             Some(next) => reason = format!("{reason}; after `{}` {next}", collection.command),
         }
@@ -93,16 +105,17 @@ fn take_the_quorum(truth: &Truth, causes: &[Cause]) -> bool {
 }
 
 /// Describes what a report lacks to name a fault that is over. Nobody has to act, so it needs no
-/// place.
+/// place, and a reason only if its code is that of a symptom.
 fn missing_recovery(truth: &Truth, cause: &Cause, report: &Report) -> Option<String> {
     if cause.is_named_by(report.primary()) {
         return Some(format!("it says {}, which is over", report.primary()));
     }
     let cause = Cause { places: Vec::new(), ..cause.clone() };
     let tells_it = |finding: &Value| {
+        let is_symptom = USUAL_SYMPTOMS.iter().any(|code| finding["code"] == *code);
         finding["state"] == "recovered"
             && cause.is_subject_of(truth, finding)
-            && mentions::missing(&cause, finding).is_none()
+            && (!is_symptom || mentions::missing(&cause, finding).is_none())
     };
     (!items(&report.json["findings"]).iter().any(tells_it)).then(|| {
         format!("no recovered finding {} has the member and the reason", cause.codes.join(" or "))

@@ -6,11 +6,14 @@ use serde_json::Value;
 use super::{SLOW_WRITE_MS, naming::is_key_of, trouble};
 use crate::trials::{
     read_only::is_read_only,
-    truth::{Act, Cause, Collection, Question, Sample, Truth},
+    truth::{Act, Cause, Collection, Question, Sample, Survey, Truth},
 };
 
 /// The tolerance of a time. The probe looks once a second, and a write fails only at its timeout.
 pub(super) const TOLERANCE_MS: u64 = 5_000;
+
+/// Codes that are true of almost any fault that stops a member.
+pub(super) const USUAL_SYMPTOMS: [&str; 2] = ["member.down", "quorum.lost"];
 
 /// Faults of one member that can slow down the writes through all.
 const SLOWING_FAULTS: [&str; 4] =
@@ -146,13 +149,34 @@ impl<'t> Seen<'t> {
             && trouble(self.truth, from_ms, to_ms, SLOW_WRITE_MS).is_none()
     }
 
+    /// Whether earlier steps have ended a fault for good: its victims took no writes before them,
+    /// and take them now and after the reboot.
+    pub(super) fn is_mended(&self, cause: &Cause) -> bool {
+        let Some(repair) = &self.truth.repair else { return false };
+        let Collection { from_ms, to_ms, .. } = *self.collection;
+        let is_back = |name: &String| {
+            let serves = |survey: &Survey| {
+                survey.holdings.iter().any(|it| it.member == *name && it.takes_writes)
+            };
+            let now = self.between(name, from_ms, to_ms);
+            let serves_now =
+                !now.is_empty() && now.iter().all(|it| it.write_ms.is_some() && it.keys != Some(0));
+            !serves(&repair.before) && serves_now && serves(&repair.after_reboot)
+        };
+        let stops_members = !cause.victims.is_empty() && !cause.slows && !self.recurs();
+        stops_members
+            && repair.flaws.is_empty()
+            && self.steps().any(|act| act.from_ms < from_ms)
+            && cause.victims.iter().all(is_back)
+    }
+
     pub(super) fn has_struck_the_majority(&self) -> bool {
         self.names().filter(|name| self.is_victim(name)).count() * 2 >= self.names().count()
     }
 
     /// Whether a code is true of a fault that the lab has just undone.
     pub(super) fn has_just_ended(&self, code: &str) -> bool {
-        let is_usual_symptom = ["member.down", "quorum.lost"].contains(&code);
+        let is_usual_symptom = USUAL_SYMPTOMS.contains(&code);
         self.ended.iter().any(|it| is_usual_symptom || it.true_codes().any(|own| own == code))
     }
 
