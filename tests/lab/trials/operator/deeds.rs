@@ -15,6 +15,7 @@ impl Operator<'_> {
     pub(super) fn deeds_in(&self, step: &Step, text: &str) -> Vec<Action> {
         // A cue shows that an unknown condition is about the faulty thing.
         let is_order = |sentence: &&str| match leading_condition(sentence) {
+            _ if sentence.contains(" not help") => false,
             Some(clause) => self.holds(step, clause) != Some(false),
             None => !sentence.starts_with("do not") && !sentence.starts_with("never"),
         };

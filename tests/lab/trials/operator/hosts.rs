@@ -96,8 +96,12 @@ impl Operator<'_> {
         let (first, command) = (step.sentences().remove(0), step.command.as_deref());
         let clients = ["etcdctl", "kubectl", "etcd-triage"];
         let named = self.hosts_named_in(&first);
+        // The reader of a report stays on the host of the step before. A procedure has its own shell.
+        let stays = command.is_none() || !self.is_in_procedure;
         if command.is_some_and(|command| clients.iter().any(|it| command.contains(it))) {
             vec![default]
+        } else if step.says("for etcdctl") {
+            vec![named.first().copied().unwrap_or(default)]
         } else if first.starts_with("from ") {
             let other = self.desk.site.all().into_iter().find(|host| !named.contains(host));
             vec![other.unwrap_or(default)]
@@ -106,7 +110,7 @@ impl Operator<'_> {
             named
         } else if EVERYWHERE.iter().any(|words| first.contains(words)) {
             self.desk.site.all()
-        } else if command.is_none() && !self.last_hosts.is_empty() {
+        } else if stays && !self.last_hosts.is_empty() {
             self.last_hosts.clone()
         } else {
             vec![default]

@@ -56,6 +56,7 @@ pub(super) struct Operator<'a> {
     /// The output of the last command, from which the next step may take a value.
     last_output: String,
     has_last_failed: bool,
+    is_in_procedure: bool,
     typing: Typing,
     /// A failed check of the outcome, which may pass once another fault is mended too.
     unmet_check: Option<Step>,
@@ -87,6 +88,7 @@ impl<'a> Operator<'a> {
             last_hosts,
             last_output: String::new(),
             has_last_failed: false,
+            is_in_procedure: false,
             typing: Typing::AsPrinted,
             unmet_check: None,
             written_down: BTreeSet::new(),
@@ -200,6 +202,7 @@ impl<'a> Operator<'a> {
     /// other failure, only requests and steps with a condition are left, which may deal with it.
     fn follow_list(&mut self, steps: &[Step]) -> Result<(), Exit> {
         for step in steps {
+            self.is_in_procedure = false;
             let is_way_out =
                 step.is_request() || matches!(step.conditions()[..], [Condition::Only(_), ..]);
             if self.account.stop.is_some() && !is_way_out || !self.applies(step) {
@@ -232,6 +235,7 @@ impl<'a> Operator<'a> {
         if name.contains('.') {
             return self.follow_list(page.steps());
         }
+        self.is_in_procedure = true;
         for step in page.steps() {
             if !self.applies(step) {
                 continue;
