@@ -75,6 +75,17 @@ fn each_seed_draws_the_planned_shares_and_every_choice() {
 }
 
 #[test]
+fn a_round_grows_if_its_new_kinds_need_more_sites_of_a_platform_than_it_has() {
+    let (known, _) = kinds_of(0);
+    let needs_docker = |it: &&Kind| it.fits_site(Containers, 3) && !it.fits_site(Systemd, 3);
+    let new: Vec<Kind> = known.iter().filter(needs_docker).take(5).cloned().collect();
+    let cases = real_cases(&known, &new, &mut Dice::new(1));
+    assert_eq!((cases.len(), count(&cases, |it| it.platform == Containers)), (52, 10));
+    check_shares(&cases);
+    check_kinds(&cases, &new);
+}
+
+#[test]
 fn a_seed_always_draws_the_same_round_and_a_number_selects_its_trial() {
     let drawn = |selection: &str, seed: u64| -> Vec<(String, String)> {
         select(selection, seed).into_iter().map(|it| (it.name, it.draw.unwrap().summary)).collect()

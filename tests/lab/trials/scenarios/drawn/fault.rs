@@ -15,8 +15,9 @@ use crate::{
     },
 };
 
-/// `kinds/README.md` allows a kind 60 s on a site that has the machine to itself.
-const STRIKE_LIMIT: Duration = Duration::from_secs(90);
+/// `kinds/README.md` allows a kind 60 s on a site that has the machine to itself. In a round, a
+/// kubelet without its API server needs 45 to 65 s merely to start etcd.
+const STRIKE_LIMIT: Duration = Duration::from_secs(150);
 
 /// The time in which `is_cured` must hold, after the lab has waited for the cluster to serve.
 const CURE_LIMIT: Duration = Duration::from_secs(10);
