@@ -10,16 +10,26 @@ use crate::trials::{probe::now_ms, truth::Act};
 /// The words that separate work by hand from the part that the step's command does afterwards.
 const THEN: [&str; 4] = ["and start etcd", "then start etcd", "then enable it", "then check the"];
 
+/// Returns the part of a sentence before it forbids something, or nothing if it advises against it.
+fn without_bans(sentence: &str) -> &str {
+    if sentence.contains(" not help") {
+        return "";
+    }
+    let bans =
+        ["do not ", "must not ", "never "].into_iter().flat_map(|it| sentence.match_indices(it));
+    let first = bans.map(|(at, _)| at).filter(|at| !sentence[..*at].ends_with("you ")).min();
+    first.map_or(sentence, |at| &sentence[..at])
+}
+
 impl Operator<'_> {
     /// Returns the deeds for the orders of a text in lower case.
     pub(super) fn deeds_in(&self, step: &Step, text: &str) -> Vec<Action> {
         // A cue shows that an unknown condition is about the faulty thing.
-        let is_order = |sentence: &&str| match leading_condition(sentence) {
-            _ if sentence.contains(" not help") => false,
-            Some(clause) => self.holds(step, clause) != Some(false),
-            None => !sentence.starts_with("do not") && !sentence.starts_with("never"),
+        let is_order = |sentence: &&str| {
+            leading_condition(sentence).is_none_or(|clause| self.holds(step, clause) != Some(false))
         };
-        let cued = text.split(". ").filter(|it| !self.situation.deeds_for(it).is_empty());
+        let sentences = text.split(". ").map(without_bans);
+        let cued = sentences.filter(|it| !self.situation.deeds_for(it).is_empty());
         cued.filter(is_order).flat_map(|sentence| self.situation.deeds_for(sentence)).collect()
     }
 
@@ -70,4 +80,12 @@ impl Operator<'_> {
             self.account.acts.push(act);
         }
     }
+}
+
+#[test]
+fn a_ban_is_no_order() {
+    assert_eq!(without_bans("attach the disk: do not start etcd without it"), "attach the disk: ");
+    assert_eq!(without_bans("do not stop etcd"), "");
+    assert_eq!(without_bans("new certificates do not help"), "");
+    assert_eq!(without_bans("delete what you do not need"), "delete what you do not need");
 }

@@ -105,7 +105,10 @@ const DOUBTS: &[(Doubt, &str)] = &[
     (Doubt::NoneHealthy, "no member is healthy|the cluster is down"),
     (Doubt::HasSpaceAlarm, "nospace alarm"),
     (Doubt::HasTrouble, "is confirmed"),
-    (Doubt::LastFailed(true), "still fails|check fails|no such tool|^not$"),
+    (
+        Doubt::LastFailed(true),
+        "still fails|check fails|command fails|it fails|that fails|no such tool|^not$",
+    ),
     (Doubt::LastFailed(false), "was fine"),
     (Doubt::Printed("is healthy"), "a member answers"),
     (Doubt::HasExpired, "it has expired|it is etcd's"),
