@@ -13,8 +13,9 @@ use std::{
 
 use crate::{cluster::Cluster, faults::FaultGuard};
 
-/// The prefix of control group names, followed by this process's id.
-const GROUP: &str = "etcd-triage-lab-";
+/// The prefix of control group names, followed by this process's id. It differs from that of real
+/// hosts, whose groups `sweep` would otherwise remove while they run.
+const GROUP: &str = "etcd-triage-fault-";
 const TOP: &str = "/sys/fs/cgroup";
 
 /// A control group for one process.
