@@ -1,6 +1,7 @@
 # shellcheck shell=bash
-# The container's memory limit is too low for etcd to start.
+# The container's memory limit is too low for etcd to start. Older versions may fit into it.
 #: platforms = ["containers"]
+#: versions = ["3.5.30", "3.6", "3.7"]
 #: codes = ["mem.oom"]
 #: reason = "memory limit"
 #: hurts_clients = true

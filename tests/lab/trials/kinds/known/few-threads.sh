@@ -11,14 +11,14 @@
 
 inject() {
   stop_etcd
-  docker update --pids-limit 5 etcd
+  docker update --pids-limit 4 etcd
   start_etcd
 }
 
 has_struck() {
   # The limit can also stop runc, and Docker does not repeat such a start.
   start_etcd
-  etcd_log | grep -E 'failed to create new OS thread|pthread_create'
+  etcd_log | grep -E 'failed to create new OS thread|pthread_create' && ! serves
 }
 
 mend() {
@@ -32,5 +32,5 @@ undo() {
 }
 
 is_cured() {
-  docker inspect -f '{{.HostConfig.PidsLimit}}' etcd | grep -vx 5
+  docker inspect -f '{{.HostConfig.PidsLimit}}' etcd | grep -vx 4
 }

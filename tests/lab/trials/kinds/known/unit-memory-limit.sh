@@ -1,6 +1,7 @@
 # shellcheck shell=bash
-# The unit's memory limit is too low for etcd to start.
+# The unit's memory limit is too low for etcd to start. Older versions may fit into it.
 #: platforms = ["systemd"]
+#: versions = ["3.5.30", "3.6", "3.7"]
 #: codes = ["mem.oom"]
 #: reason = "MemoryMax"
 #: place = "/etc/systemd/system/etcd.service.d/memory.conf"
