@@ -279,11 +279,10 @@ issue_certificates() {
   rm -r "$work"
 }
 
-# curl ends with 60 if it cannot verify the server's certificate.
+# curl checks names only after the handshake, which TLS 1.2 fails without a client's certificate.
 certificate_is_refused() {
-  local status=0
-  curl -s -m 3 --cacert "$PKI/ca.crt" "https://$URL_HOST:2380/version" || status=$?
-  [ "$status" = 60 ]
+  timeout 3 openssl s_client -connect "$ADDRESS:2380" -CAfile "$PKI/ca.crt" -verify_ip "$ADDRESS" \
+    </dev/null 2>&1 | grep '^verify error'
 }
 
 # Restarts the member with zeros in both meta pages of its database.
