@@ -325,15 +325,6 @@ impl Truth {
         written.expect("the truth can be written");
     }
 
-    /// Whether the lab undid the faults just before the collection.
-    pub(super) fn is_over(&self) -> bool {
-        self.draw.as_ref().is_some_and(|draw| draw.is_over)
-    }
-
-    pub(super) fn has_drawn_risk(&self, code: &str) -> bool {
-        self.plot.iter().flat_map(|plot| &plot.risks).any(|risk| risk == code)
-    }
-
     /// Returns the length of the longest stall that reaches into a period.
     pub(super) fn longest_stall_ms(&self, from_ms: u64, to_ms: u64) -> u64 {
         let overlaps =

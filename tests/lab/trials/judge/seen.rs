@@ -34,6 +34,17 @@ pub(super) fn answers(sample: &Sample) -> bool {
     sample.write_ms.is_some() || sample.is_full || sample.needs_login
 }
 
+impl Truth {
+    /// Whether the lab undid the faults just before the collection.
+    pub(super) fn is_over(&self) -> bool {
+        self.draw.as_ref().is_some_and(|draw| draw.is_over)
+    }
+
+    pub(super) fn has_drawn_risk(&self, code: &str) -> bool {
+        self.plot.iter().flat_map(|plot| &plot.risks).any(|risk| risk == code)
+    }
+}
+
 impl Cause {
     /// Whether the fault is on this member, or on the whole cluster.
     pub(super) fn hits(&self, name: &str) -> bool {
