@@ -39,6 +39,8 @@ pub struct StoryRow {
     pub from: Timestamp,
     /// The end of the last event; `from` for a single moment.
     pub until: Timestamp,
+    /// Whether the row has separate events, so that nothing need have lasted up to `until`.
+    pub has_breaks: bool,
     /// The number of events or log lines. With a period, the sentence counts their bursts instead.
     pub count: u64,
     /// The duration of the slowest operation, in microseconds.

@@ -10,7 +10,7 @@ use crate::{
     facts::Facts,
     parse::logbook::bursts::MAX_GAP,
     state::{
-        limits::{MANY_EPISODES, MIN_RECURRENCES, QUIET_TIME, REGULAR_WITHIN_ONE_IN},
+        limits::{MANY_EPISODES, MIN_RECURRENCES, QUIET_TIME, REGULAR_WITHIN_ONE_IN, STOP_GRACE},
         story::{Detail, Happening, Who},
     },
     text::{Untrusted, escape},
@@ -73,8 +73,55 @@ impl<'h> Group<'h> {
     /// Returns the worst duration, unless a loss without a known end may have been longer.
     pub(super) fn longest(&self) -> Option<Duration> {
         let longest = self.all.iter().filter_map(|it| it.longest).max()?;
-        let is_loss = matches!(self.first.kind, StoryKind::PeerLoss | StoryKind::NoLeader);
-        (!is_loss || self.all.iter().all(|it| it.longest.is_some())).then_some(longest)
+        (!self.is_loss() || self.all.iter().all(|it| it.longest.is_some())).then_some(longest)
+    }
+
+    fn is_loss(&self) -> bool {
+        matches!(self.first.kind, StoryKind::PeerLoss | StoryKind::NoLeader)
+    }
+
+    fn until(&self) -> Timestamp {
+        self.all.iter().map(|it| it.until).fold(self.first.from, Timestamp::max)
+    }
+
+    /// Whether a loss began later or ended earlier than the row, whose times are then false of it.
+    pub(super) fn is_staggered(&self) -> bool {
+        let (from, until) = (self.first.from, self.until());
+        let offset =
+            |it: &Happening| it.from.duration_since(from).max(until.duration_since(it.until));
+        self.is_loss() && self.all.iter().any(|it| offset(it) > STOP_GRACE)
+    }
+
+    /// Whether the events are separate ones, and not the lines of one lasting condition.
+    fn has_breaks(&self) -> bool {
+        use StoryKind as K;
+        let is_moment = matches!(
+            self.first.kind,
+            K::Reboot
+                | K::Job
+                | K::OutOfMemory
+                | K::Stop
+                | K::Crash
+                | K::Start
+                | K::Restart
+                | K::MemberAdded
+                | K::MemberRemoved
+                | K::Election
+                | K::LeaderMove
+                | K::LeaderFound
+                | K::FailedStart
+                | K::Defragmentation
+                | K::Snapshot
+                | K::Backup
+                | K::Compaction
+                | K::Alarm
+                | K::AlarmCleared
+                | K::ClientChange
+                | K::Setting
+        );
+        is_moment && self.count() > 1
+            || self.is_staggered()
+            || runs(&self.all, QUIET_TIME).count() > 1
     }
 
     pub(super) fn importance(&self) -> Importance {
@@ -124,9 +171,8 @@ impl<'h> Group<'h> {
             members,
             peers: keys(distinct(self.all.iter().flat_map(|it| &it.seen_by))),
             from: rounded(self.first.from),
-            until: rounded(
-                self.all.iter().map(|it| it.until).fold(self.first.from, Timestamp::max),
-            ),
+            until: rounded(self.until()),
+            has_breaks: self.has_breaks(),
             count: self.count(),
             longest_us: self.longest().and_then(micros),
             period_us: period.and_then(|period| micros(period.unsigned_abs())),

@@ -46,7 +46,9 @@ pub(super) fn of(
         row.count > row.members.len().max(1) as u64 || runs(&group.all, MAX_GAP).count() > 1;
     let mut repeats = Values::from([("n", bursts.map_or(row.count, |n| n as u64).to_string())]);
     repeats.extend(row.period_us.map(|period| ("period", duration(period, words))));
-    if is_repeated {
+    let do_times_differ = row.members.len() > 1 && row.period_us.is_none() && group.is_staggered();
+    repeats.extend(do_times_differ.then(|| ("staggered", "yes".to_owned())));
+    if is_repeated || do_times_differ {
         append(&mut says, &words.marks.aside(&fill(own.repeats, &repeats)));
     }
     says

@@ -93,7 +93,8 @@ pub(super) fn sentence(axis: &TimeAxis, row: &StoryRow, words: &Words) -> String
         return says;
     }
     let time = time_after(axis, Some(row.from), row.until);
-    fill(words.story_page.until, &Values::from([("says", says), ("time", time)]))
+    let text = if row.has_breaks { words.story_page.last_at } else { words.story_page.until };
+    fill(text, &Values::from([("says", says), ("time", time)]))
 }
 
 /// Formats a time, with its day unless the reader knows it from the time `before`.

@@ -268,3 +268,13 @@ fn each_short_form_belongs_to_a_message() {
         assert!(etcd_triage::catalog::messages::all().any(|it| it.id.as_str() == *id), "{id}");
     }
 }
+
+#[test]
+fn members_share_one_period_only_if_it_holds_for_each() {
+    let lost_from = |second| folded(&[loses(loses(MadeUpLog::of(1), 2, 100, 160), 3, second, 160)]);
+    for (second, is_staggered) in [(101, false), (140, true)] {
+        let row = lost_from(second).rows.pop().unwrap();
+        assert_eq!((row.members.len(), row.has_breaks), (2, is_staggered));
+        assert_eq!(row.says.ends_with("(2×, times differ)"), is_staggered, "{}", row.says);
+    }
+}
