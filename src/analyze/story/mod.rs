@@ -5,6 +5,7 @@ mod group;
 mod quoted;
 mod restarts;
 mod sentence;
+mod settled;
 
 use std::collections::BTreeSet;
 
@@ -89,6 +90,7 @@ pub(super) fn of_report(
     let options = StoryOptions { window: window.unwrap_or(Window::ALL), ..StoryOptions::default() };
     let mut teller = Teller::new(&evidence.facts, clocks, None, diagnosis, &options);
     let story = teller.story(words);
+    settled::remove(&mut teller.happenings, diagnosis, &teller.quoted, &evidence.facts);
     // Lesser rows would only fill the space beside trouble.
     let least = match teller.happenings.iter().map(|it| it.importance).max() {
         Some(Importance::Routine) | None => Importance::Routine,
