@@ -28,6 +28,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_measurements();
     report.check_counts_and_times();
     report.check_verdict();
+    report.check_legible_times();
     report.check_steps();
     report.check_edits();
     report.check_last_line();
@@ -58,6 +59,16 @@ struct Report<'r> {
 impl<'r> Report<'r> {
     fn expect(&mut self, holds: bool, violation: &str, value: &Value) {
         self.found.extend((!holds).then(|| format!("{violation}: {value}")));
+    }
+
+    fn check_legible_times(&mut self) {
+        let is_epoch = |rest: &str| rest.bytes().take_while(u8::is_ascii_digit).count() >= 10;
+        for says in items(&self.json["findings"]).iter().map(|finding| &finding["says"]) {
+            let text = says.as_str().unwrap_or_default();
+            let mut times =
+                [" at ", " since ", " until "].into_iter().flat_map(|it| text.split(it).skip(1));
+            self.expect(!times.any(is_epoch), "a time is a count of seconds", says);
+        }
     }
 
     fn check_data_dirs(&mut self) {

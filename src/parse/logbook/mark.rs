@@ -23,9 +23,10 @@ pub struct Mark {
     pub(super) is_newest_first: bool,
 }
 
-/// Returns the date as written, except that journald's microsecond count is formatted as a date.
+/// Returns the date as written, except that a count since 1970, as journald and zap write it, is
+/// formatted as a date.
 fn legible(stamp: &Stamp<'_>) -> Untrusted {
-    let is_number = stamp.as_read().bytes().all(|b| b.is_ascii_digit());
+    let is_number = stamp.as_read().bytes().all(|b| b.is_ascii_digit() || b == b'.');
     let date = if is_number { stamp.instant().map(|at| at.to_string().into()) } else { None };
     date.unwrap_or_else(|| stamp.as_read().into())
 }
