@@ -116,7 +116,9 @@ impl Conditions {
                 Some(STALLED_REASON.to_owned())
             }
             When::AnyDatabase => None,
-            When::Users => (!self.has_users).then(|| "etcd has no users".to_owned()),
+            When::Users => {
+                (!self.has_users).then(|| "no metrics show that etcd has users".to_owned())
+            }
             When::NoHealthyMember => {
                 self.is_health_known().then(|| HEALTHY_MEMBER_REASON.to_owned())
             }

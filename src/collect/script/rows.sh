@@ -185,7 +185,7 @@ against() {
       if older 3003; then
         why="$version_name cannot hash keys"
       elif [ "$when" = users ]; then
-        if [ -z "$has_users" ]; then why='etcd has no users'; fi
+        if [ -z "$has_users" ]; then why='no metrics show that etcd has users'; fi
       elif [ -n "$is_learner" ]; then
         why=@LEARNER@
       elif [ "$slow_ms" -gt 0 ]; then
