@@ -76,8 +76,12 @@ fn by_peers(facts: &Facts) -> Option<FindingBuilder> {
                 .log
                 .repeats_difference(complaint.peer.as_ref(), [complaint.first, complaint.last])
     });
-    let first = all.first()?;
     let mut named = peer_complaints::outliers(&all);
+    // The first line is quoted, so it must concern the clock that is called wrong.
+    all.sort_by_key(|it| {
+        ![&it.reporter, &it.target].into_iter().flatten().any(|end| named.contains(end))
+    });
+    let first = all.first()?;
     // With two members, the logs cannot show which clock is right.
     let is_pair = facts.voters() == Some(2);
     if is_pair {
