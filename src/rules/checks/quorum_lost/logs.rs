@@ -50,15 +50,18 @@ fn alone_since_added(facts: &Facts) -> Option<FindingBuilder> {
         let sightings_of = |ids: &'static [MessageId]| {
             log.log.sightings().filter(move |s| ids.contains(&s.message.id))
         };
-        let is_back = sightings_of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER])
-            .any(|s| left.last.is_before(&s.last));
+        // An election shows a quorum that counts the new member. A new cluster logs all its members
+        // as added before its first one.
+        let has_elected_since = |added: &Mark| {
+            sightings_of(&[msg::RAFT_LEADER_ELECTED, msg::RAFT_BECAME_LEADER])
+                .any(|s| added.is_before(&s.last))
+        };
         let is_soon = |added: &Mark| {
             left.last.since(added).is_some_and(|gap| gap >= SignedDuration::ZERO && gap <= SOON)
         };
         let added = sightings_of(&[msg::MEMBER_ADDED])
             .map(|s| &s.last)
-            .find(|added| is_soon(added) && !log.is_replayed(added))
-            .filter(|_| !is_back)?;
+            .find(|added| is_soon(added) && !log.is_replayed(added) && !has_elected_since(added))?;
         let mut draft = FindingBuilder::new("added", line_of(facts, log, &left.last));
         draft
             .show([line_of(facts, log, added)])
