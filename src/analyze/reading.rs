@@ -182,7 +182,8 @@ fn read_with(
         }
     }
     for last in reader.lasts() {
-        observers.scanner.last_of_kind(lines.source().line(last.number, last.text), last.count);
+        let line = lines.source().line(last.number, last.text);
+        observers.scanner.last_of_kind(line, last.count, last.pause_secs);
     }
     let cluster_statuses = pods.finish();
     flush_pods(&mut reader, &mut observers, &mut pods);

@@ -60,6 +60,8 @@ pub struct SignScanner<'k> {
     scanned_up_to: u64,
     /// The number of similar lines that the current line represents.
     repeat_count: u64,
+    /// The longest pause between those lines.
+    repeat_pause_secs: u64,
     passed: Passed,
     /// The number of records that were passed over and that the current line represents.
     passed_count: u64,
@@ -84,6 +86,7 @@ impl<'k> SignScanner<'k> {
             bytes: 0,
             scanned_up_to: 0,
             repeat_count: 1,
+            repeat_pause_secs: 0,
             passed: Passed::default(),
             passed_count: 1,
             report: ReportBuffer::default(),
@@ -129,13 +132,14 @@ impl<'k> SignScanner<'k> {
         self.programs.section(number, program);
     }
 
-    /// Scans the last of `count` similar lines. Called after the end of the text.
-    pub fn last_of_kind(&mut self, line: Line<'_>, count: u64) {
+    /// Scans the last of `count` similar lines, which paused for up to `pause_secs`. Called after
+    /// the end of the text.
+    pub fn last_of_kind(&mut self, line: Line<'_>, count: u64, pause_secs: u64) {
         if line.number() > self.scanned_up_to {
             let end = (line.number() < self.last.1).then(|| self.last.clone());
-            self.repeat_count = count;
+            (self.repeat_count, self.repeat_pause_secs) = (count, pause_secs);
             self.line(line);
-            self.repeat_count = 1;
+            (self.repeat_count, self.repeat_pause_secs) = (1, 0);
             self.last = end.unwrap_or_else(|| std::mem::take(&mut self.last));
         }
     }

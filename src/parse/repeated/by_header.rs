@@ -72,7 +72,7 @@ impl RepeatedLines {
             self.sightings.start.is_some_and(|start| start.number == here.position.number);
         match self.headers.get(at) {
             Some(header) if !is_start && header.shapes.count() == shapes => {
-                self.samples.shapeless(beginning, header.is_etcd, here.position);
+                self.samples.shapeless(beginning, header.is_etcd, here);
             }
             _ => self.samples.to_scan.push(here.position),
         }

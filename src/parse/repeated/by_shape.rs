@@ -115,7 +115,7 @@ impl RepeatedLines {
         } else {
             *kind = kind.or_else(|| self.samples.open(is_etcd));
             if let Some(kind) = *kind {
-                self.samples.note_repeat(kind, here.position);
+                self.samples.note_repeat(kind, here);
             }
         }
         self.sequence.push(met, last_index);

@@ -5,9 +5,10 @@
 use std::collections::BTreeMap;
 
 use super::{
-    run_line::{LinePosition, Run},
+    run_line::{LinePosition, Run, RunLine},
     shape_hash::mask_digits,
 };
+use crate::parse::log::When;
 
 /// Maximum number of kinds, counted separately for etcd and for other programs, so that they cannot
 /// crowd out etcd.
@@ -58,6 +59,19 @@ struct Last {
     held: (u64, String),
     /// The number of lines after the first.
     times: u64,
+    /// The minute of the last line. Its seconds would have to be parsed for each line.
+    minute: Option<When>,
+    /// The longest time between two lines, counting only whole minutes without any.
+    pause_secs: u64,
+}
+
+impl Last {
+    #[cold]
+    fn enter_minute(&mut self, minute: When) {
+        let step = self.minute.replace(minute).and_then(|before| minute.difference(&before));
+        let pause_secs = step.map_or(0, |step| step.as_secs().unsigned_abs().saturating_sub(60));
+        self.pause_secs = self.pause_secs.max(pause_secs);
+    }
 }
 
 /// The last line of a kind that occurred more than once.
@@ -69,6 +83,8 @@ pub struct Sample<'t> {
     pub text: &'t str,
     /// The number of lines of this kind in the text.
     pub count: u64,
+    /// The longest pause between them, rounded down to whole minutes.
+    pub pause_secs: u64,
 }
 
 impl Samples {
@@ -88,22 +104,27 @@ impl Samples {
 
     /// Records another line of a kind.
     #[inline(always)]
-    pub(super) fn note_repeat(&mut self, kind: KindIndex, place: LinePosition) {
+    pub(super) fn note_repeat(&mut self, kind: KindIndex, here: &RunLine<'_>) {
         let Some(last) = self.lasts.get_mut(kind.0) else { return };
         last.times += 1;
         if last.place.is_none() {
             self.in_block.push(kind);
         }
-        last.place = Some(place);
+        last.place = Some(here.position);
+        if let Some((_, minute)) = here.minute
+            && last.minute != Some(minute)
+        {
+            last.enter_minute(minute);
+        }
     }
 
     /// Records a line that has no shape.
-    pub(super) fn shapeless(&mut self, beginning: Beginning, is_etcd: bool, place: LinePosition) {
+    pub(super) fn shapeless(&mut self, beginning: Beginning, is_etcd: bool, here: &RunLine<'_>) {
         if let Some(kind) = self.by_beginning.get(&beginning) {
-            self.note_repeat(*kind, place);
+            self.note_repeat(*kind, here);
         } else if let Some(kind) = self.open(is_etcd) {
             self.by_beginning.insert(beginning, kind);
-            self.to_scan.push(place);
+            self.to_scan.push(here.position);
         }
     }
 
@@ -128,7 +149,12 @@ impl Samples {
     pub(super) fn lasts(&self) -> Vec<Sample<'_>> {
         let again = self.lasts.iter().filter(|last| !last.held.1.is_empty());
         let mut all: Vec<_> = again
-            .map(|last| Sample { number: last.held.0, text: &last.held.1, count: last.times + 1 })
+            .map(|last| Sample {
+                number: last.held.0,
+                text: &last.held.1,
+                count: last.times + 1,
+                pause_secs: last.pause_secs,
+            })
             .collect();
         all.sort_unstable();
         all

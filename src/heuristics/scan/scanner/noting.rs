@@ -59,7 +59,9 @@ impl SignScanner<'_> {
         let mut pause = 0;
         if is_tracked && self.knowledge.kind(kind).is_some_and(|kind| kind.repeats > 0) {
             self.programs.record_source(kind, Some(line).filter(|_| earliest.is_none()));
-            pause = known.map_or(0, |known| time.seconds_since(known.last.0) / more);
+            let unscanned = known.map_or(0, |known| time.seconds_since(known.last.0));
+            // The mean alone would hide the pauses between bursts.
+            pause = (unscanned / more).max(self.repeat_pause_secs.min(unscanned));
         }
         if let Some(known) = observed
             .signs
