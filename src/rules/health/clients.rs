@@ -4,13 +4,13 @@ use super::unexplained::Trouble;
 use crate::{
     diagnosis::{ClientRow, Moment},
     facts::Facts,
-    state::clients::{ClientEvent, ClientState, Effect, events},
+    state::clients::{ClientEvent, ClientState, Effect, api_server::api_servers, events},
     words::{Values, Words, fill},
 };
 
 /// Returns the effects on known clients, lasting ones first.
 pub fn client_rows(facts: &Facts, words: &Words) -> Vec<ClientRow> {
-    events(facts).into_iter().map(|event| row(event, words)).collect()
+    events(facts).into_iter().map(|event| row(event, facts, words)).collect()
 }
 
 /// Reports a client that still fails at etcd. Healthy members do not outweigh it: they may refuse
@@ -20,7 +20,14 @@ pub(super) fn failing_client(facts: &Facts, words: &Words) -> Option<Trouble> {
     Some(Trouble::new(row.summary, row.evidence.first().map(|shown| shown.quote.clone())))
 }
 
-fn row(event: ClientEvent, words: &Words) -> ClientRow {
+/// Whether all members are healthy after a restart that the failing API server may not have noticed.
+fn is_etcd_back(event: &ClientEvent, facts: &Facts) -> bool {
+    matches!(event.effect, Effect::ApiServerFails | Effect::ApiServerCannotStart)
+        && facts.is_all_healthy()
+        && api_servers(facts).any(|it| it.server.host == event.host && it.may_be_reconnecting())
+}
+
+fn row(event: ClientEvent, facts: &Facts, words: &Words) -> ClientRow {
     let texts = &words.clients;
     let lookup = |table: &[(&str, &'static str)], key: &str| {
         table.iter().find(|(known, _)| *known == key).map(|(_, text)| *text)
@@ -48,6 +55,7 @@ fn row(event: ClientEvent, words: &Words) -> ClientRow {
     let summary = match event.effect {
         Effect::PatroniLostLock => texts.lock_not_renewed,
         Effect::PatroniPromoted => texts.not_served_before,
+        _ if is_active && is_etcd_back(&event, facts) => texts.not_reconnected,
         _ if is_active => texts.not_served,
         _ => texts.not_served_then,
     };

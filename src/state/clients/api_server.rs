@@ -6,6 +6,7 @@ use jiff::SignedDuration;
 use super::{ClientEvent, ClientState, Effect, moment};
 use crate::{
     bundle::Quote,
+    catalog::msg,
     diagnosis::Evidence,
     facts::{ApiServer, Facts, address_of, host_of, is_local},
     parse::{
@@ -138,6 +139,17 @@ impl<'f> ApiServerState<'f> {
         } else {
             ClientState::Over
         }
+    }
+
+    /// Whether etcd started during its present failures, and so recently that gRPC may still be
+    /// waiting to connect again.
+    pub fn may_be_reconnecting(&self) -> bool {
+        let Some(run) = self.server.log.failures.last() else { return false };
+        let is_recent =
+            |ready: &Mark| run.first.is_before(ready) && !self.is_older(ready, RECONNECT_TIME);
+        run.refusal.is_none()
+            && self.state_of(run) == ClientState::Active
+            && self.facts.sightings(msg::SERVING_READY).any(|(_, seen)| is_recent(&seen.last))
     }
 
     /// Whether failures left it without etcd for a noticeable time. While one of several members

@@ -1,6 +1,6 @@
 //! Whether the API server starts, and whether its requests succeed.
 
-use super::{Bundle, EXITS, FLAGS, LOG, SERVES, STARTS, clients, primary};
+use super::{Bundle, ETCD_LOG, EXITS, FLAGS, LOG, SERVES, STARTS, clients, primary};
 
 const REFUSED: &str = "transport: Error while dialing: dial tcp: connect: connection refused";
 
@@ -67,4 +67,13 @@ fn two_outages_a_minute_apart_are_not_told_as_one() {
     let diagnosis = bundle.diagnose();
     let says = &diagnosis.verdict.clients[0].says;
     assert!(says.contains("10:10:30") && says.contains("10:10:55"), "{says}");
+}
+
+#[test]
+fn an_etcd_that_is_just_back_is_not_said_to_refuse_service() {
+    let ready = r#"{"level":"info","ts":"2026-03-09T10:29:40.000Z","caller":"embed/serve.go:103","msg":"ready to serve client requests"}"#;
+    let failing = || Bundle::new().cannot_connect("10:29", "127.0.0.1:2379", REFUSED);
+    let summary = |bundle: Bundle| bundle.diagnose().verdict.clients.remove(0).summary;
+    assert!(summary(failing()).starts_with("etcd is not serving"));
+    assert!(summary(failing().logs(ETCD_LOG, "10:29:40", ready)).starts_with("etcd has just"));
 }
