@@ -36,6 +36,8 @@ pub enum Continuity {
     RestoredUnknown(Restore),
     /// These members had begun anew in the earlier bundle, and still run on that data.
     StillEmptied(Vec<MemberIndex>),
+    /// The cluster had no key in the earlier bundle, and nothing shows whether it ever had any.
+    EmptyBefore,
     /// A member founded a cluster at this time, after the earlier bundle.
     Founded(MemberIndex, Timestamp),
     /// The cluster serves at a lower revision.
@@ -73,7 +75,9 @@ pub fn decide(old: &Facts, new: &Facts, since: Timestamp) -> Decision {
     live.retain(|copy| copy.content == Content::Live && copy.revision.is_some() && copy.is_member);
     live.retain(|copy| !is_learner(new, copy.member));
     live.sort_by_key(|copy| std::cmp::Reverse(copy.revision_number()));
-    let pair = Pair { old, new, since, holders: holders(old, &before, &emptied), emptied, live };
+    let holders = holders(old, &before, &emptied);
+    let had_data = emptied.iter().any(|copy| before.has_begun_anew(copy.member));
+    let pair = Pair { old, new, since, holders, emptied, had_data, live };
     Decision {
         continuity: pair.continuity(),
         old_revision: pair.old_revision(),
@@ -130,6 +134,8 @@ struct Pair<'c, 'f> {
     holders: Vec<&'c DataCopy<'f>>,
     /// The earlier copies that had begun anew.
     emptied: Vec<&'c DataCopy<'f>>,
+    /// Whether the earlier bundle shows that there was data before that beginning.
+    had_data: bool,
     /// The copies of the voters that run now, the highest revision first.
     live: Vec<&'c DataCopy<'f>>,
 }
@@ -139,7 +145,11 @@ impl<'c, 'f> Pair<'c, 'f> {
         let Some(best) = self.live.first() else { return Continuity::NoAnswer };
         let still_emptied = self.still_emptied();
         if !still_emptied.is_empty() {
-            return Continuity::StillEmptied(still_emptied);
+            return if self.had_data {
+                Continuity::StillEmptied(still_emptied)
+            } else {
+                Continuity::EmptyBefore
+            };
         }
         let proof = self.kept().or_else(|| self.came_back());
         if let Some(restore) = self.restore(best).filter(|_| !self.has_run_throughout()) {

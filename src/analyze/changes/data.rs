@@ -53,6 +53,7 @@ fn wording(continuity: &Continuity, words: &RepairWords) -> (Reply, &'static str
         Continuity::RestoredOlder(_) => (No, DataAnswer::RESTORED, words.restored_older),
         Continuity::RestoredUnknown(_) => (Unknown, DataAnswer::RESTORED, words.restored_unknown),
         Continuity::StillEmptied(_) => (No, "still-emptied", words.still_emptied),
+        Continuity::EmptyBefore => (Unknown, "empty-before", words.empty_before),
         Continuity::Founded(..) => (No, "founded", words.founded),
         Continuity::Behind => (No, "lower-revision", words.behind),
         Continuity::Split(_) => (Unknown, "members-behind", words.split),

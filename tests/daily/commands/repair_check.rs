@@ -205,9 +205,9 @@ fn the_highest_revision_counts_and_not_the_majority() {
 #[test]
 fn after_an_emptied_cluster_only_older_data_is_a_success() {
     let emptied = cluster(0, 1, 9, -10).with(&[(-10, Start::Empty)]);
-    assert_data(&emptied, &restarted(1, 20), Reply::No, "still-emptied");
-    assert_data(&emptied, &cluster(60, 800, 900, -10), Reply::No, "still-emptied");
-    assert_data(&emptied, &restarted(800, 900).born(-10), Reply::No, "still-emptied");
+    assert_data(&emptied, &restarted(1, 20), Reply::Unknown, "empty-before");
+    assert_data(&emptied, &cluster(60, 800, 900, -10), Reply::Unknown, "empty-before");
+    assert_data(&emptied, &restarted(800, 900).born(-10), Reply::Unknown, "empty-before");
     assert_data(&emptied, &restarted(21, 60).born(-9000), Reply::Yes, "came-back");
     let restored_long_ago = restarted(1_000_000_400, 60).born(-9000);
     assert_data(&emptied, &restored_long_ago, Reply::Yes, "came-back");
