@@ -103,7 +103,8 @@ fn print_summary(
             Some(checklist) => render::checklist::text(&diagnosis, checklist, words, width, out)?,
             None => {
                 render::text::write_verdict(&diagnosis, words, width, out)?;
-                render::story::happened::write(&diagnosis, words, width, out)?;
+                let input = kept.and_then(|path| super::explain::input_words(&[path.to_owned()]));
+                render::story::happened::write(&diagnosis, input.as_deref(), words, width, out)?;
             }
         }
         write_bundle_summary(collected, kept, &diagnosis.input.digest, words, output, out)?;

@@ -92,12 +92,14 @@ fn line(
     fitting.unwrap_or_else(|| wrap::cut_at_word(&form(&first, &says), width))
 }
 
-/// Writes a blank line, the title with the command for more, and a line for each event.
+/// Writes a blank line, the title with the command for more, and a line for each event. The
+/// command names `input`, which is quoted for a shell.
 ///
 /// # Errors
 /// When the output cannot be written.
 pub fn write(
     diagnosis: &Diagnosis,
+    input: Option<&str>,
     words: &Words,
     width: usize,
     out: &mut dyn Write,
@@ -107,7 +109,9 @@ pub fn write(
         return Ok(());
     }
     let title = title(diagnosis, words);
-    let more = format!("{}{}{COMMAND}", words.story_page.more, words.marks.colon);
+    let command =
+        input.map_or_else(|| COMMAND.to_owned(), |it| format!("etcd-triage timeline {it}"));
+    let more = format!("{}{}{command}", words.story_page.more, words.marks.colon);
     let between = if format!("{title} · {more}").width() <= width { " · " } else { "\n" };
     writeln!(out, "\n{HEAD}{title}{HEAD:#}{between}{more}")?;
     let (day, room) = (shared_day(diagnosis, &rows), width.saturating_sub(2));

@@ -211,7 +211,7 @@ impl<'a> Page<'a> {
         let taken: usize = parts.iter().map(|part| length(part)).sum();
         let spare = SCREEN_LINES.saturating_sub(taken);
         let mut events = Vec::new();
-        happened::write(self.diagnosis, self.words, self.width, &mut events)?;
+        happened::write(self.diagnosis, None, self.words, self.width, &mut events)?;
         let has_section = !events.is_empty() && length(&events) <= spare;
         if taken != SCREEN_LINES || events.is_empty() {
             writeln!(foot)?;
