@@ -198,7 +198,8 @@ impl Intake<'_, '_> {
         let words = |all: &[String]| all.iter().map(|text| word(text)).collect::<Vec<_>>();
         let (mut rows, mut places) = (Vec::new(), BTreeSet::new());
         for row in manifest.rows.into_iter().take(MAX_ROWS) {
-            let Some(path) = spool_path_of(&row.path, self.rename) else { continue };
+            let path = spool_path_of(&row.path, self.rename);
+            let Some(path) = path.or_else(|| path_of_ssh_row(&row, self.rename)) else { continue };
             if !places.insert(path.clone()) {
                 continue;
             }
@@ -246,6 +247,12 @@ fn spool_path_of(path: &str, rename: &dyn Fn(&str) -> String) -> Option<String> 
     let is_plain =
         (PATH_DEPTH..=max_depth).contains(&rest.len()) && path.len() < 400 && !node.is_empty();
     is_plain.then(|| format!("{NODES}{node}/{}", rest.join("/")))
+}
+
+/// Returns the path of a row that records an attempt to reach a host. It has no file.
+fn path_of_ssh_row(row: &Row, rename: &dyn Fn(&str) -> String) -> Option<String> {
+    let node = row.path.strip_prefix(NODES)?.strip_suffix("/ssh")?;
+    (row.kind == "ssh").then(|| format!("{NODES}{}/ssh", rename(node)))
 }
 
 /// Updates the size, checksum and state of a row to match the files that were written.

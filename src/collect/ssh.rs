@@ -404,6 +404,8 @@ fn import_host_result(
                     row.why = Some(WITHOUT_SUDO.to_owned());
                 }
                 rows = taken.manifest.rows;
+                // Only this side knows how the host was reached.
+                rows.retain(|row| row.kind != "ssh");
                 if !runner.stop.is_requested() {
                     // No signal came, so the node was stopped because of the deadline.
                     rows.iter_mut()
