@@ -307,9 +307,9 @@ impl FactsBuilder {
             self.facts.no_alarms.get_or_insert(row.quote);
         }
         if let Some(figures) = &extract.figures {
-            let Facts { files, last_backups, .. } = &mut self.facts;
+            let Facts { files, last_backups, named_backups, .. } = &mut self.facts;
             let list = if figures.backup_times.is_some() { last_backups } else { files };
-            list.push(super::DataFile::new(figures, node));
+            list.push(super::DataFile::new(figures, node).named_by(named_backups));
         }
         if let Some((log, host)) = extract.kubelet.as_ref().zip(node) {
             self.facts.kubelet_logs.entry(host.into()).or_default().join(log, row_setting.started);

@@ -35,6 +35,8 @@ pub struct DataFile {
     pub folder: Untrusted,
     /// The host on which it was collected, if the layout tells.
     pub node: Option<Untrusted>,
+    /// The name that the operator gave with `--snapshot`. In a bundle, names have only ASCII.
+    pub given_name: Option<Untrusted>,
     /// Its purpose.
     pub role: FileRole,
     /// Its figures.
@@ -52,6 +54,7 @@ impl DataFile {
         let folder = if is_in_data_dir && role != FileRole::Backup { above } else { parent };
         Self {
             name: name.into(),
+            given_name: None,
             folder: folder.into(),
             node: node.map(Untrusted::from),
             role,
@@ -61,7 +64,18 @@ impl DataFile {
 
     /// Returns its name for a sentence, unless it was given alone and so has none.
     pub fn shown_name(&self) -> Option<&Untrusted> {
-        Some(&self.name).filter(|name| name.raw() != "input")
+        self.given_name.as_ref().or(Some(&self.name).filter(|name| name.raw() != "input"))
+    }
+
+    /// Takes the name of the backup that it describes, if the bundle could not keep that name.
+    pub(in crate::facts) fn named_by(mut self, backups: &[crate::facts::NamedBackup]) -> Self {
+        /// The longest name of a file on Linux.
+        const NAME_MAX: usize = 255;
+        let own = backups.iter().find(|it| it.figures == self.path());
+        let name = own.and_then(|it| it.path.raw().rsplit('/').next());
+        self.given_name =
+            name.filter(|it| !it.is_ascii() && it.len() <= NAME_MAX).map(Untrusted::from);
+        self
     }
 
     /// Whether it was read to its end.
