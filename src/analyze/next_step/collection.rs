@@ -96,6 +96,15 @@ impl<'f> Site<'f> {
         Some(next)
     }
 
+    /// Returns the same collection, for root to run.
+    pub(super) fn again_as_root(&self) -> NextCollection {
+        let has_ssh = self.answered().next().is_some();
+        let mut flags = if has_ssh { self.ssh_flags(Vec::new()) } else { Vec::new() };
+        let lacks_sudo = has_ssh && !self.answered().any(|attempt| attempt.has_sudo);
+        flags.extend(lacks_sudo.then(|| "--ssh-sudo".to_owned()));
+        self.described(self.words.next.again_as_root, &[], self.command(flags))
+    }
+
     /// Returns the recording that waits for a fault, unless there is one already.
     pub(super) fn recording(&self) -> Option<NextCollection> {
         let is_recorded = self.facts.series.iter().any(|series| series.origin == Origin::Watch);

@@ -57,7 +57,10 @@ impl<'e> NextSteps<'e> {
         findings.iter_mut().for_each(|finding| self.use_bundle(finding));
         self.add_collection_for_other_faults(primary, findings);
         self.add_collections(findings);
-        gaps.iter_mut().for_each(|gap| self.revise_question(gap));
+        for gap in gaps {
+            self.revise_question(gap);
+            self.ask_for_root(gap);
+        }
     }
 
     /// Returns the members that have these keys or hosts.

@@ -53,6 +53,21 @@ impl NextSteps<'_> {
         }
     }
 
+    /// Asks for root's rights if a member's log is missing for lack of them. Any other command would
+    /// fail for the same user.
+    pub(super) fn ask_for_root(&self, gap: &mut Gap) {
+        let mut scopes = self.facts.collections.iter().map(|it| &it.scope).peekable();
+        let is_denied = scopes.peek().is_some() && scopes.all(|it| it.is_data_dir_denied);
+        if !is_denied || self.facts.has_logs() {
+            return;
+        }
+        if let Some(site) = &self.site {
+            ask_for(gap, site.again_as_root());
+        } else if let Some(how) = &mut gap.how {
+            *how = [self.words.next.needs_root, how.as_str()].join(self.words.answer.list[2]);
+        }
+    }
+
     /// Asks for the collection of `members`, and returns whether there is one.
     fn ask_for_collection(&self, gap: &mut Gap, members: &[MemberIndex]) -> bool {
         let site = self.site.as_ref().filter(|_| !members.is_empty());

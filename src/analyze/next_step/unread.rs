@@ -38,9 +38,14 @@ fn ask_for_a_member(gaps: &mut [Gap], evidence: &Evidence, words: &Words) {
     let collections = &evidence.facts.collections;
     let is_in_vain = collections.len() == evidence.inputs
         && collections.iter().all(|collection| collection.scope.is_without_etcd);
+    let (why, how) = if collections.iter().any(|it| it.scope.is_journal_denied) {
+        (words.next.no_etcd_for_user, words.next.as_root_on_a_member)
+    } else {
+        (words.next.no_etcd, words.next.on_a_member)
+    };
     for gap in gaps.iter_mut().filter(|gap| is_in_vain && gap.code == Code::HEALTHY) {
-        gap.why = words.next.no_etcd.to_owned();
-        gap.how = Some(words.next.on_a_member.to_owned());
+        gap.why = why.to_owned();
+        gap.how = Some(how.to_owned());
         gap.ask = COLLECT.to_owned();
         gap.hosts.clear();
     }

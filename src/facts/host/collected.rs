@@ -34,6 +34,10 @@ pub struct Scope {
     pub has_pods: bool,
     /// Whether no host had a data directory, or an etcd that could be asked.
     pub is_without_etcd: bool,
+    /// Whether the user was not allowed to read the journal.
+    pub is_journal_denied: bool,
+    /// Whether the user was not allowed to list a member's data directory.
+    pub is_data_dir_denied: bool,
     /// The files with content, by the name of their node's folder.
     pub files: BTreeMap<Untrusted, Vec<CollectedFile>>,
     /// The hosts that were tried by ssh.
@@ -118,7 +122,12 @@ impl Scope {
             })?;
             Some((flag, value.into()))
         };
+        let is_denied = |path: &str| {
+            rows.iter().any(|row| row.state == Some(RowState::Denied) && row.path.ends_with(path))
+        };
         let mut scope = Self {
+            is_journal_denied: is_denied("/journal/etcd.log"),
+            is_data_dir_denied: is_denied("/host/data-dir.txt"),
             is_by_program: manifest.tool.name == PROGRAM,
             has_pods: rows.iter().any(|row| row.path.ends_with("/etcd-pod.log")),
             is_without_etcd: rows.iter().any(Row::found_no_data_dir)
