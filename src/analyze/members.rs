@@ -13,11 +13,16 @@ pub(super) fn members(facts: &Facts, findings: &[Finding], claims: &Claims) -> V
         |row: &MemberRow| row.role.is_some() || row.health.is_some() || row.version.is_some();
     let is_named =
         |row: &MemberRow| findings.iter().any(|finding| finding.members.contains(&row.key));
-    let rows = facts
-        .members
-        .iter()
-        .enumerate()
-        .map(|(at, member)| (row(facts, at, member, claims), facts.is_removed(member)));
+    // A restore replaces all IDs without logging a removal.
+    let is_complete = facts.listed && facts.is_all_healthy();
+    let is_former = |it: &Member| {
+        let is_bare_id = it.id.is_some() && it.name.is_none() && it.host.is_none();
+        let has_state = claims.state_of(&Subject::Member(it.key.clone())).is_some();
+        is_complete && !it.expected && is_bare_id && !has_state
+    };
+    let rows = facts.members.iter().enumerate().map(|(at, member)| {
+        (row(facts, at, member, claims), facts.is_removed(member) || is_former(member))
+    });
     rows.filter(|(row, is_removed)| !is_removed || is_shown(row) || is_named(row))
         .map(|(row, _)| row)
         .collect()
