@@ -27,6 +27,7 @@ mod other_programs;
 mod pages;
 mod passes;
 mod patroni;
+mod plain_user;
 mod pods;
 mod present;
 mod questions;

@@ -105,3 +105,17 @@ fn a_repeated_field_does_not_hide_an_entry() {
     let json = json.replace(r#""812""#, r#"["812","1"]"#);
     assert_eq!(read_files(&[("journal", json)]).facts.understood, 3);
 }
+
+#[test]
+fn a_flood_of_one_error_is_over_only_after_a_pause_longer_than_its_own() {
+    let error = "E0302 00:00:00.000000 7 controller.go:12] failed to sync the state of the node \
+        with the store: dial tcp 10.0.0.2:2379: connect: no route to host";
+    let burst = |lines| {
+        let calm = ("k3s", "I0302 00:00:00.000000 7 controller.go:12] synced");
+        [vec![("k3s", error); lines], vec![calm; 720]].concat()
+    };
+    let cause =
+        |entries: &[Entry<'_>]| diagnose_file("journal.log", as_text(entries)).verdict.primary;
+    assert_eq!(cause(&[burst(2200), burst(100)].concat()), Some(Code::NET_PARTITION));
+    assert_ne!(cause(&burst(2300)), Some(Code::NET_PARTITION));
+}

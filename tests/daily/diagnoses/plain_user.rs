@@ -1,0 +1,27 @@
+//! A collection that lacked the rights on a member is asked for again, as root.
+
+use serde_json::json;
+
+use crate::analysis::diagnose_files;
+
+/// Returns the questions about a bundle whose journal and data directory are in these states.
+fn questions(journal: &str, data_dir: &str) -> String {
+    let manifest = json!({
+        "format": "etcd-triage/bundle/1.0", "tool": { "name": "etcd-triage" }, "host": "db-1",
+        "rows": [
+            { "path": "nodes/db-1/journal/etcd.log", "kind": "journal", "state": journal },
+            { "path": "nodes/db-1/host/data-dir.txt", "kind": "host", "state": data_dir },
+        ],
+    });
+    let diagnosis = diagnose_files(&[("manifest.json", format!("{manifest:#}\n"))]);
+    json!(diagnosis.undecided).to_string()
+}
+
+#[test]
+fn root_is_asked_for_only_if_something_was_denied() {
+    let on_member = questions("denied", "denied");
+    assert!(on_member.contains("as root on db-1"), "{on_member}");
+    let unseen = questions("denied", "not found");
+    assert!(unseen.contains("as root") && !unseen.contains("found no etcd"), "{unseen}");
+    assert!(!questions("empty", "not found").contains("as root"));
+}
