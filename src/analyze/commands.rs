@@ -1,6 +1,7 @@
 //! Makes commands ready to paste: adds the etcdctl setup for this cluster, and a lookup command for
 //! each placeholder.
 
+mod container;
 mod endpoints;
 mod instance;
 mod setup;

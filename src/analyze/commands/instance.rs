@@ -1,5 +1,6 @@
 //! Lets the report's commands reach the same etcd as the collection did.
 
+use super::container::{has_tls, used_flag, with_variable};
 use crate::{
     facts::Facts,
     platform::{COLLECT, WATCH, shell_quote},
@@ -18,26 +19,32 @@ pub(super) fn keep_choice(command: &mut String, facts: &Facts) {
     }
 }
 
-/// Gives the etcdctl in a container the endpoint that the collection asked, where its default would
-/// be the host's other etcd, or the container's variable would conflict with a flag.
-pub(super) fn with_own_endpoint(wrapper: String, facts: &Facts) -> String {
+/// Gives the etcdctl in a container an endpoint, where its default would be the host's other etcd
+/// or lack TLS, or the container's variable would conflict with a flag. `answering` replaces the
+/// URL of a member that is down.
+pub(super) fn with_own_endpoint(
+    wrapper: String,
+    facts: &Facts,
+    answering: fn(&Facts, &str) -> String,
+) -> String {
     const VARIABLE: &str = "ETCDCTL_ENDPOINTS";
     let used = facts.connection.container_command().unwrap_or_default();
-    let is_needed = facts.has_named_instance() || used.contains(VARIABLE);
+    let urls = used_flag(facts, "endpoints").or(facts.connection.endpoints());
+    let is_needed =
+        facts.has_named_instance() || used.contains(VARIABLE) || urls.is_some() && has_tls(facts);
     if !is_needed || wrapper.contains(VARIABLE) || wrapper.contains("--endpoints") {
         return wrapper;
     }
-    let asked = used.split(' ').find_map(|word| word.strip_prefix("--endpoints="));
-    let urls = asked.or(facts.connection.endpoints());
-    let url = urls.and_then(|urls| urls.split(',').next()).unwrap_or("http://127.0.0.1:2379");
-    match wrapper.split_once(" exec ") {
-        Some((engine @ ("docker" | "podman"), rest)) => {
-            format!("{engine} exec --env={VARIABLE}=${{{VARIABLE}:-{url}}} {rest}")
-        }
+    let urls =
+        urls.map(|urls| if has_tls(facts) { answering(facts, urls) } else { urls.to_owned() });
+    let url = urls.as_deref().and_then(|urls| urls.split(',').next());
+    let default = url.unwrap_or("http://127.0.0.1:2379");
+    match (with_variable(&wrapper, &format!("ENDPOINTS=${{{VARIABLE}:-{default}}}")), url) {
+        (Some(with_default), _) => with_default,
         // crictl passes no variables, and a second flag would add to the first.
-        _ if urls.is_some() && facts.has_named_instance() => {
+        (None, Some(url)) if facts.has_named_instance() => {
             format!("{wrapper} $(echo \"$*\" | grep -q -e --endpoints || echo --endpoints={url})")
         }
-        _ => wrapper.clone(),
+        _ => wrapper,
     }
 }

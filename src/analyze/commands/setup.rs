@@ -1,6 +1,7 @@
 //! How etcdctl reaches this cluster: through a wrapper, or with variables for its endpoints and files.
 
 use super::{
+    container::{files_of_members, has_tls, with_certificates, with_variable},
     endpoints::{with_url, without_urls},
     instance::with_own_endpoint,
 };
@@ -125,7 +126,12 @@ impl Variables {
         let [ca, cert, key] = if has_files || connection.is_plain_http() {
             given
         } else {
-            ["ca", "cert", "key"].map(|name| rules::usual_path(facts, name))
+            match ["ca", "cert", "key"].map(|name| rules::usual_path(facts, name)) {
+                [None, None, None] if has_tls(facts) && !connection.is_answered() => {
+                    files_of_members(facts)
+                }
+                usual => usual,
+            }
         };
         let endpoints = connection
             .endpoints()
@@ -205,9 +211,12 @@ fn wrapper(facts: &Facts, is_outage: bool) -> Option<String> {
     let is_complete = of_platform.as_ref().is_some_and(|command| !command.contains('<'));
     let already_used = facts.connection.container_command().filter(|_| !is_complete);
     let command = already_used.map(str::to_owned).or(of_platform)?;
-    let command = with_own_endpoint(with_api_3(command, facts), facts);
+    let command = with_certificates(with_api_3(command, facts), facts);
+    let command = with_own_endpoint(command, facts, answering);
     // Without a terminal etcdctl cannot ask for the password.
-    let needs_password = asks_for_login(facts) && !command.contains("ETCDCTL_USER");
+    let had_login =
+        facts.connection.collected_command().is_some_and(|it| it.contains("ETCDCTL_USER"));
+    let needs_password = (had_login || asks_for_login(facts)) && !command.contains("ETCDCTL_USER");
     Some(if needs_password { format!("{command} --user='root:<PASSWORD>'") } else { command })
 }
 
@@ -218,7 +227,8 @@ fn with_api_3(wrapper: String, facts: &Facts) -> String {
         facts.has_older([3, 4, 0]) || facts.members.iter().all(|it| it.version.is_none());
     let is_needed = may_be_old && has_old_default_api(facts) && !wrapper.contains("ETCDCTL_API");
     let exec = wrapper.strip_suffix(" etcdctl").filter(|exec| is_needed && exec.contains(" exec "));
-    exec.map(|exec| format!("{exec} env ETCDCTL_API=3 etcdctl")).unwrap_or(wrapper)
+    let Some(exec) = exec else { return wrapper };
+    with_variable(&wrapper, "API=3").unwrap_or_else(|| format!("{exec} env ETCDCTL_API=3 etcdctl"))
 }
 
 /// Returns the program by which a wrapper reaches etcd from any machine.

@@ -67,6 +67,9 @@ pub struct ConnectionOptions {
     wrong_ports: Vec<u16>,
     /// The command that runs etcdctl in a container, with its options.
     container_command: Option<(OptionSource, String)>,
+    /// A command by which a collection got an answer inside a container. It names the container by
+    /// its ID, so only its options are of further use.
+    collected_command: Option<(OptionSource, String)>,
 }
 
 impl ConnectionOptions {
@@ -102,6 +105,11 @@ impl ConnectionOptions {
         self.container_command.as_ref().map(|(_, command)| command.as_str())
     }
 
+    /// Returns a command by which a collection got an answer inside etcd's container.
+    pub(crate) fn collected_command(&self) -> Option<&str> {
+        self.collected_command.as_ref().map(|(_, command)| command.as_str())
+    }
+
     /// Whether etcdctl got an answer on the host itself.
     pub fn is_answered(&self) -> bool {
         let by_files = self.files.as_ref().is_some_and(|(way, _)| *way == OptionSource::Answered);
@@ -117,6 +125,13 @@ impl ConnectionOptions {
     pub(in crate::facts) fn take_command(&mut self, command: &Untrusted, way: OptionSource) {
         let words = words(command);
         let Some(at) = etcdctl(&words) else {
+            let is_answer = way == OptionSource::Answered && command.raw().contains("--endpoints");
+            if let [api, rest @ ..] = words.as_slice()
+                && api == "ETCDCTL_API=3"
+                && let Some(command) = container_prefix(rest).filter(|_| is_answer)
+            {
+                take_better(&mut self.collected_command, (way, command));
+            }
             return if let Some(command) = container_prefix(&words) {
                 take_better(&mut self.container_command, (way, command));
             };
