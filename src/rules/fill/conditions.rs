@@ -80,6 +80,10 @@ impl StepContext<'_> {
                 self.holds("container-settings")
                     && (self.holds("copy-first") || self.holds("may-need-copy"))
             }
+            "recreated-by-hand" => {
+                let edit = "{edit-settings} --initial-cluster-state";
+                self.holds("container-settings") && self.edit(edit, None).is_none()
+            }
             "may-need-copy" => {
                 (self.holds("ends") || self.holds("crashed"))
                     && !self.facts.is_served()
