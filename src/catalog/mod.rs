@@ -1,6 +1,7 @@
 //! Tables about etcd and related programs: log messages, signs, published defects and removed
 //! flags.
 
+pub mod application_errors;
 pub(crate) mod defects;
 mod flags;
 mod ids;

@@ -34,7 +34,8 @@ pub(super) fn job_run(line: &[u8]) -> Option<String> {
     if line.starts_with('{') { unit_run(&line) } else { cron_run(&line) }
 }
 
-fn is_name(text: &str, marks: &str) -> bool {
+/// Whether a text is a short name of letters, digits and `marks`.
+pub(super) fn is_name(text: &str, marks: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || marks.contains(c);
     (1..=100).contains(&text.len()) && !text.starts_with('-') && text.chars().all(is_plain)
 }
@@ -56,10 +57,16 @@ fn unit_run(line: &str) -> Option<String> {
         2 => format!("{unit}: Deactivated successfully."),
         _ => format!("{unit}: Failed."),
     };
+    Some(format!("{} systemd[1]: {text}", journal_header(&entry)?))
+}
+
+/// Returns the time and the host of an entry of the journal.
+pub(super) fn journal_header(entry: &Value) -> Option<String> {
+    let field = |name: &str| entry.get(name)?.as_str();
     let at =
         jiff::Timestamp::from_microsecond(field("__REALTIME_TIMESTAMP")?.parse().ok()?).ok()?;
     let host = field("_HOSTNAME").filter(|host| is_name(host, "_.-")).unwrap_or("localhost");
-    Some(format!("{} {host} systemd[1]: {text}", at.strftime("%Y-%m-%dT%H:%M:%S+0000")))
+    Some(format!("{} {host}", at.strftime("%Y-%m-%dT%H:%M:%S+0000")))
 }
 
 fn cron_run(line: &str) -> Option<String> {

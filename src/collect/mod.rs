@@ -5,6 +5,7 @@
 
 mod allowlist;
 mod budget;
+mod client_errors;
 mod conditions;
 mod cost;
 mod figures;

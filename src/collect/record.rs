@@ -21,6 +21,7 @@ use sha2::{Digest, Sha256};
 use super::{
     Step,
     allowlist::AnswerFilter,
+    client_errors::client_error,
     job_runs::job_run,
     newest_first::NewestFirst,
     plan::filters::{QUOTED_COMMANDS, remove_quoted_settings},
@@ -86,6 +87,8 @@ pub(super) struct Recorder<'a> {
     is_recording: bool,
     /// Whether the lines are reduced to the runs of jobs.
     is_job_runs: bool,
+    /// Whether the lines are reduced to the errors of services about etcd.
+    is_client_errors: bool,
     /// Set if the output is an answer of systemd or of a container engine.
     answer: Option<AnswerFilter>,
     /// If not empty, only lines that contain one of these strings are kept.
@@ -141,6 +144,7 @@ impl<'a> Recorder<'a> {
             redactor,
             landmarks,
             is_job_runs: false,
+            is_client_errors: false,
             answer: None,
             only: &[],
             line: Vec::new(),
@@ -159,6 +163,7 @@ impl<'a> Recorder<'a> {
     /// Applies the filters that the options of a step name.
     pub(super) fn filtered_for(mut self, step: &Step) -> Self {
         self.is_job_runs = step.has_option("runs");
+        self.is_client_errors = step.has_option("errors");
         self.answer = AnswerFilter::of(step);
         self.only(step.line_filter())
     }
@@ -180,10 +185,11 @@ impl<'a> Recorder<'a> {
             }
             return Ok(());
         }
-        if self.is_job_runs {
+        if self.is_job_runs || self.is_client_errors {
             self.dropped_bytes = 0;
-            let Some(run) = job_run(&line) else { return Ok(()) };
-            line = run.into_bytes();
+            let reduced = if self.is_job_runs { job_run(&line) } else { client_error(&line) };
+            let Some(reduced) = reduced else { return Ok(()) };
+            line = reduced.into_bytes();
         }
         if !self.only.is_empty() && quotes_command(&line) {
             self.dropped_bytes = 0;

@@ -11,8 +11,8 @@ use std::time::Duration;
 pub use sharing::ScriptSharing;
 
 use super::{
-    ByteBudget, Login, Options, Stop, allowlist, budget, conditions, figures, job_runs, learners,
-    other_members, pace,
+    ByteBudget, Login, Options, Stop, allowlist, budget, client_errors, conditions, figures,
+    job_runs, learners, other_members, pace,
     plan::{
         self, connection, etcdctl, fetch,
         filters::{LINE_FILTERS, QUOTED_COMMANDS, QUOTED_SETTINGS},
@@ -28,7 +28,7 @@ use crate::{
         FORMAT,
         failed_checks::{FAILED_CHECKS, REFUSALS},
     },
-    catalog::messages::Landmarks,
+    catalog::{application_errors, messages::Landmarks},
     redact::{COMMANDS, SETTINGS},
 };
 
@@ -171,10 +171,18 @@ fn given(options: &Options, deadline: Duration) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// Returns the template values for the runs of jobs and the files of sysstat.
+/// Returns the template values for the runs of jobs, the errors of services and the files of sysstat.
 fn history(options: &Options) -> Vec<(&'static str, String)> {
     let [from, to] = options.window.widest_from_any_time();
     vec![
+        ("OTHER_WRITERS", awk_list(client_errors::OTHER_WRITERS.split(' '), " ")),
+        ("REQUEST_MARKS", client_errors::REQUEST_MARKS.join("|")),
+        ("FAILURE_MARKS", client_errors::FAILURE_MARKS.join("|")),
+        ("ROUTINE_MARKS", client_errors::ROUTINE_MARKS.join("|")),
+        ("NOT_FOUND_MARKS", client_errors::NOT_FOUND_MARKS.join("|")),
+        ("ERROR_TEXTS", awk_list(application_errors::TEXTS.iter().map(|(text, _)| *text), "|")),
+        ("API_ABSENT", application_errors::NO_V2_API.to_owned()),
+        ("OTHER_ERROR", application_errors::OTHER.to_owned()),
         ("HISTORY_FROM", from.to_string()),
         ("HISTORY_TO", to.to_string()),
         ("SAR_FOLDERS", site::history::SAR_FOLDERS.join(" ")),
@@ -311,6 +319,14 @@ pub fn with_login(script: &str, login: &Login) -> String {
 /// Quotes any string for a POSIX shell.
 fn quoted(words: &str) -> String {
     format!("'{}'", words.replace('\'', r"'\''"))
+}
+
+/// Joins plain words for a string of awk, which goes on over several lines.
+fn awk_list<'w>(words: impl Iterator<Item = &'w str>, separator: &str) -> String {
+    const WORDS_PER_LINE: usize = 3;
+    let words: Vec<&str> = words.collect();
+    let lines: Vec<String> = words.chunks(WORDS_PER_LINE).map(|it| it.join(separator)).collect();
+    lines.join(&format!("{separator}\" \\\n  \""))
 }
 
 /// Returns a grep `-e` argument for each literal string.

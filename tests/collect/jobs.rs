@@ -137,3 +137,42 @@ fn a_filtered_log_keeps_no_settings_that_an_error_repeats() {
     site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
     assert_eq!(site.text("journal/kube-apiserver.log"), kept, "the script");
 }
+
+#[test]
+fn only_fixed_words_are_kept_of_the_errors_of_services() {
+    let entries = [
+        (
+            "shop",
+            "java",
+            r#"put "s3cret": etcdserver: Request is too large"#,
+            "request is too large",
+        ),
+        ("shop", "bash", "http://a:s3cret@db:2379/v2/keys: error: 404", "404 from the v2 api"),
+        ("shop", "etcdctl", "Error: s3cret", "other error"),
+        ("shop", "java", "db:5432: connection refused", ""),
+        ("shop", "java", "connected to db:2379", ""),
+        ("shop", "java", "failed to read /var/log/etcd.log", ""),
+        ("shop", "java", "db:2379: error: context canceled", ""),
+        ("store", "etcd", "db:2379: connection refused", ""),
+        ("etcd", "bash", "db:2379: connection refused", ""),
+    ];
+    let (mut lines, mut kept) = (String::new(), String::new());
+    for (unit, program, message, text) in entries {
+        let entry = serde_json::json!({
+            "__REALTIME_TIMESTAMP": "1772532060000000", "_HOSTNAME": "db-2", "_COMM": program,
+            "_SYSTEMD_UNIT": format!("{unit}.service"), "MESSAGE": message,
+        });
+        lines.insert_str(0, &format!("{entry}\n"));
+        if !text.is_empty() {
+            kept.extend(["2026-03-03T10:01:00+0000 db-2 shop.service: ", text, "\n"]);
+        }
+    }
+    let site = Site::healthy();
+    site.answer("all", &lines);
+    site.tool("journalctl", r#"case "$*" in *'json -r'*) cat "$ANSWERS/all";; esac"#);
+    site.collect(&["--interval", "0s"]);
+    assert_eq!(site.text("host/client-errors.txt"), kept);
+    site.take();
+    site.run_in(&["dash"], &site.script(&["--interval", "0s"]));
+    assert_eq!(site.text("host/client-errors.txt"), kept);
+}

@@ -12,6 +12,9 @@ use crate::{
 
 const ONLY_RUNS: &str = "only the time and the name of each program or unit are kept";
 
+/// The note on the row with the errors of other services.
+const ONLY_ERRORS: &str = "of errors about etcd, only the time, the unit and a fixed text are kept";
+
 /// Describes the commands that would be run and the files that would be read.
 pub(super) fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
     let mut text = format!("{}\n", words.collect.found);
@@ -50,6 +53,7 @@ pub(super) fn dry_run(plan: &Plan, job: &Job, words: &Words) -> String {
             When::NoCron => Some(words.translate("if the journal has no cron runs")),
         });
         notes.extend(step.has_option("runs").then(|| words.translate(ONLY_RUNS)));
+        notes.extend(step.has_option("errors").then(|| words.translate(ONLY_ERRORS)));
         notes.extend(step.is_for_members().then(|| words.collect.members.to_owned()));
         match &step.action {
             StepAction::Run { file: None, .. } => notes.push(words.collect.absent.to_owned()),

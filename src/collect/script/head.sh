@@ -16,6 +16,7 @@
 #   Of etcd's unit, variables, manifest, container and mounts it keeps only the values whose names are listed in section 2.
 #   If `etcd-triage watch` has recorded this host, it copies those recordings.
 #   Of the runs of cron and systemd it keeps the time and the name of the program or unit, never the arguments.
+#   Of the errors of other services about etcd it keeps the time, the unit and a fixed text, never the message.
 # Writes: a private folder, which is then replaced by the archive, and nothing else. It leaves 100 MiB free, or a tenth of a small disk.
 # Never: changes or lists etcd keys, reads their values, defragments, compacts, takes a snapshot, reads a private key (it only passes the
 #   path to etcdctl and curl), opens a connection itself, prompts for a password or changes a setting. `cut_secrets` removes passwords,

@@ -1,6 +1,6 @@
-# Reduces the lines about runs of cron and systemd to their time, host and program or unit. Arguments and descriptions can hold passwords.
-only_job_runs() {
-  tr -d '\000' | awk -v ids='@UNIT_MESSAGE_IDS@' -v q="'" '
+# The functions of awk for entries of the journal.
+# shellcheck disable=SC2016 # awk expands them
+of_entries='
 function among(word, list) { return word != "" && index(" " list " ", " " word " ") }
 function is_name(word) { return word ~ /^[A-Za-z0-9_.+][A-Za-z0-9_.+-]*$/ && length(word) <= 100 }
 function field(name,  text) { if (!match($0, "\"" name "\" ?: ?\"[^\"]*")) return ""
@@ -8,7 +8,11 @@ function field(name,  text) { if (!match($0, "\"" name "\" ?: ?\"[^\"]*")) retur
 function utc(s,  days, year, month, size) { days = int(s / 86400); s -= days * 86400
   for (year = 1970; days >= (size = year % 4 ? 365 : 366); year++) days -= size
   for (month = 1; days >= (size = month == 2 ? 28 + !(year % 4) : 30 + (month + int(month / 8)) % 2); month++) days -= size
-  return sprintf("%d-%02d-%02dT%02d:%02d:%02d+0000", year, month, days + 1, s / 3600, s % 3600 / 60, s % 60) }
+  return sprintf("%d-%02d-%02dT%02d:%02d:%02d+0000", year, month, days + 1, s / 3600, s % 3600 / 60, s % 60) }'
+
+# Reduces the lines about runs of cron and systemd to their time, host and program or unit. Arguments and descriptions can hold passwords.
+only_job_runs() {
+  tr -d '\000' | awk -v ids='@UNIT_MESSAGE_IDS@' -v q="'" "$of_entries"'
 function program_of(text,  n, w, i, word, name, ends, prepares, lock, program) { program = "unknown"
   sub(/([\\`%#]|[$][({]).*/, "*", text); gsub("\"[^\"]*(\"|$)|" q "[^" q "]*(" q "|$)", "*", text)
   n = split(text, w, " ")
@@ -39,6 +43,23 @@ BEGIN { split(ids, id, " ") }
     program = program_of(text)
   } else next
   print substr($0, 1, index($0, " " tag)) name "[" pid "]: (-) " (among($i, "CMD starting") ? "CMD" : "CMDEND") " (" program ")" }'
+}
+
+# Reduces the errors of services about etcd to their time, host, unit and one of the fixed texts below. No part of a message is copied.
+only_client_errors() {
+  tr -d '\000' | grep -i -e etcd -e 2379 -e clientv3 | awk "$of_entries"'
+function first(list,  n, w, i) { n = split(list, w, "|"); for (i = 1; i <= n; i++) if (index(message, w[i])) return w[i]; return "" }
+BEGIN { writers = "@OTHER_WRITERS@"
+  texts = "@ERROR_TEXTS@" }
+/^[{]/ { gsub(/\\./, "~"); unit = field("_SYSTEMD_UNIT"); program = field("_COMM")
+  if (unit !~ /^[A-Za-z0-9_.@:][A-Za-z0-9_.@:-]*[.]service$/ || length(unit) > 100 || unit ~ /etcd/ || among(program, writers)) next
+  at = field("__REALTIME_TIMESTAMP"); host = field("_HOSTNAME"); message = tolower(field("MESSAGE"))
+  asks = program == "etcdctl" || first("@REQUEST_MARKS@") != ""
+  if (at !~ /^[0-9]+$/ || length(at) != 16 || !(asks || index(message, "etcd"))) next
+  if (first("@ROUTINE_MARKS@") != "") next
+  text = asks && index(message, "/v2/") && first("@NOT_FOUND_MARKS@") != "" ? "@API_ABSENT@" : first(texts)
+  if (text == "" && asks && first("@FAILURE_MARKS@") != "") text = "@OTHER_ERROR@"
+  if (text != "") print utc(substr(at, 1, 10) + 0) " " (is_name(host) ? host : "localhost") " " unit ": " text }'
 }
 
 # changed_since SECONDS FILE...: prints the readable files that were last changed at or after a time, each behind that time.

@@ -341,6 +341,7 @@ wanted() {
   case $how in
     @FILTERS@
     *runs*) only_job_runs ;;
+    *errors*) only_client_errors ;;
     *properties*) only_properties ;;
     *fields*) only_fields ;;
     *) case $out in */etcd-config.txt) only_settings ;; */host/unit-*) only_status ;; */http/vars*.json) only_flags ;; *) cat ;; esac ;;
@@ -577,7 +578,8 @@ count_row() {
   case $state in '' | collected | empty | truncated | skipped | withheld) ;; *) is_failed_check || missing=$((missing + 1)) ;; esac
   # An error of journalctl is reported, but scripts rely on exit code 0 for it.
   case "$state $path $why" in
-    'failed journal/'*' ended with 1:'* | 'failed history/jobs-'*' ended with 1:'*) journal_errors=$((journal_errors + 1)) ;;
+    'failed journal/'*' ended with 1:'* | 'failed history/jobs-'*' ended with 1:'* | 'failed host/client-errors'*' ended with 1:'*)
+      journal_errors=$((journal_errors + 1)) ;;
   esac
   if [ -n "$ms" ] && [ "$does" = run ]; then commands=$((commands + 1)); fi
 }

@@ -36,6 +36,7 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
         &[
             "journal/kube-apiserver.log",
             "journal/kube-proxy.log",
+            "host/client-errors.txt",
             "logs/kube-apiserver-container.log",
         ],
     ),
