@@ -1,6 +1,7 @@
 //! Reads one text: the layout module finds prompts and commands, and the parsers read the output.
 
 mod api_server;
+mod applications;
 mod export;
 mod history;
 mod instance;
@@ -114,6 +115,9 @@ fn read_with(
         return Text { extract: Box::new(read_peer(lines)), ..Text::default() };
     }
     if let Some(text) = instance::read_alone(lines).or_else(|| kubelet::read_alone(lines)) {
+        return text;
+    }
+    if let Some(text) = applications::read_alone(lines) {
         return text;
     }
     let relevance = relevance(lines.source().path());

@@ -314,6 +314,13 @@ impl FactsBuilder {
         if let Some((log, host)) = extract.kubelet.as_ref().zip(node) {
             self.facts.kubelet_logs.entry(host.into()).or_default().join(log, row_setting.started);
         }
+        if let Some((host, at)) = node.zip(row_setting.started)
+            && extract.application_errors.all().next().is_some()
+        {
+            self.facts
+                .application_errors
+                .insert(host.into(), (at, std::mem::take(&mut extract.application_errors)));
+        }
         patroni::enter(&mut self.facts.patroni, &extract.patroni, node, row_setting.started);
         self.api_server_files.extend(
             extract.api_server.map(|file| {

@@ -26,6 +26,7 @@ use crate::{
     bundle::{EndedBy, Quote, RowState},
     catalog::{MessageId, WriterKind, has_etcd_format, normalize_line},
     parse::{
+        application_errors::ApplicationErrors,
         config::cmdline::EtcdFlags,
         etcdctl::{Status, hex_id},
         host::{df::FileSystem, listing::Listing, ping::Ping},
@@ -341,6 +342,8 @@ pub struct Facts {
     pub instances: Vec<instance::Instance>,
     /// The failures that each kubelet and its runtime logged, by host.
     pub kubelet_logs: BTreeMap<Untrusted, KubeletLog>,
+    /// The errors of each host's services about etcd, with the time at which they were read.
+    pub application_errors: BTreeMap<Untrusted, (When, ApplicationErrors)>,
     /// The Kubernetes API servers, sorted by host.
     pub api_servers: Vec<ApiServer>,
     /// The writes in the collected logs, by resource of Kubernetes.

@@ -4,6 +4,7 @@ use std::{ops::RangeInclusive, sync::Arc};
 
 use super::{
     api_server::ApiServerFile,
+    application_errors::ApplicationErrors,
     commands,
     config::{
         cmdline::{EtcdFlags, Ps},
@@ -105,6 +106,8 @@ pub struct Extract {
     pub instance: Option<Box<InstanceFile>>,
     /// The summary of a collected log of the kubelet or its runtime.
     pub kubelet: Option<Box<KubeletLog>>,
+    /// The errors that a host's services logged about etcd.
+    pub application_errors: ApplicationErrors,
     /// The writes in a collected log, by resource of Kubernetes.
     pub logged_writes: LoggedWrites,
     /// The ranges of lines that hold only measurements and no messages, in ascending order.

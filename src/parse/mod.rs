@@ -2,6 +2,7 @@
 
 mod alerts;
 pub mod api_server;
+pub mod application_errors;
 pub mod commands;
 pub mod config;
 pub mod duration;

@@ -3,6 +3,7 @@
 //! Rules and heuristics say why something is wrong. They read everything else from this module.
 
 pub mod age;
+pub mod applications;
 pub mod claims;
 pub mod clients;
 pub mod continuity;

@@ -5,6 +5,7 @@ use super::{Change, VerdictBuilder, is_backup_fault, relations::Relations};
 use crate::{
     diagnosis::{ClientRow, Code, Finding, Impact, Kinship, Outcome, Severity, State, rank},
     rules::{RULES, RuleRelations, can_wait, health, risks::is_of_future},
+    state::applications,
 };
 
 impl VerdictBuilder<'_> {
@@ -60,6 +61,7 @@ impl VerdictBuilder<'_> {
 
     pub(super) fn has_failing_client(&self) -> bool {
         self.clients.iter().any(ClientRow::is_active)
+            || applications::failing(self.case.facts).next().is_some()
     }
 
     pub(super) fn weigh_health(&mut self) {

@@ -3,6 +3,7 @@
 use jiff::SignedDuration;
 
 use super::prelude::*;
+use crate::catalog::application_errors::NO_LEASE;
 
 /// Grants per second that count as a lease storm. A small cluster serves under 200 requests per
 /// second in total (etcd's hardware guide, "Small cluster", 3.1 to 3.6), and each grant and each
@@ -53,7 +54,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         }
     }
     let Some(mut draft) = FindingBuilder::from_lines("active", shown) else {
-        return RuleResult::from_findings(None, is_known);
+        let of_service = applications::draft(facts, "ended", |error| error.text == NO_LEASE);
+        return RuleResult::from_findings(of_service, is_known);
     };
     // Every member counts the same grants, so several members are not independent evidence.
     draft.harms(Harm::None).value("granted", max_granted).counted(max_granted as u64);

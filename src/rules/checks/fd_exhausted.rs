@@ -1,6 +1,7 @@
 //! `fd.exhausted`: etcd has reached, or is about to reach, its limit of open files.
 
 use super::prelude::*;
+use crate::catalog::application_errors::NO_DESCRIPTOR;
 use crate::facts::{Port, Reach};
 use crate::parse::tool_output::Listener;
 use crate::state::inspection::capacity::RESERVED_FDS;
@@ -39,6 +40,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     }
     if drafts.is_empty() {
         drafts.extend(by_long_queue(facts).or_else(|| by_inotify(facts)));
+    }
+    if drafts.is_empty() {
+        let of_service = || applications::draft(facts, "of-client", |it| it.text == NO_DESCRIPTOR);
+        drafts.extend(local_ports::used_up(facts).or_else(of_service));
     }
     if let Some(member) = member_ignoring_clients(facts).filter(|_| drafts.is_empty()) {
         let missing = vec!["/proc/PID/limits and /proc/PID/fd of that member"];

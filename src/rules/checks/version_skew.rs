@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::prelude::*;
+use crate::catalog::application_errors::NO_V2_API;
 use crate::words::ITEM_SEPARATOR;
 
 /// The page variant for leftover v2 API data.
@@ -34,7 +35,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             .for_each(|draft| draft.demote_members_to_observers("peers", "peers-over"));
     }
     if drafts.is_empty() {
-        drafts.extend(by_client(facts).or_else(|| mixed(facts)));
+        drafts.extend(by_service(facts).or_else(|| by_client(facts)).or_else(|| mixed(facts)));
     }
     RuleResult::from_logs(facts, drafts)
 }
@@ -79,6 +80,24 @@ fn by_client(facts: &Facts) -> Option<FindingBuilder> {
     let (log, sighting) = facts.sightings(msg::CLIENT_API_ABSENT).next()?;
     let mut draft = FindingBuilder::new("api", line_of(facts, log, &sighting.last));
     draft.harms(Harm::None).counted(sighting.count);
+    Some(draft)
+}
+
+/// Reports a service that gets status 404 from the v2 API, if the member on its host does not serve
+/// that API. Otherwise the status means a missing key.
+fn by_service(facts: &Facts) -> Option<FindingBuilder> {
+    let mut draft = applications::draft(facts, "api", |error| error.text == NO_V2_API)?;
+    let at = *draft.seen_by.first()?;
+    let version = facts.member(at)?.version.as_ref()?.raw();
+    let is_on_by_default = text::starts_with_any(version, &["2.", "3.0.", "3.1.", "3.2.", "3.3."]);
+    let setting = || facts.running_setting(at, "enable-v2");
+    if setting().on().is_some() || is_on_by_default && setting().set().is_none() {
+        return None;
+    }
+    if is_on_by_default || text::starts_with_any(version, &["3.4.", "3.5."]) {
+        let line = setting().set().map(|it| member_evidence(facts, at, &it.quote));
+        draft.reword("v2-off").for_members([at]).show(line);
+    }
     Some(draft)
 }
 

@@ -46,6 +46,7 @@ pub(super) fn current_episode(facts: &Facts, words: &Words) -> Option<Trouble> {
         Kind::Crash | Kind::Restart | Kind::DiskStall | Kind::LeaderMove => &[],
     };
     Some(Trouble {
+        ask: None,
         why: sentence(facts, &history, words)?,
         shown: Some(history.worst()?.mark.quote.clone()),
         suspects,

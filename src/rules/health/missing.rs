@@ -57,7 +57,13 @@ pub(super) fn gap(
         is_possible_cause: false,
     };
     let health = || vec![words.kinds.health];
-    if let Some(Trouble { why, shown, member, .. }) = trouble {
+    if let Some(Trouble { why, shown, member, ask, .. }) = trouble {
+        if let Some((host, ask)) = ask {
+            let values = Values::from([("hosts", host.escaped().to_string())]);
+            let how = Some(fill(words.next.ask_on_host, &values));
+            let gap = new_gap(why, vec![words.trouble.service_log], ask, member.as_slice());
+            return Some(Gap { shown, how, hosts: vec![host], ..gap });
+        }
         // If all members are already shown healthy, do not ask for that again.
         let gap = if facts.all_healthy().is_some() {
             let missing = vec![words.kinds.log, words.kinds.metrics_twice];

@@ -1,10 +1,12 @@
 //! Weighs the evidence that a cluster is healthy, for the verdicts `healthy` and
 //! `healthy.transient`.
 
+mod applications;
 mod clients;
 mod episodes;
 mod grounds;
 mod last_log_line;
+mod lasting_warnings;
 mod logged;
 mod members;
 mod metrics;

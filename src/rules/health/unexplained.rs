@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    clients, episodes, last_log_line::unexplained_exit, logged::logged_problem, members, metrics,
+    applications, clients, episodes, last_log_line::unexplained_exit,
+    lasting_warnings::lasting_warning, logged::logged_problem, members, metrics,
 };
 use crate::{
     bundle::Quote,
@@ -37,11 +38,13 @@ pub(super) struct Trouble {
     pub(super) suspects: &'static [Code],
     /// The member that has the problem.
     pub(super) member: Option<MemberIndex>,
+    /// A host and a command that tell more than etcd's log and metrics.
+    pub(super) ask: Option<(Untrusted, String)>,
 }
 
 impl Trouble {
     pub(super) fn new(why: String, shown: Option<Quote>) -> Self {
-        Self { why, shown, suspects: &[], member: None }
+        Self { why, shown, suspects: &[], member: None, ask: None }
     }
 }
 
@@ -79,6 +82,11 @@ const CHECKS: &[(Check, bool)] = &[
     (platform_objection, false),
     (restart_loop, true),
     (user_reported_fault, false),
+    (applications::failing_service, true),
+    (applications::failing_requests, true),
+    (applications::waiting_connections, true),
+    (lasting_warning, true),
+    (applications::unseen_outlier, true),
 ];
 
 /// Returns the first problem, such as contradictory responses, differing data, metrics beyond the

@@ -109,6 +109,14 @@ fn error_tail(error: &str) -> String {
 /// The error can be the client's own fault, so this is a warning with unknown impact. If the
 /// queried members are healthy for other clients, there is no impact.
 pub(in crate::rules) fn draft(facts: &Facts, reasons: &[Reason]) -> Option<FindingBuilder> {
+    from_failures(facts, reasons).or_else(|| {
+        super::applications::draft(facts, "clients", |error| {
+            error.reason.is_some_and(|reason| reasons.contains(&reason))
+        })
+    })
+}
+
+fn from_failures(facts: &Facts, reasons: &[Reason]) -> Option<FindingBuilder> {
     let mut failures = current_failures(facts);
     failures.retain(|failure| {
         failure.reason.is_some_and(|reason| reasons.contains(&reason))

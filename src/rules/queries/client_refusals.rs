@@ -1,9 +1,9 @@
 //! Client requests that etcd rejects, from log lines and from gRPC response counters.
 
-use super::client_failures;
+use super::{applications, client_failures, request_limits::blame_lowered_limit};
 use crate::{
     bundle::Quote,
-    catalog::{MessageId, messages::Reason, msg},
+    catalog::{MessageId, application_errors::MANY_OPERATIONS, messages::Reason, msg},
     diagnosis::{Counted, Evidence, Severity},
     facts::{Facts, Failure, SampledMetrics},
     parse::{
@@ -16,6 +16,7 @@ use crate::{
     },
     state::age::is_long_over,
     state::age::{current_failures, is_past},
+    state::applications::{failed_requests, failing, uptime_secs},
     state::claims::counts,
     state::limits::CURRENT_FAULT_WINDOW,
     text::Untrusted,
@@ -67,22 +68,25 @@ impl Refusal {
         let is_counted = answers >= MIN_RESPONSES
             && !is_used(facts, self.unless)
             && !are_of_etcdctl(facts, self.code);
+        let ongoing = self.ongoing(facts);
+        let has_failing_client = !client_errors.is_empty() || !ongoing.is_empty();
         let is_logged =
-            (lines >= self.fewest || is_leaders) && !seen.is_empty() || !client_errors.is_empty();
+            (lines >= self.fewest || is_leaders) && !seen.is_empty() || has_failing_client;
         // etcd's log and the clients report the same errors, so count them once.
         let lines = if lines >= self.fewest {
             lines
         } else {
             lines.max(client_errors.iter().map(|failure| failure.count).sum())
         };
-        let is_over = is_logged && !is_active && client_errors.is_empty();
+        let is_over = is_logged && !is_active && !has_failing_client;
         let last = seen.last().map(|(_, mark)| mark.clone()).filter(|_| is_logged);
         // Quote both sides: one shows the client's address, the other the keys.
         let most = if seen.is_empty() { usize::MAX } else { 3 };
         let client_evidence = client_errors
             .into_iter()
             .take(most)
-            .map(|failure| client_failures::evidence(facts, failure));
+            .map(|failure| client_failures::evidence(facts, failure))
+            .chain(ongoing);
         let shown =
             client_evidence.chain(seen.into_iter().map(|(line, _)| line)).filter(|_| is_logged);
         let variant = if is_logged { "active" } else { "counted" };
@@ -117,12 +121,28 @@ impl Refusal {
             .recovered_if(is_over)
             .confirmed_if(is_logged && is_counted)
             .state_count(refusals)
-            .counted(if is_logged { lines } else { answers });
+            .counted(if is_logged { lines.max(1) } else { answers });
         if let Some(last) = last {
             draft.time_range(None, moment(&last));
         }
         self.more.into_iter().for_each(|more| more(facts, &mut draft));
         RuleResult::Fail(vec![draft])
+    }
+
+    /// Returns a service's error and a rising counter of failed logins, as far as they show this refusal.
+    fn ongoing(&self, facts: &Facts) -> Vec<Evidence> {
+        let service = failing(facts).find(|(_, error)| error.reason == Some(self.reason));
+        let logins = failed_requests(facts)
+            .filter(|failed| failed.is_rising && self.reason == Reason::AuthRefused)
+            .find(|failed| {
+                failed.method.raw() == "Authenticate" && failed.code.raw() == "InvalidArgument"
+            });
+        let logins = logins.map(|it| member_evidence(facts, it.member, it.counter.quote()));
+        service
+            .map(|(host, error)| applications::line(host, error))
+            .into_iter()
+            .chain(logins)
+            .collect()
     }
 
     /// Collects the refusals in the members' logs.
@@ -229,16 +249,18 @@ pub(in crate::rules) fn of_tokens(facts: &Facts, draft: &mut FindingBuilder) {
     }
 }
 
-/// Rewords the finding if a transaction has too many operations rather than too many bytes.
+/// Rewords the finding if a transaction has too many operations, or if a limit was lowered.
 pub(in crate::rules) fn of_operations(facts: &Facts, draft: &mut FindingBuilder) {
     let is_seen = |id: MessageId| facts.sightings(id).next().is_some();
     let has_client_error =
         || facts.errors.iter().any(|error| error.text.raw().contains("too many operations in txn"));
-    if (is_seen(msg::CLIENT_TOO_MANY_OPERATIONS) || has_client_error())
+    let is_quoted = draft.lines().any(|line| line.contains(MANY_OPERATIONS));
+    if (is_seen(msg::CLIENT_TOO_MANY_OPERATIONS) || has_client_error() || is_quoted)
         && !is_seen(msg::CLIENT_REQUEST_TOO_LARGE)
     {
         draft.reword_active("operations");
     }
+    blame_lowered_limit(facts, draft);
 }
 
 /// etcd's errors for a client without a user name, or whose certificate matches no user.
@@ -333,14 +355,7 @@ fn is_current(facts: &Facts, measured: &SampledMetrics, row: &Sample) -> bool {
     let earlier = before.map(|sample| {
         sample.labelled(Metric::GrpcHandled).iter().find(same).map_or(0.0, Sample::value)
     });
-    let collected = facts
-        .collected
-        .as_ref()
-        .and_then(|(when, _)| when.instant())
-        .map(|at| at.as_duration().as_secs_f64());
-    let age =
-        collected.zip(measured.gauge(Metric::ProcessStartTime)).map(|(now, start)| now - start);
-    age.is_some_and(|age| age < CURRENT_FAULT_WINDOW.as_secs_f64())
+    uptime_secs(facts, measured).is_some_and(|age| age < CURRENT_FAULT_WINDOW.as_secs_f64())
         || earlier.is_some_and(|earlier| row.value() > earlier)
 }
 

@@ -93,7 +93,7 @@ pub(in crate::rules) fn behind_load(
     code: Code,
     evidence: &[Evidence],
 ) -> Vec<Untrusted> {
-    let mut clients = named(evidence, &[]);
+    let mut clients = named(evidence, &super::applications::quoted_units(facts, evidence));
     if clients.is_empty() {
         clients.extend(typed(facts, evidence));
     }
@@ -133,7 +133,9 @@ fn busy(facts: &Facts, weight: Weight) -> Vec<Untrusted> {
 pub(in crate::rules) fn named(evidence: &[Evidence], further: &[Untrusted]) -> Vec<Untrusted> {
     let mut clients: Vec<Untrusted> = Vec::new();
     for text in evidence.iter().map(|shown| shown.quote.excerpt().raw().replace('\\', "")) {
-        let names = values_after(&text, NAMES);
+        let mut names = values_after(&text, NAMES);
+        // `collect` removes the name of a refused user, which may be a password.
+        names.retain(|name| !name.ends_with(" removed]"));
         // A local address identifies no client.
         let addresses = values_after(&text, ADDRESSES)
             .into_iter()

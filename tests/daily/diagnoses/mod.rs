@@ -2,6 +2,7 @@
 
 mod all_clear;
 mod api_server;
+mod applications;
 mod certainty;
 mod classifier;
 mod coming_up;

@@ -1,0 +1,119 @@
+//! Signs that applications fail although the members pass their health checks.
+
+use super::unexplained::{Trouble, trouble_at};
+use crate::{
+    catalog::application_errors::OTHER,
+    facts::{Facts, MemberIndex, SampledMetrics},
+    parse::metrics::Metric,
+    platform::shell_quote,
+    rules::queries::tool_output,
+    state::{
+        applications::{failed_requests, failing, uptime_secs},
+        limits::{QUIET_TIME, START_GRACE},
+    },
+    words::Words,
+};
+
+/// A member stands out with this many times the figure of each other member. Our own value.
+const OUTLIER_FACTOR: f64 = 5.0;
+
+/// More open files than a member needs for itself and one API server, which has about 150
+/// connections.
+const MANY_OPEN_FILES: f64 = 300.0;
+
+/// More watchers than the API servers of a large cluster keep. Our own value.
+const MANY_WATCHERS: f64 = 10_000.0;
+
+/// etcd accepts a connection at once, so a queue of this length is no coincidence. Our own value.
+const MANY_WAITING_CONNECTIONS: u64 = 16;
+
+/// Reports a service that keeps logging errors about etcd, and asks for its lines.
+pub(super) fn failing_service(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (host, error) = failing(facts).min_by_key(|(_, error)| error.text == OTHER)?;
+    let values = [
+        ("unit", error.unit.escaped().to_string()),
+        ("host", host.escaped().to_string()),
+        ("error", error.text.to_owned()),
+    ];
+    let texts = &words.trouble;
+    let sentence = if error.text == OTHER { texts.service_unknown } else { texts.service };
+    let ask = shell_quote(error.unit.raw())
+        .map(|unit| (host.clone(), format!("journalctl --no-pager -n 50 -u {unit}")));
+    let member = facts.only_member_on(host);
+    Some(Trouble { ask, ..trouble_at(facts, sentence, &error.last.quote, member, values) })
+}
+
+/// Reports requests that a member fails. Two samples can fall between the attempts of a client, so
+/// recent refusals count until that member's host has been seen.
+pub(super) fn failing_requests(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let failed = failed_requests(facts)
+        .filter(|failed| failed.is_rising || is_unseen(facts, failed.member))
+        .min_by_key(|failed| !failed.is_rising)
+        .filter(|_| facts.is_served())?;
+    let values = [
+        ("method", failed.method.escaped().to_string()),
+        ("code", failed.code.escaped().to_string()),
+        ("n", format!("{:.0}", failed.counter.value())),
+    ];
+    let sentence = if failed.is_rising { words.trouble.fails } else { words.trouble.refused };
+    Some(trouble_at(facts, sentence, failed.counter.quote(), failed.member, values))
+}
+
+/// Reports connections that etcd does not accept.
+pub(super) fn waiting_connections(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let (shown, listener) = facts.listeners().find(|(_, listener)| {
+        listener.waiting >= MANY_WAITING_CONNECTIONS
+            && listener.process.as_ref().is_some_and(|process| process.raw() == "etcd")
+    })?;
+    let (member, n) = (tool_output::member_of(facts, shown), listener.waiting.to_string());
+    Some(trouble_at(facts, words.trouble.unaccepted, &shown.quote, member, [("n", n)]))
+}
+
+/// Reports a member that stands out from its peers, until its host has been seen.
+pub(super) fn unseen_outlier(facts: &Facts, words: &Words) -> Option<Trouble> {
+    facts.measured.iter().filter(|own| is_unseen(facts, own.member)).find_map(|own| {
+        // Clients that all prefer one endpoint are common, and they watch over their connections.
+        let watchers = own.gauge(Metric::Watchers).unwrap_or_default();
+        let many_files = MANY_OPEN_FILES + 2.0 * watchers;
+        outlier(facts, own, Metric::OpenFiles, many_files, words.trouble.many_files)
+            .or_else(|| outlier(facts, own, Metric::Watchers, MANY_WATCHERS, words.trouble.watched))
+            .or_else(|| lone_start(facts, own, words))
+    })
+}
+
+fn outlier(
+    facts: &Facts,
+    own: &SampledMetrics,
+    metric: Metric,
+    many: f64,
+    sentence: &str,
+) -> Option<Trouble> {
+    let (value, quote) = own.last()?.gauge(metric)?;
+    let others = highest_of_others(facts, own, metric)?;
+    let values = [("n", format!("{value:.0}")), ("others", format!("{others:.0}"))];
+    (value >= many && value >= others * OUTLIER_FACTOR)
+        .then(|| trouble_at(facts, sentence, quote, own.member, values))
+}
+
+/// Reports a member that has just started after all others: it crashed, or its settings changed.
+/// After an earlier collection, the start is part of the repair.
+fn lone_start(facts: &Facts, own: &SampledMetrics, words: &Words) -> Option<Trouble> {
+    let (start, quote) = own.last()?.gauge(Metric::ProcessStartTime)?;
+    let lead = start - highest_of_others(facts, own, Metric::ProcessStartTime)?;
+    let is_recent = (0.0..QUIET_TIME.as_secs_f64()).contains(&uptime_secs(facts, own)?);
+    (is_recent && lead > START_GRACE.as_secs_f64() && facts.earlier_facts.is_empty())
+        .then(|| trouble_at(facts, words.trouble.just_started, quote, own.member, []))
+}
+
+fn highest_of_others(facts: &Facts, own: &SampledMetrics, metric: Metric) -> Option<f64> {
+    let others = facts.measured.iter().filter(|other| other.member != own.member);
+    others.filter_map(|other| other.gauge(metric)).reduce(f64::max)
+}
+
+/// Whether a collection found all members healthy, and saw this one only over the network.
+fn is_unseen(facts: &Facts, member: Option<MemberIndex>) -> bool {
+    let is_seen = |at: MemberIndex| {
+        facts.instance(at).is_some() || facts.logs.iter().any(|log| log.member == Some(at))
+    };
+    !facts.collections.is_empty() && facts.is_all_healthy() && member.is_some_and(|at| !is_seen(at))
+}

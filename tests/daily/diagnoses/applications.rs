@@ -1,0 +1,152 @@
+//! Healthy members earn no all-clear while applications fail, and keep it through ordinary noise.
+
+use etcd_triage::diagnosis::{Code, Diagnosis, Status};
+use serde_json::json;
+
+use crate::analysis::diagnose_files;
+
+/// The time of the collection, which is 1772532060 seconds since 1970.
+const NOW: &str = "2026-03-03T10:01:00Z";
+
+const LOG: &str = r#"{"level":"info","ts":"2026-03-03T09:00:00.000Z","msg":"starting an etcd server","etcd-version":"3.5.30","name":"db-1"}
+{"level":"info","ts":"2026-03-03T09:00:01.000Z","msg":"ready to serve client requests"}
+"#;
+
+/// Diagnoses a bundle of db-1 with three healthy members, after adding lines to some of its files.
+fn diagnose(more: &[(&str, String)]) -> Diagnosis {
+    let each = |line: &str| ["1", "2", "3"].map(|n| line.replace('#', n)).concat();
+    let health = each("http://db-#:2379 is healthy: successfully committed proposal: took = 2ms\n");
+    let list = each("a00000000000000#, started, db-#, http://db-#:2380, http://db-#:2379, false\n");
+    let metrics = |n: u8| {
+        format!(
+            "etcd_server_id{{server_id=\"a00000000000000{n}\"}} 1\netcd_server_has_leader 1\n\
+             process_open_fds 40\nprocess_start_time_seconds 1772528400\n"
+        )
+    };
+    let parts = [
+        ("etcdctl/endpoint-health-cluster.txt", "etcdctl endpoint health --cluster", health),
+        ("etcdctl/member-list.txt", "etcdctl member list", list),
+        ("journal/etcd.log", "journalctl -u etcd", LOG.to_owned()),
+        ("host/client-errors.txt", "journalctl -o json", String::new()),
+        ("host/listeners.txt", "ss -lntp", String::new()),
+        ("host/etcd-cmdline.txt", "cat /proc/9/cmdline", "etcd --name=db-1".to_owned()),
+        ("metrics/1.prom", "curl http://db-1:2379/metrics", metrics(1)),
+        ("metrics/db-2_2379-1.prom", "curl http://db-2:2379/metrics", metrics(2)),
+        ("metrics/db-2_2379-2.prom", "curl http://db-2:2379/metrics", metrics(2)),
+    ];
+    let (mut rows, mut files) = (Vec::new(), Vec::new());
+    for (name, command, mut text) in parts {
+        text.extend(more.iter().filter(|(part, _)| name.contains(part)).map(|it| it.1.as_str()));
+        rows.push(json!({
+            "path": format!("nodes/db-1/{name}"), "kind": name.split('/').next(), "started": NOW,
+            "argv": command.split(' ').collect::<Vec<_>>(), "state": "collected", "exit_code": 0,
+        }));
+        files.push((format!("b/nodes/db-1/{name}"), text));
+    }
+    let manifest = json!({
+        "format": "etcd-triage/bundle/1.0", "host": "db-1", "started": NOW, "finished": NOW,
+        "rows": rows,
+    });
+    files.push(("b/manifest.json".to_owned(), manifest.to_string()));
+    diagnose_files(&files)
+}
+
+fn errors(text: &str, seconds: &[u8]) -> (&'static str, String) {
+    let line = |second: &u8| format!("2026-03-03T10:00:{second}+0000 db-1 shop.service: {text}\n");
+    ("client-errors", seconds.iter().map(line).collect())
+}
+
+/// Diagnoses db-2 with 1,000 good requests between the samples, and these counts of failed ones.
+fn with_failures(method: &str, code: &str, [before, after]: [u32; 2]) -> Diagnosis {
+    let row = |code: &str, n: u32| {
+        format!("grpc_server_handled_total{{grpc_code=\"{code}\",grpc_method=\"{method}\"}} {n}\n")
+    };
+    diagnose(&[
+        ("2379-1", row("OK", 90_000) + &row(code, before)),
+        ("2379-2", row("OK", 91_000) + &row(code, after)),
+    ])
+}
+
+#[track_caller]
+fn assert_withheld(diagnosis: &Diagnosis, words: &str) {
+    assert_eq!(diagnosis.verdict.status, Status::Unknown, "{words}");
+    let questions = &diagnosis.undecided;
+    assert!(questions.iter().any(|gap| gap.why.contains(words)), "{questions:?}");
+}
+
+#[track_caller]
+fn assert_healthy(diagnosis: &Diagnosis) {
+    assert_eq!(diagnosis.verdict.status, Status::Healthy, "{:?}", diagnosis.undecided);
+}
+
+#[test]
+fn the_error_of_a_service_names_its_cause() {
+    for (text, code) in [
+        ("authentication failed", Code::CLIENT_AUTH),
+        ("request is too large", Code::LOAD_LARGE_REQUEST),
+        ("requested lease not found", Code::CLIENT_LEASE),
+        ("required revision has been compacted", Code::CLIENT_COMPACTED),
+        ("bad certificate", Code::TLS_BAD_CERT),
+        ("certificate has expired", Code::TLS_EXPIRED),
+        ("wrong version number", Code::TLS_PLAINTEXT),
+        ("proxyconnect", Code::CLIENT_PROXY),
+        ("too many open files", Code::FD_EXHAUSTED),
+        ("404 from the v2 api", Code::VERSION_SKEW),
+    ] {
+        assert_eq!(diagnose(&[errors(text, &[50, 54, 58])]).verdict.primary, Some(code), "{text}");
+    }
+}
+
+#[test]
+fn any_error_of_a_service_counts_only_while_it_goes_on() {
+    for text in ["connection refused", "other error"] {
+        assert_withheld(&diagnose(&[errors(text, &[50, 54, 58])]), "shop.service on db-1");
+        assert_healthy(&diagnose(&[errors(text, &[30, 34, 38])]));
+        assert_healthy(&diagnose(&[errors(text, &[58, 58, 59])]));
+    }
+}
+
+#[test]
+fn a_lowered_limit_is_named_instead_of_the_request() {
+    for (text, flag) in [
+        ("request is too large", "max-request-bytes"),
+        ("too many operations in txn request", "max-txn-ops"),
+    ] {
+        let found = diagnose(&[errors(text, &[50, 54, 58]), ("cmdline", format!(" --{flag}=64"))]);
+        assert!(found.findings[0].says.contains(&format!("{flag}` is only 64")), "{flag}");
+    }
+}
+
+#[test]
+fn failed_requests_on_another_member_are_told_from_noise() {
+    let logins = with_failures("Authenticate", "InvalidArgument", [9, 14]);
+    assert_eq!(logins.verdict.primary, Some(Code::CLIENT_AUTH));
+    assert_withheld(&with_failures("Put", "NotFound", [9, 14]), "Put requests to db-2");
+    assert_withheld(&with_failures("Txn", "Unavailable", [9, 200]), "Txn requests to db-2");
+    assert_healthy(&with_failures("Txn", "Unavailable", [9_000, 9_000]));
+    assert_healthy(&with_failures("Range", "Canceled", [9, 14]));
+    assert_healthy(&with_failures("Watch", "Unavailable", [9, 900]));
+    assert_healthy(&with_failures("Put", "NotFound", [9, 10]));
+}
+
+#[test]
+fn a_member_that_stands_out_is_asked_for() {
+    let with = |lines: &str| diagnose(&[("db-2", format!("{lines}\n"))]);
+    assert_withheld(&with("process_open_fds 900"), "db-2 has 900 open files");
+    assert_healthy(&with("process_open_fds 900\netcd_debugging_mvcc_watcher_total 800"));
+    assert_withheld(&with("process_start_time_seconds 1772532000"), "etcd on db-2 started");
+    assert_healthy(&with("process_start_time_seconds 1772531000"));
+}
+
+#[test]
+fn unknown_warnings_count_only_if_they_go_on_until_the_end() {
+    let until = |end: u8| {
+        let line = |second: u8| {
+            let time = format!("2026-03-03T10:00:{second}.000Z");
+            format!("{{\"level\":\"warn\",\"ts\":\"{time}\",\"msg\":\"the gizmo is bent\"}}\n")
+        };
+        diagnose(&[("etcd.log", (10..end).step_by(2).map(line).collect())])
+    };
+    assert_withheld(&until(60), "go on until its end");
+    assert_healthy(&until(40));
+}
