@@ -27,7 +27,7 @@ pub(super) struct NextCollection {
     pub(super) hosts: Vec<Untrusted>,
 }
 
-/// A site that has etcd-triage.
+/// A site that has etcd-triage or its script.
 pub(super) struct Site<'f> {
     facts: &'f Facts,
     /// The collection that the next one repeats.
@@ -36,11 +36,12 @@ pub(super) struct Site<'f> {
 }
 
 impl<'f> Site<'f> {
-    /// Returns the site, if the program itself collected some of the evidence.
+    /// Returns the site, if the program or its script collected some of the evidence.
     pub(super) fn of(facts: &'f Facts, words: &'f Words) -> Option<Self> {
-        let by_program = facts.collections.iter().filter(|of| of.scope.is_by_program);
+        let is_own = |of: &&Collection| of.scope.is_by_program || !of.scope.files.is_empty();
+        let own = facts.collections.iter().filter(is_own);
         let has_ssh = |of: &Collection| of.scope.ssh.iter().any(|attempt| attempt.is_answered);
-        let first = by_program.min_by_key(|of| (!has_ssh(of), &of.host))?;
+        let first = own.min_by_key(|of| (!of.scope.is_by_program, !has_ssh(of), &of.host))?;
         Some(Self { facts, first, words })
     }
 
@@ -69,6 +70,7 @@ impl<'f> Site<'f> {
         }
         let (reached, destinations): (Vec<MemberIndex>, Vec<String>) = members
             .iter()
+            .filter(|_| self.first.scope.is_by_program)
             .filter_map(|at| Some((*at, self.destination(self.facts.member(*at)?)?)))
             .unzip();
         let rest: Vec<MemberIndex> =
@@ -105,10 +107,19 @@ impl<'f> Site<'f> {
         self.described(self.words.next.again_as_root, &[], self.command(flags))
     }
 
+    /// Returns the collection on the host of a member whose repair waits for the quorum.
+    pub(super) fn after_quorum(&self, at: MemberIndex) -> Option<NextCollection> {
+        let command = [vec![COLLECT.to_owned()], self.sharing_flags()].concat().join(" ");
+        let next = self.described(self.words.next.after_quorum, &[at], command);
+        let hosts = rules::hosts_of(self.facts, &[at], self.words).0;
+        (self.platform().has_shell() && self.platform().kind != Kind::Pods)
+            .then_some(NextCollection { hosts, ..next })
+    }
+
     /// Returns the recording that waits for a fault, unless there is one already.
     pub(super) fn recording(&self) -> Option<NextCollection> {
         let is_recorded = self.facts.series.iter().any(|series| series.origin == Origin::Watch);
-        if self.first.scope.has_pods || is_recorded {
+        if self.first.scope.has_pods || is_recorded || !self.first.scope.is_by_program {
             return None;
         }
         let mut command = vec![WATCH.to_owned()];
@@ -126,7 +137,7 @@ impl<'f> Site<'f> {
     }
 
     fn by_kubectl(&self, members: &[MemberIndex]) -> Option<NextCollection> {
-        if self.first.scope.has_pods {
+        if self.first.scope.has_pods || !self.first.scope.is_by_program {
             return None;
         }
         let mut flags = vec!["--kubectl".to_owned()];
@@ -149,6 +160,9 @@ impl<'f> Site<'f> {
             ("here", self.first.host.escaped().to_string()),
         ]);
         let mut sentence = fill(sentence, &values);
+        if !self.first.scope.is_by_program {
+            append(&mut sentence, &format!(" {}", self.words.next.by_script));
+        }
         if !self.first.scope.redacted.is_empty() {
             append(&mut sentence, &format!(" {}", self.words.next.pseudonyms));
         }

@@ -24,6 +24,12 @@ impl<'f> Held<'f> {
         is_collected(at) || members.any(|(at, other)| shares_host(other) && is_collected(at))
     }
 
+    /// Whether kubectl brought a member's pod, and nothing was collected on its node.
+    pub(super) fn has_only_pod_of(&self, at: MemberIndex) -> bool {
+        let has = |start: &str| self.files(at).any(|(_, file)| file.path.raw().starts_with(start));
+        has("kubernetes/") && !has("host/")
+    }
+
     /// Whether the evidence has the output of a pipeline for all of `members`.
     pub(super) fn has(&self, pipeline: &Pipeline<'_>, members: &[MemberIndex]) -> bool {
         let facts = self.facts;

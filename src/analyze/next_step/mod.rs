@@ -5,6 +5,7 @@ mod collection;
 mod held;
 mod questions;
 mod steps;
+mod two_faults;
 mod unread;
 
 use collection::Site;
@@ -57,6 +58,8 @@ impl<'e> NextSteps<'e> {
         findings.iter_mut().for_each(|finding| self.use_bundle(finding));
         self.add_collection_for_other_faults(primary, findings);
         self.add_collections(findings);
+        self.put_quorum_first(findings);
+        findings.iter_mut().for_each(|finding| self.name_others_in_checks(finding));
         for gap in gaps {
             self.revise_question(gap);
             self.ask_for_root(gap);

@@ -8,7 +8,7 @@ use crate::{
     diagnosis::{Code, Confidence, Finding, Impact, Risk, Severity, State, Step},
     facts::MemberIndex,
     platform::{COLLECT, Output, is_host_local, pipelines, shell_quote},
-    rules::{Nature, Rule},
+    rules::{Nature, Rule, procedures::Procedure},
     text::escape,
     words::{Values, append, fill},
 };
@@ -39,6 +39,7 @@ impl NextSteps<'_> {
         let is_present = |finding: &Finding| finding.state == State::Active;
         let needs_hosts = |finding: &&Finding| self.place_of_collection(finding).is_some();
         let present = findings.iter().filter(|finding| is_present(finding)).filter(needs_hosts);
+        let present = present.chain(findings.iter().filter(|finding| is_absence(finding)));
         let all: BTreeSet<MemberIndex> =
             present.flat_map(|finding| self.missing_of(finding)).collect();
         let all = Vec::from_iter(all);
@@ -51,7 +52,14 @@ impl NextSteps<'_> {
     /// Returns the members of a finding on whose hosts nothing was collected, or else those
     /// that its impact depends on.
     fn missing_of(&self, finding: &Finding) -> Vec<MemberIndex> {
-        let own = self.uncollected(self.members_named(&finding.members));
+        let mut own = self.members_named(&finding.members);
+        // The reason why a pod is down is often on its node.
+        let lacks_node = |at: MemberIndex| {
+            is_absence(finding)
+                && finding.explained_by.is_none()
+                && self.held.is_some_and(|held| held.has_only_pod_of(at))
+        };
+        own.retain(|at| lacks_node(*at) || !self.uncollected([*at]).is_empty());
         let is_impact_open = finding.code == Code::MEMBER_DOWN
             && finding.state == State::Active
             && finding.impact == Impact::Unknown;
@@ -115,29 +123,39 @@ impl NextSteps<'_> {
         finding.steps.insert(at.min(finding.steps.len()), self.step_of(next));
     }
 
-    /// Ends the steps of the main cause with the collection for what it leaves open: why another
-    /// member is down, or whether the others serve. The first page shows no other finding's steps.
+    /// Gives the main cause the collection of all failing members whose hosts are missing. The first
+    /// page shows no other finding's steps.
     pub(super) fn add_collection_for_other_faults(
         &self,
         primary: Option<Code>,
         findings: &mut [Finding],
     ) {
-        let open = findings.iter().filter(|finding| is_open_absence(finding));
-        let members: BTreeSet<MemberIndex> = open.flat_map(|it| self.missing_of(it)).collect();
-        let members = Vec::from_iter(members);
-        let site = self.site.as_ref().filter(|_| !members.is_empty());
+        let absences = findings.iter().filter(|finding| is_absence(finding));
+        let mut members: BTreeSet<MemberIndex> =
+            absences.flat_map(|it| self.missing_of(it)).collect();
         let is_cause = |it: &&mut Finding| Some(it.code) == primary && it.state == State::Active;
-        if let Some(cause) = findings.iter_mut().find(is_cause)
+        let Some(cause) = findings.iter_mut().find(is_cause) else { return };
+        let collects = cause.steps.iter().any(is_collection);
+        let own = self.missing_of(cause).into_iter();
+        members.extend(own.filter(|at| !collects && !self.facts.serves(*at)));
+        let members = Vec::from_iter(members);
+        if let Some(site) = self.site.as_ref().filter(|_| !members.is_empty())
             && self.place_of_collection(cause).is_none()
-            && let Some(next) = site.and_then(|site| site.collection_of(&members, self.is_outage))
+            && let Some(next) = site.collection_of(&members, self.is_outage)
         {
             // The collection that checks a repair stays the last step.
             let checks = usize::from(cause.steps.last().is_some_and(is_collection));
-            cause.steps.insert(cause.steps.len().saturating_sub(checks), self.step_of(next));
+            let at = if cause.steps.iter().any(gives_up_data) {
+                // Those hosts may show a cure that keeps the data. Only saving it is more urgent.
+                cause.steps.iter().rposition(|step| step.is_backup).map_or(0, |at| at + 1)
+            } else {
+                cause.steps.len().saturating_sub(checks)
+            };
+            cause.steps.insert(at, self.step_of(next));
         }
     }
 
-    fn step_of(&self, next: NextCollection) -> Step {
+    pub(super) fn step_of(&self, next: NextCollection) -> Step {
         Step {
             hosts: next.hosts,
             ..Step::new(next.sentence, Some(next.command)).titled(self.words.titles.collect)
@@ -175,11 +193,18 @@ impl NextSteps<'_> {
     }
 }
 
-/// Whether a member is down, and either the reason or the effect is unknown.
-fn is_open_absence(finding: &Finding) -> bool {
-    finding.code == Code::MEMBER_DOWN
-        && finding.state == State::Active
-        && (finding.explained_by.is_none() || finding.impact == Impact::Unknown)
+/// Whether a finding says that members are down. A cause that was seen on another host need not be
+/// their only one.
+fn is_absence(finding: &Finding) -> bool {
+    [Code::MEMBER_DOWN, Code::QUORUM_LOST].contains(&finding.code) && finding.state == State::Active
+}
+
+/// Whether a step leads to a procedure that takes the data of a member out of use.
+pub(super) fn gives_up_data(step: &Step) -> bool {
+    step.command
+        .as_deref()
+        .and_then(Procedure::referred_to_by)
+        .is_some_and(Procedure::gives_up_data)
 }
 
 fn is_collection(step: &Step) -> bool {

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::{
     platform::{Flag, FlagsText},
+    state::preconditions::known_voters,
     words::{Values, append, fill, join_list},
 };
 
@@ -22,6 +23,7 @@ impl StepContext<'_> {
     ) -> String {
         let notes = [
             self.note_on_start(command).map(str::to_owned),
+            self.note_on_quorum(command).map(str::to_owned),
             self.note_on_settings(command).filter(|_| edit.is_none()).map(str::to_owned),
             self.note_on_copies(command).map(str::to_owned),
             self.note_on_health(command).map(str::to_owned),
@@ -47,6 +49,21 @@ impl StepContext<'_> {
         } else {
             self.edits_manifest(command).then_some(self.words.pod_is_replaced)
         }
+    }
+
+    /// Warns before a serving member is stopped, if the cluster has none to spare.
+    fn note_on_quorum(&self, command: &str) -> Option<&'static str> {
+        let restarts = runs(&command.replace("{start}", ""), &STARTS);
+        let ends = restarts || runs(command, &STOPS) || self.edits_manifest(command);
+        if !ends || self.is_stopped || self.is_outage {
+            return None;
+        }
+        let (facts, voters) = (self.facts, known_voters(self.facts));
+        let fails = |at: usize| facts.answers_of(at).next().is_some() && !facts.serves(at);
+        let left = voters.iter().filter(|at| !fails(**at)).count();
+        let is_needed = self.members.iter().any(|at| voters.contains(at) && facts.serves(*at));
+        (is_needed && left < voters.len() && left == voters.len() / 2 + 1)
+            .then_some(self.words.needed_for_quorum)
     }
 
     fn note_on_settings(&self, command: &str) -> Option<&'static str> {

@@ -179,6 +179,11 @@ impl Procedure {
         self.name == "restore-backup"
     }
 
+    /// Whether it takes the present data of a member out of use.
+    pub(crate) fn gives_up_data(&self) -> bool {
+        ["replace-member", "recover-from-member", "restore-backup"].contains(&self.name)
+    }
+
     pub(super) fn is_for_faulty_member(&self) -> bool {
         self.subject == Subject::Faulty
     }
