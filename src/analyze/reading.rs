@@ -8,6 +8,7 @@ mod instance;
 mod journal;
 mod kubelet;
 mod observers;
+mod peer_sockets;
 mod routing;
 mod selected;
 
@@ -118,6 +119,9 @@ fn read_with(
         return text;
     }
     if let Some(text) = applications::read_alone(lines) {
+        return text;
+    }
+    if let Some(text) = peer_sockets::read_alone(lines) {
         return text;
     }
     let relevance = relevance(lines.source().path());

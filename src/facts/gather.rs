@@ -3,6 +3,7 @@
 
 pub(super) mod answers;
 mod close;
+mod host_names;
 mod host_owner;
 mod hosts;
 mod instances;
@@ -205,6 +206,7 @@ impl FactsBuilder {
         let mut all = Self::default();
         no_etcd::drop_guesses(&mut texts, &mut all.facts);
         second_etcd::set_aside(&mut texts, &mut all.facts);
+        host_names::replace_addresses(&mut texts);
         all.enter_places(&mut texts);
         let instances = instances::describe(&texts);
         all.times.began = collection_rounds(&texts).iter().skip(1).map(|time| time.began).collect();

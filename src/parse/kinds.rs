@@ -194,7 +194,12 @@ pub fn kinds(extract: &Extract) -> Vec<EntryKind> {
         (EntryKind::CheckPerf, screen(|s| matches!(s, ToolOutput::Perf(_)))),
         (
             EntryKind::Sockets,
-            screen(|s| matches!(s, ToolOutput::Listener(_) | ToolOutput::Connected(_))),
+            screen(|s| {
+                matches!(
+                    s,
+                    ToolOutput::Listener(_) | ToolOutput::Connected(_) | ToolOutput::PeerSocket(_)
+                )
+            }),
         ),
         (EntryKind::Clock, screen(|s| matches!(s, ToolOutput::Clock(_) | ToolOutput::Date(_)))),
         (EntryKind::Certificates, screen(|s| matches!(s, ToolOutput::Certificate(_)))),

@@ -135,6 +135,11 @@ impl PlanValues for Host<'_> {
             "client_port" => {
                 list(reach.endpoints.first().and_then(|url| port_of(url)).map(str::to_owned))
             }
+            "peer_port" => {
+                vec![
+                    reach.shared.own_peer.as_deref().and_then(port_of).unwrap_or("2380").to_owned(),
+                ]
+            }
             "cluster" => only_if(!options.this_host_only, &["yes"]),
             "members" | "members_http" | "members_metrics" | "members_peer" | "own_peer"
             | "closed_http"

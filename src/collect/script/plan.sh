@@ -90,6 +90,8 @@ name_values() {
   case $client_port in '' | *[!0-9]*) client_port='' ;; esac
   find_ports
   if is_port_taken; then own_peer='' members_peer=''; fi
+  peer_port=${own_peer##*:}
+  case $peer_port in '' | *[!0-9]*) peer_port=2380 ;; esac
   http_url=${http_urls%%"$newline"*}
   more_http_urls=$(printf '%s\n' "$http_urls" | sed 1d) more_metrics_urls=$(printf '%s\n' "$metrics_urls" | sed 1d)
   if [ "$metrics_url" = "$http_url" ]; then version=version; fi

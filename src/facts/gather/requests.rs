@@ -153,6 +153,7 @@ impl FactsBuilder {
             port,
             reach: error.map_or(Reach::Answered, |error| Reach::of_error(error.raw())),
             when: setting.started,
+            took: setting.took,
             clock_ahead: None,
             quote: quote.clone(),
         };

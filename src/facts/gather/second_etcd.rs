@@ -40,6 +40,7 @@ const OF_PROCESS: &[&str] = &[
     "host/definition.txt",
     "host/supervisor.txt",
     "host/connections.txt",
+    "host/peer-connections-",
     "host/instance.txt",
     "host/data-",
     "host/df",

@@ -10,7 +10,7 @@ use crate::{
         log::When,
         tool_output::{
             Certificate, Clock, ClusterStatus, Connected, Container, CpuShares, Listener, Load,
-            OpenFiles, PerfCheck, Restart, SyncLatency, ToolOutput, Usage,
+            OpenFiles, PeerSocket, PerfCheck, Restart, SyncLatency, ToolOutput, Usage,
         },
     },
     text::Untrusted,
@@ -70,6 +70,8 @@ kinds! {
     listeners: Listener => Listener;
     /// Connections to etcd.
     connected: Connected => Connected;
+    /// Connections between members.
+    peer_sockets: PeerSocket => PeerSocket;
     /// Clock synchronization states.
     clocks: Clock => Clock;
     /// Clock readings.

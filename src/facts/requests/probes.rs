@@ -1,10 +1,12 @@
 //! What a collection reached from its host, and what it did not: the client and peer ports of the
 //! other members.
 
+use std::time::Duration;
+
 use jiff::SignedDuration;
 
 use crate::{
-    bundle::Quote,
+    bundle::{Quote, STDERR},
     facts::{Facts, MemberIndex},
     parse::log::When,
 };
@@ -72,11 +74,21 @@ pub struct Probe {
     pub reach: Reach,
     /// When the request began.
     pub when: Option<When>,
+    /// The time from the start of the program that asked to its end.
+    pub took: Option<Duration>,
     /// The least amount by which the member's clock is ahead of the asking host's, if it told its
     /// time. Zero if that time lies within the request.
     pub clock_ahead: Option<SignedDuration>,
     /// The answer or the error.
     pub quote: Quote,
+}
+
+impl Probe {
+    /// Whether the answer fills several packets, as those of `/metrics` and `/debug/vars` do.
+    pub fn has_long_answer(&self) -> bool {
+        let name = self.quote.citation().path().rsplit('/').next().unwrap_or_default();
+        name.starts_with("vars-") || name.trim_end_matches(STDERR).ends_with(".prom")
+    }
 }
 
 impl Facts {

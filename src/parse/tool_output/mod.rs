@@ -13,6 +13,7 @@ mod iostat;
 mod kubelet;
 mod load;
 mod memory;
+mod peer_sockets;
 mod perf;
 mod pod;
 mod probe;
@@ -32,6 +33,7 @@ pub use files::OpenFiles;
 pub use fio::SyncLatency;
 pub use kubelet::Restart;
 pub use load::{CpuShares, Load};
+pub use peer_sockets::{PeerSocket, PeerSockets};
 pub use perf::PerfCheck;
 pub use sockets::{Connected, Listener};
 pub use stored::{ClusterStatus, Pod, Pods, Visibility};
@@ -63,6 +65,8 @@ pub enum ToolOutput {
     Listener(Listener),
     /// A client connected to etcd: `ss`, `netstat`.
     Connected(Connected),
+    /// A connection between two members: `ss -tni`.
+    PeerSocket(Box<PeerSocket>),
     /// The clock's offset and synchronisation state: `chronyc tracking`, `timedatectl`, `ntpq -p`.
     Clock(Clock),
     /// The host's current time: `date`, `timedatectl`.

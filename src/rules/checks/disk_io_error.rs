@@ -26,7 +26,11 @@ const MIN_HANG_DURATION: SignedDuration = SignedDuration::from_secs(5);
 /// Reports members that serve metrics and have a leader and pending proposals, but complete no
 /// write. The file system is frozen, or its storage does not respond.
 fn by_hung_writes(facts: &Facts) -> impl Iterator<Item = FindingBuilder> {
-    facts.measured.iter().filter_map(|measured| {
+    // A write that hangs blocks raft's loop, which a health check needs too. A member that passes
+    // one has merely received nothing to write.
+    let is_blocked =
+        move |it: &&SampledMetrics| it.member.is_none_or(|at| facts.healthy_answer(at).is_none());
+    facts.measured.iter().filter(is_blocked).filter_map(|measured| {
         let syncs = |sample: &Exposition| {
             sample.histogram(Metric::WalFsync, &[]).map(|syncs| syncs.count())
         };

@@ -18,6 +18,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let is_found = facts.sightings(msg::START_SRV_FOUND).next().is_some();
     let names = NAMES.iter().filter(|id| !is_found || **id != msg::START_SRV_FAILED);
     complaints.extend(names.flat_map(|id| peer_complaints::with_message(facts, *id)));
+    // A host that was mended is no longer to blame beside one that was not.
+    if complaints.iter().any(|it| it.peer.is_some() && !it.has_ended(facts)) {
+        complaints.retain(|it| !it.has_ended(facts));
+    }
     let Some(first) = complaints.first() else {
         return RuleResult::from_logs(facts, by_clients(facts));
     };
@@ -35,6 +39,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     draft.values.extend(
         texts
             .find_map(|text| clients::unresolved_name(text.raw()))
+            .filter(|name| fails_for_all(&complaints, name))
             .map(|name| ("host-name", name.to_owned())),
     );
     if has_ip_addresses(facts) {
@@ -43,6 +48,17 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     lookups::reword_if_ambiguous(&mut draft);
     lookups::reword_if_reverse(&mut draft);
     RuleResult::Fail(vec![draft])
+}
+
+/// Whether every member whose errors have a name has this one among them.
+fn fails_for_all(complaints: &[Complaint<'_>], name: &str) -> bool {
+    let failed: BTreeSet<(Option<&Party>, &str)> = complaints
+        .iter()
+        .filter_map(|it| {
+            Some((it.reporter.as_ref(), clients::unresolved_name(it.last.quote.excerpt().raw())?))
+        })
+        .collect();
+    failed.iter().all(|(reporter, _)| failed.contains(&(*reporter, name)))
 }
 
 /// Whether the list of members has addresses and not only the names that cannot be looked up.

@@ -1,4 +1,6 @@
-//! `net.latency`: round trips between members are slow.
+//! `net.latency`: round trips between members are slow, or packets are lost.
+
+mod measured;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,12 +18,15 @@ use crate::{
 const MIN_ONE_SIDED_SLOW_PROBES: f64 = 5.0;
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    if let Some(draft) = measured::finding(facts) {
+        return RuleResult::Fail(vec![draft]);
+    }
     let (probed, pinged) = (probed(facts), pinged(facts));
     let all = || probed.slow.iter().chain(&pinged);
     let Some(mut draft) = FindingBuilder::from_lines("active", all().map(|slow| slow.line.clone()))
     else {
         return RuleResult::from_findings(
-            by_packet_loss(facts),
+            by_packet_loss(facts).or_else(|| measured::earlier_loss(facts)),
             probed.has_any || member_pings(facts).next().is_some(),
         );
     };

@@ -1,5 +1,6 @@
 //! `net.partition`: members run and do not reach each other.
 
+mod brief_cuts;
 mod from_one_host;
 
 use std::collections::BTreeSet;
@@ -31,7 +32,12 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     }
     // The lines of a healed partition must not hide a new one, which has fewer lines so far.
     let of_present = by_complaints(facts, &|complaint| !complaint.has_ended(facts));
-    if is_active(&of_present) { of_present } else { of_all }
+    if is_active(&of_present) {
+        return of_present;
+    }
+    let unlogged = from_one_host::by_refusing_peer_port(facts)
+        .or_else(|| facts.expected().find_map(|at| brief_cuts::by_metrics(facts, at)));
+    unlogged.map_or(of_all, |draft| RuleResult::Fail(vec![draft]))
 }
 
 /// Decides from the complaints that `counts` selects, or without any from the members' answers.
@@ -60,6 +66,10 @@ fn by_complaints(facts: &Facts, counts: &dyn Fn(&Complaint<'_>) -> bool) -> Rule
         return RuleResult::Pass;
     }
     let is_silent = unreached.is_empty();
+    // Streams also time out behind a packet that is too large.
+    if is_silent && !large_packets::losing_links(facts).is_empty() {
+        return RuleResult::Pass;
+    }
     if is_silent {
         unreached = cut_silently(facts);
         unreached.retain(counts);
@@ -97,7 +107,7 @@ fn by_complaints(facts: &Facts, counts: &dyn Fn(&Complaint<'_>) -> bool) -> Rule
     {
         return RuleResult::Pass;
     }
-    let flaps = flaps(facts, &unreached);
+    let flaps = flaps(facts, &unreached).or_else(|| brief_cuts::logged(facts, &unreached, &named));
     let cures = peer_complaints::recoveries(facts, &unreached, &named).filter(|_| flaps.is_none());
     let mut draft = peer_complaints::draft(facts, first, &unreached, &named, cures);
     draft.uncertain_if(is_few || !named.iter().any(|party| is_running(facts, party)));

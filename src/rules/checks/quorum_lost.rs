@@ -12,9 +12,10 @@ use super::prelude::*;
 use crate::facts::{Failure, Probe, Reach};
 
 /// Whether a member's connections were closed, as the kernel does when a process exits. A partition
-/// causes timeouts instead.
+/// causes timeouts instead, and a failed lookup says nothing about the member.
 fn has_hung_up(lost: &[LostLink], at: MemberIndex) -> bool {
-    const CUT: [Reason; 3] = [Reason::SilentTimeout, Reason::DialTimeout, Reason::NoRoute];
+    const CUT: [Reason; 4] =
+        [Reason::SilentTimeout, Reason::DialTimeout, Reason::NoRoute, Reason::NameUnresolved];
     lost.iter().any(|link| {
         link.to == at
             && link.up_again.is_none()
@@ -205,6 +206,8 @@ fn at_the_end(facts: &Facts) -> RuleResult {
             draft.reword("misled").value("misled", "");
         } else if voters == 1 && missing.len() == 1 {
             draft.reword("sole");
+        } else if missing.iter().any(|at| is_only_unreached(facts, *at)) {
+            draft.reword("unreached");
         }
         draft
             .value("voters", voters)
@@ -374,6 +377,12 @@ fn is_confirmed_down(facts: &Facts, at: MemberIndex) -> bool {
             || m.runs.is_none() && final_exit(facts, at).is_some()
     }) || facts.answers_of(at).any(|answer| answer.is_refused())
         || failed_at_its_host(facts, at).is_some()
+}
+
+/// Whether a collection's requests failed on the way to the member or in the handshake, so that it
+/// may be running.
+fn is_only_unreached(facts: &Facts, at: MemberIndex) -> bool {
+    !is_confirmed_down(facts, at) && facts.probes_of(at).any(|probe| probe.reach != Reach::Refused)
 }
 
 /// Returns a request that reached the member's host and found no working etcd, so that the network

@@ -1,5 +1,7 @@
 //! `tls.bad-cert`: a certificate is missing, or is rejected because of its CA, names or usage.
 
+mod probed;
+
 use std::collections::BTreeSet;
 
 use super::prelude::*;
@@ -47,7 +49,8 @@ fn by_errors(facts: &Facts) -> RuleResult {
     }
     let of_clients = client_certificates::extract_client_rejections(facts, &mut complaints);
     let Some(first) = complaints.first() else {
-        let found = by_remote_alerts(facts)
+        let found = probed::by_peer_url(facts)
+            .or_else(|| by_remote_alerts(facts))
             .or_else(|| client_certificates::draft(facts, &of_clients))
             .or_else(|| by_clients(facts))
             .or_else(|| by_gateway_alone(facts, &of_gateway));

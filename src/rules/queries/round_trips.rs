@@ -3,14 +3,18 @@
 
 use std::time::Duration;
 
-use super::peer_complaints::{self, Complaint, Party};
+use super::{
+    peer_complaints::{self, Complaint, Party},
+    peer_traffic,
+};
 use crate::{
     diagnosis::Evidence,
-    facts::{Facts, Health, HealthAnswer, MemberIndex},
+    facts::{Facts, Health, HealthAnswer, MemberIndex, Port, Reach},
     parse::{
         host::ping::Ping,
         metrics::{Metric, histogram::Histogram},
     },
+    rules::thresholds::SLOW_ROUND_TRIP_P99_SECS,
     text::Untrusted,
 };
 
@@ -35,6 +39,10 @@ const MIN_PING_REPLIES: u64 = 2;
 /// A process that is not starved responds within this time: half the default election timeout.
 const MAX_PROMPT_RESPONSE: Duration = Duration::from_millis(500);
 
+/// etcd records an average that halves with each round of two probes (`xiang90/probing`). One
+/// probe that waited for seconds, as during a restart, thus counts as up to this many slow ones.
+const MAX_PROBES_OF_ONE_DELAY: f64 = 10.0;
+
 /// A slow path to a member, with its origin if known.
 pub(in crate::rules) struct SlowPath {
     pub(in crate::rules) by: Option<MemberIndex>,
@@ -49,13 +57,15 @@ pub(in crate::rules) struct Probed {
     pub(in crate::rules) slow: Vec<SlowPath>,
     /// Paths on which the target responds late although the link is fast.
     pub(in crate::rules) late: Vec<SlowPath>,
+    /// Paths that were slow for a moment, and are fast now.
+    past: Vec<SlowPath>,
     /// The highest number of slow probes on one path.
     pub(in crate::rules) max_slow_probes: f64,
     pub(in crate::rules) has_any: bool,
 }
 
 pub(in crate::rules) fn probed(facts: &Facts) -> Probed {
-    let mut out = Probed::default();
+    let (mut out, mut ways) = (Probed::default(), Vec::new());
     for measured in &facts.measured {
         let Some(sample) = measured.last() else { continue };
         let peers = sample.label_values(Metric::PeerRoundTrip, "To");
@@ -81,11 +91,62 @@ pub(in crate::rules) fn probed(facts: &Facts) -> Probed {
                 out.late.push(way);
                 continue;
             }
-            out.slow.push(way);
-            out.max_slow_probes = out.max_slow_probes.max(slow);
+            ways.push((way, slow));
         }
     }
+    if !ways.is_empty() {
+        out.add_unless_past(facts, ways);
+    }
     out
+}
+
+impl Probed {
+    /// Adds paths with their numbers of slow probes. The probes count since etcd started, so a few
+    /// of them yield to a measurement of the present.
+    fn add_unless_past(&mut self, facts: &Facts, ways: Vec<(SlowPath, f64)>) {
+        let fast = fast_links(facts);
+        let ends = |way: &SlowPath| way.by.map(|by| [by.min(way.to), by.max(way.to)]);
+        let refuted: Vec<[MemberIndex; 2]> =
+            ways.iter().filter_map(|(way, _)| ends(way)).filter(|it| fast.contains(it)).collect();
+        // A host cannot measure the link between two others, but their delay had the same cause.
+        let is_over = |ends: [MemberIndex; 2]| {
+            ends.iter().all(|at| fast.as_flattened().contains(at))
+                && ends.iter().any(|at| refuted.as_flattened().contains(at))
+        };
+        for (way, slow) in ways {
+            if slow.round() <= MAX_PROBES_OF_ONE_DELAY && ends(&way).is_some_and(is_over) {
+                self.past.push(way);
+            } else {
+                self.slow.push(way);
+                self.max_slow_probes = self.max_slow_probes.max(slow);
+            }
+        }
+    }
+}
+
+/// Returns the pairs of members between which a collection measured a fast round trip: by the
+/// kernel, or by a request to a peer URL, which takes at least two.
+fn fast_links(facts: &Facts) -> Vec<[MemberIndex; 2]> {
+    let is_fast = |seconds: f64| seconds < SLOW_ROUND_TRIP_P99_SECS;
+    let answered = facts.probes.iter().filter(|probe| {
+        (probe.port, probe.reach) == (Port::Peer, Reach::Answered)
+            && probe.took.is_some_and(|took| !took.is_zero() && is_fast(took.as_secs_f64() / 2.0))
+    });
+    let mut pairs: Vec<(MemberIndex, MemberIndex)> =
+        answered.filter_map(|probe| Some((probe.asked_by?, probe.member))).collect();
+    let traffic = peer_traffic::all(facts);
+    for by in facts.expected() {
+        let own = traffic.iter().filter(|it| it.by == by);
+        let fast: Vec<&Party> = own
+            .filter(|it| it.round_trip_ms().is_some_and(|ms| is_fast(ms / 1e3)))
+            .map(|it| &it.to)
+            .collect();
+        // If all links are fast, it does not matter which address is whose.
+        let are_all = fast.len() + 1 >= facts.expected().count();
+        let peers = facts.expected().filter(|to| are_all || fast.contains(&&Party::Member(*to)));
+        pairs.extend(peers.map(|to| (by, to)));
+    }
+    pairs.into_iter().filter(|(a, b)| a != b).map(|(a, b)| [a.min(b), a.max(b)]).collect()
 }
 
 /// Whether the late member itself measured fast trips in the opposite direction. A round trip
@@ -139,7 +200,8 @@ pub(in crate::rules) fn is_of_the_past(
 ) -> bool {
     let to = facts.member_of_id(peer.raw());
     let is_prompt = to.is_some_and(|at| prompt_answer(facts, at).is_some());
-    is_former_member(facts, peer) || is_prompt && is_fast_back(facts, to, by)
+    let was_brief = || probed(facts).past.iter().any(|way| (way.by, Some(way.to)) == (by, to));
+    is_former_member(facts, peer) || is_prompt && (is_fast_back(facts, to, by) || was_brief())
 }
 
 /// Pings of members, with the member that is asked.

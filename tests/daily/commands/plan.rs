@@ -92,7 +92,15 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
     ),
     ("df", &["host/df.txt", "host/df-inodes.txt"]),
     ("ps", &["host/ps.txt"]),
-    ("ss", &["host/connections.txt", "host/listeners.txt"]),
+    (
+        "ss",
+        &[
+            "host/connections.txt",
+            "host/peer-connections-1.txt",
+            "host/peer-connections-2.txt",
+            "host/listeners.txt",
+        ],
+    ),
     (
         "etcd's flags and settings",
         &[

@@ -22,6 +22,7 @@ mod look_alikes;
 mod lost_data;
 mod member_file_names;
 mod moments;
+mod network;
 mod new_year;
 mod other_members;
 mod other_programs;

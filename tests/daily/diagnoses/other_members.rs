@@ -11,7 +11,7 @@ const HUNG: &str = "curl: (28) SSL connection timeout";
 const TIMED_OUT: &str = "curl: (28) Connection timed out after 2001 milliseconds";
 const REFUSED: &str =
     "curl: (7) Failed to connect to 10.0.0.3 port 2379 after 0 ms: Couldn't connect to server";
-const ON_TIME: &str = "10:30:00.150";
+pub(super) const ON_TIME: &str = "10:30:00.150";
 
 /// The bundle of m1, with the command and the output of each file.
 pub(super) struct Bundle(BTreeMap<String, (String, String)>);
@@ -62,11 +62,11 @@ impl Bundle {
         self.with(&format!("http/peer-clock-10.0.0.{n}_2380.json"), &command, text)
     }
 
-    fn answers(self, n: u8, time: &str) -> Self {
+    pub(super) fn answers(self, n: u8, time: &str) -> Self {
         self.client(n, VERSION).peer(n, &format!(r#"{{"OK":true,"Now":"2026-03-09T{time}Z"}}"#))
     }
 
-    fn fails(self, n: u8, error: &str) -> Self {
+    pub(super) fn fails(self, n: u8, error: &str) -> Self {
         self.client(n, error).peer(n, error)
     }
 
@@ -124,7 +124,7 @@ pub(super) fn active(diagnosis: &Diagnosis) -> Vec<String> {
     diagnosis.findings.iter().filter(|found| found.state == State::Active).map(describe).collect()
 }
 
-fn assert_says(diagnosis: &Diagnosis, words: &str) {
+pub(super) fn assert_says(diagnosis: &Diagnosis, words: &str) {
     assert!(diagnosis.verdict.headline.contains(words), "{}", diagnosis.verdict.headline);
 }
 

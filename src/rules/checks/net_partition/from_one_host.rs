@@ -37,6 +37,40 @@ pub(super) fn by_client_port(facts: &Facts, at: MemberIndex) -> Option<FindingBu
     Some(draft)
 }
 
+/// Reports members that answer clients throughout a collection, while their peer port refuses both
+/// that collection and its member.
+pub(super) fn by_refusing_peer_port(facts: &Facts) -> Option<FindingBuilder> {
+    let complaints = peer_complaints::with_reason(facts, &[Reason::Refused]);
+    let refused = facts.probes.iter().filter(|probe| {
+        let client = facts.reach_of(probe.member, Port::Client);
+        (probe.port, probe.reach) == (Port::Peer, Reach::Refused)
+            && client.is_some_and(|client| client.reach == Reach::Answered)
+            && !listens_elsewhere(facts, probe.member)
+    });
+    let links = refused.filter_map(|probe| {
+        let (by, to) = (probe.asked_by?, Party::Member(probe.member));
+        let logged = complaints.iter().find(|it| {
+            it.log.member == Some(by) && it.target.as_ref() == Some(&to) && !it.has_ended(facts)
+        });
+        let line = logged.map(|it| line_of(facts, it.log, it.last))?;
+        Some(peer_traffic::BadLink { by, to, line })
+    });
+    let mut draft = peer_traffic::draft(facts, "peers-refused", &links.collect::<Vec<_>>())?;
+    let are_serving = draft.members.iter().all(|at| facts.serves(*at));
+    draft.harms(if are_serving { Harm::Slow } else { Harm::Missing }).at_most(Severity::Warning);
+    Some(draft)
+}
+
+/// Whether a member is known to listen neither at its peer URL nor on all addresses of that port.
+fn listens_elsewhere(facts: &Facts, at: MemberIndex) -> bool {
+    let of_flags = facts.flags_of(Some(at)).and_then(|it| it.value.value("listen-peer-urls"));
+    let Some((urls, member)) = of_flags.zip(facts.member(at)) else { return false };
+    !urls.raw().split(',').map(address_of).any(|address| {
+        let wanted = address.trim_start_matches("0.0.0.0").trim_start_matches("[::]");
+        member.peers.iter().all(|url| address_of(url.raw()).ends_with(wanted))
+    })
+}
+
 /// Reports a member without a leader that a peer URL or its leader does not reach. Logs show a
 /// silent cut only after the prober's next dial, up to a minute later.
 pub(super) fn by_leaderless_member(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {

@@ -1,0 +1,89 @@
+//! Tests the faults between running members that a collection measures itself.
+
+use super::other_members::{Bundle, ON_TIME, active, assert_says};
+
+const NO_ANSWER: &str = "curl: (28) Operation timed out after 5004 milliseconds with 0 bytes";
+
+fn sound() -> Bundle {
+    Bundle::new(&[1, 2, 3]).answers(2, ON_TIME).answers(3, ON_TIME)
+}
+
+/// Adds a stream from m1 to each peer, with 150 segments between the samples, and further lines.
+fn with_streams(bundle: Bundle, trips_ms: [u32; 2], losses: [&str; 2], more: &str) -> Bundle {
+    let sample = |sent: u32, losses: [&str; 2]| {
+        let stream = |at: usize| {
+            format!(
+                "ESTAB 0 0 [::ffff:10.0.0.1]:2380 [::ffff:10.0.0.{}]:41000\n\
+                 \t cubic rto:204 rtt:{}.2/1 bytes_acked:{sent}00 data_segs_out:{sent} \
+                 data_segs_in:{sent} {}\n",
+                at + 2,
+                trips_ms[at],
+                losses[at]
+            )
+        };
+        stream(0) + &stream(1)
+    };
+    let bundle = bundle.with("host/peer-connections-1.txt", "ss -tni", &sample(900, ["", ""]));
+    bundle.with("host/peer-connections-2.txt", "ss -tni", &(sample(1050, losses) + more))
+}
+
+#[test]
+fn delay_and_loss_are_blamed_on_the_host_that_the_links_share() {
+    for (trips, losses, member, words) in [
+        ([1, 230], ["", ""], "m3", "up to 230 ms"),
+        ([120, 230], ["", ""], "m1", "up to 230 ms"),
+        ([1, 1], ["retrans:0/30", ""], "m2", "30 of 150"),
+        ([1, 1], ["retrans:0/3 rcv_ooopack:40", "retrans:0/9 dsack_dups:9"], "m1", "12 of 300"),
+    ] {
+        let diagnosis = with_streams(sound(), trips, losses, "").diagnose();
+        assert_eq!(active(&diagnosis), [format!("net.latency {member}")]);
+        assert_says(&diagnosis, words);
+    }
+}
+
+#[test]
+fn distance_late_acknowledgements_and_reordering_are_no_fault() {
+    let noise = ["retrans:0/20 dsack_dups:18", "rcv_ooopack:40"];
+    assert!(active(&with_streams(sound(), [40, 90], noise, "").diagnose()).is_empty());
+}
+
+#[test]
+fn stalled_connections_show_lost_large_packets_unless_the_peer_stopped_reading() {
+    let diagnose = |figures: &str| {
+        let stalled =
+            |port| format!("ESTAB 0 3100 10.0.0.1:2380 10.0.0.3:{port}\n\t rto:3200 {figures}\n");
+        with_streams(sound(), [1, 1], ["", ""], &(stalled(42000) + &stalled(42002))).diagnose()
+    };
+    assert_says(&diagnose("backoff:4 retrans:1/5"), "MTU");
+    assert!(active(&diagnose("backoff:4")).is_empty());
+}
+
+#[test]
+fn long_answers_of_one_member_that_time_out_do_not_blame_the_mtu() {
+    let diagnosis = sound().metrics(3, [NO_ANSWER, NO_ANSWER]).diagnose();
+    assert!(diagnosis.findings.iter().all(|finding| !finding.says.contains("MTU")));
+}
+
+#[test]
+fn slow_probes_since_the_start_are_no_fault_of_a_link_that_is_fast_now() {
+    let histogram = |peer: u8| {
+        let name = "etcd_network_peer_round_trip_time_seconds";
+        let to = format!("To=\"{peer}d01e4\"");
+        format!(
+            "{name}_bucket{{{to},le=\"0.2048\"}} 0\n{name}_bucket{{{to},le=\"+Inf\"}} 4\n\
+             {name}_sum{{{to}}} 2\n{name}_count{{{to}}} 4\n"
+        )
+    };
+    let text = histogram(1) + &histogram(3);
+    let unmeasured = || Bundle::new(&[1, 2, 3]).metrics(2, [&text, &text]);
+    assert_eq!(active(&unmeasured().diagnose()), ["net.latency m2"]);
+    assert!(active(&with_streams(unmeasured(), [1, 1], ["", ""], "").diagnose()).is_empty());
+    assert!(active(&sound().metrics(2, [&text, &text]).diagnose()).is_empty());
+}
+
+#[test]
+fn a_member_whose_certificate_curl_refuses_is_not_just_down() {
+    let error = "curl: (60) SSL: no alternative certificate subject name matches target host name";
+    let diagnosis = Bundle::new(&[1, 2]).answers(2, ON_TIME).fails(3, error).diagnose();
+    assert_says(&diagnosis, "not valid for 10.0.0.3");
+}
