@@ -4,6 +4,7 @@ use crate::{
     diagnosis::{Claims, Finding, MemberRow, PartState, Subject},
     facts::{Facts, Health, Member, MemberIndex},
     parse::metrics::Metric,
+    state::claims::passes_checks,
 };
 
 /// Returns a row for each member. Omits a removed member without role, health or version, unless a
@@ -43,7 +44,7 @@ fn row(facts: &Facts, at: MemberIndex, member: &Member, claims: &Claims) -> Memb
         _ => None,
     };
     let worst = facts.answers_of(at).map(|a| a.health).max();
-    let served = if facts.is_too_slow_for_checks(at) { Health::Unhealthy } else { Health::Healthy };
+    let served = if passes_checks(facts, at) { Health::Healthy } else { Health::Unhealthy };
     let health = facts.serves(at).then_some(served).or(worst).map(|health| match health {
         Health::Healthy => "healthy",
         Health::Unhealthy => "unhealthy",

@@ -22,11 +22,22 @@ pub enum Recovery {
 }
 
 impl Facts {
+    /// Returns the member that a log is about: its writer, or the one that its writer supervises.
+    pub fn subject_of(&self, log: &MemberLog) -> Option<MemberIndex> {
+        let is_of_supervisor = |seen: &Sighting| {
+            ["systemd-", "kubelet-"].iter().any(|it| seen.message.id.as_str().starts_with(it))
+        };
+        log.member.or_else(|| {
+            let at = self.only_member_on(log.writer.host.as_ref()?)?;
+            log.log.sightings().any(is_of_supervisor).then_some(at)
+        })
+    }
+
     /// Returns evidence of recovery after a member failed to start, be reached or serve.
     ///
     /// Command output is assumed to be later than log lines, unless timestamps show otherwise.
     pub fn recovery_after(&self, log: &MemberLog, fault: &Mark) -> Option<Recovery> {
-        let own = log.member.and_then(|at| {
+        let own = self.subject_of(log).and_then(|at| {
             self.answers_of(at).find(|a| a.health == super::Health::Healthy && !is_before(a, fault))
         });
         if let Some(answer) = own {
@@ -71,8 +82,9 @@ impl Facts {
     /// The first line of the member's own logs, after a fault, that it could only write once it had
     /// read its data.
     fn serving_after(&self, log: &MemberLog, fault: &Mark) -> Option<Mark> {
+        let subject = self.subject_of(log);
         let own = |other: &&MemberLog| {
-            std::ptr::eq(*other, log) || (log.member.is_some() && other.member == log.member)
+            std::ptr::eq(*other, log) || (subject.is_some() && other.member == subject)
         };
         let sightings = self.logs.iter().filter(own).flat_map(|own| own.log.sightings());
         let serving = sightings.filter(|s| s.message.class == Class::Serving);

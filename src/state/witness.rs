@@ -81,6 +81,11 @@ impl<'f> Witness<'f> {
         })
     }
 
+    /// Returns the account of a member, if the evidence has its log.
+    pub fn of_member(facts: &'f Facts, at: MemberIndex) -> Option<Self> {
+        facts.logs.iter().filter(|log| log.member == Some(at)).find_map(|log| Self::of(facts, log))
+    }
+
     /// Returns the member's logs.
     pub fn logs(&self) -> impl Iterator<Item = &'f MemberLog> {
         self.logs.iter().copied()

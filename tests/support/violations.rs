@@ -9,6 +9,8 @@ mod counts;
 mod edits;
 #[path = "violations/measurements.rs"]
 mod measurements;
+#[path = "violations/present.rs"]
+mod present;
 #[path = "violations/steps.rs"]
 mod steps;
 
@@ -29,6 +31,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_counts_and_times();
     report.check_verdict();
     report.check_legible_times();
+    report.check_present();
     report.check_steps();
     report.check_edits();
     report.check_last_line();

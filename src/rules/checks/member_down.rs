@@ -1,6 +1,7 @@
 //! `member.down`: a member's process does not run, or nothing in the evidence shows that it runs.
 
 mod host;
+mod past;
 mod peers;
 
 use host::{
@@ -53,6 +54,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         drafts.retain(|draft| draft.members != [added.row]);
     }
     join_alike(facts, &mut drafts);
+    add_for_remaining_members(facts, &mut drafts, pods::failed_start);
+    add_for_remaining_members(facts, &mut drafts, past::by_absence);
     for draft in drafts.iter_mut().filter(|draft| draft.has_variant("still")) {
         endings::add_exit_kind(facts, draft);
         add_crash_loop(facts, draft);

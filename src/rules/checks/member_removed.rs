@@ -104,6 +104,8 @@ const MAX_RESTART_DELAY: SignedDuration = SignedDuration::from_secs(15);
 /// Whether the last rejection belongs to the removal itself, and the member did not return.
 fn is_part_of_removal(facts: &Facts, log: &MemberLog, refusals: &Sighting) -> bool {
     let removal = refusals.peer_id().and_then(|id| log.log.membership.removal_of(id));
+    // A restart logs the removal again, which hides its real time.
+    let is_replayed = removal.is_some_and(|it| refusals.last.is_before(it) && log.is_replayed(it));
     let (Some(removal), Some(last)) =
         (removal.and_then(|removal| removal.when), refusals.last.when)
     else {
@@ -111,8 +113,10 @@ fn is_part_of_removal(facts: &Facts, log: &MemberLog, refusals: &Sighting) -> bo
     };
     let ends = [log.until, facts.collected.as_ref().map(|(when, _)| *when)];
     let rejected_for = refusals.first.when.and_then(|first| last.difference(&first));
+    let is_at_removal =
+        last.difference(&removal).is_some_and(|since| since.abs() <= MAX_EXIT_DELAY);
     rejected_for.is_none_or(|time| time <= MAX_REJECTED_TIME)
-        && last.difference(&removal).is_some_and(|since| since.abs() <= MAX_EXIT_DELAY)
+        && (is_at_removal || is_replayed)
         && ends
             .into_iter()
             .flatten()
@@ -130,7 +134,8 @@ fn rejected(
         s.message.class == Class::PeerUp && s.peer == sighting.peer && last.is_before(&s.last)
     });
     let removal = sighting.peer_id().and_then(|id| log.log.membership.removal_of(id));
-    let is_over = is_back || !is_fresh(facts, log, last);
+    let successor = present::successor_after(log, sighting);
+    let is_over = is_back || successor.is_some() || !is_fresh(facts, log, last);
     let mut draft = FindingBuilder::new(
         if is_over { "rejected-over" } else { "rejected" },
         line_of(facts, log, first),
@@ -139,6 +144,7 @@ fn rejected(
     draft
         .for_members(at)
         .recovered_if(is_over)
+        .ended_by(successor.map(|line| &line.quote))
         .counted(sighting.count)
         .time_range(moment(first), moment(last));
     draft.seen_by = Vec::from_iter(log.member);

@@ -6,7 +6,7 @@ mod past;
 use std::collections::BTreeSet;
 
 use logs::{MIN_ELECTIONS, by_log_alone, failed_elections, finds_no_leader};
-use past::{crashed_together, leaderless_earlier, past_outage};
+use past::{crashed_together, leaderless_earlier, past_outage, stopped_together};
 
 use super::prelude::*;
 use crate::facts::{Failure, Probe, Reach};
@@ -39,7 +39,8 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             let mut past: Vec<FindingBuilder> =
                 facts.times_without_leader().iter().map(|time| past_outage(facts, time)).collect();
             if past.is_empty() {
-                past.extend(crashed_together(facts).or_else(|| leaderless_earlier(facts)));
+                let together = crashed_together(facts).or_else(|| stopped_together(facts));
+                past.extend(together.or_else(|| leaderless_earlier(facts)));
             }
             if past.is_empty() { ruling } else { RuleResult::Fail(past) }
         }

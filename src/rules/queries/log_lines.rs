@@ -130,9 +130,20 @@ impl Line {
 }
 
 impl Lines {
-    /// One finding for each log that holds such lines.
+    /// One finding for each log that holds such lines. systemd logs a failed start under two names,
+    /// so a fault that is over is told once for each member.
     pub(in crate::rules) fn search(&self, facts: &Facts) -> Vec<FindingBuilder> {
-        facts.logs.iter().filter_map(|log| self.draft(facts, log)).collect()
+        let mut drafts: Vec<FindingBuilder> = Vec::new();
+        for log in &facts.logs {
+            let Some(draft) = self.draft(facts, log) else { continue };
+            let may_repeat = log.member.is_none() && draft.is_over() && !draft.members.is_empty();
+            let is_same =
+                |other: &FindingBuilder| other.is_over() && other.members == draft.members;
+            if !may_repeat || !drafts.iter().any(is_same) {
+                drafts.push(draft);
+            }
+        }
+        drafts
     }
 
     /// Whether a line proves the fault.
@@ -253,7 +264,7 @@ impl Lines {
         draft
             .show(runs.filter(|_| is_beside).map(Evidence::of))
             .show(cure.iter().flat_map(recovery_evidence));
-        draft.for_host(log.member, log.writer.host.as_ref()).recovered_if(is_over);
+        draft.for_host(facts.subject_of(log), log.writer.host.as_ref()).recovered_if(is_over);
         if is_beside || log.member.is_some_and(|at| facts.is_non_member(at)) {
             draft.harms(Harm::None);
         }

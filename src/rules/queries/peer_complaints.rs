@@ -25,6 +25,7 @@ use crate::{
         logbook::{Mark, Sighting},
     },
     rules::finding_builder::{FindingBuilder, Harm, line_of, member_evidence, moment},
+    state::present::link_after_refusals,
     text::Untrusted,
 };
 
@@ -354,6 +355,9 @@ pub(in crate::rules) fn refused(facts: &Facts, at: MemberIndex) -> Option<Eviden
 /// known only by its address.
 fn link_recovery<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
     let refused = match &complaint.target {
+        None if complaint.message.id == msg::PEER_TLS_REJECTED => {
+            return link_after_refusals(facts, complaint.log, complaint.last);
+        }
         Some(Party::Member(at)) if complaint.peer.is_none() => {
             facts.member(*at).and_then(|member| member.id)
         }

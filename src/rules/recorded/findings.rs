@@ -13,6 +13,7 @@ use crate::{
     },
     state::{
         history::Course,
+        present::was_stopped_after,
         recorded::{Pattern, cause::Cause},
     },
     words::Words,
@@ -51,7 +52,7 @@ fn draft(described: &Described<'_>, facts: &Facts) -> Option<FindingBuilder> {
         .value("episodes", &described.says)
         .time_range(Some(moment(first.from_ms)), Some(moment(last.to_ms)))
         .counted(pattern.episodes.len() as u64)
-        .recovered_if(!is_current(pattern))
+        .recovered_if(!is_current(pattern) || is_of_ended_run(described, facts))
         .harms(Harm::Slow)
         .confirmed_if(!is_uncertain && described.company.other_program().is_some())
         .uncertain_if(is_uncertain);
@@ -82,6 +83,16 @@ fn draft(described: &Described<'_>, facts: &Facts) -> Option<FindingBuilder> {
     };
     draft.values.extend(condition.map(|name| (name, String::new())));
     Some(draft)
+}
+
+/// Whether a single episode, after which the measurements were too short to end it, belongs to
+/// processes that went on and were stopped later.
+fn is_of_ended_run(described: &Described<'_>, facts: &Facts) -> bool {
+    let Described { pattern, members, .. } = described;
+    let end = pattern.last().and_then(|last| moment(last.to_ms).at);
+    pattern.course == Course::Active
+        && !members.is_empty()
+        && end.is_some_and(|end| members.iter().all(|at| was_stopped_after(facts, *at, end)))
 }
 
 fn is_current(pattern: &Pattern) -> bool {

@@ -152,7 +152,11 @@ impl<'f> Service<'f> {
     /// Returns the journal's line about the last run, while systemd restarts etcd or has given up.
     /// The unit's properties then no longer describe that run.
     fn line_of_loop(&self, ids: &[MessageId]) -> Option<&'f Mark> {
-        let (unit, line) = (self.unit()?, &self.sighting(ids)?.last);
+        // A process that could not be set up is no turn of a loop in which etcd gets to serve.
+        let holds = |seen: &&Sighting| {
+            seen.message.id != msg::SYSTEMD_SPAWN_FAILED || self.is_current(&seen.last)
+        };
+        let (unit, line) = (self.unit()?, &self.sighting(ids).filter(holds)?.last);
         let is_restarted = unit.number("NRestarts").is_none_or(|it| it.value > 0)
             && matches!(unit.value("ActiveState"), Some("active" | "activating" | "deactivating"));
         let is_old = self.logs().iter().any(|it| is_silent_for(self.facts, it, line, MIN_TIME_UP));

@@ -47,5 +47,17 @@ fn effect(facts: &Facts, at: MemberIndex) -> Option<Claim<Effect>> {
 
 /// Whether a member serves, and not only the plain read of `/health`.
 pub fn passes_checks(facts: &Facts, at: MemberIndex) -> bool {
-    facts.serves(at) && !facts.is_too_slow_for_checks(at)
+    facts.serves(at) && !facts.is_too_slow_for_checks(at) && !denies_health(facts, at)
+}
+
+/// Whether a member's own `/health` failed, whatever another check found. An alarm or a missing
+/// login also fails it, and neither keeps a member from answering.
+fn denies_health(facts: &Facts, at: MemberIndex) -> bool {
+    let is_denial = |answer: &HealthAnswer| {
+        let line = answer.quote.excerpt().raw().trim_start();
+        answer.health == Health::Unhealthy
+            && line.starts_with("{\"health\"")
+            && !["ALARM", "auth"].iter().any(|reason| line.contains(reason))
+    };
+    facts.alarms.is_empty() && facts.answers_of(at).any(is_denial)
 }

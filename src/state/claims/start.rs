@@ -7,7 +7,7 @@ use crate::{
     bundle::Quote,
     catalog::{MessageId, messages::Class, msg},
     diagnosis::{Claim, Finding, Impact, Ranked, Start, State, Subject},
-    facts::Facts,
+    facts::{Facts, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
 };
 
@@ -37,11 +37,18 @@ pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> 
     let sightings = || facts.logs.iter().flat_map(|log| log.log.sightings());
     let good =
         sightings().filter(|seen| matches!(seen.message.class, Class::Serving | Class::PeerUp));
-    let good = good.flat_map(|seen| [&seen.first, &seen.last]).filter_map(dated);
+    let good = good.flat_map(|seen| {
+        let between = seen.pace.recent().map(|one| one.when);
+        seen.first.when.into_iter().chain(between).chain(seen.last.when)
+    });
     // Trouble from before a member served or a link came up belongs to an earlier episode.
-    let last_good = good.map(|(time, _)| time).filter(|time| *time < noticed.0).max();
+    let last_good = good.filter_map(|when| when.instant()).filter(|time| *time < noticed.0).max();
     let troubles: Vec<&Sighting> = sightings().filter(|seen| is_trouble(seen)).collect();
-    let marks = troubles.iter().flat_map(|seen| {
+    let members = members_at_fault(facts, ranked);
+    let with_logs = facts.logs.iter().flat_map(|log| log.log.sightings().map(move |it| (log, it)));
+    let own =
+        with_logs.filter(|(log, it)| is_trouble(it) && !is_of_others(facts, &members, log, it));
+    let marks = own.flat_map(|(_, seen)| {
         let may_linger =
             seen.message.id == msg::PEER_UNREACHABLE || OF_LOSS.contains(&seen.message.id);
         let grace = if may_linger { SETTLING_TIME } else { SignedDuration::ZERO };
@@ -64,12 +71,48 @@ pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> 
         ends.is_some_and(|((first, _), (last, _))| first < time && time < last)
     };
     // A loss is logged when it happens. A fault shows only at the next start or connection.
-    let is_witnessed = troubles.iter().any(|seen| is_loss(seen) && is_one_of(seen, quote));
+    let is_witnessed = troubles.iter().any(|seen| {
+        is_loss(seen)
+            && is_one_of(seen, quote)
+            && !may_follow_unseen_stop(facts, seen, (time, quote))
+    });
     let mut all = troubles.iter().flat_map(|seen| [&seen.first, &seen.last]).filter_map(dated);
     let is_earliest = all.all(|(other, _)| other >= time || Some(other) <= last_good);
     let is_first_sign = is_witnessed && is_earliest && !troubles.iter().any(spans_it);
     let start = Start { time, is_first_sign };
     Claim::shown_by(Subject::Cluster, start, [quote])
+}
+
+/// Returns the members of the named cause and of its consequences.
+fn members_at_fault(facts: &Facts, ranked: &Ranked) -> Vec<MemberIndex> {
+    let is_named = |at: &MemberIndex| {
+        let mut active = ranked.findings.iter().filter(|it| it.state == State::Active);
+        active.any(|it| {
+            [Some(it.code), it.explained_by].contains(&ranked.primary)
+                && it.members.contains(&facts.key(*at))
+        })
+    };
+    (0..facts.members.len()).filter(is_named).collect()
+}
+
+/// Whether a message is about the process or the links of other members only.
+fn is_of_others(facts: &Facts, members: &[MemberIndex], log: &MemberLog, seen: &Sighting) -> bool {
+    let is_other = |at: MemberIndex| !members.is_empty() && !members.contains(&at);
+    let is_own_end = seen.message.fatal || seen.message.class == Class::Stop;
+    facts.subject_of(log).is_some_and(is_other) && peer_of(facts, seen).map_or(is_own_end, is_other)
+}
+
+fn peer_of(facts: &Facts, seen: &Sighting) -> Option<MemberIndex> {
+    facts.member_of_id(seen.peer.as_ref()?.raw())
+}
+
+/// Whether a peer closed a link at a time that its own log does not cover. A member that is told to
+/// stop refuses clients at once, but keeps its links for up to a request timeout (7 s).
+fn may_follow_unseen_stop(facts: &Facts, seen: &Sighting, (time, quote): Dated<'_>) -> bool {
+    let Some(peer) = peer_of(facts, seen) else { return false };
+    let logs = facts.logs.iter().filter(|log| log.member == Some(peer));
+    let mut beginnings = logs.filter_map(|log| dated(log.log.first.as_ref()?));
+    !quote.excerpt().raw().contains("timeout") && beginnings.all(|(begin, _)| begin > time)
 }
 
 fn is_trouble(seen: &Sighting) -> bool {

@@ -2,6 +2,7 @@
 
 use jiff::SignedDuration;
 
+use super::denies_health;
 use crate::{
     bundle::Quote,
     diagnosis::{Claim, Code, Finding, PartState, Severity, State, StateAtEnd, Subject},
@@ -39,7 +40,7 @@ fn shown_state(facts: &Facts, at: MemberIndex) -> Option<(PartState, &Quote)> {
     let answers = || facts.answers_of(at);
     if facts.serves(at) {
         let answer = facts.healthy_answer(at).or_else(|| answers().find(|it| it.is_answer()))?;
-        return Some((PartState::Serves, &answer.quote));
+        return (!denies_health(facts, at)).then_some((PartState::Serves, &answer.quote));
     }
     let without_leader = facts.leaderless().find(|(of, _)| *of == Some(at));
     let certain = [

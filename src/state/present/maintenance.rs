@@ -1,6 +1,6 @@
 //! Stops and restarts that somebody asked for. Their consequences are no faults of their own.
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 
 use crate::{
     catalog::{MessageId, messages::Class, msg},
@@ -10,7 +10,10 @@ use crate::{
         logbook::{Mark, Sighting},
     },
     state::{
-        limits::{MANY_EPISODES, MIN_RECURRENCES, REGULAR_WITHIN_ONE_IN, STOP_GRACE},
+        limits::{
+            MANY_EPISODES, MIN_RECURRENCES, QUIET_AFTER_LONG_EPISODE, REGULAR_WITHIN_ONE_IN,
+            STOP_GRACE,
+        },
         witness::{Witness, in_order, is_at_least},
     },
 };
@@ -35,6 +38,12 @@ fn final_stop(facts: &Facts, at: MemberIndex) -> Option<When> {
 pub fn follows_stop(facts: &Facts, at: MemberIndex, line: &Mark) -> bool {
     let times = line.when.zip(final_stop(facts, at));
     times.is_some_and(|(written, stopped)| is_at_least(&written, &stopped, -STOP_GRACE))
+}
+
+/// Whether a member ran on for a while after an episode, and was then stopped in order.
+pub fn was_stopped_after(facts: &Facts, at: MemberIndex, end: Timestamp) -> bool {
+    let stopped = final_stop(facts, at).and_then(|when| when.instant());
+    stopped.is_some_and(|stopped| stopped.duration_since(end) >= QUIET_AFTER_LONG_EPISODE)
 }
 
 /// Returns the time of the first stop, if the logs of all members end with an orderly one.

@@ -42,10 +42,36 @@ pub fn database_without_alarm<'f>(facts: &'f Facts, log: &MemberLog) -> Option<&
     own.figures.database.as_ref().filter(|_| is_clear).map(|database| &database.quote)
 }
 
-/// Whether a log's member completed a start after a line.
+/// Whether the member that a log is about completed a start after a line.
 pub fn has_published_after(facts: &Facts, log: &MemberLog, line: &Mark) -> bool {
-    let published = Witness::of(facts, log).and_then(|witness| witness.latest(PUBLISHED));
+    let witness =
+        Witness::of(facts, log).or_else(|| Witness::of_member(facts, facts.subject_of(log)?));
+    let published = witness.and_then(|witness| witness.latest(PUBLISHED));
     published.is_some_and(|(_, mark)| line.is_before(mark))
+}
+
+/// A refused peer retries ten times a second (`DialRetryFrequency` in rafthttp), and its prober
+/// every four seconds.
+const MAX_PAUSE_OF_REFUSALS: SignedDuration = SignedDuration::from_secs(5);
+
+/// Returns the link that came up after the last refusal of an unknown peer, if the refusals have
+/// stopped. They name only an address, which matches no member where peers go by names.
+pub fn link_after_refusals<'f>(facts: &Facts, log: &'f MemberLog, last: &Mark) -> Option<&'f Mark> {
+    let read_at = facts.log_read_at.get(last.quote.citation().path()).copied().or(log.until)?;
+    let has_stopped = read_at.difference(&last.when?)? > MAX_PAUSE_OF_REFUSALS;
+    let mut ups = log.log.sightings_of(msg::PEER_ACTIVE).map(|seen| &seen.last);
+    ups.find(|up| has_stopped && last.is_before(up))
+}
+
+/// Returns the line with which another member connected from the address of a removed one, after
+/// the last line about that one.
+pub fn successor_after<'f>(log: &'f MemberLog, removed: &Sighting) -> Option<&'f Mark> {
+    let urls_of = |seen: &Sighting| Some(log.log.membership.urls_of(seen.peer.as_ref()?));
+    let old = urls_of(removed)?;
+    let is_successor =
+        |up: &&Sighting| urls_of(up).is_some_and(|urls| urls.iter().any(|url| old.contains(url)));
+    let ups = log.log.sightings_of(msg::PEER_ACTIVE).filter(is_successor);
+    ups.map(|up| &up.last).find(|up| removed.last.is_before(up))
 }
 
 /// Returns the first line of a fault's last episode, if its members were back for a while between

@@ -197,3 +197,51 @@ fn refusals_end_when_rke2_reaches_etcd() {
     assert!(!active(&diagnose_file("rke2.log", &errors)).is_empty());
     assert!(active(&diagnose_file("rke2.log", errors + &of_rke2("22:00", reached))).is_empty());
 }
+
+/// Returns the members of the recovered findings with a code.
+fn recovered(diagnosis: &Diagnosis, code: &str) -> Vec<String> {
+    let over = diagnosis.findings.iter().filter(|it| it.state == State::Recovered);
+    let own = over.filter(|it| it.code.as_str() == code);
+    own.flat_map(|it| &it.members).map(|key| key.escaped().to_string()).collect()
+}
+
+fn is_active(diagnosis: &Diagnosis, code: &str) -> bool {
+    diagnosis.findings.iter().any(|it| it.code.as_str() == code && it.state == State::Active)
+}
+
+#[test]
+fn a_failure_that_systemd_logged_ends_with_the_health_of_its_own_member() {
+    let journal = "2026-03-09T10:29:00+0000 m1 (etcd)[9]: etcd.service: Failed at step CHDIR \
+        spawning /usr/bin/etcd: No such file or directory\n\
+        2026-03-09T10:29:00+0000 m1 systemd[1]: etcd.service: Main process exited, code=exited, \
+        status=200/CHDIR\n";
+    let with = |healthy: &[u8]| {
+        Bundle::new(healthy).with("journal/etcd.log", "journalctl -u etcd", journal).diagnose()
+    };
+    assert_eq!(recovered(&with(&[1, 2]), "config.invalid"), ["m1"]);
+    assert!(is_active(&with(&[2, 3]), "config.invalid"));
+}
+
+#[test]
+fn refusals_of_an_unknown_address_end_when_a_link_comes_up() {
+    let refusal = r#""rejected connection on peer endpoint","remote-addr":"192.0.2.7:4000","server-name":"m1","error":"tls: failed to verify certificate: x509: certificate has expired or is not yet valid: current time 2026-03-09T10:29:00Z is after 2026-03-09T10:28:00Z""#;
+    for (last, lasts) in [(570, false), (599, true)] {
+        let refusals = |from: u32, to: u32| (from..to).map(|it| line(it, refusal)).collect();
+        let lines: [String; 3] = [refusals(550, 570), up(570, 2), refusals(571, last)];
+        assert_eq!(is_active(&collected(&[1, 2], &lines).diagnose(), "tls.expired"), lasts);
+    }
+}
+
+#[test]
+fn members_that_were_stopped_together_are_a_past_outage_and_a_rolling_restart_is_none() {
+    let with_start_of_m3 = |second: u32| {
+        let started = 1_773_051_600 + second;
+        let sample = format!("etcd_server_has_leader 1\nprocess_start_time_seconds {started}\n");
+        collected(&[1, 2, 3], &[stop(560), start(580)]).metrics(3, [&sample, &sample]).diagnose()
+    };
+    assert_eq!(recovered(&with_start_of_m3(579), "quorum.lost"), ["m1", "m3"]);
+    for rolling in [559, 581].map(with_start_of_m3) {
+        assert!(recovered(&rolling, "quorum.lost").is_empty());
+        assert_eq!(recovered(&rolling, "member.down"), ["m1"]);
+    }
+}

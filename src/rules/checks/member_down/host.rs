@@ -258,7 +258,7 @@ pub(super) fn by_restarts(facts: &Facts, at: MemberIndex) -> Option<FindingBuild
 pub(super) fn by_sigkill(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
     let (log, sighting) = find_sigkill(facts, at)?;
     let last = &sighting.last;
-    let cure = facts.recovery_after(&MemberLog { member: Some(at), ..log.clone() }, last);
+    let cure = facts.recovery_after(log, last);
     if cure.is_none() && (facts.member(at)?.runs.is_some() || starts_after(facts, at, log, last)) {
         return None;
     }

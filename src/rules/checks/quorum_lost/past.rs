@@ -39,6 +39,24 @@ pub(super) fn leaderless_earlier(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
+/// Reports a recent outage in which too many members were stopped. No log shows a failed election
+/// unless it is that of a member which kept running.
+pub(super) fn stopped_together(facts: &Facts) -> Option<FindingBuilder> {
+    facts.expected().find_map(|at| {
+        let absence = present::Absence::of(facts, at).filter(|it| it.left.0.member == Some(at))?;
+        let away = present::absent_together(facts, &absence)?;
+        let lines = away.iter().map(|(at, quote)| member_evidence(facts, *at, quote));
+        let mut draft = FindingBuilder::from_lines("over-stopped", lines)?;
+        let (log, back) = absence.back;
+        draft
+            .show([line_of(facts, log, back).note("a later sign of health")])
+            .for_members(away.iter().map(|(at, _)| *at))
+            .recovered_if(true)
+            .time_range(None, moment(back));
+        Some(draft)
+    })
+}
+
 /// Members that start within this time of each other were down together.
 const MAX_START_GAP: SignedDuration = SignedDuration::from_secs(2);
 
@@ -60,7 +78,7 @@ pub(super) fn crashed_together(facts: &Facts) -> Option<FindingBuilder> {
         .reduce(|a, b| if b.1.is_before(a.1) { b } else { a })?;
     let is_lost = is_quorum_lost(voters, gone.len());
     let mut draft = FindingBuilder::from_lines(
-        "over",
+        "over-crashed",
         gone.iter().map(|crash| line_of(facts, crash.log, crash.start)).filter(|_| is_lost),
     )?;
     draft

@@ -5,6 +5,7 @@ use super::{
     exits::{end_of, killed_container, wrong_definition},
     obstacle::Blame,
     obstacles,
+    past::corrected_manifest,
     probes::{LIKELY_STOP, stop_by_probe},
 };
 use crate::{
@@ -51,6 +52,8 @@ pub(in crate::rules) fn add_wrong_settings(facts: &Facts, drafts: &mut Vec<Findi
         } else if let Some(obstacle) = with(Blame::Setting).filter(|_| node.is_down()) {
             drafts.retain(|other| other.members != [node.at] || !other.is_of_missing_member());
             drafts.extend(draft(&node, "pod", obstacle));
+        } else {
+            drafts.extend(corrected_manifest(&node));
         }
     }
 }

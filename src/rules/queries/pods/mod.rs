@@ -10,6 +10,7 @@ mod findings;
 mod folder;
 mod node;
 mod obstacle;
+mod past;
 mod probes;
 mod refusals;
 mod services;
@@ -20,6 +21,7 @@ pub(in crate::rules) use findings::{
 };
 pub(in crate::rules) use node::{is_after, time_of};
 pub(in crate::rules) use obstacle::Obstacle;
+pub(in crate::rules) use past::failed_start;
 pub(in crate::rules) use services::has_failed;
 
 use node::Node;
