@@ -3,6 +3,7 @@
 mod blame;
 mod case;
 mod counts;
+mod happened;
 mod lot_tests;
 mod mentions;
 mod naming;

@@ -198,3 +198,38 @@ fn a_trial_with_a_fault_that_the_lab_did_not_inject_is_void() {
     assert!(is_void(|truth| truth.samples.iter_mut().for_each(|it| it.process = None)));
     assert!(is_void(|truth| truth.samples.iter_mut().for_each(|it| it.write_ms = Some(200))));
 }
+
+#[test]
+fn an_event_must_be_true_of_each_member_and_of_its_whole_period() {
+    let is_false = |kind: &str, members: &[&str], from: u64, to: u64, says: &str| {
+        let mut report = true_report();
+        report.json["happened"] = json!([{
+            "kind": kind, "members": members, "time": time(from), "until": time(to), "says": says,
+        }]);
+        verdict(&truth(), report).false_statement.is_some_and(|it| it.contains("is not true of"))
+    };
+    for kind in ["no-leader", "stop", "crash", "reboot"] {
+        assert!(!is_false(kind, &["db-3"], 45, 59, ""), "{kind}");
+        assert!(is_false(kind, &["db-3", "db-4"], 45, 59, ""), "{kind}");
+    }
+    assert!(is_false("stop", &["db-3"], 20, 20, ""));
+    assert!(!is_false("peer-loss", &["db-3"], 45, 59, "lost"));
+    assert!(is_false("peer-loss", &["db-3"], 20, 59, "lost"));
+    assert!(!is_false("peer-loss", &["db-3"], 20, 59, "lost (2×)"));
+}
+
+#[test]
+fn a_victim_that_tells_its_status_is_not_down_and_may_pass_a_read() {
+    let mut hanging = truth();
+    for sample in hanging.samples.iter_mut().filter(|it| it.member == "db-3") {
+        (sample.id, sample.leader) = (Some("db3".to_owned()), Some("db1".to_owned()));
+    }
+    let finds = |truth: &Truth, report: &Report, words: &str| {
+        verdict(truth, report.clone()).false_statement.is_some_and(|it| it.contains(words))
+    };
+    let mut down = true_report();
+    down.json["findings"][2]["says"] = json!("1 of 5 members are down (db-3).");
+    assert!(finds(&hanging, &down, "is called down") && !finds(&truth(), &down, "is called down"));
+    let passed = spoiled("/claims/effects/0/passed", json!(true));
+    assert!(finds(&truth(), &passed, "the probe") && !finds(&hanging, &passed, "the probe"));
+}

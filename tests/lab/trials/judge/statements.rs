@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use super::{
-    blame, counts,
+    blame, counts, happened,
     naming::is_key_of,
     seen::{Seen, TOLERANCE_MS, answers},
 };
@@ -36,6 +36,8 @@ pub(super) fn false_statement(seen: &Seen<'_>, report: &Report) -> Option<String
         .or_else(|| seen.wrong_impact(report))
         .or_else(|| seen.wrong_leader(report))
         .or_else(|| blame::wrong_finding(seen, report))
+        .or_else(|| seen.wrongly_down(report))
+        .or_else(|| happened::wrong_event(seen, report))
         .or_else(|| violations(&report.json, &report.text).into_iter().next())
 }
 
@@ -73,7 +75,9 @@ impl Seen<'_> {
     fn refutes_effect(&self, claim: &Value) -> bool {
         let Some(name) = self.member(&claim["about"]["member"]) else { return false };
         if claim["passed"] == true {
-            return self.serves_nobody(name);
+            // etcdctl's check is a read, which needs only a leader and may pass while writes hang.
+            let has_leader = self.always(name, |it| it.leader.is_some());
+            return self.serves_nobody(name) && !has_leader;
         }
         let is_asker = |host: &&str| {
             let mut paths = items(&claim["lines"]).iter().filter_map(|line| line["path"].as_str());
@@ -141,6 +145,21 @@ impl Seen<'_> {
             _ => false,
         };
         is_wrong.then(|| format!("the probe's writes contradict the impact {impact}"))
+    }
+
+    /// Finds a member that told its status all the time, and is counted as down. No value of the
+    /// JSON tells "down" from "out of reach", so the sentence decides.
+    fn wrongly_down(&self, report: &Report) -> Option<String> {
+        self.truth.plot.as_ref()?;
+        let counts_as_down = |finding: &&Value| {
+            let says = finding["says"].as_str().unwrap_or_default();
+            finding["state"] == "active" && says.contains(" members are down (")
+        };
+        let findings = items(&report.json["findings"]).iter().filter(counts_as_down);
+        let keys = findings.flat_map(|finding| items(&finding["members"]));
+        let mut names = keys.filter_map(|key| self.member(key));
+        let name = names.find(|name| self.always(name, |it| it.id.is_some()))?;
+        Some(format!("{name} answers, and is called down"))
     }
 
     /// Finds a leader in the member table who followed another member all the time.
