@@ -87,6 +87,32 @@ impl Group {
     }
 }
 
+/// Gives a thread, and all that it starts, the processor weight of a site (`hosts/guard`). With the
+/// default weight, a cluster of bare processes starves beside real hosts.
+pub(crate) struct SiteWeight(Group);
+
+impl SiteWeight {
+    /// Returns `None` without cgroup v1, where no real hosts run either.
+    pub(crate) fn for_this_thread() -> Option<Self> {
+        Path::new(TOP).join("cpu/cpu.shares").exists().then(|| {
+            let group = Group::new("cpu", &[]);
+            group.write("cpu.shares", "16384");
+            group.write("tasks", "0");
+            Self(group)
+        })
+    }
+}
+
+impl Drop for SiteWeight {
+    /// The group would move this whole process, and so take other trials out of their groups.
+    fn drop(&mut self) {
+        let group = self.0.path();
+        for task in fs::read_to_string(group.join("tasks")).unwrap_or_default().lines() {
+            let _ = fs::write(group.with_file_name("tasks"), task);
+        }
+    }
+}
+
 /// Removes groups left by killed tests. The kernel cleans up everything else of a lab.
 fn sweep(groups: &Path) {
     for entry in fs::read_dir(groups).into_iter().flatten().flatten() {

@@ -174,6 +174,22 @@ fn a_stall_voids_only_what_it_can_have_disturbed() {
 }
 
 #[test]
+fn a_busy_machine_voids_a_trial_whatever_its_fault_and_its_report() {
+    let late_at = |seconds: [u64; 3]| {
+        move |case: &mut Case| {
+            case.expected().causes[0].slows = true;
+            case.truth.stalls.extend(seconds.map(|at| Stall { to_ms: at * 1000, length_ms: 100 }));
+        }
+    };
+    assert_fails(drawn(), &[], late_at([2, 4, 50]));
+    assert_fails(drawn(), &["void"], late_at([2, 4, 6]));
+    assert_fails(drawn(), &["void"], |case| {
+        late_at([2, 4, 6])(case);
+        say(case, "clock.skew", "db-3");
+    });
+}
+
+#[test]
 fn a_fault_that_lets_writes_through_is_not_cured_by_that_alone() {
     assert_fails(drawn(), &["not cured"], |case| case.repair().acts.clear());
     let slow = |is_meant: fn(&Sample) -> bool| {

@@ -11,6 +11,13 @@ const MAX_STALL_MS: u64 = 7_000;
 /// would be a fault beside those of the plot.
 pub(super) const ELECTION_TIMEOUT_MS: u64 = 1_000;
 
+/// A probe that wakes up a heartbeat interval late this often shows a machine that keeps etcd
+/// waiting too. It shares the cluster's processor time, and no fault limits it.
+const LATE_WAKEUPS: usize = 3;
+
+/// etcd's default heartbeat interval.
+const HEARTBEAT_MS: u64 = 100;
+
 /// The time after which elections and late heartbeats count as recovered (`docs/contracts.md`).
 const QUIET_MS: u64 = 30_000;
 
@@ -21,7 +28,7 @@ pub(super) fn reason(truth: &Truth, question: &Question) -> Option<String> {
     }
     let first = question.collections.first()?;
     let seen = Seen::new(truth, question, first);
-    stray_fault(&seen).or_else(|| {
+    overload(truth, question).or_else(|| stray_fault(&seen)).or_else(|| {
         let trouble = trouble(truth, first.from_ms, first.to_ms, u64::MAX);
         let trouble = trouble.filter(|_| seen.causes.is_empty())?;
         Some(format!("the cluster should be sound, but {trouble}"))
@@ -40,6 +47,17 @@ fn disturbing_stall_ms(truth: &Truth, question: &Question) -> Option<u64> {
         periods
             .map(|(from_ms, to_ms)| truth.longest_stall_ms(from_ms.saturating_sub(QUIET_MS), to_ms))
             .find(|ms| *ms >= ELECTION_TIMEOUT_MS)
+    })
+}
+
+/// Describes a machine that was too busy during a collection, or just before it.
+fn overload(truth: &Truth, question: &Question) -> Option<String> {
+    truth.plot.as_ref()?;
+    question.collections.iter().find_map(|collection| {
+        let period = collection.from_ms.saturating_sub(QUIET_MS)..=collection.to_ms;
+        let stalls = truth.stalls.iter().filter(|stall| period.contains(&stall.to_ms));
+        let late = stalls.filter(|stall| stall.length_ms >= HEARTBEAT_MS).count();
+        (late >= LATE_WAKEUPS).then(|| format!("the busy machine woke the probe late {late} times"))
     })
 }
 

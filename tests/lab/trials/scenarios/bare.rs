@@ -7,6 +7,7 @@ use std::{
 
 use crate::{
     dice::Dice,
+    faults::group::SiteWeight,
     ssh::admit,
     stage::Stage,
     trial::{CLUSTER_WIDE_FAULTS, codes_of},
@@ -26,6 +27,7 @@ pub(super) static SETUP: Mutex<()> = Mutex::new(());
 
 /// Plays a case. Nothing manages the processes, so the operator follows only requests for evidence.
 pub(in crate::trials) fn play(case: &Case, transcript: &Transcript) -> Truth {
+    let _weight = SiteWeight::for_this_thread();
     let watch =
         |stage: &Stage| Scene::open(Site::of_cluster(&stage.cluster, &[]), transcript, vec![]);
     let turn = SETUP.lock().unwrap_or_else(PoisonError::into_inner);
