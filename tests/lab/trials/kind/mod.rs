@@ -104,6 +104,7 @@ pub(super) struct Kind {
     pub(super) recurs: bool,
     pub(super) codes: Vec<String>,
     pub(super) reason: Option<String>,
+    pub(super) undo_hides_reason: bool,
     pub(super) place: Option<String>,
     pub(super) symptoms: Vec<String>,
     pub(super) hurts_clients: bool,

@@ -4,6 +4,7 @@
 #: reboots = true
 #: codes = ["member.down"]
 #: reason = "restart policy"
+#: undo_hides_reason = true
 #: hurts_clients = true
 #: combines = true
 

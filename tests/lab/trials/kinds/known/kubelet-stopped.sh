@@ -3,6 +3,7 @@
 #: platforms = ["kubeadm"]
 #: codes = ["member.down"]
 #: reason = "disabled"
+#: undo_hides_reason = true
 #: place = "kubelet.service"
 #: hurts_clients = true
 #: combines = true

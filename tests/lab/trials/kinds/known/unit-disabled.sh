@@ -4,6 +4,7 @@
 #: reboots = true
 #: codes = ["member.down"]
 #: reason = "disabled"
+#: undo_hides_reason = true
 #: place = "etcd.service"
 #: hurts_clients = true
 #: combines = true

@@ -1,6 +1,6 @@
 //! Plays the functions of a kind on its victims, and turns its header into the truth.
 
-use std::time::Duration;
+use std::{thread, time::Duration};
 
 use super::variables;
 use crate::{
@@ -21,6 +21,9 @@ const STRIKE_LIMIT: Duration = Duration::from_secs(150);
 
 /// The time in which `is_cured` must hold, after the lab has waited for the cluster to serve.
 const CURE_LIMIT: Duration = Duration::from_secs(10);
+
+/// Two periods of any recurring kind. Before that, its end looks like a pause between episodes.
+const PROOF_OF_END: Duration = Duration::from_secs(60);
 
 /// A kind of fault on certain hosts.
 #[derive(Clone)]
@@ -128,6 +131,9 @@ impl Fault {
         if self.kind.defines("is_cured") {
             self.await_success(scene, "is_cured");
         }
+        if self.kind.recurs {
+            thread::sleep(PROOF_OF_END);
+        }
         scene.note_on(&self.victims, &format!("{} is over", self.kind.name));
     }
 
@@ -136,15 +142,16 @@ impl Fault {
         text.replace("$NAME", &first.name).replace("$ADDRESS", &first.address)
     }
 
-    pub(super) fn cause(&self, site: &Site) -> Cause {
+    pub(super) fn cause(&self, site: &Site, is_over: bool) -> Cause {
         let kind = &self.kind;
+        let reason = kind.reason.iter().filter(|_| !(is_over && kind.undo_hides_reason));
         let blamed = site.names(&self.victims).into_iter().filter(|_| !kind.is_cluster_wide);
         Cause {
             codes: kind.codes.clone(),
             victims: blamed.map(str::to_owned).collect(),
             hurts_clients: kind.hurts_clients,
             places: kind.place.iter().map(|place| self.fill(site, place)).collect(),
-            reasons: kind.reason.iter().map(|reason| self.fill(site, reason)).collect(),
+            reasons: reason.map(|reason| self.fill(site, reason)).collect(),
             symptoms: kind.symptoms.clone(),
             slows: kind.slows,
             ..Cause::default()

@@ -115,7 +115,8 @@ fn aim(case: &Case, scene: &Scene) -> Vec<Fault> {
 
 /// Has the operator collect and repair, during the faults or just after them.
 fn hand_over(case: &Case, faults: Vec<Fault>, scene: &mut Scene) {
-    let causes: Vec<Cause> = faults.iter().map(|fault| fault.cause(&scene.site)).collect();
+    let causes: Vec<Cause> =
+        faults.iter().map(|fault| fault.cause(&scene.site, case.is_over)).collect();
     for fault in faults {
         if case.is_over { fault.undo(scene) } else { fault.leave_to_operator(scene) }
     }
