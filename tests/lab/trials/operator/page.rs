@@ -62,10 +62,12 @@ impl Page {
     fn read(text: &str, is_markdown: bool) -> Self {
         let mut page = Self::default();
         let (mut is_in_list, mut is_after_blank, mut paragraph) = (false, true, String::new());
+        let mut is_after_command = false;
         for line in text.lines().map(|line| line_of(line, is_markdown)) {
             let step =
                 page.lists.last_mut().and_then(|list| list.last_mut()).filter(|_| is_in_list);
             let is_blank = matches!(line, Line::Blank);
+            let is_command = matches!(line, Line::Command(_));
             match (line, step) {
                 (Line::Blank, _) => {}
                 (Line::Numbered(is_first, words), _) => {
@@ -76,9 +78,10 @@ impl Page {
                 (Line::Command(command), Some(step)) => step.add_command_line(&command),
                 (Line::Indented(words), Some(step)) => step.add_words(&words),
                 (Line::Command(command), None) => {
-                    let mut request = Step::new(&paragraph);
-                    request.add_command_line(&command);
-                    page.requests.push(request);
+                    page.requests.extend((!is_after_command).then(|| Step::new(&paragraph)));
+                    if let Some(request) = page.requests.last_mut() {
+                        request.add_command_line(&command);
+                    }
                 }
                 (Line::Indented(words) | Line::Other(words), _) => {
                     is_in_list = false;
@@ -89,7 +92,7 @@ impl Page {
                     }
                 }
             }
-            is_after_blank = is_blank;
+            (is_after_blank, is_after_command) = (is_blank, is_command);
         }
         page
     }
@@ -126,4 +129,11 @@ fn a_manual_gives_its_preface_and_commands_of_several_lines() {
     assert_eq!(page.preface, "# A page All is lost. ");
     let [step] = page.steps() else { panic!("there is one step") };
     assert_eq!((step.is_dangerous, step.command.as_deref()), (true, Some("one\n  two")));
+}
+
+#[test]
+fn the_lines_of_a_request_are_one_command() {
+    let page = Page::of_report("Run this:\n\n     \x1b[1mone\x1b[0m\n     \x1b[1mtwo\x1b[0m\n");
+    let [request] = &page.requests[..] else { panic!("there is one request") };
+    assert_eq!(request.command.as_deref(), Some("one\ntwo"));
 }

@@ -8,6 +8,7 @@
 #: combines = true
 #: deeds = [{ cues = [
 #:   "free space", "free some", "free up", "make room", "enlarge", "export.tar",
+#:   "what you do not need",
 #: ], run = "mend" }]
 
 inject() {
