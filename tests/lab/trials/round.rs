@@ -4,6 +4,7 @@ use std::{
     any::Any,
     fs,
     path::{Path, PathBuf},
+    sync::{Mutex, PoisonError},
     thread,
     time::{Duration, Instant},
 };
@@ -126,11 +127,8 @@ impl Round {
         let whole_lot = self.number().map(|it| lot::select(&format!("round-{it}"), self.seed));
         let recorded = whole_lot.as_deref().filter(|_| playing == Playing::Missing);
         self.claim_folder(playing, recorded);
-        let rows = self.settle_all(playing, recorded.is_some());
-        if let Some(trials) = recorded {
-            let kept = trials.iter().filter_map(|it| first_sight::read(&self.folder_of(&it.name)));
-            self.write("first-sight.tsv", &record(&kept.flatten().collect::<Vec<_>>()));
-        } else if whole_lot.is_some() {
+        let rows = self.settle_all(playing, recorded);
+        if whole_lot.is_some() && recorded.is_none() {
             self.write("judged.tsv", &record(&rows));
         }
         let failures: Vec<String> = rows.iter().filter_map(|row| self.failure(row)).collect();
@@ -190,22 +188,30 @@ impl Round {
         fs::write(&file, text).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
     }
 
+    /// Writes the first outcomes so far, so that an interrupted round has its record too.
+    fn write_record(&self, trials: &[Trial]) {
+        static WRITING: Mutex<()> = Mutex::new(());
+        let _turn = WRITING.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = trials.iter().filter_map(|it| first_sight::read(&self.folder_of(&it.name)));
+        self.write("first-sight.tsv", &record(&kept.flatten().collect::<Vec<_>>()));
+    }
+
     /// Returns the rows of all trials that are stored in the end, in the order of the selection.
-    fn settle_all(&self, playing: Playing, is_recorded: bool) -> Vec<Row> {
+    fn settle_all(&self, playing: Playing, recorded: Option<&[Trial]>) -> Vec<Row> {
         let deadline = self.time_limit.map(|limit| Instant::now() + limit);
         let (stored, missing): (Vec<&Trial>, Vec<&Trial>) = self.trials.iter().partition(|it| {
             playing != Playing::All && Truth::read(&self.folder_of(&it.name)).is_some()
         });
         let judge = |trial: &Trial| {
             let folder = self.folder_of(&trial.name);
-            if !is_recorded {
-                return rows(trial, &folder);
-            }
-            first_sight::read(&folder).unwrap_or_else(|| {
+            let Some(trials) = recorded else { return rows(trial, &folder) };
+            let first = first_sight::read(&folder).unwrap_or_else(|| {
                 let rows = rows(trial, &folder);
                 first_sight::keep(&folder, &rows);
                 rows
-            })
+            });
+            self.write_record(trials);
+            first
         };
         let mut settled = schedule::run(stored, self.capacity, None, judge);
         if playing != Playing::None {
