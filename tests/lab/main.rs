@@ -33,6 +33,7 @@ mod program;
 mod record;
 #[path = "../support/recorded.rs"]
 mod recorded;
+mod repeatability;
 mod request;
 mod scenarios;
 mod script;
