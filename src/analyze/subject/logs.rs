@@ -147,7 +147,7 @@ pub(super) fn drop_other_programs(
         if is_own {
             return true;
         }
-        (log.unknown, log.unknown_count) = (Vec::new(), 0);
+        (log.unknown, log.unknown_count, log.unknown_end) = (Vec::new(), 0, None);
         let Some(first) = log.sightings().next() else { return false };
         // Without a name the log would pass for the member's, and extend the end of its log.
         if writer.process.is_none() && troubles.has_log {

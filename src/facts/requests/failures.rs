@@ -170,6 +170,11 @@ impl Facts {
                     out.extend(standalone_failure(log, sighting));
                 }
                 let Some(error) = &sighting.error else { continue };
+                // etcd ends with this error alone if it cannot parse one of its own files.
+                let is_of_file = |text: Untrusted| text.raw().starts_with("x509: malformed");
+                if log.member.is_some() && sighting.last.error_text().is_some_and(is_of_file) {
+                    continue;
+                }
                 // Only the error of the last line is kept, and it may have another reason.
                 let last_reason = reason_of(error.raw());
                 out.extend(sighting.reasons.iter().map(|(reason, seen)| Failure {

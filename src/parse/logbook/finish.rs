@@ -46,6 +46,7 @@ impl Log {
     fn reverse(&mut self) {
         self.marks().for_each(|mark| mark.is_newest_first = true);
         self.unknown.reverse();
+        self.unknown_end = None;
         self.start = take(&mut self.first_start).or(take(&mut self.start));
         self.sightings.iter_mut().for_each(Sighting::reverse);
         self.activities().for_each(Activity::reverse);

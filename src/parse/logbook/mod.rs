@@ -7,6 +7,7 @@ pub mod bursts;
 mod carried;
 pub mod events;
 mod finish;
+mod last_words;
 pub mod leaderless;
 mod mark;
 pub mod membership;
@@ -137,6 +138,8 @@ pub struct Log {
     pub unknown: Vec<Mark>,
     /// The total number of such warnings and errors.
     pub unknown_count: u64,
+    /// The last of them that may have ended the process: it is fatal, or has no level.
+    pub unknown_end: Option<Mark>,
     unknown_activity: Activity,
     /// The date of the last of them in the text.
     last_unknown: Option<When>,
@@ -198,6 +201,7 @@ impl Log {
     fn marks(&mut self) -> impl Iterator<Item = &mut Mark> {
         let own = self.first.iter_mut().chain(&mut self.last).chain(&mut self.unknown);
         own.chain(self.sightings.iter_mut().flat_map(Sighting::marks))
+            .chain(&mut self.unknown_end)
             .chain(self.raft.marks())
             .chain(self.elections.marks())
             .chain(self.membership.marks())

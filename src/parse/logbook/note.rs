@@ -110,7 +110,7 @@ impl Log {
                 self.understood += u64::from(read.level.is_some());
                 self.previous_message = self.previous_message.filter(|_| read.form == Form::Bare);
                 if is_trouble(read) {
-                    self.note_unknown(mark.when, read.repeats, moment);
+                    self.note_unknown(mark.when, read.level, read.repeats, moment);
                 }
             }
             None => {}
@@ -118,8 +118,17 @@ impl Log {
     }
 
     /// Records a warning or an error that matches no known message.
-    fn note_unknown(&mut self, when: Option<When>, repeats: u64, moment: &impl CurrentLine) {
+    fn note_unknown(
+        &mut self,
+        when: Option<When>,
+        level: Option<Level>,
+        repeats: u64,
+        moment: &impl CurrentLine,
+    ) {
         self.unknown_count += 1;
+        if level.is_none_or(|level| level > Level::DPanic) {
+            self.unknown_end = Some(moment.mark());
+        }
         if let Some(when) = when {
             self.last_unknown = Some(when);
             self.unknown_activity.note(when, repeats, moment);
@@ -269,7 +278,7 @@ impl Log {
         self.understood += u64::from(again.level.is_some());
         self.previous_message = self.previous_message.filter(|_| again.form == Form::Bare);
         if again.level.is_some_and(|level| level >= Level::Warn) || again.is_bad {
-            self.note_unknown(when, 1, moment);
+            self.note_unknown(when, again.level, 1, moment);
         }
     }
 

@@ -2,6 +2,8 @@
 //! other members' values and the files of a key pair.
 
 mod flags;
+mod key_files;
+mod last_run;
 mod values;
 
 use super::prelude::*;
@@ -16,7 +18,6 @@ use crate::{
         tool_output::Listener,
     },
     state::inspection::settings::listeners,
-    words::ITEM_SEPARATOR,
 };
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
@@ -27,6 +28,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
 }
 
 fn complete(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
+    last_run::add_findings(facts, drafts);
     flags::refused_setting(facts, drafts);
     if drafts.iter().all(FindingBuilder::is_over) {
         drafts.extend(facts.instances.iter().filter_map(|it| values::unparsable_value(facts, it)));
@@ -50,12 +52,24 @@ fn complete(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
     drafts.extend(proxied(facts));
     drafts.extend(force_new_cluster_left_on(facts).into_iter().chain(advertises_localhost(facts)));
     for draft in drafts.iter_mut() {
-        name_key_pair(facts, draft);
+        key_files::name_files(facts, draft);
+        note_fault_of_file(draft);
         add_corrected_url(facts, draft);
         setups::add_address_fix(facts, draft);
         values::name_own_setting(facts, draft);
     }
     setups::complete_refused(facts, drafts);
+}
+
+/// Marks a past failure that a program or another file can have caused under right settings.
+fn note_fault_of_file(draft: &mut FindingBuilder) {
+    let is_of_file = |line: &str| {
+        key_files::is_load_error(line)
+            || ["systemd[", " spawning ", "o such file"].iter().any(|words| line.contains(words))
+    };
+    if draft.lines().take(1).any(is_of_file) {
+        draft.value("of-file", "");
+    }
 }
 
 /// Reports members that advertise `localhost` to clients, as copied examples do. Remote clients
@@ -384,29 +398,4 @@ fn refused_url(line: &str) -> Option<(String, &'static str)> {
     let name = URL_FLAGS.iter().find(|name| rest.starts_with(**name))?;
     let value = value.trim_matches(['"', '\\']);
     lacks_scheme(value).then(|| (value.to_owned(), *name))
-}
-
-/// Adds the file names to a finding about a private key that does not match its certificate.
-fn name_key_pair(facts: &Facts, draft: &mut FindingBuilder) {
-    const MISMATCH: &str = "private key does not match public key";
-    if !draft.lines().any(|line| line.contains(MISMATCH)) {
-        return;
-    }
-    let at = draft.members.first().copied();
-    let pairs = facts.key_pairs_of(at);
-    let Some(first) = pairs.first() else { return };
-    let word = |path: &Untrusted| path.escaped().to_string();
-    draft
-        .value("pair-cert", word(&first.cert))
-        .value("pair-key", word(&first.key))
-        .show([member_evidence(facts, at, &first.quote)]);
-    let flags: Vec<String> =
-        pairs.iter().flat_map(|pair| pair.flags).map(|flag| format!("--{flag}")).collect();
-    draft.value("setting", flags.join(&ITEM_SEPARATOR.to_string())).reword_active("key");
-    if let Some(second) = pairs.get(1) {
-        draft
-            .value("second-cert", word(&second.cert))
-            .value("second-key", word(&second.key))
-            .show([member_evidence(facts, at, &second.quote)]);
-    }
 }

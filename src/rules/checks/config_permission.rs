@@ -1,7 +1,7 @@
 //! `config.permission`: etcd may not read, write or execute a file, or listen on a port.
 
 use super::prelude::*;
-use crate::facts::instance::Supervisor;
+use crate::{facts::instance::Supervisor, rules::supervision::is_within};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = lines::CONFIG_PERMISSION.search(facts);
@@ -12,7 +12,9 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
             draft.value("runs-on-host", "");
         }
     }
-    drafts.iter_mut().filter(|draft| draft.has_variant("active")).for_each(name_denied_file);
+    for draft in drafts.iter_mut().filter(|draft| draft.has_variant("active")) {
+        name_denied_file(facts, draft);
+    }
     drafts.extend(pods::denied_access(facts));
     RuleResult::from_logs(facts, drafts)
 }
@@ -45,7 +47,7 @@ const READ_ONLY_FILES: &[&str] = &[".pem", ".crt", ".key", ".cert", ".yml", ".ya
 
 /// Adds the path from `open /etc/etcd/peer.key: permission denied`. Giving the data directory back
 /// to etcd does not help with a file that it only reads.
-fn name_denied_file(draft: &mut FindingBuilder) {
+fn name_denied_file(facts: &Facts, draft: &mut FindingBuilder) {
     let path = |line: &str| {
         let (before, _) = line.split_once(": permission denied")?;
         before.rsplit([' ', '"']).next().filter(|path| path.starts_with('/')).map(Untrusted::from)
@@ -53,8 +55,17 @@ fn name_denied_file(draft: &mut FindingBuilder) {
     let Some(path) = draft.lines().find_map(path) else { return };
     if READ_ONLY_FILES.iter().any(|ending| path.raw().ends_with(ending)) {
         draft.reword("unreadable");
+    } else if draft.members.first().is_some_and(|at| is_outside_data(facts, *at, path.raw())) {
+        draft.reword("other-path");
     }
     draft.value("path", path.escaped());
+}
+
+/// Whether a path is known to be neither in a member's data directory nor above it.
+fn is_outside_data(facts: &Facts, at: MemberIndex, path: &str) -> bool {
+    let data = facts.instance(at).and_then(|it| it.next_start.value("data-dir"));
+    let data = data.map(Untrusted::raw).filter(|data| data.starts_with('/'));
+    data.is_some_and(|data| !is_within(path, data) && !is_within(data, path))
 }
 
 /// Adds details: a binary that cannot be executed, or the path that blocks a file etcd must write.

@@ -8,7 +8,7 @@ use crate::{
     diagnosis::{Code, Evidence, Severity},
     facts::Facts,
     rules::{
-        finding_builder::{FindingBuilder, Harm, RuleResult, list},
+        finding_builder::{FindingBuilder, Harm, RuleResult, line_of, list},
         page::Values,
     },
     text::Untrusted,
@@ -109,6 +109,10 @@ pub(in crate::rules) fn add_reasons(
     let services = if draft.is_over() { Vec::new() } else { Service::of(facts, &draft.members) };
     let mut told: Vec<(String, Vec<Untrusted>)> = Vec::new();
     for service in services {
+        if service.has_exited_with_error() {
+            draft.values.remove("cut");
+        }
+        let mut sentences = Vec::from_iter(add_last_words(&service, code, draft, words));
         for found in reasons_for(&service, code, draft.has_variant(SUPERVISED)) {
             // The end of etcd's log says less than the reason.
             if !found.reason.is_circumstance() {
@@ -118,8 +122,10 @@ pub(in crate::rules) fn add_reasons(
                 draft.show_first(lines(&service, &found));
             }
             draft.show(lines(&service, &found));
+            sentences.push(found.sentence(words));
+        }
+        for sentence in sentences {
             let key = service.instance.member.map(|at| facts.key(at));
-            let sentence = found.sentence(words);
             match told.iter_mut().find(|(known, _)| *known == sentence) {
                 Some((_, keys)) => keys.extend(key),
                 None => told.push((sentence, Vec::from_iter(key))),
@@ -134,6 +140,27 @@ pub(in crate::rules) fn add_reasons(
         fill(template("told", words), &values)
     };
     told.into_iter().map(with_members).collect()
+}
+
+/// Quotes the error of the latest run, if the finding's own sentence leaves it open.
+fn add_last_words(
+    service: &Service<'_>,
+    code: Code,
+    draft: &mut FindingBuilder,
+    words: &Words,
+) -> Option<String> {
+    const OPEN: [&str; 3] = ["active", "unusable-key", "unusable-cert"];
+    let is_open = code == Code::CONFIG_INVALID && OPEN.iter().any(|it| draft.has_variant(it));
+    let end = (is_open || code.is_absence()).then(|| service.last_words())??;
+    if !draft.lines().any(|line| line == end.line.quote.excerpt().raw()) {
+        draft.show([line_of(service.facts, end.log, end.line)]);
+    }
+    let values = Values::from([("last-words", end.quoted())]);
+    draft.values.retain(|name, _| !matches!(*name, "asked" | "cut"));
+    if draft.members.len() == 1 {
+        draft.values.extend(values.clone());
+    }
+    Some(fill(template("last-words", words), &values))
 }
 
 fn reasons_for(service: &Service<'_>, code: Code, is_supervised: bool) -> Vec<Hindrance> {

@@ -10,6 +10,7 @@ mod dependencies;
 mod findings;
 mod guards;
 mod hindrance;
+mod last_words;
 mod limits;
 mod loading;
 mod reason;
@@ -18,11 +19,12 @@ mod sandbox;
 mod service;
 mod spawning;
 mod timeouts;
+mod waits;
 
 pub(in crate::rules) use findings::{SUPERVISED, add_reasons, revise};
 pub(in crate::rules) use hindrance::Hindrance;
 pub(in crate::rules) use reason::template;
-pub(in crate::rules) use service::Service;
+pub(in crate::rules) use service::{Service, is_within};
 
 use crate::{
     diagnosis::Code,
@@ -49,7 +51,9 @@ impl Service<'_> {
                 .or_else(|| dependencies::failed_condition(self, unit))
                 .or_else(|| spawning::failure(self, unit))
                 .or_else(|| timeouts::expired(self, unit))
-                .or_else(|| limits::reached(self, unit));
+                .or_else(|| limits::reached(self, unit))
+                .or_else(|| spawning::broken_program(self, unit))
+                .or_else(|| waits::before_etcd(self, unit));
             all.extend(of_start);
             all.extend(sandbox::read_only_mount(self).or_else(|| sandbox::denial(self, unit)));
         }

@@ -26,7 +26,7 @@ pub(in crate::rules) struct Service<'f> {
 }
 
 /// Whether a path is a folder or lies below it.
-pub(super) fn is_within(path: &str, folder: &str) -> bool {
+pub(in crate::rules) fn is_within(path: &str, folder: &str) -> bool {
     let rest = path.strip_prefix(folder.trim_end_matches('/')).filter(|_| folder.starts_with('/'));
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
@@ -40,7 +40,7 @@ pub(super) fn last_of<'u>(unit: &'u Unit, names: &[&str]) -> Option<&'u Directiv
 }
 
 impl<'f> Service<'f> {
-    pub(super) fn all(facts: &'f Facts) -> impl Iterator<Item = Self> {
+    pub(in crate::rules) fn all(facts: &'f Facts) -> impl Iterator<Item = Self> {
         let services = facts.instances.iter().map(move |instance| Self { facts, instance });
         // A unit that belongs to no member says nothing about a cluster that serves.
         services.filter(move |it| it.instance.member.is_some() || !facts.is_served())
@@ -100,7 +100,7 @@ impl<'f> Service<'f> {
         has_data && self.data_dir().is_some() && self.facts.host_data_dir_of(at).is_some()
     }
 
-    fn logs(&self) -> Vec<&'f MemberLog> {
+    pub(super) fn logs(&self) -> Vec<&'f MemberLog> {
         let Instance { member, host, .. } = self.instance;
         let is_own = |log: &&MemberLog| match log.member {
             Some(_) => log.member == *member,

@@ -74,6 +74,28 @@ pub(super) fn failure(service: &Service<'_>, unit: &Unit) -> Option<Hindrance> {
         .or_else(|| failed_step(service, unit))
 }
 
+/// Returns a program that was executed, and ended as etcd never does.
+pub(super) fn broken_program(service: &Service<'_>, unit: &Unit) -> Option<Hindrance> {
+    let (exit, line) = service.exit().filter(|_| service.is_down())?;
+    let command = unit.directive("ExecStart")?;
+    let crash = |signal: &str| {
+        Hindrance::new(Reason::ProgramCrash, "reinstall").with("exit-status", signal)
+    };
+    let found = match exit {
+        // Once Go's runtime is up, it catches these signals and exits with status 2.
+        Exit::Signal(4) => crash("SIGILL"),
+        Exit::Signal(7) => crash("SIGBUS"),
+        Exit::Signal(11) => crash("SIGSEGV"),
+        // A shell, the dynamic loader and `docker run` all use these two.
+        Exit::Status(status @ (126 | 127)) => Hindrance::new(Reason::NoCommand, "mend-script")
+            .with("exit-status", &status.to_string())
+            .with("has-output", ""),
+        _ => return None,
+    };
+    let found = found.caused_by(command).with("wanted-path", program_of(command));
+    Some(found.shown_by([line]).inferred_if(matches!(exit, Exit::Signal(_))))
+}
+
 /// Returns an environment file that is missing, and has no `-` to allow that.
 fn missing_environment(service: &Service<'_>, unit: &Unit) -> Option<Hindrance> {
     let files = service.instance.files_of(Role::Environment);

@@ -43,6 +43,9 @@ pub(super) fn refused_setting(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         let file = draft.lines().find_map(missing_file);
         if let Some(file) = file.filter(|_| draft.has_variant("active")) {
             draft.reword("no-file").value("missing-file", file);
+            if draft.lines().any(|line| line.contains("open sink ")) {
+                draft.value("of-log", "");
+            }
             continue;
         }
         if name_variable_or_key(facts, draft) {
@@ -142,7 +145,10 @@ fn is_variable_needless(facts: &Facts, at: MemberIndex, flag: &str) -> Option<bo
 
 /// Returns the path in `open /etc/etcd/server.crt: no such file or directory`.
 fn missing_file(line: &str) -> Option<String> {
-    let (_, path) = line.split_once(": no such file or directory")?.0.rsplit_once("open ")?;
+    let absent = || line.split_once(": no such file or directory")?.0.rsplit_once("open ");
+    // Docker creates a folder where the source of a mounted file is missing.
+    let replaced = || line.split_once(": is a directory")?.0.rsplit_once("read ");
+    let (_, path) = absent().or_else(replaced)?;
     let is_plain = path.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c));
     (is_plain && !path.is_empty()).then(|| path.to_owned())
 }

@@ -61,7 +61,7 @@ pub(super) fn name_own_setting(facts: &Facts, draft: &mut FindingBuilder) {
 }
 
 /// Returns a setting's variable if its line has that, and otherwise its flag.
-fn name_of(setting: &Setting) -> String {
+pub(super) fn name_of(setting: &Setting) -> String {
     if setting.written.raw() == variable_of(setting.flag.raw()) {
         setting.written.escaped().to_string()
     } else {
