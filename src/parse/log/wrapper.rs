@@ -357,7 +357,7 @@ fn since_boot<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
 /// Strips the date added by `kubectl logs --timestamps` or a Windows service, if the rest has its
 /// own date, is JSON, or is a Go crash.
 fn timestamps<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
-    const RECORD_STARTS: [&str; 9] = [
+    const RECORD_STARTS: [&str; 11] = [
         "{\"",
         "raft20",
         "INFO: 20",
@@ -366,6 +366,8 @@ fn timestamps<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> {
         "FATAL: 20",
         "panic: ",
         "fatal error: ",
+        "runtime: ",
+        "runtime/cgo: ",
         "goroutine ",
     ];
     if outer.stamp.is_some() {
