@@ -10,6 +10,7 @@ use super::{
         MAX_HOURS_BEHIND_UTC, MAX_REGULAR_MILD_PERIOD, MIN_LOG_SPAN, QUIET_TIME, RECONNECT_TIME,
         SLOW_ANSWER, START_GRACE,
     },
+    present::has_ended_with_run,
     witness::{Witness, is_of_server},
 };
 use crate::{
@@ -33,7 +34,7 @@ pub fn is_past(facts: &Facts, log: &MemberLog, line: &Mark) -> bool {
         published.is_some_and(|sign| line.is_before(sign.mark))
     };
     match line.when {
-        _ if has_connected_since(log, line) => true,
+        _ if has_connected_since(log, line) || has_ended_with_run(facts, log, line) => true,
         Some(when) => has_passed(facts, log, &when, quiet),
         // A line without a date is no newer than the end of its log.
         None => {
@@ -157,9 +158,9 @@ pub fn has_other_data_since(facts: &Facts, log: &MemberLog, [first, last]: [&Mar
 }
 
 /// Whether the last sign is within [`CURRENT_FAULT_WINDOW`] of the end of the logs and of the
-/// collection, as far as timestamps show.
+/// collection, as far as timestamps show, and no restart has ended its message.
 pub fn is_fresh(facts: &Facts, log: &MemberLog, last: &Mark) -> bool {
-    !is_silent_for(facts, log, last, CURRENT_FAULT_WINDOW)
+    !is_silent_for(facts, log, last, CURRENT_FAULT_WINDOW) && !has_ended_with_run(facts, log, last)
 }
 
 /// Whether the member's logs or the collection end more than `span` after the last sign.

@@ -6,7 +6,10 @@ use super::{Case, Change, VerdictBuilder};
 use crate::{
     diagnosis::{Code, Confidence, Finding, Impact, State},
     rules::{Rule, Trait, has_trait},
-    state::{present::shutdown, witness::is_of_server},
+    state::{
+        present::{shutdown, working_starts},
+        witness::is_of_server,
+    },
 };
 
 /// The most lines between a fatal error and the next start that count as part of that error.
@@ -31,13 +34,18 @@ impl VerdictBuilder<'_> {
         let findings = self.ranked.findings.iter().filter(|_| self.case.texts == 1);
         let spans: Vec<_> = findings.filter_map(lines_of_recovered_stop).collect();
         let shutdown = shutdown(self.case.facts);
-        if spans.is_empty() && shutdown.is_none() && !self.wellbeing.is_serving {
+        let starts: Option<Vec<_>> =
+            working_starts(self.case.facts).map(|start| Some(&start?.quote)).collect();
+        let starts = starts.unwrap_or_default();
+        let has_past = !spans.is_empty() || !starts.is_empty() || shutdown.is_some();
+        if !has_past && !self.wellbeing.is_serving {
             return;
         }
         let mut remaining = self.case.observed.clone();
         if let Some(began) = shutdown {
             remaining.forget_shutdown(began);
         }
+        remaining.forget_earlier_runs(&starts, self.case.knowledge);
         for span in spans {
             remaining.leave_out(&[span]);
         }

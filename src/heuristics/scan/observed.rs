@@ -194,16 +194,26 @@ impl ObservedSigns {
     /// Removes the signs that a log has gone on without for [`QUIET_TIME`], for a cluster that serves
     /// at the end. Signs of damaged or differing data stay, since time does not undo those.
     pub fn forget_past(&mut self, knowledge: &Knowledge) {
-        let is_lasting = |at: &SignId| {
-            let mut proved = RULES.iter().filter(|rule| rule.signs.proved_by.contains(at));
-            proved.any(|rule| {
-                rule.has_trait(Trait::OfFiles) || rule.impact() == Some(Impact::DataRisk)
-            })
-        };
         let quiet = QUIET_TIME.as_secs().unsigned_abs();
         self.signs.retain(|at, sign| {
             let is_good = knowledge.kind(*at).is_some_and(|kind| kind.is_good);
-            is_good || sign.is_from_prose || sign.silence < quiet || is_lasting(at)
+            is_good || sign.is_from_prose || sign.silence < quiet || is_lasting(*at)
+        });
+    }
+
+    /// Removes the signs that the logs with these starts show only before all of them.
+    pub fn forget_earlier_runs(&mut self, starts: &[&Quote], knowledge: &Knowledge) {
+        let times = starts.iter().map(|start| LineTime::find(start.excerpt().raw()));
+        let Some(began) = times.min().flatten() else { return };
+        let is_logged = |line: &Quote| {
+            starts.iter().any(|start| start.citation().path() == line.citation().path())
+        };
+        self.signs.retain(|at, sign| {
+            let is_good = knowledge.kind(*at).is_some_and(|kind| kind.is_good);
+            // The first lines of a run can fall into the second before its start.
+            let is_earlier =
+                began.seconds_since(sign.last.0) > 1 && sign.quotes.iter().all(is_logged);
+            is_good || !is_earlier || is_lasting(*at)
         });
     }
 
@@ -257,6 +267,12 @@ impl ObservedSigns {
             known.hosts.pop_last();
         }
     }
+}
+
+/// Whether a sign proves damaged or differing data.
+fn is_lasting(at: SignId) -> bool {
+    let mut proved = RULES.iter().filter(|rule| rule.signs.proved_by.contains(&at));
+    proved.any(|rule| rule.has_trait(Trait::OfFiles) || rule.impact() == Some(Impact::DataRisk))
 }
 
 /// Whether a line number is in one of the ranges, which must be sorted.

@@ -533,10 +533,8 @@ fn flaps(facts: &Facts, unreached: &[Complaint<'_>]) -> Option<u64> {
     for (log, lost) in facts.sightings(msg::PEER_INACTIVE) {
         let is_same = |a: &&Complaint<'_>| std::ptr::eq(a.log, log) && a.peer == lost.peer;
         let times = losses(log, lost);
-        if times >= MIN_LOSSES
-            && unreached.iter().any(|a| is_same(&a))
-            && !is_long_over(log, &lost.last)
-        {
+        let is_over = is_long_over(log, &lost.last) || present::has_link_settled(facts, lost);
+        if times >= MIN_LOSSES && unreached.iter().any(|a| is_same(&a)) && !is_over {
             most = most.max(Some(times));
         }
     }

@@ -14,6 +14,7 @@ use crate::{
     parse::logbook::Mark,
     rules::finding_builder::{FindingBuilder, Harm, line_of, list},
     state::age::{is_fresh, is_long_over},
+    state::present::has_ended_with_run,
     text::Untrusted,
 };
 
@@ -151,6 +152,7 @@ pub(in crate::rules) fn draft(facts: &Facts, refusals: &[Complaint<'_>]) -> Opti
     }
     let is_over = refusals.iter().all(|refusal| {
         is_long_over(refusal.log, refusal.last)
+            || has_ended_with_run(facts, refusal.log, refusal.last)
             || remotes(refusal).into_iter().all(is_local)
                 && api_server_certificate::has_served_since(facts, refusal)
     });

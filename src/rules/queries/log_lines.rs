@@ -13,7 +13,7 @@ use crate::{
         queries::conditions::Listed,
     },
     state::age::{has_other_data_since, is_fresh, is_long_over, is_silent_for},
-    state::present::has_published_after,
+    state::present::{has_ended_with_run, has_published_after},
     text::Untrusted,
 };
 
@@ -213,7 +213,7 @@ impl Lines {
                     .and_then(|(all, gaps)| all.checked_div(gaps));
                 let span = SignedDuration::from_mins(minutes)
                     .max(apart.unwrap_or_default().saturating_mul(2));
-                if is_silent_for(facts, log, last, span) {
+                if is_silent_for(facts, log, last, span) || has_ended_with_run(facts, log, last) {
                     draft.recovered_if(true).reword("over");
                 }
             }

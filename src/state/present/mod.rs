@@ -7,6 +7,7 @@
 mod absences;
 mod calm;
 mod maintenance;
+mod repeats;
 mod returns;
 
 pub use self::{
@@ -16,8 +17,9 @@ pub use self::{
         are_restarts_manual, follows_stop, is_exit_of_peer, is_of_absence, is_stopped_on_request,
         shutdown, was_stopped_after,
     },
+    repeats::{has_ended_with_run, has_link_settled},
     returns::{
         database_without_alarm, first_line_of_episode, has_client_been_served, has_published_after,
-        link_after_refusals, successor_after,
+        link_after_refusals, successor_after, working_starts,
     },
 };

@@ -8,7 +8,7 @@ use crate::{
     catalog::{MessageId, msg},
     facts::{Facts, FileRole, Health, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
-    state::witness::{PUBLISHED, Witness},
+    state::witness::{PUBLISHED, STARTS, Witness},
 };
 
 /// Messages that show a member answering with a leader.
@@ -48,6 +48,16 @@ pub fn has_published_after(facts: &Facts, log: &MemberLog, line: &Mark) -> bool 
         Witness::of(facts, log).or_else(|| Witness::of_member(facts, facts.subject_of(log)?));
     let published = witness.and_then(|witness| witness.latest(PUBLISHED));
     published.is_some_and(|(_, mark)| line.is_before(mark))
+}
+
+/// Yields the start of the present run in each collected log, or `None` for a member that has not
+/// served since.
+pub fn working_starts(facts: &Facts) -> impl Iterator<Item = Option<&Mark>> {
+    let witnesses = if facts.collections.is_empty() { Vec::new() } else { Witness::all(facts) };
+    witnesses.into_iter().map(|witness| {
+        let (_, start) = witness.latest(STARTS)?;
+        witness.latest(PUBLISHED).filter(|(_, served)| start.is_before(served)).map(|_| start)
+    })
 }
 
 /// A refused peer retries ten times a second (`DialRetryFrequency` in rafthttp), and its prober

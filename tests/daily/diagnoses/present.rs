@@ -245,3 +245,22 @@ fn members_that_were_stopped_together_are_a_past_outage_and_a_rolling_restart_is
         assert_eq!(recovered(&rolling, "member.down"), ["m1"]);
     }
 }
+
+#[test]
+fn a_repeated_error_ends_with_a_restart_once_it_is_overdue() {
+    let refusal = r#""rejected connection on client endpoint","remote-addr":"192.0.2.7:4000","server-name":"","error":"tls: first record does not look like a TLS handshake""#;
+    for (pause, is_restarted, lasts) in [(2, true, false), (2, false, true), (30, true, true)] {
+        let mut lines: Vec<String> =
+            (0..12).rev().map(|n| line(570 - n * pause, refusal)).collect();
+        lines.extend(is_restarted.then(|| stop(571) + &start(572)));
+        assert_eq!(is_active(&collected(&[1, 2, 3], &lines).diagnose(), "tls.plaintext"), lasts);
+    }
+}
+
+#[test]
+fn a_crash_in_a_log_with_the_timestamps_of_docker_is_a_past_fault() {
+    let crash = "2026-03-09T10:29:00.330729738Z runtime: failed to create new OS thread \
+        (have 5 already; errno=11)\n";
+    let diagnosis = collected(&[1, 2, 3], &[stop(539), crash.to_owned(), start(560)]).diagnose();
+    assert_eq!(recovered(&diagnosis, "config.thread-limit"), ["m1"]);
+}

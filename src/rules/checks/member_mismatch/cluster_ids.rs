@@ -258,7 +258,10 @@ fn is_over(facts: &Facts, odd: &BTreeSet<MemberIndex>, log: &MemberLog, newest: 
     };
     let has_ended = !is_fresh(facts, log, newest)
         || answer_as_one_cluster(facts) && is_silent_for(facts, log, newest, MAX_CURRENT_FAULT_AGE);
-    facts.all_healthy().is_some() && has_ended || !odd.is_empty() && odd.iter().all(serves)
+    let is_cured = odd.is_empty() && present::has_ended_with_run(facts, log, newest);
+    is_cured
+        || facts.all_healthy().is_some() && has_ended
+        || !odd.is_empty() && odd.iter().all(serves)
 }
 
 /// Whether every member has answered, and all with the same cluster ID.
