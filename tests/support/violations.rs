@@ -9,6 +9,8 @@ mod counts;
 mod edits;
 #[path = "violations/measurements.rs"]
 mod measurements;
+#[path = "violations/network.rs"]
+mod network;
 #[path = "violations/present.rs"]
 mod present;
 #[path = "violations/steps.rs"]
@@ -32,6 +34,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_verdict();
     report.check_legible_times();
     report.check_present();
+    report.check_lookups();
     report.check_steps();
     report.check_edits();
     report.check_last_line();
