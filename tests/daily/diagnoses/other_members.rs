@@ -86,6 +86,10 @@ impl Bundle {
     }
 
     pub(super) fn diagnose(&self) -> Diagnosis {
+        self.diagnose_as_of("etcd-triage")
+    }
+
+    fn diagnose_as_of(&self, tool: &str) -> Diagnosis {
         let path = |name: &str, text: &str| {
             format!("nodes/m1/{name}{}", if text.starts_with("curl: ") { ".stderr" } else { "" })
         };
@@ -104,7 +108,7 @@ impl Bundle {
         };
         let manifest = format!(
             "{{\"format\":\"etcd-triage/bundle/1.0\",\"collection\":\"00000000000000a1\",\
-             \"tool\":{{\"name\":\"etcd-triage\"}},\"host\":\"m1\",\
+             \"tool\":{{\"name\":\"{tool}\"}},\"host\":\"m1\",\
              \"started\":\"2026-03-09T10:30:00Z\",\"finished\":\"2026-03-09T10:30:16Z\",\
              \"rows\":[\n{}\n]}}\n",
             self.0.iter().map(row).collect::<Vec<_>>().join(",\n")
@@ -284,4 +288,13 @@ fn a_member_of_another_cluster_is_not_named_again_by_its_new_id() {
     let bundle = Bundle::new(&[1, 2]).with("journal/etcd.log", "journalctl -u etcd", log);
     let found = active(&bundle.diagnose());
     assert!(found.contains(&"member.mismatch m3".to_owned()), "{found:?}");
+}
+
+#[test]
+fn the_bundle_of_the_script_asks_for_the_host_of_a_member_that_is_down() {
+    let bundle = Bundle::new(&[1, 2]).answers(2, ON_TIME).fails(3, REFUSED);
+    let diagnosis = bundle.diagnose_as_of("etcd-triage script");
+    let step = &diagnosis.findings[0].steps[0];
+    assert_eq!(step.command.as_deref(), Some("etcd-triage collect"));
+    assert!(step.step.contains("logs of m3") && step.step.contains("same script"), "{step:?}");
 }

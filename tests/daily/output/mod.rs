@@ -1,6 +1,7 @@
 //! Reports, their formats and languages, and the commands that they print.
 
 mod checklist;
+mod cures;
 mod handbook;
 mod hostile_diagnosis;
 mod languages;
