@@ -6,7 +6,7 @@ use crate::{
     diagnosis::{Code, Confidence, Gap, Impact, Severity},
     facts::{MemberLog, PatroniNode},
     rules::Rule,
-    state::witness::is_of_server,
+    state::{claims::LoggedStates, witness::is_of_server},
 };
 
 /// An observation that excludes some causes.
@@ -31,6 +31,11 @@ const REFUTATIONS: &[Refutation] = &[
     Refutation {
         holds: serves_another_client,
         refutes: &[Code::QUORUM_LOST, Code::MEMBER_DOWN, Code::CLIENT_LEASE],
+        suggests: &[Code::NET_PARTITION],
+    },
+    Refutation {
+        holds: is_only_leader_cut_off,
+        refutes: &[Code::QUORUM_LOST],
         suggests: &[Code::NET_PARTITION],
     },
     Refutation { holds: requests_time_out, refutes: &[Code::CLIENT_COMPACTED], suggests: &[] },
@@ -61,7 +66,10 @@ impl VerdictBuilder<'_> {
     /// Whether the named cause is unproved, or only one client's error in a text without answers.
     fn is_guess(&self, code: Code) -> bool {
         let is_of_one_client = Rule::of(code).is_some_and(|it| it.impact() == Some(Impact::None));
+        // A leader that steps down speaks only for itself.
+        let is_of_one_member = code == Code::QUORUM_LOST && self.ranked.impact != Impact::Outage;
         self.ranked.confidence == Confidence::Low
+            || is_of_one_member && is_only_leader_cut_off(self.case)
             || is_of_one_client && !self.case.facts.has_answers()
     }
 
@@ -114,6 +122,13 @@ fn serves_another_client(case: Case<'_>) -> bool {
     let mut failing = ends().filter(|period| !period.is_served).peekable();
     failing.peek().is_some()
         && failing.all(|failed| ends().any(|it| it.is_served && failed.last.is_before(&it.last)))
+}
+
+/// Whether the logs end with a quorum under a new leader, and no answer may be newer than they are.
+fn is_only_leader_cut_off(case: Case<'_>) -> bool {
+    let facts = case.facts;
+    let is_logs_alone = !facts.has_answers() && facts.health.is_empty() && facts.errors.is_empty();
+    is_logs_alone && LoggedStates::of(facts, |_| true).has_replaced_leader()
 }
 
 /// Whether a program logged timeouts. etcd refuses a compacted revision at once.

@@ -121,6 +121,22 @@ impl<'f> LoggedStates<'f> {
         self.facts.voters().is_some_and(|size| votes >= quorum(size))
     }
 
+    /// Whether a quorum has followed another leader since the last one stepped down for lack of it.
+    pub fn has_replaced_leader(&self) -> bool {
+        let resignations = self.facts.sightings(msg::RAFT_QUORUM_INACTIVE);
+        let Some(left) = Mark::latest(resignations.map(|(_, seen)| &seen.last)) else {
+            return false;
+        };
+        // The others can elect a successor before the old leader notices that it is alone.
+        let follows_successor = |at: &MemberIndex| {
+            let found = self.witness(*at).and_then(|witness| witness.latest(WITH_LEADER));
+            self.leader_of(*at).is_some()
+                && found.is_some_and(|(_, found)| found.since(left) >= Some(-STOP_GRACE))
+        };
+        let followers = voters(self.facts).filter(follows_successor).count();
+        self.facts.voters().is_some_and(|size| followers >= quorum(size))
+    }
+
     fn is_led(&self) -> bool {
         let led = voters(self.facts).filter(|at| self.leader_of(*at).is_some());
         self.facts.voters().is_some_and(|size| led.count() >= quorum(size))
