@@ -63,8 +63,9 @@ impl NextSteps<'_> {
         }
         if let Some(site) = &self.site {
             ask_for(gap, site.again_as_root());
-        } else if let Some(how) = &mut gap.how {
-            *how = [self.words.next.needs_root, how.as_str()].join(self.words.answer.list[2]);
+        } else {
+            let how = gap.how.as_deref().unwrap_or(self.words.text.ask);
+            gap.how = Some([self.words.next.needs_root, how].join(self.words.answer.list[2]));
         }
     }
 

@@ -307,6 +307,9 @@ last_words() {
   fi
   if [ -n "$unread_files" ]; then tell "$unread_files"; fi
   if [ "$missing" -gt 0 ]; then tell "$missing rows are missing; manifest.json says why"; fi
+  if [ "$(id -u 2>/dev/null)" != 0 ] && grep -qs '"state":"denied"' "$help/rows"; then
+    tell 'this user is not allowed to read some of the evidence: run the script again as root'
+  fi
   if [ -n "$to_redact" ]; then
     say "$redact_advice"
     say "  etcd-triage collect --from $(shell_word "$sealed") $redact_flags"
