@@ -144,6 +144,10 @@ impl Facts {
         }
         let mut out: Vec<Failure<'_>> =
             self.errors.iter().map(|error| new_failure(&error.text, None, &error.quote)).collect();
+        // The collector lends etcdctl the member's files. A damaged one fails no request.
+        let is_unsent =
+            |it: &Failure<'_>| it.quote.excerpt().raw().starts_with("Error: x509: malformed");
+        out.retain(|it| self.collections.is_empty() || !is_unsent(it));
         let bad = self.health.iter().filter(|answer| answer.health != Health::Healthy);
         let of_health = |answer: &'a HealthAnswer| {
             Some(Failure {
@@ -170,11 +174,6 @@ impl Facts {
                     out.extend(standalone_failure(log, sighting));
                 }
                 let Some(error) = &sighting.error else { continue };
-                // etcd ends with this error alone if it cannot parse one of its own files.
-                let is_of_file = |text: Untrusted| text.raw().starts_with("x509: malformed");
-                if log.member.is_some() && sighting.last.error_text().is_some_and(is_of_file) {
-                    continue;
-                }
                 // Only the error of the last line is kept, and it may have another reason.
                 let last_reason = reason_of(error.raw());
                 out.extend(sighting.reasons.iter().map(|(reason, seen)| Failure {

@@ -111,6 +111,9 @@ pub(in crate::rules) fn add_reasons(
     for service in services {
         if service.has_exited_with_error() {
             draft.values.remove("cut");
+            if service.fails_silently() && service.last_words().is_none() {
+                draft.value("unlogged", "").values.remove("asked");
+            }
         }
         let mut sentences = Vec::from_iter(add_last_words(&service, code, draft, words));
         for found in reasons_for(&service, code, draft.has_variant(SUPERVISED)) {

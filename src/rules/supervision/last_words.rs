@@ -62,10 +62,14 @@ impl<'f> Service<'f> {
         let ends_log = |line: &Mark| {
             log.log.last.as_ref().is_some_and(|last| !is_later_by(last, line, SAME_END))
         };
-        // The catalogue takes an error of Go's TLS or network code for a client's.
-        let passed_on = log.log.sightings().filter(|it| !it.reasons.is_empty()).map(|it| &it.last);
-        let passed_on = passed_on.filter(|it| it.is_fatal() || log.log.last.as_ref() == Some(*it));
-        let others = passed_on.chain(&log.log.unknown_end).filter(|_| log.is_of_etcd());
+        let is_of_failed_run = |line: &&Mark| {
+            let last_turn = self.sighting(&[STARTS, &[msg::STOP_SIGNAL]].concat());
+            last_turn.is_some_and(|it| it.message.id != msg::STOP_SIGNAL)
+                && self.is_down()
+                && line.is_bare_error()
+        };
+        let last = log.log.last.iter().filter(is_of_failed_run);
+        let others = last.chain(&log.log.unknown_end).filter(|_| log.is_of_etcd());
         let ends =
             others.filter(|line| line.is_fatal() || self.has_exited_with_error() && ends_log(line));
         let unknown = Mark::latest(ends)

@@ -196,3 +196,24 @@ fn a_member_that_started_without_its_disk_gets_it_back_and_is_not_replaced() {
     let steps = format!("{:?}", found.steps);
     assert!(steps.contains("RequiresMountsFor=/srv") && !steps.contains("replace-member"));
 }
+
+#[test]
+fn unknown_last_words_are_quoted_without_their_wrapper() {
+    let fatal = r#"{"level":"fatal","ts":"2026-11-22T16:09:12Z","msg":"sky","error":"it fell"}"#;
+    let state =
+        "Id=etcd.service ActiveState=failed Result=exit-code ExecMainCode=1 ExecMainStatus=1";
+    for line in [
+        format!("2026-11-22T16:09:12.000000001Z stderr F {fatal}"),
+        format!("2026-11-22T16:09:12+0000 db-3 etcd[7]: {fatal}"),
+        "2026-11-22T16:09:12+0000 db-3 etcd[7]: sky: it fell".to_owned(),
+    ] {
+        let (path, start) = journal("");
+        let diagnosis = diagnose(&[
+            ("host/definition.txt", defining("unit", UNIT, PACKAGED)),
+            ("host/supervisor.txt", lines(state)),
+            (path, format!("{start}{line}\n")),
+        ]);
+        let says = &diagnosis.findings[0].says;
+        assert!(says.contains("ended with \"sky: it fell\"."), "{line}: {says}");
+    }
+}
