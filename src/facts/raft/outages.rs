@@ -5,7 +5,10 @@ use std::collections::BTreeSet;
 use jiff::SignedDuration;
 
 use crate::{
-    catalog::{messages::Class, msg},
+    catalog::{
+        messages::{Class, Reason},
+        msg,
+    },
     facts::{Facts, MemberIndex, MemberLog},
     parse::{
         log::When,
@@ -159,7 +162,10 @@ impl Facts {
         let down =
             log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.refused > 0);
         let met = down.filter_map(|s| {
-            let mark = [&s.first, &s.last].into_iter().find(|mark| between(mark, from, until))?;
+            // Other lines of the same message may be timeouts.
+            let refused = [Reason::Refused, Reason::PodAbsent].map(|it| s.reasons.get(&it));
+            let mut marks = refused.into_iter().flatten().flat_map(|it| [&it.first, &it.last]);
+            let mark = marks.find(|mark| between(mark, from, until))?;
             Some((
                 self.members
                     .iter()
