@@ -71,10 +71,12 @@ impl Traffic<'_> {
     }
 
     /// Returns a counter's rise between the samples. A connection that an earlier fault has left
-    /// behind keeps retransmitting, so only those that carry data count.
+    /// behind keeps retransmitting, so only those that had not stalled and carry data count.
     pub(in crate::rules) fn rise(&self, of: fn(&PeerSocket) -> u64) -> u64 {
         let is_alive = |it: &&Connection<'_>| {
-            it.rise(|socket| socket.acked_bytes) > 0 || it.rise(|socket| socket.received) > 0
+            it.before.is_none_or(|socket| socket.timeouts < MIN_TIMEOUTS_OF_STALL)
+                && (it.rise(|socket| socket.acked_bytes) > 0
+                    || it.rise(|socket| socket.received) > 0)
         };
         self.connections.iter().filter(is_alive).map(|it| it.rise(of)).sum()
     }

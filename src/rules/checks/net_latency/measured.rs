@@ -11,6 +11,10 @@ use crate::rules::{
 const MIN_LOST_SEGMENTS: u64 = 8;
 const MIN_LOST_PERCENT: u64 = 5;
 
+/// The limits for two followers, which exchange only about twenty segments during a collection.
+const MIN_IDLE_LOST_SEGMENTS: u64 = 3;
+const MIN_IDLE_LOST_PERCENT: u64 = 12;
+
 /// The limits over the life of connections, which includes calm times. A single cut of a few
 /// seconds stays below this number.
 const MIN_EARLIER_LOST_SEGMENTS: u64 = 25;
@@ -24,7 +28,8 @@ pub(super) fn finding(facts: &Facts) -> Option<FindingBuilder> {
     let large = large_packets::losing_links(facts);
     let mut draft = peer_traffic::draft(facts, "large-packets", &large)
         .or_else(|| by_loss(facts, &traffic, MIN_LOST_SEGMENTS, MIN_LOST_PERCENT))
-        .or_else(|| by_delay(facts, &traffic))?;
+        .or_else(|| by_delay(facts, &traffic))
+        .or_else(|| by_loss(facts, &traffic, MIN_IDLE_LOST_SEGMENTS, MIN_IDLE_LOST_PERCENT))?;
     draft.harms(Harm::Slow);
     Some(draft)
 }
