@@ -1,10 +1,13 @@
 //! Decides whether applications fail at the end: by their own errors, and by the members' counters.
 
+use std::{collections::BTreeSet, ops::RangeInclusive};
+
 use super::limits::CURRENT_FAULT_WINDOW;
 use crate::{
-    facts::{Facts, MemberIndex, SampledMetrics},
+    facts::{Facts, MemberIndex, MemberLog, SampledMetrics},
     parse::{
         application_errors::ApplicationError,
+        logbook::activity::Activity,
         metrics::{Metric, Sample},
     },
     text::Untrusted,
@@ -40,20 +43,56 @@ const ROUTINE: &[(&str, &str)] =
 
 /// Yields the errors that services keep logging, each with its host.
 pub fn failing(facts: &Facts) -> impl Iterator<Item = (&Untrusted, &ApplicationError)> {
-    facts.application_errors.iter().flat_map(|(host, (read_at, errors))| {
-        let end = read_at.instant().map(|at| at.as_second());
-        let current = errors.all().filter(move |error| end.is_some_and(|end| goes_on(error, end)));
-        current.map(move |error| (host, error))
+    overdue_by(facts, i64::MIN..=0)
+}
+
+/// Yields the errors that services kept logging until some minutes ago, each with its host.
+pub fn recovered(facts: &Facts) -> impl Iterator<Item = (&Untrusted, &ApplicationError)> {
+    overdue_by(facts, 1..=CURRENT_FAULT_WINDOW.as_secs())
+}
+
+fn overdue_by(
+    facts: &Facts,
+    seconds: RangeInclusive<i64>,
+) -> impl Iterator<Item = (&Untrusted, &ApplicationError)> {
+    let all = facts.application_errors.iter().flat_map(|(host, (read_at, errors))| {
+        errors.all().map(move |error| (host, read_at, error))
+    });
+    all.filter_map(move |(host, read_at, error)| {
+        let delay = read_at.instant()?.as_second() - next_due(&error.seconds)?;
+        seconds.contains(&delay).then_some((host, error))
     })
 }
 
-/// Whether an error came several times in a row, and the next one is not overdue.
-fn goes_on(error: &ApplicationError, end: i64) -> bool {
-    let newest = || error.seconds.iter().rev();
+/// Returns the second by which a client fails again, if it failed several times in a row.
+fn next_due(seconds: &BTreeSet<i64>) -> Option<i64> {
+    let newest = || seconds.iter().rev();
     let pauses = newest().zip(newest().skip(1)).map(|(later, earlier)| later - earlier);
     let pauses: Vec<i64> = pauses.take_while(|pause| *pause <= MAX_PAUSE_SECS).collect();
-    let due = newest().next().zip(pauses.iter().max()).map(|(last, pause)| last + 2 * pause + 1);
-    pauses.len() + 1 >= usize::from(MIN_FAILURES) && due.is_some_and(|due| end <= due)
+    let due = seconds.last()? + 2 * pauses.iter().max()? + 1;
+    (pauses.len() + 1 >= usize::from(MIN_FAILURES)).then_some(due)
+}
+
+/// Whether a member logged refusals at a steady pace, and its counters show none until the next one
+/// was overdue. Lines with a long pause between them may come from a job that runs again.
+pub fn have_refusals_stopped(facts: &Facts, log: &MemberLog, lines: &Activity) -> bool {
+    let ends = lines.slices().iter().flat_map(|slice| [slice.first.when, slice.last.when]);
+    let seconds: BTreeSet<i64> =
+        ends.filter_map(|when| Some(when.instant()?.as_second())).collect();
+    let is_steady =
+        seconds.iter().zip(seconds.iter().skip(1)).all(|(a, b)| b - a <= MAX_PAUSE_SECS);
+    let mut own = facts.measured.iter().filter(|it| it.member == log.member && refuses_none(it));
+    let until = own.find_map(|measured| Some(measured.until?.instant()?.as_second()));
+    is_steady && until.zip(next_due(&seconds)).is_some_and(|(until, due)| until > due)
+}
+
+/// Whether a member refused no request of an application between two samples.
+pub fn refuses_none(measured: &SampledMetrics) -> bool {
+    let is_failure = |counter: &Sample| {
+        counter.label("grpc_code").is_some_and(|code| code.raw() != "OK")
+            && counter.label("grpc_method").is_some_and(|method| METHODS.contains(&method.raw()))
+    };
+    measured.rise(Metric::GrpcHandled, &is_failure) == Some(0.0)
 }
 
 /// The requests of one method that a member answered with one code of failure.

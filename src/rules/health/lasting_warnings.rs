@@ -11,6 +11,7 @@ use crate::{
         activity::{Activity, DatedLine},
         bursts::SLOW_REQUESTS,
     },
+    parse::metrics::Metric,
     rules::{is_read, queries::peer_complaints::REFUSALS},
     state::limits::{RECONNECT_TIME, START_GRACE},
     words::{Values, Words, fill},
@@ -81,5 +82,14 @@ fn last_run<'a>(facts: &Facts, activity: &'a Activity) -> Option<(&'a DatedLine,
     let span = last.when.difference(&first.when)?;
     let pause = span.checked_div(i32::try_from(count).ok()?).filter(|it| *it <= MAX_PAUSE)?;
     let is_due = end.difference(&last.when)? <= pause.saturating_mul(2).max(MIN_PAUSE);
-    (count >= MIN_LINES && span > START_GRACE && is_due).then_some((first, last))
+    (count >= MIN_LINES && span > START_GRACE && is_due)
+        .then_some((first, last))
+        .filter(|_| !is_of_a_start(facts, last))
+}
+
+/// Whether a line may belong to the start of some member, as in a rolling restart.
+fn is_of_a_start(facts: &Facts, line: &DatedLine) -> bool {
+    let at = line.when.instant().map(|at| at.as_duration().as_secs_f64());
+    let mut starts = facts.measured.iter().filter_map(|it| it.gauge(Metric::ProcessStartTime));
+    at.is_some_and(|at| starts.any(|start| at <= start + START_GRACE.as_secs_f64()))
 }

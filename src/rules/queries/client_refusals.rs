@@ -16,7 +16,9 @@ use crate::{
     },
     state::age::is_long_over,
     state::age::{current_failures, is_past},
-    state::applications::{failed_requests, failing, uptime_secs},
+    state::applications::{
+        failed_requests, failing, have_refusals_stopped, recovered, refuses_none, uptime_secs,
+    },
     state::claims::counts,
     state::limits::CURRENT_FAULT_WINDOW,
     text::Untrusted,
@@ -169,13 +171,21 @@ impl Refusal {
             most = most.max(count);
             out.is_leaders |= id == REVOKED;
             let is_lifted = self.reason == Reason::AuthRefused && is_auth_off_since(facts, last);
-            out.is_active |= !is_lifted && !is_long_over(log, last) && !is_past(facts, log, last);
+            let has_ended = is_lifted || have_refusals_stopped(facts, log, &sighting.activity);
+            out.is_active |= !has_ended && !is_long_over(log, last) && !is_past(facts, log, last);
             out.seen.push((line_of(facts, log, last), last.clone()));
         }
         // etcd logs two lines per failed login, and querying all members fails once on each. An
         // expired token is never a typo.
         if self.reason == Reason::AuthRefused && most == 1 && !is_token_expired(facts) {
             out.count = 1;
+        }
+        // The client's own lines date the refusals that etcd only counts.
+        if let Some((host, error)) = recovered(facts).find(|it| it.1.reason == Some(self.reason))
+            && facts.measured.iter().all(refuses_none)
+        {
+            out.count = out.count.max(error.seconds.len() as u64);
+            out.seen.push((applications::line(host, error), error.last.clone()));
         }
         out
     }

@@ -31,6 +31,7 @@ fn diagnose(more: &[(&str, String)]) -> Diagnosis {
         ("host/listeners.txt", "ss -lntp", String::new()),
         ("host/etcd-cmdline.txt", "cat /proc/9/cmdline", "etcd --name=db-1".to_owned()),
         ("metrics/1.prom", "curl http://db-1:2379/metrics", metrics(1)),
+        ("metrics/2.prom", "curl http://db-1:2379/metrics", metrics(1)),
         ("metrics/db-2_2379-1.prom", "curl http://db-2:2379/metrics", metrics(2)),
         ("metrics/db-2_2379-2.prom", "curl http://db-2:2379/metrics", metrics(2)),
     ];
@@ -127,6 +128,24 @@ fn failed_requests_on_another_member_are_told_from_noise() {
     assert_healthy(&with_failures("Range", "Canceled", [9, 14]));
     assert_healthy(&with_failures("Watch", "Unavailable", [9, 900]));
     assert_healthy(&with_failures("Put", "NotFound", [9, 10]));
+}
+
+#[test]
+fn refused_logins_are_over_once_the_next_is_overdue() {
+    let until = |end: u8| {
+        let line = |second: u8| {
+            let time = format!("2026-03-03T10:00:{second}.000Z");
+            format!(
+                "{}\n",
+                json!({"level": "info", "ts": time, "msg": "invalid password", "user-name": "shop"})
+            )
+        };
+        let counter = "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\"} 7\n";
+        let lines = (10..end).step_by(2).map(line).collect();
+        diagnose(&[("etcd.log", lines), (".prom", counter.to_owned())])
+    };
+    assert_eq!(until(60).verdict.primary, Some(Code::CLIENT_AUTH));
+    assert_healthy(&until(40));
 }
 
 #[test]
