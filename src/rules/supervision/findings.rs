@@ -106,7 +106,9 @@ pub(in crate::rules) fn add_reasons(
     draft: &mut FindingBuilder,
     words: &Words,
 ) -> Vec<String> {
-    let services = if draft.is_over() { Vec::new() } else { Service::of(facts, &draft.members) };
+    // The limits of etcd's unit do not hold for the host's local ports.
+    let is_unrelated = draft.is_over() || draft.has_variant("ports");
+    let services = if is_unrelated { Vec::new() } else { Service::of(facts, &draft.members) };
     let mut told: Vec<(String, Vec<Untrusted>)> = Vec::new();
     for service in services {
         if service.has_exited_with_error() {
