@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 
 use crate::{
-    diagnosis::{Finding, Outcome, rank},
+    diagnosis::{Finding, Outcome, Severity, State, rank},
     facts::{
         Facts, FactsBuilder,
         times::{CollectionRound, Text, collection_rounds, is_below},
@@ -49,7 +49,9 @@ pub(super) fn findings(earlier: &[Earlier], present: &[Finding], words: &Words) 
                 let share = other.members.is_empty()
                     || finding.members.is_empty()
                     || other.members.iter().any(|m| finding.members.contains(m));
-                other.code == finding.code && share
+                // A note on a past absence says less than the collection that saw it.
+                let is_note = other.state == State::Recovered && other.severity == Severity::Info;
+                other.code == finding.code && share && !is_note
             };
             if !present.iter().chain(&out).any(is_same) {
                 out.push(from_earlier_collection(finding, *until, words));

@@ -12,7 +12,7 @@ use crate::{
         log::When,
         logbook::{Mark, Sighting, pace::Occurrence},
     },
-    state::age::is_long_over,
+    state::{age::is_long_over, present::was_stopped_after},
 };
 
 /// Late heartbeats of one log.
@@ -104,6 +104,9 @@ impl<'a> LateHeartbeats<'a> {
             _ => false,
         });
         let longest = seen.iter().filter_map(|s| s.longest.as_ref()).max_by_key(|(late, _)| *late);
+        let end = log.member.zip(worst.last.when.and_then(|when| when.instant()));
+        let is_of_ended_run =
+            grave <= 1 && end.is_some_and(|(at, end)| was_stopped_after(facts, at, end));
         Some(Self {
             log,
             moments: worst.pace.occurrences,
@@ -114,7 +117,7 @@ impl<'a> LateHeartbeats<'a> {
             late_by: longest.map(|(late, _)| *late),
             first: &worst.first,
             last: &worst.last,
-            is_over: is_long_over(log, &worst.last),
+            is_over: is_of_ended_run || is_long_over(log, &worst.last),
         })
     }
 }

@@ -1,6 +1,6 @@
 //! Counts the voters that a write can rely on.
 
-use super::passes_checks;
+use super::{denies_health, passes_checks};
 use crate::{
     diagnosis::{Claim, Code, Confidence, Finding, Impact, Margin, State, Subject},
     facts::{Facts, MemberIndex},
@@ -39,6 +39,10 @@ impl Votes {
     /// Returns the margin, if every voter's state is known and writes have a quorum. A voter that
     /// nobody asked may serve as well.
     pub(super) fn margin(&self, facts: &Facts, findings: &[Finding]) -> Option<Claim<Margin>> {
+        // A member that passes one check and fails another may confirm no write.
+        if self.voters.iter().any(|at| facts.serves(*at) && denies_health(facts, *at)) {
+            return None;
+        }
         let answer = |at: &MemberIndex| facts.answers_of(*at).next().map(|answer| &answer.quote);
         let shown = |at: &MemberIndex| answer(at).or(facts.member(*at)?.not_running.as_ref());
         let quotes: Vec<_> = self.voters.iter().map(shown).collect::<Option<_>>()?;

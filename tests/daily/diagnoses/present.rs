@@ -264,3 +264,15 @@ fn a_crash_in_a_log_with_the_timestamps_of_docker_is_a_past_fault() {
     let diagnosis = collected(&[1, 2, 3], &[stop(539), crash.to_owned(), start(560)]).diagnose();
     assert_eq!(recovered(&diagnosis, "config.thread-limit"), ["m1"]);
 }
+
+#[test]
+fn a_member_that_denies_its_health_is_not_counted_on() {
+    let claims = |answer: &str| {
+        let body = format!("{{\"health\":\"{answer}\"}}\n");
+        let command = "curl https://10.0.0.1:2379/health";
+        Bundle::new(&[1, 2, 3]).with("http/health.json", command, &body).diagnose().claims
+    };
+    let (sound, denied) = (claims("true"), claims("false"));
+    assert_eq!((sound.states.len(), sound.margin.is_some()), (3, true));
+    assert_eq!((denied.states.len(), denied.margin.is_some()), (2, false));
+}

@@ -1,5 +1,7 @@
 //! Failures of the kubelet that ended shortly before the collection, with a start of etcd.
 
+use jiff::SignedDuration;
+
 use super::{
     Node, Obstacle,
     node::{BACK_OFF_RESET, time_of},
@@ -8,7 +10,11 @@ use crate::{
     facts::{Facts, MemberIndex},
     parse::kubelet::{Failure, Stage},
     rules::finding_builder::{FindingBuilder, member_evidence},
+    state::witness::STARTS,
 };
+
+/// The kubelet's wait before its second attempt (Kubernetes, "Pod Lifecycle", restart policy).
+const FIRST_BACK_OFF: SignedDuration = SignedDuration::from_secs(10);
 
 /// Returns the recovered finding of `member.down` about a pod that could not be started.
 pub(in crate::rules) fn failed_start(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
@@ -26,8 +32,11 @@ pub(super) fn corrected_manifest(node: &Node<'_>) -> Option<FindingBuilder> {
 }
 
 fn recovered(node: &Node<'_>, variant: &'static str, failure: &Failure) -> Option<FindingBuilder> {
-    // A single failure also comes with a boot, or with a file that is half written.
-    let is_recent = failure.count > 1 && node.is_within(time_of(&failure.last), BACK_OFF_RESET);
+    // A brief failure also comes with a boot, or with a file that is half written.
+    let start = node.last_line(|seen| STARTS.contains(&seen.message.id));
+    let delay = start.and_then(|start| start.since(&failure.last));
+    let has_lasted = failure.count > 1 || delay.is_some_and(|delay| delay >= FIRST_BACK_OFF);
+    let is_recent = has_lasted && node.is_within(time_of(&failure.last), BACK_OFF_RESET);
     let answer = node.facts.healthy_answer(node.at)?;
     if !is_recent || !node.has_run_after(&failure.last) {
         return None;
