@@ -145,7 +145,14 @@ fn by_clients_without_certificate(
         complaints.iter().all(is_bare) && lost.iter().all(|link| link.up_again.is_some())
     })?;
     let mut draft = peer_complaints::describe(facts, first, complaints, &BTreeSet::new());
-    draft.harms(Harm::None).recovered_if(complaints.iter().all(|a| is_long_over(a.log, a.last)));
+    // A program would have tried again, so a single line of an earlier run is a typed command.
+    let is_over = |a: &peer_complaints::Complaint<'_>| {
+        let is_of_earlier_run = a.count == 1 && present::has_published_after(facts, a.log, a.last);
+        is_of_earlier_run
+            || is_long_over(a.log, a.last)
+            || present::has_ended_with_run(facts, a.log, a.last)
+    };
+    draft.harms(Harm::None).recovered_if(complaints.iter().all(is_over));
     draft.reword("bare").at_most(Severity::Warning);
     Some(draft)
 }

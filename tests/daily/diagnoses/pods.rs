@@ -270,3 +270,18 @@ fn a_read_only_volume_is_no_failing_disk() {
     node.expect(Code::CONFIG_PERMISSION, "read-only", &["vi +23"]);
     assert!(!node.has(Code::DISK_IO_ERROR));
 }
+
+#[test]
+fn a_failure_that_delayed_the_start_is_told_once_the_member_is_healthy() {
+    let started_at = |second: &str| {
+        let start = format!(
+            r#"{{"level":"info","ts":"2026-03-01T10:05:{second}.000000Z","caller":"etcdmain/etcd.go:1","msg":"starting an etcd server","name":"cp1"}}"#
+        );
+        let mut node = Node::new().logs("kubelet", NO_IMAGE);
+        node.0.retain(|(path, _)| !path.ends_with(".stderr") && !path.ends_with("ps.txt"));
+        node.with("logs/etcd-container.log", &start)
+            .with("http/health.json", r#"{"health":"true"}"#)
+    };
+    started_at("40").expect(Code::MEMBER_DOWN, "of Never. It is healthy now.", &[]);
+    assert!(!started_at("03").has(Code::MEMBER_DOWN));
+}
