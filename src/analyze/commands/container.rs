@@ -50,7 +50,8 @@ pub(super) fn has_tls(facts: &Facts) -> bool {
     !facts.lists_plain_http() && urls.any(|url| url.raw().starts_with("https://"))
 }
 
-/// Returns the CA, certificate and key in the settings of the first member that has any.
+/// Returns the CA, certificate and key in the settings of the first member that has any. If a
+/// collection found none, the reader has to supply them.
 pub(super) fn files_of_members(facts: &Facts) -> [Option<String>; 3] {
     let files_of = |at| {
         TLS_FILES.map(|(_, flag, _)| {
@@ -59,7 +60,9 @@ pub(super) fn files_of_members(facts: &Facts) -> [Option<String>; 3] {
         })
     };
     let mut all = (0..facts.members.len()).map(files_of);
-    all.find(|files| files.iter().any(Option::is_some)).unwrap_or_default()
+    let unknown =
+        TLS_FILES.map(|(_, _, name)| (!facts.collections.is_empty()).then(|| name.to_owned()));
+    all.find(|files| files.iter().any(Option::is_some)).unwrap_or(unknown)
 }
 
 fn is_of_one_member(facts: &Facts, path: &str) -> bool {

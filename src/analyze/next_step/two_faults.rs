@@ -38,7 +38,7 @@ impl NextSteps<'_> {
         let can_return = damaged.len() * 2 < self.facts.expected().count();
         let Some(&first) = damaged.first().filter(|_| can_return) else { return };
         let is_other = |it: &Finding| {
-            let is_spared = |at: &MemberIndex| !damaged.contains(at) && is_down(self.facts, *at);
+            let is_spared = |at: &MemberIndex| !damaged.contains(at) && self.is_absent(*at);
             let is_cause = it.explained_by.is_none() && !has_trait(it.code, Trait::ARisk);
             is_of_members(it) && is_cause && members_of(it).iter().all(is_spared)
         };
@@ -67,9 +67,7 @@ impl NextSteps<'_> {
             return;
         }
         own.extend(finding.steps.iter().flat_map(|step| self.members_named(&step.hosts)));
-        let is_other = |at: &MemberIndex| {
-            !own.contains(at) && is_down(self.facts, *at) && !self.facts.is_running(*at)
-        };
+        let is_other = |at: &MemberIndex| !own.contains(at) && self.is_absent(*at);
         let others: Vec<MemberIndex> = self.facts.expected().filter(is_other).collect();
         if others.is_empty() {
             return;
@@ -81,6 +79,13 @@ impl NextSteps<'_> {
                 append(&mut step.step, &format!(" {note}"));
             }
         }
+    }
+
+    /// Whether a member is stopped, or was asked and gave no sign of life.
+    fn is_absent(&self, at: MemberIndex) -> bool {
+        let mut answers = self.facts.answers_of(at).peekable();
+        let is_silent = answers.peek().is_some() && !answers.any(|answer| answer.is_answer());
+        (is_silent || is_down(self.facts, at)) && !self.facts.is_running(at)
     }
 
     fn hosts_as_value(&self, members: &[MemberIndex]) -> Values {

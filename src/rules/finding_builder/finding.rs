@@ -153,6 +153,7 @@ impl FindingBuilder {
                 .instant()
                 .map(|at| Moment { at: Some(at), as_read: at.to_string().into() });
             self.recovered_if(false).harms(Harm::Slow).first_seen = began;
+            self.values.insert("keeps-exiting", String::new());
         }
         // Lines of different logs come in the order of their files, not of their times.
         let instant = |moment: &Option<Moment>| moment.as_ref().and_then(|moment| moment.at);

@@ -233,7 +233,9 @@ const PLATFORMS: &[PlatformCase] = &[
                 "docker inspect etcd",
                 "findmnt -T $(docker inspect -f '{{range .Mounts}}{{if eq .Destination \"/etcd-data\"}}",
             ],
-            &["etcdctl() { docker exec etcd etcdctl \"$@\"; }"],
+            &[
+                "docker exec --env=ETCDCTL_ENDPOINTS=${ETCDCTL_ENDPOINTS:-https://10.0.0.1:2379} etcd",
+            ],
             &[
                 "docker logs --since 2026-11-22T15:59:11Z --until 2026-11-22T16:19:11Z etcd",
                 "docker start etcd",
