@@ -56,16 +56,9 @@ impl NextSteps<'_> {
     /// Asks for root's rights if a member's log is missing for lack of them. Any other command would
     /// fail for the same user.
     pub(super) fn ask_for_root(&self, gap: &mut Gap) {
-        let mut scopes = self.facts.collections.iter().map(|it| &it.scope).peekable();
-        let is_denied = scopes.peek().is_some() && scopes.all(|it| it.is_data_dir_denied);
-        if !is_denied || self.facts.has_logs() {
-            return;
-        }
-        if let Some(site) = &self.site {
+        let is_denied = self.facts.collections.iter().all(|it| it.scope.is_data_dir_denied);
+        if let Some(site) = self.site.as_ref().filter(|_| is_denied && !self.facts.has_logs()) {
             ask_for(gap, site.again_as_root());
-        } else {
-            let how = gap.how.as_deref().unwrap_or(self.words.text.ask);
-            gap.how = Some([self.words.next.needs_root, how].join(self.words.answer.list[2]));
         }
     }
 
