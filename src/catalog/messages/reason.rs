@@ -167,6 +167,7 @@ const PHRASES: &[&str] = &[
     "no route to host",
     "network is unreachable",
     "host is down",
+    "connect: invalid argument",
     "connection timed out",
     "dial tcp",
     "connection ref",
@@ -343,7 +344,10 @@ pub fn reason_of(error: &str) -> Option<Reason> {
         || has("could not be resolved")
     {
         Reason::NameUnresolved
-    } else if has("no route to host") || has("network is unreachable") || has("host is down") {
+    } else if has("no route to host") || has("network is unreachable") || has("host is down")
+        // Linux gives this error for a blackhole route.
+        || has("dial tcp") && has("connect: invalid argument")
+    {
         Reason::NoRoute
     } else if has("i/o timeout") || has("connection timed out") {
         if has("dial tcp") { Reason::DialTimeout } else { Reason::SilentTimeout }
@@ -429,6 +433,7 @@ mod tests {
             ("dial tcp 10.0.0.3:2380: i/o timeout", Some(Reason::DialTimeout)),
             ("read tcp 10.0.0.1:40000->10.0.0.3:2380: i/o timeout", Some(Reason::SilentTimeout)),
             ("dial tcp 10.0.0.3:2380: connect: no route to host", Some(Reason::NoRoute)),
+            ("dial tcp 10.0.0.3:2380: connect: invalid argument", Some(Reason::NoRoute)),
             (
                 "dial tcp: lookup db-2 on 127.0.0.53:53: read udp 127.0.0.1:1->127.0.0.53:53: read: connection refused",
                 Some(Reason::NameUnresolved),

@@ -30,6 +30,14 @@ const PEER_FILES: &str = "peer-";
 /// A script may record the start and the duration of a request in whole seconds.
 const ROUNDING: SignedDuration = SignedDuration::from_secs(1);
 
+/// The errors of curl and Go for a connection that the asking host itself did not let out.
+const NEVER_SENT: &[&str] = &[
+    "network is unreachable",
+    "immediate connect fail",
+    "connect: permission denied",
+    "connect: operation not permitted",
+];
+
 /// A request, before the members are resolved.
 struct Request {
     member: MemberRef,
@@ -259,7 +267,9 @@ impl FactsBuilder {
             .iter()
             .filter_map(|(asked, warning)| Some(((*asked)?, warning.error.raw().to_owned())));
         let is_unrouted = |error: &str| {
-            reason_of(error) == Some(Reason::NoRoute) || error.contains("network is unreachable")
+            reason_of(error) == Some(Reason::NoRoute)
+                || NEVER_SENT.iter().any(|words| error.contains(words))
+                    && !error.contains("refused")
         };
         let mut unrouted: BTreeSet<MemberIndex> = of_requests
             .chain(of_etcdctl)

@@ -23,14 +23,21 @@ const OF_KERNEL: Lines = Lines {
 /// Storage hangs if no WAL fsync completes for this long. A disk that is merely slow takes less.
 const MIN_HANG_DURATION: SignedDuration = SignedDuration::from_secs(5);
 
+/// Idle streams send 36 bytes a second to each peer, and raft's heartbeats about 500 (3.4, 3.5).
+const MAX_IDLE_BYTES_PER_SECOND: f64 = 250.0;
+
+/// Whether a member passes a health check or answers heartbeats. A write that hangs blocks both, so
+/// such a member has merely received nothing to write.
+fn does_raft_run(facts: &Facts, measured: &SampledMetrics) -> bool {
+    let sent = measured.rise(Metric::PeerSentBytes, &|_| true).zip(measured.between);
+    measured.member.is_some_and(|at| facts.healthy_answer(at).is_some())
+        || sent.is_some_and(|(bytes, time)| bytes > time.as_secs_f64() * MAX_IDLE_BYTES_PER_SECOND)
+}
+
 /// Reports members that serve metrics and have a leader and pending proposals, but complete no
 /// write. The file system is frozen, or its storage does not respond.
 fn by_hung_writes(facts: &Facts) -> impl Iterator<Item = FindingBuilder> {
-    // A write that hangs blocks raft's loop, which a health check needs too. A member that passes
-    // one has merely received nothing to write.
-    let is_blocked =
-        move |it: &&SampledMetrics| it.member.is_none_or(|at| facts.healthy_answer(at).is_none());
-    facts.measured.iter().filter(is_blocked).filter_map(|measured| {
+    facts.measured.iter().filter(|it| !does_raft_run(facts, it)).filter_map(|measured| {
         let syncs = |sample: &Exposition| {
             sample.histogram(Metric::WalFsync, &[]).map(|syncs| syncs.count())
         };

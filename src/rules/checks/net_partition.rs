@@ -36,6 +36,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         return of_present;
     }
     let unlogged = from_one_host::by_refusing_peer_port(facts)
+        .or_else(|| facts.expected().find_map(|at| from_one_host::by_unanswered_streams(facts, at)))
         .or_else(|| facts.expected().find_map(|at| brief_cuts::by_metrics(facts, at)));
     unlogged.map_or(of_all, |draft| RuleResult::Fail(vec![draft]))
 }

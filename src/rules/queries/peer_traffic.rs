@@ -64,8 +64,9 @@ pub(in crate::rules) struct Traffic<'f> {
 }
 
 impl Traffic<'_> {
-    /// Returns the traffic since each connection was opened.
+    /// Returns the traffic since each working connection was opened.
     pub(in crate::rules) fn since_opened(mut self) -> Self {
+        self.connections.retain(|it| it.now.timeouts == 0);
         self.connections.iter_mut().for_each(|it| it.before = None);
         self
     }
@@ -99,13 +100,25 @@ impl Traffic<'_> {
             && all().any(|it| it.is_sending() && it.rise(|socket| socket.retransmitted) == 0)
     }
 
+    /// Whether the connections that this host accepted on `port` get no acknowledgement, while
+    /// those that it opened receive data.
+    pub(in crate::rules) fn is_closed_inwards(&self, port: &str) -> bool {
+        let (accepted, opened): (Vec<&Connection<'_>>, Vec<&Connection<'_>>) = self
+            .connections
+            .iter()
+            .partition(|it| it.now.local.raw().rsplit(':').next() == Some(port));
+        accepted.iter().any(|it| it.now.timeouts >= MIN_TIMEOUTS_OF_STALL)
+            && accepted.iter().all(|it| it.rise(|socket| socket.acked_bytes) == 0)
+            && opened.iter().any(|it| it.rise(|socket| socket.received) >= MIN_STREAM_SEGMENTS)
+    }
+
     /// Returns the link, quoting the connection on which a counter rose most.
     pub(in crate::rules) fn link(
         &self,
         facts: &Facts,
         of: fn(&PeerSocket) -> u64,
     ) -> Option<BadLink> {
-        let shown = self.connections.iter().max_by_key(|it| it.rise(of))?.shown;
+        let shown = self.connections.iter().max_by_key(|it| (it.rise(of), of(it.now)))?.shown;
         Some(BadLink { by: self.by, to: self.to.clone(), line: tool_output::line(facts, shown) })
     }
 }

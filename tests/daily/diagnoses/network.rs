@@ -87,3 +87,20 @@ fn a_member_whose_certificate_curl_refuses_is_not_just_down() {
     let diagnosis = Bundle::new(&[1, 2]).answers(2, ON_TIME).fails(3, error).diagnose();
     assert_says(&diagnosis, "not valid for 10.0.0.3");
 }
+
+#[test]
+fn streams_that_stall_only_on_the_own_port_show_a_closed_peer_port() {
+    let sample = |received: u32| {
+        let link = |n: u8| {
+            format!(
+                "ESTAB 0 367 10.0.0.1:2380 10.0.0.{n}:41000\n\t rto:26112 backoff:7 retrans:1/8\n\
+                 ESTAB 0 0 10.0.0.1:42000 10.0.0.{n}:2380\n\t rto:204 data_segs_in:{received}\n"
+            )
+        };
+        link(2) + &link(3)
+    };
+    let bundle = sound().with("host/peer-connections-1.txt", "ss -tni", &sample(20));
+    let diagnosis = bundle.with("host/peer-connections-2.txt", "ss -tni", &sample(29)).diagnose();
+    assert_eq!(active(&diagnosis), ["net.partition m1"]);
+    assert_says(&diagnosis, "one direction only");
+}

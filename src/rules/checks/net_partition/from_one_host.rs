@@ -61,6 +61,19 @@ pub(super) fn by_refusing_peer_port(facts: &Facts) -> Option<FindingBuilder> {
     Some(draft)
 }
 
+/// Reports a member whose own kernel shows that the peer port is closed to the others. It still
+/// hears its leader, so its log has no error.
+pub(super) fn by_unanswered_streams(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
+    let (_, port) = address_of(facts.member(at)?.peers.first()?.raw()).rsplit_once(':')?;
+    let traffic = peer_traffic::all(facts);
+    let closed = traffic.iter().filter(|it| it.by == at && it.is_closed_inwards(port));
+    let links: Vec<_> = closed.filter_map(|it| it.link(facts, |socket| socket.timeouts)).collect();
+    let mut draft = peer_traffic::draft(facts, "one-way", &links)?;
+    let are_serving = draft.members.iter().all(|at| facts.serves(*at));
+    draft.harms(if are_serving { Harm::Slow } else { Harm::Missing }).at_most(Severity::Warning);
+    Some(draft)
+}
+
 /// Whether a member is known to listen neither at its peer URL nor on all addresses of that port.
 fn listens_elsewhere(facts: &Facts, at: MemberIndex) -> bool {
     let of_flags = facts.flags_of(Some(at)).and_then(|it| it.value.value("listen-peer-urls"));
