@@ -65,6 +65,25 @@ pub const TEXTS: &[(&str, Option<Reason>)] = &[
     ("timed out", None),
 ];
 
+/// Programs that run etcd, pass its lines on, quote commands, or have a row of their own.
+pub const OTHER_WRITERS: &str = "etcd etcd-triage systemd sudo sshd cron crond kubelet \
+    kubelite kube-apiserver containerd crio conmon docker dockerd dockerd-current podman k3s \
+    k3s-server rke2 k0s patroni";
+
+/// Marks of a request to etcd. The word `etcd` alone may be part of a path or of a job's name.
+pub const REQUEST_MARKS: &[&str] =
+    &[":2379", "/2379:", "port 2379", "port=2379", "etcdserver: ", "etcd-endpoints:", "clientv3"];
+
+/// Words of a failure, for errors that the catalogue lacks.
+pub const FAILURE_MARKS: &[&str] = &["error:", "failed ", "failed:", "cannot ", "unable to"];
+
+/// Errors that a working client gets too.
+pub const ROUTINE_MARKS: &[&str] =
+    &["context canceled", "key not found", "authentication is not enabled", "compare failed"];
+
+/// The ways in which clients write status 404.
+pub const NOT_FOUND_MARKS: &[&str] = &[": 404", "404 page", "404 not", "code 404"];
+
 /// Returns the entry for the words that a bundle has in place of a line.
 pub fn entry(words: &str) -> Option<(&'static str, Option<Reason>)> {
     let mut all = TEXTS.iter().copied().chain([(NO_V2_API, None), (OTHER, None)]);

@@ -6,26 +6,10 @@
 use serde_json::Value;
 
 use super::job_runs::{is_name, journal_header};
-use crate::catalog::application_errors::{NO_V2_API, OTHER, TEXTS};
-
-/// Programs that run etcd, pass its lines on, quote commands, or have a row of their own.
-pub(super) const OTHER_WRITERS: &str = "etcd etcd-triage systemd sudo sshd cron crond kubelet \
-    kubelite kube-apiserver containerd crio conmon docker dockerd dockerd-current podman k3s \
-    k3s-server rke2 k0s patroni";
-
-/// Marks of a request to etcd. The word `etcd` alone may be part of a path or of a job's name.
-pub(super) const REQUEST_MARKS: &[&str] =
-    &[":2379", "/2379:", "port 2379", "port=2379", "etcdserver: ", "etcd-endpoints:", "clientv3"];
-
-/// Words of a failure, for errors that the catalogue lacks.
-pub(super) const FAILURE_MARKS: &[&str] = &["error:", "failed ", "failed:", "cannot ", "unable to"];
-
-/// Errors that a working client gets too.
-pub(super) const ROUTINE_MARKS: &[&str] =
-    &["context canceled", "key not found", "authentication is not enabled", "compare failed"];
-
-/// The ways in which clients write status 404.
-pub(super) const NOT_FOUND_MARKS: &[&str] = &[": 404", "404 page", "404 not", "code 404"];
+use crate::catalog::application_errors::{
+    FAILURE_MARKS, NO_V2_API, NOT_FOUND_MARKS, OTHER, OTHER_WRITERS, REQUEST_MARKS, ROUTINE_MARKS,
+    TEXTS,
+};
 
 /// Returns the line that stands for an entry of the journal, if that is an error about etcd.
 pub(super) fn client_error(line: &[u8]) -> Option<String> {

@@ -11,8 +11,8 @@ use std::time::Duration;
 pub use sharing::ScriptSharing;
 
 use super::{
-    ByteBudget, Login, Options, Stop, allowlist, budget, client_errors, conditions, figures,
-    job_runs, learners, other_members, pace,
+    ByteBudget, Login, Options, Stop, allowlist, budget, conditions, figures, job_runs, learners,
+    other_members, pace,
     plan::{
         self, connection, etcdctl, fetch,
         filters::{LINE_FILTERS, QUOTED_COMMANDS, QUOTED_SETTINGS},
@@ -175,11 +175,11 @@ fn given(options: &Options, deadline: Duration) -> Vec<(&'static str, String)> {
 fn history(options: &Options) -> Vec<(&'static str, String)> {
     let [from, to] = options.window.widest_from_any_time();
     vec![
-        ("OTHER_WRITERS", awk_list(client_errors::OTHER_WRITERS.split(' '), " ")),
-        ("REQUEST_MARKS", client_errors::REQUEST_MARKS.join("|")),
-        ("FAILURE_MARKS", client_errors::FAILURE_MARKS.join("|")),
-        ("ROUTINE_MARKS", client_errors::ROUTINE_MARKS.join("|")),
-        ("NOT_FOUND_MARKS", client_errors::NOT_FOUND_MARKS.join("|")),
+        ("OTHER_WRITERS", awk_list(application_errors::OTHER_WRITERS.split(' '), " ")),
+        ("REQUEST_MARKS", application_errors::REQUEST_MARKS.join("|")),
+        ("FAILURE_MARKS", application_errors::FAILURE_MARKS.join("|")),
+        ("ROUTINE_MARKS", application_errors::ROUTINE_MARKS.join("|")),
+        ("NOT_FOUND_MARKS", application_errors::NOT_FOUND_MARKS.join("|")),
         ("ERROR_TEXTS", awk_list(application_errors::TEXTS.iter().map(|(text, _)| *text), "|")),
         ("API_ABSENT", application_errors::NO_V2_API.to_owned()),
         ("OTHER_ERROR", application_errors::OTHER.to_owned()),

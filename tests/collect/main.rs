@@ -115,7 +115,7 @@ fn a_journal_that_may_not_be_read_is_denied_though_journalctl_ends_with_0() {
         run.stdout
     );
     let gaps = analyze(&site.bundle())["coverage"]["gaps"].to_string();
-    assert!(gaps.contains("journal/etcd.log and 6 more (denied: Hint:"), "{gaps}");
+    assert!(gaps.contains("journal/etcd.log and 7 more (denied: Hint:"), "{gaps}");
 }
 
 #[test]
