@@ -7,10 +7,7 @@ use crate::{
     parse::metrics::Metric,
     platform::shell_quote,
     rules::queries::tool_output,
-    state::{
-        applications::{failed_requests, failing, uptime_secs},
-        limits::{QUIET_TIME, START_GRACE},
-    },
+    state::applications::{failed_requests, failing},
     words::Words,
 };
 
@@ -77,7 +74,6 @@ pub(super) fn unseen_outlier(facts: &Facts, words: &Words) -> Option<Trouble> {
         let many_files = MANY_OPEN_FILES + 2.0 * watchers;
         outlier(facts, own, Metric::OpenFiles, many_files, words.trouble.many_files)
             .or_else(|| outlier(facts, own, Metric::Watchers, MANY_WATCHERS, words.trouble.watched))
-            .or_else(|| lone_start(facts, own, words))
     })
 }
 
@@ -93,16 +89,6 @@ fn outlier(
     let values = [("n", format!("{value:.0}")), ("others", format!("{others:.0}"))];
     (value >= many && value >= others * OUTLIER_FACTOR)
         .then(|| trouble_at(facts, sentence, quote, own.member, values))
-}
-
-/// Reports a member that has just started after all others: it crashed, or its settings changed.
-/// After an earlier collection, the start is part of the repair.
-fn lone_start(facts: &Facts, own: &SampledMetrics, words: &Words) -> Option<Trouble> {
-    let (start, quote) = own.last()?.gauge(Metric::ProcessStartTime)?;
-    let lead = start - highest_of_others(facts, own, Metric::ProcessStartTime)?;
-    let is_recent = (0.0..QUIET_TIME.as_secs_f64()).contains(&uptime_secs(facts, own)?);
-    (is_recent && lead > START_GRACE.as_secs_f64() && facts.earlier_facts.is_empty())
-        .then(|| trouble_at(facts, words.trouble.just_started, quote, own.member, []))
 }
 
 fn highest_of_others(facts: &Facts, own: &SampledMetrics, metric: Metric) -> Option<f64> {

@@ -135,10 +135,8 @@ fn refused_logins_are_over_once_the_next_is_overdue() {
     let until = |end: u8| {
         let line = |second: u8| {
             let time = format!("2026-03-03T10:00:{second}.000Z");
-            format!(
-                "{}\n",
-                json!({"level": "info", "ts": time, "msg": "invalid password", "user-name": "shop"})
-            )
+            let message = r#""msg":"invalid password","user-name":"shop""#;
+            format!("{{\"level\":\"info\",\"ts\":\"{time}\",{message}}}\n")
         };
         let counter = "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\"} 7\n";
         let lines = (10..end).step_by(2).map(line).collect();
@@ -153,8 +151,8 @@ fn a_member_that_stands_out_is_asked_for() {
     let with = |lines: &str| diagnose(&[("db-2", format!("{lines}\n"))]);
     assert_withheld(&with("process_open_fds 900"), "db-2 has 900 open files");
     assert_healthy(&with("process_open_fds 900\netcd_debugging_mvcc_watcher_total 800"));
-    assert_withheld(&with("process_start_time_seconds 1772532000"), "etcd on db-2 started");
-    assert_healthy(&with("process_start_time_seconds 1772531000"));
+    // Scripts check the cluster between the steps of a rolling restart.
+    assert_healthy(&with("process_start_time_seconds 1772532000"));
 }
 
 #[test]
