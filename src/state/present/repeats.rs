@@ -55,8 +55,12 @@ fn quiet_after(facts: &Facts, line: &Mark) -> Option<SignedDuration> {
 fn time_until_overdue(seen: &Sighting, fewest: usize) -> Option<SignedDuration> {
     let times: Vec<When> = seen.activity.slices().iter().map(|slice| slice.last.when).collect();
     let pauses = times.iter().zip(times.iter().skip(1)).filter_map(|(a, b)| b.difference(a));
-    // A longer pause lies between two faults.
-    let pauses: Vec<SignedDuration> = pauses.filter(|it| *it <= CURRENT_FAULT_WINDOW).collect();
+    // One long pause lies between two faults. With several, the fault comes in bursts.
+    let (mut pauses, long): (Vec<SignedDuration>, Vec<SignedDuration>) =
+        pauses.partition(|it| *it <= CURRENT_FAULT_WINDOW);
+    if long.len() > 1 {
+        pauses.extend(long);
+    }
     let longest = pauses.iter().max().filter(|_| pauses.len() + 1 >= fewest)?;
     Some(longest.saturating_mul(MISSED_PAUSES))
 }
