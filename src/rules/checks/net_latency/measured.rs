@@ -5,6 +5,7 @@ use crate::rules::{
     queries::peer_traffic::{BadLink, Traffic},
     thresholds::SLOW_ROUND_TRIP_P99_SECS,
 };
+use crate::state::claims::Votes;
 
 /// The least number and percentage of lost segments; our own figures. They are well above the
 /// drops by which TCP finds the capacity of a sound link.
@@ -30,7 +31,8 @@ pub(super) fn finding(facts: &Facts) -> Option<FindingBuilder> {
         .or_else(|| by_loss(facts, &traffic, MIN_LOST_SEGMENTS, MIN_LOST_PERCENT))
         .or_else(|| by_delay(facts, &traffic))
         .or_else(|| by_loss(facts, &traffic, MIN_IDLE_LOST_SEGMENTS, MIN_IDLE_LOST_PERCENT))?;
-    draft.harms(Harm::Slow);
+    // Without a member that passes its checks, nothing shows that writes are only slow.
+    draft.harms(if Votes::of(facts).healthy == Some(0) { Harm::Untold } else { Harm::Slow });
     Some(draft)
 }
 
