@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, ops::RangeInclusive};
 
-use super::limits::CURRENT_FAULT_WINDOW;
+use super::limits::{CURRENT_FAULT_WINDOW, STOP_GRACE};
 use crate::{
     facts::{Facts, MemberIndex, MemberLog, SampledMetrics},
     parse::{
@@ -24,6 +24,10 @@ const MAX_PAUSE_SECS: i64 = 90;
 /// (`etcdHighNumberOfFailedGRPCRequests`).
 const HIGH_FAILURE_SHARE: f64 = 0.05;
 
+/// A busy member refuses a smaller share in ordinary races, as with a lease that has just expired.
+/// Our own value.
+const NOTICEABLE_FAILURE_SHARE: f64 = 0.001;
+
 /// Maximum number of counters of failures that are examined for one member.
 const MAX_COUNTERS: usize = 128;
 
@@ -43,7 +47,17 @@ const ROUTINE: &[(&str, &str)] =
 
 /// Yields the errors that services keep logging, each with its host.
 pub fn failing(facts: &Facts) -> impl Iterator<Item = (&Untrusted, &ApplicationError)> {
-    overdue_by(facts, i64::MIN..=0)
+    overdue_by(facts, i64::MIN..=0).filter(move |(_, error)| !has_ended_with_restart(facts, error))
+}
+
+/// Whether a service found a port closed only until a member started, as in a rolling restart.
+fn has_ended_with_restart(facts: &Facts, error: &ApplicationError) -> bool {
+    let mut starts = facts.measured.iter().filter_map(|it| it.gauge(Metric::ProcessStartTime));
+    let last = error.last.when.and_then(|when| when.instant());
+    let last = last.map(|at| at.as_duration().as_secs_f64() - STOP_GRACE.as_secs_f64());
+    error.text == "connection refused"
+        && facts.is_all_healthy()
+        && last.is_some_and(|last| starts.any(|start| last <= start))
 }
 
 /// Yields the errors that services kept logging until some minutes ago, each with its host.
@@ -69,7 +83,7 @@ fn next_due(seconds: &BTreeSet<i64>) -> Option<i64> {
     let newest = || seconds.iter().rev();
     let pauses = newest().zip(newest().skip(1)).map(|(later, earlier)| later - earlier);
     let pauses: Vec<i64> = pauses.take_while(|pause| *pause <= MAX_PAUSE_SECS).collect();
-    let due = seconds.last()? + 2 * pauses.iter().max()? + 1;
+    let due = seconds.last()? + MAX_PAUSE_SECS.min(2 * *pauses.iter().max()?) + 1;
     (pauses.len() + 1 >= usize::from(MIN_FAILURES)).then_some(due)
 }
 
@@ -135,10 +149,13 @@ fn weigh<'f>(
     let is_rising = rise > 0.0;
     let is_repeated = rise >= f64::from(MIN_FAILURES);
     let is_high = |part: f64, all: Option<f64>| all.is_some_and(|n| part >= n * HIGH_FAILURE_SHARE);
-    let is_lasting = is_rising
-        && is_high(counter.value(), measured.since_start(Metric::GrpcHandled, &of_method));
+    let total = measured.since_start(Metric::GrpcHandled, &of_method);
+    // A working client gets this code whenever its token expires, and then logs in again.
+    let is_lasting =
+        is_rising && code.raw() != "Unauthenticated" && is_high(counter.value(), total);
     let is_recent = if REFUSAL_CODES.contains(&code.raw()) {
-        let uptime = uptime_secs(facts, measured);
+        let is_noticeable = total.is_none_or(|n| counter.value() >= n * NOTICEABLE_FAILURE_SHARE);
+        let uptime = uptime_secs(facts, measured).filter(|_| is_noticeable);
         is_repeated || uptime.is_some_and(|secs| secs < CURRENT_FAULT_WINDOW.as_secs_f64())
     } else {
         is_repeated && is_high(rise, measured.rise(Metric::GrpcHandled, &of_method))

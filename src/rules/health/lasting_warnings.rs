@@ -40,13 +40,17 @@ const ROUTINE: &[MessageId] = &[
 /// The kernel's messages about dropped connections, which hit only some clients.
 const OF_KERNEL: &[MessageId] = &[msg::CONNTRACK_FULL, msg::NEIGHBOUR_TABLE_FULL];
 
+/// Parts of the warnings about a client that hung up, in wordings that the catalogue lacks.
+const OF_DEPARTED_CLIENTS: &[&str] =
+    &["from gRPC stream", "to gRPC stream", "failed to write status"];
+
 /// Reports such warnings, known or not, unless a rule has judged their message.
 pub(super) fn lasting_warning(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.logs.iter().find_map(|log| {
         let mut known = log.log.sightings().filter(|seen| is_unjudged(log, seen));
         let known = known.find_map(|seen| Some((last_run(facts, &seen.activity)?.1, &seen.last)));
         let (last, shown) = known.map(|(last, mark)| (last, Some(mark))).or_else(|| {
-            let (first, last) = last_run(facts, log.log.unknown_activity()?)?;
+            let (first, last) = last_run(facts, unknown_warnings(log)?)?;
             let from = first.citation.position();
             Some((last, log.log.unknown.last().filter(|it| it.quote.citation().position() >= from)))
         })?;
@@ -57,6 +61,13 @@ pub(super) fn lasting_warning(facts: &Facts, words: &Words) -> Option<Trouble> {
         let trouble = Trouble::new(why, shown.map(|mark| mark.quote.clone()));
         Some(Trouble { member: log.member, ..trouble })
     })
+}
+
+/// Returns the times of the unknown warnings, unless all that were kept are about clients that left.
+fn unknown_warnings(log: &MemberLog) -> Option<&Activity> {
+    let mut lines = log.log.unknown.iter().map(|mark| mark.quote.excerpt().raw());
+    let are_routine = lines.all(|line| OF_DEPARTED_CLIENTS.iter().any(|part| line.contains(part)));
+    log.log.unknown_activity().filter(|_| !are_routine)
 }
 
 fn is_unjudged(log: &MemberLog, seen: &Sighting) -> bool {

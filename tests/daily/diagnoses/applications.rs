@@ -167,3 +167,18 @@ fn unknown_warnings_count_only_if_they_go_on_until_the_end() {
     assert_withheld(&until(60), "go on until its end");
     assert_healthy(&until(40));
 }
+
+#[test]
+fn a_restart_and_departing_clients_keep_the_all_clear() {
+    let restart = || ("db-2", "process_start_time_seconds 1772532045\n".to_owned());
+    let refused = |seconds: &[u8]| diagnose(&[errors("connection refused", seconds), restart()]);
+    assert_healthy(&refused(&[10, 20, 40]));
+    assert_withheld(&refused(&[20, 40, 58]), "shop.service on db-1");
+    let line = |second: u8| {
+        let time = format!("2026-03-03T10:00:{second}.000Z");
+        let message = "failed to receive lease keepalive request from gRPC stream";
+        format!("{{\"level\":\"warn\",\"ts\":\"{time}\",\"msg\":\"{message}\"}}\n")
+    };
+    assert_healthy(&diagnose(&[("etcd.log", (10..60).step_by(2).map(line).collect())]));
+    assert_healthy(&with_failures("Range", "Unauthenticated", [9_000, 9_001]));
+}

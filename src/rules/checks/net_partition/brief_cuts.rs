@@ -5,13 +5,19 @@ use std::collections::BTreeSet;
 use jiff::SignedDuration;
 
 use super::MIN_LOSSES;
-use crate::{rules::checks::prelude::*, state::age::is_silent_for};
+use crate::{
+    rules::checks::prelude::*,
+    state::{age::is_silent_for, applications::uptime_secs},
+};
 
 /// The cuts go on if the last one is this recent: two rounds of etcd's prober.
 const MAX_CALM: SignedDuration = SignedDuration::from_mins(1);
 
 /// A member can count two leaders more than the others from one cut and one election.
 const MIN_EXTRA_LEADERS: f64 = 3.0;
+
+/// Rarer losses of the leader add up over the months on a sound network. Our own value.
+const MAX_MEAN_PAUSE: SignedDuration = SignedDuration::from_hours(1);
 
 /// Returns how often the only named member lost its leader while its links failed.
 pub(super) fn logged(
@@ -62,5 +68,7 @@ fn extra_leaders(facts: &Facts, at: MemberIndex) -> Option<(u64, &Quote)> {
         it.member != Some(at) && it.gauge(Metric::ProcessStartTime).is_some_and(|t| t <= started)
     });
     let extra = count - others.filter_map(|it| it.gauge(Metric::LeaderChanges)).reduce(f64::max)?;
-    (extra >= MIN_EXTRA_LEADERS).then_some((extra as u64, quote))
+    let are_frequent =
+        uptime_secs(facts, own).is_none_or(|secs| secs <= extra * MAX_MEAN_PAUSE.as_secs_f64());
+    (extra >= MIN_EXTRA_LEADERS && are_frequent).then_some((extra as u64, quote))
 }
