@@ -104,3 +104,14 @@ fn streams_that_stall_only_on_the_own_port_show_a_closed_peer_port() {
     assert_eq!(active(&diagnosis), ["net.partition m1"]);
     assert_says(&diagnosis, "one direction only");
 }
+
+#[test]
+fn a_serving_member_whose_peer_port_refuses_is_not_down() {
+    let log = "2026-03-09T10:29:58+0000 m1 etcd[81]: health check for peer 3d01e4 could not \
+               connect: dial tcp 10.0.0.3:2380: connect: connection refused\n";
+    let refused = "curl: (7) Failed to connect to 10.0.0.3 port 2380: Connection refused";
+    let bundle = sound().peer(3, refused).with("journal/etcd.log", "journalctl -u etcd", log);
+    let diagnosis = bundle.diagnose();
+    assert_eq!(active(&diagnosis), ["net.partition m3"]);
+    assert_says(&diagnosis, "although etcd is running");
+}

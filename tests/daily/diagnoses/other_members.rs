@@ -57,7 +57,7 @@ impl Bundle {
         self.with(&format!("http/version-10.0.0.{n}_2379.json"), &command, text)
     }
 
-    fn peer(self, n: u8, text: &str) -> Self {
+    pub(super) fn peer(self, n: u8, text: &str) -> Self {
         let command = format!("curl https://10.0.0.{n}:2380/raft/probing");
         self.with(&format!("http/peer-clock-10.0.0.{n}_2380.json"), &command, text)
     }

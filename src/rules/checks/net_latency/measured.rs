@@ -32,7 +32,9 @@ pub(super) fn finding(facts: &Facts) -> Option<FindingBuilder> {
         .or_else(|| by_delay(facts, &traffic))
         .or_else(|| by_loss(facts, &traffic, MIN_IDLE_LOST_SEGMENTS, MIN_IDLE_LOST_PERCENT))?;
     // Without a member that passes its checks, nothing shows that writes are only slow.
-    draft.harms(if Votes::of(facts).healthy == Some(0) { Harm::Untold } else { Harm::Slow });
+    // One lost large write can also block all later ones while the checks pass.
+    let may_all_fail = Votes::of(facts).healthy == Some(0) || !large.is_empty();
+    draft.harms(if may_all_fail { Harm::Untold } else { Harm::Slow });
     Some(draft)
 }
 
