@@ -3,7 +3,7 @@
 use super::{Case, VerdictBuilder};
 use crate::{
     catalog::sign,
-    diagnosis::{Code, Confidence, Gap, Impact, Severity},
+    diagnosis::{Code, Confidence, Gap, Impact, Severity, State},
     facts::{MemberLog, PatroniNode},
     rules::Rule,
     state::{claims::LoggedStates, witness::is_of_server},
@@ -47,8 +47,11 @@ impl VerdictBuilder<'_> {
         let guess = self.ranked.primary.filter(|code| self.is_guess(*code));
         let Some(refutation) = guess.and_then(|code| self.refutation_of(code)) else { return };
         self.withdraw();
-        // A client's own error did occur, so it stays as a note.
         self.revise(|findings| {
+            if guess == Some(Code::QUORUM_LOST) {
+                findings.retain(|it| Some(it.code) != guess || it.state != State::Active);
+            }
+            // A client's own error did occur, so it stays as a note.
             let own = findings
                 .iter_mut()
                 .filter(|it| Some(it.code) == guess && it.impact == Impact::None);
