@@ -11,7 +11,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{answer::Answer, axis, wrap};
 use crate::{
     diagnosis::{
-        Diagnosis, GapPlace, Importance, LogGap, Story, StoryRow, TimeSpan,
+        Diagnosis, GapPlace, Importance, LogGap, Story, StoryKind, StoryRow, TimeSpan,
         axis::{TimeAxis, Window},
     },
     text::{Untrusted, escape},
@@ -89,7 +89,8 @@ fn unstated_span_us(row: &StoryRow) -> Option<u64> {
 /// Returns the words of a row, with its end if it lasted.
 pub(super) fn sentence(axis: &TimeAxis, row: &StoryRow, words: &Words) -> String {
     let says = says(row);
-    if unstated_span_us(row).is_none() {
+    let is_one_restart = row.kind == StoryKind::Restart && !row.has_breaks;
+    if is_one_restart || unstated_span_us(row).is_none() {
         return says;
     }
     let time = time_after(axis, Some(row.from), row.until);
