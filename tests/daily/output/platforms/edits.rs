@@ -163,7 +163,9 @@ fn an_error_that_quotes_only_a_value_gets_the_name_of_its_setting() {
     let error = r#"{"level":"warn","ts":"2026-11-22T16:09:10.000Z","caller":"etcdmain/etcd.go:75","msg":"failed to verify flags","error":"unexpected TLS version \"1.2\""}"#;
     let text = "ETCD_LOG_LEVEL=warn\nETCD_TLS_MIN_VERSION=1.2\n";
     let found = finding(error, &[UNIT, ("environment", VARIABLES, text)]);
-    assert!(found.says.ends_with("rejects ETCD_TLS_MIN_VERSION."), "{}", found.says);
+    let end = "rejects ETCD_TLS_MIN_VERSION. \
+        Its last run ended with \"failed to verify flags: unexpected TLS version '1.2'\".";
+    assert!(found.says.ends_with(end), "{}", found.says);
     assert_eq!(found.steps[0].command, Some(format!("vi +2 {VARIABLES}")));
 }
 
