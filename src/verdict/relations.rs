@@ -1,7 +1,7 @@
 //! The relations between rules, without those that the evidence rules out.
 
 use crate::{
-    diagnosis::{Code, Finding, Kinship, State},
+    diagnosis::{Code, Finding, Impact, Kinship, State},
     facts::Facts,
     rules::{RuleRelations, Trait, has_trait},
     state::present::is_stopped_on_request,
@@ -24,7 +24,7 @@ impl Kinship for Relations<'_> {
         RuleRelations.concerns_all(code)
     }
 
-    /// Slowness does not explain the absence of members that somebody stopped.
+    /// Neither slowness nor a refused client explains the absence of members that somebody stopped.
     fn rules_out(&self, cause: &Finding, symptom: &Finding) -> bool {
         let facts = self.0;
         let is_stopped = |key: &Untrusted| {
@@ -34,8 +34,9 @@ impl Kinship for Relations<'_> {
         let are_absent = symptom.code.is_absence()
             && symptom.state == State::Active
             && !symptom.members.is_empty();
+        let is_of_a_client = cause.members.is_empty() && cause.impact == Impact::None;
         are_absent
-            && has_trait(cause.code, Trait::Slowness)
+            && (is_of_a_client || has_trait(cause.code, Trait::Slowness))
             && symptom.members.iter().all(is_stopped)
     }
 }
