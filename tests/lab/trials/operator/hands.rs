@@ -36,13 +36,6 @@ const SHORT_PATIENCE: Duration = Duration::from_secs(40);
 const SHORTER: [(&str, &str); 3] =
     [(" -c 300 ", " -c 5 "), ("ping -c20 ", "ping -c2 "), ("sleep 60; done", "sleep 1; done")];
 
-/// A person's way to recreate a container with the settings that `member add` has printed. The last
-/// of two equal flags counts.
-const RECREATE_CONTAINER: &str = "docker update --restart=no etcd && docker rename etcd replaced && \
-    docker run -d --name etcd --restart unless-stopped --network host --volumes-from replaced \
-    $(docker inspect -f '{{.Config.Image}} {{join .Config.Cmd \" \"}}' replaced) \
-    --initial-cluster-state=existing --initial-cluster=<PRINTED_CLUSTER> && docker rm replaced";
-
 /// The state of the text that the present step needs in its placeholders or its editor.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Typing {
@@ -80,8 +73,6 @@ impl Operator<'_> {
         let failed = |reason: String| format!("stopped at \"{}\": {reason}", step.words);
         self.account.has_restarted_clients |= step.says("restart") && step.says("watches");
         let command = step.command.clone().or_else(|| self.same_way(step));
-        let recreates = step.says("recreate and start the container, with the same volume");
-        let command = command.or_else(|| recreates.then(|| RECREATE_CONTAINER.to_owned()));
         if command.is_none() && self.deeds_after(step).is_empty() {
             // The next step may refer to this one's hosts.
             let _ = self.hosts_of(step, self.default_host);
