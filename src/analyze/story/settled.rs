@@ -14,8 +14,8 @@ use crate::{
     },
 };
 
-/// Removes, beside an active cause, the failed starts that a good one followed, and the boots that
-/// were over before the fault began. `all` are sorted by their beginning.
+/// Removes, beside an active cause, the failed starts that a good one followed, and the boots of
+/// other members that were over before the fault began. `all` are sorted by their beginning.
 pub(super) fn remove(
     all: &mut Vec<Happening>,
     diagnosis: &Diagnosis,
@@ -33,11 +33,6 @@ pub(super) fn remove(
         let own = starts.get(&it.who)?;
         own.get(own.partition_point(|start| *start < it.until)).copied()
     };
-    let stops = all.iter().filter(|it| it.kind == StoryKind::Stop);
-    let last_stops: BTreeMap<Who, Timestamp> = stops.map(|it| (it.who.clone(), it.from)).collect();
-    let was_stopped_since = |it: &Happening| {
-        next_start(it).zip(last_stops.get(&it.who)).is_some_and(|(start, stop)| start < *stop)
-    };
     let is_blamed = |who: &Who| who.key(facts).is_some_and(|key| cause.members.contains(&key));
     let is_settled = |it: &Happening| {
         let calm = || Some(onset?.duration_since(next_start(it)?));
@@ -45,9 +40,7 @@ pub(super) fn remove(
             StoryKind::FailedStart => {
                 next_start(it).is_some() && calm().is_none_or(|it| it.is_positive())
             }
-            StoryKind::Reboot => {
-                was_stopped_since(it) || !is_blamed(&it.who) && calm() > Some(START_GRACE)
-            }
+            StoryKind::Reboot => !is_blamed(&it.who) && calm() > Some(START_GRACE),
             _ => false,
         }
     };
