@@ -109,7 +109,9 @@ fn by_complaints(facts: &Facts, counts: &dyn Fn(&Complaint<'_>) -> bool) -> Rule
         return RuleResult::Pass;
     }
     let flaps = flaps(facts, &unreached).or_else(|| brief_cuts::logged(facts, &unreached, &named));
-    let cures = peer_complaints::recoveries(facts, &unreached, &named).filter(|_| flaps.is_none());
+    let cures = peer_complaints::recoveries(facts, &unreached, &named)
+        .or_else(|| unreached.iter().map(|it| from_one_host::later_answer(facts, it)).collect())
+        .filter(|_| flaps.is_none());
     let mut draft = peer_complaints::draft(facts, first, &unreached, &named, cures);
     draft.uncertain_if(is_few || !named.iter().any(|party| is_running(facts, party)));
     let is_own = |a: &Complaint<'_>| matches!((&a.reporter, &*draft.members), (Some(Party::Member(by)), [at]) if by == at && is_healthy(*at));

@@ -1,6 +1,8 @@
 //! Network faults of members whose hosts were not collected: the ports that a collection reached,
 //! and the links that the members' metrics count.
 
+use jiff::SignedDuration;
+
 use crate::{
     facts::{Port, Reach, address_of, host_of},
     rules::checks::prelude::*,
@@ -152,4 +154,19 @@ pub(super) fn add_requests(facts: &Facts, draft: &mut FindingBuilder) {
     let lines: Vec<Evidence> =
         unreached.map(|probe| member_evidence(facts, probe.member, &probe.quote)).collect();
     draft.show(lines);
+}
+
+/// The prober reports a failing link every five seconds (`statusErrorInterval`, 3.1 to 3.7).
+const MISSED_REPORT: SignedDuration = SignedDuration::from_secs(6);
+
+/// Returns the answer that a collection got over the link of a complaint, if the complaints had
+/// stopped and both members serve. etcd logs no recovery of streams that outlived the cut.
+pub(super) fn later_answer(facts: &Facts, complaint: &Complaint<'_>) -> Option<Evidence> {
+    let Some(Party::Member(to)) = complaint.target else { return None };
+    let by = complaint.log.member.filter(|by| facts.serves(*by) && facts.serves(to))?;
+    let read_at = facts.log_read_at.get(complaint.last.quote.citation().path())?;
+    read_at.difference(&complaint.last.when?).filter(|quiet| *quiet >= MISSED_REPORT)?;
+    let asked = facts.probes_of(to).filter(|it| (it.port, it.asked_by) == (Port::Peer, Some(by)));
+    let probe = asked.last().filter(|probe| probe.reach == Reach::Answered)?;
+    Some(member_evidence(facts, to, &probe.quote).note("a later sign of health"))
 }
