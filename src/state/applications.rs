@@ -156,7 +156,9 @@ fn weigh<'f>(
     let is_recent = if REFUSAL_CODES.contains(&code.raw()) {
         let is_noticeable = total.is_none_or(|n| counter.value() >= n * NOTICEABLE_FAILURE_SHARE);
         let uptime = uptime_secs(facts, measured).filter(|_| is_noticeable);
-        is_repeated || uptime.is_some_and(|secs| secs < CURRENT_FAULT_WINDOW.as_secs_f64())
+        let asked = measured.rise(Metric::GrpcHandled, &of_method);
+        let goes_on = is_repeated && asked.is_none_or(|n| rise >= n * NOTICEABLE_FAILURE_SHARE);
+        goes_on || uptime.is_some_and(|secs| secs < CURRENT_FAULT_WINDOW.as_secs_f64())
     } else {
         is_repeated && is_high(rise, measured.rise(Metric::GrpcHandled, &of_method))
     };

@@ -3,7 +3,7 @@
 use super::unexplained::{Trouble, trouble_at};
 use crate::{
     catalog::application_errors::OTHER,
-    facts::{Facts, MemberIndex, SampledMetrics},
+    facts::{Facts, MemberIndex},
     parse::metrics::Metric,
     platform::shell_quote,
     rules::queries::tool_output,
@@ -17,9 +17,6 @@ const OUTLIER_FACTOR: f64 = 5.0;
 /// More open files than a member needs for itself and one API server, which has about 150
 /// connections.
 const MANY_OPEN_FILES: f64 = 300.0;
-
-/// More watchers than the API servers of a large cluster keep. Our own value.
-const MANY_WATCHERS: f64 = 10_000.0;
 
 /// etcd accepts a connection at once, so a queue of this length is no coincidence. Our own value.
 const MANY_WAITING_CONNECTIONS: u64 = 16;
@@ -66,34 +63,19 @@ pub(super) fn waiting_connections(facts: &Facts, words: &Words) -> Option<Troubl
     Some(trouble_at(facts, words.trouble.unaccepted, &shown.quote, member, [("n", n)]))
 }
 
-/// Reports a member that stands out from its peers, until its host has been seen.
+/// Reports a member with far more open files than its peers, until its host has been seen.
 pub(super) fn unseen_outlier(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().filter(|own| is_unseen(facts, own.member)).find_map(|own| {
         // Clients that all prefer one endpoint are common, and they watch over their connections.
         let watchers = own.gauge(Metric::Watchers).unwrap_or_default();
         let many_files = MANY_OPEN_FILES + 2.0 * watchers;
-        outlier(facts, own, Metric::OpenFiles, many_files, words.trouble.many_files)
-            .or_else(|| outlier(facts, own, Metric::Watchers, MANY_WATCHERS, words.trouble.watched))
+        let (files, quote) = own.last()?.gauge(Metric::OpenFiles)?;
+        let others = facts.measured.iter().filter(|other| other.member != own.member);
+        let others = others.filter_map(|other| other.gauge(Metric::OpenFiles)).reduce(f64::max)?;
+        let values = [("n", format!("{files:.0}")), ("others", format!("{others:.0}"))];
+        (files >= many_files && files >= others * OUTLIER_FACTOR)
+            .then(|| trouble_at(facts, words.trouble.many_files, quote, own.member, values))
     })
-}
-
-fn outlier(
-    facts: &Facts,
-    own: &SampledMetrics,
-    metric: Metric,
-    many: f64,
-    sentence: &str,
-) -> Option<Trouble> {
-    let (value, quote) = own.last()?.gauge(metric)?;
-    let others = highest_of_others(facts, own, metric)?;
-    let values = [("n", format!("{value:.0}")), ("others", format!("{others:.0}"))];
-    (value >= many && value >= others * OUTLIER_FACTOR)
-        .then(|| trouble_at(facts, sentence, quote, own.member, values))
-}
-
-fn highest_of_others(facts: &Facts, own: &SampledMetrics, metric: Metric) -> Option<f64> {
-    let others = facts.measured.iter().filter(|other| other.member != own.member);
-    others.filter_map(|other| other.gauge(metric)).reduce(f64::max)
 }
 
 /// Whether a collection found all members healthy, and saw this one only over the network.

@@ -30,6 +30,7 @@ const MAX_PAUSE: SignedDuration = SignedDuration::from_secs(30);
 const ROUTINE: &[MessageId] = &[
     msg::AVOID_LARGE_RANGE,
     msg::SERVER_OVERLOADED,
+    msg::HEARTBEAT_LATE,
     msg::REQUEST_STATS,
     msg::LEASE_ENDED_TWICE,
     msg::TLS_HANDSHAKE_FAILED,

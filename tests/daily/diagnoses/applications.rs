@@ -147,6 +147,18 @@ fn refused_logins_are_over_once_the_next_is_overdue() {
 }
 
 #[test]
+fn a_few_refusals_among_very_many_requests_keep_the_all_clear() {
+    let counters = |passed: u32, refused: u32| {
+        let name = "grpc_server_handled_total{grpc_method=\"Txn\",grpc_code";
+        format!("{name}=\"OK\"}} {passed}\n{name}=\"NotFound\"}} {refused}\n")
+    };
+    let with =
+        |passed| diagnose(&[("2379-1", counters(90_000, 9)), ("2379-2", counters(passed, 14))]);
+    assert_withheld(&with(91_000), "Txn requests to db-2");
+    assert_healthy(&with(140_000));
+}
+
+#[test]
 fn a_member_that_stands_out_is_asked_for() {
     let with = |lines: &str| diagnose(&[("db-2", format!("{lines}\n"))]);
     assert_withheld(&with("process_open_fds 900"), "db-2 has 900 open files");
