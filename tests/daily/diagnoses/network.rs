@@ -42,6 +42,22 @@ fn delay_and_loss_are_blamed_on_the_host_that_the_links_share() {
 }
 
 #[test]
+fn a_few_losses_on_an_idle_link_count_only_after_earlier_ones() {
+    let sample = |sent: u32, again: u32| {
+        format!(
+            "ESTAB 0 0 10.0.0.1:2380 10.0.0.3:41000\n\t cubic rto:204 rtt:1.2/1 \
+             bytes_acked:{sent}00 data_segs_out:{sent} retrans:0/{again}\n"
+        )
+    };
+    let after = |earlier: u32| {
+        let bundle = sound().with("host/peer-connections-1.txt", "ss -tni", &sample(900, earlier));
+        bundle.with("host/peer-connections-2.txt", "ss -tni", &sample(920, earlier + 3)).diagnose()
+    };
+    assert!(active(&after(0)).is_empty());
+    assert_says(&after(9), "3 of 20");
+}
+
+#[test]
 fn distance_late_acknowledgements_and_reordering_are_no_fault() {
     let noise = ["retrans:0/20 dsack_dups:18", "rcv_ooopack:40"];
     assert!(active(&with_streams(sound(), [40, 90], noise, "").diagnose()).is_empty());

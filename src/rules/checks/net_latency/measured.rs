@@ -30,7 +30,7 @@ pub(super) fn finding(facts: &Facts) -> Option<FindingBuilder> {
     let mut draft = peer_traffic::draft(facts, "large-packets", &large)
         .or_else(|| by_loss(facts, &traffic, MIN_LOST_SEGMENTS, MIN_LOST_PERCENT))
         .or_else(|| by_delay(facts, &traffic))
-        .or_else(|| by_loss(facts, &traffic, MIN_IDLE_LOST_SEGMENTS, MIN_IDLE_LOST_PERCENT))?;
+        .or_else(|| by_idle_loss(facts, &traffic))?;
     // Without a member that passes its checks, nothing shows that writes are only slow.
     // One lost large write can also block all later ones while the checks pass.
     let may_all_fail = Votes::of(facts).healthy == Some(0) || !large.is_empty();
@@ -45,6 +45,18 @@ pub(super) fn earlier_loss(facts: &Facts) -> Option<FindingBuilder> {
     let mut draft = by_loss(facts, &traffic, MIN_EARLIER_LOST_SEGMENTS, MIN_EARLIER_LOST_PERCENT)?;
     draft.reword("dropped").recovered_if(true);
     Some(draft)
+}
+
+/// So few lost segments can be a single short cut, so the link must have lost others before.
+fn by_idle_loss(facts: &Facts, traffic: &[Traffic<'_>]) -> Option<FindingBuilder> {
+    let whole_lives = peer_traffic::all(facts).into_iter().map(Traffic::since_opened);
+    let keeps_losing = traffic.iter().zip(whole_lives).any(|(now, whole)| {
+        let earlier =
+            whole.rise(|it| it.retransmitted).saturating_sub(now.rise(|it| it.retransmitted));
+        has_lost(now, MIN_IDLE_LOST_SEGMENTS, MIN_IDLE_LOST_PERCENT)
+            && earlier >= MIN_IDLE_LOST_SEGMENTS
+    });
+    by_loss(facts, traffic, MIN_IDLE_LOST_SEGMENTS, MIN_IDLE_LOST_PERCENT).filter(|_| keeps_losing)
 }
 
 fn by_delay(facts: &Facts, traffic: &[Traffic<'_>]) -> Option<FindingBuilder> {
