@@ -10,18 +10,16 @@ fn sound() -> Bundle {
 
 /// Adds a stream from m1 to each peer, with 150 segments between the samples, and further lines.
 fn with_streams(bundle: Bundle, trips_ms: [u32; 2], losses: [&str; 2], more: &str) -> Bundle {
-    let sample = |sent: u32, losses: [&str; 2]| {
-        let stream = |at: usize| {
+    let sample = |sent: u32, [loss_to_m2, loss_to_m3]: [&str; 2]| {
+        let stream = |peer: u8, trip_ms: u32, loss: &str| {
             format!(
-                "ESTAB 0 0 [::ffff:10.0.0.1]:2380 [::ffff:10.0.0.{}]:41000\n\
-                 \t cubic rto:204 rtt:{}.2/1 bytes_acked:{sent}00 data_segs_out:{sent} \
-                 data_segs_in:{sent} {}\n",
-                at + 2,
-                trips_ms[at],
-                losses[at]
+                "ESTAB 0 0 [::ffff:10.0.0.1]:2380 [::ffff:10.0.0.{peer}]:41000\n\
+                 \t cubic rto:204 rtt:{trip_ms}.2/1 bytes_acked:{sent}00 data_segs_out:{sent} \
+                 data_segs_in:{sent} {loss}\n"
             )
         };
-        stream(0) + &stream(1)
+        let [trip_to_m2, trip_to_m3] = trips_ms;
+        stream(2, trip_to_m2, loss_to_m2) + &stream(3, trip_to_m3, loss_to_m3)
     };
     let bundle = bundle.with("host/peer-connections-1.txt", "ss -tni", &sample(900, ["", ""]));
     bundle.with("host/peer-connections-2.txt", "ss -tni", &(sample(1050, losses) + more))

@@ -63,4 +63,3 @@ fn peers_down(scene: &mut Scene) {
     time_out(scene);
     scene.repair(scene.cause("quorum.lost", &[0, 1]));
 }
-
