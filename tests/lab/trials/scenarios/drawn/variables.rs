@@ -23,7 +23,7 @@ pub(super) fn with_variables(site: &Site, host: usize, script: &str) -> String {
         ("AUTH", site.login.as_deref().unwrap_or_default()),
     ];
     let variables = variables.map(|(name, value)| format!("{name}='{value}'")).join(" ");
-    let common = fs::read_to_string(format!("{FOLDER}/common.sh")).expect("common.sh can be read");
+    let common = fs::read_to_string(format!("{FOLDER}/on-host.sh")).expect("on-host.sh is there");
     format!("export {variables}\n{common}\n{{\n{script}\n}} </dev/null\n")
 }
 

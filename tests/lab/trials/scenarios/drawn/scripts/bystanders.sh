@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Programs that are in trouble beside etcd. Two are stand-ins that print the words of Go's runtime
-# and libraries, which etcd shares. These functions run on a host, after kinds/common.sh.
+# and libraries, which etcd shares. These functions run on a host, after kinds/on-host.sh.
 
 # install_service NAME DESCRIPTION: makes an enabled service of the script on standard input, and
 # waits for its first line.

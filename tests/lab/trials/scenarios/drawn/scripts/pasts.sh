@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # the lab sets the variables
 # Maintenance of a member, as etcd's operations guide describes it. These functions run on a host,
-# after kinds/common.sh.
+# after kinds/on-host.sh.
 
 # await_success COMMAND...: gives up before the lab's limit for a script.
 await_success() {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # the lab sets the variables
 # A second etcd, `etcd-audit`: a container under Docker, and otherwise a unit. It is a cluster of one
 # on the loopback address, so faults of the network pass it by. LAB_BYSTANDER hides it from the probe.
-# Only `start_second` runs after kinds/common.sh.
+# Only `start_second` runs after kinds/on-host.sh.
 
 # start_second DATA_DIR
 start_second() {
