@@ -1,17 +1,18 @@
 //! `net.partition`: members run and do not reach each other.
 
 mod brief_cuts;
+mod flapping;
 mod from_one_host;
+mod silent_cuts;
 
 use std::collections::BTreeSet;
 
+use flapping::{add_elections, flaps, widen_to_all_unstable_links};
 use jiff::SignedDuration;
+use silent_cuts::cut_silently;
 
 use super::prelude::*;
-use crate::{
-    facts::{Member, Port, address_of, is_local},
-    parse::log::When,
-};
+use crate::facts::{Member, Port, address_of, is_local};
 
 /// Minimum number of dial timeouts; fewer can be a lost packet. "No route" comes from the network
 /// itself, so one is enough.
@@ -192,47 +193,6 @@ fn add_address_to_test(
     }
 }
 
-/// Blames the network instead of a host if links keep timing out between members other than the
-/// named ones.
-fn widen_to_all_unstable_links(facts: &Facts, draft: &mut FindingBuilder) {
-    let lost = facts.lost_links();
-    let timed_out = |from: MemberIndex, to: MemberIndex| {
-        let is_timeout =
-            |reason: &Reason| REASONS.contains(reason) || *reason == Reason::SilentTimeout;
-        lost.iter()
-            .any(|link| (link.from, link.to) == (from, to) && link.reasons.iter().any(is_timeout))
-    };
-    let unstable = facts.sightings(msg::PEER_INACTIVE).filter_map(|(log, seen)| {
-        let (from, to) = (log.member?, facts.member_of_id(seen.peer.as_ref()?.raw())?);
-        let is_unstable = losses(log, seen) >= MIN_LOSSES && !is_long_over(log, &seen.last);
-        (is_unstable && timed_out(from, to)).then(|| [from.min(to), from.max(to)])
-    });
-    let links: BTreeSet<[MemberIndex; 2]> = unstable.collect();
-    let members: BTreeSet<MemberIndex> = links.iter().flatten().copied().collect();
-    let has_common_member = members.iter().any(|at| links.iter().all(|link| link.contains(at)));
-    let are_named = draft.members.len() < members.len()
-        && links.iter().all(|link| link.iter().any(|at| draft.members.contains(at)));
-    if links.is_empty() || has_common_member || are_named {
-        return;
-    }
-    draft.reword("scattered").value("links", links.len()).value("hosts", members.len());
-    draft.for_members(members);
-}
-
-/// Adds the elections caused by a flapping link. Each reconnect can depose the leader, which
-/// clients notice.
-fn add_elections(facts: &Facts, unreached: &[Complaint<'_>], draft: &mut FindingBuilder) {
-    let first = unreached.iter().map(|a| a.first).reduce(|a, b| if b.is_before(a) { b } else { a });
-    let elections =
-        first.and_then(|first| leader_changes::elections_since(facts, first, &draft.members));
-    if let Some((count, without)) = elections.filter(|(count, _)| *count > 1) {
-        draft.value("elections", count);
-        if without >= SignedDuration::from_secs(1) {
-            draft.value("pause", format!("{:.1} s", without.as_secs_f64()));
-        }
-    }
-}
-
 /// Whether the complaining member has stopped, so that its errors are outdated. A joining member
 /// that exited because of the error still counts.
 fn is_from_stopped_member(facts: &Facts, complaint: &Complaint<'_>) -> bool {
@@ -293,100 +253,6 @@ fn by_client_timeouts(facts: &Facts) -> Vec<FindingBuilder> {
         Some(draft)
     };
     facts.expected().filter_map(draft).collect()
-}
-
-/// Returns the links that timed out while both sides were running; a paused process logs no errors.
-/// Either both ends report the loss and no recovery, or one keeps starting elections without
-/// success.
-///
-/// Open streams detect a partition within seconds, but the prober redials only after 30 s
-/// (`statusMonitoringInterval`, `rafthttp/probing_status.go`, 3.1 to 3.7). The prober of 2.3 and
-/// 3.0 never gives a reason.
-fn cut_silently(facts: &Facts) -> Vec<Complaint<'_>> {
-    let mut silent = peer_complaints::with_reason(facts, &[Reason::SilentTimeout]);
-    // A paused member times out for its peers, and logs timeouts itself as it resumes.
-    for time in facts.times_without_leader() {
-        let is_paused =
-            |party: &Party| matches!(party, Party::Member(at) if time.paused.contains(at));
-        silent.retain(|complaint| {
-            let has_paused_end = complaint.reporter.iter().chain(&complaint.target).any(is_paused);
-            !(has_paused_end && time.includes(complaint.first) && time.includes(complaint.last))
-        });
-    }
-    let pairs: BTreeSet<(Party, Party)> =
-        silent.iter().filter_map(|a| Some((a.reporter.clone()?, a.target.clone()?))).collect();
-    let callers: BTreeSet<Party> =
-        silent.iter().filter(|a| keeps_campaigning(a)).filter_map(|a| a.reporter.clone()).collect();
-    let answers =
-        |party: &Party| matches!(party, Party::Member(at) if facts.healthy_answer(*at).is_some());
-    let lost = facts.lost_links();
-    silent.retain(|complaint| {
-        let (Some(by), Some(of)) = (&complaint.reporter, &complaint.target) else { return false };
-        let runs = answers(of) || pairs.contains(&(of.clone(), by.clone()));
-        loses_all_at_once(&lost, by)
-            || is_lost_at_both_ends(facts, &lost, by, of)
-            || callers.contains(of)
-            || callers.contains(by) && runs
-    });
-    silent
-}
-
-/// Whether at least three links of a member time out within a second and none recovers. That many
-/// hosts do not fail at once, so its own network is at fault. After a pause, links recover at once.
-fn loses_all_at_once(lost: &[LostLink], by: &Party) -> bool {
-    const MANY: usize = 3;
-    const AT_ONCE: SignedDuration = SignedDuration::from_secs(1);
-    let Party::Member(by) = by else { return false };
-    let own = || lost.iter().filter(|link| link.from == *by);
-    let silent: Vec<&LostLink> =
-        own().filter(|link| link.reasons.contains(&Reason::SilentTimeout)).collect();
-    let is_near = |a: &LostLink, b: &LostLink| {
-        a.first.since(&b.first).is_some_and(|between| between.abs() <= AT_ONCE)
-    };
-    silent.len() >= MANY
-        && own().all(|link| link.up_again.is_none())
-        && silent.iter().zip(silent.iter().skip(1)).all(|(a, b)| is_near(a, b))
-}
-
-fn is_lost_at_both_ends(facts: &Facts, lost: &[LostLink], by: &Party, of: &Party) -> bool {
-    let (Party::Member(by), Party::Member(of)) = (by, of) else { return false };
-    let is_silent = |from: MemberIndex, to: MemberIndex| {
-        let is_it =
-            |link: &&LostLink| (link.from, link.to) == (from, to) && link.up_again.is_none();
-        lost.iter().find(is_it).is_some_and(|link| {
-            link.reasons.contains(&Reason::SilentTimeout)
-                && !link.reasons.contains(&Reason::Refused)
-        })
-    };
-    // A follower without a leader has nothing to send, and may log nothing about its links.
-    let calls = |at: MemberIndex| {
-        facts
-            .logs
-            .iter()
-            .any(|log| log.member == Some(at) && peer_complaints::ends_in_failed_election(log))
-    };
-    is_silent(*by, *of) && (is_silent(*of, *by) || calls(*of))
-}
-
-/// Elections started per elected leader that indicate an isolated member. A ten-second partition
-/// causes about eight, and a brief pause of one of three members one or two (recordings of 2.3.8
-/// and 3.0.17).
-const MIN_ELECTIONS_PER_LEADER: u64 = 4;
-
-/// Whether the complaining member keeps starting elections without success, either continuously
-/// since the timeout or repeatedly while the link flaps.
-fn keeps_campaigning(complaint: &Complaint<'_>) -> bool {
-    let log = complaint.log;
-    let sightings_of = |id: MessageId| log.log.sightings_of(id);
-    let count = |id| sightings_of(id).map(|sighting| sighting.count).sum::<u64>();
-    let mut calls = sightings_of(msg::RAFT_ELECTION_STARTED)
-        .flat_map(|sighting| [&sighting.first, &sighting.last]);
-    let lasts = calls.any(|called| {
-        called.since(complaint.first).is_some_and(|since| since >= MIN_FAULT_DURATION)
-    });
-    let is_alone = count(msg::RAFT_ELECTION_STARTED)
-        >= MIN_ELECTIONS_PER_LEADER * count(msg::RAFT_LEADER_ELECTED).max(1);
-    lasts && (is_alone || peer_complaints::ends_in_failed_election(log))
 }
 
 /// Minimum time between two failed connections of a lasting fault. The prober retries after five
@@ -455,91 +321,4 @@ fn is_running(facts: &Facts, party: &Party) -> bool {
     let Party::Member(at) = party else { return false };
     let has_log = facts.logs.iter().any(|log| log.member == Some(*at) && log.log.understood > 0);
     has_log || facts.member(*at).is_some_and(|m| m.runs.is_some())
-}
-
-/// For this long after a partition ends, an earlier dial can still fail and briefly drop the link.
-/// rafthttp's dialer gives up one second after an election timeout, and its streams after five
-/// (`ConnReadTimeout`, 2.1 to 3.7).
-const SETTLING_TIME: SignedDuration = SignedDuration::from_secs(5);
-
-/// Counts the losses of a link that had been stable. Without timestamps, every loss counts.
-fn losses(log: &MemberLog, lost: &Sighting) -> u64 {
-    let ups: Vec<When> = log
-        .log
-        .sightings_of(msg::PEER_ACTIVE)
-        .filter(|s| s.peer == lost.peer)
-        .flat_map(|s| s.pace.recent().map(|beat| beat.when))
-        .collect();
-    let had_just_come = |when: &When| {
-        ups.iter()
-            .filter_map(|up| when.difference(up))
-            .any(|since| !since.is_negative() && since < SETTLING_TIME)
-    };
-    let is_no_fault = |when: &When| {
-        had_just_come(when)
-            || is_of_own_stop(log, when)
-            || present::is_exit_of_peer(log, lost, when)
-    };
-    let brief = lost.pace.recent().filter(|beat| is_no_fault(&beat.when)).count();
-    // The first loss ended an older link; a connection in the same second is its recovery.
-    let is_after = |first: &When| {
-        ups.iter().filter_map(|up| first.difference(up)).any(|since| since.is_positive())
-    };
-    let is_first_brief =
-        lost.first.when.as_ref().is_some_and(|first| had_just_come(first) && !is_after(first));
-    let brief = brief.saturating_sub(usize::from(is_first_brief));
-    // Simultaneous lines count as one loss.
-    let logged = lost.pace.occurrences.saturating_sub(u64::try_from(brief).unwrap_or(u64::MAX));
-    logged.min(max_losses(log, lost).unwrap_or(u64::MAX))
-}
-
-/// Whether a member was shutting down at this time. It then closes all its links itself.
-fn is_of_own_stop(log: &MemberLog, when: &When) -> bool {
-    let signals = log.log.sightings_of(msg::STOP_SIGNAL);
-    let mut ages =
-        signals.flat_map(|seen| seen.pace.recent()).filter_map(|it| when.difference(&it.when));
-    ages.any(|age| !age.is_negative() && age < SETTLING_TIME)
-}
-
-/// Returns how often a link can have been lost: once, and once more for each recovery. From 3.4 on,
-/// etcd also reports an inactive peer with every message that it drops. Returns `None` for an
-/// excerpt that may omit the recoveries.
-fn max_losses(log: &MemberLog, lost: &Sighting) -> Option<u64> {
-    let ups = || log.log.sightings_of(msg::PEER_ACTIVE).filter(|s| s.peer == lost.peer);
-    let recoveries: u64 = ups()
-        .filter(|up| !up.last.is_before(&lost.first))
-        .map(|up| up.count.saturating_sub(u64::from(up.first.is_before(&lost.first))))
-        .sum();
-    let is_drop = |mark: &Mark| mark.quote.excerpt().raw().contains("dropped internal Raft");
-    let is_known = ups().next().is_some() || is_drop(&lost.first) || is_drop(&lost.last);
-    let times: Vec<When> = ups().flat_map(|up| up.pace.recent().map(|beat| beat.when)).collect();
-    let harmless = times.iter().filter(|up| is_recovery_without_new_loss(up, &times, lost)).count();
-    is_known.then_some(recoveries.saturating_sub(harmless as u64).saturating_add(1))
-}
-
-/// Whether a link came back for good at this time, or came back once more before it had settled.
-fn is_recovery_without_new_loss(up: &When, ups: &[When], lost: &Sighting) -> bool {
-    let time_until = |mark: &Mark| mark.when.and_then(|when| when.difference(up));
-    let mut waits = ups.iter().filter_map(|next| next.difference(up));
-    let is_repeated = waits.any(|wait| wait.is_positive() && wait < SETTLING_TIME);
-    let is_final = time_until(&lost.last).is_some_and(|wait| wait < SETTLING_TIME);
-    time_until(&lost.first).is_some_and(|wait| wait.is_negative()) && (is_repeated || is_final)
-}
-
-/// etcd logs a loss only for an active link, so two losses imply a recovery in between.
-const MIN_LOSSES: u64 = 2;
-
-/// How often a link went down that had come up again, where the last time is no more than ten
-/// minutes before the end of that log.
-fn flaps(facts: &Facts, unreached: &[Complaint<'_>]) -> Option<u64> {
-    let mut most = None;
-    for (log, lost) in facts.sightings(msg::PEER_INACTIVE) {
-        let is_same = |a: &&Complaint<'_>| std::ptr::eq(a.log, log) && a.peer == lost.peer;
-        let times = losses(log, lost);
-        let is_over = is_long_over(log, &lost.last) || present::has_link_settled(facts, lost);
-        if times >= MIN_LOSSES && unreached.iter().any(|a| is_same(&a)) && !is_over {
-            most = most.max(Some(times));
-        }
-    }
-    most
 }

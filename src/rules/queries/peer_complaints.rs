@@ -1,6 +1,8 @@
 //! Errors that members log about their peers, and which member is the outlier.
 
+mod finding;
 mod past;
+mod recovery;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -9,23 +11,23 @@ use std::{
 
 use jiff::SignedDuration;
 
+pub(in crate::rules) use self::{
+    finding::{describe, draft},
+    recovery::recoveries,
+};
 use crate::{
     catalog::{
         MessageId,
         messages::{Class, Message, Reason},
         msg,
     },
-    diagnosis::{Evidence, Link},
-    facts::{
-        Facts, Health, LostLink, MemberIndex, MemberLog, address_of, host_of, is_local,
-        sign_of_link,
-    },
+    diagnosis::Evidence,
+    facts::{Facts, LostLink, MemberIndex, MemberLog, address_of, host_of, is_local, sign_of_link},
     parse::{
         log::When,
         logbook::{Mark, Sighting},
     },
-    rules::finding_builder::{FindingBuilder, Harm, line_of, member_evidence, moment},
-    state::present::link_after_refusals,
+    rules::finding_builder::line_of,
     text::Untrusted,
 };
 
@@ -160,7 +162,7 @@ pub(in crate::rules) fn is_brief(sighting: &Sighting) -> bool {
 impl Complaint<'_> {
     /// Whether the same log shows the link working again.
     pub(in crate::rules) fn has_ended(&self, facts: &Facts) -> bool {
-        link_recovery(facts, self).is_some()
+        recovery::link_recovery(facts, self).is_some()
     }
 
     /// Returns the dialed and the actual address of a member whose name still resolves to its old
@@ -349,234 +351,6 @@ pub(in crate::rules) fn refused(facts: &Facts, at: MemberIndex) -> Option<Eviden
             of_class(Class::PeerDown).find(|s| s.refused > 0 && !is_back(s.last_refused()))?;
         Some(line_of(facts, log, refused.last_refused()))
     })
-}
-
-/// Returns the later line in the same log that shows the link working again. A rejected peer is
-/// known only by its address.
-fn link_recovery<'a>(facts: &Facts, complaint: &Complaint<'a>) -> Option<&'a Mark> {
-    let refused = match &complaint.target {
-        None if complaint.message.id == msg::PEER_TLS_REJECTED => {
-            return link_after_refusals(facts, complaint.log, complaint.last);
-        }
-        Some(Party::Member(at)) if complaint.peer.is_none() => {
-            facts.member(*at).and_then(|member| member.id)
-        }
-        _ => None,
-    };
-    let is_it = |s: &&Sighting| {
-        s.peer.is_some() && s.peer == complaint.peer || refused.is_some() && s.peer_id() == refused
-    };
-    let of_peer = complaint.log.log.sightings().filter(is_it);
-    of_peer.filter_map(|s| sign_of_link(complaint.log, s, complaint.until)).next()
-}
-
-/// A failing link is logged again within this time, since the prober and the streams retry every
-/// few seconds.
-const MAX_LINK_ERROR_INTERVAL: SignedDuration = SignedDuration::from_mins(1);
-
-/// Minimum number of rejections to rule out chance. A peer retries several times a second.
-const MIN_REFUSALS: u64 = 10;
-
-/// Three of the prober's five-second reports of an unreachable peer (`statusErrorInterval`,
-/// rafthttp/probing_status.go, 3.1 to 3.7). After this much silence, the peer was reached.
-const MAX_PROBER_SILENCE: SignedDuration = SignedDuration::from_secs(15);
-
-/// Whether the complaints continue to the end of the evidence although the named member is serving.
-/// A healthy response then proves no recovery (`docs/contracts.md`): the link may work in one
-/// direction.
-fn continue_while_serving(
-    facts: &Facts,
-    complaints: &[Complaint<'_>],
-    named: &BTreeSet<Party>,
-) -> bool {
-    let collected = facts.collected.as_ref().map(|(when, _)| *when);
-    let read_at =
-        |a: &Complaint<'_>| facts.log_read_at.get(a.until.quote.citation().path()).copied();
-    let is_present = |a: &Complaint<'_>| {
-        let shows_again = if a.message.id == msg::PEER_UNREACHABLE {
-            MAX_PROBER_SILENCE
-        } else {
-            MAX_LINK_ERROR_INTERVAL
-        };
-        let ends = [a.log.log.last.as_ref().and_then(|end| end.when), read_at(a).or(collected)];
-        a.until.when.is_some_and(|last| {
-            ends.into_iter()
-                .flatten()
-                .all(|end| end.difference(&last).is_none_or(|since| since <= shows_again))
-        })
-    };
-    let serves_since_before = |last: &Mark| {
-        named.iter().any(|party| {
-            let logs = facts
-                .logs
-                .iter()
-                .filter(|log| matches!(party, Party::Member(at) if log.member == Some(*at)));
-            let serving = logs
-                .flat_map(|log| log.log.sightings())
-                .filter(|s| s.message.class == Class::Serving);
-            Mark::latest(serving.map(|s| &s.last)).is_some_and(|up| up.is_before(last))
-        })
-    };
-    // If its streams stayed up, it was serving despite the failed dials.
-    let is_linked = |a: &Complaint<'_>| {
-        let of_peer = |class| {
-            a.log.log.sightings().filter(move |s| {
-                s.message.class == class
-                    && s.peer == a.peer
-                    && s.message.id != msg::PEER_UNREACHABLE
-            })
-        };
-        let ups = || of_peer(Class::PeerUp).filter_map(|s| s.last.when);
-        let key = When::sort_key_among(&mut ups());
-        let up = ups().max_by_key(|when| key(*when));
-        let is_since = |up: When| {
-            a.last
-                .when
-                .and_then(|last| last.difference(&up))
-                .is_some_and(|since| since >= MAX_PROBER_SILENCE)
-        };
-        let is_lost = |up: When| {
-            of_peer(Class::PeerDown)
-                .filter_map(|s| s.last.when)
-                .any(|down| down.difference(&up).is_none_or(|since| since.is_positive()))
-        };
-        a.message.id == msg::PEER_UNREACHABLE && up.is_some_and(|up| is_since(up) && !is_lost(up))
-    };
-    // The rejecting side knows the peer only by its address.
-    let is_of_peer = |a: &Complaint<'_>| a.peer.is_some() || a.message.id == msg::PEER_TLS_REJECTED;
-    let goes_on =
-        |a: &Complaint<'_>| is_of_peer(a) && link_recovery(facts, a).is_none() && is_present(a);
-    // A member that peers still reject has not recovered, even if it answers clients.
-    let is_refused =
-        |a: &Complaint<'_>| a.message.id == msg::PEER_TLS_REJECTED && a.count >= MIN_REFUSALS;
-    // etcd logs each link that comes back. A member that began to serve without such a line works
-    // only through the connections that its peers open.
-    let serves_without_link = |a: &Complaint<'_>| {
-        let mut ready = a.log.log.sightings_of(msg::SERVING_READY);
-        a.reporter.as_ref().is_some_and(|reporter| named.contains(reporter))
-            && ready.any(|s| a.last.is_before(&s.last))
-    };
-    // Only a running peer answers a TLS handshake with plain HTTP, and this one did so until the
-    // log was read.
-    let answers_plainly = |a: &Complaint<'_>| {
-        let mut of_peer = a.log.log.sightings().filter(|s| s.peer.is_some() && s.peer == a.peer);
-        read_at(a).is_some() && of_peer.any(|s| s.reasons.contains_key(&Reason::Plaintext))
-    };
-    complaints.iter().filter(|a| goes_on(a)).any(|a| {
-        answers_plainly(a)
-            || serves_since_before(a.until)
-            || is_linked(a)
-            || is_refused(a)
-            || serves_without_link(a)
-    })
-}
-
-/// Returns the evidence of recovery if all complaints are over: the named members were healthy
-/// later, or every link came back.
-pub(in crate::rules) fn recoveries(
-    facts: &Facts,
-    complaints: &[Complaint<'_>],
-    named: &BTreeSet<Party>,
-) -> Option<Vec<Evidence>> {
-    let answered: Option<Vec<Evidence>> = named
-        .iter()
-        .map(|party| match party {
-            Party::Other(_) => None,
-            Party::Member(at) => healthy_since(facts, *at, complaints),
-        })
-        .collect();
-    if let Some(answered) =
-        answered.filter(|a| !a.is_empty() && !continue_while_serving(facts, complaints, named))
-    {
-        return Some(answered);
-    }
-    complaints
-        .iter()
-        .map(|a| {
-            Some(line_of(facts, a.log, link_recovery(facts, a)?).note("a later sign of health"))
-        })
-        .collect()
-}
-
-fn healthy_since(facts: &Facts, at: MemberIndex, complaints: &[Complaint<'_>]) -> Option<Evidence> {
-    if facts.answers_of(at).any(|answer| answer.health != Health::Healthy) {
-        return None;
-    }
-    let is_late = |answer: &&crate::facts::HealthAnswer| {
-        complaints.iter().all(|a| match (answer.when, a.until.when) {
-            (Some(answer), Some(last)) => {
-                answer.order_within(&last) != Some(std::cmp::Ordering::Less)
-            }
-            _ => true,
-        })
-    };
-    let answer = facts.answers_of(at).find(is_late)?;
-    Some(member_evidence(facts, at, &answer.quote))
-}
-
-/// The finding that complaints make. Its variants are `active` and `recovered`.
-pub(in crate::rules) fn draft(
-    facts: &Facts,
-    first: &Complaint<'_>,
-    complaints: &[Complaint<'_>],
-    named: &BTreeSet<Party>,
-    cures: Option<Vec<Evidence>>,
-) -> FindingBuilder {
-    let mut draft = describe(facts, first, complaints, named);
-    // A log line and an unhealthy response from the named member are independent evidence.
-    let is_missed =
-        |at: &MemberIndex| facts.answers_of(*at).any(|answer| answer.health != Health::Healthy);
-    let are_missed = !draft.members.is_empty() && draft.members.iter().all(is_missed);
-    // A single member that complains about several may be the isolated one.
-    let is_one_view = named.len() > 1 && complaints.iter().all(|a| std::ptr::eq(a.log, first.log));
-    let is_untold = is_one_view
-        && !are_missed
-        && !facts.expected().any(|at| facts.healthy_answer(at).is_some());
-    draft
-        .harms(if is_untold { Harm::Untold } else { Harm::Missing })
-        .confirmed_if(are_missed && cures.is_none());
-    if let Some(cures) = cures {
-        draft.reword("recovered").recovered_if(true).show(cures.into_iter().take(8));
-    }
-    draft
-}
-
-/// Builds a finding with only names, lines, counts and times, without assessing the members.
-pub(in crate::rules) fn describe(
-    facts: &Facts,
-    first: &Complaint<'_>,
-    complaints: &[Complaint<'_>],
-    named: &BTreeSet<Party>,
-) -> FindingBuilder {
-    let mut draft = FindingBuilder::new("active", line_of(facts, first.log, first.last));
-    for party in named {
-        match party {
-            Party::Member(at) => draft.members.push(*at),
-            Party::Other(word) => draft.other_hosts.push(word.clone()),
-        }
-    }
-    let key = |party: &Party| match party {
-        Party::Member(at) => facts.key(*at),
-        Party::Other(word) => word.clone(),
-    };
-    draft.links =
-        pairs(complaints).into_iter().map(|(by, of)| Link { from: key(by), to: key(of) }).collect();
-    draft.seen_by = complaints
-        .iter()
-        .filter_map(|a| a.log.member)
-        .collect::<BTreeSet<_>>()
-        .into_iter()
-        .collect();
-    let begin =
-        complaints.iter().map(|a| a.first).reduce(|a, b| if b.is_before(a) { b } else { a });
-    let end = Mark::latest(complaints.iter().map(|a| a.last));
-    draft
-        .time_range(begin.and_then(moment), end.and_then(moment))
-        .counted(complaints.iter().map(|a| a.count).sum());
-    draft.show(
-        complaints.iter().take(8).map(|complaint| line_of(facts, complaint.log, complaint.last)),
-    );
-    draft
 }
 
 /// Returns the pairs of complaining and blamed parties.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::SignedDuration;
 
-use super::MIN_LOSSES;
+use super::flapping::MIN_LOSSES;
 use crate::{
     rules::checks::prelude::*,
     state::{age::is_silent_for, applications::uptime_secs},

@@ -1,6 +1,6 @@
 //! Complaints that say nothing about a present fault: those of maintenance and of earlier episodes.
 
-use super::{Complaint, Party, link_recovery};
+use super::{Complaint, Party, recovery::link_recovery};
 use crate::{catalog::msg, facts::Facts, parse::logbook::Mark, state::present::follows_stop};
 
 /// Whether the complaints began when one of the two members was stopped, or are about a member that
