@@ -218,6 +218,13 @@ impl StepContext<'_> {
         self.port("peer-port", |member| &member.peers).unwrap_or_else(|| "2380".to_owned())
     }
 
+    /// Returns the port that tells the member's process. The default could be a second etcd's.
+    pub(super) fn listening_peer_port(&self) -> Option<String> {
+        let urls = self.chosen().and_then(|at| self.facts.flag_of(at, "listen-peer-urls"));
+        let own = urls.and_then(|urls| urls.raw().rsplit(':').next()?.parse::<u16>().ok());
+        own.map(|port| port.to_string()).or_else(|| self.port("peer-port", |member| &member.peers))
+    }
+
     /// Returns the port that the rule supplies as `name`, or else that of the members' URLs.
     fn port(&self, name: &str, urls: fn(&Member) -> &Vec<Untrusted>) -> Option<String> {
         let port = |at: MemberIndex| {

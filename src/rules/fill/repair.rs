@@ -93,7 +93,10 @@ impl StepContext<'_> {
             "etcdctl-pod" => {
                 self.where_etcdctl_runs("pod").or_else(|| Some(placeholder("healthy-pod")))
             }
-            "shared-peer-port" => self.facts.has_second_etcd().then(|| self.peer_port()),
+            "listening-peer-port" => self.listening_peer_port(),
+            "data-dir-beside-second" if self.facts.has_second_etcd() => {
+                self.in_shell("data-dir", 0)
+            }
             "root-with-data" if self.holds("volume-in-doubt") => self.in_shell("container-root", 0),
             "pods-namespace" => self.argument_of("kubectl", "kubectl -n "),
             "pods-selector" => self.argument_of("select", "-l "),

@@ -48,15 +48,6 @@ fn a_page_that_only_looks_or_never_checks_is_noticed() {
     assert!(!holds(["{endpoint-health}", "{start}"]));
 }
 
-#[test]
-fn no_page_signals_a_process_by_its_name() {
-    for rule in RULES {
-        let by_name = ["pgrep", "pkill", "pidof", "killall"];
-        let mut steps = rule.page().steps.iter();
-        assert!(!steps.any(|it| runs(it, &["kill"]) && runs(it, &by_name)), "{}", rule.code);
-    }
-}
-
 /// Returns the steps of all findings for three members, of which db-3 is stopped and db-2 may
 /// be too.
 fn steps(is_second_down: bool, more: &[(&str, &str)]) -> String {

@@ -308,15 +308,32 @@ fn a_container_whose_volume_is_in_doubt_ends_only_after_a_snapshot() {
 }
 
 #[test]
-fn beside_a_second_etcd_no_process_is_ended_by_its_name() {
+fn a_process_is_chosen_by_its_name_only_for_a_list() {
+    let by_name = |_: &Printed, step: &Step| {
+        ["pgrep ", "pkill ", "pidof ", "killall "].iter().any(|it| command(step).contains(it))
+    };
+    assert_of_steps(&ALL, by_name, |_, step, _| {
+        let lists = ["pgrep -a", "systemctl status $(pgrep "];
+        lists.iter().any(|it| command(step).starts_with(it)) && !command(step).contains("kill")
+    });
+}
+
+#[test]
+fn a_signal_goes_only_to_the_process_at_the_peer_port_or_in_the_pod() {
+    assert_of_steps(&ALL, runs("kill "), |_, step, _| {
+        ["'sport = :2380'", "-- sh -c 'kill 1'", " top "]
+            .iter()
+            .any(|it| command(step).contains(it))
+    });
+}
+
+#[test]
+fn beside_a_second_etcd_a_process_is_ended_only_if_it_has_the_data() {
     let mut evidence = on(platform("unmanaged"), cluster(3, 1, "3.5.30"));
     let place = DataPlace { has_other_etcd: true, ..DataPlace::default() };
-    evidence.facts.data_places.insert(0, place);
-    let ends = |_: &Printed, step: &Step| {
-        ["pkill", "kill $pid"].iter().any(|verb| command(step).contains(verb))
-    };
-    assert_of_steps(&print_all(&evidence, false), ends, |_, step, _| {
-        !command(step).contains("pkill") && command(step).contains(":2380 ")
+    evidence.facts.data_places.insert(1, place);
+    assert_of_steps(&print_all(&evidence, false), runs("kill $pid"), |_, step, _| {
+        command(step).contains("$(readlink -m ")
     });
 }
 

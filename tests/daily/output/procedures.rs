@@ -104,7 +104,7 @@ const UNDONE_BY: &[(&str, &[&str])] = &[
     ("podman stop ", &["podman start ", "create and start the container"]),
     ("minikube stop", &["minikube start"]),
     ("k0s stop", &["k0s start"]),
-    ("pkill -x etcd; while", &["start etcd"]),
+    ("kill $pid", &["start etcd"]),
     ("disable-etcd.sh\n", &["cluster-restore.sh"]),
     ("UnstableEtcd\":true", &["\"unsupportedConfigOverrides\":null"]),
     ("Stop all programs that use etcd", &["Start the programs that use etcd"]),
