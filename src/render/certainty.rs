@@ -121,22 +121,38 @@ impl Answer<'_> {
     pub(super) fn covers_sentence(&self) -> Option<String> {
         let parts: Vec<String> =
             self.diagnosis.verdict.covers.iter().map(|it| self.covered(it)).collect();
-        let values = Values::from([("what", parts.join(self.language.marks.clause))]);
-        (!parts.is_empty()).then(|| fill(self.words.covers, &values))
+        let mut values = Values::from([("what", parts.join(self.language.marks.clause))]);
+        let unseen = self.names_or_count(&self.members_without_log());
+        let sentence = if unseen.is_some() { self.words.covers_some } else { self.words.covers };
+        values.extend(unseen.map(|members| ("unseen", members)));
+        (!parts.is_empty()).then(|| fill(sentence, &values))
     }
 
-    fn covered(&self, covered: &Covered) -> String {
-        let shown = |text: &Untrusted| wrap::cut(&text.escaped().to_string(), MAX_PHRASE_COLUMNS);
-        let names: Vec<String> = covered.members.iter().map(shown).collect();
-        let mut values = Values::from([("n", names.len().max(1).to_string())]);
-        let members = match names.len() {
+    /// Returns the healthy members without a log, if the logs are known to be those of the others.
+    fn members_without_log(&self) -> Vec<Untrusted> {
+        let [mut healthy, logged] = ["health", "log"].map(|kind| {
+            let found = self.diagnosis.verdict.covers.iter().find(|it| it.kind == kind);
+            found.map(|it| it.members.clone()).unwrap_or_default()
+        });
+        let are_matched = !logged.is_empty() && logged.iter().all(|key| healthy.contains(key));
+        healthy.retain(|key| are_matched && !logged.contains(key));
+        healthy
+    }
+
+    fn names_or_count(&self, members: &[Untrusted]) -> Option<String> {
+        let names: Vec<String> = members.iter().map(shown).collect();
+        match names.len() {
             0 => None,
             1..=MAX_COVERED_MEMBERS => {
                 Some(self.listed(&names.iter().map(String::as_str).collect::<Vec<_>>()))
             }
-            _ => Some(fill(self.words.members, &values)),
-        };
-        values.extend(members.map(|members| ("members", members)));
+            n => Some(fill(self.words.members, &Values::from([("n", n.to_string())]))),
+        }
+    }
+
+    fn covered(&self, covered: &Covered) -> String {
+        let mut values = Values::from([("n", covered.members.len().max(1).to_string())]);
+        values.extend(self.names_or_count(&covered.members).map(|members| ("members", members)));
         if let Some((from, to)) = covered.from.as_ref().zip(covered.to.as_ref()) {
             let ([from, to], text) = (span(&shown(from), &shown(to)), &self.language.text);
             let window = if from == to { text.moment } else { text.window };
@@ -144,4 +160,8 @@ impl Answer<'_> {
         }
         fill(lookup_text(self.words.covered, covered.kind), &values)
     }
+}
+
+fn shown(text: &Untrusted) -> String {
+    wrap::cut(&text.escaped().to_string(), MAX_PHRASE_COLUMNS)
 }

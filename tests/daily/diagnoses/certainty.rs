@@ -120,6 +120,8 @@ fn an_all_clear_names_its_members_and_times() {
     let page = page(&from_m1("etcd.log", log, true));
     let covers = "Covers: health checks of m1, m2 and m3; the log of m1 (2026-03-09 10:30:00 to";
     assert!(page.contains(covers), "{page}");
+    let unwrapped = page.replace('\n', " ");
+    assert!(unwrapped.contains("Not seen: the logs of m2 and m3. If an application"), "{page}");
 }
 
 #[test]
