@@ -1,10 +1,12 @@
 //! The verdict in one sentence.
 
+use std::collections::BTreeSet;
+
 use super::Evidence;
 use crate::{
-    diagnosis::{ClientRow, Code, Confidence, HeadlineKind, Ranked, Severity, State},
+    diagnosis::{ClientRow, Code, Confidence, Finding, HeadlineKind, Ranked, Severity, State},
     facts::Facts,
-    rules::span,
+    rules::{Trait, has_trait, span},
     state::copies::Founding,
     words::{Values, Words, fill},
 };
@@ -65,12 +67,25 @@ pub(super) fn headline(
                 Confidence::Low if f.possibilities.is_empty() => {
                     fill(words.may_be, &Values::from([("says", f.says.clone())]))
                 }
-                _ => f.says.clone(),
+                _ => with_extent(f, ranked, words),
             })
             .unwrap_or_default(),
         None => trouble.unwrap_or(words.insufficient).to_owned(),
     };
     (HeadlineKind::Cluster, sentence)
+}
+
+/// Returns a cause's sentence. Damaged files make one finding for each member, but the number of
+/// such members decides whether a sound copy is left.
+fn with_extent(cause: &Finding, ranked: &Ranked, words: &Words) -> String {
+    let alike = ranked.findings.iter().filter(|it| {
+        it.code == cause.code && it.state == State::Active && it.confidence > Confidence::Low
+    });
+    let n = alike.flat_map(|it| &it.members).collect::<BTreeSet<_>>().len();
+    if n <= cause.members.len().max(1) || !has_trait(cause.code, Trait::OfFiles) {
+        return cause.says.clone();
+    }
+    fill(words.on_several, &Values::from([("says", cause.says.clone()), ("n", n.to_string())]))
 }
 
 /// Whether the input yields no facts, and does not even mention etcd.

@@ -175,3 +175,13 @@ https://10.0.0.1:2379 is healthy: successfully committed proposal: took = 4.1ms
     let diagnosis = diagnose_file("notes.txt", text);
     assert!(offers(&diagnosis, Code::MEMBER_DOWN) && !offers(&diagnosis, Code::QUORUM_LOST));
 }
+
+#[test]
+fn the_headline_counts_the_members_with_damaged_files() {
+    let files = [1, 2, 3].map(|n| {
+        let start = format!("2026-03-01 10:00:00.000000 I | etcdserver: name = db-{n}\n");
+        (format!("nodes/db-{n}/etcd.log"), start + "panic: page 12 already freed\n")
+    });
+    let headline = crate::analysis::diagnose_files(&files).verdict.headline;
+    assert!(headline.ends_with("is corrupt. In all, 3 members have this fault."), "{headline}");
+}
