@@ -408,6 +408,7 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
         headline::headline(&ranked, evidence, &clients, trouble.as_deref(), is_unsure, words);
     let claims = claims(facts, &ranked);
     quoted_lines::complete(signs.iter_mut(), evidence);
+    quoted_lines::mark_summaries(signs.iter_mut(), words);
     quoted_lines::complete(episodes.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     quoted_lines::complete(clients.iter_mut().flat_map(|row| &mut row.evidence), evidence);
     let patterns = history.iter_mut().flat_map(|history| &mut history.patterns);
@@ -447,6 +448,7 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
         shown.note = shown.note.take().map(|note| words.translate(&note));
     }
     quoted_lines::complete(findings.iter_mut().flat_map(|finding| &mut finding.evidence), evidence);
+    quoted_lines::mark_summaries(findings.iter_mut().flat_map(|it| &mut it.evidence), words);
     // If the watch alert appears beside a real fault, point out that they are unrelated.
     if evidence.heard.has_alert_of_watches()
         && let Some(cause) =

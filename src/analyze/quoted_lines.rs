@@ -8,8 +8,9 @@ use crate::{
     diagnosis::Evidence,
     facts::Facts,
     line::metric::{ends_with_etcd_metric, is_metric_with_value},
-    parse::{kinds::EntryKind, series::HistoryKind},
+    parse::{application_errors, kinds::EntryKind, series::HistoryKind},
     text::Untrusted,
+    words::Words,
 };
 
 /// Fills in the kind and member of each quoted line.
@@ -18,6 +19,15 @@ pub(super) fn complete<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, rea
         shown.kind = shown.kind.filter(|kind| *kind == "series").or(Some(kind(shown, read)));
         if shown.member.is_none() {
             shown.member = owner(&shown.quote, read);
+        }
+    }
+}
+
+/// Marks the lines that `collect` wrote in place of a service's own, which no journal has.
+pub(super) fn mark_summaries<'a>(evidence: impl Iterator<Item = &'a mut Evidence>, words: &Words) {
+    for shown in evidence {
+        if shown.quote.citation().path().ends_with(application_errors::FILE) {
+            shown.note = Some(words.summarized_error.to_owned());
         }
     }
 }

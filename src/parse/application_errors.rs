@@ -9,6 +9,9 @@ use crate::{
     text::Untrusted,
 };
 
+/// The end of the file's path in a bundle.
+pub const FILE: &str = "/host/client-errors.txt";
+
 /// Maximum number of pairs of unit and error that are kept.
 const MAX_ERRORS: usize = 256;
 

@@ -4,14 +4,17 @@ use super::Text;
 use crate::{
     bundle::Lines,
     layout::is_collected,
-    parse::{application_errors::ApplicationErrors, extract::Extract},
+    parse::{
+        application_errors::{ApplicationErrors, FILE},
+        extract::Extract,
+    },
 };
 
 /// Reads that file with this parser alone, so that its errors never pass for etcd's. Returns `None`
 /// for any other file.
 pub(super) fn read_alone(lines: &mut Lines<'_>) -> Option<Text> {
     let path = lines.source().path();
-    if !is_collected(path) || !path.ends_with("/host/client-errors.txt") {
+    if !is_collected(path) || !path.ends_with(FILE) {
         return None;
     }
     let mut application_errors = ApplicationErrors::default();

@@ -194,3 +194,12 @@ fn a_restart_and_departing_clients_keep_the_all_clear() {
     assert_healthy(&diagnose(&[("etcd.log", (10..60).step_by(2).map(line).collect())]));
     assert_healthy(&with_failures("Range", "Unauthenticated", [9_000, 9_001]));
 }
+
+#[test]
+fn the_line_that_stands_for_an_error_is_marked_as_a_summary() {
+    let [named, open] =
+        ["proxyconnect", "other error"].map(|it| diagnose(&[errors(it, &[50, 54, 58])]));
+    for shown in [&named.findings[0].evidence[0], &open.verdict.signs[0]] {
+        assert_eq!(shown.note.as_deref(), Some("summarized by collect"));
+    }
+}
