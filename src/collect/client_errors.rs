@@ -1,6 +1,6 @@
 //! Reduces the errors that the host's services log about etcd to their time, unit and fixed words.
 //!
-//! An application's line can hold keys, values and passwords, so no part of its message is copied.
+//! An application's line can hold keys, values and passwords, so only a port is copied from it.
 //! `script/jobs.sh` does the same.
 
 use serde_json::Value;
@@ -20,8 +20,23 @@ pub(super) fn client_error(line: &[u8]) -> Option<String> {
     if !is_service || unit.contains("etcd") || OTHER_WRITERS.split(' ').any(|it| it == program) {
         return None;
     }
-    let error = error_in(&field("MESSAGE").to_ascii_lowercase(), program)?;
-    Some(format!("{} {unit}: {error}", journal_header(&entry)?))
+    let message = field("MESSAGE").to_ascii_lowercase();
+    let error = error_in(&message, program)?;
+    let port = unusual_port(&message).map(|port| format!(", port {port}")).unwrap_or_default();
+    Some(format!("{} {unit}: {error}{port}", journal_header(&entry)?))
+}
+
+/// Returns the port of the last address, which tells the clients of a second etcd. Digits behind
+/// any other name could be a password.
+fn unusual_port(message: &str) -> Option<&str> {
+    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|it| it.is_ascii_digit());
+    let is_host = |host: &str| {
+        host == "localhost" || host.split('.').count() == 4 && host.split('.').all(is_number)
+    };
+    let words = message.rsplit(|c: char| !c.is_ascii_alphanumeric() && !".:@".contains(c));
+    let mut pairs = words.filter_map(|word| word.trim_end_matches([':', '.']).split_once(':'));
+    let (_, port) = pairs.find(|&(host, port)| is_host(host) && is_number(port))?;
+    (port.len() <= 5 && !message.contains(":2379")).then_some(port)
 }
 
 fn error_in(message: &str, program: &str) -> Option<&'static str> {

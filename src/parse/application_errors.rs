@@ -27,6 +27,8 @@ pub struct ApplicationError {
     pub text: &'static str,
     /// The reason, if the error shows one.
     pub reason: Option<Reason>,
+    /// The port that all its lines name, if that is not etcd's usual one.
+    pub port: Option<u16>,
     /// The last seconds since 1970 in which it was logged.
     pub seconds: BTreeSet<i64>,
     /// The last line.
@@ -41,6 +43,7 @@ impl ApplicationErrors {
     /// Reads a line. Returns `None` if it was not kept.
     pub fn line(&mut self, line: Line<'_>) -> Option<()> {
         let (header, words) = line.text().split_once(": ")?;
+        let (words, port) = words.split_once(", port ").unwrap_or((words, ""));
         let (text, reason) = entry(words)?;
         let unit = Untrusted::from(header.rsplit(' ').next()?);
         let last = Mark::new(line, LogLine::read(line.text())?.stamp.as_ref());
@@ -49,12 +52,14 @@ impl ApplicationErrors {
         if self.0.len() >= MAX_ERRORS && !self.0.contains_key(&key) {
             return None;
         }
+        let is_constant = |port: &u16| self.0.get(&key).is_none_or(|it| it.port == Some(*port));
+        let port = port.parse::<u16>().ok().filter(is_constant);
         let mut seconds = self.0.remove(&key).map(|known| known.seconds).unwrap_or_default();
         seconds.insert(second);
         if seconds.len() > MAX_TIMES {
             seconds.pop_first();
         }
-        self.0.insert(key, ApplicationError { unit, text, reason, seconds, last });
+        self.0.insert(key, ApplicationError { unit, text, reason, port, seconds, last });
         Some(())
     }
 

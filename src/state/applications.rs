@@ -74,8 +74,31 @@ fn overdue_by(
     });
     all.filter_map(move |(host, read_at, error)| {
         let delay = read_at.instant()?.as_second() - next_due(&error.seconds)?;
-        seconds.contains(&delay).then_some((host, error))
+        let is_foreign = || error.port.is_some_and(|port| is_of_second_etcd(facts, host, port));
+        (seconds.contains(&delay) && !is_foreign()).then_some((host, error))
     })
+}
+
+/// Whether a port belongs to an etcd that has none of the members' ports. A proxy for the members
+/// runs under the same name, but needs no further port for peers.
+fn is_of_second_etcd(facts: &Facts, host: &Untrusted, port: u16) -> bool {
+    let on_host = facts.listeners().filter(|(shown, _)| shown.host.as_ref() == Some(host));
+    let of_etcds: Vec<_> = on_host
+        .map(|(_, listener)| listener)
+        .filter(|it| it.process.as_ref().is_some_and(|name| name.raw() == "etcd"))
+        .collect();
+    let Some(pid) = of_etcds.iter().find(|it| it.port == port).and_then(|it| it.pid) else {
+        return false;
+    };
+    let ports: BTreeSet<u16> =
+        of_etcds.iter().filter(|it| it.pid == Some(pid)).map(|it| it.port).collect();
+    let members = facts.members.iter().filter(|member| member.expected);
+    let of_members: BTreeSet<u16> = members
+        .flat_map(|member| member.endpoints.iter().chain(&member.peers))
+        .filter_map(|url| url.raw().rsplit(':').next()?.parse::<u16>().ok())
+        .collect();
+    let is_member_seen = of_etcds.iter().any(|it| of_members.contains(&it.port));
+    is_member_seen && ports.len() > 1 && ports.is_disjoint(&of_members)
 }
 
 /// Returns the second by which a client fails again, if it failed several times in a row.

@@ -45,10 +45,14 @@ BEGIN { split(ids, id, " ") }
   print substr($0, 1, index($0, " " tag)) name "[" pid "]: (-) " (among($i, "CMD starting") ? "CMD" : "CMDEND") " (" program ")" }'
 }
 
-# Reduces the errors of services about etcd to their time, host, unit and one of the fixed texts below. No part of a message is copied.
+# Reduces the errors of services about etcd to their time, host, unit and one of the fixed texts below. Only a port is copied from a message.
 only_client_errors() {
   tr -d '\000' | grep -i -e etcd -e 2379 -e clientv3 | awk "$of_entries"'
 function first(list,  n, w, i) { n = split(list, w, "|"); for (i = 1; i <= n; i++) if (index(message, w[i])) return w[i]; return "" }
+function unusual_port(  n, w) { if (index(message, ":2379")) return ""
+  for (n = split(message, w, /[^a-z0-9.:@]/); n > 0; n--) { sub(/[.:]+$/, "", w[n])
+    if (sub(/^(localhost|[0-9]+[.][0-9]+[.][0-9]+[.][0-9]+):/, "", w[n]) && w[n] ~ /^[0-9]+$/) return length(w[n]) > 5 ? "" : ", port " w[n] }
+  return "" }
 BEGIN { writers = "@OTHER_WRITERS@"
   texts = "@ERROR_TEXTS@" }
 /^[{]/ { gsub(/\\./, "~"); unit = field("_SYSTEMD_UNIT"); program = field("_COMM")
@@ -59,7 +63,7 @@ BEGIN { writers = "@OTHER_WRITERS@"
   if (first("@ROUTINE_MARKS@") != "") next
   text = asks && index(message, "/v2/") && first("@NOT_FOUND_MARKS@") != "" ? "@API_ABSENT@" : first(texts)
   if (text == "" && asks && first("@FAILURE_MARKS@") != "") text = "@OTHER_ERROR@"
-  if (text != "") print utc(substr(at, 1, 10) + 0) " " (is_name(host) ? host : "localhost") " " unit ": " text }'
+  if (text != "") print utc(substr(at, 1, 10) + 0) " " (is_name(host) ? host : "localhost") " " unit ": " text unusual_port() }'
 }
 
 # changed_since SECONDS FILE...: prints the readable files that were last changed at or after a time, each behind that time.

@@ -203,3 +203,20 @@ fn the_line_that_stands_for_an_error_is_marked_as_a_summary() {
         assert_eq!(shown.note.as_deref(), Some("summarized by collect"));
     }
 }
+
+#[test]
+fn the_clients_of_a_second_etcd_keep_the_all_clear() {
+    let row = |(port, pid): (u16, u8)| {
+        format!("LISTEN 0 4096 127.0.0.1:{port} 0.0.0.0:* users:((\"etcd\",pid={pid},fd=7))\n")
+    };
+    let rows = [(2379, 9), (4001, 9), (2479, 20), (2480, 20), (2579, 30)].map(row).concat();
+    let at = |port: u16| {
+        let text = format!("timed out, port {port}");
+        diagnose(&[errors(&text, &[50, 54, 58]), ("listeners", rows.clone())])
+    };
+    assert_healthy(&at(2479));
+    // These are a further port of the member, a proxy, and a mistake.
+    for port in [4001, 2579, 2397] {
+        assert_withheld(&at(port), "shop.service on db-1");
+    }
+}
