@@ -3,7 +3,7 @@
 use super::unexplained::{Trouble, trouble_at};
 use crate::{
     catalog::application_errors::OTHER,
-    facts::{Facts, MemberIndex},
+    facts::{Facts, MemberIndex, SampledMetrics},
     parse::metrics::Metric,
     platform::shell_quote,
     rules::queries::tool_output,
@@ -14,9 +14,9 @@ use crate::{
 /// A member stands out with this many times the figure of each other member. Our own value.
 const OUTLIER_FACTOR: f64 = 5.0;
 
-/// More open files than a member needs for itself and one API server, which has about 150
-/// connections.
-const MANY_OPEN_FILES: f64 = 300.0;
+/// More open files than a member needs for itself and three API servers, each of which has about
+/// 150 connections.
+const MANY_OPEN_FILES: f64 = 600.0;
 
 /// etcd accepts a connection at once, so a queue of this length is no coincidence. Our own value.
 const MANY_WAITING_CONNECTIONS: u64 = 16;
@@ -66,16 +66,22 @@ pub(super) fn waiting_connections(facts: &Facts, words: &Words) -> Option<Troubl
 /// Reports a member with far more open files than its peers, until its host has been seen.
 pub(super) fn unseen_outlier(facts: &Facts, words: &Words) -> Option<Trouble> {
     facts.measured.iter().filter(|own| is_unseen(facts, own.member)).find_map(|own| {
-        // Clients that all prefer one endpoint are common, and they watch over their connections.
+        // Clients that all prefer one endpoint are common, and they use their connections.
         let watchers = own.gauge(Metric::Watchers).unwrap_or_default();
-        let many_files = MANY_OPEN_FILES + 2.0 * watchers;
         let (files, quote) = own.last()?.gauge(Metric::OpenFiles)?;
         let others = facts.measured.iter().filter(|other| other.member != own.member);
+        let usual = others.clone().map(requests).fold(0.0, f64::max);
+        let many_files = MANY_OPEN_FILES + 2.0 * watchers + (requests(own) - 2.0 * usual).max(0.0);
         let others = others.filter_map(|other| other.gauge(Metric::OpenFiles)).reduce(f64::max)?;
         let values = [("n", format!("{files:.0}")), ("others", format!("{others:.0}"))];
         (files >= many_files && files >= others * OUTLIER_FACTOR)
             .then(|| trouble_at(facts, words.trouble.many_files, quote, own.member, values))
     })
+}
+
+/// Returns the number of requests that a member answered between two samples.
+fn requests(measured: &SampledMetrics) -> f64 {
+    measured.rise(Metric::GrpcHandled, &|_| true).unwrap_or_default()
 }
 
 /// Whether a collection found all members healthy, and saw this one only over the network.

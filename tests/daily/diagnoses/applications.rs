@@ -163,6 +163,12 @@ fn a_member_that_stands_out_is_asked_for() {
     let with = |lines: &str| diagnose(&[("db-2", format!("{lines}\n"))]);
     assert_withheld(&with("process_open_fds 900"), "db-2 has 900 open files");
     assert_healthy(&with("process_open_fds 900\netcd_debugging_mvcc_watcher_total 800"));
+    assert_healthy(&with("process_open_fds 480"));
+    let busy = |n: u32| {
+        let name = "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Range\"}";
+        format!("process_open_fds 900\n{name} {n}\n")
+    };
+    assert_healthy(&diagnose(&[("2379-1", busy(5_000)), ("2379-2", busy(6_000))]));
     // Scripts check the cluster between the steps of a rolling restart.
     assert_healthy(&with("process_start_time_seconds 1772532000"));
 }
