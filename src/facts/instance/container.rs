@@ -89,6 +89,19 @@ impl Container {
         let reason = self.reason.as_ref().filter(|reason| reason.value.raw() == "OOMKilled");
         reason.map(|reason| &reason.quote)
     }
+
+    /// Returns the signal of a broken program, if that ended the container. Once Go's runtime is
+    /// up, it catches these signals and exits with status 2.
+    pub fn crash(&self) -> Option<(&'static str, &Quote)> {
+        let code = self.exit_code.as_ref().filter(|_| !self.is(ContainerState::Running))?;
+        let signal = match code.value {
+            132 => "SIGILL",
+            135 => "SIGBUS",
+            139 => "SIGSEGV",
+            _ => return None,
+        };
+        Some((signal, &code.quote))
+    }
 }
 
 /// A volume of a container or a manifest.

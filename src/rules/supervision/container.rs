@@ -29,7 +29,9 @@ pub(super) fn hindrances(service: &Service<'_>) -> Vec<Hindrance> {
         .or_else(|| open_files(service, container))
         .or_else(|| read_only_mount(service))
         .or_else(|| read_only_volume(service, container))
-        .or_else(|| refused(container));
+        .or_else(|| refused(container))
+        .or_else(|| broken_image(service, container))
+        .or_else(|| waiting_entrypoint(service, container));
     let name = container.name.as_ref().unwrap_or(&container.id.value);
     let complete = |found: Hindrance| {
         found
@@ -114,6 +116,25 @@ fn refused(container: &Container) -> Option<Hindrance> {
     let cause = error.rmatch_indices(": ").nth(CLAUSES - 1).and_then(|(at, _)| error.get(at + 2..));
     let found = Hindrance::new(Reason::ContainerRefused, "inspect-container");
     Some(found.with("engine-error", cause.unwrap_or(error)).shown_by([&message.quote]))
+}
+
+fn broken_image(service: &Service<'_>, container: &Container) -> Option<Hindrance> {
+    let (signal, line) =
+        container.crash().filter(|_| service.is_down() && service.last_words().is_none())?;
+    let found = Hindrance::new(Reason::ImageCrash, "other-image").with("exit-status", signal);
+    Some(found.shown_by([line]).inferred_if(true))
+}
+
+/// Returns a container that runs another program, on a host that has no process of etcd.
+fn waiting_entrypoint(service: &Service<'_>, container: &Container) -> Option<Hindrance> {
+    let state = container.state.as_ref().filter(|it| it.value == ContainerState::Running)?;
+    let program = container.fields.get("Path").filter(|it| !it.value.raw().ends_with("etcd"))?;
+    let absent = service.facts.member(service.instance.member?)?.not_running.as_ref()?;
+    let found = Hindrance::new(Reason::AwaitedEntrypoint, "await-entrypoint")
+        .with("wanted-path", program.value.raw())
+        .shown_by([&state.quote, &program.quote, absent]);
+    // A container that is being restarted passes through this state at each turn.
+    service.last_words().is_none().then_some(found)
 }
 
 fn policy(service: &Service<'_>, container: &Container) -> Option<Hindrance> {

@@ -81,6 +81,8 @@ reasons! {
     DaemonSettings "daemon-settings" CONFIG_INVALID,
     Paused "paused" MEMBER_DOWN,
     ContainerRefused "container-refused" CONFIG_INVALID,
+    ImageCrash "image-crash" MEMBER_DOWN,
+    AwaitedEntrypoint "awaited-entrypoint" MEMBER_DOWN,
     ReadOnlyVolume "read-only-volume" CONFIG_PERMISSION,
     RestartPolicy "restart-policy" MEMBER_DOWN,
 }

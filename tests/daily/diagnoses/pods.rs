@@ -285,3 +285,15 @@ fn a_failure_that_delayed_the_start_is_told_once_the_member_is_healthy() {
     started_at("40").expect(Code::MEMBER_DOWN, "of Never. It is healthy now.", &[]);
     assert!(!started_at("03").has(Code::MEMBER_DOWN));
 }
+
+#[test]
+fn a_crashing_image_and_an_init_container_are_named() {
+    let says =
+        |node: Node, words: &str| node.diagnose().findings.iter().any(|it| it.says.contains(words));
+    let container = "status.id=0123456789ab\nstatus.state=CONTAINER_EXITED\nstatus.exitCode=139";
+    let crashed = |node: Node| node.with("host/container-0123456789ab.txt", container);
+    assert!(says(crashed(Node::new()), "dies of SIGSEGV"));
+    let waiting = || Node::new().edited("  volumes:", "  initContainers:\n  - name: a\n  volumes:");
+    assert!(says(waiting(), &format!("init containers in {PATH}:25")));
+    assert!(!says(crashed(waiting()), "init containers"));
+}

@@ -217,3 +217,16 @@ fn unknown_last_words_are_quoted_without_their_wrapper() {
         assert!(says.contains("ended with \"sky: it fell\"."), "{line}: {says}");
     }
 }
+
+#[test]
+fn an_entrypoint_that_runs_without_etcd_is_named() {
+    let fields = "Id=0123456789ab Name=/etcd Path=/start.sh Config.Image=etcd:v3.5.30 \
+        HostConfig.AutoRemove=false State.Status=running";
+    let diagnosis = diagnose(&[
+        ("host/container-0123456789ab.txt", lines(fields)),
+        ("host/ps.txt", "USER PID PPID STAT STARTED RSS %CPU COMMAND\n".to_owned()),
+        journal(""),
+    ]);
+    let headline = diagnosis.verdict.headline;
+    assert!(headline.contains("runs /start.sh, but no etcd"), "{headline}");
+}

@@ -53,6 +53,13 @@ pub(super) fn wrong_definition(node: &Node<'_>) -> Option<Obstacle> {
     found.map(|obstacle| obstacle.logged(exit))
 }
 
+/// Reports a newest container whose program crashed before it could log an error.
+pub(super) fn broken_image(node: &Node<'_>) -> Option<Obstacle> {
+    let (signal, line) = node.containers().first()?.crash()?;
+    let is_silent = node.is_down() && node.last_line(|it| it.message.fatal).is_none();
+    is_silent.then(|| Obstacle::new("image-crash").with("exit-status", signal).shown_by([line]))
+}
+
 fn no_restart(node: &Node<'_>, manifest: &Manifest) -> Option<Obstacle> {
     let policy = manifest.field("spec.restartPolicy")?;
     let code = node.containers().first()?.exit_code.as_ref()?;

@@ -36,9 +36,13 @@ pub(in crate::rules) fn obstacles(facts: &Facts, at: MemberIndex) -> Vec<Obstacl
         .or_else(|| refusals::of_manifest(&node))
         .or_else(|| exits::memory_kill(&node))
         .or_else(|| refusals::of_start(&node))
-        .or_else(|| exits::wrong_definition(&node));
+        .or_else(|| exits::wrong_definition(&node))
+        .or_else(|| exits::broken_image(&node));
     let mut all = services::stopped(&node);
     all.extend(of_pod.map_or_else(|| probes::unfit_probes(&node), |obstacle| vec![obstacle]));
+    if all.is_empty() {
+        all.extend(refusals::awaited_init(&node));
+    }
     // Without its disk, the repaired pod would start with an empty data directory.
     if let Some(mount) = missing_mount(&node).filter(|_| !all.is_empty()) {
         all.retain(|obstacle| obstacle.reason != "volume");

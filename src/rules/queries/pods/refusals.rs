@@ -101,6 +101,17 @@ fn is_present(node: &Node<'_>, stage: Stage, failure: &Failure) -> bool {
     holds && !node.is_edited_after(logged) && !node.has_run_after(&failure.last)
 }
 
+/// Reports the init containers of a pod in which etcd has not failed. The kubelet logs nothing
+/// while one of them hangs.
+pub(super) fn awaited_init(node: &Node<'_>) -> Option<Obstacle> {
+    let file = &node.manifest().filter(|_| node.is_down())?.file;
+    let place = format!("{}:{}", file.path.raw(), init_line(node)?);
+    let is_untried =
+        node.containers().is_empty() && node.last_line(|it| it.message.fatal).is_none();
+    is_untried
+        .then(|| Obstacle::new("awaited-init").with("pod-place", &place).shown_by([&file.quote]))
+}
+
 fn init_line(node: &Node<'_>) -> Option<u32> {
     let mut lines = node.manifest()?.file.lines.iter();
     lines.find(|(_, line)| line.value.raw().trim() == "initContainers:").map(|(number, _)| *number)
