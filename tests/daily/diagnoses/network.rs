@@ -31,6 +31,7 @@ fn delay_and_loss_are_blamed_on_the_host_that_the_links_share() {
         ([1, 230], ["", ""], "m3", "up to 230 ms"),
         ([120, 230], ["", ""], "m1", "up to 230 ms"),
         ([1, 1], ["retrans:0/30", ""], "m2", "30 of 150"),
+        ([1, 1], ["retrans:0/3 dsack_dups:3 rcv_ooopack:30", ""], "m2", "3 of 150"),
         ([1, 1], ["retrans:0/3 rcv_ooopack:40", "retrans:0/9 dsack_dups:9"], "m1", "12 of 300"),
     ] {
         let diagnosis = with_streams(sound(), trips, losses, "").diagnose();
@@ -57,8 +58,10 @@ fn a_few_losses_on_an_idle_link_count_only_after_earlier_ones() {
 
 #[test]
 fn distance_late_acknowledgements_and_reordering_are_no_fault() {
-    let noise = ["retrans:0/20 dsack_dups:18", "rcv_ooopack:40"];
-    assert!(active(&with_streams(sound(), [40, 90], noise, "").diagnose()).is_empty());
+    for reordered in ["rcv_ooopack:40", "retrans:0/2 dsack_dups:2 rcv_ooopack:12"] {
+        let noise = ["retrans:0/20 dsack_dups:18", reordered];
+        assert!(active(&with_streams(sound(), [40, 90], noise, "").diagnose()).is_empty());
+    }
 }
 
 #[test]

@@ -104,7 +104,11 @@ fn has_lost(traffic: &Traffic<'_>, segments: u64, percent: u64) -> bool {
         |lost: u64, all: u64| lost >= segments && all >= lost && lost * 100 >= all * percent;
     let again = traffic.rise(|it| it.retransmitted);
     let lost = again.saturating_sub(traffic.rise(|it| it.duplicates));
-    let has_gaps = are_many(traffic.rise(|it| it.out_of_order), traffic.rise(|it| it.received));
+    let (gaps, received) = (traffic.rise(|it| it.out_of_order), traffic.rise(|it| it.received));
+    // Reordering also leaves gaps and duplicates, so these alone need twice the share. In the lab,
+    // losing a quarter of the incoming packets left gaps before a fifth of the segments.
+    let may_be_reordering = lost == 0 && gaps * 100 < received * percent * 2;
+    let has_gaps = are_many(gaps, received) && !may_be_reordering;
     are_many(lost, traffic.rise(|it| it.sent)) || has_gaps && again >= MIN_RETRANSMISSIONS
 }
 
