@@ -165,7 +165,15 @@ fn add_last_words(
     if draft.members.len() == 1 {
         draft.values.extend(values.clone());
     }
-    Some(fill(template("last-words", words), &values))
+    let named = draft.values.get("setting").filter(|_| is_open);
+    let is_repeat = named.is_some_and(|setting| only_rejects(end.text.raw(), setting));
+    (!is_repeat).then(|| fill(template("last-words", words), &values))
+}
+
+/// Whether an error says no more than that etcd does not know a setting.
+fn only_rejects(error: &str, setting: &str) -> bool {
+    const UNKNOWN: [&str; 2] = ["flag provided but not defined", "is not a valid flag"];
+    error.contains(setting.trim_start_matches('-')) && UNKNOWN.iter().any(|it| error.contains(it))
 }
 
 fn reasons_for(service: &Service<'_>, code: Code, is_supervised: bool) -> Vec<Hindrance> {
