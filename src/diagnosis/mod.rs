@@ -3,6 +3,7 @@
 
 mod around;
 pub mod axis;
+mod bearing;
 mod certainty;
 mod changes;
 mod chart;

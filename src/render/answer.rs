@@ -112,11 +112,7 @@ impl<'a> Answer<'a> {
     /// Returns the finding that the verdict names. For a healthy verdict, returns the past fault,
     /// if any.
     pub(super) fn finding(&self) -> Option<&'a Finding> {
-        let verdict = &self.diagnosis.verdict;
-        let code =
-            if self.is_healthy() { verdict.because.first().copied() } else { verdict.primary };
-        let of_code = |f: &&Finding| Some(f.code) == code;
-        self.diagnosis.findings.iter().find(of_code)
+        self.diagnosis.leading_finding()
     }
 
     /// Returns the sentences under the headline: harmless lines, impact, certainty, other causes

@@ -79,13 +79,13 @@ struct Round {
     steps: usize,
 }
 
-/// Returns the rows by their beginning, and the importance of each that was left out. `all` are
+/// Returns the rows by their beginning, and those for which there was no room. `all` are
 /// sorted by their beginning; `quoted` are the lines on which the verdict rests.
 pub(super) fn fold<'h>(
     all: impl Iterator<Item = &'h Happening>,
     max_rows: Option<usize>,
     quoted: &Quoted<'_>,
-) -> (Vec<Group<'h>>, Vec<Importance>) {
+) -> (Vec<Group<'h>>, Vec<Group<'h>>) {
     let Some(max_rows) = max_rows else {
         return (all.filter_map(|it| Group::new(&[it])).collect(), Vec::new());
     };
@@ -106,11 +106,11 @@ pub(super) fn fold<'h>(
             let noise = groups.extract_if(.., |group| {
                 matches!(group.first.kind, StoryKind::Warning | StoryKind::Fault)
             });
-            left_out.extend(noise.map(|group| group.importance()));
+            left_out.extend(noise);
         }
         let mut groups = groups.into_iter();
         kept.extend(groups.by_ref().take(room));
-        left_out.extend(groups.map(|group| group.importance()));
+        left_out.extend(groups);
     }
     kept.sort_by_key(|group| (group.first.from, group.first.kind));
     (kept, left_out)

@@ -9,10 +9,12 @@ mod settled;
 
 use std::collections::BTreeSet;
 
-use self::{fold::fold, quoted::Quoted};
+use self::{fold::fold, group::Group, quoted::Quoted};
 use super::Evidence;
 use crate::{
-    diagnosis::{Diagnosis, Importance, Story, StoryKind, StoryRow, TimeSpan, axis::Window},
+    diagnosis::{
+        Diagnosis, Finding, Importance, Story, StoryKind, StoryRow, TimeSpan, axis::Window,
+    },
     facts::{Facts, clocks::Clocks},
     parse::logbook::events::EventKind,
     state::story::{Detail, Happening, Who, happenings, happenings_in, log_gaps},
@@ -90,22 +92,24 @@ pub(super) fn of_report(
     let options = StoryOptions { window: window.unwrap_or(Window::ALL), ..StoryOptions::default() };
     let mut teller = Teller::new(&evidence.facts, clocks, None, diagnosis, &options);
     let story = teller.story(words);
+    let has_events = teller.happenings.iter().any(|it| it.importance > Importance::Routine);
     settled::remove(&mut teller.happenings, diagnosis, &teller.quoted, &evidence.facts);
     // Lesser rows would only fill the space beside trouble.
     let least = match teller.happenings.iter().map(|it| it.importance).max() {
-        Some(Importance::Routine) | None => Importance::Routine,
-        Some(Importance::Minor | Importance::Change) => Importance::Minor,
         Some(Importance::Trouble | Importance::Failure) => Importance::Change,
+        _ if has_events => Importance::Minor,
+        _ => Importance::Routine,
     };
     teller.happenings.retain(|it| it.importance >= least);
-    let mut rows = teller.rows(Some(REPORT_ROWS), words).0;
+    let lead = diagnosis.leading_finding();
+    let mut rows = teller.best_rows(REPORT_ROWS, lead, words);
     // The report tells its episodes anyway, so one row is kept for something else.
     let is_episode =
         |kind: StoryKind| diagnosis.verdict.episodes.iter().any(|it| it.kind == kind.as_str());
     if rows.iter().all(|row| is_episode(row.kind)) {
-        let mut fewer = teller.rows(Some(REPORT_ROWS - 1), words).0;
+        let mut fewer = teller.best_rows(REPORT_ROWS - 1, lead, words);
         teller.happenings.retain(|it| !is_episode(it.kind));
-        if let Some(other) = teller.rows(Some(1), words).0.pop() {
+        if let Some(other) = teller.best_rows(1, lead, words).pop() {
             fewer.push(other);
             fewer.sort_by_key(|row| row.from);
             rows = fewer;
@@ -169,13 +173,32 @@ impl<'a> Teller<'a> {
     }
 
     fn story(&self, words: &Words) -> Story {
-        let (rows, left_out) = self.rows(self.options.max_rows, words);
+        let (rows, left_out) = self.rows(self.options.max_rows, words, |it| it.importance());
         let left_out_importance = left_out.iter().max().copied();
         Story { rows, left_out: left_out.len(), left_out_importance, ..self.frame.clone() }
     }
 
-    /// Returns the rows, and the importance of each row for which there was no room.
-    fn rows(&self, max_rows: Option<usize>, words: &Words) -> (Vec<StoryRow>, Vec<Importance>) {
+    /// Returns the rows that bear most on the leading finding, or else the most important ones.
+    fn best_rows(&self, count: usize, lead: Option<&Finding>, words: &Words) -> Vec<StoryRow> {
+        let (rows, others) = self.rows(Some(count), words, |it| {
+            let is_wanted = lead.is_some() && it.importance() >= Importance::Change;
+            is_wanted.then(|| it.row(self.facts, words))
+        });
+        let Some(lead) = lead else { return rows };
+        let mut all: Vec<&StoryRow> = rows.iter().chain(others.iter().flatten()).collect();
+        lead.sort_by_bearing(&mut all);
+        all.truncate(count);
+        all.sort_by_key(|row| (row.from, row.kind));
+        all.into_iter().cloned().collect()
+    }
+
+    /// Returns the rows, and a description of each row for which there was no room.
+    fn rows<T>(
+        &self,
+        max_rows: Option<usize>,
+        words: &Words,
+        describe: impl Fn(&Group<'_>) -> T,
+    ) -> (Vec<StoryRow>, Vec<T>) {
         let notable = self.happenings.iter().filter(|it| it.importance >= Importance::Change);
         let is_crowded = max_rows.is_some_and(|max| notable.count() > max);
         let has_stop = || self.happenings.iter().any(|it| it.kind == StoryKind::Stop);
@@ -187,6 +210,7 @@ impl<'a> Teller<'a> {
         // The row of a loss tells its end too.
         let all = all.into_iter().filter(|it| max_rows.is_none() || it.kind != StoryKind::PeerBack);
         let (groups, left_out) = fold(all, max_rows, &self.quoted);
+        let left_out: Vec<T> = left_out.iter().map(describe).collect();
         (groups.iter().map(|group| group.row(self.facts, words)).collect(), left_out)
     }
 }

@@ -35,11 +35,7 @@ fn untold<'d>(diagnosis: &'d Diagnosis, words: &Words) -> Vec<&'d StoryRow> {
 
 /// Whether a row is a single event whose lines are evidence of the verdict.
 fn is_quoted(answer: &Answer<'_>, row: &StoryRow) -> bool {
-    let is_evidence = |cited: &CitedLine| {
-        let quotes = answer.finding().into_iter().flat_map(|finding| &finding.evidence);
-        let mut places = quotes.map(|it| it.quote.citation());
-        places.any(|it| it.line() == cited.line && it.path() == cited.path)
-    };
+    let is_evidence = |cited: &CitedLine| answer.finding().is_some_and(|it| it.quotes(cited));
     row.count == 1 && row.lines.iter().all(is_evidence)
 }
 
@@ -129,8 +125,10 @@ pub(in crate::render) fn write_briefly(
 ) -> io::Result<()> {
     let mut rows = untold(diagnosis, words);
     // Without the event of the verdict, another one would be taken for the cause.
-    let answer = Answer::of(diagnosis, words);
-    rows.sort_by_key(|row| Reverse((is_quoted(&answer, row), row.importance)));
+    match diagnosis.leading_finding() {
+        Some(finding) => finding.sort_by_bearing(&mut rows),
+        None => rows.sort_by_key(|row| Reverse((row.importance, row.until))),
+    }
     rows.truncate(room.clamp(1, MAX_LINES));
     rows.sort_by_key(|row| row.from);
     // The title of the evidence has the day, if there is only one.

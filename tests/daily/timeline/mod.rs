@@ -7,6 +7,7 @@ mod charts;
 mod clocks;
 mod command;
 mod exported_series;
+mod first_page;
 mod lines;
 mod merged_lines;
 mod story;

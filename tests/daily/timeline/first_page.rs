@@ -1,0 +1,33 @@
+//! The first page tells the events that bear on its finding.
+
+use etcd_triage::diagnosis::{Diagnosis, StoryKind};
+
+use crate::{analysis::diagnose_files, made_up_log::MadeUpLog};
+
+fn founded(member: u8) -> MadeUpLog {
+    let line =
+        format!(r#""starting local member","local-member-id":"a{member}","cluster-id":"c1""#);
+    MadeUpLog::of(member).line(0, "info", &line)
+}
+
+fn kinds(diagnosis: &Diagnosis) -> Vec<StoryKind> {
+    diagnosis.happened.rows.iter().map(|row| row.kind).collect()
+}
+
+#[test]
+fn the_founding_is_told_only_while_nothing_else_has_happened() {
+    let told = |log: MadeUpLog| kinds(&diagnose_files(&[("a.log", log.text())]));
+    assert_eq!(told(founded(1)), [StoryKind::Start]);
+    assert_eq!(told(founded(1).slow_fsyncs(&[900, 903, 906], "2.5s")), [StoryKind::DiskStall]);
+}
+
+#[test]
+fn the_restart_before_a_fault_outranks_the_old_trouble_of_another_member() {
+    let own = founded(1).stop(9000).start(9002).slow_fsyncs(&[9030, 9033, 9036], "2.5s");
+    let lost =
+        r#""peer became inactive (message send to peer failed)","peer-id":"a3","error":"EOF""#;
+    let back = r#""peer became active","peer-id":"a3""#;
+    let other = founded(2).start(300).line(600, "warn", lost).line(630, "info", back);
+    let told = kinds(&diagnose_files(&[("a.log", own.text()), ("b.log", other.text())]));
+    assert!(told.ends_with(&[StoryKind::Restart, StoryKind::DiskStall]), "{told:?}");
+}
