@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// etcd's `ReqTimeout` with the default election timeout.
-const REQUEST_TIMEOUT: SignedDuration = SignedDuration::from_secs(7);
+pub(super) const REQUEST_TIMEOUT: SignedDuration = SignedDuration::from_secs(7);
 
 /// The kinds of episodes, causes before their consequences.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -5,7 +5,7 @@ use std::{cell::LazyCell, time::Duration};
 use jiff::SignedDuration;
 
 use super::{
-    episodes::{Episode, Kind, joined},
+    episodes::{Episode, Kind, REQUEST_TIMEOUT, joined},
     limits::{
         GROUPING_GAPS, LONG_EPISODE, MANY_EPISODES, MAX_IRREGULAR_PERIOD, MAX_MILD_PERIOD,
         MAX_REGULAR_MILD_PERIOD, MIN_RECURRENCES, QUIET_AFTER_LONG_EPISODE, QUIET_TIME,
@@ -159,6 +159,8 @@ impl<'f> History<'f> {
         let course = if let Some(grouped) = recurring {
             episodes = grouped;
             Course::Recurring
+        } else if kind == Kind::RequestStall && has_ended_with_outage(facts, witness, &last) {
+            Course::Over
         } else if is_of_collection {
             Course::Active
         } else if is_answered
@@ -262,6 +264,20 @@ pub fn recurring_crashes<'f>(facts: &'f Facts, members: &[MemberIndex]) -> Optio
     let own = facts.logs.iter().filter(|log| log.member.is_some_and(|at| members.contains(&at)));
     let mut histories = own.filter_map(|log| History::of_log(facts, log, Kind::Crash));
     histories.find(|history| history.course == Course::Recurring)
+}
+
+/// Whether requests stalled only while the member had no leader, and it has answered promptly since.
+/// A stall that began earlier or outlasted the outage can be its cause, and needs a quiet time.
+fn has_ended_with_outage<'f>(facts: &'f Facts, witness: &Witness<'f>, stall: &Episode<'f>) -> bool {
+    let outages = stall.log.log.elections.leaderless();
+    let mut spans = outages.filter_map(|it| it.from.when.zip(it.until.as_ref()?.when));
+    spans.any(|(lost, found)| {
+        let is_within = is_at_least(&stall.from, &lost, -REQUEST_TIMEOUT)
+            && is_at_least(&found, &stall.until, -REQUEST_TIMEOUT);
+        is_within
+            && is_at_least(&found, &lost, REQUEST_TIMEOUT)
+            && witness.prompt_answer(facts, &found).is_some()
+    })
 }
 
 /// Whether episodes keep returning, and have stayed away for less than twice their usual distance.

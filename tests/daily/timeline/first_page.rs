@@ -1,8 +1,11 @@
 //! The first page tells the events that bear on its finding.
 
-use etcd_triage::diagnosis::{Diagnosis, StoryKind};
+use etcd_triage::diagnosis::{Code, Diagnosis, StoryKind};
 
-use crate::{analysis::diagnose_files, made_up_log::MadeUpLog};
+use crate::{
+    analysis::diagnose_files,
+    made_up_log::{ALL_HEALTHY, MadeUpLog},
+};
 
 fn founded(member: u8) -> MadeUpLog {
     let line =
@@ -30,4 +33,23 @@ fn the_restart_before_a_fault_outranks_the_old_trouble_of_another_member() {
     let other = founded(2).start(300).line(600, "warn", lost).line(630, "info", back);
     let told = kinds(&diagnose_files(&[("a.log", own.text()), ("b.log", other.text())]));
     assert!(told.ends_with(&[StoryKind::Restart, StoryKind::DiskStall]), "{told:?}");
+}
+
+#[test]
+fn requests_that_only_waited_for_a_leader_do_not_lead_once_it_is_back() {
+    let timeout = r#""timed out waiting for read index response (local node might have slow network)","timeout":"7s""#;
+    let election = r#""a1 is starting a new election at term 2""#;
+    let verdict = |from: i64, until: i64| {
+        let log = MadeUpLog::of(1).line(600, "info", r#""raft.node: a1 lost leader a2 at term 2""#);
+        let log = (600..660).step_by(5).fold(log, |log, at| log.line(at, "info", election));
+        let log = (from..=until).step_by(5).fold(log, |log, at| log.line(at, "warn", timeout));
+        let text = log.line(660, "info", r#""raft.node: a1 elected leader a2 at term 3""#).text();
+        diagnose_files(&[("a.log", text.as_str()), ("health.txt", ALL_HEALTHY)]).verdict
+    };
+    let cured = verdict(605, 660);
+    assert_eq!(cured.primary, Some(Code::TRANSIENT), "{}", cured.headline);
+    assert_eq!(cured.because, [Code::QUORUM_LOST]);
+    for open in [verdict(560, 660), verdict(605, 690)] {
+        assert!(open.headline.contains("stalled"), "{}", open.headline);
+    }
 }
