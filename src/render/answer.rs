@@ -208,8 +208,11 @@ impl<'a> Answer<'a> {
 
     /// Returns the active findings with the same code as the named one, but on other members.
     pub(super) fn same_on_other_members(&self) -> impl Iterator<Item = &'a Finding> + use<'a> {
-        let primary =
-            self.finding().filter(|own| own.state == State::Active && !own.members.is_empty());
+        self.like(self.finding())
+    }
+
+    fn like(&self, finding: Option<&'a Finding>) -> impl Iterator<Item = &'a Finding> + use<'a> {
+        let primary = finding.filter(|own| own.state == State::Active && !own.members.is_empty());
         let is_alike = move |f: &&Finding| {
             let is_present = f.state == State::Active
                 && f.severity >= Severity::Warning
@@ -240,8 +243,13 @@ impl<'a> Answer<'a> {
                 &Values::from([("says", in_sentence(&f.says)), ("code", f.code.to_string())]),
             )
         };
+        let others = self.diagnosis.verdict.also.iter().filter_map(finding_for);
         alike
-            .chain(self.diagnosis.verdict.also.iter().filter_map(finding_for))
+            .chain(
+                others.flat_map(|f| {
+                    std::iter::once(f).chain(self.like(Some(f))).take(MAX_SAME_FAULT)
+                }),
+            )
             .filter(|finding| !self.is_risk(finding))
             .map(describe)
             .collect()

@@ -107,7 +107,10 @@ fn is_plural(name: &str, value: &str) -> bool {
     if is_number {
         value != "1"
     } else {
-        [" and ", ", ", " 和 ", "、"].iter().any(|between| value.contains(between))
+        // Many members are counted in place of a list.
+        let count = value.split_once(' ').and_then(|(count, _)| count.parse::<u32>().ok());
+        name == "members" && count > Some(1)
+            || [" and ", ", ", " 和 ", "、"].iter().any(|between| value.contains(between))
     }
 }
 

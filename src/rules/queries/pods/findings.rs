@@ -153,10 +153,15 @@ pub(in crate::rules) fn add_reasons(
         if found.is_empty() && (is_absence || rule.has_trait(Trait::Slowness)) {
             found.extend(stop_by_probe(&node));
         }
+        let mut has_probe = false;
         for obstacle in found {
             // "It was told to stop" says less than the reason.
             draft.values.remove("asked");
             draft.show(lines(facts, node.at, &obstacle));
+            // One wrong probe explains the stops, and the steps name the others.
+            if obstacle.reason == "probe" && std::mem::replace(&mut has_probe, true) {
+                continue;
+            }
             let mut values = obstacle.values.clone();
             values.insert("reason", obstacle.sentence(words));
             let key = facts.key(node.at).escaped().to_string();
