@@ -104,7 +104,8 @@ fn at_the_end(facts: &Facts) -> RuleResult {
     }
     let leaderless = leaderless(facts);
     let lost = facts.lost_links();
-    let missing = without_waiting(facts, missing(facts, &leaderless, &lost), voters);
+    let mut missing = without_waiting(facts, missing(facts, &leaderless, &lost), voters);
+    missing.retain(|at| is_confirmed_down(facts, *at) || !rejects_asker(facts, *at));
     let too_many = is_quorum_lost(voters, missing.len());
     let mut unavailable = unavailable(facts);
     let unstarted = facts
@@ -328,6 +329,12 @@ fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<OpenQuesti
 /// Returns the evidence of members that report having no leader.
 fn leaderless(facts: &Facts) -> Vec<Evidence> {
     facts.leaderless().map(|(at, quote)| member_evidence(facts, at, quote)).collect()
+}
+
+/// Whether the member sent a TLS alert. It runs, and may have a quorum without the asking host.
+fn rejects_asker(facts: &Facts, at: MemberIndex) -> bool {
+    let mut failed = facts.probes_of(at).filter(|probe| probe.reach == Reach::Failed);
+    failed.any(|probe| probe.quote.excerpt().raw().contains(" alert "))
 }
 
 /// Whether a query to the member failed on a certificate. etcd is then running, and the fault is in

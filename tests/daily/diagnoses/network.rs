@@ -1,5 +1,7 @@
 //! Tests the faults between running members that a collection measures itself.
 
+use etcd_triage::diagnosis::Impact;
+
 use super::other_members::{Bundle, ON_TIME, active, assert_says};
 
 const NO_ANSWER: &str = "curl: (28) Operation timed out after 5004 milliseconds with 0 bytes";
@@ -131,4 +133,15 @@ fn a_serving_member_whose_peer_port_refuses_is_not_down() {
     let diagnosis = bundle.diagnose();
     assert_eq!(active(&diagnosis), ["net.partition m3"]);
     assert_says(&diagnosis, "although etcd is running");
+}
+
+#[test]
+fn a_member_that_rejects_the_own_certificate_is_not_missing_from_the_quorum() {
+    let refused = "curl: (7) Failed to connect to 10.0.0.2 port 2379: Connection refused";
+    let is_lost = |error: &str| {
+        let found = active(&Bundle::new(&[]).fails(2, refused).fails(3, error).diagnose());
+        found.iter().any(|it| it.starts_with("quorum.lost"))
+    };
+    assert!(is_lost(&refused.replace("0.2", "0.3")));
+    assert!(!is_lost("curl: (56) OpenSSL SSL_read: SSL routines::sslv3 alert bad certificate"));
 }
