@@ -145,3 +145,85 @@ fn a_member_that_rejects_the_own_certificate_is_not_missing_from_the_quorum() {
     assert!(is_lost(&refused.replace("0.2", "0.3")));
     assert!(!is_lost("curl: (56) OpenSSL SSL_read: SSL routines::sslv3 alert bad certificate"));
 }
+
+/// Adds one connection from m1 to m3, with its figures in both samples.
+fn with_connection(before: &str, after: &str) -> Bundle {
+    let sample = |figures: &str| {
+        format!("ESTAB 0 0 10.0.0.1:2380 10.0.0.3:41000\n\t cubic rto:204 rtt:1.2/1 {figures}\n")
+    };
+    let bundle = sound().with("host/peer-connections-1.txt", "ss -tni", &sample(before));
+    bundle.with("host/peer-connections-2.txt", "ss -tni", &sample(after))
+}
+
+#[test]
+fn a_connection_that_catches_up_after_a_cut_shows_no_loss() {
+    let before = "bytes_acked:9000 data_segs_out:900 retrans:0/5";
+    let after = "bytes_acked:9900 data_segs_out:990 retrans:0/20";
+    assert_says(&with_connection(before, after).diagnose(), "15 of 90");
+    assert!(active(&with_connection(&format!("backoff:5 {before}"), after).diagnose()).is_empty());
+}
+
+#[test]
+fn earlier_losses_are_a_past_fault_unless_the_connection_is_dead() {
+    let has_past_loss = |figures: &str| {
+        let diagnosis = with_connection(figures, figures).diagnose();
+        assert!(active(&diagnosis).is_empty());
+        diagnosis.findings.iter().any(|it| it.code.as_str() == "net.latency")
+    };
+    let figures = "bytes_acked:9000 data_segs_out:900 retrans:0/60";
+    assert!(has_past_loss(figures));
+    assert!(!has_past_loss(&format!("backoff:5 {figures}")));
+}
+
+#[test]
+fn a_bad_link_means_slow_writes_only_while_they_are_known_to_pass() {
+    let impact = |bundle: Bundle, more: &str| {
+        let found = with_streams(bundle, [1, 1], ["retrans:0/30", ""], more).diagnose().findings;
+        found.iter().find(|it| it.code.as_str() == "net.latency").map(|it| it.impact)
+    };
+    let stalled = |port: u16| {
+        format!("ESTAB 0 3100 10.0.0.1:2380 10.0.0.3:{port}\n\t rto:3200 backoff:4 retrans:1/5\n")
+    };
+    let failing = Bundle::new(&[]).answers(2, ON_TIME).answers(3, ON_TIME);
+    assert_eq!(impact(sound(), ""), Some(Impact::Degraded));
+    assert_eq!(impact(failing, ""), Some(Impact::Unknown));
+    assert_eq!(impact(sound(), &(stalled(42000) + &stalled(42002))), Some(Impact::Unknown));
+}
+
+#[test]
+fn a_cut_ends_once_the_complaints_stop_and_the_peer_port_answers() {
+    let found = |bundle: Bundle, last: u8| {
+        let line = |second: u8| {
+            format!(
+                "2026-03-09T10:29:{second}+0000 m1 etcd[81]: health check for peer 3d01e4 could \
+                 not connect: dial tcp 10.0.0.3:2380: connect: invalid argument\n"
+            )
+        };
+        let log = [last - 10, last - 5, last].map(line).concat();
+        active(&bundle.with("journal/etcd.log", "journalctl -u etcd", &log).diagnose())
+    };
+    let timed_out = "curl: (28) Connection timed out after 2001 milliseconds";
+    assert_eq!(found(sound(), 52), [""; 0]);
+    assert_eq!(found(sound(), 58), ["net.partition m3"]);
+    assert_eq!(found(sound().peer(3, timed_out), 52), ["net.partition m3"]);
+}
+
+#[test]
+fn a_member_that_answers_heartbeats_has_no_frozen_disk() {
+    let sample = |failed: u32, sent: u32| {
+        let fsync = "etcd_disk_wal_fsync_duration_seconds";
+        format!(
+            "{fsync}_bucket{{le=\"0.004\"}} 90\n{fsync}_bucket{{le=\"+Inf\"}} 90\n\
+             {fsync}_sum 0.2\n{fsync}_count 90\n\
+             etcd_network_peer_sent_bytes_total{{To=\"1d01e4\"}} {sent}\n\
+             etcd_server_has_leader 1\netcd_server_proposals_failed_total {failed}\n\
+             etcd_server_proposals_pending 4\n"
+        )
+    };
+    let is_frozen = |sent: u32| {
+        let bundle = Bundle::new(&[1, 2]).metrics(3, [&sample(1, 1000), &sample(9, sent)]);
+        active(&bundle.diagnose()).iter().any(|it| it.starts_with("disk.io-error"))
+    };
+    assert!(is_frozen(1500));
+    assert!(!is_frozen(9000));
+}
