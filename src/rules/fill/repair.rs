@@ -94,9 +94,7 @@ impl StepContext<'_> {
                 self.where_etcdctl_runs("pod").or_else(|| Some(placeholder("healthy-pod")))
             }
             "listening-peer-port" => self.listening_peer_port(),
-            "data-dir-beside-second" if self.facts.has_second_etcd() => {
-                self.in_shell("data-dir", 0)
-            }
+            "unless-second-etcd" => (!self.facts.has_second_etcd()).then(String::new),
             "root-with-data" if self.holds("volume-in-doubt") => self.in_shell("container-root", 0),
             "pods-namespace" => self.argument_of("kubectl", "kubectl -n "),
             "pods-selector" => self.argument_of("select", "-l "),
