@@ -38,10 +38,12 @@ impl Finding {
             let is_quoted = row.lines.iter().any(|line| self.quotes(line));
             let is_timely = onset.is_none_or(|at| at.duration_since(row.until) <= LEAD_TIME);
             let is_own = self.is_struck_by(row);
-            // A member's stop explains why its peers lost it.
-            let is_own_stop = is_own && row.kind == StoryKind::Stop;
+            // The stop of an absent member explains why its peers lost it.
+            let is_own_stop = is_own && row.kind == StoryKind::Stop && self.code.is_absence();
             let weight = if is_own_stop { Importance::Trouble } else { row.importance };
-            (Reverse((is_quoted, is_timely, is_own, weight)), row.kind, Reverse(row.until))
+            // Of mere changes, the latest is the most suspect.
+            let kind = (weight >= Importance::Trouble).then_some(row.kind);
+            (Reverse((is_quoted, is_timely, is_own, weight)), kind, Reverse(row.until))
         });
     }
 
