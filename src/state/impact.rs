@@ -58,7 +58,8 @@ pub fn impact_without(facts: &Facts, named: &[MemberIndex]) -> Impact {
                 || do_all_fail(facts, &is_named)
                 || has_leaderless_member(facts, &is_named))
     };
-    if is_counted && is_quorum_lost(size, gone) || is_unserved() {
+    if is_counted && is_quorum_lost(size, gone) || is_unserved() && !may_serve_without_asker(facts)
+    {
         Impact::Outage
     } else if size > 0 && (has_quorum || facts.has_committed()) {
         Impact::Degraded
@@ -77,6 +78,16 @@ fn is_size_known(facts: &Facts) -> bool {
         Some(1) if !facts.listed => !facts.members.iter().any(is_unlisted_peer),
         Some(_) => !facts.is_membership_inferred,
     }
+}
+
+/// Whether a majority runs and only rejects the asking host's certificate, so that it may be serving.
+pub fn may_serve_without_asker(facts: &Facts) -> bool {
+    let may_serve = |at: &MemberIndex| {
+        facts.rejects_asker(*at)
+            && MemberState::of(facts, *at) != MemberState::Missing
+            && facts.leaderless().all(|(member, _)| member != Some(*at))
+    };
+    voters(facts).filter(may_serve).count() >= quorum(voters(facts).count())
 }
 
 /// Whether several voters were asked and all failed, for another reason than the asker's own

@@ -104,6 +104,12 @@ impl Facts {
         probes.all(|probe| probe.reach == first.reach).then_some(first)
     }
 
+    /// Whether a member answered a request with a TLS alert, which shows that it runs.
+    pub fn rejects_asker(&self, at: MemberIndex) -> bool {
+        let mut failed = self.probes_of(at).filter(|probe| probe.reach == Reach::Failed);
+        failed.any(|probe| probe.quote.excerpt().raw().contains(" alert "))
+    }
+
     /// Returns the first request to a member that shows no sign of life, if all ended in `reach`.
     pub fn only_reached(&self, at: MemberIndex, reach: Reach) -> Option<&Probe> {
         let is_alive = self.member(at)?.runs.is_some()

@@ -9,7 +9,10 @@ use logs::{MIN_ELECTIONS, by_log_alone, failed_elections, finds_no_leader};
 use past::{crashed_together, leaderless_earlier, past_outage, stopped_together};
 
 use super::prelude::*;
-use crate::facts::{Failure, Probe, Reach};
+use crate::{
+    facts::{Failure, Probe, Reach},
+    state::impact::may_serve_without_asker,
+};
 
 /// Whether a member's connections were closed, as the kernel does when a process exits. A partition
 /// causes timeouts instead, and a failed lookup says nothing about the member.
@@ -104,8 +107,7 @@ fn at_the_end(facts: &Facts) -> RuleResult {
     }
     let leaderless = leaderless(facts);
     let lost = facts.lost_links();
-    let mut missing = without_waiting(facts, missing(facts, &leaderless, &lost), voters);
-    missing.retain(|at| is_confirmed_down(facts, *at) || !rejects_asker(facts, *at));
+    let missing = without_waiting(facts, missing(facts, &leaderless, &lost), voters);
     let too_many = is_quorum_lost(voters, missing.len());
     let mut unavailable = unavailable(facts);
     let unstarted = facts
@@ -165,6 +167,9 @@ fn at_the_end(facts: &Facts) -> RuleResult {
         && in_vain.is_empty()
         && !missing.iter().any(is_known_down)
     {
+        return RuleResult::Unknown(leaderless_alone(facts, &leaderless));
+    }
+    if may_serve_without_asker(facts) {
         return RuleResult::Unknown(leaderless_alone(facts, &leaderless));
     }
     let of_missing = missing
@@ -329,12 +334,6 @@ fn leaderless_alone(facts: &Facts, leaderless: &[Evidence]) -> Option<OpenQuesti
 /// Returns the evidence of members that report having no leader.
 fn leaderless(facts: &Facts) -> Vec<Evidence> {
     facts.leaderless().map(|(at, quote)| member_evidence(facts, at, quote)).collect()
-}
-
-/// Whether the member sent a TLS alert. It runs, and may have a quorum without the asking host.
-fn rejects_asker(facts: &Facts, at: MemberIndex) -> bool {
-    let mut failed = facts.probes_of(at).filter(|probe| probe.reach == Reach::Failed);
-    failed.any(|probe| probe.quote.excerpt().raw().contains(" alert "))
 }
 
 /// Whether a query to the member failed on a certificate. etcd is then running, and the fault is in

@@ -136,14 +136,15 @@ fn a_serving_member_whose_peer_port_refuses_is_not_down() {
 }
 
 #[test]
-fn a_member_that_rejects_the_own_certificate_is_not_missing_from_the_quorum() {
-    let refused = "curl: (7) Failed to connect to 10.0.0.2 port 2379: Connection refused";
-    let is_lost = |error: &str| {
-        let found = active(&Bundle::new(&[]).fails(2, refused).fails(3, error).diagnose());
-        found.iter().any(|it| it.starts_with("quorum.lost"))
+fn a_majority_that_rejects_the_own_certificate_is_no_outage() {
+    let impact = |error: &str| {
+        let own = r#"{"health":"false","reason":"RAFT NO LEADER"}"#;
+        let bundle =
+            Bundle::new(&[]).with("http/health.json", "curl https://10.0.0.1:2379/health", own);
+        bundle.fails(2, error).fails(3, error).diagnose().verdict.impact
     };
-    assert!(is_lost(&refused.replace("0.2", "0.3")));
-    assert!(!is_lost("curl: (56) OpenSSL SSL_read: SSL routines::sslv3 alert bad certificate"));
+    assert_eq!(impact("curl: (28) SSL connection timeout"), Impact::Outage);
+    assert_ne!(impact("curl: (56) OpenSSL SSL_read: sslv3 alert bad certificate"), Impact::Outage);
 }
 
 /// Adds one connection from m1 to m3, with its figures in both samples.
