@@ -156,12 +156,16 @@ fn with_connection(before: &str, after: &str) -> Bundle {
     bundle.with("host/peer-connections-2.txt", "ss -tni", &sample(after))
 }
 
+fn stalled(figures: &str) -> String {
+    figures.replace("retrans:0/", "backoff:5 retrans:1/")
+}
+
 #[test]
 fn a_connection_that_catches_up_after_a_cut_shows_no_loss() {
     let before = "bytes_acked:9000 data_segs_out:900 retrans:0/5";
     let after = "bytes_acked:9900 data_segs_out:990 retrans:0/20";
     assert_says(&with_connection(before, after).diagnose(), "15 of 90");
-    assert!(active(&with_connection(&format!("backoff:5 {before}"), after).diagnose()).is_empty());
+    assert!(active(&with_connection(&stalled(before), after).diagnose()).is_empty());
 }
 
 #[test]
@@ -173,7 +177,7 @@ fn earlier_losses_are_a_past_fault_unless_the_connection_is_dead() {
     };
     let figures = "bytes_acked:9000 data_segs_out:900 retrans:0/60";
     assert!(has_past_loss(figures));
-    assert!(!has_past_loss(&format!("backoff:5 {figures}")));
+    assert!(!has_past_loss(&stalled(figures)));
 }
 
 #[test]
@@ -200,7 +204,8 @@ fn a_cut_ends_once_the_complaints_stop_and_the_peer_port_answers() {
                  not connect: dial tcp 10.0.0.3:2380: connect: invalid argument\n"
             )
         };
-        let log = [last - 10, last - 5, last].map(line).concat();
+        let linked = "2026-03-09T10:20:00+0000 m1 etcd[81]: peer 3d01e4 became active\n";
+        let log = linked.to_owned() + &[last - 10, last - 5, last].map(line).concat();
         active(&bundle.with("journal/etcd.log", "journalctl -u etcd", &log).diagnose())
     };
     let timed_out = "curl: (28) Connection timed out after 2001 milliseconds";

@@ -40,7 +40,9 @@ fn requests_that_only_waited_for_a_leader_do_not_lead_once_it_is_back() {
     let timeout = r#""timed out waiting for read index response (local node might have slow network)","timeout":"7s""#;
     let election = r#""a1 is starting a new election at term 2""#;
     let verdict = |from: i64, until: i64| {
-        let log = MadeUpLog::of(1).line(600, "info", r#""raft.node: a1 lost leader a2 at term 2""#);
+        let log =
+            MadeUpLog::of(1).line(1, "info", r#""raft.node: a1 elected leader a2 at term 2""#);
+        let log = log.line(600, "info", r#""raft.node: a1 lost leader a2 at term 2""#);
         let log = (600..660).step_by(5).fold(log, |log, at| log.line(at, "info", election));
         let log = (from..=until).step_by(5).fold(log, |log, at| log.line(at, "warn", timeout));
         let text = log.line(660, "info", r#""raft.node: a1 elected leader a2 at term 3""#).text();
