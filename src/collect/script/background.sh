@@ -30,6 +30,7 @@ background_row() {
 
 # Waits for the earlier background rows that the current row needs, or that are in its queue.
 await_turn() {
+  [ -n "$pending" ] || return 0
   case $how in *needs=*) wanted_rows=$(printf '%s' "${how#*needs=}" | tr + ' ') ;; *) wanted_rows='' ;; esac
   for earlier in $pending; do
     is_wanted=''

@@ -57,7 +57,8 @@ from() { awk -v from="$1" '{ print $0 "\t" from }'; }
 setting() { said_in "$help/server" "$1"; }
 client() { said_in "$help/client" "$1"; }
 said_in() {
-  line=$(awk -F "$tab" -v name="$2" '$1 == name && $2 != "" { print $2 FS $3; exit }' "$1")
+  line=''
+  [ ! -s "$1" ] || line=$(awk -F "$tab" -v name="$2" '$1 == name && $2 != "" { print $2 FS $3; exit }' "$1")
   value=${line%%"$tab"*} from=${line#*"$tab"}
   [ -n "$value" ]
 }

@@ -7,6 +7,7 @@ rows='
 # Runs the table. Each variable holds one value per line, so values may contain spaces.
 the_plan() {
   blanks=$IFS how='' values=''
+  clean_words=$(printf '%s\n' "$rows" | awk '$1 != "#" { for (i = 8; i <= NF; i++) if (!seen[$i]++) print $i }' | json)
   IFS=$newline
   set -f
   for line in $rows; do

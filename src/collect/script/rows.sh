@@ -7,6 +7,7 @@ row() {
   case $kind$does in logsread) kind=log does=logs ;; logs*) kind=log ;; esac
   case $how$does in *runs*read) does=logs ;; esac
   case $how in *needs=*) its_needs=${how#*needs=} ;; esac
+  case $how in *optional*) absent=skipped ;; *) absent='not found' ;; esac
   state='' why='' code='' signal='' begun='' ms='' bytes='' sum='' err_bytes='' err_sum='' cut=''
   its_denial=$denial denial=''
   if [ -n "$dry" ]; then
@@ -34,8 +35,6 @@ left_out() {
 }
 
 settle() { state=$1 why=$2; }
-
-absent() { case $how in *optional*) echo skipped ;; *) echo 'not found' ;; esac }
 
 row_now() {
   stand_back
@@ -66,10 +65,10 @@ row_now() {
     if [ -n "$first_pid" ] && [ -d "$root/proc/$first_pid" ]; then settle skipped @RUNNING@; else settle skipped @CANNOT_READ_FILES@ && unread_files=$why; fi
     return
   elif [ "$does" = run ] && ! program "${1##*/}"; then
-    settle "$(absent)" "there is no $1 in PATH or the usual folders"
+    settle "$absent" "there is no $1 in PATH or the usual folders"
     return
   fi
-  mkdir -p "${out%/*}"
+  [ -d "${out%/*}" ] || mkdir -p "${out%/*}"
   begun=$(stamp) began_at=$now
   attend "$@"
   # curl before 7.33, as on CentOS 7, refuses this flag and speaks only HTTP/1.1.
@@ -106,6 +105,7 @@ least_room() {
 # Whether none of the rows that this one needs got a response.
 is_in_vain() {
   in_vain=''
+  [ "$silent" != ' ' ] || return 1
   for needed in $(printf '%s' "$its_needs" | tr + ' '); do
     needed=$(printf '%s' "$silent" | tr ' ' '\n' | grep "/${needed}[.]")
     if [ -z "$needed" ]; then return 1; fi
@@ -212,11 +212,11 @@ older() {
 
 # Runs or reads a row within its timeout. Uses its own watchdog, since `timeout` may be missing: SIGTERM, then SIGKILL, children included.
 attend() {
-  rm -f "$help"/pid "$help"/code "$help"/late "$help"/count "$help"/error
+  rm -f "$help"/pid "$help"/code "$help"/late "$help"/count "$help"/error "$err"
   limit=$(((deadline_at - now) / 100))
   if [ "$within" -lt "$limit" ]; then limit=$within; fi
   (
-    { { start "$@" 2>&3 3>&- | kept 3>&- >"$out"; } 3>&1 | { head -c @COMPLAINTS@ && cat >/dev/null; } | cut_secrets >"$err"; }
+    { { start "$@" 2>&3 3>&- | kept 3>&- >"$out"; } 3>&1 | keep_complaints; }
   ) </dev/null 2>/dev/null &
   all=$!
   watchdog "$limit" "$all" </dev/null 3>&2 >/dev/null 2>&1 &
@@ -234,8 +234,17 @@ attend() {
   fi
   kill "$dog" 2>/dev/null
   wait "$dog" 2>/dev/null
-  dog=''
-  code=$(cat "$help/code" 2>/dev/null)
+  dog='' code=''
+  read -r code 2>/dev/null <"$help/code"
+}
+
+# Stores the redacted start of standard error. Most rows have none, and starting the redaction costs more than their command.
+keep_complaints() {
+  # The dot preserves the final newlines.
+  complaints=$(head -c @COMPLAINTS@ && echo .)
+  [ "$complaints" != . ] || return 0
+  printf '%s' "${complaints%.}" | cut_secrets >"$err"
+  cat >/dev/null
 }
 
 start() {
@@ -358,7 +367,7 @@ with_words() {
 }
 
 counted() {
-  { { tee /dev/fd/4 | case $keep in newest | landmarks) turned ;; *) cat ;; esac | { cut_secrets || : >"$help/full"; } >&5; } 4>&1 |
+  { { tee /dev/fd/4 | case $keep in newest | landmarks) turned | cut_secrets ;; *) cut_secrets ;; esac >&5 || : >"$help/full"; } 4>&1 |
     wc -c >"$help/count"; } 5>&1
 }
 
@@ -384,12 +393,15 @@ unwritable() {
 
 # Truncates oversized output at a line boundary, and removes empty files.
 tidy() {
-  count=$(tr -d ' ' <"$help/count" 2>/dev/null)
+  count=0 bytes=0 err_bytes=0
+  read -r count 2>/dev/null <"$help/count"
   if [ "${count:-0}" -gt "$cap" ]; then
     case $keep in head) edge=\$d cut=first ;; tail) edge=1d cut=last ;; *) edge='' cut=newest ;; esac
     if ! sed "$edge" "$out" >"$help/part" || ! mv "$help/part" "$out"; then unwritable; fi
   fi
-  bytes=$(size_of "$out") err_bytes=$(size_of "$err")
+  # The sum drops the blanks that some versions of wc print.
+  if [ -s "$out" ]; then bytes=$(($(wc -c <"$out") + 0)); fi
+  if [ -s "$err" ]; then err_bytes=$(($(wc -c <"$err") + 0)); fi
   if [ -n "$cut" ]; then cut="the $cut $bytes bytes were kept"; fi
   if [ "$bytes" -gt 0 ]; then sum_of "$out"; else rm -f "$out"; fi
   if [ "$err_bytes" -gt 0 ]; then
@@ -397,7 +409,7 @@ tidy() {
     sum_of "$err"
     err_sum=$sum sum=$body_sum
   else
-    rm -f "$err"
+    [ ! -e "$err" ] || rm -f "$err"
     err_bytes=''
   fi
 }
@@ -434,15 +446,15 @@ judge() {
     if [ "$1$code" = journalctl1 ] && complains -v -e '^$' @JOURNAL_NOTICES@; then answer=''; fi
   fi
   is_empty=''
-  if [ "$bytes" = 0 ] || [ "$(head -c 64 "$out")" = '-- No entries --' ]; then is_empty=yes; fi
+  if [ "$bytes" = 0 ] || { [ "$bytes" -le 64 ] && [ "$(cat "$out")" = '-- No entries --' ]; }; then is_empty=yes; fi
   # The etcdctl client library logs a refusal even when etcdctl treats it as a valid response, since it proves that the member is reachable.
   is_told=''
   if [ "$kind" = etcdctl ] && [ -n "$answer" ] && [ -z "$is_empty" ]; then is_told=yes; fi
   if [ -z "$is_told" ] && complains @DENIED@; then
     settle denied "$(first_words)"
   elif [ -n "$is_empty" ] && complains @NO_JOURNAL@; then
-    settle "$(absent)" "$(first_words)"
-  elif [ "$(absent)" = skipped ] && complains @NOT_HERE@; then
+    settle "$absent" "$(first_words)"
+  elif [ "$absent" = skipped ] && complains @NOT_HERE@; then
     settle skipped "$(first_words)"
   elif [ -z "$answer" ]; then
     words=$(first_words)
@@ -459,7 +471,7 @@ judge_read() {
   why=${words% }
   case $bytes$words in
     *'ermission denied'*) state=denied ;;
-    0*'No such file'*) state=$(absent) ;;
+    0*'No such file'*) state=$absent ;;
     0?*) state=failed ;;
     0) state=empty ;;
     *) state=collected ;;
@@ -547,9 +559,10 @@ write_row() {
   # A URL in the reason may contain a password.
   case $why in *@*) why=$(printf '%s\n' "$why" | cut_secrets) ;; esac
   {
+    printf '    '
     planned "$@"
     printf ',"state":"%s"' "$state"
-    if [ -n "$why" ]; then printf ',"why":%s' "$(printf '%s\n' "$why" | json)"; fi
+    if [ -n "$why" ]; then print_words ',"why":' '' "$why"; fi
     if [ -n "$code" ]; then printf ',"exit_code":%s' "$code"; fi
     if [ -n "$signal" ]; then printf ',"signal":%s' "$signal"; fi
     if [ -n "$begun" ]; then printf ',"started":"%s"' "$begun"; fi
@@ -585,10 +598,10 @@ count_row() {
 }
 
 planned() {
-  printf '    {"path":"nodes/%s/%s","kind":"%s"' "$node" "$path" "$kind"
+  printf '{"path":"nodes/%s/%s","kind":"%s"' "$node" "$path" "$kind"
   case $does in
     run)
-      printf ',"argv":[%s]' "$(printf '%s\n' "$@" | json)"
+      print_words ',"argv":[' ']' "$@"
       case $api$cri_config in
         '' | none) ;;
         [23]) printf ',"env":{"ETCDCTL_API":"%s"}' "$api" ;;
@@ -596,12 +609,12 @@ planned() {
       esac
       ;;
     excerpt) printf ',"reads":[%s]' "$(printf '%s\n' "$1" | tr '\011' '\n' | json)" ;;
-    read | logs | figures) printf ',"reads":[%s]' "$(printf '%s\n' "$@" | json)" ;;
+    read | logs | figures) print_words ',"reads":[' ']' "$@" ;;
   esac
 }
 
 dry_row() {
-  planned "$@" | sed 's/^ *//'
+  planned "$@"
   printf ',"when":"%s","seconds":%s,"keep":"%s:%s","how":"%s"' "$when" "$within" "$keep" "$cap" "$how"
   case $does in
     missed | skipped) printf ',"why":"%s"' "$1" ;;

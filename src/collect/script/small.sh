@@ -53,8 +53,6 @@ now() {
 
 stamp() { date -u +%Y-%m-%dT%H:%M:%SZ; }
 
-size_of() { if [ -s "$1" ]; then wc -c <"$1" | tr -d ' '; else echo 0; fi; }
-
 # Sets $sum to the SHA-256 of a file, or to empty if no tool for that is installed.
 sum_of() {
   case $hasher in
@@ -67,14 +65,42 @@ sum_of() {
   sum=${sum%% *}
 }
 
-# Converts lines to comma-separated JSON strings.
+# Converts lines to redacted, comma-separated JSON strings.
 json() {
-  cut_secrets | tr '\011' ' ' | tr -d '\000-\010\013-\037\177' | tr '\200-\377' '[?*]' |
-    sed -e 's/[\\"]/\\&/g' -e 's/.*/"&"/' -e '$!s/$/,/' | tr -d '\n'
+  comma=''
+  cut_secrets | while IFS= read -r string; do
+    case $string in *[!\ -~]* | *\\* | *\"*) string=$(printf '%s\n' "$string" | json_escaped) ;; esac
+    printf '%s"%s"' "$comma" "$string"
+    comma=,
+  done
+}
+
+json_escaped() { tr -d '\000-\010\013-\037\177' | tr '\011\200-\377' ' [?*]' | sed 's/[\\"]/\\&/g'; }
+
+# print_words BEFORE AFTER WORD...: prints the words as `json` does. Starting the redaction costs more than most commands, so it is left
+# out if each word has come out of it before. $clean_words holds those words, as JSON strings.
+print_words() {
+  opening=$1 closing=$2 strings=''
+  shift 2
+  for string; do
+    if ! is_clean "$string"; then
+      strings=$(printf '%s\n' "$@" | json)
+      clean_words=$strings,$clean_words
+      break
+    fi
+    strings=${strings:+$strings,}\"$string\"
+  done
+  printf '%s%s%s' "$opening" "$strings" "$closing"
+}
+
+is_clean() {
+  case $1 in *\\* | *\"*) return 1 ;; esac
+  case ,$clean_words, in *,\""$1"\",*) ;; *) return 1 ;; esac
 }
 
 # Converts text to a safe file name, replacing unsafe characters with _.
 file_name() {
+  case $1 in *[!A-Za-z0-9_.-]*) ;; *) printf '%.64s\n' "$1" && return ;; esac
   printf '%s\n' "$1" | sed -e 's#^[a-z]*://##' -e 's#^.*@\([^@]*:[0-9]*\)$#\1#' -e 's/[^A-Za-z0-9_.@-]/_/g' -e 's/^\(.\{1,64\}\).*/\1/'
 }
 
