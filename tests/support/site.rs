@@ -294,7 +294,8 @@ pub(crate) fn await_condition(what: &str, mut is_so: impl FnMut() -> bool) {
     let begun = Instant::now();
     while !is_so() {
         assert!(begun.elapsed() < Duration::from_secs(120), "waited in vain for {what}");
-        std::thread::yield_now();
+        // A busy loop would take a processor from the awaited program and from the other suites.
+        std::thread::sleep(Duration::from_millis(2));
     }
 }
 
