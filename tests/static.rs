@@ -10,6 +10,7 @@ use std::{
     fs,
     path::PathBuf,
     process::{Command, Output},
+    sync::LazyLock,
 };
 
 use serde_json::Value;
@@ -158,6 +159,10 @@ fn its_version_names_the_commit_and_the_target() {
     assert_eq!(String::from_utf8_lossy(&version.stdout), expected);
 }
 
+/// The packages that the tests share, because compressing them takes long.
+static PACKAGES: LazyLock<Vec<(std::ffi::OsString, Vec<u8>)>> =
+    LazyLock::new(|| build_packages_with("umask 022"));
+
 /// Runs `release/pack` after the given shell settings, and returns the names and contents of the
 /// packages.
 fn build_packages_with(settings: &str) -> Vec<(std::ffi::OsString, Vec<u8>)> {
@@ -182,10 +187,8 @@ fn build_packages_with(settings: &str) -> Vec<(std::ffi::OsString, Vec<u8>)> {
 #[test]
 #[ignore = "needs the static binary, nfpm and git: tests/run runs it"]
 fn its_packages_have_the_same_bytes_whenever_and_by_whomever_they_are_made() {
-    let (one, other) = (
-        build_packages_with("umask 022"),
-        build_packages_with("umask 077; export TZ=Asia/Tokyo LANG=zh_CN.UTF-8"),
-    );
+    let (one, other) =
+        (&*PACKAGES, build_packages_with("umask 077; export TZ=Asia/Tokyo LANG=zh_CN.UTF-8"));
     assert_eq!(one.len(), 3);
     for ((name, bytes), again) in one.iter().zip(&other) {
         assert!(
@@ -211,11 +214,9 @@ fn its_packages_install_work_and_remove_themselves_whole() {
     let binary = binary().to_string_lossy().into_owned();
     let packages = tempfile::tempdir().unwrap();
     let folder = packages.path().to_string_lossy().into_owned();
-    let packed = run(
-        &format!("{top}/release/pack"),
-        &["x86_64", &binary, &format!("{top}/LICENSE"), &folder],
-    );
-    assert!(packed.status.success(), "{}", describe_output(&packed));
+    for (name, bytes) in &*PACKAGES {
+        fs::write(packages.path().join(name), bytes).unwrap();
+    }
 
     let version = env!("CARGO_PKG_VERSION");
     let (deb, rpm) = (

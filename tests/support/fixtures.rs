@@ -41,15 +41,20 @@ pub(crate) fn sample() -> Vec<PathBuf> {
     cases
 }
 
-/// The diagnosis of the fixture with this name. Each fixture is analysed once per test process.
+/// The diagnosis of the fixture with this name.
 pub(crate) fn fixture(name: &str) -> Diagnosis {
+    diagnosis_of(Path::new(name)).clone()
+}
+
+/// The diagnosis of the fixture whose path ends so. Each fixture is analysed once per test process.
+pub(crate) fn diagnosis_of(path: &Path) -> &'static Diagnosis {
     static CACHE: LazyLock<BTreeMap<PathBuf, OnceLock<Diagnosis>>> =
         LazyLock::new(|| all().into_iter().map(|folder| (folder, OnceLock::new())).collect());
     let (folder, diagnosis) =
-        CACHE.iter().find(|(folder, _)| folder.ends_with(name)).expect("the fixture exists");
+        CACHE.iter().find(|(folder, _)| folder.ends_with(path)).expect("the fixture exists");
     let diagnose = || {
         analyze::analyze(&[Input::Path(folder.clone())], &Limits::default(), &EN)
             .expect("the fixture can be read")
     };
-    diagnosis.get_or_init(diagnose).clone()
+    diagnosis.get_or_init(diagnose)
 }

@@ -61,7 +61,8 @@ fn every_fixture_has_the_same_causes_and_episodes_if_a_shell_starts_etcd() {
             continue;
         }
         renamed_fixtures += 1;
-        let [before, after] = [&files, &renamed].map(|files| outline(&diagnose_files(files)));
+        let [before, after] =
+            [fixtures::diagnosis_of(folder), &diagnose_files(&renamed)].map(outline);
         if before != after {
             differing.push(format!("{}:\n  {before:?}\n  {after:?}", folder.display()));
         }

@@ -3,7 +3,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "a test of the schema reads the schema")]
 
-use std::{fs, path::Path};
+use std::{collections::BTreeMap, fs, path::Path};
 
 use etcd_triage::{analyze, render, rules::RULES, words::EN};
 use jsonschema::Validator;
@@ -75,30 +75,36 @@ fn assert_no_complaints(complaints: &[String]) {
     );
 }
 
-/// Adds an unknown field to each object in turn. Returns each object's JSON pointer with the
-/// changed document.
-fn with_unknown_field(whole: &Value) -> Vec<(String, Value)> {
-    let mut out = Vec::new();
-    let mut open = vec![String::new()];
-    while let Some(place) = open.pop() {
-        match whole.pointer(&place) {
+/// Returns the JSON pointers of all objects whose fields the schema must know.
+fn object_places(whole: &Value) -> Vec<String> {
+    let mut places = Vec::new();
+    let mut open = vec![(String::new(), whole)];
+    while let Some((place, value)) = open.pop() {
+        match value {
             // Each rule chooses its own keys here.
-            Some(Value::Object(_)) if place.ends_with("/numbers") => {}
-            Some(Value::Object(object)) => {
-                open.extend(object.keys().map(|key| format!("{place}/{key}")));
-                let mut changed = whole.clone();
-                if let Some(inside) = changed.pointer_mut(&place).and_then(Value::as_object_mut) {
-                    inside.insert("surprise".into(), json!(1));
-                }
-                out.push((place, changed));
+            Value::Object(_) if place.ends_with("/numbers") => {}
+            Value::Object(object) => {
+                open.extend(object.iter().map(|(key, inner)| (format!("{place}/{key}"), inner)));
+                places.push(place);
             }
-            Some(Value::Array(list)) => {
-                open.extend((0..list.len()).map(|at| format!("{place}/{at}")))
+            Value::Array(list) => {
+                open.extend(list.iter().enumerate().map(|(at, it)| (format!("{place}/{at}"), it)));
             }
             _ => {}
         }
     }
-    out
+    places
+}
+
+/// Adds an unknown field to the objects at `places`, and returns the places of the errors about it.
+fn places_of_surprises(validator: &Validator, whole: &Value, places: &[&String]) -> Vec<String> {
+    let mut changed = whole.clone();
+    for place in places {
+        let object = changed.pointer_mut(place).and_then(Value::as_object_mut).expect("an object");
+        object.insert("surprise".into(), json!(1));
+    }
+    let errors = validator.iter_errors(&changed).filter(|e| e.to_string().contains("surprise"));
+    errors.map(|e| e.instance_path().to_string()).collect()
 }
 
 #[test]
@@ -143,16 +149,21 @@ fn the_diagnosis_of_nothing_follows_the_schema() {
 fn a_field_that_the_schema_does_not_have_is_seen_in_every_object() {
     let validator = validator();
     let mut kinds = 0;
-    for diagnosis in diagnose_all_cases() {
-        for (place, json) in with_unknown_field(&diagnosis.json) {
-            kinds += 1;
-            let errors =
-                complaints(&validator, &LabeledDiagnosis { label: diagnosis.label.clone(), json });
-            assert!(
-                errors.iter().any(|s| s.contains("surprise")),
-                "{}: a new field at `{place}` is not seen: {errors:?}",
-                diagnosis.label
-            );
+    for LabeledDiagnosis { label, json } in diagnose_all_cases() {
+        let places = object_places(&json);
+        kinds += places.len();
+        // Objects of one depth do not contain each other, so one validation tries them all.
+        let mut by_depth: BTreeMap<usize, Vec<&String>> = BTreeMap::new();
+        for place in &places {
+            by_depth.entry(place.matches('/').count()).or_default().push(place);
+        }
+        for places in by_depth.values() {
+            let seen = places_of_surprises(&validator, &json, places);
+            // Within `oneOf` the error has the place of an outer object, so these are tried alone.
+            for place in places.iter().copied().filter(|place| !seen.contains(place)) {
+                let alone = places_of_surprises(&validator, &json, &[place]);
+                assert!(!alone.is_empty(), "{label}: a new field at `{place}` is not seen");
+            }
         }
     }
     assert!(kinds > 100, "only {kinds} objects were tried");

@@ -7,11 +7,13 @@
 use std::{
     collections::BTreeMap,
     fs,
+    io::BufRead,
     path::{Path, PathBuf},
 };
 
 use etcd_triage::{
     bundle::Manifest,
+    diagnosis::Diagnosis,
     redact::{Content, Hide, Masks, detect_secret},
     render,
     words::EN,
@@ -19,12 +21,18 @@ use etcd_triage::{
 use serde_json::Value;
 
 use crate::analysis::diagnose_files;
+use crate::fixtures::diagnosis_of;
 use crate::recorded::files_of;
 
 type Files = Vec<(String, Vec<u8>)>;
 
-fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
-    bytes.split_inclusive(|b| *b == b'\n')
+/// Splits after each newline. Tests are not optimized, so a loop over all bytes would be slow.
+fn lines(mut bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
+    std::iter::from_fn(move || {
+        let start = bytes;
+        let length = bytes.skip_until(b'\n').unwrap();
+        start.get(..length).filter(|line| !line.is_empty())
+    })
 }
 
 /// Learns the names in all files before any is masked, as `collect --redact` does.
@@ -60,7 +68,9 @@ fn masked(masks: &Masks, files: &Files) -> Files {
     let mask = |text: &[u8]| masks.mask(text, &mut BTreeMap::new()).into_owned();
     let mut files: Files = files
         .iter()
-        .map(|(path, bytes)| (renamed(masks, path), lines(bytes).flat_map(mask).collect()))
+        .map(|(path, bytes)| {
+            (renamed(masks, path), lines(bytes).map(mask).collect::<Vec<_>>().concat())
+        })
         .collect();
     // Update the file sizes in each manifest.
     let lengths: BTreeMap<String, u64> =
@@ -83,17 +93,16 @@ fn masked(masks: &Masks, files: &Files) -> Files {
     files
 }
 
-fn report(files: Files) -> (String, Value) {
-    let diagnosis = diagnose_files(&files);
+fn report(diagnosis: &Diagnosis) -> (String, Value) {
     let (mut text, mut json) = (Vec::new(), Vec::new());
-    render::text::write(&diagnosis, &EN, 100, &mut text).unwrap();
-    render::json::write(&diagnosis, &mut json).unwrap();
+    render::text::write(diagnosis, &EN, 100, &mut text).unwrap();
+    render::json::write(diagnosis, &mut json).unwrap();
     (String::from_utf8(text).unwrap(), serde_json::from_slice(&json).unwrap())
 }
 
 fn unmasked(masks: &Masks, text: &str) -> String {
     String::from_utf8(
-        lines(text.as_bytes()).flat_map(|line| masks.unmask(line).into_owned()).collect(),
+        lines(text.as_bytes()).map(|line| masks.unmask(line)).collect::<Vec<_>>().concat(),
     )
     .unwrap()
 }
@@ -153,8 +162,8 @@ fn complaints(fixture: &Path) -> Vec<String> {
     if masked(&masks, &shared) != shared {
         failures.push("a second pass changes something".to_owned());
     }
-    let (_, mut plain) = report(files.clone());
-    let (_, hidden) = report(shared);
+    let (_, mut plain) = report(diagnosis_of(fixture));
+    let (_, hidden) = report(&diagnose_files(&shared));
     let mut back: Value = serde_json::from_str(&unmasked(&masks, &hidden.to_string())).unwrap();
     normalize(&mut plain);
     normalize(&mut back);
