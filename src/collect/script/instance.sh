@@ -36,7 +36,7 @@ find_definitions() {
     "$help/usual" >>"$help/definition.1"
 }
 
-field() { sed -n "$1p" "$help/definitions" | cut -f "$2"; }
+field() { awk -F "$tab" -v n="$1" -v column="$2" 'NR == n { print $column }' "$help/definitions"; }
 definition_named() { name=$1 awk -F "$tab" '$1 == ENVIRON["name"] { print NR; exit }' "$help/definitions"; }
 is_for_events() { case $(field "$1" 1 | sed 's#.*/##') in *events*) ;; *) return 1 ;; esac }
 is_embedded() { has_word "$embedded_pids" "$1"; }
@@ -166,6 +166,7 @@ of_k3s() { path=$(moved @K3S_CONFIG@) && of_yaml <"$root$path" | from "$path" | 
 
 # rancher_folder DISTRIBUTION UNIT: prints the data-dir of k3s or RKE2: its flag, or else the value in the last file that has it.
 rancher_folder() {
+  if [ ! -e "$root/etc/rancher/$1" ] && [ -z "$(files_of_unit "$2")" ]; then echo "@RANCHER@/$1" && return; fi
   {
     # Rancher writes JSON. A line with = is a flag for another program, as in etcd-arg.
     rancher_configs "$1" | while read -r path; do cat "$root$path" && echo; done | sed 's/data-dir=//g' | paths_after data-dir

@@ -88,6 +88,7 @@ files_of_unit() (
       if is_there "${path#"$root"}/$1"; then add_file wanted-by - "${path#"$root"}/$1"; fi
     done
   done
+  [ "$own" != "$newline" ] || return 0
   printf '%s\n' "$own" | texts | directives EnvironmentFile | expanded "$1" | sed -n 's#^-*/#/#p' |
     while IFS= read -r path; do matching "$path"; done | unique | add_files environment environment
 )
