@@ -141,7 +141,16 @@ fn a_majority_that_rejects_the_own_certificate_is_no_outage() {
         let own = r#"{"health":"false","reason":"RAFT NO LEADER"}"#;
         let bundle =
             Bundle::new(&[]).with("http/health.json", "curl https://10.0.0.1:2379/health", own);
-        bundle.fails(2, error).fails(3, error).diagnose().verdict.impact
+        let member = |n: u8| {
+            format!(
+                "{n}d01e4, started, m{n}, https://10.0.0.{n}:2380, https://10.0.0.{n}:2379, false\n"
+            )
+        };
+        let list = [1, 2, 3, 4, 5].map(member).concat();
+        let refused = "curl: (7) Failed to connect to 10.0.0.2 port 2379: Connection refused";
+        let five =
+            bundle.with("etcdctl/member-list.txt", "etcdctl member list", &list).fails(2, refused);
+        five.fails(3, error).fails(4, error).fails(5, error).diagnose().verdict.impact
     };
     assert_eq!(impact("curl: (28) SSL connection timeout"), Impact::Outage);
     assert_ne!(impact("curl: (56) OpenSSL SSL_read: sslv3 alert bad certificate"), Impact::Outage);
