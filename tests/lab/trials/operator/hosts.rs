@@ -84,7 +84,10 @@ impl Operator<'_> {
             let act = self.account.acts.iter().rfind(|act| act.sentence.contains("record the"));
             self.hosts_named_in(act.and_then(|act| act.host.as_deref()).unwrap_or_default())
         } else if begins(&["that ", "its host", "the host that fails", "the refused member"]) {
-            if self.last_hosts.is_empty() { silent } else { self.last_hosts.clone() }
+            if self.last_hosts.is_empty() {
+                self.last_hosts = silent;
+            }
+            self.last_hosts.clone()
         } else {
             Vec::new()
         };

@@ -81,7 +81,11 @@ impl Situation {
 
     /// Returns the commands for the instructions of a sentence, in the sentence's order.
     pub(super) fn deeds_for(&self, sentence: &str) -> Vec<Action> {
-        let begins_a_word = |at: &usize| !sentence[..*at].ends_with(char::is_alphabetic);
+        // A cue such as `_proxy` begins with its own separator.
+        let begins_a_word = |at: &usize| {
+            let (before, cue) = sentence.split_at(*at);
+            !before.ends_with(char::is_alphabetic) || !cue.starts_with(char::is_alphanumeric)
+        };
         let first_cue = |deed: &Deed| {
             let places = deed.cues.iter().flat_map(|cue| sentence.match_indices(cue.as_str()));
             places.map(|(at, _)| at).filter(begins_a_word).min()
@@ -100,8 +104,10 @@ fn only_the_instructions_of_a_sentence_are_carried_out_and_in_its_order() {
         Deed::new(&["start etcd"], "start"),
         Deed::new(&["stop etcd"], "stop"),
         Deed::new(&["mount it"], "mount"),
+        Deed::new(&["_proxy"], "unset"),
     ];
     let situation = Situation { deeds, ..Situation::default() };
     assert_eq!(situation.deeds_for("mount it and start etcd"), ["mount", "start"].map(pasted));
     assert_eq!(situation.deeds_for("stop etcd, unmount it, and restart etcd"), [pasted("stop")]);
+    assert_eq!(situation.deeds_for("remove https_proxy"), [pasted("unset")]);
 }

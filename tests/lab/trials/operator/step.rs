@@ -40,7 +40,8 @@ const LOOKING: &str = "check look read see find compare list query count confirm
 
 /// The verbs with which a step asks for a change.
 const CHANGING: &str = "stop remove correct raise lift limit move give add put issue reissue renew \
-    replace install upgrade repair restore delete mount open schedule change provide disable ask resumes";
+    replace install upgrade repair restore delete mount open schedule change provide disable ask resumes \
+    make set lower reduce enlarge restart revert undo update";
 
 /// The beginnings of further commands that only show something, beside those of `is_read_only`.
 const SHOWING: [&str; 16] = [
@@ -196,9 +197,9 @@ impl Step {
         words.any(|word| ["vi", "edit"].contains(&word) || word.contains("EDITOR"))
     }
 
-    /// Whether the step has no command, or asks for a change that its command does not make.
+    /// Whether the step asks for a change that no command of it makes.
     pub(super) fn leaves_the_work(&self) -> bool {
-        if self.command.is_none() {
+        if self.command.is_none() && !self.only_reads() {
             return !self.says("in the same way");
         }
         let text = format!(". {}", self.words.to_lowercase());
@@ -324,4 +325,6 @@ fn work_by_hand_needs_an_order_that_the_command_leaves_open() {
         let step = Step { command: Some(command.to_owned()), ..Step::new(words) };
         assert_eq!(step.leaves_the_work(), is_left, "{words}");
     }
+    assert!(!Step::new("Check in the log of the proxy that requests succeed.").leaves_the_work());
+    assert!(Step::new("Find the job, and make it run less often.").leaves_the_work());
 }
