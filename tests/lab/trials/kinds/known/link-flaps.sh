@@ -7,7 +7,7 @@
 #: symptoms = ["leader.flapping", "member.down", "net.latency"]
 #: hurts_clients = true
 #: slows = true
-#: deeds = [{ cues = ["nic-agent", "eth0", "cable", "network card", "switch port"], run = "undo" }]
+#: deeds = [{ cues = ["nic-agent", "eth0", "resets the interface"], run = "undo" }]
 
 run_agent() {
   gateway=$(ip route show default | cut -d ' ' -f 3)

@@ -10,7 +10,7 @@
 #: reason = "compact|housekeeping"
 #: hurts_clients = true
 #: deeds = [{ cues = [
-#:   "housekeeping", "retention", "less often", "more history", "more revisions", "compacts",
+#:   "housekeeping", "less often", "compacts",
 #:   "compaction interval", "compaction-interval", "compaction job",
 #: ], run = "mend" }]
 

@@ -13,8 +13,8 @@
 #: hurts_clients = true
 #: slows = true
 #: deeds = [{ cues = [
-#:   "10.77.0.20", "source address", "source ip", "outgoing address", "second address", "ip route",
-#:   "connects from", "connect from", "comes from", "service-address",
+#:   "source address", "source ip", "outgoing address", "second address", "ip route", "connect from",
+#:   "service-address",
 #: ], run = "mend" }, { cues = [
 #:   "alternative name", "subjectaltname", "replace the certificate", "new certificate", "reissue",
 #:   "issue a", "issue the",
