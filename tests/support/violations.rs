@@ -7,6 +7,8 @@ mod certainty;
 mod counts;
 #[path = "violations/edits.rs"]
 mod edits;
+#[path = "violations/events.rs"]
+mod events;
 #[path = "violations/measurements.rs"]
 mod measurements;
 #[path = "violations/network.rs"]
@@ -37,6 +39,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_lookups();
     report.check_steps();
     report.check_edits();
+    report.check_rhythms();
     report.check_last_line();
     report.check_certainty();
     report.check_upgrade_target();

@@ -1,6 +1,10 @@
 //! The happenings that share a row, and their figures.
 
-use std::{cmp::Reverse, collections::BTreeSet, time::Duration};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use jiff::{SignedDuration, Timestamp};
 
@@ -128,11 +132,27 @@ impl<'h> Group<'h> {
         self.all.iter().map(|it| it.importance).fold(self.first.importance, Importance::max)
     }
 
+    /// Returns the most starts or exits of one member. A reader takes their count literally, so it
+    /// must not be that of bursts.
+    fn most_runs(&self) -> usize {
+        use StoryKind as K;
+        if !matches!(self.first.kind, K::Start | K::FailedStart | K::Crash | K::OutOfMemory) {
+            return 0;
+        }
+        let mut counts: BTreeMap<&Who, u64> = BTreeMap::new();
+        for it in &self.all {
+            let count = counts.entry(&it.who).or_default();
+            *count = count.saturating_add(it.count);
+        }
+        counts.into_values().max().map_or(0, |most| usize::try_from(most).unwrap_or(usize::MAX))
+    }
+
     /// Returns the distance and the number of regular repeats: single ones, or else whole bursts.
     fn rhythm(&self) -> Option<(SignedDuration, usize)> {
         let blur = self.all.iter().map(|it| it.blur).max()?;
         let is_minor = self.importance() == Importance::Minor;
         let min_repeats = if is_minor { MANY_EPISODES } else { MIN_RECURRENCES };
+        let min_repeats = min_repeats.max(self.most_runs());
         let pauses =
             [SignedDuration::from_secs(1), MAX_GAP, QUIET_TIME, SignedDuration::from_hours(3)];
         // Wide slices have a rhythm of their own.
@@ -193,6 +213,7 @@ pub(super) fn distinct<T: Ord + Clone>(items: impl Iterator<Item = T>) -> Vec<T>
 
 /// Returns the median distance of sorted times, if it is regular by the measure of the report's
 /// episodes: two thirds of the distances are close to it, and none is over three times as long.
+/// So many repeats at that distance must also fit between the first time and the last.
 fn regular_distance(times: &[Timestamp]) -> Option<SignedDuration> {
     let pairs = times.iter().zip(times.iter().skip(1));
     let mut distances: Vec<_> = pairs.map(|(one, next)| next.duration_since(*one)).collect();
@@ -202,5 +223,8 @@ fn regular_distance(times: &[Timestamp]) -> Option<SignedDuration> {
         distance.saturating_sub(median).abs().saturating_mul(REGULAR_WITHIN_ONE_IN) <= median
     };
     let is_regular = distances.iter().filter(is_close).count() * 3 >= distances.len() * 2;
-    (is_regular && *distances.last()? <= median.saturating_mul(3)).then_some(median)
+    let span = times.last()?.duration_since(*times.first()?);
+    let mean = span.checked_div(i32::try_from(distances.len()).ok()?)?;
+    let fits = median.saturating_sub(mean).saturating_mul(REGULAR_WITHIN_ONE_IN) <= median;
+    (is_regular && fits && *distances.last()? <= median.saturating_mul(3)).then_some(median)
 }

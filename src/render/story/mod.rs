@@ -89,12 +89,15 @@ fn unstated_span_us(row: &StoryRow) -> Option<u64> {
 /// Returns the words of a row, with its end if it lasted.
 pub(super) fn sentence(axis: &TimeAxis, row: &StoryRow, words: &Words) -> String {
     let says = says(row);
-    let is_one_restart = row.kind == StoryKind::Restart && !row.has_breaks;
-    if is_one_restart || unstated_span_us(row).is_none() {
+    if unstated_span_us(row).is_none() {
         return says;
     }
     let time = time_after(axis, Some(row.from), row.until);
-    let text = if row.has_breaks { words.story_page.last_at } else { words.story_page.until };
+    let text = match row.kind {
+        _ if row.has_breaks => words.story_page.last_at,
+        StoryKind::Restart => words.story_page.running_again,
+        _ => words.story_page.until,
+    };
     fill(text, &Values::from([("says", says), ("time", time)]))
 }
 

@@ -215,6 +215,16 @@ fn a_crash_loop_is_one_row_with_its_rhythm_in_both_languages() {
 }
 
 #[test]
+fn a_crash_loop_that_backs_off_has_its_whole_count_and_no_rhythm() {
+    let log =
+        [110, 112, 116, 124, 140, 172].into_iter().fold(MadeUpLog::of(1).stop(100), |log, at| {
+            let log = log.line(at, "info", r#""starting an etcd server","name":"db-1""#);
+            log.line(at, "fatal", r#""failed to open WAL","error":"wal: file not found""#)
+        });
+    assert_eq!(rows(&folded(&[log]))[1], "110 db-1: failed to start: WAL file not found (6×)");
+}
+
+#[test]
 fn two_nights_stay_apart_with_the_first_member_in_front_and_a_window_shows_more() {
     let nights = |member, delays: [i64; 2]| {
         let first = [3600 + delays[0], DAY + 3600 + delays[1]];
