@@ -182,7 +182,9 @@ impl FindingBuilder {
         }
         let concerns_clients = rule.has_trait(Trait::OfClients);
         let clients = match (concerns_clients, self.variant) {
-            (true, _) => clients::behind_load(facts, rule.code, &self.evidence),
+            (true, _) => clients::behind_load(facts, rule.code, &self.evidence, |at| {
+                self.members.is_empty() || self.members.contains(&at)
+            }),
             (false, "client" | "client-over" | "stray" | "bare") => {
                 clients::named(&self.evidence, &self.clients)
             }

@@ -92,6 +92,7 @@ pub(in crate::rules) fn behind_load(
     facts: &Facts,
     code: Code,
     evidence: &[Evidence],
+    is_affected: impl Fn(MemberIndex) -> bool,
 ) -> Vec<Untrusted> {
     let mut clients = named(evidence, &super::applications::quoted_units(facts, evidence));
     if clients.is_empty() {
@@ -100,29 +101,32 @@ pub(in crate::rules) fn behind_load(
     if let Some((_, weight)) =
         BY_CONNECTIONS.iter().find(|(of, _)| clients.is_empty() && *of == code)
     {
-        clients = busy(facts, *weight);
+        // Load spreads through the cluster, but a connection takes a file only on its own member.
+        let connected = facts.connected().filter(|(shown, _)| {
+            code != Code::FD_EXHAUSTED
+                || super::tool_output::member_of(facts, shown).is_none_or(&is_affected)
+        });
+        clients = busy(connected.map(|(_, client)| client).collect(), *weight);
     }
     clients
 }
 
 /// Returns the clients with at least a quarter of the total weight, busiest first. If the list has
 /// no byte counts, connections are counted.
-fn busy(facts: &Facts, weight: Weight) -> Vec<Untrusted> {
-    let total = |weight: Weight| facts.connected().map(|(_, client)| weight(client)).sum::<u64>();
+fn busy(mut found: Vec<&Connected>, weight: Weight) -> Vec<Untrusted> {
+    let total = |weight: Weight| found.iter().copied().map(weight).sum::<u64>();
     let weight = if total(weight) > 0 { weight } else { |client: &Connected| client.connections };
     let all = total(weight);
-    let mut found: Vec<_> =
-        facts.connected().filter(|(_, client)| weight(client) * 4 >= all).collect();
-    found.sort_by_key(|(_, client)| std::cmp::Reverse(weight(client)));
+    // etcd's gateway connects to its own port, and a step may say to stop the client.
+    let is_etcd = |client: &Connected| client.process.as_ref().is_some_and(|it| it.raw() == "etcd");
+    found.retain(|client| weight(client) * 4 >= all && !is_etcd(client));
+    found.sort_by_key(|client| std::cmp::Reverse(weight(client)));
     let name = |client: &Connected| match &client.process {
         Some(process) => Untrusted::from(format!("{} on {}", process.raw(), client.address.raw())),
         None => client.address.clone(),
     };
-    let mut names: Vec<_> = found
-        .into_iter()
-        .filter(|(_, client)| !is_local(client.address.raw()))
-        .map(|(_, client)| name(client))
-        .collect();
+    let mut names: Vec<_> =
+        found.into_iter().filter(|client| !is_local(client.address.raw())).map(name).collect();
     names.dedup();
     names.truncate(MAX_CLIENTS);
     names

@@ -25,6 +25,9 @@ impl Report<'_> {
             }
             for step in steps {
                 self.expect(step["title"].is_string(), "a step has no title", &step["step"]);
+                let text = step["step"].as_str().unwrap_or_default();
+                let is_own_client = text.contains("connections (etcd on ");
+                self.expect(!is_own_client, "etcd is called its own client", &step["step"]);
             }
         }
     }
