@@ -62,7 +62,7 @@ const LIMITS: [Limit; 4] = [
             "pthread_create failed",
         ],
         least: 2 << 30,
-        reason: Reason::OutOfMemory,
+        reason: Reason::AddressSpace,
     },
 ];
 

@@ -62,6 +62,7 @@ reasons! {
     Watchdog "watchdog" CONFIG_INVALID,
     TimeLimit "time-limit" CONFIG_INVALID,
     OutOfMemory "out-of-memory" MEM_OOM,
+    AddressSpace "address-space" MEM_OOM,
     KilledUnderLimit "killed-under-limit" MEM_OOM,
     Threads "threads" CONFIG_THREAD_LIMIT,
     OpenFiles "open-files" FD_EXHAUSTED,
@@ -109,7 +110,7 @@ impl Reason {
             Self::NoNetwork => &[Code::CONFIG_PORT_IN_USE, Code::NET_PARTITION],
             Self::ProgramDenied => &[Code::CONFIG_INVALID],
             Self::Setup => &[Code::CONFIG_PERMISSION],
-            Self::OutOfMemory => &[Code::CONFIG_THREAD_LIMIT],
+            Self::OutOfMemory | Self::AddressSpace => &[Code::CONFIG_THREAD_LIMIT],
             Self::Paused => &[Code::NET_PARTITION, Code::FD_EXHAUSTED],
             _ => &[],
         }

@@ -30,8 +30,8 @@ fn with_streams(bundle: Bundle, trips_ms: [u32; 2], losses: [&str; 2], more: &st
 #[test]
 fn delay_and_loss_are_blamed_on_the_host_that_the_links_share() {
     for (trips, losses, member, words) in [
-        ([1, 230], ["", ""], "m3", "up to 230 ms"),
-        ([120, 230], ["", ""], "m1", "up to 230 ms"),
+        ([1, 230], ["", ""], "m3", "about 230 ms"),
+        ([120, 230], ["", ""], "m1", "about 230 ms"),
         ([1, 1], ["retrans:0/30", ""], "m2", "30 of 150"),
         ([1, 1], ["retrans:0/3 dsack_dups:3 rcv_ooopack:30", ""], "m2", "3 of 150"),
         ([1, 1], ["retrans:0/3 rcv_ooopack:40", "retrans:0/9 dsack_dups:9"], "m1", "12 of 300"),
