@@ -243,9 +243,9 @@ has_lasted() {
   (($(date +%s) - SINCE >= $1))
 }
 
-# retry COMMAND...: repeats a command until it succeeds, for up to a minute.
+# retry COMMAND...: repeats a command until it succeeds, for up to 90 s.
 retry() {
-  local end=$((SECONDS + 60))
+  local end=$((SECONDS + 90))
   until "$@"; do
     ((SECONDS < end)) || return 1
     sleep 1

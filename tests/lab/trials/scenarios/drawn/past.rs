@@ -118,5 +118,5 @@ fn upgrade(scene: &mut Scene, hosts: &[usize]) {
     }
     scene.site.version = version;
     scene.probe.follow(&scene.site);
-    script::run(scene, hosts[0], FILE, "await_success has_cluster_version");
+    script::run(scene, hosts[0], FILE, "retry has_cluster_version");
 }

@@ -2,19 +2,10 @@
 # Maintenance of a member, as etcd's operations guide describes it. These functions run on a host,
 # after kinds/on-host.sh.
 
-# await_success COMMAND...: gives up before the lab's limit for a script.
-await_success() {
-  local limit=$((SECONDS + 90))
-  until "$@"; do
-    ((SECONDS < limit)) || return 1
-    sleep 1
-  done
-}
-
 restart_member() {
   # The kubelet starts a stopped container again, and need not be restarted for that.
-  if [ "$PLATFORM" = kubeadm ]; then await_success stop_pod_container; else restart_etcd; fi
-  await_success serves
+  if [ "$PLATFORM" = kubeadm ]; then retry stop_pod_container; else restart_etcd; fi
+  retry serves
 }
 
 # Before it starts a changed pod, the kubelet waits most of a minute for an API server that lacks its
@@ -40,12 +31,12 @@ listed_column() {
 # add_again NAME: removes another member and adds it. Prints the new member's initial cluster.
 add_again() {
   local id url
-  await_success serves
+  retry serves
   id=$(listed_column "$1" 1)
   url=$(listed_column "$1" 4)
   # etcd refuses both changes until the remaining members have been connected for 5 s.
-  await_success ctl member remove "$id" >&2
-  await_success ctl member add "$1" --peer-urls "$url" >&2
+  retry ctl member remove "$id" >&2
+  retry ctl member add "$1" --peer-urls "$url" >&2
   ctl member list | awk -F ', ' -v name="$1" '{ print ($3 ? $3 : name) "=" $4 }' | paste -sd ,
 }
 
@@ -54,7 +45,7 @@ join_cluster() {
   set_flag initial-cluster "$1"
   set_flag initial-cluster-state existing
   start_etcd
-  await_success serves
+  retry serves
 }
 
 # upgrade_member VERSION ARCHIVE: takes the archive of pack-release.
@@ -76,8 +67,8 @@ upgrade_member() {
       ;;
   esac
   rm "$2"
-  await_success tells_version "\"etcdserver\":\"$1\""
-  await_success serves
+  retry tells_version "\"etcdserver\":\"$1\""
+  retry serves
 }
 
 tells_version() {
