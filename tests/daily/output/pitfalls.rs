@@ -332,7 +332,7 @@ fn beside_a_second_etcd_a_process_is_ended_only_if_it_has_the_data() {
     let mut evidence = on(platform("unmanaged"), cluster(3, 1, "3.5.30"));
     let place = DataPlace { has_other_etcd: true, ..DataPlace::default() };
     evidence.facts.data_places.insert(1, place);
-    assert_of_steps(&print_all(&evidence, false), runs("kill $pid"), |_, step, _| {
+    assert_of_steps(&print_all(&evidence, false), runs("kill \"$pid\""), |_, step, _| {
         command(step).contains("$(readlink -m ")
     });
 }
