@@ -494,8 +494,13 @@ main() {
 @LANDMARKS@
 END
   find_definitions
-  find_processes
-  choose_instance
+  # An etcd that crashes at each start can end while it is read, and would hide its unit or container.
+  for _ in 1 2 3 4 5; do
+    find_processes
+    choose_instance
+    at=$root/proc/$first_pid
+    if [ -z "$first_pid" ] || { [ -d "$at" ] && is_member; }; then break; fi
+  done
   if [ -n "$given_instance" ]; then note "instance: $given_instance (flag)"; fi
   describe_choice >>"$help/found"
   if [ -n "$kept_pids" ]; then note "etcd: ${embedded:+within }process $(printf '%s' "$kept_pids" | sed 's/,/, /g')"; else note 'etcd: no process found'; fi

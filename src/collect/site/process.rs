@@ -289,7 +289,8 @@ fn process(root: &Path, folder: &Path, pid: u32, wanted: fn(&str) -> bool) -> Op
         .iter_mut()
         .filter(|(name, value)| PATH_SETTINGS.contains(&name.as_str()) && !value.is_empty());
     paths.for_each(|(_, path)| *path = started_in(path));
-    Some(process)
+    // An etcd that crashes at each start can end while it is read, and would hide its definition.
+    (files::exists(folder) && !is_zombie(folder)).then_some(process)
 }
 
 /// Whether a process is in a different network namespace from this one. False if permissions hide
