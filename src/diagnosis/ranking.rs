@@ -111,7 +111,7 @@ fn link_causes(findings: &mut [Finding], kin: &dyn Kinship) {
             let mut causes: Vec<&Finding> =
                 findings.iter().filter(|cause| accounts_for(cause, symptom, kin)).collect();
             causes.sort_by(|a, b| order(a, b, kin));
-            causes.first().map(|cause| cause.code)
+            causes.first().map(|cause| cause.code).filter(|_| cover(&causes, symptom, kin))
         })
         .collect();
     for (finding, by) in findings.iter_mut().zip(explained_by) {
@@ -125,6 +125,15 @@ fn link_causes(findings: &mut [Finding], kin: &dyn Kinship) {
         finding.explains =
             distinct(pairs.iter().filter(|(by, _)| *by == finding.code).map(|(_, code)| *code));
     }
+}
+
+/// Whether each absent member of a symptom has one of these causes. The fault of one member must
+/// not hide the absence of another.
+fn cover(causes: &[&Finding], symptom: &Finding, kin: &dyn Kinship) -> bool {
+    let is_general = |cause: &Finding| cause.members.is_empty() || kin.concerns_all(cause.code);
+    let has_cause = |key| causes.iter().any(|it| is_general(it) || it.members.contains(key));
+    let is_absence = symptom.code == Code::MEMBER_DOWN && symptom.state == State::Active;
+    !is_absence || symptom.members.iter().all(has_cause)
 }
 
 /// Gives a critical cause of unknown impact the outage that it explains, so that it does not rank

@@ -11,6 +11,22 @@ use crate::{
 /// The relations between the findings about one cluster.
 pub(super) struct Relations<'f>(pub(super) &'f Facts);
 
+impl Relations<'_> {
+    /// Whether a fault of an unnamed member was seen only on other hosts than those without a
+    /// process. A fault that ends etcd shows on its own host.
+    fn is_seen_elsewhere(&self, cause: &Finding, absence: &Finding) -> bool {
+        let lacks_process = |key: &Untrusted| {
+            self.0.members.iter().any(|it| it.key == *key && it.not_running.is_some())
+        };
+        let quoted = cause.evidence.iter().filter_map(|line| line.member.as_ref());
+        let witnesses: Vec<&Untrusted> = quoted.chain(&cause.seen_by).collect();
+        let is_unnamed = cause.members.is_empty() && !self.concerns_all(cause.code);
+        is_unnamed
+            && !witnesses.is_empty()
+            && absence.members.iter().all(|key| lacks_process(key) && !witnesses.contains(&key))
+    }
+}
+
 impl Kinship for Relations<'_> {
     fn explains(&self, code: Code) -> &'static [Code] {
         RuleRelations.explains(code)
@@ -35,8 +51,8 @@ impl Kinship for Relations<'_> {
             && symptom.state == State::Active
             && !symptom.members.is_empty();
         let is_of_a_client = cause.members.is_empty() && cause.impact == Impact::None;
-        are_absent
-            && (is_of_a_client || has_trait(cause.code, Trait::Slowness))
-            && symptom.members.iter().all(is_stopped)
+        let stops_nobody = is_of_a_client || has_trait(cause.code, Trait::Slowness);
+        let is_by_request = stops_nobody && symptom.members.iter().all(is_stopped);
+        are_absent && (is_by_request || self.is_seen_elsewhere(cause, symptom))
     }
 }

@@ -16,7 +16,9 @@ use peers::{by_peers, by_snapshots};
 use wrong_endpoints::{wrong_port_question, wrong_url_question};
 
 use super::prelude::*;
-use crate::{address::mentions_loopback, diagnosis::Impact, facts::Failure};
+use crate::{
+    address::mentions_loopback, diagnosis::Impact, facts::Failure, rules::supervision::Service,
+};
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let mut drafts = Vec::new();
@@ -89,6 +91,7 @@ fn join_alike(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
             MERGEABLE_VARIANTS
                 .iter()
                 .any(|variant| known.has_variant(variant) && draft.has_variant(variant))
+                && own_reasons(facts, known) == own_reasons(facts, &draft)
         };
         match joined.iter_mut().find(is_alike).filter(|known| !known.is_over() && !draft.is_over())
         {
@@ -97,6 +100,14 @@ fn join_alike(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         }
     }
     *drafts = joined;
+}
+
+/// Returns the fatal message of a finding's first member, and the cures that its supervisor needs.
+fn own_reasons(facts: &Facts, draft: &FindingBuilder) -> (Option<MessageId>, Vec<&'static str>) {
+    let Some(&at) = draft.members.first() else { return (None, Vec::new()) };
+    let fatal = facts.last_stop(at).filter(|(_, stop)| stop.message.fatal);
+    let hindrances = Service::of(facts, &[at]).into_iter().flat_map(|it| it.hindrances());
+    (fatal.map(|(_, stop)| stop.message.id), hindrances.map(|it| it.cure).collect())
 }
 
 /// Whether the unreachable members are voters whose health was never queried. `--cluster` skips

@@ -1,9 +1,20 @@
 //! Holds the last line against the steps, and the steps against their findings.
 
+use serde_json::Value;
+
 use super::{Report, items};
 
 /// The beginnings of a last line's advice that is no step: a command, and two fixed phrases.
 const WITHOUT_STEP: [&str; 3] = ["run ", "nothing urgent", "analyze an unpacked, readable copy"];
+
+/// Whether a present fault other than its absence may be about a member.
+fn has_cause(json: &Value, member: &Value) -> bool {
+    let faults = items(&json["findings"]).iter().filter(|it| it["severity"] != "info");
+    faults.filter(|it| it["state"] == "active" && it["code"] != "member.down").any(|it| {
+        let members = items(&it["members"]);
+        members.is_empty() || members.contains(member) || it["impact"] == "outage"
+    })
+}
 
 impl Report<'_> {
     /// Each step has a title, and no sentence about a present fault was left without steps.
@@ -13,6 +24,14 @@ impl Report<'_> {
             let steps = items(&finding["do"]);
             let is_fault = finding["state"] == "active" && finding["severity"] != "info";
             self.expect(!is_fault || !steps.is_empty(), "a fault has no step", &finding["says"]);
+            if is_fault && finding["code"] == "member.down" && finding["explained_by"].is_string() {
+                let has_causes = items(&finding["members"]).iter().all(|it| has_cause(json, it));
+                self.expect(
+                    has_causes,
+                    "another member's fault hides an absence",
+                    &finding["says"],
+                );
+            }
             let says = finding["says"].as_str().unwrap_or_default();
             let first = |words: &str| {
                 steps
