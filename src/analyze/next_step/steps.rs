@@ -207,6 +207,6 @@ pub(super) fn gives_up_data(step: &Step) -> bool {
         .is_some_and(Procedure::gives_up_data)
 }
 
-fn is_collection(step: &Step) -> bool {
+pub(super) fn is_collection(step: &Step) -> bool {
     step.command.as_deref().is_some_and(|command| command.starts_with(COLLECT))
 }

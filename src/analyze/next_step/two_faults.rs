@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::{NextSteps, steps::gives_up_data};
+use super::{
+    NextSteps,
+    steps::{gives_up_data, is_collection},
+};
 use crate::{
     diagnosis::{Code, Finding, State, Step},
     facts::MemberIndex,
@@ -27,6 +30,11 @@ fn is_of_members(finding: &Finding) -> bool {
         && matches!(nature, Some(Nature::Why | Nature::That))
 }
 
+/// Returns the first step that a finding has for its members' hosts.
+fn first_repair(finding: &Finding) -> Option<Step> {
+    finding.steps.iter().find(|step| !step.hosts.is_empty() && !is_collection(step)).cloned()
+}
+
 impl NextSteps<'_> {
     /// Without a quorum, a member with damaged data waits for those that are down for another
     /// reason. Its own steps would rebuild the cluster without them.
@@ -44,6 +52,8 @@ impl NextSteps<'_> {
         };
         let others: BTreeSet<MemberIndex> =
             findings.iter().filter(|it| is_other(it)).flat_map(members_of).collect();
+        let cures: Vec<Step> =
+            findings.iter().filter(|it| is_other(it)).filter_map(first_repair).collect();
         let Some(last) = findings.iter_mut().rfind(|it| is_other(it)) else { return };
         let again = self.site.as_ref().and_then(|site| site.after_quorum(first));
         let titles = &self.words.titles;
@@ -52,7 +62,8 @@ impl NextSteps<'_> {
         let step = Step::new(fill(self.words.next.other_fault_first, &values), None);
         let step = Step { is_warning: true, ..step.titled(fill(titles.other_first, &values)) };
         for finding in findings.iter_mut().filter(|it| is_damage(it)) {
-            if let Some(at) = finding.steps.iter().position(gives_up_data) {
+            let has_cures = !cures.is_empty() && cures.iter().all(|it| finding.steps.contains(it));
+            if let Some(at) = finding.steps.iter().position(gives_up_data).filter(|_| !has_cures) {
                 finding.steps.insert(at, step.clone());
             }
         }
@@ -66,7 +77,8 @@ impl NextSteps<'_> {
         {
             return;
         }
-        own.extend(finding.steps.iter().flat_map(|step| self.members_named(&step.hosts)));
+        let repairs = finding.steps.iter().filter(|step| !is_collection(step));
+        own.extend(repairs.flat_map(|step| self.members_named(&step.hosts)));
         let is_other = |at: &MemberIndex| !own.contains(at) && self.is_absent(*at);
         let others: Vec<MemberIndex> = self.facts.expected().filter(is_other).collect();
         if others.is_empty() {
