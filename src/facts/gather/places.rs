@@ -96,11 +96,18 @@ fn described(description: &Description, folder: &NodeFolder<'_>) -> Option<(Data
         on_tmpfs: quote(Field::OnTmpfs),
         missing_mount: description.get(Field::NotMounted).and_then(missing_mount),
         created: own.and_then(born),
+        wal_written: own_path.and_then(|path| last_write(files, &format!("{path}/wal/"))),
         other_copies,
     };
     let listed = listing(folder).and_then(Listing::folder);
     let is_listed = listed.is_none_or(|it| readable.is_some_and(|own| is_same_path(own, it.raw())));
     Some((place, is_listed))
+}
+
+fn last_write(files: &[Quoted<FileStatus>], folder: &str) -> Option<Known<Timestamp>> {
+    let own = files.iter().filter(|file| file.value.path.raw().starts_with(folder));
+    let newest = own.max_by_key(|file| file.value.written)?;
+    Some(Known { value: newest.value.written?, quote: newest.quote.clone() })
 }
 
 /// Parses `/srv (in /etc/fstab)`.

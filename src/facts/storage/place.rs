@@ -29,6 +29,8 @@ pub struct DataPlace {
     pub missing_mount: Option<Known<MissingMount>>,
     /// The birth time of the folder `member`. A copy is born when it is made.
     pub created: Option<Known<Timestamp>>,
+    /// The last write to a WAL file in the folder `member`.
+    pub wal_written: Option<Known<Timestamp>>,
     /// Data on the host that no etcd uses, the most recently written first.
     pub other_copies: Vec<OtherCopy>,
 }

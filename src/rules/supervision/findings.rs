@@ -2,6 +2,7 @@
 
 use super::{
     Hindrance, Service,
+    changes::add_leads,
     reason::{Reason, template},
 };
 use crate::{
@@ -128,6 +129,9 @@ pub(in crate::rules) fn add_reasons(
             }
             draft.show(lines(&service, &found));
             sentences.push(found.sentence(words));
+        }
+        if code.is_absence() {
+            sentences.extend(add_leads(&service, draft, words));
         }
         for sentence in sentences {
             let key = service.instance.member.map(|at| facts.key(at));

@@ -4,6 +4,7 @@
 //! the process, and its end. The sentences are in `sentences.md`, and the steps
 //! are the part `mend-supervisor` of `stop-and-start`.
 
+mod changes;
 mod container;
 mod daemon;
 mod dependencies;
@@ -20,6 +21,7 @@ mod service;
 mod spawning;
 mod timeouts;
 mod waits;
+mod wal_folder;
 
 pub(in crate::rules) use findings::{SUPERVISED, add_reasons, revise};
 pub(in crate::rules) use hindrance::Hindrance;
@@ -53,7 +55,8 @@ impl Service<'_> {
                 .or_else(|| timeouts::expired(self, unit))
                 .or_else(|| limits::reached(self, unit))
                 .or_else(|| spawning::broken_program(self, unit))
-                .or_else(|| waits::before_etcd(self, unit));
+                .or_else(|| waits::before_etcd(self, unit))
+                .or_else(|| wal_folder::left_behind(self));
             all.extend(of_start);
             all.extend(sandbox::read_only_mount(self).or_else(|| sandbox::denial(self, unit)));
         }

@@ -45,6 +45,7 @@ reasons! {
     NoManualStart "no-manual-start" MEMBER_DOWN,
     NotMounted "not-mounted" MEMBER_DOWN,
     StartedEmpty "started-empty" DATA_LOST,
+    WalLeftBehind "wal-left-behind" CONFIG_INVALID,
     Dependency "dependency" MEMBER_DOWN,
     Tied "tied" MEMBER_DOWN,
     Condition "condition" MEMBER_DOWN,
@@ -106,7 +107,9 @@ impl Reason {
             }
             Self::HiddenPath => &[Code::DISK_IO_ERROR, Code::CONFIG_INVALID],
             Self::NotMounted => &[Code::CONFIG_PERMISSION, Code::CONFIG_INVALID],
-            Self::StartedEmpty => &[Code::MEMBER_MISMATCH, Code::RECOVERY_REPLACE],
+            Self::StartedEmpty | Self::WalLeftBehind => {
+                &[Code::MEMBER_MISMATCH, Code::RECOVERY_REPLACE]
+            }
             Self::NoNetwork => &[Code::CONFIG_PORT_IN_USE, Code::NET_PARTITION],
             Self::ProgramDenied => &[Code::CONFIG_INVALID],
             Self::Setup => &[Code::CONFIG_PERMISSION],
@@ -114,6 +117,13 @@ impl Reason {
             Self::Paused => &[Code::NET_PARTITION, Code::FD_EXHAUSTED],
             _ => &[],
         }
+    }
+
+    /// Whether it says at most how etcd failed, and not why.
+    pub(super) fn leaves_cause_open(self) -> bool {
+        self.is_circumstance()
+            || matches!(self, Self::StartLimit | Self::NoRestart | Self::RestartPolicy)
+            || matches!(self, Self::ProgramCrash | Self::ImageCrash)
     }
 
     /// Whether it only matters for the next start, and does not show that etcd should be running.

@@ -1,6 +1,6 @@
 //! An etcd under systemd, Docker or Podman: its state, its last end, and its host's log lines.
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 
 use crate::{
     bundle::Quote,
@@ -115,6 +115,14 @@ impl<'f> Service<'f> {
         let is_other = |name: &Untrusted| name.raw().contains(".service") && !runs_etcd(name.raw());
         all.filter(|it| ids.contains(&it.message.id) && !it.peer.as_ref().is_some_and(is_other))
             .reduce(|a, b| if a.last.is_before(&b.last) { b } else { a })
+    }
+
+    /// Returns the time at which etcd last became ready, unless its log level hides that.
+    pub(super) fn last_ready(&self) -> Option<Timestamp> {
+        let level = self.instance.next_start.value("log-level");
+        let is_logged = level.is_none_or(|it| matches!(it.raw(), "info" | "debug"));
+        let ready = self.sighting(&[msg::SERVING_READY, msg::SERVING_PUBLISHED]);
+        ready.filter(|_| is_logged)?.last.when?.instant()
     }
 
     /// Whether etcd has not become ready since a line.

@@ -1,6 +1,6 @@
 //! Tests the reasons of systemd and Docker, and the commands that cure them.
 
-use etcd_triage::diagnosis::Diagnosis;
+use etcd_triage::diagnosis::{Diagnosis, Finding};
 
 use crate::analysis::diagnose_files;
 
@@ -23,7 +23,10 @@ http://10.0.0.3:2379 is unhealthy: failed to commit proposal: connect: connectio
         ("members.txt".to_owned(), [1, 2, 3].map(row).concat()),
         ("health.txt".to_owned(), health.to_owned()),
     ];
-    files.extend(of_node.iter().map(|(path, text)| (format!("nodes/db-3/{path}"), text.clone())));
+    for (path, text) in of_node {
+        let folder = if path.starts_with("nodes/") { "" } else { "nodes/db-3/" };
+        files.push((format!("{folder}{path}"), text.clone()));
+    }
     diagnose_files(&files)
 }
 
@@ -229,4 +232,55 @@ fn an_entrypoint_that_runs_without_etcd_is_named() {
     ]);
     let headline = diagnosis.verdict.headline;
     assert!(headline.contains("runs /start.sh, but no etcd"), "{headline}");
+}
+
+/// Diagnoses a member that was ready at 15:00, and fails with a variable from a drop-in.
+fn after_change(variable: &str, changed: &str, error: &str, more: &[(&str, String)]) -> Finding {
+    let changed: jiff::Timestamp = format!("2026-11-22T{changed}:00Z").parse().unwrap();
+    let drop_in = defining("drop-in", DROP_IN, &format!("[Service]\nEnvironment={variable}"))
+        .replace("1766870000", &changed.as_second().to_string());
+    let ready =
+        r#"{"level":"info","ts":"2026-11-22T15:00:00Z","msg":"ready to serve client requests"}"#;
+    let state =
+        "Id=etcd.service ActiveState=failed Result=exit-code ExecMainCode=1 ExecMainStatus=1";
+    let (path, end) = journal(error);
+    let mut files = vec![
+        ("host/definition.txt", defining("unit", UNIT, PACKAGED) + &drop_in),
+        ("host/supervisor.txt", lines(state)),
+        (path, format!("2026-11-22T15:00:00+0000 db-3 etcd[5]: {ready}\n{end}")),
+    ];
+    files.extend_from_slice(more);
+    diagnose(&files).findings.into_iter().next().unwrap()
+}
+
+#[test]
+fn a_change_since_the_last_good_start_is_a_lead() {
+    let healthy = [
+        ("nodes/db-1/host/definition.txt", defining("unit", UNIT, &PACKAGED.replace("-3", "-1"))),
+        ("nodes/db-1/host/supervisor.txt", lines("Id=etcd.service ActiveState=active")),
+    ];
+    for (changed, is_lead) in [("16:00", true), ("14:00", false)] {
+        let found = after_change("ETCD_MAX_WALS=1", changed, "the sky fell", &healthy);
+        let text = format!("{} {:?}", found.says, found.steps);
+        for words in ["site.conf was changed", "Unlike db-1, it has ETCD_MAX_WALS=1.", "vi +2"] {
+            assert_eq!(text.contains(words), is_lead, "{words}: {text}");
+        }
+    }
+}
+
+#[test]
+fn a_member_returns_to_its_old_wal_only_if_the_last_run_wrote_it() {
+    for (written, is_used) in [("15:59", true), ("14:00", false)] {
+        let place = "data-dir: /srv/etcd\non-host: /srv/etcd\nreadable-at: /srv/etcd\n";
+        let wal = format!(
+            "born 2026-11-22 13:00:00.000000000 +0000, written 2026-11-22 {written}:00.000000000 \
+             +0000, 4096 bytes, file 1793/13, /srv/etcd/member/wal/0-0.wal\n"
+        );
+        let data = [("host/instance.txt", place.to_owned()), ("host/data-files.txt", wal)];
+        let refusal = "member a3 has already been bootstrapped";
+        let steps =
+            format!("{:?}", after_change("ETCD_WAL_DIR=/wal", "16:00", refusal, &data).steps);
+        assert_eq!(steps.contains("remove --wal-dir"), is_used, "{steps}");
+        assert_eq!(steps.contains("replace-member"), !is_used, "{steps}");
+    }
 }
