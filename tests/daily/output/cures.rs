@@ -102,3 +102,29 @@ fn a_restart_beside_a_failing_member_announces_the_outage() {
     let steps = steps(false, &[("nodes/db-1/metrics.txt", metrics)]);
     assert!(steps.contains("writes stop while this one is down"), "{steps}");
 }
+
+#[test]
+fn the_fault_of_one_member_does_not_hide_the_absence_of_another() {
+    let row = |n| {
+        format!("a{n}, started, db-{n}, http://10.0.0.{n}:2380, http://10.0.0.{n}:2379, false\n")
+    };
+    let health = |n| {
+        let answer = match n {
+            1..=3 => "healthy: successfully committed proposal: took = 5ms",
+            _ => "unhealthy: failed to commit proposal: connect: connection refused",
+        };
+        format!("http://10.0.0.{n}:2379 is {answer}\n")
+    };
+    let (list, health) = ([1, 2, 3, 4, 5].map(row).concat(), [1, 2, 3, 4, 5].map(health).concat());
+    let log = "2026-11-22 16:09:10.000000 C | etcdserver: read wal error (walpb: crc mismatch) \
+        and cannot be repaired\n";
+    let diagnosis = diagnose_files(&[
+        ("members.txt", list.as_str()),
+        ("health.txt", health.as_str()),
+        ("nodes/db-4/etcd.log", log),
+    ]);
+    let causes = diagnosis.findings.iter().filter(|it| it.is_cause());
+    let named =
+        causes.flat_map(|it| it.members.iter().map(move |key| (it.code.as_str(), key.raw())));
+    assert_eq!(named.collect::<Vec<_>>(), [("wal.corrupt", "db-4"), ("member.down", "db-5")]);
+}
