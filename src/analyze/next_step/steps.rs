@@ -23,7 +23,9 @@ impl NextSteps<'_> {
         let mut is_unchanged = true;
         for step in &mut finding.steps {
             let parts = pipelines(step.command.as_deref().unwrap_or_default());
-            let only_reads = !parts.is_empty() && parts.iter().all(|part| part.output().is_some());
+            let only_reads = step.risk == Risk::None
+                && !parts.is_empty()
+                && parts.iter().all(|part| part.output().is_some());
             // A step that changes something makes all outputs new, except the past of the kernel.
             let is_past = parts.iter().all(|part| part.output() == Some(Output::KernelLog));
             is_unchanged &= only_reads;
