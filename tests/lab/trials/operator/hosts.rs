@@ -15,6 +15,12 @@ const EVERYWHERE: [&str; 9] = [
     "on both",
 ];
 
+/// Whether a sentence is for all hosts. The names or addresses of all members are only a value.
+fn is_for_all(sentence: &str) -> bool {
+    let sentence = sentence.replace("addresses of all", "").replace("names of all", "");
+    EVERYWHERE.iter().any(|words| sentence.contains(words))
+}
+
 impl Operator<'_> {
     /// Returns the hosts whose names or addresses a text has.
     pub(super) fn hosts_named_in(&self, text: &str) -> Vec<usize> {
@@ -111,7 +117,7 @@ impl Operator<'_> {
         } else if !named.is_empty() {
             self.last_hosts.clone_from(&named);
             named
-        } else if EVERYWHERE.iter().any(|words| first.contains(words)) {
+        } else if is_for_all(&first) {
             self.desk.site.all()
         } else if stays && !self.last_hosts.is_empty() {
             self.last_hosts.clone()
@@ -119,4 +125,10 @@ impl Operator<'_> {
             vec![default]
         }
     }
+}
+
+#[test]
+fn a_list_of_all_members_sends_nobody_to_their_hosts() {
+    assert!(is_for_all("raise the quota of all members"));
+    assert!(!is_for_all("add the addresses of all members to no_proxy"));
 }
