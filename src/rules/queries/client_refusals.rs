@@ -252,11 +252,12 @@ pub(in crate::rules) fn is_token_expired(facts: &Facts) -> bool {
 /// The JWT library's errors for an expired token (`jwt-go` in 3.2 to 3.5, `golang-jwt` since).
 const EXPIRED: &[&str] = &["Token is expired", "token is expired"];
 
-/// Rewords the finding if the cause is an expired token rather than a password.
+/// Rewords the finding with the reason for which clients are refused.
 pub(in crate::rules) fn of_tokens(facts: &Facts, draft: &mut FindingBuilder) {
     if is_token_expired(facts) {
         draft.reword_active("expired");
     }
+    super::login_errors::name_reason(draft);
 }
 
 /// Rewords the finding if a transaction has too many operations, or if a limit was lowered.

@@ -24,6 +24,7 @@ pub(super) mod late_heartbeats;
 pub(super) mod leader_changes;
 pub(super) mod local_ports;
 pub(super) mod log_lines;
+mod login_errors;
 pub(super) mod lookups;
 pub(super) mod peer_complaints;
 pub(super) mod peer_traffic;
