@@ -144,6 +144,7 @@ fn reason_name(reason: Reason) -> &'static str {
         Reason::CertEcho => "certificate refused by the far side",
         Reason::CertEchoOutsideTime => "certificate refused by the far side for its time",
         Reason::TlsVersions => "no TLS version in common",
+        Reason::TlsCiphers => "no cipher suite in common",
         Reason::Plaintext => "plain text against TLS",
         Reason::Proxied => "a proxy in the way",
         Reason::AuthRefused => "not permitted",

@@ -213,6 +213,7 @@ pub fn command_for_placeholder(facts: &Facts, name: &str) -> Option<String> {
         "DATA_DIR" | "OTHER_DATA_DIR" | "PEER_CERT" | "PEER_CA" | "CA" | "CERT" | "KEY" => {
             "{settings}"
         }
+        "SERVER_CERT" | "SERVER_KEY" => "{settings}",
         // Without a quorum there is no member list, and after a recovery it lacks the lost members.
         "NAME" | "PEER_URL" if facts.lists.is_empty() && !facts.is_served() => "{settings}",
         "PEER" | "PEER_IP" | "ENDPOINT" | "HEALTHY_ENDPOINTS" | "ID" | "NAME" | "PEER_URL"

@@ -3,6 +3,8 @@
 
 #[path = "violations/certainty.rs"]
 mod certainty;
+#[path = "violations/certificates.rs"]
+mod certificates;
 #[path = "violations/counts.rs"]
 mod counts;
 #[path = "violations/edits.rs"]
@@ -37,6 +39,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_legible_times();
     report.check_present();
     report.check_lookups();
+    report.check_certificates();
     report.check_steps();
     report.check_edits();
     report.check_rhythms();

@@ -41,6 +41,8 @@ pub enum Reason {
     CertEchoOutsideTime,
     /// The two sides have no TLS version in common.
     TlsVersions,
+    /// The two sides have no cipher suite in common.
+    TlsCiphers,
     /// One side uses TLS and the other does not.
     Plaintext,
     /// An HTTP proxy set in the environment rejects the connection or is unreachable.
@@ -71,6 +73,7 @@ impl Reason {
                 | Self::CertEcho
                 | Self::CertEchoOutsideTime
                 | Self::TlsVersions
+                | Self::TlsCiphers
                 | Self::Plaintext
                 | Self::AuthRefused
         )
@@ -113,11 +116,30 @@ const PROXY_REJECTIONS: &[&str] = &[
     "Gateway Time-out",
 ];
 
-/// All phrases that [`reason_of`] tests, apart from [`ALTERED`] and [`PROXIED`]. Most errors
+/// Errors of a member's own settings. Go reloads the key pair for each connection (`X509KeyPair`),
+/// and etcd checks the allowed names (`transport/listener.go`, 3.3 to 3.7).
+const UNFIT: &[&str] = &[
+    "private key does not match public key",
+    "private key type does not match public key",
+    "tls: failed to find any PEM data",
+    "tls: failed to parse private key",
+    "client certificate authentication failed",
+    "CommonName authentication failed",
+];
+
+/// Refusals of a certificate that do not come from `crypto/x509`.
+const REFUSED: &[&str] = &[
+    "transport: certificate serial ",
+    "tls: invalid signature by the ",
+    "certificate contains an unsupported ",
+    "certificate containing RSA key larger",
+    "certificate purpose",
+];
+
+/// All phrases that [`reason_of`] tests, apart from those in the lists above. Most errors
 /// contain only one or two, so one pass searches for all.
 const PHRASES: &[&str] = &[
-    "private key does not match public key",
-    "client certificate authentication failed",
+    "no cipher suite supported by both",
     "too many open files",
     "remote error:",
     "certificate",
@@ -185,7 +207,7 @@ const PHRASES: &[&str] = &[
 ];
 
 fn phrases() -> impl Iterator<Item = &'static str> {
-    PHRASES.iter().chain(ALTERED).chain(PROXIED).copied()
+    PHRASES.iter().chain(ALTERED).chain(PROXIED).chain(UNFIT).chain(REFUSED).copied()
 }
 
 /// Searches for all phrases at once.
@@ -270,6 +292,8 @@ pub fn reason_of(error: &str) -> Option<Reason> {
         || has("alert protocol version")
     {
         Reason::TlsVersions
+    } else if has("no cipher suite supported by both") {
+        Reason::TlsCiphers
     } else if has("remote error:") {
         // `bad certi`: a terminal cut the line.
         let is_about_certificate =
@@ -305,16 +329,13 @@ pub fn reason_of(error: &str) -> Option<Reason> {
         || has("self-signed certificate")
     {
         Reason::CertAuthority
-    } else if has("private key does not match public key")
-        || has("client certificate authentication failed")
-    {
-        // Go reloads the key pair for each connection (`X509KeyPair`), and etcd checks the allowed
-        // names (`transport/listener.go`, 3.4 to 3.7).
+    } else if UNFIT.iter().any(|words| has(words)) {
         Reason::CertUnfit
     } else if let Some(words) = truncated_validity_error(error) {
         // `x509: certi` could be the start of any certificate error.
         return (words.len() > "certificate ".len()).then_some(Reason::CertOutsideTime);
     } else if has("x509: ")
+        || REFUSED.iter().any(|words| has(words))
         || has("provide a certificate")
         || has("no alternative certificate subject name")
     {

@@ -1,12 +1,15 @@
 //! `tls.bad-cert`: a certificate is missing, or is rejected because of its CA, names or usage.
 
 mod probed;
+mod server;
+mod settings;
+mod source_address;
 
 use std::collections::BTreeSet;
 
 use super::prelude::*;
 use crate::{
-    rules::queries::certificate_errors::{Refusal, refusal},
+    rules::queries::certificate_errors::{NAME_NOT_ALLOWED, Refusal, WEAK_SIGNATURE, refusal},
     state::clients::api_server::CertificateFault,
 };
 
@@ -21,37 +24,48 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     api_server_certificate::add(facts, CertificateFault::Unfit, by_errors(facts))
 }
 
+/// Reports the peer certificates or settings of members, else their server certificates, else the
+/// certificates of clients. A fault that has ended hides none of the later ones.
 fn by_errors(facts: &Facts) -> RuleResult {
-    if let Some(draft) = by_versions(facts) {
-        return RuleResult::Fail(vec![draft]);
+    let of_settings = settings::between_peers(facts);
+    if of_settings.as_ref().is_some_and(|draft| !draft.is_over()) {
+        return RuleResult::Fail(Vec::from_iter(of_settings));
     }
+    let is_active = |draft: &FindingBuilder| !draft.is_over();
+    match (by_certificates(facts), of_settings) {
+        (RuleResult::Fail(drafts), _) if drafts.iter().any(is_active) => RuleResult::Fail(drafts),
+        (_, Some(ended)) => RuleResult::Fail(vec![ended]),
+        (result, None) => result,
+    }
+}
+
+fn by_certificates(facts: &Facts) -> RuleResult {
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertRefused]);
     let of_gateway: Vec<_> =
         complaints.extract_if(.., |complaint| complaint.is_of_gateway(facts)).collect();
-    if let Some(draft) = by_own_settings(facts) {
-        return RuleResult::Fail(vec![draft]);
-    }
     complaints.extend(peer_complaints::with_reason(facts, &[Reason::CertAuthority]));
-    // If etcd rejects the collector's certificate, the bundle shows only that error and nothing
-    // about the cluster.
-    if !facts.collections.is_empty()
-        && !complaints.is_empty()
-        && complaints.iter().all(|complaint| complaint.is_of_commands(facts))
-        && client_certificates::recent_client_rejection(facts).is_none()
-    {
-        return match facts.all_healthy() {
-            Some(_) => RuleResult::from_logs(facts, None),
-            None => RuleResult::open("collector", Values::new(), vec![OTHER_CERTIFICATE]),
+    let tested = probed::by_peer_url(facts)
+        .or_else(|| settings::by_server_key(facts))
+        .or_else(|| server::by_requests(facts));
+    if are_of_collector(facts, &complaints) {
+        let has_answer = !facts.statuses.is_empty() || facts.expected().any(|at| facts.serves(at));
+        return match tested.or_else(|| by_remote_alerts(facts)) {
+            None if !has_answer => {
+                RuleResult::open("collector", Values::new(), vec![OTHER_CERTIFICATE])
+            }
+            found => RuleResult::from_logs(facts, found),
         };
     }
-    if let Some(draft) = by_clients_without_certificate(facts, &complaints) {
-        return RuleResult::Fail(vec![draft]);
-    }
+    // Any check of the port presents no certificate, which says nothing about other refusals.
+    let lost = facts.lost_links();
+    let bare: Vec<_> = complaints.extract_if(.., |it| is_bare(it, &lost)).collect();
     let of_clients = client_certificates::extract_client_rejections(facts, &mut complaints);
+    let of_clients = by_refused_clients(facts, of_clients);
     let Some(first) = complaints.first() else {
-        let found = probed::by_peer_url(facts)
+        let without = by_clients_without_certificate(facts, &bare);
+        let found = tested
             .or_else(|| by_remote_alerts(facts))
-            .or_else(|| client_certificates::draft(facts, &of_clients))
+            .or_else(|| client_certificates::choose(of_clients, without))
             .or_else(|| by_clients(facts))
             .or_else(|| by_gateway_alone(facts, &of_gateway));
         let found = found.or_else(|| by_remote_alerts_alone(facts));
@@ -70,17 +84,66 @@ fn by_errors(facts: &Facts) -> RuleResult {
         }
         return RuleResult::from_logs(facts, found);
     };
-    let named = at_fault(facts);
-    let cures = peer_complaints::recoveries(facts, &complaints, &named);
-    let mut of_members = peer_complaints::draft(facts, first, &complaints, &named, cures);
-    name_reason(&complaints, &named, &mut of_members);
+    let of_members = source_address::draft(facts, &complaints).unwrap_or_else(|| {
+        let named = at_fault(facts);
+        let cures = peer_complaints::recoveries(facts, &complaints, &named);
+        let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
+        name_reason(&complaints, &named, &mut draft);
+        draft
+    });
+    // A member's gateway presents the server certificate, and its refusals name no peer.
+    if tested.is_some() && of_members.members.is_empty() {
+        return RuleResult::from_logs(facts, tested);
+    }
     RuleResult::from_logs(
         facts,
-        client_certificates::choose(
-            Some(of_members),
-            client_certificates::draft(facts, &of_clients),
-        ),
+        client_certificates::choose(Some(of_members), tested.or(of_clients)),
     )
+}
+
+/// Whether the collection itself, or a few typed commands, caused all refusals.
+fn are_of_collector(facts: &Facts, complaints: &[Complaint<'_>]) -> bool {
+    !facts.collections.is_empty()
+        && !complaints.is_empty()
+        && complaints.iter().all(|complaint| complaint.is_of_commands(facts))
+        && client_certificates::recent_client_rejection(facts).is_none()
+}
+
+/// Reports refused clients, including those with a name that etcd's settings do not allow.
+fn by_refused_clients<'a>(
+    facts: &'a Facts,
+    mut refusals: Vec<Complaint<'a>>,
+) -> Option<FindingBuilder> {
+    let is_of_name = |it: &Complaint<'_>| error_line(it).contains(NAME_NOT_ALLOWED);
+    let mut of_names = peer_complaints::with_reason(facts, &[Reason::CertUnfit]);
+    of_names.retain(|it| is_of_name(it) && !it.is_of_commands(facts));
+    refusals.extend(client_certificates::extract_client_rejections(facts, &mut of_names));
+    let mut draft = client_certificates::draft(facts, &refusals)?;
+    let variant = if refusals.iter().all(is_of_name) {
+        "client-names"
+    } else if let Some(Refusal::Other(error)) = refusal(error_line(refusals.first()?)) {
+        quote_error(error, &mut draft);
+        "client-quoted"
+    } else {
+        return Some(draft);
+    };
+    draft.reword(if draft.is_over() { "client-other-over" } else { variant });
+    draft.values.remove("renewed");
+    Some(draft)
+}
+
+fn error_line<'a>(complaint: &Complaint<'a>) -> &'a str {
+    complaint.last.quote.excerpt().raw()
+}
+
+/// Adds an error that has no sentence of its own, and the advice that it calls for.
+fn quote_error(error: &str, draft: &mut FindingBuilder) {
+    draft.value("error", text::escape(error));
+    for (words, advice) in [(WEAK_SIGNATURE, "weak"), (" revoked", "revoked")] {
+        if error.contains(words) {
+            draft.value(advice, "yes").value("explained", "");
+        }
+    }
 }
 
 /// Rewords the finding with the reason for the refusals, if all lines that give one agree.
@@ -95,9 +158,12 @@ fn name_reason(complaints: &[Complaint<'_>], named: &BTreeSet<Party>, draft: &mu
         Refusal::Authority => Some("lacks-ca"),
         Refusal::Name(_) => Some("wrong-name"),
         Refusal::Usage => Some("wrong-usage"),
-        Refusal::Remote => None,
+        Refusal::Remote | Refusal::Other(_) => None,
     };
     let variants: BTreeSet<&'static str> = reasons.iter().filter_map(variant_of).collect();
+    if let Some(Refusal::Other(error)) = reasons.first().filter(|_| variants.is_empty()) {
+        quote_error(error, draft.reword_active("quoted"));
+    }
     let Some(variant) = variants.first().filter(|_| variants.len() == 1) else { return };
     draft.reword_active(variant).value("explained", "");
     let names = reasons.iter().filter_map(|reason| match reason {
@@ -120,7 +186,8 @@ fn at_fault(facts: &Facts) -> BTreeSet<Party> {
         complaints
     };
     let mut refused = of_members(Reason::CertRefused);
-    refused.retain(|complaint| !complaint.is_of_gateway(facts));
+    let lost = facts.lost_links();
+    refused.retain(|it| it.target.is_some() && !it.is_of_gateway(facts) && !is_bare(it, &lost));
     if refused.is_empty() {
         peer_complaints::outliers(&of_members(Reason::CertAuthority))
     } else {
@@ -131,6 +198,10 @@ fn at_fault(facts: &Facts) -> BTreeSet<Party> {
 /// Go's error for a connection without a required client certificate.
 const NO_CERTIFICATE: &str = "didn't provide a certificate";
 
+fn is_bare(complaint: &Complaint<'_>, lost: &[LostLink]) -> bool {
+    error_line(complaint).contains(NO_CERTIFICATE) && complaint.is_of_client(lost)
+}
+
 /// Reports clients and health checks that present no certificate. Peers that use TLS always have
 /// one.
 fn by_clients_without_certificate(
@@ -138,12 +209,7 @@ fn by_clients_without_certificate(
     complaints: &[peer_complaints::Complaint<'_>],
 ) -> Option<FindingBuilder> {
     let lost = facts.lost_links();
-    let is_bare = |a: &peer_complaints::Complaint<'_>| {
-        a.last.quote.excerpt().raw().contains(NO_CERTIFICATE) && a.is_of_client(&lost)
-    };
-    let first = complaints.first().filter(|_| {
-        complaints.iter().all(is_bare) && lost.iter().all(|link| link.up_again.is_some())
-    })?;
+    let first = complaints.first().filter(|_| lost.iter().all(|link| link.up_again.is_some()))?;
     let mut draft = peer_complaints::describe(facts, first, complaints, &BTreeSet::new());
     // A program would have tried again, so a single line of an earlier run is a typed command.
     let is_over = |a: &peer_complaints::Complaint<'_>| {
@@ -154,53 +220,6 @@ fn by_clients_without_certificate(
     };
     draft.harms(Harm::None).recovered_if(complaints.iter().all(is_over));
     draft.reword("bare").at_most(Severity::Warning);
-    Some(draft)
-}
-
-/// Reports members that have no TLS version in common. A client with an old version, such as a
-/// scanner, causes the same error and is ignored.
-fn by_versions(facts: &Facts) -> Option<FindingBuilder> {
-    let lost = facts.lost_links();
-    let mut complaints = peer_complaints::with_reason(facts, &[Reason::TlsVersions]);
-    complaints.retain(|complaint| {
-        matches!(complaint.target, Some(Party::Member(_))) && !complaint.is_of_client(&lost)
-    });
-    let first = complaints.first()?;
-    let named = peer_complaints::outliers(&complaints);
-    let cures = peer_complaints::recoveries(facts, &complaints, &named);
-    let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
-    draft.reword(if draft.is_over() { "versions-over" } else { "versions" });
-    // Show each member's configured TLS versions.
-    let version_flags = facts.flags.iter().filter_map(|(at, known)| {
-        let flag = |name| Some(format!("--{name}={}", known.value.value(name)?.escaped()));
-        let set: Vec<String> =
-            ["tls-min-version", "tls-max-version"].into_iter().filter_map(flag).collect();
-        (!set.is_empty()).then(|| member_evidence(facts, *at, &known.quote).note(set.join(" ")))
-    });
-    draft.show_first(version_flags);
-    Some(draft)
-}
-
-/// Reports a member that rejects all peers because of its own settings: a mismatched key, or
-/// required names that their certificates lack.
-fn by_own_settings(facts: &Facts) -> Option<FindingBuilder> {
-    let lost = facts.lost_links();
-    let mut complaints = peer_complaints::with_reason(facts, &[Reason::CertUnfit]);
-    complaints.retain(|complaint| {
-        matches!(complaint.target, Some(Party::Member(_))) && !complaint.is_of_client(&lost)
-    });
-    let first = complaints.first()?;
-    let named: BTreeSet<Party> =
-        complaints.iter().filter_map(|complaint| complaint.reporter.clone()).collect();
-    let cures = peer_complaints::recoveries(facts, &complaints, &named);
-    let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
-    if !draft.is_over() {
-        let is_key = draft.lines().any(|line| line.contains("private key does not match"));
-        draft
-            .reword(if is_key { "own-key" } else { "own-names" })
-            .value(if is_key { "own-key" } else { "own-names" }, "")
-            .value("own", "");
-    }
     Some(draft)
 }
 

@@ -12,9 +12,9 @@ use crate::{
 };
 
 impl StepContext<'_> {
-    /// Returns the reason in a client's certificate error, if the page has a step for it.
+    /// Returns the reason in a client's certificate error.
     fn refusal(&self) -> Option<Refusal<'_>> {
-        refusal(self.values.get("error")?).filter(|why| *why != Refusal::Usage)
+        refusal(self.values.get("error")?)
     }
 
     /// The preconditions of steps for the members to act on.
@@ -151,6 +151,7 @@ impl StepContext<'_> {
             }
             "may-be-ca" => self.refusal().is_none_or(|why| why == Refusal::Authority),
             "may-be-name" => self.refusal().is_none_or(|why| matches!(why, Refusal::Name(_))),
+            "is-unfit" => matches!(self.refusal(), Some(Refusal::Usage | Refusal::Other(_))),
             "may-be-remote" => self.refusal().is_none_or(|why| why == Refusal::Remote),
             "api-2" => self.facts.is_api_2(),
             "non-member" => self.subject().is_some_and(|at| self.facts.is_non_member(at)),

@@ -88,6 +88,8 @@ impl StepContext<'_> {
             "cert" => cert.map(Untrusted::from).or_else(|| flag("cert-file")),
             "key" => key.map(Untrusted::from).or_else(|| flag("key-file")),
             "peer-cert" => flag("peer-cert-file").or_else(|| logged("peer-cert-file")),
+            "server-cert" => flag("cert-file"),
+            "server-key" => flag("key-file"),
             "peer-key" => flag("peer-key-file"),
             "peer-ca" => flag("peer-trusted-ca-file").or_else(|| logged("peer-trusted-ca-file")),
             "name" => self.member()?.name.clone(),

@@ -122,7 +122,12 @@ impl StepContext<'_> {
                     .filter(|_| self.values.contains_key("api-server"));
                 Some(of_api_server.unwrap_or_else(|| placeholder("client-cert")))
             }
-            "refusing-ca" if self.values.contains_key("client") => {
+            "refused-cert" if self.values.contains_key("of-server") => {
+                Some(self.in_shell("server-cert", 0).unwrap_or_else(|| placeholder("server-cert")))
+            }
+            "refusing-ca"
+                if ["client", "of-server"].iter().any(|it| self.values.contains_key(it)) =>
+            {
                 Some(self.in_shell("ca", 0).unwrap_or_else(|| placeholder("ca")))
             }
             _ => self.repair_value(name),

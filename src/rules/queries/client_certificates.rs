@@ -66,7 +66,7 @@ fn is_of_client(facts: &Facts, complaint: &Complaint<'_>) -> bool {
 }
 
 /// The hosts from which the refused connections came.
-fn remotes<'a>(complaint: &Complaint<'a>) -> BTreeSet<&'a str> {
+pub(in crate::rules) fn remotes<'a>(complaint: &Complaint<'a>) -> BTreeSet<&'a str> {
     let sightings = complaint.log.log.sightings_of(complaint.message.id);
     let reasons = sightings
         .flat_map(|seen| seen.reasons.values())

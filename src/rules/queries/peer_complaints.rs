@@ -191,8 +191,14 @@ impl Complaint<'_> {
         let is_near = |remote: &Untrusted| {
             is_local(remote.raw()) || by_address(facts, remote.raw()).is_some()
         };
+        // A peer that has been refused for less than a minute causes a burst too.
+        let is_of_peer = || {
+            usize::try_from(self.count).is_ok_and(|count| count > MAX_BURST_REJECTIONS)
+                && !self.is_of_client(&facts.lost_links())
+        };
         REFUSALS.contains(&self.message.id)
             && seen.all(|s| !s.remotes.is_empty() && s.remotes.iter().all(is_near) && is_brief(s))
+            && !is_of_peer()
     }
 
     /// Whether etcd rejected its own JSON gateway, which connects with a server certificate that

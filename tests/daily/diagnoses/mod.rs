@@ -4,6 +4,7 @@ mod all_clear;
 mod api_server;
 mod applications;
 mod certainty;
+mod certificates;
 mod classifier;
 mod coming_up;
 mod contents;
