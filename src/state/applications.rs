@@ -80,7 +80,7 @@ fn overdue_by(
 }
 
 /// Whether a port belongs to an etcd that has none of the members' ports. A proxy for the members
-/// runs under the same name, but needs no further port for peers.
+/// runs under the same name, but has no port for peers, and `collect` does not count it as an etcd.
 fn is_of_second_etcd(facts: &Facts, host: &Untrusted, port: u16) -> bool {
     let on_host = facts.listeners().filter(|(shown, _)| shown.host.as_ref() == Some(host));
     let of_etcds: Vec<_> = on_host
@@ -98,7 +98,7 @@ fn is_of_second_etcd(facts: &Facts, host: &Untrusted, port: u16) -> bool {
         .filter_map(|url| url.raw().rsplit(':').next()?.parse::<u16>().ok())
         .collect();
     let is_member_seen = of_etcds.iter().any(|it| of_members.contains(&it.port));
-    is_member_seen && ports.len() > 1 && ports.is_disjoint(&of_members)
+    facts.has_second_etcd() && is_member_seen && ports.len() > 1 && ports.is_disjoint(&of_members)
 }
 
 /// Returns the second by which a client fails again, if it failed several times in a row.

@@ -28,6 +28,7 @@ fn diagnose(more: &[(&str, String)]) -> Diagnosis {
         ("etcdctl/member-list.txt", "etcdctl member list", list),
         ("journal/etcd.log", "journalctl -u etcd", LOG.to_owned()),
         ("host/client-errors.txt", "journalctl -o json", String::new()),
+        ("host/instance.txt", "cat /proc/9/cgroup", String::new()),
         ("host/listeners.txt", "ss -lntp", String::new()),
         ("host/etcd-cmdline.txt", "cat /proc/9/cmdline", "etcd --name=db-1".to_owned()),
         ("metrics/1.prom", "curl http://db-1:2379/metrics", metrics(1)),
@@ -218,9 +219,13 @@ fn the_clients_of_a_second_etcd_keep_the_all_clear() {
     let rows = [(2379, 9), (4001, 9), (2479, 20), (2480, 20), (2579, 30)].map(row).concat();
     let at = |port: u16| {
         let text = format!("timed out, port {port}");
-        diagnose(&[errors(&text, &[50, 54, 58]), ("listeners", rows.clone())])
+        let second = ("instance", "data-dir: /var/lib/etcd\nother-process: 20\n".to_owned());
+        diagnose(&[errors(&text, &[50, 54, 58]), ("listeners", rows.clone()), second])
     };
     assert_healthy(&at(2479));
+    // A proxy that serves metrics has two ports too.
+    let of_proxy = [errors("timed out, port 2479", &[50, 54, 58]), ("listeners", rows.clone())];
+    assert_withheld(&diagnose(&of_proxy), "shop.service on db-1");
     // These are a further port of the member, a proxy, and a mistake.
     for port in [4001, 2579, 2397] {
         assert_withheld(&at(port), "shop.service on db-1");
