@@ -8,7 +8,7 @@ use crate::{
     rules::{
         finding_builder::{FindingBuilder, list, member_evidence},
         page::Values,
-        queries::pods::{is_after, obstacles},
+        queries::pods::{is_after, obstacles, time_of},
     },
     text::Untrusted,
     words::{Words, fill},
@@ -74,7 +74,8 @@ impl<'f> Service<'f> {
         has_failed && !is_explained && !self.is_healthy()
     }
 
-    /// Returns the newest file with settings, if etcd has not become ready since its change.
+    /// Returns the newest file with settings, if etcd has only failed since its change. A change
+    /// after the last failure may be the repair.
     fn changed_file(&self) -> Option<&'f DefinitionFile> {
         const ROLES: [Role; 6] = [
             Role::Unit,
@@ -85,7 +86,10 @@ impl<'f> Service<'f> {
             Role::Rancher,
         ];
         let files = self.instance.files.iter().filter(|it| ROLES.contains(&it.role));
-        files.max_by_key(|it| it.modified).filter(|it| is_after(it.modified, self.last_ready()))
+        let newest = files.max_by_key(|it| it.modified)?;
+        let end = self.logs().into_iter().filter_map(|it| time_of(it.log.last.as_ref()?)).max();
+        (is_after(newest.modified, self.last_ready()) && !is_after(newest.modified, end))
+            .then_some(newest)
     }
 
     /// Returns the healthy members that are run in the same way, and whose settings are all known.

@@ -259,7 +259,7 @@ fn a_change_since_the_last_good_start_is_a_lead() {
         ("nodes/db-1/host/definition.txt", defining("unit", UNIT, &PACKAGED.replace("-3", "-1"))),
         ("nodes/db-1/host/supervisor.txt", lines("Id=etcd.service ActiveState=active")),
     ];
-    for (changed, is_lead) in [("16:00", true), ("14:00", false)] {
+    for (changed, is_lead) in [("16:00", true), ("14:00", false), ("17:00", false)] {
         let found = after_change("ETCD_MAX_WALS=1", changed, "the sky fell", &healthy);
         let text = format!("{} {:?}", found.says, found.steps);
         for words in ["site.conf was changed", "Unlike db-1, it has ETCD_MAX_WALS=1.", "vi +2"] {
