@@ -1,4 +1,6 @@
-//! `dns.failure`: a name that etcd needs cannot be looked up.
+//! `dns.failure`: a name that etcd needs cannot be looked up, or gives a wrong address.
+
+mod wrong_address;
 
 use std::{collections::BTreeSet, net::IpAddr};
 
@@ -13,6 +15,18 @@ const NAMES: &[MessageId] =
     &[msg::START_HOST_UNRESOLVED, msg::START_HOST_GAVE_UP, msg::START_SRV_FAILED];
 
 pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
+    let members = || 0..facts.members.len();
+    let mut drafts =
+        Vec::from_iter(members().find_map(|to| wrong_address::of_peer_name(facts, to)));
+    drafts.extend(members().filter_map(|at| wrong_address::of_own_name(facts, at)));
+    match by_failed_lookups(facts) {
+        other if drafts.is_empty() => other,
+        RuleResult::Fail(failed) => RuleResult::Fail(failed.into_iter().chain(drafts).collect()),
+        _ => RuleResult::Fail(drafts),
+    }
+}
+
+fn by_failed_lookups(facts: &Facts) -> RuleResult {
     let mut complaints = peer_complaints::with_reason(facts, &[Reason::NameUnresolved]);
     // etcd looks up SRV records both with and without TLS, and a cluster has only one kind.
     let is_found = facts.sightings(msg::START_SRV_FOUND).next().is_some();

@@ -310,7 +310,10 @@ fn unhealthy_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
         answer.health != Health::Healthy && is_voter(answer.member) && !is_collector_error(answer)
     };
     let bad = facts.health.iter().find(is_bad)?;
-    Some(trouble_at(facts, words.trouble.bad_answer, &bad.quote, Some(bad.member), []))
+    let is_of_metrics = bad.quote.citation().path().ends_with(".prom.stderr");
+    let sentence =
+        if is_of_metrics { words.trouble.bad_metrics_answer } else { words.trouble.bad_answer };
+    Some(trouble_at(facts, sentence, &bad.quote, Some(bad.member), []))
 }
 
 /// Reports a slow healthy response, if at least half of all responses were slow.

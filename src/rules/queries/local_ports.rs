@@ -45,7 +45,8 @@ fn of_collector(facts: &Facts) -> Option<(Untrusted, Evidence)> {
     })
 }
 
-fn node_of(quote: &Quote) -> Option<Untrusted> {
+/// Returns the node in whose folder a line is.
+pub(in crate::rules) fn node_of(quote: &Quote) -> Option<Untrusted> {
     let (_, below) = split_at_folder(quote.citation().path(), "nodes")?;
     below.split('/').next().map(Untrusted::from)
 }
