@@ -3,6 +3,7 @@
 mod brief_cuts;
 mod flapping;
 mod from_one_host;
+mod own_host;
 mod silent_cuts;
 
 use std::collections::BTreeSet;
@@ -131,6 +132,7 @@ fn by_complaints(facts: &Facts, counts: &dyn Fn(&Complaint<'_>) -> bool) -> Rule
         draft.value("reason", "no route to host");
     }
     add_address_to_test(facts, &unreached, &named, &mut draft);
+    own_host::add_reason(facts, &unreached, &mut draft);
     from_one_host::add_requests(facts, &mut draft);
     RuleResult::Fail(vec![draft])
 }
