@@ -16,6 +16,9 @@ use crate::{
 /// Causes that a member's metrics show, while only its host can tell what is behind them.
 const OF_HOST: [Code; 3] = [Code::DISK_SLOW_FSYNC, Code::DISK_SLOW_COMMIT, Code::CPU_STARVATION];
 
+/// Causes in a host's environment, which is often rolled out to all members at once.
+const OF_ENVIRONMENT: [Code; 2] = [Code::CLIENT_PROXY, Code::DNS_FAILURE];
+
 impl NextSteps<'_> {
     /// Points the steps that would print a file of the bundle again to that file.
     pub(super) fn use_bundle(&self, finding: &mut Finding) {
@@ -140,6 +143,12 @@ impl NextSteps<'_> {
         let collects = cause.steps.iter().any(is_collection);
         let own = self.missing_of(cause).into_iter();
         members.extend(own.filter(|at| !collects && !self.facts.serves(*at)));
+        if OF_ENVIRONMENT.contains(&cause.code)
+            && !cause.members.is_empty()
+            && !self.facts.is_served()
+        {
+            members.extend(self.uncollected(self.facts.expected()));
+        }
         let members = Vec::from_iter(members);
         if let Some(site) = self.site.as_ref().filter(|_| !members.is_empty())
             && self.place_of_collection(cause).is_none()

@@ -14,7 +14,36 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     // The fix belongs in the environment of the connecting member.
     let named: BTreeSet<Party> = complaints.iter().filter_map(|a| a.reporter.clone()).collect();
     let cures = peer_complaints::recoveries(facts, &complaints, &named);
-    RuleResult::Fail(vec![peer_complaints::draft(facts, first, &complaints, &named, cures)])
+    let mut draft = peer_complaints::draft(facts, first, &complaints, &named, cures);
+    if !draft.is_over() {
+        add_file(facts, &mut draft);
+    }
+    RuleResult::Fail(vec![draft])
+}
+
+/// Names the file that sets the proxy, if each member has that one and no other.
+fn add_file(facts: &Facts, draft: &mut FindingBuilder) {
+    let (mut paths, mut lines) = (BTreeSet::new(), Vec::new());
+    for &at in &draft.members {
+        let known = lines.len();
+        for file in facts.instance(at).into_iter().flat_map(|instance| &instance.files) {
+            if let Some((_, line)) = file.lines.iter().find(|(_, it)| sets_proxy(it.value.raw())) {
+                paths.insert(&file.path);
+                lines.push(member_evidence(facts, at, &line.quote));
+            }
+        }
+        if lines.len() == known {
+            return;
+        }
+    }
+    if let Some(path) = paths.first().filter(|_| paths.len() == 1) {
+        draft.value("edit-path", path.escaped()).show(lines);
+    }
+}
+
+fn sets_proxy(line: &str) -> bool {
+    let line = line.trim_start().to_ascii_lowercase();
+    !line.starts_with('#') && (line.contains("http_proxy") || line.contains("https_proxy"))
 }
 
 fn by_clients(facts: &Facts) -> Option<FindingBuilder> {
