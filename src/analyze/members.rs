@@ -21,8 +21,18 @@ pub(super) fn members(facts: &Facts, findings: &[Finding], claims: &Claims) -> V
         let has_state = claims.state_of(&Subject::Member(it.key.clone())).is_some();
         is_complete && !it.expected && is_bare_id && !has_state
     };
+    // An entry of somebody's `--initial-cluster` is no member if the list lacks it.
+    let is_bare_entry = |it: &Member| {
+        let is_unidentified =
+            it.id.is_none() && it.host.is_none() && it.possible_matches.is_empty();
+        let has_state = claims.state_of(&Subject::Member(it.key.clone())).is_some();
+        facts.listed && !it.expected && is_unidentified && !has_state
+    };
     let rows = facts.members.iter().enumerate().map(|(at, member)| {
-        (row(facts, at, member, claims), facts.is_removed(member) || is_former(member))
+        (
+            row(facts, at, member, claims),
+            facts.is_removed(member) || is_former(member) || is_bare_entry(member),
+        )
     });
     rows.filter(|(row, is_removed)| !is_removed || is_shown(row) || is_named(row))
         .map(|(row, _)| row)

@@ -7,7 +7,7 @@ mod founded;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use address::{by_address, by_first_start, by_old_name, by_row, by_swap};
+use address::{add_wrong_entries, by_address, by_first_start, by_old_name, by_row, by_swap};
 use cluster_ids::by_ids;
 use founded::by_versions;
 
@@ -160,7 +160,7 @@ fn add_wrong_row(facts: &Facts, draft: &mut FindingBuilder) {
     }
     draft.value(defining_lines::REFUSED_SETTINGS, "--initial-cluster");
     let added = added_members::wrongly_added(facts).filter(|it| draft.members == [it.member]);
-    let Some(added) = added else { return };
+    let Some(added) = added else { return add_wrong_entries(facts, draft) };
     draft.values.remove("unequal");
     draft.reword("added-wrongly").confirm([Evidence::of(added.quote.clone())]).harms(Harm::Slow);
     draft

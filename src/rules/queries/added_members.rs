@@ -1,4 +1,4 @@
-//! A member that was added to the cluster with another peer URL than the one that it has.
+//! A member that was added to the cluster, and whose settings differ from the member list.
 
 use crate::{
     facts::{address_of, is_local},
@@ -39,6 +39,45 @@ pub(in crate::rules) fn wrongly_added(facts: &Facts) -> Option<WronglyAdded<'_>>
         (is_only_difference && !has_started && listens_at(facts, member, own_url))
             .then_some(WronglyAdded { member, own_url, row, listed_id, listed_url, quote })
     })
+}
+
+/// The differences between a new member's `--initial-cluster` and the member list.
+pub(in crate::rules) struct WrongList {
+    /// Entries that belong to no member.
+    pub(in crate::rules) surplus: Vec<Untrusted>,
+    /// The entries of the members that it lacks.
+    pub(in crate::rules) missing: Vec<Untrusted>,
+    /// The value that matches the member list.
+    pub(in crate::rules) right: Untrusted,
+}
+
+/// Compares the lists for a member that was added with its own URL and has never started. One that
+/// has run before must not join again without its data.
+pub(in crate::rules) fn wrong_list(facts: &Facts, at: MemberIndex) -> Option<WrongList> {
+    let member = facts.member(at).filter(|_| facts.is_served())?;
+    member.started.as_ref().filter(|started| !started.value)?;
+    let own_url = setting(facts, at, "initial-advertise-peer-urls")?;
+    facts.listed_peers().find(|(id, urls, _)| {
+        Some(*id) == member.id && urls.iter().any(|url| url.raw() == own_url)
+    })?;
+    let mut surplus: Vec<&str> = setting(facts, at, "initial-cluster")?.split(',').collect();
+    let (mut right, mut missing) = (Vec::new(), Vec::new());
+    for (id, urls, _) in facts.listed_peers() {
+        for url in urls {
+            let end = format!("={}", url.raw());
+            if let Some(found) = surplus.iter().position(|entry| entry.ends_with(&end)) {
+                right.push(surplus.remove(found).to_owned());
+            } else {
+                let name = facts.members.iter().find(|it| it.id == Some(id))?.name.as_ref()?;
+                let entry = format!("{}{end}", name.raw());
+                missing.push(Untrusted::from(entry.as_str()));
+                right.push(entry);
+            }
+        }
+    }
+    let surplus: Vec<Untrusted> = surplus.into_iter().map(Untrusted::from).collect();
+    let right = Untrusted::new(right.join(","));
+    (!surplus.is_empty() || !missing.is_empty()).then_some(WrongList { surplus, missing, right })
 }
 
 fn setting<'f>(facts: &'f Facts, at: MemberIndex, flag: &str) -> Option<&'f str> {

@@ -239,3 +239,15 @@ pub(super) fn by_address(facts: &Facts, at: MemberIndex) -> Option<FindingBuilde
     }
     Some(draft)
 }
+
+/// Names the entries by which a refused member's `--initial-cluster` differs from the member list.
+pub(super) fn add_wrong_entries(facts: &Facts, draft: &mut FindingBuilder) {
+    let (&[at], true) = (draft.members.as_slice(), draft.has_variant("active")) else { return };
+    let Some(wrong) = added_members::wrong_list(facts, at) else { return };
+    draft.values.remove("unequal");
+    draft.reword("wrong-list").value("right-list", wrong.right.escaped());
+    for (name, entries) in [("surplus-entries", wrong.surplus), ("missing-entries", wrong.missing)]
+    {
+        draft.values.extend((!entries.is_empty()).then(|| (name, list(&entries))));
+    }
+}
