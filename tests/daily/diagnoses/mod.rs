@@ -1,5 +1,6 @@
 //! Evidence leads to the right diagnosis, and to no other.
 
+mod addresses;
 mod all_clear;
 mod api_server;
 mod applications;
