@@ -97,8 +97,15 @@ pub struct ReasonLines {
     pub first: Mark,
     /// The last line.
     pub last: Mark,
-    /// The remote addresses in the lines; bounded.
+    /// The first remote address of each host in the lines; bounded.
     pub remotes: BTreeSet<Untrusted>,
+}
+
+/// Whether an address differs from a known one only in its port. Each retry has a new port, so one
+/// host would otherwise fill the set.
+fn has_host_of(known: &BTreeSet<Untrusted>, address: &str) -> bool {
+    let host = address.trim_end_matches(|c: char| c.is_ascii_digit());
+    host.ends_with(':') && known.iter().any(|it| it.raw().starts_with(host))
 }
 
 /// Minimum number of keys in a large response. Kubernetes asks for pages of 500.
@@ -307,7 +314,7 @@ impl Sighting {
             remotes: BTreeSet::new(),
         });
         reasoned.count += repeats;
-        if let Some(remote) = remote {
+        if let Some(remote) = remote.filter(|it| !has_host_of(&reasoned.remotes, it)) {
             insert_bounded(&mut reasoned.remotes, remote);
         }
         Some(reason)

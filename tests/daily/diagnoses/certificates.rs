@@ -1,6 +1,6 @@
 //! Tests that a failed handshake or login is reported with its member, side and reason.
 
-use super::other_members::Bundle;
+use super::other_members::{Bundle, ON_TIME};
 
 const USAGE: &str = "x509: certificate specifies an incompatible key usage";
 const UNKNOWN_CA: &str = "x509: certificate signed by unknown authority";
@@ -74,9 +74,16 @@ fn a_server_certificate_is_blamed_only_if_the_client_cannot_be_at_fault() {
     };
     let (purpose, issuer) =
         ("unsuitable certificate purpose", "unable to get local issuer certificate");
-    assert_says(&asked(&[1, 2], purpose), "server certificate of m3: its key usage");
-    assert_says(&asked(&[1, 2], issuer), "server certificate of m3 is refused: it cannot be");
-    for bundle in [asked(&[], issuer), asked(&[1, 2, 3], purpose)] {
+    let usage = asked(&[1, 2], purpose).answers(2, ON_TIME);
+    // The member still votes, so a restart could cost the quorum.
+    let steps = serde_json::to_string(&usage.diagnose().findings).unwrap();
+    assert!(steps.contains("reissue the server") && !steps.contains("restart etcd"), "{steps}");
+    assert_says(&usage, "server certificate of m3: its key usage");
+    assert_says(
+        &asked(&[1, 2], issuer).answers(2, ON_TIME),
+        "server certificate of m3 is refused: it cannot be",
+    );
+    for bundle in [asked(&[1], issuer), asked(&[], purpose), asked(&[1, 2, 3], purpose)] {
         let findings = bundle.diagnose().findings;
         assert!(findings.iter().all(|it| !it.says.contains("server certificate")));
     }
@@ -87,7 +94,8 @@ fn the_names_in_a_certificate_identify_a_member_at_another_address() {
     let from = |host: u8, name: &str| {
         rejected(host, &format!("tls: \"10.0.0.{host}\" does not match any of DNSNames [{name:?}]"))
     };
-    let both = [dialed("EOF"), from(202, "m2"), from(203, "m3")];
+    let retries = (41000..41070).map(|port| from(202, "m2").replace("41000", &format!("{port}")));
+    let both: Vec<String> = retries.chain([dialed("EOF"), from(203, "m3")]).collect();
     assert_says(&logging(&[], &both), "m2 and m3 connect from 10.0.0.202 and 10.0.0.203,");
     let shared = rejected(203, "x509: certificate is valid for 10.0.0.2, 10.0.0.3, not 10.0.0.203");
     assert_says(&logging(&[1, 2], &[dialed("EOF"), shared]), "m3 connects from 10.0.0.203,");

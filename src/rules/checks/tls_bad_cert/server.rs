@@ -13,6 +13,7 @@ use crate::{
 struct Refused<'a> {
     member: MemberIndex,
     why: Refusal<'a>,
+    is_of_go: bool,
     quote: &'a Quote,
 }
 
@@ -22,17 +23,20 @@ impl<'a> Refused<'a> {
         // The dates of certificates, and ports without TLS, have their own rules.
         let is_of_rule = !matches!(why, Refusal::Other(_))
             || matches!(reason_of(error), Some(Reason::CertRefused | Reason::CertAuthority));
-        is_of_rule.then_some(Self { member, why, quote })
+        is_of_rule.then_some(Self { member, why, is_of_go: error.contains("x509: "), quote })
     }
 
     /// Returns the page's sentence, unless the client may be at fault. It can have the wrong CA or
     /// address, which a collection rules out by reaching another member in the same way.
     fn variant(&self, facts: &Facts) -> Option<&'static str> {
-        let is_outlier =
-            !facts.collections.is_empty() && !facts.serves(self.member) && any_serves(facts);
+        let is_outlier = !facts.serves(self.member) && is_remote_accepted(facts, self.member);
+        // curl refuses some certificates that Go accepts, especially with NSS.
+        let is_reliable = self.is_of_go || is_outlier;
         match self.why {
-            Refusal::Usage => Some("server-usage"),
-            Refusal::Other(error) if !error.ends_with('…') => Some("server-quoted"),
+            Refusal::Usage if is_reliable => Some("server-usage"),
+            Refusal::Other(error) if is_reliable && !error.ends_with('…') => {
+                Some("server-quoted")
+            }
             Refusal::Authority if is_outlier => Some("server-ca"),
             Refusal::Name(name) if is_outlier && !name.is_some_and(is_local) => Some("server-name"),
             _ => None,
@@ -40,13 +44,24 @@ impl<'a> Refused<'a> {
     }
 }
 
-fn any_serves(facts: &Facts) -> bool {
-    facts.expected().any(|at| facts.serves(at))
+/// Whether a collection accepted the certificate of another member. Its own does not count: that is
+/// often asked at the loopback address.
+fn is_remote_accepted(facts: &Facts, refused: MemberIndex) -> bool {
+    let mut answered =
+        facts.probes.iter().filter(|it| (it.port, it.reach) == (Port::Client, Reach::Answered));
+    answered.any(|it| it.member != refused && Some(it.member) != it.asked_by)
 }
 
-/// Returns the harm of a faulty server certificate. Its member still votes, so the quorum is safe.
+/// Returns the harm of a faulty server certificate. Its member still votes, and open connections
+/// keep working, so only a client's log can show an outage.
 pub(super) fn harm(facts: &Facts) -> Harm {
-    if any_serves(facts) { Harm::Slow } else { Harm::Missing }
+    if facts.expected().any(|at| facts.serves(at)) {
+        Harm::Slow
+    } else if current_failures(facts).iter().any(|it| it.log.is_some()) {
+        Harm::Missing
+    } else {
+        Harm::Untold
+    }
 }
 
 /// Reports the members whose server certificate failed the check of etcdctl or curl.
@@ -55,11 +70,10 @@ pub(super) fn by_requests(facts: &Facts) -> Option<FindingBuilder> {
         |at: MemberIndex| !facts.serves(at) && facts.statuses.iter().all(|(of, _)| *of != at);
     let fails = |at: MemberIndex| facts.answers_of(at).any(|it| it.health != Health::Healthy);
     let of_etcdctl = facts.answered_failures().into_iter().filter_map(|it| {
-        let is_of_go = it.words.raw().contains("x509: ");
-        let at = it.asked.filter(|at| is_silent(*at) || is_of_go && fails(*at))?;
-        Refused::new(at, it.words.raw(), it.quote)
+        let refused = Refused::new(it.asked?, it.words.raw(), it.quote)?;
+        (is_silent(refused.member) || refused.is_of_go && fails(refused.member)).then_some(refused)
     });
-    // OpenSSL refuses some certificates that Go accepts, so any answer to etcdctl overrules curl.
+    // Any answer to etcdctl overrules curl.
     let of_curl = facts
         .probes
         .iter()

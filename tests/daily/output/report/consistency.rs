@@ -164,7 +164,7 @@ fn a_starved_member_is_not_said_to_time_out_without_a_timeout() {
 fn a_refused_certificate_does_not_restart_the_member_that_logged_it() {
     let log = "May 06 08:10:11 db-1 etcd[81]: health check for peer c3c3c3c3c3c3c3c3 could not connect: x509: certificate is valid for 10.0.0.9, 127.0.0.1, not 10.0.0.3\n";
     let page = first_page(&diagnose_files(&[("etcd.log", log)]));
-    assert!(page.contains("Restart etcd on the host where you replaced the file."), "{page}");
+    assert!(page.contains("On the host of member c3c3c3c3c3c3c3c3, restart etcd."), "{page}");
 }
 
 #[test]
