@@ -123,6 +123,10 @@ const UNFIT: &[&str] = &[
     "private key type does not match public key",
     "tls: failed to find any PEM data",
     "tls: failed to parse private key",
+    "tls: found a certificate rather than a key",
+    ".crt: no such file",
+    ".key: no such file",
+    ".pem: no such file",
     "client certificate authentication failed",
     "CommonName authentication failed",
 ];

@@ -45,7 +45,7 @@ const MAX_ERROR_CHARS: usize = 120;
 
 /// Returns the innermost TLS error of a line, unless it is only the other side's alert.
 pub(in crate::rules) fn innermost(line: &str) -> Option<&str> {
-    let starts = ["x509: ", "transport: certificate ", "tls: "];
+    let starts = ["x509: ", "transport: certificate ", "tls: ", "open "];
     let start = starts.into_iter().find_map(|words| line.rfind(words))?;
     let rest = line.get(start..).filter(|_| !line.contains("remote error: "))?;
     let error = rest.split(['"', '\\', '(', ')']).next()?;

@@ -103,9 +103,16 @@ fn the_names_in_a_certificate_identify_a_member_at_another_address() {
 
 #[test]
 fn an_unusable_key_is_named_by_its_port() {
-    let error = "tls: failed to find any PEM data in key input";
-    assert_says(&logging(&[2, 3], &[dialed(error)]), "m1 cannot load the peer certificate");
-    assert_says(&logging(&[2, 3], &[rejected(50, error)]), "m1 cannot load the server certificate");
+    for error in [
+        "tls: failed to find any PEM data in key input",
+        "open /pki/a.key: no such file or directory",
+    ] {
+        assert_says(&logging(&[2, 3], &[dialed(error)]), "m1 cannot load the peer certificate");
+        assert_says(
+            &logging(&[2, 3], &[rejected(50, error)]),
+            "m1 cannot load the server certificate",
+        );
+    }
 }
 
 #[test]
