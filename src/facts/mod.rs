@@ -413,6 +413,8 @@ pub struct Facts {
     pub unread_records: Vec<(u64, Quote)>,
     /// The hosts on which the only running etcd is another cluster's, each with its process.
     pub neighbours: Vec<(Untrusted, Quote)>,
+    /// The ports at which a second etcd listens, each with its host. A proxy is no such etcd.
+    pub neighbour_ports: Vec<(Untrusted, u16)>,
     /// The hosts that run no etcd while all members are healthy, each with its list of processes.
     pub hosts_without_etcd: Vec<(Untrusted, Quote)>,
     /// The recordings that nothing ties to this cluster: the host, and the member's id with a line.

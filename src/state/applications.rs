@@ -79,26 +79,13 @@ fn overdue_by(
     })
 }
 
-/// Whether a port belongs to an etcd that has none of the members' ports. A proxy for the members
-/// runs under the same name, but has no port for peers, and `collect` does not count it as an etcd.
+/// Whether a port belongs to a second etcd on the host, and to no member.
 fn is_of_second_etcd(facts: &Facts, host: &Untrusted, port: u16) -> bool {
-    let on_host = facts.listeners().filter(|(shown, _)| shown.host.as_ref() == Some(host));
-    let of_etcds: Vec<_> = on_host
-        .map(|(_, listener)| listener)
-        .filter(|it| it.process.as_ref().is_some_and(|name| name.raw() == "etcd"))
-        .collect();
-    let Some(pid) = of_etcds.iter().find(|it| it.port == port).and_then(|it| it.pid) else {
-        return false;
-    };
-    let ports: BTreeSet<u16> =
-        of_etcds.iter().filter(|it| it.pid == Some(pid)).map(|it| it.port).collect();
     let members = facts.members.iter().filter(|member| member.expected);
-    let of_members: BTreeSet<u16> = members
+    let mut of_members = members
         .flat_map(|member| member.endpoints.iter().chain(&member.peers))
-        .filter_map(|url| url.raw().rsplit(':').next()?.parse::<u16>().ok())
-        .collect();
-    let is_member_seen = of_etcds.iter().any(|it| of_members.contains(&it.port));
-    facts.has_second_etcd() && is_member_seen && ports.len() > 1 && ports.is_disjoint(&of_members)
+        .filter_map(|url| url.raw().rsplit(':').next()?.parse::<u16>().ok());
+    facts.neighbour_ports.contains(&(host.clone(), port)) && of_members.all(|own| own != port)
 }
 
 /// Returns the second by which a client fails again, if it failed several times in a row.

@@ -113,6 +113,7 @@ pub(super) fn set_aside(texts: &mut Vec<Text>, facts: &mut Facts) {
     let lists: Vec<_> = folders.iter().filter(|_| is_one_time).map(listed_members).collect();
     let all: Vec<SetAside> = folders.iter().filter_map(|it| judge(it, &lists, facts)).collect();
     let listening: Vec<_> = folders.iter().map(|it| (it.path.to_owned(), other_pids(it))).collect();
+    facts.neighbour_ports.extend(folders.iter().flat_map(other_ports));
     let find = |path: &str| {
         let (_, folder, below) = split(path)?;
         let aside = all.iter().find(|aside| aside.folder == folder)?;
@@ -293,6 +294,16 @@ fn other_pids(folder: &NodeFolder<'_>) -> Vec<u64> {
     let description = folder.description().filter(|_| !is_port_taken(folder));
     let others = description.into_iter().flat_map(|it| it.all(Field::OtherProcess));
     others.filter_map(|pid| pid.value.raw().parse().ok()).collect()
+}
+
+fn other_ports(folder: &NodeFolder<'_>) -> Vec<(Untrusted, u16)> {
+    let pids = other_pids(folder);
+    let outputs = folder.passages("host/listeners.txt").flat_map(|passage| &passage.screens);
+    outputs
+        .filter_map(|output| listener(&output.value))
+        .filter(|it| it.pid.is_some_and(|pid| pids.contains(&pid)))
+        .map(|it| (Untrusted::from(folder.node), it.port))
+        .collect()
 }
 
 fn drop_listeners(extract: &mut Extract, pids: &[u64]) {
