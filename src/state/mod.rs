@@ -9,6 +9,7 @@ pub mod clients;
 pub mod continuity;
 pub mod copies;
 pub mod episodes;
+pub mod failed_requests;
 pub mod files;
 pub mod good_signs;
 pub mod history;

@@ -4,10 +4,13 @@ use super::unexplained::{Trouble, trouble_at};
 use crate::{
     catalog::application_errors::OTHER,
     facts::{Facts, MemberIndex, SampledMetrics},
-    parse::metrics::Metric,
+    parse::metrics::{Exposition, Metric, Sample},
     platform::shell_quote,
     rules::queries::tool_output,
-    state::applications::{failed_requests, failing},
+    state::{
+        applications::{failing, recovered},
+        failed_requests::failed_requests,
+    },
     words::Words,
 };
 
@@ -20,6 +23,18 @@ const MANY_OPEN_FILES: f64 = 600.0;
 
 /// etcd accepts a connection at once, so a queue of this length is no coincidence. Our own value.
 const MANY_WAITING_CONNECTIONS: u64 = 16;
+
+/// Fewer failures of the v2 API between two samples are a single retry. Our own value.
+const MIN_V2_FAILURES: f64 = 3.0;
+
+/// Maximum number of counters of the v2 API that are examined for one member.
+const MAX_V2_COUNTERS: usize = 64;
+
+/// The v2 API answers with these for an existing directory, a missing key and a failed comparison.
+const ROUTINE_V2_CODES: &[&str] = &["403", "404", "412"];
+
+/// The capacity of a watch stream's queue (`chanBufLen` in mvcc/watchable_store.go, 3.5).
+const FULL_WATCH_QUEUE: f64 = 128.0;
 
 /// Reports a service that keeps logging errors about etcd, and asks for its lines.
 pub(super) fn failing_service(facts: &Facts, words: &Words) -> Option<Trouble> {
@@ -38,10 +53,12 @@ pub(super) fn failing_service(facts: &Facts, words: &Words) -> Option<Trouble> {
 }
 
 /// Reports requests that a member fails. Two samples can fall between the attempts of a client, so
-/// recent refusals count until that member's host has been seen.
+/// earlier failures count until the hosts are seen on which that client may run.
 pub(super) fn failing_requests(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let may_run_elsewhere =
+        recovered(facts).next().is_none() && facts.expected().any(|at| is_unseen(facts, Some(at)));
     let failed = failed_requests(facts)
-        .filter(|failed| failed.is_rising || is_unseen(facts, failed.member))
+        .filter(|failed| failed.is_rising || may_run_elsewhere || is_unseen(facts, failed.member))
         .min_by_key(|failed| !failed.is_rising)
         .filter(|_| facts.is_served())?;
     let values = [
@@ -51,6 +68,38 @@ pub(super) fn failing_requests(facts: &Facts, words: &Words) -> Option<Trouble> 
     ];
     let sentence = if failed.is_rising { words.trouble.fails } else { words.trouble.refused };
     Some(trouble_at(facts, sentence, failed.counter.quote(), failed.member, values))
+}
+
+/// Reports requests of the v2 API that a member keeps failing.
+pub(super) fn failing_v2_requests(facts: &Facts, words: &Words) -> Option<Trouble> {
+    facts.measured.iter().find_map(|measured| {
+        let counters = measured.last()?.labelled(Metric::HttpFailed);
+        counters.iter().take(MAX_V2_COUNTERS).find_map(|counter| {
+            let code = counter.label("code").filter(|it| !ROUTINE_V2_CODES.contains(&it.raw()))?;
+            let is_same = |other: &Sample| other.labels().eq(counter.labels());
+            measured.rise(Metric::HttpFailed, &is_same).filter(|rise| *rise >= MIN_V2_FAILURES)?;
+            let values = [
+                ("method", counter.label("method")?.escaped().to_string()),
+                ("code", code.escaped().to_string()),
+                ("n", format!("{:.0}", counter.value())),
+            ];
+            Some(trouble_at(facts, words.trouble.fails, counter.quote(), measured.member, values))
+        })
+    })
+}
+
+/// Reports watchers that are behind in both samples, while their queue of events does not shrink.
+pub(super) fn stalled_watchers(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let is_stalled = |sample: &Exposition| {
+        sample.gauge(Metric::SlowWatchers).is_some_and(|(n, _)| n > 0.0)
+            && sample.gauge(Metric::PendingEvents).is_some_and(|(n, _)| n >= FULL_WATCH_QUEUE)
+    };
+    facts.measured.iter().filter(|it| it.samples.iter().all(is_stalled)).find_map(|measured| {
+        measured.rise(Metric::PendingEvents, &|_| true)?;
+        let (events, quote) = measured.last()?.gauge(Metric::PendingEvents)?;
+        let values = [("n", format!("{events:.0}"))];
+        Some(trouble_at(facts, words.trouble.stalled_watchers, quote, measured.member, values))
+    })
 }
 
 /// Reports connections that etcd does not accept.

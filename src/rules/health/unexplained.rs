@@ -84,6 +84,8 @@ const CHECKS: &[(Check, bool)] = &[
     (user_reported_fault, false),
     (applications::failing_service, true),
     (applications::failing_requests, true),
+    (applications::failing_v2_requests, true),
+    (applications::stalled_watchers, true),
     (applications::waiting_connections, true),
     (lasting_warning, true),
     (applications::unseen_outlier, true),

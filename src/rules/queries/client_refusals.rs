@@ -1,6 +1,9 @@
 //! Client requests that etcd rejects, from log lines and from gRPC response counters.
 
-use super::{applications, client_failures, request_limits::blame_lowered_limit};
+use super::{
+    applications, client_failures, compactions, login_errors::keeps_stale_token,
+    request_limits::blame_lowered_limit,
+};
 use crate::{
     bundle::Quote,
     catalog::{MessageId, application_errors::MANY_OPERATIONS, messages::Reason, msg},
@@ -16,10 +19,9 @@ use crate::{
     },
     state::age::is_long_over,
     state::age::{current_failures, is_past},
-    state::applications::{
-        failed_requests, failing, have_refusals_stopped, recovered, refuses_none, uptime_secs,
-    },
+    state::applications::{failing, have_refusals_stopped, recovered},
     state::claims::counts,
+    state::failed_requests::{failed_requests, refuses_none, uptime_secs},
     state::limits::CURRENT_FAULT_WINDOW,
     text::Untrusted,
 };
@@ -133,7 +135,10 @@ impl Refusal {
 
     /// Returns a service's error and a rising counter of failed logins, as far as they show this refusal.
     fn ongoing(&self, facts: &Facts) -> Vec<Evidence> {
-        let service = failing(facts).find(|(_, error)| error.reason == Some(self.reason));
+        let service = failing(facts).find(|(_, error)| {
+            error.reason == Some(self.reason)
+                || self.reason == Reason::AuthRefused && keeps_stale_token(facts, error.text)
+        });
         let logins = failed_requests(facts)
             .filter(|failed| failed.is_rising && self.reason == Reason::AuthRefused)
             .find(|failed| {
@@ -227,7 +232,7 @@ pub(in crate::rules) fn are_watches(facts: &Facts) -> bool {
     lines.peek().is_some() && lines.all(|is_watch| is_watch)
 }
 
-/// Rewords the finding as normal behavior if only watches were refused.
+/// Rewords the finding as normal behavior if only watches were refused, and else looks for a cause.
 pub(in crate::rules) fn of_watches(facts: &Facts, draft: &mut FindingBuilder) {
     if are_watches(facts) {
         draft.reword_active("watches").value("normal", "");
@@ -235,6 +240,8 @@ pub(in crate::rules) fn of_watches(facts: &Facts, draft: &mut FindingBuilder) {
         if facts.all_healthy().is_some() || facts.lines > MAX_EXCERPT_LINES {
             draft.at_most(Severity::Info);
         }
+    } else {
+        compactions::blame_compacting_client(facts, draft);
     }
 }
 

@@ -11,6 +11,7 @@ pub(super) mod client_certificates;
 pub(super) mod client_failures;
 pub(super) mod client_refusals;
 pub(super) mod clients;
+mod compactions;
 pub(super) mod conditions;
 pub(super) mod contents;
 pub(super) mod defect_needs;

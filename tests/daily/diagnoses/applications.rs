@@ -231,3 +231,88 @@ fn the_clients_of_a_second_etcd_keep_the_all_clear() {
         assert_withheld(&at(port), "shop.service on db-1");
     }
 }
+
+/// Diagnoses db-2 with these counters in its two samples, a minute or an hour after its start.
+fn with_counters(is_young: bool, counters: &[(&str, &str, [u32; 2])]) -> Diagnosis {
+    let start = if is_young { "process_start_time_seconds 1772532000\n" } else { "" };
+    let mut more = vec![("db-2", format!("{start}etcd_server_leader_changes_seen_total 1\n"))];
+    for (method, code, [before, after]) in counters {
+        let name =
+            format!("grpc_server_handled_total{{grpc_code=\"{code}\",grpc_method=\"{method}\"}}");
+        more.extend([
+            ("2379-1", format!("{name} {before}\n")),
+            ("2379-2", format!("{name} {after}\n")),
+        ]);
+    }
+    diagnose(&more)
+}
+
+#[test]
+fn failures_of_any_method_and_code_withhold_the_all_clear() {
+    for (method, code) in [
+        ("Put", "Unauthenticated"),
+        ("Txn", "DeadlineExceeded"),
+        ("LeaseGrant", "OutOfRange"),
+        ("Watch", "Unauthenticated"),
+        ("Snapshot", "Canceled"),
+        ("Lock", "Unknown"),
+        ("Novel", "DataLoss"),
+    ] {
+        let words = format!("{method} requests to db-2");
+        assert_withheld(&with_counters(true, &[(method, code, [9, 9])]), &words);
+        assert_withheld(&with_counters(false, &[(method, code, [9, 14])]), &words);
+    }
+    assert_withheld(&with_failures("Txn", "FailedPrecondition", [60, 61]), "Txn requests");
+}
+
+#[test]
+fn the_failures_of_working_clients_keep_the_all_clear() {
+    assert_healthy(&with_counters(
+        false,
+        &[
+            ("Watch", "Canceled", [900, 990]),
+            ("LeaseKeepAlive", "Unavailable", [900, 990]),
+            ("LeaseRevoke", "NotFound", [900, 990]),
+            ("Lock", "DeadlineExceeded", [900, 990]),
+            ("Lock", "OK", [50, 50]),
+            ("Put", "Unauthenticated", [900, 910]),
+            ("Authenticate", "OK", [950, 960]),
+        ],
+    ));
+    assert_healthy(&with_counters(true, &[("MemberPromote", "FailedPrecondition", [9, 9])]));
+}
+
+#[test]
+fn stalled_watchers_and_failures_of_the_v2_api_withhold_the_all_clear() {
+    let with = |name: &str, before: u32, after: u32| {
+        diagnose(&[
+            ("2379-1", format!("{name} {before}\n")),
+            ("2379-2", format!("{name} {after}\n")),
+        ])
+    };
+    let events =
+        "etcd_debugging_mvcc_slow_watcher_total 1\netcd_debugging_mvcc_pending_events_total";
+    assert_withheld(&with(events, 130, 130), "slow watchers on db-2");
+    assert_healthy(&with(events, 300, 130));
+    let v2 = |code: u16| format!("etcd_http_failed_total{{code=\"{code}\",method=\"PUT\"}}");
+    assert_withheld(&with(&v2(401), 9, 14), "PUT requests to db-2");
+    assert_healthy(&with(&v2(412), 9, 14));
+}
+
+#[test]
+fn a_token_that_is_never_renewed_is_named_with_its_service() {
+    let name = "grpc_server_handled_total{grpc_code=\"Unauthenticated\",grpc_method=\"Put\"}";
+    let service = errors("invalid auth token", &[50, 54, 58]);
+    let found =
+        diagnose(&[service, ("2379-1", format!("{name} 9\n")), ("2379-2", format!("{name} 14\n"))]);
+    assert!(found.findings[0].says.contains("must log in again"), "{}", found.findings[0].says);
+}
+
+#[test]
+fn a_client_that_compacts_often_is_told_to_do_so_less_often() {
+    for (compactions, is_blamed) in [(360, true), (12, false)] {
+        let counters = [("Range", "OutOfRange", [9, 14]), ("Compact", "OK", [compactions; 2])];
+        let steps = format!("{:?}", with_counters(false, &counters).findings[0].steps);
+        assert_eq!(steps.contains("less often"), is_blamed, "{steps}");
+    }
+}

@@ -7,7 +7,7 @@ use jiff::SignedDuration;
 use super::flapping::MIN_LOSSES;
 use crate::{
     rules::checks::prelude::*,
-    state::{age::is_silent_for, applications::uptime_secs},
+    state::{age::is_silent_for, failed_requests::uptime_secs},
 };
 
 /// The cuts go on if the last one is this recent: two rounds of etcd's prober.
