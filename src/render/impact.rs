@@ -94,7 +94,9 @@ impl<'a> Answer<'a> {
         }
         let sentence =
             if self.has_past_fault() { self.words.none_now } else { self.words.none_seen };
-        verdict.clients.is_empty().then(|| sentence.to_owned())
+        // An open verdict has not seen enough to speak for the clients.
+        (verdict.clients.is_empty() && verdict.status != Status::Unknown)
+            .then(|| sentence.to_owned())
     }
 
     fn has_past_fault(&self) -> bool {
