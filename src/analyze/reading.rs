@@ -28,7 +28,7 @@ use crate::{
     layout::{
         PASTE_PROBE_BYTES, Relevance, Transcript, has_no_chat_header, is_collected,
         is_command_output, is_hostname_file, is_manifest, is_package_log, is_peer_response,
-        is_vars_response, is_version_file, looks_pasted, relevance,
+        is_v2_response, is_vars_response, is_version_file, looks_pasted, relevance,
     },
     parse::{
         api_server::ApiServerFile,
@@ -37,7 +37,7 @@ use crate::{
         figures,
         logged_writes::LoggedWrites,
         manifest,
-        responses::{read_peer, read_vars},
+        responses::{read_peer, read_v2, read_vars},
         series::{Sar, Store},
         text::{Reader, RecordFilter},
         tool_output::Pods,
@@ -111,6 +111,9 @@ fn read_with(
     }
     if is_vars_response(lines.source().path()) {
         return Text { extract: Box::new(read_vars(lines)), ..Text::default() };
+    }
+    if is_v2_response(lines.source().path()) {
+        return Text { extract: Box::new(read_v2(lines)), ..Text::default() };
     }
     if is_peer_response(lines.source().path()) {
         return Text { extract: Box::new(read_peer(lines)), ..Text::default() };

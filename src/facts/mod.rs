@@ -287,6 +287,8 @@ pub struct Facts {
     pub answered_by: BTreeMap<String, MemberIndex>,
     /// The number of committed entries that each follower lacks, according to its leader.
     pub follower_gaps: BTreeMap<MemberIndex, Known<u64>>,
+    /// Whether each member that a collection asked serves the v2 API.
+    pub serves_v2: BTreeMap<MemberIndex, Known<bool>>,
     /// Names of members that led the client to its own host.
     pub misdirected: Vec<Misdirected>,
     /// The first answer, if etcdctl ran without certificates and etcd closed every connection.

@@ -31,7 +31,7 @@ pub use foreign::{
 pub use loose::{named_in, node_of};
 pub use native::{
     folder_of, history_name, is_capture, is_collected, is_command_output, is_manifest,
-    is_peer_response, is_vars_response,
+    is_peer_response, is_v2_response, is_vars_response,
 };
 pub use paste::{PASTE_PROBE_BYTES, Piece, has_no_chat_header, looks_pasted, repair_paste};
 pub use pods::{container_of, is_previous, node_by_pod};

@@ -33,6 +33,11 @@ pub fn is_vars_response(path: &str) -> bool {
     response_name(path).is_some_and(|name| name.starts_with("vars") && name.ends_with(".json"))
 }
 
+/// Whether a path is that of a collected answer to a request for the v2 API.
+pub fn is_v2_response(path: &str) -> bool {
+    response_name(path).is_some_and(|name| name.starts_with("v2-"))
+}
+
 /// Whether a path is that of a collected answer of a peer URL.
 pub fn is_peer_response(path: &str) -> bool {
     response_name(path).is_some_and(|name| name.starts_with("peer-"))

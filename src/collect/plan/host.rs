@@ -148,6 +148,10 @@ impl PlanValues for Host<'_> {
                 Vec::new()
             }
             "members" => list(reach.placeholder(Port::Client)),
+            "members_v2" => {
+                let is_on = site.setting("enable-v2").is_some_and(|it| it.value == "true");
+                if is_on { self.values("members_http", "") } else { Vec::new() }
+            }
             "members_http" => list(reach.placeholder(Port::Http)),
             "members_metrics" => list(reach.placeholder(Port::Metrics)),
             "members_peer" => list(reach.placeholder(Port::Peer)),

@@ -8,8 +8,8 @@
 #   --instance  the etcd to collect if the host has several; -n lists their names
 #
 # Runs: the programs listed in section 6, each with a time and size limit. It queries etcd with etcdctl (status, health, members, alarms,
-#   hashes; from etcd's container if the host has none) and with curl or wget (/metrics, /version, /health, /debug/vars; at peer URLs
-#   /members, /version, /raft/probing). It asks only members, side by side. It inspects the host with journalctl, df, ls, stat, ps, ss,
+#   hashes; from etcd's container if the host has none) and with curl or wget (/metrics, /version, /health, /debug/vars, /v2/stats/store;
+#   at peer URLs /members, /version, /raft/probing). It asks only members, side by side. It inspects the host with journalctl, df, ls, stat, ps, ss,
 #   systemctl status, show and list-timers, the container engine's inspect, grep, sadf, openssl, date, chronyc, ntpq and timedatectl.
 # Reads: the /proc files and log files listed in the plan, and etcd's configuration files to find etcd. From the logs of other programs
 #   it keeps only lines about etcd, those of the kernel and systemd, an API server's starts and fatal errors, and Patroni's decisions.

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034 # the rows use them
 find_ports() {
   http_like='' metrics_like='' own_peer='' peer_ca='' peer_cert='' peer_key='' cluster='' closed_http=''
-  members='' members_http='' members_metrics='' members_peer=''
+  members='' members_http='' members_v2='' members_metrics='' members_peer=''
   if [ -n "$this_host_only" ]; then return; fi
   cluster=yes members=${url:+${url%%://*}://MEMBERS}
   if [ -n "$has_separate_http" ]; then
@@ -12,6 +12,7 @@ find_ports() {
   else
     members_http=${members:+$members-HTTP} members_metrics=${members:+$members-METRICS}
   fi
+  if setting enable-v2 && [ "$value" = true ]; then members_v2=$members_http; fi
   if [ -z "$members_metrics" ]; then closed_http=@CLOSED_HTTP@; fi
   find_peer_access || own_peer=''
   members_peer=${own_peer:+${own_peer%%://*}://MEMBERS-PEER}
@@ -103,7 +104,7 @@ in_list() {
 # member_urls VARIABLE PLACEHOLDER: prints the index and the URL of each other member at the port that the variable stands for. A command
 # without certificates would fail at a port with TLS, and etcd would log that.
 member_urls() {
-  case $1 in members_http) like=$http_like ;; members_metrics) like=$metrics_like ;; *) like='' ;; esac
+  case $1 in members_http | members_v2) like=$http_like ;; members_metrics) like=$metrics_like ;; *) like='' ;; esac
   # shellcheck disable=SC2016 # the fields of awk
   with_urls '{ u = $column; if (u == "-" || like != "" && is_local(host_of(u))) next
     if (like != "") u = with_host(like, host_of(u))

@@ -152,7 +152,7 @@ get() {
   fi
   # Metrics may have a separate URL that needs no certificate.
   for own in $urls; do case $its_url in "$own"*) tls=yes ;; esac done
-  case $each$has_separate_http in members_http | members_metrics) tls=yes ;; esac
+  case $each$has_separate_http in members_http | members_v2 | members_metrics) tls=yes ;; esac
   if [ -n "$tls" ]; then denial=$denied; fi
   if [ -n "$tls" ] && [ -z "$denied" ] && [ -n "$barred" ]; then
     row missed "$barred"

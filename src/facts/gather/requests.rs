@@ -56,6 +56,7 @@ pub(super) struct Requests {
     all: Vec<Request>,
     flags: Vec<(MemberRef, Quoted<EtcdFlags>)>,
     certificates: Vec<(MemberRef, PassageContext, Quoted<Certificate>)>,
+    serves_v2: Vec<(MemberRef, Option<Timestamp>, Known<bool>)>,
     /// The id of each follower, with the number of committed entries that it has not confirmed.
     gaps: Vec<(u64, Option<Timestamp>, Known<u64>)>,
 }
@@ -100,6 +101,7 @@ impl Requests {
     pub(super) fn keep_since(&mut self, began: Option<Timestamp>) {
         let is_present = |at: Option<Timestamp>| at.zip(began).is_none_or(|(at, from)| at >= from);
         self.all.retain(|request| is_present(request.probe.when.and_then(|when| when.instant())));
+        self.serves_v2.retain(|(_, at, _)| is_present(*at));
         self.gaps.retain(|(_, at, _)| is_present(*at));
     }
 
@@ -120,6 +122,7 @@ impl Requests {
                 quote,
             });
         }
+        facts.serves_v2.extend(self.serves_v2.into_iter().map(|(of, _, it)| (place(of), it)));
         for (id, _, gap) in self.gaps {
             let at = facts.members.iter().position(|member| member.id == Some(id));
             facts.follower_gaps.extend(at.map(|at| (at, gap)));
@@ -192,6 +195,10 @@ impl FactsBuilder {
                     let value = status.commit.saturating_sub(index);
                     self.requests.gaps.push((id, at, Known { value, quote: quote.clone() }));
                 }
+            }
+            Response::ServesV2(value) => {
+                let at = setting.started.and_then(|when| when.instant());
+                self.requests.serves_v2.push((member, at, Known { value, quote }));
             }
             Response::Clock(now) => {
                 if let Some(request) = self.requests.all.last_mut().filter(|_| is_request) {

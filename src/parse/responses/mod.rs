@@ -2,11 +2,13 @@
 //! its peer URL. Their lines resemble flags, lists and chat quotes, so no other parser sees them.
 
 mod peer;
+mod v2;
 mod vars;
 
 use jiff::Timestamp;
 
 pub use peer::read_peer;
+pub use v2::read_v2;
 pub use vars::read_vars;
 
 use super::{
@@ -22,6 +24,8 @@ pub enum Response {
     Flags(Box<EtcdFlags>),
     /// The member's view of raft.
     Raft(RaftStatus),
+    /// Whether the member serves the v2 API.
+    ServesV2(bool),
     /// The member's clock.
     Clock(Timestamp),
     /// The certificate that the member shows to its peers.

@@ -128,6 +128,19 @@ pub(super) fn unseen_outlier(facts: &Facts, words: &Words) -> Option<Trouble> {
     })
 }
 
+/// Reports a member that lacks the v2 API which another serves, until its host has been seen. During
+/// an upgrade, the versions differ in their defaults.
+pub(super) fn unseen_without_v2(facts: &Facts, words: &Words) -> Option<Trouble> {
+    let version = |at: MemberIndex| facts.member(at).and_then(|member| member.version.as_ref());
+    let lacking = facts.serves_v2.iter().filter(|(_, serves)| !serves.value);
+    lacking.filter(|(at, _)| is_unseen(facts, Some(**at))).find_map(|(at, answer)| {
+        let mut others = facts.serves_v2.iter();
+        let (other, _) = others.find(|(other, it)| it.value && version(**other) == version(*at))?;
+        let values = [("other", facts.key(*other).escaped().to_string())];
+        Some(trouble_at(facts, words.trouble.lacks_old_api, &answer.quote, Some(*at), values))
+    })
+}
+
 /// Returns the number of requests that a member answered between two samples.
 fn requests(measured: &SampledMetrics) -> f64 {
     measured.rise(Metric::GrpcHandled, &|_| true).unwrap_or_default()

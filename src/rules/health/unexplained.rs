@@ -88,6 +88,7 @@ const CHECKS: &[(Check, bool)] = &[
     (applications::stalled_watchers, true),
     (applications::waiting_connections, true),
     (lasting_warning, true),
+    (applications::unseen_without_v2, true),
     (applications::unseen_outlier, true),
 ];
 

@@ -108,6 +108,7 @@ const READ_BY_RULES: &[(&str, &[&str])] = &[
             "host/etcd-config.txt",
             "host/definition.txt",
             "host/container-0123456789ab.txt",
+            "http/v2-MEMBERS-HTTP.txt",
             "http/vars.json",
             "http/vars-MEMBERS-HTTP.json",
         ],
@@ -162,7 +163,7 @@ const SYSTEMD_HOST: &[(&str, &str)] = &[
 /// The files of a kubeadm host, where etcd and the API server are static pods.
 const KUBEADM_HOST: &[(&str, &str)] = &[
     ("proc/812/comm", "etcd\n"),
-    ("proc/812/cmdline", "etcd\0--data-dir=/var/lib/etcd\0"),
+    ("proc/812/cmdline", "etcd\0--data-dir=/var/lib/etcd\0--enable-v2=true\0"),
     (
         "proc/812/cgroup",
         "0::/kubepods/podab/0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef\n",

@@ -31,6 +31,8 @@ fn diagnose(more: &[(&str, String)]) -> Diagnosis {
         ("host/instance.txt", "cat /proc/9/cgroup", String::new()),
         ("host/listeners.txt", "ss -lntp", String::new()),
         ("host/etcd-cmdline.txt", "cat /proc/9/cmdline", "etcd --name=db-1".to_owned()),
+        ("http/v2-second.txt", "curl http://db-2:2379/v2/stats/store", String::new()),
+        ("http/v2-third.txt", "curl http://db-3:2379/v2/stats/store", String::new()),
         ("metrics/1.prom", "curl http://db-1:2379/metrics", metrics(1)),
         ("metrics/2.prom", "curl http://db-1:2379/metrics", metrics(1)),
         ("metrics/db-2_2379-1.prom", "curl http://db-2:2379/metrics", metrics(2)),
@@ -315,4 +317,13 @@ fn a_client_that_compacts_often_is_told_to_do_so_less_often() {
         let steps = format!("{:?}", with_counters(false, &counters).findings[0].steps);
         assert_eq!(steps.contains("less often"), is_blamed, "{steps}");
     }
+}
+
+#[test]
+fn a_member_that_alone_lacks_the_v2_api_is_asked_for() {
+    let absent = "404 page not found\n";
+    let beside =
+        |third: &str| diagnose(&[("second", absent.to_owned()), ("third", third.to_owned())]);
+    assert_withheld(&beside("{\"getsSuccess\":4}\n"), "db-2 does not serve the v2 API");
+    assert_healthy(&beside(absent));
 }
