@@ -18,10 +18,16 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     let members = || 0..facts.members.len();
     let mut drafts =
         Vec::from_iter(members().find_map(|to| wrong_address::of_peer_name(facts, to)));
-    drafts.extend(members().filter_map(|at| wrong_address::of_own_name(facts, at)));
+    let mut question = None;
+    for result in members().filter_map(|at| wrong_address::of_own_name(facts, at)) {
+        match result {
+            RuleResult::Fail(found) => drafts.extend(found),
+            open => question = Some(open),
+        }
+    }
     match by_failed_lookups(facts) {
-        other if drafts.is_empty() => other,
         RuleResult::Fail(failed) => RuleResult::Fail(failed.into_iter().chain(drafts).collect()),
+        other if drafts.is_empty() => question.unwrap_or(other),
         _ => RuleResult::Fail(drafts),
     }
 }

@@ -58,8 +58,15 @@ fn an_own_name_is_blamed_only_if_its_address_cannot_lead_to_the_listener() {
             "https://m1:2379 is unhealthy: failed to connect: dial tcp {dialed}:2379: connect: \
              connection refused\nhttps://m2:2379 {PASSED}https://m3:2379 {PASSED}"
         );
-        let found = active(&with_names(bound).with(HEALTH[0], HEALTH[1], &health).diagnose());
-        assert_eq!(found.iter().any(|it| it == "dns.failure m1"), is_wrong, "{bound} {dialed}");
+        let bundle = with_names(bound).with(HEALTH[0], HEALTH[1], &health);
+        let is_blamed =
+            |it: &Bundle| active(&it.diagnose()).iter().any(|it| it == "dns.failure m1");
+        // A name on loopback is Debian's default, and no fault until a local client fails.
+        assert_eq!(is_blamed(&bundle), dialed == "10.0.0.77", "{bound} {dialed}");
+        let errors = for_all("2026-03-09T10:29:4#+0000 m1 shop.service: connection refused\n");
+        let errors = errors.replace(":42+", ":50+").replace(":43+", ":59+");
+        let bundle = bundle.with("host/client-errors.txt", "journalctl -o json", &errors);
+        assert_eq!(is_blamed(&bundle), is_wrong, "{bound} {dialed}");
     }
 }
 
@@ -68,6 +75,19 @@ fn the_name_of_a_peer_on_loopback_is_blamed_on_the_host_that_dials() {
     let error = "dial tcp 127.0.1.1:2380: connect: connection refused";
     let diagnosis = with_errors(with_names("10.0.0.1"), &["2"], error).diagnose();
     assert_says(&diagnosis, "On m1, the name m2 resolves to 127.0.1.1");
+}
+
+#[test]
+fn the_name_of_a_peer_is_outdated_if_all_peers_connect_from_elsewhere() {
+    let row =
+        |n: u8| format!("ESTAB 0 0 10.0.0.1:2380 10.0.0.{n}:41000\n\t cubic rto:204 rtt:1/1\n");
+    for (dialed, is_wrong) in [("10.0.0.77", true), ("10.0.0.2", false), ("192.0.2.2", false)] {
+        let error = format!("dial tcp {dialed}:2380: i/o timeout");
+        let diagnosis = with_errors(with_names("10.0.0.1"), &["2"], &error)
+            .with("host/peer-connections-2.txt", "ss -tni", &[2, 3].map(row).concat())
+            .diagnose();
+        assert_eq!(diagnosis.verdict.headline.contains("outdated"), is_wrong, "{dialed}");
+    }
 }
 
 #[test]

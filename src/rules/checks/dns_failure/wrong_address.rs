@@ -41,12 +41,16 @@ impl Bound {
 
     /// Whether connections to an address miss the listener. NAT may lead there from another network.
     fn is_missed_by(&self, dialed: IpAddr) -> bool {
-        let is_same_network = match (dialed, self.outer) {
-            (IpAddr::V4(one), IpAddr::V4(other)) => one.to_bits() >> 16 == other.to_bits() >> 16,
-            (IpAddr::V6(one), IpAddr::V6(other)) => one.to_bits() >> 64 == other.to_bits() >> 64,
-            _ => false,
-        };
-        !self.all.contains(&dialed) && (dialed.is_loopback() || is_same_network)
+        !self.all.contains(&dialed) && (dialed.is_loopback() || is_same_network(dialed, self.outer))
+    }
+}
+
+/// Whether two addresses share the prefix of a large subnet: 16 bits in IPv4, and 64 in IPv6.
+fn is_same_network(one: IpAddr, other: IpAddr) -> bool {
+    match (one, other) {
+        (IpAddr::V4(one), IpAddr::V4(other)) => one.to_bits() >> 16 == other.to_bits() >> 16,
+        (IpAddr::V6(one), IpAddr::V6(other)) => one.to_bits() >> 64 == other.to_bits() >> 64,
+        _ => false,
     }
 }
 
@@ -64,49 +68,67 @@ fn dialed(error: &str, port: u16) -> Option<IpAddr> {
     (address.port() == port).then(|| address.ip().to_canonical())
 }
 
-/// Reports a member that its own host does not reach by the name in its client URL.
-pub(super) fn of_own_name(facts: &Facts, at: MemberIndex) -> Option<FindingBuilder> {
+/// Reports a member that its own host does not reach by the name in its client URL. Debian puts
+/// that name on loopback by default, which is only a question while no local client fails.
+pub(super) fn of_own_name(facts: &Facts, at: MemberIndex) -> Option<RuleResult> {
     let (name, port) = facts.member(at)?.endpoints.iter().find_map(name_and_port)?;
     let bound = Bound::of(facts, at, port)?;
     let spellings = [format!("{name}:{port}"), format!("{name} port {port}")];
-    let has_name = |quote: &Quote| spellings.iter().any(|it| quote.excerpt().raw().contains(it));
-    let is_own = |it: &&HealthAnswer| it.member == at && it.asked_by == Some(at);
-    let is_failed = |it: &&HealthAnswer| {
-        is_own(it) && it.health != Health::Healthy && !it.is_answer() && has_name(&it.quote)
+    let is_own_request = |quote: &Quote| {
+        spellings.iter().any(|it| quote.excerpt().raw().contains(it))
+            && local_ports::node_of(quote).and_then(|node| facts.member_on(&node)) == Some(at)
     };
-    let failed = facts.health.iter().find(is_failed)?;
-    let folder = local_ports::node_of(&failed.quote);
+    let is_failed = |it: &&HealthAnswer| !it.is_answer() && is_own_request(&it.quote);
+    let failed = facts.health.iter().find(is_failed);
     let failures = facts.answered_failures();
-    let resolved = failures.iter().filter(|it| has_name(it.quote)).find_map(|it| {
-        let own = local_ports::node_of(it.quote);
-        Some((dialed(it.words.raw(), port).filter(|_| own == folder)?, it.quote))
-    });
-    let mut draft = if let Some((ip, quote)) = resolved {
-        let line = bound.is_missed_by(ip).then(|| member_evidence(facts, at, quote))?;
-        let mut draft = FindingBuilder::new("wrong-address", line);
-        draft.value("resolved", ip).confirmed_if(ip.is_loopback());
-        draft
+    let answered = failures.iter().filter(|it| failed.is_some() && is_own_request(it.quote));
+    let misdirected = facts.misdirected.iter().filter(|it| is_own_request(&it.quote));
+    let resolved = misdirected
+        .filter_map(|it| Some((it.address.raw().parse::<IpAddr>().ok()?, &it.quote)))
+        .chain(answered.filter_map(|it| Some((dialed(it.words.raw(), port)?, it.quote))))
+        .next();
+    let mut values =
+        Values::from([("host-name", name.to_owned()), ("bound", bound.outer.to_string())]);
+    let (variant, quote) = if let Some((ip, quote)) = resolved {
+        values.insert("resolved", ip.to_string());
+        bound.is_missed_by(ip).then_some(("wrong-address", quote))?
     } else {
         // curl prints no address. A check that passed between its refusals rules out a restart.
-        let passed = facts.health.iter().filter(is_own).find(|it| it.health == Health::Healthy)?;
-        facts
-            .outdated
-            .iter()
-            .filter(is_failed)
-            .find(|it| it.is_refused() && failed.is_refused())?;
-        let lines = [failed, passed].map(|it| member_evidence(facts, at, &it.quote));
-        FindingBuilder::from_lines("name-refused", lines)?
+        facts.answers_of(at).find(|it| it.health == Health::Healthy && it.asked_by == Some(at))?;
+        facts.outdated.iter().filter(is_failed).find(|it| it.is_refused())?;
+        ("name-refused", &failed.filter(|it| it.is_refused())?.quote)
     };
     let hurt = failing(facts).find(|(host, _)| facts.member_on(host) == Some(at));
+    if hurt.is_none() && resolved.is_none_or(|(ip, _)| ip.is_loopback()) {
+        values.insert("ask", format!("getent ahosts {name}"));
+        let question = OpenQuestion::new(variant, values, vec!["a client's log"]);
+        let question = question.raised_by(quote).for_members(facts, [at]);
+        // The verdict has its own question about a misdirected request.
+        return facts.misdirected.is_empty().then_some(RuleResult::Unknown(Some(question)));
+    }
+    let mut draft = FindingBuilder::new(variant, member_evidence(facts, at, quote));
+    draft.values.extend(values);
     draft
         .show([bound.line])
         .show(hurt.map(|(host, error)| applications::line(host, error)))
+        .confirmed_if(resolved.is_some_and(|(ip, _)| ip.is_loopback()))
         .for_members([at])
         .harms(if hurt.is_some() { Harm::Slow } else { Harm::Untold })
-        .at_most(Severity::Warning)
-        .value("host-name", name)
-        .value("bound", bound.outer);
-    Some(draft)
+        .at_most(Severity::Warning);
+    Some(RuleResult::Fail(vec![draft]))
+}
+
+/// Returns the addresses that connect to a member's peer port, if there is one for each peer.
+fn callers(facts: &Facts, at: MemberIndex, port: u16) -> Option<BTreeSet<IpAddr>> {
+    let end = |address: &Untrusted| address.raw().parse::<SocketAddr>().ok();
+    let own =
+        facts.peer_sockets().filter(|(shown, _)| tool_output::member_of(facts, shown) == Some(at));
+    let all: BTreeSet<IpAddr> = own
+        .filter_map(|(_, socket)| end(&socket.local).zip(end(&socket.remote)))
+        .filter(|(local, remote)| local.port() == port && local.ip() != remote.ip())
+        .map(|(_, remote)| remote.ip().to_canonical())
+        .collect();
+    (!all.is_empty() && all.len() + 1 == facts.expected().count()).then_some(all)
 }
 
 /// Reports the members that dial a wrong address for the name in the peer URL of `to`.
@@ -119,7 +141,10 @@ pub(super) fn of_peer_name(facts: &Facts, to: MemberIndex) -> Option<FindingBuil
         let is_wrong = match &bound {
             Some(bound) => bound.is_missed_by(ip),
             // A member that has the same port does not share its host with that peer.
-            None => ip.is_loopback() && Bound::of(facts, it.log.member?, port)?.is_missed_by(ip),
+            None if ip.is_loopback() => Bound::of(facts, it.log.member?, port)?.is_missed_by(ip),
+            None => callers(facts, it.log.member?, port)?
+                .into_iter()
+                .all(|caller| caller != ip && is_same_network(caller, ip)),
         };
         is_wrong.then_some(ip)
     };
@@ -139,6 +164,8 @@ pub(super) fn of_peer_name(facts: &Facts, to: MemberIndex) -> Option<FindingBuil
         .value("resolved", resolved);
     if let Some(bound) = bound {
         draft.value("bound", bound.outer).show([bound.line]);
+    } else if !resolved.is_loopback() {
+        draft.reword("other-address");
     }
     Some(draft)
 }
