@@ -194,6 +194,8 @@ const PHRASES: &[&str] = &[
     "network is unreachable",
     "host is down",
     "connect: invalid argument",
+    "connect: permission denied",
+    "connect: operation not permitted",
     "connection timed out",
     "dial tcp",
     "connection ref",
@@ -372,6 +374,8 @@ pub fn reason_of(error: &str) -> Option<Reason> {
     } else if has("no route to host") || has("network is unreachable") || has("host is down")
         // Linux gives this error for a blackhole route.
         || has("dial tcp") && has("connect: invalid argument")
+        // A prohibit route or a security policy gives these.
+        || has("dial tcp") && (has("connect: permission denied") || has("connect: operation not permitted"))
     {
         Reason::NoRoute
     } else if has("i/o timeout") || has("connection timed out") {

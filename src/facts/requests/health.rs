@@ -83,6 +83,7 @@ impl HealthAnswer {
             || self
                 .error
                 .as_ref()
+                .filter(|e| !e.raw().contains("connect: permission denied"))
                 .is_some_and(|e| BY_ETCD.iter().any(|words| e.raw().contains(words)))
     }
 

@@ -307,7 +307,7 @@ pub(in crate::rules) fn is_late(facts: &Facts, line: &Untrusted) -> bool {
 }
 
 /// etcd's error when a user other than root queries the state of members.
-const NO_RIGHTS: &str = "permission denied";
+const NO_RIGHTS: &str = "etcdserver: permission denied";
 
 /// Whether the collector itself was refused: it had no user name or no permission, its token was
 /// too new, or the revision to compare was just compacted. That is a gap in the bundle, not a

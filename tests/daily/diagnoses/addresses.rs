@@ -95,7 +95,8 @@ fn a_cut_names_the_route_or_the_full_table_that_the_host_shows() {
     let cut = |error: &str| {
         with_errors(Bundle::new(&[]), &["2", "3"], &format!("dial tcp 10.0.0.#:2380: {error}"))
     };
-    assert_says(&cut("connect: invalid argument").diagnose(), "A route on its host");
+    assert_says(&cut("connect: invalid argument").diagnose(), "the route to them");
+    assert_says(&cut("connect: permission denied").diagnose(), "its own host forbids it");
     for (day, is_named) in [("09", true), ("02", false)] {
         let line = format!(
             "2026-03-{day}T10:29:58+0000 m1 kernel: nf_conntrack: table full, dropping packet\n"

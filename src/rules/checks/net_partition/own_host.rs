@@ -1,24 +1,40 @@
 //! Reasons for a cut that the member's own host shows: its routes, its connection tracking, or an
 //! address filter of etcd's unit.
 
-use crate::rules::checks::prelude::*;
+use std::net::IpAddr;
 
-/// The errors of `connect` for a blackhole route and for a missing one (ip-route(8)).
-const ROUTE_ERRORS: [&str; 2] = ["connect: invalid argument", "connect: network is unreachable"];
+use crate::{
+    facts::{address_of, host_of},
+    rules::checks::prelude::*,
+};
+
+/// The errors of `connect` for a blackhole, missing or prohibited route (ip-route(8)) and for a
+/// security policy, each with its sentence.
+const LOCAL_ERRORS: [(&str, &str); 4] = [
+    ("connect: invalid argument", "unrouted"),
+    ("connect: network is unreachable", "unrouted"),
+    ("connect: permission denied", "forbidden"),
+    ("connect: operation not permitted", "forbidden"),
+];
 
 /// Adds what the host of a finding's only member shows.
 pub(super) fn add_reason(facts: &Facts, unreached: &[Complaint<'_>], draft: &mut FindingBuilder) {
+    let mut urls = facts.members.iter().flat_map(|member| &member.peers);
+    if urls.any(|url| host_of(address_of(url.raw())).parse::<IpAddr>().is_err()) {
+        draft.value("has-names", "");
+    }
     let is_cut = draft.has_variant("active") || draft.has_variant("outgoing");
     let (&[at], true) = (draft.members.as_slice(), is_cut) else { return };
-    let is_of_route = |it: &&Complaint<'_>| {
-        let line = it.last.quote.excerpt().raw();
-        // A link-local address without an interface is an invalid argument too.
-        ROUTE_ERRORS.iter().any(|error| line.contains(error)) && !line.contains("[fe80:")
-    };
-    if let Some(found) = unreached.iter().filter(|it| it.log.member == Some(at)).find(is_of_route) {
-        draft.value("unrouted", "").show([line_of(facts, found.log, found.last)]);
+    let local_error = unreached.iter().filter(|it| it.log.member == Some(at)).find_map(|it| {
+        // IPv6 has the same errors for a remote firewall, and for a link-local address.
+        let line = Some(it.last.quote.excerpt().raw()).filter(|it| !it.contains("dial tcp ["))?;
+        let (_, variant) = LOCAL_ERRORS.into_iter().find(|(error, _)| line.contains(error))?;
+        Some((variant, line_of(facts, it.log, it.last)))
+    });
+    if let Some((variant, line)) = local_error {
+        draft.reword(variant).show_first([line]);
     } else if let Some(line) = full_table(facts, at) {
-        draft.value("untracked", "").show_first([line]);
+        draft.reword("untracked").show_first([line]);
     } else if let Some(unit) = facts.instance(at).and_then(|it| it.unit.as_ref())
         && let Some(filter) = unit.directive("IPAddressDeny").filter(|it| !it.value.is_empty())
     {
