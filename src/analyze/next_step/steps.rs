@@ -143,10 +143,10 @@ impl NextSteps<'_> {
         let collects = cause.steps.iter().any(is_collection);
         let own = self.missing_of(cause).into_iter();
         members.extend(own.filter(|at| !collects && !self.facts.serves(*at)));
-        if OF_ENVIRONMENT.contains(&cause.code)
+        let may_be_shared = OF_ENVIRONMENT.contains(&cause.code)
             && !cause.members.is_empty()
-            && !self.facts.is_served()
-        {
+            && !self.facts.is_served();
+        if may_be_shared {
             members.extend(self.uncollected(self.facts.expected()));
         }
         let members = Vec::from_iter(members);
@@ -159,6 +159,9 @@ impl NextSteps<'_> {
             let at = if cause.steps.iter().any(gives_up_data) {
                 // Those hosts may show a cure that keeps the data. Only saving it is more urgent.
                 cause.steps.iter().rposition(|step| step.is_backup).map_or(0, |at| at + 1)
+            } else if may_be_shared {
+                // The repair of one member would not bring the quorum back.
+                0
             } else {
                 cause.steps.len().saturating_sub(checks)
             };
