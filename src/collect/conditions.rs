@@ -126,7 +126,10 @@ impl Conditions {
             When::InDoubt => {
                 let has_answered =
                     step.member.as_ref().is_some_and(|asked| self.answering.contains(&asked.index));
-                (has_answered && !self.is_stalled).then(|| ANSWERED_REASON.to_owned())
+                // Without etcdctl and a local member, only the peer URLs of the others list the members.
+                let [_, etcdctl] = self.versions;
+                let can_list = etcdctl.is_some() || self.has_version || self.listed.is_some();
+                (has_answered && can_list && !self.is_stalled).then(|| ANSWERED_REASON.to_owned())
             }
             When::NoJournal => self.has_journal.then(|| "the journal has etcd's lines".to_owned()),
             When::NoCron => self.has_cron.then(|| CRON_REASON.to_owned()),

@@ -178,7 +178,7 @@ against() {
       ;;
     unserved) if is_health_known; then why=@SERVED@; fi ;;
     unlisted) if [ -n "$listed" ]; then why=@LISTED@; fi ;;
-    doubt) case $stalled$answering in " "*" $member "* | " $member "*) why=@ANSWERED@ ;; esac ;;
+    doubt) case $stalled$answering in " "*" $member "* | " $member "*) [ -z "$client_version$has_version$listed" ] || why=@ANSWERED@ ;; esac ;;
     nojournal) if [ -n "$has_journal" ]; then why="the journal has etcd's lines"; fi ;;
     nocron) if [ -n "$has_cron" ]; then why=@HAS_CRON@; fi ;;
     small | users)
