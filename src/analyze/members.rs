@@ -1,6 +1,7 @@
 //! Builds the report's member table from the facts.
 
 use crate::{
+    catalog::msg,
     diagnosis::{Claims, Finding, MemberRow, PartState, Subject},
     facts::{Facts, Health, Member, MemberIndex},
     parse::metrics::Metric,
@@ -21,12 +22,13 @@ pub(super) fn members(facts: &Facts, findings: &[Finding], claims: &Claims) -> V
         let has_state = claims.state_of(&Subject::Member(it.key.clone())).is_some();
         is_complete && !it.expected && is_bare_id && !has_state
     };
-    // An entry of somebody's `--initial-cluster` is no member if the list lacks it.
+    // An entry of a refused `--initial-cluster` is no member if the list lacks it.
+    let is_refused = facts.listed && facts.sightings(msg::START_MEMBER_COUNT).next().is_some();
     let is_bare_entry = |it: &Member| {
         let is_unidentified =
             it.id.is_none() && it.host.is_none() && it.possible_matches.is_empty();
         let has_state = claims.state_of(&Subject::Member(it.key.clone())).is_some();
-        facts.listed && !it.expected && is_unidentified && !has_state
+        is_refused && !it.expected && is_unidentified && !has_state
     };
     let rows = facts.members.iter().enumerate().map(|(at, member)| {
         (
