@@ -19,6 +19,9 @@ const MAX_PAUSE: SignedDuration = SignedDuration::from_secs(31);
 /// repeats its last result (`statusErrorInterval` in rafthttp, 3.1 to 3.7).
 const SETTLING_TIME: SignedDuration = SignedDuration::from_secs(5);
 
+/// Two missed reports of the prober about an unreachable peer (`statusErrorInterval`).
+const MIN_SILENCE: SignedDuration = SignedDuration::from_secs(10);
+
 /// Symptoms of a member or a link that is gone. Other symptoms, such as slow requests, also occur on
 /// a sound cluster.
 const OF_LOSS: [MessageId; 3] =
@@ -54,12 +57,16 @@ pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> 
         let grace = if may_linger { SETTLING_TIME } else { SignedDuration::ZERO };
         let ends = [&seen.first, &seen.last].into_iter().filter_map(dated);
         ends.filter(move |(time, _)| last_good.is_none_or(|good| time.duration_since(good) > grace))
+            .map(move |line| (line, seen))
     });
-    let mut earlier: Vec<Dated<'_>> = marks.filter(|(time, _)| *time < noticed.0).collect();
-    earlier.sort_by_key(|(time, quote)| (std::cmp::Reverse(*time), quote.citation()));
+    let mut earlier: Vec<(Dated<'_>, &Sighting)> = marks.collect();
+    earlier.retain(|((time, quote), _)| {
+        *time < noticed.0 && !is_of_other_leader(facts, &members, quote)
+    });
+    earlier.sort_by_key(|((time, quote), _)| (std::cmp::Reverse(*time), quote.citation()));
     let (mut time, mut quote) = noticed;
-    for line in &earlier {
-        if time.duration_since(line.0) <= MAX_PAUSE {
+    for (line, seen) in &earlier {
+        if time.duration_since(line.0) <= MAX_PAUSE && !has_ceased_by(seen, time) {
             (time, quote) = *line;
         }
     }
@@ -81,6 +88,27 @@ pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> 
     let is_first_sign = is_witnessed && is_earliest && !troubles.iter().any(spans_it);
     let start = Start { time, is_first_sign };
     Claim::shown_by(Subject::Cluster, start, [quote])
+}
+
+/// Whether a repeated complaint had missed three of its turns by `time`, so that it belongs to an
+/// earlier fault. A failed start is repeated only as long as the supervisor tries.
+fn has_ceased_by(seen: &Sighting, time: Timestamp) -> bool {
+    let is_overdue = || {
+        let ((first, _), (last, _)) = (dated(&seen.first)?, dated(&seen.last)?);
+        let pauses = i32::try_from(seen.count.checked_sub(1)?).ok()?;
+        let pause = last.duration_since(first).checked_div(pauses)?;
+        Some(time.duration_since(last) > pause.saturating_mul(3).max(MIN_SILENCE))
+    };
+    let repeats = seen.message.class == Class::Fault || seen.message.id == msg::PEER_UNREACHABLE;
+    repeats && !seen.message.fatal && is_overdue() == Some(true)
+}
+
+/// Whether a line tells the loss of a leader that is away for another reason than the named cause.
+fn is_of_other_leader(facts: &Facts, members: &[MemberIndex], line: &Quote) -> bool {
+    let rest = line.excerpt().raw().split_once(" lost leader ");
+    let leader = rest.and_then(|(_, rest)| facts.member_of_id(rest.split(' ').next()?));
+    let is_away = |at: MemberIndex| facts.answers_of(at).next().is_some() && !facts.serves(at);
+    !members.is_empty() && leader.is_some_and(|at| !members.contains(&at) && is_away(at))
 }
 
 /// Returns the members of the named cause and of its consequences.

@@ -276,3 +276,13 @@ fn a_member_that_denies_its_health_is_not_counted_on() {
     assert_eq!((sound.states.len(), sound.margin.is_some()), (3, true));
     assert_eq!((denied.states.len(), denied.margin.is_some()), (2, false));
 }
+
+#[test]
+fn complaints_that_had_ceased_do_not_date_the_next_fault() {
+    let refused = r#""failed to apply request","took":"9µs","request":"put","response":"","error":"etcdserver: no space""#;
+    let earlier: String = (560..565).map(|second| line(second, refused)).collect();
+    let bundle = collected(&[1, 2], &[earlier, cut(585, 3, TIMED_OUT)]);
+    let diagnosis = bundle.with("etcdctl/alarm-list.txt", "etcdctl alarm list", "").diagnose();
+    assert_eq!(active(&diagnosis)[0], "net.partition m3");
+    assert_eq!(diagnosis.claims.start.unwrap().value.time.to_string(), "2026-03-09T10:29:45.5Z");
+}
