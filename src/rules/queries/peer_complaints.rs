@@ -121,7 +121,7 @@ pub(in crate::rules) fn with_reason<'a>(
             }
         }
     }
-    out.retain(|complaint| !past::is_of_maintenance(facts, complaint));
+    out.retain(|it| !past::is_of_maintenance(facts, it) && !past::is_of_earlier_run(facts, it));
     past::without_earlier_episodes(facts, out)
 }
 

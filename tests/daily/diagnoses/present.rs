@@ -286,3 +286,16 @@ fn complaints_that_had_ceased_do_not_date_the_next_fault() {
     assert_eq!(active(&diagnosis)[0], "net.partition m3");
     assert_eq!(diagnosis.claims.start.unwrap().value.time.to_string(), "2026-03-09T10:29:45.5Z");
 }
+
+#[test]
+fn refusals_before_a_good_run_do_not_explain_a_missing_process() {
+    let refusal = r#""rejected connection on peer endpoint","remote-addr":"192.0.2.7:4000","server-name":"m1","error":"tls: failed to verify certificate: x509: certificate signed by unknown authority""#;
+    for has_run_since in [true, false] {
+        let mut lines: Vec<String> = (500..540).map(|second| line(second, refusal)).collect();
+        let without_links = start(550).replace(&up(550, 2), "").replace(&up(550, 3), "");
+        lines.extend(has_run_since.then(|| stop(541) + &without_links));
+        let no_process = "USER PID STAT %CPU COMMAND\n";
+        let bundle = collected(&[2, 3], &lines).with("host/ps.txt", "ps -C etcd", no_process);
+        assert_eq!(is_active(&bundle.diagnose(), "tls.bad-cert"), !has_run_since);
+    }
+}

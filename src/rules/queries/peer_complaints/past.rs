@@ -1,7 +1,17 @@
 //! Complaints that say nothing about a present fault: those of maintenance and of earlier episodes.
 
+use jiff::SignedDuration;
+
 use super::{Complaint, Party, recovery::link_recovery};
-use crate::{catalog::msg, facts::Facts, parse::logbook::Mark, state::present::follows_stop};
+use crate::{
+    catalog::msg,
+    facts::Facts,
+    parse::logbook::Mark,
+    state::{
+        present::follows_stop,
+        witness::{Run, Witness, is_at_least},
+    },
+};
 
 /// Whether the complaints began when one of the two members was stopped, or are about a member that
 /// has been removed. A container loses its name and its address when it stops.
@@ -12,6 +22,18 @@ pub(super) fn is_of_maintenance(facts: &Facts, complaint: &Complaint<'_>) -> boo
     let mut ends = complaint.log.member.into_iter().chain([target]);
     id.is_some_and(|id| complaint.log.log.membership.removal_of(id).is_some())
         || ends.any(|at| follows_stop(facts, at, complaint.first))
+}
+
+/// Whether a member that is down has served in a later run without the complaint. No healthy answer
+/// can end the complaint then, and it would pass for the reason why the process is missing.
+pub(super) fn is_of_earlier_run(facts: &Facts, complaint: &Complaint<'_>) -> bool {
+    let is_later = |run: &Run| {
+        let last = complaint.until.when.filter(|_| run.served.is_some());
+        last.is_some_and(|last| is_at_least(&run.started, &last, SignedDuration::from_micros(1)))
+    };
+    let member = complaint.log.member.and_then(|at| facts.member(at));
+    member.is_some_and(|member| member.not_running.is_some())
+        && Witness::of(facts, complaint.log).is_some_and(|own| own.runs().iter().any(is_later))
 }
 
 /// Drops the complaints about links that were back before another one failed for good.
