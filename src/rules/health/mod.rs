@@ -68,8 +68,11 @@ pub fn assess(facts: &Facts, open: &[Gap], episodes: &[EpisodeRow], words: &Word
         ..Wellbeing::default()
     };
     wellbeing.grounds.extend(grounds::all(facts, words));
+    // A process and its metrics alone do not show that clients get through.
+    let is_tested = facts.has_answers() || facts.has_logs();
     // While there is any problem, the absence of impact is not known either.
     wellbeing.all_known = expected > 0
+        && is_tested
         && !is_troubled
         && facts.expected().all(|at| {
             facts.answers_of(at).next().is_some()
