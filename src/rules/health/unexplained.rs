@@ -17,14 +17,14 @@ use crate::{
         tool_output::{RunState, Usage},
     },
     rules::{
-        queries::{leader_changes, peer_complaints::ends_in_failed_election},
+        queries::{leader_changes, peer_complaints::ends_in_failed_election, tool_output},
         thresholds::{
             APPLY_BACKLOG_ENTRIES, BUSY_ETCD_CPU_PERCENT, MANY_LEADER_LOSSES,
             MANY_UNAPPLIED_ENTRIES, MIN_HEALTH_CHECKS, SLOW_HEALTH_CHECK, SLOW_HEALTH_CHECK_MEDIAN,
             SNAPSHOT_CATCH_UP_ENTRIES, VERY_SLOW_HEALTH_CHECK,
         },
     },
-    state::{age::is_collected_soon, serving},
+    state::{age::is_collected_soon, present::awaits_first_probe, serving},
     text::Untrusted,
     words::{Values, Words, fill},
 };
@@ -403,8 +403,11 @@ fn failed_election(facts: &Facts, words: &Words) -> Option<Trouble> {
 
 /// Reports a running container whose readiness probe fails.
 fn not_ready(facts: &Facts, words: &Words) -> Option<Trouble> {
-    let (shown, _) = facts.containers().find(|(_, container)| {
-        container.run == RunState::Running && container.ready == Some(false)
+    let (shown, _) = facts.containers().find(|(shown, container)| {
+        let is_starting = |at: MemberIndex| awaits_first_probe(facts, at, container.restarts);
+        container.run == RunState::Running
+            && container.ready == Some(false)
+            && !tool_output::member_of(facts, shown).is_some_and(is_starting)
     })?;
     let sentence = words.trouble.not_ready;
     Some(match &shown.host {

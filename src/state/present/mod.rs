@@ -19,7 +19,7 @@ pub use self::{
     },
     repeats::{has_ended_with_run, has_link_settled},
     returns::{
-        database_without_alarm, first_line_of_episode, has_client_been_served, has_published_after,
-        link_after_refusals, successor_after, working_starts,
+        awaits_first_probe, database_without_alarm, first_line_of_episode, has_client_been_served,
+        has_published_after, link_after_refusals, successor_after, working_starts,
     },
 };

@@ -8,7 +8,10 @@ use crate::{
     catalog::{MessageId, msg},
     facts::{Facts, FileRole, Health, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
-    state::witness::{PUBLISHED, STARTS, Witness},
+    state::{
+        limits::MIN_RECURRENCES,
+        witness::{PUBLISHED, STARTS, Witness},
+    },
 };
 
 /// Messages that show a member answering with a leader.
@@ -48,6 +51,20 @@ pub fn has_published_after(facts: &Facts, log: &MemberLog, line: &Mark) -> bool 
         Witness::of(facts, log).or_else(|| Witness::of_member(facts, facts.subject_of(log)?));
     let published = witness.and_then(|witness| witness.latest(PUBLISHED));
     published.is_some_and(|(_, mark)| line.is_before(mark))
+}
+
+/// kubeadm's startup probe waits 10 s and repeats every 10 s, and the kubelet reports within 10 s.
+const TIME_TO_READINESS: SignedDuration = SignedDuration::from_secs(30);
+
+/// Whether a healthy member returned too recently for its pod to be ready. After many restarts
+/// this may be one turn of a crash loop, whose earlier logs the kubelet has deleted.
+pub fn awaits_first_probe(facts: &Facts, at: MemberIndex, restarts: Option<u64>) -> bool {
+    let uptime = || {
+        let (_, served) = Witness::of_member(facts, at)?.latest(PUBLISHED)?;
+        facts.healthy_answer(at)?.when?.difference(&served.when?)
+    };
+    restarts.is_some_and(|count| count < MIN_RECURRENCES as u64)
+        && uptime().is_some_and(|time| time.is_positive() && time <= TIME_TO_READINESS)
 }
 
 /// Yields the start of the present run in each collected log, or `None` for a member that has not
