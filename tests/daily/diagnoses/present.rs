@@ -299,3 +299,16 @@ fn refusals_before_a_good_run_do_not_explain_a_missing_process() {
         assert_eq!(is_active(&bundle.diagnose(), "tls.bad-cert"), !has_run_since);
     }
 }
+
+#[test]
+fn a_long_absence_of_a_peer_is_told_in_the_verdict() {
+    let sample = |second: u32| {
+        format!("etcd_server_has_leader 1\nprocess_start_time_seconds {}\n", 1_773_051_600 + second)
+    };
+    let (own, peer) = (sample(0), sample(569));
+    for (left, verdict) in [(490, "healthy.transient"), (550, "healthy")] {
+        let bundle = collected(&[1, 2, 3], &[lost(left, 3, CLOSED), up(570, 3)]);
+        let diagnosis = bundle.metrics(1, [&own, &own]).metrics(3, [&peer, &peer]).diagnose();
+        assert_eq!(diagnosis.verdict.primary.unwrap().as_str(), verdict);
+    }
+}
