@@ -7,9 +7,9 @@ use jiff::SignedDuration;
 use super::{
     episodes::{Episode, Kind, REQUEST_TIMEOUT, joined},
     limits::{
-        GROUPING_GAPS, LONG_EPISODE, MANY_EPISODES, MAX_IRREGULAR_PERIOD, MAX_MILD_PERIOD,
-        MAX_REGULAR_MILD_PERIOD, MIN_RECURRENCES, QUIET_AFTER_LONG_EPISODE, QUIET_TIME,
-        REGULAR_WITHIN_ONE_IN, SAME_TIME_OF_DAY,
+        CURRENT_FAULT_WINDOW, GROUPING_GAPS, LONG_EPISODE, MANY_EPISODES, MAX_IRREGULAR_PERIOD,
+        MAX_MILD_PERIOD, MAX_REGULAR_MILD_PERIOD, MIN_RECURRENCES, QUIET_AFTER_LONG_EPISODE,
+        QUIET_TIME, REGULAR_WITHIN_ONE_IN, SAME_TIME_OF_DAY,
     },
     stalls::lost_members,
     witness::{Witness, is_at_least, is_of_server},
@@ -299,7 +299,16 @@ fn recurs(kind: Kind, episodes: &[Episode<'_>], quiet: SignedDuration) -> bool {
     let is_continued = distances(episodes)
         .last()
         .is_some_and(|last| *last <= median.saturating_mul(2).max(MAX_MILD_PERIOD));
-    is_close && is_continued && quiet < median.saturating_mul(2)
+    is_close && is_continued && quiet < median.max(long_distance(episodes)).saturating_mul(2)
+}
+
+/// Returns the second longest distance within the time in which a fault counts as current. An uneven
+/// fault has come back after it twice, whereas one long pause may lie between two faults.
+fn long_distance(episodes: &[Episode<'_>]) -> SignedDuration {
+    let mut distances = distances(episodes);
+    distances.retain(|distance| *distance <= CURRENT_FAULT_WINDOW);
+    distances.sort_unstable();
+    distances.into_iter().nth_back(1).unwrap_or_default()
 }
 
 /// Returns the times from the beginning of each episode to that of the next.

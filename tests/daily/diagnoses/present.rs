@@ -312,3 +312,12 @@ fn a_long_absence_of_a_peer_is_told_in_the_verdict() {
         assert_eq!(diagnosis.verdict.primary.unwrap().as_str(), verdict);
     }
 }
+
+#[test]
+fn an_uneven_fault_is_not_over_in_a_pause_that_it_has_made_before() {
+    for (pause, lasts) in [(55, true), (20, false)] {
+        let ago = [60 + 2 * pause, 40 + 2 * pause, 40 + pause, 20 + pause, 20, 0];
+        let crashes = ago.map(|seconds: u32| start(540 - seconds));
+        assert_eq!(is_active(&calm(&crashes), "member.down"), lasts, "{pause}");
+    }
+}
