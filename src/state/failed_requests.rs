@@ -30,6 +30,9 @@ const MIN_RETRIED_FAILURES: f64 = 5.0;
 /// Parallel requests share a token, so one login may follow this many refusals. Our own value.
 const MAX_REFUSALS_PER_LOGIN: f64 = 2.0;
 
+/// Twice etcdctl's timeout, and less than the default time between the samples of `collect`.
+const LONG_PAUSE_SECS: i64 = 10;
+
 /// Maximum number of counters of failures that are examined for one member.
 const MAX_COUNTERS: usize = 128;
 
@@ -173,6 +176,9 @@ fn weigh<'f>(
     let counts = match kind {
         Kind::Refused => failures.are_many_refusals() || is_rising && failures.are_frequent(),
         Kind::Outdated => failures.are_many_refusals(),
+        // A restart costs each working client its token, and a starting client cancels requests.
+        Kind::Token if failures.have_paused() => failures.outnumber_logins(),
+        Kind::Unfinished if failures.have_paused() && code.raw() == "Canceled" => false,
         Kind::Token => failures.outnumber_logins() || failures.are_early(NOTICEABLE_SHARE),
         Kind::Exhausted => failures.go_on(),
         Kind::Unfinished => {
@@ -225,6 +231,11 @@ impl Failures<'_> {
         self.measured.between.zip(self.uptime_secs).is_some_and(|(between, uptime)| {
             self.count * between.as_secs_f64() < uptime * f64::from(MIN_FAILURES)
         })
+    }
+
+    /// Whether there were none for so long that a client that retries would have shown.
+    fn have_paused(&self) -> bool {
+        self.rise == 0.0 && self.measured.between.is_some_and(|it| it.as_secs() >= LONG_PAUSE_SECS)
     }
 
     fn are_early(&self, share: f64) -> bool {

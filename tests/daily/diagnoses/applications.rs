@@ -14,6 +14,11 @@ const LOG: &str = r#"{"level":"info","ts":"2026-03-03T09:00:00.000Z","msg":"star
 
 /// Diagnoses a bundle of db-1 with three healthy members, after adding lines to some of its files.
 fn diagnose(more: &[(&str, String)]) -> Diagnosis {
+    diagnose_since(NOW, more)
+}
+
+/// Diagnoses that bundle, with the first samples of the metrics taken at `first`.
+fn diagnose_since(first: &str, more: &[(&str, String)]) -> Diagnosis {
     let each = |line: &str| ["1", "2", "3"].map(|n| line.replace('#', n)).concat();
     let health = each("http://db-#:2379 is healthy: successfully committed proposal: took = 2ms\n");
     let list = each("a00000000000000#, started, db-#, http://db-#:2380, http://db-#:2379, false\n");
@@ -41,8 +46,9 @@ fn diagnose(more: &[(&str, String)]) -> Diagnosis {
     let (mut rows, mut files) = (Vec::new(), Vec::new());
     for (name, command, mut text) in parts {
         text.extend(more.iter().filter(|(part, _)| name.contains(part)).map(|it| it.1.as_str()));
+        let at = if name.ends_with("1.prom") { first } else { NOW };
         rows.push(json!({
-            "path": format!("nodes/db-1/{name}"), "kind": name.split('/').next(), "started": NOW,
+            "path": format!("nodes/db-1/{name}"), "kind": name.split('/').next(), "started": at,
             "argv": command.split(' ').collect::<Vec<_>>(), "state": "collected", "exit_code": 0,
         }));
         files.push((format!("b/nodes/db-1/{name}"), text));
@@ -326,4 +332,12 @@ fn a_member_that_alone_lacks_the_v2_api_is_asked_for() {
         |third: &str| diagnose(&[("second", absent.to_owned()), ("third", third.to_owned())]);
     assert_withheld(&beside("{\"getsSuccess\":4}\n"), "db-2 does not serve the v2 API");
     assert_healthy(&beside(absent));
+}
+
+#[test]
+fn tokens_that_were_renewed_after_a_restart_keep_the_all_clear() {
+    let lines = "process_start_time_seconds 1772532000\n\
+        grpc_server_handled_total{grpc_code=\"Unauthenticated\",grpc_method=\"Put\"} 40\n\
+        grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Authenticate\"} 40\n";
+    assert_healthy(&diagnose_since("2026-03-03T10:00:45Z", &[("db-2", lines.to_owned())]));
 }
