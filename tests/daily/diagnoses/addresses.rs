@@ -86,7 +86,11 @@ fn the_name_of_a_peer_is_outdated_if_all_peers_connect_from_elsewhere() {
         let diagnosis = with_errors(with_names("10.0.0.1"), &["2"], &error)
             .with("host/peer-connections-2.txt", "ss -tni", &[2, 3].map(row).concat())
             .diagnose();
-        assert_eq!(diagnosis.verdict.headline.contains("outdated"), is_wrong, "{dialed}");
+        assert_eq!(
+            active(&diagnosis).iter().any(|it| it == "dns.failure m1"),
+            is_wrong,
+            "{dialed}"
+        );
     }
 }
 

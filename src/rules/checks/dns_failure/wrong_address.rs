@@ -133,8 +133,11 @@ fn callers(facts: &Facts, at: MemberIndex, port: u16) -> Option<BTreeSet<IpAddr>
 
 /// Reports the members that dial a wrong address for the name in the peer URL of `to`.
 pub(super) fn of_peer_name(facts: &Facts, to: MemberIndex) -> Option<FindingBuilder> {
-    let [url] = facts.member(to)?.peers.as_slice() else { return None };
-    let (name, port) = name_and_port(url)?;
+    // A member's URLs also include the addresses that its peers have dialed.
+    let member = facts.member(to)?;
+    let listed = facts.listed_peers().find(|(id, ..)| Some(*id) == member.id);
+    let urls = listed.map_or(member.peers.as_slice(), |(_, urls, _)| urls);
+    let (name, port) = urls.iter().find_map(name_and_port)?;
     let bound = Bound::of(facts, to, port);
     let wrong_address = |it: &Complaint<'_>| {
         let ip = dialed(it.last.quote.excerpt().raw(), port)?;
