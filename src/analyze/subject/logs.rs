@@ -115,7 +115,13 @@ pub(super) fn drop_other_programs(
                 let is_of_runtime = is_runtime && ends(seen).all(|line| line.contains(" level="));
                 return is_own && !is_of_runtime || is_tied(seen, mentions_etcd);
             }
-            let is_near = |mark| time_of(mark).is_some_and(|time| troubles.is_near(place, time));
+            let drops_packets = seen.message.id == msg::CONNTRACK_FULL;
+            let is_near = |mark| {
+                time_of(mark).is_some_and(|time| {
+                    troubles.is_near(place, time)
+                        || drops_packets && troubles.is_near_cut(place, time)
+                })
+            };
             let is_support = HOST_REPORTERS.contains(&reporter(seen))
                 && [&seen.first, &seen.last].into_iter().any(is_near);
             names_etcd(seen)

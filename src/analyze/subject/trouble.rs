@@ -17,6 +17,8 @@ const MIN_STALL: Duration = Duration::from_secs(1);
 pub(super) struct Troubles {
     /// Each time with its host, if that is known.
     times: Vec<(Option<String>, LineTime)>,
+    /// The first and last failures to reach a peer, each with its host.
+    cuts: Vec<(Option<String>, LineTime)>,
     /// The time of the first line of any of etcd's logs.
     begin: Option<LineTime>,
     /// The time of the last line of any of etcd's logs.
@@ -38,6 +40,9 @@ impl Troubles {
             let marks = faults.flat_map(|seen| [&seen.first, &seen.last]).chain(stalls);
             let times = marks.filter_map(time_of);
             all.times.extend(times.map(|time| (host.map(str::to_owned), time)));
+            let cuts = log.sightings().filter(|seen| seen.message.class == Class::PeerDown);
+            let cuts = cuts.flat_map(|seen| [&seen.first, &seen.last]).filter_map(time_of);
+            all.cuts.extend(cuts.map(|time| (host.map(str::to_owned), time)));
             all.begin = all.begin.into_iter().chain(log.first.as_ref().and_then(time_of)).min();
             all.end = all.end.max(log.last.as_ref().and_then(time_of));
             all.has_log = true;
@@ -47,8 +52,21 @@ impl Troubles {
 
     /// Whether etcd shows trouble on `host` within a minute of `time`.
     pub(super) fn is_near(&self, host: Option<&str>, time: LineTime) -> bool {
+        Self::is_any_near(&self.times, host, time)
+    }
+
+    /// Whether etcd on `host` fails to reach a peer within a minute of `time`.
+    pub(super) fn is_near_cut(&self, host: Option<&str>, time: LineTime) -> bool {
+        Self::is_any_near(&self.cuts, host, time)
+    }
+
+    fn is_any_near(
+        times: &[(Option<String>, LineTime)],
+        host: Option<&str>,
+        time: LineTime,
+    ) -> bool {
         time != LineTime::NOW
-            && self.times.iter().any(|(own_host, own)| {
+            && times.iter().any(|(own_host, own)| {
                 may_be_same_host(own_host.as_deref(), host)
                     && time.seconds_since(*own).max(own.seconds_since(time)) <= MAX_DISTANCE_SECS
             })
