@@ -117,11 +117,12 @@ impl StepContext<'_> {
                 r"xargs -a $f -d '\n' {engine} create --name={name}-new --volumes-from={name}{}",
                 options(container)? + &added
             ),
+            // The stop comes first: an update fails if a crashing container exits meanwhile.
+            format!("{engine} stop {name}"),
         ];
         // Podman can change the policy only from 5.1 on.
         commands.extend((engine == "docker").then(|| format!("docker update --restart=no {name}")));
         commands.extend([
-            format!("{engine} stop {name}"),
             format!("{engine} rename {name} replaced-$(date +%s)"),
             format!("{engine} rename {name}-new {name}"),
         ]);
