@@ -133,7 +133,10 @@ pub(super) fn add_leads(
     values.extend(place.and_then(|it| it.line).map(|line| ("edit-line", line.to_string())));
     if !leads.is_empty() {
         let texts: Vec<Untrusted> = leads.iter().map(Entry::text).collect();
-        values.insert("suspect-settings", words.value(&list(&texts)));
+        values.insert("own-settings", words.value(&list(&texts)));
+        // In a step, a setting with its value reads as the text to type.
+        let names: Vec<Untrusted> = leads.iter().map(|it| Untrusted::from(it.written)).collect();
+        values.insert("suspect-settings", words.value(&list(&names)));
     }
     if let Some(time) = changed.and_then(|file| file.modified) {
         values.insert("changed-at", time.to_string());
