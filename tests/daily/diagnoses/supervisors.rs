@@ -1,5 +1,7 @@
 //! Tests the reasons of systemd and Docker, and the commands that cure them.
 
+#![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
+
 use etcd_triage::diagnosis::{Diagnosis, Finding};
 
 use crate::analysis::diagnose_files;
