@@ -11,7 +11,8 @@ inject() {
   local pid
   pid=$(etcd_pid)
   systemctl -q mask --now containerd
-  kill -KILL "$pid"
+  # etcd may have ended already, because its log has lost its reader.
+  kill -KILL "$pid" || [ ! -d "/proc/$pid" ]
 }
 
 has_struck() {
