@@ -40,6 +40,9 @@ pub(super) const OOM_MESSAGES: &[MessageId] =
 /// The kernel's messages about a failing disk.
 const DISK_ERRORS: &[MessageId] = &[msg::KERNEL_IO_ERROR, msg::KERNEL_FS_ERROR];
 
+/// The kernel's messages about full tables. New clients then fail, and etcd logs nothing of it.
+const FULL_TABLES: &[MessageId] = &[msg::CONNTRACK_FULL, msg::NEIGHBOUR_TABLE_FULL];
+
 /// Programs that report on the whole host. systemd and the kubelet report on one unit or pod.
 const HOST_REPORTERS: &[&str] = &["kernel", "chrony", "ntpd"];
 
@@ -124,6 +127,9 @@ pub(super) fn drop_other_programs(
             };
             let is_support = HOST_REPORTERS.contains(&reporter(seen))
                 && [&seen.first, &seen.last].into_iter().any(is_near);
+            if FULL_TABLES.contains(&seen.message.id) && troubles.is_near_collection(&seen.last) {
+                return true;
+            }
             names_etcd(seen)
                 || is_oom(seen) && is_oom_of_etcd
                 || !is_oom(seen) && is_support

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use jiff::Timestamp;
+
 use super::{ReadText, tie::own_logs};
 use crate::{catalog::messages::Class, line::time::LineTime, parse::logbook::Mark};
 
@@ -19,6 +21,8 @@ pub(super) struct Troubles {
     times: Vec<(Option<String>, LineTime)>,
     /// The first and last failures to reach a peer, each with its host.
     cuts: Vec<(Option<String>, LineTime)>,
+    /// The start of each collection.
+    collections: Vec<Timestamp>,
     /// The time of the first line of any of etcd's logs.
     begin: Option<LineTime>,
     /// The time of the last line of any of etcd's logs.
@@ -29,7 +33,9 @@ pub(super) struct Troubles {
 
 impl Troubles {
     pub(super) fn of(texts: &[ReadText]) -> Self {
-        let mut all = Self::default();
+        let plans = texts.iter().filter_map(|text| text.extract.planned.as_ref());
+        let collections = plans.filter_map(|it| it.manifest.started.parse::<Timestamp>().ok());
+        let mut all = Self { collections: collections.collect(), ..Self::default() };
         for (text, (writer, log)) in
             texts.iter().flat_map(|text| own_logs(text).map(move |log| (text, log)))
         {
@@ -58,6 +64,14 @@ impl Troubles {
     /// Whether etcd on `host` fails to reach a peer within a minute of `time`.
     pub(super) fn is_near_cut(&self, host: Option<&str>, time: LineTime) -> bool {
         Self::is_any_near(&self.cuts, host, time)
+    }
+
+    /// Whether a collection began within a minute of a line.
+    pub(super) fn is_near_collection(&self, line: &Mark) -> bool {
+        line.when.and_then(|when| when.instant()).is_some_and(|at| {
+            let mut starts = self.collections.iter();
+            starts.any(|start| start.as_second().abs_diff(at.as_second()) <= MAX_DISTANCE_SECS)
+        })
     }
 
     fn is_any_near(

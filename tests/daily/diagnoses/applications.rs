@@ -32,6 +32,7 @@ fn diagnose_since(first: &str, more: &[(&str, String)]) -> Diagnosis {
         ("etcdctl/endpoint-health-cluster.txt", "etcdctl endpoint health --cluster", health),
         ("etcdctl/member-list.txt", "etcdctl member list", list),
         ("journal/etcd.log", "journalctl -u etcd", LOG.to_owned()),
+        ("journal/kernel.log", "journalctl -k", String::new()),
         ("host/client-errors.txt", "journalctl -o json", String::new()),
         ("host/instance.txt", "cat /proc/9/cgroup", String::new()),
         ("host/listeners.txt", "ss -lntp", String::new()),
@@ -193,6 +194,23 @@ fn unknown_warnings_count_only_if_they_go_on_until_the_end() {
     };
     assert_withheld(&until(60), "go on until its end");
     assert_healthy(&until(40));
+}
+
+#[test]
+fn a_full_table_of_the_kernel_counts_only_while_it_drops_packets() {
+    for text in [
+        "nf_conntrack: table full, dropping packet",
+        "neighbour: arp_cache: neighbor table overflow!",
+    ] {
+        let during = |minute: &str, from: u8| {
+            let line =
+                |second: u8| format!("2026-03-03T{minute}:{second}+0000 db-1 kernel: {text}\n");
+            diagnose(&[("kernel.log", (from..60).step_by(2).map(line).collect())])
+        };
+        assert_withheld(&during("10:00", 10), "kernel.log");
+        assert_healthy(&during("10:00", 58));
+        assert_healthy(&during("09:30", 10));
+    }
 }
 
 #[test]
