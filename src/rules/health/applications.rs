@@ -93,6 +93,8 @@ pub(super) fn stalled_watchers(facts: &Facts, words: &Words) -> Option<Trouble> 
     let is_stalled = |sample: &Exposition| {
         sample.gauge(Metric::SlowWatchers).is_some_and(|(n, _)| n > 0.0)
             && sample.gauge(Metric::PendingEvents).is_some_and(|(n, _)| n >= FULL_WATCH_QUEUE)
+            // On a member without watchers, both gauges are left over from watches that have ended.
+            && sample.gauge(Metric::Watchers).is_none_or(|(n, _)| n.abs() > 0.0)
     };
     facts.measured.iter().filter(|it| it.samples.iter().all(is_stalled)).find_map(|measured| {
         measured.rise(Metric::PendingEvents, &|_| true)?;

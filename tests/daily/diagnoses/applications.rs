@@ -320,6 +320,7 @@ fn stalled_watchers_and_failures_of_the_v2_api_withhold_the_all_clear() {
         "etcd_debugging_mvcc_slow_watcher_total 1\netcd_debugging_mvcc_pending_events_total";
     assert_withheld(&with(events, 130, 130), "slow watchers on db-2");
     assert_healthy(&with(events, 300, 130));
+    assert_healthy(&with(&format!("etcd_debugging_mvcc_watcher_total 0\n{events}"), 130, 130));
     let v2 = |code: u16| format!("etcd_http_failed_total{{code=\"{code}\",method=\"PUT\"}}");
     assert_withheld(&with(&v2(401), 9, 14), "PUT requests to db-2");
     assert_healthy(&with(&v2(412), 9, 14));
