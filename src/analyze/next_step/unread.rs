@@ -4,6 +4,7 @@ use crate::{
     analyze::Evidence,
     bundle::UnreadKind,
     diagnosis::{Code, Gap, HeadlineKind, Verdict},
+    facts::Collection,
     platform::COLLECT,
     words::Words,
 };
@@ -33,12 +34,14 @@ pub(in crate::analyze) fn ask_for_readable_input(
     }
 }
 
-/// Replaces that question if all collections ran on hosts without etcd.
+/// Replaces that question if all collections ran on hosts without etcd, or reached no member.
 fn ask_for_a_member(gaps: &mut [Gap], evidence: &Evidence, words: &Words) {
     let collections = &evidence.facts.collections;
     let is_in_vain = collections.len() == evidence.inputs
-        && collections.iter().all(|collection| collection.scope.is_without_etcd);
-    let (why, how) = if collections.iter().any(|it| it.scope.is_journal_denied) {
+        && collections.iter().all(|it| it.scope.is_without_etcd || has_reached_nothing(it));
+    let (why, how) = if collections.iter().any(has_reached_nothing) {
+        (words.next.nothing_reached, words.next.as_root_on_a_member)
+    } else if collections.iter().any(|it| it.scope.is_journal_denied) {
         (words.next.no_etcd_for_user, words.next.as_root_on_a_member)
     } else {
         (words.next.no_etcd, words.next.on_a_member)
@@ -49,4 +52,10 @@ fn ask_for_a_member(gaps: &mut [Gap], evidence: &Evidence, words: &Words) {
         gap.ask = COLLECT.to_owned();
         gap.hosts.clear();
     }
+}
+
+/// Whether a collection by kubectl or ssh brought no file at all.
+fn has_reached_nothing(collection: &Collection) -> bool {
+    let scope = &collection.scope;
+    scope.files.is_empty() && (scope.has_pods || !scope.ssh.is_empty())
 }

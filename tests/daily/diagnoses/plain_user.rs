@@ -25,3 +25,15 @@ fn root_is_asked_for_only_if_something_was_denied() {
     assert!(unseen.contains("as root") && !unseen.contains("found no etcd"), "{unseen}");
     assert!(!questions("empty", "not found").contains("as root"));
 }
+
+#[test]
+fn a_collection_that_reached_no_pod_is_followed_by_one_on_a_member() {
+    let manifest = json!({
+        "format": "etcd-triage/bundle/1.0", "tool": { "name": "etcd-triage" }, "host": "desk",
+        "rows": [{ "path": "nodes/desk/logs/etcd-pod.log", "kind": "log", "state": "not found" }],
+    });
+    let diagnosis = diagnose_files(&[("manifest.json", format!("{manifest:#}\n"))]);
+    let question = &diagnosis.undecided[0];
+    assert!(question.why.contains("reached no member"), "{question:?}");
+    assert_eq!(question.ask, "etcd-triage collect");
+}
