@@ -2,8 +2,8 @@
 
 use super::{NextSteps, collection::NextCollection, held::Held};
 use crate::{
-    diagnosis::Gap,
-    facts::MemberIndex,
+    diagnosis::{Code, Gap},
+    facts::{MemberIndex, instance::Supervisor},
     platform::{Output, Pipeline, is_host_local, pipelines},
     rules,
     words::{Values, fill},
@@ -11,6 +11,9 @@ use crate::{
 
 /// The commands for a member of which the evidence has no log, on a site without etcd-triage.
 const METRICS_AND_LOG: &str = "{metrics}; sleep 15; {metrics}; {last-logs}";
+
+/// The command for the kernel functions in which etcd's threads wait.
+const WAITING_THREADS: &str = "ps -L -C etcd -o pid,stat,wchan:32";
 
 impl NextSteps<'_> {
     pub(in crate::analyze) fn revise_question(&self, gap: &mut Gap) {
@@ -90,6 +93,14 @@ impl NextSteps<'_> {
     /// Asks for a measurement while the fault occurs, when the evidence has everything else.
     fn ask_during_fault(&self, gap: &mut Gap, members: &[MemberIndex]) {
         gap.missing = vec![self.words.kinds.during_fault];
+        let hung = members.iter().copied().find(|at| self.hangs(*at));
+        if let Some(at) = hung.filter(|_| gap.code == Code::HEALTHY) {
+            let (hosts, phrase) = rules::hosts_of(self.facts, &[at], self.words);
+            let sentence =
+                fill(self.words.next.waiting_threads, &Values::from([("hosts", phrase)]));
+            let command = WAITING_THREADS.to_owned();
+            return ask_for(gap, NextCollection { sentence, command, hosts });
+        }
         if let Some(next) = self.site.as_ref().and_then(|site| site.recording()) {
             return ask_for(gap, next);
         }
@@ -97,6 +108,25 @@ impl NextSteps<'_> {
         let (hosts, phrase) = rules::hosts_of(self.facts, members, self.words);
         let values = Values::from_iter((!hosts.is_empty()).then_some(("hosts", phrase)));
         (gap.how, gap.hosts) = (Some(fill(self.words.next.during_fault, &values)), hosts);
+    }
+
+    /// Whether a process named etcd runs, and gives not even its own host a status. This fault is
+    /// there now, so nobody needs to wait for it.
+    fn hangs(&self, at: MemberIndex) -> bool {
+        let facts = self.facts;
+        let is_own_process =
+            facts.instance(at).is_some_and(|it| it.supervisor != Some(Supervisor::K3s));
+        let runs = is_own_process && facts.is_running(at);
+        let answers = facts.answers_of(at).any(|answer| answer.is_answer() || answer.is_refused())
+            || facts.statuses.iter().any(|(of, _)| *of == at);
+        // etcdctl also reports a timeout if it cannot connect, and gives the reason in a warning.
+        let mut warnings = facts.warnings.iter().filter(|it| it.asked.is_none_or(|of| of == at));
+        if warnings.any(|warning| warning.error.raw().contains("connection error")) {
+            return false;
+        }
+        let own = facts.answers_of(at).filter(|answer| answer.asked_by == Some(at));
+        let mut errors = own.filter_map(|answer| answer.error.as_ref());
+        runs && !answers && errors.any(|error| error.raw().contains("deadline exceeded"))
     }
 
     /// Says on which hosts the question's command runs, if that matters.

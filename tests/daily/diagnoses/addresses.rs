@@ -142,3 +142,38 @@ fn a_new_member_gets_the_initial_cluster_of_the_member_list() {
     assert!(!runs(&diagnosis, "member add"));
     assert!(diagnosis.members.iter().all(|row| row.key.raw() != "m9"));
 }
+
+/// Returns a single member that runs under systemd, and whose health check times out.
+fn timing_out(host: &str, warning: &str) -> Bundle {
+    let url = format!("https://{host}:2379");
+    let list = format!("1d01e4, started, m1, https://10.0.0.1:2380, {url}, false\n");
+    let warning = format!(
+        "{{\"level\":\"warn\",\"msg\":\"retrying of unary invoker failed\",\
+         \"target\":\"etcd-endpoints://0xc0003b4000/{host}:2379\",\
+         \"error\":\"rpc error: code = DeadlineExceeded desc = {warning}\"}}"
+    );
+    let health = format!(
+        "{warning}\n{url} is unhealthy: failed to commit proposal: context deadline exceeded\n"
+    );
+    let ps = format!(
+        "USER PID STAT %CPU COMMAND\nroot 81 Ssl 0.2 etcd --name=m1 --advertise-client-urls={url}\n"
+    );
+    let log = "2026-03-09T10:00:00+0000 m1 etcd[81]: ready to serve client requests\n";
+    let unit = "Id=etcd.service\nLoadState=loaded\nActiveState=active\n";
+    Bundle::new(&[])
+        .with(LIST[0], LIST[1], &list)
+        .with(HEALTH[0], HEALTH[1], &health)
+        .with("host/ps.txt", "ps -C etcd", &ps)
+        .with("host/supervisor.txt", "systemctl show etcd", unit)
+        .with("journal/etcd.log", "journalctl -u etcd", &log.repeat(2))
+}
+
+#[test]
+fn the_threads_of_a_silent_process_are_asked_for_unless_the_connection_failed() {
+    let asks = |warning: &str| {
+        let diagnosis = timing_out("10.0.0.1", warning).diagnose();
+        diagnosis.undecided.iter().any(|gap| gap.ask.starts_with("ps -L"))
+    };
+    assert!(asks("context deadline exceeded"));
+    assert!(!asks("connection error: dial tcp 10.0.0.1:2379: i/o timeout"));
+}
