@@ -1,5 +1,6 @@
 //! `dns.failure`: a name that etcd needs cannot be looked up, or gives a wrong address.
 
+mod advertised;
 mod wrong_address;
 
 use std::{collections::BTreeSet, net::IpAddr};
@@ -27,7 +28,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
     }
     match by_failed_lookups(facts) {
         RuleResult::Fail(failed) => RuleResult::Fail(failed.into_iter().chain(drafts).collect()),
-        other if drafts.is_empty() => question.unwrap_or(other),
+        other if drafts.is_empty() => match advertised::of_client_urls(facts) {
+            Some(draft) => RuleResult::Fail(vec![draft]),
+            None => question.unwrap_or(other),
+        },
         _ => RuleResult::Fail(drafts),
     }
 }

@@ -177,3 +177,14 @@ fn the_threads_of_a_silent_process_are_asked_for_unless_the_connection_failed() 
     assert!(asks("context deadline exceeded"));
     assert!(!asks("connection error: dial tcp 10.0.0.1:2379: i/o timeout"));
 }
+
+#[test]
+fn a_name_that_does_not_resolve_is_blamed_only_if_the_member_advertises_it() {
+    let with = |name: &str| {
+        let error =
+            format!("connection error: dial tcp: lookup {name} on 10.0.0.53:53: no such host");
+        timing_out("m1.new.example", &error).diagnose()
+    };
+    assert_says(&with("m1.new.example"), "advertised client URL of m1");
+    assert!(!with("typo.example").verdict.headline.contains("advertised"));
+}
