@@ -13,7 +13,8 @@ const REFUSED: &str =
     "curl: (7) Failed to connect to 10.0.0.3 port 2379 after 0 ms: Couldn't connect to server";
 pub(super) const ON_TIME: &str = "10:30:00.150";
 
-/// The bundle of m1, with the command and the output of each file.
+/// The bundle of m1, with the command and the output of each file. A path like `m3:PATH` is a file
+/// of another node.
 pub(super) struct Bundle(BTreeMap<String, (String, String)>);
 
 fn flags(n: u8) -> String {
@@ -91,7 +92,11 @@ impl Bundle {
 
     fn diagnose_as_of(&self, tool: &str) -> Diagnosis {
         let path = |name: &str, text: &str| {
-            format!("nodes/m1/{name}{}", if text.starts_with("curl: ") { ".stderr" } else { "" })
+            let (node, name) = name.split_once(':').unwrap_or(("m1", name));
+            format!(
+                "nodes/{node}/{name}{}",
+                if text.starts_with("curl: ") { ".stderr" } else { "" }
+            )
         };
         let row = |(name, (command, text)): (&String, &(String, String))| {
             let second = if name.ends_with("-2.prom") { 15 } else { 0 };
@@ -186,6 +191,22 @@ fn a_member_that_answers_only_its_peers_has_a_blocked_client_port() {
         let diagnosis = bundle.client(3, error).diagnose();
         assert_eq!(active(&diagnosis), ["net.partition m3"]);
         assert_says(&diagnosis, words);
+    }
+}
+
+#[test]
+fn a_blocked_client_port_stays_named_beside_its_own_host_unless_connections_wait() {
+    for (waiting, is_blocked) in [(0, true), (129, false)] {
+        let log = "2026-03-09T10:00:00+0000 m3 etcd[81]: ready to serve client requests\n";
+        let row =
+            format!("LISTEN {waiting} 128 10.0.0.3:2379 *:* users:((\"etcd\",pid=81,fd=6))\n");
+        let bundle = Bundle::new(&[1, 2]).answers(2, ON_TIME).answers(3, ON_TIME);
+        let diagnosis = bundle
+            .client(3, TIMED_OUT)
+            .with("m3:journal/etcd.log", "journalctl -u etcd", log)
+            .with("m3:host/listeners.txt", "ss -lntp", &row)
+            .diagnose();
+        assert_eq!(diagnosis.verdict.headline.contains("blocks the client port"), is_blocked);
     }
 }
 

@@ -23,9 +23,11 @@ pub(super) fn by_client_port(facts: &Facts, at: MemberIndex) -> Option<FindingBu
             == (Port::Client, Reach::Answered, client.asked_by)
             && Some(probe.member) != client.asked_by
     });
-    // Its own host would show what it listens on.
+    // With the evidence of its own host, other rules explain a port on which nothing accepts.
     let has_log = facts.logs.iter().any(|log| log.member == Some(at));
-    if !reaches_another || has_log || facts.healthy_answer(at).is_some() {
+    let is_filtered = client.reach == Reach::Unreached && awaits_clients(facts, at);
+    let is_left_to_others = has_log && !is_filtered;
+    if !reaches_another || is_left_to_others || facts.healthy_answer(at).is_some() {
         return None;
     }
     let mut draft = FindingBuilder::new(variant, member_evidence(facts, at, &client.quote));
@@ -37,6 +39,19 @@ pub(super) fn by_client_port(facts: &Facts, at: MemberIndex) -> Option<FindingBu
         .at_most(Severity::Warning)
         .value("port", port.parse::<u16>().ok()?);
     Some(draft)
+}
+
+/// Whether a member listens for clients at the host of its peer URL, with no connection waiting. A
+/// wrong address or a full queue would leave requests unanswered too.
+fn awaits_clients(facts: &Facts, at: MemberIndex) -> bool {
+    let urls = facts.member(at).and_then(|it| it.endpoints.first().zip(it.peers.first()));
+    let Some((client, peer)) = urls else { return false };
+    let (client, peer) = (address_of(client.raw()), address_of(peer.raw()));
+    let own = facts.listeners().filter(|(shown, listener)| {
+        tool_output::member_of(facts, shown) == Some(at)
+            && client.ends_with(&format!(":{}", listener.port))
+    });
+    host_of(client) == host_of(peer) && own.map(|(_, listener)| listener.waiting).max() == Some(0)
 }
 
 /// Reports members that answer clients throughout a collection, while their peer port refuses both
