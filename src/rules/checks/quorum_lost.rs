@@ -213,6 +213,8 @@ fn at_the_end(facts: &Facts) -> RuleResult {
             draft.reword("misled").value("misled", "");
         } else if voters == 1 && missing.len() == 1 {
             draft.reword("sole");
+        } else if added_members::are_all_awaited(facts, &missing) {
+            draft.reword("unjoined");
         } else if missing.iter().any(|at| is_only_unreached(facts, *at)) {
             draft.reword("unreached");
         }

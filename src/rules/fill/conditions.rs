@@ -5,6 +5,7 @@ use crate::{
     facts::Health,
     parse::etcdctl::AlarmKind,
     rules::queries::{
+        added_members::are_all_awaited,
         certificate_errors::{Refusal, refusal},
         quotas,
     },
@@ -63,6 +64,10 @@ impl StepContext<'_> {
                 preconditions.has_other_copy() == Answer::Unknown
                     && !self.names_several_members()
                     && !self.values.contains_key("has-peers")
+            }
+            // Only its own host can tell the name of such a member, and there may be no host.
+            "only-listed" => {
+                are_all_awaited(self.facts, self.members) && self.evidence("name").is_none()
             }
             "removed" => preconditions.is_listed() == Answer::No,
             "listing-unknown" => preconditions.is_listed() == Answer::Unknown,

@@ -1,9 +1,19 @@
-//! A member that was added to the cluster, and whose settings differ from the member list.
+//! Members that were added to the cluster but have not joined it, and their settings.
 
 use crate::{
     facts::{address_of, is_local},
     rules::checks::prelude::*,
 };
+
+/// Whether a member list shows that none of these members has ever started. A log alone may only
+/// lack the lines of their start.
+pub(in crate::rules) fn are_all_awaited(facts: &Facts, members: &[MemberIndex]) -> bool {
+    let is_awaited = |at: &MemberIndex| {
+        let started = facts.member(*at).and_then(|member| member.started.as_ref());
+        started.is_some_and(|known| !known.value) && !facts.is_running(*at)
+    };
+    facts.listed && !members.is_empty() && members.iter().all(is_awaited)
+}
 
 /// A member whose start is refused, and the row of the member list that was meant for it.
 pub(in crate::rules) struct WronglyAdded<'f> {

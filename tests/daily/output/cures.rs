@@ -1,14 +1,17 @@
 //! Checks that steps lead to a cure: they change something, check it, and reach the right etcd.
 
 use etcd_triage::{
+    analyze::{self, Choice},
     diagnosis::Risk,
     rules::{
         Nature, RULES, Trait, has_trait,
         page::{Mark, Page, Planned},
+        procedures::PROCEDURES,
     },
+    words::EN,
 };
 
-use crate::analysis::diagnose_files;
+use crate::analysis::{diagnose_files, read_files};
 
 fn runs(planned: &Planned, parts: &[&str]) -> bool {
     planned.step.command.as_deref().is_some_and(|it| parts.iter().any(|part| it.contains(part)))
@@ -127,4 +130,17 @@ fn the_fault_of_one_member_does_not_hide_the_absence_of_another() {
     let named =
         causes.flat_map(|it| it.members.iter().map(move |key| (it.code.as_str(), key.raw())));
     assert_eq!(named.collect::<Vec<_>>(), [("wal.corrupt", "db-4"), ("member.down", "db-5")]);
+}
+
+#[test]
+fn a_rebuild_adds_only_the_members_that_have_run_before() {
+    let list = "a1, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\
+        a2, unstarted, , http://10.0.0.2:2380, , false\n\
+        a3, started, db-3, http://10.0.0.3:2380, http://10.0.0.3:2379, false\n";
+    let evidence = read_files(&[("members.txt", list)]);
+    let rebuild = PROCEDURES.iter().find(|it| it.name == "recover-from-member").unwrap();
+    let choice = Choice { member: Some("db-1"), platform: None };
+    let page = analyze::procedure(rebuild, Some(&evidence), choice, &EN).unwrap();
+    assert!(page.contains("member add db-3 ") && page.contains("Leave out 10.0.0.2"), "{page}");
+    assert!(!page.contains("10.0.0.2:2380"), "{page}");
 }

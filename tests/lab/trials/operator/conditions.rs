@@ -55,6 +55,7 @@ impl Operator<'_> {
             Doubt::DataElsewhere => situation.is_displaced,
             Doubt::NewAddress => situation.new_peer_url.is_some(),
             Doubt::OnlyMember => members.len() == 1,
+            Doubt::NoSuchHost => self.hosts_named_in(clause).is_empty(),
             Doubt::NoSmallQuota => situation.quota_bytes.is_none(),
             Doubt::RoomInQuota => {
                 self.probe.sees(&members, PACE, |sample| sample.database_bytes.is_some());

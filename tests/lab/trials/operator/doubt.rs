@@ -18,6 +18,8 @@ pub(super) enum Doubt {
     SomeDataLeft,
     DataElsewhere,
     OnlyMember,
+    /// The condition names a host that the site does not have.
+    NoSuchHost,
     NewAddress,
     /// Every database is below 80 percent of the quota.
     RoomInQuota,
@@ -113,6 +115,7 @@ const DOUBTS: &[(Doubt, &str)] = &[
     (Doubt::Printed("is healthy"), "a member answers"),
     (Doubt::HasExpired, "it has expired|it is etcd's"),
     (Doubt::NotListed, "not in the member list|is missing there"),
+    (Doubt::NoSuchHost, "you cannot start"),
     (Doubt::OnlyMember, "the only member"),
     (Doubt::NewAddress, "the address has changed|new address has to stay|own address is missing"),
     (Doubt::RoomInQuota, "below 80 percent"),
