@@ -70,6 +70,8 @@ fn by_own_settings(facts: &Facts) -> Option<FindingBuilder> {
     if let Some(error) = of_key.and_then(innermost) {
         draft.value("error", text::escape(error));
     }
+    // The flags of a value are corrected but never added: etcd refuses these two together.
+    draft.value("name-flags", "--peer-cert-allowed-cn --peer-cert-allowed-hostname");
     draft.reword_active(variant);
     Some(draft)
 }
