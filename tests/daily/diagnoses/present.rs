@@ -321,3 +321,17 @@ fn an_uneven_fault_is_not_over_in_a_pause_that_it_has_made_before() {
         assert_eq!(is_active(&calm(&crashes), "member.down"), lasts, "{pause}");
     }
 }
+
+#[test]
+fn a_link_that_stutters_as_it_returns_was_lost_once() {
+    let dropped = r#""dropped internal Raft message since sending buffer is full (overloaded network)","remote-peer-id":"2d01e4","remote-peer-active":false"#;
+    for (error, stutters) in [(CLOSED, 2), (TIMED_OUT, 1), (TIMED_OUT, 4)] {
+        let log = [
+            cut(550, 2, TIMED_OUT).replacen(TIMED_OUT, error, 1),
+            (561..570).map(|second| line(second, dropped)).collect(),
+            up(570, 2),
+            (lost(570, 2, TIMED_OUT) + &up(570, 2)).repeat(stutters),
+        ];
+        assert!(!is_active(&calm(&log), "net.partition"), "{error} {stutters}");
+    }
+}

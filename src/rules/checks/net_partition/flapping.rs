@@ -121,13 +121,16 @@ fn max_losses(log: &MemberLog, lost: &Sighting) -> Option<u64> {
     let ups = || log.log.sightings_of(msg::PEER_ACTIVE).filter(|s| s.peer == lost.peer);
     let recoveries: u64 = ups()
         .filter(|up| !up.last.is_before(&lost.first))
-        .map(|up| up.count.saturating_sub(u64::from(up.first.is_before(&lost.first))))
+        .map(|up| up.pace.occurrences.saturating_sub(u64::from(up.first.is_before(&lost.first))))
         .sum();
     let is_drop = |mark: &Mark| mark.quote.excerpt().raw().contains("dropped internal Raft");
     let is_known = ups().next().is_some() || is_drop(&lost.first) || is_drop(&lost.last);
     let times: Vec<When> = ups().flat_map(|up| up.pace.recent().map(|beat| beat.when)).collect();
     let harmless = times.iter().filter(|up| is_recovery_without_new_loss(up, &times, lost)).count();
-    is_known.then_some(recoveries.saturating_sub(harmless as u64).saturating_add(1))
+    // The messages that a leader drops during a peer's reboot must not make a loss of its exit.
+    let is_exit = lost.first.when.is_some_and(|when| present::is_exit_of_peer(log, lost, &when));
+    let further = recoveries.saturating_sub(harmless as u64);
+    is_known.then_some(further.saturating_add(u64::from(!is_exit)))
 }
 
 /// Whether a link came back for good at this time, or came back once more before it had settled.
