@@ -77,19 +77,23 @@ pub fn sign_of_link<'a>(log: &MemberLog, sighting: &'a Sighting, last: &Mark) ->
 /// and `statusErrorInterval`, 3.1 to 3.6).
 const MAX_PROBE_AGE: SignedDuration = SignedDuration::from_secs(5);
 
-/// Whether an error reports a probe from before the peer came up, and only the prober has logged
-/// errors since.
+/// Whether an error reports a probe from before the peer came up, and the link then held.
 fn is_stale(log: &MemberLog, up: &Sighting, sign: &Mark, complaint: &Mark) -> bool {
     let of_peer =
         || log.log.sightings().filter(|s| s.message.class == Class::PeerDown && s.peer == up.peer);
     let (probes, others): (Vec<_>, Vec<_>) =
         of_peer().partition(|s| s.message.id == msg::PEER_UNREACHABLE);
-    probes.iter().any(|s| s.last.quote == complaint.quote)
+    let has_held = || {
+        !others.iter().any(|s| sign.is_before(&s.last))
+            || up.peer_id().is_some_and(|peer| return_before_loss(log, peer).is_some())
+    };
+    probes.iter().flat_map(|s| [&s.last, s.last_refused()]).any(|it| it.quote == complaint.quote)
         && complaint.since(sign).is_some_and(|age| !age.is_negative() && age <= MAX_PROBE_AGE)
-        && !others.iter().any(|s| sign.is_before(&s.last))
+        && has_held()
 }
 
-/// Returns the last return of a link that held for longer than a probe, and was lost since.
+/// Returns the last return of a link that was lost since, if it held for longer than a probe or
+/// until this member was stopped.
 fn return_before_loss(log: &MemberLog, peer: u64) -> Option<&Mark> {
     let [back, lost] = [msg::PEER_ACTIVE, msg::PEER_INACTIVE]
         .map(|id| log.log.sightings_of(id).find(|seen| seen.peer_id() == Some(peer)));
@@ -98,7 +102,10 @@ fn return_before_loss(log: &MemberLog, peer: u64) -> Option<&Mark> {
     let is_whole = |seen: &&Sighting| seen.pace.recent().count() as u64 == seen.pace.occurrences;
     let lost = lost.filter(is_whole)?;
     let mut gaps = lost.pace.recent().filter_map(|loss| loss.when.difference(&back.when?));
-    (gaps.find(|gap| gap.is_positive())? > MAX_PROBE_AGE).then_some(back)
+    let held = gaps.find(|gap| gap.is_positive())?;
+    let stops = log.log.sightings_of(msg::STOP_SIGNAL).flat_map(|seen| seen.pace.recent());
+    let mut waits = stops.filter_map(|stop| stop.when.difference(&back.when?));
+    (held > MAX_PROBE_AGE || waits.any(|wait| wait.is_positive() && wait <= held)).then_some(back)
 }
 
 impl Facts {

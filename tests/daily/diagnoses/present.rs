@@ -335,3 +335,20 @@ fn a_link_that_stutters_as_it_returns_was_lost_once() {
         assert!(!is_active(&calm(&log), "net.partition"), "{error} {stutters}");
     }
 }
+
+#[test]
+fn a_stale_probe_does_not_undo_the_return_of_a_peer() {
+    let refused = "dial tcp 10.0.0.2:2380: connect: connection refused";
+    let probe = format!(
+        r#""prober detected unhealthy status","remote-peer-id":"2d01e4","rtt":"0s","error":"{refused}""#
+    );
+    let shutdown = |second: u32| stop(second) + &lost(second, 2, "context canceled");
+    for (end, is_down) in
+        [(shutdown(517), false), (shutdown(540), false), (cut(540, 2, refused), true)]
+    {
+        let log = [start(0), cut(500, 2, refused), up(514, 2), line(515, &probe), end];
+        let findings = diagnose_file("etcd.log", log.concat()).findings;
+        let mut lasting = findings.iter().filter(|it| it.state == State::Active);
+        assert_eq!(lasting.any(|it| it.says.contains("refuses connections")), is_down, "{log:?}");
+    }
+}
