@@ -84,6 +84,7 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
     let is_past_fault = |f: &&Finding| {
         f.state == State::Recovered && f.severity >= Severity::Warning && !kin.is_planned(f.code)
     };
+    put_worse_past_fault_first(&mut findings, kin);
     let past = distinct(findings.iter().filter(is_past_fault).map(|f| f.code));
     let is_uneventful = past.is_empty() && !wellbeing.has_past_episode;
     let primary =
@@ -91,6 +92,20 @@ pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship
     let confidence = wellbeing.healthy.unwrap_or(Confidence::Low);
     let because = if primary.is_some() { past } else { Vec::new() };
     Ranked { primary, confidence, also: Vec::new(), impact, because, findings }
+}
+
+/// Moves a past symptom before the first past fault, if it is more severe and had another reason.
+fn put_worse_past_fault_first(findings: &mut [Finding], kin: &dyn Kinship) {
+    let Some(at) = findings.iter().position(|f| f.state == State::Recovered) else { return };
+    let worse = findings.get(at).and_then(|first| {
+        findings.iter().position(|f| {
+            let is_unexplained = f.state == State::Recovered && f.explained_by.is_none();
+            is_unexplained && f.severity > first.severity && kin.rules_out(first, f)
+        })
+    });
+    if let Some(between) = worse.and_then(|worse| findings.get_mut(at..=worse)) {
+        between.rotate_right(1);
+    }
 }
 
 impl Finding {

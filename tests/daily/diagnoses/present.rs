@@ -352,3 +352,13 @@ fn a_stale_probe_does_not_undo_the_return_of_a_peer() {
         assert_eq!(lasting.any(|it| it.says.contains("refuses connections")), is_down, "{log:?}");
     }
 }
+
+#[test]
+fn a_cured_fault_neither_explains_nor_outranks_a_later_outage() {
+    let failure = "2026-03-09T10:27:00.330729738Z flag provided but not defined: -quota\n";
+    let sample = "etcd_server_has_leader 1\nprocess_start_time_seconds 1773052179\n";
+    let log = [stop(419), failure.to_owned(), start(430), stop(560), start(580)];
+    let diagnosis = collected(&[1, 2, 3], &log).metrics(3, [sample, sample]).diagnose();
+    assert_eq!(recovered(&diagnosis, "config.invalid"), ["m1"]);
+    assert_eq!(diagnosis.verdict.because[0].as_str(), "quorum.lost");
+}
