@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use jiff::{SignedDuration, Timestamp};
+
 use super::Evidence;
 use crate::{
     diagnosis::{ClientRow, Code, Confidence, Finding, HeadlineKind, Ranked, Severity, State},
@@ -53,9 +55,11 @@ pub(super) fn headline(
                 .find(|f| f.state == State::Recovered && ranked.because.contains(&f.code));
             // A client's outage matters more than a past warning.
             let is_critical = past.is_some_and(|f| f.severity == Severity::Critical);
-            let client = clients.first().filter(|_| !is_critical).map(|row| row.summary.as_str());
-            let says = client.or(past.map(|f| f.says.as_str())).unwrap_or_default();
-            let sentences = [healthy(), says.to_owned()];
+            let client = clients.first().filter(|_| !is_critical);
+            let past = past.filter(|f| client.is_none_or(|row| is_later_fault(f, row)));
+            let mut sentences = vec![healthy()];
+            sentences.extend(client.map(|row| row.summary.clone()));
+            sentences.extend(past.map(|f| f.says.clone()));
             sentences.join(words.answer.list[2]).trim_end().to_owned()
         }
         Some(code) => ranked
@@ -73,6 +77,16 @@ pub(super) fn headline(
         None => trouble.unwrap_or(words.insufficient).to_owned(),
     };
     (HeadlineKind::Cluster, sentence)
+}
+
+/// The lines of one fault can trail its end by a round of rafthttp's prober.
+const MAX_TRAIL: SignedDuration = SignedDuration::from_secs(30);
+
+/// Whether a fault was seen only after a client's failures, whose sentence then does not tell it.
+fn is_later_fault(fault: &Finding, client: &ClientRow) -> bool {
+    let seen = fault.first_seen.as_ref().or(fault.last_seen.as_ref()).and_then(|it| it.at);
+    let ended = client.until.as_ref().and_then(|time| time.parse::<Timestamp>().ok());
+    seen.zip(ended).is_some_and(|(seen, ended)| seen.duration_since(ended) > MAX_TRAIL)
 }
 
 /// Returns a cause's sentence. Damaged files make one finding for each member, but the number of

@@ -11,7 +11,7 @@ use super::{
 use crate::{
     diagnosis::{
         Claim, ClientRow, Code, Confidence, Effect, Finding, Impact, Severity, State, Status,
-        Subject,
+        StoryKind, Subject,
     },
     text::Untrusted,
     words::{Values, fill},
@@ -105,6 +105,7 @@ impl<'a> Answer<'a> {
         verdict.primary == Some(Code::TRANSIENT)
             || !verdict.episodes.is_empty()
             || !self.patterns().is_empty()
+            || self.diagnosis.happened.rows.iter().any(|row| row.kind == StoryKind::ClientErrors)
             || self.diagnosis.findings.iter().any(is_past)
     }
 

@@ -43,7 +43,12 @@ fn row(event: ClientEvent, facts: &Facts, words: &Words) -> ClientRow {
     let is_active = event.state == ClientState::Active;
     let lasting = lookup(texts.active, effect).filter(|_| is_active);
     let is_demotion = matches!(event.effect, Effect::PatroniDemoted | Effect::PatroniLostLock);
+    let is_of_api_server =
+        matches!(event.effect, Effect::ApiServerFails | Effect::ApiServerCannotStart);
+    let is_etcd_down = !facts.health.is_empty() && !facts.is_served();
     let sequel = match event.state {
+        // A recovery is no open question while no member serves.
+        ClientState::Unknown if is_of_api_server && is_etcd_down => None,
         ClientState::Unknown => lookup(texts.unknown, program),
         _ if event.successor.is_some() => Some(texts.replaced),
         _ if is_demotion && event.until.is_some() => Some(texts.primary_again),

@@ -77,3 +77,22 @@ fn an_etcd_that_is_just_back_is_not_said_to_refuse_service() {
     assert!(summary(failing()).starts_with("etcd is not serving"));
     assert!(summary(failing().logs(ETCD_LOG, "10:29:40", ready)).starts_with("etcd has just"));
 }
+
+#[test]
+fn a_recovery_is_left_open_only_while_etcd_serves() {
+    let is_open = |bundle: Bundle| bundle.diagnose().verdict.clients[0].says.contains("whether");
+    let gone = || timed_out_in("10:10").running(false);
+    let failed = "https://10.0.0.1:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n";
+    assert!(is_open(gone()));
+    assert!(!is_open(gone().with("etcdctl/endpoint-health-cluster.txt", failed)));
+}
+
+#[test]
+fn past_failures_do_not_hide_a_later_fault_from_the_headline() {
+    let ready = r#"{"level":"info","ts":"2026-03-09T10:28:10.000Z","caller":"embed/serve.go:103","msg":"ready to serve client requests"}"#;
+    let bundle = timed_out_in("10:10")
+        .logs(ETCD_LOG, "10:28:00", "flag provided but not defined: -quota")
+        .logs(ETCD_LOG, "10:28:10", ready);
+    let headline = bundle.diagnose().verdict.headline;
+    assert!(headline.contains("API server") && headline.contains("did not start"), "{headline}");
+}
