@@ -123,7 +123,16 @@ pub(crate) fn past_moment(
             worst = other;
         }
     }
+    let end = end_of_evidence(reading.evidence, &clocks, &all).filter(|end| near.contains(*end));
+    worst.as_of = end.map_or(worst.as_of, |end| end.min(worst.as_of));
     Ok(worst)
+}
+
+/// Returns the time of the last line, sample or answer. No state is known after it.
+fn end_of_evidence(evidence: &Evidence, clocks: &Clocks, all: &[Happening]) -> Option<Timestamp> {
+    let ends =
+        [clocks.span().map(|it| it.until), clocks.collected(), evidence.facts.latest_instant()];
+    ends.into_iter().flatten().chain(all.iter().map(|it| it.until)).max()
 }
 
 /// Returns the story like [`super::story()`], but reads a window again if the first reading kept too

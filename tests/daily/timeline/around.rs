@@ -124,6 +124,13 @@ fn headline(texts: impl IntoIterator<Item = String>, time: &str) -> Value {
 }
 
 #[test]
+fn no_state_is_judged_after_the_end_of_the_evidence() {
+    let case = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/host-flag-in-drop-in-3.5.30");
+    let says = around(&case.join("input.tar.gz"), "23:40")["around"]["says"].to_string();
+    assert!(says.contains("judges the state at 23:40:19"), "{says}");
+}
+
+#[test]
 fn trouble_after_the_typed_time_is_told_as_later() {
     let input = cluster();
     let opening = |time: &str| around(input.path(), time)["around"]["says"].to_string();
