@@ -293,7 +293,10 @@ fn a_crashing_image_and_an_init_container_are_named() {
     let container = "status.id=0123456789ab\nstatus.state=CONTAINER_EXITED\nstatus.exitCode=139";
     let crashed = |node: Node| node.with("host/container-0123456789ab.txt", container);
     assert!(says(crashed(Node::new()), "dies of SIGSEGV"));
-    let waiting = || Node::new().edited("  volumes:", "  initContainers:\n  - name: a\n  volumes:");
+    let manifest = MANIFEST.replace("  volumes:", "  initContainers:\n  - name: a\n  volumes:");
+    let edited_at = |time: u64| Node::new().defined_by(&excerpt("manifest", PATH, time, &manifest));
+    assert!(!says(edited_at(EARLIER), "init containers"), "etcd has started since");
+    let waiting = || edited_at(EARLIER + 295);
     assert!(says(waiting(), &format!("init containers in {PATH}:25")));
     assert!(!says(crashed(waiting()), "init containers"));
 }

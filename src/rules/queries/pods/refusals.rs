@@ -12,6 +12,7 @@ use super::{
 use crate::{
     facts::instance::{Manifest, Pod},
     parse::kubelet::{Failure, Stage},
+    state::witness::STARTS,
     text::between,
 };
 
@@ -106,8 +107,11 @@ fn is_present(node: &Node<'_>, stage: Stage, failure: &Failure) -> bool {
 pub(super) fn awaited_init(node: &Node<'_>) -> Option<Obstacle> {
     let file = &node.manifest().filter(|_| node.is_down())?.file;
     let place = format!("{}:{}", file.path.raw(), init_line(node)?);
-    let is_untried =
-        node.containers().is_empty() && node.last_line(|it| it.message.fatal).is_none();
+    // The runtime may not have answered, so a logged start counts like a container.
+    let start = node.last_line(|it| STARTS.contains(&it.message.id));
+    let is_untried = node.containers().is_empty()
+        && start.is_none_or(|line| node.is_edited_after(time_of(line)))
+        && node.last_line(|it| it.message.fatal).is_none();
     is_untried
         .then(|| Obstacle::new("awaited-init").with("pod-place", &place).shown_by([&file.quote]))
 }
