@@ -88,7 +88,10 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
                 .chain(by_versions(facts)),
         );
     }
-    if drafts.is_empty() {
+    let mut mismatches = facts.sightings(msg::PEER_ID_MISMATCH);
+    let are_replayed =
+        mismatches.all(|(log, seen)| present::is_of_replayed_member(facts, log, seen));
+    if drafts.is_empty() && !are_replayed {
         drafts = OTHER_IDS.search(facts);
         let pairs = unequal_ids(facts);
         for draft in &mut drafts {

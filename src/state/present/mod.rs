@@ -20,6 +20,7 @@ pub use self::{
     repeats::{has_ended_with_run, has_link_settled},
     returns::{
         awaits_first_probe, database_without_alarm, first_line_of_episode, has_client_been_served,
-        has_published_after, link_after_refusals, successor_after, working_starts,
+        has_published_after, is_of_replayed_member, link_after_refusals, successor_after,
+        working_starts,
     },
 };

@@ -12,6 +12,7 @@ use crate::{
         limits::MIN_RECURRENCES,
         witness::{PUBLISHED, STARTS, Witness},
     },
+    text::Untrusted,
 };
 
 /// Messages that show a member answering with a leader.
@@ -88,6 +89,32 @@ pub fn link_after_refusals<'f>(facts: &Facts, log: &'f MemberLog, last: &Mark) -
     let has_stopped = read_at.difference(&last.when?)? > MAX_PAUSE_OF_REFUSALS;
     let mut ups = log.log.sightings_of(msg::PEER_ACTIVE).map(|seen| &seen.last);
     ups.find(|up| has_stopped && last.is_before(up))
+}
+
+/// A peer that keeps an old ID sends this many requests on its two streams in five seconds.
+const MAX_REPLAYED_REQUESTS: u64 = 100;
+
+/// Whether peers only briefly asked a member for the ID of one that it has replaced. Each peer does
+/// so at its start, while it replays the old changes of the membership.
+pub fn is_of_replayed_member(facts: &Facts, log: &MemberLog, seen: &Sighting) -> bool {
+    let is_gone = |id: &Untrusted| {
+        let member = facts.member_of_id(id.raw()).and_then(|at| facts.member(at));
+        let number = u64::from_str_radix(id.raw(), 16).ok();
+        number.is_some_and(|number| log.log.membership.removal_of(number).is_some())
+            || facts.listed && member.is_none_or(|member| !member.expected)
+    };
+    let is_harmless = || {
+        let read_at = facts.log_read_at.get(seen.last.quote.citation().path()).copied();
+        let quiet = read_at.or(log.until).and_then(|end| end.difference(&seen.last.when?));
+        let is_brief = seen.count <= MAX_REPLAYED_REQUESTS && facts.is_all_healthy();
+        is_brief || quiet.is_some_and(|quiet| quiet > MAX_PAUSE_OF_REFUSALS)
+    };
+    let pairs = &seen.mismatched_ids;
+    let is_of_predecessor = || pairs.iter().all(|(own, asked)| is_gone(asked) && !is_gone(own));
+    seen.message.id == msg::PEER_ID_MISMATCH
+        && !pairs.is_empty()
+        && is_of_predecessor()
+        && is_harmless()
 }
 
 /// Returns the line with which another member connected from the address of a removed one, after

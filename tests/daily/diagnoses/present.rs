@@ -362,3 +362,15 @@ fn a_cured_fault_neither_explains_nor_outranks_a_later_outage() {
     assert_eq!(recovered(&diagnosis, "config.invalid"), ["m1"]);
     assert_eq!(diagnosis.verdict.because[0].as_str(), "quorum.lost");
 }
+
+#[test]
+fn a_starting_peer_may_ask_for_a_replaced_member() {
+    for (asked, lines, is_fault) in [(9, 3, false), (9, 200, true), (2, 3, true)] {
+        let request = format!(
+            r#""ignored streaming request; ID mismatch","local-member-id":"1d01e4","remote-peer-id-header":"{asked}d01e4""#
+        );
+        let diagnosis = calm(&[line(598, &request).repeat(lines)]);
+        assert_eq!(is_active(&diagnosis, "member.mismatch"), is_fault, "{asked} {lines}");
+        assert_eq!(diagnosis.verdict.primary.unwrap().is_healthy(), !is_fault);
+    }
+}
