@@ -1,6 +1,7 @@
 //! Fills the steps and commands of a page: names, addresses and paths by the evidence, commands by
 //! the platform.
 
+mod addresses;
 mod checks_only;
 mod chosen_pod;
 mod commands;
@@ -18,6 +19,7 @@ mod pods;
 mod repair;
 #[cfg(test)]
 mod rewording;
+mod roles;
 mod shell;
 mod steps;
 mod supervision;

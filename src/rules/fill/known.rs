@@ -1,15 +1,13 @@
-//! Looks up values for steps in the evidence: paths, addresses, the leader, and the members that
-//! respond.
+//! Looks up the named values of steps in the evidence, such as paths, names and sizes.
 
 use super::StepContext;
 use crate::{
     catalog::msg,
-    facts::{Health, Member, MemberIndex, SampledMetrics, Window, address_of, host_of, is_local},
+    facts::{Member, MemberIndex, address_of, host_of, is_local},
     parse::metrics::Metric,
     platform::Kind,
     rules::queries::clients::in_cluster,
-    state::preconditions::is_down,
-    text::{Untrusted, is_masked},
+    text::Untrusted,
 };
 
 impl StepContext<'_> {
@@ -210,238 +208,6 @@ impl StepContext<'_> {
             .map(|(pod, namespace)| (pod.map(Untrusted::from), namespace.into()))
     }
 
-    /// The port at which clients are served.
-    pub(super) fn client_port(&self) -> String {
-        self.port("client-port", |member| &member.endpoints).unwrap_or_else(|| "2379".to_owned())
-    }
-
-    /// The port at which the members reach each other.
-    pub(super) fn peer_port(&self) -> String {
-        self.port("peer-port", |member| &member.peers).unwrap_or_else(|| "2380".to_owned())
-    }
-
-    /// Returns the port that tells the member's process. The default could be a second etcd's.
-    pub(super) fn listening_peer_port(&self) -> Option<String> {
-        let urls = self.chosen().and_then(|at| self.facts.flag_of(at, "listen-peer-urls"));
-        let own = urls.and_then(|urls| urls.raw().rsplit(':').next()?.parse::<u16>().ok());
-        own.map(|port| port.to_string()).or_else(|| self.port("peer-port", |member| &member.peers))
-    }
-
-    /// Returns the port that the rule supplies as `name`, or else that of the members' URLs.
-    fn port(&self, name: &str, urls: fn(&Member) -> &Vec<Untrusted>) -> Option<String> {
-        let port = |at: MemberIndex| {
-            let mut ports = urls(self.facts.member(at)?)
-                .iter()
-                .filter_map(|url| address_of(url.raw()).rsplit_once(':').map(|(_, port)| port));
-            ports.find(|port| port.parse::<u16>().is_ok()).map(Untrusted::from)
-        };
-        self.values.get(name).cloned().or_else(|| Some(self.common(&port)?.raw().to_owned()))
-    }
-
-    /// Returns the first member to act on, or else the only known member. A member known only from
-    /// its peers' logs is never the target of a step.
-    pub(super) fn subject(&self) -> Option<MemberIndex> {
-        let only = || (self.facts.members.len() == 1 && self.has_direct_evidence(0)).then_some(0);
-        let fits_place = |at: &MemberIndex| !self.is_at_healthy || !is_down(self.facts, *at);
-        self.chosen().or_else(|| only().filter(fits_place))
-    }
-
-    /// Returns the member whose names and paths go into a command, if the step has one.
-    fn chosen(&self) -> Option<MemberIndex> {
-        if self.is_at_healthy { self.at_healthy() } else { self.members.first().copied() }
-    }
-
-    /// Whether there is evidence of a member beyond mentions by its peers.
-    fn has_direct_evidence(&self, at: MemberIndex) -> bool {
-        let facts = self.facts;
-        facts.member(at).is_some_and(|member| member.expected || member.host.is_some())
-            || facts.logs.iter().any(|log| log.member == Some(at))
-            || facts.answers_of(at).next().is_some()
-            || facts.statuses.iter().any(|(of, _)| *of == at)
-            || facts.measured.iter().any(|measured| measured.member == Some(at))
-    }
-
-    pub(super) fn member(&self) -> Option<&Member> {
-        self.facts.member(self.subject()?)
-    }
-
-    /// The name by which people find a member.
-    pub(in crate::rules) fn host(&self, at: MemberIndex) -> Untrusted {
-        self.facts
-            .member(at)
-            .and_then(|member| member.host.clone())
-            .unwrap_or_else(|| self.facts.key(at))
-    }
-
-    /// Returns the value of the first member to act on, or else the value on which all members that
-    /// have one agree.
-    pub(super) fn common(
-        &self,
-        of: &dyn Fn(MemberIndex) -> Option<Untrusted>,
-    ) -> Option<Untrusted> {
-        if let Some(own) = self.chosen().and_then(of) {
-            return Some(own);
-        }
-        // Members of one cluster are mostly set up alike.
-        let mut all = (0..self.facts.members.len()).filter_map(of);
-        let first = all.next()?;
-        all.all(|other| other == first).then_some(first)
-    }
-
-    /// A member's address for clients: without a scheme where it is plain HTTP, as etcdctl 3 takes
-    /// it.
-    pub(in crate::rules) fn endpoint(&self, at: MemberIndex) -> Option<String> {
-        let member = self.facts.member(at)?;
-        let url = self
-            .advertised_endpoint(at)
-            .or_else(|| non_local_urls(&member.endpoints).next())
-            .map(str::to_owned)
-            .or_else(|| self.likely_endpoint(member))?;
-        let url = url.trim_end_matches('/');
-        let has_tls = url.starts_with("https://") || self.facts.connection.files() != [None; 3];
-        let address = Some(address_of(url)).filter(|address| !is_masked(address))?;
-        let is_plain = |c: char| c.is_ascii_alphanumeric() || ".:-_[]".contains(c);
-        (!address.is_empty() && address.chars().all(is_plain)).then(|| {
-            match (has_tls, self.facts.is_api_2()) {
-                (true, _) => format!("https://{address}"),
-                // etcdctl 2 takes no address without a scheme.
-                (false, true) => format!("http://{address}"),
-                (false, false) => address.to_owned(),
-            }
-        })
-    }
-
-    /// Returns the client URL that a member was last started with, if no answer proves another one.
-    /// After a change of address, the evidence has the old one too.
-    fn advertised_endpoint(&self, at: MemberIndex) -> Option<&str> {
-        let advertised = &self.facts.flags_of(Some(at))?.value.client_urls;
-        let is_advertised = |url: &&str| advertised.iter().any(|own| own.raw() == *url);
-        let mut known = non_local_urls(&self.facts.member(at)?.endpoints);
-        known.find(is_advertised).filter(|_| self.facts.healthy_answer(at).is_none())
-    }
-
-    /// Guesses a member's client address from its peer address, assuming that members are
-    /// configured alike. A stopped member knows only its peers' peer addresses.
-    pub(super) fn likely_endpoint(&self, member: &Member) -> Option<String> {
-        let known: Vec<&str> = self
-            .facts
-            .members
-            .iter()
-            .flat_map(|member| non_local_urls(&member.endpoints))
-            .collect();
-        let port = |url: &str| address_of(url).rsplit_once(':').map(|(_, port)| port.to_owned());
-        let common_port = port(known.first()?)?;
-        let (host, _) = address_of(non_local_urls(&member.peers).next()?).rsplit_once(':')?;
-        let scheme =
-            if known.iter().any(|url| url.starts_with("https://")) { "https://" } else { "" };
-        known
-            .iter()
-            .all(|url| port(url).as_ref() == Some(&common_port))
-            .then(|| format!("{scheme}{host}:{common_port}"))
-    }
-
-    /// Returns the endpoints to query during a repair: a healthy one, or else all that are not
-    /// known to be down.
-    pub(super) fn endpoints_to_query(&self) -> Option<Vec<String>> {
-        if let Some(well) = self.healthy().find_map(|at| self.endpoint(at)) {
-            return Some(vec![well]);
-        }
-        let is_listed = self.facts.expected().next().is_some();
-        let is_other = |at: &MemberIndex| {
-            let is_member =
-                self.facts.member(*at).is_some_and(|member| member.expected || !is_listed);
-            is_member && !self.members.contains(at) && !is_down(self.facts, *at)
-        };
-        let mut all: Vec<String> = (0..self.facts.members.len())
-            .filter(is_other)
-            .filter_map(|at| self.endpoint(at))
-            .collect();
-        all.sort();
-        all.dedup();
-        (1..=5).contains(&all.len()).then_some(all)
-    }
-
-    /// Returns the endpoints of all members except `but`, the leader's last. Returns `None` if one
-    /// is unknown.
-    pub(super) fn all_endpoints(&self, but: &[MemberIndex]) -> Option<Vec<String>> {
-        let mut members: Vec<MemberIndex> =
-            self.facts.expected().filter(|at| !but.contains(at)).collect();
-        members.sort_by_key(|at| self.leads(*at));
-        let all: Option<Vec<String>> = members.into_iter().map(|at| self.endpoint(at)).collect();
-        all.filter(|all| !all.is_empty() && all.len() <= 5)
-    }
-
-    /// Returns the endpoints of the other members. If the address of the member to act on is
-    /// unknown, unhealthy members are left out.
-    pub(super) fn others(&self) -> Option<Vec<String>> {
-        if self.members.is_empty() {
-            return None;
-        }
-        let is_known = self.facts.expected().any(|at| self.members.contains(&at));
-        let is_unwell = |at: &MemberIndex| {
-            !is_known && self.facts.answers_of(*at).any(|answer| answer.health != Health::Healthy)
-        };
-        let excluded: Vec<MemberIndex> =
-            self.facts.expected().filter(|at| self.members.contains(at) || is_unwell(at)).collect();
-        self.all_endpoints(&excluded)
-    }
-
-    /// Returns the peer URL of the member to act on.
-    fn peer_url(&self) -> Option<Untrusted> {
-        let member = self.member()?;
-        // A log can be older than the address that the cluster knows.
-        let listed = self
-            .facts
-            .listed_peers()
-            .find(|(id, urls, _)| Some(*id) == member.id && !urls.is_empty());
-        let own = listed.map_or(&*member.peers, |(_, urls, _)| urls);
-        let has_tls = |url: &Untrusted| url.raw().starts_with("https://");
-        if let Some(url) = own.iter().find(|url| has_tls(url)) {
-            return Some(url.clone());
-        }
-        // A peer logged only by address has no known scheme, so assume that all members use the
-        // same.
-        let url = own.first()?;
-        let speak_tls = self
-            .facts
-            .expected()
-            .filter_map(|at| self.facts.member(at))
-            .flat_map(|member| &member.peers)
-            .any(has_tls);
-        // A log that names a peer by its address alone gives no scheme. Beside clients with TLS,
-        // plain HTTP would be a guess.
-        let is_stated =
-            listed.is_some() || !self.facts.flags.is_empty() || !self.facts.setups.is_empty();
-        if !speak_tls && !is_stated && self.facts.connection.files() != [None; 3] {
-            return None;
-        }
-        Some(match url.raw().strip_prefix("http://").filter(|_| speak_tls) {
-            Some(address) => format!("https://{address}").into(),
-            None => url.clone(),
-        })
-    }
-
-    pub(super) fn url(&self) -> Option<Untrusted> {
-        let at = self
-            .members
-            .first()
-            .copied()
-            .or_else(|| self.healthy().next())
-            .or_else(|| self.facts.expected().next())?;
-        let url = self.endpoint(at)?;
-        Some(if url.contains("://") { url } else { format!("http://{url}") }.into())
-    }
-
-    /// The URL that serves `/metrics`. With `--listen-client-http-urls`, the client URL serves gRPC
-    /// alone (3.4.25 and 3.5.8 on).
-    fn http_url(&self) -> Option<Untrusted> {
-        let urls = self.common(&|at| self.facts.flag_of(at, "listen-client-http-urls").cloned());
-        let first = urls.and_then(|urls| {
-            Some(urls.raw().split(',').next()?.replace("//0.0.0.0:", "//127.0.0.1:").into())
-        });
-        first.or_else(|| self.url())
-    }
-
     /// Returns the file system that holds the data directory of the member to act on.
     pub(super) fn file_system(&self) -> Option<&crate::parse::host::df::FileSystem> {
         let at = *self.members.first()?;
@@ -456,55 +222,6 @@ impl StepContext<'_> {
             .iter()
             .filter(|(of, row)| *of == host && holds(row.mount.raw()));
         of_host.map(|(_, row)| row).max_by_key(|row| row.mount.raw().len())
-    }
-
-    pub(super) fn leads(&self, at: MemberIndex) -> bool {
-        self.facts
-            .member(at)
-            .and_then(|member| member.leader.as_ref())
-            .is_some_and(|leader| leader.value)
-    }
-
-    /// Returns the other members that responded as healthy.
-    pub(super) fn healthy(&self) -> impl Iterator<Item = MemberIndex> {
-        self.facts
-            .expected()
-            .filter(|at| !self.members.contains(at) && self.facts.healthy_answer(*at).is_some())
-    }
-
-    /// Returns the member to act on, if there is only one and it is the leader.
-    pub(super) fn leader(&self) -> Option<MemberIndex> {
-        let [at] = self.members else { return None };
-        Some(*at).filter(|at| self.leads(*at))
-    }
-
-    /// Returns a candidate for leadership: a healthy voter whose disk is faster or was not
-    /// measured.
-    pub(super) fn new_leader(&self) -> Option<MemberIndex> {
-        let leader = self.leader()?;
-        let is_voter = |at: &MemberIndex| {
-            let member = self.facts.member(*at);
-            member.is_some_and(|member| {
-                member.id.is_some() && !member.learner.as_ref().is_some_and(|learner| learner.value)
-            })
-        };
-        let own = self.fsync(leader);
-        let is_faster = |at: &MemberIndex| {
-            own.zip(self.fsync(*at)).is_none_or(|(own, other)| other < own / 2.0 || own < 0.01)
-        };
-        let slowness =
-            |at: MemberIndex| self.fsync(at).map_or(u64::MAX, |mean| (mean * 1e6) as u64);
-        self.healthy().filter(is_voter).filter(is_faster).min_by_key(|at| slowness(*at))
-    }
-
-    /// The mean time of a WAL fsync, in seconds: now, else since the start.
-    pub(super) fn fsync(&self, at: MemberIndex) -> Option<f64> {
-        let measured: &SampledMetrics =
-            self.facts.measured.iter().find(|measured| measured.member == Some(at))?;
-        let histogram = |window| measured.histogram(Metric::WalFsync, window);
-        let histogram =
-            histogram(Window::BetweenSamples).or_else(|| histogram(Window::SinceStart))?;
-        Some(histogram.sum()? / histogram.count() as f64).filter(|mean| mean.is_finite())
     }
 
     /// Returns the minor release before the cluster's, the only downgrade target. Requires 3.6 or
@@ -559,9 +276,4 @@ fn is_named_after(path: &Untrusted, member: &Member) -> bool {
     names.into_iter().any(|name| {
         parts().any(|part| part == name.raw() || part.ends_with(&format!("-{}", name.raw())))
     })
-}
-
-/// Returns the URLs that identify a host, leaving out local addresses.
-fn non_local_urls(urls: &[Untrusted]) -> impl Iterator<Item = &str> {
-    urls.iter().map(Untrusted::raw).filter(|url| !is_local(address_of(url)))
 }
