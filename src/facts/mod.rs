@@ -8,6 +8,7 @@ mod finalize;
 mod gather;
 mod host;
 pub mod instance;
+mod logs;
 mod measured;
 mod members;
 mod quoted;
@@ -24,18 +25,16 @@ use std::collections::BTreeMap;
 
 use crate::{
     bundle::{EndedBy, Quote, RowState},
-    catalog::{MessageId, WriterKind, has_etcd_format, normalize_line},
     parse::{
         application_errors::ApplicationErrors,
         config::cmdline::EtcdFlags,
-        etcdctl::{Status, hex_id},
+        etcdctl::Status,
         host::{df::FileSystem, listing::Listing, ping::Ping},
         kubelet::KubeletLog,
         log::When,
-        logbook::{Log, Sighting, Writer, events::Event},
+        logbook::events::Event,
         logged_writes::LoggedWrites,
         metrics::Unread,
-        patroni::PatroniLog,
     },
     platform::Platform,
     text::{InputNames, Untrusted},
@@ -52,10 +51,12 @@ pub use host::platform::{has_etcd_log, is_log_of_other_program};
 pub use host::platform_hints::PlatformHints;
 pub use host::platform_reports::{PlatformReport, ReportedState};
 pub use host::tool_output::HostToolOutput;
+pub use logs::{MemberLog, PatroniNode};
 pub use measured::{SampledMetrics, Window};
 pub use members::copied_data::CopiedData;
 pub use members::force_new_cluster::{FORCE_NEW_CLUSTER, ForcedBy, ForcedMember};
 pub use members::lists::MemberList;
+pub use members::member::Member;
 pub use members::setting_values::{Configured, SettingValue};
 pub use members::setups::{KeyPair, MemberSetup};
 pub use raft::links::{LostLink, sign_of_link};
@@ -134,62 +135,6 @@ pub struct ClientWarning {
     pub quote: Quote,
 }
 
-/// A log and the member it belongs to.
-#[derive(Clone, Debug)]
-pub struct MemberLog {
-    /// The member, or `None` if the log contains no host, name or id.
-    pub member: Option<MemberIndex>,
-    /// The host and process that wrote the log.
-    pub writer: Writer,
-    /// The parsed content.
-    pub log: Log,
-    /// The end of all logs of this member, across texts. The log of a container's previous run ends
-    /// where the next one begins.
-    pub until: Option<When>,
-    /// Whether these are messages quoted in prose rather than a real log.
-    pub is_prose: bool,
-    /// The member whose data the writer uses, if its machine is a clone.
-    pub copy_of: Option<MemberIndex>,
-}
-
-impl MemberLog {
-    /// Whether a member or a program that embeds etcd wrote the log.
-    pub fn is_of_etcd(&self) -> bool {
-        self.member.is_some() || crate::parse::logbook::is_etcd(&self.writer)
-    }
-
-    /// Whether a process of etcd itself wrote the log, directly or through a wrapper.
-    pub fn is_of_plain_etcd(&self) -> bool {
-        let has_etcd_line = || {
-            let mut ends = self.log.first.iter().chain(&self.log.last);
-            ends.any(|mark| has_etcd_format(&normalize_line(mark.quote.excerpt().raw())))
-        };
-        match self.writer.kind() {
-            WriterKind::Etcd => true,
-            // Any script of the host can be called `bash`.
-            WriterKind::Wrapper => self.member.is_some() || has_etcd_line(),
-            WriterKind::Embedder | WriterKind::Other => false,
-        }
-    }
-
-    /// Whether the log shows the starts and ends of one process of etcd. Programs that embed etcd
-    /// log no stop signal, and members that share a log end separately.
-    pub fn shows_runs_of_one_etcd(&self) -> bool {
-        self.is_of_plain_etcd() && self.log.ids.len() <= 1 && self.log.names.len() <= 1
-    }
-}
-
-/// A Patroni, with all files of its log.
-#[derive(Clone, Debug)]
-pub struct PatroniNode {
-    /// The host, or else the node's name in the Patroni cluster.
-    pub host: Option<Untrusted>,
-    /// The parsed log.
-    pub log: PatroniLog,
-    /// The time at which a collection read the log.
-    pub read_at: Option<When>,
-}
-
 /// A command that was typed, and how many lines it printed.
 #[derive(Clone, Debug)]
 pub struct TypedCommand {
@@ -201,41 +146,6 @@ pub struct TypedCommand {
     pub output_lines: u64,
     /// The line with the command.
     pub quote: Quote,
-}
-
-/// A member, or a host or endpoint that could not be matched to one.
-#[derive(Clone, Debug, Default)]
-pub struct Member {
-    /// The display key: the first known of name, host, endpoint host and id.
-    pub key: Untrusted,
-    /// etcd's `--name`.
-    pub name: Option<Untrusted>,
-    /// Its id; the listed one where several were seen.
-    pub id: Option<u64>,
-    /// Its host.
-    pub host: Option<Untrusted>,
-    /// Client URLs.
-    pub endpoints: Vec<Untrusted>,
-    /// Peer URLs.
-    pub peers: Vec<Untrusted>,
-    /// The indexes of other entries that may be the same member.
-    pub possible_matches: Vec<MemberIndex>,
-    /// Whether it is part of the cluster's membership.
-    pub expected: bool,
-    /// Whether it has published its name once.
-    pub started: Option<Known<bool>>,
-    /// Whether it is a learner.
-    pub learner: Option<Known<bool>>,
-    /// Whether it is the leader.
-    pub leader: Option<Known<bool>>,
-    /// Its version.
-    pub version: Option<Untrusted>,
-    /// Evidence from its host that it is running.
-    pub runs: Option<Quote>,
-    /// Evidence from its host that its process exists but was stopped by a signal.
-    pub halted: Option<Quote>,
-    /// Evidence from its host that it is not running.
-    pub not_running: Option<Quote>,
 }
 
 /// A collection, as described by its manifest.
@@ -434,131 +344,4 @@ pub struct Facts {
     pub lines: u64,
     /// Lines that were understood.
     pub understood: u64,
-}
-
-impl Facts {
-    /// Returns a member by index.
-    pub fn member(&self, at: MemberIndex) -> Option<&Member> {
-        self.members.get(at)
-    }
-
-    /// The member of an id, as etcd prints it.
-    pub fn member_of_id(&self, id: &str) -> Option<MemberIndex> {
-        let id = hex_id(id)?;
-        self.members.iter().position(|m| m.id == Some(id))
-    }
-
-    /// Returns the member that has this id, or had it before its data was recreated or restored.
-    pub fn member_by_any_id(&self, id: u64) -> Option<MemberIndex> {
-        let of_id = || self.members.iter().position(|m| m.id == Some(id));
-        let is_own = |log: &&MemberLog| log.log.ids.iter().any(|own| hex_id(own.raw()) == Some(id));
-        let by_log = || self.logs.iter().filter(is_own).find_map(|log| log.member);
-        of_id()
-            .filter(|at| self.member(*at).is_some_and(|m| m.expected))
-            .or_else(by_log)
-            .or_else(of_id)
-    }
-
-    /// Finds a member of other facts about the same cluster.
-    pub fn same_member(&self, other: &Member) -> Option<MemberIndex> {
-        let has_id = |member: &Member| other.id.is_some() && member.id == other.id;
-        let by_key = || self.members.iter().position(|member| member.key == other.key);
-        self.members.iter().position(has_id).or_else(by_key)
-    }
-
-    /// A member's key.
-    pub fn key(&self, at: MemberIndex) -> Untrusted {
-        self.members.get(at).map(|m| m.key.clone()).unwrap_or_default()
-    }
-
-    /// Returns the member that runs on a host or is named after it.
-    pub fn member_on(&self, host: &Untrusted) -> Option<MemberIndex> {
-        let is = |name: &Option<Untrusted>| name.as_ref() == Some(host);
-        self.members
-            .iter()
-            .position(|m| is(&m.host))
-            .or_else(|| self.members.iter().position(|m| is(&m.name)))
-    }
-
-    /// Returns the member on a host, unless the host has several.
-    pub fn only_member_on(&self, host: &Untrusted) -> Option<MemberIndex> {
-        let is_here = |member: &&Member| member.host.as_ref() == Some(host);
-        self.member_on(host).filter(|_| self.members.iter().filter(is_here).count() < 2)
-    }
-
-    /// Yields the indexes of the cluster's members, or nothing if the membership is unknown.
-    pub fn expected(&self) -> impl Iterator<Item = MemberIndex> {
-        self.members.iter().enumerate().filter(|(_, m)| m.expected).map(|(at, _)| at)
-    }
-
-    /// Number of voting members, where it is known.
-    pub fn voters(&self) -> Option<usize> {
-        let voters = self
-            .members
-            .iter()
-            .filter(|m| m.expected && !m.learner.as_ref().is_some_and(|l| l.value))
-            .count();
-        (voters > 0).then_some(voters)
-    }
-
-    /// Returns the line showing that a member's process was stopped by a signal, unless it has a
-    /// healthy answer.
-    pub fn halted(&self, at: MemberIndex) -> Option<&Quote> {
-        self.member(at)?.halted.as_ref().filter(|_| self.healthy_answer(at).is_none())
-    }
-
-    /// Whether a member's host shows its process, or the member answered a request for its status.
-    pub fn is_running(&self, at: MemberIndex) -> bool {
-        let member = self.member(at).filter(|member| member.not_running.is_none());
-        member.is_some_and(|member| {
-            member.runs.is_some() || self.statuses.iter().any(|(of, _)| *of == at)
-        })
-    }
-
-    /// The members at the host of an address.
-    pub fn members_at<'a>(&'a self, address: &str) -> impl Iterator<Item = &'a Member> + use<'a> {
-        let host = host_of(address_of(address)).to_owned();
-        let is_at = move |url: &Untrusted| host_of(address_of(url.raw())) == host;
-        self.members
-            .iter()
-            .filter(move |member| member.endpoints.iter().chain(&member.peers).any(&is_at))
-    }
-
-    /// Returns evidence from the host at `address` that its member is running.
-    pub fn runs_at(&self, address: &str) -> Option<&Quote> {
-        self.members_at(address).next()?.runs.as_ref()
-    }
-
-    /// Whether the full membership is known and this member is definitely not part of it.
-    pub fn is_non_member(&self, at: MemberIndex) -> bool {
-        self.listed && self.member(at).is_some_and(|m| !m.expected && m.possible_matches.is_empty())
-    }
-
-    /// Yields the sightings of a message, each with its log.
-    pub fn sightings(&self, id: MessageId) -> impl Iterator<Item = (&MemberLog, &Sighting)> {
-        self.logs.iter().flat_map(move |log| log.log.sightings_of(id).map(move |s| (log, s)))
-    }
-
-    /// Whether a log shows that a member was removed, matched by id or peer URL, and it is no
-    /// longer in the membership.
-    pub fn is_removed(&self, member: &Member) -> bool {
-        self.removal_of(member).is_some()
-    }
-
-    /// Returns the line that reports the removal of a member that is not in the cluster.
-    pub fn removal_of(&self, member: &Member) -> Option<&Quote> {
-        let memberships = self.logs.iter().map(|log| &log.log.membership);
-        memberships.filter(|_| !member.expected).find_map(|membership| {
-            let is_it = |id: &Untrusted| {
-                hex_id(id.raw()).is_some_and(|id| Some(id) == member.id)
-                    || membership.urls_of(id).iter().any(|url| member.peers.contains(url))
-            };
-            membership.removed().find(|(id, _)| is_it(id)).map(|(_, mark)| &mark.quote)
-        })
-    }
-
-    /// Whether the evidence contains an etcd log of any length.
-    pub fn has_logs(&self) -> bool {
-        self.logs.iter().any(|log| log.log.understood > 0 && log.log.first.is_some())
-    }
 }

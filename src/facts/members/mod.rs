@@ -5,5 +5,6 @@ pub(super) mod copied_data;
 pub(super) mod force_new_cluster;
 pub(super) mod identity;
 pub(super) mod lists;
+pub(super) mod member;
 pub(super) mod setting_values;
 pub(super) mod setups;
