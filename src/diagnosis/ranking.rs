@@ -1,20 +1,20 @@
-//! Ranks causes before symptoms: decides which finding explains which, and which one the verdict
-//! names.
-//!
-//! The order of the criteria is a contract (`docs/contracts.md`): impact, reasons before symptoms,
-//! severity, confidence, number of findings explained, earliest start, code.
+//! Ranks causes before symptoms, and decides which one the verdict names.
 
-use std::cmp::{Ordering, Reverse};
+mod criteria;
+mod links;
 
-use jiff::SignedDuration;
-use serde::Serialize;
-
+use self::{
+    criteria::{order, urgency},
+    links::link_causes,
+};
 use super::{
     code::Code,
-    finding::{Finding, Moment},
+    finding::Finding,
     report::Wellbeing,
     scale::{Confidence, Impact, Severity, State},
 };
+
+pub use criteria::{Measure, measure};
 
 /// The ranked findings and the parts of the verdict derived from them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,209 +117,6 @@ impl Finding {
     }
 }
 
-/// Sets `explained_by` and `explains`. A cause must be able to explain the symptom, concern the
-/// same members, and not begin later.
-fn link_causes(findings: &mut [Finding], kin: &dyn Kinship) {
-    let explained_by: Vec<Option<Code>> = findings
-        .iter()
-        .map(|symptom| {
-            let mut causes: Vec<&Finding> =
-                findings.iter().filter(|cause| accounts_for(cause, symptom, kin)).collect();
-            causes.sort_by(|a, b| order(a, b, kin));
-            causes.first().map(|cause| cause.code).filter(|_| cover(&causes, symptom, kin))
-        })
-        .collect();
-    for (finding, by) in findings.iter_mut().zip(explained_by) {
-        finding.explained_by = by;
-    }
-    unlink_unexplained_members(findings, kin);
-    inherit_outages(findings);
-    let pairs: Vec<(Code, Code)> =
-        findings.iter().filter_map(|f| f.explained_by.map(|by| (by, f.code))).collect();
-    for finding in findings {
-        finding.explains =
-            distinct(pairs.iter().filter(|(by, _)| *by == finding.code).map(|(_, code)| *code));
-    }
-}
-
-/// Whether each absent member of a symptom has one of these causes. The fault of one member must
-/// not hide the absence of another.
-fn cover(causes: &[&Finding], symptom: &Finding, kin: &dyn Kinship) -> bool {
-    let is_general = |cause: &Finding| cause.members.is_empty() || kin.concerns_all(cause.code);
-    let has_cause = |key| causes.iter().any(|it| is_general(it) || it.members.contains(key));
-    let is_absence = symptom.code == Code::MEMBER_DOWN && symptom.state == State::Active;
-    !is_absence || symptom.members.iter().all(has_cause)
-}
-
-/// Gives a critical cause of unknown impact the outage that it explains, so that it does not rank
-/// below its own consequence on another member.
-fn inherit_outages(findings: &mut [Finding]) {
-    let outages = findings.iter().filter(|f| f.impact == Impact::Outage);
-    let causes: Vec<Code> = outages.filter_map(|f| f.explained_by).collect();
-    for cause in findings.iter_mut().filter(|f| f.is_cause() && causes.contains(&f.code)) {
-        if cause.impact == Impact::Unknown && cause.severity == Severity::Critical {
-            cause.impact = Impact::Outage;
-        }
-    }
-}
-
-/// Unlinks members from a lost quorum that is explained by a fault of another member. That fault
-/// does not explain why they are down, and restoring them would bring back the quorum just as well.
-fn unlink_unexplained_members(findings: &mut [Finding], kin: &dyn Kinship) {
-    let reason_of = |code: Code| {
-        findings.iter().find(|f| f.code == code && f.impact == Impact::Outage)?.explained_by
-    };
-    let is_apart = |finding: &Finding| {
-        let reason = finding.explained_by.filter(|by| kin.concerns_all(*by)).and_then(reason_of);
-        // A member that has a fault of its own is already explained by it.
-        let has_own_fault = |reason: Code| {
-            let others = findings.iter().filter(|f| {
-                f.code != finding.code && !f.members.is_empty() && f.severity >= Severity::Warning
-            });
-            others.filter(|f| f.state >= finding.state).any(|f| {
-                (f.code == reason || !kin.concerns_all(f.code)) && share_members(f, finding)
-            })
-        };
-        reason.is_some_and(|reason| !kin.concerns_all(reason) && !has_own_fault(reason))
-    };
-    let apart: Vec<bool> = findings.iter().map(is_apart).collect();
-    for (finding, _) in findings.iter_mut().zip(apart).filter(|(_, is_apart)| *is_apart) {
-        finding.explained_by = None;
-    }
-}
-
-fn accounts_for(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
-    cause.code != symptom.code
-        // A note warns of future problems and explains nothing.
-        && cause.severity >= Severity::Warning
-        && kin.explains(cause.code).contains(&symptom.code)
-        && cause.state >= symptom.state
-        && !kin.rules_out(cause, symptom)
-        && (share_members(cause, symptom) || kin.concerns_all(symptom.code) || kin.concerns_all(cause.code))
-        && !is_unrelated_to_outage(cause, symptom, kin)
-        // Quorum loss begins after its members stop, so an active symptom of a cluster-wide cause
-        // may be older than the cause.
-        && (symptom.state == State::Active && kin.concerns_all(cause.code)
-            || !is_later(cause.first_seen.as_ref(), symptom.last_seen.as_ref()))
-}
-
-/// Whether `cause` is unrelated to the outage in `symptom`. Only the missing members explain a lost
-/// quorum, not a harmless finding or a fault of a surviving member.
-fn is_unrelated_to_outage(cause: &Finding, symptom: &Finding, kin: &dyn Kinship) -> bool {
-    // A past outage has no impact any more, but an active finding without impact still cannot have
-    // caused it.
-    let is_over = kin.concerns_all(symptom.code) && symptom.state < State::Active;
-    if is_over && cause.state == State::Active && cause.impact == Impact::None {
-        return true;
-    }
-    symptom.impact == Impact::Outage
-        && (cause.impact == Impact::None || !share_members(cause, symptom))
-}
-
-/// Whether two findings have a member in common. A finding without members may concern any member.
-fn share_members(a: &Finding, b: &Finding) -> bool {
-    a.members.is_empty() || b.members.is_empty() || a.members.iter().any(|m| b.members.contains(m))
-}
-
-/// Timestamps of one host that are closer than this do not show the order of events. Many have
-/// whole seconds only, the kernel's clock drifts (`dmesg(1)`: "the timestamp could be inaccurate"),
-/// and a unit's exit has been seen a second before the kernel's line about it.
-const TIMESTAMP_TOLERANCE: SignedDuration = SignedDuration::from_secs(5);
-
-fn is_later(cause: Option<&Moment>, symptom: Option<&Moment>) -> bool {
-    let at = |moment: Option<&Moment>| moment.and_then(|m| m.at);
-    at(cause)
-        .zip(at(symptom))
-        .is_some_and(|(cause, symptom)| cause.duration_since(symptom) > TIMESTAMP_TOLERANCE)
-}
-
-/// A criterion by which one cause ranks above another. The first one in which they differ decides.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Measure {
-    /// The cause has a greater impact on clients.
-    Impact,
-    /// The cause names a reason, and the other one only a symptom.
-    Reason,
-    /// The cause has a higher severity.
-    Severity,
-    /// The cause has a higher confidence.
-    Confidence,
-    /// The cause explains more of the other findings.
-    Consequences,
-    /// The cause began earlier.
-    Time,
-    /// The causes are equally likely and are ordered by code.
-    Name,
-}
-
-/// The criteria in which the greater value wins, in order; time and name break ties. Before these,
-/// `order` puts causes first, then active findings, then warnings before notes.
-const MEASURES: [Measure; 5] = [
-    Measure::Impact,
-    Measure::Reason,
-    Measure::Severity,
-    Measure::Confidence,
-    Measure::Consequences,
-];
-
-fn measures(f: &Finding, kin: &dyn Kinship) -> [usize; MEASURES.len()] {
-    [
-        weight(f),
-        usize::from(kin.says_why(f.code)),
-        f.severity as usize,
-        f.confidence as usize,
-        f.explains.len(),
-    ]
-}
-
-fn order(a: &Finding, b: &Finding, kin: &dyn Kinship) -> Ordering {
-    let key = |f: &Finding| {
-        Reverse((f.is_cause(), f.state, f.severity > Severity::Info, measures(f, kin)))
-    };
-    key(a)
-        .cmp(&key(b))
-        .then_with(|| earliest(a, b))
-        .then_with(|| (a.code, &a.members).cmp(&(b.code, &b.members)))
-}
-
-/// Returns the criterion by which `first` ranks above `other`.
-pub fn measure(first: &Finding, other: &Finding, kin: &dyn Kinship) -> Measure {
-    let (first_has, other_has) = (measures(first, kin), measures(other, kin));
-    let differs =
-        MEASURES.into_iter().zip(first_has.iter().zip(&other_has)).find(|(_, (a, b))| a != b);
-    let by_time = if earliest(first, other).is_eq() { Measure::Name } else { Measure::Time };
-    differs.map_or(by_time, |(measure, _)| measure)
-}
-
-/// Returns the urgency of a finding. A critical finding with unknown impact counts as degraded, so
-/// that it does not rank below a slowdown merely because the other members were not asked. A member
-/// that cannot start costs at least fault tolerance.
-fn weight(f: &Finding) -> usize {
-    let is_critical_with_unknown_impact =
-        f.impact == Impact::Unknown && f.severity == Severity::Critical;
-    urgency(if is_critical_with_unknown_impact { Impact::Degraded } else { f.impact })
-}
-
-/// Returns the rank of an impact. An unknown impact ranks above none, but below every known harm.
-fn urgency(impact: Impact) -> usize {
-    match impact {
-        Impact::DataRisk => 4,
-        Impact::Outage => 3,
-        Impact::Degraded => 2,
-        Impact::Unknown => 1,
-        Impact::None => 0,
-    }
-}
-
-fn earliest(a: &Finding, b: &Finding) -> Ordering {
-    let at = |f: &Finding| f.first_seen.as_ref().and_then(|m| m.at);
-    match (at(a), at(b)) {
-        (Some(a), Some(b)) => a.cmp(&b),
-        (a, b) => b.is_some().cmp(&a.is_some()),
-    }
-}
-
 fn impact_of(findings: &[Finding], wellbeing: &Wellbeing) -> Impact {
     let worst = findings
         .iter()
@@ -355,7 +152,7 @@ pub(super) mod tests {
     use super::*;
     use crate::{
         bundle::Source,
-        diagnosis::{Evidence, Weight},
+        diagnosis::{Evidence, Moment, Weight},
     };
 
     const DOWN: Code = Code::MEMBER_DOWN;
