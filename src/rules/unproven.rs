@@ -85,6 +85,25 @@ fn adapt_to_circumstances(
     };
 }
 
+/// The default ports for clients: the one that IANA assigns to etcd, and that of etcd 0.4.
+const CLIENT_PORTS: [u16; 2] = [2379, 4001];
+
+/// Adds the address of a failed dial. It shows nothing about the other ports of that host.
+fn add_dialed_address(code: Code, draft: &mut FindingBuilder) {
+    let dialed = draft.lines().find_map(|line| {
+        Some((clients::dialed_host(line)?.to_owned(), clients::dialed_port(line)))
+    });
+    let Some((host, port)) = dialed else { return };
+    draft.value("unreached", &host).value("peer", host);
+    if let Some(port) = port.filter(|_| code == Code::NET_PARTITION) {
+        draft.value("dialed-port", port);
+        // The steps test `{peer}` at `{peer-port}`, which must be the port that failed.
+        if CLIENT_PORTS.contains(&port) {
+            draft.value("peer-port", port).value("dialed-by-client", "yes");
+        }
+    }
+}
+
 impl Rule {
     /// Builds a finding from these lines, or `None` if there are none. The strongest sign may
     /// select its own sentence.
@@ -136,10 +155,7 @@ impl Rule {
             lookups::reword_if_ambiguous(&mut draft);
             lookups::reword_if_reverse(&mut draft);
         }
-        let called = draft.lines().find_map(clients::dialed_host).map(str::to_owned);
-        if let Some(host) = called {
-            draft.value("unreached", &host).value("peer", host);
-        }
+        add_dialed_address(code, &mut draft);
         // A client's certificate error concerns the certificate that etcd presents to clients.
         let says = |words: &str| draft.lines().any(|line| line.contains(words));
         // etcdctl 2 numbers the error of each endpoint, and its lines are often split.

@@ -39,6 +39,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_legible_times();
     report.check_present();
     report.check_lookups();
+    report.check_dialed_ports();
     report.check_certificates();
     report.check_steps();
     report.check_edits();

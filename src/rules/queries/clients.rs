@@ -308,6 +308,12 @@ pub(in crate::rules) fn dialed_host(error: &str) -> Option<&str> {
     (!host.is_empty() && is_plain && !is_local(address)).then_some(host)
 }
 
+/// Parses the port from a failed dial that [`dialed_host`] accepts.
+pub(in crate::rules) fn dialed_port(error: &str) -> Option<u16> {
+    let (address, _) = error.split_once("dial tcp ")?.1.split_once(": ")?;
+    address.rsplit_once(':')?.1.parse().ok()
+}
+
 /// Parses the host and port of a client's first configured endpoint:
 /// `"endpoints":["http://10.0.0.1:2379"]`.
 pub(in crate::rules) fn configured_endpoint(line: &str) -> Option<(&str, u16)> {

@@ -188,3 +188,14 @@ fn a_name_that_does_not_resolve_is_blamed_only_if_the_member_advertises_it() {
     assert_says(&with("m1.new.example"), "advertised client URL of m1");
     assert!(!with("typo.example").verdict.headline.contains("advertised"));
 }
+
+#[test]
+fn a_failed_dial_speaks_only_for_its_port_and_that_port_is_tested() {
+    let line = "2026-03-09T10:00:00+0000 m1 etcd[81]: WARNING: [core] grpc: addrConn.createTransport \
+        failed to connect to {10.0.0.1:2379}. Err: connection error: desc = \"transport: Error while \
+        dialing: dial tcp 10.0.0.1:2379: connect: no route to host\"\n";
+    let diagnosis = crate::analysis::diagnose_file("etcd.log", line);
+    assert_says(&diagnosis, "10.0.0.1 cannot be reached over the network on port 2379.");
+    let steps = format!("{:?}", diagnosis.findings[0].steps);
+    assert!(steps.contains("10.0.0.1 2379") && steps.contains("NAT rule"), "{steps}");
+}
