@@ -86,15 +86,20 @@ const BY_CONNECTIONS: &[(Code, Weight)] = &[
     (Code::LOAD_TOO_MANY_REQUESTS, |client| client.bytes),
 ];
 
-/// Returns the clients behind a finding: from its lines, or else from a typed command, or else from
-/// the open connections.
+/// Returns the clients behind a finding: from its lines, or else the services that logged them, or
+/// else from a typed command, or else from the open connections.
 pub(in crate::rules) fn behind_load(
     facts: &Facts,
     code: Code,
     evidence: &[Evidence],
     is_affected: impl Fn(MemberIndex) -> bool,
 ) -> Vec<Untrusted> {
-    let mut clients = named(evidence, &super::applications::quoted_units(facts, evidence));
+    let mut clients = named(evidence, &[]);
+    // A service may be the client that etcd's lines name by its user or address.
+    if clients.is_empty() {
+        clients = super::applications::quoted_units(facts, evidence);
+        clients.truncate(MAX_CLIENTS);
+    }
     if clients.is_empty() {
         clients.extend(typed(facts, evidence));
     }

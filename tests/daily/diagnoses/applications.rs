@@ -360,3 +360,18 @@ fn tokens_that_were_renewed_after_a_restart_keep_the_all_clear() {
         grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Authenticate\"} 40\n";
     assert_healthy(&diagnose_since("2026-03-03T10:00:45Z", &[("db-2", lines.to_owned())]));
 }
+
+#[test]
+fn a_user_and_a_service_are_not_listed_as_two_clients() {
+    let line = |second: u8| {
+        let message = r#""msg":"invalid password","user-name":"till""#;
+        format!("{{\"level\":\"info\",\"ts\":\"2026-03-03T10:00:{second}.000Z\",{message}}}\n")
+    };
+    for (log, client) in
+        [([50, 54, 58].map(line).concat(), "till"), (String::new(), "shop.service")]
+    {
+        let found = diagnose(&[errors("authentication failed", &[50, 54, 58]), ("etcd.log", log)]);
+        let clients = found.findings[0].clients.iter().map(|it| it.escaped().to_string());
+        assert_eq!(clients.collect::<Vec<_>>(), [client]);
+    }
+}
