@@ -35,6 +35,7 @@ impl Words {
                 active: past.clients,
                 unknown: past.clients_unknown,
                 not_served: self.clients.not_served_then,
+                despite_health: self.clients.not_served_then,
                 ..self.clients
             },
             cluster: ClusterWords {

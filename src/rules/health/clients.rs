@@ -61,6 +61,7 @@ fn row(event: ClientEvent, facts: &Facts, words: &Words) -> ClientRow {
         Effect::PatroniLostLock => texts.lock_not_renewed,
         Effect::PatroniPromoted => texts.not_served_before,
         _ if is_active && is_etcd_back(&event, facts) => texts.not_reconnected,
+        Effect::ApiServerFails if is_active && facts.is_all_healthy() => texts.despite_health,
         _ if is_active => texts.not_served,
         _ => texts.not_served_then,
     };

@@ -74,7 +74,7 @@ fn an_etcd_that_is_just_back_is_not_said_to_refuse_service() {
     let ready = r#"{"level":"info","ts":"2026-03-09T10:29:40.000Z","caller":"embed/serve.go:103","msg":"ready to serve client requests"}"#;
     let failing = || Bundle::new().cannot_connect("10:29", "127.0.0.1:2379", REFUSED);
     let summary = |bundle: Bundle| bundle.diagnose().verdict.clients.remove(0).summary;
-    assert!(summary(failing()).starts_with("etcd is not serving"));
+    assert!(summary(failing()).starts_with("etcd passes its health checks, but"));
     assert!(summary(failing().logs(ETCD_LOG, "10:29:40", ready)).starts_with("etcd has just"));
 }
 
