@@ -17,6 +17,10 @@ pub(super) fn row(facts: &Facts) -> Option<ClusterRow> {
     if voters.is_empty() && elections.is_empty() && links.is_empty() && clocks.is_empty() {
         return None;
     }
+    // A check that fails at the lookup of a name has asked nobody.
+    let is_unasked = still_voting.is_empty()
+        && voters.iter().all(|at| facts.is_running(*at) && facts.is_asked_by_unresolved_name(*at));
+    let healthy = healthy.filter(|_| !is_unasked);
     let margin = healthy.map(|healthy| healthy as i64 - quorum as i64);
     Some(ClusterRow {
         voters: voters.len() as u64,

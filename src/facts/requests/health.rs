@@ -4,7 +4,10 @@ use std::time::Duration;
 
 use crate::{
     bundle::Quote,
-    catalog::{messages::Class, msg},
+    catalog::{
+        messages::{Class, Reason, reason_of},
+        msg,
+    },
     facts::{Facts, MemberIndex, SampledMetrics, host_of, is_local},
     parse::{log::When, logbook::Mark, metrics::Metric},
     text::Untrusted,
@@ -103,6 +106,17 @@ impl Facts {
     /// Answers about one member.
     pub fn answers_of(&self, at: MemberIndex) -> impl Iterator<Item = &HealthAnswer> {
         self.health.iter().filter(move |answer| answer.member == at)
+    }
+
+    /// Whether a member gave no answer, and was asked under a name that does not resolve.
+    pub fn is_asked_by_unresolved_name(&self, at: MemberIndex) -> bool {
+        let is_of_lookup = |error: &Untrusted| {
+            error.raw().contains("Could not resolve host")
+                || reason_of(error.raw()) == Some(Reason::NameUnresolved)
+        };
+        let warnings = self.warnings.iter().filter(|it| it.asked == Some(at)).map(|it| &it.error);
+        let mut errors = self.answers_of(at).filter_map(|it| it.error.as_ref()).chain(warnings);
+        !self.answers_of(at).any(HealthAnswer::is_answer) && errors.any(is_of_lookup)
     }
 
     /// A healthy answer of a member, if there is one.

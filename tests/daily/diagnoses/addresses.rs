@@ -199,3 +199,11 @@ fn a_failed_dial_speaks_only_for_its_port_and_that_port_is_tested() {
     let steps = format!("{:?}", diagnosis.findings[0].steps);
     assert!(steps.contains("10.0.0.1 2379") && steps.contains("NAT rule"), "{steps}");
 }
+
+#[test]
+fn members_are_not_counted_as_unhealthy_if_no_check_got_past_the_lookup() {
+    let healthy = |error: &str| timing_out("m1.example", error).diagnose().cluster.unwrap().healthy;
+    let lookup = "connection error: dial tcp: lookup m1.example on 10.0.0.53:53: no such host";
+    assert_eq!(healthy(lookup), None);
+    assert_eq!(healthy("context deadline exceeded"), Some(0));
+}
