@@ -32,6 +32,7 @@ pub(super) fn headline(
         (Confidence::High | Confidence::Medium, true) => sentences[0],
         (Confidence::High | Confidence::Medium, false) => sentences[1],
         (Confidence::Low, true) if !is_lost => sentences[2],
+        (Confidence::Low, _) if facts.has_missed_etcd() => words.insufficient,
         (Confidence::Low, _) => sentences[3],
     };
     // Learners do not answer health checks, and cluster health does not depend on them.

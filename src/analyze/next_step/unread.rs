@@ -4,7 +4,6 @@ use crate::{
     analyze::Evidence,
     bundle::UnreadKind,
     diagnosis::{Code, Gap, HeadlineKind, Verdict},
-    facts::Collection,
     platform::COLLECT,
     words::Words,
 };
@@ -37,9 +36,10 @@ pub(in crate::analyze) fn ask_for_readable_input(
 /// Replaces that question if all collections ran on hosts without etcd, or reached no member.
 fn ask_for_a_member(gaps: &mut [Gap], evidence: &Evidence, words: &Words) {
     let collections = &evidence.facts.collections;
-    let is_in_vain = collections.len() == evidence.inputs
-        && collections.iter().all(|it| it.scope.is_without_etcd || has_reached_nothing(it));
-    let (why, how) = if collections.iter().any(has_reached_nothing) {
+    let is_in_vain = evidence.facts.has_missed_etcd()
+        || collections.len() == evidence.inputs
+            && collections.iter().all(|it| it.scope.is_in_vain());
+    let (why, how) = if collections.iter().any(|it| it.scope.has_reached_nothing()) {
         (words.next.nothing_reached, words.next.as_root_on_a_member)
     } else if collections.iter().any(|it| it.scope.is_journal_denied) {
         (words.next.no_etcd_for_user, words.next.as_root_on_a_member)
@@ -52,10 +52,4 @@ fn ask_for_a_member(gaps: &mut [Gap], evidence: &Evidence, words: &Words) {
         gap.ask = COLLECT.to_owned();
         gap.hosts.clear();
     }
-}
-
-/// Whether a collection by kubectl or ssh brought no file at all.
-fn has_reached_nothing(collection: &Collection) -> bool {
-    let scope = &collection.scope;
-    scope.files.is_empty() && (scope.has_pods || !scope.ssh.is_empty())
 }

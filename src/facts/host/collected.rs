@@ -6,6 +6,7 @@ use jiff::Timestamp;
 
 use crate::{
     bundle::{Manifest, Row, RowState},
+    facts::Facts,
     text::Untrusted,
 };
 
@@ -158,6 +159,26 @@ impl Scope {
             }
         }
         scope
+    }
+
+    /// Whether a collection by kubectl or ssh brought no file at all.
+    pub fn has_reached_nothing(&self) -> bool {
+        self.files.is_empty() && (self.has_pods || !self.ssh.is_empty())
+    }
+
+    /// Whether the collection ran on a host without etcd, or reached no member.
+    pub fn is_in_vain(&self) -> bool {
+        self.is_without_etcd || self.has_reached_nothing()
+    }
+}
+
+impl Facts {
+    /// Whether every collection was in vain, and no other input shows a member either.
+    pub fn has_missed_etcd(&self) -> bool {
+        let shows_etcd = !self.members.is_empty() || !self.measured.is_empty() || self.has_logs();
+        !shows_etcd
+            && !self.collections.is_empty()
+            && self.collections.iter().all(|it| it.scope.is_in_vain())
     }
 }
 

@@ -32,8 +32,12 @@ fn a_collection_that_reached_no_pod_is_followed_by_one_on_a_member() {
         "format": "etcd-triage/bundle/1.0", "tool": { "name": "etcd-triage" }, "host": "desk",
         "rows": [{ "path": "nodes/desk/logs/etcd-pod.log", "kind": "log", "state": "not found" }],
     });
-    let diagnosis = diagnose_files(&[("manifest.json", format!("{manifest:#}\n"))]);
-    let question = &diagnosis.undecided[0];
-    assert!(question.why.contains("reached no member"), "{question:?}");
-    assert_eq!(question.ask, "etcd-triage collect");
+    let paste = "$ etcdctl endpoint health\nbash: etcdctl: command not found\n";
+    let files = [("manifest.json", format!("{manifest:#}\n")), ("output.txt", paste.to_owned())];
+    for diagnosis in [diagnose_files(&files[..1]), diagnose_files(&files)] {
+        let question = &diagnosis.undecided[0];
+        assert!(question.why.contains("reached no member"), "{question:?}");
+        assert_eq!(question.ask, "etcd-triage collect");
+        assert!(!diagnosis.verdict.headline.contains("no current fault"));
+    }
 }
