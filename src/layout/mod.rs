@@ -13,6 +13,7 @@ mod mangled_text;
 mod marks;
 mod native;
 mod opening;
+mod overlap;
 mod paste;
 mod path_pattern;
 mod pods;
@@ -33,6 +34,7 @@ pub use native::{
     folder_of, history_name, is_capture, is_collected, is_command_output, is_manifest,
     is_peer_response, is_v2_response, is_vars_response,
 };
+pub use overlap::repeated_records;
 pub use paste::{PASTE_PROBE_BYTES, Piece, has_no_chat_header, looks_pasted, repair_paste};
 pub use pods::{container_of, is_previous, node_by_pod};
 pub use prompt::Prompt;

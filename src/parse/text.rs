@@ -360,8 +360,8 @@ impl Reader {
         }
     }
 
-    /// Counts a line of a pod description, which is parsed separately as a whole.
-    pub fn count_pod_line(&mut self, line: Line<'_>) {
+    /// Counts a line that is parsed elsewhere: with its pod description, or in another output.
+    pub fn count_line(&mut self, line: Line<'_>) {
         let is_any = u64::from(!line.text().trim().is_empty());
         self.extract.lines += is_any;
         self.extract.understood += is_any;

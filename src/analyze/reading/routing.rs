@@ -3,7 +3,7 @@
 use super::{LineObservers, MAX_PASTE_BYTES, journal};
 use crate::{
     bundle::{Line, Lines},
-    layout::{LineRole, Piece, Transcript, repair_paste},
+    layout::{LineRole, Piece, Transcript, repair_paste, repeated_records},
     parse::{
         text::{Reader, Taken},
         tool_output::{Pods, Visibility},
@@ -35,7 +35,7 @@ pub(super) fn offer_to_pods(
     let share = pods.line(line);
     if share == Visibility::Pod {
         observers.mentions.line(line);
-        reader.count_pod_line(line);
+        reader.count_line(line);
     }
     flush_pods(reader, observers, pods);
     share == Visibility::All
@@ -122,9 +122,13 @@ pub(super) fn read_paste(
                 break;
             }
         }
-        for piece in repair_paste(held) {
+        let pieces = repair_paste(held);
+        let repeated = repeated_records(&pieces);
+        for (index, piece) in pieces.into_iter().enumerate() {
             match piece {
                 Piece::Boundary => reader.end_passage(),
+                // A search of the journal that seemed to print nothing would be a sign of health.
+                Piece::Line(line) if repeated.contains(&index) => reader.count_line(line.line()),
                 Piece::Line(line) => {
                     observers.line(line.line());
                     take(line.line(), transcript, reader, observers);

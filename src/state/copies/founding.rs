@@ -151,9 +151,14 @@ impl<'f> Founding<'f> {
     /// Returns a line with which the member served before the founding.
     fn served_before(&self, facts: &'f Facts) -> Option<&'f Mark> {
         let own = facts.logs.iter().filter(|log| log.member == Some(self.member));
-        let serving = own.flat_map(|log| log.log.sightings()).filter(|seen| {
-            seen.message.class == Class::Serving && seen.first.is_before(self.start)
-        });
+        // Within a second only the order of lines decides, and excerpts are pasted in any order.
+        let is_of_earlier_run = |line: &Mark| {
+            line.is_before(self.start)
+                && self.start.since(line).is_none_or(|gap| gap.as_secs() != 0)
+        };
+        let serving = own
+            .flat_map(|log| log.log.sightings())
+            .filter(|seen| seen.message.class == Class::Serving && is_of_earlier_run(&seen.first));
         Mark::latest(serving.map(|seen| &seen.first))
     }
 

@@ -28,6 +28,7 @@ mod network;
 mod new_year;
 mod other_members;
 mod other_programs;
+mod overlapping_outputs;
 mod pages;
 mod passes;
 mod patroni;
