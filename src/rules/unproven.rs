@@ -56,8 +56,9 @@ fn adapt_to_circumstances(
             draft.harms(Harm::Untold)
         }
         Code::FD_EXHAUSTED if fd_exhausted::is_of_client(draft) => {
-            draft.reword("of-client").harms(Harm::Untold)
+            fd_exhausted::reword_if_host_limit(draft.reword("of-client").harms(Harm::Untold))
         }
+        Code::FD_EXHAUSTED => fd_exhausted::reword_if_host_limit(draft),
         Code::MEMBER_MISMATCH
             if sign == Some(sign::ADDED_AGAIN) && says(draft, &["luster ID mismatch"]) =>
         {

@@ -33,6 +33,7 @@ pub(in crate::rules) fn decide(facts: &Facts) -> RuleResult {
         if draft.has_variant("active") && is_of_client(draft) {
             draft.reword("of-client").harms(Harm::Untold);
         }
+        reword_if_host_limit(draft);
     }
     by_count(facts, &mut drafts);
     if drafts.is_empty() {
@@ -65,6 +66,23 @@ pub(in crate::rules) fn is_of_client(draft: &FindingBuilder) -> bool {
         })
     };
     draft.members.is_empty() && draft.lines().all(dials_client_port)
+}
+
+/// Rewords a finding whose lines show the kernel's limit for the whole host (`ENFILE`). Any program
+/// may hold the files then, and a higher limit for etcd does not help.
+pub(in crate::rules) fn reword_if_host_limit(draft: &mut FindingBuilder) -> &mut FindingBuilder {
+    const OF_HOST: [&str; 3] = ["open files in system", "file-max limit", "ENFILE"];
+    let is_of_host = |line: &str| OF_HOST.iter().any(|words| line.contains(words));
+    let is_of_process = |line: &str| line.contains(NO_DESCRIPTOR) && !is_of_host(line);
+    if !draft.lines().any(is_of_host) || draft.lines().any(is_of_process) {
+        return draft;
+    }
+    let variant = match (draft.is_over(), draft.has_variant("of-client")) {
+        (true, _) => "file-max-over",
+        (false, true) => "file-max-client",
+        (false, false) => "file-max",
+    };
+    draft.reword(variant).value("host-limit", "yes")
 }
 
 /// Reports a kubelet that exits because it cannot watch files. It then starts no pod, including
@@ -222,7 +240,9 @@ fn by_count(facts: &Facts, drafts: &mut Vec<FindingBuilder>) {
         let Some(limit) = files.limit.filter(|_| !files.is_shell_limit) else { continue };
         let line = tool_output::line(facts, shown).note("the limit");
         if let Some(draft) = tool_output::finding_on_host(facts, shown.host.as_ref(), drafts) {
-            draft.show([line]);
+            if !draft.values.contains_key("host-limit") {
+                draft.show([line]);
+            }
             continue;
         }
         let mut counts = facts.open_files().filter(|(other, _)| other.host == shown.host);

@@ -94,6 +94,10 @@ pub(in crate::rules) fn behind_load(
     evidence: &[Evidence],
     is_affected: impl Fn(MemberIndex) -> bool,
 ) -> Vec<Untrusted> {
+    // A client that etcd refused for lack of files need not be the one that holds them.
+    let is_refusal = |it: &Evidence| it.quote.excerpt().raw().contains("rejected connection");
+    let names_victims = code == Code::FD_EXHAUSTED && evidence.iter().any(is_refusal);
+    let evidence: &[Evidence] = if names_victims { &[] } else { evidence };
     let mut clients = named(evidence, &[]);
     // A service may be the client that etcd's lines name by its user or address.
     if clients.is_empty() {
