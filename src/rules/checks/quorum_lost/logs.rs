@@ -164,6 +164,10 @@ pub(super) fn by_log_alone(facts: &Facts) -> RuleResult {
     if let Some(found) = unavailable.first() {
         let mut draft = FindingBuilder::new("alone-unavailable", vain.line);
         draft.values = open.values;
+        let asked = vain.log.log.membership.voters();
+        let asked: Vec<Untrusted> =
+            asked.filter_map(|(id, _)| Some(facts.key(facts.member_of_id(id.raw())?))).collect();
+        draft.values.extend((!asked.is_empty()).then(|| ("other-voters", list(&asked))));
         draft.show([found.clone()]).harms(Harm::All).counted(vain.count);
         draft.seen_by = Vec::from_iter(vain.log.member);
         return RuleResult::Fail(vec![draft]);
