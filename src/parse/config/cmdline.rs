@@ -113,7 +113,14 @@ fn flags_at(words: &[String], at: usize) -> Option<EtcdFlags> {
     // environment.
     let is_command =
         flagged || (origin == Origin::Ps && flags.is_empty() && words.iter().any(|w| is_number(w)));
-    if is_command { Some(read(origin, flags)) } else { None }
+    let whole = flags.split_last().filter(|(last, _)| is_cut(last)).map_or(flags, |(_, rest)| rest);
+    if is_command { Some(read(origin, whole)) } else { None }
+}
+
+/// Whether `systemctl status` or its pager cut a word at the terminal's edge. Half a path must not
+/// get into a command.
+fn is_cut(word: &str) -> bool {
+    word.ends_with("...") || word.ends_with('…') || word.ends_with('>') && !word.contains('<')
 }
 
 /// Whether a line is the header of `ps`.

@@ -46,7 +46,12 @@ impl StepContext<'_> {
             .map(str::to_owned)
             .or_else(|| self.likely_endpoint(member))?;
         let url = url.trim_end_matches('/');
-        let has_tls = url.starts_with("https://") || self.facts.connection.files() != [None; 3];
+        // A client's error names the address without its scheme.
+        let is_listed_with_tls =
+            member.endpoints.iter().any(|it| it.raw().strip_prefix("https://") == Some(url));
+        let has_tls = url.starts_with("https://")
+            || is_listed_with_tls
+            || self.facts.connection.files() != [None; 3];
         let address = Some(address_of(url)).filter(|address| !is_masked(address))?;
         let is_plain = |c: char| c.is_ascii_alphanumeric() || ".:-_[]".contains(c);
         (!address.is_empty() && address.chars().all(is_plain)).then(|| {

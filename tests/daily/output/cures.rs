@@ -144,3 +144,29 @@ fn a_rebuild_adds_only_the_members_that_have_run_before() {
     assert!(page.contains("member add db-3 ") && page.contains("Leave out 10.0.0.2"), "{page}");
     assert!(!page.contains("10.0.0.2:2380"), "{page}");
 }
+
+#[test]
+fn a_path_that_the_terminal_cut_gets_into_no_command() {
+    for (end, is_used) in [(".crt", true), (">", false), ("...", false), ("…", false)] {
+        let row = format!("  └─812 /usr/bin/etcd --name db-1 --trusted-ca-file=/pki/root{end}\n");
+        let steps = steps(false, &[("nodes/db-1/status.txt", &row)]);
+        assert_eq!(steps.contains("/pki/root"), is_used, "{steps}");
+    }
+}
+
+#[test]
+fn the_peers_of_a_member_without_a_leader_are_started_first() {
+    let election = |term: u8| {
+        let head = format!("Mar 03 10:00:0{term} db-1 etcd[812]: a1a1a1a1a1a1a1a1");
+        format!(
+            "{head} is starting a new election at term {term}\n\
+             {head} [logterm: 1, index: 3] sent MsgVote request to b2b2b2b2b2b2b2b2 at term {term}\n"
+        )
+    };
+    let log = [4, 5, 6].map(election).concat();
+    let error = "Error:  client: etcd cluster is unavailable or misconfigured\n";
+    let diagnosis = diagnose_files(&[("etcd.log", log.as_str()), ("error.txt", error)]);
+    let steps: Vec<_> = diagnosis.findings[0].steps.iter().map(|it| &it.step).collect();
+    assert!(steps.iter().any(|it| it.contains("beginning with b2b2b2b2b2b2b2b2")), "{steps:?}");
+    assert!(!steps.iter().any(|it| it.contains("On db-1, start")), "{steps:?}");
+}
