@@ -120,6 +120,10 @@ pub(in crate::rules) fn add_reasons(
         }
         let mut sentences = Vec::from_iter(add_last_words(&service, code, draft, words));
         for found in reasons_for(&service, code, draft.has_variant(SUPERVISED)) {
+            // The unit's limit is not the one that was reached.
+            if draft.values.contains_key("host-limit") {
+                continue;
+            }
             // The end of etcd's log says less than the reason.
             if !found.reason.is_circumstance() {
                 draft.values.retain(|name, _| !matches!(*name, "asked" | "cut"));
