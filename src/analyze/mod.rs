@@ -79,8 +79,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use crate::{
     bundle::{Digest, Input, Limits, OpenError, Unread},
     diagnosis::{
-        Basis, Coverage, Diagnosis, Happened, Impact, InputFacts, SCHEMA, Step, Tool, Verdict, id,
-        meaning,
+        Basis, Coverage, Diagnosis, Impact, InputFacts, SCHEMA, Step, Tool, Verdict, id, meaning,
     },
     facts::{
         Facts, FactsBuilder, PlatformHints, clocks::Clocks, has_etcd_log, is_log_of_other_program,
@@ -507,9 +506,7 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
         undecided,
     };
     diagnosis.verdict.basis = certainty::basis(&diagnosis);
-    let (story, rows) = story::of_report(evidence, &clocks, &diagnosis, words);
-    diagnosis.happened = Happened { axis: story.axis.clone(), rows };
-    diagnosis.story = story;
+    (diagnosis.story, diagnosis.happened) = story::of_report(evidence, &clocks, &diagnosis, words);
     (diagnosis, conclusions)
 }
 

@@ -12,6 +12,8 @@ pub struct Happened {
     pub axis: TimeAxis,
     /// At most three rows, in the order of time.
     pub rows: Vec<StoryRow>,
+    /// Whether a member started recently, and its logs do not show how the run before it ended.
+    pub has_unexplained_start: bool,
 }
 
 impl Happened {

@@ -92,8 +92,13 @@ impl<'a> Answer<'a> {
             let clients = self.names(self.finding()?.clients.iter(), MAX_PHRASE_COLUMNS)?;
             return Some(fill(self.words.affected, &Values::from([("members", clients)])));
         }
-        let sentence =
-            if self.has_past_fault() { self.words.none_now } else { self.words.none_seen };
+        let sentence = if self.has_past_fault() {
+            self.words.none_now
+        } else if self.diagnosis.happened.has_unexplained_start {
+            self.words.none_since_start
+        } else {
+            self.words.none_seen
+        };
         // An open verdict has not seen enough to speak for the clients.
         (verdict.clients.is_empty() && verdict.status != Status::Unknown)
             .then(|| sentence.to_owned())

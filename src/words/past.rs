@@ -14,6 +14,7 @@ impl Words {
                 last: past.last,
                 last_without_step: past.last,
                 none_now: self.answer.none_seen,
+                none_since_start: self.answer.none_seen,
                 affected: past.affected,
                 outage: past.outage,
                 data_risk: past.data_risk,

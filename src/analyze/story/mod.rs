@@ -13,11 +13,15 @@ use self::{fold::fold, group::Group, quoted::Quoted};
 use super::Evidence;
 use crate::{
     diagnosis::{
-        Diagnosis, Finding, Importance, Story, StoryKind, StoryRow, TimeSpan, axis::Window,
+        Diagnosis, Finding, Happened, Importance, Story, StoryKind, StoryRow, TimeSpan,
+        axis::Window,
     },
     facts::{Facts, clocks::Clocks},
     parse::logbook::events::EventKind,
-    state::story::{Detail, Happening, Who, happenings, happenings_in, log_gaps},
+    state::{
+        limits::CURRENT_FAULT_WINDOW,
+        story::{Detail, Happening, Who, happenings, happenings_in, log_gaps},
+    },
     text::Untrusted,
     words::Words,
 };
@@ -87,11 +91,13 @@ pub(super) fn of_report(
     clocks: &Clocks,
     diagnosis: &Diagnosis,
     words: &Words,
-) -> (Story, Vec<StoryRow>) {
+) -> (Story, Happened) {
     let window = evidence.facts.clocks_of_window.as_ref().and_then(Clocks::span);
     let options = StoryOptions { window: window.unwrap_or(Window::ALL), ..StoryOptions::default() };
     let mut teller = Teller::new(&evidence.facts, clocks, None, diagnosis, &options);
     let story = teller.story(words);
+    let has_unexplained_start =
+        story.span.is_some_and(|span| has_unexplained_start(&teller.happenings, span));
     let has_events = teller.happenings.iter().any(|it| it.importance > Importance::Routine);
     settled::remove(&mut teller.happenings, diagnosis, &teller.quoted, &evidence.facts);
     // Lesser rows would only fill the space beside trouble.
@@ -115,7 +121,21 @@ pub(super) fn of_report(
             rows = fewer;
         }
     }
-    (story, rows)
+    let happened = Happened { axis: story.axis.clone(), rows, has_unexplained_start };
+    (story, happened)
+}
+
+/// Whether the first that is known of a member's runs is a recent start with data. A new container
+/// has such a log, however long the outage before it was.
+fn has_unexplained_start(all: &[Happening], span: TimeSpan) -> bool {
+    use StoryKind as K;
+    let mut members = BTreeSet::new();
+    let of_runs = all.iter().filter(|it| matches!(it.kind, K::Start | K::Stop | K::Crash));
+    of_runs.filter(|it| members.insert(it.who.clone())).any(|first| {
+        first.kind == K::Start
+            && first.detail != Detail::NoData
+            && span.to.duration_since(first.from) <= CURRENT_FAULT_WINDOW
+    })
 }
 
 struct Teller<'a> {

@@ -306,3 +306,11 @@ metrics-2.txt\tcurl http://10.0.0.1:2379/metrics\t0\t2026-03-10T01:05:15.000Z
     };
     assert_eq!([state(250), state(308)], ["over", "active"]);
 }
+
+#[test]
+fn a_log_that_begins_with_a_recent_restart_shows_no_impact_only_since_then() {
+    let told = |log: MadeUpLog| summary(&with_answers(&[log]), &EN);
+    assert!(told(MadeUpLog::of(1)).contains("Impact: none seen since etcd last started."));
+    let founding = r#""starting local member","local-member-id":"a1","cluster-id":"c1""#;
+    assert!(told(MadeUpLog::of(1).line(0, "info", founding)).contains("Impact: none seen."));
+}
