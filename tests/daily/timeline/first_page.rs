@@ -55,3 +55,25 @@ fn requests_that_only_waited_for_a_leader_do_not_lead_once_it_is_back() {
         assert!(open.headline.contains("stalled"), "{}", open.headline);
     }
 }
+
+#[test]
+fn an_ended_loss_does_not_date_a_lasting_one_unless_it_recurs() {
+    let lost =
+        r#""peer became inactive (message send to peer failed)","peer-id":"a3","error":"EOF""#;
+    let back = r#""peer became active","peer-id":"a3""#;
+    let answers = ALL_HEALTHY.replace(
+        "healthy: successfully committed proposal: took = 2.2ms",
+        "unhealthy: failed to commit proposal: context deadline exceeded",
+    );
+    let losses = |earlier: &[i64]| -> u64 {
+        let log = founded(1).line(600, "warn", lost);
+        let log = earlier
+            .iter()
+            .fold(log, |log, at| log.line(*at, "warn", lost).line(at + 3, "info", back));
+        let diagnosis = diagnose_files(&[("a.log", log.text()), ("health.txt", answers.clone())]);
+        let rows = diagnosis.happened.rows.iter();
+        rows.filter(|row| row.kind == StoryKind::PeerLoss).map(|row| row.count).sum()
+    };
+    assert_eq!(losses(&[560]), 1);
+    assert_eq!(losses(&[480, 520, 560]), 4);
+}
