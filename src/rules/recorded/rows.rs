@@ -11,6 +11,7 @@ use crate::{
     facts::{Facts, Series},
     recording::format::{Note, Origin},
     rules::finding_builder::list,
+    state::claims::passes_checks,
     state::limits::CURRENT_FAULT_WINDOW,
     state::recorded::{
         Recorded,
@@ -115,7 +116,7 @@ fn summary(recorded: &Recorded<'_>, facts: &Facts, words: &Words) -> String {
         facts.series.iter().filter(|one| is_meant(one)).map(|one| name_of(one, facts)).collect()
     };
     let mut sentences = Vec::new();
-    if let Some(measured) = measured_sentence(recorded, words) {
+    if let Some(measured) = measured_sentence(recorded, facts, words) {
         let is_measured = |at: &usize| recorded.tracks.iter().any(|one| one.member == Some(*at));
         let are_all_known = recorded.tracks.iter().all(|track| track.member.is_some());
         let others = facts.expected().filter(|at| are_all_known && !is_measured(at));
@@ -141,7 +142,7 @@ fn summary(recorded: &Recorded<'_>, facts: &Facts, words: &Words) -> String {
     sentences.join(words.answer.list[2])
 }
 
-fn measured_sentence(recorded: &Recorded<'_>, words: &Words) -> Option<String> {
+fn measured_sentence(recorded: &Recorded<'_>, facts: &Facts, words: &Words) -> Option<String> {
     let tracks = || recorded.tracks.iter();
     let from_ms =
         tracks().filter_map(|track| track.steps.first()).map(|one| one.span.from_ms).min()?;
@@ -152,7 +153,12 @@ fn measured_sentence(recorded: &Recorded<'_>, words: &Words) -> Option<String> {
         ("length", duration(to_ms - from_ms, words)),
         ("end", date(to_ms)),
     ]);
-    values.extend(recorded.patterns.is_empty().then(|| ("quiet", String::new())));
+    // A hung member can still serve its metrics, in which nothing moves.
+    let mut members = tracks().filter_map(|track| track.member);
+    let has_failed_check =
+        members.any(|at| facts.answers_of(at).next().is_some() && !passes_checks(facts, at));
+    let is_quiet = recorded.patterns.is_empty() && !has_failed_check;
+    values.extend(is_quiet.then(|| ("quiet", String::new())));
     Some(fill(words.recorded.measured, &values))
 }
 

@@ -369,3 +369,16 @@ fn stalled_commits_fail_their_own_check_and_not_that_of_fsyncs() {
     let fails = |id: &str| checks.iter().any(|it| it.id == id && it.result == CheckResult::Failed);
     assert_eq!((fails("commit"), fails("fsync")), (true, false));
 }
+
+#[test]
+fn the_samples_of_a_failing_member_are_not_called_quiet() {
+    let is_called_quiet = |answers: String| {
+        let diagnosis = diagnose_files(&[quiet("db-2", 60), ("health.txt".to_owned(), answers)]);
+        diagnosis.history.unwrap().says.contains("no episode")
+    };
+    assert!(is_called_quiet(ALL_HEALTHY.to_owned()));
+    assert!(!is_called_quiet(ALL_HEALTHY.replace(
+        "healthy: successfully committed proposal: took = 2.4ms",
+        "unhealthy: failed to commit proposal: context deadline exceeded",
+    )));
+}
