@@ -6,8 +6,10 @@ use std::{cell::LazyCell, time::Duration};
 use jiff::SignedDuration;
 
 use super::{
-    limits::{MAX_STALL, PLANNED_ELECTION_TIME, SEVERE_STALL, START_GRACE},
-    witness::{STARTS, Witness, first_from, in_order, is_at_least},
+    limits::{
+        MAX_STALL, MIN_RECURRENCES, PLANNED_ELECTION_TIME, SEVERE_STALL, START_GRACE, STOP_GRACE,
+    },
+    witness::{Run, STARTS, Witness, first_from, in_order, is_at_least},
 };
 use crate::{
     catalog::{MessageId, msg},
@@ -218,7 +220,15 @@ impl<'f> Witness<'f> {
         let ended =
             pairs.filter(|(run, _)| run.served.is_some() && run.stopped.is_none() == is_crash);
         let episode = |when| Episode { has_failures: is_crash, ..Episode::at(when, line) };
-        ended.map(|(_, next)| episode(next.started)).collect()
+        let ended: Vec<_> = ended.collect();
+        // Failed starts before a series of crashes are another fault. Without such a series they
+        // count, so that a member that keeps exiting is never taken for sound.
+        let seen = self.sightings(&[msg::START_LISTENER_FAILED]);
+        let times = seen.flat_map(|(_, seen)| [seen.first.when, seen.last.when]);
+        let failures = in_order(times.flatten().collect());
+        let failed = ended.iter().take_while(|(run, _)| fails_at_once(run, &failures)).count();
+        let skipped = if ended.len() >= failed + MIN_RECURRENCES { failed } else { 0 };
+        ended.into_iter().skip(skipped).map(|(_, next)| episode(next.started)).collect()
     }
 
     /// Returns the losses of the peer that was lost most often.
@@ -265,6 +275,13 @@ impl<'f> Witness<'f> {
         let unplanned = elections.filter(|election| !is_near_any(&election.from, &reasons));
         joined(unplanned.collect(), SignedDuration::ZERO)
     }
+}
+
+/// Whether one of the sorted `failures` ended a run as it began to serve. etcd loads the key for its
+/// clients only after it has published itself.
+fn fails_at_once(run: &Run, failures: &[When]) -> bool {
+    let failure = first_from(failures, &run.started, SignedDuration::ZERO);
+    run.served.zip(failure).is_some_and(|(served, at)| is_at_least(&served, at, -STOP_GRACE))
 }
 
 /// Returns the times of some messages in all members' logs, oldest first.

@@ -314,3 +314,12 @@ fn a_log_that_begins_with_a_recent_restart_shows_no_impact_only_since_then() {
     let founding = r#""starting local member","local-member-id":"a1","cluster-id":"c1""#;
     assert!(told(MadeUpLog::of(1).line(0, "info", founding)).contains("Impact: none seen."));
 }
+
+#[test]
+fn a_failed_start_is_not_counted_among_later_crashes() {
+    let failure = r#""listener failed","error":"tls: failed to parse private key""#;
+    let log = MadeUpLog::of(1).line(2, "fatal", failure);
+    let log = (1..=4).fold(log, |log, n| log.start(n * 20));
+    let episodes = with_answers(&[log]).verdict.episodes;
+    assert_eq!((episodes[0].kind, episodes[0].count), ("crash", 3));
+}
