@@ -39,6 +39,11 @@ fn row(event: ClientEvent, facts: &Facts, words: &Words) -> ClientRow {
     values.extend(event.successor.as_ref().map(|node| ("successor", node.escaped().to_string())));
     values.extend(event.when.as_ref().map(|when| ("time", time(when, words))));
     values.extend(event.until.as_ref().map(|until| ("until", time(until, words))));
+    // Failures with a known end may have paused, so their times are told only as bounds.
+    let beginning = if event.until.is_some() { "first" } else { "since" };
+    values.extend(event.when.as_ref().map(|when| (beginning, time(when, words))));
+    let end = event.when.as_ref().and(event.until.as_ref());
+    values.extend(end.map(|until| ("last", time(until, words))));
     values.extend((event.count > 1).then(|| ("count", event.count.to_string())));
     let is_active = event.state == ClientState::Active;
     let lasting = lookup(texts.active, effect).filter(|_| is_active);
