@@ -3,6 +3,7 @@
 pub(super) mod colocated;
 pub(super) mod copied_data;
 pub(super) mod force_new_cluster;
+pub(super) mod former;
 pub(super) mod identity;
 pub(super) mod lists;
 pub(super) mod member;

@@ -122,6 +122,7 @@ pub(in crate::rules) fn with_reason<'a>(
         }
     }
     out.retain(|it| !past::is_of_maintenance(facts, it) && !past::is_of_earlier_run(facts, it));
+    out.retain(|it| !past::is_of_former_peer(facts, it));
     past::without_earlier_episodes(facts, out)
 }
 
@@ -248,7 +249,7 @@ fn own_tries(log: &MemberLog) -> u64 {
     tries.filter_map(|s| s.reasons.get(&Reason::CertEcho)).map(|refused| refused.count).sum()
 }
 
-/// Lines of one message.
+/// Lines of one message, without those about former members.
 pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: MessageId) -> Vec<Complaint<'a>> {
     let to_complaint = |(log, sighting): (&'a MemberLog, &'a Sighting)| Complaint {
         log,
@@ -261,7 +262,7 @@ pub(in crate::rules) fn with_message<'a>(facts: &'a Facts, id: MessageId) -> Vec
         last: &sighting.last,
         until: &sighting.last,
     };
-    facts.sightings(id).map(to_complaint).collect()
+    facts.sightings(id).map(to_complaint).filter(|it| !past::is_of_former_peer(facts, it)).collect()
 }
 
 fn author(facts: &Facts, log: &MemberLog) -> Option<Party> {

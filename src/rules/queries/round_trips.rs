@@ -184,11 +184,7 @@ pub(in crate::rules) fn prompt_answer(facts: &Facts, at: MemberIndex) -> Option<
 
 /// Whether a peer has left the cluster. etcd keeps its figures until the next restart.
 fn is_former_member(facts: &Facts, peer: &Untrusted) -> bool {
-    let has_id = |at: MemberIndex| facts.member(at).is_some_and(|member| member.id.is_some());
-    let named = facts.member_of_id(peer.raw());
-    let is_listed = facts.expected().any(|at| Some(at) == named);
-    let answers = facts.statuses.iter().any(|(at, _)| Some(*at) == named);
-    facts.listed && facts.expected().all(has_id) && !is_listed && !answers
+    u64::from_str_radix(peer.raw(), 16).is_ok_and(|id| facts.is_former_id(id))
 }
 
 /// Whether slow trips to a peer are over: it has left the cluster, or it had stopped, the link is

@@ -374,3 +374,18 @@ fn a_starting_peer_may_ask_for_a_replaced_member() {
         assert_eq!(diagnosis.verdict.primary.unwrap().is_healthy(), !is_fault);
     }
 }
+
+#[test]
+fn a_restore_ends_the_errors_about_a_peer_that_it_left_out() {
+    for error in [
+        TIMED_OUT,
+        "x509: certificate has expired or is not yet valid",
+        "x509: certificate signed by unknown authority",
+        "tls: first record does not look like a TLS handshake",
+    ] {
+        let ended = calm(&[cut(540, 9, error), stop(560), start(562)]);
+        assert!(ended.verdict.primary.is_some_and(|code| code.is_healthy()), "{error}");
+        let lasting = calm(&[stop(560), start(562), cut(588, 9, error)]);
+        assert!(!lasting.verdict.primary.is_some_and(|code| code.is_healthy()), "{error}");
+    }
+}
