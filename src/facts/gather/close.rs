@@ -29,6 +29,7 @@ impl FactsBuilder {
         self.note_times(None);
         self.requests.keep_since(self.times.began.last().copied());
         self.enter_failed_requests(&place);
+        let rounds = self.times.began.clone();
         self.keep_present(&place);
         let Self {
             mut facts,
@@ -139,6 +140,7 @@ impl FactsBuilder {
         add_logged_health(&mut facts);
         place_file_systems(&mut facts);
         drop_answers_before_exit(&mut facts);
+        facts.exclude_removed(&rounds);
         facts.flags =
             flags.into_iter().map(|(member, flags)| (member.map(&place), flags)).collect();
         facts.detect_custom_unit();

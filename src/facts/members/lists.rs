@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 
 use crate::{
     bundle::Quote,
@@ -201,6 +201,27 @@ impl Facts {
         let others = self.logs.iter().filter(|log| log.member != Some(at));
         self.sightings(msg::PEER_CLUSTER_ID_MISMATCH).any(|(log, _)| log.member == Some(at))
             && !others.flat_map(|log| log.log.sightings()).any(|seen| seen.peer_id() == Some(id))
+    }
+
+    /// Whether a member is missing from a list that is newer than all lists with it. A majority of
+    /// those must be left: otherwise the rest may be a second cluster.
+    pub(super) fn was_taken_off_list(&self, member: &Member, rounds: &[Timestamp]) -> bool {
+        let (with, without): (Vec<&MemberList>, Vec<&MemberList>) =
+            self.lists.iter().partition(|list| list.row_for(member).is_some());
+        let follows = |old: &MemberList, new: &MemberList| {
+            let kept = old.rows.iter().filter(|row| new.row_of(row.id).is_some()).count();
+            old.is_before(new) && kept * 2 > old.rows.len()
+        };
+        // Within one collection, two lists that differ show members that disagree.
+        let is_apart = |old: &MemberList, new: &MemberList| {
+            let mut starts = rounds.iter();
+            let [then, now] = [old, new].map(|list| list.when.and_then(|when| when.instant()));
+            then.zip(now).is_some_and(|(then, now)| starts.any(|at| then < *at && *at <= now))
+        };
+        !with.is_empty()
+            && without
+                .iter()
+                .any(|new| with.iter().all(|old| follows(old, new) && is_apart(old, new)))
     }
 
     /// Whether the newest list has a member of this id.

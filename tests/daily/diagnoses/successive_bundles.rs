@@ -12,6 +12,11 @@ use crate::analysis::input_of;
 
 /// Returns a host's bundle with the output of etcdctl and `ps` at 10:`minute`.
 fn bundle(host: &str, minute: u32, health: &str, ps: &str) -> Input {
+    bundle_with(host, minute, [health, ps], &[])
+}
+
+/// Returns such a bundle with further files, each with its path, its command and its text.
+fn bundle_with(host: &str, minute: u32, [health, ps]: [&str; 2], more: &[[&str; 3]]) -> Input {
     let command = "etcdctl endpoint health --cluster";
     let row = |path: &str, typed: &str| {
         let argv: Vec<String> = typed.split(' ').map(|word| format!("\"{word}\"")).collect();
@@ -21,13 +26,14 @@ fn bundle(host: &str, minute: u32, health: &str, ps: &str) -> Input {
             argv.join(",")
         )
     };
+    let rows: String = more.iter().map(|[path, typed, _]| row(path, typed) + ",\n").collect();
     let manifest = format!(
         "{{\"format\":\"etcd-triage/bundle/1.0\",\"collection\":\"{minute:016x}\",\"host\":\"{host}\",\
-         \"started\":\"2026-12-21T10:{minute:02}:00Z\",\"finished\":\"2026-12-21T10:{minute:02}:20Z\",\"rows\":[\n{},\n{}\n]}}\n",
+         \"started\":\"2026-12-21T10:{minute:02}:00Z\",\"finished\":\"2026-12-21T10:{minute:02}:20Z\",\"rows\":[\n{rows}{},\n{}\n]}}\n",
         row("etcdctl/endpoint-health-cluster.txt", command),
         row("host/ps.txt", "ps -C etcd -o user,pid,ppid,stat,lstart,rss,pcpu,args"),
     );
-    let files = [
+    let mut files = vec![
         ("manifest.json".to_owned(), manifest),
         (format!("nodes/{host}/etcdctl/endpoint-health-cluster.txt"), health.to_owned()),
         (
@@ -37,6 +43,9 @@ fn bundle(host: &str, minute: u32, health: &str, ps: &str) -> Input {
             ),
         ),
     ];
+    files.extend(
+        more.iter().map(|&[path, _, text]| (format!("nodes/{host}/{path}"), text.to_owned())),
+    );
     input_of(&files)
 }
 
@@ -103,4 +112,29 @@ fn bundles_collected_in_quick_succession_count_as_one_collection() {
     let result = diagnosis(&inputs);
     assert_eq!(result.verdict.primary.map(|code| code.to_string()).as_deref(), Some("member.down"));
     assert_eq!(result.findings.len(), 1, "{:#?}", result.findings);
+}
+
+#[test]
+fn a_member_that_a_majority_has_removed_is_no_longer_down() {
+    const REMOVAL: &str = r#"{"level":"info","ts":"2026-12-21T10:05:30.1Z","msg":"removed member","local-member-id":"1d01e4","removed-remote-peer-id":"3d01e4"}
+"#;
+    let row = |n| {
+        format!(
+            "{n}d01e4, started, db-{n}, http://10.0.0.{n}:2380, http://10.0.0.{n}:2379, false\n"
+        )
+    };
+    let collect = |minute: u32, size: usize, log: &str| {
+        let list: String = (1..=size).map(row).collect();
+        let answers: String = health(Some(3)).split_inclusive('\n').take(size).collect();
+        let more = [
+            ["etcdctl/member-list.txt", "etcdctl member list", list.as_str()],
+            ["journal/etcd.log", "journalctl -u etcd", log],
+        ];
+        bundle_with("db-1", minute, [answers.as_str(), etcd_ps_line(1).as_str()], &more)
+    };
+    for (left, log, is_healthy) in [(2, REMOVAL, true), (2, "", false), (1, REMOVAL, false)] {
+        let verdict = diagnosis(&[collect(2, 3, ""), collect(9, left, log)]).verdict;
+        let is_clear = verdict.primary.is_some_and(|code| code.is_healthy());
+        assert_eq!(is_clear, is_healthy, "{left}: {}", verdict.headline);
+    }
 }
