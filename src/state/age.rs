@@ -154,7 +154,24 @@ pub fn has_other_data_since(facts: &Facts, log: &MemberLog, [first, last]: [&Mar
     let start = log.log.raft.newest_end().filter(|start| last.is_before(&start.mark));
     let created = log.member.and_then(|at| facts.data_place(at)?.created.as_ref());
     let began = first.when.and_then(|when| when.instant());
-    start.is_some_and(is_new) || created.zip(began).is_some_and(|(it, began)| it.value > began)
+    start.is_some_and(is_new)
+        || created.zip(began).is_some_and(|(it, began)| it.value > began)
+        || is_of_predecessor(facts, log, last)
+}
+
+/// Whether the IDs in a log were all removed, the last of them after a line, and its member answers
+/// under a new one. The host itself need not have been collected again.
+fn is_of_predecessor(facts: &Facts, log: &MemberLog, last: &Mark) -> bool {
+    let ids = || log.log.ids.iter().filter_map(|id| u64::from_str_radix(id.raw(), 16).ok());
+    let is_removed_since = |id: u64| {
+        let mut removals = facts.logs.iter().filter_map(|it| it.log.membership.removal_of(id));
+        removals.any(|removal| last.is_before(removal))
+    };
+    let own = facts.statuses.iter().filter(|(at, _)| Some(*at) == log.member);
+    let mut answered = own.filter_map(|(_, status)| status.value.member_id);
+    ids().any(is_removed_since)
+        && ids().all(|id| facts.logs_removal_of(id))
+        && answered.any(|id| !facts.logs_removal_of(id))
 }
 
 /// Whether the last sign is within [`CURRENT_FAULT_WINDOW`] of the end of the logs and of the
